@@ -2,10 +2,12 @@
 // needs some megabytes more. Programs that import this package get the modules.
 
 import { defineConfig } from 'rolldown';
+import { plainFields } from '../../scripts/lib/plain-fields.mjs';
 
 export default defineConfig({
   input: 'dist/process/program.js',
   platform: 'node',
+  plugins: [plainFields()],
   output: {
     dir: 'dist/program',
     cleanDir: true,

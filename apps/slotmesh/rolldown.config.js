@@ -2,6 +2,7 @@
 // from the modules. Programs that import this package get the modules.
 
 import { defineConfig } from 'rolldown';
+import { plainFields } from '../../scripts/lib/plain-fields.mjs';
 
 export default defineConfig({
   input: {
@@ -11,6 +12,7 @@ export default defineConfig({
     testing: 'dist/testing/index.js',
   },
   platform: 'node',
+  plugins: [plainFields()],
   // Our modules do nothing when they are loaded, so those that are not used can be left out.
   treeshake: { moduleSideEffects: false },
   output: {

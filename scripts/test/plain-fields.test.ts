@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { withPlainFields } from '../lib/plain-fields.mjs';
+
+const resultOf = (code: string): unknown => new Function(`${code}; return result;`)();
+
+test.each([
+  [
+    'fields, methods, getters and static members',
+    `class A { static #n = 1; #x = 2; get #y() { return 3; } #f() { return A.#n + this.#x + this?.#y; } g() { return this.#f(); } }
+     const result = new A().g()`,
+  ],
+  [
+    'one name in a class, in its subclass, and as a public member',
+    `class A { #x = 1; x = 2; a() { return this.#x; } }
+     const B = class extends A { #x = 3; b() { return [this.a(), this.x, this.#x]; } };
+     const result = new B().b()`,
+  ],
+  [
+    'a class inside a class',
+    `class A { #x = 1; #y = 2; f() { const a = this; return new (class { #y = 3; z = [a.#x, this.#y]; })().z; } }
+     const result = new A().f()`,
+  ],
+  [
+    'the operator in',
+    'class A { #x; static is(a) { return #x in a; } } const result = [A.is(new A()), A.is({ x: 1 })]',
+  ],
+  ['characters beyond ASCII', "class A { #x = 'ä😀'; y = this.#x; } const result = new A().y"],
+])('the result stays the same: %s', (_, code) => {
+  const rewritten = withPlainFields(code);
+  expect(rewritten).not.toContain('#');
+  expect(resultOf(rewritten)).toEqual(resultOf(code));
+});
+
+test('only fields that the constructor always assigns lose their declarations', () => {
+  const body = 'this.a = 1; if (x) this.b = 1; this.c = 1; x.d = 1; this[e] = 1;';
+  expect(withPlainFields(`class A { a;#a; b; c = 0; d; e; constructor(x) { ${body} } }`)).toBe(
+    `class A { A$a; b; c = 0; d; e; constructor(x) { ${body} } }`,
+  );
+});
