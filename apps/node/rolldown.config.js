@@ -2,12 +2,13 @@
 // needs some megabytes more. Programs that import this package get the modules.
 
 import { defineConfig } from 'rolldown';
-import { plainFields } from '../../scripts/lib/plain-fields.mjs';
+import { functionScope } from '../../scripts/bundle/function-scope.mjs';
+import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
 
 export default defineConfig({
   input: 'dist/process/program.js',
   platform: 'node',
-  plugins: [plainFields()],
+  plugins: [plainFields(), functionScope('main')],
   output: {
     dir: 'dist/program',
     cleanDir: true,

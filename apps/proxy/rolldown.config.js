@@ -2,7 +2,7 @@
 // package get the modules.
 
 import { defineConfig } from 'rolldown';
-import { plainFields } from '../../scripts/lib/plain-fields.mjs';
+import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
 
 export default defineConfig({
   input: 'dist/process/program.js',

@@ -2,7 +2,7 @@
 // from the modules. Programs that import this package get the modules.
 
 import { defineConfig } from 'rolldown';
-import { plainFields } from '../../scripts/lib/plain-fields.mjs';
+import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
 
 export default defineConfig({
   input: {

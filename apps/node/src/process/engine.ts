@@ -26,15 +26,18 @@ const FULL_SPEED_FLAGS = [
   '--gc-memory-reducer-start-delay-ms=1000000000',
   // Most collections take half a millisecond. With helper threads they take ten when no processor is free for those.
   '--no-parallel-scavenge',
+  '--no-parallel-compaction',
+  '--no-parallel-pointer-update',
 ];
 
 /**
- * A command runs through many short functions, and by default the compiler stops inlining long before their end. With these limits GET
- * takes 25% less time without the sockets, and LPUSH 15%.
+ * A command runs through many short functions, and by default the compiler stops inlining long before their end. But a mix of commands is
+ * slow if its machine code exceeds the processor's caches. So long functions are not inlined, and the first round of a loop is not duplicated.
  */
-const INLINING_FLAGS = [
-  '--max-inlined-bytecode-size=1000',
-  '--max-inlined-bytecode-size-cumulative=6000',
+const COMPILER_FLAGS = [
+  '--max-inlined-bytecode-size=460',
+  '--max-inlined-bytecode-size-cumulative=3000',
+  '--no-turbo-loop-peeling',
 ];
 
 let isLean = false;
@@ -44,7 +47,7 @@ let lastLook: EventLoopUtilization | undefined;
 /** Saves memory until there is load. To be called before the program is loaded. */
 export function startLean(): void {
   isLean = true;
-  for (const flag of [...LEAN_FLAGS, ...INLINING_FLAGS]) setFlagsFromString(flag);
+  for (const flag of [...LEAN_FLAGS, ...COMPILER_FLAGS]) setFlagsFromString(flag);
 }
 
 /** Lets the engine use more memory for speed, for good. */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { withPlainFields } from '../lib/plain-fields.mjs';
+import { inFunctionScope } from '../bundle/function-scope.mjs';
+import { withPlainFields } from '../bundle/plain-fields.mjs';
 
 const resultOf = (code: string): unknown => new Function(`${code}; return result;`)();
 
@@ -29,6 +30,15 @@ test.each([
   const rewritten = withPlainFields(code);
   expect(rewritten).not.toContain('#');
   expect(resultOf(rewritten)).toEqual(resultOf(code));
+});
+
+test('a chunk in a function keeps its imports and exports', async () => {
+  const code = inFunctionScope(`import { join } from 'node:path/posix';
+    const path = join(first(), 'b'); // a comment
+    function first() { return 'a'; }
+    export { path as p, first };`);
+  const chunk = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+  expect([chunk.p, chunk.first()]).toEqual(['a/b', 'a']);
 });
 
 test('only fields that the constructor always assigns lose their declarations', () => {
