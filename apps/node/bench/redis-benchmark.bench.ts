@@ -43,6 +43,7 @@ const SCRIPT_SHA = '4e6d8fc8bb01276962cce5371fa795a7763657ae';
 const LOADS: readonly CommandLoad[] = [
   load('SET key:__rand_int__ xxx'),
   load('GET key:__rand_int__'),
+  load('INCR counter:__rand_int__'),
   load(`EVALSHA ${SCRIPT_SHA} 1 key:__rand_int__`, 'EVALSHA with a GET'),
   load(`MSET${' {tag}:__rand_int__ xxx'.repeat(10)}`, 'MSET of 10 keys'),
   load('LPUSH mylist xxx'),
@@ -163,10 +164,13 @@ async function warmUp(
   });
 }
 
-/** CPU time that a server has used and commands that it has executed, so far. */
-async function progress(server: ServerProcess): Promise<{ cpuUs: number; commands: number }> {
-  const stats = await server.text('INFO', 'stats');
-  const commands = Number(/^total_commands_processed:(\d+)/m.exec(stats)?.[1]);
+/** CPU time that a server has used so far, and its calls of one command. The commands that a script calls do not count. */
+async function progress(
+  server: ServerProcess,
+  name: string,
+): Promise<{ cpuUs: number; commands: number }> {
+  const stats = await server.text('INFO', 'commandstats');
+  const commands = Number(new RegExp(`^cmdstat_${name}:calls=(\\d+)`, 'im').exec(stats)?.[1] ?? 0);
   return { cpuUs: cpuMicroseconds(server.pid), commands };
 }
 
@@ -181,7 +185,7 @@ async function slice(
 ): Promise<number> {
   const { pipeline, names, ms } = options;
   const settleMs = Math.min(ms, SETTLE_MS);
-  const idle = await progress(server);
+  const idle = await progress(server, words[0]);
   const client: ChildProcess = spawn(
     'redis-benchmark',
     [
@@ -197,10 +201,10 @@ async function slice(
     while (before.commands - idle.commands < CONNECTIONS * pipeline) {
       if (client.exitCode !== null) throw new Error(`redis-benchmark ended: ${words.join(' ')}`);
       await delay(settleMs);
-      before = await progress(server);
+      before = await progress(server, words[0]);
     }
     await delay(ms);
-    const after = await progress(server);
+    const after = await progress(server, words[0]);
     return (after.cpuUs - before.cpuUs) / (after.commands - before.commands);
   } finally {
     client.kill('SIGKILL');
