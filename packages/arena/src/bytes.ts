@@ -52,6 +52,12 @@ export function writeWords(
   for (; from < end; from++, to++) target[to] = bytes[from];
 }
 
+/** Sets `bytes[start, end)` to zero. */
+export function clearBytes(bytes: Uint8Array, start: number, end: number): void {
+  if (end - start > BYTE_LOOP_MAX) bytes.fill(0, start, end);
+  else for (let i = start; i < end; i++) bytes[i] = 0;
+}
+
 /** Whether `stored[at...]` begins with the bytes of the range. */
 export function sameBytes(
   stored: Uint8Array,

@@ -1,5 +1,13 @@
 export { Arena, ArenaFullError, FREE_HEAD } from './arena.ts';
-export { compareBytes, copyBytes, sameBytes, viewOf, writeBytes, writeWords } from './bytes.ts';
+export {
+  clearBytes,
+  compareBytes,
+  copyBytes,
+  sameBytes,
+  viewOf,
+  writeBytes,
+  writeWords,
+} from './bytes.ts';
 export { integerLength, parseInteger, writeInteger } from './integers.ts';
 export { type HashKey, KeyProbe, PROBE_WORDS } from './key-probe.ts';
 export {

@@ -1,7 +1,8 @@
 // Hot path: integers of 64 bits and their decimal forms; bench in commands/bench/execute.bench.ts.
 
-/** Numbers of so many digits are exact. */
-const EXACT_DIGITS = 15;
+/** Digits are written in groups that fit into 32 bits. */
+const GROUP_DIGITS = 9;
+const GROUP_LIMIT = 1e9;
 const INT64_MAX = 9_223_372_036_854_775_807n;
 const INT64_MIN = -9_223_372_036_854_775_808n;
 
@@ -21,23 +22,28 @@ export function parseInteger(
   if (digits === 0) return null;
   if (bytes[at] === 0x30) return digits === 1 && !negative ? 0 : null;
   if (digits > 19) return null;
-  for (let j = at; j < end; j++) if (bytes[j] < 0x30 || bytes[j] > 0x39) return null;
-  if (digits <= EXACT_DIGITS) {
-    let value = 0;
-    for (; at < end; at++) value = value * 10 + (bytes[at] - 0x30);
-    return negative ? -value : value;
+  let value = 0;
+  for (; at < end; at++) {
+    const digit = bytes[at] - 0x30;
+    if (digit < 0 || digit > 9) return null;
+    value = value * 10 + digit;
   }
-  const wide = BigInt(textOf(bytes, at - (negative ? 1 : 0), end));
-  if (wide > INT64_MAX || wide < INT64_MIN) return null;
-  const value = Number(wide);
-  return Number.isSafeInteger(value) ? value : wide;
+  if (value > Number.MAX_SAFE_INTEGER) return parseBigInt(bytes, start, end);
+  return negative ? -value : value;
 }
 
-/** How many characters the decimal form of an integer has. */
+function parseBigInt(bytes: Uint8Array, start: number, end: number): bigint | null {
+  let text = '';
+  for (let i = start; i < end; i++) text += String.fromCharCode(bytes[i]);
+  const value = BigInt(text);
+  return value > INT64_MAX || value < INT64_MIN ? null : value;
+}
+
+/** How many characters the decimal form of an integer has. A number must be a safe integer. */
 export function integerLength(value: number | bigint): number {
-  if (value < 0 || value >= 1e9) return String(value).length;
+  if (typeof value !== 'number' || value < 0) return String(value).length;
   let length = 1;
-  for (let rest = Number(value); rest >= 10; rest = (rest / 10) | 0) length++;
+  for (let limit = 10; value >= limit; limit *= 10) length++;
   return length;
 }
 
@@ -48,21 +54,24 @@ export function writeInteger(
   length: number,
   value: number | bigint,
 ): void {
-  if (value < 0 || value >= 1e9) {
+  const end = start + length;
+  if (typeof value !== 'number' || value < 0) {
     const text = String(value);
     for (let i = 0; i < length; i++) bytes[start + i] = text.charCodeAt(i);
-    return;
+  } else if (length <= GROUP_DIGITS) writeDigits(bytes, start, end, value);
+  else {
+    const high = Math.floor(value / GROUP_LIMIT);
+    writeDigits(bytes, start, end - GROUP_DIGITS, high);
+    writeDigits(bytes, end - GROUP_DIGITS, end, value - high * GROUP_LIMIT);
   }
-  let rest = Number(value);
-  for (let at = start + length - 1; at >= start; at--) {
+}
+
+/** Fills `bytes[start, end)` with the digits of a number below {@link GROUP_LIMIT}, with leading zeros. */
+function writeDigits(bytes: Uint8Array, start: number, end: number, value: number): void {
+  let rest = value | 0;
+  for (let at = end - 1; at >= start; at--) {
     const tenth = (rest / 10) | 0;
     bytes[at] = 0x30 + rest - 10 * tenth;
     rest = tenth;
   }
-}
-
-function textOf(bytes: Uint8Array, start: number, end: number): string {
-  let text = '';
-  for (let i = start; i < end; i++) text += String.fromCharCode(bytes[i]);
-  return text;
 }

@@ -1,7 +1,6 @@
 // Hot path: the operations of one database, on top of its store; bench in bench/keyspace.bench.ts.
 
-import type { KeyProbe } from '@slotmesh/arena';
-import { copyBytes } from '@slotmesh/arena';
+import { clearBytes, copyBytes, type KeyProbe } from '@slotmesh/arena';
 import { nextFieldExpiry, shareTrees, type ValueCell } from '@slotmesh/collections';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { AccessClock } from './entries/access-clock.ts';
@@ -579,7 +578,7 @@ export class MemoryDatabase implements Database {
     this.#show(ref);
     // A new buffer of a large value contains zeros already, possibly half a gigabyte of them.
     if (!this.#store.entries.isLarge(ref)) {
-      this.foundBytes.fill(0, this.foundStart + kept, this.foundEnd);
+      clearBytes(this.foundBytes, this.foundStart + kept, this.foundEnd);
     }
   }
 

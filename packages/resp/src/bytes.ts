@@ -41,7 +41,15 @@ export function writeBytes(
   end: number,
 ): number {
   if (end - start <= LOOP_BYTES_MAX) {
-    for (let i = start; i < end; i++) bytes[at++] = from[i];
+    let i = start;
+    // V8 checks both arrays again in every round of a loop.
+    for (; i + 4 <= end; i += 4, at += 4) {
+      bytes[at] = from[i];
+      bytes[at + 1] = from[i + 1];
+      bytes[at + 2] = from[i + 2];
+      bytes[at + 3] = from[i + 3];
+    }
+    for (; i < end; i++) bytes[at++] = from[i];
     return at;
   }
   bytes.set(start === 0 && end === from.length ? from : from.subarray(start, end), at);

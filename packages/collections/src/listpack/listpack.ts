@@ -88,7 +88,7 @@ export class Listpack {
   /** Encodes the text `bytes[start, end)` as an element. */
   encode(bytes: Uint8Array, start: number, end: number): void {
     const length = end - start;
-    if (length <= DIGITS_MAX) {
+    if (length > 0 && length <= DIGITS_MAX && bytes[start] <= DIGIT_MAX) {
       const integer = parseInteger(bytes, start, end);
       if (integer !== null) {
         this.encodeInteger(integer);
@@ -208,6 +208,9 @@ export class Listpack {
 
 /** The offset behind the element at `at`. */
 export function nextElement(bytes: Uint8Array, at: number): number {
+  const first = bytes[at];
+  // Most elements are short strings.
+  if ((first & 0xc0) === 0x80) return at + (first & 0x3f) + 2;
   const length = elementLength(bytes, at);
   return at + length + backLengthBytes(length);
 }
@@ -261,11 +264,10 @@ export function writeListpackHeader(
   bytes[start + COUNT_AT + 1] = stored >> 8;
 }
 
-/** Length of an element without the length behind it. */
+/** Length of an element that is not a short string, without the length behind it. */
 function elementLength(bytes: Uint8Array, at: number): number {
   const first = bytes[at];
   if (first < 0x80) return 1;
-  if (first < 0xc0) return 1 + (first & 0x3f);
   if (first < 0xe0) return 2;
   if (first < STRING_32) return 2 + (((first & 0x0f) << 8) | bytes[at + 1]);
   if (first === STRING_32) return 5 + readUint32(bytes, at + 1);

@@ -229,13 +229,16 @@ export class Tree {
 
   /** Number of elements in the leaves before the current one. */
   countBefore(): number {
-    const blocks = this.#blocks;
     let count = 0;
+    let total = this.count;
     for (let level = 0; level < this.depth; level++) {
       const branch = this.#branches[level];
-      const words = blocks.words(branch);
-      let at = blocks.first(branch) + HEADER_WORDS + COUNT_WORD;
-      for (let i = this.#places[level]; i > 0; i--, at += this.#cellWords) count += words[at];
+      const place = this.#places[level];
+      const used = this.#blocks.countOf(branch);
+      // Counts from the nearer end.
+      if (2 * place <= used) count += this.#countBelow(branch, 0, place);
+      else count += total - this.#countBelow(branch, place, used);
+      total = this.#countBelow(branch, place, place + 1);
     }
     return count;
   }
@@ -364,7 +367,7 @@ export class Tree {
       else this.#writeChild(branch, place + 1, child, countBelow);
       this.#keyOf(right);
       child = right;
-      countBelow = this.#countBelow(right);
+      countBelow = this.#countBelow(right, 0, this.#blocks.countOf(right));
     }
     this.#addRoot(child, countBelow);
   }
@@ -538,11 +541,12 @@ export class Tree {
     for (let i = 0; i < this.key.length; i++) this.key[i] = words[at + i];
   }
 
-  #countBelow(branch: number): number {
+  /** Number of elements below the children from `from` up to `to`. */
+  #countBelow(branch: number, from: number, to: number): number {
     const words = this.#blocks.words(branch);
-    const end = this.#cell(branch, this.#blocks.countOf(branch));
+    const end = this.#cell(branch, to);
     let count = 0;
-    for (let at = this.#cell(branch, 0); at < end; at += this.#cellWords) {
+    for (let at = this.#cell(branch, from); at < end; at += this.#cellWords) {
       count += words[at + COUNT_WORD];
     }
     return count;

@@ -1,5 +1,6 @@
 // A command that is put together from parts, in memory that is used again.
 
+import { writeBytes } from '@slotmesh/arena';
 import { type Arguments, writeLatin1 } from '@slotmesh/resp';
 
 const FIRST_BYTES = 256;
@@ -45,7 +46,7 @@ export class CommandBuffer implements Arguments {
 
   bytes(bytes: Uint8Array, start: number, end: number): this {
     const at = this.#add(end - start);
-    this.buffer.set(bytes.subarray(start, end), at);
+    writeBytes(this.buffer, at, bytes, start, end);
     return this;
   }
 

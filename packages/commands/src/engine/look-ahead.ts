@@ -3,12 +3,15 @@
 // A look-up in a large database waits for memory longer than it computes. So the memory of the keys of a whole batch is fetched
 // together, before the first command runs.
 
-import { FoundKeys, findKeys } from '@slotmesh/command-table';
+import { CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { isSameArgument } from '../bytes/bytes.ts';
 import type { Session } from '../sessions/session.ts';
 import type { CommandBatch, PendingCommand } from './batch.ts';
 import type { ServerState } from './server-state.ts';
+
+/** A script with more keys mostly names the same ones in each call, and uses only some of them. */
+const SCRIPT_KEYS_MAX = 4;
 
 export class LookAhead {
   readonly #server: ServerState;
@@ -50,7 +53,8 @@ export class LookAhead {
         const first = keys.positions[0];
         const slot = isCluster ? keySlotOfRange(buffer, starts[first], ends[first]) : 0;
         if (keys.count === 1) pending.slot = slot;
-        if (!fetches) continue;
+        const isScript = (command.flags & CommandFlag.script) !== 0;
+        if (!fetches || (isScript && keys.count > SCRIPT_KEYS_MAX)) continue;
         for (let key = 0; key < keys.count; key++) {
           const at = keys.positions[key];
           database.expect(slot, buffer, starts[at], ends[at]);

@@ -15,7 +15,6 @@ import {
   type LuaValue,
 } from '@slotmesh/lua';
 import type { Arguments } from '@slotmesh/resp';
-import { latin1Of } from '../bytes/bytes.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
 import type { CommandContext } from '../engine/context.ts';
 import type { PausedScript } from '../engine/script-host.ts';
@@ -23,6 +22,7 @@ import type { ServerState } from '../engine/server-state.ts';
 import { ScriptCalls } from './script-calls.ts';
 import { ScriptEnd, ScriptPause, ScriptRedirection } from './script-ends.ts';
 import { errorMessage, failureText } from './script-errors.ts';
+import { TextCache } from './text-cache.ts';
 import { answerError, isCounted, ValueReplies } from './value-replies.ts';
 
 /** How long a part may take before others have their turn. */
@@ -59,10 +59,18 @@ export interface ScriptTask {
   readonly isReadOnly: boolean;
 }
 
+const texts = new TextCache();
+
 /** The arguments from `from` to before `to` as a Lua table. */
-export function tableOfArguments(args: Arguments, from: number, to: number): LuaTable {
-  const items: LuaValue[] = [];
-  for (let i = from; i < to; i++) items.push(latin1Of(args, i));
+export function tableOfArguments(
+  { buffer, starts, ends }: Arguments,
+  from: number,
+  to: number,
+): LuaTable {
+  if (from === to) return new LuaTable();
+  // Many scripts have one key. The first `push` to an array would allocate room for 17.
+  const items: LuaValue[] = [texts.textOf(buffer, starts[from], ends[from])];
+  for (let i = from + 1; i < to; i++) items.push(texts.textOf(buffer, starts[i], ends[i]));
   return new LuaTable(items);
 }
 

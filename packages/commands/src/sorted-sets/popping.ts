@@ -49,7 +49,7 @@ function pop(
   writeMembers(reply, sets, isReverse ? size - 1 : 0, count, options);
   const first = isReverse ? size - count : 0;
   sets.removeRange(first, first + count);
-  membersRemoved(context, args, i, `zpop${end}`);
+  membersRemoved(context, args, i, isReverse ? 'zpopmax' : 'zpopmin');
 }
 
 /** BZPOPMIN and BZPOPMAX. */

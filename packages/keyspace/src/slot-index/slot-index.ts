@@ -116,6 +116,7 @@ export class SlotIndex {
     for (let at = cell; at < end; at += 2) {
       const ref = words[at + 1];
       if (words[at] === hash || ref === 0) return ref;
+      if (words[at] >>> 0 > hash >>> 0) return 0;
     }
     return 0;
   }

@@ -98,7 +98,7 @@ export class Decoder {
       case 0xcc:
       case 0xcd:
       case 0xce:
-        return this.#readInteger(2 ** (code - 0xcc), false);
+        return this.#readInteger(1 << (code - 0xcc), false);
       // C takes unsigned integers of 64 bits for signed ones.
       case 0xcf:
         return this.#readInteger(8, true);
@@ -106,11 +106,11 @@ export class Decoder {
       case 0xd1:
       case 0xd2:
       case 0xd3:
-        return this.#readInteger(2 ** (code - 0xd0), true);
+        return this.#readInteger(1 << (code - 0xd0), true);
       case 0xd9:
       case 0xda:
       case 0xdb: {
-        const size = 2 ** (code - 0xd9);
+        const size = 1 << (code - 0xd9);
         return this.#readString(size, this.#lengthOf(size));
       }
       case 0xdc:
