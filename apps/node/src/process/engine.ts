@@ -28,6 +28,8 @@ const FULL_SPEED_FLAGS = [
   '--no-parallel-scavenge',
   '--no-parallel-compaction',
   '--no-parallel-pointer-update',
+  // The heap is small, and buffers count towards its limit. By default every 8 MB of short-lived buffers would cause a full collection.
+  '--heap-growing-percent=300',
 ];
 
 /**

@@ -1,6 +1,7 @@
 // Lists in an RDB file: nodes, each with a listpack. They are divided as Redis would divide a list to which the elements were appended one by
 // one, so that payloads of DUMP are equal.
 
+import { writeBytes } from '@slotmesh/arena';
 import {
   type CollectionLimits,
   type Collections,
@@ -106,7 +107,7 @@ export class ListParts {
       larger.set(this.#node.subarray(0, this.#length));
       this.#node = larger;
     }
-    this.#node.set(encodedBytes.subarray(encodedStart, encodedEnd), this.#length);
+    writeBytes(this.#node, this.#length, encodedBytes, encodedStart, encodedEnd);
     this.#length = end;
   }
 
