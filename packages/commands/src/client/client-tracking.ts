@@ -189,9 +189,9 @@ function flagsOf({ options, caching, redirectBroken }: TrackingState): string[] 
     ['on', true],
     ['bcast', options.broadcast],
     ['optin', options.optIn],
-    ['caching-yes', caching === 'yes'],
+    ['caching-yes', options.optIn && caching === 'yes'],
     ['optout', options.optOut],
-    ['caching-no', caching === 'no'],
+    ['caching-no', options.optOut && caching === 'no'],
     ['noloop', options.noLoop],
     ['broken_redirect', redirectBroken],
   ];
