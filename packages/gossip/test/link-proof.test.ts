@@ -1,7 +1,7 @@
 // Which messages are believed. a, b and c are members of one cluster. A stranger can reach their
 // ports, also from their hosts.
 
-import type { BusMessage } from '@slotmesh/cluster-bus';
+import { type BusMessage, NodeFlag } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { NO_LINK, NO_NODE } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
@@ -243,6 +243,25 @@ describe('a member that cannot prove its links, such as redis-server', () => {
     expect(bench.topology.inboundLink(node)).toBe(inbound);
     expect(bench.topology.find(id('x'))).toBe(NO_NODE);
   });
+});
+
+it('a wrong proof is answered without another demand, so that the exchange ends', () => {
+  const { wires, a } = cluster();
+  const demandsAfter = (kind: 'ping' | 'pong', echo: number): boolean[] => {
+    const tokens = { pingSentS: 7, port: 0, pongReceivedS: echo, altPort: 0 };
+    const proof = entry('b', { ...tokens, flags: NodeFlag.noAddress, host: '', busPort: 1 });
+    return wires
+      .stranger(a, HOSTS.b)
+      .say(ping(kind, 'b', {}, { gossip: [proof] }))
+      .flatMap((effect) =>
+        effect.kind === 'send' && effect.message.kind === 'pong' ? effect.message.gossip : [],
+      )
+      .filter(({ node }) => node === id('a'))
+      .map(({ busPort }) => busPort === 1);
+  };
+  expect(demandsAfter('pong', 0)).toEqual([true]);
+  expect(demandsAfter('ping', 8)).toEqual([true]);
+  expect(demandsAfter('pong', 8)).toEqual([false]);
 });
 
 describe('epochs of members', () => {

@@ -133,8 +133,13 @@ export function claimLink(
     return true;
   }
   if (topology.outboundLink(sender) === NO_LINK) context.reconnectNow.add(sender);
-  // The question may come from a stranger, but only the member can read the answer.
-  else if (proof.isDemanded) sendProof(context, sender, proof.token, true);
+  else if (proof.isDemanded) {
+    // A PONG with a wrong token answers a demand that has reached the wrong node, for example after two nodes have swapped their
+    // addresses. Another demand would get the same answer, without end.
+    const isWrongAnswer = message.kind === 'pong' && proof.echo !== 0;
+    // The demand may come from a stranger, but only the member can read the answer.
+    sendProof(context, sender, proof.token, !isWrongAnswer);
+  }
   return false;
 }
 
