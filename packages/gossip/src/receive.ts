@@ -345,8 +345,7 @@ function notePause(
   speaker: NodeIndex,
   { messageFlags, offset }: BusHeader,
 ): void {
-  const { topology, links, news, pauseQuestion: question } = context;
-  links.notePong(link);
+  const { topology, news, pauseQuestion: question } = context;
   if (question === null) return;
   if (question.link === link && question.earlierAnswers > 0) {
     question.earlierAnswers--;
@@ -372,9 +371,8 @@ function noteAnswer(
   const { topology, links, options, nowMs } = context;
   topology.setPongReceived(node, nowMs);
   topology.setPingSent(node, 0);
-  const sentMs = links.pingSentMs(link);
+  const sentMs = links.notePong(link);
   if (sentMs !== 0) {
-    links.setPingSent(link, 0);
     if (countsForLease(context, header)) topology.setPingAnswered(node, sentMs);
     if (options.lease) noteVoteAgainstUs(context, node, header, sentMs);
   }

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { GossipEffect } from '../src/index.ts';
 import { VoteWatch } from '../src/lease/votes-against-us.ts';
 import { Bench, header, id, OPTIONS, ping, START_MS } from './support.ts';
+import { addressOf } from './wires.ts';
 
 const VALIDITY_MS = 2 * OPTIONS.nodeTimeoutMs;
 
@@ -16,6 +17,33 @@ function answerFlags(effects: readonly GossipEffect[]): number {
   }
   throw new Error('no answer');
 }
+
+it('the late answer to an earlier PING does not extend the lease by a later one', () => {
+  const bench = new Bench();
+  const { topology } = bench;
+  topology.assignSlots(SlotSet.of(1), topology.self);
+  const address = addressOf('10.0.0.97');
+  bench.gossip.meet(bench.nowMs, address);
+  const connect = bench.run(100).find(({ kind }) => kind === 'connect');
+  if (connect?.kind !== 'connect') throw new Error('no link is opened');
+  const { link } = connect;
+  const runUntilSent = (kind: 'meet' | 'ping'): number => {
+    const isSent = (effect: GossipEffect) => effect.kind === 'send' && effect.message.kind === kind;
+    for (let i = 0; i < 100; i++) if (bench.run(100).some(isSent)) return bench.nowMs;
+    throw new Error(`no ${kind} is sent`);
+  };
+  const answer = (): number => {
+    bench.message(link, ping('pong', 'a', { slots: SlotSet.of(2), configEpoch: 1 }));
+    return topology.pingAnsweredMs(topology.find(id('a')));
+  };
+  bench.input({ kind: 'linkUp', link, remoteHost: address.host, localHost: '10.0.0.99' });
+  const firstMeetMs = bench.nowMs;
+  runUntilSent('meet');
+  expect(answer()).toBe(firstMeetMs);
+  const pingMs = runUntilSent('ping');
+  expect(answer()).toBe(firstMeetMs);
+  expect(answer()).toBe(pingMs);
+});
 
 describe('an answer to a primary that this node has voted against', () => {
   const MARKS = MessageFlag.uncounted | MessageFlag.votedAgainst;

@@ -19,6 +19,8 @@ export class LinkTable {
   #createdMs = new Float64Array(8);
   #pingSentMs = new Float64Array(8);
   #unanswered = new Uint32Array(8);
+  /** PONGs that will arrive before the answer to the PING of {@link pingSentMs}. */
+  #earlierAnswers = new Uint32Array(8);
   readonly #remoteHost: string[] = [];
   readonly #localHost: string[] = [];
 
@@ -57,6 +59,7 @@ export class LinkTable {
     this.#createdMs[row] = nowMs;
     this.#pingSentMs[row] = 0;
     this.#unanswered[row] = 0;
+    this.#earlierAnswers[row] = 0;
     this.#remoteHost[row] = '';
     this.#localHost[row] = '';
   }
@@ -103,17 +106,16 @@ export class LinkTable {
     return this.#createdMs[this.#row(link)];
   }
 
-  /**
-   * When the oldest unanswered PING was sent on this link; 0 = no PING is unanswered.
-   * A peer answers on the link of the PING, in order. So the next PONG on this link answers this
-   * PING.
-   */
+  /** When the timed PING of this link was sent; 0 = it has been answered. One PING at a time is timed. */
   pingSentMs(link: LinkId): number {
     return this.#pingSentMs[this.#row(link)];
   }
 
+  /** Times the next PING. Call it before {@link notePing}. */
   setPingSent(link: LinkId, timeMs: number): void {
-    this.#pingSentMs[this.#row(link)] = timeMs;
+    const row = this.#row(link);
+    this.#pingSentMs[row] = timeMs;
+    this.#earlierAnswers[row] = this.#unanswered[row];
   }
 
   /** How many PINGs the peer has not answered on this link. */
@@ -125,9 +127,17 @@ export class LinkTable {
     this.#unanswered[this.#row(link)]++;
   }
 
-  notePong(link: LinkId): void {
+  /** Counts an answer. A peer answers in order. Returns when the answered PING was sent, or 0 if that PING was not timed. */
+  notePong(link: LinkId): number {
     const row = this.#row(link);
     if (this.#unanswered[row] > 0) this.#unanswered[row]--;
+    if (this.#earlierAnswers[row] > 0) {
+      this.#earlierAnswers[row]--;
+      return 0;
+    }
+    const sentMs = this.#pingSentMs[row];
+    this.#pingSentMs[row] = 0;
+    return sentMs;
   }
 
   #row(link: LinkId): number {
@@ -145,5 +155,6 @@ export class LinkTable {
     this.#createdMs = grown(new Float64Array(rows), this.#createdMs);
     this.#pingSentMs = grown(new Float64Array(rows), this.#pingSentMs);
     this.#unanswered = grown(new Uint32Array(rows), this.#unanswered);
+    this.#earlierAnswers = grown(new Uint32Array(rows), this.#earlierAnswers);
   }
 }

@@ -35,12 +35,12 @@ export function sendPing(
   if (!links.isUp(link)) return;
   const receiver = links.nodeOf(link);
   if (kind !== 'pong' && receiver !== NO_NODE) {
-    links.notePing(link);
     topology.setPingSent(receiver, nowMs);
     // The answer to a PING of a replica does not extend a lease: voters do not wait for a replica's
     // lease to expire.
     const isForLease = !context.savedClaim.isReplicaToOthers;
     if (isForLease && links.pingSentMs(link) === 0) links.setPingSent(link, nowMs);
+    links.notePing(link);
   }
   const gossip = gossipSection(context, receiver);
   for (const entry of more) gossip.push(entry);
