@@ -196,15 +196,19 @@ async function slice(
     { stdio: ['ignore', 'ignore', 'inherit'] },
   );
   const closed = once(client, 'close');
+  const progressAfter = async (waitMs: number): ReturnType<typeof progress> => {
+    if (client.exitCode !== null) throw new Error(`redis-benchmark ended: ${words.join(' ')}`);
+    await delay(waitMs);
+    return progress(server, words[0]);
+  };
   try {
     let before = idle;
     while (before.commands - idle.commands < CONNECTIONS * pipeline) {
-      if (client.exitCode !== null) throw new Error(`redis-benchmark ended: ${words.join(' ')}`);
-      await delay(settleMs);
-      before = await progress(server, words[0]);
+      before = await progressAfter(settleMs);
     }
-    await delay(ms);
-    const after = await progress(server, words[0]);
+    let after = before;
+    // With long replies, a server may execute no command for a whole slice.
+    while (after.commands === before.commands) after = await progressAfter(ms);
     return (after.cpuUs - before.cpuUs) / (after.commands - before.commands);
   } finally {
     client.kill('SIGKILL');
