@@ -1,7 +1,7 @@
 // Commands that change collections of all types.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Reply, RespConnection } from '../interop/support/resp-connection.ts';
+import { RespConnection } from '../interop/support/resp-connection.ts';
 import type { ServerProcess } from '../interop/support/server-process.ts';
 import { LOAD_PAUSE_MS } from './plain-servers.ts';
 
@@ -13,6 +13,7 @@ export class CollectionLoad {
   #stopping = false;
   #writes = 0;
   #seed = 1;
+  readonly #keys = new Set<string>();
   readonly #running: Promise<void>;
 
   private constructor(connection: RespConnection) {
@@ -35,8 +36,8 @@ export class CollectionLoad {
   async stop(): Promise<void> {
     this.#stopping = true;
     await this.#running;
-    const keys = (await this.#connection.call('KEYS', 'load:*')) as Reply[];
-    await this.#connection.callAll(keys.map((key) => ['PERSIST', String(key)]));
+    // KEYS would leave out keys that have just expired. They count in a digest until a command such as PERSIST deletes them.
+    await this.#connection.callAll([...this.#keys].map((key) => ['PERSIST', key]));
     this.#connection.close();
   }
 
@@ -47,7 +48,11 @@ export class CollectionLoad {
 
   async #run(): Promise<void> {
     while (!this.#stopping) {
-      const replies = await this.#connection.callAll(this.#commands());
+      const commands = this.#commands();
+      for (const word of commands.flat().map(String)) {
+        if (word.startsWith('load:')) this.#keys.add(word);
+      }
+      const replies = await this.#connection.callAll(commands);
       for (const reply of replies) {
         if (reply instanceof Error && reply.message !== 'ERR no such key') throw reply;
       }
