@@ -9,11 +9,13 @@ import { eventually } from '../../node/test/interop/support/wait.ts';
 import { Subscriptions } from '../src/pubsub/subscriptions.ts';
 
 const CHANNEL = 'a';
+const BUS_DELAY_MS = 30;
 
 /** A node with one subscriber. It publishes a message when a subscription begins, and before one ends. */
 class FakeNode {
   readonly asked: string[] = [];
-  readonly #server: Server = createServer((socket) => this.#serve(socket));
+  onSubscribed = (): void => undefined;
+  readonly #server: Server = createServer({ noDelay: true }, (socket) => this.#serve(socket));
   #socket: Socket | null = null;
 
   async start(): Promise<this> {
@@ -42,7 +44,9 @@ class FakeNode {
         this.asked.push(name);
         if (name === 'sunsubscribe') this.send('tick');
         socket.write(`*3\r\n$${name.length}\r\n${name}\r\n$1\r\n${CHANNEL}\r\n:1\r\n`);
-        if (name === 'ssubscribe') this.send('tick');
+        if (name !== 'ssubscribe') continue;
+        this.send('tick');
+        this.onSubscribed();
       }
     });
   }
@@ -66,7 +70,7 @@ afterEach(() => {
 });
 
 it('begins on the new node before it ends on the old one', async () => {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] });
   const [first, second] = await Promise.all([new FakeNode().start(), new FakeNode().start()]);
   const table = new SlotTable();
   const setOwner = ({ address }: FakeNode) =>
@@ -93,11 +97,13 @@ it('begins on the new node before it ends on the old one', async () => {
 
   // The first node is a replica now, and has failed for a moment: the table does not contain it.
   setOwner(second);
+  // This message was published before the new subscription, and is still on its way to the first node.
+  second.onSubscribed = () => void setTimeout(() => first.send('in flight'), BUS_DELAY_MS);
   vi.advanceTimersToNextTimer();
   await eventually('the subscription has moved', () => {
     expect(first.asked).toEqual(['ssubscribe', 'sunsubscribe']);
   });
   second.send('last');
   await eventually('the last message is heard', () => expect(heard.at(-1)).toBe('last'));
-  expect(heard).toEqual(['tick', 'tick', 'last']);
+  expect(heard.sort()).toEqual(['in flight', 'last', 'tick', 'tick']);
 });

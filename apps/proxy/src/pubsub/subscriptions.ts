@@ -16,6 +16,8 @@ import { SubscriptionLink, type SubscriptionListener } from './subscription-link
 
 const CHECK_INTERVAL_MS = 5_000;
 const RETRY_DELAY_MS = 100;
+/** How long a subscription that moves stays on the old node too. Earlier messages may still be on their way there, over the cluster bus. */
+const OVERLAP_MS = 100;
 /** Errors that pass when the cluster has recovered. */
 const TEMPORARY = /^(LOST|MOVED|CLUSTERDOWN|LOADING|MASTERDOWN|TRYAGAIN) /;
 
@@ -150,22 +152,27 @@ export class Subscriptions {
       [...link.subscriptions].filter(([key]) => !wanted.has(key)),
     );
     const isMove = surplus.flat().some(([key]) => this.#wanted.has(key));
-    if (isMove) this.#repeated ??= new RepeatedMessages();
+    if (isMove) {
+      clearTimeout(this.#moveEnd);
+      this.#moveEnd = undefined;
+      this.#repeated ??= new RepeatedMessages();
+    }
     const begun = await Promise.all(
       plan.flatMap(([link, wanted]) =>
         [...wanted].map(([key, one]) => (link.subscriptions.has(key) ? null : link.subscribe(one))),
       ),
     );
     if (begun.some((error) => error !== null)) return begun;
-    if (isMove) {
-      clearTimeout(this.#moveEnd);
-      this.#moveEnd = setTimeout(() => {
+    if (isMove) await delay(OVERLAP_MS);
+    const ended = await Promise.all(
+      plan.flatMap(([link], i) => surplus[i].map(([, one]) => link.unsubscribe(one))),
+    );
+    if (this.#repeated !== null && !this.#isClosed) {
+      this.#moveEnd ??= setTimeout(() => {
         this.#repeated = null;
       }, REPEATED_WITHIN_MS);
     }
-    return Promise.all(
-      plan.flatMap(([link], i) => surplus[i].map(([, one]) => link.unsubscribe(one))),
-    );
+    return ended;
   }
 
   /** Which connection should have which subscriptions. Null if the node for one of them is not known. */
