@@ -1,11 +1,11 @@
-// A plugin for rolldown that rewrites the classes of our packages, so that V8 compiles them to less machine code. Commands take a tenth less time.
+// A plugin for rolldown that rewrites the classes of our packages, so that V8 compiles them to less machine code. Commands take about 6 % less time.
 //
 // - Private members (`#name`) become properties. V8 checks the class of the receiver at each call of a private method, and the longer bytecode
 //   uses up its budget for inlining. TypeScript has checked the privacy already.
 // - A field that the constructor assigns loses its declaration. The declaration stores `undefined` first. After that V8 cannot rely on the type of
 //   the field, and checks it at each use.
 //
-// Only programs are rewritten. The published modules keep their private members.
+// Only bundles are rewritten: the programs and `slotmesh/testing`. The modules of the packages keep their private members.
 
 import { fileURLToPath } from 'node:url';
 import { parseAst } from 'rolldown/parseAst';

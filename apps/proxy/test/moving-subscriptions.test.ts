@@ -105,5 +105,5 @@ it('begins on the new node before it ends on the old one', async () => {
   });
   second.send('last');
   await eventually('the last message is heard', () => expect(heard.at(-1)).toBe('last'));
-  expect(heard.sort()).toEqual(['in flight', 'last', 'tick', 'tick']);
+  expect(heard).toEqual(['tick', 'tick', 'in flight', 'last']);
 });

@@ -47,7 +47,7 @@ export function integerLength(value: number | bigint): number {
   return length;
 }
 
-/** Writes the decimal form of an integer, which has `length` characters. */
+/** Writes the decimal form of an integer, which has `length` characters. A non-negative `number` with fewer digits gets leading zeros. */
 export function writeInteger(
   bytes: Uint8Array,
   start: number,

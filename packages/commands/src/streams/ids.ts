@@ -2,7 +2,7 @@
 
 import type { Int64, StreamId } from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';
-import { latin1 } from '../bytes/bytes.ts';
+import { integerLength, latin1, writeInteger } from '../bytes/bytes.ts';
 import type { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { CommandContext } from '../engine/context.ts';
 import type { ElementWriter } from './open-array.ts';
@@ -18,8 +18,6 @@ const EXACT_DIGITS = 15;
 /** Redis reads no longer ids. */
 const TEXT_BYTES_MAX = 127;
 const UINT64_MAX = 2n ** 64n - 1n;
-const BILLION = 1e9;
-const BILLION_DIGITS = 9;
 const LAST_DIGITS = 4;
 const LAST_DIGITS_LIMIT = 10_000;
 
@@ -198,7 +196,8 @@ function writeId(id: StreamId): number {
   const start = typeof ms === 'number' ? Math.floor(ms / LAST_DIGITS_LIMIT) : -1;
   // Ids in a row mostly differ in the last digits only.
   if (start > 0 && start === writtenMs) {
-    writeDigits(writtenEnd - LAST_DIGITS, Number(ms) - start * LAST_DIGITS_LIMIT, LAST_DIGITS);
+    const last = Number(ms) - start * LAST_DIGITS_LIMIT;
+    writeInteger(TEXT, writtenEnd - LAST_DIGITS, LAST_DIGITS, last);
   } else writtenEnd = writeUnsigned(0, ms);
   writtenMs = start;
   TEXT[writtenEnd] = DASH;
@@ -206,32 +205,7 @@ function writeId(id: StreamId): number {
 }
 
 function writeUnsigned(at: number, value: Int64): number {
-  if (value < 10) {
-    TEXT[at] = ZERO + Number(value);
-    return at + 1;
-  }
-  if (typeof value === 'bigint') {
-    const text = String(value);
-    for (let i = 0; i < text.length; i++) TEXT[at + i] = text.charCodeAt(i);
-    return at + text.length;
-  }
-  if (value < BILLION) {
-    let digits = 2;
-    for (let limit = 100; value >= limit; limit *= 10) digits++;
-    return writeDigits(at, value, digits);
-  }
-  const billions = Math.floor(value / BILLION);
-  const rest = writeUnsigned(at, billions);
-  return writeDigits(rest, value - billions * BILLION, BILLION_DIGITS);
-}
-
-/** Writes a number below a billion with so many digits. */
-function writeDigits(at: number, value: number, digits: number): number {
-  let rest = value | 0;
-  for (let i = at + digits - 1; i >= at; i--) {
-    const tenth = (rest / 10) | 0;
-    TEXT[i] = ZERO + rest - 10 * tenth;
-    rest = tenth;
-  }
-  return at + digits;
+  const length = integerLength(value);
+  writeInteger(TEXT, at, length, value);
+  return at + length;
 }
