@@ -1,14 +1,12 @@
 // Hot path: runs per value. Copies and compares bytes; bench in keyspace/bench/keyspace.bench.ts.
+//
+// V8 checks each array again in every round of a loop, and each sum for overflow. That costs more than the bytes do. So these loops take
+// several bytes per round, and `| 0` tells the compiler that a sum has 32 bits.
 
 /** Up to this many bytes a loop over bytes copies faster than a call does. */
-const BYTE_LOOP_MAX = 48;
+const BYTE_LOOP_MAX = 32;
 /** Up to this many bytes a loop over words copies faster than a call does. */
 const WORD_LOOP_MAX = 160;
-
-/** A view of the same memory, to read and write unaligned words. */
-export function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-}
 
 /** Returns a copy of the range. Does not use `slice`, which shares the memory if `bytes` is a Node.js Buffer. */
 export function copyBytes(bytes: Uint8Array, start: number, end: number): Uint8Array {
@@ -25,8 +23,23 @@ export function writeBytes(
   start: number,
   end: number,
 ): void {
-  if (end - start > BYTE_LOOP_MAX) target.set(bytes.subarray(start, end), at);
-  else for (let i = start, to = at; i < end; i++, to++) target[to] = bytes[i];
+  if (end - start > BYTE_LOOP_MAX) {
+    target.set(bytes.subarray(start, end), at);
+    return;
+  }
+  let from = start | 0;
+  let to = at | 0;
+  for (; ((from + 4) | 0) <= end; from = (from + 4) | 0, to = (to + 4) | 0) {
+    target[to] = bytes[from];
+    target[(to + 1) | 0] = bytes[(from + 1) | 0];
+    target[(to + 2) | 0] = bytes[(from + 2) | 0];
+    target[(to + 3) | 0] = bytes[(from + 3) | 0];
+  }
+  if (from >= end) return;
+  target[to] = bytes[from];
+  if (from + 1 === end) return;
+  target[to + 1] = bytes[from + 1];
+  if (from + 2 < end) target[to + 2] = bytes[from + 2];
 }
 
 /** Like {@link writeBytes}, but faster for most values, because the caller provides views of both buffers. */
@@ -39,22 +52,23 @@ export function writeWords(
   start: number,
   end: number,
 ): void {
-  if (end - start > WORD_LOOP_MAX) {
+  const length = end - start;
+  if (length < 4 || length > WORD_LOOP_MAX) {
     writeBytes(target, at, bytes, start, end);
     return;
   }
-  let from = start;
-  let to = at;
-  for (; from + 8 <= end; from += 8, to += 8) {
-    targetView.setInt32(to, view.getInt32(from, true), true);
-    targetView.setInt32(to + 4, view.getInt32(from + 4, true), true);
+  // The last word may overlap the one before it.
+  const last = end - 4;
+  const distance = at - start;
+  targetView.setInt32(last + distance, view.getInt32(last, true), true);
+  for (let from = start | 0; from < last; from = (from + 4) | 0) {
+    targetView.setInt32((from + distance) | 0, view.getInt32(from, true), true);
   }
-  for (; from < end; from++, to++) target[to] = bytes[from];
 }
 
 /** Sets `bytes[start, end)` to zero. */
 export function clearBytes(bytes: Uint8Array, start: number, end: number): void {
-  if (end - start > BYTE_LOOP_MAX) bytes.fill(0, start, end);
+  if (end - start > BYTE_LOOP_MAX / 2) bytes.fill(0, start, end);
   else for (let i = start; i < end; i++) bytes[i] = 0;
 }
 
@@ -67,6 +81,29 @@ export function sameBytes(
   end: number,
 ): boolean {
   for (let i = start, j = at; i < end; i++, j++) if (stored[j] !== bytes[i]) return false;
+  return true;
+}
+
+/** Whether two ranges of the same length have the same bytes. Faster than {@link sameBytes}. */
+export function sameWords(
+  view: DataView,
+  start: number,
+  other: DataView,
+  otherStart: number,
+  length: number,
+): boolean {
+  const distance = otherStart - start;
+  if (length < 4) {
+    for (let at = start; at < start + length; at++) {
+      if (view.getInt8(at) !== other.getInt8(at + distance)) return false;
+    }
+    return true;
+  }
+  // The first word may overlap the one behind it.
+  if (view.getInt32(start, true) !== other.getInt32(otherStart, true)) return false;
+  for (let at = (start + length - 4) | 0; at > start; at = (at - 4) | 0) {
+    if (view.getInt32(at, true) !== other.getInt32((at + distance) | 0, true)) return false;
+  }
   return true;
 }
 

@@ -4,7 +4,7 @@ export {
   compareBytes,
   copyBytes,
   sameBytes,
-  viewOf,
+  sameWords,
   writeBytes,
   writeWords,
 } from './bytes.ts';
@@ -23,3 +23,4 @@ export {
   UNIT_MASK,
   UNIT_WORDS,
 } from './size-classes.ts';
+export { viewOf } from './views.ts';

@@ -3,7 +3,7 @@
 // The hash function is HalfSipHash-1-3 (Aumasson and Bernstein's SipHash in its 32-bit form). It uses a secret key, so
 // that clients cannot choose keys with equal hashes.
 
-import { viewOf } from './bytes.ts';
+import { forgetViews, viewOf } from './views.ts';
 
 /** The secret key of the hash function: two random 32-bit words. */
 export interface HashKey {
@@ -12,8 +12,6 @@ export interface HashKey {
 }
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-
-const NO_VIEW: DataView = viewOf(NO_BYTES);
 
 /** Longer keys are not stored as words completely. */
 export const PROBE_WORDS = 512;
@@ -27,7 +25,6 @@ export class KeyProbe {
   readonly words: Int32Array = new Int32Array(PROBE_WORDS);
   /** The buffer that contains the key. */
   bytes: Uint8Array = NO_BYTES;
-  view: DataView = NO_VIEW;
   start = 0;
   readonly #low: number;
   readonly #high: number;
@@ -40,28 +37,27 @@ export class KeyProbe {
   /** Drops the references to the key, so that its memory can be freed. */
   forgetKey(): void {
     this.bytes = NO_BYTES;
-    this.view = NO_VIEW;
+    forgetViews();
   }
 
-  /** Reads the key in `bytes[start, end)`. Faster if the previous key was in the same buffer. */
+  /** Reads the key in `bytes[start, end)`. Faster if a recent key was in the same buffer. */
   read(bytes: Uint8Array, start: number, end: number): void {
-    if (bytes !== this.bytes) {
-      this.bytes = bytes;
-      this.view = viewOf(bytes);
-    }
-    const { words, view } = this;
+    if (bytes !== this.bytes) this.bytes = bytes;
+    const { words } = this;
+    const view = viewOf(bytes);
+    const length = end - start;
+    const wordCount = length >> 2;
+    const tail = tailOf(view, end, length);
+    words[wordCount & (PROBE_WORDS - 1)] = tail;
     // `| 0` tells the compiler that these are integers. Otherwise it adds them as floating point numbers, which takes a third longer.
     let v0 = this.#low | 0;
     let v1 = this.#high | 0;
     let v2 = 0x6c796765 ^ v0;
     let v3 = 0x74656462 ^ v1;
-    const length = end - start;
-    const wordsEnd = start + (length & ~3);
-    let at = 0;
-    for (let i = start; i < wordsEnd; i += 4) {
-      const word = view.getInt32(i, true);
+    for (let i = 0; i < wordCount; i++) {
+      const word = view.getInt32((start + (i << 2)) | 0, true);
       // The words of a longer key overwrite each other. They are not used.
-      words[at++ & (PROBE_WORDS - 1)] = word;
+      words[i & (PROBE_WORDS - 1)] = word;
       v3 ^= word;
       v0 = (v0 + v1) | 0;
       v1 = ((v1 << 5) | (v1 >>> 27)) ^ v0;
@@ -75,12 +71,9 @@ export class KeyProbe {
       v2 = (v2 << 16) | (v2 >>> 16);
       v0 ^= word;
     }
-    let tail = 0;
-    for (let i = wordsEnd; i < end; i++) tail |= bytes[i] << ((i - wordsEnd) << 3);
-    if (wordsEnd < end) words[at & (PROBE_WORDS - 1)] = tail;
     // As SipHash requires, the last word holds the remaining bytes and the length.
-    tail |= length << 24;
-    v3 ^= tail;
+    const last = tail | (length << 24);
+    v3 ^= last;
     for (let round = 0; round < 4; round++) {
       v0 = (v0 + v1) | 0;
       v1 = ((v1 << 5) | (v1 >>> 27)) ^ v0;
@@ -93,7 +86,7 @@ export class KeyProbe {
       v1 = ((v1 << 13) | (v1 >>> 19)) ^ v2;
       v2 = (v2 << 16) | (v2 >>> 16);
       if (round === 0) {
-        v0 ^= tail;
+        v0 ^= last;
         v2 ^= 0xff;
       }
     }
@@ -101,4 +94,13 @@ export class KeyProbe {
     this.length = length;
     this.hash = v1 ^ v3;
   }
+}
+
+/** The bytes behind the last whole word of a key that ends at `end`, as a little-endian word. */
+function tailOf(view: DataView, end: number, length: number): number {
+  // Two shifts, because a shift by 32 bits would do nothing.
+  if (length >= 4) return (view.getInt32(end - 4, true) >>> 8) >>> ((~length & 3) << 3);
+  let tail = 0;
+  for (let i = 1; i <= length; i++) tail = (tail << 8) | view.getUint8(end - i);
+  return tail;
 }

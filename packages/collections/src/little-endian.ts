@@ -39,6 +39,9 @@ export function writeSigned(
     low = Number(BigInt.asIntN(32, value));
     high = Number(BigInt.asIntN(32, value >> 32n));
   }
-  for (let i = 0; i < size && i < 4; i++) bytes[at + i] = low >>> (8 * i);
+  bytes[at] = low;
+  bytes[at + 1] = low >>> 8;
+  if (size > 2) bytes[at + 2] = low >>> 16;
+  if (size > 3) bytes[at + 3] = low >>> 24;
   if (size === 8) writeUint32(bytes, at + 4, high);
 }

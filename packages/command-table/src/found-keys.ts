@@ -10,8 +10,10 @@ export class FoundKeys {
 
   add(position: number, flags: string): void {
     if (this.count === this.positions.length) this.#grow();
-    this.flags[this.count] = flags;
-    this.positions[this.count++] = position;
+    const { count } = this;
+    this.flags[count] = flags;
+    this.positions[count] = position;
+    this.count = count + 1;
   }
 
   #grow(): void {

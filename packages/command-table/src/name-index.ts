@@ -42,23 +42,23 @@ export class NameIndex<Entry extends Named> {
   }
 }
 
-function lower(byte: number): number {
-  return byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte;
-}
+/** Each byte in lower case. */
+const LOWER: Uint8Array = /* @__PURE__ */ Uint8Array.from({ length: 256 }, (_, byte) =>
+  byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte,
+);
 
 /** Length, first, middle and last byte tell command names apart well; a collision costs a comparison. */
 function hashName(bytes: Uint8Array, start: number, end: number): number {
   const length = end - start;
   if (length === 0) return 0;
-  const first = lower(bytes[start]);
-  const middle = lower(bytes[start + (length >> 1)]);
-  const last = lower(bytes[end - 1]);
-  return Math.imul(length ^ (first << 6) ^ (middle << 11) ^ (last << 16), 0x9e3779b1) >>> 20;
+  const sample = bytes[start] | (bytes[start + (length >> 1)] << 8) | (bytes[end - 1] << 16);
+  return Math.imul((sample | 0x202020) ^ (length << 24), 0x9e3779b1) >>> 20;
 }
 
 /** Whether the bytes are `name`, which is in lower case, in any case. */
 function isName(name: Uint8Array, bytes: Uint8Array, start: number, end: number): boolean {
-  if (name.length !== end - start) return false;
-  for (let i = 0; i < name.length; i++) if (name[i] !== lower(bytes[start + i])) return false;
+  const length = end - start;
+  if (name.length !== length || name[0] !== LOWER[bytes[start]]) return false;
+  for (let i = 1; i < length; i++) if (name[i] !== LOWER[bytes[(start + i) | 0]]) return false;
   return true;
 }

@@ -1,7 +1,7 @@
 export { argumentError, callError, LuaError } from './errors.ts';
 export { LuaExecution } from './execution.ts';
 export { type CompileOptions, Lua, type LuaOptions } from './lua.ts';
-export { charge as chargeMemory } from './runtime/memory.ts';
+export { charge as chargeMemory, memoryTaken } from './runtime/memory.ts';
 export { typeOf } from './runtime/metatables.ts';
 export type { Site as LuaSite } from './runtime/stack.ts';
 export { formatNumber, parseNumber } from './strings/numbers.ts';

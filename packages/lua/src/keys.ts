@@ -71,8 +71,7 @@ export class KeyList {
   #search(key: unknown): number {
     const { names } = this;
     if (names.length > SEARCHED_MAX) return (this.#places ?? this.#buildIndex()).get(key) ?? -1;
-    for (let i = 0; i < names.length; i++) if (names[i] === key) return i;
-    return -1;
+    return typeof key === 'string' ? indexOfText(names, key) : names.indexOf(key);
   }
 
   /** Adds a new key to a list that is not shared. */
@@ -102,6 +101,16 @@ export class KeyList {
     this.#places = places;
     return places;
   }
+}
+
+/** Most texts differ in their lengths. To compare those first saves calls into the engine. */
+function indexOfText(names: readonly unknown[], text: string): number {
+  const { length } = text;
+  for (let i = 0; i < names.length; i++) {
+    const name = names[i];
+    if (typeof name === 'string' && name.length === length && name === text) return i;
+  }
+  return -1;
 }
 
 /** A place of a program that has the name of a field, with what it has met last. */

@@ -48,9 +48,10 @@ export interface LuaFunction {
   pausable?: PausableFunction;
   /**
    * For functions of the host that programs cannot change: what a program calls instead, without the first argument, if that is a
-   * constant string. So the host looks a command up once, and not at each call.
+   * constant string. So the host looks a command up once, and not at each call. It is asked once for each place in a program.
+   * `isResultUsed` is false if the call is a statement.
    */
-  specialize?: (first: string) => LuaFunction | undefined;
+  specialize?: (first: string, isResultUsed: boolean) => LuaFunction | undefined;
 }
 
 /** What a function returns: one value, or an array of any number of values. */

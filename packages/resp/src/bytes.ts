@@ -1,23 +1,33 @@
 // Hot path: per reply and per argument. Writes text and numbers as bytes.
 
 const encoder = new TextEncoder();
+const ZERO = 0x30;
 
 /** Up to this many bytes a loop copies faster than a call does. */
-const LOOP_BYTES_MAX = 48;
+const LOOP_BYTES_MAX = 32;
 
 /** Up to this many bytes a loop over words copies faster than a call does. */
 export const WORDS_BYTES_MAX = 160;
 
 /** Writes the decimal digits of an integer from 0 to 2^31 - 1 at `at`. Returns their end. */
 export function writeCount(bytes: Uint8Array, at: number, value: number): number {
-  let end = at + 1;
-  if (value >= 10) end += value >= 1e9 ? 9 : decimals(value);
-  let rest = value | 0;
-  for (let to = end - 1; to >= at; to--) {
-    const tenth = (rest / 10) | 0;
-    bytes[to] = 0x30 + rest - 10 * tenth;
-    rest = tenth;
+  if (value < 10) {
+    bytes[at] = ZERO + value;
+    return at + 1;
   }
+  const end = at + 1 + (value >= 1e9 ? 9 : decimals(value));
+  let rest = value | 0;
+  let to = (end - 1) | 0;
+  for (; to > at; to = (to - 2) | 0) {
+    const hundredth = (rest / 100) | 0;
+    const pair = (rest - Math.imul(hundredth, 100)) | 0;
+    // 205 / 2048 is close enough to a tenth for numbers below 100.
+    const tens = Math.imul(pair, 205) >> 11;
+    bytes[to] = ZERO + pair - Math.imul(tens, 10);
+    bytes[(to - 1) | 0] = ZERO + tens;
+    rest = hundredth;
+  }
+  if (to === at) bytes[at] = ZERO + rest;
   return end;
 }
 
@@ -40,20 +50,26 @@ export function writeBytes(
   start: number,
   end: number,
 ): number {
-  if (end - start <= LOOP_BYTES_MAX) {
-    let i = start;
-    // V8 checks both arrays again in every round of a loop.
-    for (; i + 4 <= end; i += 4, at += 4) {
-      bytes[at] = from[i];
-      bytes[at + 1] = from[i + 1];
-      bytes[at + 2] = from[i + 2];
-      bytes[at + 3] = from[i + 3];
-    }
-    for (; i < end; i++) bytes[at++] = from[i];
-    return at;
+  const length = end - start;
+  if (length > LOOP_BYTES_MAX) {
+    bytes.set(length === from.length ? from : from.subarray(start, end), at);
+    return at + length;
   }
-  bytes.set(start === 0 && end === from.length ? from : from.subarray(start, end), at);
-  return at + end - start;
+  let i = start | 0;
+  let to = at | 0;
+  // V8 checks both arrays again in every round of a loop, and sums without `| 0` for overflow.
+  for (; ((i + 4) | 0) <= end; i = (i + 4) | 0, to = (to + 4) | 0) {
+    bytes[to] = from[i];
+    bytes[(to + 1) | 0] = from[(i + 1) | 0];
+    bytes[(to + 2) | 0] = from[(i + 2) | 0];
+    bytes[(to + 3) | 0] = from[(i + 3) | 0];
+  }
+  if (i < end) {
+    bytes[to] = from[i];
+    if (i + 1 < end) bytes[to + 1] = from[i + 1];
+    if (i + 2 < end) bytes[to + 2] = from[i + 2];
+  }
+  return at + length;
 }
 
 /** Like {@link writeBytes}, with a view of each buffer, for up to {@link WORDS_BYTES_MAX} bytes. */
@@ -66,13 +82,15 @@ export function writeWords(
   start: number,
   end: number,
 ): number {
-  let i = start;
-  for (; i + 8 <= end; i += 8, at += 8) {
-    bytesView.setInt32(at, fromView.getInt32(i, true), true);
-    bytesView.setInt32(at + 4, fromView.getInt32(i + 4, true), true);
+  if (end - start < 4) return writeBytes(bytes, at, from, start, end);
+  // The last word may overlap the one before it.
+  const last = end - 4;
+  const distance = at - start;
+  bytesView.setInt32(last + distance, fromView.getInt32(last, true), true);
+  for (let i = start | 0; i < last; i = (i + 4) | 0) {
+    bytesView.setInt32((i + distance) | 0, fromView.getInt32(i, true), true);
   }
-  for (; i < end; i++) bytes[at++] = from[i];
-  return at;
+  return end + distance;
 }
 
 /** Writes `text` as UTF-8 and returns its end. `length` is the result of {@link textLength}. */

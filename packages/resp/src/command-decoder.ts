@@ -21,12 +21,18 @@ const CR = 0x0d;
 const DOLLAR = 0x24;
 const STAR = 0x2a;
 const ZERO = 0x30;
+const NINE = 0x39;
 
 /** Memory for the ranges of this many arguments is kept between commands. */
 const KEPT_RANGES = 1024;
 const FIRST_RANGES = 16;
 /** Positions are 32-bit integers. */
 const COMMAND_BYTES_LIMIT = 2 ** 31 - 1;
+/** `$0`, CR, LF, CR, LF. */
+const EMPTY_BULK_BYTES = 6;
+/** The fast path reads up to this position, and a length below this limit may get another digit. So no sum exceeds 32 bits. */
+const USUAL_END_MAX: number = 2 ** 30;
+const USUAL_LENGTH_LIMIT = 1e7;
 
 /** Result of reading the current command: it is incomplete, complete, or had no arguments. */
 const CUT = 0;
@@ -174,57 +180,71 @@ export class CommandDecoder implements Arguments {
 
   /** Reads the remaining arguments. */
   private readArguments(): number {
-    const { input, limits } = this;
-    const { bytes, end } = input;
-    const { bulkBytesMax } = limits;
-    const stopMax = this.begin + Math.min(limits.commandBytesMax ?? 2 ** 30, COMMAND_BYTES_LIMIT);
-    let { count, missing, bulkLength } = this;
-    let at = input.at;
-    while (missing > 0) {
-      if (bulkLength < 0) {
-        // A fast path for the usual length line, if it is complete: `$`, a number without leading zeros, CR and one more
-        // byte.
-        let digits = at + 1;
-        let length = 0;
-        for (; digits + 1 < end && length < 1e8; digits++) {
-          const digit = bytes[digits] - ZERO;
-          if (digit < 0 || digit > 9) break;
-          length = length * 10 + digit;
-        }
-        if (
-          digits + 1 < end &&
-          bytes[digits] === CR &&
-          bytes[at] === DOLLAR &&
-          length <= bulkBytesMax &&
-          (digits === at + 2 || (digits > at + 2 && bytes[at + 1] !== ZERO))
-        ) {
-          bulkLength = length;
-          at = digits + 2;
-        } else {
-          input.at = at;
-          bulkLength = this.readBulkLength();
-          at = input.at;
-          if (bulkLength < 0) break;
-        }
+    for (;;) {
+      if (this.bulkLength < 0) this.readUsualArguments();
+      if (this.missing === 0) break;
+      if (!this.readArgument()) return CUT;
+    }
+    this.buffer = this.input.bytes;
+    return COMPLETE;
+  }
+
+  /** No argument of the current command may end behind this position. */
+  private get stopMax(): number {
+    return this.begin + Math.min(this.limits.commandBytesMax ?? 2 ** 30, COMMAND_BYTES_LIMIT);
+  }
+
+  /**
+   * The fast path: reads arguments while they are complete, within all limits, and have the usual length line. That line is `$`, a number
+   * without leading zeros, CR and one more byte.
+   */
+  private readUsualArguments(): void {
+    const { input, starts, ends } = this;
+    const { bytes } = input;
+    // `| 0` saves the compiler a check for overflow. Positions stay far below it, because `end` does.
+    const end = Math.min(input.end, this.stopMax, USUAL_END_MAX) | 0;
+    const lengthMax = Math.min(this.limits.bulkBytesMax, USUAL_END_MAX) | 0;
+    const countMax = Math.min(this.count + this.missing, starts.length) | 0;
+    let count = this.count | 0;
+    let at = input.at | 0;
+    while (count < countMax && ((at + EMPTY_BULK_BYTES) | 0) <= end && bytes[at] === DOLLAR) {
+      let length = (bytes[(at + 1) | 0] - ZERO) | 0;
+      if (length >>> 0 > 9) break;
+      let cr = (at + 2) | 0;
+      let byte = bytes[cr];
+      while (byte >= ZERO && byte <= NINE && length > 0 && length < USUAL_LENGTH_LIMIT) {
+        length = (Math.imul(length, 10) + byte - ZERO) | 0;
+        cr = (cr + 1) | 0;
+        byte = cr < end ? bytes[cr] : 0;
       }
-      const stop = at + bulkLength;
-      if (stop > stopMax) this.fail('COMMAND_TOO_LONG', 'too big command');
-      if (stop + 2 > end) break;
-      if (count === this.starts.length) this.resizeRanges(2 * count, count);
-      this.starts[count] = at;
-      this.ends[count] = stop;
-      count++;
-      missing--;
-      bulkLength = -1;
-      at = stop + 2;
+      const stop = (cr + 2 + length) | 0;
+      if (byte !== CR || length > lengthMax || ((stop + 2) | 0) > end) break;
+      starts[count] = cr + 2;
+      ends[count] = stop;
+      count = (count + 1) | 0;
+      at = (stop + 2) | 0;
     }
     input.at = at;
+    this.missing -= count - this.count;
     this.count = count;
-    this.missing = missing;
-    this.bulkLength = bulkLength;
-    if (missing > 0) return CUT;
-    this.buffer = bytes;
-    return COMPLETE;
+  }
+
+  /** Reads one argument in any form. Returns false if it is incomplete. */
+  private readArgument(): boolean {
+    const { input, count } = this;
+    if (this.bulkLength < 0) this.bulkLength = this.readBulkLength();
+    if (this.bulkLength < 0) return false;
+    const stop = input.at + this.bulkLength;
+    if (stop > this.stopMax) this.fail('COMMAND_TOO_LONG', 'too big command');
+    if (stop + 2 > input.end) return false;
+    if (count === this.starts.length) this.resizeRanges(2 * count, count);
+    this.starts[count] = input.at;
+    this.ends[count] = stop;
+    this.count++;
+    this.missing--;
+    this.bulkLength = -1;
+    input.at = stop + 2;
+    return true;
   }
 
   /** Reads `*count`. Returns -1 if the line is incomplete, and 0 for a negative count. */

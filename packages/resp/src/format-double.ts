@@ -8,7 +8,7 @@ const DIGITS_MAX = 100;
 export function formatDouble(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'nan' : value > 0 ? 'inf' : '-inf';
   if (Object.is(value, -0)) return '-0';
-  if (Number.isSafeInteger(value)) return value.toString();
+  if (Number.isSafeInteger(value)) return String(value);
   const sign = value < 0 ? '-' : '';
   const [mantissa, exponentText] = Math.abs(value)
     .toExponential(DIGITS - 1)

@@ -5,11 +5,9 @@ const { fromCharCode } = String;
 const { charCodeAt } = String.prototype;
 const UTF8 = new TextDecoder();
 
-/** Up to this length, single characters are the fastest. */
-const TINY = 3;
 /** Up to this length, the loops of this file are faster than a call of the host. */
 const DECODED_HERE_MAX = 16;
-const ENCODED_HERE_MAX = 24;
+const ENCODED_HERE_MAX = 10;
 /** From this length on, the decoder for UTF-8 is worth its call. */
 const LONG = 128;
 const PIECE = 8192;
@@ -44,10 +42,10 @@ export function useLatin1Codec(ofHost: Latin1Codec): void {
 export function latin1(bytes: Uint8Array, start = 0, end: number = bytes.length): string {
   const length = end - start;
   if (length > DECODED_HERE_MAX) return codec.decode(bytes, start, end);
-  if (length > TINY) return text16(bytes, start).slice(0, length);
-  let text = '';
-  for (let i = start; i < end; i++) text += fromCharCode(bytes[i]);
-  return text;
+  if (length > 8) return text16(bytes, start).slice(0, length);
+  if (length > 4) return text8(bytes, start).slice(0, length);
+  if (length === 1) return fromCharCode(bytes[start]);
+  return length <= 0 ? '' : text4(bytes, start).slice(0, length);
 }
 
 /** Writes text to `bytes`, from `at` on. All characters must be below U+0100. */
@@ -59,6 +57,14 @@ export function writeLatin1(bytes: Uint8Array, at: number, text: string): void {
 
 // A string that grows character by character is a tree, which is copied when the string is read. These strings are made in one piece, which
 // takes a third of the time. Bytes behind the end of the memory are read as zero.
+
+function text4(b: Uint8Array, i: number): string {
+  return fromCharCode(b[i], b[i + 1], b[i + 2], b[i + 3]);
+}
+
+function text8(b: Uint8Array, i: number): string {
+  return fromCharCode(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7]);
+}
 
 function text16(b: Uint8Array, i: number): string {
   // biome-ignore format: eight in a line

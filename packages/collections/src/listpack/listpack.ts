@@ -122,7 +122,7 @@ export class Listpack {
       this.#close(2);
     } else {
       const size = integerBytes(value);
-      encoded[0] = INT_16 + INTEGER_BYTES.indexOf(size);
+      encoded[0] = INT_16 + (size === 8 ? 3 : size - 2);
       writeSigned(encoded, 1, size, value);
       this.#close(1 + size);
     }
@@ -142,7 +142,7 @@ export class Listpack {
     }
     target[at] = 0x80 | length;
     const last = at + length + 1;
-    for (let i = start, to = at + 1; i < end; i++, to++) target[to] = bytes[i];
+    writeBytes(target, at + 1, bytes, start, end);
     target[last] = length + 1;
     return last + 1;
   }
@@ -165,22 +165,23 @@ export class Listpack {
 
   /** Whether the element at an offset is the encoded one. */
   matches(bytes: Uint8Array, at: number): boolean {
-    const { encoded, encodedLength } = this;
-    for (let i = 0; i < encodedLength; i++) if (bytes[at + i] !== encoded[i]) return false;
+    const { encoded } = this;
+    if (bytes[at] !== encoded[0]) return false;
+    // Elements that begin alike mostly differ at the end. The last byte follows from the others.
+    for (let i = this.encodedLength - 2; i > 0; i--) {
+      if (bytes[(at + i) | 0] !== encoded[i]) return false;
+    }
     return true;
   }
 
   /** Searches for the encoded element from an offset on, among every `step`-th element. Returns its offset, or -1. */
-  find(bytes: Uint8Array, from: number, step: number): number {
-    const { encoded } = this;
-    const first = encoded[0];
-    // Names that begin alike mostly differ at the end.
-    const last = this.encodedLength - 2;
+  find(bytes: Uint8Array, from: number, step: 1 | 2): number {
+    const first = this.encoded[0];
     let at = from;
-    while (bytes[at] !== LISTPACK_END) {
-      const isAlike = bytes[at] === first && bytes[at + last] === encoded[last];
-      if (isAlike && this.matches(bytes, at)) return at;
-      for (let i = 0; i < step; i++) at = nextElement(bytes, at);
+    for (let byte = bytes[at]; byte !== LISTPACK_END; byte = bytes[at]) {
+      if (byte === first && this.matches(bytes, at)) return at;
+      at = nextElement(bytes, at);
+      if (step === 2) at = nextElement(bytes, at);
     }
     return -1;
   }
@@ -211,6 +212,7 @@ export function nextElement(bytes: Uint8Array, at: number): number {
   const first = bytes[at];
   // Most elements are short strings.
   if ((first & 0xc0) === 0x80) return at + (first & 0x3f) + 2;
+  if (first < 0x80) return at + 2;
   const length = elementLength(bytes, at);
   return at + length + backLengthBytes(length);
 }
@@ -218,6 +220,7 @@ export function nextElement(bytes: Uint8Array, at: number): number {
 /** The offset of the element that ends at `end`, where the next element or the end of the listpack begins. */
 export function previousElement(bytes: Uint8Array, end: number): number {
   let at = end - 1;
+  if (bytes[at] < 0x80) return at - bytes[at];
   let length = bytes[at] & 0x7f;
   for (let unit = 0x80; bytes[at] >= 0x80; unit *= 0x80) length += (bytes[--at] & 0x7f) * unit;
   return at - length;
@@ -264,10 +267,9 @@ export function writeListpackHeader(
   bytes[start + COUNT_AT + 1] = stored >> 8;
 }
 
-/** Length of an element that is not a short string, without the length behind it. */
+/** Length of an element that is neither a short string nor a tiny integer, without the length behind it. */
 function elementLength(bytes: Uint8Array, at: number): number {
   const first = bytes[at];
-  if (first < 0x80) return 1;
   if (first < 0xe0) return 2;
   if (first < STRING_32) return 2 + (((first & 0x0f) << 8) | bytes[at + 1]);
   if (first === STRING_32) return 5 + readUint32(bytes, at + 1);

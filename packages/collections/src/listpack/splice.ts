@@ -5,7 +5,7 @@ import type { ValueCell } from '../value.ts';
 import { listpackBytes, listpackCount, writeListpackHeader } from './listpack.ts';
 
 /** Up to this many bytes a loop moves bytes faster than a call does. */
-const LOOP_BYTES_MAX = 48;
+const LOOP_BYTES_MAX = 16;
 
 /** Replaces the bytes from `at` up to `end`, which count from the beginning of the value, by the first `length` bytes of others. */
 export function splice(

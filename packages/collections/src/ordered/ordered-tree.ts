@@ -206,7 +206,7 @@ export class OrderedTree {
 
   #own(): void {
     this.#tree.own();
-    this.page.open(this.#tree.leaf);
+    if (this.page.ref !== this.#tree.leaf) this.page.open(this.#tree.leaf);
   }
 
   /** Divides the current page. If elements are added at the end of the tree, its pages stay full. */

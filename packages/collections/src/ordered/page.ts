@@ -1,8 +1,9 @@
 // Hot path: reads and writes one page (page-layout.ts) at a time; bench in bench/collections.bench.ts.
 
-import { writeBytes, writeWords } from '@slotmesh/arena';
+import { viewOf, writeBytes, writeWords } from '@slotmesh/arena';
 import { BlockType, HEADER_WORDS } from '../block-layout.ts';
 import type { Blocks } from '../blocks.ts';
+import { searchHash, searchWord } from '../tree/hash-search.ts';
 import {
   CELLS_WORD,
   DISTANCE_MASK,
@@ -18,8 +19,6 @@ import {
 
 const WORD_BYTES = 4;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-/** Elements beside the estimated place of a hash that are looked at first. */
-const FIRST_STEP = 4;
 /** A page is divided above this size. */
 export const PAGE_BYTES_MAX = 4096;
 /** A page that grows or shrinks gets an eighth more than it needs. */
@@ -68,6 +67,8 @@ export class Page implements Element {
   #words: Int32Array = new Int32Array(0);
   /** The first word of the block. */
   #base = 0;
+  /** The block in which the shown element lies. */
+  #nameRef = 0;
 
   constructor(blocks: Blocks, form: PageForm) {
     this.#blocks = blocks;
@@ -124,6 +125,7 @@ export class Page implements Element {
       valueLength = bytes[at] | (bytes[at + 1] << 8);
       at += LENGTH_BYTES;
     }
+    this.#nameRef = this.ref;
     this.nameBytes = bytes;
     this.valueBytes = bytes;
     this.nameStart = at;
@@ -136,6 +138,7 @@ export class Page implements Element {
     const blocks = this.#blocks;
     const words = blocks.words(ref);
     const first = blocks.first(ref);
+    this.#nameRef = ref;
     this.nameBytes = blocks.bytes(ref);
     this.valueBytes = this.nameBytes;
     this.nameStart = (first + LARGE_HEADER_WORDS) * WORD_BYTES;
@@ -153,38 +156,14 @@ export class Page implements Element {
     const cells = this.#base + CELLS_WORD;
     const cellWords = this.#cellWords;
     const wanted = key[0];
-    let low = 0;
     let high = this.count;
-    if (key.length === 1 && high > 0) {
-      // Widens the range around the estimated place until the key is in it. `| 0` and not `Math.floor`, whose result would make
-      // the compiler search with floating point numbers.
-      const place = Math.min(high - 1, Math.max(0, (estimate * high) | 0));
-      let step = FIRST_STEP;
-      if (words[cells + place * cellWords] < wanted) {
-        low = place + 1;
-        while (low + step < high && words[cells + (low + step) * cellWords] < wanted) {
-          low += step + 1;
-          step *= 2;
-        }
-        high = Math.min(high, low + step);
-      } else {
-        high = place;
-        while (high > step && words[cells + (high - step) * cellWords] >= wanted) {
-          high -= step;
-          step *= 2;
-        }
-        low = Math.max(0, high - step);
-      }
-    }
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (words[cells + middle * cellWords] < wanted) low = middle + 1;
-      else high = middle;
-    }
+    let low =
+      key.length === 1
+        ? searchHash(words, cells, cellWords, high, wanted, estimate)
+        : searchWord(words, cells, cellWords, 0, high, wanted);
     this.isFound = false;
     if (low === this.count || words[cells + low * cellWords] !== wanted) return low;
     // The first words are equal. Most hashes occur once, so this looks at the first element first.
-    high = this.count;
     for (let middle = low; low < high; middle = (low + high) >>> 1) {
       const order = this.compare(middle, key, name, start, end);
       if (order === 0) {
@@ -241,14 +220,15 @@ export class Page implements Element {
     const { nameBytes, nameStart, nameEnd } = this;
     const length = Math.min(nameEnd - nameStart, end - start);
     let j = 0;
-    // Names with equal keys are mostly equal, so whole words are compared first.
-    for (let at = nameStart, from = start; j + WORD_BYTES <= length; j += 4, at += 4, from += 4) {
-      const difference =
-        (nameBytes[at] ^ name[from]) |
-        (nameBytes[at + 1] ^ name[from + 1]) |
-        (nameBytes[at + 2] ^ name[from + 2]) |
-        (nameBytes[at + 3] ^ name[from + 3]);
-      if (difference !== 0) break;
+    if (length >= WORD_BYTES) {
+      const view = this.#blocks.view(this.#nameRef);
+      const other = viewOf(name);
+      // The last word may overlap the one before it.
+      const last = length - WORD_BYTES;
+      while (view.getInt32(nameStart + j, true) === other.getInt32(start + j, true)) {
+        if (j === last) return nameEnd - nameStart - (end - start);
+        j = Math.min(j + WORD_BYTES, last);
+      }
     }
     for (; j < length; j++) {
       const difference = nameBytes[nameStart + j] - name[start + j];

@@ -4,7 +4,7 @@
 // value has a byte that is 1 if a member has had the score -0. The tree by score has no difference between 0 and -0, because
 // the order of members has none.
 
-import type { KeyProbe } from '@slotmesh/arena';
+import { type KeyProbe, writeBytes } from '@slotmesh/arena';
 import type { Blocks } from '../blocks.ts';
 import { NewElement } from '../ordered/new-element.ts';
 import { OrderedTree } from '../ordered/ordered-tree.ts';
@@ -120,8 +120,7 @@ export class TreeForm implements SortedSetForm {
   /** The value of the current element of the tree by member. */
   #storedScore(): number {
     const { valueBytes, valueStart } = this.#byMember.page;
-    const scoreBytes = this.#scoreBytes;
-    for (let i = 0; i < SCORE_BYTES; i++) scoreBytes[i] = valueBytes[valueStart + i];
+    writeBytes(this.#scoreBytes, 0, valueBytes, valueStart, valueStart + SCORE_BYTES);
     return this.#score[0];
   }
 

@@ -9,12 +9,14 @@
 import { BlockType, HEADER_WORDS } from '../block-layout.ts';
 import type { Blocks } from '../blocks.ts';
 import { CHILD_WORD, CHILDREN_MAX, COUNT_WORD, KEY_WORD } from './branch-layout.ts';
+import { searchHash } from './hash-search.ts';
 
 /** With at least two children per branch, 2^32 leaves need at most this many levels. */
 const DEPTH_MAX = 32;
 const WORD_BYTES = 4;
 /** A key of so many words is a hash. */
 const HASH_WORDS = 1;
+const HASH_CELL_WORDS: number = KEY_WORD + HASH_WORDS;
 const HASHES: number = 2 ** 32;
 
 /**
@@ -110,73 +112,42 @@ export class Tree {
     return i;
   }
 
-  /**
-   * Keys of one word are hashes, which are evenly spread. So the place of a hash is estimated, and only a few cells around it are
-   * read. In a large tree that saves most of the time, because cells have to come from memory.
-   */
+  /** Keys of one word are hashes. */
   #seekHash(): void {
     const blocks = this.#blocks;
-    const cellWords = this.#cellWords;
     const wanted = this.key[0];
     let low = -HASHES / 2;
     let high = HASHES / 2;
     let node = this.root;
-    this.leafCount = this.count;
+    let { count } = this;
     for (let level = 0; level < this.depth; level++) {
       const words = blocks.words(node);
       const first = blocks.first(node) + HEADER_WORDS;
       const last = blocks.countOf(node) - 1;
-      const place = this.#placeOfHash(level, node, ((wanted - low) / (high - low)) * (last + 1));
-      const cell = first + place * cellWords;
+      // The first child takes all smaller hashes, so its key is left out.
+      const keys = first + HASH_CELL_WORDS + KEY_WORD;
+      const estimate = (wanted - low) / (high - low);
+      let place = searchHash(words, keys, HASH_CELL_WORDS, last, wanted, estimate);
+      let cell = first + place * HASH_CELL_WORDS;
+      // Children may begin with the wanted hash. Then the names decide.
+      while (
+        place < last &&
+        words[cell + HASH_CELL_WORDS + KEY_WORD] === wanted &&
+        !this.#isAfterKey(words, cell + HASH_CELL_WORDS, level)
+      ) {
+        place++;
+        cell += HASH_CELL_WORDS;
+      }
       if (place > 0) low = words[cell + KEY_WORD];
-      // Equal hashes may continue in the next child.
-      if (place < last) high = Math.max(low + 1, words[cell + cellWords + KEY_WORD]);
+      if (place < last) high = Math.max(low + 1, words[cell + HASH_CELL_WORDS + KEY_WORD]);
       this.#branches[level] = node;
       this.#places[level] = place;
-      this.leafCount = words[cell + COUNT_WORD];
+      count = words[cell + COUNT_WORD];
       node = words[cell + CHILD_WORD];
     }
     this.estimate = (wanted - low) / (high - low);
+    this.leafCount = count;
     this.leaf = node;
-  }
-
-  /**
-   * The last child of a branch that does not begin after the hash, searched in growing steps from an estimate: where the hashes of a tree
-   * were inserted in their order, they are not spread evenly at first.
-   */
-  #placeOfHash(level: number, node: number, estimate: number): number {
-    const cellWords = this.#cellWords;
-    const words = this.#blocks.words(node);
-    const first = this.#blocks.first(node) + HEADER_WORDS;
-    const count = this.#blocks.countOf(node);
-    // `| 0` and not `Math.floor`, as in `Page.search`.
-    let place = Math.min(count - 1, estimate | 0);
-    let end = place + 1;
-    let step = 1;
-    if (place > 0 && this.#isAfterHash(words, first + place * cellWords, level)) {
-      do {
-        end = place;
-        place = Math.max(0, place - step);
-        step *= 2;
-      } while (place > 0 && this.#isAfterHash(words, first + place * cellWords, level));
-    } else {
-      while (end < count && !this.#isAfterHash(words, first + end * cellWords, level)) {
-        place = end;
-        end = Math.min(count, end + step);
-        step *= 2;
-      }
-    }
-    while (end - place > 1) {
-      const middle = (place + end) >>> 1;
-      if (this.#isAfterHash(words, first + middle * cellWords, level)) end = middle;
-      else place = middle;
-    }
-    return place;
-  }
-
-  #isAfterHash(words: Int32Array, cell: number, level: number): boolean {
-    const word = words[cell + KEY_WORD];
-    return word === this.key[0] ? this.#isAfterKey(words, cell, level) : word > this.key[0];
   }
 
   #isAfterKey(words: Int32Array, cell: number, level: number): boolean {
@@ -208,7 +179,7 @@ export class Tree {
       let at = first + COUNT_WORD;
       let place = 0;
       // Counts from the nearer end, so that both ends of a list are found at once.
-      if (left < total / 2) {
+      if (left < total >>> 1) {
         for (; place < last && left >= words[at]; place++, at += cellWords) left -= words[at];
       } else {
         place = last;
@@ -286,6 +257,16 @@ export class Tree {
   /** Makes the current leaf belong to this tree alone. To be called before the leaf is changed. */
   own(): void {
     const blocks = this.#blocks;
+    const branches = this.#branches;
+    let isShared = blocks.isShared(this.leaf);
+    for (let level = this.depth - 1; level >= 0 && !isShared; level--) {
+      isShared = blocks.isShared(branches[level]);
+    }
+    if (isShared) this.#copyPath();
+  }
+
+  #copyPath(): void {
+    const blocks = this.#blocks;
     let node = blocks.own(this.root);
     this.root = node;
     for (let level = 0; level < this.depth; level++) {
@@ -335,11 +316,15 @@ export class Tree {
 
   /** Elements were added to the current leaf, or removed from it if `difference` is negative. */
   resize(difference: number): void {
+    const blocks = this.#blocks;
+    const branches = this.#branches;
+    const places = this.#places;
+    const cellWords = this.#cellWords;
     this.count += difference;
-    for (let level = 0; level < this.depth; level++) {
-      const branch = this.#branches[level];
-      this.#blocks.words(branch)[this.#cell(branch, this.#places[level]) + COUNT_WORD] +=
-        difference;
+    for (let level = this.depth - 1; level >= 0; level--) {
+      const branch = branches[level];
+      const cell = blocks.first(branch) + HEADER_WORDS + Math.imul(places[level], cellWords);
+      blocks.words(branch)[(cell + COUNT_WORD) | 0] += difference;
     }
   }
 

@@ -1,6 +1,6 @@
 // Hot path: reads the arguments of a command as they lie in the input; bench in bench/execute.bench.ts.
 
-import { parseInteger } from '@slotmesh/arena';
+import { parseInteger, sameWords, viewOf } from '@slotmesh/arena';
 import { isWord } from '@slotmesh/command-table';
 import { copyBytes } from '@slotmesh/keyspace';
 import { type Arguments, latin1, writeLatin1 } from '@slotmesh/resp';
@@ -16,12 +16,10 @@ export function copyOf(args: Arguments, i: number): Uint8Array {
 /** Whether argument `i` of a command has the same bytes as argument `j` of another command, or of the same one. */
 export function isSameArgument(a: Arguments, i: number, b: Arguments, j: number): boolean {
   const start = a.starts[i];
-  let at = a.ends[i];
-  let other = b.ends[j];
-  if (at - start !== other - b.starts[j]) return false;
-  // Different keys mostly differ at the end.
-  while (at > start) if (a.buffer[--at] !== b.buffer[--other]) return false;
-  return true;
+  const length = a.ends[i] - start;
+  const other = b.starts[j];
+  if (length !== b.ends[j] - other) return false;
+  return sameWords(viewOf(a.buffer), start, viewOf(b.buffer), other, length);
 }
 
 /** Argument `i` with one character per byte, U+0000 to U+00FF. */

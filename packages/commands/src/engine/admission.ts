@@ -31,7 +31,7 @@ export class Admission {
     this.#ports = server.ports;
   }
 
-  /** Why the command may not run, as the error to answer; null if it may. `keySlot` is that of its only key, -1 = not known. */
+  /** Why the command may not run, as the error to answer; null if it may. `keySlot` is that of all its keys, -1 = not known. */
   refuse(
     session: Session,
     command: Command | null,
@@ -131,7 +131,8 @@ export class Admission {
     keySlot: number,
   ): string | null {
     const { onlyKey } = command;
-    if (onlyKey > 0 || keySlot >= 0) {
+    // After ASKING, a command with several keys may have to be tried again although this node owns the slot.
+    if (onlyKey > 0 || (keySlot >= 0 && !session.asking)) {
       const slot =
         keySlot >= 0
           ? keySlot

@@ -17,7 +17,7 @@ const FULL_BYTES = 2048;
 export class PendingCommand extends CommandArguments {
   /** Null: there is no command of that name. */
   command: Command | null = null;
-  /** The slot of its only key; -1 = the command has none, or more than one. */
+  /** The slot of its keys; -1 = the command has none, or they are in different slots. */
   slot = -1;
 }
 

@@ -141,7 +141,7 @@ export class Processor {
     for (let i = from; i < size; i++) this.#server.waiting.keep(session, commands[i]);
   }
 
-  /** `keySlot` is that of the command's only key, -1 = not known. */
+  /** `keySlot` is that of all keys of the command, -1 = not known. */
   #execute(session: Session, args: Arguments, command: Command | null, keySlot: number): void {
     if (session.closed || session.closeAfterReply) return;
     const server = this.#server;

@@ -1,6 +1,7 @@
 // Hot path: which slot a command's keys lie in, and what to answer where another node serves it; bench in
 // bench/execute.bench.ts. The rules are cluster-core's; the texts are Redis's.
 
+import { sameWords, viewOf } from '@slotmesh/arena';
 import type { KeyPresence, Route, RouteRequest } from '@slotmesh/cluster-core';
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
@@ -11,6 +12,9 @@ import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Session } from '../sessions/session.ts';
 import type { QueuedCommand, Transaction } from '../sessions/transaction.ts';
 import { CROSS_SLOT, TRY_AGAIN } from './errors.ts';
+
+const OPEN = 0x7b; // {
+const CLOSE = 0x7d; // }
 
 /** EVAL_RO and the like have both flags, EVAL and the like only the first. */
 const READING_SCRIPT = CommandFlag.script | CommandFlag.readonly;
@@ -131,6 +135,36 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     }
     return missing;
   }
+}
+
+/** The slot of all keys that were found, of which there is at least one. -1 if they are in different slots. */
+export function commonSlot(
+  { buffer, starts, ends }: Arguments,
+  { positions, count }: FoundKeys,
+): number {
+  const first = starts[positions[0]];
+  const slot = keySlotOfRange(buffer, first, ends[positions[0]]);
+  if (count === 1) return slot;
+  // Keys with the same bytes up to the end of the hash tag have the same slot.
+  const tagged = taggedLength(buffer, first, ends[positions[0]]);
+  const view = viewOf(buffer);
+  for (let i = 1; i < count; i++) {
+    const start = starts[positions[i]];
+    const end = ends[positions[i]];
+    if (tagged > 0 && end - start >= tagged && sameWords(view, first, view, start, tagged))
+      continue;
+    if (keySlotOfRange(buffer, start, end) !== slot) return -1;
+  }
+  return slot;
+}
+
+/** The length of a key up to the brace that closes its hash tag. 0 if it has no hash tag. */
+function taggedLength(bytes: Uint8Array, start: number, end: number): number {
+  let open = start;
+  while (open < end && bytes[open] !== OPEN) open++;
+  let close = open + 1;
+  while (close < end && bytes[close] !== CLOSE) close++;
+  return close < end && close > open + 1 ? close + 1 - start : 0;
 }
 
 /** The error that sends a client elsewhere, or tells it why nobody serves the command. */

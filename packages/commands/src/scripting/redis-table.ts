@@ -116,7 +116,7 @@ export function runningFields(server: ServerState, calls: ScriptCalls): Fields {
 /** `redis.call` or `redis.pcall`. */
 function callFunction(calls: ScriptCalls, raises: boolean): LuaFunction {
   const call: LuaFunction = (...args) => calls.call(args, raises);
-  call.specialize = (name) => calls.callOf(name, raises);
+  call.specialize = (name, isResultUsed) => calls.callOf(name, raises, isResultUsed);
   return call;
 }
 

@@ -37,6 +37,12 @@ export class ReplyValues {
     return this.#next();
   }
 
+  /** As {@link read} if the reply is an error. Other replies are nil. */
+  readError(bytes: Uint8Array, start: number): LuaValue {
+    this.isError = bytes[start] === MINUS;
+    return this.isError ? this.read(bytes, start) : undefined;
+  }
+
   /** Where the reply that was read last ends. */
   get end(): number {
     return this.#at;
@@ -86,6 +92,10 @@ export class ReplyValues {
   #integer(): number {
     const bytes = this.#bytes;
     const start = this.#at;
+    if (bytes[start + 1] === CR) {
+      this.#at = start + 3;
+      return bytes[start] - ZERO;
+    }
     const isNegative = bytes[start] === MINUS;
     let at = isNegative ? start + 1 : start;
     let value = 0;

@@ -3,6 +3,7 @@
 // Scripts that only EVAL has brought make room for others when there are many of them, as in Redis 7.4 and Valkey 8. Clients that put
 // values into the code of a script would fill the memory otherwise. Those of SCRIPT LOAD stay.
 
+import { sameWords, viewOf } from '@slotmesh/arena';
 import type { LuaFunction } from '@slotmesh/lua';
 import type { Arguments } from '@slotmesh/resp';
 import { copyOf, latin1Bytes } from '../bytes/bytes.ts';
@@ -21,8 +22,7 @@ export interface Script extends CompiledScript {
   /** The 40 digits of its SHA-1, in lower case. */
   readonly name: string;
   readonly shaBytes: Uint8Array;
-  /** The same digits, four at a time. */
-  readonly shaWords: Int32Array;
+  readonly shaView: DataView;
   readonly code: Uint8Array;
   /** Only EVAL has brought it. */
   isTemporary: boolean;
@@ -46,9 +46,6 @@ export class ScriptCache {
   #temporary = new Set<Script>();
   /** The script that was found last by its SHA-1: often it is the next one, too. */
   #last: Script | null = null;
-  /** The memory that was looked at last, to be read as words. */
-  #buffer: Uint8Array = new Uint8Array(0);
-  #view: DataView = new DataView(this.#buffer.buffer);
   size = 0;
   codeBytes = 0;
 
@@ -57,7 +54,8 @@ export class ScriptCache {
     const start = starts[i];
     if (ends[i] - start !== SHA_DIGITS) return null;
     const last = this.#last;
-    if (last !== null && this.#isWords(last.shaWords, buffer, start)) return used(last);
+    if (last !== null && sameWords(last.shaView, 0, viewOf(buffer), start, SHA_DIGITS))
+      return used(last);
     const found = this.#bySha.get(firstDigits(buffer, start));
     if (found === undefined) return null;
     for (let i = 0; i < found.length; i++) {
@@ -66,19 +64,6 @@ export class ScriptCache {
       return used(found[i]);
     }
     return null;
-  }
-
-  /** Whether these digits stand at `buffer[start]`, in lower case. */
-  #isWords(words: Int32Array, buffer: Uint8Array, start: number): boolean {
-    if (buffer !== this.#buffer) {
-      this.#buffer = buffer;
-      this.#view = new DataView(buffer.buffer, buffer.byteOffset, buffer.byteLength);
-    }
-    const view = this.#view;
-    for (let i = 0; i < words.length; i++) {
-      if (view.getInt32(start + i * 4, true) !== words[i]) return false;
-    }
-    return true;
   }
 
   /** The script whose code argument `i` is. */
@@ -97,8 +82,8 @@ export class ScriptCache {
     const name = sha1Hex(code);
     const shaBytes = latin1Bytes(name);
     const state = { isTemporary, isUsed: false, isSlow: false, pausable: null };
-    const shaWords = wordsOf(shaBytes);
-    const script: Script = { ...compiled, name, shaBytes, shaWords, code, ...state };
+    const shaView = new DataView(shaBytes.buffer);
+    const script: Script = { ...compiled, name, shaBytes, shaView, code, ...state };
     listOf(this.#bySha, shaKey(name)).push(script);
     listOf(this.#byCode, hashOf(code, 0, code.length)).push(script);
     this.size++;
@@ -178,11 +163,6 @@ function firstDigits(bytes: Uint8Array, start: number): number {
 
 function shaKey(sha: string): number {
   return Number.parseInt(sha.slice(0, 6), 16);
-}
-
-function wordsOf({ buffer }: Uint8Array): Int32Array {
-  const view = new DataView(buffer);
-  return Int32Array.from({ length: SHA_DIGITS / 4 }, (_, i) => view.getInt32(i * 4, true));
 }
 
 function isSha(sha: Uint8Array, bytes: Uint8Array, start: number): boolean {

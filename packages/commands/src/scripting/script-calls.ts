@@ -2,11 +2,15 @@
 // the server refuses to a script, and in which words, follows redis-server 7.0.15.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
-import { keySlotOfRange } from '@slotmesh/crc16-slots';
-import { LuaError, type LuaFunction, type LuaTable, type LuaValue } from '@slotmesh/lua';
-import { type Arguments, formatDouble, ReplyWriter } from '@slotmesh/resp';
+import {
+  LuaError,
+  type LuaFunction,
+  type LuaTable,
+  type LuaValue,
+  memoryTaken,
+} from '@slotmesh/lua';
+import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
-import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { type CommandContext, writeError } from '../engine/context.ts';
 import { OUT_OF_MEMORY, READ_ONLY_REPLICA } from '../engine/errors.ts';
 import { CommandRoute, redirectionText } from '../engine/routing.ts';
@@ -14,6 +18,7 @@ import type { ServerState } from '../engine/server-state.ts';
 import { isStale, writeRefusal } from '../engine/state-checks.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import { Session } from '../sessions/session.ts';
+import { CallArguments, CallSite } from './call-arguments.ts';
 import { ReplyLog } from './reply-log.ts';
 import { errorTable, ReplyValues } from './reply-values.ts';
 import { ScriptEnd, ScriptPause, ScriptRedirection } from './script-ends.ts';
@@ -49,7 +54,10 @@ export class ScriptCalls {
   readonly #server: ServerState;
   /** The commands of all scripts run in it, because only one script runs at a time. */
   readonly session: Session = newSession();
-  readonly #command = new CommandBuffer();
+  readonly #arguments = new CallArguments();
+  readonly #command: Arguments = this.#arguments.command;
+  /** Stands for all places in programs that compute the name of their command. */
+  readonly #anySite = new CallSite(null);
   readonly #route = new CommandRoute();
   readonly #values = new ReplyValues();
   readonly #log = new ReplyLog();
@@ -88,6 +96,8 @@ export class ScriptCalls {
   #expectedTrace = 0;
   /** Where the present reply begins. */
   #replyStart = 0;
+  /** What {@link memoryTaken} was before the script, less the bytes of its arguments. */
+  #memoryBefore = 0;
 
   constructor(server: ServerState, look: () => void) {
     this.#server = server;
@@ -116,6 +126,7 @@ export class ScriptCalls {
     const isOldStyle = (flags & ScriptFlag.isOldStyle) !== 0;
     this.#context = context;
     this.#args = args;
+    this.#memoryBefore = memoryTaken() - (args.ends[args.count - 1] - args.starts[0]);
     this.#isReadOnly = isReadOnly || (flags & ScriptFlag.noWrites) !== 0;
     this.#isObeyed = caller.isPrimaryLink;
     this.#allowsOom = (flags & ScriptFlag.allowOom) !== 0;
@@ -151,6 +162,7 @@ export class ScriptCalls {
     this.isReplicated = true;
     this.#isReplaying = false;
     this.#log.clear();
+    this.#arguments.scriptEnded(memoryTaken() - this.#memoryBefore);
     session.caller = null;
     session.reply.truncate(0);
     session.reply.shrink();
@@ -189,48 +201,34 @@ export class ScriptCalls {
 
   /** Calls a command. `raises`: an error is thrown, and not returned. @throws LuaError */
   call(args: readonly LuaValue[], raises: boolean): LuaValue {
-    if (args.length === 0) return answer(plainError(NO_ARGUMENTS), raises);
-    if (!this.#addArguments(this.#command.clear(), args)) {
-      return answer(plainError(WRONG_ARGUMENT), raises);
-    }
-    return this.#run(this.#server.table.resolve(this.#command), raises);
+    const command = this.resolve(args);
+    if (typeof command === 'string') return answer(plainError(command), raises);
+    return this.#run(command, raises, true);
   }
 
   /**
    * The same for a name that a program calls in one place again and again: the command is looked up once. Undefined for names that do not
    * say alone which command is meant.
    */
-  callOf(name: string, raises: boolean): LuaFunction | undefined {
+  callOf(name: string, raises: boolean, isResultUsed: boolean): LuaFunction | undefined {
     const bytes = latin1Bytes(name);
     const command = this.#server.table.index.find(bytes, 0, bytes.length);
     if (command === null || command.subcommands !== null) return undefined;
-    return (...args) => {
-      if (!this.#addArguments(this.#command.begin(name), args)) {
-        return answer(plainError(WRONG_ARGUMENT), raises);
-      }
-      return this.#run(command, raises);
-    };
+    const site = new CallSite(name);
+    return (...args) =>
+      this.#arguments.set(site, args)
+        ? this.#run(command, raises, isResultUsed)
+        : answer(plainError(WRONG_ARGUMENT), raises);
   }
 
   /** The command that the arguments name, null if there is none. Returns what is wrong with them as a string. */
   resolve(args: readonly LuaValue[]): Command | null | string {
     if (args.length === 0) return NO_ARGUMENTS;
-    const isCommand = this.#addArguments(this.#command.clear(), args);
+    const isCommand = this.#arguments.set(this.#anySite, args);
     return isCommand ? this.#server.table.resolve(this.#command) : WRONG_ARGUMENT;
   }
 
-  /** False if one of them is neither a string nor a number. */
-  #addArguments(command: CommandBuffer, args: readonly LuaValue[]): boolean {
-    for (let i = 0; i < args.length; i++) {
-      const argument = args[i];
-      if (typeof argument === 'string') command.word(argument);
-      else if (typeof argument === 'number') command.word(numberText(argument));
-      else return false;
-    }
-    return true;
-  }
-
-  #run(command: Command | null, raises: boolean): LuaValue {
+  #run(command: Command | null, raises: boolean, isResultUsed: boolean): LuaValue {
     const context = this.#context;
     if (context === null) throw new LuaError(plainError(NOT_RUNNING));
     if (--this.#callsToLook < 0) {
@@ -252,7 +250,7 @@ export class ScriptCalls {
       if (command !== null) stats.rejected[command.id]++;
       writeError(reply, refusal);
     }
-    const value = reply.read(this.#read);
+    const value = reply.read(isResultUsed ? this.#read : this.#readError);
     if (!this.#isLogged) reply.truncate(0);
     else if (!this.#log.add(reply)) this.#endLog();
     return this.#values.isError ? answer(value, raises) : value;
@@ -260,6 +258,9 @@ export class ScriptCalls {
 
   readonly #read = (bytes: Uint8Array, start: number): LuaValue =>
     this.#values.read(bytes, start + this.#replyStart);
+
+  readonly #readError = (bytes: Uint8Array, start: number): LuaValue =>
+    this.#values.readError(bytes, start + this.#replyStart);
 
   /** Notes what follows from a command that is about to run. */
   #note(command: Command): void {
@@ -353,7 +354,7 @@ export class ScriptCalls {
     const { onlyKey, flags } = command;
     this.#slotOfCall = 0;
     if (onlyKey > 0) {
-      const slot = keySlotOfRange(args.buffer, args.starts[onlyKey], args.ends[onlyKey]);
+      const slot = this.#arguments.slotOf(onlyKey);
       if (this.#isObeyed || cluster.serves(slot, (flags & CommandFlag.write) !== 0)) {
         return this.#useSlot(slot);
       }
@@ -390,11 +391,6 @@ function plainError(text: string): LuaTable {
 function answer(error: LuaValue, raises: boolean): LuaValue {
   if (raises) throw new LuaError(error);
   return error;
-}
-
-/** As the C library prints it with `%.17g`. */
-function numberText(value: number): string {
-  return Number.isNaN(value) ? '-nan' : formatDouble(value);
 }
 
 function newSession(): Session {

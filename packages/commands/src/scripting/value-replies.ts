@@ -32,15 +32,20 @@ export class ValueReplies {
   /** Values that are still to be written, the next one last, and the stack slot of each. */
   readonly #values: LuaValue[] = [];
   readonly #slots: number[] = [];
+  #hasTypes = false;
+  /** The reply is too large when the writer has more bytes. */
+  #lengthMax = 0;
 
   /** Answers the client of the context. `hasTypes`: the script has called `redis.setresp(3)`. */
   write(context: CommandContext, value: LuaValue, hasTypes: boolean): void {
     const { reply } = context.session;
-    if (typeof value === 'string') {
-      reply.latin1(value);
+    if (!(value instanceof LuaTable)) {
+      writeScalar(reply, value, hasTypes);
       return;
     }
     const before = reply.length;
+    this.#hasTypes = hasTypes;
+    this.#lengthMax = before + REPLY_BYTES_MAX;
     this.#push(value, FIRST_SLOT);
     while (this.#values.length > 0) {
       const next = this.#values.pop();
@@ -48,7 +53,7 @@ export class ValueReplies {
       if (slot > SLOTS_MAX) context.error('ERR reached lua stack limit');
       else if (next instanceof LuaTable) this.#table(context, reply, next, slot);
       else writeScalar(reply, next, hasTypes);
-      if (reply.length - before > REPLY_BYTES_MAX) {
+      if (reply.length > this.#lengthMax) {
         this.#values.length = 0;
         this.#slots.length = 0;
         reply.truncate(before);
@@ -63,6 +68,10 @@ export class ValueReplies {
   }
 
   #table(context: CommandContext, reply: ReplyWriter, table: LuaTable, slot: number): void {
+    if (table.advance(table.length) === 0) {
+      this.#array(reply, table, slot);
+      return;
+    }
     const error = table.get('err');
     const status = table.get('ok');
     const double = table.get('double');
@@ -85,7 +94,14 @@ export class ValueReplies {
     let length = 0;
     while (table.get(length + 1) !== undefined) length++;
     reply.array(length);
-    for (let i = length; i > 0; i--) this.#push(table.get(i), slot + 1);
+    // Values before the first table need not wait.
+    let written = 0;
+    for (; written < length && slot < SLOTS_MAX && reply.length <= this.#lengthMax; written++) {
+      const value = table.get(written + 1);
+      if (value instanceof LuaTable) break;
+      writeScalar(reply, value, this.#hasTypes);
+    }
+    for (let i = length; i > written; i--) this.#push(table.get(i), slot + 1);
   }
 
   #map(reply: ReplyWriter, map: LuaTable, slot: number): void {

@@ -85,12 +85,6 @@ export class Entries {
   readonly #blocks: Blocks;
   readonly #fieldTimers: FieldTimers;
   readonly #clock: AccessClock;
-  /**
-   * Where the last value came from. Many values come out of one buffer, and to create a view takes longer than to copy a
-   * short value.
-   */
-  #source: Uint8Array = NO_BYTES;
-  #sourceView: DataView = viewOf(NO_BYTES);
 
   constructor(slotCount: number, arena: Arena, { blocks, fieldTimers, clock }: StoreParts) {
     this.#arena = arena;
@@ -121,9 +115,10 @@ export class Entries {
     at += HEADER_WORDS[(head & SHAPE_MASK) >> SHAPE_SHIFT];
     const key = probe.words;
     const whole = length >> 2;
-    for (let i = 0; i < whole; i++) if (words[at + i] !== key[i]) return false;
     const tail = length & 3;
-    return tail === 0 || ((words[at + whole] ^ key[whole]) & TAIL_MASKS[tail]) === 0;
+    if (tail !== 0 && ((words[at + whole] ^ key[whole]) & TAIL_MASKS[tail]) !== 0) return false;
+    for (let i = 0; i < whole; i++) if (words[(at + i) | 0] !== key[i]) return false;
+    return true;
   }
 
   #matchesLarge(ref: number, probe: KeyProbe): boolean {
@@ -217,7 +212,6 @@ export class Entries {
     this.bytes = NO_BYTES;
     this.view = null;
     this.keyBytes = NO_BYTES;
-    this.#viewOf(NO_BYTES);
   }
 
   // ---- writing -------------------------------------------------------------------------------------------------
@@ -297,9 +291,8 @@ export class Entries {
     const key = probe.words;
     for (let i = 0; i < keyLength; i += 4) words[body + (i >> 2)] = key[i >> 2];
     const to = body * WORD_BYTES + keyLength;
-    const view = source === probe.bytes ? probe.view : this.#viewOf(source);
     const end = from + valueEnd - valueStart;
-    writeWords(bytes, this.#arena.views[segment], to, source, view, from, end);
+    writeWords(bytes, this.#arena.views[segment], to, source, viewOf(source), from, end);
     this.#schedule(ref, place, expireAtMs);
     if (old !== 0 && !isInPlace) this.#drop(old);
     return ref;
@@ -510,14 +503,6 @@ export class Entries {
   }
 
   // ---- parts ---------------------------------------------------------------------------------------------------
-
-  #viewOf(source: Uint8Array): DataView {
-    if (source !== this.#source) {
-      this.#source = source;
-      this.#sourceView = viewOf(source);
-    }
-    return this.#sourceView;
-  }
 
   #headOf(ref: number): number {
     return this.#arena.words[ref >>> UNIT_BITS][(ref & UNIT_MASK) * UNIT_WORDS];

@@ -88,15 +88,16 @@ export class SlotIndex {
     const cells = cellsIn(this.#arena.unitsAt(page));
     const first = pageCells(page);
     const end = first + cells * 2;
-    for (let at = first + 2 * homeOf(hash, this.#depth, cells); at < end; at += 2) {
+    let at = (first + 2 * homeOf(hash, this.#depth, cells)) | 0;
+    // Smaller hashes that were pushed behind their home cells come first.
+    while (at < end && words[at] >>> 0 < hash >>> 0 && words[(at + 1) | 0] !== 0) at = (at + 2) | 0;
+    for (; at < end && words[at] === hash; at += 2) {
       const ref = words[at + 1];
       if (ref === 0) return 0;
-      if (words[at] === hash) {
-        if (this.#entries.matches(ref, probe)) {
-          this.cell = at;
-          return ref;
-        }
-      } else if (words[at] >>> 0 > hash >>> 0) return 0;
+      if (this.#entries.matches(ref, probe)) {
+        this.cell = at;
+        return ref;
+      }
     }
     return 0;
   }

@@ -112,12 +112,13 @@ export abstract class CallWriter extends OperatorWriter {
   }
 
   /** A call with all its results. */
-  protected call(expression: Call, isTail = false): string {
+  protected call(expression: Call, position: 'value' | 'tail' | 'statement' = 'value'): string {
+    const isTail = position === 'tail';
     return this.keeping(() => {
       const { args, line } = expression;
       this.argumentsMax = Math.max(this.argumentsMax, args.length);
       const number = this.siteNumber(line, this.#calleeName(expression), undefined, isTail);
-      const special = this.#specialized(expression);
+      const special = this.#specialized(expression, position !== 'statement');
       if (special !== undefined) return this.#direct(special, args.slice(1), number);
       const callee = this.#callee(expression, number);
       const last = args.at(-1);
@@ -130,13 +131,13 @@ export abstract class CallWriter extends OperatorWriter {
   }
 
   /** Some functions of the host have a special form for a constant first argument. */
-  #specialized(expression: Call): Callee | undefined {
+  #specialized(expression: Call, isResultUsed: boolean): Callee | undefined {
     const [first, ...others] = expression.args;
     if (expression.kind === 'method' || first?.kind !== 'string') return undefined;
     const last = others.at(-1);
     if (last !== undefined && isMultiple(last)) return undefined;
     const known = this.known(expression.callee);
-    const special = isFunction(known) ? known.specialize?.(first.value) : undefined;
+    const special = isFunction(known) ? known.specialize?.(first.value, isResultUsed) : undefined;
     if (special === undefined) return undefined;
     return { setup: '', text: this.parts.constant(special), self: undefined, isPausable: false };
   }

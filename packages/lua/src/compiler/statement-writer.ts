@@ -193,7 +193,7 @@ class StatementWriter extends CallWriter {
 
   #callStatement(call: Call): string {
     const settle = this.form === 'plain' ? 'firstOf(TAIL_CALL)' : 'yield* settle(TAIL_CALL)';
-    return `if (${this.call(call)} === TAIL_CALL) ${settle};\n`;
+    return `if (${this.call(call, 'statement')} === TAIL_CALL) ${settle};\n`;
   }
 
   #assign({ targets, values, line }: StatementOf<'assign'>): string {
@@ -343,7 +343,7 @@ class StatementWriter extends CallWriter {
     const [value] = values as [Expression];
     if (values.length > 1) return `[${this.list(values)}]`;
     if (value.kind === 'varargs') return 'rest';
-    if (value.kind === 'call' || value.kind === 'method') return this.call(value, true);
+    if (value.kind === 'call' || value.kind === 'method') return this.call(value, 'tail');
     return this.value(value);
   }
 }
