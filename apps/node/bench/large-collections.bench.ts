@@ -1,5 +1,6 @@
 // Collections of ten million elements: how long the event loop of a node stands still while one is created, read, copied, saved, moved to
 // another node and deleted, and how much memory that takes. Nothing can be compared here: redis-server has no such loop to ask.
+// `--only=hash,list` measures some of the types.
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { keySlot } from '@slotmesh/crc16-slots';
@@ -67,13 +68,17 @@ const KINDS: readonly Kind[] = [
   },
 ];
 
-export async function run({ quick }: { quick: boolean }): Promise<void> {
+export async function run(options: {
+  readonly quick: boolean;
+  readonly only?: readonly string[];
+}): Promise<void> {
+  const { quick, only = [] } = options;
   const elements = quick ? 5 * BATCH : 10_000_000;
   let [node, other] = [await WatchedNode.start(8192, 16383), await WatchedNode.start(0, 8191)];
   try {
     await join(node, other);
     giveWay();
-    for (const kind of KINDS) {
+    for (const kind of KINDS.filter(({ name }) => only.length === 0 || only.includes(name))) {
       // The first commands run in V8's interpreter, and are no matter of size: see pause.bench.ts.
       if (!quick) {
         await live(node, other, kind, WARM_UP_ELEMENTS);
