@@ -94,10 +94,10 @@ export function sameWords(
 ): boolean {
   const distance = otherStart - start;
   if (length < 4) {
-    for (let at = start; at < start + length; at++) {
-      if (view.getInt8(at) !== other.getInt8(at + distance)) return false;
-    }
-    return true;
+    if (length < 2) return length === 0 || view.getInt8(start) === other.getInt8(otherStart);
+    const last = start + length - 2;
+    if (view.getInt16(last, true) !== other.getInt16(last + distance, true)) return false;
+    return view.getInt8(start) === other.getInt8(otherStart);
   }
   // The first word may overlap the one behind it.
   if (view.getInt32(start, true) !== other.getInt32(otherStart, true)) return false;

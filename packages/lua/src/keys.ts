@@ -61,7 +61,8 @@ export class KeyList {
 
   /** -1 if the key is not there. */
   placeOf(key: unknown): number {
-    if (key === this.#latest) return this.#latestPlace;
+    const isLatest = typeof key === 'string' ? isText(this.#latest, key) : key === this.#latest;
+    if (isLatest) return this.#latestPlace;
     const place = this.#search(key);
     this.#latest = key;
     this.#latestPlace = place;
@@ -103,14 +104,25 @@ export class KeyList {
   }
 }
 
-/** Most texts differ in their lengths. To compare those first saves calls into the engine. */
+/** By length and first character of a text: the place at which such a text was found last, in any list. */
+const LIKELY_PLACES = new Uint8Array(512);
+
+/** To compare two texts takes a call into the engine. So the likely place is tried first, and lengths are compared before texts. */
 function indexOfText(names: readonly unknown[], text: string): number {
   const { length } = text;
+  const sample = length === 0 ? 0 : ((length << 5) ^ text.charCodeAt(0)) & 511;
+  const likely = LIKELY_PLACES[sample];
+  if (likely < names.length && isText(names[likely], text)) return likely;
   for (let i = 0; i < names.length; i++) {
-    const name = names[i];
-    if (typeof name === 'string' && name.length === length && name === text) return i;
+    if (i === likely || !isText(names[i], text)) continue;
+    LIKELY_PLACES[sample] = i;
+    return i;
   }
   return -1;
+}
+
+function isText(name: unknown, text: string): boolean {
+  return typeof name === 'string' && name.length === text.length && name === text;
 }
 
 /** A place of a program that has the name of a field, with what it has met last. */

@@ -28,6 +28,8 @@ const FULL_SPEED_FLAGS = [
   '--no-parallel-scavenge',
   '--no-parallel-compaction',
   '--no-parallel-pointer-update',
+  // To move objects together can make a collection take ten milliseconds. The heap is small, so its gaps do not matter.
+  '--no-compact',
   // The heap is small, and buffers count towards its limit. By default every 8 MB of short-lived buffers would cause a full collection.
   '--heap-growing-percent=300',
 ];

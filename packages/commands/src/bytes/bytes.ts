@@ -19,7 +19,8 @@ export function isSameArgument(a: Arguments, i: number, b: Arguments, j: number)
   const length = a.ends[i] - start;
   const other = b.starts[j];
   if (length !== b.ends[j] - other) return false;
-  return sameWords(viewOf(a.buffer), start, viewOf(b.buffer), other, length);
+  const view = viewOf(a.buffer);
+  return sameWords(view, start, a.buffer === b.buffer ? view : viewOf(b.buffer), other, length);
 }
 
 /** Argument `i` with one character per byte, U+0000 to U+00FF. */

@@ -3,10 +3,10 @@
 // A look-up in a large database waits for memory longer than it computes. So the memory of the keys of a whole batch is fetched
 // together, before the first command runs.
 
-import { sameWords, viewOf } from '@slotmesh/arena';
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
+import { isSameArgument } from '../bytes/bytes.ts';
 import type { Session } from '../sessions/session.ts';
 import type { CommandBatch, PendingCommand } from './batch.ts';
 import { commonSlot } from './routing.ts';
@@ -31,13 +31,21 @@ export class LookAhead {
     const fetches = database.isWorthFetching;
     for (let i = 0; i < size; i++) {
       const pending = commands[i];
-      if (i > 0 && repeats(pending, commands[i - 1])) continue;
-      const command = table.resolve(pending);
+      const previous = i > 0 && hasSameName(pending, commands[i - 1]) ? commands[i - 1] : null;
+      const command = previous === null ? table.resolve(pending) : previous.command;
       pending.command = command;
       pending.slot = -1;
       if (command === null || command.keys.length === 0) continue;
       const { onlyKey } = command;
       if (onlyKey > 0 && onlyKey < pending.count) {
+        if (
+          previous !== null &&
+          previous.slot >= 0 &&
+          isSameArgument(previous, onlyKey, pending, onlyKey)
+        ) {
+          pending.slot = previous.slot;
+          continue;
+        }
         const { buffer, starts, ends } = pending;
         const slot = isCluster ? keySlotOfRange(buffer, starts[onlyKey], ends[onlyKey]) : 0;
         pending.slot = slot;
@@ -70,23 +78,9 @@ export class LookAhead {
   }
 }
 
-/**
- * Takes over `command` and `slot` from the previous command, if both have the same bytes from their name to the end of their only key. Many
- * pipelines work on one collection.
- */
-function repeats(pending: PendingCommand, previous: PendingCommand): boolean {
-  const { command, buffer } = previous;
-  if (command === null || command.onlyKey !== 1 || buffer !== pending.buffer) return false;
-  if (previous.count < 2 || pending.count < 2) return false;
-  const start = pending.starts[0];
-  const previousStart = previous.starts[0];
-  const length = pending.ends[1] - start;
-  if (length !== previous.ends[1] - previousStart) return false;
-  // The name decides where the length line of the key begins.
-  if (pending.ends[0] - start !== previous.ends[0] - previousStart) return false;
-  const view = viewOf(buffer);
-  if (!sameWords(view, start, view, previousStart, length)) return false;
-  pending.command = command;
-  pending.slot = previous.slot;
-  return true;
+/** Whether a command is the same as the previous one, whatever its arguments are. Many pipelines repeat one command. */
+function hasSameName(pending: PendingCommand, previous: PendingCommand): boolean {
+  const { command } = previous;
+  if (command === null || command.parent !== null || command.subcommands !== null) return false;
+  return isSameArgument(previous, 0, pending, 0);
 }

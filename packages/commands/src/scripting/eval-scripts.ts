@@ -26,11 +26,9 @@ export class EvalScripts implements RunnableKind {
     const head = scriptHead(code);
     if (typeof head === 'string') return head;
     // A script can also look at all globals, or at code that it loads.
-    const usesAll = /_G|load/.test(code);
-    const usesKeys = usesAll || code.includes('KEYS');
-    const usesArguments = usesAll || code.includes('ARGV');
+    const usesArguments = /ARGV|_G|load/.test(code);
     try {
-      return { run: this.#compile(code, head, false), flags: head.flags, usesKeys, usesArguments };
+      return { run: this.#compile(code, head, false), flags: head.flags, usesArguments };
     } catch (error) {
       if (!(error instanceof LuaError)) throw error;
       return `Error compiling script (new function): ${error.message}`;
@@ -42,12 +40,11 @@ export class EvalScripts implements RunnableKind {
     return this.lua.compile(code.slice(length), '@user_script', { isPausable });
   }
 
-  prepare(script: Script, args: Arguments, keyCount: number): readonly LuaValue[] {
+  prepare(script: Script, keys: LuaTable, args: Arguments): readonly LuaValue[] {
     const { globals } = this.lua;
-    const firstArgument = FIRST_KEY + keyCount;
-    if (script.usesKeys) globals.set('KEYS', tableOfArguments(args, FIRST_KEY, firstArgument));
+    globals.set('KEYS', keys);
     if (script.usesArguments) {
-      globals.set('ARGV', tableOfArguments(args, firstArgument, args.count));
+      globals.set('ARGV', tableOfArguments(args, FIRST_KEY + keys.length, args.count));
     }
     return NO_PARAMETERS;
   }

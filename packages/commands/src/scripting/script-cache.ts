@@ -13,8 +13,7 @@ export interface CompiledScript {
   readonly run: LuaFunction;
   /** `ScriptFlag` bits. */
   readonly flags: number;
-  /** The script may look at the globals KEYS and ARGV. */
-  readonly usesKeys: boolean;
+  /** The script may look at the global ARGV. */
   readonly usesArguments: boolean;
 }
 

@@ -11,6 +11,7 @@ import {
 } from '@slotmesh/lua';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
+import type { PendingCommand } from '../engine/batch.ts';
 import { type CommandContext, writeError } from '../engine/context.ts';
 import { OUT_OF_MEMORY, READ_ONLY_REPLICA } from '../engine/errors.ts';
 import { CommandRoute, redirectionText } from '../engine/routing.ts';
@@ -55,7 +56,6 @@ export class ScriptCalls {
   /** The commands of all scripts run in it, because only one script runs at a time. */
   readonly session: Session = newSession();
   readonly #arguments = new CallArguments();
-  readonly #command: Arguments = this.#arguments.command;
   /** Stands for all places in programs that compute the name of their command. */
   readonly #anySite = new CallSite(null);
   readonly #route = new CommandRoute();
@@ -200,10 +200,10 @@ export class ScriptCalls {
   // ---- calls -------------------------------------------------------------------------------------------------------
 
   /** Calls a command. `raises`: an error is thrown, and not returned. @throws LuaError */
-  call(args: readonly LuaValue[], raises: boolean): LuaValue {
-    const command = this.resolve(args);
-    if (typeof command === 'string') return answer(plainError(command), raises);
-    return this.#run(command, raises, true);
+  call(values: readonly LuaValue[], raises: boolean): LuaValue {
+    const args = this.#argumentsOf(values);
+    if (typeof args === 'string') return answer(plainError(args), raises);
+    return this.#run(this.#server.table.resolve(args), args, raises, true);
   }
 
   /**
@@ -215,20 +215,36 @@ export class ScriptCalls {
     const command = this.#server.table.index.find(bytes, 0, bytes.length);
     if (command === null || command.subcommands !== null) return undefined;
     const site = new CallSite(name);
-    return (...args) =>
-      this.#arguments.set(site, args)
-        ? this.#run(command, raises, isResultUsed)
-        : answer(plainError(WRONG_ARGUMENT), raises);
+    return (...values) => {
+      const args = this.#arguments.commandOf(site, values);
+      if (args === null) return answer(plainError(WRONG_ARGUMENT), raises);
+      return this.#run(command, args, raises, isResultUsed);
+    };
   }
 
-  /** The command that the arguments name, null if there is none. Returns what is wrong with them as a string. */
-  resolve(args: readonly LuaValue[]): Command | null | string {
-    if (args.length === 0) return NO_ARGUMENTS;
-    const isCommand = this.#arguments.set(this.#anySite, args);
-    return isCommand ? this.#server.table.resolve(this.#command) : WRONG_ARGUMENT;
+  /** The command that the values name, null if there is none. Returns what is wrong with them as a string. */
+  resolve(values: readonly LuaValue[]): Command | null | string {
+    const args = this.#argumentsOf(values);
+    return typeof args === 'string' ? args : this.#server.table.resolve(args);
   }
 
-  #run(command: Command | null, raises: boolean, isResultUsed: boolean): LuaValue {
+  /** Returns what is wrong with the values as a string. */
+  #argumentsOf(values: readonly LuaValue[]): PendingCommand | string {
+    if (values.length === 0) return NO_ARGUMENTS;
+    return this.#arguments.commandOf(this.#anySite, values) ?? WRONG_ARGUMENT;
+  }
+
+  /** The script that begins has this text as its first key, which is argument `i` of its command. */
+  expectKey(text: string, i: number): void {
+    this.#arguments.expectKey(text, this.#args, i, (this.#context as CommandContext).slot);
+  }
+
+  #run(
+    command: Command | null,
+    args: PendingCommand,
+    raises: boolean,
+    isResultUsed: boolean,
+  ): LuaValue {
     const context = this.#context;
     if (context === null) throw new LuaError(plainError(NOT_RUNNING));
     if (--this.#callsToLook < 0) {
@@ -240,10 +256,10 @@ export class ScriptCalls {
     const { session } = this;
     const { reply } = session;
     this.#replyStart = reply.length;
-    const refusal = this.#refuse(command);
+    const refusal = this.#refuse(command, args);
     if (refusal === null) {
       this.#note(command as Command);
-      context.call(session, command as Command, this.#command, this.#slotOfCall);
+      context.call(session, command as Command, args, this.#slotOfCall);
     } else {
       const { stats } = this.#server;
       stats.countError(refusal);
@@ -303,15 +319,15 @@ export class ScriptCalls {
   // ---- refusals ----------------------------------------------------------------------------------------------------
 
   /** Why the script may not call the command now, null if it may. {@link #slotOfCall} is set then. */
-  #refuse(command: Command | null): string | null {
+  #refuse(command: Command | null, args: PendingCommand): string | null {
     if (command === null) return UNKNOWN;
-    if (!command.accepts(this.#command.count)) return WRONG_ARITY;
+    if (!command.accepts(args.count)) return WRONG_ARITY;
     if ((command.flags & CommandFlag.noScript) !== 0) return NOT_ALLOWED;
     if (this.#isFree) return null;
     const refusal = this.#stateRefusal(command);
     if (refusal !== null) return refusal;
     const { cluster } = this.#server.ports;
-    return cluster === null ? null : this.#routeRefusal(cluster, command);
+    return cluster === null ? null : this.#routeRefusal(cluster, command, args);
   }
 
   #stateRefusal(command: Command): string | null {
@@ -349,12 +365,11 @@ export class ScriptCalls {
     throw new ScriptRedirection(redirectionText(route, ports.cluster, session));
   }
 
-  #routeRefusal(cluster: ClusterPort, command: Command): string | null {
-    const args = this.#command;
+  #routeRefusal(cluster: ClusterPort, command: Command, args: PendingCommand): string | null {
     const { onlyKey, flags } = command;
     this.#slotOfCall = 0;
     if (onlyKey > 0) {
-      const slot = this.#arguments.slotOf(onlyKey);
+      const slot = this.#arguments.slotOf(args, onlyKey);
       if (this.#isObeyed || cluster.serves(slot, (flags & CommandFlag.write) !== 0)) {
         return this.#useSlot(slot);
       }

@@ -46,8 +46,8 @@ export interface Runnable {
 export interface RunnableKind {
   readonly lua: Lua;
   readonly isEval: boolean;
-  /** Gives the program its keys and arguments. Returns its parameters. */
-  prepare(runnable: Runnable, args: Arguments, keyCount: number): readonly LuaValue[];
+  /** Gives the program its keys, and its arguments, which follow the keys in `args`. Returns its parameters. */
+  prepare(runnable: Runnable, keys: LuaTable, args: Arguments): readonly LuaValue[];
   /** The function in the form that can be paused. */
   pausable(runnable: Runnable): LuaFunction;
 }
@@ -130,7 +130,9 @@ export class ScriptRunner {
         this.#runPart(context, this.#limitUs);
         return;
       }
-      const parameters = kind.prepare(runnable, args, keyCount);
+      const keys = tableOfArguments(args, FIRST_KEY, FIRST_KEY + keyCount);
+      if (keyCount > 0) calls.expectKey(keys.items[0] as string, FIRST_KEY);
+      const parameters = kind.prepare(runnable, keys, args);
       this.#answer(context, firstOf(lua.call(runnable.run, ...parameters)));
     } catch (error) {
       if (error instanceof ScriptPause) {
@@ -194,7 +196,8 @@ export class ScriptRunner {
     const kept = new KeptArguments(args);
     this.calls.beginAgain(kept);
     kind.lua.random.restore();
-    const parameters = kind.prepare(runnable, kept, keyCount);
+    const keys = tableOfArguments(kept, FIRST_KEY, FIRST_KEY + keyCount);
+    const parameters = kind.prepare(runnable, keys, kept);
     const execution = kind.lua.start(kind.pausable(runnable), ...parameters);
     const startedUs = this.#startedUs === 0 ? clock.monotonicUs() : this.#startedUs;
     const { nowMs } = this.#server;

@@ -2,7 +2,7 @@
 
 import { argumentError, callError } from '../errors.ts';
 import { textOfBytes } from '../strings/bytes.ts';
-import { addCaptures, captureOf, matchStart, search } from '../strings/matching.ts';
+import { addCaptures, captureOf, matchStart, runsOf, search } from '../strings/matching.ts';
 import { type Pattern, patternOf } from '../strings/patterns.ts';
 import type { LuaTable } from '../table.ts';
 import { type LuaFunction, type LuaResults, type LuaValue, NOTHING } from '../values.ts';
@@ -80,6 +80,7 @@ function gmatch(...args: LuaValue[]): LuaFunction {
   const source = stringArgument(args[1], 2, count);
   // An anchor has no meaning here: `^` is an ordinary character.
   const pattern = patternOf(source[0] === '^' ? `%${source}` : source);
+  if (pattern.run !== null) return runsOf(pattern.run, text);
   let from = 0;
   return () => {
     const end = from <= text.length ? search(pattern, text, from) : -1;

@@ -4,7 +4,7 @@
 
 import { callError } from '../errors.ts';
 import { countSteps } from '../runtime/steps.ts';
-import type { LuaValue } from '../values.ts';
+import { type LuaFunction, type LuaValue, NOTHING } from '../values.ts';
 import type { CharacterSet } from './character-sets.ts';
 import {
   BACK_REFERENCE,
@@ -54,17 +54,39 @@ export function search(pattern: Pattern, text: string, from: number): number {
 
 /** {@link search} for a pattern that is one run of characters: the usual way to split a text. */
 function searchRun(set: CharacterSet, text: string, from: number): number {
-  const { length } = text;
-  let start = from;
-  while (start < length && set[text.charCodeAt(start)] === 0) start++;
-  if (start >= length) return -1;
-  let end = start + 1;
-  while (end < length && set[text.charCodeAt(end)] === 1) end++;
+  const start = endOfRun(set, 0, text, from);
+  if (start >= text.length) return -1;
+  const end = endOfRun(set, 1, text, start + 1);
   countSteps(end - from);
   matchStart = start;
   captureStarts[0] = start;
   captureEnds[0] = end;
   return end;
+}
+
+/** The function that `string.gmatch` returns for such a pattern. */
+export function runsOf(set: CharacterSet, text: string): LuaFunction {
+  let from = 0;
+  return () => {
+    const start = endOfRun(set, 0, text, from);
+    if (start >= text.length) {
+      from = start;
+      return NOTHING;
+    }
+    const end = endOfRun(set, 1, text, start + 1);
+    countSteps(end - from);
+    // The character that ends a run cannot begin the next one.
+    from = end + 1;
+    return text.slice(start, end);
+  };
+}
+
+/** Passes characters while they are in a set (`isMember` 1), or while they are not (0). */
+function endOfRun(set: CharacterSet, isMember: 0 | 1, text: string, start: number): number {
+  const { length } = text;
+  let at = start | 0;
+  while (at < length && set[text.charCodeAt(at)] === isMember) at = (at + 1) | 0;
+  return at;
 }
 
 /**

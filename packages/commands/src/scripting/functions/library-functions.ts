@@ -1,6 +1,6 @@
 // Functions of libraries: they get their keys and arguments as two tables.
 
-import type { Lua, LuaFunction, LuaValue } from '@slotmesh/lua';
+import type { Lua, LuaFunction, LuaTable, LuaValue } from '@slotmesh/lua';
 import type { Arguments } from '@slotmesh/resp';
 import { FIRST_KEY, type RunnableKind, tableOfArguments } from '../script-runner.ts';
 import type { LibraryFunction } from './libraries.ts';
@@ -13,12 +13,8 @@ export class LibraryFunctions implements RunnableKind {
     this.lua = lua;
   }
 
-  prepare(_: LibraryFunction, args: Arguments, keyCount: number): readonly LuaValue[] {
-    const firstArgument = FIRST_KEY + keyCount;
-    return [
-      tableOfArguments(args, FIRST_KEY, firstArgument),
-      tableOfArguments(args, firstArgument, args.count),
-    ];
+  prepare(_: LibraryFunction, keys: LuaTable, args: Arguments): readonly LuaValue[] {
+    return [keys, tableOfArguments(args, FIRST_KEY + keys.length, args.count)];
   }
 
   /** Libraries are compiled with both forms, because these share the variables of the library. */
