@@ -110,10 +110,7 @@ export class Server {
       keyspace: this.keyspace,
       databases: () => this.processor.databases,
       bySlot: isCluster,
-      functions: {
-        codes: () => this.processor.functionCodes,
-        replace: (codes) => this.processor.replaceFunctions(codes),
-      },
+      lua: () => this.processor,
       path: () => this.path('dbfilename'),
       savedHistory: () => this.replication.savedHistory(),
       changed: () => this.processor.replicationChanged(),

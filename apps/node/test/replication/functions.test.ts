@@ -1,4 +1,4 @@
-// Libraries of functions between servers, ours and real ones in both roles: in the snapshot, as changes, and in data files. And what other
+// Scripts and libraries of functions between servers, ours and real ones in both roles: in the snapshot, as changes, and in data files. And what other
 // clients see while a script runs for long.
 
 import { dirname } from 'node:path';
@@ -42,6 +42,37 @@ describeWithRedis('functions', () => {
       const reader = await servers.start(primaryKind, '--dir', dirname(dumpPath(replica)));
       expect(await reader.call('FCALL_RO', 'second', 0)).toBe('second');
     });
+  });
+
+  it('and scripts of SCRIPT LOAD are on the replica, and in its data file', async () => {
+    const primary = await servers.start(ours);
+    const first = await primary.text('SCRIPT', 'LOAD', "return #'\u00e4'");
+    await primary.call('EVAL', 'return 0', 0);
+    const replica = await servers.startReplica(ours, primary);
+    await untilEqual(primary, [replica]);
+    const second = await primary.text('SCRIPT', 'LOAD', 'return 3');
+    await untilEqual(primary, [replica]);
+    await replica.call('SAVE');
+    const reader = await servers.start(ours, '--dir', dirname(dumpPath(replica)));
+    for (const server of [replica, reader]) {
+      expect(await server.call('EVALSHA', first, 0)).toBe(await primary.call('EVALSHA', first, 0));
+      expect(await server.call('EVALSHA', second, 0)).toBe(3);
+      expect(await server.text('INFO', 'memory')).toContain('number_of_cached_scripts:2');
+    }
+
+    await primary.call('SCRIPT', 'FLUSH');
+    await untilEqual(primary, [replica]);
+    expect(await replica.call('SCRIPT', 'EXISTS', first, second)).toEqual([0, 0]);
+  });
+
+  it('and scripts of SCRIPT LOAD do not disturb a real replica', async () => {
+    const primary = await servers.start(ours);
+    await primary.call('SCRIPT', 'LOAD', 'return 1');
+    const replica = await servers.startReplica(redisServer, primary);
+    await untilEqual(primary, [replica]);
+    const sha = await primary.text('SCRIPT', 'LOAD', 'return 2');
+    await untilEqual(primary, [replica]);
+    expect(await replica.call('EVALSHA', sha, 0)).toBe(2);
   });
 
   it('that run for long leave the server alive, and can be killed', async () => {

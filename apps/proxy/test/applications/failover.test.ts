@@ -1,11 +1,12 @@
 // Packages on a cluster in which the primary of their keys is killed in the middle of their work.
 //
-// Two are missing, because they do not survive that on any cluster. `bee-queue` loads its scripts only once, and the new primary does not know
-// them, as in Redis 7. The adapter of `socket.io` loses messages with `node-redis` 6, which rejects commands that are under way when it reads the
-// cluster's slots anew.
+// The adapter of `socket.io` is tested with `ioredis` only. With `node-redis` 6 it loses messages on any cluster: that client rejects commands
+// that are under way when it reads the cluster's slots anew.
 
 import { startCluster, type TestCluster } from 'slotmesh/testing';
 import { afterAll, beforeAll, describe, it } from 'vitest';
+import { startProxy } from '../support/proxied-cluster.ts';
+import { useBeeQueue } from './bee-queue.ts';
 import { useBullmq } from './bullmq.ts';
 import { useChat } from './chat.ts';
 import { connectIoredis, type Deployment } from './deployment.ts';
@@ -34,6 +35,16 @@ describe('while a primary is killed', () => {
   afterAll(() => cluster?.stop());
 
   it('bullmq does all jobs', () => useBullmq(deployment, 'bullmq'));
+
+  // The package knows no cluster clients, and loads its scripts only once.
+  it('bee-queue does all jobs, through the proxy', async () => {
+    const proxy = await startProxy([cluster]);
+    try {
+      await useBeeQueue({ port: proxy.port, kind: 'proxy', disturb }, 'bee');
+    } finally {
+      await proxy.stop();
+    }
+  });
 
   it('redlock keeps its locks', () => useLocks(deployment, 'locks'));
 

@@ -6,3 +6,6 @@ export type DataFormat = 'redis' | 'valkey9';
 export function rdbVersionOf(format: DataFormat): number {
   return format === 'valkey9' ? VALKEY_RDB_VERSION : DEFAULT_RDB_VERSION;
 }
+
+/** The name of the auxiliary fields that hold scripts. Redis and Valkey skip fields that they do not know. */
+export const SCRIPT_AUX = 'slotmesh-script';

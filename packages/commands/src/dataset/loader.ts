@@ -15,6 +15,7 @@ import {
 } from '@slotmesh/rdb';
 import { latin1 } from '../bytes/bytes.ts';
 import { CollectionLoader } from './collections/collection-loader.ts';
+import { SCRIPT_AUX } from './data-format.ts';
 import { DatasetError, type DatasetErrorCode, shownKey } from './errors.ts';
 
 /** How to load an RDB file. */
@@ -30,6 +31,8 @@ export interface DatasetLoaderOptions {
    * not possible, or null. Without it, such a file is refused.
    */
   readonly takeFunctions?: (codes: readonly string[]) => string | null;
+  /** Takes the code of the scripts in the file, in the same form. */
+  readonly takeScripts?: (codes: readonly string[]) => void;
   /** What one value may cost; the limits of `@slotmesh/rdb` unless told otherwise. */
   readonly limits?: Partial<RdbLimits>;
 }
@@ -68,6 +71,7 @@ export class DatasetLoader {
   readonly #reader: RdbReader;
   readonly #collections: FileCollections;
   readonly #functions: string[] = [];
+  readonly #scripts: string[] = [];
   #loadedCount = 0;
   #expiredCount = 0;
   #failure: unknown = null;
@@ -129,12 +133,13 @@ export class DatasetLoader {
   }
 
   /**
-   * The input is over. The libraries of functions are loaded now.
+   * The input is over. The scripts and the libraries of functions are loaded now.
    * @throws RdbError TRUNCATED if the file is not over, DatasetError if a library cannot be loaded; the databases are empty then
    */
   end(): void {
     this.#guarded(() => {
       this.#reader.end();
+      this.#options.takeScripts?.(this.#scripts);
       const refusal = this.#options.takeFunctions?.(this.#functions) ?? null;
       if (refusal === null) return;
       const message = `the libraries of functions cannot be loaded: ${refusal}`;
@@ -176,7 +181,8 @@ export class DatasetLoader {
         return;
       }
       case 'aux':
-        this.aux.set(latin1(event.name), latin1(event.value));
+        if (latin1(event.name) === SCRIPT_AUX) this.#scripts.push(latin1(event.value));
+        else this.aux.set(latin1(event.name), latin1(event.value));
         return;
       case 'functionLibrary':
         if (this.#options.takeFunctions === undefined) {

@@ -19,7 +19,7 @@ import { type RdbEncoder, RdbWriter } from '@slotmesh/rdb';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { CollectionWriter, packedTypeOf } from './collections/collection-writer.ts';
 import { isLargeCollection, SLICE_ELEMENTS } from './collections/slices.ts';
-import { type DataFormat, rdbVersionOf } from './data-format.ts';
+import { type DataFormat, rdbVersionOf, SCRIPT_AUX } from './data-format.ts';
 
 /** What an RDB file contains beside the keys, and how it is written. */
 export interface DatasetWriterOptions {
@@ -27,6 +27,8 @@ export interface DatasetWriterOptions {
   readonly aux?: Iterable<readonly [name: string, value: string]>;
   /** The code of libraries of functions, a character per byte. */
   readonly functions?: readonly string[];
+  /** The code of scripts, in the same form. */
+  readonly scripts?: readonly string[];
   /** `rdbchecksum`; true unless told otherwise. */
   readonly checksum?: boolean;
   /** Default: `redis`. */
@@ -105,6 +107,7 @@ export class DatasetWriter {
     const {
       aux = [],
       functions = [],
+      scripts = [],
       checksum = true,
       compression = true,
       format = 'redis',
@@ -113,6 +116,7 @@ export class DatasetWriter {
     this.#collections = collections;
     this.#collectionWriter = new CollectionWriter(collections, format);
     for (const [name, value] of aux) this.#writer.aux(name, value);
+    for (const code of scripts) this.#writer.aux(SCRIPT_AUX, latin1Bytes(code));
     for (const code of functions) this.#writer.functionLibrary(latin1Bytes(code));
     for (const [number, database] of databases.entries()) {
       const { expiringCount } = database;

@@ -294,6 +294,16 @@ export class Processor {
     return this.#server.scripts.replaceLibraries(codes);
   }
 
+  /** The code of the scripts of SCRIPT LOAD, a character per byte. */
+  get scriptCodes(): readonly string[] {
+    return this.#server.scripts.scriptCodes;
+  }
+
+  /** Loads scripts as SCRIPT LOAD does. Those that do not compile are left out. */
+  addScripts(codes: readonly string[]): void {
+    this.#server.scripts.addScripts(codes);
+  }
+
   /** Deletes all keys, because a primary's data are to take their place. This node's replicas are not told. */
   emptyData(): void {
     this.#server.scripts.stop('ERR the script was ended, because all data are replaced');

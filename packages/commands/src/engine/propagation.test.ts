@@ -150,7 +150,6 @@ const SCRIPTS: readonly TestCommand[] = [
   ],
   ['EVAL', 'return redis.call("publish","c","m")', '0'],
   ['EVAL', 'redis.call("publish","c","m") redis.call("incr","a")', '0'],
-  ['SCRIPT', 'LOAD', 'return 1'],
   ['MULTI'],
   ['EVAL', 'redis.call("set","a",1) redis.call("set","b",1)', '0'],
   ['SET', 'c', '1'],

@@ -16,6 +16,8 @@ export interface ScriptHost {
   readonly paused: PausedScript | null;
   /** The code of the libraries of functions, a character per byte. */
   readonly libraryCodes: readonly string[];
+  /** The code of the scripts of SCRIPT LOAD, in the same form. */
+  readonly scriptCodes: readonly string[];
 
   /** EVAL, FCALL and the like with the flags that their script has declared: the checks before a command follow those. */
   declared(command: Command, args: Arguments): Command;
@@ -25,6 +27,9 @@ export interface ScriptHost {
 
   /** Takes these libraries in place of those that there are. Returns why that is not possible, or null. */
   replaceLibraries(codes: readonly string[]): string | null;
+
+  /** Loads scripts as SCRIPT LOAD does. Those that do not compile are left out: their clients get NOSCRIPT. */
+  addScripts(codes: readonly string[]): void;
 
   /** EXEC waits for a script: keeps that command and those after it. */
   keepRest(queue: readonly QueuedCommand[]): void;

@@ -6,7 +6,7 @@
 import { sameWords, viewOf } from '@slotmesh/arena';
 import type { LuaFunction } from '@slotmesh/lua';
 import type { Arguments } from '@slotmesh/resp';
-import { copyOf, latin1Bytes } from '../bytes/bytes.ts';
+import { copyOf, latin1, latin1Bytes } from '../bytes/bytes.ts';
 import { sha1Hex } from '../bytes/sha1.ts';
 
 export interface CompiledScript {
@@ -98,6 +98,12 @@ export class ScriptCache {
   keep(script: Script): void {
     script.isTemporary = false;
     this.#temporary.delete(script);
+  }
+
+  /** The code of the scripts that stay, a character per byte. */
+  get keptCodes(): string[] {
+    const scripts = [...this.#bySha.values()].flat();
+    return scripts.filter(({ isTemporary }) => !isTemporary).map(({ code }) => latin1(code));
   }
 
   clear(): void {

@@ -1,7 +1,7 @@
 // Hot path: EVAL, EVALSHA, and their forms that only read. SCRIPT handles the cache of scripts.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { isWord, latin1Of } from '../bytes/bytes.ts';
+import { isWord } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import type { Script } from './script-cache.ts';
@@ -57,12 +57,9 @@ function scriptOf(
   i: number,
   isTemporary: boolean,
 ): Script | null {
-  const { cache, engine } = scriptsOf(context.server);
-  const known = cache.findCode(args, i);
-  if (known !== null) return known;
-  const compiled = engine.scripts.compile(latin1Of(args, i));
-  if (typeof compiled !== 'string') return cache.add(args, i, compiled, isTemporary);
-  context.error(`ERR ${compiled}`);
+  const script = scriptsOf(context.server).scriptOf(args, i, isTemporary);
+  if (typeof script !== 'string') return script;
+  context.error(`ERR ${script}`);
   return null;
 }
 
@@ -92,9 +89,11 @@ export const scriptFlushCommand: CommandHandler = (context, args, reply) => {
     return;
   }
   scriptsOf(context.server).cache.clear();
+  context.dirty = true;
   reply.simple('OK');
 };
 
+/** Unlike Redis 7, sends the script to the replicas. So clients that load their scripts only once go on after a failover. */
 export function scriptLoadCommand(
   context: CommandContext,
   args: Arguments,
@@ -103,5 +102,6 @@ export function scriptLoadCommand(
   const script = scriptOf(context, args, 2, false);
   if (script === null) return;
   scriptsOf(context.server).cache.keep(script);
+  context.dirty = true;
   reply.latin1(script.name);
 }

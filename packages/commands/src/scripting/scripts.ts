@@ -3,6 +3,7 @@
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1Of } from '../bytes/bytes.ts';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { PausedScript, ScriptHost } from '../engine/script-host.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { QueuedCommand } from '../sessions/transaction.ts';
@@ -66,6 +67,25 @@ export class Scripts implements ScriptHost {
     const found = this.#foundBy === args ? this.#found : this.cache.findSha(args, 1);
     this.#foundBy = null;
     return found;
+  }
+
+  /** The script whose code argument `i` is, compiled if it is new. Returns what is wrong with it as a string. */
+  scriptOf(args: Arguments, i: number, isTemporary: boolean): Script | string {
+    const known = this.cache.findCode(args, i);
+    if (known !== null) return known;
+    const compiled = this.engine.scripts.compile(latin1Of(args, i));
+    return typeof compiled === 'string' ? compiled : this.cache.add(args, i, compiled, isTemporary);
+  }
+
+  get scriptCodes(): readonly string[] {
+    return this.cache.keptCodes;
+  }
+
+  addScripts(codes: readonly string[]): void {
+    for (const code of codes) {
+      const script = this.scriptOf(new CommandBuffer().begin(code), 0, false);
+      if (typeof script !== 'string') this.cache.keep(script);
+    }
   }
 
   declared(command: Command, args: Arguments): Command {

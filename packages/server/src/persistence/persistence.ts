@@ -2,6 +2,7 @@
 // written in slices while clients are served, and holds the data as they were when it began: there is no fork, and no client waits.
 
 import {
+  type CommandProcessor,
   DatasetLoader,
   DatasetWriter,
   type LoadingFacts,
@@ -30,12 +31,11 @@ const SUCCESS = {
   background: 'Background saving terminated with success',
 };
 
-/** The libraries of functions, as their code with a character per byte. */
-export interface FunctionStore {
-  codes(): readonly string[];
-  /** Takes these libraries in place of those that there are. Returns why that is not possible, or null. */
-  replace(codes: readonly string[]): string | null;
-}
+/** The Lua code of a server, which files hold beside the keys. */
+export type LuaCode = Pick<
+  CommandProcessor,
+  'functionCodes' | 'replaceFunctions' | 'scriptCodes' | 'addScripts'
+>;
 
 export interface PersistenceParts {
   readonly host: Host;
@@ -46,7 +46,7 @@ export interface PersistenceParts {
   /** By their numbers. */
   readonly databases: () => readonly Database[];
   readonly bySlot: boolean;
-  readonly functions: FunctionStore;
+  readonly lua: () => LuaCode;
   /** The data file, absolute; '' = none. */
   readonly path: () => string;
   /** The replication history that a snapshot taken now belongs to. */
@@ -131,11 +131,14 @@ export class Persistence implements PersistencePort {
 
   /** Begins to load into the databases, which must be empty. `keepsExpired`: as a replica does. */
   openLoader(keepsExpired: boolean): DatasetLoader {
-    const { keyspace, databases, bySlot, clocks, functions } = this.#parts;
-    const nowMs = clocks.wallMs();
-    const takeFunctions = (codes: readonly string[]) => functions.replace(codes);
-    const options = { bySlot, keepsExpired, nowMs, takeFunctions };
-    this.#loader = new DatasetLoader(databases(), keyspace.collections, options);
+    const { keyspace, databases, bySlot, clocks, lua } = this.#parts;
+    this.#loader = new DatasetLoader(databases(), keyspace.collections, {
+      bySlot,
+      keepsExpired,
+      nowMs: clocks.wallMs(),
+      takeFunctions: (codes) => lua().replaceFunctions(codes),
+      takeScripts: (codes) => lua().addScripts(codes),
+    });
     return this.#loader;
   }
 
@@ -239,10 +242,11 @@ export class Persistence implements PersistencePort {
 
   /** Opens a snapshot of the data as they are now, with all keys and functions or only a part of them. */
   openSnapshot(content: SnapshotContent = EVERYTHING): DatasetWriter {
-    const { config, keyspace, databases, functions } = this.#parts;
+    const { config, keyspace, databases, lua } = this.#parts;
     const history = this.#parts.savedHistory();
     return new DatasetWriter(content.data ? databases() : [], keyspace.collections, {
-      functions: content.functions ? functions.codes() : [],
+      functions: content.functions ? lua().functionCodes : [],
+      scripts: content.data ? lua().scriptCodes : [],
       format: content.format,
       compression: config.isOn('rdbcompression'),
       checksum: config.isOn('rdbchecksum'),
