@@ -38,19 +38,22 @@ export async function useBeeQueue(deployment: Deployment, name: string): Promise
   const failing = producer.createJob<string>('failing').retries(1).backoff('fixed', 1);
   const delayed = producer.createJob<string>('delayed').delayUntil(Date.now() + DELAY_MS);
   const results = new Promise((resolve) => delayed.on('succeeded', resolve));
-  const ordinary = texts.map((text) => producer.createJob(text));
-  const errors = await producer.saveAll([...ordinary, failing, delayed]);
-  expect(errors.size).toBe(0);
+  expect((await producer.saveAll([failing, delayed])).size).toBe(0);
+  expect(await results).toBe('delayed'.length);
+
+  expect((await producer.saveAll(texts.map((text) => producer.createJob(text)))).size).toBe(0);
   await deployment.disturb?.(`{${name}}`);
+  await producer.createJob('last').save();
   await eventually(
     'all jobs are done',
     async () => {
       await consumer.checkStalledJobs();
-      expect(done.toSorted()).toEqual([...texts, 'taken', 'failing', 'delayed'].sort());
+      // A job runs again if its end could not be reported.
+      const once = deployment.disturb === undefined ? done : [...new Set(done)];
+      expect(once.toSorted()).toEqual([...texts, 'taken', 'failing', 'delayed', 'last'].sort());
     },
     { intervalMs: 10 },
   );
-  expect(await results).toBe('delayed'.length);
   expect(await producer.checkHealth()).toMatchObject({ waiting: 0, delayed: 0, failed: 0 });
   await consumer.close();
   await producer.destroy();
