@@ -47,7 +47,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
   await printCollections(quick, settleMs);
 }
 
-/** Commands that fill a server with collections, and how many of them. */
+/** Commands that fill a server with collections, and how many of them. Each has its key as the first argument. */
 interface Content {
   readonly what: string;
   readonly count: number;
@@ -93,35 +93,56 @@ const CONTENTS: readonly Content[] = [
   },
 ];
 
+/**
+ * Fills each server twice. The first time includes what a process takes once, such as the compiled code of the commands. The second time shows
+ * what the elements take.
+ */
 async function printCollections(quick: boolean, settleMs: number): Promise<void> {
   const rows: TableRow[] = [];
-  for (const { what, count, command } of CONTENTS) {
+  for (const content of CONTENTS) {
     // Fresh servers for each, as above.
     await withPair(async (pair) => {
-      const [ours, theirs] = await each(pair, async (server) => {
+      for (const server of pair) {
         // Under load our process takes memory that does not depend on its data.
         const load = { words: ['GET', 'none'], connections: 50, pipeline: 100, keys: 1 };
         await benchmark(server, { ...load, requests: quick ? 1000 : WARM_UP_REQUESTS });
-        const before = residentBytes(server.pid);
-        const commands = quick ? 10 : count;
-        for (let first = 0; first < commands; first += TOGETHER) {
-          const length = Math.min(TOGETHER, commands - first);
-          const calls = Array.from({ length }, (_, k) => server.call(...command(first + k)));
-          await Promise.all(calls);
-        }
-        await delay(settleMs);
-        return (residentBytes(server.pid) - before) / 2 ** 20;
-      });
+      }
+      const fillWith = (suffix: string) => (server: ServerProcess) =>
+        filledMiB(server, { ...content, count: quick ? 10 : content.count }, suffix, settleMs);
+      const first = await each(pair, fillWith('a'));
+      const second = await each(pair, fillWith('b'));
       rows.push({
-        'resident MiB': what,
-        ours: ours.toFixed(0),
-        'redis-server': theirs.toFixed(0),
-        ratio: `${(ours / theirs).toFixed(2)}x`,
+        'resident MiB, ours / redis-server': content.what,
+        'in an empty server': comparison(first),
+        'the same again': comparison(second),
       });
     });
   }
   console.log();
   table(rows);
+}
+
+/** Resident memory that a content adds to a server. `suffix` ends its keys. */
+async function filledMiB(
+  server: ServerProcess,
+  { count, command }: Content,
+  suffix: string,
+  settleMs: number,
+): Promise<number> {
+  const before = residentBytes(server.pid);
+  for (let first = 0; first < count; first += TOGETHER) {
+    const calls = Array.from({ length: Math.min(TOGETHER, count - first) }, (_, k) => {
+      const [name, key, ...others] = command(first + k);
+      return server.call(name, key + suffix, ...others);
+    });
+    await Promise.all(calls);
+  }
+  await delay(settleMs);
+  return (residentBytes(server.pid) - before) / 2 ** 20;
+}
+
+function comparison([ours, theirs]: readonly [number, number]): string {
+  return `${ours.toFixed(1)} / ${theirs.toFixed(1)}, ${(ours / theirs).toFixed(2)}x`;
 }
 
 async function each(

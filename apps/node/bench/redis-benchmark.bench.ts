@@ -41,6 +41,8 @@ const SCRIPT = "return redis.call('get', KEYS[1])";
 const SCRIPT_SHA = '4e6d8fc8bb01276962cce5371fa795a7763657ae';
 
 const LOADS: readonly CommandLoad[] = [
+  // What every command costs: the calls of the system, decoding and dispatch.
+  load('PING'),
   load('SET key:__rand_int__ xxx'),
   load('GET key:__rand_int__'),
   load('INCR counter:__rand_int__'),
