@@ -93,6 +93,20 @@ describe('the host', () => {
     expect(() => run(endless, lua)).toThrow(HostError);
   });
 
+  it('learns whether the result of a call with a constant first argument is used', () => {
+    const lua = new Lua();
+    const asked: string[] = [];
+    const call: LuaFunction = () => undefined;
+    call.specialize = (name, isResultUsed) => {
+      asked.push(`${name} ${isResultUsed}`);
+      return call;
+    };
+    lua.globals.set('call', call);
+    lua.protectGlobals();
+    run("call('a') local x = call('b') call('c', (call('d'))) return call('e')", lua);
+    expect(asked).toEqual(['a false', 'b true', 'c false', 'd true', 'e true']);
+  });
+
   it('gives a function of its own for a constant first argument', () => {
     const lua = new Lua();
     const call: LuaFunction = (...args) => `called with ${args.join(' ')}`;
