@@ -5,23 +5,30 @@ import { isMainThread } from 'node:worker_threads';
 import { OwnTime } from '../../../../scripts/lib/own-time.mjs';
 
 const RESOLUTION_MS = 1;
+/** Pauses are counted by their length. To sort a list of them would itself stop the node for ten milliseconds. */
+const BUCKETS_PER_MS = 20;
+const BUCKETS = 50 * BUCKETS_PER_MS;
 
 if (isMainThread) watch();
 
 function watch() {
-  /** @type {number[]} */
-  let pauses = [];
+  const counts = new Uint32Array(BUCKETS);
+  let total = 0;
+  let longestMs = 0;
   const ownTime = new OwnTime();
   setInterval(() => {
-    pauses.push(Math.max(0, ownTime.lap() - RESOLUTION_MS));
+    const pauseMs = Math.max(0, ownTime.lap() - RESOLUTION_MS);
+    counts[Math.min(Math.ceil(pauseMs * BUCKETS_PER_MS), BUCKETS - 1)]++;
+    total++;
+    longestMs = Math.max(longestMs, pauseMs);
   }, RESOLUTION_MS).unref();
 
   process.on('message', () => {
-    const sorted = Float64Array.from(pauses).sort();
-    pauses = [];
-    process.send?.({
-      longestMs: sorted.at(-1) ?? 0,
-      p999Ms: sorted[Math.floor(sorted.length * 0.999)] ?? 0,
-    });
+    let bucket = 0;
+    for (let seen = counts[0]; seen < total * 0.999; seen += counts[bucket]) bucket++;
+    process.send?.({ longestMs, p999Ms: Math.min(bucket / BUCKETS_PER_MS, longestMs) });
+    counts.fill(0);
+    total = 0;
+    longestMs = 0;
   });
 }
