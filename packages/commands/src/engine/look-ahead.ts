@@ -35,9 +35,11 @@ export class LookAhead {
       const command = previous === null ? table.resolve(pending) : previous.command;
       pending.command = command;
       pending.slot = -1;
-      if (command === null || command.keys.length === 0) continue;
+      // With too few arguments, the places of keys would be left over from earlier commands.
+      if (command === null || command.keys.length === 0 || !command.accepts(pending.count))
+        continue;
       const { onlyKey } = command;
-      if (onlyKey > 0 && onlyKey < pending.count) {
+      if (onlyKey > 0) {
         if (
           previous !== null &&
           previous.slot >= 0 &&

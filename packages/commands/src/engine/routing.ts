@@ -151,9 +151,9 @@ export function commonSlot(
   for (let i = 1; i < count; i++) {
     const start = starts[positions[i]];
     const end = ends[positions[i]];
-    if (tagged > 0 && end - start >= tagged && sameWords(view, first, view, start, tagged))
-      continue;
-    if (keySlotOfRange(buffer, start, end) !== slot) return -1;
+    const hasTag =
+      tagged > 0 && end - start >= tagged && sameWords(view, first, view, start, tagged);
+    if (!hasTag && keySlotOfRange(buffer, start, end) !== slot) return -1;
   }
   return slot;
 }

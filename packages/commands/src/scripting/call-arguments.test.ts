@@ -34,7 +34,10 @@ it('gives each call its own arguments and slots, whatever was called before', ()
           calls.expectKey(one.key, new CommandBuffer().begin(one.key), 0, slotOf(one.key));
         } else {
           const { name } = sites[one.site];
-          const expected = [...(name === null ? [] : [name]), ...one.values.map(String)];
+          const expected = [
+            ...(name === null ? [] : [name]),
+            ...Array.from<unknown, string>(one.values, String),
+          ];
           const command = calls.commandOf(sites[one.site], one.values)!;
           const texts = Array.from({ length: command.count }, (_, i) => latin1Of(command, i));
           expect(texts).toEqual(expected);
