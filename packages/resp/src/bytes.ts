@@ -15,7 +15,7 @@ export function writeCount(bytes: Uint8Array, at: number, value: number): number
     bytes[at] = ZERO + value;
     return at + 1;
   }
-  const end = at + 1 + (value >= 1e9 ? 9 : decimals(value));
+  const end = at + countLength(value);
   let rest = value | 0;
   let to = (end - 1) | 0;
   for (; to > at; to = (to - 2) | 0) {

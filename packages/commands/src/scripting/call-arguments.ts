@@ -88,12 +88,9 @@ export class CallArguments {
 
   /** A script begins whose first key is `text`. Its bytes are argument `i` of the script's command, so they need no conversion. */
   expectKey(text: string, args: Arguments, i: number, slot: number): void {
-    const pool = this.#pool;
     if (this.#isFull) this.#empty();
-    this.#key = text;
-    this.#keyStart = pool.length;
-    this.#keySlot = slot;
-    pool.argument(args, i);
+    this.#nextIsKey(text, slot);
+    this.#pool.argument(args, i);
   }
 
   /** To be called after each script, with the bytes of its arguments and of the memory that it has taken. */
@@ -121,20 +118,23 @@ export class CallArguments {
 
   #convert(site: CallSite, i: number, text: string): void {
     const command = site.command as PendingCommand;
-    let start = this.#pool.length;
-    if (i === KEY && text === this.#key) start = this.#keyStart;
-    else {
-      this.#pool.word(text);
-      if (i === KEY) {
-        this.#key = text;
-        this.#keyStart = start;
-        this.#keySlot = UNKNOWN_SLOT;
-      }
+    const isNew = i !== KEY || text !== this.#key;
+    const start = isNew ? this.#pool.length : this.#keyStart;
+    if (i === KEY) {
+      if (isNew) this.#nextIsKey(text, UNKNOWN_SLOT);
+      command.slot = this.#keySlot;
     }
-    if (i === KEY) command.slot = this.#keySlot;
+    if (isNew) this.#pool.word(text);
     site.texts[i] = text;
     command.starts[i] = start;
     command.ends[i] = start + text.length;
+  }
+
+  /** Notes that the next text in the pool is the latest key. */
+  #nextIsKey(text: string, slot: number): void {
+    this.#key = text;
+    this.#keyStart = this.#pool.length;
+    this.#keySlot = slot;
   }
 
   #empty(): void {

@@ -52,7 +52,7 @@ export class ValueReplies {
       const slot = this.#slots.pop()!;
       if (slot > SLOTS_MAX) context.error('ERR reached lua stack limit');
       else if (next instanceof LuaTable) this.#table(context, reply, next, slot);
-      else writeScalar(reply, next, hasTypes);
+      else writeScalar(reply, next, this.#hasTypes);
       if (reply.length > this.#lengthMax) {
         this.#values.length = 0;
         this.#slots.length = 0;
