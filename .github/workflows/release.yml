@@ -38,4 +38,5 @@ jobs:
         env:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-          NPM_CONFIG_PROVENANCE: true
+          # pnpm reads neither NPM_CONFIG_PROVENANCE nor publishConfig.provenance.
+          PNPM_CONFIG_PROVENANCE: true
