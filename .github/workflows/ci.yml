@@ -4,6 +4,9 @@ on:
   pull_request:
   # release.yml calls it for every push to main.
   workflow_call:
+  # Finds a release of Node.js that breaks something, also while nobody pushes.
+  schedule:
+    - cron: '17 4 * * 1'
 
 permissions:
   contents: read
@@ -16,12 +19,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        # Private parts of Node.js change in any release, so the newest one is tested too.
+        node: [20, 22, 24, 26, latest]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
+          check-latest: true
       - name: Install what the tests compare with, and the other runtimes
         run: |
           sudo apt-get update

@@ -3,14 +3,15 @@
 //
 // All connections of a process read into one buffer. A read that allocates its own buffer costs a third more of this process's time
 // at small commands. Node offers such a buffer for outgoing sockets only (`onread`), so the handle of an accepted socket is taken out
-// and given to a socket of that kind. Where a Node has no such handle, the ordinary 'data' event serves.
+// and given to a socket of that kind. Where Node.js does not allow that, the ordinary 'data' event serves.
 //
 // Node.js reads up to 32 chunks of a connection before it looks at the next one. Their handler may take long, so a connection that
 // always has more to read gets a limited time per turn.
 
-import { createConnection, Socket } from 'node:net';
+import { createConnection, type Socket } from 'node:net';
 import { DirectWriter } from './direct-writer.ts';
 import { errorCode } from './errors.ts';
+import { moveHandle, nodeInternals, streamHandleOf } from './node-internals.ts';
 
 /** Why a connection is closed. */
 export type CloseReason =
@@ -59,22 +60,13 @@ const LINGER_MS = 1000;
 const UNREAD_MS = 5000;
 const ENDING_CHECK_MS = 250;
 
-interface RawHandle {
-  reading?: boolean;
-  readonly readStart?: () => number;
-  /** Bytes of the present write that the system has not taken yet. */
-  readonly writeQueueSize?: number;
-}
-interface SocketInternals {
-  _handle: RawHandle | null;
-  _server: unknown;
-}
-
 /** One open socket. Its handler gets what arrives, and learns once why the connection ended. */
 export class Connection {
   readonly #handler: ConnectionHandler;
   #socket: Socket;
   #direct: DirectWriter | null = null;
+  /** A write had to wait. The stream also reports the end of writes that did not. */
+  #owesDrained = false;
   /** By {@link pause}. */
   #isPaused = false;
   /** What the handler has taken for full chunks since other connections were read. */
@@ -98,6 +90,7 @@ export class Connection {
     const late = new LateHandler();
     const connection = new Connection(late);
     connection.#attach(connection.#rebuild(raw));
+    connection.#startDirectWrites();
     late.connection = connection;
     late.target = handlerOf(connection);
     return connection;
@@ -113,7 +106,7 @@ export class Connection {
     });
     connection.#attach(socket);
     socket.once('connect', () => {
-      connection.#takeHandle((socket as unknown as SocketInternals)._handle);
+      connection.#startDirectWrites();
       if (!connection.#isEnding) handler.onOpened?.();
     });
     return connection;
@@ -151,14 +144,12 @@ export class Connection {
   /** Hands bytes to the system. They must not change while {@link unsentBytes} is above 0. */
   write(bytes: Uint8Array): void {
     if (this.#isEnding) return;
-    if (!this.#writeDirectly(bytes)) this.#socket.write(bytes, this.#onTaken);
-  }
-
-  /** False where something waits already, or only the stream can write. */
-  #writeDirectly(bytes: Uint8Array): boolean {
     const socket = this.#socket;
-    if (this.#direct === null || socket.writableLength > 0 || socket.destroyed) return false;
-    return this.#direct.waitingBytes === 0 && this.#direct.write(bytes);
+    const direct = this.#direct;
+    const isIdle = direct?.waitingBytes === 0 && socket.writableLength === 0;
+    if (isIdle && !socket.destroyed) direct.write(bytes);
+    else socket.write(bytes, this.#onTaken);
+    if (this.unsentBytes > 0) this.#owesDrained = true;
   }
 
   pause(): void {
@@ -195,8 +186,7 @@ export class Connection {
     const timer = setInterval(() => {
       const nowMs = performance.now();
       // The queue of the system shrinks while a slow reader reads.
-      const { _handle: handle } = this.#socket as unknown as SocketInternals;
-      const current = this.unsentBytes + (handle?.writeQueueSize ?? 0);
+      const current = this.unsentBytes + (streamHandleOf(this.#socket)?.writeQueueSize ?? 0);
       if (current !== unsentBytes) {
         unsentBytes = current;
         sinceMs = nowMs;
@@ -216,7 +206,10 @@ export class Connection {
   readonly #onTaken = (): void => {
     if (this.#isFinished || this.unsentBytes > 0) return;
     if (this.#isEnding) this.#finish();
-    else this.#handler.onDrained?.();
+    else if (this.#owesDrained) {
+      this.#owesDrained = false;
+      this.#handler.onDrained?.();
+    }
   };
 
   readonly #onRead = (length: number): boolean => {
@@ -247,30 +240,18 @@ export class Connection {
 
   /** The same connection in a socket that reads into the shared buffer, or `raw` if there can be none. */
   #rebuild(raw: Socket): Socket {
-    const internals = raw as unknown as SocketInternals;
-    const handle = internals._handle;
-    if (handle === null || typeof handle?.readStart !== 'function') {
-      raw.resume();
-      return raw;
-    }
-    const server = internals._server;
-    internals._handle = null;
-    internals._server = null;
-    const onread = { buffer: READ_BUFFER, callback: this.#onRead };
-    const options = { handle, onread, allowHalfOpen: true };
-    const socket = new Socket(options as ConstructorParameters<typeof Socket>[0]);
-    this.#takeHandle(handle);
-    // The server counts its open connections by this field.
-    (socket as unknown as SocketInternals)._server = server;
-    raw.destroy();
-    socket.read(0);
-    socket.resume();
-    return socket;
+    const canMove = streamHandleOf(raw) !== null && nodeInternals.canMoveHandles();
+    const socket = canMove ? moveHandle(raw, { buffer: READ_BUFFER, callback: this.#onRead }) : raw;
+    socket.allowHalfOpen = true;
+    return socket.resume();
   }
 
-  /** From now on writes go past the stream. */
-  #takeHandle(handle: RawHandle | null): void {
-    this.#direct = DirectWriter.of(handle, {
+  /** Lets writes bypass the stream, where Node.js allows it. */
+  #startDirectWrites(): void {
+    const handle = streamHandleOf(this.#socket);
+    const convention = nodeInternals.writeConvention();
+    if (handle === null || convention === null) return;
+    this.#direct = new DirectWriter(handle, convention, {
       taken: this.#onTaken,
       failed: (code) => {
         this.#reason ??= { kind: 'failed', code };

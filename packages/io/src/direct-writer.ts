@@ -1,88 +1,57 @@
 // Hot path (per write). Writes to the handle of a socket, past its stream.
 //
-// A stream makes a request object, a tick and a dozen calls of every write, also of one that the system takes at once, as
-// it mostly does: a tenth of what a small command costs. Here such a write is one call. What the system does not take at
-// once is Node's to send, as ever, and what comes after it goes the stream's way.
-//
-// The class of the request objects is Node's own and has no public name. It is learnt from the first write that a stream
-// makes; until then, and where a Node has no such handles, the stream writes.
+// A stream spends a tick and a dozen calls on every write, also on one that the kernel takes at once, as it mostly does. That is a
+// tenth of what a small command costs. Here such a write is one call. Node.js sends what the kernel does not take at once, and
+// later writes go through the stream until that is done.
 
 import { getSystemErrorName } from 'node:util';
+import type { StreamHandle, WriteConvention, WriteRequest } from './node-internals.ts';
 
-/** What a handle wants with each write. It may be used again where the system took all at once. */
-interface WriteRequest {
-  oncomplete: (status: number) => void;
-  /** Keeps the bytes while they wait. */
-  buffer: Uint8Array | null;
-  /** -1 while no write uses the request. */
-  getAsyncId?(): number;
-}
-
-interface WritableHandle {
-  writeBuffer(request: WriteRequest, bytes: Uint8Array): number;
-  readonly writeQueueSize: number;
-}
-
-/** Hears what becomes of writes that had to wait, and of those that failed. */
+/** Learns the outcome of writes that had to wait, and of those that failed. */
 export interface WriteListener {
-  /** The system has taken what waited. */
+  /** The kernel has taken what waited. */
   taken(): void;
-  /** `code` is the system's. */
+  /** `code` is the kernel's. */
   failed(code: string): void;
 }
 
-let RequestClass: (new () => WriteRequest) | null = null;
-/** A request that nothing waits for. */
-let idle: WriteRequest | null = null;
-
 export class DirectWriter {
-  /** A write is under way that the system did not take at once. */
+  /** A write is in flight that the kernel did not take at once. */
   #isWaiting = false;
-  readonly #handle: WritableHandle;
+  readonly #handle: StreamHandle;
+  readonly #convention: WriteConvention;
   readonly #listener: WriteListener;
 
-  private constructor(handle: WritableHandle, listener: WriteListener) {
+  constructor(handle: StreamHandle, convention: WriteConvention, listener: WriteListener) {
     this.#handle = handle;
+    this.#convention = convention;
     this.#listener = listener;
   }
 
-  /** Null where the handle is none of the kind that is known. */
-  static of(handle: unknown, listener: WriteListener): DirectWriter | null {
-    const { writeBuffer, writeQueueSize } = (handle ?? {}) as Partial<WritableHandle>;
-    if (typeof writeBuffer !== 'function' || typeof writeQueueSize !== 'number') return null;
-    return new DirectWriter(handle as WritableHandle, listener);
-  }
-
   /**
-   * Bytes that the system has not taken yet. While there are any, nothing more may be written here. A write counts until
+   * Bytes that the kernel has not taken yet. While there are any, nothing more may be written here. A write counts until
    * its end has been reported, so that the next one is not mistaken for it.
    */
   get waitingBytes(): number {
     return this.#isWaiting ? Math.max(1, this.#handle.writeQueueSize) : 0;
   }
 
-  /** Writes bytes, which must stay unchanged while {@link waitingBytes} is not 0. False: the stream has to do it. */
-  write(bytes: Uint8Array): boolean {
-    if (RequestClass === null) {
-      learnFrom(this.#handle);
-      return false;
-    }
-    const request = idle ?? new RequestClass();
-    idle = null;
-    const status = this.#handle.writeBuffer(request, bytes);
-    if (status !== 0) {
-      this.#listener.failed(getSystemErrorName(status));
-      return true;
-    }
-    // An empty queue says too little: the system may have taken the rest of a write whose end is still to be reported, and
+  /** Writes bytes, which must stay unchanged while {@link waitingBytes} is not 0. */
+  write(bytes: Uint8Array): void {
+    const convention = this.#convention;
+    const request = convention.idleRequest ?? convention.createRequest?.() ?? null;
+    convention.idleRequest = null;
+    const result = this.#handle.writeBuffer(request, bytes);
+    if (typeof result !== 'number') this.#await(result, bytes);
+    else if (result !== 0) this.#listener.failed(getSystemErrorName(result));
+    // An empty queue proves nothing: the kernel may have taken the rest of a write whose end is still to be reported, and
     // a request that is used twice aborts the process.
-    this.#isWaiting = request.getAsyncId?.() !== -1;
-    if (!this.#isWaiting) idle = request;
+    else if (request === null || request.getAsyncId() === -1) convention.idleRequest = request;
     else this.#await(request, bytes);
-    return true;
   }
 
   #await(request: WriteRequest, bytes: Uint8Array): void {
+    this.#isWaiting = true;
     request.buffer = bytes;
     request.oncomplete = (status) => {
       this.#isWaiting = false;
@@ -91,14 +60,4 @@ export class DirectWriter {
       else this.#listener.taken();
     };
   }
-}
-
-/** The next write of the stream shows what its requests are. */
-function learnFrom(handle: WritableHandle): void {
-  if (Object.hasOwn(handle, 'writeBuffer')) return;
-  handle.writeBuffer = (request, bytes) => {
-    Reflect.deleteProperty(handle, 'writeBuffer');
-    RequestClass = request.constructor as new () => WriteRequest;
-    return handle.writeBuffer(request, bytes);
-  };
 }

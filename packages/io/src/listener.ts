@@ -1,10 +1,12 @@
 // Listening sockets. Addresses are given one by one and each gets its own listener, as `bind` in redis.conf wants it.
 
 import { chmodSync, unlinkSync } from 'node:fs';
-import { createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { getSystemErrorName } from 'node:util';
+import { tryBind } from './bind-trial.ts';
 import { Connection, type ConnectionHandler } from './connection.ts';
 import { errorCode, ListenError } from './errors.ts';
+import { nodeInternals, type ServerHandle } from './node-internals.ts';
 
 /** Called for each accepted connection; gives its handler. */
 export type Accept = (connection: Connection) => ConnectionHandler;
@@ -26,35 +28,8 @@ export interface TcpListenOptions {
   readonly backlog?: number;
 }
 
-/** What Node.js wraps a listening socket in. Its methods return 0 or a negative error number. */
-interface ServerHandle {
-  bind(host: string, port: number): number;
-  bind6(host: string, port: number, flags: number): number;
-  listen(backlog: number): number;
-  close(): void;
-}
-type ServerHandleClass = new (type: number) => ServerHandle;
-
-/** Values of `constants` in Node's tcp_wrap. */
-const TYPE_SERVER = 1;
+/** `UV_TCP_IPV6ONLY` of libuv. */
 const FLAG_IPV6_ONLY = 1;
-
-let tcpHandleClass: ServerHandleClass | null = null;
-
-/**
- * Node's class for TCP handles. `server.listen(port, host)` reports its outcome in a later turn, but CONFIG SET has to
- * answer in the same turn whether a port is free. The class is not exported; a listening server has an object of it.
- */
-function handleClass(): ServerHandleClass {
-  if (tcpHandleClass === null) {
-    const server = createServer().listen({ port: 0, exclusive: true });
-    const { _handle: handle } = server as unknown as { _handle: object | null };
-    if (handle === null) throw new Error('Node.js has no TCP handle to listen with');
-    tcpHandleClass = handle.constructor as ServerHandleClass;
-    server.close();
-  }
-  return tcpHandleClass;
-}
 
 function serverFor(onSocket: (socket: Socket) => void): Server {
   return createServer({ pauseOnConnect: true }, onSocket);
@@ -83,24 +58,68 @@ export function listenForSockets(
   onSocket: (socket: Socket) => void,
 ): Listener {
   const { host, port, backlog = 511 } = options;
-  const isIpv6 = host.includes(':');
-  const handle = new (handleClass())(TYPE_SERVER);
+  const place = { host, port, backlog };
+  const createHandle = nodeInternals.serverHandleFactory();
+  const server = serverFor(onSocket);
+  return createHandle === null
+    ? listenAfterTrial(server, place)
+    : listenOnHandle(server, createHandle(), place);
+}
+
+function isIpv6(host: string): boolean {
+  return host.includes(':');
+}
+
+function tcpError({ host, port }: TcpListenOptions, code: string): ListenError {
+  return new ListenError(isIpv6(host) ? `[${host}]:${port}` : `${host}:${port}`, { code });
+}
+
+/** `server.listen(port, host)` reports its outcome in a later turn, but CONFIG SET has to answer in the same turn. */
+function listenOnHandle(
+  server: Server,
+  handle: ServerHandle,
+  place: Required<TcpListenOptions>,
+): Listener {
+  const { host, port, backlog } = place;
   // "::" alone, or an IPv4 listener on the same port could not stand beside it.
   const failed =
-    (isIpv6 ? handle.bind6(host, port, FLAG_IPV6_ONLY) : handle.bind(host, port)) ||
+    (isIpv6(host) ? handle.bind6(host, port, FLAG_IPV6_ONLY) : handle.bind(host, port)) ||
     handle.listen(backlog);
   if (failed !== 0) {
     handle.close();
-    const address = isIpv6 ? `[${host}]:${port}` : `${host}:${port}`;
-    throw new ListenError(address, { code: getSystemErrorName(failed) });
+    throw tcpError(place, getSystemErrorName(failed));
   }
-  const server = serverFor(onSocket);
   keepListening(server);
   server.listen(handle, backlog);
-  const bound = server.address();
+  return { port: (server.address() as AddressInfo).port, close: () => server.close() };
+}
+
+/** Addresses that have passed their trial and are not open yet, so that another trial would pass too. */
+const opening = new Set<string>();
+
+/** With the public API. The socket opens in the next tick, which is before any I/O. */
+function listenAfterTrial(server: Server, place: Required<TcpListenOptions>): Listener {
+  const { host, backlog } = place;
+  const ipv6Only = isIpv6(host);
+  const outcome = tryBind({ host, port: place.port, ipv6Only });
+  if ('code' in outcome) throw tcpError(place, outcome.code);
+  const { port } = outcome;
+  const address = `${host} ${port}`;
+  if (opening.has(address)) throw tcpError(place, 'EADDRINUSE');
+  opening.add(address);
+  process.nextTick(() => opening.delete(address));
+  let isClosed = false;
+  // Until the server listens it has no error handler: losing the port to another process since the trial must not go unnoticed.
+  server.listen({ host, port, backlog, ipv6Only, exclusive: true }, () => {
+    keepListening(server);
+    if (isClosed) server.close();
+  });
   return {
-    port: bound !== null && typeof bound === 'object' ? bound.port : port,
-    close: () => server.close(),
+    port,
+    close: () => {
+      isClosed = true;
+      if (server.listening) server.close();
+    },
   };
 }
 
@@ -139,13 +158,13 @@ export async function listenUnix(options: UnixListenOptions, accept: Accept): Pr
   const server = serverFor(acceptor(accept));
   // bind() happens inside listen(), before it returns: the umask spans just that.
   const umask = mode === 0 ? null : process.umask(0o777);
-  let opening: Promise<void>;
+  let opened: Promise<void>;
   try {
-    opening = openUnix(path, backlog, server);
+    opened = openUnix(path, backlog, server);
   } finally {
     if (umask !== null) process.umask(umask);
   }
-  await opening;
+  await opened;
   if (mode !== 0) {
     try {
       chmodSync(path, mode);

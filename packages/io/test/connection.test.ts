@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:f
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   type CloseReason,
   Connection,
@@ -12,13 +12,28 @@ import {
   listenTcp,
   listenUnix,
 } from '../src/index.ts';
+import { nodeInternals } from '../src/node-internals.ts';
 import { deferred } from './deferred.ts';
 
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 const cleanups: (() => void)[] = [];
 afterEach(() => {
   for (const cleanup of cleanups.splice(0).reverse()) cleanup();
+  vi.restoreAllMocks();
 });
+
+/** Runs the tests twice: with the private parts of Node.js, and as if all their checks had failed. */
+function describeBothWays(name: string, tests: () => void): void {
+  describe(name, tests);
+  describe(`${name}, with the public API alone`, () => {
+    beforeEach(() => {
+      vi.spyOn(nodeInternals, 'writeConvention').mockReturnValue(null);
+      vi.spyOn(nodeInternals, 'canMoveHandles').mockReturnValue(false);
+      vi.spyOn(nodeInternals, 'serverHandleFactory').mockReturnValue(null);
+    });
+    tests();
+  });
+}
 
 /** The server's end of a connection, with everything that its handler was told. */
 class Served implements ConnectionHandler {
@@ -84,7 +99,7 @@ function waitFor(condition: () => boolean): Promise<void> {
   });
 }
 
-describe('an accepted connection', () => {
+describeBothWays('an accepted connection', () => {
   it('receives, answers, and hears why it is over', async () => {
     const { port, served } = serve(({ connection }, chunk) => {
       for (const byte of chunk) connection.write(Uint8Array.of(byte));
@@ -175,9 +190,11 @@ describe('an accepted connection', () => {
     const before = connection.unsentBytes;
     expect(before).toBeGreaterThan(1_000_000);
     socket.resume();
-    // Output that leaves slowly is not at a standstill.
-    await waitFor(() => connection.unsentBytes < before);
-    expect(server.drained).toBe(0);
+    // Output that leaves slowly is not at a standstill. The public API reports only the end of a write.
+    if (nodeInternals.writeConvention() !== null) {
+      await waitFor(() => connection.unsentBytes < before);
+      expect(server.drained).toBe(0);
+    }
     await waitFor(() => server.drained > 0);
     expect([connection.unsentBytes, server.drained]).toEqual([0, 1]);
   });
@@ -302,7 +319,7 @@ describe('an accepted connection', () => {
   });
 });
 
-describe('an outgoing connection', () => {
+describeBothWays('an outgoing connection', () => {
   it('sends what was written before it was open', async () => {
     const { port, served } = serve();
     const opened = deferred<void>();
@@ -334,7 +351,7 @@ describe('an outgoing connection', () => {
   });
 });
 
-describe('listeners', () => {
+describeBothWays('listeners', () => {
   it('name a port that is taken', async () => {
     const { port, accept } = await serve();
     expect(() => listenTcp({ host: '127.0.0.1', port }, accept)).toThrow(

@@ -13,7 +13,7 @@ import type {
   Service,
 } from '@slotmesh/server';
 import { NodeFiles } from './files.ts';
-import { nativeLatin1 } from './latin1.ts';
+import { fastestLatin1 } from './latin1.ts';
 import { Listeners } from './listeners.ts';
 import { NodeProcess } from './process.ts';
 import { sourceAddress } from './source-address.ts';
@@ -46,7 +46,7 @@ export class NodeHost implements Host {
 
   constructor(config: Config, log: Log) {
     this.network = new NodeNetwork(config, log);
-    useLatin1Codec(nativeLatin1);
+    useLatin1Codec(fastestLatin1());
   }
 
   randomBytes(count: number): Uint8Array {

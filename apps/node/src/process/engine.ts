@@ -4,6 +4,7 @@
 //
 // This file is loaded before all others, so it must not import any of them.
 
+import { spawnSync } from 'node:child_process';
 import type { EventLoopUtilization } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 
@@ -12,7 +13,10 @@ const LOAD_MIN = 0.5;
 /** Looks in a row that have to show such load: forming a cluster takes a moment, and is none. */
 const LOADED_LOOKS = 2;
 
-/** Flags of V8 that take effect in a running process, in every version of Node.js that the server runs on. */
+/** The newest V8 that is known to have all flags below. V8 renames and removes flags without notice. */
+const V8_MAJOR_KNOWN = 14;
+
+/** Flags of V8 that take effect in a running process. */
 const LEAN_FLAGS = ['--semi-space-growth-factor=1', '--optimize-for-size', '--no-opt'];
 const FULL_SPEED_FLAGS = [
   '--semi-space-growth-factor=2',
@@ -44,6 +48,8 @@ const COMPILER_FLAGS = [
   '--no-turbo-loop-peeling',
 ];
 
+/** Null: all flags exist. */
+let listedFlags: string | null = null;
 let isLean = false;
 let loadedLooks = 0;
 let lastLook: EventLoopUtilization | undefined;
@@ -51,14 +57,29 @@ let lastLook: EventLoopUtilization | undefined;
 /** Saves memory until there is load. To be called before the program is loaded. */
 export function startLean(): void {
   isLean = true;
-  for (const flag of [...LEAN_FLAGS, ...COMPILER_FLAGS]) setFlagsFromString(flag);
+  if (Number.parseInt(process.versions.v8, 10) > V8_MAJOR_KNOWN) listedFlags = listFlags();
+  setFlags([...LEAN_FLAGS, ...COMPILER_FLAGS]);
 }
 
 /** Lets the engine use more memory for speed, for good. */
 export function allowFullSpeed(): void {
   if (!isLean) return;
   isLean = false;
-  for (const flag of FULL_SPEED_FLAGS) setFlagsFromString(flag);
+  setFlags(FULL_SPEED_FLAGS);
+}
+
+/** The help text of V8, which names each flag at the start of a line. Empty if it cannot be had. */
+function listFlags(): string {
+  const options = { encoding: 'utf8', env: { ...process.env, NODE_OPTIONS: '' } } as const;
+  return spawnSync(process.execPath, ['--v8-options'], options).stdout ?? '';
+}
+
+/** Skips flags that this V8 does not have: the server is correct with the defaults too. */
+function setFlags(flags: readonly string[]): void {
+  for (const flag of flags) {
+    const name = flag.replace(/^--(no-)?|=.*/g, '');
+    if (listedFlags === null || listedFlags.includes(`\n  --${name} `)) setFlagsFromString(flag);
+  }
 }
 
 /** To be called regularly: allows full speed when the process is under load. */
