@@ -16,7 +16,7 @@ export {
   splitCommand,
 } from './commands/split-command.ts';
 export { RouterError, type RouterErrorCode } from './errors.ts';
-export { RoutedClient } from './order/lane.ts';
+export { type Blocking, RoutedClient } from './order/lane.ts';
 export { ReplyPlace, type WriteReply } from './order/reply-queue.ts';
 export {
   type RequestBatch,

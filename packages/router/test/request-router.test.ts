@@ -50,6 +50,8 @@ function start(reads: ReadPolicy = 'primary', retry: RetryOptions = {}) {
     },
     /** What was sent since the last call. */
     sentNow: () => sent.splice(0).map(({ text }) => text),
+    /** The oldest request without a reply. */
+    take: () => sent.splice(0, 1)[0].request,
     /** Replies to what was sent since the last call, in the same order. */
     reply: (nowMs: number, ...texts: string[]) => {
       const requests = sent.splice(0, texts.length);
@@ -168,4 +170,57 @@ it('sends a batch again as a whole', () => {
   expect(replies).toEqual([]);
   reply(0, '*0');
   expect(replies).toEqual(['*0']);
+});
+
+it('does not repeat a command that was executed, whatever its error says', () => {
+  const { router, table, send, take, replies, sentNow } = start();
+  send(0, 'EVALSHA 0123 1 a');
+  const error = bytesOf('-MOVED 15495 h:9\r\n');
+  router.executed(0, take(), error, 0, error.length);
+  expect(replies).toEqual(['-MOVED 15495 h:9']);
+  expect(sentNow()).toEqual([]);
+  expect(table.shardOf(15495)?.primary.port).toBe(1);
+});
+
+it('is patient from the first refusal on, once for all commands that wait behind it', () => {
+  const { router, send, reply, replies } = start('primary', { patienceMs: 1000 });
+  send(0, 'SET a 1');
+  reply(5000, '-CLUSTERDOWN down');
+  send(5000, 'SET a 2');
+  expect(replies).toEqual([]);
+  router.wake(6000);
+  reply(6000, '-CLUSTERDOWN down');
+  reply(6000, '-CLUSTERDOWN down');
+  expect(replies).toEqual(['-CLUSTERDOWN down', '-CLUSTERDOWN down']);
+});
+
+it('encodes a blocking command for each attempt, and follows its slot any number of times', () => {
+  const { router, client, reply, replies, sentNow } = start('primary', {
+    patienceMs: 1000,
+    attemptsMax: 3,
+  });
+  const blocking = { encodeAgain: (nowMs: number) => bytesOf(`WAITED ${nowMs}\r\n`) };
+  const bytes = bytesOf('FIRST\r\n');
+  router.sendBatch(0, client, { slot: 5, bytes, replyCount: 1, isRead: false, blocking });
+  for (let move = 1; move <= 10; move++) reply(move * 2000, `-MOVED 5 h:${move}`);
+  expect(sentNow()).toEqual(['10 WAITED 20000']);
+  expect(replies).toEqual([]);
+});
+
+it('fails a blocking command that cannot keep its meaning', () => {
+  const { router, client, reply, replies } = start();
+  const blocking = { encodeAgain: () => null };
+  const bytes = bytesOf('FIRST\r\n');
+  router.sendBatch(0, client, { slot: 5, bytes, replyCount: 1, isRead: true, blocking });
+  reply(0, '-MOVED 5 h:2');
+  expect(replies).toEqual(['-ERR the node of slot 5 has changed while the command waited']);
+});
+
+it('redirects the commands of a client that has left, but does not keep them waiting', () => {
+  const { router, client, send, reply, sentNow } = start();
+  for (const line of ['SET a 1', 'RPOP b', 'RPOP b']) send(0, line);
+  client.hasLeft = true;
+  reply(0, '-MOVED 15495 h:9', '-CLUSTERDOWN down', '-CLUSTERDOWN down');
+  router.wake(100);
+  expect(sentNow()).toEqual(['9 SET a 1']);
 });

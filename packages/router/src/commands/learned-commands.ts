@@ -14,7 +14,8 @@ export function readCommands(reply: Reply): CommandTable {
 
 function factsOf(row: Reply): CommandFacts {
   // Redis 7.0 added the fields from the tips on.
-  const [name, arity, flagList, first, last, step, , , specs = [], subcommands = []] = listOf(row);
+  const [name, arity, flagList, first, last, step, , tips = [], specs = [], subcommands = []] =
+    listOf(row);
   const flags = listOf(flagList).map(textOf);
   const described = listOf(specs).map(keySpecOf);
   const range: KeySpec = {
@@ -27,6 +28,7 @@ function factsOf(row: Reply): CommandFacts {
     name: textOf(name).toLowerCase().replace(/^.*\|/, ''),
     arity: Number(arity),
     flags: flags.join(' '),
+    tips: listOf(tips).map(textOf).join(' '),
     keys: areKnown(keys, flags) ? keys : [UNKNOWN],
     since: '',
     group: 'generic',

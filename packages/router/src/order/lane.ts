@@ -7,6 +7,11 @@ import { ReplyPlace, ReplyQueue } from './reply-queue.ts';
 
 /** A client of a `RequestRouter`. */
 export class RoutedClient extends ReplyQueue {
+  /**
+   * Set this when the client has disconnected. Its commands still follow redirections at once, but those that would have to
+   * wait for another attempt fail: much later they could undo newer writes, or take an element that nobody receives.
+   */
+  hasLeft = false;
   readonly #lanes: Map<number, Lane> = new Map();
 
   /** The lane of a slot. Only for the router. */
@@ -34,6 +39,22 @@ interface Whole {
   readonly part: number;
 }
 
+/** A command that may wait in the node, such as BLPOP. */
+export interface Blocking {
+  /**
+   * The encoded command for another attempt. It must mean what the first one meant: give it the rest of its timeout, and an
+   * ID in the place of `$`. Null if that is impossible. Then the client gets an error.
+   */
+  readonly encodeAgain: (nowMs: number) => Uint8Array | null;
+}
+
+/** The state of a request that may block. */
+interface Wait {
+  readonly blocking: Blocking;
+  /** When its last attempt was sent. Null before the first one. */
+  sentMs: number | null;
+}
+
 /** A command for one slot, until it is answered. */
 export class PendingRequest extends ReplyPlace {
   readonly client: RoutedClient;
@@ -51,6 +72,8 @@ export class PendingRequest extends ReplyPlace {
   sinceMs = 0;
   /** Null if it is a whole command. */
   whole: Whole | null = null;
+  /** Null if it cannot block. */
+  wait: Wait | null = null;
   /** How often it was sent. */
   attempts = 0;
   /** The node that ASK has named for the next attempt. */
@@ -90,6 +113,10 @@ export class Lane {
    */
   isInterrupted = false;
   retryMs = 0;
+  /** Whether `retryMs` was later than the refusal. */
+  isDelayed = false;
+  /** The time of the first refusal or loss since the lane last made progress. Null if there was none. */
+  stuckSinceMs: number | null = null;
   /** Whether a refused request must not be executed after one that is in flight. */
   isOrderAtRisk = false;
   /** Whether requests are sent one at a time: after an interruption, until the owner of the slot has executed one. */

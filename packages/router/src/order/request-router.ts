@@ -26,16 +26,18 @@ import { type ReadPolicy, readerOf } from '../slots/shard.ts';
 import type { SlotTable } from '../slots/slot-table.ts';
 import { Alarms } from './alarms.ts';
 import { CommandMemory } from './command-memory.ts';
-import { type Lane, PendingRequest, type RoutedClient } from './lane.ts';
+import { type Blocking, type Lane, PendingRequest, type RoutedClient } from './lane.ts';
 
 const MINUS = 0x2d;
+/** A blocking command that is refused later than this has waited in the node, so its earlier attempts no longer count. */
+const BLOCKED_MS_MIN = 250;
 const encoder = new TextEncoder();
 
 /** A command on its way to a node. */
 export interface RoutedRequest {
   readonly client: RoutedClient;
   readonly slot: number;
-  /** The encoded command is `bytes[start, end)`. These bytes never change. */
+  /** The encoded command is `bytes[start, end)`. These bytes never change, but a blocking command gets others for each attempt. */
   readonly bytes: Uint8Array;
   readonly start: number;
   readonly end: number;
@@ -45,6 +47,8 @@ export interface RoutedRequest {
   readonly sinceMs: number;
   /** How many replies the node sends. More than one only for a {@link RequestBatch}. */
   readonly replyCount: number;
+  /** Whether it changes nothing, and may be repeated after the connection broke. */
+  readonly isRead: boolean;
 }
 
 /** Several commands for one slot that are sent together and get one reply, such as a transaction from MULTI to EXEC. */
@@ -58,6 +62,10 @@ export interface RequestBatch {
   readonly isRead: boolean;
   /** Whether no replica may execute them, although they only read. */
   readonly needsPrimary?: boolean;
+  /** Set this if the last command may wait in the node. */
+  readonly blocking?: Blocking;
+  /** The first attempt goes to this node, with ASKING. For EXEC after a WATCH that ASK has redirected. */
+  readonly askNode?: ClusterNode;
 }
 
 /** What the router wants from its caller. Do not call the router from inside these functions. */
@@ -130,13 +138,15 @@ export class RequestRouter {
   sendBatch(
     nowMs: number,
     client: RoutedClient,
-    { slot, bytes, replyCount, isRead, needsPrimary = false }: RequestBatch,
+    { slot, bytes, replyCount, isRead, needsPrimary = false, blocking, askNode }: RequestBatch,
   ): void {
     const request = new PendingRequest(client.laneOf(slot), bytes);
     request.end = bytes.length;
     request.replyCount = replyCount;
     request.isRead = isRead;
     request.needsPrimary = needsPrimary;
+    request.askNode = askNode ?? null;
+    request.wait = blocking === undefined ? null : { blocking, sentMs: null };
     request.sinceMs = nowMs;
     client.add(request);
     request.lane.add(request);
@@ -169,17 +179,35 @@ export class RequestRouter {
     start: number,
     end: number,
   ): void {
+    const refusal = bytes[start] === MINUS ? refusalOf(bytes, start, end) : null;
+    if (refusal === null) {
+      this.executed(nowMs, request, bytes, start, end);
+      return;
+    }
+    const pending = request as PendingRequest;
+    pending.lane.inFlight--;
+    this.#refused(nowMs, pending, refusal, bytes, start, end);
+    this.#advance(nowMs, pending.lane);
+  }
+
+  /**
+   * Like {@link replied}, but the client gets the reply even if it looks like a refusal. Use it for a script that has run: its
+   * errors can have any text.
+   */
+  executed(
+    nowMs: number,
+    request: RoutedRequest,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): void {
     const pending = request as PendingRequest;
     const { lane } = pending;
     lane.inFlight--;
-    const refusal = bytes[start] === MINUS ? refusalOf(bytes, start, end) : null;
-    if (refusal === null) {
-      if (!pending.isAsking) lane.isCareful = false;
-      this.#failOvertaken(lane, pending);
-      this.#answer(pending, bytes, start, end);
-    } else {
-      this.#refused(nowMs, pending, refusal, bytes, start, end);
-    }
+    if (!pending.isAsking) lane.isCareful = false;
+    if (pending === lane.first) lane.stuckSinceMs = null;
+    this.#failOvertaken(lane, pending);
+    this.#answer(pending, bytes, start, end);
     this.#advance(nowMs, lane);
   }
 
@@ -192,6 +220,7 @@ export class RequestRouter {
     const { lane, isRead } = pending;
     lane.inFlight--;
     this.#effects.refresh();
+    if (wasSent) forgetAttemptsIfBlocked(nowMs, pending);
     if (wasSent && !isRead) {
       this.#failOvertaken(lane, pending);
       this.#fail(pending, 'ERR connection to the node lost, the command may have been executed');
@@ -216,6 +245,9 @@ export class RequestRouter {
       lane.isOrderAtRisk = false;
       lane.isCareful = true;
       lane.next = lane.first;
+      if (lane.client.hasLeft && lane.isDelayed) {
+        while (lane.first !== null) this.#fail(lane.first, 'ERR the client has left');
+      }
     }
     while (lane.next !== null && !lane.isInterrupted && !(lane.isCareful && lane.inFlight > 0)) {
       const request = lane.next;
@@ -229,6 +261,11 @@ export class RequestRouter {
         if (!this.#postpone(nowMs, request, 'clusterDown')) {
           this.#fail(request, `CLUSTERDOWN no node is known for slot ${lane.slot}`);
         }
+      } else if (request.wait !== null && !prepareBlocking(nowMs, request)) {
+        this.#fail(
+          request,
+          `ERR the node of slot ${lane.slot} has changed while the command waited`,
+        );
       } else {
         lane.node = node;
         lane.inFlight++;
@@ -264,6 +301,7 @@ export class RequestRouter {
       if (refusal === 'ask') request.askNode = target;
     }
     if (refusal !== 'ask' && refusal !== 'tryAgain') this.#effects.refresh();
+    forgetAttemptsIfBlocked(nowMs, request);
     if (this.#postpone(nowMs, request, refusal)) return;
     // Clients that know nothing of the cluster must not see MOVED or ASK.
     if (redirection === null) this.#answer(request, bytes, start, end);
@@ -273,13 +311,17 @@ export class RequestRouter {
   /** Interrupts the lane until the request can be sent again. Returns false if it should not be. */
   #postpone(nowMs: number, request: PendingRequest, reason: RetryReason): boolean {
     const { lane, attempts, sinceMs } = request;
-    const delayMs = this.#retries.delayMs(reason, attempts, nowMs - sinceMs);
+    // Requests that queue behind a refused one share its patience. Otherwise each would wait for the whole time.
+    lane.stuckSinceMs ??= nowMs;
+    const waitedMs = nowMs - Math.max(sinceMs, lane.stuckSinceMs);
+    const delayMs = this.#retries.delayMs(reason, attempts, waitedMs);
     if (delayMs === null) return false;
     request.needsPrimary = true;
     lane.isInterrupted = true;
     if (!isForOtherKeys(request)) lane.isOrderAtRisk = true;
     if (request !== lane.first) return true;
     lane.retryMs = nowMs + delayMs;
+    lane.isDelayed = delayMs > 0;
     const { nextMs } = this.#alarms;
     if (delayMs > 0) this.#alarms.add(lane.retryMs, lane);
     if (this.#alarms.nextMs < nextMs) this.#effects.wake(this.#alarms.nextMs);
@@ -312,6 +354,25 @@ export class RequestRouter {
       whole.place.answer(whole.merger.merge());
     }
   }
+}
+
+/** Gives a blocking request the bytes of its next attempt. Returns false if it cannot be repeated. */
+function prepareBlocking(nowMs: number, request: PendingRequest): boolean {
+  const { wait } = request;
+  if (wait === null) return true;
+  const bytes = wait.sentMs === null ? request.bytes : wait.blocking.encodeAgain(nowMs);
+  if (bytes === null) return false;
+  request.bytes = bytes;
+  request.end = bytes.length;
+  wait.sentMs = nowMs;
+  return true;
+}
+
+/** A worker may wait for days, through any number of migrations and failovers. */
+function forgetAttemptsIfBlocked(nowMs: number, request: PendingRequest): void {
+  if (nowMs - (request.wait?.sentMs ?? nowMs) < BLOCKED_MS_MIN) return;
+  request.attempts = 1;
+  request.lane.stuckSinceMs = null;
 }
 
 /** Whether a refused request concerns other keys than everything that the same node executes now: see the head of this file. */

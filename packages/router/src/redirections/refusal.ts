@@ -1,5 +1,6 @@
 // Errors with which a node refuses a command that another node would execute, or the same node a little later. A command
-// that was refused had no effect, so it may always be sent again.
+// that was refused had no effect, so it may always be sent again. But a script can return the same errors after it has run: see
+// `RequestRouter.executed`.
 //
 // The texts are those of Redis 7.0 and Valkey. Only the first word is compared, because the rest differs between versions.
 

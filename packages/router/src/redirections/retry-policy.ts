@@ -7,7 +7,7 @@ import type { Refusal } from './refusal.ts';
 
 /** Settings of a {@link RetryPolicy}. */
 export interface RetryOptions {
-  /** How long a command may wait for its execution. 20 s by default, longer than a failover with the default node timeout. */
+  /** How long a command is retried after its first refusal. 20 s by default, longer than a failover with the default node timeout. */
   readonly patienceMs?: number;
   /** How often a command may be sent. 50 by default. */
   readonly attemptsMax?: number;
@@ -43,7 +43,7 @@ export class RetryPolicy {
   /**
    * How long to wait before a command is sent again, in milliseconds. Null: do not send it again.
    *
-   * `attempts` is how often it was sent, and `waitedMs` the time since the client has sent it.
+   * `attempts` is how often it was sent, and `waitedMs` the time since it was first refused or lost.
    */
   delayMs(reason: RetryReason, attempts: number, waitedMs: number): number | null {
     if (waitedMs >= this.#patienceMs || attempts >= this.#attemptsMax) return null;
