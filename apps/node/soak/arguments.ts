@@ -1,10 +1,15 @@
 // The command line of `npm run soak`: what is asked for, or one sentence that says what is wrong with it.
 
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import {
   redisServer,
   type ServerKind,
   slotmeshNode,
 } from '../test/interop/support/server-process.ts';
+
+/** How a slot moves: by CLUSTER MIGRATESLOTS, or by SETSLOT and MIGRATE. */
+export type MoveKind = 'atomic' | 'keys';
 
 export interface SoakArguments {
   readonly rounds: number;
@@ -18,6 +23,8 @@ export interface SoakArguments {
   readonly libraries: boolean;
   /** Further directives for the nodes. */
   readonly directives: readonly string[];
+  /** For `bullmq`. */
+  readonly moves: readonly MoveKind[];
 }
 
 /** A command line that cannot be carried out. */
@@ -29,14 +36,18 @@ export class UsageError extends Error {
 export const HELP = `npm run soak [-- options]
 npm run soak -- migration [--rounds N] [--minutes M] [--seed N]
 npm run soak -- proxy [--rounds N] [--minutes M] [--servers KIND] [--node-timeout MS]
+npm run soak -- bullmq [--rounds N] [--minutes M] [--servers KIND] [--moves KIND] [--seed N]
 
 Kills, pauses or loses primaries at random while clients write, and explains every acknowledged write that is missing in the end.
 With 'migration' it moves slots back and forth instead, among our nodes and a real one, and looks for keys that are lost, doubled or changed.
 With 'proxy' 100 clients check every reply that they get through the proxy, while the same happens to primaries and slots move.
+With 'bullmq' real BullMQ runs for ten minutes, directly and through the proxy, while the slots of its queues move back and forth and
+primaries fail over by command. Every job must run exactly once.
 
   --rounds N          how many faults (20)
   --minutes M         end after this time, if the rounds are not done before
-  --servers KIND      slotmesh, redis or valkey (slotmesh)
+  --servers KIND      slotmesh, redis, valkey, or the path of a server program (slotmesh)
+  --moves KIND        for 'bullmq': atomic (CLUSTER MIGRATESLOTS), keys (SETSLOT and MIGRATE) or both (both)
   --wait              a write counts only when WAIT says that every replica has it: then none may be missing
   --seed N            decides which primary, which fault, and when (1)
   --node-timeout MS   cluster-node-timeout (2000)
@@ -53,8 +64,25 @@ const KINDS = new Map([
   ['valkey', { name: 'valkey-server', command: 'valkey-server', args: [] }],
 ]);
 
-/** Null where help is asked for. Throws UsageError. */
-export function parseArguments(words: readonly string[]): SoakArguments | null {
+const MOVES = new Map<string, readonly MoveKind[]>([
+  ['atomic', ['atomic']],
+  ['keys', ['keys']],
+  ['both', ['atomic', 'keys']],
+]);
+
+function serverKind(servers: string): ServerKind {
+  const kind = KINDS.get(servers);
+  if (kind !== undefined) return kind;
+  const command = resolve(process.env.INIT_CWD ?? '', servers);
+  if (servers.includes('/') && existsSync(command)) return { name: servers, command, args: [] };
+  throw new UsageError(`--servers takes slotmesh, redis, valkey or a program, not '${servers}'`);
+}
+
+/** Null where help is asked for. `defaults` apply if neither rounds nor minutes are given. Throws UsageError. */
+export function parseArguments(
+  words: readonly string[],
+  defaults: { readonly minutes?: number } = {},
+): SoakArguments | null {
   const values = new Map<string, string>();
   const directives: string[] = [];
   const rest = [...words];
@@ -84,13 +112,18 @@ export function parseArguments(words: readonly string[]): SoakArguments | null {
     if (value >= min && value <= max) return value;
     throw new UsageError(`${name} takes a whole number from ${min} to ${max}, not '${text}'`);
   };
-  const servers = values.get('--servers') ?? 'slotmesh';
-  const kind = KINDS.get(servers);
-  if (kind === undefined) {
-    throw new UsageError(`--servers takes slotmesh, redis or valkey, not '${servers}'`);
+  if (defaults.minutes !== undefined && !values.has('--rounds') && !values.has('--minutes')) {
+    values.set('--minutes', String(defaults.minutes));
+  }
+  const moves = MOVES.get(values.get('--moves') ?? 'both');
+  if (moves === undefined) {
+    throw new UsageError(`--moves takes atomic, keys or both, not '${values.get('--moves')}'`);
   }
   return {
-    ...{ kind, directives, wait: values.has('--wait') },
+    kind: serverKind(values.get('--servers') ?? 'slotmesh'),
+    directives,
+    moves,
+    wait: values.has('--wait'),
     libraries: !values.has('--no-libraries'),
     minutes: values.has('--minutes') ? number('--minutes', 1, 1, 100_000) : null,
     rounds: number('--rounds', values.has('--minutes') ? 1_000_000 : 20, 1, 1_000_000),
@@ -103,5 +136,6 @@ export function parseArguments(words: readonly string[]): SoakArguments | null {
 const VALUED = new Set([
   ...['--rounds', '--minutes', '--servers', '--seed', '--node-timeout', '--writers'],
   '--directive',
+  '--moves',
 ]);
 const FLAGS = new Set(['--wait', '--no-libraries']);

@@ -1,12 +1,21 @@
 // `npm run soak`, as a process.
 
 import { soakProxy } from '../../proxy/soak/checked-replies.ts';
-import { HELP, parseArguments, UsageError } from './arguments.ts';
+import { HELP, parseArguments, type SoakArguments, UsageError } from './arguments.ts';
+import { soakBullmq } from './bullmq/bullmq.ts';
 import { soakMigration } from './migration.ts';
 import { soak } from './soak.ts';
 
+type Soak = (
+  options: SoakArguments,
+  say: (line: string) => void,
+) => Promise<{ readonly unexplained: readonly string[] }>;
+
+const BULLMQ_MINUTES = 10;
+
 /** By the first word of the command line. Each returns what is wrong, or throws it. */
-const OTHERS = new Map([
+const OTHERS = new Map<string, Soak>([
+  ['bullmq', soakBullmq],
   ['migration', soakMigration],
   ['proxy', soakProxy],
 ]);
@@ -14,7 +23,8 @@ const OTHERS = new Map([
 try {
   const words = process.argv.slice(2);
   const other = OTHERS.get(words[0]);
-  const options = parseArguments(other === undefined ? words : words.slice(1));
+  const defaults = other === soakBullmq ? { minutes: BULLMQ_MINUTES } : {};
+  const options = parseArguments(other === undefined ? words : words.slice(1), defaults);
   const say = (line: string): void => console.log(line);
   if (options === null) {
     say(HELP);

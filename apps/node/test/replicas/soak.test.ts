@@ -12,6 +12,7 @@ describe('the command line of the soak', () => {
     expect(parse('')).toEqual({
       ...{ kind: slotmeshNode, rounds: 20, minutes: null, seed: 1, nodeTimeoutMs: 2000 },
       ...{ wait: false, writers: 20, libraries: true, directives: [] },
+      moves: ['atomic', 'keys'],
     });
     expect(parse('--help')).toBeNull();
   });
@@ -27,10 +28,16 @@ describe('the command line of the soak', () => {
     expect(directive?.directives).toEqual(['--save', '60', '1', '--hz', '50']);
   });
 
+  it('runs for the default time of a mode, unless rounds are given', () => {
+    expect(parseArguments([], { minutes: 10 })).toMatchObject({ minutes: 10, rounds: 1_000_000 });
+    expect(parseArguments(['--rounds=2'], { minutes: 10 })).toMatchObject({ minutes: null });
+  });
+
   it.each([
     ['--round 3', "unknown option '--round'; see --help"],
     ['--seed', '--seed needs a value'],
-    ['--servers keydb', "--servers takes slotmesh, redis or valkey, not 'keydb'"],
+    ['--servers keydb', "--servers takes slotmesh, redis, valkey or a program, not 'keydb'"],
+    ['--moves all', "--moves takes atomic, keys or both, not 'all'"],
     ['--rounds 0', "--rounds takes a whole number from 1 to 1000000, not '0'"],
     ['--rounds x', "--rounds takes a whole number from 1 to 1000000, not 'x'"],
   ])('%s is refused', (line, message) => {
@@ -49,7 +56,7 @@ describeWithRedis('the soak', () => {
     const report = await soak(
       {
         ...{ kind, wait, seed, rounds: 2, minutes: null, nodeTimeoutMs: 1000, writers: 5 },
-        ...{ libraries: false, directives: args },
+        ...{ libraries: false, directives: args, moves: [] },
       },
       (line) => lines.push(line),
     );
