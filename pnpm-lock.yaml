@@ -102,24 +102,12 @@ importers:
 
   apps/proxy:
     dependencies:
-      '@slotmesh/command-table':
-        specifier: workspace:^
-        version: link:../../packages/command-table
-      '@slotmesh/crc16-slots':
-        specifier: workspace:^
-        version: link:../../packages/crc16-slots
       '@slotmesh/io':
         specifier: workspace:^
         version: link:../../packages/io
-      '@slotmesh/machine':
+      '@slotmesh/proxy-core':
         specifier: workspace:^
-        version: link:../../packages/machine
-      '@slotmesh/resp':
-        specifier: workspace:^
-        version: link:../../packages/resp
-      '@slotmesh/router':
-        specifier: workspace:^
-        version: link:../../packages/router
+        version: link:../../packages/proxy-core
     devDependencies:
       '@keyv/redis':
         specifier: 5.1.6
@@ -345,6 +333,9 @@ importers:
       '@slotmesh/nodes-conf':
         specifier: workspace:^
         version: link:../nodes-conf
+      '@slotmesh/proxy-core':
+        specifier: workspace:^
+        version: link:../proxy-core
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
@@ -372,6 +363,24 @@ importers:
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
+
+  packages/proxy-core:
+    dependencies:
+      '@slotmesh/command-table':
+        specifier: workspace:^
+        version: link:../command-table
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
+      '@slotmesh/router':
+        specifier: workspace:^
+        version: link:../router
 
   packages/rdb: {}
 

@@ -41,6 +41,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['command-table', pure('resp')],
   ['lua', pure()],
   ['router', pure('crc16-slots', 'resp', 'machine', 'command-table')],
+  ['proxy-core', pure('crc16-slots', 'resp', 'machine', 'command-table', 'router')],
   [
     'commands',
     pure(
@@ -76,7 +77,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   [
     'memory-host',
     {
-      imports: ['crc16-slots', 'machine', 'resp', 'nodes-conf', 'topology', 'server'],
+      imports: ['crc16-slots', 'machine', 'resp', 'nodes-conf', 'topology', 'server', 'proxy-core'],
       pure: true,
       // Servers in memory may keep pace with a real clock.
       impureFolder: 'real-time',
@@ -98,7 +99,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['io', outside()],
   ['apps/node', outside('crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io')],
   ['apps/cluster', outside('crc16-slots', 'resp', 'migration')],
-  ['apps/proxy', outside('crc16-slots', 'resp', 'machine', 'command-table', 'router', 'io')],
+  ['apps/proxy', outside('proxy-core', 'io')],
   [
     'apps/slotmesh',
     outside(

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { Connection, type Listener, type Logger, listenForSockets } from '@slotmesh/io';
+import { refuseClient } from '@slotmesh/proxy-core';
 import { createLog } from './log.ts';
 import { serveMetrics } from './metrics/metrics-server.ts';
 import {
@@ -12,11 +13,9 @@ import {
   type ProxySettings,
   SettingsError,
 } from './settings/settings.ts';
-import { Worker } from './workers/worker.ts';
+import { LocalWorker } from './workers/local-worker.ts';
 import type { WorkerGroup } from './workers/worker-group.ts';
 import { WorkerProcesses } from './workers/worker-processes.ts';
-
-const TOO_MANY_CLIENTS: Uint8Array = Buffer.from('-ERR max number of clients reached\r\n');
 
 /** A running proxy. Several may run in one process. */
 export class RedisProxy {
@@ -32,7 +31,7 @@ export class RedisProxy {
     this.settings = settings;
     this.log = createLog(() => this.settings);
     const options = { settings, log: this.log, nodeId: randomBytes(20).toString('hex') };
-    this.#workers = settings.workers > 1 ? new WorkerProcesses(options) : new Worker(options);
+    this.#workers = settings.workers > 1 ? new WorkerProcesses(options) : new LocalWorker(options);
   }
 
   /**
@@ -81,13 +80,7 @@ export class RedisProxy {
 
   #accept(socket: Socket): void {
     if (this.clientCount < this.settings.maxClients) this.#workers.accept(++this.#lastId, socket);
-    else {
-      Connection.accepted(socket, (connection) => {
-        connection.write(TOO_MANY_CLIENTS);
-        connection.end();
-        return { onData: () => undefined, onClosed: () => undefined };
-      });
-    }
+    else Connection.accepted(socket, refuseClient);
   }
 
   /** Takes over the settings that can change while the proxy runs, and logs which cannot. */

@@ -1,6 +1,12 @@
 // Commands for all nodes: DBSIZE, KEYS, SCAN, FLUSHALL, RANDOMKEY, INFO.
 
 import { describe, expect, it } from 'vitest';
+import { mergeInfo } from '../../../packages/proxy-core/src/commands/info.ts';
+import {
+  decodeCursor,
+  encodeCursor,
+  markOf,
+} from '../../../packages/proxy-core/src/commands/scan.ts';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import {
@@ -8,8 +14,6 @@ import {
   redisServer,
   type ServerKind,
 } from '../../node/test/interop/support/server-process.ts';
-import { mergeInfo } from '../src/commands/info.ts';
-import { decodeCursor, encodeCursor, markOf } from '../src/commands/scan.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
 import { type RawClient, stringsIn } from './support/raw-client.ts';
 

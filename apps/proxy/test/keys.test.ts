@@ -3,11 +3,11 @@
 import { encodeCommand } from '@slotmesh/resp';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { HeavyHitters } from '../../../packages/proxy-core/src/keys/heavy-hitters.ts';
+import { LargestSizes } from '../../../packages/proxy-core/src/keys/largest-sizes.ts';
+import { Sampler } from '../../../packages/proxy-core/src/keys/sampler.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import { redisServer } from '../../node/test/interop/support/server-process.ts';
-import { HeavyHitters } from '../src/keys/heavy-hitters.ts';
-import { LargestSizes } from '../src/keys/largest-sizes.ts';
-import { Sampler } from '../src/keys/sampler.ts';
 import { startProxy, useProxiedCluster } from './support/proxied-cluster.ts';
 import { RawClient } from './support/raw-client.ts';
 

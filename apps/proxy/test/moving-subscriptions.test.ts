@@ -2,14 +2,19 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import type { HostTime } from '@slotmesh/proxy-core';
 import { CommandDecoder } from '@slotmesh/resp';
 import { SlotTable } from '@slotmesh/router';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
+import { Subscriptions } from '../../../packages/proxy-core/src/pubsub/subscriptions.ts';
+import { startTask } from '../../../packages/proxy-core/src/task.ts';
+import { Turn } from '../../../packages/proxy-core/src/turn.ts';
 import { eventually } from '../../node/test/interop/support/wait.ts';
-import { Subscriptions } from '../src/pubsub/subscriptions.ts';
+import { NODE_HOST } from '../src/host/node-host.ts';
 
 const CHANNEL = 'a';
 const BUS_DELAY_MS = 30;
+const CHECK_INTERVAL_MS = 5_000;
 
 /** A node with one subscriber. It publishes a message when a subscription begins, and before one ends. */
 class FakeNode {
@@ -66,11 +71,21 @@ class FakeNode {
 const stops: (() => void)[] = [];
 afterEach(() => {
   for (const stop of stops.splice(0)) stop();
-  vi.useRealTimers();
 });
 
 it('begins on the new node before it ends on the old one', async () => {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'performance'] });
+  // The clock stands still, and the test decides when the regular check runs.
+  let check = (): void => undefined;
+  const time: HostTime = {
+    ...NODE_HOST.time,
+    monotonicMs: () => 0,
+    after(delayMs, task) {
+      if (delayMs < CHECK_INTERVAL_MS) return NODE_HOST.time.after(delayMs, task);
+      check = task;
+      return { cancel: () => undefined };
+    },
+  };
+  const turn = new Turn(time);
   const [first, second] = await Promise.all([new FakeNode().start(), new FakeNode().start()]);
   const table = new SlotTable();
   const setOwner = ({ address }: FakeNode) =>
@@ -81,7 +96,7 @@ it('begins on the new node before it ends on the old one', async () => {
     connection: { destroy: () => heard.push('disconnected') },
     access: { greeting: { bytes: new Uint8Array(0), replyCount: 0 } },
     homeSlot: 0,
-    proxy: { cluster: { table, refresh: () => undefined } },
+    proxy: { cluster: { table, turn, time, network: NODE_HOST.network, refresh: () => undefined } },
     push: (bytes: Uint8Array, start: number, end: number) =>
       heard.push(Buffer.from(bytes.subarray(start, end)).toString().split('\r\n')[6]),
   } as unknown as ConstructorParameters<typeof Subscriptions>[0]);
@@ -91,7 +106,8 @@ it('begins on the new node before it ends on the old one', async () => {
     () => second.stop(),
   );
   const channel = { kind: 'shardChannel', name: Buffer.from(CHANNEL) } as const;
-  expect(await subscriptions.change('subscribe', [channel])).toBeNull();
+  const change = subscriptions.change('subscribe', [channel]);
+  expect(await new Promise((resolve) => startTask(turn, change, resolve))).toBeNull();
   subscriptions.release();
   await eventually('the first message is heard', () => expect(heard).toEqual(['tick']));
 
@@ -99,7 +115,7 @@ it('begins on the new node before it ends on the old one', async () => {
   setOwner(second);
   // This message was published before the new subscription, and is still on its way to the first node.
   second.onSubscribed = () => void setTimeout(() => first.send('in flight'), BUS_DELAY_MS);
-  vi.advanceTimersToNextTimer();
+  check();
   await eventually('the subscription has moved', () => {
     expect(first.asked).toEqual(['ssubscribe', 'sunsubscribe']);
   });

@@ -1,10 +1,10 @@
 // What operators use: metrics, the slow log, reload and drain.
 
 import { expect, it } from 'vitest';
+import { Histogram } from '../../../packages/proxy-core/src/metrics/histogram.ts';
 import { describeWithRedis, freePort } from '../../../scripts/testing/real-redis.ts';
 import { redisServer } from '../../node/test/interop/support/server-process.ts';
 import { eventually } from '../../node/test/interop/support/wait.ts';
-import { Histogram } from '../src/metrics/histogram.ts';
 import { startProxy, useProxiedCluster } from './support/proxied-cluster.ts';
 import { RawClient } from './support/raw-client.ts';
 

@@ -5,10 +5,13 @@ import { type AddressInfo, createServer } from 'node:net';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { ClusterNode } from '@slotmesh/router';
 import { expect, it } from 'vitest';
+import { SubscriptionLink } from '../../../packages/proxy-core/src/pubsub/subscription-link.ts';
+import { startTask } from '../../../packages/proxy-core/src/task.ts';
+import { Turn } from '../../../packages/proxy-core/src/turn.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import { redisServer } from '../../node/test/interop/support/server-process.ts';
 import { eventually } from '../../node/test/interop/support/wait.ts';
-import { SubscriptionLink } from '../src/pubsub/subscription-link.ts';
+import { NODE_HOST } from '../src/host/node-host.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
 import type { RawClient } from './support/raw-client.ts';
 
@@ -39,8 +42,16 @@ it('notices that a node ends a subscription right after it has begun', async () 
       onClosed: () => undefined,
     };
     const greeting = { bytes: new Uint8Array(0), replyCount: 0 };
-    const subscriber = new SubscriptionLink(new ClusterNode('127.0.0.1', port), greeting, listener);
-    void subscriber.subscribe({ kind: 'shardChannel', name: Buffer.from('a') });
+    const subscriber = new SubscriptionLink(
+      NODE_HOST.network,
+      new ClusterNode('127.0.0.1', port),
+      greeting,
+      listener,
+    );
+    startTask(
+      new Turn(NODE_HOST.time),
+      subscriber.subscribe({ kind: 'shardChannel', name: Buffer.from('a') }),
+    );
   });
   expect(link.subscriptions.size).toBe(0);
   link.close();

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { addMetrics, countersOf } from '@slotmesh/proxy-core';
 import { afterEach, expect, it } from 'vitest';
 import {
   describeWithRedis,
@@ -13,7 +14,6 @@ import {
 } from '../../../scripts/testing/real-redis.ts';
 import { redisServer } from '../../node/test/interop/support/server-process.ts';
 import { eventually } from '../../node/test/interop/support/wait.ts';
-import { addMetrics, countersOf } from '../src/metrics/add-metrics.ts';
 import { bin } from './support/program.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
 import { RawClient } from './support/raw-client.ts';

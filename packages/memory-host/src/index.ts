@@ -8,7 +8,11 @@ export {
   slotShares,
 } from './formed-cluster.ts';
 export { MemoryClient } from './memory-client.ts';
-export { MemoryCluster, type MemoryClusterOptions } from './memory-cluster.ts';
+export {
+  MemoryCluster,
+  type MemoryClusterOptions,
+  type MemoryProxyOptions,
+} from './memory-cluster.ts';
 export {
   type MemoryDisk,
   MemoryFiles,
@@ -18,6 +22,7 @@ export {
 } from './memory-files.ts';
 export { MemoryHost, type MemoryHostParts, MemoryProcess } from './memory-host.ts';
 export { MemoryNode, type MemoryNodeParts } from './memory-node.ts';
+export { MemoryProxy, type MemoryProxyParts } from './memory-proxy.ts';
 export {
   MemoryClusterError,
   MemoryServers,

@@ -1,11 +1,14 @@
 // A whole cluster in one process, without a port or a file. Its time passes when it is told to, so a failover takes milliseconds.
 
 import { type Random, seededRandom } from '@slotmesh/machine';
+import type { ProxyCoreSettings } from '@slotmesh/proxy-core';
 import type { NewNode } from '@slotmesh/topology';
 import { findProblem, type Problem } from './cluster-health.ts';
 import { emptyDataFile, formedFiles, newNodeId } from './formed-cluster.ts';
 import type { MemoryNode } from './memory-node.ts';
+import { MemoryProxy } from './memory-proxy.ts';
 import { MemoryClusterError, MemoryServers, type MemoryServersOptions } from './memory-servers.ts';
+import { UNIX_START_MS } from './virtual-process.ts';
 
 const CONFIG_FILE = 'nodes.conf';
 const DATA_FILE = 'dump.rdb';
@@ -17,6 +20,7 @@ const DIRECTIVES = {
   'slotmesh-writable-delay-ms': '0',
 };
 const FORMING_MS_MAX = 60_000;
+const PROXY_PORT = 7777;
 
 /** The size of a cluster in memory. */
 export interface MemoryClusterOptions extends MemoryServersOptions {
@@ -26,13 +30,27 @@ export interface MemoryClusterOptions extends MemoryServersOptions {
   readonly replicas?: number;
 }
 
+/** A proxy in front of a cluster in memory. */
+export interface MemoryProxyOptions {
+  /** Default 7777. If the cluster has `ports`, the proxy has the address 127.0.0.1 as well, and needs a port of its own. */
+  readonly port?: number;
+  /** Settings that are left out have their defaults. `cluster` is all nodes. */
+  readonly settings?: Partial<ProxyCoreSettings>;
+  /** Called with every line that the proxy logs. */
+  readonly log?: (line: string) => void;
+}
+
 /** The primaries come first among the nodes, in the order of their slots, then a replica of each, and so on. */
 export class MemoryCluster extends MemoryServers {
+  readonly #options: MemoryClusterOptions;
+  readonly #proxies: MemoryProxy[] = [];
+
   /** Starts a cluster. When this returns, all nodes agree and serve all slots. */
   constructor(options: MemoryClusterOptions = {}) {
     const { primaries = 3, replicas = 0, seed = 1 } = options;
     const directives = { ...DIRECTIVES, ...options.directives };
     super(primaries * (1 + replicas), { ...options, directives });
+    this.#options = options;
     this.#start(primaries, directives, seededRandom(seed));
   }
 
@@ -55,6 +73,37 @@ export class MemoryCluster extends MemoryServers {
     // A node that starts once more has lost its data, unless it has saved them.
     for (const { disk } of nodes)
       if (disk.files.get(dataPath) === data) disk.files.delete(dataPath);
+  }
+
+  /** Starts a proxy on a machine of its own. Clients reach it by {@link open}. */
+  startProxy({
+    port = PROXY_PORT,
+    settings,
+    log = () => undefined,
+  }: MemoryProxyOptions = {}): MemoryProxy {
+    const { seed = 1, ports, unixStartMs = UNIX_START_MS } = this.#options;
+    const number = this.#proxies.length;
+    const cluster = this.nodes.map((node) => ({ host: node.address, port: node.port }));
+    const proxy = new MemoryProxy({
+      time: this.time,
+      network: this.network,
+      random: seededRandom(seed, this.nodes.length + number + 1),
+      machine: `proxy ${number}`,
+      address: ports === undefined ? `10.2.0.${number + 1}` : this.nodes[0].address,
+      port,
+      unixStartMs,
+      settings: { cluster, ...settings },
+      log,
+    });
+    proxy.start();
+    this.#proxies.push(proxy);
+    return proxy;
+  }
+
+  /** Moves the clocks of the proxies as well. */
+  override leap(byMs: number): void {
+    super.leap(byMs);
+    for (const proxy of this.#proxies) proxy.process?.leap(byMs);
   }
 
   /**

@@ -91,8 +91,12 @@ export class VirtualSocket implements Connection {
     return Math.max(0, this.#unreadBytes - SOCKET_BYTES);
   }
 
+  get isWritable(): boolean {
+    return this.isOpen && !this.hasEnded;
+  }
+
   write(bytes: Uint8Array): void {
-    if (!this.isOpen || this.hasEnded || bytes.length === 0) return;
+    if (!this.isWritable || bytes.length === 0) return;
     this.#unreadBytes += bytes.length;
     this.#network.sendBytes(this.peer, this.kind === 'bus' ? bytes : bytes.slice());
   }

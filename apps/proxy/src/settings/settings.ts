@@ -1,43 +1,18 @@
 // The settings of a proxy. The command line and the file have the same names and values: see `rows` below.
 
 import type { LogLevel } from '@slotmesh/io';
-import type { NodeAddress, ReadPolicy } from '@slotmesh/router';
+import { DEFAULT_PROXY_SETTINGS, type ProxyCoreSettings } from '@slotmesh/proxy-core';
 
 /** All settings of a proxy. */
-export interface ProxySettings {
-  /** Nodes of the cluster. One that answers is enough. */
-  readonly cluster: readonly NodeAddress[];
+export interface ProxySettings extends ProxyCoreSettings {
   /** Port for clients. 0 takes any free one. */
   readonly port: number;
   /** IP addresses on which clients can connect. */
   readonly bind: readonly string[];
-  /** What clients have to send with AUTH or HELLO. Empty: nothing. */
-  readonly password: string;
-  /** Whether clients log in as users of the nodes, and have their rights. Then `password` is not used. */
-  readonly passLogin: boolean;
-  /** How the proxy logs in to the nodes. Empty: the default user, and no password. */
-  readonly nodeUser: string;
-  readonly nodePassword: string;
-  /** Connections to each node that clients share, for each version of the protocol. */
-  readonly connections: number;
-  /** Where reads are sent. */
-  readonly reads: ReadPolicy;
-  /** Whether MSET, DEL and UNLINK may have keys in several slots. */
-  readonly splitWrites: boolean;
-  /** How long a command may wait while the cluster recovers. */
-  readonly retrySeconds: number;
-  /** How long a node may take for a reply. */
-  readonly nodeTimeoutSeconds: number;
-  readonly maxClients: number;
   /** Processes that serve clients. 1: this one does. */
   readonly workers: number;
   /** Port for Prometheus. 0: none. */
   readonly metricsPort: number;
-  /** Commands that take longer are in SLOWLOG. */
-  readonly slowLogMs: number;
-  readonly slowLogEntries: number;
-  /** How long clients may stay after SIGTERM. */
-  readonly drainSeconds: number;
   /** Empty: standard output. */
   readonly logFile: string;
   readonly logLevel: LogLevel;
@@ -50,24 +25,11 @@ export class SettingsError extends Error {
 }
 
 export const DEFAULT_SETTINGS: ProxySettings = {
-  cluster: [],
+  ...DEFAULT_PROXY_SETTINGS,
   port: 7777,
   bind: ['127.0.0.1'],
-  password: '',
-  passLogin: false,
-  nodeUser: '',
-  nodePassword: '',
-  connections: 1,
-  reads: 'primary',
-  splitWrites: true,
-  retrySeconds: 20,
-  nodeTimeoutSeconds: 15,
-  maxClients: 10_000,
   workers: 1,
   metricsPort: 0,
-  slowLogMs: 100,
-  slowLogEntries: 128,
-  drainSeconds: 0,
   logFile: '',
   logLevel: 'notice',
 };
@@ -229,11 +191,6 @@ const rows: readonly Row[] = [
   },
 ];
 
-/** Whether clients have to log in first. */
-export function needsLogin({ password, passLogin }: ProxySettings): boolean {
-  return passLogin || password !== '';
-}
-
 /** One line for each setting, for `--help`. */
 export function describeSettings(): string {
   const heads = rows.map(({ name, value }) => `  --${name} ${value}`);
@@ -249,7 +206,7 @@ export function readSetting(name: string, text: string): Partial<ProxySettings> 
 }
 
 /** IPv6 addresses may have brackets. */
-function addressOf(text: string): NodeAddress {
+function addressOf(text: string): ProxySettings['cluster'][number] {
   const [, bracketed, host = bracketed, port] = /^(?:\[(.+)\]|(.+)):(\d{1,5})$/.exec(text) ?? [];
   if (host !== undefined) return { host, port: Number(port) };
   throw new SettingsError(`cluster must be host:port, not ${text}`);

@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net';
 import type { Logger } from '@slotmesh/io';
+import type { ProxyReport } from '@slotmesh/proxy-core';
 import type { ProxySettings } from '../settings/settings.ts';
 
 /** What all workers of a proxy have in common. */
@@ -12,14 +13,6 @@ export interface WorkerOptions {
   readonly nodeId: string;
 }
 
-/** How the workers are. */
-export interface WorkerReport {
-  /** In the text format of Prometheus. */
-  readonly metrics: string;
-  /** Whether commands can be executed. */
-  readonly isReady: boolean;
-}
-
 export interface WorkerGroup {
   readonly clientCount: number;
   /** `port` is where clients connect. Rejects with a {@link WorkerError}. */
@@ -27,7 +20,7 @@ export interface WorkerGroup {
   /** Serves a client. Nothing was read from the socket yet. */
   accept(id: number, socket: Socket): void;
   changeSettings(settings: ProxySettings): void;
-  report(): Promise<WorkerReport>;
+  report(): Promise<ProxyReport>;
   /** Gives the clients `drainSeconds` to leave. Then answers the commands that they have sent, and closes all connections. */
   stop(): Promise<void>;
 }
@@ -36,14 +29,4 @@ export interface WorkerGroup {
 export class WorkerError extends Error {
   override readonly name = 'WorkerError';
   readonly code = 'WORKER';
-}
-
-/** The other workers of a proxy, as one of them sees them. */
-export interface Peers {
-  /** Executes a command about the proxy in each of them. Resolves with their replies, in RESP2. */
-  run(command: Uint8Array): Promise<readonly Uint8Array[]>;
-  /** The number of clients of all workers, including the one that asks. */
-  countClients(): Promise<number>;
-  /** Tells that there is one client less. */
-  clientLeft(): void;
 }

@@ -5,8 +5,8 @@ import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { errorCode } from '@slotmesh/io';
+import type { ProxyReport } from '@slotmesh/proxy-core';
 import { Channel, type ChannelHandler, type News, type Order, type Question } from './channel.ts';
-import type { WorkerReport } from './worker-group.ts';
 
 /** The argument that makes the program a worker. */
 export const WORKER_ARGUMENT = '--worker';
@@ -92,7 +92,7 @@ export class WorkerProcess {
 
   /** Asks for {@link metrics}. Resolves with whether the worker answers and can execute commands. */
   async update(): Promise<boolean> {
-    const report = (await this.#ask({ kind: 'report' })) as WorkerReport | null;
+    const report = (await this.#ask({ kind: 'report' })) as ProxyReport | null;
     if (report !== null) this.metrics = report.metrics;
     return report?.isReady === true;
   }

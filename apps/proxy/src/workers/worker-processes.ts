@@ -2,15 +2,10 @@
 // shared port would distribute them unevenly. It starts another worker when one has ended.
 
 import type { Socket } from 'node:net';
-import { addMetrics, countersOf } from '../metrics/add-metrics.ts';
+import { addMetrics, countersOf, type ProxyReport } from '@slotmesh/proxy-core';
 import type { ProxySettings } from '../settings/settings.ts';
 import type { Question } from './channel.ts';
-import {
-  WorkerError,
-  type WorkerGroup,
-  type WorkerOptions,
-  type WorkerReport,
-} from './worker-group.ts';
+import { WorkerError, type WorkerGroup, type WorkerOptions } from './worker-group.ts';
 import { WorkerProcess } from './worker-process.ts';
 
 /** A worker that has ended is replaced after this time. The time doubles when workers end soon after their start. */
@@ -98,7 +93,7 @@ export class WorkerProcesses implements WorkerGroup {
     for (const worker of this.#workers) worker.send({ kind: 'changeSettings', settings });
   }
 
-  async report(): Promise<WorkerReport> {
+  async report(): Promise<ProxyReport> {
     const ready = await Promise.all([...this.#workers].map((worker) => worker.update()));
     const metrics = [...this.#workers].map((worker) => worker.metrics);
     return {

@@ -1,13 +1,13 @@
 // The program of a worker process.
 
+import type { Peers } from '@slotmesh/proxy-core';
 import { createLog } from '../log.ts';
 import { Channel, type News, type Order } from './channel.ts';
-import { Worker } from './worker.ts';
-import type { Peers } from './worker-group.ts';
+import { LocalWorker } from './local-worker.ts';
 
 /** Serves the clients that the first process of the proxy sends. */
 export function runWorker(): void {
-  let worker: Worker | null = null;
+  let worker: LocalWorker | null = null;
   /** Clients that have arrived, or were lost on the way. */
   let total = 0;
   let isStopping = false;
@@ -16,7 +16,7 @@ export function runWorker(): void {
     onMessage(order, socket) {
       if (order.kind === 'start') {
         const log = createLog(() => worker?.settings ?? order.settings);
-        worker = new Worker({ ...order, log }, peers);
+        worker = new LocalWorker({ ...order, log }, peers);
         void worker.start(order.port);
         channel.send({ kind: 'started' });
       } else if (order.kind === 'accept') {
@@ -34,9 +34,10 @@ export function runWorker(): void {
       question.kind === 'run' ? worker?.run(question.command) : worker?.report(),
   });
   const peers: Peers = {
-    run: async (command: Uint8Array) =>
-      (await channel.ask({ kind: 'run', command })) as readonly Uint8Array[],
-    countClients: async () => (await channel.ask({ kind: 'countClients' })) as number,
+    run: (command, done) =>
+      void channel.ask({ kind: 'run', command }).then((replies) => done(replies as Uint8Array[])),
+    countClients: (done) =>
+      void channel.ask({ kind: 'countClients' }).then((count) => done(count as number)),
     clientLeft: tellClients,
   };
 

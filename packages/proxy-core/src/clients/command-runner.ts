@@ -1,0 +1,291 @@
+// Hot path: per command. Decides what happens to each command of one client.
+
+import { CommandFlag } from '@slotmesh/command-table';
+import { type Arguments, ReplyWriter } from '@slotmesh/resp';
+import { ASK_SERVER, crossSlotError, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
+import { copyArguments, encodeArguments, wordAt } from '../commands/arguments.ts';
+import { type Replies, takeAll } from '../commands/merge-replies.ts';
+import type {
+  BlockingRule,
+  Client,
+  CommandRule,
+  LocalRule,
+  ProxyRule,
+  SubscriptionRule,
+} from '../commands/rule.ts';
+import type { Login } from '../nodes/greeting.ts';
+import { PinnedCaller } from '../nodes/pinned-caller.ts';
+import { changeSubscriptions } from '../pubsub/change-subscriptions.ts';
+import { type Subscriber, Subscriptions } from '../pubsub/subscriptions.ts';
+import { startTask, type Task, waitFor } from '../task.ts';
+import { callNodes } from './call-nodes.ts';
+import { findSlotByNode } from './find-slot.ts';
+import type { SessionHost } from './session-host.ts';
+import { type TransactionClient, Transactions } from './transactions.ts';
+
+/** The client, as its commands see it. */
+export interface CommandClient extends Client, TransactionClient, Subscriber {
+  readonly proxy: SessionHost;
+  lastCommand: string;
+  /** Set this while a command is being executed for which all later ones wait. */
+  isBusy: boolean;
+  /** Executes a command again, when all earlier ones are answered. */
+  hold(args: Arguments): void;
+  /** Goes on at the end of the turn. */
+  continueLater(): void;
+  /** Answers a command with what is in the writer of the proxy. */
+  answer(): void;
+}
+
+export class CommandRunner {
+  readonly #client: CommandClient;
+  readonly #transactions: Transactions;
+  /** Null before the first subscription. */
+  #subscriptions: Subscriptions | null = null;
+  /** Commands that have a connection of their own. */
+  readonly #pinned: Set<PinnedCaller> = new Set();
+  /** What a node has answered to the login of the current command. */
+  #triedLogin: { readonly error: string | null } | null = null;
+
+  constructor(client: CommandClient) {
+    this.#client = client;
+    this.#transactions = new Transactions(client);
+  }
+
+  /** Whether the client gets nothing but messages. */
+  get isSubscribed(): boolean {
+    const subscriptions = this.#subscriptions;
+    return subscriptions !== null && subscriptions.size > 0 && this.#client.protocol === 2;
+  }
+
+  /** Whether a command has a connection of its own, because it may block. */
+  get isBlocked(): boolean {
+    return this.#pinned.size > 0;
+  }
+
+  /** The client has another protocol or user. */
+  accessChanged(): void {
+    this.#transactions.accessChanged();
+    this.#subscriptions?.reconnect();
+  }
+
+  /** What a node has answered to the login among the arguments of this command: an error, or null. */
+  takeLoginError(): string | null {
+    const tried = this.#triedLogin;
+    this.#triedLogin = null;
+    return tried === null ? 'ERR only one login is possible' : tried.error;
+  }
+
+  /** Forgets an open transaction, watched keys and subscriptions. */
+  forgetState(): void {
+    this.#transactions.discard();
+    this.#subscriptions?.close();
+    this.#subscriptions = null;
+  }
+
+  /** The client has left. The nodes must not go on waiting for it. */
+  close(): void {
+    for (const caller of this.#pinned) caller.release(false);
+    this.forgetState();
+  }
+
+  /** Executes the next command. The arguments may change after the call. */
+  execute(args: Arguments): void {
+    const client = this.#client;
+    const { cluster, rules, metrics } = client.proxy;
+    metrics.commandCount++;
+    const { finder } = cluster;
+    const slot = finder.find(args);
+    if (client.isLoggedIn) metrics.keys.received(args, finder);
+    const { command } = finder;
+    const rule = command === null ? null : rules.ruleOf(command);
+    client.lastCommand = command?.fullName ?? '';
+    if (
+      slot >= 0 &&
+      rule === null &&
+      client.isLoggedIn &&
+      !this.#transactions.isOpen &&
+      !this.isSubscribed
+    ) {
+      cluster.router.send(client.nowMs, client.caller, args, finder, this.#transactions.isWatching);
+    } else if (!client.isLoggedIn && !((command?.flags ?? 0) & CommandFlag.noAuth)) {
+      client.fail('NOAUTH Authentication required.');
+    } else if (
+      this.isSubscribed &&
+      command !== null &&
+      !(command.flags & CommandFlag.inSubscribedContext)
+    ) {
+      client.fail(
+        `ERR Can't execute '${command.fullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
+      );
+    } else if (this.#transactions.isOpen && !((command?.flags ?? 0) & CommandFlag.inTransaction)) {
+      // The node explains what is wrong with an unknown command.
+      if (!this.#transactions.queue(args, rule)) this.#sendToSlot(client.homeSlot, args);
+    } else if (rule !== null) {
+      this.#applyRule(rule, args);
+    } else if (slot === SEVERAL_SLOTS) {
+      this.#split(args);
+    } else if (slot === ASK_SERVER) {
+      startTask(client.proxy.turn, this.#askForSlot(copyArguments(args)));
+    } else if (command === null && isHttp(args)) {
+      // A web page in a browser on this machine must not be able to run commands.
+      client.leave();
+      client.connection.destroy();
+    } else {
+      this.#sendToSlot(client.homeSlot, args);
+    }
+  }
+
+  #applyRule(rule: CommandRule, args: Arguments): void {
+    const client = this.#client;
+    const { command } = client.proxy.cluster.finder;
+    if (command?.accepts(args.count) === false) {
+      client.fail(this.#transactions.refuse(command));
+    } else if (rule.kind === 'local') {
+      this.#run(rule, args);
+    } else if (rule.kind === 'proxy') {
+      this.#runForProxy(rule, args);
+    } else if (rule.kind === 'nodes') {
+      client.runAlone(args, (kept) =>
+        rule.run(callNodes(client, kept, (run) => this.#runPinned(run))),
+      );
+    } else if (rule.kind === 'transaction') {
+      this.#transactions.step(rule.step, args);
+    } else if (rule.kind === 'subscription') {
+      this.#subscribe(rule, args);
+    } else if (rule.kind === 'blocking') {
+      this.#block(rule, args);
+    } else if (rule.kind === 'slot') {
+      this.#sendToSlot(rule.slotOf(args) ?? client.homeSlot, args);
+    } else {
+      const name = command?.fullName.replace('|', ' ').toUpperCase();
+      client.fail(`ERR ${name} is not available through the proxy: it ${rule.reason}`);
+    }
+  }
+
+  #run(rule: LocalRule, args: Arguments): void {
+    const client = this.#client;
+    if (rule.waits && client.caller.unanswered > 0) {
+      client.hold(copyArguments(args));
+      return;
+    }
+    const login = client.proxy.settings.passLogin ? (rule.loginOf?.(args) ?? null) : null;
+    if (login !== null && this.#triedLogin === null) {
+      this.#tryLogin(login, copyArguments(args));
+      return;
+    }
+    const { writer } = client.proxy;
+    writer.protocol = client.protocol;
+    rule.run(client, args, writer);
+    this.#triedLogin = null;
+    client.answer();
+  }
+
+  #runForProxy(rule: ProxyRule, args: Arguments): void {
+    const client = this.#client;
+    const { writer, peers } = client.proxy;
+    if (peers === null) {
+      writer.protocol = client.protocol;
+      rule.run(client.proxy, args, writer, client);
+      client.answer();
+      return;
+    }
+    client.runAlone(args, function* (kept) {
+      const own = new ReplyWriter();
+      rule.run(client.proxy, kept, own, client);
+      const others = yield* waitFor<Replies>((resume) => peers.run(encodeArguments(kept), resume));
+      return rule.merge([takeAll(own), ...others], kept, client.protocol);
+    });
+  }
+
+  /** Asks a node, and then executes the command. */
+  #tryLogin(login: Login, args: Arguments): void {
+    const client = this.#client;
+    client.isBusy = true;
+    startTask(client.proxy.turn, client.proxy.cluster.tryLogin(login), (error) => {
+      client.isBusy = false;
+      this.#triedLogin = { error };
+      client.hold(args);
+      client.continueLater();
+    });
+  }
+
+  /** Has a connection of its own while it waits, also if it has no key: nothing may block a shared one. */
+  #block(rule: BlockingRule, args: Arguments): void {
+    const client = this.#client;
+    const { slot, command, keys } = client.proxy.cluster.finder;
+    const route = { slot: slot < 0 ? client.homeSlot : slot, command, keys };
+    if (slot === SEVERAL_SLOTS) client.fail(crossSlotError(args, keys));
+    else if (!rule.canBlock(args)) this.#sendToSlot(route.slot, args);
+    else client.runAlone(args, (kept) => this.#runPinned((caller) => caller.send(kept, route)));
+  }
+
+  #subscribe(rule: SubscriptionRule, args: Arguments): void {
+    this.#subscriptions ??= new Subscriptions(this.#client);
+    const subscriptions = this.#subscriptions;
+    this.#client.runAlone(
+      args,
+      (kept) => changeSubscriptions(subscriptions, rule, kept, this.#client.protocol),
+      () => subscriptions.release(),
+    );
+  }
+
+  /** Gives `run` a connection of its own. */
+  *#runPinned(run: (caller: PinnedCaller) => Task<Uint8Array>): Task<Uint8Array> {
+    const caller = new PinnedCaller(this.#client.proxy.cluster, this.#client.access.pool);
+    this.#pinned.add(caller);
+    const reply = yield* run(caller);
+    this.#pinned.delete(caller);
+    caller.release(true);
+    return reply;
+  }
+
+  #sendToSlot(slot: number, args: Arguments): void {
+    const { router, finder } = this.#client.proxy.cluster;
+    const { command, keys } = finder;
+    router.send(this.#client.nowMs, this.#client.caller, args, { slot, command, keys });
+  }
+
+  #split(args: Arguments): void {
+    const client = this.#client;
+    const { router, finder } = client.proxy.cluster;
+    const name = finder.command?.fullName;
+    if ((name === 'mset' || name === 'msetnx') && args.count % 2 === 0) {
+      client.fail(`ERR wrong number of arguments for '${name}' command`);
+      return;
+    }
+    const isWrite = ((finder.command?.flags ?? 0) & CommandFlag.write) !== 0;
+    const isAllowed = !isWrite || client.proxy.settings.splitWrites;
+    const split = isAllowed ? splitCommand(finder, args) : null;
+    if (split === null) client.fail(crossSlotError(args, finder.keys));
+    else {
+      client.proxy.metrics.splitCount++;
+      router.sendParts(client.nowMs, client.caller, split);
+    }
+  }
+
+  /** Only a node can find the keys of the command. Later commands wait for that. */
+  *#askForSlot(args: Arguments): Task<void> {
+    const client = this.#client;
+    const { cluster } = client.proxy;
+    const { command } = cluster.finder;
+    client.isBusy = true;
+    const slot = yield* findSlotByNode(cluster, client.homeSlot, args);
+    client.isBusy = false;
+    cluster.finder.find(args);
+    const { keys } = cluster.finder;
+    if (slot === SEVERAL_SLOTS) {
+      client.fail("CROSSSLOT Keys in request don't hash to the same slot");
+    } else {
+      const route = { slot: slot < 0 ? client.homeSlot : slot, command, keys };
+      cluster.router.send(cluster.time.monotonicMs(), client.caller, args, route);
+    }
+    client.continueLater();
+  }
+}
+
+/** Whether the command is the beginning of an HTTP request. */
+function isHttp(args: Arguments): boolean {
+  const name = wordAt(args, 0);
+  return name === 'post' || name === 'host:';
+}

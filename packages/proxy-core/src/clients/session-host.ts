@@ -1,0 +1,22 @@
+// What the sessions of a proxy share.
+
+import type { ReplyWriter } from '@slotmesh/resp';
+import type { Client, ProxyFacts } from '../commands/rule.ts';
+import type { RuleTable } from '../commands/rule-table.ts';
+import type { Log } from '../host.ts';
+import type { Cluster } from '../nodes/cluster.ts';
+import type { Turn } from '../turn.ts';
+import type { Peers } from '../workers/peers.ts';
+
+export interface SessionHost extends ProxyFacts {
+  readonly turn: Turn;
+  readonly log: Log;
+  readonly cluster: Cluster;
+  readonly rules: RuleTable;
+  /** Null if this is the only worker. */
+  readonly peers: Peers | null;
+  /** Empty between two commands. */
+  readonly writer: ReplyWriter;
+  /** The connection of a client is closed. */
+  left(client: Client): void;
+}

@@ -1,0 +1,304 @@
+// Hot path: per command. One client: its commands go to the nodes, and the replies come back in order.
+//
+// A command that changes how replies are sent waits until all earlier ones are answered. The commands behind it wait as well. So
+// does the client when it sends faster than the nodes answer, or reads more slowly than they do: nothing more is read from it.
+
+import {
+  type Arguments,
+  CommandDecoder,
+  DEFAULT_COMMAND_LIMITS,
+  ProtocolError,
+  UNAUTHENTICATED_COMMAND_LIMITS,
+} from '@slotmesh/resp';
+import { utf8Bytes } from '../bytes.ts';
+import { copyArguments } from '../commands/arguments.ts';
+import { takeAll } from '../commands/merge-replies.ts';
+import type { ReplyMode } from '../commands/rule.ts';
+import type { Connection, ConnectionHandler } from '../host.ts';
+import { SharedCaller } from '../nodes/caller.ts';
+import type { Login } from '../nodes/greeting.ts';
+import type { NodeAccess } from '../nodes/node-access.ts';
+import { BlockPool, Output } from '../output.ts';
+import { needsLogin } from '../settings/settings.ts';
+import { startTask, type Task } from '../task.ts';
+import type { TurnTask } from '../turn.ts';
+import { type CommandClient, CommandRunner } from './command-runner.ts';
+import type { SessionHost } from './session-host.ts';
+
+/** Reading stops when a client has more unanswered commands. The rest of the chunk is still executed. */
+const UNANSWERED_MAX = 1024;
+/** The same for the bytes received since all commands were answered. */
+const UNANSWERED_BYTES_MAX = 1024 * 1024;
+/** Reading stops when a client leaves more replies unread. */
+const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
+/** A client that leaves more replies unread is disconnected: they were on their way when reading stopped. */
+const UNREAD_BYTES_FATAL = 256 * 1024 * 1024;
+
+/** A client that leaves more messages of its subscriptions unread is disconnected, as in Redis. */
+const UNREAD_MESSAGES_MAX = 32 * 1024 * 1024;
+
+const BLOCKS = new BlockPool(16 * 1024);
+const PROXY_ERROR: Uint8Array = utf8Bytes('-ERR internal error of the proxy\r\n');
+
+export class Session implements CommandClient, ConnectionHandler, TurnTask {
+  readonly id: number;
+  readonly connection: Connection;
+  readonly connectedMs: number;
+  activeMs: number;
+  /** The time at which commands are executed now. Later than {@link activeMs} for those that had to wait. */
+  nowMs: number;
+  name = '';
+  libraryName = '';
+  libraryVersion = '';
+  lastCommand = '';
+  #isLoggedIn: boolean;
+  replyMode: ReplyMode = 'on';
+  readonly proxy: SessionHost;
+  readonly caller: SharedCaller;
+  /** Commands without a key go to the node of this slot. */
+  readonly homeSlot: number;
+  readonly #output: Output;
+  readonly #decoder: CommandDecoder;
+  /** The connections to the nodes. */
+  access: NodeAccess;
+  /** The user of the nodes whose rights the client has. Undefined: the user of the proxy. */
+  #login: Login | undefined;
+  /** A command that waits for earlier replies. */
+  #held: Arguments | null = null;
+  /** Whether a command is being executed for which all later ones wait. */
+  isBusy = false;
+  readonly #commands: CommandRunner = new CommandRunner(this);
+  /** Whether the connection is closed after the replies so far. */
+  #isLeaving = false;
+  /** Whether the client has sent everything. It may still read. */
+  #hasFinished = false;
+  #isClosed = false;
+  /** Whether nothing is read from the connection. */
+  #isPaused = false;
+  /** Whether {@link endTurn} has to be called when all commands are answered. */
+  #awaitsReplies = false;
+  /** Bytes received since all commands were answered. */
+  #unansweredBytes = 0;
+
+  constructor(proxy: SessionHost, id: number, connection: Connection) {
+    this.proxy = proxy;
+    this.id = id;
+    this.connection = connection;
+    this.connectedMs = proxy.time.monotonicMs();
+    this.activeMs = this.connectedMs;
+    this.nowMs = this.connectedMs;
+    this.#isLoggedIn = !needsLogin(proxy.settings);
+    this.homeSlot = Math.imul(id, 0x9e3779b1) >>> 18;
+    this.#output = new Output(proxy.turn, BLOCKS, connection, UNREAD_BYTES_FATAL);
+    this.access = proxy.cluster.accessFor(2);
+    // Clients take turns. Their ids do not, because other workers have some of them.
+    const seat = proxy.metrics.clientCount;
+    this.caller = new SharedCaller(this.access.links, seat, this.#writeReply);
+    this.#decoder = new CommandDecoder(
+      this.isLoggedIn ? DEFAULT_COMMAND_LIMITS : UNAUTHENTICATED_COMMAND_LIMITS,
+    );
+  }
+
+  get isLoggedIn(): boolean {
+    return this.#isLoggedIn;
+  }
+  set isLoggedIn(isLoggedIn: boolean) {
+    this.#isLoggedIn = isLoggedIn;
+    this.#decoder.limits = isLoggedIn ? DEFAULT_COMMAND_LIMITS : UNAUTHENTICATED_COMMAND_LIMITS;
+  }
+
+  get protocol(): 2 | 3 {
+    return this.access.protocol;
+  }
+  set protocol(protocol: 2 | 3) {
+    this.#use(this.proxy.cluster.accessFor(protocol, this.#login));
+  }
+
+  /** Everything that this client sends from now on takes other connections. */
+  #use(access: NodeAccess): void {
+    if (access === this.access) return;
+    this.access = access;
+    this.caller.links = access.links;
+    this.#commands.accessChanged();
+  }
+
+  leave(): void {
+    this.#isLeaving = true;
+  }
+
+  get isSubscribed(): boolean {
+    return this.#commands.isSubscribed;
+  }
+
+  logInToNodes(login: Login): string | null {
+    const error = this.#commands.takeLoginError();
+    if (error !== null) return error;
+    this.#login = login;
+    this.#use(this.proxy.cluster.accessFor(this.protocol, login));
+    return null;
+  }
+
+  forgetState(): void {
+    this.#login = undefined;
+    this.#commands.forgetState();
+  }
+
+  // ---- input ---------------------------------------------------------------------------------------------------------
+
+  onData(chunk: Uint8Array): void {
+    this.nowMs = this.proxy.time.monotonicMs();
+    this.activeMs = this.nowMs;
+    this.#unansweredBytes += chunk.length;
+    this.#decoder.push(chunk);
+    this.#readCommands();
+  }
+
+  #readCommands(): void {
+    const decoder = this.#decoder;
+    try {
+      while (this.#held === null && !this.isBusy && !this.#isLeaving && decoder.next()) {
+        this.#commands.execute(decoder);
+      }
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      const { writer } = this.proxy;
+      writer.protocolError(error);
+      this.answer();
+      this.#isLeaving = true;
+    }
+    if (!this.#isLeaving) decoder.keep();
+    this.#settle();
+  }
+
+  /** Decides whether to read on, to wait, or to close the connection. */
+  #settle(): void {
+    const { unanswered } = this.caller;
+    const isWaiting = this.#held !== null || this.isBusy;
+    if (unanswered === 0) {
+      this.#unansweredBytes = 0;
+      this.#decoder.shrink();
+      if (!isWaiting && (this.#isLeaving || this.#hasFinished)) {
+        this.#output.endTurn();
+        this.connection.end();
+        return;
+      }
+    }
+    const isFull =
+      unanswered > UNANSWERED_MAX ||
+      this.#unansweredBytes > UNANSWERED_BYTES_MAX ||
+      this.connection.unsentBytes > UNREAD_BYTES_MAX ||
+      (isWaiting && this.#decoder.buffered > UNANSWERED_BYTES_MAX);
+    if (isFull !== this.#isPaused) {
+      this.#isPaused = isFull;
+      if (isFull) this.connection.pause();
+      else this.connection.resume();
+    }
+    this.#awaitsReplies = isWaiting || isFull || this.#isLeaving || this.#hasFinished;
+  }
+
+  /** Goes on after waiting. */
+  endTurn(): void {
+    if (this.#isClosed) return;
+    this.nowMs = this.proxy.time.monotonicMs();
+    const held = this.#held;
+    this.#held = null;
+    if (held !== null) this.#commands.execute(held);
+    this.#readCommands();
+  }
+
+  continueLater(): void {
+    this.#awaitsReplies = false;
+    this.proxy.turn.continueLater(this);
+  }
+
+  hold(args: Arguments): void {
+    this.#held = args;
+  }
+
+  /** Runs a command after the replies to all earlier ones. Later ones wait for its reply. `onAnswered` is called after that. */
+  runAlone(
+    args: Arguments,
+    run: (args: Arguments) => Task<Uint8Array>,
+    onAnswered?: () => void,
+  ): void {
+    const kept = copyArguments(args);
+    if (this.caller.unanswered > 0) {
+      this.#held = kept;
+      return;
+    }
+    this.isBusy = true;
+    const place = this.caller.reserve();
+    startTask(
+      this.proxy.turn,
+      run(kept),
+      (reply) => {
+        this.isBusy = false;
+        place.answer(reply);
+        onAnswered?.();
+      },
+      (error: unknown) => {
+        this.proxy.log.warning(`Bug in a command: ${error instanceof Error ? error.stack : error}`);
+        this.isBusy = false;
+        place.answer(PROXY_ERROR);
+      },
+    );
+  }
+
+  // ---- replies -------------------------------------------------------------------------------------------------------
+
+  /** Answers a command with an error. */
+  fail(text: string): void {
+    this.proxy.writer.error(text);
+    this.answer();
+  }
+
+  /** Answers a command with a status such as OK. */
+  succeed(status: string): void {
+    this.proxy.writer.simple(status);
+    this.answer();
+  }
+
+  /** Answers a command with what is in the writer. Some commands have no reply. */
+  answer(): void {
+    const { writer } = this.proxy;
+    if (writer.length === 0) return;
+    this.caller.reserve().answer(takeAll(writer));
+    writer.recycle();
+  }
+
+  /** Sends a message of a subscription. */
+  push(bytes: Uint8Array, start: number, end: number): void {
+    if (this.#isClosed) return;
+    if (this.connection.unsentBytes > UNREAD_MESSAGES_MAX) this.connection.destroy();
+    else this.#output.append(bytes, start, end);
+  }
+
+  readonly #writeReply = (bytes: Uint8Array, start: number, end: number): void => {
+    if (this.#isClosed) return;
+    if (this.replyMode === 'on') this.#output.append(bytes, start, end);
+    else if (this.replyMode === 'skip') this.replyMode = 'on';
+    if (this.#awaitsReplies && this.caller.unanswered === 0) this.continueLater();
+  };
+
+  // ---- the connection ------------------------------------------------------------------------------------------------
+
+  onDrained(): void {
+    if (this.#isPaused) this.continueLater();
+  }
+
+  /**
+   * The client may still read: it gets the replies to everything that it has sent. But a command that blocks ends, as in Redis, because
+   * the client has probably left.
+   */
+  onFinished(): void {
+    this.#hasFinished = true;
+    if (this.#commands.isBlocked) this.connection.destroy();
+    else this.#settle();
+  }
+
+  onClosed(): void {
+    this.#isClosed = true;
+    this.#commands.close();
+    this.proxy.left(this);
+  }
+}

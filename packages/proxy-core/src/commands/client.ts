@@ -1,0 +1,195 @@
+// CLIENT: the clients of the proxy, not those of the nodes.
+
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { utf8Text } from '../bytes.ts';
+import { integerAt, textAt, wordAt } from './arguments.ts';
+import { merge, sum } from './merge-replies.ts';
+import type { Client, CommandRules, ProxyFacts } from './rule.ts';
+
+const SYNTAX_ERROR = 'ERR syntax error';
+const PLUS = 0x2b;
+const TYPES = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);
+
+/** Whether a client is meant by the options of a command. */
+type Filter = (client: Client) => boolean;
+
+export const CLIENT_RULES: CommandRules = {
+  'client|id': { kind: 'local', run: (client, _args, reply) => reply.integer(client.id) },
+  'client|getname': {
+    kind: 'local',
+    run: ({ name }, _args, reply) => (name === '' ? reply.null() : reply.text(name)),
+  },
+  'client|setname': { kind: 'local', run: setName },
+  'client|setinfo': { kind: 'local', run: setInfo },
+  'client|info': {
+    kind: 'local',
+    run: (client, _args, reply) => reply.verbatim('txt', `${lineOf(client)}\n`),
+  },
+  'client|list': {
+    kind: 'proxy',
+    run: list,
+    merge: (replies, _args, protocol) =>
+      merge(
+        replies,
+        (texts, writer) =>
+          writer.verbatim('txt', texts.map((text) => utf8Text(text as Uint8Array)).join('')),
+        protocol,
+      ),
+  },
+  'client|kill': {
+    kind: 'proxy',
+    run: kill,
+    // With an address, one worker has the client and the others answer with an error.
+    merge: (replies) => replies.find(([type]) => type === PLUS) ?? sum(replies),
+  },
+  'client|reply': { kind: 'local', waits: true, run: setReplyMode },
+  'client|getredir': { kind: 'local', run: (_client, _args, reply) => reply.integer(-1) },
+  // They protect a client or its keys from eviction in a node, which does not see the client.
+  'client|no-evict': { kind: 'local', run: acceptSwitch },
+  'client|no-touch': { kind: 'local', run: acceptSwitch },
+  'client|help': { kind: 'slot', slotOf: () => null },
+  'client|*': { kind: 'refused', reason: 'would concern all clients of a node' },
+};
+
+/** The error for a name with characters that would break the lines of CLIENT LIST, or null. `subject` begins the text. */
+export function nameProblem(subject: string, name: string): string | null {
+  if (/^[!-~]*$/.test(name)) return null;
+  return `ERR ${subject} cannot contain spaces, newlines or special characters.`;
+}
+
+function setName(client: Client, args: Arguments, reply: ReplyWriter): void {
+  const name = textAt(args, 2);
+  const problem = nameProblem('Client names', name);
+  if (problem === null) {
+    client.name = name;
+    reply.simple('OK');
+  } else reply.error(problem);
+}
+
+function setInfo(client: Client, args: Arguments, reply: ReplyWriter): void {
+  const attribute = wordAt(args, 2);
+  const value = textAt(args, 3);
+  const problem = nameProblem(attribute, value);
+  if (attribute !== 'lib-name' && attribute !== 'lib-ver') {
+    reply.error(`ERR Unrecognized option '${textAt(args, 2)}'`);
+  } else if (problem !== null) {
+    reply.error(problem);
+  } else {
+    if (attribute === 'lib-name') client.libraryName = value;
+    else client.libraryVersion = value;
+    reply.simple('OK');
+  }
+}
+
+/** The fields of Redis that have a meaning here. */
+function lineOf(client: Client): string {
+  const { connection } = client;
+  const seconds = (sinceMs: number) =>
+    Math.floor((client.proxy.time.monotonicMs() - sinceMs) / 1000);
+  return [
+    `id=${client.id}`,
+    `addr=${connection.remoteAddress}:${connection.remotePort}`,
+    `laddr=${connection.localAddress}:${connection.localPort}`,
+    `name=${client.name}`,
+    `age=${seconds(client.connectedMs)}`,
+    `idle=${seconds(client.activeMs)}`,
+    'flags=N db=0 sub=0 psub=0 ssub=0 multi=-1',
+    `omem=${connection.unsentBytes}`,
+    `cmd=${client.lastCommand || 'NULL'}`,
+    'user=default redir=-1',
+    `resp=${client.protocol}`,
+    `lib-name=${client.libraryName}`,
+    `lib-ver=${client.libraryVersion}`,
+  ].join(' ');
+}
+
+function list(proxy: ProxyFacts, args: Arguments, reply: ReplyWriter): void {
+  const isShown = filterOf(args);
+  if (typeof isShown === 'string') reply.error(isShown);
+  else {
+    const lines = [...proxy.clients].filter(isShown).map((client) => `${lineOf(client)}\n`);
+    reply.verbatim('txt', lines.join(''));
+  }
+}
+
+/** CLIENT LIST [TYPE type | ID id...]. Returns the error if the options are wrong. */
+function filterOf(args: Arguments): Filter | string {
+  if (args.count === 2) return () => true;
+  const option = wordAt(args, 2);
+  if (option === 'type' && args.count === 4) return typeFilter(textAt(args, 3));
+  if (option !== 'id' || args.count < 4) return SYNTAX_ERROR;
+  const ids = new Set<number>();
+  for (let i = 3; i < args.count; i++) {
+    const id = integerAt(args, i);
+    if (id === null || id < 1) return 'ERR Invalid client ID';
+    ids.add(id);
+  }
+  return ({ id }) => ids.has(id);
+}
+
+/** Returns the error if there is no such type. All clients of the proxy are shown as normal ones. */
+function typeFilter(type: string): Filter | string {
+  const word = type.toLowerCase();
+  return TYPES.has(word) ? () => word === 'normal' : `ERR Unknown client type '${type}'`;
+}
+
+/** CLIENT KILL address, or pairs of ID, ADDR, LADDR, USER, TYPE and SKIPME. */
+function kill(proxy: ProxyFacts, args: Arguments, reply: ReplyWriter, client: Client | null): void {
+  const isOldForm = args.count === 3;
+  const filters: Filter[] = [];
+  let skipsMe = !isOldForm;
+  for (let i = isOldForm ? 1 : 2; i < args.count; i += 2) {
+    const option = isOldForm ? 'addr' : wordAt(args, i);
+    const value = i + 1 < args.count ? textAt(args, i + 1) : '';
+    const isSkipMe = option === 'skipme' && /^(yes|no)$/i.test(value);
+    const filter = isSkipMe ? () => true : killFilter(option, value);
+    if (i + 1 >= args.count || typeof filter === 'string') {
+      reply.error(typeof filter === 'string' ? filter : SYNTAX_ERROR);
+      return;
+    }
+    if (isSkipMe) skipsMe = value.toLowerCase() === 'yes';
+    filters.push(filter);
+  }
+  const killed = [...proxy.clients].filter(
+    (one) => !(skipsMe && one === client) && filters.every((filter) => filter(one)),
+  );
+  // The client that asks gets its reply first.
+  for (const one of killed) one === client ? one.leave() : one.connection.destroy();
+  if (!isOldForm) reply.integer(killed.length);
+  else if (killed.length > 0) reply.simple('OK');
+  else reply.error('ERR No such client');
+}
+
+/** Returns the error if the option or its value is wrong. */
+function killFilter(option: string, value: string): Filter | string {
+  switch (option) {
+    case 'id':
+      if (!/^[1-9]\d*$/.test(value)) return 'ERR client-id should be greater than 0';
+      return ({ id }) => String(id) === value;
+    case 'addr':
+      return ({ connection }) => `${connection.remoteAddress}:${connection.remotePort}` === value;
+    case 'laddr':
+      return ({ connection }) => `${connection.localAddress}:${connection.localPort}` === value;
+    case 'user':
+      return value === 'default' ? () => true : `ERR No such user '${value}'`;
+    case 'type':
+      return typeFilter(value);
+    default:
+      return SYNTAX_ERROR;
+  }
+}
+
+function acceptSwitch(_client: Client, args: Arguments, reply: ReplyWriter): void {
+  if (/^(on|off)$/.test(wordAt(args, 2))) reply.simple('OK');
+  else reply.error(SYNTAX_ERROR);
+}
+
+function setReplyMode(client: Client, args: Arguments, reply: ReplyWriter): void {
+  const mode = wordAt(args, 2);
+  if (mode !== 'on' && mode !== 'off' && mode !== 'skip') reply.error(SYNTAX_ERROR);
+  else {
+    // After OFF, SKIP changes nothing.
+    if (mode !== 'skip' || client.replyMode === 'on') client.replyMode = mode;
+    if (mode === 'on') reply.simple('OK');
+  }
+}

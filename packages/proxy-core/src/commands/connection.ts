@@ -1,0 +1,185 @@
+// Commands that concern the connection itself.
+
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { utf8Bytes } from '../bytes.ts';
+import type { Login } from '../nodes/greeting.ts';
+import { needsLogin } from '../settings/settings.ts';
+import { integerAt, textAt, wordAt } from './arguments.ts';
+import { nameProblem } from './client.ts';
+import type { Client, CommandRules, LocalRule } from './rule.ts';
+
+const WRONG_PASSWORD = 'WRONGPASS invalid username-password pair or user is disabled.';
+const LOGIN_FIRST =
+  'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> ' +
+  'option can be used to authenticate the client and select the RESP protocol version at the same time';
+
+const ok: LocalRule = { kind: 'local', run: (_client, _args, reply) => reply.simple('OK') };
+
+export const CONNECTION_RULES: CommandRules = {
+  ping: { kind: 'local', run: ping },
+  echo: {
+    kind: 'local',
+    run: (_client, { buffer, starts, ends }, reply) => reply.bulk(buffer, starts[1], ends[1]),
+  },
+  hello: { kind: 'local', waits: true, loginOf: loginOfHello, run: hello },
+  auth: {
+    kind: 'local',
+    waits: true,
+    loginOf: (args) => (args.count > 3 ? null : loginAt(args, args.count - 1)),
+    run: auth,
+  },
+  select: { kind: 'local', run: select },
+  reset: { kind: 'local', waits: true, run: reset },
+  quit: {
+    kind: 'local',
+    run(client, _args, reply) {
+      reply.simple('OK');
+      client.leave();
+    },
+  },
+  role: {
+    kind: 'local',
+    run(_client, _args, reply) {
+      reply.array(3);
+      reply.text('master');
+      reply.integer(0);
+      reply.array(0);
+    },
+  },
+  // Cluster clients send these. The proxy chooses the nodes itself.
+  readonly: ok,
+  readwrite: ok,
+  asking: ok,
+};
+
+function ping(client: Client, args: Arguments, reply: ReplyWriter): void {
+  if (args.count > 2) reply.error("ERR wrong number of arguments for 'ping' command");
+  else if (client.isSubscribed) {
+    reply.array(2);
+    reply.text('pong');
+    reply.text(args.count === 2 ? textAt(args, 1) : '');
+  } else if (args.count === 2) reply.bulk(args.buffer, args.starts[1], args.ends[1]);
+  else reply.simple('PONG');
+}
+
+/** A cluster has one database. */
+function select(_client: Client, args: Arguments, reply: ReplyWriter): void {
+  const index = integerAt(args, 1);
+  if (index === null) reply.error('ERR value is not an integer or out of range');
+  else if (index < 0) reply.error('ERR DB index is out of range');
+  else if (index !== 0) reply.error('ERR SELECT is not allowed in cluster mode');
+  else reply.simple('OK');
+}
+
+function reset(client: Client, _args: Arguments, reply: ReplyWriter): void {
+  client.forgetState();
+  client.name = '';
+  client.isLoggedIn = !needsLogin(client.proxy.settings);
+  client.protocol = 2;
+  client.replyMode = 'on';
+  reply.protocol = 2;
+  reply.simple('RESET');
+}
+
+function auth(client: Client, args: Arguments, reply: ReplyWriter): void {
+  if (args.count > 3) {
+    reply.error('ERR syntax error');
+  } else if (args.count === 2 && !needsLogin(client.proxy.settings)) {
+    reply.error(
+      'ERR AUTH <password> called without any password configured for the default user. ' +
+        'Are you sure your configuration is correct?',
+    );
+  } else {
+    const problem = logIn(client, loginAt(args, args.count - 1));
+    if (problem === null) reply.simple('OK');
+    else reply.error(problem);
+  }
+}
+
+/** The login whose password is argument `i`. The user stands before it, but not in AUTH with one argument. */
+function loginAt(args: Arguments, i: number): Login {
+  return { user: i > 1 ? textAt(args, i - 1) : 'default', password: textAt(args, i) };
+}
+
+/** Returns the error, or null. Without a password in the settings, the default user logs in with any, as in Redis. */
+function logIn(client: Client, login: Login): string | null {
+  const { password, passLogin } = client.proxy.settings;
+  const isRight =
+    login.user === 'default' && (password === '' || isEqual(login.password, password));
+  const problem = passLogin ? client.logInToNodes(login) : isRight ? null : WRONG_PASSWORD;
+  if (problem === null) client.isLoggedIn = true;
+  return problem;
+}
+
+/** Takes the same time wherever the texts differ. */
+function isEqual(given: string, expected: string): boolean {
+  const [one, other] = [utf8Bytes(given), utf8Bytes(expected)];
+  let difference = one.length ^ other.length;
+  for (let i = 0; i < one.length; i++) difference |= one[i] ^ other[i % other.length];
+  return difference === 0;
+}
+
+/** HELLO version [AUTH user password] [SETNAME name] */
+function loginOfHello(args: Arguments): Login | null {
+  for (let i = 2; i + 2 < args.count; i += 2) {
+    if (wordAt(args, i) === 'auth') return loginAt(args, i + 2);
+  }
+  return null;
+}
+
+function hello(client: Client, args: Arguments, reply: ReplyWriter): void {
+  const version = args.count > 1 ? integerAt(args, 1) : client.protocol;
+  if (version === null) {
+    reply.error('ERR Protocol version is not an integer or out of range');
+    return;
+  }
+  if (version !== 2 && version !== 3) {
+    reply.error('NOPROTO unsupported protocol version');
+    return;
+  }
+  const problem = readHelloOptions(client, args) ?? (client.isLoggedIn ? null : LOGIN_FIRST);
+  if (problem !== null) {
+    reply.error(problem);
+    return;
+  }
+  client.protocol = version;
+  reply.protocol = version;
+  reply.map(7);
+  reply.text('server');
+  reply.text('redis');
+  reply.text('version');
+  reply.text(client.proxy.redisVersion);
+  reply.text('proto');
+  reply.integer(version);
+  reply.text('id');
+  reply.integer(client.id);
+  reply.text('mode');
+  reply.text('standalone');
+  reply.text('role');
+  reply.text('master');
+  reply.text('modules');
+  reply.array(0);
+}
+
+/** Returns the error, or null. As in Redis, options before the wrong one take effect. */
+function readHelloOptions(client: Client, args: Arguments): string | null {
+  let i = 2;
+  while (i < args.count) {
+    const option = wordAt(args, i);
+    const following = args.count - 1 - i;
+    if (option === 'auth' && following >= 2) {
+      const problem = logIn(client, loginAt(args, i + 2));
+      if (problem !== null) return problem;
+      i += 3;
+    } else if (option === 'setname' && following >= 1) {
+      const name = textAt(args, i + 1);
+      const problem = nameProblem('Client names', name);
+      if (problem !== null) return problem;
+      client.name = name;
+      i += 2;
+    } else {
+      return `ERR Syntax error in HELLO option '${textAt(args, i)}'`;
+    }
+  }
+  return null;
+}

@@ -1,0 +1,96 @@
+// INFO: the text of one node, in which figures of the whole cluster are sums over the primaries.
+
+import type { Task } from '../task.ts';
+import { decodeReply, merge } from './merge-replies.ts';
+import type { CommandRules, NodesCall } from './rule.ts';
+
+/** Fields of which each node reports its share. */
+const SUMMED = new Set([
+  ...['used_memory', 'used_memory_rss', 'used_memory_dataset', 'maxmemory'],
+  ...['total_commands_processed', 'instantaneous_ops_per_sec', 'keyspace_hits', 'keyspace_misses'],
+  ...['expired_keys', 'evicted_keys', 'total_net_input_bytes', 'total_net_output_bytes'],
+  ...['pubsub_channels', 'pubsub_patterns', 'total_error_replies'],
+]);
+const UNITS = 'BKMGTP';
+
+export const INFO_RULES: CommandRules = { info: { kind: 'nodes', run: info } };
+
+function* info(call: NodesCall): Task<Uint8Array> {
+  const replies = yield* call.sendToAll();
+  const facts = yield* factsOf(call);
+  return merge(
+    replies,
+    (_values, writer) => {
+      const texts = replies.map((reply) => textOf(reply));
+      writer.verbatim('txt', mergeInfo(texts, facts));
+    },
+    call.client.protocol,
+  );
+}
+
+function textOf(reply: Uint8Array): string {
+  const value = decodeReply(reply);
+  if (value instanceof Uint8Array) return new TextDecoder().decode(value);
+  return (value as { readonly text: string }).text;
+}
+
+/** Fields that tell about the proxy. Clients see one server that is not part of a cluster. */
+function* factsOf({ client }: NodesCall): Task<ReadonlyMap<string, string>> {
+  const { port, settings } = client.proxy;
+  return new Map([
+    ['redis_mode', 'standalone'],
+    // In Valkey.
+    ['server_mode', 'standalone'],
+    ['cluster_enabled', '0'],
+    ['role', 'master'],
+    ['tcp_port', String(port)],
+    ['connected_clients', String(yield* client.proxy.countClients())],
+    ['maxclients', String(settings.maxClients)],
+  ]);
+}
+
+/** The first text with sums, and with the values of `facts`. */
+export function mergeInfo(texts: readonly string[], facts: ReadonlyMap<string, string>): string {
+  const nodes = texts.map(fieldsOf);
+  const total = (name: string) =>
+    nodes.reduce((sum, fields) => sum + Number(fields.get(name) ?? 0), 0);
+  const lines = texts[0].split('\r\n').map((line) => {
+    const [, name, value] = /^([^#:]+):(.*)$/.exec(line) ?? [];
+    if (name === undefined) return line;
+    const measured = name.replace(/_human$/, '');
+    if (facts.has(name)) return `${name}:${facts.get(name)}`;
+    if (!SUMMED.has(measured)) return `${name}:${value}`;
+    return `${name}:${measured === name ? total(name) : humanBytes(total(measured))}`;
+  });
+  const databases = nodes.flatMap((fields) => fields.get('db0') ?? []);
+  const text = lines.filter((line) => !line.startsWith('db0:')).join('\r\n');
+  if (databases.length === 0) return text;
+  return text.replace(/# Keyspace\r\n/, (heading) => `${heading}${keyspaceLine(databases)}\r\n`);
+}
+
+function fieldsOf(text: string): ReadonlyMap<string, string> {
+  return new Map(
+    [...text.matchAll(/^([^#:\r\n]+):([^\r\n]*)/gm)].map(([, name, value]) => [name, value]),
+  );
+}
+
+/** `keys=3,expires=1,avg_ttl=1000`. The average counts keys that expire. */
+function keyspaceLine(databases: readonly string[]): string {
+  let keys = 0;
+  let expires = 0;
+  let ttlSum = 0;
+  for (const database of databases) {
+    const [, some, expiring, ttl] =
+      /^keys=(\d+),expires=(\d+),avg_ttl=(\d+)/.exec(database)?.map(Number) ?? [];
+    keys += some;
+    expires += expiring;
+    ttlSum += expiring * ttl;
+  }
+  return `db0:keys=${keys},expires=${expires},avg_ttl=${expires && Math.round(ttlSum / expires)}`;
+}
+
+/** In the format of Redis, such as `1.50M`. */
+function humanBytes(bytes: number): string {
+  const unit = Math.min(UNITS.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return unit === 0 ? `${bytes}B` : `${(bytes / 1024 ** unit).toFixed(2)}${UNITS[unit]}`;
+}

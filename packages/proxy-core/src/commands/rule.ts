@@ -1,0 +1,157 @@
+// What the proxy does with a command that it does not just pass on to the node of its keys.
+
+import type { Random } from '@slotmesh/machine';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import type { NodeAddress } from '@slotmesh/router';
+import type { Connection, HostTime } from '../host.ts';
+import type { Metrics } from '../metrics/metrics.ts';
+import type { Login } from '../nodes/greeting.ts';
+import type { SubscriptionKind } from '../pubsub/subscription.ts';
+import type { ProxyCoreSettings } from '../settings/settings.ts';
+import type { Task } from '../task.ts';
+import type { Replies } from './merge-replies.ts';
+
+/** Which replies a client gets: see CLIENT REPLY. `skip` is for the next reply only. */
+export type ReplyMode = 'on' | 'off' | 'skip';
+
+/** A client, as commands see and change it. */
+export interface Client {
+  readonly id: number;
+  readonly connection: Connection;
+  /** When it has connected and when it has sent the last command, in milliseconds of the monotonic clock. */
+  readonly connectedMs: number;
+  readonly activeMs: number;
+  /** Set by CLIENT SETNAME and CLIENT SETINFO. */
+  name: string;
+  libraryName: string;
+  libraryVersion: string;
+  /** Change it only in a command that `waits`. */
+  protocol: 2 | 3;
+  isLoggedIn: boolean;
+  replyMode: ReplyMode;
+  /** The name of its last command, such as `client|list`. */
+  readonly lastCommand: string;
+  readonly proxy: ProxyFacts;
+  /** Closes the connection after the replies to all commands so far. */
+  leave(): void;
+  /** Gives the client the rights of a user of the nodes. Returns the error, or null. */
+  logInToNodes(login: Login): string | null;
+  /** Whether it gets nothing but messages, because it has subscriptions and speaks RESP2. */
+  readonly isSubscribed: boolean;
+  /** Forgets an open transaction, watched keys, subscriptions, and the user of the nodes. */
+  forgetState(): void;
+}
+
+/** What commands know of the proxy. */
+export interface ProxyFacts {
+  readonly settings: ProxyCoreSettings;
+  /** Where clients connect. */
+  readonly port: number;
+  /** The id of the one node that cluster clients see. */
+  readonly nodeId: string;
+  readonly redisVersion: string;
+  /** Those of this worker. */
+  readonly clients: Iterable<Client>;
+  /** Returns the number of clients of all workers. */
+  countClients(): Task<number>;
+  readonly metrics: Metrics;
+  readonly time: HostTime;
+  readonly random: Random;
+}
+
+/** A command that the proxy answers itself. */
+export interface LocalRule {
+  readonly kind: 'local';
+  /** Whether it is executed only after the replies to all earlier commands, because it changes how replies are sent. */
+  readonly waits?: boolean;
+  /** The login among the arguments, or null. The nodes are asked about it before, if they decide: see `passLogin` of the settings. */
+  readonly loginOf?: (args: Arguments) => Login | null;
+  /** Writes one reply, or none. */
+  readonly run: (client: Client, args: Arguments, reply: ReplyWriter) => void;
+}
+
+/** A command about the proxy as a whole. If it has several workers, all of them execute it, and their replies are merged. */
+export interface ProxyRule {
+  readonly kind: 'proxy';
+  /** Writes the reply of one worker. `client` is null if another worker has it. */
+  readonly run: (
+    proxy: ProxyFacts,
+    args: Arguments,
+    reply: ReplyWriter,
+    client: Client | null,
+  ) => void;
+  /** Returns the bytes of the reply in the `protocol` of the client. Those of the workers are in RESP2. */
+  readonly merge: (replies: Replies, args: Arguments, protocol: 2 | 3) => Uint8Array;
+}
+
+/** A command that goes to the node of a slot, although it has no key. */
+export interface SlotRule {
+  readonly kind: 'slot';
+  /** Null: the argument is no slot, so any node can answer with the error. */
+  readonly slotOf: (args: Arguments) => number | null;
+}
+
+/** One call of a command for several nodes. */
+export interface NodesCall {
+  readonly client: Client;
+  readonly args: Arguments;
+  /** The lowest slot of each primary, in ascending order. */
+  readonly slots: readonly number[];
+  primaryOf(slot: number): NodeAddress;
+  /** Sends an encoded command to the primary of a slot. Returns the bytes of the reply, in the client's protocol. */
+  send(slot: number, command: Uint8Array): Task<Uint8Array>;
+  /** Sends several commands on a connection of their own. Returns the last reply. */
+  sendPinned(slot: number, commands: readonly Uint8Array[]): Task<Uint8Array>;
+  /** Sends it to all primaries. Without an argument: the command of the client. */
+  sendToAll(command?: Uint8Array): Task<readonly Uint8Array[]>;
+}
+
+/**
+ * A command for the whole cluster. It waits for the replies to earlier commands, and later ones wait for its reply. So the client sees
+ * the same order as with one server.
+ */
+export interface NodesRule {
+  readonly kind: 'nodes';
+  /** Returns the bytes of the reply. */
+  readonly run: (call: NodesCall) => Task<Uint8Array>;
+}
+
+/** A command that can wait for something. It has a connection of its own while it does. */
+export interface BlockingRule {
+  readonly kind: 'blocking';
+  /** Whether this call can wait. */
+  readonly canBlock: (args: Arguments) => boolean;
+}
+
+/** MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
+export interface TransactionRule {
+  readonly kind: 'transaction';
+  readonly step: 'multi' | 'exec' | 'discard' | 'watch' | 'unwatch';
+}
+
+/** SUBSCRIBE and its relatives. */
+export interface SubscriptionRule {
+  readonly kind: 'subscription';
+  readonly verb: 'subscribe' | 'unsubscribe';
+  readonly of: SubscriptionKind;
+}
+
+/** A command that clients cannot use. */
+export interface RefusedRule {
+  readonly kind: 'refused';
+  /** Why, in words that follow the command's name. */
+  readonly reason: string;
+}
+
+export type CommandRule =
+  | LocalRule
+  | ProxyRule
+  | SlotRule
+  | NodesRule
+  | BlockingRule
+  | TransactionRule
+  | SubscriptionRule
+  | RefusedRule;
+
+/** Rules by the full name of the command, such as `get` or `client|list`. `client|*` is for all other subcommands. */
+export type CommandRules = Readonly<Record<string, CommandRule>>;

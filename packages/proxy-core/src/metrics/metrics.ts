@@ -1,0 +1,93 @@
+// Hot path: per reply. What the proxy counts and measures.
+
+import type { Command } from '@slotmesh/command-table';
+import type { Random } from '@slotmesh/machine';
+import { latin1 } from '@slotmesh/resp';
+import type { ClusterNode, RoutedRequest } from '@slotmesh/router';
+import type { HostTime } from '../host.ts';
+import { KeyTraffic } from '../keys/key-traffic.ts';
+import type { ProxyCoreSettings } from '../settings/settings.ts';
+import { Histogram } from './histogram.ts';
+import { SlowLog } from './slow-log.ts';
+
+/** Errors begin with a word. A script can make any, so only so many are told apart. */
+const ERROR_WORDS_MAX = 50;
+const MINUS = 0x2d;
+const SPACE = 0x20;
+const CR = 0x0d;
+
+/** Sees the replies of one node to commands that do not block. */
+export interface ReplyObserver {
+  /** The reply is `bytes[start, end)`. */
+  replied(
+    nowMs: number,
+    request: RoutedRequest,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): void;
+}
+
+export class Metrics {
+  /** Commands received from clients. */
+  commandCount = 0;
+  /** Commands that were split because their keys are in several slots. */
+  splitCount = 0;
+  /** Clients accepted so far. */
+  clientCount = 0;
+  /** Connections to nodes that broke or could not be opened. */
+  lostLinkCount = 0;
+  readonly byCommand: Map<Command | null, Histogram> = new Map();
+  /** By `host:port`. */
+  readonly byNode: Map<string, Histogram> = new Map();
+  /** Replies of nodes that are errors, by their first word: MOVED, ASK, WRONGTYPE... */
+  readonly errors: Map<string, number> = new Map();
+  readonly slowLog: SlowLog;
+  readonly keys: KeyTraffic;
+  readonly #settings: () => ProxyCoreSettings;
+
+  /** `settings` is called again for each use, because they can change. */
+  constructor(time: HostTime, random: Random, settings: () => ProxyCoreSettings) {
+    this.slowLog = new SlowLog(time);
+    this.keys = new KeyTraffic({
+      nowMs: () => time.monotonicMs(),
+      random: () => random.uint32() / 2 ** 32,
+    });
+    this.#settings = settings;
+  }
+
+  observerFor({ host, port }: ClusterNode): ReplyObserver {
+    const node = `${host}:${port}`;
+    const latency = this.byNode.get(node) ?? new Histogram();
+    this.byNode.set(node, latency);
+    return {
+      replied: (nowMs, request, bytes, start, end) => {
+        if (bytes[start] === MINUS) this.#countError(bytes, start, end);
+        this.keys.replied(request, end - start);
+        const durationMs = nowMs - request.sinceMs;
+        latency.add(durationMs);
+        this.#latencyOf(request.command).add(durationMs);
+        const { slowLogMs, slowLogEntries } = this.#settings();
+        if (durationMs >= slowLogMs) this.slowLog.add(request, durationMs, node, slowLogEntries);
+      },
+    };
+  }
+
+  #latencyOf(command: Command | null): Histogram {
+    let latency = this.byCommand.get(command);
+    if (latency === undefined) {
+      latency = new Histogram();
+      this.byCommand.set(command, latency);
+    }
+    return latency;
+  }
+
+  #countError(bytes: Uint8Array, start: number, end: number): void {
+    let at = start + 1;
+    while (at < end && bytes[at] !== SPACE && bytes[at] !== CR) at++;
+    const word = latin1(bytes, start + 1, at);
+    const isShown = this.errors.has(word) || this.errors.size < ERROR_WORDS_MAX;
+    const shown = isShown && /^[A-Z]{1,20}$/.test(word) ? word : 'other';
+    this.errors.set(shown, (this.errors.get(shown) ?? 0) + 1);
+  }
+}

@@ -1,0 +1,58 @@
+// Asks a node for something on a connection of its own, which is closed after the answers.
+
+import { encodeCommands, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import type { NodeAddress } from '@slotmesh/router';
+import type { HostNetwork } from '../host.ts';
+import { type Task, waitFor } from '../task.ts';
+import type { Greeting } from './greeting.ts';
+
+/** A node has not answered, or not as expected. */
+export class AskError extends Error {
+  override readonly name = 'AskError';
+  readonly code = 'NO_ANSWER';
+}
+
+/**
+ * Sends the commands and returns their replies, in which strings are text. Throws an {@link AskError} if the node does
+ * not answer all of them in time or refuses the login.
+ */
+export function askNode(
+  network: HostNetwork,
+  { host, port }: NodeAddress,
+  greeting: Greeting,
+  commands: readonly (readonly string[])[],
+  timeoutMs: number,
+): Task<Reply[]> {
+  return waitFor((resume, fail, { time }) => {
+    const decoder = new ReplyDecoder({ strings: true });
+    const replies: Reply[] = [];
+    const end = (problem: string | null): void => {
+      timer.cancel();
+      connection.destroy();
+      if (problem === null) resume(replies.slice(greeting.replyCount));
+      else fail(new AskError(problem));
+    };
+    const timer = time.after(timeoutMs, () => end('no answer in time'));
+    const connection = network.connect(
+      { host, port },
+      {
+        onOpened() {
+          if (greeting.replyCount > 0) connection.write(greeting.bytes);
+          connection.write(encodeCommands(commands));
+        },
+        onData(chunk) {
+          decoder.push(chunk);
+          for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) {
+            replies.push(reply);
+            if (reply instanceof ReplyError && replies.length <= greeting.replyCount) {
+              end(reply.message);
+              return;
+            }
+          }
+          if (replies.length === greeting.replyCount + commands.length) end(null);
+        },
+        onClosed: (reason) => end(reason?.code ?? 'connection closed'),
+      },
+    );
+  });
+}

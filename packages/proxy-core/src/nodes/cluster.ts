@@ -1,0 +1,268 @@
+// The cluster as the clients' sessions see it: commands go in, replies come back in order.
+
+import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import type { Random } from '@slotmesh/machine';
+import { ReplyError } from '@slotmesh/resp';
+import {
+  type ClusterNode,
+  type NodeAddress,
+  RequestRouter,
+  RetryPolicy,
+  type Shard,
+  SlotFinder,
+  SlotTable,
+} from '@slotmesh/router';
+import { Alarm, repeat } from '../alarm.ts';
+import { PROXY_COMMAND } from '../commands/proxy.ts';
+import type { HostNetwork, HostTime, Log, Timer } from '../host.ts';
+import type { Metrics } from '../metrics/metrics.ts';
+import type { Gauges } from '../metrics/prometheus.ts';
+import type { ProxyCoreSettings } from '../settings/settings.ts';
+import { delay, startTask, type Task } from '../task.ts';
+import type { Turn } from '../turn.ts';
+import { AskError, askNode } from './ask-node.ts';
+import type { Caller } from './caller.ts';
+import { greetingFor, type Login } from './greeting.ts';
+import { NodeAccess } from './node-access.ts';
+import type { LinkHost } from './node-link.ts';
+import { SlotWatch } from './slot-watch.ts';
+
+/** How often connections are checked. */
+const CHECK_INTERVAL_MS = 1_000;
+/** How long a node may be silent when it does not own the slots of its requests any more. */
+const REPLACED_TIMEOUT_MS = 1_000;
+/** How often a login looks whether a node is known. */
+const TABLE_CHECK_MS = 10;
+const LEARN_TIMEOUT_MS = 5_000;
+/** What is reported before a node has told its version. */
+const VERSION_ASSUMED = '7.0.0';
+
+/** What a {@link Cluster} needs of its worker. */
+export interface ClusterParts {
+  readonly settings: ProxyCoreSettings;
+  readonly turn: Turn;
+  readonly network: HostNetwork;
+  readonly random: Random;
+  readonly log: Log;
+  readonly metrics: Metrics;
+}
+
+/** The nodes, their slots, and the connections to them. */
+export class Cluster implements LinkHost {
+  readonly turn: Turn;
+  readonly time: HostTime;
+  readonly network: HostNetwork;
+  readonly table: SlotTable = new SlotTable();
+  readonly finder: SlotFinder = new SlotFinder([PROXY_COMMAND]);
+  readonly router: RequestRouter;
+  readonly metrics: Metrics;
+  /** The version of Redis that the nodes report. */
+  redisVersion: string = VERSION_ASSUMED;
+  readonly #settings: ProxyCoreSettings;
+  readonly #log: Log;
+  readonly #slots: SlotWatch;
+  /** How the proxy itself logs in. */
+  readonly #login: Login;
+  /** By protocol, user and password. */
+  readonly #accesses: Map<string, NodeAccess> = new Map();
+  readonly #retryAlarm: Alarm;
+  #checks: Timer | undefined;
+  #hasLearned = false;
+  /** Addresses of nodes with a problem that was logged. */
+  readonly #troubled: Set<string> = new Set();
+
+  constructor({ settings, turn, network, random, log, metrics }: ClusterParts) {
+    this.#settings = settings;
+    this.metrics = metrics;
+    this.turn = turn;
+    this.#log = log;
+    this.time = turn.time;
+    this.network = network;
+    this.#retryAlarm = new Alarm(this.time, () => this.router.wake(this.time.monotonicMs()));
+    const retries = new RetryPolicy(random, { patienceMs: settings.retrySeconds * 1000 });
+    this.router = new RequestRouter(
+      { table: this.table, retries, reads: settings.reads },
+      {
+        send: (request, node, isAsking) =>
+          (request.client as Caller).linkTo(node).send(request, isAsking),
+        refresh: () => this.#slots.refresh(),
+        wake: (atMs) => this.#retryAlarm.set(atMs),
+      },
+    );
+    this.#login = { user: settings.nodeUser, password: settings.nodePassword };
+    this.#slots = new SlotWatch({
+      turn,
+      network,
+      table: this.table,
+      seeds: settings.cluster,
+      random,
+      greeting: greetingFor(2, this.#login, false),
+      onUpdated: (removed) => this.#updated(removed),
+      onAnswered: (node) => this.nodeAnswered(node),
+      onFailed: ({ host, port }, reason) => this.#report(`${host}:${port}`, reason),
+    });
+  }
+
+  start(): void {
+    this.#slots.start();
+    this.#checks = repeat(this.time, CHECK_INTERVAL_MS, () => this.#check());
+  }
+
+  /** Closes all connections. Commands without a reply fail. */
+  stop(): void {
+    this.#checks?.cancel();
+    this.#slots.stop();
+    for (const access of this.#accesses.values()) access.close();
+    this.#retryAlarm.clear();
+  }
+
+  /** The table of slots may be wrong. */
+  refresh(): void {
+    this.#slots.refresh();
+  }
+
+  /** The connections for clients of a protocol and a user. Without a `login`: as the proxy itself. */
+  accessFor(protocol: 2 | 3, login: Login = this.#login): NodeAccess {
+    const key = JSON.stringify([protocol, login.user, login.password]);
+    let access = this.#accesses.get(key);
+    if (access === undefined) {
+      const { reads, connections } = this.#settings;
+      const greeting = greetingFor(protocol, login, reads !== 'primary');
+      access = new NodeAccess(this, protocol, greeting, connections);
+      this.#accesses.set(key, access);
+    }
+    return access;
+  }
+
+  /** Tries a login on a node. Returns the error, or null if the node accepts it. */
+  *tryLogin(login: Login): Task<string | null> {
+    // A client may come before the proxy has heard of the cluster.
+    const giveUpAtMs = this.time.monotonicMs() + LEARN_TIMEOUT_MS;
+    let [shard] = this.table.shards;
+    while (shard === undefined) {
+      if (this.time.monotonicMs() >= giveUpAtMs) return 'CLUSTERDOWN no node is known yet';
+      yield* delay(TABLE_CHECK_MS);
+      [shard] = this.table.shards;
+    }
+    try {
+      yield* askNode(
+        this.network,
+        shard.primary,
+        greetingFor(2, login, false),
+        [['PING']],
+        LEARN_TIMEOUT_MS,
+      );
+      return null;
+    } catch (error) {
+      if (!(error instanceof AskError)) throw error;
+      // Errors of the node begin with a word such as WRONGPASS.
+      return /^[A-Z]+ /.test(error.message)
+        ? error.message
+        : `CLUSTERDOWN the login cannot be checked: ${error.message}`;
+    }
+  }
+
+  /** The lowest slot of each primary, in ascending order. Slot 0 if no node is known yet. */
+  lowestSlots(): number[] {
+    const seen = new Set<Shard | null>([null]);
+    const slots: number[] = [];
+    for (let slot = 0; slot < SLOT_COUNT; slot++) {
+      const shard = this.table.shardOf(slot);
+      if (seen.has(shard)) continue;
+      seen.add(shard);
+      slots.push(slot);
+    }
+    return slots.length > 0 ? slots : [0];
+  }
+
+  /** Numbers for the metrics. */
+  get gauges(): Omit<Gauges, 'clients'> {
+    const accesses = [...this.#accesses.values()];
+    const links = accesses.flatMap((access) => [...access.links]);
+    return {
+      sharedLinks: links.length,
+      pinnedLinks: accesses.reduce((sum, { pool }) => sum + pool.takenCount, 0),
+      pooledLinks: accesses.reduce((sum, { pool }) => sum + pool.freeCount, 0),
+      waitingCommands: links.reduce((sum, link) => sum + link.waiting, 0),
+      primaries: [...this.table.shards].length,
+    };
+  }
+
+  linkFailed({ host, port }: ClusterNode, reason: string): void {
+    this.metrics.lostLinkCount++;
+    this.#report(`${host}:${port}`, reason);
+    this.#slots.refresh();
+  }
+
+  nodeAnswered({ host, port }: NodeAddress): void {
+    const address = `${host}:${port}`;
+    if (this.#troubled.delete(address)) this.#log.notice(`Node ${address} answers again`);
+  }
+
+  /** Logs a problem of a node. Others are not logged before it has answered again. */
+  #report(address: string, problem: string): void {
+    if (this.#troubled.has(address)) return;
+    this.#troubled.add(address);
+    this.#log.warning(`Node ${address}: ${problem}`);
+  }
+
+  #updated(removed: readonly ClusterNode[]): void {
+    for (const { host, port } of removed) {
+      this.#log.notice(`Node ${host}:${port} has left the cluster`);
+    }
+    if (!this.#hasLearned) startTask(this.turn, this.#learn());
+  }
+
+  /** Learns the commands of the nodes, which may have modules or be newer than our own table. */
+  *#learn(): Task<void> {
+    this.#hasLearned = true;
+    const shards = [...this.table.shards];
+    this.#log.notice(`The cluster has ${shards.length} primaries`);
+    const [{ primary }] = shards;
+    const { nodeUser: user, nodePassword: password } = this.#settings;
+    try {
+      const greeting = greetingFor(2, { user, password }, false);
+      const questions = [['COMMAND'], ['INFO', 'server']];
+      const [commands, info] = yield* askNode(
+        this.network,
+        primary,
+        greeting,
+        questions,
+        LEARN_TIMEOUT_MS,
+      );
+      if (commands instanceof ReplyError) throw new AskError(commands.message);
+      this.finder.learn(commands);
+      this.redisVersion = /^redis_version:(\S+)/m.exec(String(info))?.[1] ?? VERSION_ASSUMED;
+    } catch (error) {
+      if (!(error instanceof AskError)) throw error;
+      // The next update of the table tries again.
+      this.#hasLearned = false;
+      this.#report(`${primary.host}:${primary.port}`, error.message);
+    }
+  }
+
+  /** Closes connections to nodes that do not answer, or are not needed any more. */
+  #check(): void {
+    const nowMs = this.time.monotonicMs();
+    const present = new Set(this.table.nodes);
+    const primaries = new Set([...this.table.shards].map(({ primary }) => primary));
+    const reads = this.#settings.reads !== 'primary';
+    for (const { links, pool } of this.#accesses.values()) {
+      for (const link of links) {
+        const silentMs = link.waiting > 0 ? nowMs - link.activeMs : 0;
+        const isNeeded = reads ? present.has(link.node) : primaries.has(link.node);
+        const limitMs = isNeeded ? this.#settings.nodeTimeoutSeconds * 1000 : REPLACED_TIMEOUT_MS;
+        if (silentMs > limitMs) {
+          link.node.isReachable = false;
+          this.linkFailed(link.node, `no reply for ${Math.round(silentMs)} ms`);
+          link.close();
+        } else if (!present.has(link.node) && link.waiting === 0) link.close();
+      }
+      links.forget(present);
+      pool.check(primaries, nowMs);
+    }
+    // Reads avoid a node that cannot be reached, so only this shows that it is back.
+    if (reads)
+      for (const node of present) if (!node.isReachable) this.accessFor(2).links.linkTo(node, 0);
+  }
+}

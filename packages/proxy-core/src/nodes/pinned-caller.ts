@@ -1,0 +1,85 @@
+// Commands that need a connection of their own: those that block, and transactions with WATCH.
+
+import type { Arguments } from '@slotmesh/resp';
+import type { ClusterNode, RequestBatch, Route, RoutedRequest } from '@slotmesh/router';
+import { type Task, waitFor } from '../task.ts';
+import { Caller } from './caller.ts';
+import type { LinkPool } from './link-pool.ts';
+import type { LinkHost, NodeLink } from './node-link.ts';
+import { NO_LINK, type RequestLink } from './request-link.ts';
+
+/** Has one connection from a pool at a time. Send one command after the other. */
+export class PinnedCaller extends Caller {
+  /**
+   * Set this when the node holds state for the caller, so that no other node can execute its commands. A command that would need
+   * another node or connection gets this reply instead.
+   */
+  lostReply: Uint8Array | null = null;
+  /** How often commands may still be sent while there is a {@link lostReply}. */
+  attemptsLeft: number = Number.POSITIVE_INFINITY;
+  readonly #host: LinkHost;
+  readonly #pool: LinkPool;
+  readonly #waiting: { resume: (reply: Uint8Array) => void };
+  #link: NodeLink | null = null;
+  #isReleased = false;
+
+  constructor(host: LinkHost, pool: LinkPool) {
+    const waiting = { resume: (_reply: Uint8Array): void => undefined };
+    super((bytes, start, end) => waiting.resume(bytes.slice(start, end)));
+    this.#waiting = waiting;
+    this.#host = host;
+    this.#pool = pool;
+  }
+
+  /** Returns the bytes of the reply. Never, if the caller is released before. */
+  send(args: Arguments, route: Route): Task<Uint8Array> {
+    return this.#reply((nowMs) => this.#host.router.send(nowMs, this, args, route));
+  }
+
+  /** See {@link send}. */
+  sendBatch(batch: RequestBatch): Task<Uint8Array> {
+    return this.#reply((nowMs) => this.#host.router.sendBatch(nowMs, this, batch));
+  }
+
+  #reply(send: (nowMs: number) => void): Task<Uint8Array> {
+    return waitFor((resume) => {
+      this.#waiting.resume = resume;
+      send(this.#host.time.monotonicMs());
+    });
+  }
+
+  linkTo(node: ClusterNode): RequestLink {
+    if (this.#isReleased) return NO_LINK;
+    const { lostReply } = this;
+    const link = this.#link;
+    const isSame = link?.node === node && link.isOpen;
+    if (isSame && (lostReply === null || this.attemptsLeft-- > 0)) return link;
+    if (lostReply !== null) return { send: (request) => this.#lose(request, lostReply) };
+    this.#giveBack(true);
+    this.#link = this.#pool.take(node);
+    return this.#link;
+  }
+
+  /** The router must not be called while it sends. */
+  #lose(request: RoutedRequest, reply: Uint8Array): void {
+    const { time, router } = this.#host;
+    time.soon(() => router.replied(time.monotonicMs(), request, reply, 0, reply.length));
+  }
+
+  /** Closes the connection. The caller goes on, and gets another one if it may. */
+  disconnect(): void {
+    this.#giveBack(false);
+  }
+
+  /** Gives the connection back. `isClean`: the node holds no state for this caller, and has answered everything. */
+  release(isClean: boolean): void {
+    this.#isReleased = true;
+    this.#giveBack(isClean);
+  }
+
+  #giveBack(isClean: boolean): void {
+    const link = this.#link;
+    this.#link = null;
+    if (link !== null) this.#pool.giveBack(link, isClean);
+  }
+}

@@ -1,0 +1,91 @@
+// Keeps the slot table up to date, and learns what only a node can tell.
+
+import type { EffectSink, Random } from '@slotmesh/machine';
+import type { Reply } from '@slotmesh/resp';
+import {
+  type ClusterNode,
+  type NodeAddress,
+  type RefresherEffect,
+  type RefresherInput,
+  SlotRefresher,
+  type SlotTable,
+} from '@slotmesh/router';
+import { Alarm } from '../alarm.ts';
+import type { HostNetwork } from '../host.ts';
+import { startTask, type Task } from '../task.ts';
+import type { Turn } from '../turn.ts';
+import { AskError, askNode } from './ask-node.ts';
+import type { Greeting } from './greeting.ts';
+
+const ANSWER_TIMEOUT_MS = 1_000;
+
+/** What a {@link SlotWatch} needs. */
+export interface SlotWatchOptions {
+  readonly turn: Turn;
+  readonly network: HostNetwork;
+  readonly table: SlotTable;
+  readonly seeds: readonly NodeAddress[];
+  readonly random: Random;
+  readonly greeting: Greeting;
+  /** The table is up to date. */
+  readonly onUpdated: (removed: readonly ClusterNode[]) => void;
+  readonly onAnswered: (node: NodeAddress) => void;
+  /** A node has not told its slots. */
+  readonly onFailed: (node: NodeAddress, reason: string) => void;
+}
+
+/** Asks the nodes for CLUSTER SLOTS when the refresher wants it. */
+export class SlotWatch {
+  readonly #options: SlotWatchOptions;
+  readonly #refresher: SlotRefresher;
+  readonly #alarm: Alarm;
+  readonly #effects: EffectSink<RefresherEffect> = { push: (effect) => this.#carryOut(effect) };
+  #isStopped = false;
+
+  constructor(options: SlotWatchOptions) {
+    this.#options = options;
+    this.#alarm = new Alarm(options.turn.time, () => this.#step({ kind: 'wake' }));
+    this.#refresher = new SlotRefresher({ ...options, timeoutMs: ANSWER_TIMEOUT_MS });
+  }
+
+  start(): void {
+    this.#step({ kind: 'wake' });
+  }
+
+  /** The table may be wrong. */
+  refresh(): void {
+    this.#step({ kind: 'refresh' });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#alarm.clear();
+  }
+
+  #step(input: RefresherInput): void {
+    if (this.#isStopped) return;
+    this.#refresher.step(this.#options.turn.time.monotonicMs(), input, this.#effects);
+  }
+
+  #carryOut(effect: RefresherEffect): void {
+    if (effect.kind === 'wake') this.#alarm.set(effect.atMs);
+    else if (effect.kind === 'ask') startTask(this.#options.turn, this.#ask(effect.node));
+    else this.#options.onUpdated(effect.removed);
+  }
+
+  *#ask(node: NodeAddress): Task<void> {
+    let reply: Reply;
+    try {
+      const commands = [['CLUSTER', 'SLOTS']];
+      const { network, greeting } = this.#options;
+      [reply] = yield* askNode(network, node, greeting, commands, ANSWER_TIMEOUT_MS);
+    } catch (error) {
+      if (!(error instanceof AskError)) throw error;
+      if (!this.#isStopped) this.#options.onFailed(node, error.message);
+      this.#step({ kind: 'noReply', from: node });
+      return;
+    }
+    this.#options.onAnswered(node);
+    this.#step({ kind: 'reply', from: node, reply });
+  }
+}

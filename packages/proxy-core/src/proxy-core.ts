@@ -1,0 +1,43 @@
+// A proxy as its host sees it.
+
+import type { Connection, ConnectionHandler, Log, ProxyHost } from './host.ts';
+import type { ProxyCoreSettings } from './settings/settings.ts';
+import type { Peers } from './workers/peers.ts';
+
+/** What a proxy is made of. */
+export interface ProxyCoreOptions {
+  readonly host: ProxyHost;
+  readonly settings: ProxyCoreSettings;
+  readonly log: Log;
+  /** The id of the one node that cluster clients see: 40 hexadecimal digits, the same for all workers. Default: a random one. */
+  readonly nodeId?: string;
+  /** The other workers, if the proxy has several. */
+  readonly peers?: Peers;
+}
+
+/** The state of a proxy, for monitoring. */
+export interface ProxyReport {
+  /** In the text format of Prometheus. */
+  readonly metrics: string;
+  /** Whether commands can be executed. */
+  readonly isReady: boolean;
+}
+
+/** A whole proxy, or one of its workers. The host listens for clients and passes their connections in. */
+export interface ProxyCore {
+  readonly clientCount: number;
+  /** Begins to look for the cluster. `port` is where clients connect: INFO shows it. */
+  start(port: number): void;
+  /**
+   * Serves a client, or refuses it beyond `maxClients`. Returns the handler of its connection. A host with several workers counts the
+   * clients itself and passes an `id` that is unique among all workers; such a client is never refused.
+   */
+  accept(connection: Connection, id?: number): ConnectionHandler;
+  /** Applies `password`, `splitWrites`, `maxClients`, `drainSeconds` and the slow log's settings. The others must stay the same. */
+  changeSettings(settings: ProxyCoreSettings): void;
+  report(): ProxyReport;
+  /** Executes a command about the proxy for a client of another worker. Returns the reply in RESP2. */
+  run(command: Uint8Array): Uint8Array;
+  /** Gives the clients `drainSeconds` to leave. Then answers the commands that they have sent, closes all connections, and calls `done`. */
+  stop(done: () => void): void;
+}

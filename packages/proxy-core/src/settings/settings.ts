@@ -1,0 +1,55 @@
+// The settings that decide how a proxy serves its clients. Ports, processes and files are the host's matter.
+
+import type { NodeAddress, ReadPolicy } from '@slotmesh/router';
+
+/** How a proxy serves its clients. */
+export interface ProxyCoreSettings {
+  /** Nodes of the cluster. One that answers is enough. */
+  readonly cluster: readonly NodeAddress[];
+  /** What clients have to send with AUTH or HELLO. Empty: nothing. */
+  readonly password: string;
+  /** Whether clients log in as users of the nodes, and have their rights. Then `password` is not used. */
+  readonly passLogin: boolean;
+  /** How the proxy logs in to the nodes. Empty: the default user, and no password. */
+  readonly nodeUser: string;
+  readonly nodePassword: string;
+  /** Connections to each node that clients share, for each version of the protocol. */
+  readonly connections: number;
+  /** Where reads are sent. */
+  readonly reads: ReadPolicy;
+  /** Whether MSET, DEL and UNLINK may have keys in several slots. */
+  readonly splitWrites: boolean;
+  /** How long a command may wait while the cluster recovers. */
+  readonly retrySeconds: number;
+  /** How long a node may take for a reply. */
+  readonly nodeTimeoutSeconds: number;
+  readonly maxClients: number;
+  /** Commands that take longer are in SLOWLOG. */
+  readonly slowLogMs: number;
+  readonly slowLogEntries: number;
+  /** How long clients may stay when the proxy stops. */
+  readonly drainSeconds: number;
+}
+
+/** The defaults. `cluster` is empty, and has to be replaced. */
+export const DEFAULT_PROXY_SETTINGS: ProxyCoreSettings = {
+  cluster: [],
+  password: '',
+  passLogin: false,
+  nodeUser: '',
+  nodePassword: '',
+  connections: 1,
+  reads: 'primary',
+  splitWrites: true,
+  retrySeconds: 20,
+  nodeTimeoutSeconds: 15,
+  maxClients: 10_000,
+  slowLogMs: 100,
+  slowLogEntries: 128,
+  drainSeconds: 0,
+};
+
+/** Whether clients have to log in first. */
+export function needsLogin({ password, passLogin }: ProxyCoreSettings): boolean {
+  return passLogin || password !== '';
+}

@@ -1,0 +1,161 @@
+// Serves clients: gives each a session, and sends their commands to the cluster.
+
+import { type Random, seededRandom } from '@slotmesh/machine';
+import { CommandDecoder, ReplyWriter } from '@slotmesh/resp';
+import { refuseClient } from '../clients/refuse-client.ts';
+import { Session } from '../clients/session.ts';
+import type { SessionHost } from '../clients/session-host.ts';
+import { takeAll } from '../commands/merge-replies.ts';
+import { RuleTable } from '../commands/rule-table.ts';
+import type { Connection, ConnectionHandler, HostTime, Log, ProxyHost } from '../host.ts';
+import { Metrics } from '../metrics/metrics.ts';
+import { formatMetrics } from '../metrics/prometheus.ts';
+import { Cluster } from '../nodes/cluster.ts';
+import type { ProxyCore, ProxyCoreOptions, ProxyReport } from '../proxy-core.ts';
+import type { ProxyCoreSettings } from '../settings/settings.ts';
+import { startTask, type Task, waitFor } from '../task.ts';
+import { Turn } from '../turn.ts';
+import type { Peers } from './peers.ts';
+
+/** Clients that have vanished without a word are noticed after this time and some more. The default of Redis. */
+const KEEP_ALIVE_MS = 300_000;
+/** How long clients may take to read their last replies when the worker stops. */
+const LAST_REPLIES_TIMEOUT_MS = 5_000;
+const NODE_ID_BYTES = 20;
+
+/** Makes a proxy. It does nothing before {@link ProxyCore.start}. */
+export function createProxyCore(options: ProxyCoreOptions): ProxyCore {
+  return new Worker(options);
+}
+
+class Worker implements SessionHost, ProxyCore {
+  settings: ProxyCoreSettings;
+  port = 0;
+  readonly metrics: Metrics;
+  readonly nodeId: string;
+  readonly time: HostTime;
+  readonly random: Random;
+  readonly turn: Turn;
+  readonly cluster: Cluster;
+  readonly rules: RuleTable = new RuleTable();
+  readonly writer: ReplyWriter = new ReplyWriter();
+  readonly log: Log;
+  readonly peers: Peers | null;
+  readonly #sessions: Set<Session> = new Set();
+  /** Called when the last client has left. */
+  #onEmpty: () => void = () => undefined;
+  #lastId = 0;
+
+  constructor({ host, settings, log, nodeId, peers }: ProxyCoreOptions) {
+    const random = randomOf(host);
+    const turn = new Turn(host.time);
+    const metrics = new Metrics(host.time, random, () => this.settings);
+    this.settings = settings;
+    this.log = log;
+    this.nodeId = nodeId ?? newNodeId(host);
+    this.peers = peers ?? null;
+    this.time = host.time;
+    this.random = random;
+    this.turn = turn;
+    this.metrics = metrics;
+    this.cluster = new Cluster({ settings, turn, network: host.network, random, log, metrics });
+  }
+
+  get redisVersion(): string {
+    return this.cluster.redisVersion;
+  }
+
+  get clients(): Iterable<Session> {
+    return this.#sessions;
+  }
+
+  get clientCount(): number {
+    return this.#sessions.size;
+  }
+
+  /** The clients of the whole proxy. */
+  *countClients(): Task<number> {
+    const { peers } = this;
+    if (peers === null) return this.clientCount;
+    return yield* waitFor<number>((resume) => peers.countClients(resume));
+  }
+
+  start(port: number): void {
+    this.port = port;
+    this.cluster.start();
+  }
+
+  accept(connection: Connection, id?: number): ConnectionHandler {
+    const isFull = id === undefined && this.clientCount >= this.settings.maxClients;
+    if (isFull) return refuseClient(connection);
+    this.metrics.clientCount++;
+    connection.setKeepAlive(KEEP_ALIVE_MS);
+    const session = new Session(this, id ?? ++this.#lastId, connection);
+    this.#sessions.add(session);
+    return session;
+  }
+
+  /** See {@link SessionHost}. */
+  left(session: Session): void {
+    this.#sessions.delete(session);
+    this.peers?.clientLeft();
+    if (this.#sessions.size === 0) this.#onEmpty();
+  }
+
+  changeSettings(settings: ProxyCoreSettings): void {
+    this.settings = settings;
+  }
+
+  report(): ProxyReport {
+    const { gauges } = this.cluster;
+    const metrics = formatMetrics(this.metrics, { clients: this.clientCount, ...gauges });
+    return { metrics, isReady: gauges.primaries > 0 };
+  }
+
+  run(command: Uint8Array): Uint8Array {
+    const args = new CommandDecoder();
+    args.push(command);
+    args.next();
+    const { finder } = this.cluster;
+    finder.find(args);
+    const rule = finder.command === null ? null : this.rules.ruleOf(finder.command);
+    const writer = new ReplyWriter();
+    if (rule?.kind === 'proxy') rule.run(this, args, writer, null);
+    return takeAll(writer);
+  }
+
+  stop(done: () => void): void {
+    startTask(this.turn, this.#stop(), done);
+  }
+
+  *#stop(): Task<void> {
+    yield* this.#left(this.settings.drainSeconds * 1000);
+    for (const session of this.#sessions) session.onFinished();
+    yield* this.#left(LAST_REPLIES_TIMEOUT_MS);
+    for (const { connection } of this.#sessions) connection.destroy();
+    this.cluster.stop();
+  }
+
+  /** Ends when all clients have left, or after a time. */
+  #left(timeoutMs: number): Task<void> {
+    return waitFor((resume) => {
+      const timer = this.time.after(timeoutMs, resume);
+      this.#onEmpty = () => {
+        timer.cancel();
+        resume();
+      };
+      if (this.#sessions.size === 0) this.#onEmpty();
+    });
+  }
+}
+
+function randomOf(host: ProxyHost): Random {
+  const { buffer, byteOffset } = host.randomBytes(16);
+  const seed = new DataView(buffer, byteOffset);
+  return seededRandom(seed.getUint32(0), seed.getUint32(4), seed.getUint32(8), seed.getUint32(12));
+}
+
+function newNodeId(host: ProxyHost): string {
+  const bytes = host.randomBytes(NODE_ID_BYTES);
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
