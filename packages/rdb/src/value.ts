@@ -96,7 +96,10 @@ export interface RdbStreamGroup {
 export interface RdbPendingEntry {
   readonly id: RdbStreamId;
   readonly deliveredAtMs: RdbTime;
+  /** Rounded above 2^53 - 1. */
   readonly deliveryCount: number;
+  /** The same count, only where {@link deliveryCount} is rounded. */
+  readonly exactDeliveryCount?: bigint;
   /** Index of the entry's consumer in the group. */
   readonly consumer: number;
 }

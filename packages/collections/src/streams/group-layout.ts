@@ -17,7 +17,7 @@ import { HEADER_WORDS } from '../block-layout.ts';
  * - `pending`: entries that were delivered and not acknowledged, by id. The value is the number of the consumer, the time of the last delivery,
  *   and the number of deliveries.
  * - `owned`: the same entries by the number of the consumer and id.
- * - `consumers`: by name. The value is the number of the consumer and when it was seen last.
+ * - `consumers`: by name. The value is the number of the consumer, when it was last seen, and when it was last active.
  * - `names`: the names of the consumers by number.
  */
 export const GroupTree = { pending: 0, owned: 1, consumers: 2, names: 3 } as const;

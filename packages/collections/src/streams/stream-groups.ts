@@ -32,9 +32,10 @@ import {
 import { StreamId } from './stream-id.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-const CONSUMER_BYTES = 12;
+const CONSUMER_BYTES = 20;
 const PENDING_BYTES = 20;
 const MEMORY_UNIT = 8;
+const NEVER_ACTIVE = -1;
 
 /** Number of entries read, if it is unknown. */
 export const UNKNOWN_READ = -1;
@@ -58,6 +59,8 @@ export class StreamGroups {
   /** The current consumer: {@link findConsumer} or {@link seekConsumer} selects it. */
   consumer = 0;
   seenAtMs: Int64 = 0;
+  /** When it last got entries that it has to acknowledge; -1 = never. */
+  activeAtMs: Int64 = NEVER_ACTIVE;
 
   /** The current pending entry, with the number of its consumer. */
   readonly pendingId: StreamId = new StreamId();
@@ -233,10 +236,17 @@ export class StreamGroups {
     const { valueBytes, valueStart } = this.#consumers.page;
     this.consumer = readWord(valueBytes, valueStart);
     this.seenAtMs = readInt64(valueBytes, valueStart + 4);
+    this.activeAtMs = readInt64(valueBytes, valueStart + 12);
   }
 
   /** Creates and selects a consumer. There must be none with this name. */
-  createConsumer(bytes: Uint8Array, start: number, end: number, seenAtMs: Int64): void {
+  createConsumer(
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    seenAtMs: Int64,
+    activeAtMs: Int64 = NEVER_ACTIVE,
+  ): void {
     this.change();
     const before = this.#blocks.ownedBytes;
     if (this.#consumers.root === 0) {
@@ -245,6 +255,7 @@ export class StreamGroups {
     }
     this.consumer = this.#nextNumber++;
     this.seenAtMs = seenAtMs;
+    this.activeAtMs = activeAtMs;
     const element = this.#nameConsumer(bytes, start, end);
     this.#names.key[0] = this.consumer;
     this.#names.find(bytes, start, end);
@@ -256,10 +267,11 @@ export class StreamGroups {
     this.#consumerMemory += this.#blocks.ownedBytes - before;
   }
 
-  /** Sets when the consumer that {@link findConsumer} has found was seen last. */
-  setSeen(seenAtMs: Int64): void {
+  /** Sets when the consumer that {@link findConsumer} has found was last seen, and last active. */
+  setSeen(seenAtMs: Int64, activeAtMs: Int64 = this.activeAtMs): void {
     this.change();
     this.seenAtMs = seenAtMs;
+    this.activeAtMs = activeAtMs;
     const before = this.#blocks.ownedBytes;
     this.#writeConsumer();
     this.#consumers.replace(this.#newConsumer);
@@ -279,6 +291,7 @@ export class StreamGroups {
     const element = this.#newConsumer;
     writeWord(element.valueBytes, 0, this.consumer);
     writeInt64(element.valueBytes, 4, this.seenAtMs);
+    writeInt64(element.valueBytes, 12, this.activeAtMs);
     element.valueEnd = CONSUMER_BYTES;
   }
 

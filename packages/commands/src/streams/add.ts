@@ -100,9 +100,9 @@ function completeId({ lastId }: Streams, mode: IdMode, nowMs: number): string | 
     return null;
   }
   if (mode === 'withoutSequence' && hasSameMs(ID, lastId)) {
-    // The next id has the same milliseconds, unless the sequence has come to its end. Redis has no error of its own for that.
+    // The next id has the same milliseconds, unless the sequence has come to its end.
     ID.copy(lastId).increment();
-    if (!hasSameMs(ID, lastId)) return 'ERR Elements are too large to be stored';
+    if (!hasSameMs(ID, lastId)) return TOO_SMALL;
   }
   return ID.compare(lastId) <= 0 ? TOO_SMALL : null;
 }

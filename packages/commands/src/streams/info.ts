@@ -103,11 +103,13 @@ function replyWithEverything(reply: ReplyWriter, streams: Streams, count: number
     reply.array(groups.consumerCount);
     for (let k = 0; groups.seekConsumer(k); k++) {
       const { consumer } = groups;
-      reply.map(4);
+      reply.map(5);
       reply.text('name');
       replyWithConsumer(reply, groups, consumer);
       reply.text('seen-time');
       reply.integer(groups.seenAtMs);
+      reply.text('active-time');
+      reply.integer(groups.activeAtMs);
       reply.text('pel-count');
       reply.integer(groups.countOwned(consumer));
       reply.text('pending');
@@ -205,12 +207,15 @@ export function xinfoConsumersCommand(
   }
   reply.array(groups.consumerCount);
   for (let i = 0; groups.seekConsumer(i); i++) {
-    reply.map(3);
+    reply.map(4);
     reply.text('name');
     replyWithConsumer(reply, groups, groups.consumer);
     reply.text('pending');
     reply.integer(groups.countOwned(groups.consumer));
     reply.text('idle');
     reply.integer(Math.max(0, context.nowMs - Number(groups.seenAtMs)));
+    reply.text('inactive');
+    const { activeAtMs } = groups;
+    reply.integer(activeAtMs < 0 ? -1 : Math.max(0, context.nowMs - Number(activeAtMs)));
   }
 }

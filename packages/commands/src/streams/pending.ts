@@ -6,16 +6,16 @@ import { integerOf, isWord, latin1Bytes, printedOf } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { findForRead } from '../engine/lookup.ts';
-import { useConsumer } from './consumers.ts';
+import { deliveredAgain, useConsumer } from './consumers.ts';
 import { findGroup, openForRead, openForWrite, openGroup, streamsOf } from './find-stream.ts';
 import { idAt, isId, rangeEndAt, rangeStartAt, replyWithId } from './ids.ts';
 import { type ElementWriter, OpenArray } from './open-array.ts';
 import { type GroupArguments, propagateClaim, propagateLastId } from './propagate-group.ts';
+import { countRead } from './read-counter.ts';
 import { addEntry } from './reply-entries.ts';
 
 const KEY = 1;
 const GROUP = 2;
-const CONSUMER = 3;
 const ID = new StreamId();
 const LAST = new StreamId();
 const ELEMENTS = new OpenArray();
@@ -180,9 +180,14 @@ export function xclaimCommand(context: CommandContext, args: Arguments, reply: R
   const streams = streamsOf(context);
   const { groups } = streams;
   const names: GroupArguments = { args, key: KEY, group: GROUP };
-  let isLastIdNew = options.lastId.compare(groups.lastId) > 0;
+  useConsumer(context, names, false);
+  const isLastIdNew = options.lastId.compare(groups.lastId) > 0;
   if (isLastIdNew) {
     groups.change();
+    // Redis 7.0 replicates XREADGROUP as one XCLAIM for each entry, and leaves out the number of entries read.
+    if (context.session.isPrimaryLink && isNextEntry(streams, options.lastId)) {
+      countRead(streams, options.lastId);
+    }
     groups.lastId.copy(options.lastId);
   }
   const elements = ELEMENTS.begin(reply);
@@ -197,11 +202,16 @@ export function xclaimCommand(context: CommandContext, args: Arguments, reply: R
       if (isPending && isYoung(context, minIdleMs)) continue;
       claim(context, names, elements, options, isPending, i);
     }
-    isLastIdNew = false;
   }
   if (isLastIdNew) propagateLastId(context, names);
   streams.save();
   ELEMENTS.end(reply);
+}
+
+/** Whether an id is that of the first entry that the group has not read. */
+function isNextEntry(streams: Streams, id: StreamId): boolean {
+  LAST.copy(streams.groups.lastId).increment();
+  return streams.seek(LAST) && streams.entry.id.compare(id) === 0;
 }
 
 /** Whether the current pending entry was delivered less than `minIdleMs` ago. */
@@ -230,8 +240,8 @@ function claim(
   const streams = streamsOf(context);
   const { groups } = streams;
   const before = isPending ? groups.deliveryCount : 1;
-  useConsumer(context, names.args, CONSUMER, KEY);
-  const count = deliveryCount ?? (isJustId ? before : plus(before, 1));
+  useConsumer(context, names, true);
+  const count = deliveryCount ?? (isJustId ? before : deliveredAgain(before));
   groups.setPending(ID, groups.consumer, deliveredAtMs, count);
   if (isJustId) {
     replyWithId(elements, ID);
@@ -281,13 +291,17 @@ function claimOptionsOf(
     }
   }
   const { nowMs } = context;
+  // The clock of the server that has made the change may be ahead of this one.
+  const latestMs = context.isReplayed ? Number.POSITIVE_INFINITY : nowMs;
   return {
     lastId,
     isForced,
     isJustId,
     // A time in the future, or before 1970, is a mistake of the client's clock.
     deliveredAtMs:
-      deliveredAtMs === null || deliveredAtMs < 0 || deliveredAtMs > nowMs ? nowMs : deliveredAtMs,
+      deliveredAtMs === null || deliveredAtMs < 0 || deliveredAtMs > latestMs
+        ? nowMs
+        : deliveredAtMs,
     deliveryCount: deliveryCount !== null && deliveryCount >= 0 ? deliveryCount : null,
   };
 }
@@ -334,6 +348,7 @@ export function xautoclaimCommand(
   const streams = streamsOf(context);
   const { groups } = streams;
   const names: GroupArguments = { args, key: KEY, group: GROUP };
+  useConsumer(context, names, false);
   const options: Claim = { deliveredAtMs: context.nowMs, deliveryCount: null, isJustId };
   const elements = ELEMENTS.begin(reply);
   const deleted = DELETED.begin(reply);

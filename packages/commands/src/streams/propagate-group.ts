@@ -1,7 +1,7 @@
 // Hot path where there are replicas: what they are told when a client reads or claims entries of a group; bench in apps/node/bench/streams.bench.ts.
 //
 // Such a command depends on the time and on the order of clients. So replicas get what has happened to each entry, as an XCLAIM that does
-// the same there.
+// the same there. Every change of a group is sent, except the time at which a consumer has polled.
 
 import type { StreamId } from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';
@@ -43,7 +43,7 @@ export function propagateClaim(
   send(context, addId(COMMAND, groups.lastId));
 }
 
-/** The group has read up to another id. */
+/** The group has read up to another id. XCLAIM carries the id too, but not the number of entries read. */
 export function propagateLastId(
   context: CommandContext,
   { args, key, group }: GroupArguments,
@@ -54,15 +54,14 @@ export function propagateLastId(
   send(context, addId(COMMAND, groups.lastId).word('ENTRIESREAD').integer(groups.entriesRead));
 }
 
-/** The group has a new consumer, whose name is argument `consumer`. */
+/** The group has a new consumer, whose name follows that of the group. */
 export function propagateConsumer(
   context: CommandContext,
   { args, key, group }: GroupArguments,
-  consumer: number,
 ): void {
   if (!context.isPropagated) return;
   COMMAND.begin('XGROUP').word('CREATECONSUMER').argument(args, key).argument(args, group);
-  send(context, COMMAND.argument(args, consumer));
+  send(context, COMMAND.argument(args, group + 1));
 }
 
 function send(context: CommandContext, command: CommandBuffer): void {

@@ -135,14 +135,14 @@ function problemOf(
   entriesAdded: Int64 | null,
 ): string | null {
   const streams = streamsOf(context);
+  if (id.compare(streams.maxDeletedId) < 0) {
+    return 'ERR The ID specified in XSETID is smaller than current max_deleted_entry_id';
+  }
   if (streams.seekBack(LAST.toMax()) && id.compare(streams.entry.id) < 0) {
     return 'ERR The ID specified in XSETID is smaller than the target stream top item';
   }
   if (entriesAdded !== null && streams.length > entriesAdded) {
     return 'ERR The entries_added specified in XSETID is smaller than the target stream length';
-  }
-  if (id.compare(streams.maxDeletedId) < 0) {
-    return 'ERR The ID specified in XSETID is smaller than current max_deleted_entry_id';
   }
   return null;
 }

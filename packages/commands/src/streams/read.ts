@@ -1,6 +1,6 @@
 // Hot path: XREAD and XREADGROUP; bench in apps/node/bench/streams.bench.ts.
 
-import { plus, StreamId, type Streams } from '@slotmesh/collections';
+import { StreamId, type Streams } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, printedOf } from '../bytes/bytes.ts';
@@ -8,24 +8,20 @@ import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { anyTimeoutAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
-import { useConsumer } from './consumers.ts';
+import { deliveredAgain, useConsumer } from './consumers.ts';
 import { findGroup, openForRead, streamsOf } from './find-stream.ts';
 import { addId, idAt, replyWithId } from './ids.ts';
 import { OpenArray } from './open-array.ts';
-import {
-  type GroupArguments,
-  propagateClaim,
-  propagateConsumer,
-  propagateLastId,
-} from './propagate-group.ts';
+import { type GroupArguments, propagateClaim, propagateLastId } from './propagate-group.ts';
 import { countRead } from './read-counter.ts';
 import { addEntry, addRange } from './reply-entries.ts';
 
 const NEW_ENTRIES = 0x3e;
 const LATEST = 0x24;
-const MEANINGLESS_ID =
-  'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this ' +
-  'consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just ' +
+const LAST_ENTRY = 0x2b;
+const meaninglessId = (id: string): string =>
+  `ERR The ${id} ID is meaningless in the context of XREADGROUP: you want to read the history of this ` +
+  `consumer by specifying a proper ID, or use the > ID to get new messages. The ${id} ID would just ` +
   'return an empty result set.';
 
 /** What the client wants. One object serves all commands. */
@@ -104,8 +100,8 @@ function checkStream(context: CommandContext, args: Arguments, i: number): boole
     );
     return false;
   }
-  if (isSign(args, i + count, LATEST)) {
-    if (group > 0) context.error(MEANINGLESS_ID);
+  if (isAtEnd(args, i + count)) {
+    if (group > 0) context.error(meaninglessId(printedOf(args, i + count)));
     return group === 0;
   }
   if (isSign(args, i + count, NEW_ENTRIES)) {
@@ -124,12 +120,17 @@ function isSign({ buffer, starts, ends }: Arguments, i: number, sign: number): b
   return ends[i] - starts[i] === 1 && buffer[starts[i]] === sign;
 }
 
-/** Blocks the client. `$` means the last id of now, also when the command runs again. */
+/** Whether argument `i` is `$` or `+`, whose meaning depends on the end of the stream. */
+function isAtEnd(args: Arguments, i: number): boolean {
+  return isSign(args, i, LATEST) || isSign(args, i, LAST_ENTRY);
+}
+
+/** Blocks the client. `$` and `+` mean the last id of now, also when the command runs again. */
 function wait(context: CommandContext, args: Arguments, deadlineMs: number): void {
   const { first, count, group } = OPTIONS;
   const command = new CommandBuffer();
   for (let i = 0; i < args.count; i++) {
-    if (i < first + count || !isSign(args, i, LATEST)) command.argument(args, i);
+    if (i < first + count || !isAtEnd(args, i)) command.argument(args, i);
     else addId(command, openForRead(context, args, i - count) ? streamsOf(context).lastId : ZERO);
   }
   const removalError = group > 0 ? 'UNBLOCKED the stream key no longer exists' : null;
@@ -152,9 +153,11 @@ function addKey(args: Arguments, protocol: 2 | 3): void {
 function readEntries(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const id = OPTIONS.key + OPTIONS.count;
   if (isSign(args, id, LATEST)) return;
-  idAt(context, args, id, FIRST);
   const streams = streamsOf(context);
-  if (!FIRST.increment() || !streams.seek(FIRST)) return;
+  if (isSign(args, id, LAST_ENTRY)) {
+    if (!streams.seekBack(LAST)) return;
+    FIRST.copy(streams.entry.id);
+  } else if (!idAt(context, args, id, FIRST) || !FIRST.increment() || !streams.seek(FIRST)) return;
   addKey(args, reply.protocol);
   addRange(ENTRIES.begin(reply), streams, FIRST, LAST, OPTIONS.entries);
   ENTRIES.endWithin(STREAMS);
@@ -170,14 +173,15 @@ function readAsGroup(context: CommandContext, args: Arguments, reply: ReplyWrite
   if (!isNew && idAt(context, args, key + count, FIRST)) isNew = FIRST.isMax;
   if (isNew) FIRST.copy(streams.groups.lastId);
   const hasNext = FIRST.increment();
-  if (isNew && !(hasNext && streams.seek(FIRST))) return;
-  addKey(args, reply.protocol);
-  ENTRIES.begin(reply);
-  const isCreated = useConsumer(context, args, group + 1, key);
-  if (isCreated && !OPTIONS.isAcknowledged) propagateConsumer(context, OPTIONS, group + 1);
-  if (isNew) deliver(context, streams);
-  else repeat(context, streams);
-  ENTRIES.endWithin(STREAMS);
+  const hasNew = isNew && hasNext && streams.seek(FIRST);
+  useConsumer(context, OPTIONS, hasNew && OPTIONS.isAcknowledged);
+  if (hasNew || !isNew) {
+    addKey(args, reply.protocol);
+    ENTRIES.begin(reply);
+    if (isNew) deliver(context, streams);
+    else repeat(context, streams);
+    ENTRIES.endWithin(STREAMS);
+  }
   streams.save();
 }
 
@@ -196,7 +200,7 @@ function deliver(context: CommandContext, streams: Streams): void {
       propagateClaim(context, OPTIONS, entry.id);
     }
   } while (ENTRIES.length !== entries && streams.next());
-  if (!isAcknowledged) propagateLastId(context, OPTIONS);
+  propagateLastId(context, OPTIONS);
 }
 
 /** Answers with entries that the consumer has got before and has not acknowledged, from {@link FIRST} on. */
@@ -208,7 +212,8 @@ function repeat(context: CommandContext, streams: Streams): void {
     FIRST.copy(pendingId);
     if (streams.has(FIRST)) {
       addEntry(ENTRIES, streams);
-      groups.setPending(FIRST, consumer, context.nowMs, plus(groups.deliveryCount, 1));
+      groups.setPending(FIRST, consumer, context.nowMs, deliveredAgain(groups.deliveryCount));
+      propagateClaim(context, OPTIONS, FIRST);
     } else {
       ENTRIES.array(2);
       replyWithId(ENTRIES, FIRST);
@@ -251,8 +256,9 @@ function readOptions(context: CommandContext, args: Arguments, isGroup: boolean)
       options.entries = Math.max(0, Number(value));
     } else if (more > 0 && isWord(args, i, 'STREAMS')) {
       if (more % 2 === 1) {
+        const [name, sign] = isGroup ? ['xreadgroup', '>'] : ['xread', '$'];
         context.error(
-          "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.",
+          `ERR Unbalanced '${name}' list of streams: for each stream key an ID or '${sign}' must be specified.`,
         );
         return false;
       }

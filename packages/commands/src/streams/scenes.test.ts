@@ -1,5 +1,6 @@
 // Several clients with streams, against the real redis-server: who waits and is served, keyspace notifications, watched keys.
 
+import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeScenes } from '../../test/support/scenes.ts';
 
 const SCENES: Readonly<Record<string, string>> = {
@@ -21,21 +22,6 @@ const SCENES: Readonly<Record<string, string>> = {
     0: XREAD BLOCK 0 STREAMS s t $ $
     2: MULTI; XADD t 10 a b; XADD s 10 a b; EXEC
   `,
-  'XREADGROUP waits for new entries': `
-    2: XGROUP CREATE s g $ MKSTREAM
-    0: XREADGROUP GROUP g alice BLOCK 0 COUNT 1 STREAMS s >
-    1: XREADGROUP GROUP g bob BLOCK 0 STREAMS s >
-    2: XINFO CONSUMERS s g
-    2: XADD s 1 a b
-    2: XADD s 2 a b
-    2: XPENDING s g
-    0: XREADGROUP GROUP g alice BLOCK 0 NOACK STREAMS s >
-    1: XREADGROUP GROUP g bob BLOCK 0 STREAMS s >
-    2: MULTI; XADD s 3 a b; XADD s 4 a b; EXEC
-    2: XADD s 5 a b
-    2: XPENDING s g
-    0: XREADGROUP GROUP g alice BLOCK 0 STREAMS s 0
-  `,
   'XREADGROUP ends with the group or the stream': `
     2: XGROUP CREATE s g $ MKSTREAM; XGROUP CREATE s h $
     0: XREADGROUP GROUP g alice BLOCK 0 STREAMS s >
@@ -55,17 +41,6 @@ const SCENES: Readonly<Record<string, string>> = {
     2: XGROUP CREATE s g $ MKSTREAM
     0: XREADGROUP GROUP g alice BLOCK 0 STREAMS s >
     2: CLIENT UNBLOCK ID0
-  `,
-  'keyspace notifications of streams': `
-    0: CONFIG SET notify-keyspace-events KEAn
-    1: PSUBSCRIBE __key*
-    0: XADD s 1 a b; XADD s MAXLEN 1 2 a b; XADD s MAXLEN ~ 1 3 a b; XADD s NOMKSTREAM 4 a b; XADD none NOMKSTREAM 4 a b
-    0: XTRIM s MAXLEN 2; XTRIM s MAXLEN 2; XDEL s 4; XDEL s 4; XSETID s 9; XLEN s; XRANGE s - +
-    0: XGROUP CREATE s g 0; XGROUP CREATE t g 0 MKSTREAM; XGROUP SETID s g 0; XGROUP CREATECONSUMER s g c; XGROUP CREATECONSUMER s g c
-    0: XREADGROUP GROUP g c STREAMS s >; XREADGROUP GROUP g d STREAMS s >; XREADGROUP GROUP g d STREAMS s 0
-    0: XCLAIM s g e 0 3; XCLAIM s g f 0 77; XAUTOCLAIM s g h 0 0; XACK s g 3
-    0: XGROUP DELCONSUMER s g c; XGROUP DELCONSUMER s g c; XGROUP DESTROY s g; XGROUP DESTROY s g
-    0: XADD s 10 a b; XTRIM s MAXLEN 0; COPY s u; DEL s
   `,
   'watched streams': `
     1: XADD s 1 a b; XADD s 2 a b; XGROUP CREATE s g 0
@@ -104,4 +79,35 @@ const SCENES: Readonly<Record<string, string>> = {
   `,
 };
 
+/** Since Redis 7.2 a consumer is created also by a command that gives it nothing. */
+const CONSUMER_SCENES: Readonly<Record<string, string>> = {
+  'XREADGROUP waits for new entries': `
+    2: XGROUP CREATE s g $ MKSTREAM
+    0: XREADGROUP GROUP g alice BLOCK 0 COUNT 1 STREAMS s >
+    1: XREADGROUP GROUP g bob BLOCK 0 STREAMS s >
+    2: XINFO GROUPS s
+    2: XADD s 1 a b
+    2: XADD s 2 a b
+    2: XPENDING s g
+    0: XREADGROUP GROUP g alice BLOCK 0 NOACK STREAMS s >
+    1: XREADGROUP GROUP g bob BLOCK 0 STREAMS s >
+    2: MULTI; XADD s 3 a b; XADD s 4 a b; EXEC
+    2: XADD s 5 a b
+    2: XPENDING s g
+    0: XREADGROUP GROUP g alice BLOCK 0 STREAMS s 0
+  `,
+  'keyspace notifications of streams': `
+    0: CONFIG SET notify-keyspace-events KEAn
+    1: PSUBSCRIBE __key*
+    0: XADD s 1 a b; XADD s MAXLEN 1 2 a b; XADD s MAXLEN ~ 1 3 a b; XADD s NOMKSTREAM 4 a b; XADD none NOMKSTREAM 4 a b
+    0: XTRIM s MAXLEN 2; XTRIM s MAXLEN 2; XDEL s 4; XDEL s 4; XSETID s 9; XLEN s; XRANGE s - +
+    0: XGROUP CREATE s g 0; XGROUP CREATE t g 0 MKSTREAM; XGROUP SETID s g 0; XGROUP CREATECONSUMER s g c; XGROUP CREATECONSUMER s g c
+    0: XREADGROUP GROUP g c STREAMS s >; XREADGROUP GROUP g d STREAMS s >; XREADGROUP GROUP g d STREAMS s 0
+    0: XCLAIM s g e 0 3; XCLAIM s g f 0 77; XAUTOCLAIM s g h 0 0; XACK s g 3
+    0: XGROUP DELCONSUMER s g c; XGROUP DELCONSUMER s g c; XGROUP DESTROY s g; XGROUP DESTROY s g
+    0: XADD s 10 a b; XTRIM s MAXLEN 0; COPY s u; DEL s
+  `,
+};
+
 describeScenes('several clients and streams', SCENES);
+describeScenes('several clients and consumers', CONSUMER_SCENES, VALKEY_9);

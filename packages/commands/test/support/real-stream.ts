@@ -81,7 +81,9 @@ export class RealStream {
     }
     const last = new Incoming(this.#port);
     last.socket.write(encodeCommand(['PUBLISH', END, END]));
-    await this.#incoming.until(() => this.#incoming.text.includes(END));
+    await this.#incoming.until(() =>
+      this.#incoming.text.includes(`${END}\r\n$${END.length}\r\n${END}\r\n`),
+    );
     for (const { socket } of [...clients, last]) socket.destroy();
     return this.#take();
   }

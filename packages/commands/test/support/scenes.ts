@@ -2,6 +2,10 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
+  describeWithNewerServers,
+  type NewerServer,
+} from '../../../../scripts/testing/newer-servers.ts';
+import {
   describeWithRedis,
   type RedisServer,
   startRedis,
@@ -12,12 +16,16 @@ import { SocketStage } from '../../../../scripts/testing/scenes/socket-stage.ts'
 import { ProcessorStage } from './processor-stage.ts';
 import { TestNode } from './test-node.ts';
 
-/** Expects the same of each scene on both servers. `scenes` are texts by their names. */
-export function describeScenes(name: string, scenes: Readonly<Record<string, string>>): void {
-  describeWithRedis(name, () => {
+/** Expects the same of each scene on both servers. `scenes` are texts by their names. `newer` takes the place of redis-server 7.0. */
+export function describeScenes(
+  name: string,
+  scenes: Readonly<Record<string, string>>,
+  newer?: NewerServer,
+): void {
+  const play = (): void => {
     let server: RedisServer;
     beforeAll(async () => {
-      server = await startRedis();
+      server = await startRedis({ command: newer?.command });
     });
     afterAll(() => server.stop());
 
@@ -31,5 +39,7 @@ export function describeScenes(name: string, scenes: Readonly<Record<string, str
         if (difference !== null) expect.fail(explain(steps, difference));
       });
     }
-  });
+  };
+  if (newer === undefined) describeWithRedis(name, play);
+  else describeWithNewerServers(name, play, [newer]);
 }

@@ -294,10 +294,11 @@ function readGroup(cursor: Cursor, version: StreamVersion): RdbStreamGroup {
   for (let left = cursor.readCount(); left > 0; left--) {
     const id = rawId(cursor.bytes, cursor.skip(ID_BYTES));
     const deliveredAtMs = cursor.readInt64();
-    const deliveryCount = cursor.readLength();
+    const count = cursor.readUint64();
     const previous = pending.length > 0 ? pending[pending.length - 1].id : null;
     if (previous !== null && compareIds(previous, id) >= 0) bad(cursor, 'unsorted pending entries');
-    const entry = { id, deliveredAtMs, deliveryCount, consumer: -1 };
+    const exact = count > Number.MAX_SAFE_INTEGER ? { exactDeliveryCount: count } : null;
+    const entry = { id, deliveredAtMs, deliveryCount: Number(count), ...exact, consumer: -1 };
     pending.push(entry);
     unowned.set(textOf(id), entry);
   }

@@ -112,10 +112,11 @@ function writeGroup(encoder: RdbEncoder, group: RdbStreamGroup, version: 1 | 2 |
   writeId(encoder, group.lastId);
   if (version >= 2) encoder.uint64(group.entriesRead ?? UNKNOWN_READ);
   encoder.length(group.pending.length);
-  for (const { id, deliveredAtMs, deliveryCount } of group.pending) {
+  for (const { id, deliveredAtMs, deliveryCount, exactDeliveryCount } of group.pending) {
     encoder.rawId(id.ms, id.sequence);
     encoder.int64(deliveredAtMs);
-    encoder.length(deliveryCount);
+    if (exactDeliveryCount === undefined) encoder.length(deliveryCount);
+    else encoder.uint64(exactDeliveryCount);
   }
   const owned: RdbStreamId[][] = group.consumers.map(() => []);
   for (const { id, consumer } of group.pending) owned[consumer].push(id);

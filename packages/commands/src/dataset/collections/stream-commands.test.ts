@@ -65,7 +65,7 @@ describe('the commands of a stream', () => {
     expect(copyOf(node).run('DUMP', 'key')).toBe(client.run('DUMP', 'key'));
   });
 
-  test('create no entries that were deleted, but count them', () => {
+  test('create no entries that were deleted, but count them and keep them pending', () => {
     const { node, client } = filledStream();
     client.run('XDEL', 'key', '5-2', '500-2', `${ENTRIES}-1`);
     client.run('XTRIM', 'key', 'MINID', '3');
@@ -73,12 +73,10 @@ describe('the commands of a stream', () => {
     for (const command of [
       ['XRANGE', 'key', '-', '+'],
       ['XINFO', 'GROUPS', 'key'],
+      ['XPENDING', 'key', 'readers', '-', '+', '1000'],
       ['XADD', 'key', `${ENTRIES}-*`, 'a', 'b'],
     ]) {
-      const expected = client.run(...command);
-      // Entries 1, 2 and 5 were pending.
-      const pending = (count: number): string => `pending\r\n:${count}\r\n`;
-      expect(copy.run(...command)).toBe(expected.replace(pending(206), pending(203)));
+      expect(copy.run(...command)).toBe(client.run(...command));
     }
   });
 

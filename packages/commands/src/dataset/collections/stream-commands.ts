@@ -1,7 +1,13 @@
 // A stream as commands that create it. Its groups come first, because they also create a stream without entries. As after a rewrite of Redis's
-// append-only file, consumers count as seen when the commands are executed, and entries that were deleted are no longer pending.
+// append-only file, consumers count as seen when the commands are executed.
 
-import { type Collections, StreamId, Streams, type ValueCell } from '@slotmesh/collections';
+import {
+  type Collections,
+  type Int64,
+  StreamId,
+  Streams,
+  type ValueCell,
+} from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import { addId } from '../../streams/ids.ts';
@@ -22,11 +28,14 @@ export class StreamCommands {
     streams.open(cell);
     const { groups, lastId, maxDeletedId, entriesAdded } = streams;
     for (let i = 0; groups.seek(i); i++) yield* this.#group(key);
+    for (let i = 0; groups.seek(i); i++) yield* this.#pendingButDeleted(key);
     for (let more = streams.seek(new StreamId()); more; more = streams.next()) {
       yield this.#entry(key);
     }
     const position = addId(this.#begin('XSETID', key), lastId).word('ENTRIESADDED');
-    yield addId(position.integer(entriesAdded).word('MAXDELETEDID'), maxDeletedId);
+    // XSETID refuses a counter that has overflowed.
+    const added = entriesAdded < 0 ? streams.length : entriesAdded;
+    yield addId(position.integer(added).word('MAXDELETEDID'), maxDeletedId);
     for (let i = 0; groups.seek(i); i++) yield* this.#pending(key);
   }
 
@@ -77,18 +86,44 @@ export class StreamCommands {
     return command.bytes(nameBytes, nameStart, nameEnd);
   }
 
+  /**
+   * The pending entries of the current group that were deleted from the stream. XCLAIM only takes entries that exist. So each is added
+   * to the stream, which is still empty, claimed, and trimmed away.
+   */
+  *#pendingButDeleted(key: Uint8Array): Generator<Arguments> {
+    const streams = this.#streams;
+    const { groups } = streams;
+    let checked = 0;
+    for (let more = groups.seekPending(new StreamId()); more; more = groups.nextPending()) {
+      // This command changes nothing. It divides a long search into slices.
+      if (++checked % SLICE_ELEMENTS === 0) yield this.#begin('XSETID', key).word('0-0');
+      if (streams.has(groups.pendingId)) continue;
+      const { pendingId, owner, deliveredAtMs, deliveryCount } = groups;
+      yield addId(this.#begin('XADD', key), pendingId).word('').word('');
+      yield endClaim(addId(this.#beginClaim(key, owner), pendingId), deliveredAtMs, deliveryCount);
+      yield this.#begin('XTRIM', key).word('MAXLEN').integer(0);
+      yield this.#begin('XSETID', key).word('0-0');
+    }
+  }
+
+  #beginClaim(key: Uint8Array, owner: number): CommandBuffer {
+    const command = this.#addGroup(this.#begin('XCLAIM', key));
+    this.#streams.groups.showConsumerName(owner);
+    return this.#addName(command).integer(0);
+  }
+
   /** The pending entries of the current group. Those that were delivered together are one command. */
   *#pending(key: Uint8Array): Generator<Arguments> {
-    const { groups } = this.#streams;
+    const streams = this.#streams;
+    const { groups } = streams;
     let more = groups.seekPending(new StreamId());
     while (more) {
       const { owner, deliveredAtMs, deliveryCount } = groups;
-      const command = this.#addGroup(this.#begin('XCLAIM', key));
-      groups.showConsumerName(owner);
-      this.#addName(command).integer(0);
+      const command = this.#beginClaim(key, owner);
       let count = 0;
       do {
-        addId(command, groups.pendingId);
+        // XCLAIM of a deleted entry would take it off the list again.
+        if (streams.has(groups.pendingId)) addId(command, groups.pendingId);
         count++;
         more = groups.nextPending();
       } while (
@@ -98,8 +133,16 @@ export class StreamCommands {
         groups.deliveredAtMs === deliveredAtMs &&
         groups.deliveryCount === deliveryCount
       );
-      command.word('TIME').integer(deliveredAtMs).word('RETRYCOUNT').integer(deliveryCount);
-      yield command.word('FORCE').word('JUSTID');
+      yield endClaim(command, deliveredAtMs, deliveryCount);
     }
   }
+}
+
+function endClaim(
+  command: CommandBuffer,
+  deliveredAtMs: Int64,
+  deliveryCount: Int64,
+): CommandBuffer {
+  command.word('TIME').integer(deliveredAtMs).word('RETRYCOUNT').integer(deliveryCount);
+  return command.word('FORCE').word('JUSTID');
 }

@@ -49,7 +49,8 @@ export class StreamLoader {
     const hasEntries = streams.seek(this.#id.toMin());
     if (hasEntries) streams.firstId.copy(streams.entry.id);
     streams.lastId.copy(this.#idOf(lastId));
-    streams.entriesAdded = history === null ? streams.length : exact(history.entriesAdded);
+    streams.entriesAdded =
+      history === null ? streams.length : exact(BigInt.asIntN(64, history.entriesAdded));
     if (history === null) streams.maxDeletedId.toMin();
     else streams.maxDeletedId.copy(this.#idOf(history.maxDeletedId));
     for (const group of groups) this.#group(group, history !== null);
@@ -64,12 +65,13 @@ export class StreamLoader {
     groups.lastId.copy(this.#idOf(lastId));
     if (!isCounted) groups.entriesRead = positionOf(this.#streams, groups.lastId);
     else groups.entriesRead = entriesRead === null ? UNKNOWN_READ : exact(entriesRead);
-    const numbers = consumers.map((consumer) => {
-      groups.createConsumer(consumer.name, 0, consumer.name.length, consumer.seenAtMs);
+    const numbers = consumers.map(({ name, seenAtMs, activeAtMs }) => {
+      groups.createConsumer(name, 0, name.length, seenAtMs, activeAtMs ?? seenAtMs);
       return groups.consumer;
     });
-    for (const { id, consumer, deliveredAtMs, deliveryCount } of pending) {
-      groups.setPending(this.#idOf(id), numbers[consumer], deliveredAtMs, deliveryCount);
+    for (const { id, consumer, deliveredAtMs, deliveryCount, exactDeliveryCount } of pending) {
+      const count = exactDeliveryCount ?? deliveryCount;
+      groups.setPending(this.#idOf(id), numbers[consumer], deliveredAtMs, count);
     }
     groups.save();
   }
@@ -80,7 +82,7 @@ export class StreamLoader {
 }
 
 function exact(value: bigint): Int64 {
-  return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
+  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
 function numberAt(bytes: Uint8Array, start: number): Int64 {

@@ -38,7 +38,7 @@ export class StreamParts {
     writeId(encoder, streams.lastId);
     writeId(encoder, streams.firstId);
     writeId(encoder, streams.maxDeletedId);
-    encoder.uint64(BigInt(streams.entriesAdded));
+    encoder.uint64(BigInt.asUintN(64, BigInt(streams.entriesAdded)));
     const { count } = streams.groups;
     encoder.length(count);
     for (let group = 0; group < count; group++) {
