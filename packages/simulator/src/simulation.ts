@@ -10,6 +10,7 @@ import { InvariantError, Monitor, type Verdict } from './invariants/invariant.ts
 import {
   convergenceBoundMs,
   formationBoundMs,
+  longerRecoveryMs,
   migrationBoundMs,
   rediscoveryMs,
   replicationBoundMs,
@@ -253,7 +254,7 @@ export class Simulation {
     }
     yield* this.#migrations();
     const healedMs = world.nowMs;
-    yield this.#agreement('L1', boundMs + rediscoveryMs(world));
+    yield this.#agreement('L1', boundMs + rediscoveryMs(world) + longerRecoveryMs(world));
     this.#convergedMs = world.nowMs - healedMs;
     yield* this.#replicas();
   }

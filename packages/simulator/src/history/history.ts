@@ -33,6 +33,8 @@ export class History {
    * go on naming the old one, and the repair gives the slots back.
    */
   readonly releasedSlots: Set<number> = new Set();
+  /** For each primary that has started without its data: when, and the node timeout that it had then. */
+  readonly stepDowns: Map<SimNode, { atMs: number; nodeTimeoutMs: number }> = new Map();
   /** A tool is moving slots key by key. */
   isResharding = false;
   /**
@@ -82,8 +84,12 @@ export class History {
     for (const other of nodes) this.sever(node, other);
   }
 
-  noticed(_node: SimNode, { kind }: { readonly kind: string }): void {
+  noticed(node: SimNode, { kind }: { readonly kind: string }): void {
     if (kind === 'electionStarted') this.electionCount++;
+    if (kind === 'dataMissing') {
+      const { nodeTimeoutMs } = node.core.options;
+      this.stepDowns.set(node, { atMs: this.#world.nowMs, nodeTimeoutMs });
+    }
   }
 
   executed(node: SimNode, command: OperatorCommand, { ok }: OperatorOutcome): void {

@@ -2,6 +2,7 @@
 // All in virtual ms.
 
 import { recoveryWaitMsMax } from '@slotmesh/cluster-core';
+import type { RecordedWorld } from '../history/history.ts';
 import type { SimulationOptions } from '../options.ts';
 import { isSamePlace, knows } from '../tables.ts';
 import type { World } from '../world/contract.ts';
@@ -32,6 +33,21 @@ export function rediscoveryMs({ nodes, options }: World): number {
     });
   });
   return isAnyLost ? slowest(options, 3 * options.cluster.nodeTimeoutMs) : 0;
+}
+
+/**
+ * Added to L1 while a primary waits that has started without its data, and with a longer node timeout than that of the run. D7
+ * demands the whole wait, also if the timeout is shortened meanwhile.
+ */
+export function longerRecoveryMs({ history, options, nowMs }: RecordedWorld): number {
+  const usualMs = recoveryWaitMsMax(options.cluster.nodeTimeoutMs);
+  let longerMs = 0;
+  for (const [node, { atMs, nodeTimeoutMs }] of history.stepDowns) {
+    if (!node.isUp || !node.core.hasSteppedDown) continue;
+    const extraMs = (recoveryWaitMsMax(nodeTimeoutMs) - usualMs) / options.clockRate.min;
+    longerMs = Math.max(longerMs, Math.ceil(extraMs - (nowMs - atMs)));
+  }
+  return longerMs;
 }
 
 /** L6: from the first MEET until all nodes know each other. */

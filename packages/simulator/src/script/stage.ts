@@ -9,7 +9,7 @@ import type { DiskOperation, DiskOutcome } from '../disk/virtual-disk.ts';
 import { rowOf, startFromFile, startFromRows } from '../forming.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import { InvariantError, Monitor } from '../invariants/invariant.ts';
-import { convergenceBoundMs } from '../liveness/bounds.ts';
+import { convergenceBoundMs, longerRecoveryMs } from '../liveness/bounds.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import type { SimulationOptions } from '../options.ts';
 import type { Dice } from '../random.ts';
@@ -180,7 +180,7 @@ export class Stage {
 
   /** The time in which a cluster must heal by itself (L1). */
   get patienceMs(): number {
-    return convergenceBoundMs(this.world.options);
+    return convergenceBoundMs(this.world.options) + longerRecoveryMs(this.world);
   }
 
   // ---- disks

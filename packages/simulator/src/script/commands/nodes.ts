@@ -70,6 +70,10 @@ export const OPERATOR_COMMANDS: Commands = {
     order(stage, who, { kind: 'failover', mode }),
   ),
 
+  settimeout: command([NODES, TIME], (stage, who, timeout) => {
+    for (const node of stage.nodes(who)) node.configure({ nodeTimeoutMs: stage.ms(timeout) });
+  }),
+
   shutdown: command([NODE], (stage, who) => {
     stage.live(who).shutDown(stage.dice);
   }),
