@@ -82,7 +82,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   #stalledUntilMs: Millis = 0;
   /** Why nodes.conf cannot be saved; null = it can be saved. */
   #saveFailure: string | null = null;
-  /** Slots without an owner of which this node had keys when it was promoted. */
+  /** Slots without an owner of which this node had keys when it was promoted or started. */
   #strays: SlotSet = SlotSet.EMPTY;
   /** The state was 'fail' at the last check, so it may change with time alone. */
   #isStateCheckDue = true;
@@ -197,7 +197,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     }
     const { foreign, unowned } = findStrayKeys(topology, this.#facts);
     this.#dropKeys(foreign, effects);
-    this.#adoptSlots(unowned, effects);
+    if (topology.wasReset) this.#strays = unowned;
+    else this.#adoptSlots(unowned, effects);
   }
 
   /**
@@ -228,9 +229,10 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     } else if (this.#strays.count > 0) {
       const owned = [...this.#strays].filter((slot) => topology.ownerOf(slot) !== NO_NODE);
       if (owned.length === 0) return;
-      const slots = SlotSet.from(owned);
-      this.#strays = this.#strays.difference(slots);
-      this.#dropKeys(slots.difference(topology.slotsOf(topology.self)), effects);
+      this.#strays = this.#strays.difference(SlotSet.from(owned));
+      const isStale = (slot: number): boolean =>
+        topology.ownerOf(slot) !== topology.self && this.#facts.keyCountInSlot(slot) > 0;
+      this.#dropKeys(SlotSet.from(owned.filter(isStale)), effects);
     }
   }
 
@@ -258,7 +260,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
 
   /** Decides where a command is served. Allocates nothing if it is served here. */
   route(nowMs: Millis, request: RouteRequest): Route {
-    const mayWrite = !request.write || this.mayWrite(nowMs);
+    const mayWrite = !request.write || this.#mayWriteTo(nowMs, request.slot);
     return decideRoute(this.topology, this.#options, request, mayWrite);
   }
 
@@ -272,8 +274,22 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
       topology.ownerOf(slot) === topology.self &&
       topology.clusterState === 'ok' &&
       (topology.migratingSlots.size === 0 || !topology.migratingSlots.has(slot)) &&
-      (!write || this.mayWrite(nowMs))
+      (!write || this.#mayWriteTo(nowMs, slot))
     );
+  }
+
+  /**
+   * A slot that this node has taken, and cannot save, stays with its former owner for all other
+   * nodes. Writes to it would be lost as soon as that owner takes a new config epoch.
+   */
+  #mayWriteTo(nowMs: Millis, slot: number): boolean {
+    const { topology } = this;
+    const isUnannounced =
+      this.#saveFailure !== null &&
+      slot >= 0 &&
+      topology.ownerOf(slot) === topology.self &&
+      !this.#gossip.announces(slot);
+    return !isUnannounced && this.mayWrite(nowMs);
   }
 
   /** Whether the lease of this node allows writes now. Always true if the option is off. */

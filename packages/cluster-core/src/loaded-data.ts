@@ -3,7 +3,9 @@
 // - Keys in a slot of another node are older than that node's keys, so they are deleted, as in
 //   Valkey. redis-server 7.0 marks the slot as importing, and it stays unavailable until an
 //   operator acts.
-// - If a slot with keys has no owner, this node takes it, as both do.
+// - If a slot with keys has no owner, this node takes it, as both do. But not after CLUSTER
+//   RESET: the keys may be those of the cluster that the node has left. If the node joined that
+//   cluster again, it could win the slot, and the owner would delete the current keys.
 // - A primary without data leaves its place to its replicas, which have it (step-down.ts of
 //   gossip).
 

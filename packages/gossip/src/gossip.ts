@@ -116,6 +116,11 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     return !context.duplicates.standsAside && !context.hasSteppedDown && !hasDisputedSlots(context);
   }
 
+  /** Whether other nodes are told that this slot of this node is its own: only once that is saved. */
+  announces(slot: number): boolean {
+    return this.#context.savedClaim.announces(slot);
+  }
+
   /** Whether {@link stepDown} is in force. */
   get hasSteppedDown(): boolean {
     return this.#context.hasSteppedDown;
@@ -227,6 +232,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     context.begin(nowMs, effects);
     if (this.topology.succession !== null) watchSuccession(context);
     endStepDownOfReplica(context);
+    if (this.topology.wasReset) this.#endReset();
     if (dirty.save) context.push({ kind: 'persist', durable: dirty.durable });
     // What is not on disk yet is announced when it is saved.
     const isTold = dirty.broadcast && context.savedClaim.toRepeat === null;
@@ -237,6 +243,14 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     if (!isTold) return;
     dirty.broadcast = false;
     dirty.address = false;
+  }
+
+  /** A node that was reset has a role again. The change that gave it one is saved with this batch. */
+  #endReset(): void {
+    const { topology } = this;
+    if (topology.isVoter(topology.self) || topology.isReplica(topology.self)) {
+      topology.wasReset = false;
+    }
   }
 
   /** Whether it matters which members have received the announcement. */
@@ -364,6 +378,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     const lost = [...topology.slotsOf(self)];
     if (topology.isReplica(self)) topology.setPrimary(self);
     topology.setShardId(self, randomId(context.random));
+    topology.wasReset = true;
     for (const slot of [...topology.migratingSlots.keys()]) topology.closeSlot(slot);
     for (const slot of [...topology.importingSlots.keys()]) topology.closeSlot(slot);
     for (const node of [...topology.nodes()]) if (node !== self) context.removeNode(node);

@@ -30,6 +30,7 @@ export function formatNodesConf(conf: NodesConf, options: FormatOptions = {}): s
 function formatVars(conf: NodesConf, audience: LabelAudience): string {
   const fields = ['vars', VARS.currentEpoch, conf.currentEpoch];
   if (conf.lastVoteEpoch !== null) fields.push(VARS.lastVoteEpoch, conf.lastVoteEpoch);
+  if (conf.wasReset) fields.push(VARS.wasReset, 1);
   fields.push(VARS.labels, formatVarsLabels(conf.nodes, audience));
   return fields.join(' ');
 }

@@ -15,13 +15,15 @@ export interface NodesConfJson {
   readonly nodes: readonly NodesConfNodeJson[];
   readonly currentEpoch: number;
   readonly lastVoteEpoch: number | null;
+  readonly wasReset?: boolean;
 }
 
 /** The configuration as a value that JSON can hold. */
 export function nodesConfToJson(conf: NodesConf): NodesConfJson {
   if (!Array.isArray(conf?.nodes)) throw wrongType('a configuration', 'a NodesConf', conf);
   const nodes = conf.nodes.map((node) => ({ ...node, slots: node.slots.toString() }));
-  return { nodes, currentEpoch: conf.currentEpoch, lastVoteEpoch: conf.lastVoteEpoch };
+  const { currentEpoch, lastVoteEpoch, wasReset } = conf;
+  return { nodes, currentEpoch, lastVoteEpoch, ...(wasReset && { wasReset }) };
 }
 
 /**
@@ -34,6 +36,7 @@ export function nodesConfFromJson(value: unknown): NodesConf {
     nodes: list(readNode)(fields.get('nodes'), 'nodes'),
     currentEpoch: number(fields.get('currentEpoch'), 'currentEpoch'),
     lastVoteEpoch: orNull(number)(fields.get('lastVoteEpoch'), 'lastVoteEpoch'),
+    ...(fields.has('wasReset') && { wasReset: flag(fields.get('wasReset'), 'wasReset') }),
   };
   for (const name of fields.keys()) if (!Object.hasOwn(conf, name)) throw unknown(name);
   checkConf(conf);

@@ -13,6 +13,8 @@ export interface NodesConf {
    * must not vote before it is safe again.
    */
   readonly lastVoteEpoch: number | null;
+  /** The node has had neither slots nor a primary since CLUSTER RESET. Missing: false. */
+  readonly wasReset?: boolean;
 }
 
 /** A slot on its way to or from another node. */

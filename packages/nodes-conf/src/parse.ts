@@ -18,6 +18,7 @@ import {
 export const VARS = {
   currentEpoch: 'currentEpoch',
   lastVoteEpoch: 'lastVoteEpoch',
+  wasReset: 'slotmesh-reset',
   labels: 'slotmesh-nodes',
   checksum: 'crc64',
 } as const;
@@ -143,7 +144,9 @@ function readVars(
   if (currentEpoch === null) {
     throw new NodesConfError('BAD_VARS', line, 'the vars line does not tell the current epoch');
   }
-  return { currentEpoch, lastVoteEpoch: readEpoch(vars, VARS.lastVoteEpoch, line) };
+  const lastVoteEpoch = readEpoch(vars, VARS.lastVoteEpoch, line);
+  const wasReset = vars.get(VARS.wasReset) === '1';
+  return { currentEpoch, lastVoteEpoch, ...(wasReset && { wasReset }) };
 }
 
 function pairsOf(fields: readonly string[], line: number): Map<string, string> {

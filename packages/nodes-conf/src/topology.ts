@@ -42,6 +42,7 @@ export function toTopology(conf: NodesConf, options: ToTopologyOptions): Topolog
   topology.currentEpoch = Math.max(conf.currentEpoch, topology.maxEpoch());
   topology.lastVoteEpoch = conf.lastVoteEpoch ?? 0;
   topology.hasVoteMemory = conf.lastVoteEpoch !== null;
+  topology.wasReset = conf.wasReset ?? false;
   return topology;
 }
 
@@ -119,7 +120,8 @@ export function fromTopology(topology: DurableTable, options: FromTopologyOption
     .map((node) => nodeOf(topology, node, options.tlsCluster ?? false));
   const lastVoteEpoch =
     (options.hasVoteMemory ?? topology.hasVoteMemory) ? topology.lastVoteEpoch : null;
-  return { nodes, currentEpoch: topology.currentEpoch, lastVoteEpoch };
+  const { currentEpoch, wasReset } = topology;
+  return { nodes, currentEpoch, lastVoteEpoch, ...(wasReset && { wasReset }) };
 }
 
 function nodeOf(topology: DurableTable, index: NodeIndex, tlsCluster: boolean): NodesConfNode {

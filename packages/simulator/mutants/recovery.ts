@@ -5,6 +5,45 @@ import { enduring } from './settings.ts';
 
 export const RECOVERY: readonly Mutant[] = [
   {
+    name: 'reset-node-adopts-slots',
+    source: 'found by the simulator; redis-server does so',
+    breaks: 'A node that was reset takes the slots of the keys in its old RDB file.',
+    edits: [
+      {
+        file: 'cluster-core/src/cluster-core.ts',
+        find: 'if (topology.wasReset)',
+        replace: 'if (false)',
+      },
+    ],
+    script: 'reset-node-with-old-keys',
+  },
+  {
+    name: 'lone-node-defends-slots',
+    source: 'found by the simulator',
+    breaks: 'A node that has been a majority only by itself outbids the owner of a slot.',
+    edits: [
+      {
+        file: 'gossip/src/slots/slot-defence.ts',
+        find: 'topology.size > 1 &&',
+        replace: '',
+      },
+    ],
+    script: 'slots-of-a-node-that-was-alone',
+  },
+  {
+    name: 'unsaved-claim-takes-writes',
+    source: 'found by the simulator',
+    breaks: 'A node takes writes for slots that it cannot save, and so tells no other node of.',
+    edits: [
+      {
+        file: 'cluster-core/src/cluster-core.ts',
+        find: '!this.#gossip.announces(slot)',
+        replace: 'false',
+      },
+    ],
+    script: 'takeover-that-cannot-be-saved',
+  },
+  {
     name: 'epoch-of-the-cut-off-wins',
     source: 'valkey#974',
     breaks: 'A primary that was replaced wins its slots back by an epoch that no majority saw.',

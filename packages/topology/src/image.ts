@@ -12,6 +12,7 @@ export interface DurableTable {
   readonly currentEpoch: number;
   readonly lastVoteEpoch: number;
   readonly hasVoteMemory: boolean;
+  readonly wasReset?: boolean;
   readonly migratingSlots: ReadonlyMap<number, NodeIndex>;
   readonly importingSlots: ReadonlyMap<number, NodeIndex>;
   nodes(): IterableIterator<NodeIndex>;
@@ -37,6 +38,7 @@ export class TopologyImage implements DurableTable {
   readonly currentEpoch: number;
   readonly lastVoteEpoch: number;
   readonly hasVoteMemory: boolean;
+  readonly wasReset: boolean;
   readonly migratingSlots: ReadonlyMap<number, NodeIndex>;
   readonly importingSlots: ReadonlyMap<number, NodeIndex>;
   readonly #ids: readonly string[];
@@ -55,6 +57,7 @@ export class TopologyImage implements DurableTable {
     this.currentEpoch = table.currentEpoch;
     this.lastVoteEpoch = table.lastVoteEpoch;
     this.hasVoteMemory = table.hasVoteMemory;
+    this.wasReset = table.wasReset ?? false;
     this.migratingSlots = openSlots(table.migratingSlots);
     this.importingSlots = openSlots(table.importingSlots);
     this.#ids = columns.id.slice(0, limit);

@@ -45,6 +45,11 @@ export class Topology extends NodeTimes {
    * identity and may have voted under the old one.
    */
   hasVoteMemory = true;
+  /**
+   * This node has had neither slots nor a primary since CLUSTER RESET. Its RDB file may still hold
+   * keys of the cluster that it has left.
+   */
+  wasReset = false;
   /** The election of this node, while the primary that it replaced may still vote; otherwise null. */
   succession: Succession | null = null;
   /** Whether the cluster is served, as this node sees it. */

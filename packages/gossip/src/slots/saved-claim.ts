@@ -81,6 +81,12 @@ export class SavedClaim {
     return saved;
   }
 
+  /** Whether headers say that this primary owns a slot of its own. */
+  announces(slot: number): boolean {
+    const saved = this.toRepeat;
+    return saved === null || (saved.replicaOf === null && saved.slots.has(slot));
+  }
+
   /**
    * Whether this primary still has to call itself a replica, so that other nodes do not treat its
    * PINGs as a primary's.

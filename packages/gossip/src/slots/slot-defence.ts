@@ -70,10 +70,13 @@ function isEstablished({ topology, options, nowMs, withoutMajorityMs }: GossipCo
   return wasElected || nowMs - withoutMajorityMs > options.nodeTimeoutMs + 1000;
 }
 
-/** Notes the time at which this node is no primary or has no majority. */
+/**
+ * Notes the time at which this node is no primary or has no majority. A node that knows no other one
+ * is its own majority, which says nothing about the cluster that it joins.
+ */
 export function watchMajority(context: GossipContext): void {
   const { topology, nowMs } = context;
-  if (topology.isVoter(topology.self) && hasMajority(context)) return;
+  if (topology.size > 1 && topology.isVoter(topology.self) && hasMajority(context)) return;
   context.withoutMajorityMs = nowMs;
 }
 
