@@ -175,6 +175,9 @@ importers:
       '@slotmesh/proxy':
         specifier: workspace:^
         version: link:../proxy
+      '@slotmesh/proxy-core':
+        specifier: workspace:^
+        version: link:../../packages/proxy-core
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../../packages/resp

@@ -106,6 +106,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'crc16-slots',
       'resp',
       'server',
+      'proxy-core',
       'memory-host',
       'io',
       'apps/node',

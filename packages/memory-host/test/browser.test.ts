@@ -4,9 +4,9 @@ import { runInThisContext } from 'node:vm';
 import { beforeAll, expect, it } from 'vitest';
 import { type Bundle, bundle, runInBrowser } from '../../../scripts/testing/browser.ts';
 
-/** Six nodes, a write, a key that lives for 30 days, and the failover of its primary. */
+/** Six nodes, a write, a key that lives for 30 days, the failover of its primary, and a read through a proxy. */
 const PROGRAM = `(() => {
-  const { MemoryCluster } = memoryHost;
+  const { MemoryClient, MemoryCluster } = memoryHost;
   const cluster = new MemoryCluster({ replicas: 1 });
   const text = (reply) => (reply instanceof Uint8Array ? new TextDecoder().decode(reply) : String(reply));
   const call = (...args) => text(cluster.call(...args));
@@ -14,6 +14,10 @@ const PROGRAM = `(() => {
   cluster.nodes[0].kill();
   cluster.agree();
   seen.push(call(3, 'GET', 'b'));
+  const { address: host, port } = cluster.startProxy();
+  const client = new MemoryClient((handler) => cluster.open({ host, port }, handler));
+  client.send(['GET', 'b'], (reply) => seen.push(text(reply)));
+  cluster.advance(1000);
   cluster.moveClocks(30 * 24 * 3600 * 1000);
   seen.push(call(3, 'GET', 'b'));
   return seen.join(' ');
@@ -31,11 +35,11 @@ it('uses nothing of Node.js', () => {
 
 it('runs a cluster in Node.js', () => {
   runInThisContext(made.code);
-  expect(runInThisContext(PROGRAM)).toBe('OK kept kept null');
+  expect(runInThisContext(PROGRAM)).toBe('OK kept kept kept null');
 });
 
 it('runs the same cluster in a browser', ({ skip }) => {
   const seen = runInBrowser(made, PROGRAM);
   if (seen === null) return skip('there is no chromium on PATH');
-  expect(seen).toBe('OK kept kept null');
+  expect(seen).toBe('OK kept kept kept null');
 });

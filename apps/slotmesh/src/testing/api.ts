@@ -1,6 +1,7 @@
 // What a test sees of its servers.
 
 import type { Duplex } from 'node:stream';
+import type { ProxyCoreSettings } from '@slotmesh/proxy-core';
 import type { CommandArgument } from './argument.ts';
 import type { StreamConnector } from './connector.ts';
 import type { Duration } from './duration.ts';
@@ -12,7 +13,7 @@ export interface ServerOptions {
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   /** Keys that exist from the beginning. */
   readonly data?: InitialData;
-  /** Called with each line that a server logs; those of a cluster begin with the node's port. Default: they are dropped. */
+  /** Called with each line that a server logs; those of a cluster begin with the port of the node or proxy. Default: they are dropped. */
   readonly log?: (line: string) => void;
 }
 
@@ -22,7 +23,12 @@ export interface ClusterOptions extends ServerOptions {
   readonly primaries?: number;
   /** How many replicas each of them has. Default 1. */
   readonly replicas?: number;
+  /** Whether the cluster has a proxy, for clients that know nothing of clusters; or its settings. Default false. */
+  readonly proxy?: boolean | ProxyOptions;
 }
+
+/** Settings of a cluster's proxy, as `RedisProxy.start` takes them. `password` and `nodePassword` default to the nodes' `requirepass`. */
+export type ProxyOptions = Partial<Omit<ProxyCoreSettings, 'cluster' | 'drainSeconds'>>;
 
 /** A reply as RESP2 has it, with text in place of bytes. */
 export type ReplyValue = string | number | bigint | null | ReplyValue[];
@@ -94,6 +100,14 @@ export interface TestNode extends ServerBase {
   failover(): Promise<void>;
 }
 
+/** The proxy of a cluster inside the process of a test. It shares the cluster's time, and ends with it. */
+export interface TestProxy extends Pick<ServerBase, 'host' | 'port' | 'connect' | 'call'> {
+  /** Such as `redis://127.0.0.1:41234`, with the password if clients need one. It stays the same over failovers. */
+  readonly url: string;
+  /** For the option `Connector` of ioredis and iovalkey, which then need no port. */
+  readonly Connector: StreamConnector;
+}
+
 /** A range of hash slots, 0 to 16383, both ends included. */
 export interface SlotRange {
   readonly start: number;
@@ -114,11 +128,13 @@ export interface TestCluster extends Lifetime {
   readonly port: number;
   /** For the option `Connector` in the `redisOptions` of a `Cluster` of ioredis or iovalkey, which then need no ports. */
   readonly Connector: StreamConnector;
+  /** Null without the option `proxy`. */
+  readonly proxy: TestProxy | null;
   /** The hash slot of a key. */
   slotOf(key: string | Uint8Array): number;
   /** The primary that owns the slot of a key. Throws a `TestingError` if the slot has no owner. */
   nodeOf(key: string | Uint8Array): TestNode;
-  /** Cuts the ways between these nodes and all others. Clients still reach every node. Ends with {@link reconnect}. */
+  /** Cuts the ways between these nodes and all others. Clients and the proxy still reach every node. Ends with {@link reconnect}. */
   partition(nodes: readonly TestNode[]): void;
   /** Ends all partitions. What was on its way arrives now. */
   reconnect(): void;

@@ -1,12 +1,14 @@
 export type {
   ClusterOptions,
   Lifetime,
+  ProxyOptions,
   ReplyValue,
   ServerBase,
   ServerOptions,
   SlotRange,
   TestCluster,
   TestNode,
+  TestProxy,
   TestServer,
 } from './api.ts';
 export type { CommandArgument } from './argument.ts';

@@ -1,9 +1,10 @@
 // What a caller of startServer and startCluster may ask for. Everything is checked before anything starts.
 
 import { Config, DirectiveError, findDirective } from '@slotmesh/server';
-import type { ClusterOptions, ServerOptions } from './api.ts';
+import type { ClusterOptions, ProxyOptions, ServerOptions } from './api.ts';
 import { shown } from './duration.ts';
 import { type CreatingCommand, creatingCommands } from './initial-data.ts';
+import { checkProxyOptions } from './proxy-options.ts';
 
 /** More would make every test slow: each node talks to all others. */
 const NODES_MAX = 100;
@@ -23,10 +24,12 @@ export interface CheckedOptions {
   readonly log: (line: string) => void;
   readonly primaries: number;
   readonly replicas: number;
+  /** Null: no proxy. */
+  readonly proxy: ProxyOptions | null;
 }
 
 const SERVER_OPTIONS = ['config', 'data', 'log'] satisfies (keyof ServerOptions)[];
-const CLUSTER_OPTIONS = [...SERVER_OPTIONS, 'primaries', 'replicas'];
+const CLUSTER_OPTIONS = [...SERVER_OPTIONS, 'primaries', 'replicas', 'proxy'];
 
 /** Throws a TypeError. `defaults` are directives that the caller may override. */
 export function checkServerOptions(
@@ -69,6 +72,7 @@ function check(
     log,
     primaries: whole('primaries', options.primaries ?? 3, 1),
     replicas: whole('replicas', options.replicas ?? 1, 0),
+    proxy: checkProxyOptions(options.proxy),
   };
 }
 

@@ -2,7 +2,14 @@
 
 import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { MemoryCluster } from '@slotmesh/memory-host';
-import type { ClusterOptions, SlotRange, TestCluster, TestNode } from './api.ts';
+import type {
+  ClusterOptions,
+  ProxyOptions,
+  SlotRange,
+  TestCluster,
+  TestNode,
+  TestProxy,
+} from './api.ts';
 import { encoded, isArgument } from './argument.ts';
 import { Clockwork } from './clockwork.ts';
 import { ClusterNode } from './cluster-node.ts';
@@ -13,6 +20,7 @@ import { TestingError } from './errors.ts';
 import { Gateway } from './gateway.ts';
 import { type CheckedOptions, checkClusterOptions } from './options.ts';
 import { beginning } from './real-time.ts';
+import { RunningProxy } from './running-proxy.ts';
 
 /** Failovers take a node timeout and some more. Time is cheap here, but clients of the test wait by the real clock. */
 const DEFAULTS = { 'cluster-node-timeout': '2000' };
@@ -21,9 +29,14 @@ const DEFAULTS = { 'cluster-node-timeout': '2000' };
  * Starts a Redis Cluster inside this process, on free ports. It needs no files, and does not keep the process alive. Rejects with a `TypeError`
  * if an option is wrong.
  */
+export function startCluster(
+  options: ClusterOptions & { readonly proxy: true | ProxyOptions },
+): Promise<TestCluster & { readonly proxy: TestProxy }>;
+/** The same, for options that may not ask for a proxy. */
+export function startCluster(options?: ClusterOptions): Promise<TestCluster>;
 export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   const checked = checkClusterOptions(options, DEFAULTS);
-  const count = checked.primaries * (1 + checked.replicas);
+  const count = checked.primaries * (1 + checked.replicas) + (checked.proxy === null ? 0 : 1);
   const gateways = await Promise.all(Array.from({ length: count }, () => Gateway.listen()));
   let cluster: RunningCluster;
   try {
@@ -43,6 +56,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
 
 class RunningCluster implements TestCluster {
   readonly nodes: readonly ClusterNode[];
+  readonly proxy: RunningProxy | null;
   readonly Connector: StreamConnector;
   readonly #servers: MemoryCluster;
   readonly #clockwork: Clockwork;
@@ -50,8 +64,10 @@ class RunningCluster implements TestCluster {
   readonly #healingMsMax: number;
   #stopped: Promise<void> | null = null;
 
-  constructor(options: CheckedOptions, gateways: readonly Gateway[]) {
-    const { primaries, replicas, directives, config, log } = options;
+  /** One gateway for each node, then one for the proxy if there is one. */
+  constructor(options: CheckedOptions, allGateways: readonly Gateway[]) {
+    const { primaries, replicas, directives, config, log, proxy } = options;
+    const gateways = allGateways.slice(0, primaries * (1 + replicas));
     const ports = gateways.map(({ port }) => port);
     const password = config.text('requirepass');
     const servers = new MemoryCluster({
@@ -59,6 +75,15 @@ class RunningCluster implements TestCluster {
       directives: { masterauth: password, ...directives },
       log: (node, line) => log(`${ports[node]}: ${line}`),
     });
+    this.proxy =
+      proxy &&
+      new RunningProxy({
+        servers,
+        gateway: allGateways[gateways.length],
+        nodePassword: password,
+        options: proxy,
+        log,
+      });
     const nodeTimeoutMs = config.number('cluster-node-timeout');
     const clockwork = new Clockwork({
       servers,
@@ -192,7 +217,7 @@ class RunningCluster implements TestCluster {
   }
 
   async #stop(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.end()));
+    await Promise.all([this.proxy?.end(), ...this.nodes.map((node) => node.end())]);
     await this.#clockwork.stop();
   }
 

@@ -36,7 +36,7 @@ async function run(kind: keyof typeof built, program: string): Promise<string> {
 describe.each(['module', 'commonjs'] as const)('as %s', (kind) => {
   it('a server and a cluster that were never stopped do not keep the process alive', async () => {
     const program = `
-      const [server, cluster] = await Promise.all([startServer(), startCluster()]);
+      const [server, cluster] = await Promise.all([startServer(), startCluster({ proxy: true })]);
       const client = connect(server.port);
       client.write('PING\\r\\n');
       console.log(String((await once(client, 'data'))[0]).trim());
@@ -49,9 +49,10 @@ describe.each(['module', 'commonjs'] as const)('as %s', (kind) => {
 it('nothing is open after stop(), whatever clients do', async () => {
   const program = `
     const server = await startServer();
-    const cluster = await startCluster({ replicas: 0 });
+    const cluster = await startCluster({ replicas: 0, proxy: true });
     const [node] = cluster.nodes;
     const clients = [connect(server.port), connect(node.port), server.connect(), node.connect()];
+    clients.push(connect(cluster.proxy.port), cluster.proxy.connect());
     for (const client of clients) client.on('error', () => {}).write('BLPOP none 0\\r\\n');
     await server.call('PING');
     node.pause();

@@ -1,0 +1,120 @@
+// An address inside the process of a test that clients can reach: what servers and the proxy have in common.
+
+import type { Duplex } from 'node:stream';
+import { MemoryClient, type MemoryServers } from '@slotmesh/memory-host';
+import { type Reply, ReplyError, VerbatimText } from '@slotmesh/resp';
+import type { ReplyValue } from './api.ts';
+import { type CommandArgument, encoded, isArgument } from './argument.ts';
+import { shown } from './duration.ts';
+import { CommandError, TestingError } from './errors.ts';
+import type { Gateway } from './gateway.ts';
+import { MemoryStream } from './memory-stream.ts';
+import { keepAlive } from './real-time.ts';
+
+export interface EndpointParts {
+  readonly servers: MemoryServers;
+  readonly gateway: Gateway;
+  /** Of the default user; '' = none is needed. */
+  readonly password: string;
+}
+
+/** The machine in memory that answers at an endpoint. */
+export interface EndpointMachine {
+  readonly address: string;
+  readonly port: number;
+  kill(): void;
+}
+
+export class Endpoint {
+  readonly host: string;
+  readonly port: number;
+  readonly url: string;
+  readonly #parts: EndpointParts;
+  readonly #machine: EndpointMachine;
+  #isStopped = false;
+
+  constructor(parts: EndpointParts, machine: EndpointMachine) {
+    const { gateway, password } = parts;
+    this.#parts = parts;
+    this.#machine = machine;
+    this.host = machine.address;
+    this.port = machine.port;
+    const login = password === '' ? '' : `:${encodeURIComponent(password)}@`;
+    this.url = `redis://${login}${this.host}:${this.port}`;
+    // The socket of the client decides whether the process stays alive.
+    gateway.leadTo(() => this.#open().unref());
+  }
+
+  connect(): Duplex {
+    this.checkNotStopped();
+    return this.#open();
+  }
+
+  #open(): MemoryStream {
+    return new MemoryStream(this.#parts.servers, this.host, this.port);
+  }
+
+  async call(...command: readonly CommandArgument[]): Promise<ReplyValue> {
+    this.checkNotStopped();
+    if (command.length === 0) throw new TypeError('a command needs a name');
+    for (const argument of command) {
+      if (isArgument(argument)) continue;
+      throw new TypeError(`an argument must be text, a number or bytes, not ${shown(argument)}`);
+    }
+    const [reply] = await this.#exchange([command.map(encoded)]);
+    return plain(reply);
+  }
+
+  /** Sends commands one after the other. Throws the first error. */
+  async execute(commands: readonly (readonly (string | Uint8Array)[])[]): Promise<void> {
+    if (commands.length > 0) (await this.#exchange(commands)).forEach(plain);
+  }
+
+  async #exchange(commands: readonly (readonly (string | Uint8Array)[])[]): Promise<Reply[]> {
+    const { servers, password } = this.#parts;
+    const target = { host: this.host, port: this.port };
+    const client = new MemoryClient((handler) => servers.open(target, handler));
+    const release = keepAlive();
+    try {
+      if (password !== '') client.send(['AUTH', password], () => undefined);
+      const replies = commands.map((args) => {
+        return new Promise<Reply | undefined>((resolve) => {
+          client.send(args, resolve);
+        });
+      });
+      return (await Promise.all(replies)).map((reply) => reply ?? this.#noReply());
+    } finally {
+      client.close();
+      release();
+    }
+  }
+
+  #noReply(): never {
+    throw new TestingError('NO_REPLY', `${this.host}:${this.port} went down before it replied`);
+  }
+
+  /** Ends the machine's process for good, and closes the port. */
+  async end(): Promise<void> {
+    this.#isStopped = true;
+    this.#machine.kill();
+    await this.#parts.gateway.close();
+  }
+
+  protected checkNotStopped(): void {
+    if (this.#isStopped) {
+      throw new TestingError('STOPPED', `${this.host}:${this.port} was stopped`);
+    }
+  }
+}
+
+/** A reply as RESP2 has it. Throws a {@link CommandError} for an error. */
+function plain(reply: Reply): ReplyValue {
+  if (reply instanceof ReplyError) throw new CommandError(reply.code, reply.message);
+  if (reply instanceof Uint8Array) return new TextDecoder().decode(reply);
+  if (reply instanceof VerbatimText) return reply.text;
+  // Elements of EXEC may be errors: their text is all that a plain value can have.
+  if (Array.isArray(reply)) {
+    return reply.map((one) => (one instanceof ReplyError ? one.message : plain(one)));
+  }
+  return reply as ReplyValue;
+}
