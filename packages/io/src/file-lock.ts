@@ -8,21 +8,25 @@
 // sees on its second look that the lock is B's. If B dies holding the claim, the next one needs a claim on *B's* claim,
 // named after B's word: a claim is never removed while the lock it is about can still be replaced.
 //
-// Every file here comes into being whole, by a link to a finished file, so nobody reads half a name.
+// Every file here comes into being whole, by a link to a finished file, so nobody reads half a name. The files are not flushed, so a
+// power cut can leave one empty, cut short or filled with zeros. Its holder is dead then.
 // Not covered: processes of another machine, or another container, on a shared volume.
 
 import { randomBytes } from 'node:crypto';
 import {
+  existsSync,
   linkSync,
   readdirSync,
   readFileSync,
   renameSync,
+  statSync,
   unlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { errorCode, FileError, FileLockedError } from './errors.ts';
 import { processIdentity } from './process-identity.ts';
+import { stemOf } from './temporary-files.ts';
 
 interface Holder {
   readonly pid: number;
@@ -38,8 +42,15 @@ function parseHolder(text: string): Holder | null {
   return match === null ? null : { pid: Number(match[1]), identity: match[2], word: match[3] };
 }
 
+/** Whether a text is what a power cut leaves of a lock file: its beginning, or nothing, followed by zeros or nothing. */
+function isTorn(text: string): boolean {
+  const written = text.split('\0', 1)[0];
+  if (/[^\0]/.test(text.slice(written.length))) return false;
+  return 'slotmesh-lock '.startsWith(written) || /^slotmesh-lock [^\n]*$/.test(written);
+}
+
 function isAlive(holder: Holder): boolean {
-  return processIdentity(holder.pid) === holder.identity;
+  return holder.pid !== 0 && processIdentity(holder.pid) === holder.identity;
 }
 
 function readIfThere(path: string): string | null {
@@ -53,8 +64,12 @@ function readIfThere(path: string): string | null {
 
 /** The holder that a lock file names; null: there is no such file. */
 function readHolder(path: string): Holder | null {
+  // Before the text is read: a live lock may replace a torn file in between, but never the other way round.
+  const inode = statSync(path, { bigint: true, throwIfNoEntry: false })?.ino;
   const text = readIfThere(path);
-  if (text === null) return null;
+  if (text === null || inode === undefined) return null;
+  // A torn file has lost its word. Its inode number takes that place, so that all contenders create the same claim.
+  if (isTorn(text)) return { pid: 0, identity: '', word: `torn-${inode}` };
   const holder = parseHolder(text);
   // Not ours to judge: somebody's file of the same name must not be replaced.
   if (holder === null) throw new FileError('lock', path, { code: 'NOT_A_LOCK' });
@@ -138,13 +153,15 @@ export class FileLock {
    * Throws a {@link FileLockedError} if a living process holds it (this one included), a {@link FileError} otherwise.
    */
   static acquire(path: string): FileLock {
-    const lockPath = `${path}.lock`;
+    const lockPath = `${stemOf(path)}.lock`;
     const word = randomBytes(16).toString('hex');
     const identity = processIdentity(process.pid) ?? 'unknown';
     const own = `${lockPath}.own-${word}`;
     try {
       writeFileSync(own, `slotmesh-lock ${process.pid} ${identity} ${word}\n`, { flag: 'wx' });
     } catch (error) {
+      // A full disk lets the file be created, but not written.
+      if (existsSync(own)) unlinkIfThere(own);
       throw new FileError('lock', lockPath, error);
     }
     try {

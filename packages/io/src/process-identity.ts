@@ -2,7 +2,7 @@
 // yesterday. On Linux the kernel's boot id and the start time in clock ticks tell them apart; elsewhere `ps` does.
 
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { errorCode } from './errors.ts';
 
 function readOrNull(path: string): string | null {
@@ -38,7 +38,7 @@ function linuxIdentity(pid: number): string | null {
 
 /** A word that no other process with this number has had or will have, or null if there is no such process. */
 export function processIdentity(pid: number): string | null {
-  if (process.platform === 'linux') return linuxIdentity(pid);
+  if (process.platform === 'linux' && existsSync('/proc/self/stat')) return linuxIdentity(pid);
   if (!isAlive(pid)) return null;
   if (process.platform === 'win32') return 'alive';
   const ps = spawnSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'latin1' });

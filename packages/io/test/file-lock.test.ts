@@ -1,11 +1,18 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { FileError, FileLock, FileLockedError } from '../src/index.ts';
+import {
+  FileError,
+  FileLock,
+  FileLockedError,
+  removeLeftovers,
+  replaceFileSync,
+  temporaryPath,
+} from '../src/index.ts';
 import { processIdentity } from '../src/process-identity.ts';
 
 const child = fileURLToPath(new URL('lock-child.mjs', import.meta.url));
@@ -93,6 +100,31 @@ describe('FileLock', () => {
     writeFileSync(`${path}.lock`, `slotmesh-lock ${process.pid} earlier:1 ${'e'.repeat(32)}\n`);
     FileLock.acquire(path).release();
     expect(readdirSync(dir)).toEqual([]);
+  });
+
+  it.each([
+    ['empty', ''],
+    ['filled with zeros', '\0'.repeat(90)],
+    ['cut short', 'slotmesh-lo'],
+    ['cut short, with zeros', `slotmesh-lock ${process.pid} 12\0\0\0`],
+  ])('takes over a lock and a claim on it that a power cut has left %s', (_, content) => {
+    writeFileSync(`${path}.lock`, content);
+    writeFileSync(`${path}.lock.torn-${statSync(`${path}.lock`, { bigint: true }).ino}`, content);
+    const lock = FileLock.acquire(path);
+    expect(() => FileLock.acquire(path)).toThrow(FileLockedError);
+    lock.release();
+    expect(readdirSync(dir)).toEqual([]);
+  });
+
+  it('locks and replaces a file with the longest name', () => {
+    const long = join(dir, `${'é'.repeat(127)}n`);
+    const lock = FileLock.acquire(long);
+    expect(() => FileLock.acquire(long)).toThrow(FileLockedError);
+    replaceFileSync(long, Uint8Array.of(1));
+    writeFileSync(temporaryPath(long), '');
+    expect(removeLeftovers(long)).toHaveLength(1);
+    lock.release();
+    expect(readdirSync(dir).map((name) => join(dir, name))).toEqual([long]);
   });
 
   it('leaves a file of that name alone that is not a lock', () => {

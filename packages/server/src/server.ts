@@ -17,6 +17,7 @@ import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
 import type { Config } from './config/config.ts';
 import { rewriteConfigText } from './config/rewrite.ts';
+import { primaryAddress } from './config/special-kinds.ts';
 import { errorText, fileFailureText } from './error-text.ts';
 import { Guard } from './guard.ts';
 import { Heartbeat } from './heartbeat.ts';
@@ -325,14 +326,13 @@ export class Server {
   /** Loads the data file, and continues the replication history that it belongs to. */
   #loadData(done: Started): void {
     const topology = this.#cluster?.topology;
-    const [host, port] = this.config.words('replicaof');
-    const isReplica =
-      topology === undefined ? host !== undefined : topology.isReplica(topology.self);
+    const primary = primaryAddress(this.config.text('replicaof'));
+    const isReplica = topology === undefined ? primary !== null : topology.isReplica(topology.self);
     this.persistence.loadAtStart(isReplica, (error, loaded) => {
       if (error === null && this.state === 'starting') {
         this.replication.start(loaded?.history ?? null, isReplica);
         this.#cluster?.dataLoaded(!this.#hasData(loaded?.history ?? null));
-        if (topology === undefined && isReplica) this.replication.follow(host, Number(port));
+        if (topology === undefined && primary) this.replication.follow(primary.host, primary.port);
       }
       done(error);
     });

@@ -1,13 +1,29 @@
 // What a local cluster leaves on the disk: one file that says what the cluster is, one folder per node, and the proxy's log.
 // Nothing else is ever deleted.
 
-import { accessSync, constants, mkdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import { errorCode, FileLock, FileLockedError, replaceFileSync } from '@slotmesh/io';
+import {
+  errorCode,
+  FileLock,
+  FileLockedError,
+  removeLeftovers,
+  replaceFileSync,
+} from '@slotmesh/io';
 import { errorText } from '@slotmesh/server';
 import { UsageError } from '../errors.ts';
 
 const FILE = 'cluster.json';
+/** {@link FILE} during a reset, which a crash may interrupt. */
+const RESET_FILE = 'cluster.json.reset';
 const PROXY_LOG = 'proxy.log';
 
 /** What a directory's cluster is. */
@@ -43,8 +59,12 @@ export class DataDirectory {
     try {
       mkdirSync(path, { recursive: true });
       accessSync(path, constants.W_OK | constants.X_OK);
-      return new DataDirectory(path, FileLock.acquire(join(path, FILE)));
+      const directory = new DataDirectory(path, FileLock.acquire(join(path, FILE)));
+      removeLeftovers(join(path, FILE));
+      directory.#finishReset();
+      return directory;
     } catch (error) {
+      if (error instanceof UsageError) throw error;
       if (error instanceof FileLockedError) {
         throw new UsageError(
           `the cluster in ${path} is running already (process ${error.holderPid})`,
@@ -56,7 +76,11 @@ export class DataDirectory {
 
   /** The cluster that is there; null if there is none. Throws {@link UsageError} where the file says nothing of use. */
   read(): ClusterShape | null {
-    const path = join(this.path, FILE);
+    return this.#readShape(FILE);
+  }
+
+  #readShape(name: string): ClusterShape | null {
+    const path = join(this.path, name);
     let text: string;
     try {
       text = readFileSync(path, 'utf8');
@@ -80,12 +104,20 @@ export class DataDirectory {
   }
 
   /** Deletes the nodes' folders, the file that names them, and the proxy's log. */
-  reset(shape: ClusterShape): void {
+  reset(): void {
+    // From here on the cluster is gone. Half of its nodes could never agree again.
+    renameSync(join(this.path, FILE), join(this.path, RESET_FILE));
+    this.#finishReset();
+  }
+
+  #finishReset(): void {
+    const shape = this.#readShape(RESET_FILE);
+    if (shape === null) return;
     for (let i = 0; i < nodeCount(shape); i++) {
       rmSync(join(this.path, nodeFolder(shape.port + i)), { recursive: true, force: true });
     }
     rmSync(this.proxyLog, { force: true });
-    rmSync(join(this.path, FILE), { force: true });
+    rmSync(join(this.path, RESET_FILE), { force: true });
   }
 
   /** The path of the proxy's log. */

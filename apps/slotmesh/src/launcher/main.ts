@@ -113,7 +113,7 @@ class Launcher {
     const { primaries, replicas, port, reset } = this.#options;
     let found = directory.read();
     if (reset && found !== null) {
-      directory.reset(found);
+      directory.reset();
       found = null;
     }
     if (found === null) {

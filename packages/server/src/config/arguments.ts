@@ -33,7 +33,7 @@ class LineReader {
     const bytes: number[] = [];
     while (this.#at < this.#line.length) {
       const character = this.#line[this.#at];
-      if (isBlank(character) || character === '\0') break;
+      if (isBlank(character)) break;
       this.#at++;
       if (character === '"' || character === "'") {
         if (!this.#quoted(character, bytes)) return undefined;
@@ -106,6 +106,11 @@ export function quoteArgument(argument: string): string {
     else quoted += escapeByte(byte);
   }
   return `${quoted}"`;
+}
+
+/** An argument as it is where that reads back the same, otherwise in quotes. */
+export function quoteIfNeeded(argument: string): string {
+  return /^[!#-&(-~]+$/.test(argument) ? argument : quoteArgument(argument);
 }
 
 function escapeByte(byte: number): string {

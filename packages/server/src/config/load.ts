@@ -24,6 +24,9 @@ export class ConfigFileError extends Error {
 /** A file that includes itself would never end. */
 const INCLUDE_DEPTH_MAX = 16;
 
+/** Each database takes about 10 KB of the JavaScript heap, also while it is empty. */
+const DATABASES_MAX = 100_000;
+
 /** Statements that are no directives, and why a file with one of them is refused. */
 const UNSUPPORTED = new Map([
   ['rename-command', 'rename-command is not supported'],
@@ -64,12 +67,18 @@ export function loadConfigText(
 
 /** Checks what only all lines together can show. Throws a {@link ConfigFileError}. */
 export function checkConfig(config: Config): void {
+  if (!config.isOn('cluster-enabled') && config.number('databases') > DATABASES_MAX) {
+    throw new ConfigFileError(0, '', `databases must be at most ${DATABASES_MAX}`);
+  }
   if (config.isOn('cluster-enabled') && config.text('replicaof') !== '') {
     throw new ConfigFileError(0, '', 'replicaof directive not allowed in cluster mode');
   }
 }
 
 function loadLine(config: Config, line: string, include: (pattern: string) => void): void {
+  if (line.includes('\0')) {
+    throw new DirectiveError('The line contains a zero byte: the file is damaged, or is not UTF-8');
+  }
   const args = splitArguments(line);
   if (args === null) throw new DirectiveError('Unbalanced quotes in configuration line');
   if (args.length === 0) return;

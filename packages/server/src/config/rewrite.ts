@@ -33,7 +33,7 @@ class Rewriter {
       this.lines.push(line);
       return;
     }
-    const name = splitArguments(line)?.[0].toLowerCase() ?? '';
+    const name = splitArguments(line)?.[0]?.toLowerCase() ?? '';
     const owner = name === USER ? USER : findDirective(name);
     if (owner === undefined) {
       this.lines.push(OTHER_STATEMENTS.has(name) ? line : `# ??? ${line}`);

@@ -1,6 +1,6 @@
 // Directives whose values have a form of their own.
 
-import { quoteArgument } from './arguments.ts';
+import { quoteArgument, quoteIfNeeded } from './arguments.ts';
 import { DirectiveError, type Kind } from './directive.ts';
 import { formatMemory, type KindAndStandard, parseMemory } from './kinds.ts';
 
@@ -89,10 +89,13 @@ export function bindAddresses(standard: string): KindAndStandard {
     if (args.length > BIND_MAX) throw new DirectiveError('Too many bind addresses specified.');
     return args.length === 1 && args[0] === '' ? '' : args.join(' ');
   };
-  return [
-    many(parse, (value) => (value === standard ? null : [value === '' ? '""' : value])),
-    standard,
-  ];
+  const lines: Kind['lines'] = (value) => {
+    if (value === standard) return null;
+    const quoted = value.split(' ').map(quoteIfNeeded);
+    // A single argument is split once more when it is read.
+    return [quoted.length === 1 && value !== '' ? quoteIfNeeded(quoted[0]) : quoted.join(' ')];
+  };
+  return [many(parse, lines), standard];
 }
 
 /** `replicaof <host> <port>`, or `no one`. That it does not go together with a cluster is checked when all is read. */
@@ -106,7 +109,17 @@ export function replicaOf(): KindAndStandard {
     }
     return `${host} ${Number(port)}`;
   };
-  return [many(parse, (value) => (value === '' ? [] : [value])), ''];
+  const lines: Kind['lines'] = (value) => {
+    const primary = primaryAddress(value);
+    return primary === null ? [] : [`${quoteIfNeeded(primary.host)} ${primary.port}`];
+  };
+  return [many(parse, lines), ''];
+}
+
+/** The value of `replicaof`; null if there is none. REPLICAOF accepts any text as the host, also one with blanks. */
+export function primaryAddress(value: string): { host: string; port: number } | null {
+  const blank = value.lastIndexOf(' ');
+  return blank < 0 ? null : { host: value.slice(0, blank), port: Number(value.slice(blank + 1)) };
 }
 
 const EVENT_LETTERS = 'AgldshzxetKEmn$';
@@ -152,7 +165,9 @@ export function percentiles(standard: string): KindAndStandard {
   const parse: Kind['parse'] = (args) => {
     if (args.length === 1 && args[0] === '') return '';
     const values = args.map((argument) => {
-      const value = /^[-+]?(\d+\.?\d*|\.\d+)$/.test(argument) ? Number(argument) : Number.NaN;
+      const value = /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(argument)
+        ? Number(argument)
+        : Number.NaN;
       if (Number.isNaN(value)) {
         throw new DirectiveError('Invalid latency-tracking-info-percentiles parameters');
       }

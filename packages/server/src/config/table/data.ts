@@ -17,10 +17,17 @@ const fixed = true;
 const hidden = true;
 const used = true;
 
+/** What file systems allow. */
+const NAME_BYTES_MAX = 255;
+
 /** A file in `dir`, named and not placed. */
 function baseName(what: string, kind: string, mayBeEmpty: boolean) {
   return (value: string): string | null => {
     if (value === '' && !mayBeEmpty) return `${what} can't be empty`;
+    if (value.includes('\0')) return `${what} can't contain a zero byte`;
+    if (new TextEncoder().encode(value).length > NAME_BYTES_MAX) {
+      return `${what} can't be longer than ${NAME_BYTES_MAX} bytes`;
+    }
     return value.includes('/') ? `${what} can't be a path, just a ${kind}` : null;
   };
 }
