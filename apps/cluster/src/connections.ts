@@ -38,7 +38,7 @@ export class NodeConnections {
 
   async #answer(request: ClusterRequest): Promise<ClusterAnswer> {
     let replies: readonly ClusterReply[] = [];
-    if (request.kind === 'wait') await delay(request.ms);
+    if (request.kind === 'wait') await wait(request.ms);
     else replies = await this.#call(request.calls);
     return { nowMs: Math.round(performance.now()), replies };
   }
@@ -82,6 +82,15 @@ export class NodeConnections {
     }
     return connection.exchange(commands, timeoutMs);
   }
+}
+
+/** A timer of Node.js with a longer delay fires at once. */
+const DELAY_MS_MAX = 2 ** 31 - 1;
+
+async function wait(ms: number): Promise<void> {
+  let leftMs = ms;
+  for (; leftMs > DELAY_MS_MAX; leftMs -= DELAY_MS_MAX) await delay(DELAY_MS_MAX);
+  await delay(leftMs);
 }
 
 interface Exchange {

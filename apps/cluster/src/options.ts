@@ -33,6 +33,8 @@ export interface ToolOptions {
   readonly coordinator: CoordinatorOptions;
 }
 
+const PORT_MAX = 65_535;
+
 const TEXT = { type: 'string' } as const;
 const TEXTS = { type: 'string', multiple: true } as const;
 const FLAG = { type: 'boolean' } as const;
@@ -196,6 +198,7 @@ function slotsOf(text: string): SlotSet {
 /** IPv6 addresses may have brackets. */
 function addressOf(text: string): NodeAddress {
   const [, bracketed, host = bracketed, port] = /^(?:\[(.+)\]|(.+)):(\d{1,5})$/.exec(text) ?? [];
+  if (Number(port) > PORT_MAX) throw new UsageError(`${port} is not a port: ${PORT_MAX} at most`);
   if (host !== undefined) return { host, port: Number(port) };
   throw new UsageError(`${text} is not an address: give host:port`);
 }

@@ -7,6 +7,7 @@ import { REDIS_VERSION } from '@slotmesh/commands';
 import { type Listener, Logger, type LogLevel, listenUnix, logWriter } from '@slotmesh/io';
 import { errorText, Server, StartError } from '@slotmesh/server';
 import type { Config } from './config/config.ts';
+import { backlogMax, warnOfBacklog } from './host/backlog.ts';
 import { descriptorsMax, limitClients } from './host/descriptors.ts';
 import { NodeHost } from './host/node-host.ts';
 import { banner } from './process/banner.ts';
@@ -128,6 +129,8 @@ export class Node {
     if (!limitClients(config, log, descriptorsMax())) {
       throw new StartError('Not enough file descriptors.');
     }
+    warnOfBacklog(config, log, backlogMax());
+    this.#removeUnfinishedRewrites();
     await this.#host.network.listeners.resolveNames();
     if (fileBytes(this.#path('dbfilename')) > SMALL_DATA_BYTES) allowFullSpeed();
     const started = new Promise<void>((resolve, reject) => {
@@ -141,6 +144,17 @@ export class Node {
     await started;
     this.#server.heartbeat.add('watching the load', watchLoad);
     this.#announceStart();
+  }
+
+  /** A crash during CONFIG REWRITE leaves a temporary file, which may contain passwords. */
+  #removeUnfinishedRewrites(): void {
+    const { configFile = '' } = this.#options;
+    if (configFile === '') return;
+    try {
+      this.#host.files.removeLeftovers(configFile);
+    } catch {
+      // The folder of the configuration is often not the server's to list or change.
+    }
   }
 
   async #listenUnix(): Promise<void> {
@@ -222,7 +236,11 @@ export class Node {
   }
 }
 
-/** 0 if there is no such file. */
+/** 0 if the file cannot be examined. The server reports why when it opens the file. */
 function fileBytes(path: string): number {
-  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  try {
+    return statSync(path).size;
+  } catch {
+    return 0;
+  }
 }

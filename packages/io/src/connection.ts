@@ -8,10 +8,10 @@
 // Node.js reads up to 32 chunks of a connection before it looks at the next one. Their handler may take long, so a connection that
 // always has more to read gets a limited time per turn.
 
-import { createConnection, type Socket } from 'node:net';
+import { createConnection, Socket } from 'node:net';
 import { DirectWriter } from './direct-writer.ts';
 import { errorCode } from './errors.ts';
-import { moveHandle, nodeInternals, streamHandleOf } from './node-internals.ts';
+import { moveHandle, nodeInternals, type ReadTarget, streamHandleOf } from './node-internals.ts';
 
 /** Why a connection is closed. */
 export type CloseReason =
@@ -60,6 +60,10 @@ const LINGER_MS = 1000;
 const UNREAD_MS = 5000;
 const ENDING_CHECK_MS = 250;
 
+/** The idle times that Linux accepts for TCP keepalive. With any other, Node.js reports no error and the default of two hours applies. */
+const KEEP_ALIVE_MS_MIN = 1000;
+const KEEP_ALIVE_MS_MAX = 32_767_000;
+
 /** One open socket. Its handler gets what arrives, and learns once why the connection ended. */
 export class Connection {
   readonly #handler: ConnectionHandler;
@@ -96,14 +100,10 @@ export class Connection {
     return connection;
   }
 
-  /** Opens a connection. What is written before it is open is sent then. */
+  /** Opens a connection. What is written before it is open is sent then. An impossible target fails like one that refuses. */
   static open(target: Target, handler: ConnectionHandler): Connection {
     const connection = new Connection(handler);
-    const socket = createConnection({
-      ...target,
-      noDelay: true,
-      onread: { buffer: READ_BUFFER, callback: connection.#onRead },
-    });
+    const socket = connect(target, { buffer: READ_BUFFER, callback: connection.#onRead });
     connection.#attach(socket);
     socket.once('connect', () => {
       connection.#startDirectWrites();
@@ -136,9 +136,10 @@ export class Connection {
     return (this.#direct?.waitingBytes ?? 0) + this.#socket.writableLength;
   }
 
-  /** TCP keepalive after this much idle time; 0 = off. */
+  /** TCP keepalive after this much idle time, kept between one second and nine hours; 0 = off. */
   setKeepAlive(idleMs: number): void {
-    this.#socket.setKeepAlive(idleMs > 0, idleMs);
+    const possibleMs = Math.min(Math.max(idleMs, KEEP_ALIVE_MS_MIN), KEEP_ALIVE_MS_MAX);
+    this.#socket.setKeepAlive(idleMs > 0, possibleMs);
   }
 
   /** Hands bytes to the system. They must not change while {@link unsentBytes} is above 0. */
@@ -277,6 +278,15 @@ export class Connection {
       this.#isEnding = true;
       this.#handler.onClosed(this.#reason ?? { kind: 'ended' });
     });
+  }
+}
+
+/** Node.js throws at a port such as -1 or 65536. The socket reports that like any other failure. */
+function connect(target: Target, onread: ReadTarget): Socket {
+  try {
+    return createConnection({ ...target, noDelay: true, onread });
+  } catch (error) {
+    return new Socket().destroy(error as Error);
   }
 }
 

@@ -10,6 +10,13 @@ import { renameOver, renameOverSync } from './rename.ts';
 /** Windows cannot flush folders. NTFS writes the names in them to its journal. */
 const CAN_SYNC_DIRECTORIES = process.platform !== 'win32';
 
+/** Node.js refuses to write 2 GiB or more in one call. */
+const WRITE_BYTES_MAX = 2 ** 30;
+
+function writeLength(bytes: Uint8Array, offset: number): number {
+  return Math.min(bytes.length - offset, WRITE_BYTES_MAX);
+}
+
 /** A result, at once or by a promise. */
 export type Maybe<T> = T | Promise<T>;
 
@@ -39,7 +46,8 @@ export const nodeFileSystem: FileSystem = {
   async create(path, mode) {
     const handle = await open(path, 'wx', mode);
     return {
-      write: async (bytes, offset) => (await handle.write(bytes, offset)).bytesWritten,
+      write: async (bytes, offset) =>
+        (await handle.write(bytes, offset, writeLength(bytes, offset))).bytesWritten,
       sync: () => handle.sync(),
       close: () => handle.close(),
     };
@@ -63,7 +71,8 @@ export const nodeFileSystemSync: FileSystem = {
   create(path, mode) {
     const descriptor = sync.openSync(path, 'wx', mode);
     return {
-      write: (bytes, offset) => sync.writeSync(descriptor, bytes, offset),
+      write: (bytes, offset) =>
+        sync.writeSync(descriptor, bytes, offset, writeLength(bytes, offset)),
       sync: () => sync.fsyncSync(descriptor),
       close: () => sync.closeSync(descriptor),
     };
@@ -93,7 +102,8 @@ export const smallFileSystem: FileSystem = {
   create(path, mode) {
     const descriptor = sync.openSync(path, 'wx', mode);
     return {
-      write: (bytes, offset) => sync.writeSync(descriptor, bytes, offset),
+      write: (bytes, offset) =>
+        sync.writeSync(descriptor, bytes, offset, writeLength(bytes, offset)),
       sync: () => fsync(descriptor),
       close: () => sync.closeSync(descriptor),
     };

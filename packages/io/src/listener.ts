@@ -30,6 +30,9 @@ export interface TcpListenOptions {
 
 /** `UV_TCP_IPV6ONLY` of libuv. */
 const FLAG_IPV6_ONLY = 1;
+const PORT_MAX = 65_535;
+/** What fits into `sockaddr_un`. Node.js 20 cuts a longer path, and listens on a file of another name. */
+const UNIX_PATH_BYTES_MAX = process.platform === 'linux' ? 107 : 103;
 
 function serverFor(onSocket: (socket: Socket) => void): Server {
   return createServer({ pauseOnConnect: true }, onSocket);
@@ -59,6 +62,8 @@ export function listenForSockets(
 ): Listener {
   const { host, port, backlog = 511 } = options;
   const place = { host, port, backlog };
+  // A handle would take the low 16 bits of any number.
+  if (!(Number.isInteger(port) && port >= 0 && port <= PORT_MAX)) throw tcpError(place, 'EINVAL');
   const createHandle = nodeInternals.serverHandleFactory();
   const server = serverFor(onSocket);
   return createHandle === null
@@ -123,7 +128,7 @@ function listenAfterTrial(server: Server, place: Required<TcpListenOptions>): Li
   };
 }
 
-/** Where to listen on a unix socket. Not available on Windows. */
+/** Where to listen on a unix socket. The path has at most 107 bytes (103 on macOS). Not available on Windows. */
 export interface UnixListenOptions {
   readonly path: string;
   /** Permission bits; 0 = what the umask leaves. */
@@ -150,6 +155,9 @@ function openUnix(path: string, backlog: number, server: Server): Promise<void> 
  */
 export async function listenUnix(options: UnixListenOptions, accept: Accept): Promise<Listener> {
   const { path, mode = 0, backlog = 511 } = options;
+  if (process.platform !== 'win32' && Buffer.byteLength(path) > UNIX_PATH_BYTES_MAX) {
+    throw new ListenError(path, { code: 'ENAMETOOLONG' });
+  }
   try {
     unlinkSync(path);
   } catch (error) {

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { connect, createServer, type Socket } from 'node:net';
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { connect, createServer, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -395,5 +395,33 @@ describeBothWays('listeners', () => {
     await expect(listenUnix({ path: join(dir, 'none', 'x.sock') }, accept)).rejects.toMatchObject({
       name: 'ListenError',
     });
+  });
+});
+
+describe('limits of the OS', () => {
+  it.each([-1, 65_536 + 80, 1.5])('port %d is refused on both sides', async (port) => {
+    const target = { host: '127.0.0.1', port };
+    expect(() => listenTcp(target, serve().accept)).toThrow(/EINVAL/);
+    const reason = await new Promise((onClosed) => {
+      Connection.open(target, { onData: () => undefined, onClosed }).write(text('early'));
+    });
+    expect(reason).toEqual({ kind: 'failed', code: 'ERR_SOCKET_BAD_PORT' });
+  });
+
+  it('the path of a unix socket is not cut short', async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'slotmesh-io-'));
+    cleanups.push(() => rmSync(dir, { recursive: true }));
+    const path = join(dir, 'é'.repeat(54));
+    await expect(listenUnix({ path }, serve().accept)).rejects.toThrow(/ENAMETOOLONG/);
+    expect(readdirSync(dir)).toEqual([]);
+  });
+
+  it('a keepalive time is one that the kernel accepts', async () => {
+    const { port, served } = serve();
+    client(port);
+    const { connection } = await served;
+    const setKeepAlive = vi.spyOn(Socket.prototype, 'setKeepAlive');
+    connection.setKeepAlive(2 ** 31 * 1000);
+    expect(setKeepAlive).toHaveBeenCalledWith(true, 32_767_000);
   });
 });

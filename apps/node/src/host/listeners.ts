@@ -8,7 +8,6 @@ import { type Config, errorText, type Log, type Service } from '@slotmesh/server
 
 /** Errors that are accepted of an address with a `-` before it: the machine does not have the address, or its family. */
 const MAY_BE_MISSING = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT', 'EINVAL']);
-const PORT_MAX = 65_535;
 
 /** One address of `bind`. */
 interface BindAddress {
@@ -104,7 +103,6 @@ export class Listeners {
     const { port, accept } = service;
     const backlog = this.#config.number('tcp-backlog');
     try {
-      if (port > PORT_MAX) throw new ListenError(`${text}:${port}`, { code: 'EINVAL' });
       this.#open.set(key, { place, listener: listenTcp({ host, port, backlog }, accept) });
       return 'opened';
     } catch (error) {

@@ -1,6 +1,9 @@
 import { performance } from 'node:perf_hooks';
 import type { HostTime, Timer } from '@slotmesh/server';
 
+/** A timer of Node.js with a longer delay, above 24.8 days, fires at once. */
+const DELAY_MS_MAX = 2 ** 31 - 1;
+
 /** The clocks of this machine, and the timers of the event loop. */
 export class NodeTime implements HostTime {
   wallMs(): number {
@@ -21,7 +24,12 @@ export class NodeTime implements HostTime {
   }
 
   after(delayMs: number, task: () => void): Timer {
-    const timer = setTimeout(task, delayMs);
+    let timer: NodeJS.Timeout;
+    const wait = (leftMs: number): void => {
+      const next = leftMs > DELAY_MS_MAX ? () => wait(leftMs - DELAY_MS_MAX) : task;
+      timer = setTimeout(next, Math.min(leftMs, DELAY_MS_MAX));
+    };
+    wait(delayMs);
     return { cancel: () => clearTimeout(timer) };
   }
 }

@@ -14,6 +14,7 @@
 
 import { chargeMemory, LuaTable, type LuaValue } from '@slotmesh/lua';
 import { latin1 } from '../bytes/bytes.ts';
+import { luaText } from './long-text.ts';
 
 const CR = 0x0d;
 const MINUS = 0x2d;
@@ -111,7 +112,7 @@ export class ReplyValues {
     const start = this.#at;
     this.#at = start + length + 2;
     chargeMemory(length);
-    return latin1(this.#bytes, start, start + length);
+    return luaText(this.#bytes, start, start + length);
   }
 
   #array(): LuaTable | false {

@@ -4,6 +4,7 @@
 
 import { sameWords, viewOf, writeWords } from '@slotmesh/arena';
 import { latin1 } from '../bytes/bytes.ts';
+import { luaText } from './long-text.ts';
 
 /** Shorter strings are made faster than they are found. */
 const LENGTH_MIN = 17;
@@ -22,7 +23,7 @@ export class TextCache {
   /** `bytes[start, end)` with one character per byte. */
   textOf(bytes: Uint8Array, start: number, end: number): string {
     const length = end - start;
-    if (length < LENGTH_MIN || length > LENGTH_MAX) return latin1(bytes, start, end);
+    if (length < LENGTH_MIN || length > LENGTH_MAX) return luaText(bytes, start, end);
     const view = viewOf(bytes);
     const middle = Math.imul(view.getInt32(start + (length >> 1), true) ^ length, HASH_FACTOR);
     const place =

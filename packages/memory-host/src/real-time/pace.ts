@@ -3,6 +3,9 @@
 import type { HostTime, Timer } from '@slotmesh/server';
 import type { VirtualTime } from '../virtual-time.ts';
 
+/** A JavaScript timer with a longer delay fires at once. */
+const WAIT_MS_MAX = 2 ** 31 - 1;
+
 /** Lets virtual time keep pace with a real clock. */
 export class Pace {
   readonly #time: VirtualTime;
@@ -35,7 +38,7 @@ export class Pace {
       this.#isSoon = true;
       this.#real.soon(this.#run);
     } else if (Number.isFinite(waitMs)) {
-      this.#timer = this.#real.after(waitMs, this.#run);
+      this.#timer = this.#real.after(Math.min(waitMs, WAIT_MS_MAX), this.#run);
     }
   }
 
