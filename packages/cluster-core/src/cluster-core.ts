@@ -260,7 +260,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
 
   /** Decides where a command is served. Allocates nothing if it is served here. */
   route(nowMs: Millis, request: RouteRequest): Route {
-    const mayWrite = !request.write || this.#mayWriteTo(nowMs, request.slot);
+    const mayWrite = !request.write || this.#mayWriteTo(nowMs, request.slot, request.hasBegun);
     return decideRoute(this.topology, this.#options, request, mayWrite);
   }
 
@@ -282,19 +282,27 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
    * A slot that this node has taken, and cannot save, stays with its former owner for all other
    * nodes. Writes to it would be lost as soon as that owner takes a new config epoch.
    */
-  #mayWriteTo(nowMs: Millis, slot: number): boolean {
+  #mayWriteTo(nowMs: Millis, slot: number, hasBegun = false): boolean {
     const { topology } = this;
     const isUnannounced =
       this.#saveFailure !== null &&
       slot >= 0 &&
       topology.ownerOf(slot) === topology.self &&
       !this.#gossip.announces(slot);
-    return !isUnannounced && this.mayWrite(nowMs);
+    return !isUnannounced && (hasBegun || this.mayWrite(nowMs));
   }
 
   /** Whether the lease of this node allows writes now. Always true if the option is off. */
   mayWrite(nowMs: Millis): boolean {
     return !this.#options.lease || this.#lease.isOpen(nowMs);
+  }
+
+  /**
+   * The process has spent this many milliseconds on its own work, such as a slow script. That time is
+   * no stall. It counts against the lease as any time does.
+   */
+  worked(ms: number): void {
+    this.#gossip.worked(ms);
   }
 
   /**

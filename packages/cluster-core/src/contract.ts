@@ -200,6 +200,11 @@ export interface RouteRequest {
   readonly readonlyClient: boolean;
   /** The client has just sent ASKING, or the command implies it. */
   readonly asking: boolean;
+  /**
+   * The command is part of a script or a transaction that was allowed to begin. It is served
+   * although the cluster has gone down or the lease has run out since.
+   */
+  readonly hasBegun?: boolean;
   /** Null if presence does not matter yet, because the command is queued in MULTI. */
   readonly presence: KeyPresence | null;
 }

@@ -33,7 +33,7 @@ function redirect(topology: Topology, options: ClusterOptions, request: RouteReq
   // Redis looks up the owner of the first key before it compares the slots of the others.
   if (owner === NO_NODE) return SLOT_NOT_SERVED;
   if (request.crossSlot) return CROSS_SLOT;
-  if (topology.clusterState === 'fail') {
+  if (topology.clusterState === 'fail' && request.hasBegun !== true) {
     const refusal = refuseWhileDown(options, request);
     if (refusal !== null) return refusal;
   }

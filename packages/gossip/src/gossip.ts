@@ -95,7 +95,12 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   /** Whether this process seems to be paused, or to have just resumed, at `nowMs`. */
   isStalled(nowMs: Millis): boolean {
     const { stallGuard, nodeTimeoutMs } = this.options;
-    return stallGuard && nowMs - this.#ticker.lastTickMs > stallLimitMs(nodeTimeoutMs);
+    return stallGuard && this.#ticker.absentMs(nowMs) > stallLimitMs(nodeTimeoutMs);
+  }
+
+  /** The process has spent this many milliseconds since the last tick on its own work. */
+  worked(ms: number): void {
+    this.#ticker.workedMs += ms;
   }
 
   /** Makes this primary leave its place to its replicas: see step-down.ts. */

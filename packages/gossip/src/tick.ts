@@ -45,6 +45,8 @@ export class Ticker {
    * since.
    */
   stalledUntilMs = 0;
+  /** Time since the last tick in which the process is known to have run. */
+  workedMs = 0;
   /**
    * When the process last resumed after a pause. Nothing could happen during the pause, so
    * deadlines start again here.
@@ -77,17 +79,25 @@ export class Ticker {
     this.#watchMembers(context, isStalled);
   }
 
+  /** Time since the last tick that the process cannot account for. */
+  absentMs(nowMs: number): number {
+    return nowMs - this.lastTickMs - this.workedMs;
+  }
+
   /**
-   * Returns true after a pause. The answers that arrived in the meantime are still unread, so no
+   * Returns true after a pause or long work. The answers that arrived in the meantime are still unread, so no
    * node is suspected in this tick.
    */
   #detectStall(context: GossipContext): boolean {
     const { nowMs, options } = context;
     const gapMs = nowMs - this.lastTickMs;
+    const limitMs = stallLimitMs(options.nodeTimeoutMs);
+    const wasAbsent = this.absentMs(nowMs) > limitMs;
     this.lastTickMs = nowMs;
-    if (gapMs <= stallLimitMs(options.nodeTimeoutMs)) return false;
+    this.workedMs = 0;
+    if (gapMs <= limitMs) return false;
     this.#resumedMs = nowMs;
-    if (options.stallGuard) this.stalledUntilMs = nowMs;
+    if (options.stallGuard && wasAbsent) this.stalledUntilMs = nowMs;
     // Another process may have been started in its place during the pause.
     if (gapMs > options.nodeTimeoutMs) context.duplicates.sinceMs = nowMs;
     return true;

@@ -446,15 +446,17 @@ export class Server {
       this.#release(true, () => done(true));
       return;
     }
-    this.processor.endScript();
-    this.#shutdown.prepare(request, (mayEnd) => {
+    const prepared = (mayEnd: boolean): void => {
       if (mayEnd) {
         this.#release(true, () => done(true));
         return;
       }
       this.state = 'running';
       done(false);
-    });
+    };
+    this.processor.endScript(this.#shutdown.saves(request), () =>
+      this.#shutdown.prepare(request, prepared),
+    );
   }
 
   /** Ends the server as the death of its process would, as far as that is possible: nothing is saved, and connections break. */

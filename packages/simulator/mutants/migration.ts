@@ -225,7 +225,7 @@ export const MIGRATION: readonly Mutant[] = [
     edits: [
       {
         file: 'commands/src/migration/keys-in-transit.ts',
-        find: 'if (this.#names.has(nameOf(session.database, latin1Of(args, at)))) return true;',
+        find: 'if (this.#names.has(key) || this.#evicted.has(key)) return true;',
         replace: '',
       },
     ],

@@ -54,10 +54,14 @@ export class Pause {
 
   /** Whether a command of this client has to wait. */
   holdsBack(session: Session, command: Command): boolean {
-    if (this.mode === null || session.isReplica) return false;
-    if (this.mode === 'all') return true;
+    if (session.isReplica) return false;
     const isExec = (command.flags & CommandFlag.exec) !== 0;
-    const flags = isExec ? (session.transaction?.flags ?? 0) : command.flags;
+    return this.holdsFlags(isExec ? (session.transaction?.flags ?? 0) : command.flags);
+  }
+
+  /** Whether commands with these {@link CommandFlag} bits have to wait. */
+  holdsFlags(flags: number): boolean {
+    if (this.mode !== 'write') return this.mode === 'all';
     return (flags & (CommandFlag.write | CommandFlag.mayReplicate)) !== 0;
   }
 

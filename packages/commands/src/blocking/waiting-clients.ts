@@ -16,6 +16,7 @@
 //      - One of its keys has changed: its command runs again, after the command, transaction or script that changed the key.
 //        Keys are looked at in the order in which they changed. Clients that wait for one key are served in the order in which
 //        they began to wait. If nothing is left for a client, it waits on, and keeps its place and its deadline.
+//        So does a client whose command the gate holds back.
 //      - The server has become a replica: clients that wait for replicas or keys get an error and are disconnected.
 //   5. The client is ready again. The host is told to go on with it (`SessionTransport.resume`), and does so at the end of the turn:
 //      first the kept commands, then the kept bytes. So the client that has ended the wait runs all its commands first, and
@@ -36,14 +37,23 @@ const UNBLOCKED = 'UNBLOCKED client unblocked via CLIENT UNBLOCK';
 const ROLE_CHANGED =
   'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)';
 
-/** Runs the command of a client again, because a key has changed. */
-type Retry = (session: Session, wait: WaitForKeys, key: AwaitedKey) => void;
+/** What serves the clients whose keys have changed. */
+export interface KeyServer {
+  /** What a key holds now. 0 = it does not exist, -1 = it has to be asked for at another node. */
+  kindOf(key: AwaitedKey): number;
+  /** What stops the client's command: an error, or what it has to wait for. Null: it may run. */
+  verdictOf(session: Session, wait: WaitForKeys, key: AwaitedKey): string | Wait | null;
+  /** Runs the client's command again, which may change further keys. */
+  run(session: Session, wait: WaitForKeys, key: AwaitedKey): void;
+}
 
 export class WaitingClients {
   readonly #stats: ServerStats;
   /** In the order in which they began to wait. */
   readonly #sessions = new Set<Session>();
   readonly #awaitedKeys = new AwaitedKeys();
+  /** Changed keys with clients that could not be served yet, because their commands are held back. */
+  readonly #postponed = new Set<AwaitedKey>();
   /** The wait of the client whose command runs again. */
   #retried: Wait | null = null;
 
@@ -123,6 +133,8 @@ export class WaitingClients {
 
   /** The reason to hold commands back is gone or has become weaker. Commands that it still concerns are held back again. */
   release(kind: 'pause' | 'transit'): void {
+    for (const { database, key } of this.#postponed) this.keyChanged(database, key);
+    this.#postponed.clear();
     for (const session of this.#sessions) {
       if (session.waitsFor?.kind !== kind) continue;
       this.cancel(session);
@@ -205,25 +217,25 @@ export class WaitingClients {
     this.#awaitedKeys.databaseChanged(database);
   }
 
-  /**
-   * Serves the clients whose keys have changed. `kindOf` tells what a key holds now, 0 = it does not exist. `run` runs the
-   * client's command again, which may change further keys.
-   */
-  retry(kindOf: (key: AwaitedKey) => number, run: Retry): void {
+  /** Serves the clients whose keys have changed. */
+  retry(server: KeyServer): void {
     const awaited = this.#awaitedKeys;
     for (let key = awaited.takeChanged(); key !== null; key = awaited.takeChanged()) {
-      let kind = kindOf(key);
+      let kind = server.kindOf(key);
       for (const session of awaited.clientsOf(key)) {
         // Thousands may wait for a key whose only element the first one has got.
         if (kind === 0 && !awaited.hasRemovalErrors) break;
         const wait = session.waitsFor;
         if (!(wait instanceof WaitForKeys)) continue;
-        if (wait.valueKind !== kind) {
-          if (wait.removalError !== null) this.#answerError(session, wait.removalError);
-          continue;
-        }
-        this.runAgain(session, wait, () => run(session, wait, key));
-        kind = kindOf(key);
+        const isReady = wait.valueKind === kind;
+        if (!isReady && kind >= 0 && wait.removalError === null) continue;
+        const verdict = server.verdictOf(session, wait, key);
+        if (typeof verdict === 'string') this.#answerError(session, verdict);
+        else if (verdict !== null) this.#postponed.add(key);
+        else if (isReady) {
+          this.runAgain(session, wait, () => server.run(session, wait, key));
+          kind = server.kindOf(key);
+        } else if (wait.removalError !== null) this.#answerError(session, wait.removalError);
       }
     }
   }

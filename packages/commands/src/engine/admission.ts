@@ -1,17 +1,15 @@
 // Hot path: whether a client's command may run, and if not, the error that says why; bench in bench/execute.bench.ts.
 //
 // The checks stand in the order of redis-server's, because the first that fails words the reply: does the command exist, is
-// the number of arguments right, is the command allowed at all, has the client logged in, does this node serve the keys, may a
-// subscriber send it.
+// the number of arguments right, is the command allowed at all, has the client logged in, does this node serve the keys (gate.ts),
+// may a subscriber send it.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
-import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
-import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { Session } from '../sessions/session.ts';
 import { DEBUG_REFUSED, NO_AUTH, OUT_OF_MEMORY } from './errors.ts';
-import { CommandRoute, redirectionText } from './routing.ts';
+import type { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
 import { busyRefusal, stateRefusal, writeRefusal } from './state-checks.ts';
 import { unknownCommandText } from './unknown-command.ts';
@@ -20,13 +18,12 @@ import { unknownCommandText } from './unknown-command.ts';
 const KEYSPACE_FLAGS = CommandFlag.write | CommandFlag.readonly | CommandFlag.mayReplicate;
 
 export class Admission {
-  /** The slot of the command's keys, if the command was admitted; 0 outside of a cluster and without keys. */
-  slot = 0;
   readonly #server: ServerState;
   readonly #ports: Ports;
-  readonly #route = new CommandRoute();
+  readonly #gate: Gate;
 
-  constructor(server: ServerState) {
+  constructor(server: ServerState, gate: Gate) {
+    this.#gate = gate;
     this.#server = server;
     this.#ports = server.ports;
   }
@@ -51,12 +48,8 @@ export class Admission {
     ) {
       return NO_AUTH;
     }
-    this.slot = 0;
-    const { cluster } = this.#ports;
-    if (cluster !== null) {
-      const redirection = this.#redirection(cluster, session, command, args, keySlot);
-      if (redirection !== null) return redirection;
-    }
+    const redirection = this.#gate.redirection(session, command, args, keySlot);
+    if (redirection !== null) return redirection;
     if (session.transaction !== null || server.limitsMemory || server.isRestricted) {
       const refusal = this.#rareRefusal(session, command);
       if (refusal !== null) return refusal;
@@ -79,20 +72,6 @@ export class Admission {
       return "ERR Replica can't interact with the keyspace";
     }
     return null;
-  }
-
-  /** As {@link refuse}, for a client that waits for keys: the redirection if this node no longer serves them, else null. */
-  lostKeys(session: Session, command: Command, args: Arguments): string | null {
-    const { databases, nowMs, ports } = this.#server;
-    const { cluster } = ports;
-    const database = databases[session.database];
-    if (cluster === null || !this.#route.prepare(command, args, session, database, nowMs)) {
-      return null;
-    }
-    const route = cluster.route(this.#route);
-    // While a slot migrates its missing keys are asked for elsewhere, but a client that waits here is still served.
-    const isLost = route.kind === 'moved' || route.kind === 'clusterDown';
-    return isLost ? redirectionText(route, cluster, session) : null;
   }
 
   /** `enable-debug-command`. */
@@ -120,42 +99,5 @@ export class Admission {
     const flags = isExec ? command.flags | (transaction?.flags ?? 0) : command.flags;
     if ((flags & CommandFlag.denyOom) !== 0) return true;
     return transaction !== null && (command.flags & CommandFlag.inTransaction) === 0;
-  }
-
-  /** Why another node has to be asked; null if this node serves the command. {@link slot} is then set. */
-  #redirection(
-    cluster: ClusterPort,
-    session: Session,
-    command: Command,
-    args: Arguments,
-    keySlot: number,
-  ): string | null {
-    const { onlyKey } = command;
-    // After ASKING, a command with several keys may have to be tried again although this node owns the slot.
-    if (onlyKey > 0 || (keySlot >= 0 && !session.asking)) {
-      const slot =
-        keySlot >= 0
-          ? keySlot
-          : keySlotOfRange(args.buffer, args.starts[onlyKey], args.ends[onlyKey]);
-      if (cluster.serves(slot, (command.flags & CommandFlag.write) !== 0)) {
-        this.slot = slot;
-        return null;
-      }
-    }
-    const { databases, nowMs } = this.#server;
-    const database = databases[session.database];
-    const request = this.#route;
-    const { transaction } = session;
-    const hasKeys =
-      command.keys.length > 0
-        ? request.prepare(command, args, session, database, nowMs)
-        : transaction !== null &&
-          (command.flags & CommandFlag.exec) !== 0 &&
-          request.prepareExec(transaction, session, database, nowMs);
-    if (!hasKeys) return null;
-    const route = cluster.route(request);
-    if (route.kind !== 'serve') return redirectionText(route, cluster, session);
-    this.slot = request.slot;
-    return null;
   }
 }

@@ -12,13 +12,17 @@ import type { Session } from '../sessions/session.ts';
 import type { CommandHandler } from './command-handler.ts';
 import { type CommandCaller, CommandContext } from './context.ts';
 import { COMMAND_FAILED, DATABASE_FULL, FailedOrderError, HalfChangedError } from './errors.ts';
+import { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
 
 /** EXEC, a script in it, and a command of the script: deeper calls get their contexts when they come. */
 const PREPARED_CONTEXTS = 3;
 const NOT_TIMED = -1;
+/** The cluster's rules are told of commands that take longer, so that they do not take the gap for a stall of the process. */
+const LONG_WORK_US = 10_000;
 
 export class Calls implements CommandCaller {
+  readonly gate: Gate;
   readonly #server: ServerState;
   /** By the `id` of a command. */
   readonly #handlers: readonly (CommandHandler | null)[];
@@ -30,6 +34,7 @@ export class Calls implements CommandCaller {
   #changedKey = 0;
 
   constructor(server: ServerState, handlers: readonly (CommandHandler | null)[]) {
+    this.gate = new Gate(server);
     this.#server = server;
     this.#handlers = handlers;
     while (this.#contexts.length < PREPARED_CONTEXTS) this.#addContext();
@@ -54,10 +59,14 @@ export class Calls implements CommandCaller {
     stats.calls[id]++;
     stats.commandsProcessed++;
     const context = this.#run(session, command, args, slot);
-    // A script that was paused goes on later.
-    if (isTimed && !this.#server.isBusy) {
-      tookUs = ports.clock.monotonicUs() - startUs;
-      observer.took(command, session, args, context.nowMs, tookUs);
+    if (isTimed) {
+      const elapsedUs = ports.clock.monotonicUs() - startUs;
+      if (elapsedUs >= LONG_WORK_US && !context.isInner) ports.cluster?.worked?.(elapsedUs / 1000);
+      // A script that was paused goes on later.
+      if (!this.#server.isBusy) {
+        tookUs = elapsedUs;
+        observer.took(command, session, args, context.nowMs, tookUs);
+      }
     }
     if (slotStats !== null) slotStats.end(context, args, tookUs);
     if (context.failed) stats.failed[id]++;
@@ -117,6 +126,7 @@ export class Calls implements CommandCaller {
       database.touchOnFind = touchOnFind;
       keyspace.expiredKeys = depth === 0 ? server.standingExpiry : this.#expiryAt(depth - 1);
     }
+    if (server.undo.isOpen && depth === 0 && !server.isBusy) server.undo.commit();
     if (server.feed.isActive) this.#propagate(context, args);
     return context;
   }

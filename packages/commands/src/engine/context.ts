@@ -11,6 +11,7 @@ import { KeptArguments } from '../bytes/kept-arguments.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import type { Session } from '../sessions/session.ts';
 import { FailedOrderError } from './errors.ts';
+import type { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
 
 const CR = 0x0d;
@@ -19,6 +20,7 @@ const SPACE = 0x20;
 
 /** Runs commands. */
 export interface CommandCaller {
+  readonly gate: Gate;
   /**
    * Runs a command that may run, in a context of its own. Its reply is written to `session.reply`. `slot` is that of its keys, -1 = not
    * known yet.
@@ -30,6 +32,8 @@ export interface CommandCaller {
 
 export class CommandContext {
   readonly server: ServerState;
+  /** To be asked before a command runs inside this one. */
+  readonly gate: Gate;
   readonly #caller: CommandCaller;
   /** The command runs inside another one, such as EXEC: it may not block its client. */
   readonly isInner: boolean;
@@ -55,6 +59,7 @@ export class CommandContext {
 
   constructor(server: ServerState, caller: CommandCaller, isInner: boolean) {
     this.server = server;
+    this.gate = caller.gate;
     this.#caller = caller;
     this.isInner = isInner;
   }

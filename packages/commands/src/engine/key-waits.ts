@@ -3,32 +3,30 @@
 
 import { keySlot } from '@slotmesh/crc16-slots';
 import type { AwaitedKey } from '../blocking/awaited-keys.ts';
+import type { KeyServer } from '../blocking/waiting-clients.ts';
 import type { WaitForKeys } from '../blocking/waits.ts';
 import { latin1Bytes } from '../bytes/bytes.ts';
-import type { Session } from '../sessions/session.ts';
-import type { Admission } from './admission.ts';
+import type { Session, Wait } from '../sessions/session.ts';
 import type { Calls } from './call.ts';
 import type { ServerState } from './server-state.ts';
 
-export class KeyWaits {
+export class KeyWaits implements KeyServer {
   readonly #server: ServerState;
   readonly #calls: Calls;
-  readonly #admission: Admission;
 
-  constructor(server: ServerState, calls: Calls, admission: Admission) {
+  constructor(server: ServerState, calls: Calls) {
     this.#server = server;
     this.#calls = calls;
-    this.#admission = admission;
   }
 
   /** To be called after the command, transaction or script that has changed a key. */
   serve(): void {
-    this.#server.waiting.retry(this.#kindOf, this.#run);
+    this.#server.waiting.retry(this);
     this.#server.keyEvents.update();
   }
 
-  /** What a key holds; 0 = it does not exist. Changes nothing: an expired key is not deleted. */
-  readonly #kindOf = ({ database: number, key }: AwaitedKey): number => {
+  /** Changes nothing: an expired key is not deleted. */
+  kindOf({ database: number, key }: AwaitedKey): number {
     const { databases, keyspace, ports, nowMs } = this.#server;
     const database = databases[number];
     const bytes = latin1Bytes(key);
@@ -39,10 +37,15 @@ export class KeyWaits {
     const exists = database.find(slot, bytes, 0, bytes.length, nowMs);
     database.touchOnFind = true;
     keyspace.expiredKeys = expiredKeys;
-    return exists ? database.foundKind : 0;
-  };
+    if (exists) return database.foundKind;
+    return ports.cluster?.topology.migratingSlots.has(slot) ? -1 : 0;
+  }
 
-  readonly #run = (session: Session, wait: WaitForKeys, { key }: AwaitedKey): void => {
+  verdictOf(session: Session, wait: WaitForKeys, { key }: AwaitedKey): string | Wait | null {
+    return this.#calls.gate.woken(session, wait, key);
+  }
+
+  run(session: Session, wait: WaitForKeys, { key }: AwaitedKey): void {
     const { command, args, keys, firstKey } = wait;
     const { pushes, tracking } = this.#server;
     pushes.begin(session);
@@ -52,14 +55,12 @@ export class KeyWaits {
     } finally {
       pushes.end();
     }
-  };
+  }
 
   /** Redirects the clients whose keys this node no longer serves. */
   redirect(): void {
     const { waiting, ports } = this.#server;
     if (ports.cluster === null) return;
-    waiting.redirect((session, { command, args }) =>
-      this.#admission.lostKeys(session, command, args),
-    );
+    waiting.redirect((session, wait) => this.#calls.gate.lostKeys(session, wait));
   }
 }

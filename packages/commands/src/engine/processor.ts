@@ -22,16 +22,20 @@ import { ClientEviction } from './client-eviction.ts';
 import type { CommandHandler } from './command-handler.ts';
 import { writeError } from './context.ts';
 import { EXEC_ABORT } from './errors.ts';
+import type { Gate } from './gate.ts';
 import { KeyWaits } from './key-waits.ts';
-import { LongScriptTurns } from './long-script.ts';
 import { LookAhead } from './look-ahead.ts';
 import { closeOpenSlots, sendOpenSlots } from './open-slots.ts';
 import { PrimaryStream } from './primary-stream.ts';
 import { ServerState } from './server-state.ts';
+import { UnitRunner } from './unit-runner.ts';
 import { isHttp } from './unknown-command.ts';
 
 /** Errors that send a client to another node, or say that no node serves the keys. */
 const REDIRECTION = /^(MOVED|ASK|TRYAGAIN|CROSSSLOT|CLUSTERDOWN) /;
+
+/** Commands that run others. */
+const UNIT = CommandFlag.script | CommandFlag.exec;
 
 /** The commands that a server runs. */
 export interface ServedCommands {
@@ -56,7 +60,8 @@ export class Processor {
   readonly #primaryStream: PrimaryStream;
   readonly #keyWaits: KeyWaits;
   readonly #clientEviction: ClientEviction;
-  readonly #longScriptTurns: LongScriptTurns;
+  readonly #gate: Gate;
+  readonly #units: UnitRunner;
 
   constructor(ports: Ports, commands: ServedCommands) {
     const server = new ServerState(ports, commands.table, (state) => new Scripts(state));
@@ -68,12 +73,13 @@ export class Processor {
     this.pubsub = server.pubsub;
     this.stats = server.stats;
     this.#calls = new Calls(server, commands.handlers);
-    this.#admission = new Admission(server);
+    this.#gate = this.#calls.gate;
+    this.#admission = new Admission(server, this.#gate);
     this.#lookAhead = new LookAhead(server);
     this.#primaryStream = new PrimaryStream(server, this.#calls);
-    this.#keyWaits = new KeyWaits(server, this.#calls, this.#admission);
+    this.#keyWaits = new KeyWaits(server, this.#calls);
     this.#clientEviction = new ClientEviction(server);
-    this.#longScriptTurns = new LongScriptTurns(server, this.#calls, this.#keyWaits);
+    this.#units = new UnitRunner(server, this.#calls, this.#keyWaits);
   }
 
   /** The configuration has changed, other than by CONFIG SET. */
@@ -176,31 +182,23 @@ export class Processor {
       server.drop(session);
     } else if (refusal !== null || command === null) {
       this.#reject(session, command, args, refusal ?? '');
-    } else if (pause.mode !== null && this.#isPaused(session, command)) {
+    } else if (pause.mode !== null && this.#gate.isPaused(session, command)) {
       server.waiting.holdBack(session, args, UNTIL_PAUSE_ENDS);
       return;
     } else if (session.transaction !== null && (command.flags & CommandFlag.inTransaction) === 0) {
       this.#queue(session, command, args);
-    } else if (!keysInTransit.isEmpty && keysInTransit.holdsBack(session, command, args)) {
+    } else if (!keysInTransit.isEmpty && this.#gate.isHeld(session, command, args)) {
       server.waiting.holdBack(session, args, UNTIL_KEYS_ARRIVE);
       return;
-    } else {
-      const { isBusy } = server;
-      this.#calls.call(session, command, args, this.#admission.slot);
-      if (server.isBusy && !isBusy) this.#longScriptTurns.begin(session, command, args);
-    }
+    } else if ((command.flags & UNIT) === 0) {
+      this.#calls.call(session, command, args, this.#gate.slot);
+    } else if (!this.#units.run(session, command, args)) return;
 
     // ASKING and CLIENT CACHING apply to the command or transaction that follows, whatever its outcome is.
     if (asking && session.transaction === null) session.asking = false;
     if (tracking.isActive) tracking.commandDone(session);
     // The reply of a command that waits is still to come.
     if (session.replyMode !== 'on' && !session.isWaiting) applyReplyMode(session, before);
-  }
-
-  #isPaused(session: Session, command: Command): boolean {
-    const { pause, nowMs } = this.#server;
-    pause.check(nowMs);
-    return pause.holdsBack(session, command);
   }
 
   /** Nothing is kept if EXEC cannot run: a command was refused, or a watched key has changed. */
@@ -267,7 +265,8 @@ export class Processor {
 
   /** A replica has acknowledged more of the stream: clients that wait for that are answered. */
   replicasAcknowledged(): void {
-    this.#server.waiting.replicasAcknowledged();
+    // CLUSTER SETSLOT takes effect then, which a paused script must not see.
+    if (!this.#server.isBusy) this.#server.waiting.replicasAcknowledged();
   }
 
   /** Holds back commands that write, until then or {@link resumeWrites} for the same purpose. */
@@ -306,7 +305,7 @@ export class Processor {
 
   /** Deletes all keys, because a primary's data are to take their place. This node's replicas are not told. */
   emptyData(): void {
-    this.#server.scripts.stop('ERR the script was ended, because all data are replaced');
+    this.#server.stopScript('ERR the script was ended, because all data are replaced');
     for (const database of this.#ports.keyspace.databases) database.clear();
     this.#server.keyEvents.flushed(-1);
   }
@@ -314,15 +313,17 @@ export class Processor {
   /** Deletes all keys of slots that another node serves now: at once, or by {@link deleteLeavingKeys} if replicas have to be told of each key. */
   leaveSlots(slots: readonly number[]): void {
     const server = this.#server;
-    server.nowMs = this.#ports.clock.wallMs();
-    if (server.feed.isActive) server.leavingSlots.add(slots);
-    else for (const slot of slots) server.deleteSlot(slot);
+    server.whenIdle(() => {
+      server.nowMs = this.#ports.clock.wallMs();
+      if (server.feed.isActive) server.leavingSlots.add(slots);
+      else for (const slot of slots) server.deleteSlot(slot);
+    });
   }
 
   /** Deletes about `limit` keys of the slots of {@link leaveSlots}, and returns how many. 0: there are none. */
   deleteLeavingKeys(limit: number): number {
     const server = this.#server;
-    if (!server.leavingSlots.isActive) return 0;
+    if (!server.leavingSlots.isActive || server.isBusy) return 0;
     server.nowMs = this.#ports.clock.wallMs();
     return server.leavingSlots.deleteSome(limit);
   }
@@ -350,9 +351,14 @@ export class Processor {
     const nowMs = this.#ports.clock.wallMs();
     server.nowMs = nowMs;
     server.pause.check(nowMs);
-    server.waiting.expire(nowMs);
-    if (server.waiting.keyCount > 0) this.#keyWaits.redirect();
-    server.slotImports.endImpossible();
+    this.#units.confirm();
+    if (!server.isBusy) {
+      server.waiting.expire(nowMs);
+      if (server.waiting.hasChangedKeys) this.#keyWaits.serve();
+      if (server.waiting.keyCount > 0) this.#keyWaits.redirect();
+      server.slotImports.endImpossible();
+      if (server.tracking.isActive) server.tracking.flush();
+    }
     server.memory.tick(nowMs);
     this.checkClientMemory(null);
   }
@@ -396,8 +402,17 @@ export class Processor {
     return this.#server.isBusy;
   }
 
-  /** The server ends. A script that is paused does not go on. */
-  endScript(): void {
-    this.#server.scripts.stop('ERR the script was ended, because the server is shutting down');
+  /**
+   * The server ends. A script that is paused does not go on, unless it has written and the data are to be saved: the file must not hold half
+   * of its writes. `then` is called when nothing runs any more.
+   */
+  endScript(saves = false, then: () => void = () => undefined): void {
+    const server = this.#server;
+    if (saves && server.isBusy && this.#gate.unit.hasWritten) {
+      server.whenIdle(then);
+      return;
+    }
+    server.stopScript('ERR the script was ended, because the server is shutting down');
+    then();
   }
 }

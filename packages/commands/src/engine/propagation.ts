@@ -8,6 +8,7 @@ import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
 import type { ReplicationFeed } from '../ports/replication-port.ts';
+import type { UndoLog } from './undo-log.ts';
 
 const ANY_DATABASE = -1;
 const MULTI = new CommandBuffer().begin('MULTI');
@@ -16,6 +17,7 @@ const EXEC = new CommandBuffer().begin('EXEC');
 /** A unit is what replicas execute as a whole: one command of a client, with all that runs inside it. */
 export class Propagation {
   readonly #feed: ReplicationFeed;
+  readonly #undo: UndoLog;
   readonly #removal = new CommandBuffer();
   /** The first command of the unit: fed when it is known whether there is a second. */
   #held: Arguments | null = null;
@@ -27,7 +29,8 @@ export class Propagation {
   /** A script is paused. Its unit goes on when the script does. */
   isHeld = false;
 
-  constructor(feed: ReplicationFeed) {
+  constructor(feed: ReplicationFeed, undo: UndoLog) {
+    this.#undo = undo;
     this.#feed = feed;
   }
 
@@ -52,11 +55,16 @@ export class Propagation {
 
   /** Something has changed without a command of a client, and `command` repeats it. `isAlone`: outside of every unit. */
   without(database: number, command: Arguments, isAlone: boolean): void {
-    if (isAlone && !this.isHeld) this.#feed.command(database, command);
+    if (isAlone && !this.isHeld && !this.#undo.isOpen) this.#feed.command(database, command);
     else this.#addToUnit(database, command);
   }
 
   #addToUnit(database: number, command: Arguments): void {
+    if (this.#undo.isOpen) {
+      const kept = new KeptArguments(command);
+      this.#undo.defer(() => this.#addToUnit(database, kept));
+      return;
+    }
     if (this.#isOpen) {
       this.#feed.command(database, command);
       return;
@@ -66,16 +74,24 @@ export class Propagation {
       this.#heldDatabase = database;
       return;
     }
-    this.#isOpen = true;
-    this.#feed.command(ANY_DATABASE, MULTI);
-    this.#feed.command(this.#heldDatabase, this.#held);
-    this.#held = null;
+    this.#open(this.#held);
     this.#feed.command(database, command);
   }
 
-  /** The unit is complete. */
+  #open(first: Arguments): void {
+    this.#isOpen = true;
+    this.#feed.command(ANY_DATABASE, MULTI);
+    this.#feed.command(this.#heldDatabase, first);
+    this.#held = null;
+  }
+
+  /** The unit is complete, or its script is paused. */
   end(): void {
-    if (this.isHeld) return;
+    if (this.isHeld) {
+      // The offset has to show that the data have changed. Otherwise this node could follow a successor without a full synchronization.
+      if (this.#held !== null) this.#open(this.#held);
+      return;
+    }
     if (this.#isOpen) {
       this.#isOpen = false;
       this.#feed.command(ANY_DATABASE, EXEC);

@@ -8,6 +8,7 @@ import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { clientPort, preferredEndpoint } from '@slotmesh/topology';
+import { latin1Of } from '../bytes/bytes.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Session } from '../sessions/session.ts';
 import type { QueuedCommand, Transaction } from '../sessions/transaction.ts';
@@ -28,14 +29,18 @@ export class CommandRoute implements RouteRequest, KeyPresence {
   isMigrate = false;
   readonlyClient = false;
   asking = false;
+  hasBegun = false;
+  /** The command is only queued, so no key counts as missing. */
+  isQueueing = false;
   keyCount = 0;
+  /** Keys that do not count as missing, as latin1. */
+  settledKeys: ReadonlySet<string> | null = null;
 
   readonly #keys = new FoundKeys();
   #command!: Command;
   #args!: Arguments;
   /** Of EXEC, whose keys are those of all queued commands; null: of one command. */
   #queue: readonly QueuedCommand[] | null = null;
-  #isQueueing = false;
   #database!: Database;
   #nowMs = 0;
 
@@ -59,7 +64,7 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     this.#args = args;
     this.#command = command;
     this.#queue = null;
-    this.#isQueueing = session.transaction !== null;
+    this.isQueueing = session.transaction !== null;
     this.isMigrate = command.facts.name === 'migrate';
     this.#ask(command.flags, session, database, nowMs);
     if ((command.flags & CommandFlag.asking) !== 0) this.asking = true;
@@ -77,18 +82,38 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     this.crossSlot = false;
     this.keyCount = 0;
     let hasScript = false;
+    let channelCount = 0;
     for (const { command, args } of transaction.queue) {
+      const before = this.keyCount;
       this.#addKeys(command, args);
+      if ((command.flags & CommandFlag.shardedPubSub) !== 0) channelCount += this.keyCount - before;
       if ((command.flags & READING_SCRIPT) === CommandFlag.script) hasScript = true;
     }
     if (this.keyCount === 0) return false;
     this.isMigrate = false;
     this.#queue = transaction.queue;
-    this.#isQueueing = false;
+    this.isQueueing = false;
     this.#ask(transaction.flags, session, database, nowMs);
+    // Shard channels have their own rules only if there is no key beside them.
+    this.shardedPubSub = channelCount === this.keyCount;
+    this.keyCount -= channelCount;
     // A replica learns that a script writes when it runs. Then the reply of EXEC has begun, and the client cannot be redirected any more.
     if (hasScript) this.readonlyClient = false;
     return true;
+  }
+
+  /** Asks which node takes writes to a slot. */
+  prepareWrite(slot: number): this {
+    this.slot = slot;
+    this.write = true;
+    this.crossSlot = false;
+    this.shardedPubSub = false;
+    this.isMigrate = false;
+    this.readonlyClient = false;
+    this.asking = false;
+    this.hasBegun = false;
+    this.isQueueing = true;
+    return this;
   }
 
   #addKeys(command: Command, args: Arguments): void {
@@ -109,13 +134,15 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     this.shardedPubSub = (flags & CommandFlag.shardedPubSub) !== 0;
     this.readonlyClient = session.readonly;
     this.asking = session.asking;
+    this.hasBegun = false;
+    this.settledKeys = null;
     this.#database = database;
     this.#nowMs = nowMs;
   }
 
   /** While commands are queued nothing is missing: keys count when they are used, at EXEC. */
   missingCount(): number {
-    if (this.#isQueueing) return 0;
+    if (this.isQueueing) return 0;
     if (this.#queue === null) return this.#missingOf(this.#command, this.#args);
     let missing = 0;
     for (const { command, args } of this.#queue) {
@@ -125,12 +152,14 @@ export class CommandRoute implements RouteRequest, KeyPresence {
   }
 
   #missingOf(command: Command, args: Arguments): number {
+    if ((command.flags & CommandFlag.shardedPubSub) !== 0) return 0;
     const { buffer, starts, ends } = args;
     const keys = this.#keys;
     findKeys(command, args, keys);
     let missing = 0;
     for (let i = 0; i < keys.count; i++) {
       const key = keys.positions[i];
+      if (this.settledKeys?.has(latin1Of(args, key))) continue;
       if (!this.#database.find(this.slot, buffer, starts[key], ends[key], this.#nowMs)) missing++;
     }
     return missing;

@@ -5,6 +5,7 @@ import { keySlot } from '@slotmesh/crc16-slots';
 import type { Database, ExpiredKeys, Keyspace, RemovalCause } from '@slotmesh/keyspace';
 import { Pause } from '../blocking/pause.ts';
 import { WaitingClients } from '../blocking/waiting-clients.ts';
+import { latin1 } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { CollectionLoader } from '../dataset/collections/collection-loader.ts';
 import { CollectionWriter } from '../dataset/collections/collection-writer.ts';
@@ -33,6 +34,7 @@ import { CommandObserver } from './observer.ts';
 import { Propagation } from './propagation.ts';
 import type { ScriptHost } from './script-host.ts';
 import { Settings } from './settings.ts';
+import { UndoLog } from './undo-log.ts';
 
 const ENDED_BY_ROLE = 'ERR the script was ended, because this server has become a replica';
 /** Keys of a slot that are named to the replicas in one step. */
@@ -48,6 +50,7 @@ export class ServerState {
   readonly replication: ReplicationPort | null;
   readonly feed: ChangeFeed;
   readonly propagation: Propagation;
+  readonly undo: UndoLog;
 
   readonly clients: ClientRegistry = new ClientRegistry();
   readonly waiting: WaitingClients;
@@ -106,7 +109,8 @@ export class ServerState {
     this.collectionLoader = new CollectionLoader(ports.keyspace.collections);
     this.replication = ports.replication ?? null;
     this.feed = new ChangeFeed(this.replication?.feed);
-    this.propagation = new Propagation(this.feed);
+    this.undo = new UndoLog(this.keyspace);
+    this.propagation = new Propagation(this.feed, this.undo);
     this.stats = new ServerStats(table.all.length);
     this.outsideCounters = new OutsideCounters(ports);
     this.observer = new CommandObserver(this.stats, this.settings, this.pushes);
@@ -118,7 +122,7 @@ export class ServerState {
     });
     this.pubsub = new PubSub(this.pushes);
     this.tracking = new Tracking(this.clients, this.pushes);
-    this.keyEvents = new KeyEvents(this.pubsub, this.watchedKeys, this.tracking, this.waiting);
+    this.keyEvents = new KeyEvents(this);
     this.keyspace.onRemoval = (cause, database, _slot, bytes, start, end) =>
       this.#keyRemoved(cause, this.keyspace.databases[database], bytes, start, end);
     this.scripts = makeScripts(this);
@@ -162,7 +166,7 @@ export class ServerState {
         // The primary deletes the keys of these slots from now on.
         this.leavingSlots.clear();
         this.waiting.roleChanged();
-        this.scripts.stop(ENDED_BY_ROLE);
+        this.stopScript(ENDED_BY_ROLE);
       }
     }
     this.#updateRestrictions();
@@ -191,6 +195,13 @@ export class ServerState {
   runIdleTasks(): void {
     const tasks = this.#idleTasks;
     for (let task = tasks.shift(); task !== undefined; task = tasks.shift()) task();
+  }
+
+  /** A script that is paused ends with this error, and its changes are taken back if that is possible. */
+  stopScript(error: string): void {
+    if (!this.isBusy) return;
+    this.undo.rollBack(this.nowMs);
+    this.scripts.stop(error);
   }
 
   /** A script has been paused, or is over. */
@@ -248,6 +259,17 @@ export class ServerState {
     return receivers;
   }
 
+  /** A client publishes a message: to the subscribers here, and to the other nodes of a cluster. Returns the number of the first. */
+  publishToCluster(sharded: boolean, channel: Uint8Array, message: Uint8Array): number {
+    if (this.undo.isOpen) {
+      this.undo.defer(() => this.publishToCluster(sharded, channel, message));
+      return this.pubsub.receiverCount(sharded, channel);
+    }
+    const receivers = this.publish(sharded, channel, message);
+    this.ports.cluster?.publish(sharded, channel, message);
+    return receivers;
+  }
+
   // ---- clients ---------------------------------------------------------------------------------------------------
 
   /** The client is gone. */
@@ -298,6 +320,7 @@ export class ServerState {
 
   /** Deletes all keys of a slot. Replicas get a DEL for each key, because only some servers have a command for slots. */
   deleteSlot(slot: number): number {
+    if (this.undo.isOpen) return this.undo.bypass(() => this.deleteSlot(slot));
     const { feed, propagation, nowMs } = this;
     let count = 0;
     for (const [number, database] of this.databases.entries()) {
@@ -342,7 +365,12 @@ export class ServerState {
     start: number,
     end: number,
   ): void {
-    const { keyEvents, feed } = this;
+    const { keyEvents, feed, undo } = this;
+    if (undo.isOpen && !undo.has(latin1(bytes, start, end))) {
+      undo.bypass(() => this.#keyRemoved(cause, database, bytes, start, end));
+      return;
+    }
+    if (cause === 'evicted') this.keysInTransit.evicted(bytes, start, end);
     if (!keyEvents.isObserved && !feed.isActive) return;
     const number = this.databases.indexOf(database);
     if (feed.isActive) {

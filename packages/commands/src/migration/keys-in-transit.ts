@@ -1,20 +1,21 @@
 // Keys that are on their way to another server, and must stay as they are until it has confirmed them: a change would be lost there,
-// and a deleted key would come back. Only commands that could do harm wait. redis-server stops everything.
+// and a deleted key would come back. Only commands that could do harm wait (engine/gate.ts). redis-server stops everything.
 //
-//   - MIGRATE sends single keys. All commands on them wait.
+//   - MIGRATE sends single keys. All commands on them wait, in any database: SELECT and MOVE reach others than the client's.
 //   - At the end of an atomic migration whole slots are held. Commands that write to them wait.
 
-import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
-import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
+import { keySlot, keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
-import { latin1Of } from '../bytes/bytes.ts';
-import type { Session } from '../sessions/session.ts';
+import { latin1, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 
 export class KeysInTransit {
-  /** Names as latin1, behind the number of their database. */
+  /** As latin1. */
   readonly #names = new Set<string>();
-  readonly #found = new FoundKeys();
   #slots = SlotSet.EMPTY;
+  /** Held slots that the target may serve already. */
+  #granted = SlotSet.EMPTY;
+  /** Keys of held slots that were evicted here, as latin1. The target may still have them. */
+  readonly #evicted = new Set<string>();
 
   /** Asked before each command. */
   isEmpty = true;
@@ -29,46 +30,44 @@ export class KeysInTransit {
     this.#noteSize();
   }
 
+  /** The target may take these held slots at any moment, and change their keys. So reads wait too. */
+  grantSlots(slots: SlotSet): void {
+    this.#granted = this.#granted.union(slots);
+  }
+
   /** False if they were not held. */
   releaseSlots(slots: SlotSet): boolean {
     const wereHeld = this.#slots.intersects(slots);
     this.#slots = this.#slots.difference(slots);
+    this.#granted = this.#granted.difference(slots);
+    for (const key of this.#evicted) {
+      if (slots.has(keySlot(latin1Bytes(key)))) this.#evicted.delete(key);
+    }
     this.#noteSize();
     return wereHeld;
   }
 
-  add(database: number, key: string): void {
-    this.#names.add(nameOf(database, key));
+  /** A key is evicted. If its slot is held, no client may see that it is gone, because it could come back at the target. */
+  evicted(bytes: Uint8Array, start: number, end: number): void {
+    if (this.#slots.count === 0 || !this.#slots.has(keySlotOfRange(bytes, start, end))) return;
+    this.#evicted.add(latin1(bytes, start, end));
+  }
+
+  add(key: string): void {
+    this.#names.add(key);
     this.#noteSize();
   }
 
-  remove(database: number, key: string): void {
-    this.#names.delete(nameOf(database, key));
+  remove(key: string): void {
+    this.#names.delete(key);
     this.#noteSize();
   }
 
-  /** Whether a command has to wait: it uses one of the keys, or it writes without naming keys, as FLUSHALL does. */
-  holdsBack(session: Session, command: Command, args: Arguments): boolean {
-    if ((command.flags & CommandFlag.exec) === 0) return this.#concerns(session, command, args);
-    const queue = session.transaction?.queue ?? [];
-    return queue.some((queued) => this.#concerns(session, queued.command, queued.args));
+  /** Whether a command has to wait that uses the key of argument `i`. */
+  holds(args: Arguments, i: number, mayChange: boolean): boolean {
+    const key = latin1Of(args, i);
+    if (this.#names.has(key) || this.#evicted.has(key)) return true;
+    const slots = mayChange ? this.#slots : this.#granted;
+    return slots.count > 0 && slots.has(keySlotOfRange(args.buffer, args.starts[i], args.ends[i]));
   }
-
-  #concerns(session: Session, command: Command, args: Arguments): boolean {
-    const found = this.#found;
-    findKeys(command, args, found);
-    const writes = (command.flags & CommandFlag.write) !== 0;
-    if (found.count === 0) return writes;
-    const { buffer, starts, ends } = args;
-    for (let i = 0; i < found.count; i++) {
-      const at = found.positions[i];
-      if (writes && this.#slots.has(keySlotOfRange(buffer, starts[at], ends[at]))) return true;
-      if (this.#names.has(nameOf(session.database, latin1Of(args, at)))) return true;
-    }
-    return false;
-  }
-}
-
-function nameOf(database: number, key: string): string {
-  return `${database} ${key}`;
 }

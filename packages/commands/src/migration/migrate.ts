@@ -65,7 +65,7 @@ export function migrateCommand(context: CommandContext, args: Arguments, reply: 
     return;
   }
   const source = session.database;
-  for (const key of keys) server.keysInTransit.add(source, key);
+  for (const key of keys) server.keysInTransit.add(key);
   server.waiting.block(session, UNTIL_TRANSFERRED);
   const target = {
     host: latin1Of(args, 1),
@@ -77,10 +77,10 @@ export function migrateCommand(context: CommandContext, args: Arguments, reply: 
   };
   const restoreCommandIn: RestoreCommandIn = (format) => (i) =>
     restoreCommandOf(server, source, keys[i], options.replace, format);
-  sendKeys(transfers, target, restoreCommandIn, (outcome) => {
+  const end = (outcome: KeyTransferOutcome): void => {
     const moved = options.copy ? [] : keys.filter((_, i) => outcome.isStored[i]);
     const error = finish(server, source, moved, outcome);
-    for (const key of keys) server.keysInTransit.remove(source, key);
+    for (const key of keys) server.keysInTransit.remove(key);
     server.waiting.answer(session, () => {
       if (error === null) session.reply.simple('OK');
       else {
@@ -89,7 +89,9 @@ export function migrateCommand(context: CommandContext, args: Arguments, reply: 
       }
     });
     server.waiting.release('transit');
-  });
+  };
+  // A paused script must not see keys disappear.
+  sendKeys(transfers, target, restoreCommandIn, (outcome) => server.whenIdle(() => end(outcome)));
 }
 
 /** Valkey 9 refuses hashes with fields that expire in the format of Redis. Values that were refused are sent again in Valkey's format. */

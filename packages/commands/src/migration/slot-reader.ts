@@ -214,6 +214,11 @@ export class SlotReader implements SlotSource, KeyObserver {
     this.#server.keysInTransit.holdSlots(this.#slots);
   }
 
+  /** The target may take the slots from now on. Reads wait as well, until {@link releaseWrites}. */
+  holdReads(): void {
+    this.#server.keysInTransit.grantSlots(this.#slots);
+  }
+
   releaseWrites(): void {
     const { keysInTransit, waiting } = this.#server;
     if (keysInTransit.releaseSlots(this.#slots)) waiting.release('transit');

@@ -4,6 +4,7 @@
 
 import type { WaitingClients } from '../blocking/waiting-clients.ts';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
+import type { UndoLog } from '../engine/undo-log.ts';
 import type { Session } from '../sessions/session.ts';
 import type { PubSub } from './subscriptions.ts';
 import type { Tracking } from './tracking.ts';
@@ -63,6 +64,15 @@ export interface KeyObserver {
   allEmptied(): void;
 }
 
+/** What {@link KeyEvents} need of the server. */
+export interface KeyEventParts {
+  readonly pubsub: PubSub;
+  readonly watchedKeys: WatchedKeys;
+  readonly tracking: Tracking;
+  readonly waiting: WaitingClients;
+  readonly undo: UndoLog;
+}
+
 export class KeyEvents {
   /** A change of a key has consequences. */
   isObserved = false;
@@ -73,11 +83,13 @@ export class KeyEvents {
   readonly #watched: WatchedKeys;
   readonly #tracking: Tracking;
   readonly #waiting: WaitingClients;
+  readonly #undo: UndoLog;
   readonly #observers = new Set<KeyObserver>();
 
-  constructor(pubsub: PubSub, watched: WatchedKeys, tracking: Tracking, waiting: WaitingClients) {
+  constructor({ pubsub, watchedKeys, tracking, waiting, undo }: KeyEventParts) {
     this.#pubsub = pubsub;
-    this.#watched = watched;
+    this.#watched = watchedKeys;
+    this.#undo = undo;
     this.#tracking = tracking;
     this.#waiting = waiting;
   }
@@ -122,12 +134,21 @@ export class KeyEvents {
     hasExpired = false,
   ): void {
     for (const observer of this.#observers) observer.keyChanged(bytes, start, end);
-    const isWatched = this.#watched.size > 0;
-    const isAwaited = this.#waiting.keyCount > 0;
-    if (!isWatched && !isAwaited && !this.#tracking.isActive) return;
+    if (this.#watched.size === 0 && this.#waiting.keyCount === 0 && !this.#tracking.isActive)
+      return;
     const key = latin1(bytes, start, end);
-    if (isWatched && !hasExpired) this.#watched.touch(database, key);
-    if (isAwaited) this.#waiting.keyChanged(database, key);
+    const client = by?.caller ?? by;
+    if (this.#undo.isOpen) this.#notifyLater(database, key, client, hasExpired);
+    else this.#notify(database, key, client, hasExpired);
+  }
+
+  #notifyLater(database: number, key: string, by: Session | null, hasExpired: boolean): void {
+    this.#undo.defer(() => this.#notify(database, key, by, hasExpired));
+  }
+
+  #notify(database: number, key: string, by: Session | null, hasExpired: boolean): void {
+    if (this.#watched.size > 0 && !hasExpired) this.#watched.touch(database, key);
+    if (this.#waiting.keyCount > 0) this.#waiting.keyChanged(database, key);
     if (this.#tracking.isActive) this.#tracking.invalidate(key, by);
   }
 
@@ -152,9 +173,17 @@ export class KeyEvents {
     kind: number,
     event: string,
   ): void {
-    const classes = this.classes;
-    if ((classes & kind) === 0) return;
-    const key = bytes.slice(start, end);
+    if ((this.classes & kind) !== 0) this.#publish(database, bytes.slice(start, end), event);
+  }
+
+  #publish(database: number, key: Uint8Array, event: string): void {
+    if (this.#undo.isOpen) {
+      // A slice of a Buffer is a view.
+      const kept = new Uint8Array(key);
+      this.#undo.defer(() => this.#publish(database, kept, event));
+      return;
+    }
+    const { classes } = this;
     const name = latin1Bytes(event);
     if ((classes & KeyEventClass.byKey) !== 0) {
       const channel = latin1Bytes(`__keyspace@${database}__:${latin1(key)}`);

@@ -117,6 +117,16 @@ export class PubSub {
     return sharded ? sessions.size : sessions.size + this.#publishToPatterns(channel, message);
   }
 
+  /** How many deliveries {@link publish} would make. */
+  receiverCount(sharded: boolean, channel: Uint8Array): number {
+    let count = this.subscriberCount(sharded, latin1(channel));
+    if (sharded) return count;
+    for (const { glob, sessions } of this.#patterns.values()) {
+      if (glob.matches(channel)) count += sessions.size;
+    }
+    return count;
+  }
+
   /** The node no longer serves these slots: subscribers of their shard channels are notified and unsubscribed. */
   dropSlots(slots: SlotSet): void {
     for (const channel of [...this.#shardChannels.names()]) {

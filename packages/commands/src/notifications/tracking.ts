@@ -101,9 +101,8 @@ export class Tracking {
     this.flush();
   }
 
-  /** A key has changed. `session` is that of the command that did it. */
-  invalidate(key: string, session: Session | null): void {
-    const by = session?.caller ?? session;
+  /** A key has changed. `by` is the client whose command or script did it. */
+  invalidate(key: string, by: Session | null): void {
     if (this.#sessions.size > 0) this.#changed.set(key, by);
     if (!this.#readers.has(key)) return;
     for (const reader of this.#readers.take(key)) {
@@ -120,6 +119,11 @@ export class Tracking {
     this.#readers.clear();
     if (this.#sessions.size > 0) this.#isFlushed = true;
     this.#update();
+  }
+
+  /** One tracking client has to drop all its copies. */
+  invalidateAllFor(session: Session): void {
+    this.#notify(session, null);
   }
 
   /** The command is complete: clients with BCAST get one message for all that it has changed. */

@@ -20,6 +20,10 @@ export interface ClusterPort {
   readonly tlsCluster: boolean;
   /** Whether a command on keys of one slot is served here, whoever sends it; false: {@link route} has to be asked. */
   serves(slot: number, write: boolean): boolean;
+  /** Whether the lease of this node allows writes now. Missing: it does. */
+  mayWrite?(): boolean;
+  /** A command has kept the process busy for this many milliseconds. That was no stall. */
+  worked?(ms: number): void;
   /** Whether this node stays the only one that may write to its slots, for so long. */
   isPrimaryFor(ms: number): boolean;
   /** Where a command is served. Reads the table and changes nothing. */

@@ -70,11 +70,9 @@ function publish(
 ): void {
   const channel = copyOf(args, 1);
   const message = copyOf(args, 2);
-  const receivers = context.server.publish(sharded, channel, message);
-  const { cluster } = context.server.ports;
-  // The bus reaches replicas too.
-  if (cluster === null) context.dirty = true;
-  else cluster.publish(sharded, channel, message);
+  const receivers = context.server.publishToCluster(sharded, channel, message);
+  // In a cluster the bus reaches the replicas.
+  if (context.server.ports.cluster === null) context.dirty = true;
   reply.integer(receivers);
 }
 

@@ -78,13 +78,12 @@ test('EXEC goes on after a script that was paused', () => {
   client.run('SET', 'b', '1');
   client.run('EVAL', 'while true do end', '0');
   client.run('GET', 'n');
-  const first = client.run('EXEC');
-  expect(first).toBe('*5\r\n+OK\r\n');
+  expect(client.run('EXEC')).toBe('');
   const other = node.connect();
   while (!other.run('SCRIPT', 'KILL').startsWith('+OK')) runTurns(node, 1);
   runTurns(node);
   expect(client.take()).toMatch(
-    /^\*2\r\n:820\r\n\$\d+\r\n[.\d]+\r\n\+OK\r\n-ERR Script killed.*\r\n\$2\r\n41\r\n$/,
+    /^\*5\r\n\+OK\r\n\*2\r\n:820\r\n\$\d+\r\n[.\d]+\r\n\+OK\r\n-ERR Script killed.*\r\n\$2\r\n41\r\n$/,
   );
   expect(other.run('MGET', 'a', 'b')).toBe('*2\r\n$1\r\n1\r\n$1\r\n1\r\n');
 });

@@ -1,5 +1,6 @@
 // What other clients see of scripts, against the real redis-server.
 
+import { NEWER_SERVERS } from '../../../../scripts/testing/newer-servers.ts';
 import { describeScenes } from '../../test/support/scenes.ts';
 
 const SCENES: Readonly<Record<string, string>> = {
@@ -9,21 +10,6 @@ const SCENES: Readonly<Record<string, string>> = {
     0: EVAL "return redis.pcall('nope')" 0; EVAL "return redis.call('get')" 0; EVAL "wrong" 0; EVALSHA x 0
     0: EVAL_RO "return redis.call('set', 'k', 1)" 0; SCRIPT LOAD "return 1"; SCRIPT EXISTS x
     0: MULTI; EVAL "return redis.call('get', 'k')" 0; EXEC
-  `,
-  'a client tracks the keys that it gives to a script that reads': `
-    1: MSET read 1 given 1 unused 1 written 1
-    0: HELLO 3; CLIENT TRACKING ON
-    0: EVAL "return redis.call('get', 'read')" 1 given; EVAL "return 1" 1 unused
-    0: EVAL "return redis.call('set', KEYS[1], 2)" 1 written
-    1: SET read 2
-    1: SET given 2
-    1: SET unused 2
-    1: SET written 3
-    0: EVAL "return redis.call('get', KEYS[1])" 1 given; EVAL "return redis.call('set', KEYS[1], 3)" 1 given
-    0: CLIENT TRACKING OFF; CLIENT TRACKING ON NOLOOP
-    0: EVAL "return redis.call('get', KEYS[1])" 1 given; EVAL "return redis.call('set', KEYS[1], 3)" 1 given
-    0: CLIENT TRACKING OFF; CLIENT TRACKING ON BCAST
-    1: EVAL "redis.call('set', 'a', 1) redis.call('set', 'b', 1)" 0
   `,
   'waiting clients are served when the script is over': `
     0: BLPOP list 0
@@ -63,3 +49,23 @@ const SCENES: Readonly<Record<string, string>> = {
 };
 
 describeScenes('several clients and scripts', SCENES);
+
+const TRACKING_SCENES = {
+  'a client tracks the keys that its script reads, declared or not': `
+    1: MSET read 1 given 1 unused 1 written 1
+    0: CLIENT REPLY SKIP; HELLO 3; CLIENT TRACKING ON
+    0: EVAL "return redis.call('get', 'read')" 1 given; EVAL "return 1" 1 unused
+    0: EVAL "return redis.call('set', KEYS[1], 2)" 1 written
+    1: SET read 2
+    1: SET given 2
+    1: SET unused 2
+    1: SET written 3
+    0: EVAL "return redis.call('get', KEYS[1])" 1 given; EVAL "return redis.call('set', KEYS[1], 3)" 1 given
+    0: CLIENT TRACKING OFF; CLIENT TRACKING ON NOLOOP
+    0: EVAL "return redis.call('get', KEYS[1])" 1 given; EVAL "return redis.call('set', KEYS[1], 3)" 1 given
+    0: CLIENT TRACKING OFF; CLIENT TRACKING ON BCAST
+    1: EVAL "redis.call('set', 'a', 1) redis.call('set', 'b', 1)" 0
+  `,
+};
+
+for (const newer of NEWER_SERVERS) describeScenes('tracking and scripts', TRACKING_SCENES, newer);

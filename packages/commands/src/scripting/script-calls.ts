@@ -1,5 +1,5 @@
-// Hot path: `redis.call` and `redis.pcall`. The commands of a script run by the same `call` as all others, in a session of their own. What
-// the server refuses to a script, and in which words, follows redis-server 7.0.15.
+// Hot path: `redis.call` and `redis.pcall`. The commands of a script run by the same `call` as all others, in a session of their own. The gate
+// (engine/gate.ts) decides which of them may run.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import {
@@ -13,16 +13,13 @@ import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import type { PendingCommand } from '../engine/batch.ts';
 import { type CommandContext, writeError } from '../engine/context.ts';
-import { OUT_OF_MEMORY, READ_ONLY_REPLICA } from '../engine/errors.ts';
-import { CommandRoute, redirectionText } from '../engine/routing.ts';
 import type { ServerState } from '../engine/server-state.ts';
-import { isStale, writeRefusal } from '../engine/state-checks.ts';
-import type { ClusterPort } from '../ports/cluster-port.ts';
+import { ScriptRights } from '../engine/unit.ts';
 import { Session } from '../sessions/session.ts';
 import { CallArguments, CallSite } from './call-arguments.ts';
 import { ReplyLog } from './reply-log.ts';
 import { errorTable, ReplyValues } from './reply-values.ts';
-import { ScriptEnd, ScriptPause, ScriptRedirection } from './script-ends.ts';
+import { ScriptEnd, ScriptPause, ScriptWithdrawal } from './script-ends.ts';
 import { ScriptFlag } from './script-flags.ts';
 
 /** Calls between two looks at the clock: a single one may take a millisecond. */
@@ -34,13 +31,6 @@ const WRONG_ARGUMENT = 'ERR Lua redis lib command arguments must be strings or i
 const UNKNOWN = 'ERR Unknown Redis command called from script';
 const WRONG_ARITY = 'ERR Wrong number of args calling Redis command from script';
 const NOT_ALLOWED = 'ERR This Redis command is not allowed from script';
-const ONLY_READS = 'ERR Write commands are not allowed from read-only scripts.';
-const STALE = 'ERR Can not execute the command on a stale replica';
-const CLUSTER_READ_ONLY =
-  'ERR Script attempted to execute a write command while the cluster is down and readonly';
-const CLUSTER_DOWN = 'ERR Script attempted to execute a command while the cluster is down';
-const NOT_LOCAL = 'ERR Script attempted to access a non local key in a cluster node';
-const OTHER_SLOT = 'ERR Script attempted to access keys that do not hash to the same slot';
 const OTHER_WAY =
   'ERR the script was ended: it was slow, began again and took another way than before';
 
@@ -58,7 +48,7 @@ export class ScriptCalls {
   readonly #arguments = new CallArguments();
   /** Stands for all places in programs that compute the name of their command. */
   readonly #anySite = new CallSite(null);
-  readonly #route = new CommandRoute();
+  readonly #rights = new ScriptRights();
   readonly #values = new ReplyValues();
   readonly #log = new ReplyLog();
   /** Called from time to time. */
@@ -68,21 +58,8 @@ export class ScriptCalls {
   /** Null while no script runs. */
   #context: CommandContext | null = null;
   #args!: Arguments;
-  /** No check can refuse a command of the script, and no client tracks the keys that it reads. */
-  #isFree = false;
-  #isReadOnly = false;
-  /** The stream of the primary obeys no check of the state. */
+  /** The stream of the primary does not pass the gate. */
   #isObeyed = false;
-  #allowsOom = false;
-  #allowsCrossSlot = false;
-  /** There was no room for more data when the script began. */
-  #isOutOfMemory = false;
-  /** The slot of the keys that the script was given or has used, -1 = none yet. */
-  #slot = -1;
-  #slotOfCall = 0;
-  #isTracked = false;
-  /** A command that writes has been called, so the script can be neither refused nor killed. */
-  hasWritten = false;
   /** Something has been done that must not be done again. */
   #hasEffects = false;
 
@@ -108,6 +85,11 @@ export class ScriptCalls {
     return this.#context !== null;
   }
 
+  /** A command that writes has been called, so the script cannot be killed. */
+  get hasWritten(): boolean {
+    return this.#rights.hasWritten;
+  }
+
   /** Whether the script can begin again in another form. */
   get mayPause(): boolean {
     return !this.#isInParts;
@@ -121,27 +103,20 @@ export class ScriptCalls {
   /** `context` and `args` are those of the command that runs the script, `flags` are `ScriptFlag` bits. */
   begin(context: CommandContext, args: Arguments, flags: number, start: ScriptStart): void {
     const { session: caller } = context;
-    const { limitsMemory, mayEvict, keyspace, nowMs, ports, isRestricted, settings } = this.#server;
+    const { limitsMemory, mayEvict, keyspace, nowMs, settings } = this.#server;
     const { isReadOnly, keyCount } = start;
     const isOldStyle = (flags & ScriptFlag.isOldStyle) !== 0;
     this.#context = context;
     this.#args = args;
     this.#memoryBefore = memoryTaken() - (args.ends[args.count - 1] - args.starts[0]);
-    this.#isReadOnly = isReadOnly || (flags & ScriptFlag.noWrites) !== 0;
+    const rights = this.#rights;
+    const isOutOfMemory = limitsMemory && mayEvict && !keyspace.ensureRoom(nowMs);
+    rights.isReadOnly = isReadOnly || (flags & ScriptFlag.noWrites) !== 0;
+    rights.lacksRoom = isOutOfMemory && (flags & ScriptFlag.allowOom) === 0;
+    rights.allowsCrossSlot = isOldStyle || (flags & ScriptFlag.allowCrossSlot) !== 0;
+    rights.slot = keyCount > 0 ? context.slot : -1;
+    rights.hasWritten = false;
     this.#isObeyed = caller.isPrimaryLink;
-    this.#allowsOom = (flags & ScriptFlag.allowOom) !== 0;
-    this.#allowsCrossSlot = isOldStyle || (flags & ScriptFlag.allowCrossSlot) !== 0;
-    this.#isOutOfMemory = limitsMemory && mayEvict && !keyspace.ensureRoom(nowMs);
-    this.#slot = keyCount > 0 ? context.slot : -1;
-    this.#slotOfCall = 0;
-    this.#isTracked = caller.tracking === null;
-    this.#isFree =
-      this.#isTracked &&
-      !this.#isReadOnly &&
-      !this.#isOutOfMemory &&
-      !isRestricted &&
-      ports.cluster === null;
-    this.hasWritten = false;
     this.#hasEffects = false;
     // The stream of the primary is not held up, so its scripts run in one part.
     this.#isInParts = this.#isObeyed || settings.busyThresholdMs <= 0;
@@ -151,7 +126,6 @@ export class ScriptCalls {
     session.caller = caller;
     session.database = caller.database;
     session.readonly = caller.readonly;
-    session.asking = caller.asking;
     session.noTouch = caller.noTouch;
     session.reply.protocol = 2;
   }
@@ -256,11 +230,19 @@ export class ScriptCalls {
     const { session } = this;
     const { reply } = session;
     this.#replyStart = reply.length;
-    const refusal = this.#refuse(command, args);
+    const refusal = this.#refuse(context, command, args);
     if (refusal === null) {
+      const slot = this.#isObeyed ? -1 : context.gate.slot;
       this.#note(command as Command);
-      context.call(session, command as Command, args, this.#slotOfCall);
+      context.call(session, command as Command, args, slot);
+      if (
+        context.session.tracking !== null &&
+        ((command as Command).flags & CommandFlag.readonly) !== 0
+      ) {
+        this.#server.tracking.read(context.session, command as Command, args);
+      }
     } else {
+      if (!this.#isObeyed && context.gate.unit.withdrawal !== null) throw new ScriptWithdrawal();
       const { stats } = this.#server;
       stats.countError(refusal);
       if (command !== null) stats.rejected[command.id]++;
@@ -285,9 +267,8 @@ export class ScriptCalls {
       // The script could not begin again after this command, so it does that before.
       if (!this.#isLogged && !this.#isInParts) throw new ScriptPause();
       this.#hasEffects = true;
-      if ((flags & CommandFlag.write) !== 0) this.hasWritten = true;
+      if ((flags & CommandFlag.write) !== 0) this.#rights.hasWritten = true;
     }
-    if (!this.#isTracked) this.#track(command);
   }
 
   /** The replies take too much memory to keep more of them. A script that has only read can begin again without them. */
@@ -308,91 +289,16 @@ export class ScriptCalls {
     return isError ? answer(value, raises) : value;
   }
 
-  /** A script that reads anything has read all keys that it was given. */
-  #track({ flags }: Command): void {
-    if ((flags & CommandFlag.readonly) === 0) return;
-    this.#isTracked = true;
-    const { session, command } = this.#context!;
-    this.#server.tracking.read(session, command, this.#args);
-  }
-
-  // ---- refusals ----------------------------------------------------------------------------------------------------
-
-  /** Why the script may not call the command now, null if it may. {@link #slotOfCall} is set then. */
-  #refuse(command: Command | null, args: PendingCommand): string | null {
+  /** Why the script may not call the command now, null if it may. */
+  #refuse({ gate }: CommandContext, command: Command | null, args: PendingCommand): string | null {
     if (command === null) return UNKNOWN;
     if (!command.accepts(args.count)) return WRONG_ARITY;
     if ((command.flags & CommandFlag.noScript) !== 0) return NOT_ALLOWED;
-    if (this.#isFree) return null;
-    const refusal = this.#stateRefusal(command);
-    if (refusal !== null) return refusal;
-    const { cluster } = this.#server.ports;
-    return cluster === null ? null : this.#routeRefusal(cluster, command, args);
-  }
-
-  #stateRefusal(command: Command): string | null {
-    const server = this.#server;
-    const { flags } = command;
-    if (server.isRestricted && (flags & CommandFlag.stale) === 0 && isStale(server)) return STALE;
-    if (this.#isReadOnly && (flags & (CommandFlag.write | CommandFlag.mayReplicate)) !== 0) {
-      return ONLY_READS;
-    }
-    // A script that has changed something runs to its end, whatever happens to the server meanwhile.
-    if (this.hasWritten || this.#isObeyed) return null;
-    if (server.isRestricted && (flags & CommandFlag.write) !== 0) {
-      const refusal = writeRefusal(server, this.session, command);
-      if (refusal === READ_ONLY_REPLICA) this.#redirect();
-      if (refusal !== null) return refusal;
-    }
-    const needsRoom = (flags & CommandFlag.denyOom) !== 0 && !this.#allowsOom;
-    return this.#isOutOfMemory && needsRoom ? OUT_OF_MEMORY : null;
-  }
-
-  /**
-   * Ends a script of a client that has sent READONLY, and sends the client to the primary, as if the script's command were one that writes.
-   * Clients follow a redirection, but pass on the error READONLY. Nothing happens outside of a cluster and without keys.
-   */
-  #redirect(): void {
-    const { databases, nowMs, ports } = this.#server;
-    if (ports.cluster === null) return;
-    const { command, session } = this.#context as CommandContext;
-    const database = databases[session.database];
-    const request = this.#route;
-    if (!request.prepare(command, this.#args, session, database, nowMs)) return;
-    request.readonlyClient = false;
-    const route = ports.cluster.route(request);
-    if (route.kind !== 'moved') return;
-    throw new ScriptRedirection(redirectionText(route, ports.cluster, session));
-  }
-
-  #routeRefusal(cluster: ClusterPort, command: Command, args: PendingCommand): string | null {
-    const { onlyKey, flags } = command;
-    this.#slotOfCall = 0;
-    if (onlyKey > 0) {
-      const slot = this.#arguments.slotOf(args, onlyKey);
-      if (this.#isObeyed || cluster.serves(slot, (flags & CommandFlag.write) !== 0)) {
-        return this.#useSlot(slot);
-      }
-    }
-    const { databases, nowMs } = this.#server;
-    const { session } = this;
-    const request = this.#route;
-    const database = databases[session.database];
-    if (!request.prepare(command, args, session, database, nowMs)) return null;
-    if (this.#isObeyed) return this.#useSlot(request.slot);
-    const route = cluster.route(request);
-    if (route.kind === 'serve') return this.#useSlot(request.slot);
-    if (route.kind !== 'clusterDown' || route.reason === 'slotNotServed') return NOT_LOCAL;
-    return route.reason === 'down' ? CLUSTER_DOWN : CLUSTER_READ_ONLY;
-  }
-
-  /** The script uses keys of this slot. */
-  #useSlot(slot: number): string | null {
-    this.#slotOfCall = slot;
-    if (this.#allowsCrossSlot || slot === this.#slot) return null;
-    if (this.#slot >= 0) return OTHER_SLOT;
-    this.#slot = slot;
-    return null;
+    if (this.#isObeyed) return null;
+    const { onlyKey } = command;
+    const hasSlot = onlyKey > 0 && this.#server.ports.cluster !== null;
+    const slot = hasSlot ? this.#arguments.slotOf(args, onlyKey) : -1;
+    return gate.inner(this.session, command, args, slot, this.#rights);
   }
 }
 

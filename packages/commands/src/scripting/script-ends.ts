@@ -5,9 +5,9 @@ export class ScriptEnd extends Error {
   override readonly name = 'ScriptEnd';
 }
 
-/** Another node has to run the command instead. The text is the redirection. */
-export class ScriptRedirection extends Error {
-  override readonly name = 'ScriptRedirection';
+/** The gate has taken the script back, and answers its client. */
+export class ScriptWithdrawal extends Error {
+  override readonly name = 'ScriptWithdrawal';
 }
 
 /** The script is to begin again, and to run in parts. */

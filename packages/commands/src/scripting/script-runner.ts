@@ -20,7 +20,7 @@ import type { CommandContext } from '../engine/context.ts';
 import type { PausedScript } from '../engine/script-host.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { ScriptCalls } from './script-calls.ts';
-import { ScriptEnd, ScriptPause, ScriptRedirection } from './script-ends.ts';
+import { ScriptEnd, ScriptPause, ScriptWithdrawal } from './script-ends.ts';
 import { errorMessage, failureText } from './script-errors.ts';
 import { TextCache } from './text-cache.ts';
 import { answerError, isCounted, ValueReplies } from './value-replies.ts';
@@ -149,8 +149,8 @@ export class ScriptRunner {
   }
 
   #answerFailure(context: CommandContext, error: unknown, { runnable }: ScriptTask): void {
-    if (error instanceof ScriptRedirection) context.error(error.message);
-    else if (error instanceof ScriptEnd) {
+    if (error instanceof ScriptWithdrawal) return;
+    if (error instanceof ScriptEnd) {
       const site = this.long?.execution.site;
       answerError(context, failureText(error.message, site, runnable.name), false);
     } else if (error instanceof LuaError) {

@@ -1,8 +1,9 @@
 // MULTI, EXEC, DISCARD, WATCH and UNWATCH. The processor queues the commands between MULTI and EXEC.
 
+import type { Command } from '@slotmesh/command-table';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Of } from '../bytes/bytes.ts';
-import type { CommandContext } from '../engine/context.ts';
+import { type CommandContext, writeError } from '../engine/context.ts';
 import { EXEC_ABORT } from '../engine/errors.ts';
 import { findForWrite } from '../engine/lookup.ts';
 import { type QueuedCommand, Transaction } from '../sessions/transaction.ts';
@@ -29,7 +30,7 @@ export function discardCommand(
   reply.simple('OK');
 }
 
-/** Whether this node serves the keys of all queued commands has been checked before. */
+/** The gate has let the keys of all queued commands pass. */
 export function execCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
   const { session, server } = context;
   if (context.isRepeated) {
@@ -61,17 +62,28 @@ export function execCommand(context: CommandContext, _args: Arguments, reply: Re
 
 /** Runs queued commands. If one of them is a script that is paused, the rest follows when it goes on. */
 function runQueue(context: CommandContext, queue: readonly QueuedCommand[]): void {
-  const { session, server } = context;
-  const before = session.reply.length;
+  const { session, server, gate } = context;
+  const isObeyed = session.isPrimaryLink;
   for (const [i, { command, args }] of queue.entries()) {
     if (i === 0 && context.isRepeated) context.callAgain(session, command, args);
-    else context.call(session, command, args);
+    else if (isObeyed) context.call(session, command, args);
+    else runQueued(context, command, args);
+    if (isObeyed) continue;
+    if (gate.unit.withdrawal !== null) return;
     if (!server.isBusy) continue;
     server.scripts.keepRest(queue.slice(i));
-    // A client that wants no reply must not get a part of it.
-    if (session.replyMode !== 'on') session.reply.truncate(before);
     context.waitForScript();
     return;
+  }
+}
+
+function runQueued(context: CommandContext, command: Command, args: Arguments): void {
+  const { session, server, gate } = context;
+  const refusal = gate.inner(session, command, args, -1, null);
+  if (refusal === null) context.call(session, command, args, gate.slot);
+  else if (gate.unit.withdrawal === null) {
+    server.stats.countError(refusal);
+    writeError(session.reply, refusal);
   }
 }
 

@@ -308,6 +308,14 @@ export class ClusterNode implements ClusterPort, Stage {
     return this.core.serves(this.#parts.clocks.clusterMs(), slot, write);
   }
 
+  mayWrite(): boolean {
+    return this.core.mayWrite(this.#parts.clocks.clusterMs());
+  }
+
+  worked(ms: number): void {
+    this.core.worked(ms);
+  }
+
   isPrimaryFor(ms: number): boolean {
     return this.core.isPrimaryUntil(this.#parts.clocks.clusterNow() + ms);
   }

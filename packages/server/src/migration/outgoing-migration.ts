@@ -131,6 +131,7 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
 
   startHandover(): number {
     const { cluster, slots } = this.#parts;
+    this.#reader.holdReads();
     cluster().execute({ kind: 'startHandover', slots });
     const { topology } = cluster();
     return topology.configEpochOf(topology.self);

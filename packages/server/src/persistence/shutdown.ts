@@ -35,6 +35,11 @@ export class Shutdown {
     this.#parts = parts;
   }
 
+  /** Whether the data are to be saved before the server ends. */
+  saves({ save }: ShutdownRequest): boolean {
+    return save === 'save' || (save === 'default' && this.#parts.persistence.savesAtEnd);
+  }
+
   /** Calls off a shutdown that waits for replicas; true if there was one. */
   abort(): boolean {
     this.#isAborted = this.#isWaiting;
@@ -93,9 +98,7 @@ export class Shutdown {
     const { persistence, log, replication } = this.#parts;
     // The offset in the file must be the last one that replicas hear of, so that they can continue from it.
     replication.pause(true);
-    const isWanted =
-      request.save === 'save' || (request.save === 'default' && persistence.savesAtEnd);
-    if (!isWanted || persistence.isLoading) {
+    if (!this.saves(request) || persistence.isLoading) {
       // The old file stays.
       persistence.cancelSave(() => done(true));
       return;

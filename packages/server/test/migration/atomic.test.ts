@@ -189,14 +189,14 @@ describe('the last moment', () => {
     throw new Error('the source has not allowed it');
   }
 
-  it('holds writes back, not reads, and sends their clients to the target', () => {
+  it('holds reads and writes back, and sends their clients to the target', () => {
     const moving = granted();
     const client = moving.cluster.connect(SOURCE);
     const replies: unknown[] = [];
     client.send(['GET', keyOf(0, 0)], (reply) => replies.push(plain(reply)));
     client.send(['SET', keyOf(0, 0), 'late'], (reply) => replies.push(plain(reply)));
     moving.cluster.advance(1000);
-    expect(replies).toEqual(['0 0', expect.stringMatching(/^-MOVED/)]);
+    expect(replies).toEqual(Array(2).fill(expect.stringMatching(/^-MOVED/)));
     expect(moving.call(TARGET, 'GET', keyOf(0, 0))).toBe('0 0');
   });
 

@@ -1,0 +1,382 @@
+// Hot path: the one place that decides whether a command may touch its keys now; bench in bench/execute.bench.ts.
+//
+// Every command that runs for a client passes here with the keys that it really touches:
+//
+//   the command of a client, and EXEC with its queue    redirection, then isPaused and isHeld
+//   a command inside a script or a transaction          inner
+//   the command of a blocked client that is woken       woken
+//
+// The answer is one of three: the command runs, its client waits, or it gets an error. Only the primary's stream is not asked.
+//
+// A script or a transaction is one unit. The state of the cluster and the lease count as they were when it began, so it is not cut between
+// two writes. If it meets a key that is on its way or at another node, the whole unit is withdrawn (undo-log.ts): its client waits, or is
+// told to try again. A unit that has had an effect is never withdrawn.
+
+import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
+import { keySlotOfRange } from '@slotmesh/crc16-slots';
+import type { Arguments } from '@slotmesh/resp';
+import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS, type WaitForKeys } from '../blocking/waits.ts';
+import { latin1Of } from '../bytes/bytes.ts';
+import type { ClusterPort } from '../ports/cluster-port.ts';
+import type { Session, Wait } from '../sessions/session.ts';
+import { OUT_OF_MEMORY, READ_ONLY_REPLICA, TRY_AGAIN } from './errors.ts';
+import { CommandRoute, redirectionText } from './routing.ts';
+import type { ServerState } from './server-state.ts';
+import { busyText, isStale, writeRefusal } from './state-checks.ts';
+import { type ScriptRights, Unit } from './unit.ts';
+
+const ONLY_READS = 'ERR Write commands are not allowed from read-only scripts.';
+const STALE = 'ERR Can not execute the command on a stale replica';
+const CLUSTER_READ_ONLY =
+  'ERR Script attempted to execute a write command while the cluster is down and readonly';
+const CLUSTER_DOWN = 'ERR Script attempted to execute a command while the cluster is down';
+const NOT_LOCAL = 'ERR Script attempted to access a non local key in a cluster node';
+const OTHER_SLOT = 'ERR Script attempted to access keys that do not hash to the same slot';
+const IN_TRANSIT = 'ERR Script attempted to access a key that is being moved to another node';
+
+const CHANGES = CommandFlag.write | CommandFlag.mayReplicate;
+
+export class Gate {
+  /** The slot of the keys of the command that has passed last; 0 outside of a cluster and without keys, -1 = not known. */
+  slot = 0;
+  /** The script or transaction of a client that runs, or has run last. */
+  readonly unit: Unit = new Unit();
+  readonly #server: ServerState;
+  readonly #route = new CommandRoute();
+  readonly #found = new FoundKeys();
+  /** The command of a client that has passed last has keys. */
+  #hasKeys = false;
+
+  constructor(server: ServerState) {
+    this.#server = server;
+  }
+
+  // ---- commands of clients ---------------------------------------------------------------------------------------
+
+  /** Why another node has to be asked; null if this node serves the command. `keySlot` is that of all its keys, -1 = not known. */
+  redirection(session: Session, command: Command, args: Arguments, keySlot: number): string | null {
+    this.slot = 0;
+    const { cluster } = this.#server.ports;
+    if (cluster === null) return null;
+    const { onlyKey } = command;
+    // After ASKING, a command with several keys may have to be tried again although this node owns the slot.
+    if (onlyKey > 0 || (keySlot >= 0 && !session.asking)) {
+      const slot =
+        keySlot >= 0
+          ? keySlot
+          : keySlotOfRange(args.buffer, args.starts[onlyKey], args.ends[onlyKey]);
+      if (cluster.serves(slot, (command.flags & CommandFlag.write) !== 0)) {
+        this.slot = slot;
+        this.#hasKeys = true;
+        return null;
+      }
+    }
+    return this.#routed(cluster, session, command, args);
+  }
+
+  #routed(
+    cluster: ClusterPort,
+    session: Session,
+    command: Command,
+    args: Arguments,
+  ): string | null {
+    const server = this.#server;
+    const { databases, nowMs } = server;
+    const database = databases[session.database];
+    const request = this.#route;
+    const { transaction } = session;
+    const hasKeys =
+      command.keys.length > 0
+        ? request.prepare(command, args, session, database, nowMs)
+        : transaction !== null &&
+          (command.flags & CommandFlag.exec) !== 0 &&
+          request.prepareExec(transaction, session, database, nowMs);
+    this.#hasKeys = hasKeys;
+    if (!hasKeys) return null;
+    const route = cluster.route(request);
+    // A paused script may have deleted the key, and create it again.
+    if (route.kind === 'ask' && server.isBusy) return busyText(server);
+    if (route.kind !== 'serve') return redirectionText(route, cluster, session);
+    this.slot = request.slot;
+    return null;
+  }
+
+  /** Whether CLIENT PAUSE, a manual failover or a shutdown holds the command back. */
+  isPaused(session: Session, command: Command): boolean {
+    const { pause, nowMs } = this.#server;
+    pause.check(nowMs);
+    return pause.holdsBack(session, command);
+  }
+
+  /** Whether the command has to wait for keys that are on their way to another server. */
+  isHeld(session: Session, command: Command, args: Arguments): boolean {
+    if ((command.flags & CommandFlag.exec) === 0) return this.#isHeld(command, args);
+    const { transaction } = session;
+    if (transaction === null) return false;
+    const { queue, flags } = transaction;
+    const hasScript = (flags & CommandFlag.script) !== 0;
+    return queue.some(
+      (one) => this.#isHeld(one.command, one.args) || (hasScript && !canBeUndone(one.command)),
+    );
+  }
+
+  #isHeld(command: Command, args: Arguments): boolean {
+    const { keysInTransit, ports } = this.#server;
+    const { flags } = command;
+    // Outside of a cluster there is no undo log, so a script waits for all keys.
+    if ((flags & CommandFlag.script) !== 0 && ports.cluster === null) return true;
+    const found = this.#found;
+    findKeys(command, args, found);
+    // A write that names no key may change all, as FLUSHALL does.
+    if (found.count === 0) return (flags & CommandFlag.write) !== 0;
+    for (let i = 0; i < found.count; i++) {
+      if (keysInTransit.holds(args, found.positions[i], (flags & CHANGES) !== 0)) return true;
+    }
+    return false;
+  }
+
+  // ---- clients that wait for keys --------------------------------------------------------------------------------
+
+  /** What stops the command of a blocked client now that `key` has changed: an error, or what it has to wait for. Null: it may run. */
+  woken(session: Session, wait: WaitForKeys, key: string): string | Wait | null {
+    const { command, args } = wait;
+    const { keysInTransit, pause, ports } = this.#server;
+    const { cluster } = ports;
+    if (pause.mode !== null && this.isPaused(session, command)) return UNTIL_PAUSE_ENDS;
+    if (!keysInTransit.isEmpty && this.#isHeld(command, args)) return UNTIL_KEYS_ARRIVE;
+    if (cluster === null) return null;
+    const request = this.#requestOf(session, wait);
+    if (cluster.serves(request.slot, request.write)) return null;
+    // The client is served from the changed key, and does not touch the other keys that it waits for.
+    request.settledKeys = new Set(wait.keys.filter((other) => other !== key));
+    const route = cluster.route(request);
+    return route.kind === 'serve' ? null : redirectionText(route, cluster, session);
+  }
+
+  /** The redirection of a blocked client if this node no longer serves its keys, else null. */
+  lostKeys(session: Session, wait: WaitForKeys): string | null {
+    const { cluster } = this.#server.ports;
+    if (cluster === null) return null;
+    const route = cluster.route(this.#requestOf(session, wait));
+    // While a slot migrates its missing keys are asked for elsewhere, but a client that waits here is still served.
+    const isLost = route.kind === 'moved' || route.kind === 'clusterDown';
+    return isLost ? redirectionText(route, cluster, session) : null;
+  }
+
+  #requestOf(session: Session, { command, args }: WaitForKeys): CommandRoute {
+    const { databases, nowMs, ports } = this.#server;
+    const request = this.#route;
+    request.prepare(command, args, session, databases[session.database], nowMs);
+    // Only ASKING can have led the client to a slot that is being imported.
+    request.asking = ports.cluster?.topology.importingSlots.has(request.slot) ?? false;
+    return request;
+  }
+
+  // ---- scripts and transactions ----------------------------------------------------------------------------------
+
+  /** To be called before a script or an EXEC runs that has just passed {@link redirection}. */
+  beginUnit(session: Session, command: Command, args: Arguments): void {
+    const { unit } = this;
+    const { ports, keysInTransit, undo } = this.#server;
+    const { cluster } = ports;
+    unit.begin(session.asking);
+    if (cluster === null) return;
+    const { clusterState, migratingSlots, importingSlots } = cluster.topology;
+    if (this.#hasKeys) unit.slot = this.slot;
+    unit.beganReadable = clusterState === 'ok';
+    unit.beganWritable = unit.beganReadable && (cluster.mayWrite?.() ?? true);
+    if (keysInTransit.isEmpty && migratingSlots.size === 0 && importingSlots.size === 0) return;
+    const isExec = (command.flags & CommandFlag.exec) !== 0;
+    const queue = isExec ? (session.transaction?.queue ?? []) : [{ command, args }];
+    // All keys of a transaction without scripts have been checked.
+    if (!queue.some((one) => (one.command.flags & CommandFlag.script) !== 0)) return;
+    unit.settledKeys = new Set(queue.flatMap((one) => this.#keysOf(one.command, one.args)));
+    undo.open();
+  }
+
+  /** As latin1. Shard channels are not keys. */
+  #keysOf(command: Command, args: Arguments): string[] {
+    if ((command.flags & CommandFlag.shardedPubSub) !== 0) return [];
+    const found = this.#found;
+    findKeys(command, args, found);
+    return Array.from({ length: found.count }, (_, i) => latin1Of(args, found.positions[i]));
+  }
+
+  /**
+   * Why a command inside the unit may not run; null if it may. The caller has to stop if the unit is withdrawn afterwards. `script` is
+   * null for a queued command. `keySlot` is that of the command's only key, -1 = not known.
+   */
+  inner(
+    session: Session,
+    command: Command,
+    args: Arguments,
+    keySlot: number,
+    script: ScriptRights | null,
+  ): string | null {
+    const { unit } = this;
+    const { flags } = command;
+    const { ports, isRestricted } = this.#server;
+    const { cluster } = ports;
+    this.slot = cluster === null ? 0 : -1;
+    // EXEC has passed for its queued commands, and nothing has changed since unless a script was paused.
+    if (script !== null || unit.wasPaused || unit.settledKeys !== null) {
+      if (isRestricted || script?.isLimited === true) {
+        const refusal = this.#stateRefusal(session, command, script);
+        if (refusal !== null) return refusal;
+      }
+      if (cluster !== null) {
+        const refusal = this.#keyRefusal(cluster, session, command, args, keySlot, script);
+        if (refusal !== null) return refusal;
+      }
+    }
+    if ((flags & CommandFlag.script) !== 0) return null;
+    if ((flags & CommandFlag.write) !== 0) unit.hasWritten = true;
+    if ((flags & CHANGES) !== 0 || (script === null && !canBeUndone(command)))
+      unit.hasEffects = true;
+    return null;
+  }
+
+  #stateRefusal(session: Session, command: Command, script: ScriptRights | null): string | null {
+    const server = this.#server;
+    const { flags } = command;
+    if (script !== null) {
+      if ((flags & CommandFlag.stale) === 0 && isStale(server)) return STALE;
+      if (script.isReadOnly && (flags & CHANGES) !== 0) return ONLY_READS;
+    }
+    if ((flags & CommandFlag.write) !== 0) {
+      const refusal = writeRefusal(server, session, command);
+      if (refusal === READ_ONLY_REPLICA) return this.#sendToPrimary(session);
+      // A unit that has changed something runs to its end, although saves fail or replicas leave meanwhile.
+      if (refusal !== null && script !== null && !this.unit.hasWritten) return refusal;
+    }
+    const lacksRoom = script?.lacksRoom === true && !script.hasWritten;
+    return lacksRoom && (flags & CommandFlag.denyOom) !== 0 ? OUT_OF_MEMORY : null;
+  }
+
+  /** A script of a client that has sent READONLY wants to write. Clients follow a redirection, but pass the error READONLY on. */
+  #sendToPrimary(session: Session): string {
+    const { cluster } = this.#server.ports;
+    const { slot } = this.unit;
+    if (cluster === null || slot < 0) return READ_ONLY_REPLICA;
+    const route = cluster.route(this.#route.prepareWrite(slot));
+    if (route.kind !== 'moved') return READ_ONLY_REPLICA;
+    return this.#withdraw(
+      redirectionText(route, cluster, session.caller ?? session),
+      READ_ONLY_REPLICA,
+    );
+  }
+
+  #keyRefusal(
+    cluster: ClusterPort,
+    session: Session,
+    command: Command,
+    args: Arguments,
+    keySlot: number,
+    script: ScriptRights | null,
+  ): string | null {
+    const { unit } = this;
+    const writes = (command.flags & CommandFlag.write) !== 0;
+    let slot = keySlot;
+    if (slot < 0 || !cluster.serves(slot, writes)) {
+      const { databases, nowMs } = this.#server;
+      const request = this.#route;
+      const hasKeys = request.prepare(command, args, session, databases[session.database], nowMs);
+      slot = hasKeys ? request.slot : -1;
+      const refusal = hasKeys ? this.#innerRouteRefusal(cluster, session, request) : null;
+      if (refusal !== null) return refusal;
+    }
+    if (slot >= 0 && script !== null && !script.useSlot(slot)) return OTHER_SLOT;
+    this.slot = Math.max(slot, 0);
+    if (unit.settledKeys !== null) {
+      const refusal = this.#guard(command, args, unit.settledKeys, script);
+      if (refusal !== null) return refusal;
+    }
+    if (writes && slot >= 0) unit.wroteTo(slot);
+    return null;
+  }
+
+  #innerRouteRefusal(cluster: ClusterPort, session: Session, request: CommandRoute): string | null {
+    const { unit } = this;
+    request.isQueueing = false;
+    request.asking = unit.asking;
+    request.hasBegun = request.write ? unit.beganWritable || unit.hasWritten : unit.beganReadable;
+    request.settledKeys = unit.settledKeys;
+    // The command is one of several, so that an importing node does not take a missing key for a new one.
+    request.keyCount++;
+    const route = cluster.route(request);
+    switch (route.kind) {
+      case 'serve':
+        return null;
+      case 'ask':
+      case 'tryAgain':
+        return this.#withdraw(TRY_AGAIN, NOT_LOCAL);
+      case 'moved':
+        if (route.slot !== unit.slot) return NOT_LOCAL;
+        return this.#withdraw(
+          redirectionText(route, cluster, session.caller ?? session),
+          NOT_LOCAL,
+        );
+      case 'crossSlot':
+        return NOT_LOCAL;
+      case 'clusterDown':
+        if (route.reason === 'slotNotServed') return NOT_LOCAL;
+        return route.reason === 'down' ? CLUSTER_DOWN : CLUSTER_READ_ONLY;
+    }
+  }
+
+  /** While keys move: withdraws the unit if the command has to wait, and otherwise saves what it may change. */
+  #guard(
+    command: Command,
+    args: Arguments,
+    settledKeys: Set<string>,
+    script: ScriptRights | null,
+  ): string | null {
+    const { keysInTransit, leavingSlots, undo, nowMs } = this.#server;
+    const { flags } = command;
+    if (!keysInTransit.isEmpty && this.#isHeld(command, args)) {
+      return this.#withdraw(UNTIL_KEYS_ARRIVE, IN_TRANSIT);
+    }
+    if ((flags & CommandFlag.script) !== 0) return null;
+    const keys = this.#keysOf(command, args);
+    if (keys.length > 0) leavingSlots.arrive(this.slot);
+    for (const key of keys) {
+      settledKeys.add(key);
+      if (undo.isOpen) undo.save(this.slot, key, (flags & CHANGES) !== 0, nowMs);
+    }
+    // The commands without keys that scripts may call change nothing, unless they write.
+    const isFinal = !canBeUndone(command) && (script === null || (flags & CommandFlag.write) !== 0);
+    if (isFinal && undo.isOpen) undo.commit();
+    return null;
+  }
+
+  /** Takes the unit back, so that its client gets `verdict` instead. Returns `refusal`, which counts only if it is too late for that. */
+  #withdraw(verdict: string | Wait, refusal: string): string {
+    const { unit } = this;
+    const { undo, nowMs } = this.#server;
+    if (unit.hasEffects && !undo.isOpen) return refusal;
+    undo.rollBack(nowMs);
+    unit.withdrawal = verdict;
+    return refusal;
+  }
+
+  /**
+   * Whether the writes of a finished unit may be acknowledged. `unsure`: the lease has run out meanwhile, so a replica may have been
+   * elected. `lost`: another node has taken this node's place or the slot.
+   */
+  standing(slots: readonly number[]): 'safe' | 'unsure' | 'lost' {
+    const { cluster } = this.#server.ports;
+    if (cluster === null || slots.length === 0) return 'safe';
+    const { topology } = cluster;
+    for (const slot of slots) {
+      const isImported = topology.importingSlots.has(slot) && topology.isPrimary(topology.self);
+      if (topology.ownerOf(slot) !== topology.self && !isImported) return 'lost';
+    }
+    return (cluster.mayWrite?.() ?? true) ? 'safe' : 'unsure';
+  }
+}
+
+/** Whether the undo log covers all that a command does. */
+function canBeUndone({ keys, flags, fullName }: Command): boolean {
+  if ((flags & CommandFlag.pubsub) !== 0) return (flags & CommandFlag.mayReplicate) !== 0;
+  return keys.length > 0 || (flags & CommandFlag.readonly) !== 0 || fullName === 'ping';
+}

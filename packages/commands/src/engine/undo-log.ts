@@ -1,0 +1,129 @@
+// Lets a script or a transaction be taken back as if it had not begun. A script need not declare its keys, so it may meet a key that has
+// moved to another node after it has changed others. While keys move, the gate therefore opens this log before a script starts:
+//
+//   - Each key is saved before its first change. That takes constant time for a large collection, whose blocks are shared.
+//   - What others would see of the changes is deferred: the replication stream, notifications, invalidations and published messages.
+//
+// Only nodes of a cluster use it, so there is one database.
+
+import { releaseTrees, shareTrees } from '@slotmesh/collections';
+import { type ExpiryTime, type Keyspace, ValueKind } from '@slotmesh/keyspace';
+import { latin1Bytes } from '../bytes/bytes.ts';
+
+/** Blocks that are freed for each saved collection, so that replaced blocks do not pile up under load. */
+const RECLAIMED_PER_KEY = 8;
+
+interface SavedValue {
+  readonly kind: ValueKind;
+  readonly bytes: Uint8Array;
+  readonly expireAtMs: ExpiryTime;
+}
+
+interface SavedKey {
+  readonly slot: number;
+  /** Null: the key did not exist. */
+  readonly value: SavedValue | null;
+}
+
+export class UndoLog {
+  /** Changes can be taken back, and their effects have to go through {@link defer}. */
+  isOpen = false;
+  readonly #keyspace: Keyspace;
+  /** By the key as latin1. */
+  readonly #saved = new Map<string, SavedKey>();
+  #deferred: (() => void)[] = [];
+
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
+  }
+
+  open(): void {
+    this.isOpen = true;
+  }
+
+  /** To be called before a command uses a key. A command that only reads may still delete the expired fields of a hash. */
+  save(slot: number, key: string, mayChange: boolean, nowMs: number): void {
+    if (this.#saved.has(key)) return;
+    const keyspace = this.#keyspace;
+    const [database] = keyspace.databases;
+    const name = latin1Bytes(key);
+    const { touchOnFind } = database;
+    database.touchOnFind = false;
+    const exists = database.find(slot, name, 0, name.length, nowMs);
+    database.touchOnFind = touchOnFind;
+    const { foundKind: kind, foundExpireAtMs: expireAtMs } = database;
+    if (!mayChange && !(exists && kind === ValueKind.hash)) return;
+    if (!exists) {
+      this.#saved.set(key, { slot, value: null });
+      return;
+    }
+    const bytes = new Uint8Array(
+      database.foundBytes.subarray(database.foundStart, database.foundEnd),
+    );
+    if (kind !== ValueKind.string) shareTrees(keyspace.collections.blocks, bytes, 0);
+    this.#saved.set(key, { slot, value: { kind, bytes, expireAtMs } });
+  }
+
+  /** Whether {@link rollBack} restores the key. */
+  has(key: string): boolean {
+    return this.#saved.has(key);
+  }
+
+  /** Runs `effect` at {@link commit}, or never. */
+  defer(effect: () => void): void {
+    this.#deferred.push(effect);
+  }
+
+  /** Runs a change that stays in any case, such as the expiry of a key that was not saved. Its effects are not deferred. */
+  bypass<T>(change: () => T): T {
+    const { isOpen } = this;
+    this.isOpen = false;
+    try {
+      return change();
+    } finally {
+      this.isOpen = isOpen;
+    }
+  }
+
+  /** The changes stay. */
+  commit(): void {
+    const keyspace = this.#keyspace;
+    for (const { value } of this.#saved.values()) {
+      if (value === null || value.kind === ValueKind.string) continue;
+      releaseTrees(keyspace.collections.blocks, value.bytes, 0);
+      keyspace.collections.blocks.reclaim(RECLAIMED_PER_KEY);
+    }
+    for (const effect of this.#close()) effect();
+  }
+
+  /** Restores the saved keys. Nothing happens if the log is not open. */
+  rollBack(nowMs: number): void {
+    const keyspace = this.#keyspace;
+    const { databases, expiredKeys } = keyspace;
+    const [database] = databases;
+    keyspace.expiredKeys = 'keep';
+    for (const [key, { slot, value }] of this.#saved) {
+      const name = latin1Bytes(key);
+      const end = name.length;
+      if (value === null) {
+        database.delete(slot, name, 0, end, nowMs);
+        continue;
+      }
+      const { kind, bytes, expireAtMs } = value;
+      if (kind === ValueKind.string) {
+        database.setValue(slot, name, 0, end, bytes, 0, bytes.length, expireAtMs);
+      } else database.setCollection(slot, name, 0, end, kind, bytes, 0, bytes.length, expireAtMs);
+    }
+    keyspace.expiredKeys = expiredKeys;
+    this.#close();
+  }
+
+  /** Returns the deferred effects. */
+  #close(): (() => void)[] {
+    const deferred = this.#deferred;
+    this.isOpen = false;
+    this.#saved.clear();
+    this.#deferred = [];
+    return deferred;
+  }
+}

@@ -1,0 +1,111 @@
+// Scripts and transactions that take long, while the lease and the cluster change.
+
+import { MemoryCluster } from '@slotmesh/memory-host';
+import { describe, expect, it } from 'vitest';
+import { keyOf, plain } from '../support/moving.ts';
+import { Talk } from '../support/talk.ts';
+
+const NODE_TIMEOUT_MS = 4000;
+const [FROM, TO] = [keyOf(0, 0), keyOf(0, 1)];
+const UNCONFIRMED = expect.stringMatching(
+  /^-ERR The command was executed, but its writes may be lost/,
+);
+
+/** Lua that takes this long on the clocks of its server. */
+const work = (ms: number): string => `redis.log(redis.LOG_WARNING, 'work ${ms}')`;
+/** Lua that takes long enough to be paused several times. */
+const SLOW = `for i = 1, 300 do redis.call('PING') ${work(1)} end`;
+
+const transfer = (between: string): string[] => [
+  'EVAL',
+  `redis.call('DECRBY', KEYS[1], 10) ${between} return redis.call('INCRBY', KEYS[2], 10)`,
+  ...['2', FROM, TO],
+];
+
+function start(
+  replicas = 0,
+  onWork = (): void => undefined,
+): { cluster: MemoryCluster; client: Talk } {
+  const cluster: MemoryCluster = new MemoryCluster({
+    replicas,
+    directives: { 'cluster-node-timeout': `${NODE_TIMEOUT_MS}` },
+    log: (node, line) => {
+      const ms = /work (\d+)/.exec(line)?.[1];
+      if (ms === undefined) return;
+      cluster.nodes[node].leap(Number(ms));
+      onWork();
+    },
+  });
+  const client = new Talk(cluster, 0);
+  expect(client.say(`MSET ${FROM} 100 ${TO} 0`)).toEqual(['OK']);
+  return { cluster, client };
+}
+
+function isolate(cluster: MemoryCluster): void {
+  for (let other = 1; other < cluster.nodes.length; other++) cluster.setCut(0, other, true);
+}
+
+it('work within the lease is no stall, but a pause of the process is', () => {
+  const { cluster, client } = start();
+  isolate(cluster);
+  expect(client.say(transfer(work(1500)), `INCR ${TO}`)).toEqual([10, 11]);
+  expect(client.hear(200)).toEqual([]);
+  expect(client.say(`INCR ${TO}`)).toEqual([12]);
+
+  const other = start();
+  isolate(other.cluster);
+  other.cluster.nodes[0].leap(1500);
+  expect(other.client.say(`INCR ${TO}`)).toEqual([expect.stringMatching(/^-CLUSTERDOWN /)]);
+});
+
+describe('when the lease runs out meanwhile', () => {
+  const tooLong = work(NODE_TIMEOUT_MS + 100);
+
+  it('a script runs to its end, and its reply waits for a new lease', () => {
+    const { cluster, client } = start();
+    isolate(cluster);
+    expect(client.say(transfer(tooLong), `MGET ${FROM} ${TO}`)).toEqual([]);
+    expect(client.hear(300)).toEqual([]);
+    cluster.mendCuts();
+    expect(client.hear(1000)).toEqual([10, ['90', '10']]);
+  });
+
+  it('a transaction is not cut at its script', () => {
+    const { client } = start();
+    const script = ['EVAL', `${tooLong} return redis.call('INCR', KEYS[1])`, '1', TO];
+    const replies = [...client.say('MULTI', script, `DECR ${FROM}`, 'EXEC'), ...client.hear(1000)];
+    expect(replies[3]).toEqual([1, 99]);
+  });
+
+  it('writes are not acknowledged if a replica was elected', () => {
+    const { cluster, client } = start(1);
+    isolate(cluster);
+    expect(client.say(transfer(tooLong))).toEqual([]);
+    expect(client.hear(4 * NODE_TIMEOUT_MS)).toEqual([]);
+    cluster.mendCuts();
+    expect(client.hear(2 * NODE_TIMEOUT_MS)).toEqual([UNCONFIRMED]);
+  });
+
+  it('a client does not wait for ever', () => {
+    const { cluster, client } = start();
+    isolate(cluster);
+    client.say(transfer(tooLong));
+    expect(client.hear(31_000)).toEqual([UNCONFIRMED]);
+  });
+});
+
+it('a shutdown that saves waits for a script that has written', () => {
+  const { cluster, client } = start(0, () => {
+    const { server } = node;
+    if (!server.processor.isBusy || server.state !== 'running') return;
+    server.stop({ save: 'save', now: false, force: false }, () => undefined);
+  });
+  const [node] = cluster.nodes;
+  client.say('CONFIG SET busy-reply-threshold 10', transfer(SLOW));
+  cluster.advance(1000);
+  expect(node.server.state).toBe('over');
+  node.kill();
+  node.start();
+  cluster.agree();
+  expect(plain(cluster.call(0, 'MGET', FROM, TO))).toEqual(['90', '10']);
+});
