@@ -21,7 +21,7 @@ import {
 } from './layout.ts';
 import type { PingExtension } from './message.ts';
 import { checkNumber, copyBytes, readU64, U16_MAX, writeU16, writeU64 } from './numbers.ts';
-import { decodeText, encodeText } from './text.ts';
+import { decodeFreeText, decodeText, encodeFreeText, encodeText } from './text.ts';
 
 /**
  * Reads `count` extensions from `start` on, which must end at `end`. The data of unknown ones are
@@ -67,7 +67,7 @@ function readExtension(
     case Extension.hostname:
       return { kind: 'hostname', hostname: readText(bytes, offset, length, type) };
     case Extension.nodename:
-      return { kind: 'nodename', nodename: readText(bytes, offset, length, type) };
+      return { kind: 'nodename', nodename: readFreeText(bytes, offset, length, type) };
     case Extension.forgottenNode:
       requireLength(type, length, FORGOTTEN_NODE_BYTES);
       return {
@@ -92,7 +92,7 @@ function readExtension(
       requireLength(type, length, PORT_EXTENSION_BYTES);
       return { kind: 'clientTlsPort', port: view.getUint16(data) };
     case Extension.availabilityZone:
-      return { kind: 'availabilityZone', zone: readText(bytes, offset, length, type) };
+      return { kind: 'availabilityZone', zone: readFreeText(bytes, offset, length, type) };
     default:
       return readUnknown(view, bytes, offset, length, type);
   }
@@ -130,6 +130,19 @@ function readText(bytes: Uint8Array, offset: number, length: number, type: numbe
   const end = findNul(bytes, start, offset + length);
   requireLength(type, length, textExtensionBytes(end - start));
   return decodeText(bytes, start, end);
+}
+
+/** Ends at the first NUL, as in the servers. Valkey sends what follows a NUL in its configuration too, so there may be more bytes. */
+function readFreeText(bytes: Uint8Array, offset: number, length: number, type: number): string {
+  const start = offset + EXTENSION_HEADER_BYTES;
+  const end = findNul(bytes, start, offset + length);
+  if (end === offset + length) {
+    throw new BusDecodeError(
+      'BUS_BAD_EXTENSION',
+      `the text of an extension of type ${type} has no end`,
+    );
+  }
+  return decodeFreeText(bytes, start, end);
 }
 
 /** Where the first NUL in bytes[start, end) is; `end` if there is none. */
@@ -194,7 +207,8 @@ export function prepareExtension(extension: PingExtension): PreparedExtension {
 }
 
 function prepareText(extension: PingExtension, text: string): PreparedExtension {
-  const data = encodeText(text);
+  const isFree = extension.kind === 'nodename' || extension.kind === 'availabilityZone';
+  const data = isFree ? encodeFreeText(text) : encodeText(text);
   const length = textExtensionBytes(data.length);
   if (
     extension.kind === 'clientIpv4' &&

@@ -1,11 +1,13 @@
-// What may stand in a text of the bus (hosts, names, zones), both ways. The servers take any byte
-// but NUL. These texts end up in nodes.conf and in the lines of CLUSTER NODES, where a space or a
-// line feed would forge fields and lines, so white space and control characters are refused here,
-// at the edge; no server can be configured to send them.
+// What may stand in a text of the bus, both ways.
+//
+// Hosts and addresses end up in the lines of CLUSTER NODES and in redirections, where a space or a
+// line feed would forge fields and lines. So white space and control characters are refused in them.
+// Node names and zones are free text: Redis and Valkey let an operator put any bytes there.
 
 import { BusDecodeError, BusEncodeError } from './errors.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const lossyDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const utf8 = new TextEncoder();
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
@@ -43,4 +45,20 @@ export function encodeText(text: string): Uint8Array {
     throw new BusEncodeError('BUS_BAD_TEXT', `${JSON.stringify(text)} cannot be a host or name`);
   }
   return bytes;
+}
+
+/** The free text in bytes[start, end). Bytes that are not UTF-8 become U+FFFD. */
+export function decodeFreeText(bytes: Uint8Array, start: number, end: number): string {
+  return lossyDecoder.decode(bytes.subarray(start, end));
+}
+
+/**
+ * The bytes of a text that {@link decodeFreeText} reads back.
+ * @throws BusEncodeError `BUS_BAD_TEXT`
+ */
+export function encodeFreeText(text: string): Uint8Array {
+  if (text.includes('\0') || LONE_SURROGATE.test(text)) {
+    throw new BusEncodeError('BUS_BAD_TEXT', `${JSON.stringify(text)} cannot be a name or zone`);
+  }
+  return utf8.encode(text);
 }

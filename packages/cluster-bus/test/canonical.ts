@@ -5,7 +5,9 @@ const HEADER = 2256;
 const EXT_DATA = 4;
 const TEXT_EXTENSIONS = new Set([0, 1, 5, 8]);
 
-/** A copy of a valid frame with all bytes zeroed that receivers ignore. */
+const FREE_TEXT_EXTENSIONS = new Set([1, 8]);
+
+/** A copy of a valid frame with all bytes zeroed that receivers ignore, and with free texts as they are read. */
 export function canonical(frame: Uint8Array): Uint8Array {
   const bytes = frame.slice();
   const view = new DataView(bytes.buffer);
@@ -29,7 +31,9 @@ export function canonical(frame: Uint8Array): Uint8Array {
       zeroBehindNul(bytes, entry + 48, entry + 94);
       bytes.fill(0, entry + 102, entry + 104);
     }
-    if (hasExtensions) canonicalExtensions(bytes, view, gossipEnd);
+    if (!hasExtensions) return bytes;
+    canonicalExtensions(bytes, view, gossipEnd);
+    return withFreeTextsRead(bytes, view, gossipEnd);
   }
   return bytes;
 }
@@ -44,6 +48,28 @@ function canonicalExtensions(bytes: Uint8Array, view: DataView, start: number): 
     // The number that has two meanings: 40 bytes are a secret, kept to the last byte.
     if (type === 4 && end - at !== 48) zeroBehindNul(bytes, at + 8, end);
   }
+}
+
+/** Free texts become valid UTF-8, and take no more room than they need. */
+function withFreeTextsRead(bytes: Uint8Array, view: DataView, start: number): Uint8Array {
+  const parts = [bytes.subarray(0, start)];
+  for (let at = start; at < bytes.length; at += view.getUint32(at)) {
+    if (!FREE_TEXT_EXTENSIONS.has(view.getUint16(at + 4))) {
+      parts.push(bytes.subarray(at, at + view.getUint32(at)));
+      continue;
+    }
+    const text = Buffer.from(
+      Buffer.from(bytes.subarray(at + 8, bytes.indexOf(0, at + 8))).toString(),
+    );
+    const extension = Buffer.alloc(16 + (text.length & ~7));
+    extension.writeUInt32BE(extension.length);
+    extension.writeUInt16BE(view.getUint16(at + 4), 4);
+    extension.set(text, 8);
+    parts.push(extension);
+  }
+  const frame = Buffer.concat(parts);
+  frame.writeUInt32BE(frame.length, 4);
+  return new Uint8Array(frame);
 }
 
 function zeroBehindNul(bytes: Uint8Array, start: number, end: number): void {

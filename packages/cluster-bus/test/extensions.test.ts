@@ -79,8 +79,9 @@ describe('an extension chain', () => {
     ['none announced', 0, [raw(9, '')], 'BUS_WRONG_LENGTH'],
     ['a text without NUL', 1, [raw(0, 'hostname')], 'BUS_BAD_EXTENSION'],
     ['a text without room for NUL', 1, [raw(0, '')], 'BUS_BAD_EXTENSION'],
-    ['more room than the text needs', 1, [raw(1, `host${'\0'.repeat(12)}`)], 'BUS_BAD_EXTENSION'],
-    ['a line feed in a name', 1, [raw(1, 'a\nb\0\0\0\0\0')], 'BUS_BAD_TEXT'],
+    ['more room than the text needs', 1, [raw(0, `host${'\0'.repeat(12)}`)], 'BUS_BAD_EXTENSION'],
+    ['a zone without NUL', 1, [raw(8, 'somezone')], 'BUS_BAD_EXTENSION'],
+    ['a line feed in a hostname', 1, [raw(0, 'a\nb\0\0\0\0\0')], 'BUS_BAD_TEXT'],
     ['a space in a name', 1, [raw(0, 'a b\0\0\0\0\0')], 'BUS_BAD_TEXT'],
     [
       'a name that is not UTF-8',
@@ -228,6 +229,24 @@ describe('work', () => {
 
   it('is really counted', () => {
     expect(stepsOf(raw(0, 'abc\0\0\0\0\0'), 1)).toBeGreaterThan(5);
+  });
+});
+
+describe('node names and zones', () => {
+  it.each(['West Europe', 'a\r\nb\t,c=d', 'Zürich'])('may be %j', (text) => {
+    const extensions: PingExtension[] = [
+      { kind: 'nodename', nodename: text },
+      { kind: 'availabilityZone', zone: text },
+    ];
+    expect(sentBack(...extensions).extensions).toEqual(extensions);
+  });
+
+  it('may have bytes that are not UTF-8, and end at their first NUL', () => {
+    const latin1 = raw(1, Buffer.from('Z\xfcrich\0\0', 'latin1'));
+    expect(decode(2, latin1, raw(8, 'zone\0and more\0\0\0'))).toEqual([
+      { kind: 'nodename', nodename: 'Z\ufffdrich' },
+      { kind: 'availabilityZone', zone: 'zone' },
+    ]);
   });
 });
 
