@@ -19,7 +19,7 @@ const TYPES: ReadonlyMap<string, ClientType> = new Map([
 
 function typeOf(session: Session): ClientType {
   if (session.isPrimaryLink) return 'master';
-  if (session.isReplica || session.isMonitor) return 'replica';
+  if (session.isReplica) return 'replica';
   return session.subscriptionCount > 0 ? 'pubsub' : 'normal';
 }
 

@@ -12,8 +12,8 @@ export function monitorCommand(
     context.error("ERR MONITOR isn't allowed for DENY BLOCKING client");
     return;
   }
-  // A client that is one already has its answer: the commands that come.
-  if (context.session.isMonitor) return;
+  // A client that is one already has its answer: the commands that come. A replica would take them for its stream.
+  if (context.session.isMonitor || context.session.isReplica) return;
   context.server.observer.monitors.add(context.session);
   reply.simple('OK');
 }
