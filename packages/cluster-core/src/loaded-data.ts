@@ -17,12 +17,13 @@ import type { LocalFacts } from './contract.ts';
 /** Slots with keys on this node that other nodes own, and those without an owner. */
 export function findStrayKeys(
   topology: Topology,
-  facts: Pick<LocalFacts, 'keyCountInSlot' | 'keyCount'>,
+  facts: Pick<LocalFacts, 'keyCountInSlot'>,
 ): { readonly foreign: SlotSet; readonly unowned: SlotSet } {
   const foreign: number[] = [];
   const unowned: number[] = [];
   const { self, importingSlots } = topology;
-  for (let slot = 0; slot < SLOT_COUNT && facts.keyCount() > 0; slot++) {
+  // The count of all keys would be no shortcut: it leaves out the hidden keys of a migration.
+  for (let slot = 0; slot < SLOT_COUNT; slot++) {
     const owner = topology.ownerOf(slot);
     if (owner === self || importingSlots.has(slot) || facts.keyCountInSlot(slot) === 0) continue;
     if (owner === NO_NODE) unowned.push(slot);

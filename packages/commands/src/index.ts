@@ -1,8 +1,10 @@
 export { CommandProcessor } from './command-processor.ts';
+export { DatasetCheck } from './dataset/check.ts';
 export {
   DatasetError,
   type DatasetErrorCode,
 } from './dataset/errors.ts';
+export type { NamedSlots } from './dataset/import-fields.ts';
 export { DatasetLoader, type DatasetLoaderOptions } from './dataset/loader.ts';
 export { DatasetWriter, type DatasetWriterOptions } from './dataset/writer.ts';
 export { CommandBatch, PendingCommand } from './engine/batch.ts';

@@ -8,7 +8,7 @@ import { CollectionDecoder, isCollection } from './decoding/visit-value.ts';
 import { encodeValue, typeOfValue } from './encoding/encode-value.ts';
 import { RdbEncoder } from './encoding/encoder.ts';
 import { RdbError } from './errors.ts';
-import { DEFAULT_VERSION, typeOfByte, VALKEY_VERSION, VERSION_MAX } from './format.ts';
+import { DEFAULT_VERSION, isValkeyVersion, typeOfByte, VERSION_MAX } from './format.ts';
 import { DEFAULT_RDB_LIMITS, type RdbLimits } from './limits.ts';
 import type { RdbModule, RdbString, RdbValue } from './value.ts';
 import type { RdbCollectionVisitor } from './visitor.ts';
@@ -74,6 +74,8 @@ export interface ParseDumpOptions {
   readonly versionMax?: number;
   /** Overrides for {@link DEFAULT_RDB_LIMITS}. */
   readonly limits?: Partial<RdbLimits>;
+  /** Accepts a checksum of zeros, which means that the writer has computed none. Default false. */
+  readonly isChecksumOptional?: boolean;
 }
 
 /** A decoded payload. Bytes in the value are views of the payload. */
@@ -139,17 +141,23 @@ export function openPayload(
   const footer = end - FOOTER_BYTES;
   if (footer < start) throw new RdbError('NO_PAYLOAD', end - start, 'shorter than its own end');
   const version = bytes[footer] | (bytes[footer + 1] << 8);
-  const isKnown = version <= VERSION_MAX || version === VALKEY_VERSION;
+  const isKnown = version <= VERSION_MAX || isValkeyVersion(version);
   if (!isKnown || version > (options.versionMax ?? version)) {
     throw new RdbError('UNSUPPORTED_VERSION', footer - start, `version ${version} is not accepted`);
   }
-  const crc = new Crc64();
-  crc.update(bytes, start, end - CHECKSUM_BYTES);
-  if (!crc.equals(bytes, end - CHECKSUM_BYTES)) {
+  if (!isIntact(bytes, start, end, options.isChecksumOptional ?? false)) {
     const reason = 'the checksum does not match the content';
     throw new RdbError('CHECKSUM_MISMATCH', end - CHECKSUM_BYTES - start, reason);
   }
   const cursor = new Cursor({ ...DEFAULT_RDB_LIMITS, ...options.limits });
   cursor.open(bytes, start, footer, -start);
   return { cursor, version };
+}
+
+function isIntact(bytes: Uint8Array, start: number, end: number, isOptional: boolean): boolean {
+  const at = end - CHECKSUM_BYTES;
+  if (isOptional && bytes.subarray(at, end).every((byte) => byte === 0)) return true;
+  const crc = new Crc64();
+  crc.update(bytes, start, at);
+  return crc.equals(bytes, at);
 }

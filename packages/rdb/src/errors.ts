@@ -7,7 +7,8 @@ export type RdbErrorCode =
   /** A byte is neither an opcode nor a type. The rest cannot be read, because the length of the item is unknown. */
   | 'UNKNOWN_OPCODE'
   /**
-   * A type or opcode that only release candidates wrote, or a value of a module in version 1, whose end cannot be found.
+   * A type or opcode that is known and cannot be read: those of release candidates, values of modules in version 1, arrays, hash
+   * templates, metadata of keys.
    */
   | 'UNSUPPORTED_TYPE'
   /** A length has an invalid encoding, or is invalid in its place. */

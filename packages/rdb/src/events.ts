@@ -11,6 +11,7 @@ export type RdbEvent =
   | RdbDatabase
   | RdbSizes
   | RdbSlotInfo
+  | RdbSlotImport
   | RdbFunctionLibrary
   | RdbModuleAux
   | RdbEntry
@@ -48,6 +49,15 @@ export interface RdbSlotInfo {
   readonly slot: number;
   readonly keyCount: number;
   readonly expiringCount: number;
+}
+
+/** Valkey 9 was importing these slots. Their keys in the file are incomplete, and belong to another shard. */
+export interface RdbSlotImport {
+  readonly kind: 'slotImport';
+  /** The name of the migration. */
+  readonly name: Uint8Array;
+  /** First and last slot. */
+  readonly ranges: readonly { readonly start: number; readonly end: number }[];
 }
 
 /** The source code of a library of functions. */

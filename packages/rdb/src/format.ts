@@ -2,9 +2,11 @@
 
 /** The oldest version that can be read. For a reader, versions before 9 differ only in the checksum. */
 export const VERSION_MIN = 1;
-export const VERSION_MAX = 14;
+export const VERSION_MAX = 15;
 /** The version of Valkey 9, whose files begin with its own name. */
 export const VALKEY_VERSION = 80;
+/** The newest version of Valkey that can be read, as far as it has the types of version 80. */
+export const VALKEY_VERSION_MAX = 81;
 /** The first version with a checksum. */
 export const CHECKSUM_SINCE = 5;
 /** The versions of Redis that can be written. */
@@ -42,12 +44,21 @@ export const Type = {
   hashListpackEx: 25,
   streamListpacks4: 26,
   streamListpacks5: 27,
+  array: 28,
+  hashTemplateListpack: 29,
+  hashTemplateListpackRef: 30,
+  hashTemplateArray: 31,
+  hashTemplateArrayRef: 32,
   /** Valkey 9 writes it as 22 (0x16), its low byte. In Redis that is another type. */
   valkeyHash: 0x116,
 } as const;
 
 /** The opcodes of items that are not keys. */
 export const Opcode = {
+  /** Valkey 9 writes it as 243 (0xf3), its low byte. In Redis that is another opcode. */
+  slotImport: 0x1f3,
+  hashTemplate: 242,
+  keyMetadata: 243,
   slotInfo: 244,
   function2: 245,
   functionPreGa: 246,
@@ -74,7 +85,18 @@ export const QuicklistNode = { plain: 1, packed: 2 } as const;
 /** The value of an expiry that means "does not expire". */
 export const NO_EXPIRY = -1;
 
+/** Redis and Valkey give different meanings to these bytes. */
+const FORKED_MIN = 22;
+const FORKED_MAX = 243;
+/** Added to such a byte of Valkey. */
+const OF_VALKEY = 0x100;
+
+export function isValkeyVersion(version: number): boolean {
+  return version >= VALKEY_VERSION && version <= VALKEY_VERSION_MAX;
+}
+
 /** The type or opcode that a byte means in files and payloads of a version. */
 export function typeOfByte(byte: number, version: number): number {
-  return byte === Type.hashMetadataPreGa && version === VALKEY_VERSION ? Type.valkeyHash : byte;
+  const isForked = version >= VALKEY_VERSION && byte >= FORKED_MIN && byte <= FORKED_MAX;
+  return isForked ? OF_VALKEY + byte : byte;
 }

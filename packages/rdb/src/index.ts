@@ -21,6 +21,7 @@ export type {
   RdbHeader,
   RdbModuleAux,
   RdbSizes,
+  RdbSlotImport,
   RdbSlotInfo,
 } from './events.ts';
 export {

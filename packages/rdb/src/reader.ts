@@ -22,10 +22,12 @@ import { RdbError, type RdbErrorCode } from './errors.ts';
 import type { RdbEntry, RdbEvent } from './events.ts';
 import {
   CHECKSUM_SINCE,
+  isValkeyVersion,
   NO_EXPIRY,
   Opcode,
   typeOfByte,
   VALKEY_VERSION,
+  VALKEY_VERSION_MAX,
   VERSION_MAX,
   VERSION_MIN,
 } from './format.ts';
@@ -38,6 +40,12 @@ const HEADER_PLAN: Plan = [HEADER_BYTES];
 const MAGIC = 'REDIS';
 /** The first bytes of files of Valkey 9, whose versions are unknown to Redis. */
 const VALKEY_MAGIC = 'VALKEY';
+/** The first bytes of files that were compressed as a whole. */
+const COMPRESSED = [
+  ['\x04\x22\x4d\x18', 'LZ4'],
+  ['\x28\xb5\x2f\xfd', 'Zstandard'],
+  ['\x1f\x8b', 'gzip'],
+] as const;
 const NO_PLAN: Plan = [];
 const NO_CHECKSUM = new Uint8Array(8);
 /** The opcode before the number that says when a module's data were stored. It means an unsigned integer. */
@@ -237,7 +245,7 @@ export class RdbReader {
     const parts = this.#visitor === null ? undefined : PART_PLANS[type];
     const plan = hasNoChecksum ? NO_PLAN : (parts?.head ?? ITEM_PLANS[type]);
     if (plan === undefined) {
-      const refused = REFUSED.get(first);
+      const refused = REFUSED.get(type);
       if (refused !== undefined) this.#fail('UNSUPPORTED_TYPE', `${refused} (byte ${first})`);
       this.#fail('UNKNOWN_OPCODE', `unknown opcode or type ${first}`);
     }
@@ -282,12 +290,23 @@ export class RdbReader {
   #header(bytes: Uint8Array, at: number): RdbEvent {
     const text = String.fromCharCode(...bytes.subarray(at, at + HEADER_BYTES));
     if (text.startsWith(VALKEY_MAGIC)) {
-      const version = text.slice(VALKEY_MAGIC.length);
-      if (Number(version) !== VALKEY_VERSION) {
-        this.#fail('UNSUPPORTED_VERSION', `version ${version} of Valkey is not supported`);
+      const digits = text.slice(VALKEY_MAGIC.length);
+      const version = Number(digits);
+      if (!/^\d{3}$/.test(digits) || !isValkeyVersion(version)) {
+        this.#fail(
+          'UNSUPPORTED_VERSION',
+          `version ${digits} of Valkey is not supported, only ${VALKEY_VERSION} to ${VALKEY_VERSION_MAX}`,
+        );
       }
-      this.#version = VALKEY_VERSION;
-      return { kind: 'header', version: VALKEY_VERSION };
+      this.#version = version;
+      return { kind: 'header', version };
+    }
+    const compression = COMPRESSED.find(([magic]) => text.startsWith(magic));
+    if (compression !== undefined) {
+      this.#fail(
+        'BAD_MAGIC',
+        `the file is compressed with ${compression[1]}, which is not supported`,
+      );
     }
     const digits = text.slice(MAGIC.length);
     if (!text.startsWith(MAGIC) || !/^\d{4}$/.test(digits)) {
@@ -306,7 +325,7 @@ export class RdbReader {
 
   #decode(cursor: Cursor): RdbEvent | null {
     const first = cursor.byte();
-    switch (first) {
+    switch (typeOfByte(first, this.#version)) {
       case Opcode.aux: {
         const name = cursor.readBytes();
         return { kind: 'aux', name, value: cursor.readBytes() };
@@ -329,6 +348,8 @@ export class RdbReader {
         const keyCount = cursor.readLength();
         return { kind: 'slotInfo', slot, keyCount, expiringCount: cursor.readLength() };
       }
+      case Opcode.slotImport:
+        return this.#slotImport(cursor);
       case Opcode.expireTimeMs:
         this.#expireAtMs = cursor.readInt64();
         return null;
@@ -394,6 +415,18 @@ export class RdbReader {
     this.#parts = parts;
     this.#partsLeft = this.#decoder.begin(type, visitor);
     if (this.#partsLeft === 0 && parts.tail.length === 0) this.#endCollection(this.#decoder.end());
+  }
+
+  #slotImport(cursor: Cursor): RdbEvent {
+    const name = cursor.readBytes();
+    const ranges = [];
+    for (let left = cursor.readCount(); left > 0; left--) {
+      const [start, end] = [cursor.readLength(), cursor.readLength()];
+      if (start > end || end >= SLOT_COUNT)
+        cursor.fail('BAD_LENGTH', `invalid slots ${start}-${end}`);
+      ranges.push({ start, end });
+    }
+    return { kind: 'slotImport', name, ranges };
   }
 
   #moduleAux(cursor: Cursor): RdbEvent {

@@ -112,10 +112,10 @@ describe('opcodes', () => {
     const error = errorOf(() => events(fileOf([0, 1, 0x6b, 1, 0x76, 200])));
     expect(error).toMatchObject({ code: 'UNKNOWN_OPCODE', offset: 14 });
     expect(error.message).toBe('unknown opcode or type 200 (at byte 14)');
-    for (const byte of [6, 22, 23, 246]) {
+    for (const byte of [6, 22, 23, 28, 29, 30, 31, 32, 242, 243, 246]) {
       expect(outcome([fileOf([byte, 1, 0x6b])]), `${byte}`).toBe('UNSUPPORTED_TYPE');
     }
-    for (const byte of [8, 29, 100, 243]) {
+    for (const byte of [8, 34, 100, 241]) {
       expect(outcome([fileOf([byte, 1, 0x6b])]), `${byte}`).toBe('UNKNOWN_OPCODE');
     }
     expect(codeOf(8)).toBe('UNKNOWN_OPCODE');
@@ -133,9 +133,41 @@ describe('the header and the end', () => {
   it('refuses other files and unknown versions', () => {
     expect(outcome([bytesOf('REDIS00xx')])).toBe('BAD_MAGIC');
     expect(outcome([bytesOf('redis0010')])).toBe('BAD_MAGIC');
-    expect(outcome([bytesOf('REDIS0015')])).toBe('UNSUPPORTED_VERSION');
+    expect(outcome([bytesOf('REDIS0016')])).toBe('UNSUPPORTED_VERSION');
     expect(outcome([bytesOf('REDIS0000')])).toBe('UNSUPPORTED_VERSION');
-    expect(outcome([bytesOf('VALKEY081')])).toBe('UNSUPPORTED_VERSION');
+    expect(outcome([bytesOf('VALKEY082')])).toBe('UNSUPPORTED_VERSION');
+  });
+
+  it.each(['REDIS0015', 'VALKEY081'])('reads the types that it knows from %s', (header) => {
+    const file = concat(bytesOf(header), [0, 1, 0x6b, 1, 0x76], END);
+    expect(readFile([file]).entries).toEqual(readFile([fileOf([0, 1, 0x6b, 1, 0x76])]).entries);
+  });
+
+  it("does not take a new type of Valkey for Redis's type of the same number", () => {
+    const file = concat(bytesOf('VALKEY081'), [24, 1, 0x6b], END);
+    expect(errorOf(() => events(file)).message).toBe(
+      'unknown opcode or type 24 (at byte 9, key "k")',
+    );
+  });
+
+  it('names the compression of a file that is compressed as a whole', () => {
+    const file = concat([0x28, 0xb5, 0x2f, 0xfd], END);
+    expect(errorOf(() => events(file)).message).toContain('compressed with Zstandard');
+  });
+
+  it('reads the slots that Valkey was importing', () => {
+    const importing = (...ranges: number[]) =>
+      concat(bytesOf('VALKEY080'), [243, 1, 0x6e, 2], ranges, END);
+    expect(events(importing(1, 2, 5, 5))[1]).toEqual({
+      kind: 'slotImport',
+      name: bytesOf('n'),
+      ranges: [
+        { start: 1, end: 2 },
+        { start: 5, end: 5 },
+      ],
+    });
+    expect(outcome(singly(importing(1, 2, 5, 5)))).toMatchObject({ checksum: 'disabled' });
+    expect(outcome([importing(1, 2, 5, 4)])).toBe('BAD_LENGTH');
   });
 
   it('reads versions before 5 without a checksum', () => {

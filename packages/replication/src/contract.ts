@@ -79,8 +79,21 @@ export type ReplicationInput =
   | { readonly kind: 'getack' }
   /** The snapshot is the data set now. `streamDb`: its `repl-stream-db`, 0 where it has none. */
   | { readonly kind: 'loaded'; readonly load: number; readonly streamDb: number }
-  /** The snapshot could not be loaded; the data set is empty now, or untouched if `loadEnd` was not seen yet. */
-  | { readonly kind: 'loadFailed'; readonly load: number };
+  /**
+   * The snapshot could not be loaded. The data set is empty now; or untouched, if `loadEnd` was not seen yet or `isUntouched` says so.
+   * The replica stalls.
+   */
+  | {
+      readonly kind: 'loadFailed';
+      readonly load: number;
+      readonly reason?: string;
+      readonly isUntouched?: boolean;
+    }
+  /**
+   * The next command or transaction of the stream cannot be applied; call `applied` for those before it first. The replica stalls.
+   * `isTorn`: a part of it has changed the data set, which belongs to no offset then.
+   */
+  | { readonly kind: 'applyFailed'; readonly reason: string; readonly isTorn: boolean };
 
 /** What should be done, in this order. */
 export type ReplicationEffect =
@@ -155,6 +168,7 @@ export type LinkDrop =
   | 'retryLater'
   | 'badProtocol'
   | 'loadFailed'
+  | 'applyFailed'
   | 'overrun'
   | 'newPrimary';
 
@@ -181,6 +195,12 @@ export type ReplicationNotice =
       readonly secondOffset: number;
     }
   | { readonly kind: 'linkDropped'; readonly why: LinkDrop; readonly reply: string }
+  | {
+      readonly kind: 'stalled';
+      readonly reason: string;
+      readonly retryInMs: number;
+      readonly needsSnapshot: boolean;
+    }
   | { readonly kind: 'primaryRefusedOption'; readonly option: string; readonly reply: string }
   | { readonly kind: 'fullSyncStarted'; readonly id: string; readonly offset: number }
   | { readonly kind: 'fullSyncFinished'; readonly id: string; readonly offset: number }
@@ -211,7 +231,7 @@ export interface ReplicationOptions {
   readonly outputSoftMs: number;
   /** min-replicas-max-lag, for the count of good replicas. */
   readonly goodReplicaLagMs: number;
-  /** The pause before the next attempt to reach the primary. */
+  /** The pause before the next attempt to reach the primary, and after the first of several stalls. */
   readonly reconnectMs: number;
   /** masteruser and masterauth; null where there is none. */
   readonly user: string | null;

@@ -51,6 +51,8 @@ export interface LinkFacts {
    * broke. Infinite if this primary's data were never here.
    */
   readonly dataAgeMs: number;
+  /** Present while the replica cannot apply what its primary sends. `count`: stalls in a row. */
+  readonly stall?: { readonly reason: string; readonly count: number; readonly retryInS: number };
 }
 
 /** All of it at one moment. */
@@ -120,6 +122,7 @@ function linkFacts(context: Context, link: PrimaryLink, nowMs: Millis): LinkFact
   const { history } = context;
   const { state, address, transfer, downSinceMs, isSynced, lastIoMs } = link;
   const isUp = state === 'connected';
+  const stall = link.stalls.current;
   const idleS = wholeSeconds(nowMs - lastIoMs);
   let dataAgeMs = Number.POSITIVE_INFINITY;
   if (isUp) dataAgeMs = nowMs - lastIoMs;
@@ -140,6 +143,13 @@ function linkFacts(context: Context, link: PrimaryLink, nowMs: Millis): LinkFact
     isSynced,
     lastInteractionMs: lastIoMs,
     dataAgeMs,
+    ...(stall !== null && {
+      stall: {
+        reason: stall.reason,
+        count: link.stalls.count,
+        retryInS: Math.max(0, Math.ceil((stall.retryAtMs - nowMs) / 1000)),
+      },
+    }),
   };
 }
 

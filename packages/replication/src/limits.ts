@@ -46,7 +46,10 @@ export const SEND_BYTES_MAX: number = 256 * 1024;
 export const LOADING_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /** Bytes of the stream that were handed out and not applied yet: a command and a transaction have to fit. */
-export const UNAPPLIED_BYTES_MAX: number = 1024 * 1024 * 1024;
+export const UNAPPLIED_BYTES_MAX: number = 2 * 1024 * 1024 * 1024;
+
+/** The longest wait of a stalled replica before its next attempt. */
+export const RETRY_MS_MAX = 60_000;
 
 /** The first block of the log, so that idle nodes cost little, and the size that blocks grow to. */
 export const BLOCK_BYTES_MIN = 1024;

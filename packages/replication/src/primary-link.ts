@@ -3,16 +3,17 @@
 //
 // A stream's bytes count when they are applied, not when they arrive: a command or a transaction that a broken link has
 // cut was never there, and the next link begins before it. Applied bytes go into our own log as they are, for replicas
-// of ours and for the day that we are promoted.
+// of ours and for the day that we are promoted. Nothing is skipped: see stalls.ts.
 
 import { assert, type Millis, unreachable } from '@slotmesh/machine';
 import { encodeCommand, encodeCommands } from '@slotmesh/resp';
 import { type Bulk, parseBulkHeader } from './bulk.ts';
 import type { Context } from './context.ts';
-import type { LinkDrop, PrimaryAddress } from './contract.ts';
+import type { LinkDrop, PrimaryAddress, SavedHistory } from './contract.ts';
 import { KEEP_ALIVE_MS, LOADING_BYTES_MAX, UNAPPLIED_BYTES_MAX } from './limits.ts';
 import { LineReader } from './line-reader.ts';
 import type { ReplicaTable } from './replica-table.ts';
+import { Stalls } from './stalls.ts';
 import { asciiBytes, parseInteger } from './text.ts';
 import { UnappliedBytes } from './unapplied.ts';
 
@@ -44,6 +45,8 @@ interface FullSync {
   bulk: Bulk | null;
   load: number;
   replaces: 'now' | 'atEnd';
+  /** What the old data set was when all of the snapshot had come; null before that, and if it had no history. */
+  former: { readonly history: SavedHistory; readonly isSynced: boolean } | null;
 }
 
 export class PrimaryLink {
@@ -57,6 +60,9 @@ export class PrimaryLink {
   isSynced = false;
   /** Whether the data set has a history that another node may know: the primary may have what follows. */
   canContinue = false;
+  /** Whether the data set has a part of a transaction of the stream. */
+  isTorn = false;
+  readonly stalls: Stalls = new Stalls();
   readonly unapplied: UnappliedBytes = new UnappliedBytes();
   readonly #context: Context;
   readonly #table: ReplicaTable;
@@ -92,6 +98,7 @@ export class PrimaryLink {
     else this.#end('newPrimary', '');
     this.address = address;
     this.isSynced = false;
+    this.stalls.clear();
     this.state = 'connect';
     this.#connect();
   }
@@ -102,6 +109,8 @@ export class PrimaryLink {
     this.address = null;
     this.downSinceMs = null;
     this.isSynced = false;
+    this.isTorn = false;
+    this.stalls.clear();
   }
 
   // ---- the connection
@@ -225,8 +234,14 @@ export class PrimaryLink {
     const { id, offset } = this.#context.history;
     this.state = 'psync';
     this.#send(
-      encodeCommand(this.canContinue ? ['PSYNC', id, String(offset + 1)] : ['PSYNC', '?', '-1']),
+      encodeCommand(
+        this.#asksToContinue ? ['PSYNC', id, String(offset + 1)] : ['PSYNC', '?', '-1'],
+      ),
     );
+  }
+
+  get #asksToContinue(): boolean {
+    return this.canContinue && this.stalls.current?.needsSnapshot !== true;
   }
 
   #onPsyncReply(line: string): void {
@@ -249,7 +264,7 @@ export class PrimaryLink {
 
   #continue(line: string): void {
     // Nobody may go on with what was not asked for.
-    if (!this.canContinue) {
+    if (!this.#asksToContinue) {
       this.#fail('badProtocol', line);
       return;
     }
@@ -276,7 +291,7 @@ export class PrimaryLink {
   #beginFullSync(id: string | null, offset: number): void {
     this.#context.notice({ kind: 'fullSyncStarted', id: id ?? '', offset });
     this.state = 'transfer';
-    this.#sync = { id, offset, bulk: null, load: 0, replaces: 'atEnd' };
+    this.#sync = { id, offset, bulk: null, load: 0, replaces: 'atEnd', former: null };
   }
 
   #onBulkHeader(line: string): void {
@@ -318,7 +333,12 @@ export class PrimaryLink {
     return next;
   }
 
-  #endBulk({ load, replaces }: FullSync): void {
+  #endBulk(sync: FullSync): void {
+    const { load, replaces } = sync;
+    const { id, offset, db } = this.#context.history;
+    if (this.canContinue) {
+      sync.former = { history: { id, offset, streamDb: db }, isSynced: this.isSynced };
+    }
     if (replaces === 'atEnd') this.#giveUpHistory();
     this.state = 'loading';
     this.#newlineMs = this.#context.nowMs;
@@ -344,6 +364,8 @@ export class PrimaryLink {
     this.canContinue = id !== null;
     this.#acknowledges = id !== null;
     this.isSynced = true;
+    this.isTorn = false;
+    this.stalls.pass(nowMs);
     this.#context.notice({ kind: 'fullSyncFinished', id: history.id, offset });
     const early = this.#early;
     this.#dropEarly();
@@ -360,12 +382,18 @@ export class PrimaryLink {
     for (const bytes of early) this.#stream(bytes);
   }
 
-  loadFailed(load: number): void {
+  loadFailed(load: number, reason: string, isUntouched: boolean): void {
     const sync = this.#sync;
     if (sync === null || sync.bulk === null || sync.load !== load) return;
     if (this.state !== 'loading' && this.state !== 'transfer') return;
     this.#sync = null;
-    this.#fail('loadFailed', '');
+    if (isUntouched && sync.former !== null) {
+      const { id, offset, streamDb } = sync.former.history;
+      this.#context.history.adopt(id, offset, streamDb);
+      this.canContinue = true;
+      this.isSynced = sync.former.isSynced;
+    }
+    this.#stall('loadFailed', reason, false);
   }
 
   #dropEarly(): void {
@@ -390,7 +418,9 @@ export class PrimaryLink {
   #stream(bytes: Uint8Array): void {
     this.unapplied.push(bytes);
     this.#context.push({ kind: 'apply', bytes });
-    if (this.unapplied.length > UNAPPLIED_BYTES_MAX) this.#fail('overrun', '');
+    if (this.unapplied.length > UNAPPLIED_BYTES_MAX) {
+      this.#stall('overrun', 'a command or transaction is too long', true);
+    }
   }
 
   /**
@@ -403,6 +433,15 @@ export class PrimaryLink {
     assert(log !== null, 'bytes applied without a history');
     this.unapplied.moveTo(log, count);
     if (!isPrimary) history.db = db;
+    if (count > 0 && this.state === 'connected') this.stalls.pass(this.#context.nowMs);
+  }
+
+  applyFailed(reason: string, isTorn: boolean): void {
+    if (this.state === 'none') return;
+    this.#stall('applyFailed', reason, isTorn);
+    if (!isTorn) return;
+    this.isTorn = true;
+    this.#giveUpHistory();
   }
 
   askAck(): void {
@@ -429,6 +468,7 @@ export class PrimaryLink {
       case 'none':
         break;
       case 'connect':
+        if (nowMs < (this.stalls.current?.retryAtMs ?? nowMs)) break;
         if (nowMs - this.#attemptMs >= options.reconnectMs) this.#connect();
         break;
       case 'loading':
@@ -469,6 +509,21 @@ export class PrimaryLink {
     this.#end(why, reply);
     this.state = 'connect';
     if (wasConnected) this.#connect();
+  }
+
+  /** Gives the link up because of what the primary has sent, which it would send again. */
+  #stall(why: LinkDrop, reason: string, isBeyondRetry: boolean): void {
+    const { nowMs, options } = this.#context;
+    this.#end(why, '');
+    this.state = 'connect';
+    const stall = this.stalls.begin(nowMs, reason, isBeyondRetry, options.reconnectMs);
+    const retryInMs = stall.retryAtMs - nowMs;
+    this.#context.notice({
+      kind: 'stalled',
+      reason,
+      retryInMs,
+      needsSnapshot: !this.#asksToContinue,
+    });
   }
 
   #closeLink(why: LinkDrop, reply: string): void {

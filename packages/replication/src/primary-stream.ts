@@ -39,7 +39,7 @@ export class PrimaryStream {
 
   /**
    * Reads the next command; false if more bytes are needed. The one before has been executed by then.
-   * @throws ProtocolError if the primary sends no commands: say `linkDown`, and close the link
+   * @throws ProtocolError if the primary sends no commands: say `applyFailed`
    */
   next(): boolean {
     const before = this.#read;
@@ -47,8 +47,8 @@ export class PrimaryStream {
       this.#transactionAt = -1;
       this.#closesTransaction = false;
     }
-    if (!this.args.next()) return false;
     this.#commandAt = before;
+    if (!this.args.next()) return false;
     if (this.#transactionAt < 0) {
       if (isNamed(this.args, 'MULTI')) this.#transactionAt = before;
     } else {
@@ -63,7 +63,7 @@ export class PrimaryStream {
 
   /**
    * How many bytes have been applied since this was last asked, all commands that were read having been executed; but for
-   * the one at hand, where `isLastDone` is false.
+   * the one at hand, where `isLastDone` is false: it has failed, or it could not be read.
    */
   takeApplied(isLastDone = true): number {
     const isOpen = this.#transactionAt >= 0 && !(this.#closesTransaction && isLastDone);

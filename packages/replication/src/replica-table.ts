@@ -26,6 +26,11 @@ export class ReplicaTable {
     return this.#attached;
   }
 
+  /** The attached clients that acknowledge the stream. */
+  get followers(): readonly Replica[] {
+    return this.#attached.filter(({ isFollower }) => isFollower);
+  }
+
   /** The client's row, made if there is none; undefined if there are too many. */
   open(client: number, remoteHost: string): Replica | undefined {
     const known = this.#byClient.get(client);
@@ -91,11 +96,11 @@ export class ReplicaTable {
     const attached = this.#attached;
     for (let i = 0; i < attached.length; i++) {
       const replica = attached[i];
-      if (!hasAcked(replica, offset)) continue;
+      if (!replica.isFollower || !hasAcked(replica, offset)) continue;
       let isKnown = false;
       for (let j = 0; j < i && !isKnown; j++) {
         const other = attached[j];
-        isKnown = hasAcked(other, offset) && isSame(other, replica);
+        isKnown = other.isFollower && hasAcked(other, offset) && isSame(other, replica);
       }
       if (!isKnown) count++;
     }
@@ -109,7 +114,7 @@ export class ReplicaTable {
     for (const replica of this.#attached) {
       // Whole seconds, as the real server counts.
       const lagMs = Math.floor((nowMs - replica.ackMs) / 1000) * 1000;
-      if (replica.state === 'online' && lagMs <= goodReplicaLagMs) count++;
+      if (replica.state === 'online' && replica.isFollower && lagMs <= goodReplicaLagMs) count++;
     }
     return count;
   }

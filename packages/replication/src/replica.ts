@@ -68,6 +68,14 @@ export class Replica {
     return this.state === 'online' || this.state === 'waitEnd' || this.state === 'sendBulk';
   }
 
+  /**
+   * Whether it keeps a copy and acknowledges it. Tools that fetch a snapshot or tap the stream with SYNC do not, so nothing may
+   * wait for them or count on them.
+   */
+  get isFollower(): boolean {
+    return !this.isSnapshotOnly && !this.isPrePsync;
+  }
+
   /** Whether bytes of the stream may be sent now. */
   get isStreaming(): boolean {
     return this.state === 'online' && !this.startsOnAck;

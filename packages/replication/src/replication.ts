@@ -24,6 +24,8 @@ import { PrimaryLink } from './primary-link.ts';
 import { PrimarySide } from './primary-side.ts';
 import { NO_ID } from './replication-id.ts';
 
+const LOAD_FAILED = 'the snapshot cannot be loaded';
+
 /** What the machine is made of. */
 export interface ReplicationParts {
   readonly options: ReplicationOptions;
@@ -149,7 +151,10 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
         link.loaded(input.load, input.streamDb);
         break;
       case 'loadFailed':
-        link.loadFailed(input.load);
+        link.loadFailed(input.load, input.reason ?? LOAD_FAILED, input.isUntouched ?? false);
+        break;
+      case 'applyFailed':
+        link.applyFailed(input.reason, input.isTorn);
         break;
       default:
         unreachable(input);
@@ -273,7 +278,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   /** Whether all replicas have acknowledged all there is; true where there is none. */
   get isEveryReplicaUpToDate(): boolean {
     const { history } = this.#context;
-    return this.#side.table.attached.every(({ ackOffset }) => ackOffset === history.offset);
+    return this.#side.table.followers.every(({ ackOffset }) => ackOffset === history.offset);
   }
 
   /**
@@ -281,8 +286,12 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
    * the same for all. Those that do have announced the id of their cluster node.
    */
   get slotFollowerCount(): number {
-    const { attached } = this.#side.table;
-    return attached.every(({ nodeId }) => nodeId !== null) ? attached.length : 0;
+    return this.hasOlderReplica ? 0 : this.#side.table.followers.length;
+  }
+
+  /** Whether a replica has not announced the id of a cluster node, as Redis and Valkey 8 do not. */
+  get hasOlderReplica(): boolean {
+    return this.#side.table.followers.some(({ nodeId }) => nodeId === null);
   }
 
   /** Clients' writes are paused for a handover. */
@@ -314,6 +323,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   /** Whether the data set is, or was lately, that of the primary that is followed now. */
   get isSynced(): boolean {
     return this.#link.isSynced;
+  }
+
+  /** Whether the data set has a part of a transaction. It must not be served, saved or elected until a snapshot replaces it. */
+  get isTorn(): boolean {
+    return this.#link.isTorn;
   }
 
   /** Up to when the data are known to be complete: the last sign of the primary while there is a stream, else its end. */

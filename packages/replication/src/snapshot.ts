@@ -220,18 +220,13 @@ export class Snapshots {
   #putOnline(replica: Replica): void {
     replica.state = 'online';
     replica.ackMs = this.#context.nowMs;
-    if (!replica.isSnapshotOnly) {
-      this.#context.notice({ kind: 'replicaOnline', client: replica.client });
-    } else if (!replica.startsOnAck) {
-      this.#table.drop(replica, 'snapshotOnly');
-    }
+    if (replica.isSnapshotOnly) this.#table.drop(replica, 'snapshotOnly');
+    else this.#context.notice({ kind: 'replicaOnline', client: replica.client });
   }
 
   /** The first ack of a replica whose snapshot had an end mark: it has found the mark. */
   acked(replica: Replica): void {
-    if (replica.state !== 'online' || !replica.startsOnAck) return;
-    replica.startsOnAck = false;
-    if (replica.isSnapshotOnly) this.#table.drop(replica, 'snapshotOnly');
+    if (replica.state === 'online') replica.startsOnAck = false;
   }
 
   failed(number: number): void {

@@ -135,8 +135,7 @@ describe('a full synchronization', () => {
       'startSnapshot 1 eof {"data":false,"functions":true,"format":"redis"}',
     );
     solo.step({ kind: 'snapshotStarted', snapshot: 1 });
-    solo.step({ kind: 'snapshotEnd', snapshot: 1 });
-    expect(solo.command(1, 'REPLCONF', 'ACK', '0').at(-1)).toBe('close 1 snapshotOnly');
+    expect(solo.step({ kind: 'snapshotEnd', snapshot: 1 }).at(-1)).toBe('close 1 snapshotOnly');
   });
 });
 

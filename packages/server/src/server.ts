@@ -112,7 +112,9 @@ export class Server {
       databases: () => this.processor.databases,
       bySlot: isCluster,
       lua: () => this.processor,
+      migrations: () => this.processor,
       path: () => this.path('dbfilename'),
+      isTorn: () => this.replication.isTorn,
       savedHistory: () => this.replication.savedHistory(),
       changed: () => this.processor.replicationChanged(),
     });
@@ -132,7 +134,6 @@ export class Server {
         const topology = this.#cluster?.topology;
         return topology === undefined ? null : topology.idOf(topology.self);
       },
-      streamLimits: () => this.clients.commandLimits(true),
       hasSteppedDown: () => this.#cluster?.core.hasSteppedDown ?? false,
       nextClientId: () => this.clients.nextId(),
       watcher: instruments.data ?? null,
@@ -279,7 +280,7 @@ export class Server {
           replicationOffset: () => this.replication.offsetForRank,
           primaryLinkUp: () => this.replication.isLinkUp,
           lastPrimaryInteractionMs: () => this.replication.completeUntilMs,
-          isLoading: () => this.persistence.isLoading,
+          isLoading: () => this.persistence.isLoading || this.replication.isTorn,
         },
         instruments,
         deliver: ({ sharded, channel, message }) =>

@@ -244,8 +244,8 @@ export const SERVER: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/replication/stream-session.ts',
-        find: 'applied(stream.takeApplied(this.#refusal === null), this.#session.database);',
-        replace: 'applied(bytes.length, this.#session.database);',
+        find: 'applied(stream.takeApplied(this.#refusal === null), database);',
+        replace: 'applied(bytes.length, database);',
       },
     ],
     options: { ...REPLICATED, delay: { minMs: 1, meanMs: 50 } },

@@ -194,7 +194,7 @@ function operationAt(
     );
     return null;
   }
-  const offset = bitOffsetOf(args, i + 2, context.server.settings.stringBytesMax, type.bits);
+  const offset = bitOffsetOf(args, i + 2, context.stringBytesMax, type.bits);
   if (offset === null) {
     context.error(BIT_OFFSET_ERROR);
     return null;

@@ -10,7 +10,7 @@ import { byteRange } from '../strings/string-parts.ts';
 import { bitOffsetOf, countBitRange, findBit } from './bits.ts';
 
 export function setbitCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const offset = bitOffsetOf(args, 2, context.server.settings.stringBytesMax);
+  const offset = bitOffsetOf(args, 2, context.stringBytesMax);
   if (offset === null) {
     context.error(BIT_OFFSET_ERROR);
     return;
@@ -44,7 +44,7 @@ export function setbitCommand(context: CommandContext, args: Arguments, reply: R
 }
 
 export function getbitCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const offset = bitOffsetOf(args, 2, context.server.settings.stringBytesMax);
+  const offset = bitOffsetOf(args, 2, context.stringBytesMax);
   if (offset === null) {
     context.error(BIT_OFFSET_ERROR);
     return;

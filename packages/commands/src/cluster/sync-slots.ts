@@ -15,6 +15,7 @@ import type { SlotImport } from '../migration/slot-imports.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import { order } from './cluster.ts';
 import { inCluster } from './cluster-views.ts';
+import { followSyncSlots } from './follow-sync-slots.ts';
 import {
   answeringRefusals,
   refusalOfMigrations,
@@ -24,8 +25,12 @@ import {
 
 const NO_MIGRATION = 'ERR This connection has begun no slot migration, or the migration is over';
 const REPLICAS_LAG = 'NOREPLICAS The replicas of the target do not have all keys yet';
+const NOT_STORED = 'The target could not store a key';
 const TOO_LATE = 'ERR The time to take the slots is over';
 const NO_MAJORITY = 'CLUSTERDOWN The target has not heard from a majority of the primaries lately';
+/** Valkey names no format. It would send commands that expect no reply. */
+const OTHER_FORMAT =
+  'The target takes atomic migrations only from slotmesh nodes. Move the slots with CLUSTER SETSLOT and MIGRATE';
 const REPLICAS_MS_MAX = 2000;
 /** What an error begins with. */
 const MINUS = 0x2d;
@@ -53,22 +58,26 @@ const STEPS: ReadonlyMap<string, Step> = new Map([
   ['CANCEL', { count: 3, run: cancel }],
 ]);
 
-export const clusterSyncslotsCommand: CommandHandler = inCluster(
-  (cluster, context, args, reply) => {
-    if (isWord(args, 2, 'ESTABLISH')) {
-      answeringRefusals(context, () => establish(cluster, context, args, reply));
-      return;
-    }
-    const { slotImports } = context.server;
-    // This node may have become a replica a moment ago.
-    slotImports.endImpossible();
-    const migration = slotImports.of(context.session);
-    const step = STEPS.get(printedOf(args, 2).toUpperCase());
-    if (migration === null) context.error(NO_MIGRATION);
-    else if (step?.count !== args.count) context.error(SYNTAX_ERROR);
-    else step.run({ cluster, context, args, reply, migration });
-  },
-);
+export const clusterSyncslotsCommand: CommandHandler = (context, args, reply) => {
+  if (context.session.isPrimaryLink)
+    answeringRefusals(context, () => followSyncSlots(context, args));
+  else fromSource(context, args, reply);
+};
+
+const fromSource: CommandHandler = inCluster((cluster, context, args, reply) => {
+  if (isWord(args, 2, 'ESTABLISH')) {
+    answeringRefusals(context, () => establish(cluster, context, args, reply));
+    return;
+  }
+  const { slotImports } = context.server;
+  // This node may have become a replica a moment ago.
+  slotImports.endImpossible();
+  const migration = slotImports.of(context.session);
+  const step = STEPS.get(printedOf(args, 2).toUpperCase());
+  if (migration === null) context.error(NO_MIGRATION);
+  else if (step?.count !== args.count) context.error(SYNTAX_ERROR);
+  else step.run({ cluster, context, args, reply, migration });
+});
 
 function establish(
   cluster: ClusterPort,
@@ -80,6 +89,7 @@ function establish(
   if (refusal !== null) throw new SlotArgumentError(refusal);
   let sourceId = '';
   let name = '';
+  let format = '';
   let slots: SlotSet | null = null;
   for (let i = 3; i < args.count; ) {
     if (isWord(args, i, 'SLOTSRANGE')) {
@@ -92,12 +102,12 @@ function establish(
     const value = printedOf(args, i + 1);
     if (isWord(args, i, 'SOURCE')) sourceId = value;
     else if (isWord(args, i, 'NAME')) name = value;
-    else if (!isWord(args, i, 'FORMAT') || value !== 'KEYS') {
-      throw new SlotArgumentError(SYNTAX_ERROR);
-    }
+    else if (isWord(args, i, 'FORMAT')) format = value;
+    else throw new SlotArgumentError(SYNTAX_ERROR);
     i += 2;
   }
   if (slots === null || name === '') throw new SlotArgumentError(SYNTAX_ERROR);
+  if (format !== 'KEYS') throw new SlotArgumentError(OTHER_FORMAT);
   const { topology } = cluster;
   if (topology.slotsOf(topology.self).includes(slots)) {
     reply.simple('TAKEN');
@@ -135,7 +145,10 @@ function keys({ context, args, reply, migration }: StepCall): void {
     server.slotImports.receive(migration, batch, (...call) => repeat(context, ...call));
     reply.simple('OK');
   } catch (thrown) {
-    if (!(thrown instanceof KeyBatchError)) throw thrown;
+    // The rest of the batch is missing. If the source sent it again, it would count as received.
+    const isOfBatch = thrown instanceof KeyBatchError;
+    server.slotImports.end(migration, 'failed', isOfBatch ? thrown.message : NOT_STORED);
+    if (!isOfBatch) throw thrown;
     context.error(`ERR ${thrown.message}`);
   }
 }

@@ -14,6 +14,7 @@ import type { ServerState } from '../engine/server-state.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import { CollectionWriter } from './collections/collection-writer.ts';
 import { type DataFormat, rdbVersionOf } from './data-format.ts';
+import { DATASET_LIMITS } from './limits.ts';
 
 const BUSY_KEY = 'BUSYKEY Target key name already exists.';
 const BAD_DATA = 'ERR Bad data format';
@@ -171,7 +172,9 @@ function loadValue(context: CommandContext, args: Arguments): RdbString | null |
   const loader = context.server.collectionLoader;
   let error = BAD_DATA;
   try {
-    const value = visitDumpPayload(args.buffer, args.starts[3], args.ends[3], loader);
+    // Redis 8 leaves the checksum out of the payloads of its atomic migration, which the replicas of the target get as well.
+    const options = { limits: DATASET_LIMITS, isChecksumOptional: context.session.isPrimaryLink };
+    const value = visitDumpPayload(args.buffer, args.starts[3], args.ends[3], loader, options);
     if (value?.type === 'string') return value;
     if (value === null) return null;
   } catch (thrown) {

@@ -1,3 +1,6 @@
+import { copyBytes } from '@slotmesh/keyspace';
+import type { RdbEntryHead } from '@slotmesh/rdb';
+
 /** Why a data set cannot be written or loaded; stable, for programs. */
 export type DatasetErrorCode =
   /** A value of a module. */
@@ -31,6 +34,26 @@ export class DatasetError extends Error {
     this.key = key;
     this.type = type;
   }
+}
+
+const KEY_REFUSALS = {
+  UNSUPPORTED_VALUE: 'cannot be loaded',
+  NO_SUCH_DATABASE: 'is of a database that is not there',
+  DUPLICATE_KEY: 'stands there twice',
+} as const;
+
+export function keyRefusal(
+  code: keyof typeof KEY_REFUSALS,
+  { database, keyBytes, keyStart, keyEnd }: RdbEntryHead,
+  type: string,
+): DatasetError {
+  const key = copyBytes(keyBytes, keyStart, keyEnd);
+  const message = `the ${type} at key ${shownKey(key)} in database ${database} ${KEY_REFUSALS[code]}`;
+  return new DatasetError(code, message, key, type);
+}
+
+export function moduleRefusal(name: string): DatasetError {
+  return new DatasetError('UNSUPPORTED_PART', `data of module ${name} cannot be loaded`);
 }
 
 const KEY_BYTES_SHOWN_MAX = 64;

@@ -4,7 +4,7 @@
 // Who wants to keep the old data until the new are complete loads into a fresh keyspace and changes over.
 
 import type { Collections } from '@slotmesh/collections';
-import { keySlotOfRange } from '@slotmesh/crc16-slots';
+import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
 import { copyBytes, type Database, NO_EXPIRY, TYPE_NAMES, ValueKind } from '@slotmesh/keyspace';
 import {
   type RdbEntryHead,
@@ -16,7 +16,9 @@ import {
 import { latin1 } from '../bytes/bytes.ts';
 import { CollectionLoader } from './collections/collection-loader.ts';
 import { SCRIPT_AUX } from './data-format.ts';
-import { DatasetError, type DatasetErrorCode, shownKey } from './errors.ts';
+import { DatasetError, keyRefusal, moduleRefusal } from './errors.ts';
+import { importOfField, type NamedSlots } from './import-fields.ts';
+import { DATASET_LIMITS } from './limits.ts';
 
 /** How to load an RDB file. */
 export interface DatasetLoaderOptions {
@@ -33,7 +35,9 @@ export interface DatasetLoaderOptions {
   readonly takeFunctions?: (codes: readonly string[]) => string | null;
   /** Takes the code of the scripts in the file, in the same form. */
   readonly takeScripts?: (codes: readonly string[]) => void;
-  /** What one value may cost; the limits of `@slotmesh/rdb` unless told otherwise. */
+  /** Takes the atomic migrations that were under way to the shard which wrote the file. Only with `bySlot`. */
+  readonly takeSlotImports?: (imports: readonly NamedSlots[]) => void;
+  /** What one value may cost; by default, whatever the keyspace can hold. */
   readonly limits?: Partial<RdbLimits>;
 }
 
@@ -72,6 +76,7 @@ export class DatasetLoader {
   readonly #collections: FileCollections;
   readonly #functions: string[] = [];
   readonly #scripts: string[] = [];
+  readonly #imports: NamedSlots[] = [];
   #loadedCount = 0;
   #expiredCount = 0;
   #failure: unknown = null;
@@ -95,7 +100,7 @@ export class DatasetLoader {
       const { kind, value } = loader;
       if (!this.#load(head, kind, value.bytes, value.start, value.end)) loader.discard();
     });
-    const { limits = {} } = options;
+    const limits = { ...DATASET_LIMITS, ...options.limits };
     this.#reader = new RdbReader({ limits, collections: this.#collections });
   }
 
@@ -140,6 +145,7 @@ export class DatasetLoader {
     this.#guarded(() => {
       this.#reader.end();
       this.#options.takeScripts?.(this.#scripts);
+      if (this.#options.bySlot) this.#options.takeSlotImports?.(this.#imports);
       const refusal = this.#options.takeFunctions?.(this.#functions) ?? null;
       if (refusal === null) return;
       const message = `the libraries of functions cannot be loaded: ${refusal}`;
@@ -175,14 +181,16 @@ export class DatasetLoader {
       case 'entry': {
         const { value } = event;
         if (value.type !== 'string') {
-          throw refusal('UNSUPPORTED_VALUE', event, value.type, 'cannot be loaded');
+          throw keyRefusal('UNSUPPORTED_VALUE', event, value.type);
         }
         this.#load(event, ValueKind.string, value.bytes, value.start, value.end);
         return;
       }
       case 'aux':
-        if (latin1(event.name) === SCRIPT_AUX) this.#scripts.push(latin1(event.value));
-        else this.aux.set(latin1(event.name), latin1(event.value));
+        this.#takeAux(latin1(event.name), latin1(event.value));
+        return;
+      case 'slotImport':
+        this.#imports.push({ name: latin1(event.name), slots: SlotSet.fromRanges(event.ranges) });
         return;
       case 'functionLibrary':
         if (this.#options.takeFunctions === undefined) {
@@ -191,7 +199,7 @@ export class DatasetLoader {
         this.#functions.push(latin1(event.code));
         return;
       case 'moduleAux':
-        throw new DatasetError('UNSUPPORTED_PART', `data of module ${event.name} cannot be loaded`);
+        throw moduleRefusal(event.name);
       case 'header':
       case 'database':
       case 'sizes':
@@ -201,6 +209,13 @@ export class DatasetLoader {
       default:
         event satisfies never;
     }
+  }
+
+  #takeAux(name: string, value: string): void {
+    const slotImport = importOfField(name, value);
+    if (slotImport !== null) this.#imports.push(slotImport);
+    else if (name === SCRIPT_AUX) this.#scripts.push(value);
+    else this.aux.set(name, value);
   }
 
   /** Stores the value `bytes[start, end)`. Returns false if it is left out, because it has expired. */
@@ -215,7 +230,7 @@ export class DatasetLoader {
     const type = TYPE_NAMES[kind];
     const database = this.#databases[number];
     if (database === undefined) {
-      throw refusal('NO_SUCH_DATABASE', head, type, 'is of a database that is not there');
+      throw keyRefusal('NO_SUCH_DATABASE', head, type);
     }
     const { bySlot, nowMs, keepsExpired } = this.#options;
     const hasExpired = expireAtMs !== NO_EXPIRY && expireAtMs < nowMs;
@@ -224,15 +239,16 @@ export class DatasetLoader {
       return false;
     }
     const slot = bySlot ? keySlotOfRange(keyBytes, keyStart, keyEnd) : 0;
-    const { size } = database;
+    // The size of a database leaves out hidden slots.
+    const count = database.countInSlot(slot);
     if (kind === ValueKind.string) {
       database.setValue(slot, keyBytes, keyStart, keyEnd, bytes, start, end, expireAtMs);
     } else {
       database.setCollection(slot, keyBytes, keyStart, keyEnd, kind, bytes, start, end, expireAtMs);
       this.#collections.release();
     }
-    if (database.size === size) {
-      throw refusal('DUPLICATE_KEY', head, type, 'stands there twice');
+    if (database.countInSlot(slot) === count) {
+      throw keyRefusal('DUPLICATE_KEY', head, type);
     }
     this.#loadedCount++;
     if (!hasExpired && (head.idleS !== null || head.frequency !== null)) {
@@ -247,15 +263,4 @@ export class DatasetLoader {
     if (!database.find(slot, keyBytes, keyStart, keyEnd, nowMs)) return;
     database.setFoundAccess(idleS === null ? null : idleS * 1000, frequency, nowMs);
   }
-}
-
-function refusal(
-  code: DatasetErrorCode,
-  { database, keyBytes, keyStart, keyEnd }: RdbEntryHead,
-  type: string,
-  reason: string,
-): DatasetError {
-  const key = copyBytes(keyBytes, keyStart, keyEnd);
-  const message = `the ${type} at key ${shownKey(key)} in database ${database} ${reason}`;
-  return new DatasetError(code, message, key, type);
 }

@@ -20,6 +20,7 @@ import { latin1Bytes } from '../bytes/bytes.ts';
 import { CollectionWriter, packedTypeOf } from './collections/collection-writer.ts';
 import { isLargeCollection, SLICE_ELEMENTS } from './collections/slices.ts';
 import { type DataFormat, rdbVersionOf, SCRIPT_AUX } from './data-format.ts';
+import { importField, type NamedSlots } from './import-fields.ts';
 
 /** What an RDB file contains beside the keys, and how it is written. */
 export interface DatasetWriterOptions {
@@ -29,6 +30,8 @@ export interface DatasetWriterOptions {
   readonly functions?: readonly string[];
   /** The code of scripts, in the same form. */
   readonly scripts?: readonly string[];
+  /** Atomic migrations to this shard that are under way. */
+  readonly slotImports?: readonly NamedSlots[];
   /** `rdbchecksum`; true unless told otherwise. */
   readonly checksum?: boolean;
   /** Default: `redis`. */
@@ -108,6 +111,7 @@ export class DatasetWriter {
       aux = [],
       functions = [],
       scripts = [],
+      slotImports = [],
       checksum = true,
       compression = true,
       format = 'redis',
@@ -116,6 +120,8 @@ export class DatasetWriter {
     this.#collections = collections;
     this.#collectionWriter = new CollectionWriter(collections, format);
     for (const [name, value] of aux) this.#writer.aux(name, value);
+    for (const [name, value] of slotImports.map(importField))
+      this.#writer.aux(name, latin1Bytes(value));
     for (const code of scripts) this.#writer.aux(SCRIPT_AUX, latin1Bytes(code));
     for (const code of functions) this.#writer.functionLibrary(latin1Bytes(code));
     for (const [number, database] of databases.entries()) {

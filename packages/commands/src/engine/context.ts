@@ -2,7 +2,12 @@
 // command neither sees nor changes the state of the outer one. Contexts are used again (call.ts): a command allocates none.
 
 import type { Command } from '@slotmesh/command-table';
-import type { Database, ExpiredKeys, ValueKind } from '@slotmesh/keyspace';
+import {
+  type Database,
+  type ExpiredKeys,
+  VALUE_BYTES_MAX,
+  type ValueKind,
+} from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { UNTIL_SCRIPT_GOES_ON, WaitForKeys, WaitForReplicas } from '../blocking/waits.ts';
 import { latin1Bytes, latin1Of } from '../bytes/bytes.ts';
@@ -117,6 +122,11 @@ export class CommandContext {
     if ((this.server.keyEvents.classes & KeyEventClass.missed) !== 0) {
       this.noted(args, i, KeyEventClass.missed, 'keymiss');
     }
+  }
+
+  /** The longest string that the command may create. The primary has checked its commands against its own limit. */
+  get stringBytesMax(): number {
+    return this.session.isPrimaryLink ? VALUE_BYTES_MAX : this.server.settings.stringBytesMax;
   }
 
   // ---- what replicas are told ------------------------------------------------------------------------------------
@@ -260,7 +270,7 @@ export class CommandContext {
   error(text: string): void {
     this.failed = true;
     const { session, server } = this;
-    if (session.isPrimaryLink) server.streamFailed(this.command.fullName, text);
+    if (session.isPrimaryLink) server.streamFailed(session, this.command.fullName, text);
     else server.stats.countError(text);
     writeError(session.reply, text);
   }

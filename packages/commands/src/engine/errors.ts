@@ -22,6 +22,8 @@ export const NOT_SAVED: string =
   'Redis logs for details about the RDB error.';
 export const NO_REPLICAS = 'NOREPLICAS Not enough good replicas to write.';
 export const READ_ONLY_REPLICA = "READONLY You can't write against a read only replica.";
+export const TORN_DATA =
+  'MASTERDOWN This replica has applied only a part of a transaction, and waits for a full resynchronization.';
 export const PRIMARY_DOWN =
   "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
 export const LOADING = 'LOADING Redis is loading the dataset in memory';

@@ -1,12 +1,19 @@
-// The stream of the primary. Its commands run whatever the state of this server is, are not routed, and get no reply. A
-// command that fails is reported to the replication port, because the data may differ from the primary's from then on.
+// The stream of the primary. Its commands run whatever the role of this server is, are not routed, and get no reply. A command that
+// fails is reported to the replication port, which ends the stream: with the command left out, the data would differ from the primary's.
 
-import { CommandFlag } from '@slotmesh/command-table';
+import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { latin1 } from '../bytes/bytes.ts';
+import { slotFlushesOf } from '../replication/slot-flushes.ts';
 import type { Session } from '../sessions/session.ts';
+import type { Transaction } from '../sessions/transaction.ts';
 import type { Calls } from './call.ts';
+import { NOT_SAVED } from './errors.ts';
 import type { ServerState } from './server-state.ts';
 import { unknownCommandText } from './unknown-command.ts';
+
+/** What an error begins with. */
+const MINUS = 0x2d;
 
 export class PrimaryStream {
   readonly #server: ServerState;
@@ -19,26 +26,72 @@ export class PrimaryStream {
 
   /** `session` is that of the link to the primary. */
   execute(session: Session, args: Arguments): void {
-    const { table, tracking } = this.#server;
+    const server = this.#server;
+    const { table, tracking, keyspace, outsideCounters } = server;
     const command = table.resolve(args);
-    session.lastCommandAtMs = this.#server.nowMs;
+    const { transaction } = session;
+    const { changeCount } = keyspace;
+    const { streamErrors } = outsideCounters;
+    session.lastCommandAtMs = server.nowMs;
     session.lastCommand = command === null ? 'NULL' : command.fullName;
-    if (command === null) {
-      this.#reject(session, null, unknownCommandText(table, args));
-    } else if (!command.accepts(args.count)) {
-      const text = `ERR wrong number of arguments for '${command.fullName}' command`;
-      this.#reject(session, command.fullName, text);
-    } else if (session.transaction !== null && (command.flags & CommandFlag.inTransaction) === 0) {
-      session.transaction.add(command, args);
-    } else {
-      this.#calls.call(session, command, args);
+    if (command === null) this.#runUnknown(session, args);
+    else this.#run(session, command, args);
+    if (
+      outsideCounters.streamErrors !== streamErrors &&
+      (keyspace.changeCount !== changeCount || hasWritten(transaction))
+    ) {
+      server.replication?.streamTorn?.();
+      // Blocked clients would be served from the part that has run.
+      server.waiting.roleChanged();
     }
     if (tracking.isActive) tracking.flush();
     session.reply.truncate(0);
   }
 
-  #reject(session: Session, name: string | null, text: string): void {
-    if (session.transaction !== null) session.transaction.isBroken = true;
-    this.#server.streamFailed(name, text);
+  #run(session: Session, command: Command, args: Arguments): void {
+    const server = this.#server;
+    const { flags, fullName } = command;
+    if (!command.accepts(args.count)) {
+      const text = `ERR wrong number of arguments for '${fullName}' command`;
+      server.streamFailed(session, fullName, text);
+    } else if (server.isUnsaved && (flags & CommandFlag.write) !== 0 && this.#needsDisk) {
+      server.streamFailed(session, fullName, NOT_SAVED);
+    } else if (session.transaction !== null && (flags & CommandFlag.inTransaction) === 0) {
+      session.transaction.add(command, args);
+    } else if ((flags & CommandFlag.script) !== 0) {
+      this.#runScript(session, command, args);
+    } else {
+      this.#calls.call(session, command, args);
+    }
   }
+
+  get #needsDisk(): boolean {
+    const { stopsWritesUnsaved, replicaIgnoresUnsaved } = this.#server.settings;
+    return stopsWritesUnsaved && !replicaIgnoresUnsaved;
+  }
+
+  /** Primaries before Redis 7 may send scripts. An error of a script is seen only in its reply. */
+  #runScript(session: Session, command: Command, args: Arguments): void {
+    const { outsideCounters } = this.#server;
+    const { streamErrors } = outsideCounters;
+    this.#calls.call(session, command, args);
+    if (outsideCounters.streamErrors !== streamErrors) return;
+    const error = session.reply.read((bytes, start, end) =>
+      end > start && bytes[start] === MINUS ? latin1(bytes, start + 1, end - 2) : null,
+    );
+    if (error !== null) this.#server.streamFailed(session, command.fullName, error);
+  }
+
+  #runUnknown(session: Session, args: Arguments): void {
+    const { table, ports } = this.#server;
+    const flushes = ports.cluster === null ? null : slotFlushesOf(args);
+    if (flushes === null) this.#server.streamFailed(session, null, unknownCommandText(table, args));
+    else for (const flush of flushes) this.#run(session, table.resolve(flush)!, flush);
+  }
+}
+
+/** Whether a write has run before the command that failed. The keyspace does not count all of them: FUNCTION LOAD, for one. */
+function hasWritten(transaction: Transaction | null): boolean {
+  const done = transaction?.queue.slice(0, transaction.doneCount) ?? [];
+  return done.some(({ command }) => (command.flags & CommandFlag.write) !== 0);
 }

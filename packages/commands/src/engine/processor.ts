@@ -5,6 +5,7 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
 import type { Arguments, CommandDecoder } from '@slotmesh/resp';
 import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS } from '../blocking/waits.ts';
+import type { NamedSlots } from '../dataset/import-fields.ts';
 import { deleteExpiredFields } from '../hashes/expired-fields.ts';
 import { SlotReader } from '../migration/slot-reader.ts';
 import type { KeyObserver } from '../notifications/key-events.ts';
@@ -303,11 +304,22 @@ export class Processor {
     this.#server.scripts.addScripts(codes);
   }
 
+  /** Atomic migrations to this shard that are under way. An RDB file names them, because it has their keys. */
+  get slotImports(): readonly NamedSlots[] {
+    return this.#server.shardImports.list();
+  }
+
+  /** The data are those of a file that names these migrations. */
+  replaceSlotImports(imports: readonly NamedSlots[]): void {
+    this.#server.shardImports.replace(imports);
+  }
+
   /** Deletes all keys, because a primary's data are to take their place. This node's replicas are not told. */
   emptyData(): void {
     this.#server.stopScript('ERR the script was ended, because all data are replaced');
     for (const database of this.#ports.keyspace.databases) database.clear();
     this.#server.keyEvents.flushed(-1);
+    this.#server.shardImports.replace([]);
   }
 
   /** Deletes all keys of slots that another node serves now: at once, or by {@link deleteLeavingKeys} if replicas have to be told of each key. */

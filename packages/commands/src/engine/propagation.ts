@@ -24,6 +24,8 @@ export class Propagation {
   #heldDatabase = 0;
   /** There was a second: MULTI has been fed. */
   #isOpen = false;
+  /** Commands that follow the unit. */
+  #following: Arguments[] = [];
   /** A script does not want its changes to be replicated (`redis.set_repl`). */
   isMuted = false;
   /** A script is paused. Its unit goes on when the script does. */
@@ -57,6 +59,15 @@ export class Propagation {
   without(database: number, command: Arguments, isAlone: boolean): void {
     if (isAlone && !this.isHeld && !this.#undo.isOpen) this.#feed.command(database, command);
     else this.#addToUnit(database, command);
+  }
+
+  /**
+   * Sends a command that changes no data. It is kept out of MULTI, because a server that does not know it would discard the whole
+   * transaction. The command must not change any more. `isAlone`: outside of every unit.
+   */
+  afterUnit(command: Arguments, isAlone: boolean): void {
+    if (isAlone && !this.isHeld) this.#feed.command(ANY_DATABASE, command);
+    else this.#following.push(command);
   }
 
   #addToUnit(database: number, command: Arguments): void {
@@ -100,11 +111,14 @@ export class Propagation {
       this.#held = null;
       this.#feed.command(this.#heldDatabase, held);
     }
+    if (this.#following.length === 0) return;
+    for (const command of this.#following.splice(0)) this.#feed.command(ANY_DATABASE, command);
   }
 
   /** The role has changed: the stream is another one from now on. */
   reset(): void {
     this.#held = null;
     this.#isOpen = false;
+    this.#following = [];
   }
 }

@@ -1,7 +1,7 @@
 // What all commands of a server share: its parts, and its state. The state of one command is in context.ts.
 
 import type { CommandTable } from '@slotmesh/command-table';
-import { keySlot } from '@slotmesh/crc16-slots';
+import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import type { Database, ExpiredKeys, Keyspace, RemovalCause } from '@slotmesh/keyspace';
 import { Pause } from '../blocking/pause.ts';
 import { WaitingClients } from '../blocking/waiting-clients.ts';
@@ -10,6 +10,7 @@ import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { CollectionLoader } from '../dataset/collections/collection-loader.ts';
 import { CollectionWriter } from '../dataset/collections/collection-writer.ts';
 import { KeysInTransit } from '../migration/keys-in-transit.ts';
+import { ShardImports } from '../migration/shard-imports.ts';
 import { SlotImports } from '../migration/slot-imports.ts';
 import { KeyEventClass, KeyEvents } from '../notifications/key-events.ts';
 import { Pushes } from '../notifications/pushes.ts';
@@ -57,6 +58,7 @@ export class ServerState {
   readonly pause: Pause;
   readonly keysInTransit: KeysInTransit = new KeysInTransit();
   readonly slotImports: SlotImports = new SlotImports(this);
+  readonly shardImports: ShardImports = new ShardImports(this);
 
   readonly scripts: ScriptHost;
 
@@ -162,6 +164,7 @@ export class ServerState {
       this.isReplica = isReplica;
       this.propagation.reset();
       this.#updateExpiry();
+      this.hideSlots();
       if (isReplica) {
         // The primary deletes the keys of these slots from now on.
         this.leavingSlots.clear();
@@ -174,7 +177,10 @@ export class ServerState {
 
   /** Hides the keys of slots that arrive or leave from clients. To be called when these slots have changed. */
   hideSlots(): void {
-    const slots = this.slotImports.slots.union(this.leavingSlots.slots);
+    this.keyEvents.arrivingSlots = this.isReplica ? this.shardImports.slots : SlotSet.EMPTY;
+    const slots = this.slotImports.slots
+      .union(this.shardImports.slots)
+      .union(this.leavingSlots.slots);
     for (const database of this.databases) database.hiddenSlots = slots;
   }
 
@@ -309,8 +315,9 @@ export class ServerState {
     session.transport.close();
   }
 
-  /** A command of the primary's stream has failed. Null: this server does not have the command. */
-  streamFailed(command: string | null, error: string): void {
+  /** A command of the primary's stream has failed. Null: this server does not have it. The rest of its transaction does not run. */
+  streamFailed(link: Session, command: string | null, error: string): void {
+    if (link.transaction !== null) link.transaction.isBroken = true;
     this.outsideCounters.streamErrors++;
     this.stats.countError(error);
     this.replication?.streamFailed(command, error);

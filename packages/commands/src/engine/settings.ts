@@ -76,6 +76,8 @@ export class Settings {
   replicaAnnounced = true;
   /** `stop-writes-on-bgsave-error`. */
   stopsWritesUnsaved = true;
+  /** `replica-ignore-disk-write-errors`: a replica applies its primary's writes although it cannot save. */
+  replicaIgnoresUnsaved = true;
   /** `lazyfree-lazy-expire` and `lazyfree-lazy-eviction`: by which word replicas hear of a key that goes by itself. */
   unlinksExpired = false;
   unlinksEvicted = false;
@@ -147,6 +149,7 @@ export class Settings {
     this.replicaPriority = number('replica-priority', 100);
     this.replicaAnnounced = isOn('replica-announced', true);
     this.stopsWritesUnsaved = isOn('stop-writes-on-bgsave-error', true);
+    this.replicaIgnoresUnsaved = isOn('replica-ignore-disk-write-errors', true);
     this.unlinksExpired = isOn('lazyfree-lazy-expire', false);
     this.unlinksEvicted = isOn('lazyfree-lazy-eviction', false);
     this.countsBySlot = isOn('cluster-slot-stats-enabled', false);

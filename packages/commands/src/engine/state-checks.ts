@@ -10,6 +10,7 @@ import {
   NOT_SAVED,
   PRIMARY_DOWN,
   READ_ONLY_REPLICA,
+  TORN_DATA,
 } from './errors.ts';
 import type { ServerState } from './server-state.ts';
 
@@ -46,7 +47,8 @@ export function writeRefusal(
 
 /** Whether this replica may not serve its data, because the link to its primary is down. */
 export function isStale({ isReplica, replication, settings }: ServerState): boolean {
-  return isReplica && replication?.isLinkUp !== true && !settings.servesStaleData;
+  if (!isReplica || replication?.isLinkUp === true) return false;
+  return !settings.servesStaleData || replication?.isTorn === true;
 }
 
 /** Why the data may not be read, or no command may run at all, for now; null if the command may run. */
@@ -55,7 +57,9 @@ export function stateRefusal(
   session: Session,
   command: Command,
 ): string | null {
-  if (isStale(server) && lacks(session, command, CommandFlag.stale)) return PRIMARY_DOWN;
+  if (isStale(server) && lacks(session, command, CommandFlag.stale)) {
+    return server.replication?.isTorn === true ? TORN_DATA : PRIMARY_DOWN;
+  }
   return server.isLoading && lacks(session, command, CommandFlag.loading) ? LOADING : null;
 }
 

@@ -9,6 +9,7 @@ import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { CollectionLoader } from '../dataset/collections/collection-loader.ts';
+import { DATASET_LIMITS } from '../dataset/limits.ts';
 import type { Propagation } from '../engine/propagation.ts';
 import type { ReplicationFeed } from '../ports/replication-port.ts';
 
@@ -137,7 +138,12 @@ export class BatchLoader implements KeyBatchVisitor {
   runCommand(args: Arguments): void {
     const command = this.#server.table.resolve(args);
     const found = this.#found;
-    if (command === null || !findKeys(command, args, found) || found.count === 0) {
+    if (
+      command === null ||
+      !command.accepts(args.count) ||
+      !findKeys(command, args, found) ||
+      found.count === 0
+    ) {
       throw new KeyBatchError('a command is not known here');
     }
     const { starts, ends } = args;
@@ -165,7 +171,8 @@ export class BatchLoader implements KeyBatchVisitor {
     const { collectionLoader: loader } = this.#server;
     let reason = 'it has none';
     try {
-      if (visitDumpPayload(this.#bytes, start, end, loader) === null) return;
+      if (visitDumpPayload(this.#bytes, start, end, loader, { limits: DATASET_LIMITS }) === null)
+        return;
     } catch (thrown) {
       if (!(thrown instanceof RdbError)) throw thrown;
       reason = thrown.message;

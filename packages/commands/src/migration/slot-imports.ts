@@ -16,6 +16,7 @@ import {
   type LoadingServer,
   type RepeatCommand,
 } from './batch-loader.ts';
+import type { ShardImports } from './shard-imports.ts';
 
 /** A source that is away for longer has given up, or is gone. */
 const SILENCE_MS_MAX = 60_000;
@@ -26,6 +27,7 @@ const HISTORY_MAX = 100;
 export interface ImportingServer extends LoadingServer {
   readonly ports: Ports;
   readonly keyEvents: KeyEvents;
+  readonly shardImports: ShardImports;
   readonly isReplica: boolean;
   /** Hides the keys of {@link SlotImports.slots} from clients. */
   hideSlots(): void;
@@ -118,6 +120,7 @@ export class SlotImports implements KeyObserver {
       ...{ keysDone: 0, keysLeft: 0, bytesDone: 0, bytesPerSecond: 0, writePauseMs: 0 },
       ...{ changesBytes: 0, lastBatch: 0, followed: new Set<string>() },
     });
+    this.#server.shardImports.announce(request, request.sourceId);
     this.#hide();
     return 'OK';
   }
@@ -154,6 +157,8 @@ export class SlotImports implements KeyObserver {
     if (state !== 'success' && !this.#server.isReplica) {
       for (const slot of migration.slots) this.#server.deleteSlot(slot);
     }
+    if (!this.#server.isReplica)
+      this.#server.shardImports.finish(migration.name, state === 'success');
     this.#hide();
   }
 
@@ -196,5 +201,8 @@ export class SlotImports implements KeyObserver {
         this.end(one, 'failed', 'The source has not come back');
       }
     }
+    this.#server.shardImports.settle(topology, (name) =>
+      [...this.#active].some((one) => one.name === name),
+    );
   }
 }

@@ -2,6 +2,7 @@
 // that wait for it are served, and keyspace notifications are published. While no client asks for any of this, a change
 // costs one branch.
 
+import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
 import type { WaitingClients } from '../blocking/waiting-clients.ts';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 import type { UndoLog } from '../engine/undo-log.ts';
@@ -78,6 +79,8 @@ export class KeyEvents {
   isObserved = false;
   /** Which classes are published: `notify-keyspace-events` as {@link keyEventClasses} gives it. */
   classes = 0;
+  /** At a replica: slots that migrate to its primary. Clients are not notified of their keys, which are hidden. */
+  arrivingSlots: SlotSet = SlotSet.EMPTY;
 
   readonly #pubsub: PubSub;
   readonly #watched: WatchedKeys;
@@ -136,6 +139,7 @@ export class KeyEvents {
     for (const observer of this.#observers) observer.keyChanged(bytes, start, end);
     if (this.#watched.size === 0 && this.#waiting.keyCount === 0 && !this.#tracking.isActive)
       return;
+    if (this.#isArriving(bytes, start, end)) return;
     const key = latin1(bytes, start, end);
     const client = by?.caller ?? by;
     if (this.#undo.isOpen) this.#notifyLater(database, key, client, hasExpired);
@@ -150,6 +154,11 @@ export class KeyEvents {
     if (this.#watched.size > 0 && !hasExpired) this.#watched.touch(database, key);
     if (this.#waiting.keyCount > 0) this.#waiting.keyChanged(database, key);
     if (this.#tracking.isActive) this.#tracking.invalidate(key, by);
+  }
+
+  #isArriving(bytes: Uint8Array, start: number, end: number): boolean {
+    const slots = this.arrivingSlots;
+    return slots.count > 0 && slots.has(keySlotOfRange(bytes, start, end));
   }
 
   /** All keys of a slot have been deleted without a command that names them. */
@@ -173,7 +182,8 @@ export class KeyEvents {
     kind: number,
     event: string,
   ): void {
-    if ((this.classes & kind) !== 0) this.#publish(database, bytes.slice(start, end), event);
+    if ((this.classes & kind) === 0 || this.#isArriving(bytes, start, end)) return;
+    this.#publish(database, bytes.slice(start, end), event);
   }
 
   #publish(database: number, key: Uint8Array, event: string): void {

@@ -60,6 +60,12 @@ export interface PrimaryLinkFacts {
   } | null;
   /** Seconds since the link broke, -1 = it never was up; of no meaning while it is. */
   readonly downSinceS: number;
+  /** While the replica cannot apply what the primary sends: why, how often in a row, and when it tries again. */
+  readonly stall?: {
+    readonly reason: string;
+    readonly count: number;
+    readonly retryInS: number;
+  } | null;
 }
 
 /** The state of replication, as INFO and ROLE print it. */
@@ -97,6 +103,8 @@ export interface ReplicationPort {
   readonly role: 'primary' | 'replica';
   /** At a replica: the link is up and the data are those of the primary. */
   readonly isLinkUp: boolean;
+  /** At a replica: the data have a part of a transaction, so clients must not see them. */
+  readonly isTorn?: boolean;
   /** Online replicas that have acknowledged something within `min-replicas-max-lag`. */
   readonly goodReplicaCount: number;
 
@@ -104,6 +112,8 @@ export interface ReplicationPort {
 
   /** How many replicas follow CLUSTER SETSLOT in the stream; 0 if there is one that does not. */
   readonly slotFollowerCount: number;
+  /** Whether a replica does not follow the commands about slots. */
+  readonly hasOlderReplica?: boolean;
   /** How far the stream goes, with all that was fed: what WAIT waits for. */
   readonly offset: number;
   /** Online replicas that have acknowledged the stream up to there. */
@@ -134,10 +144,12 @@ export interface ReplicationPort {
   replicaLeft(session: Session): void;
 
   /**
-   * A command of the primary's stream has failed: the data may not be the same any more. Null: this server does not have
-   * that command, so they are not.
+   * A command of the primary's stream has failed; null if this server does not have it. The port must end the stream, and must not
+   * acknowledge the command or its transaction.
    */
   streamFailed(command: string | null, error: string): void;
+  /** Follows {@link streamFailed} if the command, or its transaction, has changed data before it failed. */
+  streamTorn?(): void;
 }
 
 /** Of a server that replicates nothing. */

@@ -63,6 +63,13 @@ function primaryFields(link: PrimaryLinkFacts): Fields {
     );
   }
   if (!isUp) fields.push(['master_link_down_since_seconds', link.downSinceS]);
+  if (link.stall) {
+    fields.push(
+      ['master_link_stall_reason', link.stall.reason],
+      ['master_link_stall_count', link.stall.count],
+      ['master_link_retry_in_seconds', link.stall.retryInS],
+    );
+  }
   return fields;
 }
 

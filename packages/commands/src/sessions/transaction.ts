@@ -28,6 +28,8 @@ export class Transaction {
   missingFlags = 0;
   /** A command was refused: EXEC will refuse them all. */
   isBroken = false;
+  /** In the stream of the primary: how many commands had run when one failed. */
+  doneCount = 0;
   /** Bytes of the queued arguments, for CLIENT LIST. */
   bytes = 0;
 

@@ -28,7 +28,7 @@ export function appendCommand(context: CommandContext, args: Arguments, reply: R
     return;
   }
   const before = database.foundEnd - database.foundStart;
-  if (before + added > context.server.settings.stringBytesMax) {
+  if (before + added > context.stringBytesMax) {
     context.error(STRING_TOO_LONG);
     return;
   }
@@ -61,7 +61,7 @@ export function setrangeCommand(
     return;
   }
   const end = Number(offset) + ends[3] - starts[3];
-  if (end > context.server.settings.stringBytesMax) {
+  if (end > context.stringBytesMax) {
     context.error(STRING_TOO_LONG);
     return;
   }

@@ -68,6 +68,10 @@ function runQueue(context: CommandContext, queue: readonly QueuedCommand[]): voi
     if (i === 0 && context.isRepeated) context.callAgain(session, command, args);
     else if (isObeyed) context.call(session, command, args);
     else runQueued(context, command, args);
+    if (isObeyed && session.transaction?.isBroken === true) {
+      session.transaction.doneCount = i;
+      return;
+    }
     if (isObeyed) continue;
     if (gate.unit.withdrawal !== null) return;
     if (!server.isBusy) continue;

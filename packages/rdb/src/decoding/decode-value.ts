@@ -36,7 +36,7 @@ export function decodeValue(
   }
   const reason = REFUSED.get(type);
   if (reason !== undefined) return cursor.fail('UNSUPPORTED_TYPE', reason, cursor.at - 1);
-  return cursor.fail('UNKNOWN_OPCODE', `unknown type ${type}`, cursor.at - 1);
+  return cursor.fail('UNKNOWN_OPCODE', `unknown type ${type & 0xff}`, cursor.at - 1);
 }
 
 const viewOf = ({ bytes, start, end }: RdbRange): Uint8Array => bytes.subarray(start, end);

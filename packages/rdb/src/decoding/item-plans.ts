@@ -71,6 +71,7 @@ const VALUES: readonly (readonly [type: number, plan: Plan])[] = [
 
 /** The plan behind each opcode. That of the end depends on the version. */
 const OPCODES: readonly (readonly [opcode: number, plan: Plan])[] = [
+  [Opcode.slotImport, [STRING, each(LENGTH, LENGTH)]],
   [Opcode.slotInfo, [LENGTH, LENGTH, LENGTH]],
   [Opcode.function2, [STRING]],
   [Opcode.moduleAux, [LENGTH, LENGTH, LENGTH, Step.moduleParts]],
@@ -106,16 +107,25 @@ export const PART_PLANS: readonly (PartPlans | undefined)[] = (() => {
 
 /** The plan of an item by its first byte. Undefined for unknown bytes. */
 export const ITEM_PLANS: readonly (Plan | undefined)[] = (() => {
-  const plans: (Plan | undefined)[] = new Array(257).fill(undefined);
+  const plans: (Plan | undefined)[] = new Array(512).fill(undefined);
   for (const [type, plan] of VALUES) plans[type] = [STRING, ...plan];
   for (const [opcode, plan] of OPCODES) plans[opcode] = plan;
   return plans;
 })();
+
+const TEMPLATE_HASH = 'a hash with a template of Redis 8.10 is not supported';
 
 /** Known first bytes that are not supported, with the reason. */
 export const REFUSED: ReadonlyMap<number, string> = new Map([
   [Type.modulePreGa, 'a value of a module in version 1, whose end only the module can find'],
   [Type.hashMetadataPreGa, 'a hash in the format of a release candidate of Redis 7.4'],
   [Type.hashListpackExPreGa, 'a hash in the format of a release candidate of Redis 7.4'],
+  [Type.array, 'an array of Redis 8.8 is not supported'],
+  [Type.hashTemplateListpack, TEMPLATE_HASH],
+  [Type.hashTemplateListpackRef, TEMPLATE_HASH],
+  [Type.hashTemplateArray, TEMPLATE_HASH],
+  [Type.hashTemplateArrayRef, TEMPLATE_HASH],
+  [Opcode.hashTemplate, 'templates for hashes of Redis 8.10 are not supported'],
+  [Opcode.keyMetadata, 'metadata that a module has attached to a key are not supported'],
   [Opcode.functionPreGa, 'a function in the format of a release candidate of Redis 7.0'],
 ]);

@@ -23,6 +23,14 @@ const DIFFERENCES: readonly (readonly [what: string, why: string])[] = [
     '`repl-diskless-load swapdb`',
     'as `disabled`: the old data stay until the new are in a file, and go before it is loaded.',
   ],
+  [
+    '`propagation-error-behavior ignore`',
+    'the process continues, but a replica does not skip the command: it stalls and synchronizes anew.',
+  ],
+  [
+    '`replica-ignore-disk-write-errors`',
+    '`yes` unless given, so that a full disk does not stop a replica. With `no` it stalls, where redis-server ends.',
+  ],
   ['`dir`', 'the process stays where it was started; all other paths are taken from `dir`.'],
   [
     '`cluster-write-lease`',

@@ -3,6 +3,7 @@
 
 import {
   type CommandProcessor,
+  DatasetCheck,
   DatasetLoader,
   DatasetWriter,
   type LoadingFacts,
@@ -47,10 +48,14 @@ export interface PersistenceParts {
   readonly databases: () => readonly Database[];
   readonly bySlot: boolean;
   readonly lua: () => LuaCode;
+  /** Files name the migrations whose keys they have. */
+  readonly migrations: () => Pick<CommandProcessor, 'slotImports' | 'replaceSlotImports'>;
   /** The data file, absolute; '' = none. */
   readonly path: () => string;
   /** The replication history that a snapshot taken now belongs to. */
   readonly savedHistory: () => SavedHistory | null;
+  /** The data have a part of a transaction of the primary. They are saved only on request. */
+  readonly isTorn: () => boolean;
   /** Loading has begun or ended, or saves have begun or ceased to fail. */
   readonly changed: () => void;
 }
@@ -138,8 +143,15 @@ export class Persistence implements PersistencePort {
       nowMs: clocks.wallMs(),
       takeFunctions: (codes) => lua().replaceFunctions(codes),
       takeScripts: (codes) => lua().addScripts(codes),
+      takeSlotImports: (imports) => this.#parts.migrations().replaceSlotImports(imports),
     });
     return this.#loader;
+  }
+
+  /** Begins to check a file that is to replace the keys. Null if there are none. */
+  openCheck(): DatasetCheck | null {
+    const databases = this.#parts.databases();
+    return databases.some(({ size }) => size > 0) ? new DatasetCheck(databases.length) : null;
   }
 
   loaded(bytes: number): void {
@@ -247,6 +259,7 @@ export class Persistence implements PersistencePort {
     return new DatasetWriter(content.data ? databases() : [], keyspace.collections, {
       functions: content.functions ? lua().functionCodes : [],
       scripts: content.data ? lua().scriptCodes : [],
+      slotImports: this.#parts.migrations().slotImports,
       format: content.format,
       compression: config.isOn('rdbcompression'),
       checksum: config.isOn('rdbchecksum'),
@@ -285,7 +298,7 @@ export class Persistence implements PersistencePort {
 
   /** To be called at each beat. */
   tick(): void {
-    if (this.#save !== null || this.isLoading) return;
+    if (this.#save !== null || this.isLoading || this.#parts.isTorn()) return;
     if (this.#isScheduled) {
       this.#isScheduled = false;
       this.saveInBackground(false);
@@ -300,7 +313,7 @@ export class Persistence implements PersistencePort {
 
   /** Whether the data are saved when the server ends, unless SHUTDOWN says otherwise. */
   get savesAtEnd(): boolean {
-    return this.#rules.exist;
+    return this.#rules.exist && !this.#parts.isTorn();
   }
 
   /** Saves the data as they are now, in place of a save that is under way. */

@@ -8,7 +8,7 @@ import type {
   ReplicationPort,
   Session,
 } from '@slotmesh/commands';
-import { type Millis, type Random, unreachable } from '@slotmesh/machine';
+import { assert, type Millis, type Random, unreachable } from '@slotmesh/machine';
 import {
   type ReplicaDrop,
   Replication,
@@ -17,7 +17,7 @@ import {
   type SavedHistory,
   type SnapshotContent,
 } from '@slotmesh/replication';
-import { type Arguments, type CommandLimits, ProtocolError } from '@slotmesh/resp';
+import type { Arguments } from '@slotmesh/resp';
 import { hostOf } from '../clients/address.ts';
 import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
@@ -28,7 +28,7 @@ import type { Host, HostTime, Log } from '../host.ts';
 import type { DataWatcher } from '../instruments.ts';
 import type { Persistence } from '../persistence/persistence.ts';
 import type { Stage, Turn } from '../turn.ts';
-import { wordReplication } from './notices.ts';
+import { printable, wordReplication } from './notices.ts';
 import { PrimaryLink } from './primary-link.ts';
 import { ReplicaConnections } from './replica-connections.ts';
 import { portFacts } from './replication-facts.ts';
@@ -39,10 +39,11 @@ import {
 } from './replication-options.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
-import { StreamRefusedError, StreamSession } from './stream-session.ts';
+import { StreamSession } from './stream-session.ts';
 
 /** What a primary without its data tells replicas: they keep theirs and try again later. */
 const NOT_NOW = 'LOADING Redis is loading the dataset in memory';
+const TORN = 'in the middle of a transaction, so the data are not served';
 /** A replica that was dropped for one of these does not read, so output for it would wait for ever. */
 const STUCK: ReadonlySet<ReplicaDrop> = new Set([
   'outputHardLimit',
@@ -63,7 +64,6 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   readonly persistence: Persistence;
   /** The data file, absolute. */
   readonly dataPath: () => string;
-  readonly streamLimits: () => CommandLimits;
   /** Whether this primary has lost its data and waits for a replica to take its place. */
   readonly hasSteppedDown: () => boolean;
   /** An id for the session of the primary's stream, among those of the clients. */
@@ -91,6 +91,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   readonly feed: Feed;
   role: 'primary' | 'replica' = 'primary';
   isLinkUp = false;
+  isTorn = false;
   goodReplicaCount = 0;
   /** Bytes from the primary, and bytes to replicas. */
   inputBytes = 0;
@@ -144,9 +145,9 @@ export class NodeReplication implements ReplicationPort, Stage {
         this.#input({ kind: 'loaded', load, streamDb });
         parts.watcher?.loaded();
       },
-      failed: (load, error) => {
-        log.warning(`Failed to load the snapshot of the master: ${fileFailureText(error)}`);
-        this.#input({ kind: 'loadFailed', load });
+      failed: (load, error, isUntouched) => {
+        const reason = printable(`the snapshot cannot be loaded: ${fileFailureText(error)}`);
+        this.#input({ kind: 'loadFailed', load, reason, isUntouched });
       },
       setReading: (on) => this.#link.setReading(on),
       empty: () => {
@@ -327,18 +328,20 @@ export class NodeReplication implements ReplicationPort, Stage {
   #refresh(): void {
     const machine = this.#machine;
     const role = machine.isPrimary ? 'primary' : 'replica';
-    const isLinkUp = machine.isLinkUp;
+    const { isLinkUp, isTorn } = machine;
     const goodReplicaCount = machine.countGoodReplicas(this.#parts.clocks.clusterNow());
     this.feed.isActive = machine.isWriting;
     if (
       role === this.role &&
       isLinkUp === this.isLinkUp &&
+      isTorn === this.isTorn &&
       goodReplicaCount === this.goodReplicaCount
     ) {
       return;
     }
     this.role = role;
     this.isLinkUp = isLinkUp;
+    this.isTorn = isTorn;
     this.goodReplicaCount = goodReplicaCount;
     this.#processor.replicationChanged();
   }
@@ -372,6 +375,10 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   get slotFollowerCount(): number {
     return this.#machine.slotFollowerCount;
+  }
+
+  get hasOlderReplica(): boolean {
+    return this.#machine.hasOlderReplica;
   }
 
   /** Whether all online replicas have all of the stream. */
@@ -486,31 +493,29 @@ export class NodeReplication implements ReplicationPort, Stage {
   }
 
   streamFailed(command: string | null, error: string): void {
-    if (command === null) {
-      this.#stream?.refuse(error);
-      return;
-    }
-    this.#parts.log.warning(
-      `== CRITICAL == This replica is sending an error to its master: '${error}' after processing the command '${command}'`,
-    );
+    this.#stream?.refuse(command === null ? error : `'${command}' has failed: ${error}`);
+  }
+
+  streamTorn(): void {
+    this.#stream?.tear();
   }
 
   #beginStream(database: number): void {
     this.#endStream();
-    const { host, clocks, streamLimits, nextClientId, watcher } = this.#parts;
+    const { host, clocks, guard, nextClientId, watcher } = this.#parts;
     watcher?.streamBegun();
     const { primaryAddress } = this.#machine;
     this.#stream = new StreamSession({
       processor: this.#processor,
       clocks,
       time: host.time,
-      limits: streamLimits(),
+      guard,
       clientId: nextClientId(),
       address: `${primaryAddress?.host ?? ''}:${primaryAddress?.port ?? 0}`,
       database,
       setReading: (on) => this.#link.setReading(on),
       killed: () => this.#link.fail(),
-      failed: (error) => this.#streamBroke(error),
+      failed: (reason, isTorn) => this.#applyFailed(printable(reason), isTorn),
       applied: (bytes, streamDb) => {
         this.#machine.applied(bytes, streamDb);
         this.#schedule();
@@ -539,14 +544,10 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.#stream?.receive(bytes);
   }
 
-  #streamBroke(error: unknown): void {
-    const { log } = this.#parts;
-    this.#link.fail();
-    if (error instanceof StreamRefusedError) {
-      log.warning(`This replica cannot follow its master: ${error.message}`);
-    } else if (error instanceof ProtocolError) {
-      log.warning(`Protocol error in the stream of the master: ${error.message}`);
-    } else throw error;
+  #applyFailed(cause: string, isTorn: boolean): void {
+    const behavior = this.#parts.config.text('propagation-error-behavior');
+    assert(behavior === 'ignore', `propagation-error-behavior is ${behavior}, and ${cause}`);
+    this.#input({ kind: 'applyFailed', reason: isTorn ? `${cause} (${TORN})` : cause, isTorn });
   }
 
   #endStream(): void {

@@ -9,6 +9,16 @@ import type {
 } from '@slotmesh/replication';
 import type { LogLevel } from '../host.ts';
 
+const REASON_LENGTH_MAX = 400;
+
+/** A reason may quote what the primary has sent. This makes it one short line for the log and for INFO. */
+export function printable(reason: string): string {
+  return reason
+    .slice(0, REASON_LENGTH_MAX)
+    .replace(/[^ -~]/g, '?')
+    .trim();
+}
+
 /** `replicaName` says which replica a client is, `host:port`. */
 export function wordReplication(
   notice: ReplicationNotice,
@@ -30,7 +40,7 @@ export function wordReplication(
       return ['notice', `Synchronization with replica ${replicaName(notice.client)} succeeded`];
     case 'replicaDropped':
       return [
-        'warning',
+        notice.why === 'snapshotOnly' ? 'notice' : 'warning',
         `Connection with replica ${replicaName(notice.client)} lost: ${REPLICA_DROPS[notice.why]}`,
       ];
     case 'backlogCreated':
@@ -48,6 +58,12 @@ export function wordReplication(
       ];
     case 'linkDropped':
       return ['warning', linkDropText(notice.why, notice.reply)];
+    case 'stalled':
+      return [
+        'warning',
+        `This replica cannot follow its master: ${notice.reason}. It asks for a ` +
+          `${notice.needsSnapshot ? 'full' : 'partial'} resynchronization in ${notice.retryInMs} ms.`,
+      ];
     case 'primaryRefusedOption':
       return [
         'notice',
@@ -99,6 +115,8 @@ function linkDropText(why: LinkDrop, reply: string): string {
       return `Bad protocol from MASTER: ${reply}`;
     case 'loadFailed':
       return 'Failed trying to load the MASTER synchronization DB';
+    case 'applyFailed':
+      return 'Connection with master dropped: its stream cannot be applied';
     case 'overrun':
       return 'Connection with master dropped: more of its stream waits here than is allowed';
     case 'newPrimary':

@@ -46,5 +46,6 @@ function linkFacts(link: LinkFacts): PrimaryLinkFacts {
         }
       : null,
     downSinceS: link.downSinceS,
+    stall: link.stall ?? null,
   };
 }

@@ -1,8 +1,10 @@
 // The snapshot that begins a full synchronization, at the replica. A small one is kept in memory until it is complete, then replaces
 // the old data between two commands of clients, so that no client gets a LOADING error. A larger one is kept in a file, while the
 // old data are still served, or with repl-diskless-load it is loaded as it arrives.
+//
+// A snapshot that would replace keys is checked while it arrives. If this server cannot load it, the old data stay.
 
-import type { DatasetLoader } from '@slotmesh/commands';
+import type { DatasetCheck, DatasetLoader } from '@slotmesh/commands';
 import type { Host, TemporaryFile } from '../host.ts';
 import { FileLoad, LOADED_AT_ONCE_BYTES } from '../persistence/file-load.ts';
 import type { Persistence } from '../persistence/persistence.ts';
@@ -17,7 +19,8 @@ export interface SnapshotReceiverParts {
   /** The data file: a temporary file is kept beside it. */
   readonly dataPath: () => string;
   readonly loaded: (load: number, streamDb: number) => void;
-  readonly failed: (load: number, error: unknown) => void;
+  /** `isUntouched`: the old data are still there. */
+  readonly failed: (load: number, error: unknown, isUntouched: boolean) => void;
   /** Stops reading the link while the disk does not keep up. */
   readonly setReading: (on: boolean) => void;
   /** Deletes all keys. */
@@ -34,6 +37,8 @@ interface Receiving {
   /** What has arrived, while the snapshot may still be a small one. */
   held: Uint8Array[];
   file: TemporaryFile | null;
+  /** Null if there are no old data to lose. */
+  readonly check: DatasetCheck | null;
   /** Null until the old data are deleted. */
   loader: DatasetLoader | null;
   fileLoad: FileLoad | null;
@@ -55,6 +60,7 @@ export class SnapshotReceiver {
       receivedBytes: 0,
       held: [],
       file: null,
+      check: isDiskless ? null : this.#parts.persistence.openCheck(),
       loader: null,
       fileLoad: null,
     };
@@ -64,10 +70,11 @@ export class SnapshotReceiver {
   chunk(load: number, bytes: Uint8Array): void {
     const receiving = this.#get(load);
     if (receiving === null) return;
+    if (!this.#attempt(receiving, () => receiving.check?.push(bytes))) return;
     receiving.receivedBytes += bytes.length;
     receiving.held.push(bytes);
     if (receiving.receivedBytes <= LOADED_AT_ONCE_BYTES) return;
-    if (receiving.isDiskless) this.#tryToLoad(receiving, () => this.#loadHeld(receiving));
+    if (receiving.isDiskless) this.#attempt(receiving, () => this.#loadHeld(receiving));
     else this.#store(receiving);
   }
 
@@ -103,21 +110,24 @@ export class SnapshotReceiver {
     return loader;
   }
 
-  #tryToLoad(receiving: Receiving, load: () => void): void {
+  /** Returns false if the step has thrown, and the snapshot was given up. */
+  #attempt(receiving: Receiving, step: () => void): boolean {
     try {
-      load();
+      step();
+      return true;
     } catch (error) {
       this.#fail(receiving, error);
+      return false;
     }
   }
 
   /** The snapshot is complete. */
   end(load: number): void {
     const receiving = this.#get(load);
-    if (receiving === null) return;
+    if (receiving === null || !this.#attempt(receiving, () => receiving.check?.end())) return;
     const { file } = receiving;
     if (file === null) {
-      this.#tryToLoad(receiving, () => {
+      this.#attempt(receiving, () => {
         this.#loadHeld(receiving).end();
         this.#finish(receiving);
       });
@@ -172,7 +182,7 @@ export class SnapshotReceiver {
   #fail(receiving: Receiving, error: unknown): void {
     if (this.#receiving !== receiving) return;
     this.#close(receiving);
-    this.#parts.failed(receiving.load, error);
+    this.#parts.failed(receiving.load, error, receiving.loader === null && !receiving.isDiskless);
   }
 
   #close(receiving: Receiving): void {

@@ -6,18 +6,32 @@
 
 import { type CommandProcessor, Session, type SessionTransport } from '@slotmesh/commands';
 import { PrimaryStream } from '@slotmesh/replication';
-import { type CommandLimits, ReplyWriter } from '@slotmesh/resp';
+import {
+  type CommandLimits,
+  DEFAULT_COMMAND_LIMITS,
+  ProtocolError,
+  ReplyWriter,
+} from '@slotmesh/resp';
 import type { Clocks } from '../clocks.ts';
+import { errorText } from '../error-text.ts';
+import type { Guard } from '../guard.ts';
 import type { HostTime } from '../host.ts';
 
 /** Twice as long as the slice of a client, so that a replica keeps up with its primary while clients read from it. */
 const SLICE_MS = 2;
 
+/** The most that the decoder can take. The limits for clients do not apply: the primary has accepted these commands. */
+const STREAM_LIMITS: CommandLimits = {
+  ...DEFAULT_COMMAND_LIMITS,
+  bulkBytesMax: 2 ** 31 - 1,
+  commandBytesMax: 2 ** 31 - 1,
+};
+
 export interface StreamSessionParts {
   readonly processor: CommandProcessor;
   readonly clocks: Clocks;
   readonly time: HostTime;
-  readonly limits: CommandLimits;
+  readonly guard: Guard;
   /** The session's id, among those of all clients. */
   readonly clientId: number;
   /** The primary's address, `host:port`. */
@@ -28,16 +42,10 @@ export interface StreamSessionParts {
   readonly setReading: (on: boolean) => void;
   /** CLIENT KILL has named the link to the primary. */
   readonly killed: () => void;
-  /** The stream cannot go on: the bytes are no commands (ProtocolError), a command cannot run ({@link StreamRefusedError}), or a bug. */
-  readonly failed: (error: unknown) => void;
+  /** The stream cannot continue. `isTorn`: the data have a part of the command or transaction that failed. */
+  readonly failed: (reason: string, isTorn: boolean) => void;
   /** So many more bytes of the stream have been executed. */
   readonly applied: (bytes: number, db: number) => void;
-}
-
-/** The primary has sent a command that this server does not have. */
-export class StreamRefusedError extends Error {
-  override readonly name = 'StreamRefusedError';
-  readonly code = 'STREAM_REFUSED';
 }
 
 export class StreamSession {
@@ -45,6 +53,7 @@ export class StreamSession {
   readonly #stream: PrimaryStream;
   readonly #session: Session;
   #refusal: string | null = null;
+  #isTorn = false;
   /** Bytes that the decoder has not got yet. */
   readonly #received: Uint8Array[] = [];
   /** A slice has ended before everything received was executed. */
@@ -55,7 +64,7 @@ export class StreamSession {
 
   constructor(parts: StreamSessionParts) {
     this.#parts = parts;
-    this.#stream = new PrimaryStream(parts.limits);
+    this.#stream = new PrimaryStream(STREAM_LIMITS);
     const transport: SessionTransport = {
       wake: () => undefined,
       flush: () => undefined,
@@ -102,11 +111,11 @@ export class StreamSession {
     if (this.#isClosed) return;
     const { time, setReading, failed } = this.#parts;
     const wasBehind = this.#isBehind;
-    try {
-      this.#isBehind = !this.#executeSlice();
-    } catch (error) {
+    this.#isBehind = !this.#executeSlice();
+    if (this.#refusal !== null) {
       this.#isBehind = false;
-      failed(error);
+      this.#isClosed = true;
+      failed(this.#refusal, this.#isTorn);
       return;
     }
     if (this.#isBehind !== wasBehind) setReading(wasBehind);
@@ -119,6 +128,8 @@ export class StreamSession {
     const { processor, clocks, applied } = this.#parts;
     const stream = this.#stream;
     let isDone = false;
+    // A transaction that fails may have selected another database.
+    let { database } = this.#session;
     clocks.beginBatch(SLICE_MS);
     try {
       while (!isDone && !clocks.isTimeOver && this.#refusal === null) {
@@ -126,20 +137,35 @@ export class StreamSession {
           clocks.runs(stream.args.count);
           processor.executeFromPrimary(this.#session, stream.args);
           clocks.ran(stream.args.count);
+          if (this.#refusal === null) database = this.#session.database;
         } else if (this.#received.length > 0) stream.push(this.#received.shift()!);
         else isDone = true;
       }
-      applied(stream.takeApplied(this.#refusal === null), this.#session.database);
+    } catch (error) {
+      this.#threw(error);
     } finally {
       clocks.endBatch();
     }
-    if (this.#refusal !== null) throw new StreamRefusedError(this.#refusal);
+    applied(stream.takeApplied(this.#refusal === null), database);
     return isDone;
+  }
+
+  #threw(error: unknown): void {
+    this.refuse(errorText(error));
+    if (error instanceof ProtocolError) return;
+    // A bug: it is not known how much of the command has run.
+    this.tear();
+    this.#parts.guard.caught('applying the stream of the primary', error);
   }
 
   /** Ends the stream after the present command: skipping it would leave other data here than at the primary. */
   refuse(reason: string): void {
-    this.#refusal = reason;
+    this.#refusal ??= reason;
+  }
+
+  /** The command that was refused has changed data. */
+  tear(): void {
+    this.#isTorn = true;
   }
 
   /** The stream has ended. A transaction that was cut is forgotten. */

@@ -13,20 +13,20 @@ const BYTES = encodeCommands(
 function slowStream() {
   const node = LoneServer.running();
   node.slowDown();
-  const { processor, clocks, clients } = node.server;
+  const { processor, clocks, clients, guard } = node.server;
   const events: string[] = [];
   let appliedBytes = 0;
   const stream = new StreamSession({
     processor,
     clocks,
     time: node.hostTime,
-    limits: clients.commandLimits(true),
+    guard,
     clientId: clients.nextId(),
     address: '192.0.2.11:6379',
     database: 0,
     setReading: (on) => events.push(on ? 'resumed' : 'paused'),
     killed: () => events.push('killed'),
-    failed: (error) => events.push(String(error)),
+    failed: (reason) => events.push(reason),
     applied: (bytes) => {
       appliedBytes += bytes;
     },
@@ -59,10 +59,11 @@ it.each(['closed', 'killed by a client'])('counts what it has executed when it i
 });
 
 it('tells of a command that it cannot execute after those before it', () => {
-  const { node, stream, events } = slowStream();
+  const { node, stream, events, appliedBytes } = slowStream();
   stream.receive(BYTES);
   stream.receive(new TextEncoder().encode('*1\r\n!4\r\n'));
   node.settle();
-  expect(events).toEqual(['paused', "ProtocolError: Protocol error: expected '$', got '!'"]);
+  expect(events).toEqual(['paused', "Protocol error: expected '$', got '!'"]);
+  expect(appliedBytes()).toBe(BYTES.length);
   expect(node.run('DBSIZE')).toBe(`:${COUNT}\r\n`);
 });

@@ -91,7 +91,7 @@ export const REPLICATION_DIRECTIVES: readonly Directive[] = [
   directive('replica-serve-stale-data', bool('yes'), { used, alias: 'slave-serve-stale-data' }),
   directive('replica-read-only', bool('yes'), { used, alias: 'slave-read-only' }),
   directive('replica-ignore-maxmemory', bool('yes'), { used, alias: 'slave-ignore-maxmemory' }),
-  directive('replica-ignore-disk-write-errors', bool('no')),
+  directive('replica-ignore-disk-write-errors', bool('yes'), { used }),
   directive('replica-lazy-flush', bool('no'), { alias: 'slave-lazy-flush' }),
   directive('replica-priority', integer(100, 0, INT_MAX), { used, alias: 'slave-priority' }),
   directive('replica-announced', bool('yes'), { used }),
@@ -122,6 +122,7 @@ export const REPLICATION_DIRECTIVES: readonly Directive[] = [
   directive(
     'propagation-error-behavior',
     choice('ignore', ['ignore', 'panic', 'panic-on-replicas']),
+    { used },
   ),
 ];
 

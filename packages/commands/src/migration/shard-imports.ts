@@ -1,0 +1,105 @@
+// Atomic migrations to this node's shard, as its replicas know them. A replica gets the arriving keys in the stream like all others, and
+// has to hide them as its primary does: otherwise a scan of replicas would find them in two shards.
+//
+// The primary announces the beginning and the end of a migration in its stream, with the commands of Valkey 9, and names the migrations
+// that are under way in its RDB files. So a replica knows them at every offset: after a full synchronization and after a restart too.
+
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { NO_NODE, type Topology } from '@slotmesh/topology';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
+import type { NamedSlots } from '../dataset/import-fields.ts';
+import type { Propagation } from '../engine/propagation.ts';
+import type { Ports } from '../ports/ports.ts';
+import type { ReplicationFeed } from '../ports/replication-port.ts';
+
+/** What {@link ShardImports} need of the server. */
+export interface AnnouncingServer {
+  readonly ports: Ports;
+  readonly feed: ReplicationFeed;
+  readonly propagation: Propagation;
+  readonly leavingSlots: { readonly slots: SlotSet };
+  readonly isReplica: boolean;
+  readonly isLoading: boolean;
+  readonly callDepth: number;
+  /** Hides the keys of {@link ShardImports.slots} from clients. */
+  hideSlots(): void;
+}
+
+export class ShardImports {
+  /** The slots of all these migrations. */
+  slots: SlotSet = SlotSet.EMPTY;
+  readonly #server: AnnouncingServer;
+  readonly #byName = new Map<string, SlotSet>();
+
+  constructor(server: AnnouncingServer) {
+    this.#server = server;
+  }
+
+  /** For an RDB file. */
+  list(): readonly NamedSlots[] {
+    return [...this.#byName].map(([name, slots]) => ({ name, slots }));
+  }
+
+  /** The data were replaced by those of a file that names these migrations. */
+  replace(imports: readonly NamedSlots[]): void {
+    this.#byName.clear();
+    for (const one of imports) this.add(one);
+    this.#changed();
+  }
+
+  /** The primary has announced a migration. */
+  add({ name, slots }: NamedSlots): void {
+    this.#byName.set(name, slots);
+    this.#changed();
+  }
+
+  /** A migration to this primary begins. Replicas that do not know the command would log an error, so none is told if there is one. */
+  announce({ name, slots }: NamedSlots, sourceId: string): void {
+    if (this.#server.ports.replication?.hasOlderReplica === true) return;
+    this.add({ name, slots });
+    const command = syncSlots('ESTABLISH', 'SOURCE', sourceId, 'NAME', name, 'SLOTSRANGE');
+    for (const { start, end } of slots.ranges()) command.integer(start).integer(end);
+    this.#send(command);
+  }
+
+  /** A migration is over. A primary tells its replicas, after it has deleted the keys that do not stay. */
+  finish(name: string, isSuccess: boolean): void {
+    if (!this.#byName.delete(name)) return;
+    this.#changed();
+    this.#send(syncSlots('FINISH', 'STATE', isSuccess ? 'SUCCESS' : 'FAILED', 'NAME', name));
+  }
+
+  /**
+   * Ends the migrations whose end will not be announced, or need not be waited for. `isReceived` says whether this node itself receives one.
+   *
+   * - The shard owns the slots: the keys are served.
+   * - This node was promoted or has restarted as a primary. The cluster's rules delete the keys then, like all keys of foreign slots.
+   */
+  settle(topology: Topology, isReceived: (name: string) => boolean): void {
+    const { isReplica, isLoading, leavingSlots } = this.#server;
+    if (isLoading) return;
+    const primary = isReplica ? topology.primaryOf(topology.self) : topology.self;
+    for (const [name, slots] of this.#byName) {
+      if (isReceived(name)) continue;
+      if (primary !== NO_NODE && topology.slotsOf(primary).includes(slots)) this.finish(name, true);
+      else if (!isReplica && !leavingSlots.slots.intersects(slots)) this.finish(name, false);
+    }
+  }
+
+  #changed(): void {
+    this.slots = SlotSet.EMPTY;
+    for (const slots of this.#byName.values()) this.slots = this.slots.union(slots);
+    this.#server.hideSlots();
+  }
+
+  #send(command: CommandBuffer): void {
+    const { isReplica, feed, propagation, callDepth } = this.#server;
+    if (!isReplica && feed.isActive) propagation.afterUnit(command, callDepth === 0);
+  }
+}
+
+function syncSlots(...words: readonly string[]): CommandBuffer {
+  const command = new CommandBuffer().begin('CLUSTER').word('SYNCSLOTS');
+  for (const word of words) command.word(word);
+  return command;
+}
