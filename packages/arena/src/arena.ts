@@ -27,8 +27,8 @@ import {
 const NO_UNIT = -1;
 /** The class of a segment that consists of one large block. */
 const SINGLE_BLOCK = -1;
-/** 2^17 segments of 256 KiB: 32 GiB per database. */
-const SEGMENTS_MAX: number = 2 ** (32 - UNIT_BITS);
+/** The segments that a reference can name: 2^17 of 256 KiB are 32 GiB. */
+export const SEGMENTS_MAX: number = 2 ** (32 - UNIT_BITS);
 const NO_WORDS: Int32Array = new Int32Array(0);
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 const NO_VIEW: DataView = new DataView(NO_BYTES.buffer);
@@ -39,12 +39,20 @@ export const FREE_HEAD = 0;
 /** No memory is left for another segment. */
 export class ArenaFullError extends Error {
   readonly code = 'ARENA_FULL';
-  constructor() {
+  constructor(segmentsMax: number = SEGMENTS_MAX) {
     super(
-      `the database is full: it holds at most ${SEGMENTS_MAX} segments of ${SEGMENT_BYTES} bytes`,
+      `the database is full: it holds at most ${segmentsMax} segments of ${SEGMENT_BYTES} bytes`,
     );
     this.name = 'ArenaFullError';
   }
+}
+
+/** The limit of an {@link Arena}. Several arenas may share one object; each has the whole limit for itself. */
+export interface ArenaCapacity {
+  /** At most 131,072. */
+  readonly segmentsMax: number;
+  /** Written by the arenas: the most segments that any of them has had. */
+  segmentsPeak: number;
 }
 
 /** Allocates blocks of memory outside of the JavaScript heap. A block is a number; {@link Arena.words} and the other views reach its content. */
@@ -58,6 +66,8 @@ export class Arena {
 
   /** Bytes of the blocks that have a segment of their own. */
   #singleBytes = 0;
+  #singleCount = 0;
+  readonly #limit: ArenaCapacity;
   #retired = NO_SEGMENT;
   readonly #shared: SharedSegments = new SharedSegments();
   readonly #regions: SegmentRegions = new SegmentRegions();
@@ -76,6 +86,20 @@ export class Arena {
   readonly #roomy: Int32Array = new Int32Array(CLASS_COUNT).fill(NO_SEGMENT);
   readonly #segmentsOf: Int32Array = new Int32Array(CLASS_COUNT);
   readonly #usedOf: Float64Array = new Float64Array(CLASS_COUNT);
+
+  constructor(capacity: ArenaCapacity = { segmentsMax: SEGMENTS_MAX, segmentsPeak: 0 }) {
+    this.#limit = capacity;
+  }
+
+  /** Segments that contain blocks in use. */
+  get openSegments(): number {
+    return this.words.length - this.#freeNumbers.length;
+  }
+
+  /** Segments that the blocks in use would take without the gaps between them. */
+  get filledSegments(): number {
+    return this.#singleCount + (this.usedBytes - this.#singleBytes) / SEGMENT_BYTES;
+  }
 
   /** Bytes of all segments, including spare ones. */
   get heldBytes(): number {
@@ -243,6 +267,7 @@ export class Arena {
     this.#setMemory(segment, new Int32Array(units * UNIT_WORDS));
     this.usedBytes += units * UNIT_BYTES;
     this.#singleBytes += units * UNIT_BYTES;
+    this.#singleCount++;
     return segment << UNIT_BITS;
   }
 
@@ -250,6 +275,7 @@ export class Arena {
     const { byteLength } = this.words[segment];
     this.usedBytes -= byteLength;
     this.#singleBytes -= byteLength;
+    this.#singleCount--;
     noteReleasedMemory(byteLength, true);
     this.#forget(segment);
   }
@@ -285,7 +311,10 @@ export class Arena {
 
   #newNumber(): number {
     const segment = this.words.length;
-    if (segment === SEGMENTS_MAX) throw new ArenaFullError();
+    const limit = this.#limit;
+    const segmentsMax = Math.min(limit.segmentsMax, SEGMENTS_MAX);
+    if (segment >= segmentsMax) throw new ArenaFullError(segmentsMax);
+    limit.segmentsPeak = Math.max(limit.segmentsPeak, segment + 1);
     if (segment === this.#class.length) {
       this.#class = doubled(this.#class);
       this.#used = doubled(this.#used);

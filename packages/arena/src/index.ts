@@ -1,4 +1,4 @@
-export { Arena, ArenaFullError, FREE_HEAD } from './arena.ts';
+export { Arena, type ArenaCapacity, ArenaFullError, FREE_HEAD, SEGMENTS_MAX } from './arena.ts';
 export {
   clearBytes,
   compareBytes,

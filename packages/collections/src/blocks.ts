@@ -21,7 +21,7 @@ const LOW_MASK = 0xf;
 
 /** Blocks of an {@link Arena} with a count of their owners, so that collections can share parts until one of them changes. */
 export class Blocks implements BlockReader {
-  readonly arena: Arena = new Arena();
+  readonly arena: Arena;
   /**
    * Grows and shrinks with the collections that are changed. Shared blocks count for each owner, so the difference over a change
    * is what one collection grew by.
@@ -30,6 +30,10 @@ export class Blocks implements BlockReader {
   /** Blocks without owners whose references have not been released yet. */
   readonly #abandoned: number[] = [];
   readonly #references: number[] = [];
+
+  constructor(arena: Arena = new Arena()) {
+    this.arena = arena;
+  }
 
   /** Allocates a block with one owner. Its content behind the header is undefined. */
   allocate(bytes: number, type: BlockType, detail: number, count: number): number {

@@ -1,4 +1,4 @@
-import { type HashKey, KeyProbe } from '@slotmesh/arena';
+import { type Arena, type HashKey, KeyProbe } from '@slotmesh/arena';
 import { Blocks } from './blocks.ts';
 import { BufferCell } from './buffer-cell.ts';
 import { Hashes } from './hashes/hashes.ts';
@@ -15,7 +15,7 @@ import { Streams } from './streams/streams.ts';
  * objects, so take them anew for each command.
  */
 export class Collections implements CollectionParts {
-  readonly blocks: Blocks = new Blocks();
+  readonly blocks: Blocks;
   readonly limits: CollectionLimits = { ...DEFAULT_COLLECTION_LIMITS };
   readonly probe: KeyProbe;
 
@@ -37,7 +37,8 @@ export class Collections implements CollectionParts {
   readonly draft: BufferCell = new BufferCell();
 
   /** `hashKey` is the secret key of the hash function for fields and members. */
-  constructor(hashKey: HashKey) {
+  constructor(hashKey: HashKey, arena?: Arena) {
+    this.blocks = new Blocks(arena);
     this.probe = new KeyProbe(hashKey);
     this.forgetMemory();
   }

@@ -412,6 +412,11 @@ export interface Keyspace {
    * One call evicts a limited number of keys. If more must go, it returns true, and the following calls continue.
    */
   ensureRoom(nowMs: number): boolean;
+  /**
+   * Whether a write with arguments of this many bytes stays clear of the fixed capacity. Ask before the write: one that meets the
+   * capacity throws `ArenaFullError` and may be half done. `hasBegun`: the write completes earlier ones, and may use the reserve.
+   */
+  hasRoom?(bytes: number, hasBegun: boolean): boolean;
   /** Called for each key that expires or is evicted. */
   onRemoval: RemovalListener | null;
   /** Called for each hash that may have expired fields. Null: they stay. */

@@ -69,8 +69,7 @@ export class MemoryDatabase implements Database {
   }
 
   #newStore(): Store {
-    const { blocks, clock, probe } = this.#shared;
-    return new Store(this.#slotCount, { blocks, clock, probe, fieldTimers: this.#fieldTimers });
+    return new Store(this.#slotCount, { ...this.#shared, fieldTimers: this.#fieldTimers });
   }
 
   get size(): number {

@@ -1,10 +1,17 @@
 // The keyspace in memory: its databases, and what concerns all of them, such as expiry, memory and eviction.
 
-import { announceReleasedMemory, type HashKey, KeyProbe } from '@slotmesh/arena';
+import {
+  Arena,
+  announceReleasedMemory,
+  type HashKey,
+  KeyProbe,
+  SEGMENTS_MAX,
+} from '@slotmesh/arena';
 import { Collections } from '@slotmesh/collections';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { AccessClock, Xorshift } from './entries/access-clock.ts';
 import { Evictor } from './evictor.ts';
+import { hasHeadroom, isFarFromLimit } from './headroom.ts';
 import {
   type Database,
   DEFAULT_MEMORY_LIMIT,
@@ -28,6 +35,8 @@ export interface KeyspaceOptions {
   readonly bySlot: boolean;
   /** Two random words that clients cannot know. Without them, a client could choose keys with equal hashes. */
   readonly hashKey: HashKey;
+  /** Segments of 256 KiB for each database, and for all collections together. The default is the maximum, 131,072. */
+  readonly segmentsMax?: number;
 }
 
 /** A {@link Keyspace} in memory. */
@@ -46,8 +55,11 @@ export class MemoryKeyspace implements Keyspace {
     const slotCount = options.bySlot ? SLOT_COUNT : 1;
     const { low, high } = options.hashKey;
     const random = new Xorshift(low ^ (high << 1)).next;
-    this.collections = new Collections(options.hashKey);
+    const segmentsMax = Math.min(options.segmentsMax ?? SEGMENTS_MAX, SEGMENTS_MAX);
+    const capacity = { segmentsMax, segmentsPeak: 0 };
+    this.collections = new Collections(options.hashKey, new Arena(capacity));
     this.#shared = {
+      capacity,
       blocks: this.collections.blocks,
       clock: new AccessClock(random),
       probe: new KeyProbe(options.hashKey),
@@ -130,6 +142,17 @@ export class MemoryKeyspace implements Keyspace {
     clock.decayMinutes = limit.lfuDecayMinutes;
     if (limit.policy !== this.#memoryLimit.policy) this.#evictor.reset();
     this.#memoryLimit = limit;
+  }
+
+  hasRoom(bytes: number, hasBegun: boolean): boolean {
+    return isFarFromLimit(this.#shared.capacity, bytes) || this.#allHaveRoom(bytes, hasBegun);
+  }
+
+  /** All databases count, because MOVE and COPY write to another one. */
+  #allHaveRoom(bytes: number, hasBegun: boolean): boolean {
+    const { capacity, blocks } = this.#shared;
+    const fits = (arena: Arena) => hasHeadroom(arena, capacity, bytes, hasBegun);
+    return fits(blocks.arena) && this.#databases.every(({ store }) => fits(store.arena));
   }
 
   ensureRoom(nowMs: number): boolean {

@@ -1,4 +1,4 @@
-import type { KeyProbe } from '@slotmesh/arena';
+import type { ArenaCapacity, KeyProbe } from '@slotmesh/arena';
 import type { Blocks } from '@slotmesh/collections';
 import type { AccessClock } from './entries/access-clock.ts';
 import type { ExpiredKeys, FieldExpirer, RemovalListener } from './keyspace.ts';
@@ -6,6 +6,7 @@ import type { ExpiredKeys, FieldExpirer, RemovalListener } from './keyspace.ts';
 /** State that the databases of one keyspace share. */
 export interface Shared {
   readonly blocks: Blocks;
+  readonly capacity: ArenaCapacity;
   readonly clock: AccessClock;
   readonly probe: KeyProbe;
   expired: number;

@@ -1,4 +1,4 @@
-import type { KeyProbe } from '@slotmesh/arena';
+import type { ArenaCapacity, KeyProbe } from '@slotmesh/arena';
 import type { Blocks } from '@slotmesh/collections';
 import type { AccessClock } from './entries/access-clock.ts';
 import type { FieldTimers } from './entries/field-timers.ts';
@@ -6,6 +6,7 @@ import type { FieldTimers } from './entries/field-timers.ts';
 /** What the stores of a database share. */
 export interface StoreParts {
   readonly blocks: Blocks;
+  readonly capacity: ArenaCapacity;
   readonly clock: AccessClock;
   readonly probe: KeyProbe;
   readonly fieldTimers: FieldTimers;

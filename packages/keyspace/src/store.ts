@@ -28,7 +28,7 @@ export class Store {
 
   constructor(slotCount: number, parts: StoreParts) {
     const { probe } = parts;
-    this.arena = new Arena();
+    this.arena = new Arena(parts.capacity);
     this.entries = new Entries(slotCount, this.arena, parts);
     this.index = new SlotIndex(slotCount, this.arena, this.entries);
     this.prefetcher = new Prefetcher(this.arena, this.index);

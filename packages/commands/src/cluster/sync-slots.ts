@@ -8,6 +8,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { NO_NODE } from '@slotmesh/topology';
 import { WaitForReplicas } from '../blocking/waits.ts';
 import { integerOf, isWord, latin1, printedOf } from '../bytes/bytes.ts';
+import { requireRoom } from '../engine/capacity.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, OUT_OF_MEMORY, SYNTAX_ERROR } from '../engine/errors.ts';
@@ -130,6 +131,7 @@ function keys({ context, args, reply, migration }: StepCall): void {
     context.error(OUT_OF_MEMORY);
     return;
   }
+  requireRoom(context, args, false);
   const number = integerOf(args, 3);
   if (number === null) {
     context.error(NOT_AN_INTEGER);

@@ -8,7 +8,7 @@ import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import type { Ports } from '../ports/ports.ts';
 import type { Session } from '../sessions/session.ts';
-import { DEBUG_REFUSED, NO_AUTH, OUT_OF_MEMORY } from './errors.ts';
+import { DATABASE_FULL, DEBUG_REFUSED, NO_AUTH, OUT_OF_MEMORY } from './errors.ts';
 import type { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
 import { busyRefusal, stateRefusal, writeRefusal } from './state-checks.ts';
@@ -87,7 +87,15 @@ export class Admission {
       return 'ERR Command not allowed inside a transaction';
     }
     if (server.limitsMemory && this.#isOutOfMemory(session, command)) return OUT_OF_MEMORY;
+    if (this.#isTransactionTooLarge(session, command)) return DATABASE_FULL;
     return server.isRestricted ? writeRefusal(server, session, command) : null;
+  }
+
+  /** A transaction that the keyspace has no room for is refused as a whole. capacity.ts refuses single commands. */
+  #isTransactionTooLarge({ transaction }: Session, command: Command): boolean {
+    if (transaction === null || (command.flags & CommandFlag.exec) === 0) return false;
+    const needsMemory = (transaction.flags & CommandFlag.denyOom) !== 0;
+    return needsMemory && this.#server.keyspace.hasRoom?.(transaction.bytes, false) === false;
   }
 
   /** Evicts keys as the policy says. Queueing a command takes memory as well, so it is refused if there is none. */

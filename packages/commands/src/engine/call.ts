@@ -9,6 +9,7 @@ import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { ArenaFullError, type ExpiredKeys } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import type { Session } from '../sessions/session.ts';
+import { requireRoom } from './capacity.ts';
 import type { CommandHandler } from './command-handler.ts';
 import { type CommandCaller, CommandContext } from './context.ts';
 import { COMMAND_FAILED, DATABASE_FULL, FailedOrderError, HalfChangedError } from './errors.ts';
@@ -32,6 +33,8 @@ export class Calls implements CommandCaller {
   /** For the next call. */
   #isRepeated = false;
   #changedKey = 0;
+  /** What the keyspace had counted when the outermost command began. */
+  #outerChanges = 0;
 
   constructor(server: ServerState, handlers: readonly (CommandHandler | null)[]) {
     this.gate = new Gate(server);
@@ -117,7 +120,10 @@ export class Calls implements CommandCaller {
       keyspace.expiredKeys = this.#expiryFor(session, command);
     }
     server.callDepth = depth + 1;
+    if (depth === 0) this.#outerChanges = changes;
     try {
+      const isWrite = (command.flags & CommandFlag.write) !== 0;
+      if (isWrite) requireRoom(context, args, changes !== this.#outerChanges);
       this.#handlers[command.id]!(context, args, reply);
     } catch (error) {
       this.#answerException(context, error, before, changes);
@@ -213,11 +219,11 @@ export class Calls implements CommandCaller {
     const { session, command } = context;
     const server = this.#server;
     const isFull = thrown instanceof ArenaFullError;
-    if (!isFull) {
-      const { keyspace } = server;
+    const { keyspace } = server;
+    const hasChanged = keyspace.changeCount - keyspace.expiredCount !== changes;
+    if (!isFull || hasChanged || (session.isPrimaryLink && context.isInner)) {
       const isOrder = thrown instanceof FailedOrderError;
       const error = isOrder ? thrown.cause : thrown;
-      const hasChanged = keyspace.changeCount - keyspace.expiredCount !== changes;
       // A transaction of the primary cannot be repeated from its start.
       const isFatal =
         hasChanged ||
@@ -231,7 +237,8 @@ export class Calls implements CommandCaller {
     server.waiting.cancel(session);
     session.reply.truncate(before);
     // A command of the primary must not be left out: the link breaks, and the stream begins again with that command.
-    if (session.isPrimaryLink && !isFull) server.replication?.streamFailed(null, COMMAND_FAILED);
-    else context.error(isFull ? DATABASE_FULL : COMMAND_FAILED);
+    const text = isFull ? DATABASE_FULL : COMMAND_FAILED;
+    if (session.isPrimaryLink) server.replication?.streamFailed(null, text);
+    else context.error(text);
   }
 }

@@ -67,6 +67,8 @@ export interface TestNodeOptions {
   readonly debug?: 'yes' | 'no' | 'local';
   readonly replication?: ReplicationPort;
   readonly persistence?: PersistencePort;
+  /** The capacity of the keyspace. */
+  readonly segmentsMax?: number;
   /** In place of those of the package. */
   readonly commands?: ServedCommands;
 }
@@ -103,6 +105,7 @@ export class TestNode {
       databases: cluster === null ? 16 : 1,
       bySlot: cluster !== null,
       hashKey: { low: 1, high: 2 },
+      segmentsMax: options.segmentsMax ?? Number.POSITIVE_INFINITY,
     });
     this.ports = {
       clock: {
