@@ -28,8 +28,8 @@ const COMMANDS: readonly CommandFacts[] = SERVED_COMMANDS.table.index.commands
     return isUsable && !LEFT_OUT.has(name) && isOfRedis70(since);
   });
 
-/** The real server does not know newer commands. */
-function isOfRedis70(since: string): boolean {
+/** The real server does not know newer commands and options. */
+function isOfRedis70(since = '1.0.0'): boolean {
   const [major, minor] = since.split('.').map(Number);
   return major < 7 || (major === 7 && minor === 0);
 }
@@ -38,11 +38,12 @@ function isOfRedis70(since: string): boolean {
 export function growFromTable(below: Below): string[] | null {
   const spec = COMMANDS[below(COMMANDS.length)];
   const words = [spec.name, ...(spec.arguments ?? []).flatMap((one) => grow(one, below))];
-  return dependsOnTime(words) || isHuge(words) ? null : words;
+  return dependsOnTime(words) || isHuge(words) || isUnbalancedRead(words) ? null : words;
 }
 
 function grow(spec: ArgumentSpec, below: Below): string[] {
   const flags = spec.flags ?? '';
+  if (!isOfRedis70(spec.since)) return [];
   if (/\boptional\b/.test(flags) && below(3) > 0) return [];
   const words: string[] = [];
   for (let left = /\bmultiple\b/.test(flags) ? 1 + below(3) : 1; left > 0; left--) {
@@ -59,8 +60,10 @@ function growValue(spec: ArgumentSpec, below: Below): string[] {
       return pick(KEYS);
     case 'pure-token':
       return [spec.token ?? spec.name];
-    case 'oneof':
-      return grow({ ...spec.arguments![below(spec.arguments!.length)], flags: '' }, below);
+    case 'oneof': {
+      const choices = spec.arguments!.filter(({ since }) => isOfRedis70(since));
+      return grow({ ...choices[below(choices.length)], flags: '' }, below);
+    }
     case 'block':
       return spec.arguments!.flatMap((one) => grow(one, below));
     case 'integer':
@@ -80,6 +83,11 @@ function dependsOnTime(words: readonly string[]): boolean {
   const text = words.join(' ');
   if (words[0] === 'xadd' && words.includes('*')) return true;
   return /\b(ex|px|setex|psetex|p?expire)\b/i.test(text) && /\s\d{1,5}(\s|$)/.test(text);
+}
+
+/** The error for more keys than ids, or fewer, has the words of newer servers. */
+function isUnbalancedRead(words: readonly string[]): boolean {
+  return words[0].startsWith('xread') && (words.length - words.indexOf('STREAMS')) % 2 === 0;
 }
 
 /** Strings of hundreds of megabytes cost too much. */

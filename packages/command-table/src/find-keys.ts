@@ -32,11 +32,12 @@ export function findKeys(command: Command, args: Arguments, found: FoundKeys, at
       case 'counted': {
         const keyCount = smallNumber(args, at + spec.countAt);
         const first = spec.countAt + 1;
-        if (keyCount === null || first + keyCount > argumentCount) {
+        const step = spec.step ?? 1;
+        if (keyCount === null || first + keyCount * step > argumentCount) {
           found.count = 0;
           return false;
         }
-        for (let i = first; i < first + keyCount; i++) found.add(i, spec.flags);
+        for (let i = 0; i < keyCount; i++) found.add(first + i * step, spec.flags);
         break;
       }
       case 'afterWord':

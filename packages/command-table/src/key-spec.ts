@@ -21,10 +21,12 @@ export interface KeyRange extends Described {
   readonly step: number;
 }
 
-/** As many arguments as argument `countAt` says, right after it. */
+/** As many keys as argument `countAt` says, right after it. */
 export interface CountedKeys extends Described {
   readonly kind: 'counted';
   readonly countAt: number;
+  /** Arguments from one key to the next; 1 if it is missing. */
+  readonly step?: number;
 }
 
 /**

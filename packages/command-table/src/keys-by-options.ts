@@ -12,11 +12,28 @@ const READ_AND_CHANGE = 'RW access update';
 const OVERWRITE = 'OW update';
 const MOVE_AWAY = 'RW access delete';
 
-/** SET reads the old value if GET is among its options. */
+/** SET reads the old value if GET or a comparison is among its options. */
 function keysOfSet(args: Arguments, found: FoundKeys, at: number): void {
   let flags = OVERWRITE;
-  for (let i = at + 3; i < args.count; i++) if (isWord(args, i, 'GET')) flags = READ_AND_CHANGE;
+  for (let i = at + 3; i < args.count; i++) {
+    if (isWord(args, i, 'GET')) flags = READ_AND_CHANGE;
+    else if (flags === OVERWRITE && isComparison(args, i)) flags = 'RW update';
+  }
   found.add(1, flags);
+}
+
+function isComparison(args: Arguments, i: number): boolean {
+  return (
+    isWord(args, i, 'IFEQ') ||
+    isWord(args, i, 'IFNE') ||
+    isWord(args, i, 'IFDEQ') ||
+    isWord(args, i, 'IFDNE')
+  );
+}
+
+/** DELEX reads the value if it has a comparison. */
+function keysOfDelex(args: Arguments, found: FoundKeys, at: number): void {
+  found.add(1, args.count > at + 2 && isComparison(args, at + 2) ? 'RW delete' : 'RM delete');
 }
 
 /** BITFIELD only reads if all its operations are GET. */
@@ -63,6 +80,7 @@ function keysOfMigrate(args: Arguments, found: FoundKeys, at: number): void {
 /** By the full names of the commands. */
 export const KEYS_BY_OPTIONS: ReadonlyMap<string, KeyFinder> = new Map([
   ['set', keysOfSet],
+  ['delex', keysOfDelex],
   ['bitfield', keysOfBitfield],
   ['sort', keysOfSort],
   ['migrate', keysOfMigrate],

@@ -9,6 +9,7 @@ import {
   ReplyDecoder,
 } from '@slotmesh/resp';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { describeWithNewerServers, REDIS_8 } from '../../../scripts/testing/newer-servers.ts';
 import {
   describeWithRedis,
   type RedisServer,
@@ -29,6 +30,32 @@ const table = new CommandTable(COMMANDS);
 const LATER = new Set(
   table.all.filter(({ facts }) => facts.since > '7.0.15').map(({ fullName }) => fullName),
 );
+/** Commands that take more arguments since Redis 7.2. */
+const LONGER = ['zrank', 'zrevrank'];
+/** Compared with the newer server that has them. */
+const OF_REDIS_8 = [
+  ...LONGER,
+  ...[
+    'delex',
+    'digest',
+    'msetex',
+    'increx',
+    'xdelex',
+    'xackdel',
+    'xnack',
+    'xcfgset',
+    'xidmprecord',
+    'waitaof',
+  ],
+];
+const OF_VALKEY_9 = ['delifeq', 'msetex'];
+const NEWER_LINES = [
+  'msetex 2 a 1 b 2 ex 5',
+  'delex k',
+  'delex k ifeq v',
+  'set k v ifdne d',
+  'set k v ifeq v get',
+];
 
 const LINES = [
   'sort k store d',
@@ -115,7 +142,7 @@ function wireSpec(spec: KeySpec): unknown {
       return {
         flags,
         begin: { type: 'index', index: spec.countAt },
-        find: { type: 'keynum', keynumidx: 0, firstkey: 1, keystep: 1 },
+        find: { type: 'keynum', keynumidx: 0, firstkey: 1, keystep: spec.step ?? 1 },
       };
     case 'afterWord': {
       const find =
@@ -174,7 +201,7 @@ describeWithRedis('the table', () => {
     expect(names.sort()).toEqual([...theirs.keys()].sort());
     for (const command of table.all) {
       const their = theirs.get(command.fullName);
-      if (their !== undefined)
+      if (their !== undefined && !LONGER.includes(command.fullName))
         expect(ourFacts(command), command.fullName).toEqual(theirFacts(their));
     }
   });
@@ -210,7 +237,7 @@ describeWithRedis('the table', () => {
     compareKeys(
       table.all
         .filter(({ keys }) => keys.length > 0 && !keys.some(({ flags }) => flags === 'not_key'))
-        .filter(({ fullName }) => !LATER.has(fullName))
+        .filter(({ fullName }) => !LATER.has(fullName) && !LONGER.includes(fullName))
         .flatMap((command) =>
           [0, 1, 2, 3].map((more) => {
             const name = command.fullName.split('|');
@@ -221,6 +248,24 @@ describeWithRedis('the table', () => {
         // A range without an argument makes the server find no key at all; PFMERGE writes the first one all the same.
         .filter((args) => args.join(' ') !== 'pfmerge 1'),
     ));
+});
+
+describeWithNewerServers('the table', (newer) => {
+  test('has its facts of newer commands, and finds their keys', async () => {
+    const names = newer === REDIS_8 ? OF_REDIS_8 : OF_VALKEY_9;
+    const lines = (newer === REDIS_8 ? NEWER_LINES : ['delifeq k v']).map((line) => words(line));
+    const server = await startRedis({ command: newer.command });
+    const [info, ...keys] = await ask(server.port, [
+      ['COMMAND', 'INFO', ...names],
+      ...lines.map((args) => ['COMMAND', 'GETKEYSANDFLAGS', ...args]),
+    ]);
+    await server.stop();
+    const ours = names.map((name) =>
+      ourFacts(table.all.find(({ fullName }) => fullName === name)!),
+    );
+    expect(ours).toEqual((plain(info) as WireCommand[]).map(theirFacts));
+    expect(lines.map(ourKeys)).toEqual(keys.map(plain));
+  });
 });
 
 function ourFacts(command: Command): unknown {

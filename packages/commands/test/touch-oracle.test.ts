@@ -42,8 +42,12 @@ function recording(database: Database, touched: Set<string>): Database {
   });
 }
 
+const REFUSED_TO_CLIENTS = ['xcfgset', 'xidmprecord'];
 const commands = SERVED_COMMANDS.table.all.filter(
-  ({ keys }) => keys.length > 0 && !keys.some(({ flags }) => flags === 'not_key'),
+  ({ keys, fullName }) =>
+    !REFUSED_TO_CLIENTS.includes(fullName) &&
+    keys.length > 0 &&
+    !keys.some(({ flags }) => flags === 'not_key'),
 );
 const NUMBERS = ['0', '1', '5', '-1', '100', '#1'];
 const WORDS =
@@ -186,6 +190,10 @@ const EXAMPLES: readonly string[] = [
   'xreadgroup GROUP g c STREAMS stream >',
   'xsetid stream 5',
   'xtrim stream MAXLEN 5',
+  'xdelex stream IDS 1 1',
+  'xackdel stream g IDS 1 1',
+  'xnack stream g FAIL IDS 1 1',
+  'msetex 2 k1 a k2 b',
 ];
 
 /** A command need not look at every key each time: COPY without REPLACE, for one, where there is nothing to copy. */

@@ -52,6 +52,7 @@ export type {
   RdbTime,
   RdbValue,
 } from './value.ts';
+export { RELEASED_CONSUMER } from './value.ts';
 export type {
   RdbCollectionType,
   RdbCollectionVisitor,

@@ -92,6 +92,12 @@ export interface RdbStreamGroup {
   readonly consumers: readonly RdbStreamConsumer[];
 }
 
+/**
+ * The name of the consumer that holds the pending entries that were released with XNACK. In the files of Redis 8.8 they have no consumer.
+ * With this one, every version of the format can hold them.
+ */
+export const RELEASED_CONSUMER = 'slotmesh:released';
+
 /** An entry that was delivered but not acknowledged. */
 export interface RdbPendingEntry {
   readonly id: RdbStreamId;

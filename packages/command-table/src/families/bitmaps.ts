@@ -98,7 +98,16 @@ export const BITMAPS = [
     group: 'bitmap',
     summary: 'Combines strings bit by bit',
     complexity: 'O(N), N bytes of the longest string',
-    arguments: [arg('operation'), key('destkey'), key('key', { flags: 'multiple', keySpec: 1 })],
+    arguments: [
+      oneOf('operation', [
+        ...['AND', 'OR', 'XOR', 'NOT'].map((word) => token(word.toLowerCase(), word)),
+        ...['DIFF', 'DIFF1', 'ANDOR', 'ONE'].map((word) =>
+          token(word.toLowerCase(), word, { since: '8.2.0' }),
+        ),
+      ]),
+      key('destkey'),
+      key('key', { flags: 'multiple', keySpec: 1 }),
+    ],
   },
   {
     name: 'bitfield',

@@ -17,6 +17,31 @@ const WITH_OPTIONS = [
 ] as const;
 const ORDER = oneOf('order', [token('asc', 'ASC'), token('desc', 'DESC')], { flags: 'optional' });
 
+const POSITION = [arg('longitude', 'double'), arg('latitude', 'double')] as const;
+/** A circle and a box need a center; a polygon has none. */
+const AREA = [
+  oneOf(
+    'from',
+    [
+      arg('member', 'string', { token: 'FROMMEMBER' }),
+      block('longitude_latitude', POSITION, { token: 'FROMLONLAT' }),
+    ],
+    { flags: 'optional' },
+  ),
+  oneOf('by', [
+    block('circle', [arg('radius', 'double', { token: 'BYRADIUS' }), UNIT]),
+    block('box', [arg('width', 'double', { token: 'BYBOX' }), arg('height', 'double'), UNIT]),
+    block(
+      'polygon',
+      [
+        arg('num-vertices', 'integer', { token: 'BYPOLYGON' }),
+        block('vertices', POSITION, { flags: 'multiple' }),
+      ],
+      { since: '9.0.0' },
+    ),
+  ]),
+] as const;
+
 export const GEO = [
   {
     name: 'geoadd',
@@ -221,20 +246,11 @@ export const GEO = [
     keys: [keyAt(1, 'RO access')],
     since: '6.2.0',
     group: 'geo',
-    summary: 'Returns the members in a circle or in a box',
+    summary: 'Returns the members in a circle, a box or a polygon',
     complexity: 'O(N + M log(M)), N members near the area, M in it',
     arguments: [
       key('key'),
-      oneOf('from', [
-        arg('member', 'string', { token: 'FROMMEMBER' }),
-        block('longitude_latitude', [arg('longitude', 'double'), arg('latitude', 'double')], {
-          token: 'FROMLONLAT',
-        }),
-      ]),
-      oneOf('by', [
-        block('circle', [arg('radius', 'double', { token: 'BYRADIUS' }), UNIT]),
-        block('box', [arg('width', 'double', { token: 'BYBOX' }), arg('height', 'double'), UNIT]),
-      ]),
+      ...AREA,
       ORDER,
       block(
         'count',
@@ -252,21 +268,12 @@ export const GEO = [
     keys: [keyAt(1, 'OW update'), keyAt(2, 'RO access')],
     since: '6.2.0',
     group: 'geo',
-    summary: 'Stores the members in a circle or in a box as another sorted set',
+    summary: 'Stores the members in a circle, a box or a polygon as another sorted set',
     complexity: 'O(N + M log(M)), N members near the area, M in it',
     arguments: [
       key('destination'),
       key('source', { keySpec: 1 }),
-      oneOf('from', [
-        arg('member', 'string', { token: 'FROMMEMBER' }),
-        block('longitude_latitude', [arg('longitude', 'double'), arg('latitude', 'double')], {
-          token: 'FROMLONLAT',
-        }),
-      ]),
-      oneOf('by', [
-        block('circle', [arg('radius', 'double', { token: 'BYRADIUS' }), UNIT]),
-        block('box', [arg('width', 'double', { token: 'BYBOX' }), arg('height', 'double'), UNIT]),
-      ]),
+      ...AREA,
       ORDER,
       block(
         'count',

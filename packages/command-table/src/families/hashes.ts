@@ -390,6 +390,10 @@ export const HASHES = [
     complexity: 'O(N log M), N fields to look at among M',
     arguments: [
       key('key'),
+      oneOf('key-condition', [token('nx', 'NX'), token('xx', 'XX')], {
+        since: '9.1.0',
+        flags: 'optional',
+      }),
       oneOf('condition', [token('fnx', 'FNX'), token('fxx', 'FXX')], { flags: 'optional' }),
       oneOf('expiration', [...LIFETIMES, token('keepttl', 'KEEPTTL')], { flags: 'optional' }),
       block(

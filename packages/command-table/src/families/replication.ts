@@ -78,6 +78,22 @@ export const REPLICATION = [
     arguments: [arg('numreplicas', 'integer'), arg('timeout', 'integer')],
   },
   {
+    name: 'waitaof',
+    arity: 4,
+    flags: 'blocking',
+    categories: 'connection',
+    tips: 'request_policy:all_shards response_policy:agg_min',
+    since: '7.2.0',
+    group: 'generic',
+    summary: 'Waits until append-only files have what this connection has written; there are none',
+    complexity: 'O(1)',
+    arguments: [
+      arg('numlocal', 'integer'),
+      arg('numreplicas', 'integer'),
+      arg('timeout', 'integer'),
+    ],
+  },
+  {
     name: 'psync',
     arity: -3,
     flags: 'admin noscript no_async_loading no_multi',

@@ -13,9 +13,16 @@ const WHERE = oneOf('where', [token('min', 'MIN'), token('max', 'MAX')]);
 const WEIGHTS = arg('weight', 'integer', { token: 'WEIGHTS', flags: 'optional multiple' });
 const AGGREGATE = oneOf(
   'aggregate',
-  [token('sum', 'SUM'), token('min', 'MIN'), token('max', 'MAX')],
+  [
+    token('sum', 'SUM'),
+    token('min', 'MIN'),
+    token('max', 'MAX'),
+    token('count', 'COUNT', { since: '8.8.0' }),
+  ],
   { token: 'AGGREGATE', flags: 'optional' },
 );
+
+const WITH_SCORE = token('withscore', 'WITHSCORE', { since: '7.2.0', flags: 'optional' });
 
 export const SORTED_SETS = [
   {
@@ -372,7 +379,7 @@ export const SORTED_SETS = [
   },
   {
     name: 'zrank',
-    arity: 3,
+    arity: -3,
     flags: 'readonly fast',
     categories: 'sortedset',
     keys: [keyAt(1, 'RO access')],
@@ -380,7 +387,7 @@ export const SORTED_SETS = [
     group: 'sorted-set',
     summary: 'Returns the position of a member, counted from the lowest score',
     complexity: 'O(log(N)), N members in the set',
-    arguments: [key('key'), arg('member')],
+    arguments: [key('key'), arg('member'), WITH_SCORE],
   },
   {
     name: 'zrem',
@@ -477,7 +484,7 @@ export const SORTED_SETS = [
   },
   {
     name: 'zrevrank',
-    arity: 3,
+    arity: -3,
     flags: 'readonly fast',
     categories: 'sortedset',
     keys: [keyAt(1, 'RO access')],
@@ -485,7 +492,7 @@ export const SORTED_SETS = [
     group: 'sorted-set',
     summary: 'Returns the position of a member, counted from the highest score',
     complexity: 'O(log(N)), N members in the set',
-    arguments: [key('key'), arg('member')],
+    arguments: [key('key'), arg('member'), WITH_SCORE],
   },
   {
     name: 'zscan',

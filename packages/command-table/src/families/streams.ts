@@ -4,6 +4,16 @@ import { arg, block, key, oneOf, token } from '../arguments.ts';
 import type { CommandFacts } from '../facts.ts';
 import { keyAt, keysAfter } from '../key-spec.ts';
 
+/** What becomes of the pending entries of groups when an entry is removed. */
+const REFERENCES = oneOf(
+  'condition',
+  [token('keepref', 'KEEPREF'), token('delref', 'DELREF'), token('acked', 'ACKED')],
+  { since: '8.2.0', flags: 'optional' },
+);
+const IDS = block('ids', [arg('numids', 'integer'), arg('id', 'string', { flags: 'multiple' })], {
+  token: 'IDS',
+});
+
 export const STREAMS = [
   {
     name: 'xack',
@@ -31,6 +41,7 @@ export const STREAMS = [
     arguments: [
       key('key'),
       token('nomkstream', 'NOMKSTREAM', { since: '6.2.0', flags: 'optional' }),
+      REFERENCES,
       block(
         'trim',
         [
@@ -355,6 +366,7 @@ export const STREAMS = [
       block('group_consumer', [arg('group'), arg('consumer')], { token: 'GROUP' }),
       arg('count', 'integer', { token: 'COUNT', flags: 'optional' }),
       arg('milliseconds', 'integer', { token: 'BLOCK', flags: 'optional' }),
+      arg('min-idle-time', 'integer', { token: 'CLAIM', since: '8.4.0', flags: 'optional' }),
       token('noack', 'NOACK', { flags: 'optional' }),
       block(
         'streams',
@@ -421,7 +433,80 @@ export const STREAMS = [
         }),
         arg('threshold'),
         arg('count', 'integer', { token: 'LIMIT', since: '6.2.0', flags: 'optional' }),
+        REFERENCES,
       ]),
     ],
+  },
+  {
+    name: 'xdelex',
+    arity: -5,
+    flags: 'write fast',
+    categories: 'stream',
+    keys: [keyAt(1, 'RW delete')],
+    since: '8.2.0',
+    group: 'stream',
+    summary: 'Removes entries by their ids, with regard to the groups that have them pending',
+    complexity: 'O(N G), N ids, G groups',
+    arguments: [key('key'), REFERENCES, IDS],
+  },
+  {
+    name: 'xackdel',
+    arity: -6,
+    flags: 'write fast',
+    categories: 'stream',
+    keys: [keyAt(1, 'RW update delete')],
+    since: '8.2.0',
+    group: 'stream',
+    summary: 'Acknowledges pending entries and removes them from the stream',
+    complexity: 'O(N G), N ids, G groups',
+    arguments: [key('key'), arg('group'), REFERENCES, IDS],
+  },
+  {
+    name: 'xnack',
+    arity: -7,
+    flags: 'write fast',
+    categories: 'stream',
+    keys: [keyAt(1, 'RW update')],
+    since: '8.8.0',
+    group: 'stream',
+    summary: 'Releases pending entries, so that any consumer can claim them at once',
+    complexity: 'O(N log P), N ids, P pending entries',
+    arguments: [
+      key('key'),
+      arg('group'),
+      oneOf('mode', [token('silent', 'SILENT'), token('fail', 'FAIL'), token('fatal', 'FATAL')]),
+      IDS,
+      arg('count', 'integer', { token: 'RETRYCOUNT', flags: 'optional' }),
+      token('force', 'FORCE', { flags: 'optional' }),
+    ],
+  },
+  {
+    name: 'xcfgset',
+    arity: -2,
+    flags: 'write fast',
+    categories: 'stream',
+    keys: [keyAt(1, 'RW update')],
+    since: '8.6.0',
+    group: 'stream',
+    summary: 'Configures idempotent producers; taken from a primary only, and without effect',
+    complexity: 'O(1)',
+    arguments: [
+      key('key'),
+      arg('idmp-duration', 'integer', { token: 'IDMP-DURATION', flags: 'optional' }),
+      arg('idmp-maxsize', 'integer', { token: 'IDMP-MAXSIZE', flags: 'optional' }),
+    ],
+  },
+  {
+    name: 'xidmprecord',
+    arity: 5,
+    flags: 'write denyoom fast',
+    categories: 'stream',
+    keys: [keyAt(1, 'RW update')],
+    since: '8.6.2',
+    group: 'stream',
+    summary:
+      'Records the id of an idempotent message; taken from a primary only, and without effect',
+    complexity: 'O(1)',
+    arguments: [key('key'), arg('pid'), arg('iid'), arg('stream-id')],
   },
 ] as const satisfies readonly CommandFacts[];

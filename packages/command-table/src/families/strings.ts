@@ -2,7 +2,20 @@
 
 import { arg, block, key, oneOf, token } from '../arguments.ts';
 import type { CommandFacts } from '../facts.ts';
-import { keyAt, keyRange } from '../key-spec.ts';
+import { countedKeys, keyAt, keyRange } from '../key-spec.ts';
+
+const LIFETIMES = [
+  arg('seconds', 'integer', { token: 'EX' }),
+  arg('milliseconds', 'integer', { token: 'PX' }),
+  arg('unix-time-seconds', 'unix-time', { token: 'EXAT' }),
+  arg('unix-time-milliseconds', 'unix-time', { token: 'PXAT' }),
+] as const;
+const COMPARISONS = [
+  arg('ifeq-value', 'string', { token: 'IFEQ', since: '8.1.0' }),
+  arg('ifne-value', 'string', { token: 'IFNE', since: '8.4.0' }),
+  arg('ifdeq-digest', 'string', { token: 'IFDEQ', since: '8.4.0' }),
+  arg('ifdne-digest', 'string', { token: 'IFDNE', since: '8.4.0' }),
+] as const;
 
 export const STRINGS = [
   {
@@ -32,7 +45,7 @@ export const STRINGS = [
     arguments: [
       key('key'),
       arg('value'),
-      oneOf('condition', [token('nx', 'NX'), token('xx', 'XX')], {
+      oneOf('condition', [token('nx', 'NX'), token('xx', 'XX'), ...COMPARISONS], {
         since: '2.6.12',
         flags: 'optional',
       }),
@@ -318,5 +331,86 @@ export const STRINGS = [
     summary: 'Adds a number with a fraction',
     complexity: 'O(1)',
     arguments: [key('key'), arg('increment', 'double')],
+  },
+  {
+    name: 'delex',
+    arity: -2,
+    flags: 'write fast',
+    categories: 'string',
+    keys: [keyAt(1, 'RW delete variable_flags')],
+    since: '8.4.0',
+    group: 'string',
+    summary: 'Deletes a key, if wanted only if its string or the digest of it matches',
+    complexity: 'O(1), and O(N) to compare N bytes',
+    arguments: [key('key'), oneOf('condition', COMPARISONS, { flags: 'optional' })],
+  },
+  {
+    name: 'delifeq',
+    arity: 3,
+    flags: 'write fast',
+    categories: 'string',
+    keys: [keyAt(1, 'RM delete')],
+    since: '9.0.0',
+    group: 'string',
+    summary: 'Deletes a key if it holds a given string',
+    complexity: 'O(N), N bytes',
+    arguments: [key('key'), arg('value')],
+  },
+  {
+    name: 'digest',
+    arity: 2,
+    flags: 'readonly fast',
+    categories: 'string',
+    keys: [keyAt(1, 'RO access')],
+    since: '8.4.0',
+    group: 'string',
+    summary: 'Returns the XXH3 hash of a string in hexadecimal digits',
+    complexity: 'O(N), N bytes',
+    arguments: [key('key')],
+  },
+  {
+    name: 'msetex',
+    arity: -4,
+    flags: 'write denyoom movablekeys',
+    categories: 'string',
+    tips: 'request_policy:multi_shard response_policy:all_succeeded',
+    keys: [{ ...countedKeys(1, 'OW update'), step: 2 }],
+    since: '8.4.0',
+    group: 'string',
+    summary: 'Stores several strings with one expiry, if wanted on a condition for all',
+    complexity: 'O(N), N keys',
+    arguments: [
+      arg('numkeys', 'integer'),
+      block('data', [key('key'), arg('value')], { flags: 'multiple' }),
+      oneOf('condition', [token('nx', 'NX'), token('xx', 'XX')], { flags: 'optional' }),
+      oneOf('expiration', [...LIFETIMES, token('keepttl', 'KEEPTTL')], { flags: 'optional' }),
+    ],
+  },
+  {
+    name: 'increx',
+    arity: -2,
+    flags: 'write denyoom fast',
+    categories: 'string',
+    keys: [keyAt(1, 'RW access update')],
+    since: '8.8.0',
+    group: 'string',
+    summary: 'Adds to a number within bounds, and sets its expiry if wanted',
+    complexity: 'O(1)',
+    arguments: [
+      key('key'),
+      oneOf(
+        'increment',
+        [
+          arg('float', 'double', { token: 'BYFLOAT' }),
+          arg('integer', 'integer', { token: 'BYINT' }),
+        ],
+        { flags: 'optional' },
+      ),
+      token('saturate', 'SATURATE', { flags: 'optional' }),
+      arg('lowerbound', 'string', { token: 'LBOUND', flags: 'optional' }),
+      arg('upperbound', 'string', { token: 'UBOUND', flags: 'optional' }),
+      oneOf('expiration', [...LIFETIMES, token('persist', 'PERSIST')], { flags: 'optional' }),
+      token('enx', 'ENX', { flags: 'optional' }),
+    ],
   },
 ] as const satisfies readonly CommandFacts[];

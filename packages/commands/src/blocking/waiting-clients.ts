@@ -212,6 +212,14 @@ export class WaitingClients {
     this.#awaitedKeys.changed(database, key);
   }
 
+  /** Counts a key as changed if a client that waits for it wants to try again by now. */
+  markDue(nowMs: number): void {
+    for (const { waitsFor } of this.#sessions) {
+      if (waitsFor instanceof WaitForKeys && nowMs >= waitsFor.retryAtMs)
+        this.keyChanged(waitsFor.database, waitsFor.keys[0]);
+    }
+  }
+
   /** A database has been emptied, or replaced by another one. -1: all databases. */
   databaseChanged(database: number): void {
     this.#awaitedKeys.databaseChanged(database);

@@ -97,8 +97,10 @@ export class WaitForKeys implements Wait {
   /** What runs again when a key has changed. */
   readonly command: Command;
   readonly args: KeptArguments;
+  /** The command also runs again at this time, when an entry of a stream has been pending long enough to be claimed. */
+  retryAtMs: number = FOREVER_MS;
 
-  constructor(facts: Omit<WaitForKeys, 'kind' | 'giveUp'>) {
+  constructor(facts: Omit<WaitForKeys, 'kind' | 'giveUp' | 'retryAtMs'>) {
     this.deadlineMs = facts.deadlineMs;
     this.database = facts.database;
     this.keys = facts.keys;

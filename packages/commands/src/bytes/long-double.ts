@@ -21,6 +21,12 @@ const INFINITE = /^([+-]?)inf(?:inity)?$/i;
 export class LongDouble {
   static readonly ZERO: LongDouble = new LongDouble(0n, 0);
 
+  /** The greatest finite number. */
+  static readonly MAX: LongDouble = new LongDouble(
+    (1n << BigInt(MANTISSA_BITS)) - 1n,
+    EXPONENT_MAX,
+  );
+
   readonly #mantissa: bigint;
   readonly #exponent: number;
 
@@ -68,6 +74,20 @@ export class LongDouble {
 
   get isFinite(): boolean {
     return Number.isFinite(this.#exponent);
+  }
+
+  get negated(): LongDouble {
+    return new LongDouble(-this.#mantissa, this.#exponent);
+  }
+
+  isBelow(other: LongDouble): boolean {
+    if (!this.isFinite) return this.#mantissa < 0n && (other.isFinite || other.#mantissa > 0n);
+    if (!other.isFinite) return other.#mantissa > 0n;
+    const exponent = Math.min(this.#exponent, other.#exponent);
+    return (
+      this.#mantissa << BigInt(this.#exponent - exponent) <
+      other.#mantissa << BigInt(other.#exponent - exponent)
+    );
   }
 
   /** Null where the sum is infinite or no number. */

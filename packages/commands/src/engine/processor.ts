@@ -366,6 +366,7 @@ export class Processor {
     this.#units.confirm();
     if (!server.isBusy) {
       server.waiting.expire(nowMs);
+      if (server.pause.mode === null) server.waiting.markDue(nowMs);
       if (server.waiting.hasChangedKeys) this.#keyWaits.serve();
       if (server.waiting.keyCount > 0) this.#keyWaits.redirect();
       server.slotImports.endImpossible();

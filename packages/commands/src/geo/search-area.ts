@@ -15,6 +15,7 @@ import {
   type Position,
   STEPS_MAX,
 } from './geohash.ts';
+import { boxAroundPolygon, isInPolygon, reachOf } from './polygon.ts';
 
 /** Half the width of the map in meters. */
 const MAP_RADIUS = 20037726.37;
@@ -26,13 +27,17 @@ export interface SearchArea {
   /** Of the box around the area, in meters. */
   readonly width: number;
   readonly height: number;
+  /** Of a polygon, which has neither a radius nor a width and a height. Otherwise null. */
+  readonly vertices: readonly Position[] | null;
 }
 
 /** Distance of a position from the center. Null if the position is outside of the area. */
 export function distanceWithin(
-  { center, radius, width, height }: SearchArea,
+  { center, radius, width, height, vertices }: SearchArea,
   position: Position,
 ): number | null {
+  if (vertices !== null)
+    return isInPolygon(vertices, position) ? distanceBetween(center, position) : null;
   if (radius === null) {
     const { latitude } = position;
     if (distanceBetweenLatitudes(latitude, center.latitude) > height / 2) return null;
@@ -53,9 +58,13 @@ const STEPS: readonly Step[] = [
 
 /** The cells to search, some of which may be the same for a large area. */
 export function cellsOf(area: SearchArea): Cell[] {
-  const { center, radius, width, height } = area;
-  const box = boxAround(area);
-  let steps = stepsFor(radius ?? Math.sqrt((width / 2) ** 2 + (height / 2) ** 2), center.latitude);
+  const { center, radius, width, height, vertices } = area;
+  const box = vertices === null ? boxAround(area) : boxAroundPolygon(vertices);
+  const reach =
+    vertices === null
+      ? (radius ?? Math.sqrt((width / 2) ** 2 + (height / 2) ** 2))
+      : reachOf(center, box);
+  let steps = stepsFor(reach, center.latitude);
   if (steps > 1 && !isCovered(cellAt(center, steps), box)) steps--;
   const cell = cellAt(center, steps);
   const bounds = boundsOf(cell);

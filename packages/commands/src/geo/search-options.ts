@@ -7,6 +7,7 @@ import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { numberAt, positionAt, unitAt } from './arguments.ts';
 import type { Position } from './geohash.ts';
+import { centerOfPolygon } from './polygon.ts';
 import { positionOfMember } from './positions.ts';
 
 /** What a command takes. */
@@ -23,11 +24,12 @@ export interface SearchForm {
 export class SearchOptions {
   /** Null if it is a member of a sorted set that does not exist. */
   center: Position | null = null;
-  /** For a circle; else there is a box. */
+  /** Which of these fields count depends on {@link shape}. */
   radius = 0;
   width = 0;
   height = 0;
-  shape: 'circle' | 'box' | null = null;
+  vertices: Position[] | null = null;
+  shape: 'circle' | 'box' | 'polygon' | null = null;
   /** Meters per unit. */
   unit = 1;
   withDistance = false;
@@ -104,6 +106,10 @@ export class SearchOptions {
 
   /** Reads an option that only newer commands have, like {@link #readOption}. */
   #readArea(i: number, is: (word: string, values: number) => boolean): number {
+    if (this.shape === null && this.#centerKind === null && is('BYPOLYGON', 2))
+      return this.#readPolygon(i + 1);
+    if (this.shape === 'polygon')
+      return is('BYPOLYGON', 2) ? this.#readPolygon(i + 1) : this.#refuse();
     if (this.#centerKind !== 'position' && is('FROMMEMBER', 1)) {
       return this.#readMember(i + 1) ? 2 : 0;
     }
@@ -113,6 +119,26 @@ export class SearchOptions {
     if (this.shape !== 'box' && is('BYRADIUS', 2)) return this.#readRadius(i + 1) ? 3 : 0;
     if (this.shape !== 'circle' && is('BYBOX', 3)) return this.#readBox(i + 1) ? 4 : 0;
     return this.#refuse();
+  }
+
+  /** Reads the number of vertices at argument `i` and the vertices, like {@link #readOption}. */
+  #readPolygon(i: number): number {
+    const count = integerOf(this.#args, i);
+    if (count === null || Math.abs(Number(count)) >= 2 ** 31)
+      return this.#refuse('ERR invalid number of vertices');
+    if (count < 3 || i + 2 * Number(count) >= this.#args.count) {
+      return this.#refuse('ERR GEOSEARCH BYPOLYGON must have at least 3 vertices');
+    }
+    const vertices: Position[] = [];
+    while (vertices.length < count) {
+      const vertex = positionAt(this.#context, this.#args, i + 1 + 2 * vertices.length);
+      if (vertex === null) return 0;
+      vertices.push(vertex);
+    }
+    this.shape = 'polygon';
+    this.vertices = vertices;
+    this.center = centerOfPolygon(vertices);
+    return 2 + 2 * vertices.length;
   }
 
   #readPosition(i: number): boolean {
@@ -176,15 +202,15 @@ export class SearchOptions {
         : this.shape === null
           ? 'BYRADIUS and BYBOX'
           : null;
-    if (center === null && missing !== null) {
+    if (center === null && missing !== null && this.shape !== 'polygon') {
       return `ERR exactly one of ${missing} can be specified for ${printedOf(this.#args, 0)}`;
     }
     if (this.isAny && this.limit === 0) return 'ERR the ANY argument requires COUNT argument';
     return null;
   }
 
-  #refuse(): 0 {
-    this.#fail(SYNTAX_ERROR);
+  #refuse(problem: string = SYNTAX_ERROR): 0 {
+    this.#fail(problem);
     return 0;
   }
 

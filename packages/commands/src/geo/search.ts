@@ -6,7 +6,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { openForRead } from '../sorted-sets/lookup.ts';
-import { beginResult, storeNothing, storeResult } from '../sorted-sets/results.ts';
+import { beginResult, propagateResult, storeNothing, storeResult } from '../sorted-sets/results.ts';
 import { writeDistance, writePosition } from './arguments.ts';
 import { exactDistanceBetween } from './distance.ts';
 import { type Cell, type Position, positionOf, scoreOf, scoresPerCell } from './geohash.ts';
@@ -32,6 +32,7 @@ export function searchCommand(form: SearchForm): CommandHandler {
     if (destination === 0) replyWith(reply, found ?? [], options);
     else if (found === null) storeNothing(context, args, destination, reply);
     else store(context, args, reply, found, options);
+    if (options.shape === 'polygon') propagateResult(context, args, destination);
   };
 }
 
@@ -42,6 +43,7 @@ function search(sets: SortedSets, center: Position, options: SearchOptions): Fou
     radius: shape === 'circle' ? options.radius * unit : null,
     width: options.width * unit,
     height: options.height * unit,
+    vertices: options.vertices,
   };
   const enough = isAny ? limit : Number.POSITIVE_INFINITY;
   const found: FoundMember[] = [];

@@ -6,6 +6,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { elementsRemoved, storeDraft } from '../engine/collection-keys.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
+import { SYNTAX_ERROR } from '../engine/errors.ts';
 import {
   MILLISECONDS,
   SECONDS,
@@ -31,10 +32,12 @@ const DONE = 1;
 const DELETED = 2;
 
 const LIFETIMES = ['EX', 'PX', 'EXAT', 'PXAT'];
-const CONDITIONS: OptionGroup = {
-  words: ['NX', 'XX', 'GT', 'LT'],
-  conflict: 'ERR Multiple condition flags specified',
-};
+const SEVERAL_CONDITIONS = 'ERR Multiple condition flags specified';
+/** As in Valkey, XX goes together with GT or LT. */
+const CONDITIONS: readonly OptionGroup[] = [
+  { words: ['NX', 'XX'], conflict: SEVERAL_CONDITIONS },
+  { words: ['GT', 'LT'], conflict: SEVERAL_CONDITIONS },
+];
 const OPTIONS_OF_HGETEX: OptionGroup = {
   words: [...LIFETIMES, 'PERSIST'],
   conflict: 'ERR Only one of EX, PX, EXAT, PXAT or PERSIST arguments can be specified',
@@ -45,6 +48,7 @@ const OPTIONS_OF_HSETEX: readonly OptionGroup[] = [
     conflict: 'ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified',
   },
   { words: ['FNX', 'FXX'], conflict: 'ERR Only one of FXX or FNX arguments can be specified' },
+  { words: ['NX', 'XX'], conflict: SYNTAX_ERROR },
 ];
 const BAD_COUNT = 'ERR invalid number of fields';
 
@@ -98,8 +102,11 @@ function expireCommand(unit: TimeUnit): CommandHandler {
     const timeMs = fieldTimeAt(context, args, 2, unit);
     if (timeMs === null) return;
     const countError = 'ERR Parameter `numFields` should be greater than 0';
-    const options = fieldOptionsOf(context, args, 3, { groups: [CONDITIONS], countError });
-    if (options !== null) expireFields(context, args, reply, hashes, { ...options, timeMs });
+    const options = fieldOptionsOf(context, args, 3, { groups: CONDITIONS, countError });
+    if (options === null) return;
+    const [presence, order] = options.chosen;
+    if (presence === 'NX' && order !== '') context.error(SEVERAL_CONDITIONS);
+    else expireFields(context, args, reply, hashes, { ...options, timeMs });
   };
 }
 
@@ -113,7 +120,7 @@ function expireFields(
   args: Arguments,
   reply: ReplyWriter,
   hashes: Hashes | false,
-  { chosen: [condition], timeMs, first, end }: FieldOptions,
+  { chosen, timeMs, first, end }: FieldOptions,
 ): void {
   const isDeleted = isOver(context, timeMs);
   const beforeMs = hashes === false ? 0 : hashes.nextExpiryMs;
@@ -121,7 +128,8 @@ function expireFields(
   reply.array(end - first);
   for (let i = first; i < end; i++) {
     if (!find(hashes, args, i)) reply.integer(NO_FIELD);
-    else if (!isMet(condition, hashes.expireAtMs, timeMs)) reply.integer(NOT_MET);
+    else if (!chosen.every((condition) => isMet(condition, hashes.expireAtMs, timeMs)))
+      reply.integer(NOT_MET);
     else {
       if (isDeleted) hashes.remove();
       else hashes.expire(timeMs);
@@ -253,7 +261,11 @@ export function hsetexCommand(context: CommandContext, args: Arguments, reply: R
   });
   if (options === null) return;
   const { chosen, first, end } = options;
-  const [, condition] = chosen;
+  const [, condition, keyCondition] = chosen;
+  if (keyCondition === (found === false ? 'XX' : 'NX')) {
+    reply.integer(0);
+    return;
+  }
   for (let i = first; i < end && condition !== ''; i += 2) {
     if (find(found, args, i) === (condition === 'FXX')) continue;
     reply.integer(0);
@@ -283,16 +295,19 @@ function setFields(
   if (found === false) storeDraft(context, args, 1, ValueKind.hash);
   else scheduleFields(context, args, hashes, beforeMs);
   context.changed(args, 1, KeyEventClass.hash, 'hset');
-  if (!expires) return;
-  if (isOver(context, timeMs)) {
+  if (expires && isOver(context, timeMs)) {
     const stored = openHashForWrite(context, args);
     if (stored) for (const i of fields) if (find(stored, args, i)) stored.remove();
     if (stored) fieldsDeleted(context, args, stored, fields);
     return;
   }
-  context.noted(args, 1, KeyEventClass.hash, 'hexpire');
+  if (expires) context.noted(args, 1, KeyEventClass.hash, 'hexpire');
   if (!context.isPropagated) return;
-  const command = context.propagateAs('HSETEX').argument(args, 1).word('PXAT').integer(timeMs);
-  command.word('FIELDS').integer(fields.length);
+  // Without conditions, and in the order that Redis and Valkey both read.
+  const isPlain = !expires && (lifetime === '' || beforeMs === 0);
+  const command = context.propagateAs(isPlain ? 'HSET' : 'HSETEX').argument(args, 1);
+  if (expires) command.word('PXAT').integer(timeMs);
+  else if (!isPlain) command.word('KEEPTTL');
+  if (!isPlain) command.word('FIELDS').integer(fields.length);
   for (let i = first; i < end; i++) command.argument(args, i);
 }

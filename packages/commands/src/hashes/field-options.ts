@@ -1,4 +1,5 @@
 // The arguments of commands on fields that expire, as Redis 8 reads them: options and `FIELDS count field...` in any order.
+// The options that only Valkey 9 has are taken too.
 
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Of } from '../bytes/bytes.ts';
@@ -51,7 +52,8 @@ export function fieldTimeAt(
   else if (value < 0) context.error('ERR invalid expire time, must be >= 0');
   else {
     const timeMs = Number(value) * unit.factorMs + (unit.isRelative ? context.nowMs : 0);
-    if (timeMs <= TIME_MAX) return timeMs;
+    // Valkey takes later times. A replica must not refuse them, and nobody waits for the year 4199.
+    if (timeMs <= TIME_MAX || context.isReplayed) return Math.min(timeMs, TIME_MAX);
     context.error(`ERR invalid expire time in '${context.command.fullName}' command`);
   }
   return null;
@@ -91,8 +93,10 @@ export function fieldOptionsOf(
     const isGiven = (word: string): boolean => isWord(args, i, word);
     const group = groups.findIndex(({ words }) => words.some(isGiven));
     if (group < 0) return fail(`ERR unknown argument: ${latin1Of(args, i)}`);
-    if (options.chosen[group] !== '') return fail(groups[group].conflict);
     const word = groups[group].words.find(isGiven)!;
+    // Valkey lets a condition be repeated, and sends the command to its replicas like that.
+    const isRepeated = context.isReplayed && options.chosen[group] === word;
+    if (options.chosen[group] !== '' && !isRepeated) return fail(groups[group].conflict);
     options.chosen[group] = word;
     if (!(word in TIME_UNITS)) continue;
     if (++i === args.count) return fail('ERR wrong number of arguments');

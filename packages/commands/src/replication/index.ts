@@ -9,7 +9,7 @@ import {
   slaveofCommand,
   syncCommand,
 } from './replication.ts';
-import { waitCommand } from './wait.ts';
+import { waitaofCommand, waitCommand } from './wait.ts';
 
 export const REPLICATION: FamilyHandlers<'replication'> = {
   replicaof: replicaofCommand,
@@ -17,6 +17,7 @@ export const REPLICATION: FamilyHandlers<'replication'> = {
   role: roleCommand,
   failover: failoverCommand,
   wait: waitCommand,
+  waitaof: waitaofCommand,
   psync: psyncCommand,
   sync: syncCommand,
   replconf: replconfCommand,

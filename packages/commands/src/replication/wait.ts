@@ -1,9 +1,9 @@
-// WAIT: until replicas have what this client has written.
+// WAIT: until replicas have what this client has written. WAITAOF: the same for append-only files, of which there are none.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { WaitForReplicas } from '../blocking/waits.ts';
 import { integerOf } from '../bytes/bytes.ts';
-import { timeoutAt } from '../engine/argument-readers.ts';
+import { countAt, timeoutAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
 
@@ -11,6 +11,10 @@ const ON_REPLICA =
   'ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a ' +
   'replica is configured to be writable (which is not the default) writes to replicas are just ' +
   'local and are not propagated.';
+const AOF_ON_REPLICA =
+  'ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just ' +
+  'local and are not propagated.';
+const NO_AOF = 'ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.';
 
 export function waitCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const { session, nowMs } = context;
@@ -37,4 +41,35 @@ export function waitCommand(context: CommandContext, args: Arguments, reply: Rep
   }
   waiting.block(session, wait);
   replication?.requestAcks();
+}
+
+/** Answers as a server does on which neither itself nor a replica has an append-only file. */
+export function waitaofCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  const local = integerOf(args, 1);
+  if (local !== 0 && local !== 1) {
+    context.error(
+      local === null ? NOT_AN_INTEGER : 'ERR value is out of range, value must between 0 and 1',
+    );
+    return;
+  }
+  const count = countAt(context, args, 2, 0, 'ERR value is out of range, must be positive');
+  const timeoutMs = count === null ? null : timeoutAt(context, args, 3);
+  if (count === null || timeoutMs === null) return;
+  const { isReplica, waiting } = context.server;
+  if (isReplica || local === 1) {
+    context.error(isReplica ? AOF_ON_REPLICA : NO_AOF);
+    return;
+  }
+  const wait = new WaitForReplicas(null, {
+    offset: 0,
+    count,
+    deadlineMs: timeoutMs === 0 ? Number.POSITIVE_INFINITY : context.nowMs + timeoutMs,
+    answer(later, reached) {
+      later.array(2);
+      later.integer(0);
+      later.integer(reached);
+    },
+  });
+  if (wait.isOver || context.isInner) wait.giveUp(reply);
+  else waiting.block(context.session, wait);
 }

@@ -70,7 +70,7 @@ function searchOf(spec: KeySpec): readonly [begin: Search, find: Search] {
     case 'counted':
       return [
         { type: 'index', spec: { index: spec.countAt } },
-        { type: 'keynum', spec: { keynumidx: 0, firstkey: 1, keystep: 1 } },
+        { type: 'keynum', spec: { keynumidx: 0, firstkey: 1, keystep: spec.step ?? 1 } },
       ];
     case 'afterWord':
       return [

@@ -3,13 +3,14 @@
 import { connect } from 'node:net';
 import { encodeCommand, Push, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import {
   describeWithRedis,
   type RedisServer,
   startRedis,
 } from '../../../../scripts/testing/real-redis.ts';
 import { TestNode } from '../../test/support/test-node.ts';
-import type { TestCommand } from '../../test/support/transcript.ts';
+import { realReplies, type TestCommand } from '../../test/support/transcript.ts';
 import { SERVED_COMMANDS } from '../served-commands.ts';
 
 /** Later than 7.0.15, so that it does not know them. */
@@ -18,6 +19,8 @@ const LATER = new Set(
     .filter(({ facts }) => facts.since > '7.0.15')
     .map(({ fullName }) => fullName),
 );
+/** Commands whose arguments differ from those of 7.0.15 by more than added options. Their words are compared with the newer servers. */
+const RESHAPED = ['bitop', 'geosearch', 'geosearchstore'];
 /** Fields that hold sentences. */
 const PROSE = new Set(['summary', 'complexity', 'history', 'notes']);
 
@@ -29,7 +32,7 @@ function plain(reply: Reply): unknown {
   }
   if (reply instanceof Set) return { set: [...reply].map(plain).sort(byText) };
   if (Array.isArray(reply)) {
-    const items = reply.map(plain);
+    const items = reply.filter((item) => !isLaterArgument(item)).map(plain);
     // Subcommands are listed in the order of a hash table.
     return items.every(isCommandEntry)
       ? items.filter((item) => !isDropped(item[0])).sort(byText)
@@ -38,6 +41,13 @@ function plain(reply: Reply): unknown {
   if (reply instanceof Uint8Array) return Buffer.from(reply).toString('latin1');
   if (reply instanceof ReplyError || reply instanceof Push) throw new Error('unexpected reply');
   return reply;
+}
+
+function isLaterArgument(reply: Reply): boolean {
+  if (!(reply instanceof Map)) return false;
+  return [...reply].some(
+    ([name, value]) => plain(name) === 'since' && String(plain(value)) > '7.0.15',
+  );
 }
 
 function isDropped(name: unknown): boolean {
@@ -99,17 +109,59 @@ describeWithRedis('the command table', () => {
 
   test('gives the facts of the real COMMAND INFO', async () => {
     expect(names.length).toBeGreaterThan(80);
-    for (const name of names) {
+    // The arity of ZRANK is compared with Redis 8 in the tests of command-table.
+    for (const name of names.filter((one) => !/^z(rev)?rank$/.test(one))) {
       const command = ['COMMAND', 'INFO', name];
       expect(plain(ours(command)), name).toEqual(plain(await theirs(command)));
     }
   });
 
   test('gives the structure of the real COMMAND DOCS', async () => {
-    for (const name of names) {
+    for (const name of names.filter((one) => !RESHAPED.includes(one))) {
       const command = ['COMMAND', 'DOCS', name];
       expect(plain(ours(command)), name).toEqual(plain(await theirs(command)));
     }
+  });
+});
+
+describeWithNewerServers('the command table', ({ command }) => {
+  /** Options for reading, and those that we refuse. */
+  const LACKING = ['NOVALUES', 'NOSCORES', 'IDMP', 'IDMPAUTO'];
+  const DATA_GROUPS = [
+    'string',
+    'bitmap',
+    'list',
+    'hash',
+    'set',
+    'sorted-set',
+    'stream',
+    'geo',
+    'hyperloglog',
+  ];
+  const tokensIn = (docs: string): string[] =>
+    [...docs.matchAll(/\ntoken\r\n\$\d+\r\n([^\r]+)/g)].map(([, word]) => word.toUpperCase());
+
+  test('has every command of the classic types, with every option', async () => {
+    const server = await startRedis({ command });
+    const [list] = await realReplies(server.port, [['COMMAND', 'LIST']]);
+    const asked = list
+      .split('\r\n')
+      .filter((line) => /^[a-z]/.test(line))
+      .map((name) => ['COMMAND', 'DOCS', name]);
+    const docs = await realReplies(server.port, asked);
+    await server.stop();
+    const client = new TestNode().connect();
+    const missing = asked.flatMap((question, i) => {
+      if (!DATA_GROUPS.includes(/\ngroup\r\n\$\d+\r\n([^\r]+)/.exec(docs[i])?.[1] ?? '')) return [];
+      const ours = client.run(...question);
+      if (ours === '*0\r\n') return [question[2]];
+      const known = [...tokensIn(ours), ...LACKING];
+      return tokensIn(docs[i])
+        .filter((word) => !known.includes(word))
+        .map((word) => `${question[2]} ${word}`);
+    });
+    expect(asked.length).toBeGreaterThan(300);
+    expect(missing).toEqual([]);
   });
 });
 

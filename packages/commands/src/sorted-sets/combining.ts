@@ -9,7 +9,7 @@ import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../engine/errors.ts';
 import { findForRead } from '../engine/lookup.ts';
-import { beginResult, dropResult, storeResult, writeMembers } from './results.ts';
+import { beginResult, dropResult, propagateResult, storeResult, writeMembers } from './results.ts';
 
 type Operation = 'union' | 'inter' | 'diff';
 
@@ -20,6 +20,8 @@ interface Operand {
   readonly cell: BufferCell | null;
   readonly count: number;
   weight: number;
+  /** False with AGGREGATE COUNT: each member has the score 1, as in a plain set. */
+  hasScores: boolean;
 }
 
 /** Reads the members of both types. */
@@ -35,6 +37,8 @@ type MemberVisitor = (source: MemberSource, score: number) => boolean;
 interface CombineOptions {
   /** Joins the scores of a member. */
   aggregate: (a: number, b: number) => number;
+  /** COUNT is among the options, even if a later AGGREGATE overrides it. Redis 7.0 would refuse the command. */
+  namesCount: boolean;
   withScores: boolean;
   limit: number;
 }
@@ -43,6 +47,7 @@ const AGGREGATES: readonly (readonly [string, CombineOptions['aggregate']])[] = 
   ['SUM', sum],
   ['MIN', lower],
   ['MAX', higher],
+  ['COUNT', sum],
 ];
 
 /** Infinities that cancel each other out give 0. */
@@ -88,6 +93,7 @@ export function storeCommand(operation: Operation): CommandHandler {
     const result = beginResult(context);
     combine(context, operation, given.operands, given.options.aggregate, result);
     storeResult(context, args, 1, `z${operation}store`, reply);
+    if (given.options.namesCount) propagateResult(context, args, 1);
   };
 }
 
@@ -180,7 +186,7 @@ function forEachCommon(
 /** Visits the members of a set until `visit` returns false. */
 function forEachMember(
   context: CommandContext,
-  { cell, isSorted }: Operand,
+  { cell, isSorted, hasScores }: Operand,
   visit: MemberVisitor,
 ): void {
   if (cell === null) return;
@@ -188,7 +194,8 @@ function forEachMember(
   if (isSorted) {
     otherSortedSets.open(cell);
     let more = otherSortedSets.seek(0);
-    while (more && visit(otherSortedSets, otherSortedSets.score)) more = otherSortedSets.next();
+    while (more && visit(otherSortedSets, hasScores ? otherSortedSets.score : 1))
+      more = otherSortedSets.next();
   } else {
     otherSets.open(cell);
     let more = otherSets.seek(0);
@@ -199,7 +206,7 @@ function forEachMember(
 /** The score that a set has for the current member of another one. Null if it does not have the member. */
 function scoreIn(
   context: CommandContext,
-  { cell, isSorted }: Operand,
+  { cell, isSorted, hasScores }: Operand,
   { memberBytes, memberStart, memberEnd }: MemberSource,
 ): number | null {
   if (cell === null) return null;
@@ -209,7 +216,8 @@ function scoreIn(
     return sets.has(memberBytes, memberStart, memberEnd) ? 1 : null;
   }
   sortedSets.open(cell);
-  return sortedSets.find(memberBytes, memberStart, memberEnd) ? sortedSets.score : null;
+  if (!sortedSets.find(memberBytes, memberStart, memberEnd)) return null;
+  return hasScores ? sortedSets.score : 1;
 }
 
 // ---- arguments -----------------------------------------------------------------------------------------------------
@@ -235,7 +243,7 @@ function readOperands(
     if (operand === null) problem = WRONG_TYPE;
     else operands.push(operand);
   }
-  const options = { aggregate: sum, withScores: false, limit: 0 };
+  const options = { aggregate: sum, namesCount: false, withScores: false, limit: 0 };
   const canWeight = operation !== 'diff' && wanted !== 'count';
   for (let i = end; problem === null && i < args.count; i++) {
     const left = args.count - i - 1;
@@ -247,6 +255,9 @@ function readOperands(
       const found = AGGREGATES.find(([word]) => isWord(args, i, word));
       if (found === undefined) problem = SYNTAX_ERROR;
       else options.aggregate = found[1];
+      const isCount = isWord(args, i, 'COUNT');
+      options.namesCount ||= isCount;
+      for (const operand of operands) operand.hasScores = !isCount;
     } else if (wanted === 'members' && isWord(args, i, 'WITHSCORES')) options.withScores = true;
     else if (wanted === 'count' && left >= 1 && isWord(args, i, 'LIMIT')) {
       const limit = integerOf(args, ++i);
@@ -271,7 +282,8 @@ function readWeights(args: Arguments, from: number, operands: readonly Operand[]
 /** Null if the key holds another type. */
 function operandAt(context: CommandContext, args: Arguments, i: number): Operand | null {
   const { database } = context;
-  if (!findForRead(context, args, i)) return { isSorted: true, cell: null, count: 0, weight: 1 };
+  if (!findForRead(context, args, i))
+    return { isSorted: true, cell: null, count: 0, weight: 1, hasScores: true };
   const { foundKind, foundBytes, foundStart, foundEnd } = database;
   const isSorted = foundKind === ValueKind.zset;
   if (!isSorted && foundKind !== ValueKind.set) return null;
@@ -281,5 +293,5 @@ function operandAt(context: CommandContext, args: Arguments, i: number): Operand
   const { sortedSets, sets } = context.server.keyspace.collections;
   const opened = isSorted ? sortedSets : sets;
   opened.open(cell);
-  return { isSorted, cell, count: opened.count, weight: 1 };
+  return { isSorted, cell, count: opened.count, weight: 1, hasScores: true };
 }

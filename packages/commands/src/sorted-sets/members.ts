@@ -2,8 +2,10 @@
 
 import type { SortedSets } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { isWord } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
+import { SYNTAX_ERROR } from '../engine/errors.ts';
 import { membersRemoved, openForRead, openForWrite } from './lookup.ts';
 
 export function zcardCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
@@ -37,10 +39,18 @@ function replyWithScore(
 /** ZRANK and ZREVRANK. */
 export function rankCommand(isReverse: boolean): CommandHandler {
   return (context, args, reply) => {
+    const withScore = args.count > 3;
+    if (args.count > 4) return context.arityError();
+    if (withScore && !isWord(args, 3, 'WITHSCORE')) return context.error(SYNTAX_ERROR);
     const sets = openForRead(context, args, 1);
     if (sets === null) return;
-    if (sets === false || !sets.find(args.buffer, args.starts[2], args.ends[2])) reply.null();
-    else reply.integer(isReverse ? sets.count - 1 - sets.rank : sets.rank);
+    if (sets === false || !sets.find(args.buffer, args.starts[2], args.ends[2])) {
+      return withScore ? reply.nullArray() : reply.null();
+    }
+    const { score } = sets;
+    if (withScore) reply.array(2);
+    reply.integer(isReverse ? sets.count - 1 - sets.rank : sets.rank);
+    if (withScore) reply.double(score);
   };
 }
 

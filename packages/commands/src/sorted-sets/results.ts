@@ -2,11 +2,15 @@
 
 import { releaseTrees, type SortedSets } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
-import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { type Arguments, formatDouble, type ReplyWriter } from '@slotmesh/resp';
 import { storeDraft } from '../engine/collection-keys.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { deleteKey } from '../engine/lookup.ts';
+import { sendReplacement } from '../engine/plain-commands.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { openForWrite } from './lookup.ts';
+
+const MEMBERS_PER_COMMAND = 512;
 
 /** Begins an empty sorted set without a key. {@link storeResult} must follow if `isStored`, else {@link dropResult}. */
 export function beginResult(context: CommandContext, isStored = true): SortedSets {
@@ -40,6 +44,23 @@ export function storeResult(
   storeDraft(context, args, i, ValueKind.zset);
   context.changed(args, i, KeyEventClass.sortedSet, event);
   reply.integer(count);
+}
+
+/** Replicas get the result that was stored under the key of argument `i`, in the place of a command that they may not know. */
+export function propagateResult(context: CommandContext, args: Arguments, i: number): void {
+  if (!context.isPropagated || !context.dirty) return;
+  context.propagateAs('DEL').argument(args, i);
+  sendReplacement(context);
+  const sets = openForWrite(context, args, i);
+  if (!sets) return;
+  let more = sets.seek(0);
+  while (more) {
+    const add = context.propagateAs('ZADD').argument(args, i);
+    for (let count = 0; more && count < MEMBERS_PER_COMMAND; count++, more = sets.next()) {
+      add.word(formatDouble(sets.score)).bytes(sets.memberBytes, sets.memberStart, sets.memberEnd);
+    }
+    sendReplacement(context);
+  }
 }
 
 /** A result without members deletes the key. */

@@ -6,9 +6,12 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
+import { sendReplacement } from '../engine/plain-commands.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import { openForWrite, streamsOf } from './find-stream.ts';
+import { takesProducers } from './idempotence.ts';
 import { addId, idAt, newIdAt, replyWithId } from './ids.ts';
+import { policyAt, type ReferencePolicy, trimReferenced } from './references.ts';
 
 const TOO_SMALL =
   'ERR The ID specified in XADD is equal or smaller than the target stream top item';
@@ -31,6 +34,10 @@ class TrimOptions {
   isByLength = false;
   isApproximate = false;
   limit: Int64 = 0;
+  /** Null if none is given, which means KEEPREF. */
+  policy: ReferencePolicy | null = null;
+  /** IDMP or IDMPAUTO. */
+  hasProducer = false;
   /** NOMKSTREAM. */
   mayCreate = true;
   /** Where the id of the new entry stands. */
@@ -47,6 +54,11 @@ export function xaddCommand(context: CommandContext, args: Arguments, reply: Rep
   const fields = args.count - at - 1;
   if (fields < 2 || fields % 2 === 1) {
     context.arityError();
+    return;
+  }
+  // Redis 8.8 replicates a duplicate that it has dropped, too. That command has no id.
+  if (OPTIONS.hasProducer && idMode === 'automatic') {
+    reply.null();
     return;
   }
   if (idMode === 'complete' && ID.isZero) {
@@ -69,11 +81,16 @@ export function xaddCommand(context: CommandContext, args: Arguments, reply: Rep
     return;
   }
   streams.append(ID, args, at + 1, args.count);
-  const removed = thresholdAt > 0 ? trim(streams) : 0;
+  if (OPTIONS.policy !== null && context.isPropagated) {
+    addId(context.propagateStart(args, 2), ID).argumentsFrom(args, at + 1);
+    sendReplacement(context);
+  }
+  const removed = thresholdAt > 0 ? trim(context, args) : 0;
   streams.save();
   context.changed(args, 1, KeyEventClass.stream, 'xadd');
   if (removed > 0) context.noted(args, 1, KeyEventClass.stream, 'xtrim');
-  if (context.isPropagated && (idMode !== 'complete' || OPTIONS.isApproximate)) {
+  if (OPTIONS.policy !== null) propagateLength(context, args, removed);
+  else if (context.isPropagated && (idMode !== 'complete' || OPTIONS.isApproximate)) {
     propagate(context, args, streams);
   }
   replyWithId(reply, ID);
@@ -120,18 +137,28 @@ export function xtrimCommand(context: CommandContext, args: Arguments, reply: Re
     return;
   }
   const streams = streamsOf(context);
-  const removed = trim(streams);
+  const removed = trim(context, args);
   streams.save();
   if (removed > 0) {
     context.changed(args, 1, KeyEventClass.stream, 'xtrim');
-    if (context.isPropagated && OPTIONS.isApproximate) propagate(context, args, streams);
+    if (OPTIONS.policy !== null) propagateLength(context, args, removed);
+    else if (context.isPropagated && OPTIONS.isApproximate) propagate(context, args, streams);
   }
   reply.integer(removed);
 }
 
-function trim(streams: Streams): number {
-  const { isByLength, lengthMax, minId, isApproximate, limit } = OPTIONS;
-  return streams.trim({ lengthMax, minId: isByLength ? null : minId, isApproximate, limit });
+function trim(context: CommandContext, args: Arguments): number {
+  const { isByLength, lengthMax, minId, isApproximate, limit, policy } = OPTIONS;
+  const rule = { lengthMax, minId: isByLength ? null : minId, isApproximate, limit };
+  if (policy === null || policy === 'KEEPREF') return streamsOf(context).trim(rule);
+  return trimReferenced(context, args, policy, rule);
+}
+
+/** The last of the plain commands that replicas get for a command with a policy. */
+function propagateLength(context: CommandContext, args: Arguments, removed: number): void {
+  context.dirty = removed > 0;
+  if (!context.isPropagated) return;
+  context.propagateAs('XTRIM').argument(args, 1).word('MAXLEN').integer(streamsOf(context).length);
 }
 
 /** Sends the command to replicas with the id that the entry has got, and with the exact limit that `~` has led to. */
@@ -159,6 +186,8 @@ function readOptions(context: CommandContext, args: Arguments, isAdd: boolean): 
   options.thresholdAt = 0;
   options.isApproximate = false;
   options.mayCreate = true;
+  options.policy = null;
+  options.hasProducer = false;
   let limit: Int64 | null = null;
   let i = 2;
   for (; i < args.count; i++) {
@@ -177,7 +206,13 @@ function readOptions(context: CommandContext, args: Arguments, isAdd: boolean): 
         return false;
       }
     } else if (isAdd && isWord(args, i, 'NOMKSTREAM')) options.mayCreate = false;
-    else if (isAdd) {
+    else if (options.policy === null && policyAt(args, i) !== null)
+      options.policy = policyAt(args, i);
+    else if (isAdd && !isLast && (isWord(args, i, 'IDMP') || isWord(args, i, 'IDMPAUTO'))) {
+      if (!takesProducers(context)) return false;
+      options.hasProducer = true;
+      i += isWord(args, i, 'IDMP') ? 2 : 1;
+    } else if (isAdd) {
       const mode = newIdAt(context, args, i, ID);
       if (mode === null) return false;
       options.idMode = mode;

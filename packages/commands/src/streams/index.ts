@@ -1,5 +1,6 @@
 import type { FamilyHandlers } from '../engine/command-handler.ts';
 import { xaddCommand, xtrimCommand } from './add.ts';
+import { xackdelCommand, xdelexCommand } from './delete.ts';
 import {
   xgroupCreateCommand,
   xgroupCreateconsumerCommand,
@@ -7,6 +8,7 @@ import {
   xgroupDestroyCommand,
   xgroupSetidCommand,
 } from './groups.ts';
+import { producerCommand } from './idempotence.ts';
 import { xinfoConsumersCommand, xinfoGroupsCommand, xinfoStreamCommand } from './info.ts';
 import { xackCommand, xautoclaimCommand, xclaimCommand, xpendingCommand } from './pending.ts';
 import {
@@ -17,6 +19,7 @@ import {
   xsetidCommand,
 } from './range.ts';
 import { xreadCommand, xreadgroupCommand } from './read.ts';
+import { xnackCommand } from './release.ts';
 
 export const STREAMS: FamilyHandlers<'streams'> = {
   xadd: xaddCommand,
@@ -25,6 +28,11 @@ export const STREAMS: FamilyHandlers<'streams'> = {
   xrange: xrangeCommand,
   xrevrange: xrevrangeCommand,
   xdel: xdelCommand,
+  xdelex: xdelexCommand,
+  xackdel: xackdelCommand,
+  xnack: xnackCommand,
+  xcfgset: producerCommand,
+  xidmprecord: producerCommand,
   xsetid: xsetidCommand,
   xread: xreadCommand,
   xreadgroup: xreadgroupCommand,

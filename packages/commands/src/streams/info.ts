@@ -8,8 +8,9 @@ import { NO_SUCH_KEY, NOT_AN_INTEGER } from '../engine/errors.ts';
 import { findGroup, openForRead, streamsOf } from './find-stream.ts';
 import { replyWithId } from './ids.ts';
 import { OpenArray } from './open-array.ts';
-import { replyWithConsumer } from './pending.ts';
+import { replyWithConsumer, replyWithOwner } from './pending.ts';
 import { lagOf } from './read-counter.ts';
+import { releasedOwner, visibleConsumerCount } from './release.ts';
 import { replyWithEntry, replyWithRange } from './reply-entries.ts';
 
 const KEY = 2;
@@ -100,9 +101,11 @@ function replyWithEverything(reply: ReplyWriter, streams: Streams, count: number
     reply.text('pending');
     replyWithPending(reply, streams, count);
     reply.text('consumers');
-    reply.array(groups.consumerCount);
+    reply.array(visibleConsumerCount(streams));
+    const released = releasedOwner(streams);
     for (let k = 0; groups.seekConsumer(k); k++) {
       const { consumer } = groups;
+      if (consumer === released) continue;
       reply.map(5);
       reply.text('name');
       replyWithConsumer(reply, groups, consumer);
@@ -135,13 +138,15 @@ function replyWithProgress(reply: ReplyWriter, streams: Streams): void {
   else reply.integer(lag);
 }
 
-function replyWithPending(reply: ReplyWriter, { groups }: Streams, count: number): void {
+function replyWithPending(reply: ReplyWriter, streams: Streams, count: number): void {
+  const { groups } = streams;
+  const released = releasedOwner(streams);
   const elements = PENDING.begin(reply);
   let more = groups.seekPending(FIRST.toMin());
   while (more) {
     elements.array(4);
     replyWithId(elements, groups.pendingId);
-    replyWithConsumer(elements, groups, groups.owner);
+    replyWithOwner(elements, groups, released);
     elements.integer(groups.deliveredAtMs);
     elements.integer(groups.deliveryCount);
     more = ++PENDING.length !== count && groups.nextPending();
@@ -184,7 +189,7 @@ export function xinfoGroupsCommand(
     reply.text('name');
     replyWithGroupName(reply, streams);
     reply.text('consumers');
-    reply.integer(groups.consumerCount);
+    reply.integer(visibleConsumerCount(streams));
     reply.text('pending');
     reply.integer(groups.pendingCount);
     reply.text('last-delivered-id');
@@ -199,14 +204,17 @@ export function xinfoConsumersCommand(
   reply: ReplyWriter,
 ): void {
   if (!openExisting(context, args)) return;
-  const { groups } = streamsOf(context);
+  const streams = streamsOf(context);
+  const { groups } = streams;
   if (!findGroup(context, args, 3)) {
     const [group, key] = [printedOf(args, 3), printedOf(args, KEY)];
     context.error(`NOGROUP No such consumer group '${group}' for key name '${key}'`);
     return;
   }
-  reply.array(groups.consumerCount);
+  reply.array(visibleConsumerCount(streams));
+  const released = releasedOwner(streams);
   for (let i = 0; groups.seekConsumer(i); i++) {
+    if (groups.consumer === released) continue;
     reply.map(4);
     reply.text('name');
     replyWithConsumer(reply, groups, groups.consumer);

@@ -12,10 +12,12 @@ import { idAt, isId, rangeEndAt, rangeStartAt, replyWithId } from './ids.ts';
 import { type ElementWriter, OpenArray } from './open-array.ts';
 import { type GroupArguments, propagateClaim, propagateLastId } from './propagate-group.ts';
 import { countRead } from './read-counter.ts';
+import { releasedOwner } from './release.ts';
 import { addEntry } from './reply-entries.ts';
 
 const KEY = 1;
 const GROUP = 2;
+const NO_NAME = new Uint8Array(0);
 const ID = new StreamId();
 const LAST = new StreamId();
 const ELEMENTS = new OpenArray();
@@ -89,7 +91,9 @@ export function xpendingCommand(
 }
 
 /** How many entries are pending, the first and the last one, and how many each consumer has. */
-function replyWithSummary(reply: ReplyWriter, { groups }: Streams): void {
+function replyWithSummary(reply: ReplyWriter, streams: Streams): void {
+  const { groups } = streams;
+  const released = releasedOwner(streams);
   reply.array(4);
   reply.integer(groups.pendingCount);
   if (!groups.seekPending(ID.toMin())) {
@@ -104,13 +108,23 @@ function replyWithSummary(reply: ReplyWriter, { groups }: Streams): void {
   const elements = ELEMENTS.begin(reply);
   for (let i = 0; groups.seekConsumer(i); i++) {
     const count = groups.countOwned(groups.consumer);
-    if (count === 0) continue;
+    if (count === 0 || groups.consumer === released) continue;
     elements.array(2);
     replyWithConsumer(elements, groups, groups.consumer);
     elements.bulk(latin1Bytes(String(count)));
     ELEMENTS.length++;
   }
   ELEMENTS.end(reply);
+}
+
+/** Writes the name of the consumer of the current pending entry. `released` is what {@link releasedOwner} returns. */
+export function replyWithOwner(
+  reply: ElementWriter,
+  groups: Streams['groups'],
+  released: number,
+): void {
+  if (groups.owner === released) reply.bulk(NO_NAME);
+  else replyWithConsumer(reply, groups, groups.owner);
 }
 
 /** Writes the name of a consumer. */
@@ -138,15 +152,17 @@ function replyWithPending(
 ): void {
   const { groups } = streamsOf(context);
   const { pendingId } = groups;
+  const released = releasedOwner(streamsOf(context));
   const elements = ELEMENTS.begin(reply);
   let more = consumer === null ? groups.seekPending(ID) : groups.seekOwned(consumer, ID);
   while (more && ELEMENTS.length < count && pendingId.compare(LAST) <= 0) {
     const idleMs = context.nowMs - Number(groups.deliveredAtMs);
-    if (minIdleMs === 0 || idleMs >= minIdleMs) {
+    const isReleased = groups.owner === released;
+    if (isReleased || minIdleMs === 0 || idleMs >= minIdleMs) {
       elements.array(4);
       replyWithId(elements, pendingId);
-      replyWithConsumer(elements, groups, groups.owner);
-      elements.integer(Math.max(0, idleMs));
+      replyWithOwner(elements, groups, released);
+      elements.integer(isReleased ? -1 : Math.max(0, idleMs));
       elements.integer(groups.deliveryCount);
       ELEMENTS.length++;
     }

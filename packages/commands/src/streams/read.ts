@@ -3,6 +3,7 @@
 import { StreamId, type Streams } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { WaitForKeys } from '../blocking/waits.ts';
 import { integerOf, isWord, printedOf } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { anyTimeoutAt } from '../engine/argument-readers.ts';
@@ -10,11 +11,12 @@ import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { deliveredAgain, useConsumer } from './consumers.ts';
 import { findGroup, openForRead, streamsOf } from './find-stream.ts';
+import { findIdleEntries, type IdleEntry } from './idle-entries.ts';
 import { addId, idAt, replyWithId } from './ids.ts';
 import { OpenArray } from './open-array.ts';
 import { type GroupArguments, propagateClaim, propagateLastId } from './propagate-group.ts';
 import { countRead } from './read-counter.ts';
-import { addEntry, addRange } from './reply-entries.ts';
+import { addClaimedEntry, addEntry, addRange } from './reply-entries.ts';
 
 const NEW_ENTRIES = 0x3e;
 const LATEST = 0x24;
@@ -37,6 +39,10 @@ class ReadOptions implements GroupArguments {
   /** Where the name of the group stands, and behind it that of the consumer. 0 = XREAD. */
   group = 0;
   isAcknowledged = false;
+  /** CLAIM: entries that have been pending this long come before new ones. Null without it. */
+  minIdleMs: number | null = null;
+  /** With CLAIM, the earliest time at which another entry can have been pending long enough. */
+  claimableAtMs = 0;
   /** The key of the stream that is read. */
   key = 0;
   /** Whether the stream that was checked last exists. */
@@ -47,6 +53,7 @@ const OPTIONS = new ReadOptions();
 const FIRST = new StreamId();
 const LAST = new StreamId().toMax();
 const ZERO = new StreamId();
+const NO_ENTRIES: readonly IdleEntry[] = [];
 /** The streams that have something for the client, and the entries of one stream. */
 const STREAMS = new OpenArray();
 const ENTRIES = new OpenArray();
@@ -69,7 +76,7 @@ function read(context: CommandContext, args: Arguments, reply: ReplyWriter): voi
   STREAMS.begin(reply);
   for (let i = first; i < first + count; i++) {
     // A client that has waited is served from the stream that has changed, as in Redis.
-    if (context.changedKey > 0 && context.changedKey !== i) continue;
+    if (context.changedKey > 0 && context.changedKey !== i && OPTIONS.minIdleMs === null) continue;
     // A single stream is still open, with its group. Redis looks it up again and counts that.
     if (count === 1 && OPTIONS.isOpen) context.server.stats.keyspaceHits++;
     else if (!openForRead(context, args, i)) continue;
@@ -136,6 +143,9 @@ function wait(context: CommandContext, args: Arguments, deadlineMs: number): voi
   const removalError = group > 0 ? 'UNBLOCKED the stream key no longer exists' : null;
   const last = first + count - 1;
   context.blockOnKeys(command, first, last, ValueKind.stream, deadlineMs, removalError);
+  const { waitsFor } = context.session;
+  if (OPTIONS.minIdleMs !== null && waitsFor instanceof WaitForKeys)
+    waitsFor.retryAtMs = OPTIONS.claimableAtMs;
 }
 
 // ---- one stream --------------------------------------------------------------------------------------------------
@@ -173,28 +183,61 @@ function readAsGroup(context: CommandContext, args: Arguments, reply: ReplyWrite
   if (!isNew && idAt(context, args, key + count, FIRST)) isNew = FIRST.isMax;
   if (isNew) FIRST.copy(streams.groups.lastId);
   const hasNext = FIRST.increment();
-  const hasNew = isNew && hasNext && streams.seek(FIRST);
-  useConsumer(context, OPTIONS, hasNew && OPTIONS.isAcknowledged);
-  if (hasNew || !isNew) {
+  const idle = isNew ? idleEntries(context, streams) : NO_ENTRIES;
+  const isFull = idle.length > 0 && idle.length === OPTIONS.entries;
+  const hasNew = isNew && hasNext && !isFull && streams.seek(FIRST);
+  useConsumer(context, OPTIONS, idle.length > 0 || (hasNew && OPTIONS.isAcknowledged));
+  if (hasNew || !isNew || idle.length > 0) {
     addKey(args, reply.protocol);
     ENTRIES.begin(reply);
-    if (isNew) deliver(context, streams);
-    else repeat(context, streams);
+    if (idle.length > 0) claim(context, streams, idle);
+    if (hasNew) deliver(context, streams);
+    else if (!isNew) repeat(context, streams);
     ENTRIES.endWithin(STREAMS);
   }
   streams.save();
 }
 
+/** The pending entries that CLAIM takes. */
+function idleEntries({ nowMs }: CommandContext, streams: Streams): readonly IdleEntry[] {
+  const { minIdleMs } = OPTIONS;
+  if (minIdleMs === null) return NO_ENTRIES;
+  const { entries, nextDeliveredAtMs } = findIdleEntries(
+    streams,
+    nowMs - minIdleMs,
+    OPTIONS.entries,
+  );
+  // Another consumer may get an entry right after this command.
+  OPTIONS.claimableAtMs = Math.min(
+    OPTIONS.claimableAtMs,
+    Math.min(nextDeliveredAtMs, nowMs) + minIdleMs,
+  );
+  return entries;
+}
+
+/** Gives idle entries to the current consumer and answers with them. Then goes back to the entry {@link FIRST}. */
+function claim(context: CommandContext, streams: Streams, idle: readonly IdleEntry[]): void {
+  const { groups } = streams;
+  for (const { id, deliveredAtMs, deliveryCount } of idle) {
+    streams.seek(id);
+    addClaimedEntry(ENTRIES, streams, context.nowMs - deliveredAtMs, deliveryCount);
+    groups.setPending(id, groups.consumer, context.nowMs, deliveredAgain(deliveryCount));
+    propagateClaim(context, OPTIONS, id);
+  }
+  streams.seek(FIRST);
+}
+
 /** Answers with entries that the group has not read, from the current one on. */
 function deliver(context: CommandContext, streams: Streams): void {
-  const { isAcknowledged, entries } = OPTIONS;
+  const { isAcknowledged, entries, minIdleMs } = OPTIONS;
   const { groups, entry } = streams;
   const { consumer } = groups;
   groups.change();
   do {
     countRead(streams, entry.id);
     groups.lastId.copy(entry.id);
-    addEntry(ENTRIES, streams);
+    if (minIdleMs === null) addEntry(ENTRIES, streams);
+    else addClaimedEntry(ENTRIES, streams, 0, 0);
     if (isAcknowledged) {
       groups.setPending(entry.id, consumer, context.nowMs, 1);
       propagateClaim(context, OPTIONS, entry.id);
@@ -235,6 +278,8 @@ function readOptions(context: CommandContext, args: Arguments, isGroup: boolean)
   options.deadlineMs = null;
   options.group = 0;
   options.isAcknowledged = true;
+  options.minIdleMs = null;
+  options.claimableAtMs = Number.POSITIVE_INFINITY;
   for (let i = 1; i < args.count && options.first === 0; i++) {
     const more = args.count - 1 - i;
     if (more > 0 && isWord(args, i, 'BLOCK')) {
@@ -268,6 +313,16 @@ function readOptions(context: CommandContext, args: Arguments, isGroup: boolean)
       if (!isGroup) return refuseOption(context, 'GROUP');
       options.group = i + 1;
       i += 2;
+    } else if (more > 0 && isWord(args, i, 'CLAIM')) {
+      if (!isGroup) return refuseOption(context, 'CLAIM');
+      const value = integerOf(args, ++i);
+      if (value === null || value < 0) {
+        const problem =
+          value === null ? 'is not an integer or out of range' : 'must be a positive integer';
+        context.error(`ERR min-idle-time ${problem}`);
+        return false;
+      }
+      options.minIdleMs = Number(value);
     } else if (isWord(args, i, 'NOACK')) {
       if (!isGroup) return refuseOption(context, 'NOACK');
       options.isAcknowledged = false;

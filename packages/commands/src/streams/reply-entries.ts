@@ -1,6 +1,6 @@
 // Hot path: answers with entries of the open stream; bench in apps/node/bench/streams.bench.ts.
 
-import type { StreamId, Streams } from '@slotmesh/collections';
+import type { Int64, StreamId, Streams } from '@slotmesh/collections';
 import type { ReplyWriter } from '@slotmesh/resp';
 import { replyWithId } from './ids.ts';
 import { OpenArray } from './open-array.ts';
@@ -12,6 +12,21 @@ export function addEntry(elements: OpenArray, { entry }: Streams): void {
   elements.array(2);
   replyWithId(elements, entry.id);
   elements.fields(entry);
+  elements.length++;
+}
+
+/** Adds the current entry as XREADGROUP with CLAIM shows it: with the time since its last delivery, and the number of earlier ones. */
+export function addClaimedEntry(
+  elements: OpenArray,
+  { entry }: Streams,
+  idleMs: number,
+  deliveryCount: Int64,
+): void {
+  elements.array(4);
+  replyWithId(elements, entry.id);
+  elements.fields(entry);
+  elements.integer(idleMs);
+  elements.integer(deliveryCount);
   elements.length++;
 }
 

@@ -1,4 +1,6 @@
 import type { FamilyHandlers } from '../engine/command-handler.ts';
+import { increxCommand } from './bounded-counters.ts';
+import { delexCommand, delifeqCommand, digestCommand } from './comparisons.ts';
 import {
   decrbyCommand,
   decrCommand,
@@ -18,6 +20,7 @@ import {
   getdelCommand,
   getexCommand,
   getsetCommand,
+  msetexCommand,
   msetnxCommand,
   psetexCommand,
   setexCommand,
@@ -37,6 +40,10 @@ export const STRINGS: FamilyHandlers<'strings'> = {
   getdel: getdelCommand,
   getex: getexCommand,
   msetnx: msetnxCommand,
+  msetex: msetexCommand,
+  delex: delexCommand,
+  delifeq: delifeqCommand,
+  digest: digestCommand,
   append: appendCommand,
   strlen: strlenCommand,
   getrange: getrangeCommand,
@@ -48,4 +55,5 @@ export const STRINGS: FamilyHandlers<'strings'> = {
   incrby: incrbyCommand,
   decrby: decrbyCommand,
   incrbyfloat: incrbyfloatCommand,
+  increx: increxCommand,
 };

@@ -2,13 +2,18 @@
 
 import { type ExpiryTime, NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { integerOf } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
 import { expiryOf, MILLISECONDS, SECONDS, type TimeUnit } from '../engine/expiry-time.ts';
 import { deleteKey, deleteOutdated, findForWrite, findStringForRead } from '../engine/lookup.ts';
+import { sendReplacement } from '../engine/plain-commands.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import { EXPIRY_OPTIONS, expiryUnitOf, optionsOf, SetOption } from './set-options.ts';
 import { propagateExpiring, setArgument } from './strings.ts';
+
+const OPTIONS_OF_MSETEX = EXPIRY_OPTIONS | SetOption.nx | SetOption.xx | SetOption.keepTtl;
+const INT32_MAX = 2 ** 31 - 1;
 
 export function setnxCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const exists = findForWrite(context, args, 1);
@@ -115,5 +120,42 @@ export function msetnxCommand(context: CommandContext, args: Arguments, reply: R
     }
   }
   for (let i = 1; i < args.count; i += 2) setArgument(context, args, i, i + 1, NO_EXPIRY);
+  reply.integer(1);
+}
+
+export function msetexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  const count = integerOf(args, 1);
+  if (count === null || count < 1 || count > INT32_MAX) {
+    context.error('ERR invalid numkeys value');
+    return;
+  }
+  const end = 2 + 2 * Number(count);
+  const parsed = end > args.count ? null : optionsOf(args, end, OPTIONS_OF_MSETEX);
+  if (parsed === null) {
+    context.error(end > args.count ? 'ERR wrong number of key-value pairs' : SYNTAX_ERROR);
+    return;
+  }
+  const { options, expiryAt } = parsed;
+  const givenMs =
+    expiryAt === 0 ? NO_EXPIRY : expiryOf(context, args, expiryAt, expiryUnitOf(options), true);
+  if (givenMs === null) return;
+  for (let i = 2; i < end && (options & (SetOption.nx | SetOption.xx)) !== 0; i += 2) {
+    if (findForWrite(context, args, i) === ((options & SetOption.xx) !== 0)) continue;
+    reply.integer(0);
+    return;
+  }
+  for (let i = 2; i < end; i += 2) {
+    const isKept = (options & SetOption.keepTtl) !== 0 && findForWrite(context, args, i);
+    const expireAtMs = isKept ? context.database.foundExpireAtMs : givenMs;
+    setArgument(context, args, i, i + 1, expireAtMs);
+    if (expiryAt > 0) context.noted(args, i, KeyEventClass.generic, 'expire');
+    if (!context.isPropagated) continue;
+    const set = context
+      .propagateAs('SET')
+      .argument(args, i)
+      .argument(args, i + 1);
+    if (expireAtMs !== NO_EXPIRY) set.word('PXAT').integer(expireAtMs);
+    sendReplacement(context);
+  }
   reply.integer(1);
 }

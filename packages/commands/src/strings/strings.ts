@@ -8,10 +8,11 @@ import { SYNTAX_ERROR, WRONG_TYPE } from '../engine/errors.ts';
 import { expiryOf } from '../engine/expiry-time.ts';
 import { findForWrite } from '../engine/lookup.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
-import { EXPIRY_OPTIONS, expiryUnitOf, optionsOf, SetOption } from './set-options.ts';
+import { meetsComparison } from './comparisons.ts';
+import { COMPARISONS, EXPIRY_OPTIONS, expiryUnitOf, optionsOf, SetOption } from './set-options.ts';
 
 const OPTIONS_OF_SET =
-  EXPIRY_OPTIONS | SetOption.nx | SetOption.xx | SetOption.get | SetOption.keepTtl;
+  EXPIRY_OPTIONS | COMPARISONS | SetOption.nx | SetOption.xx | SetOption.get | SetOption.keepTtl;
 
 export function getCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   if (!replyWithValue(context, args, 1, reply)) context.error(WRONG_TYPE);
@@ -82,7 +83,7 @@ export function setCommand(context: CommandContext, args: Arguments, reply: Repl
     context.error(SYNTAX_ERROR);
     return;
   }
-  const { options, expiryAt } = parsed;
+  const { options, expiryAt, comparedAt } = parsed;
   let expireAtMs: ExpiryTime = NO_EXPIRY;
   if (expiryAt > 0) {
     const givenMs = expiryOf(context, args, expiryAt, expiryUnitOf(options), true);
@@ -90,6 +91,8 @@ export function setCommand(context: CommandContext, args: Arguments, reply: Repl
     expireAtMs = givenMs;
   }
   if (options !== 0) {
+    const isMet = comparedAt === 0 || meetsComparison(context, args, options, comparedAt);
+    if (isMet === null) return;
     if ((options & SetOption.get) !== 0 && !replyWithValue(context, args, 1, reply)) {
       context.error(WRONG_TYPE);
       return;
@@ -97,7 +100,7 @@ export function setCommand(context: CommandContext, args: Arguments, reply: Repl
     const exists = findForWrite(context, args, 1);
     const isRefused =
       (options & SetOption.nx) !== 0 ? exists : (options & SetOption.xx) !== 0 && !exists;
-    if (isRefused) {
+    if (isRefused || !isMet) {
       if ((options & SetOption.get) === 0) reply.null();
       return;
     }
@@ -111,7 +114,7 @@ export function setCommand(context: CommandContext, args: Arguments, reply: Repl
   if ((options & SetOption.get) === 0) reply.simple('OK');
 }
 
-/** A time to live becomes a time, and GET is left out: a replica answers nobody. */
+/** A time to live becomes a time, and GET is left out: a replica answers nobody. So is a comparison, which a replica may not know. */
 function propagateSet(
   context: CommandContext,
   args: Arguments,
@@ -120,6 +123,9 @@ function propagateSet(
 ): void {
   if ((options & EXPIRY_OPTIONS) !== 0) {
     propagateExpiring(context, args, 2, expireAtMs);
+  } else if ((options & COMPARISONS) !== 0) {
+    const set = context.propagateStart(args, 3);
+    if ((options & SetOption.keepTtl) !== 0) set.word('KEEPTTL');
   } else if ((options & SetOption.get) !== 0) {
     const set = context.propagateStart(args, 3);
     for (let i = 3; i < args.count; i++) if (!isWord(args, i, 'GET')) set.argument(args, i);

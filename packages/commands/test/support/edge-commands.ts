@@ -51,6 +51,7 @@ const READING_BACK: readonly TestCommand[] = [
   ['OBJECT', 'IDLETIME', 'k'],
 ];
 
+const isLater = (since = ''): boolean => since > '7.0.15';
 const isNumeric = ({ type }: ArgumentSpec): boolean =>
   type === 'integer' || type === 'double' || type === 'unix-time';
 
@@ -67,6 +68,7 @@ const WORDS: ReadonlyMap<string, string | Uint8Array> = new Map<string, string |
 /** Every way to write an argument with one number in it replaced by {@link EDGE}. */
 function formsOf(spec: ArgumentSpec): Form[] {
   const token = spec.token === undefined ? [] : [spec.token];
+  if (isLater(spec.since)) return [];
   if (isNumeric(spec)) return [[...token, EDGE]];
   const parts = spec.arguments ?? [];
   if (spec.type === 'oneof') return parts.flatMap(formsOf).map((form) => [...token, ...form]);
@@ -85,7 +87,8 @@ function formsOfAll(specs: readonly ArgumentSpec[]): Form[] {
 }
 
 function plain(spec: ArgumentSpec): Form {
-  if (spec.flags?.includes('optional')) return [];
+  // Only a polygon, which is a later option, needs no center.
+  if (spec.flags?.includes('optional') && spec.name !== 'from') return [];
   const token = spec.token === undefined ? [] : [spec.token];
   if (spec.type === 'pure-token') return token;
   if (spec.type === 'oneof') return [...token, ...plain(spec.arguments![0])];
@@ -100,7 +103,7 @@ function plain(spec: ArgumentSpec): Form {
 export function edgeCommands(isCluster: boolean): Map<string, TestCommand[]> {
   const commands = new Map<string, TestCommand[]>();
   for (const { fullName, facts } of SERVED_COMMANDS.table.all) {
-    const isLeftOut = LEFT_OUT.has(fullName) || facts.since > '7.0.15';
+    const isLeftOut = LEFT_OUT.has(fullName) || isLater(facts.since);
     if (fullName.startsWith('cluster|') !== isCluster || isLeftOut) continue;
     const forms = formsOfAll(facts.arguments ?? []);
     if (forms.length === 0) continue;
@@ -135,4 +138,35 @@ function isComparable(command: TestCommand): boolean {
   // Documented: a wait or pause whose end does not fit 64 bits, and epochs that leave no room for later ones.
   if (/^(wait 1|client pause) 9223372036854775[38]/.test(line)) return false;
   return !/^cluster set-config-epoch 9\d{15}/.test(line);
+}
+
+/** Each edge in each numeric argument of the commands of Redis 8. The replies that follow do not depend on the clock. */
+export function newerEdgeCommands(): TestCommand[] {
+  const templates = [
+    ...[
+      'BYINT #',
+      'BYFLOAT #',
+      'UBOUND #',
+      'LBOUND # SATURATE',
+      'BYFLOAT 1 UBOUND # SATURATE',
+      'EXAT #',
+      'PXAT #',
+    ].map((options) => `INCREX k ${options}`),
+    ...[
+      'MSETEX # k v',
+      'MSETEX 1 k v EXAT #',
+      'XDELEX s IDS # 1',
+      'XACKDEL s g IDS # 1',
+      'XNACK s g FAIL IDS # 1',
+      'XNACK s g FAIL IDS 1 1 RETRYCOUNT #',
+    ],
+  ];
+  return templates.flatMap((template) =>
+    EDGES.flatMap((edge) => [
+      ['SET', 'k', '41'],
+      ['XGROUP', 'CREATE', 's', 'g', '0', 'MKSTREAM'],
+      template.split(' ').map((word) => (word === '#' ? edge : word)),
+      ['GET', 'k'],
+    ]),
+  );
 }

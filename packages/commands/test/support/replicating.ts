@@ -9,7 +9,7 @@ export interface Replicating {
   readonly replication: TestReplication;
   readonly client: TestClient;
   /** Executes a command as if the primary had sent it; what was answered all the same. */
-  fromPrimary(...args: string[]): string;
+  fromPrimary(...args: (string | Uint8Array)[]): string;
 }
 
 export function replicating(

@@ -18,6 +18,7 @@ import type {
   RdbStreamHistory,
   RdbStreamId,
 } from '../value.ts';
+import { RELEASED_CONSUMER } from '../value.ts';
 import type { RdbCollectionVisitor, RdbRange } from '../visitor.ts';
 import type { Cursor } from './cursor.ts';
 import { findDuplicate } from './find-duplicate.ts';
@@ -307,23 +308,14 @@ function readGroup(cursor: Cursor, version: StreamVersion): RdbStreamGroup {
     const consumer = cursor.readBytes();
     const seenAtMs = cursor.readInt64();
     const activeAtMs = version >= 3 ? cursor.readInt64() : null;
-    for (let owned = cursor.readCount(); owned > 0; owned--) {
-      const id = textOf(rawId(cursor.bytes, cursor.skip(ID_BYTES)));
-      const entry = unowned.get(id);
-      // If two consumers shared an entry, Redis would free it twice. So this is refused.
-      if (entry === undefined)
-        return bad(cursor, 'a pending entry that its group lacks, or that has two consumers');
-      unowned.delete(id);
-      entry.consumer = consumers.length;
-    }
+    readOwned(cursor, cursor.readCount(), unowned, consumers.length);
     consumers.push({ name: consumer, seenAtMs, activeAtMs });
   }
   if (findDuplicate(consumers.map((consumer) => consumer.name)) >= 0) {
     cursor.fail('DUPLICATE', 'a duplicate consumer');
   }
-  if (version >= 5 && cursor.readCount() > 0) {
-    cursor.fail('UNSUPPORTED_TYPE', 'a stream with pending entries that were released (XNACK)');
-  }
+  const released = version >= 5 ? cursor.readCount() : 0;
+  if (released > 0) readOwned(cursor, released, unowned, releasedConsumer(consumers));
   if (unowned.size > 0) bad(cursor, 'pending entries without a consumer');
   return {
     name,
@@ -332,6 +324,31 @@ function readGroup(cursor: Cursor, version: StreamVersion): RdbStreamGroup {
     pending,
     consumers,
   };
+}
+
+/** Reads the ids of the pending entries of one consumer, and takes them out of `unowned`. */
+function readOwned(
+  cursor: Cursor,
+  count: number,
+  unowned: Map<string, { consumer: number }>,
+  consumer: number,
+): void {
+  for (let left = count; left > 0; left--) {
+    const id = textOf(rawId(cursor.bytes, cursor.skip(ID_BYTES)));
+    const entry = unowned.get(id);
+    // If two consumers shared an entry, Redis would free it twice. So this is refused.
+    if (entry === undefined)
+      bad(cursor, 'a pending entry that its group lacks, or that has two consumers');
+    unowned.delete(id);
+    entry.consumer = consumer;
+  }
+}
+
+/** The index of {@link RELEASED_CONSUMER}, which is added if it is missing. */
+function releasedConsumer(consumers: RdbStreamConsumer[]): number {
+  const name = Uint8Array.from(RELEASED_CONSUMER, (letter) => letter.charCodeAt(0));
+  const index = consumers.findIndex((other) => findDuplicate([name, other.name]) >= 0);
+  return index >= 0 ? index : consumers.push({ name, seenAtMs: 0, activeAtMs: -1 }) - 1;
 }
 
 /** Producers whose messages are stored once, with the ids of their latest messages. They are not kept. */

@@ -51,7 +51,14 @@ function creation(key: string): readonly (readonly string[])[] {
   if (key === HASH) return [['HSET', key, ...numbered.toReversed()]];
   if (key === LAST) return [['RPUSH', key, ...Array(20).fill('x'.repeat(200_000))]];
   const entries = elements.map((text) => ['XADD', key, '*', 'field', text]);
-  return [...entries, ['XGROUP', 'CREATE', key, 'group', '0']];
+  // Some of the pending entries are no longer in the stream.
+  const read = ['XREADGROUP', 'GROUP', 'group', 'first', 'COUNT', '9', 'STREAMS', key, '>'];
+  return [
+    ...entries,
+    ['XGROUP', 'CREATE', key, 'group', '0'],
+    read,
+    ['XTRIM', key, 'MAXLEN', `${ELEMENTS - 5}`],
+  ];
 }
 
 /** Sends commands to a node together, and returns the replies. */
@@ -72,6 +79,7 @@ function stateOf(moving: Moving, node: number): unknown {
     ['PEXPIRETIME', key],
   ]);
   questions.push(['HPEXPIRETIME', HASH, 'FIELDS', `${ELEMENTS}`, ...elements]);
+  questions.push(['XINFO', 'GROUPS', STREAM]);
   const pending = ['XPENDING', STREAM, 'group', '-', '+', '1000'];
   const [, entries, ...replies] = send(moving, node, [['READONLY'], pending, ...questions]);
   return {
@@ -142,6 +150,24 @@ function changes(random: Random): readonly (readonly string[])[] {
     ['XREADGROUP', 'GROUP', 'group', number, 'COUNT', '5', 'STREAMS', STREAM, '>'],
     ['XAUTOCLAIM', STREAM, 'group', 'claims', '0', '0', 'COUNT', '3'],
     ['XTRIM', STREAM, 'MAXLEN', '1000'],
+    ['XTRIM', STREAM, 'MAXLEN', '2500', 'ACKED'],
+    ['XADD', STREAM, 'DELREF', 'MAXLEN', '2900', '*', 'field', number],
+    ['XREADGROUP', 'GROUP', 'group', 'claims', 'STREAMS', STREAM, '0'],
+    [
+      'XREADGROUP',
+      'GROUP',
+      'group',
+      number,
+      'CLAIM',
+      '0',
+      'COUNT',
+      '2',
+      'NOACK',
+      'STREAMS',
+      STREAM,
+      '>',
+    ],
+    ['ZUNIONSTORE', OTHER_SORTED_SET, '2', SORTED_SET, SET, 'AGGREGATE', 'COUNT'],
     ['APPEND', TEXT, number],
     ['PEXPIREAT', HASH, later],
     ['PERSIST', SET],
