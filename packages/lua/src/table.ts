@@ -3,10 +3,11 @@
 // The values of the keys 1 to n lie in an array, all others in a hash part. Keys of the hash part keep their place when their
 // value becomes nil, so that `next` can go on from them, as Lua allows it while a table is traversed.
 //
-// `keys.ts` tells how programs find fields without a search.
+// `keys.ts` tells how programs find fields without a search, and `table-layout.ts` what `#` returns if the keys 1 to n have holes.
 
 import { FieldName, KeyList } from './keys.ts';
 import { charge } from './runtime/memory.ts';
+import { TableLayout } from './table-layout.ts';
 import type { LuaThread } from './thread.ts';
 import type { LuaUserdata } from './userdata.ts';
 
@@ -96,6 +97,11 @@ export class LuaTable {
   readonly = false;
   /** The most items that the table had when it lost some. */
   private lengthMax = 0;
+  /** Null until the table has a hole. */
+  private layout: TableLayout | null = null;
+  /** For how many items and other keys its constructor has made room. A table of the host has grown from nothing. */
+  private firstItemCount: number;
+  private firstKeyCount: number;
 
   /** `items` are the values of the keys 1 to n. The table keeps the arrays. */
   constructor(items: LuaValue[] = [], keys: KeyList = NO_KEYS, values: LuaValue[] = NO_VALUES) {
@@ -103,12 +109,53 @@ export class LuaTable {
     this.items = items;
     this.keys = keys;
     this.values = values;
-    if (items.length > 0 && items[items.length - 1] === undefined) this.trim();
+    this.firstItemCount = keys === NO_KEYS ? 0 : items.length;
+    this.firstKeyCount = values.length;
+    for (let i = 0; i < items.length; i++) {
+      if (items[i] !== undefined) continue;
+      this.beginLayout();
+      this.trim();
+      break;
+    }
+  }
+
+  /** For a constructor that fills a new table afterwards: it has this many items and other keys. */
+  reserve(itemCount: number, keyCount: number): this {
+    this.firstItemCount = itemCount;
+    this.firstKeyCount = keyCount;
+    return this;
+  }
+
+  /** Adds the items of such a constructor, which come last. Its last expression may have given more than there is room for. */
+  fill(items: readonly LuaValue[]): this {
+    if (items.length > this.firstItemCount) this.firstItemCount = items.length;
+    this.layout?.growArray(items.length);
+    for (let i = 0; i < items.length; i++) this.set(i + 1, items[i]);
+    return this;
   }
 
   /** A border, as the operator `#` returns it without metatables. */
   get length(): number {
-    return this.items.length;
+    return this.layout === null ? this.items.length : this.layout.border;
+  }
+
+  /** The table is about to get its first hole. Its past is not recorded: the other keys are taken to have come before the items. */
+  private beginLayout(): TableLayout {
+    const length = Math.max(this.items.length, this.lengthMax);
+    let filled = Math.min(length, this.firstItemCount);
+    const had = (key: unknown): boolean => typeof key !== 'number' || key <= filled;
+    const layout = new TableLayout(this.firstItemCount, this.firstKeyCount, had);
+    for (const key of this.keys.names) if (key !== null) layout.assign(key);
+    for (; filled < length; filled++) layout.assign(filled + 1);
+    layout.has = (key) => this.get(key as LuaValue) !== undefined;
+    this.layout = layout;
+    return layout;
+  }
+
+  /** Whether an assignment makes a hole, or takes a place that a later item would have had. */
+  private isIrregular(key: LuaValue, value: LuaValue): boolean {
+    if (typeof key !== 'number' || key < 1 || !Number.isInteger(key)) return false;
+    return value === undefined ? key !== this.items.length : key > this.items.length + 1;
   }
 
   /** Without metatables, as `rawget`. */
@@ -142,6 +189,8 @@ export class LuaTable {
 
   /** Without metatables, as `rawset`. The key must be neither nil nor NaN. */
   set(key: LuaValue, value: LuaValue): void {
+    if (this.layout !== null) this.layout.assign(key);
+    else if (this.isIrregular(key, value)) this.beginLayout().assign(key);
     if (typeof key === 'number') {
       const { items } = this;
       const index = key | 0;
@@ -161,6 +210,7 @@ export class LuaTable {
   setField(field: FieldName, value: LuaValue): void {
     const before = this.field(field);
     if (before !== undefined && value !== undefined) this.values[field.place] = value;
+    else if (this.layout !== null) this.set(field.name, value);
     else if (field.keys === this.keys && field.place < 0) this.addField(field, value);
     else this.setHashed(field.name, value);
   }
@@ -175,7 +225,8 @@ export class LuaTable {
         return true;
       }
       // The usual way to fill an array.
-      if (key === items.length + 1 && this.metatable === undefined && this.keys.numbers === 0) {
+      const isPlain = this.metatable === undefined && this.layout === null;
+      if (key === items.length + 1 && isPlain && this.keys.numbers === 0) {
         charge(ITEM_BYTES);
         items.push(value);
         return true;
@@ -238,6 +289,11 @@ export class LuaTable {
 
   /** Inserts a value before an item. */
   insertItem(key: number, value: LuaValue): void {
+    if (this.layout !== null || value === undefined) {
+      for (let at = this.length; at >= key; at--) this.set(at + 1, this.get(at));
+      this.set(key, value);
+      return;
+    }
     charge(ITEM_BYTES);
     this.items.splice(key - 1, 0, value);
     this.collectItems(this.items.length);
@@ -245,8 +301,14 @@ export class LuaTable {
 
   /** Takes an item out, and returns it. The items after it move up. */
   removeItem(key: number): LuaValue {
-    const [value] = this.items.splice(key - 1, 1);
-    this.trim();
+    const { items, length } = this;
+    if (this.layout === null) {
+      if (length > this.lengthMax) this.lengthMax = length;
+      return items.splice(key - 1, 1)[0];
+    }
+    const value = this.get(key);
+    for (let at = key; at < length; at++) this.set(at, this.get(at + 1));
+    this.set(length, undefined);
     return value;
   }
 

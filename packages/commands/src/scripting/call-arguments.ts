@@ -6,9 +6,10 @@
 
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { LuaValue } from '@slotmesh/lua';
-import { type Arguments, formatDouble } from '@slotmesh/resp';
+import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { PendingCommand } from '../engine/batch.ts';
+import { numberText } from './number-text.ts';
 
 /** The pool is emptied when it has more. */
 const POOL_BYTES_MAX: number = 48 * 1024;
@@ -148,9 +149,4 @@ export class CallArguments {
     this.#key = NO_TEXT;
     this.#scriptBytes = 0;
   }
-}
-
-/** As the C library prints it with `%.17g`. */
-function numberText(value: number): string {
-  return Number.isNaN(value) ? '-nan' : formatDouble(value);
 }

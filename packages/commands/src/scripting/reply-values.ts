@@ -152,7 +152,7 @@ export class ReplyValues {
   }
 }
 
-/** The operator `#` finds the first nil, as in a table that a program fills. */
+/** Filled as Redis fills it, so that `#` finds the same border. */
 function tableWithNil(items: readonly LuaValue[]): LuaTable {
   const table = new LuaTable();
   items.forEach((item, i) => {

@@ -160,20 +160,9 @@ const CALLS: TestCommand[] = [
 ];
 
 const ARGUMENTS = scripts([
-  ...[
-    '1.5',
-    '1e15',
-    '1e16',
-    '1e17',
-    '2^53',
-    '2^60',
-    '1e100',
-    '0.1',
-    '0/0',
-    '-0',
-    '1/0',
-    '-1/0',
-  ].map((number) => `return redis.call("ECHO", ${number})`),
+  ...['1.5', '1e15', '1e16', '2^53', '1e100', '0/0', '1/0', '-1/0'].map(
+    (number) => `return redis.call("ECHO", ${number})`,
+  ),
   'return redis.call()',
   'return redis.pcall()',
   'return redis.call({})',

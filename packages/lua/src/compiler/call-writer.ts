@@ -276,7 +276,11 @@ export abstract class CallWriter extends OperatorWriter {
           return `${setup}setIndex(${table}, ${texts.join(', ')}, ${this.site(line)})`;
         });
       });
-      return `(${table} = new LuaTable([], l), ${items} = [], ${steps.join(', ')}, fill(${table}, ${items}))`;
+      const itemCount = fields.filter(({ key }) => key === undefined).length;
+      const last = fields.at(-1)!;
+      const isOpen = last.key === undefined && isMultiple(last.value);
+      const sizes = `${isOpen ? itemCount - 1 : itemCount}, ${fields.length - itemCount}`;
+      return `(${table} = new LuaTable([], l).reserve(${sizes}), ${items} = [], ${steps.join(', ')}, fill(${table}, ${items}))`;
     });
   }
 }

@@ -148,7 +148,7 @@ export abstract class OperatorWriter extends FunctionWriter {
     return this.keeping(() => {
       const { setup, texts } = this.operands([operand]);
       const [a] = texts;
-      return `(${setup}${a} instanceof LuaTable ? ${a}.items.length : lengthOf(${a}, ${this.site(line, [operand])}))`;
+      return `(${setup}${a} instanceof LuaTable ? ${a}.length : lengthOf(${a}, ${this.site(line, [operand])}))`;
     });
   }
 

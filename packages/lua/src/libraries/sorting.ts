@@ -11,8 +11,8 @@ import type { LuaTable } from '../table.ts';
 import { firstOf, type LuaFunction, type LuaValue } from '../values.ts';
 
 export function sortTable(table: LuaTable, compare: LuaFunction | undefined): void {
-  const { items } = table;
-  if (compare === undefined && sortPlain(items)) return;
+  const { items, length } = table;
+  if (compare === undefined && length === items.length && sortPlain(items)) return;
   const isLess =
     compare === undefined
       ? (a: LuaValue, b: LuaValue) => lessThan(a, b)
@@ -22,7 +22,7 @@ export function sortTable(table: LuaTable, compare: LuaFunction | undefined): vo
           return result !== undefined && result !== false;
         };
   const depth = enterHost();
-  new Sorting(table, isLess).sort(1, items.length);
+  new Sorting(table, isLess).sort(1, length);
   leaveHost(depth);
 }
 

@@ -77,7 +77,7 @@ function getn(...args: LuaValue[]): number {
 
 function maxn(...args: LuaValue[]): number {
   const table = tableArgument(args[0], 1, args.length);
-  let max = table.length;
+  let max = table.items.length;
   for (let at = table.advance(0); at !== 0; at = table.advance(at)) {
     const key = table.keyAt(at);
     if (typeof key === 'number' && key > max) max = key;

@@ -53,15 +53,12 @@ export function yieldError(): LuaError {
 
 /** The table `arg` of functions that have variable arguments and do not use `...`. */
 export function argTable(rest: LuaValue[]): LuaTable {
-  const table = new LuaTable([...rest]);
+  const table = new LuaTable().reserve(0, 1).fill(rest);
   table.set('n', rest.length);
   return table;
 }
 
 /** Adds the items of a table constructor, which come last. */
 export function fill(table: LuaTable, items: readonly LuaValue[]): LuaTable {
-  items.forEach((item, i) => {
-    table.set(i + 1, item);
-  });
-  return table;
+  return table.fill(items);
 }
