@@ -287,6 +287,7 @@ export class Server {
           this.processor.deliver(sharded, channel, message),
         slotsLost: ({ slots, deleteKeys }) => this.#slotsLost(slots, deleteKeys),
         role: (effect) => this.#changeRole(effect),
+        settled: () => this.processor.clusterChanged(),
       };
       const watcher = instruments.cluster;
       this.#cluster =

@@ -28,6 +28,7 @@ import { KeyWaits } from './key-waits.ts';
 import { LookAhead } from './look-ahead.ts';
 import { closeOpenSlots, sendOpenSlots } from './open-slots.ts';
 import { PrimaryStream } from './primary-stream.ts';
+import { ServedSlots } from './served-slots.ts';
 import { ServerState } from './server-state.ts';
 import { UnitRunner } from './unit-runner.ts';
 import { isHttp } from './unknown-command.ts';
@@ -63,6 +64,7 @@ export class Processor {
   readonly #clientEviction: ClientEviction;
   readonly #gate: Gate;
   readonly #units: UnitRunner;
+  readonly #servedSlots: ServedSlots;
 
   constructor(ports: Ports, commands: ServedCommands) {
     const server = new ServerState(ports, commands.table, (state) => new Scripts(state));
@@ -80,6 +82,7 @@ export class Processor {
     this.#primaryStream = new PrimaryStream(server, this.#calls);
     this.#keyWaits = new KeyWaits(server, this.#calls);
     this.#clientEviction = new ClientEviction(server);
+    this.#servedSlots = new ServedSlots(server, this.#keyWaits);
     this.#units = new UnitRunner(server, this.#calls, this.#keyWaits);
   }
 
@@ -107,6 +110,11 @@ export class Processor {
   /** This node no longer serves these slots: sharded subscriptions in them end. */
   dropShardSubscriptions(slots: SlotSet): void {
     this.pubsub.dropSlots(slots);
+  }
+
+  /** The cluster's table may have changed: clients that track, watch, wait or subscribe in slots that have left are notified. */
+  clusterChanged(): void {
+    this.#servedSlots.check();
   }
 
   // ---- commands of clients ---------------------------------------------------------------------------------------
@@ -254,6 +262,11 @@ export class Processor {
     this.#server.replicationChanged();
   }
 
+  /** This replica has loaded a snapshot of its primary. */
+  snapshotLoaded(): void {
+    this.#server.keyEvents.loaded();
+  }
+
   /** This replica has the data of its primary, and follows the stream from now on. */
   streamBegins(): void {
     closeOpenSlots(this.#server);
@@ -320,6 +333,7 @@ export class Processor {
     for (const database of this.#ports.keyspace.databases) database.clear();
     this.#server.keyEvents.flushed(-1);
     this.#server.shardImports.replace([]);
+    this.#server.tracking.flush();
   }
 
   /** Deletes all keys of slots that another node serves now: at once, or by {@link deleteLeavingKeys} if replicas have to be told of each key. */
@@ -367,7 +381,7 @@ export class Processor {
     if (!server.isBusy) {
       server.waiting.expire(nowMs);
       if (server.pause.mode === null) server.waiting.markDue(nowMs);
-      if (server.waiting.hasChangedKeys) this.#keyWaits.serve();
+      if (server.waiting.hasChangedKeys && !server.isLoading) this.#keyWaits.serve();
       if (server.waiting.keyCount > 0) this.#keyWaits.redirect();
       server.slotImports.endImpossible();
       if (server.tracking.isActive) server.tracking.flush();

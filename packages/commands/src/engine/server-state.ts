@@ -342,6 +342,10 @@ export class ServerState {
       count += database.deleteSlot(slot);
     }
     this.keyEvents.slotEmptied(slot);
+    // The clients of other slots were notified when the slot left.
+    const topology = this.ports.cluster?.topology;
+    if (count > 0 && topology?.ownerOf(slot) === topology?.self)
+      this.keyEvents.servedSlotEmptied(slot);
     this.leavingSlots.remove(slot);
     return count;
   }

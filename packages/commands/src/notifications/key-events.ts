@@ -166,6 +166,19 @@ export class KeyEvents {
     for (const observer of this.#observers) observer.slotEmptied(slot);
   }
 
+  /** As {@link slotEmptied}, for the clients: the keys were not hidden from them. */
+  servedSlotEmptied(slot: number): void {
+    this.#watched.touchWhere((watch) => watch.existed && watch.slot === slot);
+    this.#waiting.databaseChanged(-1);
+    this.#tracking.invalidateSlots([slot]);
+  }
+
+  /** The data of a primary have been loaded. Keys may exist that did not. */
+  loaded(): void {
+    this.#watched.touchWhere(() => true);
+    this.#waiting.databaseChanged(-1);
+  }
+
   /** Everything in a database has been deleted; -1 = in all databases. */
   flushed(database: number): void {
     for (const observer of this.#observers) observer.allEmptied();

@@ -9,6 +9,7 @@ import type { ClientRegistry } from '../sessions/client-registry.ts';
 import type { Session } from '../sessions/session.ts';
 import { SessionsByName } from '../sessions/sessions-by-name.ts';
 import { type TrackingOptions, TrackingState } from '../sessions/tracking-state.ts';
+import { KeysBySlot } from './keys-by-slot.ts';
 import type { Pushes } from './pushes.ts';
 
 const CHANNEL = '__redis__:invalidate';
@@ -26,11 +27,15 @@ export class Tracking {
   readonly #sessions = new Set<Session>();
   /** Clients that may hold a copy of a key, by the key. */
   readonly #readers = new SessionsByName();
+  /** The same keys. Null until a slot moves. */
+  #bySlot: KeysBySlot | null = null;
   readonly #keys = new FoundKeys();
   /** BCAST: keys that have changed since the last messages, each with the client that changed it. */
   #changed = new Map<string, Session | null>();
   /** All keys have changed since the last messages. */
   #isFlushed = false;
+  /** BCAST: all keys of a slot have, including those that do not exist and cannot be named. */
+  #isSlotFlushed = false;
 
   constructor(clients: ClientRegistry, pushes: Pushes) {
     this.#clients = clients;
@@ -87,7 +92,9 @@ export class Tracking {
     findKeys(command, args, keys);
     for (let i = 0; i < keys.count; i++) {
       const at = keys.positions[i];
-      this.#readers.add(latin1(args.buffer, args.starts[at], args.ends[at]), session);
+      const key = latin1(args.buffer, args.starts[at], args.ends[at]);
+      this.#readers.add(key, session);
+      this.#bySlot?.add(key);
     }
     if (this.keysMax > 0) while (this.#readers.size > this.keysMax) this.#dropOldest();
   }
@@ -104,7 +111,13 @@ export class Tracking {
   /** A key has changed. `by` is the client whose command or script did it. */
   invalidate(key: string, by: Session | null): void {
     if (this.#sessions.size > 0) this.#changed.set(key, by);
+    this.invalidateReaders(key, by);
+  }
+
+  /** As {@link invalidate}, without the clients with BCAST. */
+  invalidateReaders(key: string, by: Session | null): void {
     if (!this.#readers.has(key)) return;
+    this.#bySlot?.remove(key);
     for (const reader of this.#readers.take(key)) {
       const { tracking } = reader;
       if (tracking === null || reader.closed || tracking.options.broadcast) continue;
@@ -114,9 +127,25 @@ export class Tracking {
     this.#update();
   }
 
+  /** The keys of a slot that clients may hold a copy of. */
+  keysOf(slot: number): string[] {
+    if (this.#readers.size === 0) return [];
+    this.#bySlot ??= new KeysBySlot(this.#readers.names());
+    return this.#bySlot.of(slot);
+  }
+
+  /** All keys of these slots have changed, or may change without this node. */
+  invalidateSlots(slots: Iterable<number>): void {
+    if (!this.isActive) return;
+    for (const slot of slots)
+      for (const key of this.keysOf(slot)) this.invalidateReaders(key, null);
+    if (this.#sessions.size > 0) this.#isSlotFlushed = true;
+  }
+
   /** All keys have changed: the message has a null in place of keys. */
   invalidateAll(): void {
     this.#readers.clear();
+    this.#bySlot = null;
     if (this.#sessions.size > 0) this.#isFlushed = true;
     this.#update();
   }
@@ -128,9 +157,12 @@ export class Tracking {
 
   /** The command is complete: clients with BCAST get one message for all that it has changed. */
   flush(): void {
-    if (this.#isFlushed) {
+    if (this.#isFlushed || this.#isSlotFlushed) {
+      for (const session of this.#sessions) {
+        if (this.#isFlushed || session.tracking!.options.broadcast) this.#notify(session, null);
+      }
       this.#isFlushed = false;
-      for (const session of this.#sessions) this.#notify(session, null);
+      this.#isSlotFlushed = false;
     }
     if (this.#changed.size === 0) return;
     const changed = this.#changed;

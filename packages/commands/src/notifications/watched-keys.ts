@@ -40,11 +40,13 @@ export class WatchedKeys {
 
   /** A database has been emptied (-1 = all): keys that did not exist have not changed. */
   touchAll(database: number): void {
+    this.touchWhere((watch) => watch.existed && (database < 0 || watch.database === database));
+  }
+
+  /** Aborts the transactions with a watched key that may have changed. */
+  touchWhere(mayHaveChanged: (watch: Watch) => boolean): void {
     for (const session of this.#watchers) {
-      for (const watch of session.watches) {
-        if (database >= 0 && watch.database !== database) continue;
-        if (watch.existed) session.watchBroken = true;
-      }
+      if (session.watches.some(mayHaveChanged)) session.watchBroken = true;
     }
   }
 

@@ -68,6 +68,8 @@ export interface ClusterNodeParts {
   readonly deliver: OutboxActions['deliver'];
   readonly slotsLost: OutboxActions['slotsLost'];
   readonly role: OutboxActions['role'];
+  /** A batch has been carried out, so the table may have changed. */
+  readonly settled?: () => void;
 }
 
 /** A server as a node of a cluster. */
@@ -283,6 +285,7 @@ export class ClusterNode implements ClusterPort, Stage {
     this.core.settle(this.#parts.clocks.clusterNow(), this.#outbox);
     this.#parts.instruments.cluster?.settled();
     this.#outbox.flush();
+    this.#parts.settled?.();
   }
 
   // ---- what commands ask -------------------------------------------------------------------------------------------

@@ -141,6 +141,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       persistence,
       dataPath,
       loaded: (load, streamDb) => {
+        this.#processor.snapshotLoaded();
         this.#processor.streamBegins();
         this.#input({ kind: 'loaded', load, streamDb });
         parts.watcher?.loaded();
