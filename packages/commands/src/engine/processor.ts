@@ -115,6 +115,7 @@ export class Processor {
   /** The cluster's table may have changed: clients that track, watch, wait or subscribe in slots that have left are notified. */
   clusterChanged(): void {
     this.#servedSlots.check();
+    if (this.#server.callDepth === 0) this.#units.confirm();
   }
 
   // ---- commands of clients ---------------------------------------------------------------------------------------

@@ -150,13 +150,13 @@ it('a full synchronization may bring any key', () => {
   const noticed = dependOn(moving, replica);
   new Talk(cluster, SOURCE).say(
     'MULTI',
-    'DEBUG CHANGE-REPL-ID',
     'CLIENT KILL TYPE replica',
+    'DEBUG CHANGE-REPL-ID',
     `XADD ${MISSING} * a 1`,
     'EXEC',
   );
   cluster.advance(10_000);
-  expect(moving.call(SOURCE, 'INFO', 'stats')).toContain('sync_full:2');
+  expect(moving.call(SOURCE, 'INFO', 'stats')).toContain('sync_full:1');
   expect(noticed()).toEqual({ ...ALL, subscriber: false });
 });
 

@@ -14,7 +14,7 @@ const UNCONFIRMED = expect.stringMatching(
 /** Lua that takes this long on the clocks of its server. */
 const work = (ms: number): string => `redis.log(redis.LOG_WARNING, 'work ${ms}')`;
 /** Lua that takes long enough to be paused several times. */
-const SLOW = `for i = 1, 300 do redis.call('PING') ${work(1)} end`;
+const slow = (ms: number): string => `for i = 1, ${ms} do redis.call('PING') ${work(1)} end`;
 
 const transfer = (between: string): string[] => [
   'EVAL',
@@ -94,6 +94,60 @@ describe('when the lease runs out meanwhile', () => {
   });
 });
 
+describe('a script that is paused', () => {
+  const THIRD = keyOf(0, 2);
+  const id = (cluster: MemoryCluster, node: number): string =>
+    String(plain(cluster.call(node, 'CLUSTER', 'MYID')));
+  const slowCount = (key: string): string[] => [
+    'EVAL',
+    `redis.call('INCR', KEYS[1]) ${slow(300)} return redis.call('INCR', ARGV[1])`,
+    '1',
+    FROM,
+    key,
+  ];
+
+  it('is taken back with its transaction, and runs once when its key is free', () => {
+    const { cluster, client } = start();
+    cluster.call(1, 'CLUSTER', 'SETSLOT', '0', 'IMPORTING', id(cluster, 0));
+    cluster.call(0, 'CLUSTER', 'SETSLOT', '0', 'MIGRATING', id(cluster, 1));
+    client.say('CONFIG SET busy-reply-threshold 10');
+    expect(client.say(slowCount(THIRD))).toEqual([expect.stringMatching(/^-TRYAGAIN /)]);
+    cluster.call(1, 'CLIENT', 'PAUSE', '500', 'WRITE');
+    new Talk(cluster, 0).say(`MIGRATE ${cluster.nodes[1].address} 6379 ${TO} 0 9000 COPY`);
+    expect(client.say('MULTI', `INCR ${FROM}`, slowCount(TO), 'EXEC', `GET ${FROM}`)).toHaveLength(
+      3,
+    );
+    expect(client.hear(1000)).toEqual([[101, 1], '102']);
+  });
+
+  it.each([false, true])(
+    'leaves all its writes or none in a manual failover (takeover: %s)',
+    (takesOver) => {
+      let failOver = (): void => undefined;
+      const { cluster, client } = start(1, () => failOver());
+      const replica = cluster.nodes.findIndex((_, node) =>
+        String(plain(cluster.call(node, 'CLUSTER', 'NODES'))).includes(
+          `myself,slave ${id(cluster, 0)}`,
+        ),
+      );
+      const operator = new Talk(cluster, replica);
+      operator.say('READONLY');
+      failOver = () => {
+        if (!cluster.nodes[0].server.processor.isBusy) return;
+        failOver = () => undefined;
+        operator.send('CLUSTER FAILOVER');
+      };
+      client.say('WAIT 1 0', 'READONLY', 'CONFIG SET busy-reply-threshold 10');
+      expect([...client.say(transfer(slow(2000))), ...client.hear(100)]).toEqual([]);
+      if (takesOver) operator.send('CLUSTER FAILOVER TAKEOVER');
+      expect(client.hear(30_000)).toEqual([takesOver ? UNCONFIRMED : 10]);
+      expect(operator.hear(0)).toEqual(takesOver ? ['OK', 'OK'] : ['OK']);
+      const values = takesOver ? ['100', '0'] : ['90', '10'];
+      for (const one of [client, operator]) expect(one.say(`MGET ${FROM} ${TO}`)).toEqual([values]);
+    },
+  );
+});
+
 it('a shutdown that saves waits for a script that has written', () => {
   const { cluster, client } = start(0, () => {
     const { server } = node;
@@ -101,7 +155,7 @@ it('a shutdown that saves waits for a script that has written', () => {
     server.stop({ save: 'save', now: false, force: false }, () => undefined);
   });
   const [node] = cluster.nodes;
-  client.say('CONFIG SET busy-reply-threshold 10', transfer(SLOW));
+  client.say('CONFIG SET busy-reply-threshold 10', transfer(slow(2000)));
   cluster.advance(1000);
   expect(node.server.state).toBe('over');
   node.kill();

@@ -223,6 +223,16 @@ describe('while a slot is handed over as a whole', () => {
     expect(scene.call(TARGET, 'GET', QUEUE)).toBe('0');
   });
 
+  it('no client sees that a key was evicted, because the target may have it', () => {
+    const scene = new Scene();
+    scene.call(SOURCE, 'SET', QUEUE, '0');
+    scene.handOverUntil('failover-paused');
+    const client = scene.talk();
+    client.say('CONFIG SET maxmemory-policy allkeys-random maxmemory 1');
+    expect(client.say('DBSIZE', `GET ${QUEUE}`)).toEqual([0]);
+    expect(client.hear(1000)).toEqual([MOVED]);
+  });
+
   it('reads wait once the target may have the slot', () => {
     const scene = new Scene();
     scene.handOverUntil('failover-granted');
