@@ -320,7 +320,10 @@ export class Gate {
         return NOT_LOCAL;
       case 'clusterDown':
         if (route.reason === 'slotNotServed') return NOT_LOCAL;
-        return route.reason === 'down' ? CLUSTER_DOWN : CLUSTER_READ_ONLY;
+        if (route.reason !== 'down') return CLUSTER_READ_ONLY;
+        if (!unit.beganReadable) return CLUSTER_DOWN;
+        // Only the lease is missing. Clients repeat a command after CLUSTERDOWN, but not after an error of a script.
+        return this.#withdraw(redirectionText(route, cluster, session), CLUSTER_DOWN);
     }
   }
 

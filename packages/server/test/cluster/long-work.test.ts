@@ -58,6 +58,14 @@ it('work within the lease is no stall, but a pause of the process is', () => {
   expect(other.client.say(`INCR ${TO}`)).toEqual([expect.stringMatching(/^-CLUSTERDOWN /)]);
 });
 
+it('a script that wants to write without a lease gets CLUSTERDOWN, which clients repeat', () => {
+  const { cluster, client } = start();
+  isolate(cluster);
+  cluster.nodes[0].leap(1500);
+  const read = ['EVAL', "return redis.call('GET', KEYS[1])", '1', FROM];
+  expect(client.say(transfer(''), read)).toEqual([expect.stringMatching(/^-CLUSTERDOWN /), '100']);
+});
+
 describe('when the lease runs out meanwhile', () => {
   const tooLong = work(NODE_TIMEOUT_MS + 100);
 
