@@ -50,7 +50,7 @@ primaries fail over by command. Every job must run exactly once.
   --moves KIND        for 'bullmq': atomic (CLUSTER MIGRATESLOTS), keys (SETSLOT and MIGRATE) or both (both)
   --wait              a write counts only when WAIT says that every replica has it: then none may be missing
   --seed N            decides which primary, which fault, and when (1)
-  --node-timeout MS   cluster-node-timeout (2000)
+  --node-timeout MS   cluster-node-timeout (2000; 15000 for 'bullmq')
   --writers N         clients that write (20)
   --no-libraries      without the writers that are ioredis, iovalkey, node-redis, and redis-cli
   --directive 'NAME VALUE'   a further directive for all nodes; may be given again
@@ -78,10 +78,10 @@ function serverKind(servers: string): ServerKind {
   throw new UsageError(`--servers takes slotmesh, redis, valkey or a program, not '${servers}'`);
 }
 
-/** Null where help is asked for. `defaults` apply if neither rounds nor minutes are given. Throws UsageError. */
+/** Null where help is asked for. The default minutes apply only if no rounds are given. Throws UsageError. */
 export function parseArguments(
   words: readonly string[],
-  defaults: { readonly minutes?: number } = {},
+  defaults: { readonly minutes?: number; readonly nodeTimeoutMs?: number } = {},
 ): SoakArguments | null {
   const values = new Map<string, string>();
   const directives: string[] = [];
@@ -128,7 +128,7 @@ export function parseArguments(
     minutes: values.has('--minutes') ? number('--minutes', 1, 1, 100_000) : null,
     rounds: number('--rounds', values.has('--minutes') ? 1_000_000 : 20, 1, 1_000_000),
     seed: number('--seed', 1, 0, 2 ** 32 - 1),
-    nodeTimeoutMs: number('--node-timeout', 2000, 500, 600_000),
+    nodeTimeoutMs: number('--node-timeout', defaults.nodeTimeoutMs ?? 2000, 500, 600_000),
     writers: number('--writers', 20, 1, 1000),
   };
 }

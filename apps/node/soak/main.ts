@@ -2,7 +2,7 @@
 
 import { soakProxy } from '../../proxy/soak/checked-replies.ts';
 import { HELP, parseArguments, type SoakArguments, UsageError } from './arguments.ts';
-import { soakBullmq } from './bullmq/bullmq.ts';
+import { BULLMQ_DEFAULTS, soakBullmq } from './bullmq/bullmq.ts';
 import { soakMigration } from './migration.ts';
 import { soak } from './soak.ts';
 
@@ -10,8 +10,6 @@ type Soak = (
   options: SoakArguments,
   say: (line: string) => void,
 ) => Promise<{ readonly unexplained: readonly string[] }>;
-
-const BULLMQ_MINUTES = 10;
 
 /** By the first word of the command line. Each returns what is wrong, or throws it. */
 const OTHERS = new Map<string, Soak>([
@@ -23,7 +21,7 @@ const OTHERS = new Map<string, Soak>([
 try {
   const words = process.argv.slice(2);
   const other = OTHERS.get(words[0]);
-  const defaults = other === soakBullmq ? { minutes: BULLMQ_MINUTES } : {};
+  const defaults = other === soakBullmq ? BULLMQ_DEFAULTS : {};
   const options = parseArguments(other === undefined ? words : words.slice(1), defaults);
   const say = (line: string): void => console.log(line);
   if (options === null) {

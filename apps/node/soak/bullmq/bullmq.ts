@@ -26,12 +26,20 @@ export interface BullmqReport extends Verdict {
   readonly unexplained: readonly string[];
 }
 
+/** No node is meant to fail, so the node timeout is that of a real cluster: a busy machine must not cause an automatic failover. */
+export const BULLMQ_DEFAULTS = { minutes: 10, nodeTimeoutMs: 15_000 } as const;
+
+/**
+ * While its slot moves key by key, a queue answers TRYAGAIN and ASK. After 16 of them ioredis would give up, and a job whose
+ * completion fails that way runs again, whatever the server is.
+ */
+const REDIRECTIONS = { maxRedirections: 1000, retryDelayOnMoved: 20 };
 const HOST = '127.0.0.1';
 /** Their slots start in three different shards. */
 const QUEUE_NAMES = ['a', 'b', 'c'];
 const MOVES = { atomic: moveAtomically, keys: moveKeyByKey };
 /** Between two operations. It keeps the whole run below half a CPU core. */
-const REST_MS = 500;
+const REST_MS = 1000;
 /** A job whose completion was lost has to run again within this time, or it would go unnoticed. */
 const DRAIN_MS_MAX: number = 2 * LOCK_MS;
 const ROUND_MS_MAX = 180_000;
@@ -53,7 +61,7 @@ export async function soakBullmq(
     // BullMQ demands this option of the connections of workers.
     const redisOptions = { maxRetriesPerRequest: null };
     const routes = [
-      { name: 'direct', connection: new Cluster(seeds, { redisOptions }) },
+      { name: 'direct', connection: new Cluster(seeds, { redisOptions, ...REDIRECTIONS }) },
       { name: 'proxy', connection: new Redis({ host: HOST, port: proxy.port, ...redisOptions }) },
     ];
     for (const { connection } of routes) cleanups.push(() => connection.disconnect());

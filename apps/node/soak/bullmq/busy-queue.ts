@@ -12,9 +12,9 @@ export interface Route {
 }
 
 /** The pause of a producer between two jobs. */
-const PACE_MS = 200;
+const PACE_MS = 400;
 /** Jobs of each producer in a burst. */
-const BURST_JOBS_MAX = 40;
+const BURST_JOBS_MAX = 30;
 /** Completed jobs stay for a while, so BullMQ recognizes a job that its client library sends again. */
 const COMPLETED_KEPT = 300;
 /** A job whose completion was lost runs again after this time. It is longer than any pause of writes. */
