@@ -14,6 +14,7 @@ import { unknownCommandText } from './unknown-command.ts';
 
 /** What an error begins with. */
 const MINUS = 0x2d;
+const NEED_NO_DATABASE: ReadonlySet<string> = new Set(['ping', 'replconf', 'select']);
 
 export class PrimaryStream {
   readonly #server: ServerState;
@@ -35,7 +36,8 @@ export class PrimaryStream {
     session.lastCommandAtMs = server.nowMs;
     session.lastCommand = command === null ? 'NULL' : command.fullName;
     if (command === null) this.#runUnknown(session, args);
-    else this.#run(session, command, args);
+    else if (session.database < server.databases.length) this.#run(session, command, args);
+    else this.#runWithoutDatabase(session, command, args);
     if (
       outsideCounters.streamErrors !== streamErrors &&
       (keyspace.changeCount !== changeCount || hasWritten(transaction))
@@ -63,6 +65,19 @@ export class PrimaryStream {
     } else {
       this.#calls.call(session, command, args);
     }
+  }
+
+  /** A snapshot may leave the stream in a database that this server does not have. That does no harm if a SELECT precedes the next write. */
+  #runWithoutDatabase(session: Session, command: Command, args: Arguments): void {
+    const { database } = session;
+    const { fullName } = command;
+    if (!NEED_NO_DATABASE.has(fullName)) {
+      this.#server.streamFailed(session, fullName, `ERR there is no database ${database}`);
+      return;
+    }
+    session.database = 0;
+    this.#run(session, command, args);
+    if (fullName !== 'select') session.database = database;
   }
 
   get #needsDisk(): boolean {

@@ -60,6 +60,18 @@ it('commands before bytes that are no command are applied once', () => {
   expect(primary.replica.run('GET count')).toBe('$1\r\n1\r\n');
 });
 
+it.each([
+  [['PING', 'SELECT 0', 'SET k v'], '$1\r\nv\r\n', undefined],
+  [['PING', 'SET k v'], NOTHING, "'set' has failed: ERR there is no database 99"],
+])('a stream that begins in a missing database: %j', (lines, value, reason) => {
+  const primary = new MockPrimary();
+  primary.snapshot = snapshotOf({}, 0, 99);
+  primary.replica.run('REPLICAOF NO ONE\r\nREPLICAOF 192.0.2.11 6379');
+  primary.send(...lines);
+  expect(primary.replica.run('GET k')).toBe(value);
+  expect(primary.info('master_link_stall_reason')).toBe(reason);
+});
+
 it('the waits double up to a minute, though snapshots load in between', () => {
   const primary = new MockPrimary();
   for (let i = 0; i < 260; i++) {

@@ -10,9 +10,10 @@ const ADDRESS = '192.0.2.11';
 const PORT = 6379;
 const ID = 'a'.repeat(40);
 
-/** An RDB file with strings in one database. */
-export function snapshotOf(keys: Record<string, string>, database = 0): Uint8Array {
+/** An RDB file with strings in one database. The stream continues in `streamDb`. */
+export function snapshotOf(keys: Record<string, string>, database = 0, streamDb = 0): Uint8Array {
   const writer = new RdbWriter();
+  writer.aux('repl-stream-db', String(streamDb));
   writer.selectDatabase(database);
   for (const [key, value] of Object.entries(keys)) {
     const [name, bytes] = [Buffer.from(key), Buffer.from(value)];
