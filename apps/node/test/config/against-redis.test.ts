@@ -36,7 +36,11 @@ describeWithRedis('directives, held against redis-server', () => {
   let real: Map<string, string>;
   beforeAll(async () => {
     // The helper starts it with a few values of its own: read what it has when none are given.
-    server = await startRedis(['--save', '3600', '1', '300', '100', '60', '10000']);
+    // The default of the second directive differs on purpose: the page of directives says why.
+    server = await startRedis([
+      ...['--save', '3600', '1', '300', '100', '60', '10000'],
+      ...['--replica-ignore-disk-write-errors', 'yes'],
+    ]);
     client = await TestClient.connect(server.port);
     real = asPairs(await client.call('config', 'get', '*'));
   });

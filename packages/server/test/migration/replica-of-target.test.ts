@@ -119,6 +119,23 @@ it('a target that restarts from its file ends the migration at its replica too',
   expect([seen(moving, REPLICA), hiddenSlots(moving, REPLICA)]).toEqual([GONE, 0]);
 });
 
+it('a replica of Redis is not sent commands that it does not know', () => {
+  const moving = new Moving();
+  let received = '';
+  const { address: host, port } = moving.cluster.nodes[TARGET];
+  const onData = (chunk: Uint8Array): void => {
+    received += Buffer.from(chunk).toString();
+  };
+  moving.cluster
+    .open({ host, port }, { onData, onClosed: () => undefined })
+    .write(encodeCommand(['PSYNC', '?', '-1']));
+  moving.cluster.advance(200);
+  arriving(moving).call(SOURCE, 'CLUSTER', 'CANCELSLOTMIGRATIONS');
+  moving.cluster.advance(100);
+  expect(received).toContain('DEL');
+  expect(received).not.toContain('SYNCSLOTS');
+});
+
 describe('a source', () => {
   const establish = (moving: Moving, ...format: string[]): string[] => [
     ...['CLUSTER', 'SYNCSLOTS', 'ESTABLISH', 'SOURCE', moving.id(SOURCE), 'NAME', 'n'],
