@@ -51,10 +51,11 @@ export async function useBeeQueue(deployment: Deployment, name: string): Promise
       // A job runs again if its end could not be reported.
       const once = deployment.disturb === undefined ? done : [...new Set(done)];
       expect(once.toSorted()).toEqual([...texts, 'taken', 'failing', 'delayed', 'last'].sort());
+      // On a busy machine a slow job counts as stalled, and waits once more.
+      expect(await producer.checkHealth()).toMatchObject({ waiting: 0, delayed: 0, failed: 0 });
     },
     { intervalMs: 10 },
   );
-  expect(await producer.checkHealth()).toMatchObject({ waiting: 0, delayed: 0, failed: 0 });
   await consumer.close();
   await producer.destroy();
   await producer.close();
