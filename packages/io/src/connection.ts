@@ -174,6 +174,11 @@ export class Connection {
     this.#limitEnding();
   }
 
+  /** Sends nothing more and goes on reading. Write nothing after this. */
+  halfClose(): void {
+    this.#socket.end();
+  }
+
   #finish(): void {
     if (this.#isFinished) return;
     this.#isFinished = true;

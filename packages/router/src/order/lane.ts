@@ -1,9 +1,8 @@
 // Hot path: per command. The unanswered commands of one client for one slot.
 
 import type { Command } from '@slotmesh/command-table';
-import type { ReplyMerger } from '../commands/reply-merger.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
-import { ReplyPlace, ReplyQueue } from './reply-queue.ts';
+import { ReplyPlace, ReplyQueue, type WriteReply } from './reply-queue.ts';
 
 /** A client of a `RequestRouter`. */
 export class RoutedClient extends ReplyQueue {
@@ -29,14 +28,6 @@ export class RoutedClient extends ReplyQueue {
     // An alarm may come for a lane that was replaced since.
     if (this.#lanes.get(lane.slot) === lane) this.#lanes.delete(lane.slot);
   }
-}
-
-/** The command of which a request is a part. */
-interface Whole {
-  readonly place: ReplyPlace;
-  readonly merger: ReplyMerger;
-  /** Index of the part. */
-  readonly part: number;
 }
 
 /** A command that may wait in the node, such as BLPOP. */
@@ -70,8 +61,8 @@ export class PendingRequest extends ReplyPlace {
   hasOneKey = false;
   /** When the client has sent it. */
   sinceMs = 0;
-  /** Null if it is a whole command. */
-  whole: Whole | null = null;
+  /** Gets the reply in the place of the client, for example to merge it with others. */
+  onReply: WriteReply | null = null;
   /** Null if it cannot block. */
   wait: Wait | null = null;
   /** How often it was sent. */

@@ -27,6 +27,7 @@ import type { SlotTable } from '../slots/slot-table.ts';
 import { Alarms } from './alarms.ts';
 import { CommandMemory } from './command-memory.ts';
 import { type Blocking, type Lane, PendingRequest, type RoutedClient } from './lane.ts';
+import type { WriteReply } from './reply-queue.ts';
 
 const MINUS = 0x2d;
 /** A blocking command that is refused later than this has waited in the node, so its earlier attempts no longer count. */
@@ -66,6 +67,8 @@ export interface RequestBatch {
   readonly blocking?: Blocking;
   /** The first attempt goes to this node, with ASKING. For EXEC after a WATCH that ASK has redirected. */
   readonly askNode?: ClusterNode;
+  /** Gets the reply instead of the client, and must not call the router. Answer the client through `client.reserve()`. */
+  readonly onReply?: WriteReply;
 }
 
 /** What the router wants from its caller. Do not call the router from inside these functions. */
@@ -138,7 +141,16 @@ export class RequestRouter {
   sendBatch(
     nowMs: number,
     client: RoutedClient,
-    { slot, bytes, replyCount, isRead, needsPrimary = false, blocking, askNode }: RequestBatch,
+    {
+      slot,
+      bytes,
+      replyCount,
+      isRead,
+      needsPrimary = false,
+      blocking,
+      askNode,
+      onReply,
+    }: RequestBatch,
   ): void {
     const request = new PendingRequest(client.laneOf(slot), bytes);
     request.end = bytes.length;
@@ -147,8 +159,9 @@ export class RequestRouter {
     request.needsPrimary = needsPrimary;
     request.askNode = askNode ?? null;
     request.wait = blocking === undefined ? null : { blocking, sentMs: null };
+    request.onReply = onReply ?? null;
     request.sinceMs = nowMs;
-    client.add(request);
+    if (onReply === undefined) client.add(request);
     request.lane.add(request);
     this.#advance(nowMs, request.lane);
   }
@@ -165,7 +178,9 @@ export class RequestRouter {
       request.isRead = isRepeatable(split.command);
       request.hasOneKey = keyCount === 1;
       request.sinceMs = nowMs;
-      request.whole = { place, merger, part };
+      request.onReply = (bytes, from, to) => {
+        if (merger.add(part, bytes, from, to)) place.answer(merger.merge());
+      };
       request.lane.add(request);
       this.#advance(nowMs, request.lane);
     });
@@ -246,7 +261,7 @@ export class RequestRouter {
       lane.isCareful = true;
       lane.next = lane.first;
       if (lane.client.hasLeft && lane.isDelayed) {
-        while (lane.first !== null) this.#fail(lane.first, 'ERR the client has left');
+        while (lane.first !== null) this.#fail(lane.first, 'TRYAGAIN the client has left');
       }
     }
     while (lane.next !== null && !lane.isInterrupted && !(lane.isCareful && lane.inFlight > 0)) {
@@ -348,11 +363,8 @@ export class RequestRouter {
 
   #answer(request: PendingRequest, bytes: Uint8Array, start: number, end: number): void {
     request.lane.remove(request);
-    const { whole } = request;
-    if (whole === null) request.answer(bytes, start, end);
-    else if (whole.merger.add(whole.part, bytes, start, end)) {
-      whole.place.answer(whole.merger.merge());
-    }
+    if (request.onReply === null) request.answer(bytes, start, end);
+    else request.onReply(bytes, start, end);
   }
 }
 
