@@ -2,11 +2,6 @@
 
 import { describe, expect, it } from 'vitest';
 import { mergeInfo } from '../../../packages/proxy-core/src/commands/info.ts';
-import {
-  decodeCursor,
-  encodeCursor,
-  markOf,
-} from '../../../packages/proxy-core/src/commands/scan.ts';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import {
@@ -16,24 +11,6 @@ import {
 } from '../../node/test/interop/support/server-process.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
 import { type RawClient, stringsIn } from './support/raw-client.ts';
-
-describe('a cursor of SCAN', () => {
-  it('holds the largest cursor of a node, and fits into 64 bits with sign', () => {
-    const position = { nodeCursor: 2n ** 46n - 1n, slot: 16_383, mark: 7 };
-    expect(decodeCursor(encodeCursor(position))).toEqual(position);
-    expect(encodeCursor(position)).toBeLessThan(2n ** 63n);
-  });
-
-  it('tells neighbouring nodes apart', () => {
-    const marks = [
-      markOf({ host: '10.0.0.1', port: 6379 }),
-      markOf({ host: '10.0.0.2', port: 6379 }),
-      markOf({ host: '10.0.0.1', port: 6381 }),
-    ];
-    expect(new Set(marks).size).toBe(3);
-    expect(Math.min(...marks)).toBeGreaterThan(0);
-  });
-});
 
 it('INFO has sums, and the facts of the proxy', () => {
   const text = (memory: number, keys: string) =>

@@ -91,12 +91,21 @@ it('begins on the new node before it ends on the old one', async () => {
   const setOwner = ({ address }: FakeNode) =>
     table.update([[{ start: 0, end: 16_383, primary: address, replicas: [] }]]);
   setOwner(first);
+  const primaries = { watchers: new Set(), hub: null, reachable: [] };
   const heard: string[] = [];
   const subscriptions = new Subscriptions({
     connection: { destroy: () => heard.push('disconnected') },
     access: { greeting: { bytes: new Uint8Array(0), replyCount: 0 } },
-    homeSlot: 0,
-    proxy: { cluster: { table, turn, time, network: NODE_HOST.network, refresh: () => undefined } },
+    proxy: {
+      cluster: {
+        table,
+        primaries,
+        turn,
+        time,
+        network: NODE_HOST.network,
+        refresh: () => undefined,
+      },
+    },
     push: (bytes: Uint8Array, start: number, end: number) =>
       heard.push(Buffer.from(bytes.subarray(start, end)).toString().split('\r\n')[6]),
   } as unknown as ConstructorParameters<typeof Subscriptions>[0]);

@@ -20,6 +20,12 @@ export function latin1Bytes(text: string): Uint8Array {
   return bytes;
 }
 
+/** Whether the bytes begin with this ASCII text. */
+export function startsWith(bytes: Uint8Array, text: string, start = 0): boolean {
+  for (let i = 0; i < text.length; i++) if (bytes[start + i] !== text.charCodeAt(i)) return false;
+  return true;
+}
+
 /** A copy of all pieces, one after the other. */
 export function concatBytes(pieces: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0));

@@ -56,6 +56,8 @@ export interface Connection {
   setKeepAlive(idleMs: number): void;
   /** Reads nothing more, and closes the connection when everything written has been sent: within seconds, whatever the peer does. */
   end(): void;
+  /** Sends nothing more and goes on reading. Without this method, a blocked command is ended by {@link destroy}. */
+  halfClose?(): void;
   /** Closes the connection now. Bytes that were not sent are lost. */
   destroy(): void;
 }

@@ -2,42 +2,66 @@
 
 import type { Arguments } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
-import { concatBytes } from '../bytes.ts';
-import { encodeArguments } from '../commands/arguments.ts';
+import { encodeArguments, listArguments } from '../commands/arguments.ts';
 import type { Client, NodesCall } from '../commands/rule.ts';
+import { AskError, askNode } from '../nodes/ask-node.ts';
 import { callSlot } from '../nodes/call-slot.ts';
-import type { NodeAccess } from '../nodes/node-access.ts';
-import type { PinnedCaller } from '../nodes/pinned-caller.ts';
+import { listMembers } from '../nodes/members.ts';
 import { all, type Task } from '../task.ts';
-import type { SessionHost } from './session-host.ts';
+import type { BlockedCommands, BlockingClient } from './blocked-commands.ts';
 
 /** Stands for a slot without an owner. */
 const NO_ADDRESS: NodeAddress = { host: '', port: 0 };
-
-/** Runs something that needs a connection of its own, and gives the connection back after the reply. */
-export type RunPinned = (run: (caller: PinnedCaller) => Task<Uint8Array>) => Task<Uint8Array>;
+const OTHER_NODE_TIMEOUT_MS = 2_000;
 
 /** The call of a client. `args` stay valid until it is answered. */
 export function callNodes(
-  client: Client & { readonly proxy: SessionHost; readonly access: NodeAccess },
+  client: Client & BlockingClient,
   args: Arguments,
-  runPinned: RunPinned,
+  blocked: BlockedCommands,
 ): NodesCall {
   const { cluster } = client.proxy;
-  const { access } = client;
-  const slots = cluster.lowestSlots();
-  const send = (slot: number, command: Uint8Array) => callSlot(cluster, slot, command, access);
+  const send = (slot: number, command: Uint8Array) =>
+    callSlot(cluster, slot, command, client.caller);
+  let hasAsked = false;
+  function* findPrimaries(): Task<void> {
+    yield* cluster.primaries.update();
+    hasAsked = true;
+  }
+  function* sendToOther(node: NodeAddress): Task<void> {
+    try {
+      const commands = [listArguments(args)];
+      yield* askNode(
+        cluster.network,
+        node,
+        client.access.greeting,
+        commands,
+        OTHER_NODE_TIMEOUT_MS,
+      );
+    } catch (error) {
+      if (!(error instanceof AskError)) throw error;
+    }
+  }
   return {
     client,
     args,
-    slots,
+    get slots() {
+      return cluster.lowestSlots();
+    },
+    findPrimaries,
     primaryOf: (slot) => cluster.table.shardOf(slot)?.primary ?? NO_ADDRESS,
     send,
-    sendPinned(slot, commands) {
-      const bytes = concatBytes(commands);
-      const batch = { slot, bytes, replyCount: commands.length, isRead: true, needsPrimary: true };
-      return runPinned((caller) => caller.sendBatch(batch));
+    sendBlocking: (slot, first) => blocked.runAfter(first, args, slot),
+    *sendToAll(command = encodeArguments(args)) {
+      if (!hasAsked) yield* findPrimaries();
+      return yield* all(cluster.lowestSlots().map((slot) => send(slot, command)));
     },
-    sendToAll: (command = encodeArguments(args)) => all(slots.map((slot) => send(slot, command))),
+    *sendToOthers() {
+      const members = yield* listMembers(cluster);
+      const others =
+        members?.filter(({ role }) => role !== 'primary') ??
+        [...cluster.table.shards].flatMap(({ replicas }) => replicas);
+      yield* all(others.map(sendToOther));
+    },
   };
 }

@@ -13,11 +13,13 @@ import type {
   ProxyRule,
   SubscriptionRule,
 } from '../commands/rule.ts';
+import { problemOfSource } from '../commands/whole-keyspace.ts';
 import type { Login } from '../nodes/greeting.ts';
-import { PinnedCaller } from '../nodes/pinned-caller.ts';
 import { changeSubscriptions } from '../pubsub/change-subscriptions.ts';
+import { problemOfPublish } from '../pubsub/key-events.ts';
 import { type Subscriber, Subscriptions } from '../pubsub/subscriptions.ts';
 import { startTask, type Task, waitFor } from '../task.ts';
+import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
 import { findSlotByNode } from './find-slot.ts';
 import type { SessionHost } from './session-host.ts';
@@ -38,17 +40,19 @@ export interface CommandClient extends Client, TransactionClient, Subscriber {
 }
 
 export class CommandRunner {
+  readonly blocked: BlockedCommands;
   readonly #client: CommandClient;
   readonly #transactions: Transactions;
   /** Null before the first subscription. */
   #subscriptions: Subscriptions | null = null;
-  /** Commands that have a connection of their own. */
-  readonly #pinned: Set<PinnedCaller> = new Set();
+  /** Where the last PUBLISH went. */
+  #hubSlot = -1;
   /** What a node has answered to the login of the current command. */
   #triedLogin: { readonly error: string | null } | null = null;
 
   constructor(client: CommandClient) {
     this.#client = client;
+    this.blocked = new BlockedCommands(client);
     this.#transactions = new Transactions(client);
   }
 
@@ -56,11 +60,6 @@ export class CommandRunner {
   get isSubscribed(): boolean {
     const subscriptions = this.#subscriptions;
     return subscriptions !== null && subscriptions.size > 0 && this.#client.protocol === 2;
-  }
-
-  /** Whether a command has a connection of its own, because it may block. */
-  get isBlocked(): boolean {
-    return this.#pinned.size > 0;
   }
 
   /** The client has another protocol or user. */
@@ -85,7 +84,7 @@ export class CommandRunner {
 
   /** The client has left. The nodes must not go on waiting for it. */
   close(): void {
-    for (const caller of this.#pinned) caller.release(false);
+    this.blocked.close();
     this.forgetState();
   }
 
@@ -118,6 +117,8 @@ export class CommandRunner {
       client.fail(
         `ERR Can't execute '${command.fullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
       );
+    } else if (command === null && cluster.isLearning && !isHttp(args)) {
+      this.#executeAfter(cluster.untilLearned(), copyArguments(args));
     } else if (this.#transactions.isOpen && !((command?.flags ?? 0) & CommandFlag.inTransaction)) {
       // The node explains what is wrong with an unknown command.
       if (!this.#transactions.queue(args, rule)) this.#sendToSlot(client.homeSlot, args);
@@ -131,6 +132,8 @@ export class CommandRunner {
       // A web page in a browser on this machine must not be able to run commands.
       client.leave();
       client.connection.destroy();
+    } else if (command?.accepts(args.count) && command.flags & CommandFlag.script) {
+      this.#transactions.runKeylessScript(args, command);
     } else {
       this.#sendToSlot(client.homeSlot, args);
     }
@@ -146,15 +149,17 @@ export class CommandRunner {
     } else if (rule.kind === 'proxy') {
       this.#runForProxy(rule, args);
     } else if (rule.kind === 'nodes') {
-      client.runAlone(args, (kept) =>
-        rule.run(callNodes(client, kept, (run) => this.#runPinned(run))),
-      );
+      client.runAlone(args, (kept) => rule.run(callNodes(client, kept, this.blocked)));
     } else if (rule.kind === 'transaction') {
       this.#transactions.step(rule.step, args);
     } else if (rule.kind === 'subscription') {
       this.#subscribe(rule, args);
     } else if (rule.kind === 'blocking') {
       this.#block(rule, args);
+    } else if (rule.kind === 'publish') {
+      this.#publish(args);
+    } else if (rule.kind === 'source') {
+      this.#evaluate(args);
     } else if (rule.kind === 'slot') {
       this.#sendToSlot(rule.slotOf(args) ?? client.homeSlot, args);
     } else {
@@ -171,7 +176,7 @@ export class CommandRunner {
     }
     const login = client.proxy.settings.passLogin ? (rule.loginOf?.(args) ?? null) : null;
     if (login !== null && this.#triedLogin === null) {
-      this.#tryLogin(login, copyArguments(args));
+      this.#executeAfter(this.#tryLogin(login), copyArguments(args));
       return;
     }
     const { writer } = client.proxy;
@@ -198,16 +203,42 @@ export class CommandRunner {
     });
   }
 
-  /** Asks a node, and then executes the command. */
-  #tryLogin(login: Login, args: Arguments): void {
+  *#tryLogin(login: Login): Task<void> {
+    this.#triedLogin = { error: yield* this.#client.proxy.cluster.tryLogin(login) };
+  }
+
+  /** Executes a command again when a task has ended. Later commands wait. */
+  #executeAfter(task: Task<void>, args: Arguments): void {
     const client = this.#client;
     client.isBusy = true;
-    startTask(client.proxy.turn, client.proxy.cluster.tryLogin(login), (error) => {
+    startTask(client.proxy.turn, task, () => {
       client.isBusy = false;
-      this.#triedLogin = { error };
       client.hold(args);
       client.continueLater();
     });
+  }
+
+  #publish(args: Arguments): void {
+    const client = this.#client;
+    const problem = problemOfPublish(args);
+    // Messages stay in their order when the hub changes.
+    if (client.caller.unanswered === 0 || this.#hubSlot < 0) {
+      this.#hubSlot = client.proxy.cluster.primaries.hubSlot();
+    }
+    if (problem === null) this.#sendToSlot(this.#hubSlot, args);
+    else client.fail(problem);
+  }
+
+  #evaluate(args: Arguments): void {
+    const client = this.#client;
+    const { cluster } = client.proxy;
+    const { finder, router } = cluster;
+    const problem = problemOfSource(args);
+    if (problem !== null && cluster.isSharded) client.fail(problem);
+    else if (finder.slot === SEVERAL_SLOTS) client.fail(crossSlotError(args, finder.keys));
+    else if (finder.slot >= 0) {
+      router.send(client.nowMs, client.caller, args, finder, this.#transactions.isWatching);
+    } else if (finder.command !== null) this.#transactions.runKeylessScript(args, finder.command);
   }
 
   /** Has a connection of its own while it waits, also if it has no key: nothing may block a shared one. */
@@ -217,7 +248,7 @@ export class CommandRunner {
     const route = { slot: slot < 0 ? client.homeSlot : slot, command, keys };
     if (slot === SEVERAL_SLOTS) client.fail(crossSlotError(args, keys));
     else if (!rule.canBlock(args)) this.#sendToSlot(route.slot, args);
-    else client.runAlone(args, (kept) => this.#runPinned((caller) => caller.send(kept, route)));
+    else client.runAlone(args, (kept) => this.blocked.run(kept, route));
   }
 
   #subscribe(rule: SubscriptionRule, args: Arguments): void {
@@ -228,16 +259,6 @@ export class CommandRunner {
       (kept) => changeSubscriptions(subscriptions, rule, kept, this.#client.protocol),
       () => subscriptions.release(),
     );
-  }
-
-  /** Gives `run` a connection of its own. */
-  *#runPinned(run: (caller: PinnedCaller) => Task<Uint8Array>): Task<Uint8Array> {
-    const caller = new PinnedCaller(this.#client.proxy.cluster, this.#client.access.pool);
-    this.#pinned.add(caller);
-    const reply = yield* run(caller);
-    this.#pinned.delete(caller);
-    caller.release(true);
-    return reply;
   }
 
   #sendToSlot(slot: number, args: Arguments): void {

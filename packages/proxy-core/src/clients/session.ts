@@ -29,6 +29,8 @@ import type { SessionHost } from './session-host.ts';
 const UNANSWERED_MAX = 1024;
 /** The same for the bytes received since all commands were answered. */
 const UNANSWERED_BYTES_MAX = 1024 * 1024;
+/** While a command blocks, reading goes on up to this, because only reading shows that the client has left. */
+const BLOCKED_INPUT_BYTES_MAX = 64 * 1024 * 1024;
 /** Reading stops when a client leaves more replies unread. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
 /** A client that leaves more replies unread is disconnected: they were on their way when reading stopped. */
@@ -183,11 +185,12 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
         return;
       }
     }
-    const isFull =
-      unanswered > UNANSWERED_MAX ||
-      this.#unansweredBytes > UNANSWERED_BYTES_MAX ||
-      this.connection.unsentBytes > UNREAD_BYTES_MAX ||
-      (isWaiting && this.#decoder.buffered > UNANSWERED_BYTES_MAX);
+    const isFull = this.#commands.blocked.isBlocked
+      ? this.#decoder.buffered > BLOCKED_INPUT_BYTES_MAX
+      : unanswered > UNANSWERED_MAX ||
+        this.#unansweredBytes > UNANSWERED_BYTES_MAX ||
+        this.connection.unsentBytes > UNREAD_BYTES_MAX ||
+        (isWaiting && this.#decoder.buffered > UNANSWERED_BYTES_MAX);
     if (isFull !== this.#isPaused) {
       this.#isPaused = isFull;
       if (isFull) this.connection.pause();
@@ -292,12 +295,13 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
    */
   onFinished(): void {
     this.#hasFinished = true;
-    if (this.#commands.isBlocked) this.connection.destroy();
-    else this.#settle();
+    this.#commands.blocked.interrupt();
+    this.#settle();
   }
 
   onClosed(): void {
     this.#isClosed = true;
+    this.caller.leave();
     this.#commands.close();
     this.proxy.left(this);
   }

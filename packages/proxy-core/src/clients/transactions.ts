@@ -1,21 +1,25 @@
-// MULTI, EXEC, DISCARD, WATCH and UNWATCH of one client.
+// MULTI, EXEC, DISCARD, WATCH and UNWATCH of one client, and its scripts without keys, which are checked in a transaction.
 //
 // Without WATCH a transaction takes the shared connection, in one piece. With WATCH it needs the connection that watches the keys. If
 // that is lost, or the slot has moved, EXEC answers as if a key had changed: clients then try again.
 
 import type { Command } from '@slotmesh/command-table';
-import type { Arguments } from '@slotmesh/resp';
-import { crossSlotError, type Route } from '@slotmesh/router';
-import { utf8Bytes } from '../bytes.ts';
+import { type Arguments, encodeCommand, latin1 } from '@slotmesh/resp';
+import { crossSlotError, type RequestBatch, type WriteReply } from '@slotmesh/router';
+import { startsWith, utf8Bytes } from '../bytes.ts';
+import { encodeArguments, listArguments } from '../commands/arguments.ts';
+import { arrayOf, elementsOf } from '../commands/merge-replies.ts';
 import type { CommandRule, TransactionRule } from '../commands/rule.ts';
+import { callBatch, callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { PinnedCaller } from '../nodes/pinned-caller.ts';
-import type { Task } from '../task.ts';
+import { all, startTask, type Task, waitFor } from '../task.ts';
 import type { SessionHost } from './session-host.ts';
-import { Transaction } from './transaction.ts';
+import { countingProbe, Transaction, type WatchedKeys } from './transaction.ts';
 
 const PLUS = 0x2b;
+const STAR = 0x2a;
 const MINUS = 0x2d;
 const OK: Uint8Array = utf8Bytes('+OK\r\n');
 /** The reply to EXEC if a watched key has changed, by protocol. */
@@ -41,12 +45,8 @@ export interface TransactionClient {
   ): void;
 }
 
-/** The keys that a client watches. */
-interface Watch {
+interface Watch extends WatchedKeys {
   readonly caller: PinnedCaller;
-  readonly slot: number;
-  /** One of them. */
-  readonly key: Uint8Array;
 }
 
 export class Transactions {
@@ -75,7 +75,7 @@ export class Transactions {
       case 'multi':
         if (this.#open !== null) client.fail('ERR MULTI calls can not be nested');
         else {
-          this.#open = new Transaction();
+          this.#open = new Transaction(client.proxy.cluster.isSharded, this.#watch);
           client.succeed('OK');
         }
         break;
@@ -123,6 +123,42 @@ export class Transactions {
     return true;
   }
 
+  /** Executes the current command, a script without keys. It runs on the hub, where its PUBLISH counts all receivers. */
+  runKeylessScript(args: Arguments, command: Command): void {
+    const client = this.#client;
+    const { cluster } = client.proxy;
+    const { keys } = cluster.finder;
+    const route = { slot: cluster.primaries.hubSlot(), command, keys };
+    const transaction = new Transaction(cluster.isSharded);
+    transaction.add(args, command, cluster.finder, null);
+    if (!transaction.needsCounts) cluster.router.send(client.nowMs, client.caller, args, route);
+    else client.runAlone(args, (kept) => this.#checkScript(transaction, kept, route.slot));
+  }
+
+  *#checkScript(transaction: Transaction, args: Arguments, slot: number): Task<Uint8Array> {
+    const { proxy, caller } = this.#client;
+    yield* this.#prepare(transaction, slot);
+    if (transaction.countsCommands) {
+      const batch = { ...transaction.toBatch(slot), needsPrimary: true };
+      const reply = yield* callBatch(proxy.cluster, batch, caller);
+      if (reply[0] === STAR) return transaction.repliesIn(reply)[0];
+      if (!startsWith(reply, '-EXECABORT ')) return reply;
+    }
+    // It has not run. The node may accept it alone, or else gives the right error.
+    return yield* callSlot(proxy.cluster, slot, encodeArguments(args), caller);
+  }
+
+  /** Decides whether the scripts of a transaction are checked. */
+  *#prepare(transaction: Transaction, slot: number): Task<void> {
+    const { proxy, caller, access } = this.#client;
+    if (!transaction.needsCounts) return;
+    if (!access.mayCountCommands) {
+      const reply = yield* callBatch(proxy.cluster, countingProbe(slot), caller);
+      access.mayCountCommands = reply[0] === STAR;
+    }
+    transaction.countsCommands = access.mayCountCommands;
+  }
+
   /** Forgets the transaction and the watched keys. */
   discard(): void {
     this.#open = null;
@@ -138,50 +174,117 @@ export class Transactions {
 
   #exec(transaction: Transaction, args: Arguments): void {
     const { proxy, caller, homeSlot, nowMs } = this.#client;
+    const needsHub = transaction.channels.size > 0 || transaction.keylessScripts.size > 0;
+    const anySlot = needsHub ? proxy.cluster.primaries.hubSlot() : homeSlot;
     const watch = this.#watch;
     if (transaction.isBroken) {
       this.discard();
       this.#client.fail('EXECABORT Transaction discarded because of previous errors.');
-    } else if (watch === null) {
-      this.#open = null;
-      proxy.cluster.router.sendBatch(nowMs, caller, transaction.toBatch(homeSlot));
+    } else if (watch !== null || transaction.needsCounts) {
+      this.#client.runAlone(args, () => this.#execAlone(transaction, anySlot));
     } else {
-      this.#client.runAlone(args, () => this.#execWatched(transaction, watch));
+      this.#open = null;
+      const batch = transaction.toBatch(anySlot);
+      const { router } = proxy.cluster;
+      if (!this.#publishesAwayFromHub(transaction)) {
+        router.sendBatch(nowMs, caller, batch);
+        return;
+      }
+      // Later commands do not wait: job queues end each job with such a transaction.
+      const place = caller.reserve();
+      const sending = waitFor<Uint8Array>((resume) => {
+        const onReply: WriteReply = (bytes, start, end) => resume(bytes.slice(start, end));
+        router.sendBatch(nowMs, caller, { ...batch, onReply });
+      });
+      startTask(proxy.turn, this.#review(transaction, sending), (reply) => place.answer(reply));
     }
   }
 
-  *#execWatched(transaction: Transaction, { caller, slot }: Watch): Task<Uint8Array> {
+  *#execAlone(transaction: Transaction, anySlot: number): Task<Uint8Array> {
+    const { proxy, caller } = this.#client;
+    const watch = this.#watch;
     this.#open = null;
+    yield* this.#prepare(transaction, anySlot);
+    const batch = { ...transaction.toBatch(anySlot), needsPrimary: true };
+    const sending =
+      watch === null ? callBatch(proxy.cluster, batch, caller) : this.#execWatched(batch, watch);
+    return yield* this.#review(transaction, sending);
+  }
+
+  /** Runs `sending`, and makes the client's reply of the reply to EXEC. */
+  *#review(transaction: Transaction, sending: Task<Uint8Array>): Task<Uint8Array> {
+    const { cluster } = this.#client.proxy;
+    const { channels } = transaction;
+    const tasks = [sending];
+    // That node has no subscribers, so the hub is asked. It counts only those of channels.
+    if (this.#publishesAwayFromHub(transaction)) {
+      const question = encodeCommand(['PUBSUB', 'NUMSUB', ...channels.values()]);
+      tasks.push(callSlot(cluster, cluster.primaries.hubSlot(), question));
+    }
+    const [reply, subscribers] = yield* all(tasks);
+    if (reply[0] !== STAR || reply[1] === MINUS) return reply;
+    const replies = transaction.repliesIn(reply);
+    const counts = subscribers?.[0] === STAR ? elementsOf(subscribers) : [];
+    for (const [i, at] of [...channels.keys()].entries()) {
+      if (replies[at][0] !== MINUS) replies[at] = counts[2 * i + 1] ?? replies[at];
+    }
+    return arrayOf(replies);
+  }
+
+  #publishesAwayFromHub({ channels, slot }: Transaction): boolean {
+    const { table, primaries } = this.#client.proxy.cluster;
+    return channels.size > 0 && slot >= 0 && table.shardOf(slot)?.primary !== primaries.hub;
+  }
+
+  *#execWatched(batch: RequestBatch, { caller }: Watch): Task<Uint8Array> {
     caller.lostReply = CHANGED[this.#client.access.protocol];
     // Also an attempt that is refused ends the watch.
     caller.attemptsLeft = 1;
-    const reply = yield* caller.sendBatch({ ...transaction.toBatch(slot), needsPrimary: true });
+    const reply = yield* this.#sendWatching(caller, batch);
     caller.release(true);
     this.#watch = null;
     return reply;
   }
 
-  #watchKeys(args: Arguments): void {
-    const { slot, command, keys } = this.#client.proxy.cluster.finder;
-    const former = this.#watch;
-    if (slot < 0 || (former !== null && former.slot !== slot)) {
-      this.#client.fail(crossSlotError(args, keys, former?.key));
-      return;
-    }
-    const key = args.buffer.slice(args.starts[1], args.ends[1]);
-    this.#client.runAlone(args, (kept) => this.#watchOnNode(kept, { slot, command, keys }, key));
+  /** Sends a batch to the node that watches keys. ASK may have led the first WATCH to the target of a migration. */
+  #sendWatching(caller: PinnedCaller, batch: RequestBatch): Task<Uint8Array> {
+    const { node } = caller;
+    const owner = this.#client.proxy.cluster.table.shardOf(batch.slot)?.primary;
+    return caller.sendBatch(node === null || node === owner ? batch : { ...batch, askNode: node });
   }
 
-  *#watchOnNode(args: Arguments, route: Route, key: Uint8Array): Task<Uint8Array> {
+  #watchKeys(args: Arguments): void {
+    const { slot, keys } = this.#client.proxy.cluster.finder;
+    const former = this.#watch;
+    if (slot < 0 || (former !== null && former.slot !== slot)) {
+      this.#client.fail(crossSlotError(args, keys, former?.keys.values().next().value));
+      return;
+    }
+    this.#client.runAlone(args, (kept) => this.#watchOnNode(kept, slot));
+  }
+
+  *#watchOnNode(args: Arguments, slot: number): Task<Uint8Array> {
     const { proxy, access } = this.#client;
     const former = this.#watch;
     const caller = former?.caller ?? new PinnedCaller(proxy.cluster, access.pool);
-    this.#watch = { caller, slot: route.slot, key };
-    const reply = yield* caller.send(args, route);
+    const keys = former?.keys ?? new Map<string, Uint8Array>();
+    for (const key of listArguments(args).slice(1)) keys.set(latin1(key), key);
+    this.#watch = { caller, slot, keys };
+    const batch = {
+      slot,
+      bytes: encodeArguments(args),
+      replyCount: 1,
+      isRead: true,
+      needsPrimary: true,
+    };
+    const reply = yield* this.#sendWatching(caller, batch);
     if (reply[0] === PLUS) caller.lostReply = CHANGED[access.protocol];
     else if (former === null) this.discard();
-    // If the earlier keys are not watched any more, EXEC tells the client.
-    else if (reply[0] !== MINUS) return OK;
+    else if (reply[0] !== MINUS) {
+      // These keys cannot be watched together with the earlier ones. EXEC tells the client.
+      caller.disconnect();
+      return OK;
+    }
     return reply;
   }
 }

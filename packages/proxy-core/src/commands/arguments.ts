@@ -20,6 +20,11 @@ export function integerAt(args: Arguments, i: number): number | null {
   return /^(0|-?[1-9]\d{0,14})$/.test(text) ? Number(text) : null;
 }
 
+/** Views of all arguments. */
+export function listArguments({ buffer, starts, ends, count }: Arguments): Uint8Array[] {
+  return Array.from({ length: count }, (_, i) => buffer.subarray(starts[i], ends[i]));
+}
+
 /** A copy that stays valid when the input has gone on. */
 export function copyArguments({ buffer, starts, ends, count }: Arguments): Arguments {
   const first = starts[0];
@@ -32,14 +37,6 @@ export function copyArguments({ buffer, starts, ends, count }: Arguments): Argum
 }
 
 /** The command as it is sent to a node, with `replaced` in the place of argument `i`. */
-export function encodeArguments(
-  { buffer, starts, ends, count }: Arguments,
-  i = -1,
-  replaced = '',
-): Uint8Array {
-  return encodeCommand(
-    Array.from({ length: count }, (_, at) =>
-      at === i ? replaced : buffer.subarray(starts[at], ends[at]),
-    ),
-  );
+export function encodeArguments(args: Arguments, i = -1, replaced = ''): Uint8Array {
+  return encodeCommand(listArguments(args).map((one, at) => (at === i ? replaced : one)));
 }

@@ -1,23 +1,60 @@
 // Commands that need a connection of their own for a while.
 
 import { isWord } from '@slotmesh/command-table';
-import { type Arguments, encodeCommand } from '@slotmesh/resp';
-import { all, type Task } from '../task.ts';
-import { encodeArguments } from './arguments.ts';
-import { confirmOwners } from './confirm-owners.ts';
-import { decodeReply, merge } from './merge-replies.ts';
-import type { CommandRule, CommandRules, NodesCall } from './rule.ts';
+import type { Arguments } from '@slotmesh/resp';
+import { wordAt } from './arguments.ts';
+import type { CommandRule, CommandRules } from './rule.ts';
 
 /** For commands with the flag `blocking`, also those of modules and newer servers. */
 export const BLOCKING: CommandRule = { kind: 'blocking', canBlock };
 
-/** XREAD and XREADGROUP wait only with the option BLOCK, which comes before the word STREAMS. */
-function canBlock(args: Arguments): boolean {
-  if (!isWord(args, 0, 'XREAD') && !isWord(args, 0, 'XREADGROUP')) return true;
-  for (let i = 1; i < args.count && !isWord(args, i, 'STREAMS'); i++) {
-    if (isWord(args, i, 'BLOCK')) return true;
+/** Where a command has its timeout. */
+export interface TimeoutArgument {
+  readonly at: number;
+  readonly unitMs: number;
+}
+
+/** A negative position counts from the end. */
+const TIMEOUTS: ReadonlyMap<string, TimeoutArgument> = new Map([
+  ...['blpop', 'brpop', 'blmove', 'brpoplpush', 'bzpopmin', 'bzpopmax'].map(
+    (name) => [name, { at: -1, unitMs: 1000 }] as const,
+  ),
+  ['blmpop', { at: 1, unitMs: 1000 }],
+  ['bzmpop', { at: 1, unitMs: 1000 }],
+  ['wait', { at: -1, unitMs: 1 }],
+  ['waitaof', { at: -1, unitMs: 1 }],
+]);
+
+/** Null if the command has no timeout, or is unknown. */
+export function timeoutOf(args: Arguments): TimeoutArgument | null {
+  if (readsStreams(args)) {
+    const { blockAt } = streamOptionsOf(args);
+    return blockAt === 0 ? null : { at: blockAt, unitMs: 1 };
   }
-  return false;
+  const timeout = TIMEOUTS.get(wordAt(args, 0));
+  if (timeout === undefined) return null;
+  return timeout.at < 0 ? { ...timeout, at: args.count + timeout.at } : timeout;
+}
+
+/** The positions of the value of BLOCK and of the first key in XREAD or XREADGROUP; 0 if there is none. */
+export function streamOptionsOf(args: Arguments): { blockAt: number; keysAt: number } {
+  let blockAt = 0;
+  // The values of options are skipped: a group may be called "streams".
+  for (let i = 1; i + 1 < args.count; i++) {
+    if (isWord(args, i, 'STREAMS')) return { blockAt, keysAt: i + 1 };
+    if (isWord(args, i, 'BLOCK')) blockAt = ++i;
+    else if (isWord(args, i, 'GROUP')) i += 2;
+  }
+  return { blockAt, keysAt: 0 };
+}
+
+function readsStreams(args: Arguments): boolean {
+  return isWord(args, 0, 'XREAD') || isWord(args, 0, 'XREADGROUP');
+}
+
+/** XREAD and XREADGROUP wait only with the option BLOCK. */
+function canBlock(args: Arguments): boolean {
+  return !readsStreams(args) || streamOptionsOf(args).blockAt !== 0;
 }
 
 export const TRANSACTION_RULES: CommandRules = {
@@ -27,19 +64,3 @@ export const TRANSACTION_RULES: CommandRules = {
   watch: { kind: 'transaction', step: 'watch' },
   unwatch: { kind: 'transaction', step: 'unwatch' },
 };
-
-export const WAIT_RULES: CommandRules = { wait: { kind: 'nodes', run: wait } };
-
-/**
- * The smallest number of replicas that any primary reports. A node waits for the writes that it has executed before the last command
- * of the same connection, so a PING comes first.
- */
-function* wait(call: NodesCall): Task<Uint8Array> {
-  const problem = yield* confirmOwners(call);
-  if (problem !== null) return problem;
-  const commands = [encodeCommand(['PING']), encodeArguments(call.args)];
-  const replies = yield* all(call.slots.map((slot) => call.sendPinned(slot, commands)));
-  return merge(replies, (_values, writer) => {
-    writer.integer(Math.min(...replies.map((reply) => Number(decodeReply(reply)))));
-  });
-}

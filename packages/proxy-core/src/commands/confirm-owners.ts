@@ -7,13 +7,25 @@ import { refusalOf } from '@slotmesh/router';
 import { all, type Task } from '../task.ts';
 import type { NodesCall } from './rule.ts';
 
-/** Ends when the owners of the slots are known: with null, or with the error if there is none. */
+/** While slots move all the time, the lowest slots of the primaries never settle. */
+const ROUNDS_MAX = 3;
+
+/**
+ * Ends when the owners of the slots are known: with null, or with the error if there is none. Without `slots` it concerns all
+ * primaries, also those that come to light on the way.
+ */
 export function* confirmOwners(
   call: NodesCall,
-  slots: readonly number[] = call.slots,
+  slots?: readonly number[],
 ): Task<Uint8Array | null> {
-  const replies = yield* all(
-    slots.map((slot) => call.send(slot, encodeCommand(['EXISTS', keyForSlot(slot)]))),
-  );
-  return replies.find((reply) => refusalOf(reply, 0, reply.length) !== null) ?? null;
+  for (let round = 1; ; round++) {
+    if (slots === undefined) yield* call.findPrimaries();
+    const asked = slots ?? call.slots;
+    const replies = yield* all(
+      asked.map((slot) => call.send(slot, encodeCommand(['EXISTS', keyForSlot(slot)]))),
+    );
+    const refusal = replies.find((reply) => refusalOf(reply, 0, reply.length) !== null) ?? null;
+    const isSettled = round === ROUNDS_MAX || String(slots ?? call.slots) === String(asked);
+    if (refusal !== null || isSettled) return refusal;
+  }
 }

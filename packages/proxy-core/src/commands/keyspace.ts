@@ -1,7 +1,7 @@
 // Commands for all keys of the cluster.
 
 import { encodeCommand, ReplyWriter } from '@slotmesh/resp';
-import type { Task } from '../task.ts';
+import { all, type Task } from '../task.ts';
 import { askAll } from './ask-all.ts';
 import { confirmOwners } from './confirm-owners.ts';
 import { decodeReply, joinArrays, sameReply, sum } from './merge-replies.ts';
@@ -31,9 +31,9 @@ export const KEYSPACE_RULES: CommandRules = {
 
 /** Every key has the same chance: nodes with more keys are chosen more often. */
 function* randomKey(call: NodesCall): Task<Uint8Array> {
-  const sizes = (yield* call.sendToAll(encodeCommand(['DBSIZE']))).map((reply) =>
-    Number(decodeReply(reply)),
-  );
+  const { slots } = call;
+  const replies = yield* all(slots.map((slot) => call.send(slot, encodeCommand(['DBSIZE']))));
+  const sizes = replies.map((reply) => Number(decodeReply(reply)));
   const total = sizes.reduce((sum, size) => sum + (size || 0), 0);
   if (total === 0) {
     const writer = new ReplyWriter(call.client.protocol);
@@ -45,5 +45,5 @@ function* randomKey(call: NodesCall): Task<Uint8Array> {
     rest -= size || 0;
     return rest < 0;
   });
-  return yield* call.send(call.slots[index], encodeCommand(['RANDOMKEY']));
+  return yield* call.send(slots[index], encodeCommand(['RANDOMKEY']));
 }

@@ -1,7 +1,8 @@
 // Makes one reply of the replies of all nodes. If a node has answered with an error, that is the reply.
 
 import { latin1, type Reply, ReplyDecoder, ReplyWriter } from '@slotmesh/resp';
-import { concatBytes } from '../bytes.ts';
+import { RawReplies } from '@slotmesh/router';
+import { concatBytes, latin1Bytes } from '../bytes.ts';
 
 const MINUS = 0x2d;
 const LF = 0x0a;
@@ -9,8 +10,11 @@ const LF = 0x0a;
 /** A reply of one node or several. */
 export type Replies = readonly Uint8Array[];
 
+/** Makes the reply for the client. */
+export type Combine = (replies: Replies) => Uint8Array;
+
 /** The first error among the replies, or null. */
-function errorOf(replies: Replies): Uint8Array | null {
+export function errorOf(replies: Replies): Uint8Array | null {
   return replies.find(([type]) => type === MINUS) ?? null;
 }
 
@@ -20,10 +24,28 @@ export function sameReply(replies: Replies): Uint8Array {
 }
 
 /** The sum of integers. */
-export function sum(replies: Replies): Uint8Array {
-  return merge(replies, (values, writer) => {
-    writer.integer(values.reduce<number>((total, value) => total + Number(value), 0));
-  });
+export const sum: Combine = fold((a, b) => a + b);
+/** The smallest integer. */
+export const smallest: Combine = fold(Math.min);
+/** The largest integer. */
+export const largest: Combine = fold(Math.max);
+
+/** Combines integers. Arrays of them are combined element by element. */
+function fold(combine: (a: number, b: number) => number): Combine {
+  const write = (values: readonly Reply[], writer: ReplyWriter): void => {
+    const [first] = values;
+    if (!Array.isArray(first)) {
+      writer.integer(values.map(Number).reduce((a, b) => combine(a, b)));
+      return;
+    }
+    writer.array(first.length);
+    for (const i of first.keys())
+      write(
+        values.map((list) => (list as Reply[])[i]),
+        writer,
+      );
+  };
+  return (replies) => merge(replies, write);
 }
 
 /** One array with the elements of all arrays. The elements are not decoded. */
@@ -62,6 +84,43 @@ export function takeAll(writer: ReplyWriter): Uint8Array {
   const pieces = [first];
   while (writer.length > 0) pieces.push(writer.take());
   return concatBytes(pieces);
+}
+
+/** An error as a reply. */
+export function errorReply(text: string): Uint8Array {
+  const writer = new ReplyWriter();
+  writer.error(text);
+  return takeAll(writer);
+}
+
+/** The bytes of each element of an array. */
+export function elementsOf(array: Uint8Array): Uint8Array[] {
+  const replies = new RawReplies();
+  replies.push(array.subarray(array.indexOf(LF) + 1));
+  const elements: Uint8Array[] = [];
+  while (replies.next()) elements.push(replies.bytes.subarray(replies.start, replies.end));
+  return elements;
+}
+
+/** The opposite of {@link elementsOf}. */
+export function arrayOf(elements: Replies): Uint8Array {
+  return concatBytes([latin1Bytes(`*${elements.length}\r\n`), ...elements]);
+}
+
+/** Decodes one whole reply. Its strings become text. */
+export function decodeTextReply(bytes: Uint8Array): Reply {
+  const decoder = new ReplyDecoder({ strings: true });
+  decoder.push(bytes);
+  return decoder.next() ?? null;
+}
+
+/** The fields of a map that {@link decodeTextReply} has returned: in RESP2 a flat array. Other replies have none. */
+export function fieldsOf(reply: Reply): ReadonlyMap<string, Reply> {
+  if (reply instanceof Map) return reply as ReadonlyMap<string, Reply>;
+  const fields = new Map<string, Reply>();
+  const list: readonly Reply[] = Array.isArray(reply) ? reply : [];
+  for (let i = 0; i + 1 < list.length; i += 2) fields.set(String(list[i]), list[i + 1]);
+  return fields;
 }
 
 /** Decodes one whole reply. */

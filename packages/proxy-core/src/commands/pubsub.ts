@@ -1,8 +1,9 @@
 // Pub/sub. For PUBSUB all nodes are asked, because each knows only its own subscribers.
 
 import { latin1, type Reply } from '@slotmesh/resp';
+import { isEventChannel } from '../pubsub/key-events.ts';
 import { askAll } from './ask-all.ts';
-import { merge, sum } from './merge-replies.ts';
+import { largest, merge } from './merge-replies.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 
 /** The channels of all nodes, each once. */
@@ -17,7 +18,7 @@ const channels: CommandRule = {
   ),
 };
 
-/** Names and numbers of subscribers in turn. All nodes answer with the same names. */
+/** Names and numbers of subscribers in turn. All nodes answer with the same names, and all have the subscribers of events. */
 const subscribers: CommandRule = {
   kind: 'nodes',
   run: askAll((replies) =>
@@ -26,7 +27,11 @@ const subscribers: CommandRule = {
       writer.array(lists[0].length);
       for (const [i, one] of lists[0].entries()) {
         if (one instanceof Uint8Array) writer.bulk(one);
-        else writer.integer(lists.reduce((total, list) => total + Number(list[i]), 0));
+        else {
+          const counts = lists.map((list) => Number(list[i]));
+          const isOnAll = isEventChannel(lists[0][i - 1] as Uint8Array);
+          writer.integer(counts.reduce((a, b) => (isOnAll ? Math.max(a, b) : a + b)));
+        }
       }
     }),
   ),
@@ -43,5 +48,7 @@ export const PUBSUB_RULES: CommandRules = {
   'pubsub|shardchannels': channels,
   'pubsub|numsub': subscribers,
   'pubsub|shardnumsub': subscribers,
-  'pubsub|numpat': { kind: 'nodes', run: askAll(sum) },
+  // It counts different patterns, and the hub has them all.
+  'pubsub|numpat': { kind: 'nodes', run: askAll(largest) },
+  publish: { kind: 'publish' },
 };

@@ -2,7 +2,7 @@
 
 import type { CommandRule, CommandRules } from './rule.ts';
 
-const oneNode: CommandRule = {
+export const FOR_ONE_NODE: CommandRule = {
   kind: 'refused',
   reason: 'is meant for a single node',
 };
@@ -12,10 +12,13 @@ const OF_ONE_NODE = [
   ...['bgrewriteaof', 'bgsave', 'debug|*', 'failover', 'migrate', 'module|*', 'monitor'],
   ...['pfdebug', 'pfselftest', 'psync', 'replconf', 'replicaof', 'restore-asking', 'save'],
   ...['shutdown', 'slaveof', 'swapdb', 'sync', 'latency|*', 'acl|*'],
+  ...['memory|doctor', 'memory|malloc-stats', 'memory|stats'],
+  // Of Valkey 9 and Redis 8.
+  ...['clusterscan', 'commandlog|*', 'hotkeys|*', 'sflush', 'trimslots'],
 ];
 
 export const REFUSED_RULES: CommandRules = Object.fromEntries([
-  ...OF_ONE_NODE.map((name) => [name, oneNode] as const),
+  ...OF_ONE_NODE.map((name) => [name, FOR_ONE_NODE] as const),
   // These only tell something, and any node can do it.
   ...['module|list', 'module|help', 'acl|whoami', 'acl|cat', 'acl|genpass', 'acl|help'].map(
     (name) => [name, { kind: 'slot', slotOf: () => null }] as const,

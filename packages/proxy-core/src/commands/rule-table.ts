@@ -1,7 +1,7 @@
 // Hot path: per command. The rules of all groups, found by command.
 
 import type { Command } from '@slotmesh/command-table';
-import { BLOCKING, TRANSACTION_RULES, WAIT_RULES } from './blocking.ts';
+import { BLOCKING, TRANSACTION_RULES } from './blocking.ts';
 import { CLIENT_RULES } from './client.ts';
 import { CLUSTER_RULES } from './cluster.ts';
 import { CONNECTION_RULES } from './connection.ts';
@@ -12,13 +12,16 @@ import { PUBSUB_RULES } from './pubsub.ts';
 import { REFUSED_RULES } from './refused.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 import { SCRIPTING_RULES } from './scripting.ts';
+import { ruleByTips, SERVER_RULES } from './server.ts';
 import { SLOW_LOG_RULES } from './slow-log.ts';
+import { WAIT_RULES } from './wait.ts';
 
 const RULES: ReadonlyMap<string, CommandRule> = new Map(
   [
     ...[CONNECTION_RULES, CLIENT_RULES, CLUSTER_RULES, KEYSPACE_RULES, SCRIPTING_RULES],
     ...[PUBSUB_RULES, INFO_RULES, TRANSACTION_RULES, WAIT_RULES, SLOW_LOG_RULES, REFUSED_RULES],
     PROXY_RULES,
+    SERVER_RULES,
   ].flatMap((rules: CommandRules) => Object.entries(rules)),
 );
 
@@ -34,6 +37,7 @@ export class RuleTable {
       rule =
         RULES.get(fullName) ??
         RULES.get(`${parent?.fullName ?? fullName}|*`) ??
+        ruleByTips(command) ??
         (isBlocking ? BLOCKING : null);
       this.#byCommand.set(command, rule);
     }

@@ -95,15 +95,19 @@ export interface SlotRule {
 export interface NodesCall {
   readonly client: Client;
   readonly args: Arguments;
-  /** The lowest slot of each primary, in ascending order. */
+  /** The lowest slot of each primary, in ascending order, by the present slot table. */
   readonly slots: readonly number[];
+  /** Makes sure that the slot table has all primaries. */
+  findPrimaries(): Task<void>;
   primaryOf(slot: number): NodeAddress;
   /** Sends an encoded command to the primary of a slot. Returns the bytes of the reply, in the client's protocol. */
   send(slot: number, command: Uint8Array): Task<Uint8Array>;
-  /** Sends several commands on a connection of their own. Returns the last reply. */
-  sendPinned(slot: number, commands: readonly Uint8Array[]): Task<Uint8Array>;
+  /** Sends `first` and then the client's command, which may block, on a connection of their own. Returns the first error or the last reply. */
+  sendBlocking(slot: number, first: Uint8Array): Task<Uint8Array>;
   /** Sends it to all primaries. Without an argument: the command of the client. */
   sendToAll(command?: Uint8Array): Task<readonly Uint8Array[]>;
+  /** Sends the client's command to the nodes without slots. Their failures are ignored. */
+  sendToOthers(): Task<void>;
 }
 
 /**
@@ -136,6 +140,16 @@ export interface SubscriptionRule {
   readonly of: SubscriptionKind;
 }
 
+/** PUBLISH, which goes to the node that has the subscribers. */
+export interface PublishRule {
+  readonly kind: 'publish';
+}
+
+/** A command with the text of a script. */
+export interface SourceRule {
+  readonly kind: 'source';
+}
+
 /** A command that clients cannot use. */
 export interface RefusedRule {
   readonly kind: 'refused';
@@ -151,6 +165,8 @@ export type CommandRule =
   | BlockingRule
   | TransactionRule
   | SubscriptionRule
+  | PublishRule
+  | SourceRule
   | RefusedRule;
 
 /** Rules by the full name of the command, such as `get` or `client|list`. `client|*` is for all other subcommands. */

@@ -1,80 +1,139 @@
-// SCAN over the whole cluster, one primary after the other.
+// SCAN over the whole cluster, one primary after the other. They are ordered by address, so slots that move do not change the order.
 //
-// The cursor contains everything, so any proxy can go on with it:
+// The cursor contains everything, so any proxy can go on with it. It has at most 53 bits, because many clients keep it in a double:
 //
-//   cursor of the node | lowest slot of the node (14 bits) | mark of the node (3 bits)
+//   cursor of the node (35 bits) | index of the node (11 bits) | 0 | mark (6 bits)
+//   cursor of the node (46 bits)                               | 1 | mark (6 bits)
 //
-// A cursor has a meaning only on the node that has made it. If the slot has another primary since, the mark is different, and the scan
-// of this node starts again. Then some keys are returned twice, which SCAN allows. The cursors of all known servers are below 2^46, so
-// the result fits into a signed 64-bit integer.
+// The second form is for slotmesh, whose cursors have a slot above their lowest 32 bits: the node is the owner of that slot. If neither
+// form can hold a cursor, the proxy scans on until one can.
+//
+// The mark stands for the addresses of the node and of those before it. If it differs, a cursor may belong to another node, or a node
+// may have been skipped, and the scan starts again. Then keys are returned twice, which SCAN allows.
 
-import { latin1 } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
-import { concatBytes, utf8Bytes } from '../bytes.ts';
+import { concatBytes, latin1Bytes } from '../bytes.ts';
+import { addressOf } from '../nodes/members.ts';
 import type { Task } from '../task.ts';
 import { encodeArguments, textAt } from './arguments.ts';
 import { confirmOwners } from './confirm-owners.ts';
+import { decodeTextReply, elementsOf, errorReply, joinArrays } from './merge-replies.ts';
 import type { NodesCall } from './rule.ts';
 
-const SLOT_BITS = 14n;
-const MARK_BITS = 3n;
+const MARK_BITS = 6n;
+/** The marks are 1 to this prime, so that no cursor is 0. */
+const MARK_COUNT = 61;
+const INDEX_BITS = 11n;
+const POSITION_BITS = 46n;
+const SLOT_SHIFT = 32n;
 const MINUS = 0x2d;
-const LF = 0x0a;
 
 /** Where a scan continues. */
 export interface ScanPosition {
+  /** Of the primary, in the order of the scan. */
+  readonly index: number;
   readonly nodeCursor: bigint;
-  readonly slot: number;
-  readonly mark: number;
 }
 
-export function encodeCursor({ nodeCursor, slot, mark }: ScanPosition): bigint {
-  return (nodeCursor << (SLOT_BITS + MARK_BITS)) | (BigInt(slot) << MARK_BITS) | BigInt(mark);
-}
+const START: ScanPosition = { index: 0, nodeCursor: 0n };
 
-export function decodeCursor(cursor: bigint): ScanPosition {
-  return {
-    nodeCursor: cursor >> (SLOT_BITS + MARK_BITS),
-    slot: Number((cursor >> MARK_BITS) & ((1n << SLOT_BITS) - 1n)),
-    mark: Number(cursor & ((1n << MARK_BITS) - 1n)),
-  };
-}
+/** The primaries at one moment, in the order of a scan. */
+export class ScanOrder {
+  /** A slot of each primary. */
+  readonly slots: readonly number[];
+  readonly #primaryOf: (slot: number) => NodeAddress;
+  readonly #addresses: readonly string[];
 
-/** From 1 to 7, so that no cursor is 0. Nodes with neighbouring addresses have different marks. */
-export function markOf({ host, port }: NodeAddress): number {
-  let sum = port;
-  for (const part of host.match(/\d+|\D/g) ?? []) sum += Number(part) || part.charCodeAt(0);
-  return 1 + (sum % 7);
+  constructor({ slots, primaryOf }: Pick<NodesCall, 'slots' | 'primaryOf'>) {
+    const addressAt = (slot: number) => addressOf(primaryOf(slot));
+    this.slots = [...slots].sort((a, b) => (addressAt(a) < addressAt(b) ? -1 : 1));
+    this.#primaryOf = primaryOf;
+    this.#addresses = this.slots.map(addressAt);
+  }
+
+  /** Whether the primary with this index still has its slot. */
+  isCurrent(index: number): boolean {
+    return this.#indexOf(this.slots[index]) === index;
+  }
+
+  /** Null if no cursor can hold the position. */
+  encode({ index, nodeCursor }: ScanPosition): bigint | null {
+    const pack = (position: bigint, form: bigint) =>
+      (((position << 1n) | form) << MARK_BITS) | BigInt(this.#markOf(index));
+    const indexed = (nodeCursor << INDEX_BITS) | BigInt(index);
+    if (indexed >> POSITION_BITS === 0n) return pack(indexed, 0n);
+    if (nodeCursor >> POSITION_BITS !== 0n) return null;
+    return this.#indexOf(Number(nodeCursor >> SLOT_SHIFT)) === index ? pack(nodeCursor, 1n) : null;
+  }
+
+  /** The start, if the cursor was made for other primaries. */
+  decode(cursor: bigint): ScanPosition {
+    const position = BigInt.asUintN(Number(POSITION_BITS), cursor >> (MARK_BITS + 1n));
+    const hasSlot = ((cursor >> MARK_BITS) & 1n) === 1n;
+    const index = hasSlot
+      ? this.#indexOf(Number(position >> SLOT_SHIFT))
+      : Number(BigInt.asUintN(Number(INDEX_BITS), position));
+    const mark = Number(BigInt.asUintN(Number(MARK_BITS), cursor));
+    if (index < 0 || index >= this.slots.length || mark !== this.#markOf(index)) return START;
+    return { index, nodeCursor: hasSlot ? position : position >> INDEX_BITS };
+  }
+
+  #indexOf(slot: number): number {
+    return this.#addresses.indexOf(addressOf(this.#primaryOf(slot)));
+  }
+
+  /** A sum, so that neighbouring addresses have different marks. */
+  #markOf(index: number): number {
+    const parts =
+      this.#addresses
+        .slice(0, index + 1)
+        .join()
+        .match(/\d{1,9}|\D/g) ?? [];
+    const sum = parts.reduce(
+      (total, part) => total + (/\d/.test(part) ? Number(part) : part.charCodeAt(0)),
+      0,
+    );
+    return 1 + (sum % MARK_COUNT);
+  }
 }
 
 /** Scans one step. */
 export function* scan(call: NodesCall): Task<Uint8Array> {
-  const { args, slots } = call;
+  const { args } = call;
   const text = textAt(args, 1);
   // A node explains what is wrong.
-  if (!/^\d{1,20}$/.test(text)) return yield* call.send(slots[0], encodeArguments(args));
-  const cursor = decodeCursor(BigInt(text));
-  const isStart = text === '0';
-  const slot = isStart ? slots[0] : cursor.slot;
+  if (!/^\d{1,20}$/.test(text)) return yield* call.send(0, encodeArguments(args));
+  const cursor = BigInt(text);
+  let order = new ScanOrder(call);
+  // This proxy may not know the primaries for which the cursor was made.
+  if (order.decode(cursor) === START) {
+    yield* call.findPrimaries();
+    order = new ScanOrder(call);
+  }
+  if (order.slots.length > 2 ** Number(INDEX_BITS)) {
+    return errorReply(`ERR SCAN through the proxy works with up to ${2n ** INDEX_BITS} primaries`);
+  }
+  let { index, nodeCursor } = order.decode(cursor);
+  const slot = order.slots[index];
   const problem = yield* confirmOwners(call, [slot]);
   if (problem !== null) return problem;
-  const mark = markOf(call.primaryOf(slot));
-  const nodeCursor = isStart || mark !== cursor.mark ? 0n : cursor.nodeCursor;
-  const reply = yield* call.send(slot, encodeArguments(args, 1, String(nodeCursor)));
-  if (reply[0] === MINUS) return reply;
-  // *2, the length of the cursor, the cursor, the keys.
-  const cursorStart = reply.indexOf(LF, reply.indexOf(LF) + 1) + 1;
-  const cursorEnd = reply.indexOf(LF, cursorStart) + 1;
-  const next = BigInt(latin1(reply, cursorStart, cursorEnd - 2));
-  const following = next === 0n ? slots.find((one) => one > slot) : slot;
-  const result =
-    following === undefined
-      ? 0n
-      : encodeCursor({
-          nodeCursor: next,
-          slot: following,
-          mark: markOf(call.primaryOf(following)),
-        });
-  const head = `*2\r\n$${String(result).length}\r\n${result}\r\n`;
-  return concatBytes([utf8Bytes(head), reply.subarray(cursorEnd)]);
+  const found: Uint8Array[] = [];
+  let next: bigint | null = null;
+  while (next === null) {
+    const reply = yield* call.send(slot, encodeArguments(args, 1, String(nodeCursor)));
+    if (reply[0] === MINUS) return reply;
+    const [nextOfNode, keys] = elementsOf(reply);
+    found.push(keys);
+    nodeCursor = BigInt(String(decodeTextReply(nextOfNode)));
+    if (!order.isCurrent(index)) {
+      // Another node has got the cursor.
+      yield* call.findPrimaries();
+      next = new ScanOrder(call).encode(START);
+    } else if (nodeCursor !== 0n) next = order.encode({ index, nodeCursor });
+    else next = ++index < order.slots.length ? order.encode({ index, nodeCursor }) : 0n;
+  }
+  return concatBytes([
+    latin1Bytes(`*2\r\n$${String(next).length}\r\n${next}\r\n`),
+    joinArrays(found),
+  ]);
 }

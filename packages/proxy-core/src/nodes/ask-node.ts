@@ -1,6 +1,12 @@
 // Asks a node for something on a connection of its own, which is closed after the answers.
 
-import { encodeCommands, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import {
+  type CommandArgument,
+  encodeCommands,
+  type Reply,
+  ReplyDecoder,
+  ReplyError,
+} from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
 import type { HostNetwork } from '../host.ts';
 import { type Task, waitFor } from '../task.ts';
@@ -20,7 +26,7 @@ export function askNode(
   network: HostNetwork,
   { host, port }: NodeAddress,
   greeting: Greeting,
-  commands: readonly (readonly string[])[],
+  commands: readonly (readonly CommandArgument[])[],
   timeoutMs: number,
 ): Task<Reply[]> {
   return waitFor((resume, fail, { time }) => {

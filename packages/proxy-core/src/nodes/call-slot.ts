@@ -1,22 +1,22 @@
 // Commands of the proxy itself. The router repeats them like those of clients.
 
 import { CommandDecoder } from '@slotmesh/resp';
+import type { RequestBatch } from '@slotmesh/router';
 import { type Task, waitFor } from '../task.ts';
-import { SharedCaller } from './caller.ts';
+import type { SharedCaller } from './caller.ts';
 import type { Cluster } from './cluster.ts';
-import type { NodeAccess } from './node-access.ts';
 
-/** Sends an encoded command to the primary that owns a slot. Returns the bytes of the reply, which may be an error. */
+/**
+ * Sends an encoded command to the primary that owns a slot, with the protocol and the rights of `owner`. Returns the bytes of the
+ * reply, which may be an error.
+ */
 export function callSlot(
   cluster: Cluster,
   slot: number,
   command: Uint8Array,
-  access: NodeAccess = cluster.accessFor(2),
+  owner: SharedCaller = cluster.ownCaller,
 ): Task<Uint8Array> {
-  return waitFor((resume) => {
-    const caller = new SharedCaller(access.links, 0, (bytes, start, end) =>
-      resume(bytes.slice(start, end)),
-    );
+  return call(owner, (caller) => {
     const args = new CommandDecoder();
     args.push(command);
     args.next();
@@ -25,5 +25,20 @@ export function callSlot(
     finder.find(args);
     const { command: facts, keys } = finder;
     router.send(cluster.time.monotonicMs(), caller, args, { slot, command: facts, keys }, true);
+  });
+}
+
+/** Like {@link callSlot}, for several commands with one reply. */
+export function callBatch(
+  { router, time }: Cluster,
+  batch: RequestBatch,
+  owner: SharedCaller,
+): Task<Uint8Array> {
+  return call(owner, (caller) => router.sendBatch(time.monotonicMs(), caller, batch));
+}
+
+function call(owner: SharedCaller, send: (caller: SharedCaller) => void): Task<Uint8Array> {
+  return waitFor((resume) => {
+    send(owner.delegate((bytes, start, end) => resume(bytes.slice(start, end))));
   });
 }

@@ -14,6 +14,8 @@ export class SharedCaller extends Caller {
   /** Change it only while no command is unanswered. */
   links: SharedLinks;
   readonly #seat: number;
+  /** Callers that wait for a reply on behalf of this one. */
+  #delegates: Set<SharedCaller> | null = null;
 
   /** Callers with the same `seat` share a connection. */
   constructor(links: SharedLinks, seat: number, write: WriteReply) {
@@ -24,5 +26,24 @@ export class SharedCaller extends Caller {
 
   linkTo(node: ClusterNode): RequestLink {
     return this.links.linkTo(node, this.#seat);
+  }
+
+  /** A caller for one command that the proxy sends on behalf of this one. Its reply goes to `write`. */
+  delegate(write: WriteReply): SharedCaller {
+    this.#delegates ??= new Set();
+    const delegates = this.#delegates;
+    const delegate = new SharedCaller(this.links, this.#seat, (bytes, start, end) => {
+      delegates.delete(delegate);
+      write(bytes, start, end);
+    });
+    delegate.hasLeft = this.hasLeft;
+    delegates.add(delegate);
+    return delegate;
+  }
+
+  /** The client has disconnected: see `RoutedClient.hasLeft`. */
+  leave(): void {
+    this.hasLeft = true;
+    for (const delegate of this.#delegates ?? []) delegate.leave();
   }
 }

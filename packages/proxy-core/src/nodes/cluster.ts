@@ -21,10 +21,11 @@ import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { delay, startTask, type Task } from '../task.ts';
 import type { Turn } from '../turn.ts';
 import { AskError, askNode } from './ask-node.ts';
-import type { Caller } from './caller.ts';
+import { type Caller, SharedCaller } from './caller.ts';
 import { greetingFor, type Login } from './greeting.ts';
 import { NodeAccess } from './node-access.ts';
 import type { LinkHost } from './node-link.ts';
+import { Primaries } from './primaries.ts';
 import { SlotWatch } from './slot-watch.ts';
 
 /** How often connections are checked. */
@@ -56,6 +57,9 @@ export class Cluster implements LinkHost {
   readonly finder: SlotFinder = new SlotFinder([PROXY_COMMAND]);
   readonly router: RequestRouter;
   readonly metrics: Metrics;
+  readonly primaries: Primaries = new Primaries(this);
+  /** For commands with the rights of the proxy itself. */
+  readonly ownCaller: SharedCaller;
   /** The version of Redis that the nodes report. */
   redisVersion: string = VERSION_ASSUMED;
   readonly #settings: ProxyCoreSettings;
@@ -68,6 +72,10 @@ export class Cluster implements LinkHost {
   readonly #retryAlarm: Alarm;
   #checks: Timer | undefined;
   #hasLearned = false;
+  /** Until this time, unknown commands wait for those of the nodes. */
+  #learningEndMs = Number.POSITIVE_INFINITY;
+  /** Nodes that could not be reached, and are being asked again. */
+  readonly #probed: Set<ClusterNode> = new Set();
   /** Addresses of nodes with a problem that was logged. */
   readonly #troubled: Set<string> = new Set();
 
@@ -85,11 +93,12 @@ export class Cluster implements LinkHost {
       {
         send: (request, node, isAsking) =>
           (request.client as Caller).linkTo(node).send(request, isAsking),
-        refresh: () => this.#slots.refresh(),
+        refresh: () => this.refresh(),
         wake: (atMs) => this.#retryAlarm.set(atMs),
       },
     );
     this.#login = { user: settings.nodeUser, password: settings.nodePassword };
+    this.ownCaller = new SharedCaller(this.accessFor(2).links, 0, () => undefined);
     this.#slots = new SlotWatch({
       turn,
       network,
@@ -104,6 +113,7 @@ export class Cluster implements LinkHost {
   }
 
   start(): void {
+    this.#learningEndMs = this.time.monotonicMs() + LEARN_TIMEOUT_MS;
     this.#slots.start();
     this.#checks = repeat(this.time, CHECK_INTERVAL_MS, () => this.#check());
   }
@@ -119,6 +129,22 @@ export class Cluster implements LinkHost {
   /** The table of slots may be wrong. */
   refresh(): void {
     this.#slots.refresh();
+    this.primaries.compare();
+  }
+
+  /** Whether one node may not have all keys. */
+  get isSharded(): boolean {
+    const [first, second] = this.table.shards;
+    return first === undefined || second !== undefined;
+  }
+
+  /** Whether the commands of the nodes are about to be known. */
+  get isLearning(): boolean {
+    return this.time.monotonicMs() < this.#learningEndMs;
+  }
+
+  *untilLearned(): Task<void> {
+    while (this.isLearning) yield* delay(TABLE_CHECK_MS);
   }
 
   /** The connections for clients of a protocol and a user. Without a `login`: as the proxy itself. */
@@ -191,7 +217,7 @@ export class Cluster implements LinkHost {
   linkFailed({ host, port }: ClusterNode, reason: string): void {
     this.metrics.lostLinkCount++;
     this.#report(`${host}:${port}`, reason);
-    this.#slots.refresh();
+    this.refresh();
   }
 
   nodeAnswered({ host, port }: NodeAddress): void {
@@ -210,6 +236,7 @@ export class Cluster implements LinkHost {
     for (const { host, port } of removed) {
       this.#log.notice(`Node ${host}:${port} has left the cluster`);
     }
+    this.primaries.compare();
     if (!this.#hasLearned) startTask(this.turn, this.#learn());
   }
 
@@ -239,6 +266,7 @@ export class Cluster implements LinkHost {
       this.#hasLearned = false;
       this.#report(`${primary.host}:${primary.port}`, error.message);
     }
+    this.#learningEndMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Closes connections to nodes that do not answer, or are not needed any more. */
@@ -259,10 +287,25 @@ export class Cluster implements LinkHost {
         } else if (!present.has(link.node) && link.waiting === 0) link.close();
       }
       links.forget(present);
-      pool.check(primaries, nowMs);
+      pool.check(primaries, nowMs, this.primaries.isEmptyPrimary);
     }
-    // Reads avoid a node that cannot be reached, so only this shows that it is back.
-    if (reads)
-      for (const node of present) if (!node.isReachable) this.accessFor(2).links.linkTo(node, 0);
+    this.primaries.check([...this.#accesses.values()].some(({ pool }) => pool.usesOtherNodes));
+    for (const node of reads ? present : primaries) {
+      if (!node.isReachable && !this.#probed.has(node)) startTask(this.turn, this.#probe(node));
+    }
+  }
+
+  /** Reads and subscriptions avoid a node that cannot be reached, so only this shows that it is back. */
+  *#probe(node: ClusterNode): Task<void> {
+    this.#probed.add(node);
+    try {
+      yield* askNode(this.network, node, this.accessFor(2).greeting, [['PING']], CHECK_INTERVAL_MS);
+      node.isReachable = true;
+      this.nodeAnswered(node);
+      this.primaries.compare();
+    } catch (error) {
+      if (!(error instanceof AskError)) throw error;
+    }
+    this.#probed.delete(node);
   }
 }

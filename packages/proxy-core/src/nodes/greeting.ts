@@ -14,6 +14,8 @@ export interface Login {
 export interface Greeting {
   readonly bytes: Uint8Array;
   readonly replyCount: number;
+  /** Whether READONLY is among them. */
+  readonly readsReplicas: boolean;
 }
 
 /** `readsReplicas`: the node may be a replica, and has to execute reads. */
@@ -29,5 +31,5 @@ export function greetingFor(
     commands.push(['AUTH', ...(user ? [user] : []), password]);
   }
   if (readsReplicas) commands.push(['READONLY']);
-  return { bytes: encodeCommands(commands), replyCount: commands.length };
+  return { bytes: encodeCommands(commands), replyCount: commands.length, readsReplicas };
 }

@@ -13,8 +13,8 @@ const REPLACED_TIMEOUT_MS = 5_000;
 
 /** The free connections for one protocol. */
 export class LinkPool {
-  /** Connections in use. */
-  readonly #taken: Set<NodeLink> = new Set();
+  /** Connections in use, and since when their node is known to be no primary. Null if it is one. */
+  readonly #taken: Map<NodeLink, number | null> = new Map();
   readonly #host: LinkHost;
   readonly #greeting: Greeting;
   readonly #free: Map<ClusterNode, NodeLink[]> = new Map();
@@ -32,12 +32,17 @@ export class LinkPool {
     return [...this.#free.values()].reduce((sum, links) => sum + links.length, 0);
   }
 
+  /** Whether a connection in use leads to a node that was no primary at the last {@link check}. */
+  get usesOtherNodes(): boolean {
+    return [...this.#taken.values()].some((sinceMs) => sinceMs !== null);
+  }
+
   take(node: ClusterNode): NodeLink {
     const free = this.#free.get(node) ?? [];
     let link = free.pop();
     while (link?.isOpen === false) link = free.pop();
     link ??= new NodeLink(this.#host, node, this.#greeting, null);
-    this.#taken.add(link);
+    this.#taken.set(link, null);
     return link;
   }
 
@@ -54,12 +59,20 @@ export class LinkPool {
 
   /**
    * Closes free connections to nodes that are not in `primaries`, and those that were not used for long. Also ends commands that wait
-   * for a node which is silent and was replaced.
+   * for a node which is silent and was replaced. `isEmptyPrimary` finds the nodes that may be importing their first slot.
    */
-  check(primaries: ReadonlySet<ClusterNode>, nowMs: number): void {
-    for (const link of [...this.#taken]) {
-      const isSilent = link.waiting > 0 && nowMs - link.activeMs > REPLACED_TIMEOUT_MS;
-      if (isSilent && !primaries.has(link.node)) link.close();
+  check(
+    primaries: ReadonlySet<ClusterNode>,
+    nowMs: number,
+    isEmptyPrimary: (node: ClusterNode) => boolean = () => false,
+  ): void {
+    for (const [link, formerMs] of [...this.#taken]) {
+      if (!this.#taken.has(link)) continue;
+      const sinceMs = isEmptyPrimary(link.node) ? nowMs : (formerMs ?? nowMs);
+      const isPrimary = primaries.has(link.node);
+      this.#taken.set(link, isPrimary ? null : sinceMs);
+      const isSilent = nowMs - Math.max(sinceMs, link.activeMs) > REPLACED_TIMEOUT_MS;
+      if (!isPrimary && isSilent && link.waiting > 0) link.close();
     }
     for (const [node, links] of this.#free) {
       const kept = links.filter((link) => {
@@ -74,7 +87,7 @@ export class LinkPool {
 
   /** Closes all connections, also those in use. */
   close(): void {
-    for (const link of [...this.#taken]) link.close();
+    for (const link of [...this.#taken.keys()]) link.close();
     this.check(new Set(), 0);
   }
 }

@@ -13,6 +13,8 @@ export class NodeAccess {
   readonly links: SharedLinks;
   /** Connections that a client can have for itself. */
   readonly pool: LinkPool;
+  /** Whether the user is known to have the rights for INFO in a transaction. */
+  mayCountCommands = false;
 
   constructor(host: LinkHost, protocol: 2 | 3, greeting: Greeting, linksPerNode: number) {
     this.protocol = protocol;

@@ -1,25 +1,43 @@
 // Hot path: per command. One connection to a node. Requests are sent without waiting for earlier replies.
+//
+// A script can return any error after it has written, also the very words of a redirection. So it is sent between MULTI and EXEC:
+// its own reply then comes inside an array, and a bare error proves that it has not run. Where a node refuses that (the user may not
+// call MULTI, or Redis 7.0 has no memory left to queue a command), the script is sent bare, and is never repeated.
 
+import { CommandFlag } from '@slotmesh/command-table';
 import { encodeCommand, ProtocolError } from '@slotmesh/resp';
 import {
   type ClusterNode,
   RawReplies,
   type RequestRouter,
   type RoutedRequest,
+  readRedirection,
   refusalOf,
 } from '@slotmesh/router';
-import { concatBytes, utf8Bytes } from '../bytes.ts';
-import type { Connection, ConnectionHandler, HostNetwork, HostTime } from '../host.ts';
+import { startsWith, utf8Bytes } from '../bytes.ts';
+import type { Connection, ConnectionHandler, HostNetwork, HostTime, Timer } from '../host.ts';
 import type { Metrics, ReplyObserver } from '../metrics/metrics.ts';
 import { BlockPool, Output } from '../output.ts';
 import type { Turn } from '../turn.ts';
+import { BatchReplies, batchError, causeOf } from './batch-replies.ts';
 import type { Greeting } from './greeting.ts';
 import type { RequestLink } from './request-link.ts';
-import { RequestQueue } from './request-queue.ts';
+import { type LinkEntry, RequestQueue } from './request-queue.ts';
 
 const MINUS = 0x2d;
 const GREATER = 0x3e;
 const ASKING: Uint8Array = encodeCommand(['ASKING']);
+const MULTI: Uint8Array = encodeCommand(['MULTI']);
+const EXEC: Uint8Array = encodeCommand(['EXEC']);
+const READWRITE: Uint8Array = encodeCommand(['READWRITE']);
+const READONLY: Uint8Array = encodeCommand(['READONLY']);
+/** The length of `*1\r\n`, which comes before the reply of a script in that of EXEC. */
+const ARRAY_OF_ONE_BYTES = 4;
+const MAYBE_REDIRECTED: Uint8Array = utf8Bytes(
+  '-ERR the script was redirected or has returned a redirection, and the proxy needs MULTI and EXEC to tell which\r\n',
+);
+/** How long a node has to close its side of a connection that was half-closed. */
+const HALF_CLOSED_MS_MAX = 1_000;
 const BLOCKS = new BlockPool(64 * 1024);
 const decoder = new TextDecoder();
 
@@ -30,6 +48,8 @@ export interface LinkHost {
   readonly network: HostNetwork;
   readonly router: RequestRouter;
   readonly metrics: Metrics;
+  /** The slot table may be wrong. */
+  readonly refresh: () => void;
   /** A link can be used. */
   readonly nodeAnswered: (node: ClusterNode) => void;
   /** A link has ended for another reason than a decision of the proxy. */
@@ -53,9 +73,18 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   /** Replies to the greeting that are still missing. Requests wait for them. */
   #greetingsMissing: number;
   #isReady = false;
-  /** How many replies to the first request have arrived, if it is a batch, and the first error among them. */
-  #collected = 0;
-  #firstError: Uint8Array | null = null;
+  readonly #batch: BatchReplies = new BatchReplies();
+  /** Whether the last entry that was written is the MULTI of a script. */
+  #owesExec = false;
+  /** Whether the first request is a script between MULTI and EXEC. */
+  #isInScript = false;
+  /** The reply of that script, if MULTI was refused. */
+  #bareReply: Uint8Array | null = null;
+  #mayUseMulti = true;
+  /** Scripts that the node had no memory to queue. */
+  #unqueued: WeakSet<RoutedRequest> | null = null;
+  /** Set by {@link halfClose}. */
+  #halfClosed: { readonly timer: Timer; readonly onClosed: () => void } | null = null;
   /** Whether the next reply shows how long the node takes for a single request. */
   #isMeasuring = false;
   /** The last requests of the queue, which were not written yet, if {@link Output.writes} is still `#writes`. */
@@ -88,26 +117,36 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const requests = this.#requests;
     if (requests.length === 0) {
       this.activeMs = this.#host.time.monotonicMs();
-      this.#isMeasuring = this.#isReady;
+      // Commands on a connection without an observer may block.
+      this.#isMeasuring = this.#isReady && this.#observer !== null;
     }
-    if (isAsking) this.#add(null);
+    const isScript = runsScript(request);
+    // After READONLY, a primary that has become a replica would run a script up to its first write, instead of redirecting it.
+    const needsPrimary =
+      this.#greeting.readsReplicas && !request.isRead && (isScript || request.replyCount > 1);
+    if (needsPrimary) this.#add(READWRITE);
+    if (isAsking) this.#add(ASKING);
+    if (isScript && this.#mayUseMulti && !this.#unqueued?.delete(request)) this.#add(MULTI);
     this.#add(request);
+    if (needsPrimary) this.#add(READONLY);
   }
 
-  #add(request: RoutedRequest | null): void {
-    this.#requests.push(request);
-    if (this.#isReady) this.#write(request);
+  #add(entry: LinkEntry): void {
+    this.#requests.push(entry);
+    if (this.#isReady) this.#write(entry);
   }
 
-  #write(request: RoutedRequest | null): void {
+  #write(entry: LinkEntry): void {
     const output = this.#output;
-    if (request === null) output.append(ASKING, 0, ASKING.length);
-    else output.append(request.bytes, request.start, request.end);
+    if (entry instanceof Uint8Array) output.append(entry, 0, entry.length);
+    else output.append(entry.bytes, entry.start, entry.end);
     if (output.writes !== this.#writes) {
       this.#writes = output.writes;
       this.#unwritten = 0;
     }
     this.#unwritten++;
+    if (this.#owesExec) output.append(EXEC, 0, EXEC.length);
+    this.#owesExec = entry === MULTI;
   }
 
   onOpened(): void {
@@ -148,13 +187,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
           this.#fail('sent a reply without a request');
           return;
         } else {
-          const { first } = this.#requests;
-          if (first !== null && first.replyCount > 1) {
-            this.#collect(nowMs, first, bytes, start, end);
-          } else {
-            this.#requests.shift();
-            if (first !== null) this.#replied(nowMs, first, bytes, start, end);
-          }
+          this.#read(nowMs, bytes, start, end);
         }
       }
     } catch (error) {
@@ -163,30 +196,95 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     }
   }
 
-  /**
-   * One of several replies to a batch. The last one counts. But if it is an error, an earlier error has the reason: a redirection for
-   * example.
-   */
-  #collect(
+  /** The next reply to the first entry. */
+  #read(nowMs: number, bytes: Uint8Array, start: number, end: number): void {
+    const { first } = this.#requests;
+    if (first instanceof Uint8Array) {
+      this.#requests.shift();
+      this.#isInScript = first === MULTI;
+      if (this.#isInScript) this.#batch.add(bytes, start, end, 3);
+    } else if (this.#isInScript) {
+      this.#readScript(nowMs, first, bytes, start, end);
+    } else if (first.replyCount > 1) {
+      this.#readBatch(nowMs, first, bytes, start, end);
+    } else {
+      this.#requests.shift();
+      const isError = bytes[start] === MINUS;
+      if (isError && runsScript(first)) this.#ranBare(nowMs, first, bytes.subarray(start, end));
+      else this.#replied(nowMs, first, bytes, start, end);
+    }
+  }
+
+  /** The first error of a batch counts, or else its last reply. */
+  #readBatch(
     nowMs: number,
-    batch: RoutedRequest,
+    request: RoutedRequest,
     bytes: Uint8Array,
     start: number,
     end: number,
   ): void {
-    if (++this.#collected < batch.replyCount) {
-      if (bytes[start] === MINUS) this.#firstError ??= bytes.slice(start, end);
+    if (!this.#batch.add(bytes, start, end, request.replyCount)) return;
+    this.#requests.shift();
+    const { firstError, firstErrorAt } = this.#batch;
+    if (firstError === null) this.#replied(nowMs, request, bytes, start, end);
+    else {
+      const error = batchError(firstError, firstErrorAt, startsWith(bytes, '-EXECABORT ', start));
+      this.#replied(nowMs, request, error, 0, error.length);
+    }
+  }
+
+  /** The reply to a script after MULTI, or to its EXEC. */
+  #readScript(
+    nowMs: number,
+    request: RoutedRequest,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): void {
+    const isLast = this.#batch.add(bytes, start, end, 3);
+    const { firstError, firstErrorAt } = this.#batch;
+    if (!isLast) {
+      this.#bareReply = firstError !== null && firstErrorAt === 0 ? bytes.slice(start, end) : null;
       return;
     }
-    const reason = bytes[start] === MINUS ? this.#firstError : null;
-    this.#collected = 0;
-    this.#firstError = null;
+    this.#isInScript = false;
     this.#requests.shift();
-    if (reason === null) this.#replied(nowMs, batch, bytes, start, end);
-    else {
-      const reply = refusalOf(reason, 0, reason.length) === null ? abortedBy(reason) : reason;
-      this.#replied(nowMs, batch, reply, 0, reply.length);
+    if (firstError === null) {
+      this.#executed(nowMs, request, bytes, start + ARRAY_OF_ONE_BYTES, end);
+    } else if (this.#bareReply !== null) {
+      this.#mayUseMulti = false;
+      this.#ranBare(nowMs, request, this.#bareReply);
+    } else if (startsWith(firstError, '-OOM ')) {
+      // The script may be the one that frees memory.
+      this.#unqueued ??= new WeakSet();
+      this.#unqueued.add(request);
+      this.#host.router.lost(nowMs, request, false);
+    } else {
+      const cause = causeOf(firstError);
+      this.#replied(nowMs, request, cause, 0, cause.length);
     }
+  }
+
+  /** The reply to a script without MULTI. If it looks like a refusal, the script may have run nevertheless. */
+  #ranBare(nowMs: number, request: RoutedRequest, reply: Uint8Array): void {
+    if (request.isRead || refusalOf(reply, 0, reply.length) === null) {
+      this.#replied(nowMs, request, reply, 0, reply.length);
+      return;
+    }
+    this.#host.refresh();
+    const shown = readRedirection(reply, 0, reply.length) === null ? reply : MAYBE_REDIRECTED;
+    this.#executed(nowMs, request, shown, 0, shown.length);
+  }
+
+  #executed(
+    nowMs: number,
+    request: RoutedRequest,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): void {
+    this.#observer?.replied(nowMs, request, bytes, start, end);
+    this.#host.router.executed(nowMs, request, bytes, start, end);
   }
 
   #replied(
@@ -214,22 +312,41 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#fail('cannot be reached');
   }
 
+  /**
+   * Makes the node end a command that blocks. A reply that it has sent already still arrives, which {@link close} would lose.
+   * `onClosed` is called when no reply can come any more.
+   */
+  halfClose(onClosed: () => void): void {
+    const timer = this.#host.time.after(HALF_CLOSED_MS_MAX, () => this.close());
+    this.#halfClosed = { timer, onClosed };
+    const isSent = this.#isReady && this.waiting > 0 && this.#unwrittenCount === 0;
+    if (isSent && this.#connection.halfClose !== undefined) this.#connection.halfClose();
+    else this.close();
+  }
+
+  get #unwrittenCount(): number {
+    return this.#output.writes === this.#writes ? this.#unwritten : 0;
+  }
+
   /** Closes the connection. Requests without a reply are sent again elsewhere, or fail. */
   close(): void {
     if (!this.isOpen) return;
     this.isOpen = false;
     this.#connection.destroy();
+    this.#halfClosed?.timer.cancel();
+    this.#halfClosed?.onClosed();
     const requests = this.#requests;
-    const unwritten = this.#output.writes === this.#writes ? this.#unwritten : 0;
+    const unwritten = this.#unwrittenCount;
     const nowMs = this.#host.time.monotonicMs();
     while (requests.length > 0) {
       const wasSent = this.#isReady && requests.length > unwritten;
       const request = requests.shift();
-      if (request !== null) this.#host.router.lost(nowMs, request, wasSent);
+      if (!(request instanceof Uint8Array)) this.#host.router.lost(nowMs, request, wasSent);
     }
   }
 
   #fail(reason: string): void {
+    if (this.#halfClosed !== null) this.close();
     if (!this.isOpen) return;
     this.node.isReachable = false;
     this.close();
@@ -237,10 +354,6 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 }
 
-/** The error of a transaction, with the reason as Redis gives it. */
-function abortedBy(error: Uint8Array): Uint8Array {
-  return concatBytes([
-    utf8Bytes('-EXECABORT Transaction discarded because of: '),
-    error.subarray(1),
-  ]);
+function runsScript({ command }: RoutedRequest): boolean {
+  return command !== null && (command.flags & CommandFlag.script) !== 0;
 }

@@ -1,12 +1,14 @@
 // Commands that need a connection of their own: those that block, and transactions with WATCH.
 
-import type { Arguments } from '@slotmesh/resp';
-import type { ClusterNode, RequestBatch, Route, RoutedRequest } from '@slotmesh/router';
+import type { ClusterNode, RequestBatch, RoutedRequest } from '@slotmesh/router';
 import { type Task, waitFor } from '../task.ts';
 import { Caller } from './caller.ts';
 import type { LinkPool } from './link-pool.ts';
 import type { LinkHost, NodeLink } from './node-link.ts';
 import { NO_LINK, type RequestLink } from './request-link.ts';
+
+/** The result of a command that was interrupted. */
+export const NO_REPLY: Uint8Array = new Uint8Array(0);
 
 /** Has one connection from a pool at a time. Send one command after the other. */
 export class PinnedCaller extends Caller {
@@ -31,20 +33,17 @@ export class PinnedCaller extends Caller {
     this.#pool = pool;
   }
 
+  /** The node of the connection. Null if there is none. */
+  get node(): ClusterNode | null {
+    return this.#link?.node ?? null;
+  }
+
   /** Returns the bytes of the reply. Never, if the caller is released before. */
-  send(args: Arguments, route: Route): Task<Uint8Array> {
-    return this.#reply((nowMs) => this.#host.router.send(nowMs, this, args, route));
-  }
-
-  /** See {@link send}. */
   sendBatch(batch: RequestBatch): Task<Uint8Array> {
-    return this.#reply((nowMs) => this.#host.router.sendBatch(nowMs, this, batch));
-  }
-
-  #reply(send: (nowMs: number) => void): Task<Uint8Array> {
+    const { router, time } = this.#host;
     return waitFor((resume) => {
       this.#waiting.resume = resume;
-      send(this.#host.time.monotonicMs());
+      router.sendBatch(time.monotonicMs(), this, batch);
     });
   }
 
@@ -66,6 +65,15 @@ export class PinnedCaller extends Caller {
     time.soon(() => router.replied(time.monotonicMs(), request, reply, 0, reply.length));
   }
 
+  /** Ends a command that blocks, and releases the caller. The command returns {@link NO_REPLY}, unless the node has answered it. */
+  interrupt(): void {
+    if (this.#isReleased) return;
+    this.#isReleased = true;
+    const { resume } = this.#waiting;
+    if (this.#link?.isOpen) this.#link.halfClose(() => resume(NO_REPLY));
+    else resume(NO_REPLY);
+  }
+
   /** Closes the connection. The caller goes on, and gets another one if it may. */
   disconnect(): void {
     this.#giveBack(false);
@@ -73,8 +81,9 @@ export class PinnedCaller extends Caller {
 
   /** Gives the connection back. `isClean`: the node holds no state for this caller, and has answered everything. */
   release(isClean: boolean): void {
+    const wasInterrupted = this.#isReleased;
     this.#isReleased = true;
-    this.#giveBack(isClean);
+    this.#giveBack(isClean && !wasInterrupted);
   }
 
   #giveBack(isClean: boolean): void {

@@ -6,25 +6,28 @@ const FIRST_CAPACITY = 64;
 /** An empty queue does not keep more places than this. */
 const KEPT_CAPACITY = 4096;
 
-/** A ring of requests, the oldest first. Null stands for a reply that is ignored. */
+/** A request of the router, or the bytes of a command that the link has added, such as ASKING. */
+export type LinkEntry = RoutedRequest | Uint8Array;
+
+/** A ring of requests, the oldest first. */
 export class RequestQueue {
   length = 0;
-  #ring: (RoutedRequest | null)[] = new Array<RoutedRequest | null>(FIRST_CAPACITY).fill(null);
+  #ring: (LinkEntry | null)[] = new Array<LinkEntry | null>(FIRST_CAPACITY).fill(null);
   #first = 0;
 
   /** The oldest request. Only for a queue that is not empty. */
-  get first(): RoutedRequest | null {
-    return this.#ring[this.#first];
+  get first(): LinkEntry {
+    return this.#ring[this.#first] as LinkEntry;
   }
 
-  push(request: RoutedRequest | null): void {
+  push(request: LinkEntry): void {
     if (this.length === this.#ring.length) this.#resize(2 * this.length);
     this.#ring[(this.#first + this.length++) & (this.#ring.length - 1)] = request;
   }
 
   /** Removes the oldest request. Only for a queue that is not empty. */
-  shift(): RoutedRequest | null {
-    const request = this.#ring[this.#first];
+  shift(): LinkEntry {
+    const request = this.first;
     this.#ring[this.#first] = null;
     this.#first = (this.#first + 1) & (this.#ring.length - 1);
     if (--this.length === 0 && this.#ring.length > KEPT_CAPACITY) this.#resize(FIRST_CAPACITY);
@@ -33,7 +36,7 @@ export class RequestQueue {
 
   /** The capacity is a power of two. */
   #resize(capacity: number): void {
-    const ring = new Array<RoutedRequest | null>(capacity).fill(null);
+    const ring = new Array<LinkEntry | null>(capacity).fill(null);
     for (let i = 0; i < this.length; i++) {
       ring[i] = this.#ring[(this.#first + i) & (this.#ring.length - 1)];
     }

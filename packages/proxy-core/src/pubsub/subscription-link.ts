@@ -33,12 +33,17 @@ export interface SubscriptionListener {
 }
 
 export class SubscriptionLink implements ConnectionHandler {
-  readonly node: ClusterNode;
+  node: ClusterNode;
   /** What the node sends messages for, by `keyOf`. */
   readonly subscriptions: Map<string, Subscription> = new Map();
   isOpen = true;
   /** Whether the node has ended the connection, or cannot be reached. */
   isFailed = false;
+  /** Whether the node has executed a command. */
+  hasAnswered = false;
+  /** Which messages of channels and patterns reach the client: published ones, and keyspace events. */
+  passesMessages = false;
+  passesEvents = false;
   readonly #listener: SubscriptionListener;
   readonly #connection: Connection;
   readonly #replies: RawReplies = new RawReplies();
@@ -136,6 +141,7 @@ export class SubscriptionLink implements ConnectionHandler {
   }
 
   #ponged(): void {
+    this.hasAnswered = true;
     const error = this.#error;
     this.#error = null;
     this.#pings.shift()?.(error);

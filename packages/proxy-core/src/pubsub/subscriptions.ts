@@ -1,5 +1,8 @@
 // The subscriptions of one client. Each client has connections of its own for them, so PUBSUB counts it correctly.
 //
+// Shard channels are on the owners of their slots, channels and patterns on the hub. Those that may receive keyspace events are on all
+// primaries as well, and there only the events count.
+//
 // What the client wants and what the nodes have is compared regularly, and after every change: a command of the client, a connection that
 // broke, a slot that moved. What is missing is then subscribed again, on the nodes that are right now. A subscription on another node ends
 // after that, so nothing is lost.
@@ -9,8 +12,11 @@ import type { ClusterNode } from '@slotmesh/router';
 import { repeat } from '../alarm.ts';
 import type { Connection, Timer } from '../host.ts';
 import type { Cluster } from '../nodes/cluster.ts';
+import { addressOf } from '../nodes/members.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
+import type { PrimariesWatcher } from '../nodes/primaries.ts';
 import { all, delay, startTask, type Task, waitFor } from '../task.ts';
+import { kindOfMessage, mayReceiveEvents } from './key-events.ts';
 import { REPEATED_WITHIN_MS, RepeatedMessages } from './repeated-messages.ts';
 import { keyOf, type Subscription, type SubscriptionKind } from './subscription.ts';
 import { SubscriptionLink, type SubscriptionListener } from './subscription-link.ts';
@@ -22,26 +28,32 @@ const OVERLAP_MS = 100;
 /** Errors that pass when the cluster has recovered. */
 const TEMPORARY = /^(LOST|MOVED|CLUSTERDOWN|LOADING|MASTERDOWN|TRYAGAIN) /;
 
-/** The subscriptions that each connection should have, by `keyOf`. */
-type Plan = readonly (readonly [SubscriptionLink, ReadonlyMap<string, Subscription>])[];
+/** What one connection should do. */
+interface Duty {
+  readonly link: SubscriptionLink;
+  /** By `keyOf`. */
+  readonly wanted: Map<string, Subscription>;
+  passesMessages: boolean;
+  passesEvents: boolean;
+}
 
 /** What {@link Subscriptions} need of their client. */
 export interface Subscriber {
   readonly connection: Connection;
   readonly access: NodeAccess;
-  readonly homeSlot: number;
   readonly proxy: { readonly cluster: Cluster };
   /** Sends `bytes[start, end)` to the client. The bytes change after the call. */
   push(bytes: Uint8Array, start: number, end: number): void;
 }
 
-export class Subscriptions {
+export class Subscriptions implements PrimariesWatcher {
+  /** Whether a subscription may receive events. */
+  needsAllPrimaries = false;
   readonly #subscriber: Subscriber;
   /** By `keyOf`. */
   readonly #wanted: Map<string, Subscription> = new Map();
-  readonly #links: Map<ClusterNode, SubscriptionLink> = new Map();
-  /** The node that sends the messages of channels and patterns. */
-  #home: ClusterNode | null = null;
+  /** By the address of the node. */
+  readonly #links: Map<string, SubscriptionLink> = new Map();
   /** Messages wait while a command is being executed, because its reply comes first. */
   #delayed: Uint8Array[] | null = null;
   /** Not null while a subscription moves. */
@@ -54,6 +66,7 @@ export class Subscriptions {
 
   constructor(subscriber: Subscriber) {
     this.#subscriber = subscriber;
+    subscriber.proxy.cluster.primaries.watchers.add(this);
   }
 
   get size(): number {
@@ -102,9 +115,19 @@ export class Subscriptions {
   /** Ends all subscriptions. */
   close(): void {
     this.#isClosed = true;
+    this.#subscriber.proxy.cluster.primaries.watchers.delete(this);
     this.#checks?.cancel();
     this.#moveEnd?.cancel();
     this.reconnect();
+  }
+
+  primariesChanged(): void {
+    const reachable = new Set(this.#subscriber.proxy.cluster.primaries.reachable.map(addressOf));
+    // A running adjustment must not wait for a node that has been replaced.
+    for (const [address, link] of [...this.#links]) {
+      if (this.#adjustments.length > 0 && link.isWaiting && !reachable.has(address)) link.close();
+    }
+    if (this.#wanted.size > 0) this.#correct();
   }
 
   /** Subscribes again. */
@@ -152,19 +175,28 @@ export class Subscriptions {
   }
 
   /** Gives each connection exactly the subscriptions that it should have. Returns errors, and nulls. */
-  *#carryOut(plan: Plan): Task<(string | null)[]> {
+  *#carryOut(plan: readonly Duty[]): Task<(string | null)[]> {
     const { time } = this.#subscriber.proxy.cluster;
-    const surplus = plan.map(([link, wanted]) =>
+    const surplus = plan.map(({ link, wanted }) =>
       [...link.subscriptions].filter(([key]) => !wanted.has(key)),
     );
-    const isMove = surplus.flat().some(([key]) => this.#wanted.has(key));
+    const isMove = plan.some(
+      ({ link, passesMessages, passesEvents }, i) =>
+        surplus[i].some(([key]) => this.#wanted.has(key)) ||
+        (this.needsAllPrimaries &&
+          ((link.passesMessages && !passesMessages) || (link.passesEvents && !passesEvents))),
+    );
+    for (const { link, passesMessages, passesEvents } of plan) {
+      link.passesMessages ||= passesMessages;
+      link.passesEvents ||= passesEvents;
+    }
     if (isMove) {
       this.#moveEnd?.cancel();
       this.#moveEnd = undefined;
       this.#repeated ??= new RepeatedMessages(time);
     }
     const begun = yield* all(
-      plan.flatMap(([link, wanted]) =>
+      plan.flatMap(({ link, wanted }) =>
         [...wanted].flatMap(([key, one]) =>
           link.subscriptions.has(key) ? [] : [link.subscribe(one)],
         ),
@@ -173,8 +205,12 @@ export class Subscriptions {
     if (begun.some((error) => error !== null)) return begun;
     if (isMove) yield* delay(OVERLAP_MS);
     const ended = yield* all(
-      plan.flatMap(([link], i) => surplus[i].map(([, one]) => link.unsubscribe(one))),
+      plan.flatMap(({ link }, i) => surplus[i].map(([, one]) => link.unsubscribe(one))),
     );
+    for (const { link, passesMessages, passesEvents } of plan) {
+      link.passesMessages = passesMessages;
+      link.passesEvents = passesEvents;
+    }
     if (this.#repeated !== null && !this.#isClosed) {
       this.#moveEnd ??= time.after(REPEATED_WITHIN_MS, () => {
         this.#repeated = null;
@@ -184,43 +220,51 @@ export class Subscriptions {
   }
 
   /** Which connection should have which subscriptions. Null if the node for one of them is not known. */
-  #plan(): Plan | null {
-    const plan = new Map([...this.#links.values()].map((link) => [link, new Map()]));
+  #plan(): Duty[] | null {
+    const { hub, reachable } = this.#subscriber.proxy.cluster.primaries;
+    const plan = new Map<SubscriptionLink, Duty>();
+    const dutyOf = (link: SubscriptionLink): Duty => {
+      const duty = plan.get(link) ?? {
+        link,
+        wanted: new Map(),
+        passesMessages: false,
+        passesEvents: false,
+      };
+      plan.set(link, duty);
+      return duty;
+    };
+    for (const link of this.#links.values()) dutyOf(link);
+    this.needsAllPrimaries = false;
     for (const [key, one] of this.#wanted) {
-      const node = one.kind === 'shardChannel' ? this.#ownerOf(one.name) : this.#chooseHome();
+      const node = one.kind === 'shardChannel' ? this.#ownerOf(one.name) : hub;
       if (node === null) return null;
-      const link = this.#linkTo(node);
-      const wanted = plan.get(link) ?? new Map<string, Subscription>();
-      plan.set(link, wanted.set(key, one));
+      const duty = dutyOf(this.#linkTo(node));
+      duty.wanted.set(key, one);
+      duty.passesMessages ||= one.kind !== 'shardChannel';
+      if (!mayReceiveEvents(one)) continue;
+      this.needsAllPrimaries = true;
+      for (const source of reachable.map((primary) => dutyOf(this.#linkTo(primary)))) {
+        source.wanted.set(key, one);
+        source.passesEvents = true;
+      }
     }
-    return [...plan];
+    return [...plan.values()];
   }
 
   #ownerOf(name: Uint8Array): ClusterNode | null {
     return this.#subscriber.proxy.cluster.table.shardOf(keySlot(name))?.primary ?? null;
   }
 
-  /** Any node has the messages of all channels. The present one stays while it can be reached. */
-  #chooseHome(): ClusterNode | null {
-    const { proxy, homeSlot } = this.#subscriber;
-    const { table } = proxy.cluster;
-    const primaries = [...table.shards].map(({ primary }) => primary);
-    const isUsable = (node: ClusterNode | undefined | null) =>
-      node?.isReachable === true && primaries.includes(node);
-    if (isUsable(this.#home)) return this.#home;
-    const preferred = table.shardOf(homeSlot)?.primary ?? null;
-    this.#home = isUsable(preferred) ? preferred : (primaries.find(isUsable) ?? preferred);
-    return this.#home;
-  }
-
   #linkTo(node: ClusterNode): SubscriptionLink {
-    let link = this.#links.get(node);
+    let link = this.#links.get(addressOf(node));
     if (link === undefined) {
       const { network, time } = this.#subscriber.proxy.cluster;
       link = new SubscriptionLink(network, node, this.#subscriber.access.greeting, this.#listener);
-      this.#links.set(node, link);
+      this.#links.set(addressOf(node), link);
       this.#checks ??= repeat(time, CHECK_INTERVAL_MS, () => this.#check());
     }
+    // The slot table has an object of its own for a primary that has got its first slot.
+    link.node = node;
     return link;
   }
 
@@ -230,15 +274,20 @@ export class Subscriptions {
 
   readonly #listener: SubscriptionListener = {
     onMessage: (link, bytes, start, end) => {
+      if (this.needsAllPrimaries || link.passesEvents) {
+        const kind = kindOfMessage(bytes, start);
+        if (kind === 'event' ? !link.passesEvents : kind === 'message' && !link.passesMessages)
+          return;
+      }
       if (this.#repeated?.isRepeated(link, bytes, start, end)) return;
       if (this.#delayed === null) this.#subscriber.push(bytes, start, end);
       else this.#delayed.push(bytes.slice(start, end));
     },
     onEnded: () => this.#restore(),
     onClosed: (link) => {
-      this.#links.delete(link.node);
-      // Another node can take its place. The next attempt shows whether it is back.
-      if (link.isFailed) link.node.isReachable = false;
+      this.#links.delete(addressOf(link.node));
+      // A connection that has worked is tried once more, before other nodes take the place of this one.
+      if (link.isFailed && !link.hasAnswered) link.node.isReachable = false;
       if (link.subscriptions.size > 0 && !this.#isClosed) this.#restore();
     },
   };
@@ -250,8 +299,10 @@ export class Subscriptions {
       this.#checks = undefined;
     }
     for (const link of [...this.#links.values()]) {
-      if (link.isWaiting) link.close();
-      else startTask(this.#subscriber.proxy.cluster.turn, link.run(new Uint8Array(0)));
+      if (link.isWaiting) {
+        link.node.isReachable = false;
+        link.close();
+      } else startTask(this.#subscriber.proxy.cluster.turn, link.run(new Uint8Array(0)));
     }
     if (this.#adjustments.length === 0) this.#correct();
   }

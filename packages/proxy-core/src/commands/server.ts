@@ -1,0 +1,42 @@
+// Commands about the server as a whole, and those that only the nodes know.
+
+import type { Command } from '@slotmesh/command-table';
+import { askAll, ON_EVERY_NODE } from './ask-all.ts';
+import { type Combine, largest, sameReply, smallest, sum } from './merge-replies.ts';
+import { FOR_ONE_NODE } from './refused.ts';
+import type { CommandRule, CommandRules } from './rule.ts';
+
+export const SERVER_RULES: CommandRules = {
+  'config|set': ON_EVERY_NODE,
+  'config|resetstat': ON_EVERY_NODE,
+  'config|rewrite': ON_EVERY_NODE,
+  'memory|purge': { kind: 'nodes', run: askAll(sameReply) },
+  // Everything before this time is saved.
+  lastsave: { kind: 'nodes', run: askAll(smallest) },
+};
+
+/** By the tip `response_policy`. The logical ones concern the integers 0 and 1. */
+const COMBINED: ReadonlyMap<string, Combine> = new Map([
+  ['all_succeeded', sameReply],
+  ['agg_sum', sum],
+  ['agg_min', smallest],
+  ['agg_max', largest],
+  ['agg_logical_and', smallest],
+  ['agg_logical_or', largest],
+]);
+
+/**
+ * The rule of a command without keys, by the tips that COMMAND gives. A command for all nodes is refused if they do not say how the
+ * replies become one. Null: any node can answer.
+ */
+export function ruleByTips({ facts, keys }: Command): CommandRule | null {
+  const tip = (name: string) => new RegExp(`\\b${name}:(\\w+)`).exec(facts.tips ?? '')?.[1];
+  const request = tip('request_policy');
+  if (keys.length > 0 || request === undefined) return null;
+  const combine = COMBINED.get(tip('response_policy') ?? '');
+  if (request === 'all_nodes' && combine === sameReply) return ON_EVERY_NODE;
+  if (request !== 'all_shards' || combine === undefined) return FOR_ONE_NODE;
+  // It would block the connections that clients share.
+  if (facts.flags?.split(' ').includes('blocking')) return FOR_ONE_NODE;
+  return { kind: 'nodes', run: askAll(combine) };
+}

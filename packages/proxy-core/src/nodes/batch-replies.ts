@@ -1,0 +1,44 @@
+// Hot path: per transaction and per script. Makes one reply of the replies to several commands that were sent together.
+
+import { refusalOf } from '@slotmesh/router';
+import { concatBytes, startsWith, utf8Bytes } from '../bytes.ts';
+
+const MINUS = 0x2d;
+const ABORTED = '-EXECABORT Transaction discarded because of: ';
+
+/** Collects the replies to one batch at a time. */
+export class BatchReplies {
+  /** The first error of the batch, and the index of its command. Valid until the next batch begins. */
+  firstError: Uint8Array | null = null;
+  firstErrorAt = -1;
+  #count = 0;
+
+  /** Adds the reply `bytes[start, end)`. Returns whether it was the last of `replyCount`. */
+  add(bytes: Uint8Array, start: number, end: number, replyCount: number): boolean {
+    if (this.#count === 0) this.firstError = null;
+    if (bytes[start] === MINUS && this.firstError === null) {
+      this.firstError = bytes.slice(start, end);
+      this.firstErrorAt = this.#count;
+    }
+    if (++this.#count < replyCount) return false;
+    this.#count = 0;
+    return true;
+  }
+}
+
+/** The cause in an error of EXEC that names one. Other errors stay as they are. */
+export function causeOf(error: Uint8Array): Uint8Array {
+  if (!startsWith(error, ABORTED)) return error;
+  return concatBytes([Uint8Array.of(MINUS), error.subarray(ABORTED.length)]);
+}
+
+/**
+ * The reply to a batch in which command `at` has failed first. A refusal is laid bare for the router. EXECABORT promises that nothing
+ * was executed, which is true only if the first command, MULTI, has succeeded.
+ */
+export function batchError(error: Uint8Array, at: number, isAborted: boolean): Uint8Array {
+  const cause = causeOf(error);
+  if (refusalOf(cause, 0, cause.length) !== null) return cause;
+  if (at === 0 || !isAborted || startsWith(error, '-EXECABORT ')) return error;
+  return concatBytes([utf8Bytes(ABORTED), error.subarray(1)]);
+}

@@ -1,0 +1,43 @@
+// All nodes of the cluster. The slot table lacks some: primaries without slots, and replicas that have received no write yet.
+
+import { encodeCommand, type Reply } from '@slotmesh/resp';
+import type { NodeAddress } from '@slotmesh/router';
+import { decodeTextReply, fieldsOf } from '../commands/merge-replies.ts';
+import type { Task } from '../task.ts';
+import { callSlot } from './call-slot.ts';
+import type { Cluster } from './cluster.ts';
+
+const CLUSTER_SHARDS: Uint8Array = encodeCommand(['CLUSTER', 'SHARDS']);
+
+/** A node that has not failed. */
+export interface Member extends NodeAddress {
+  readonly role: 'primary' | 'emptyPrimary' | 'replica';
+}
+
+export function addressOf({ host, port }: NodeAddress): string {
+  return `${host}:${port}`;
+}
+
+/** Asks a node for the members. Returns null if it does not tell. */
+export function* listMembers(cluster: Cluster): Task<Member[] | null> {
+  const slot = cluster.primaries.hubSlot();
+  const shards = decodeTextReply(yield* callSlot(cluster, slot, CLUSTER_SHARDS));
+  if (!Array.isArray(shards)) return null;
+  const askedHost = cluster.table.shardOf(slot)?.primary.host ?? '';
+  return shards.flatMap((shard) => membersOf(fieldsOf(shard), askedHost));
+}
+
+function membersOf(shard: ReadonlyMap<string, Reply>, askedHost: string): Member[] {
+  const [slots, nodes] = [shard.get('slots'), shard.get('nodes')];
+  if (!Array.isArray(slots) || !Array.isArray(nodes)) return [];
+  const primaryRole = slots.length > 0 ? 'primary' : 'emptyPrimary';
+  return nodes
+    .map(fieldsOf)
+    .filter((node) => !String(node.get('health')).startsWith('fail') && node.has('port'))
+    .map((node) => ({
+      // The same host as in the slot table.
+      host: String(node.get(node.get('endpoint') === '?' ? 'ip' : 'endpoint') || askedHost),
+      port: Number(node.get('port')),
+      role: node.get('role') === 'master' ? primaryRole : 'replica',
+    }));
+}
