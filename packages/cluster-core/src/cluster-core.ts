@@ -35,6 +35,7 @@ import { Lease } from './lease.ts';
 import { findStrayKeys, recoveryWaitMs } from './loaded-data.ts';
 import { Operator } from './operator.ts';
 import { decideRoute } from './route.ts';
+import { SlotChanges } from './slot-changes.ts';
 
 /** What the machine is made of. */
 export interface ClusterCoreParts {
@@ -78,6 +79,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   readonly #clusterState: ClusterState;
   readonly #lease: Lease;
   readonly #operator: Operator;
+  readonly #slotChanges: SlotChanges;
   #options: ClusterOptions;
   #stalledUntilMs: Millis = 0;
   /** Why nodes.conf cannot be saved; null = it can be saved. */
@@ -97,13 +99,15 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#failoverSink = new FailoverSink(this.#gossip);
     this.#clusterState = new ClusterState(nowMs, topology);
     this.#lease = new Lease(topology, this.#gossip);
-    this.#operator = new Operator({
+    const operatorParts = {
       topology,
       facts,
       gossip: this.#gossip,
       failover: this.#failover,
       failoverSink: this.#failoverSink,
-    });
+    };
+    this.#slotChanges = new SlotChanges(operatorParts);
+    this.#operator = new Operator(operatorParts, this.#slotChanges);
   }
 
   get options(): ClusterOptions {
@@ -152,10 +156,19 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     }
     if (input.kind !== 'tick') return;
     this.#failover.step(nowMs, input, sink);
+    this.#finishImports(nowMs, effects);
     this.#isStateCheckDue = true;
     if (this.#gossip.stalledUntilMs === this.#stalledUntilMs) return;
     this.#stalledUntilMs = this.#gossip.stalledUntilMs;
     this.#lease.invalidate();
+  }
+
+  #finishImports(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {
+    const slots = this.#gossip.findReleasedImports(nowMs, effects);
+    if (slots.length === 0 || this.#saveFailure !== null) return;
+    // A primary that was replaced, and does not know it yet, would win its slots back with the new config epoch.
+    if (this.topology.isPrimary(this.topology.self) && !this.mayWrite(nowMs)) return;
+    this.#slotChanges.finishImports(nowMs, slots, effects);
   }
 
   /**

@@ -50,6 +50,12 @@ export type ClusterNotice =
   | { readonly kind: 'dataMissing'; readonly waitMs: number }
   /** This node had keys in slots without an owner, and owns the slots now. */
   | { readonly kind: 'slotsAdopted'; readonly slots: readonly number[] }
+  /** The source of slots that this node imported has given them up. This node owns them now. */
+  | {
+      readonly kind: 'importsFinished';
+      readonly slots: readonly number[];
+      readonly configEpoch: number;
+    }
   /** This node had keys in slots of other nodes. They are deleted. */
   | { readonly kind: 'keysOfOthers'; readonly slots: readonly number[] }
   | { readonly kind: 'stateChanged'; readonly state: 'ok' | 'fail' };

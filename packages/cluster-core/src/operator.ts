@@ -10,7 +10,7 @@ import type { ClusterEffect, LocalFacts, OperatorCommand, OperatorOutcome } from
 import type { FailoverSink } from './failover-sink.ts';
 import { OK, refuse } from './operator-outcome.ts';
 import type { OperatorParts } from './operator-parts.ts';
-import { SlotChanges } from './slot-changes.ts';
+import type { SlotChanges } from './slot-changes.ts';
 
 /** Carries out operator commands. */
 export class Operator {
@@ -21,13 +21,13 @@ export class Operator {
   readonly #facts: LocalFacts;
   readonly #slotChanges: SlotChanges;
 
-  constructor(parts: OperatorParts) {
+  constructor(parts: OperatorParts, slotChanges: SlotChanges) {
     this.#topology = parts.topology;
     this.#gossip = parts.gossip;
     this.#failover = parts.failover;
     this.#failoverSink = parts.failoverSink;
     this.#facts = parts.facts;
-    this.#slotChanges = new SlotChanges(parts);
+    this.#slotChanges = slotChanges;
   }
 
   execute(

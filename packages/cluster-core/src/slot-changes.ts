@@ -74,6 +74,25 @@ export class SlotChanges {
     return OK;
   }
 
+  /** Ends the import of slots that their source has given up: see released-imports.ts of gossip. */
+  finishImports(nowMs: Millis, slots: readonly number[], effects: EffectSink<ClusterEffect>): void {
+    const { topology, gossip } = this.#parts;
+    const { self } = topology;
+    if (topology.isReplica(self)) {
+      // A primary without slots is not replaced. Otherwise the winner of the election takes them.
+      const primary = topology.primaryOf(self);
+      if (primary === NO_NODE || !topology.isFail(primary) || topology.isVoter(primary)) return;
+      topology.assignSlots(SlotSet.from(slots), primary);
+      gossip.noteChange(true);
+      return;
+    }
+    if (this.#isHandingOver || gossip.hasSteppedDown) return;
+    for (const slot of slots) this.#assign(nowMs, slot, self, effects);
+    gossip.noteOwnChange(true);
+    const configEpoch = topology.configEpochOf(self);
+    effects.push({ kind: 'notice', notice: { kind: 'importsFinished', slots, configEpoch } });
+  }
+
   /** Whether another node is about to get slots of this one. A new config epoch would win them back. */
   get #isHandingOver(): boolean {
     const { gossip, failover } = this.#parts;
@@ -110,7 +129,8 @@ export class SlotChanges {
   #assign(nowMs: Millis, slot: number, node: NodeIndex, effects: EffectSink<ClusterEffect>): void {
     const { topology, gossip, failover, failoverSink } = this.#parts;
     const { self } = topology;
-    const wasOwn = topology.ownerOf(slot) === self;
+    const primary = topology.isPrimary(self) ? self : topology.primaryOf(self);
+    const wasOwn = primary !== NO_NODE && topology.ownerOf(slot) === primary;
     const wasImported = topology.importingSlots.has(slot);
     // Replicas are told before their primary takes the slot. Until then they go on importing it: the primary may end first.
     if (node !== topology.primaryOf(self)) topology.closeSlot(slot);
@@ -123,10 +143,11 @@ export class SlotChanges {
         if (other !== self) topology.setStatus(other, StatusBit.acceptsSlots, false);
       }
     }
-    if (!wasOwn || node === self) return;
+    if (!wasOwn || node === primary) return;
     effects.push({ kind: 'slotsLost', slots: [slot], deleteKeys: false });
-    if (topology.slotsOf(self).count > 0 || !gossip.options.allowReplicaMigration) return;
-    failover.replicate(node, failoverSink.at(nowMs, effects));
+    if (topology.slotsOf(primary).count > 0 || !gossip.options.allowReplicaMigration) return;
+    if (primary === self) failover.replicate(node, failoverSink.at(nowMs, effects));
+    else gossip.noteLastSlot(slot);
   }
 }
 

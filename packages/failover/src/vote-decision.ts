@@ -80,6 +80,8 @@ function outdatedSlot(topology: Topology, request: VoteRequest): VoteRefusal | n
     const owner = topology.ownerOf(slot);
     // Slots come in long runs with the same owner.
     if (owner === NO_NODE || owner === former) continue;
+    // The owner has given the slot up, so no UPDATE would correct the candidate.
+    if (topology.relinquishedSlots.has(slot)) continue;
     former = owner;
     const slotEpoch = topology.configEpochOf(owner);
     if (slotEpoch <= request.configEpoch) continue;

@@ -133,6 +133,8 @@ export class GossipContext {
    * still to come there for earlier PINGs. They tell nothing about the question.
    */
   pauseQuestion: { readonly link: LinkId; earlierAnswers: number } | null = null;
+  /** The last slot of this replica's primary, from SETSLOT in the stream until the new owner claims it. */
+  lastSlot: { readonly slot: number; readonly primary: NodeIndex } | null = null;
   /** When this node last was no primary, or had no majority behind it. */
   withoutMajorityMs: Millis;
   /** This node leaves its place to its replicas at least until then; see step-down.ts. */

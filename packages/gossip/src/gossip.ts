@@ -34,6 +34,7 @@ import { publish } from './messages/publish.ts';
 import { receive } from './receive.ts';
 import { bumpWithoutConsensus, takeEpoch } from './slots/config-epoch.ts';
 import { hasDisputedSlots } from './slots/disputed-slots.ts';
+import { ReleasedImports } from './slots/released-imports.ts';
 import { endStepDownOfReplica, stepDown, tellStepDown } from './step-down.ts';
 import { Ticker } from './tick.ts';
 
@@ -45,6 +46,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   readonly #context: GossipContext;
   readonly #ticker: Ticker;
   readonly #announcer: Announcer;
+  readonly #releasedImports = new ReleasedImports();
 
   constructor(parts: GossipParts) {
     const { topology, nowMs } = parts;
@@ -345,6 +347,25 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     context.handover = context.handover.difference(slots);
     if (!isTargetLost) return;
     if (takeEpoch(context, 2 + this.topology.census.voters)) context.dirty.broadcast = true;
+  }
+
+  /**
+   * To be called after each tick. Returns the slots that this node imports, that their source has
+   * given up, and that no other primary claims: see released-imports.ts.
+   */
+  findReleasedImports(nowMs: Millis, effects: EffectSink<GossipEffect>): readonly number[] {
+    this.#context.begin(nowMs, effects);
+    const slots = this.#releasedImports.check(this.#context);
+    this.#context.end();
+    return slots;
+  }
+
+  /**
+   * Notes that this replica's primary gives away its last slot. The replica follows the new owner
+   * when that claims the slot: until then the primary may still refuse the order.
+   */
+  noteLastSlot(slot: number): void {
+    this.#context.lastSlot = { slot, primary: this.topology.primaryOf(this.topology.self) };
   }
 
   get isHandingOver(): boolean {

@@ -157,7 +157,8 @@ export class Ticker {
     const { self } = topology;
     const { lease, nodeTimeoutMs } = context.options;
     const silentMsMax = nodeTimeoutMs / 2;
-    const leasePingMs = lease && topology.isVoter(self) ? nodeTimeoutMs / 4 : 0;
+    // A primary without slots needs the lease as well, to receive its first keys.
+    const leasePingMs = lease && topology.isPrimary(self) ? nodeTimeoutMs / 4 : 0;
     for (let i = 0; i < topology.indexLimit; i++) {
       const node = i as NodeIndex;
       const status = topology.statusOf(node);
@@ -196,7 +197,7 @@ function recycleLink(context: GossipContext, node: NodeIndex): void {
 }
 
 /**
- * Pings a member that has been silent for half a node timeout. A voter pings other voters twice as
+ * Pings a member that has been silent for half a node timeout. A primary pings voters twice as
  * often, whatever gossip says about them, because only answers to its own pings extend its lease.
  * After a pause it does so at once.
  */

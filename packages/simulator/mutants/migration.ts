@@ -176,6 +176,20 @@ export const MIGRATION: readonly Mutant[] = [
     script: 'open-slots-and-failovers',
   },
   {
+    name: 'released-slot-not-taken',
+    source: 'redis-server does so; valkey takes the slot since 8.0',
+    breaks:
+      'No node serves a slot that its source has given to a target that was not told, or died.',
+    edits: [
+      {
+        file: 'cluster-core/src/cluster-core.ts',
+        find: 'this.#slotChanges.finishImports(nowMs, slots, effects);',
+        replace: '',
+      },
+    ],
+    script: 'slot-that-its-source-gave-up',
+  },
+  {
     name: 'open-slots-told-once',
     source: 'found by the simulator',
     breaks:

@@ -31,7 +31,7 @@ import { applyReplyMode } from '../sessions/reply-mode.ts';
 import type { Session, Wait } from '../sessions/session.ts';
 import type { ServerStats } from '../statistics/stats.ts';
 import { type AwaitedKey, AwaitedKeys } from './awaited-keys.ts';
-import { WaitForKeys, WaitForReplicas } from './waits.ts';
+import { WaitForKeys, WaitForRemainingReplicas, WaitForReplicas } from './waits.ts';
 
 const UNBLOCKED = 'UNBLOCKED client unblocked via CLIENT UNBLOCK';
 const ROLE_CHANGED =
@@ -174,6 +174,8 @@ export class WaitingClients {
   /** The server has become a replica: only a primary has what these clients wait for. */
   roleChanged(): void {
     for (const session of this.#sessions) {
+      // SETSLOT has a reply of its own. It may be the command that changes the role.
+      if (session.waitsFor instanceof WaitForRemainingReplicas) continue;
       if (session.waitsFor === null || !canBeEnded(session.waitsFor)) continue;
       session.closeAfterReply = true;
       this.#answerError(session, ROLE_CHANGED);

@@ -52,7 +52,7 @@ export interface ReplicaWaitFacts {
   readonly ended?: () => void;
 }
 
-/** WAIT and CLUSTER SETSLOT: enough replicas have acknowledged the stream up to an offset. */
+/** WAIT: enough replicas have acknowledged the stream up to an offset. */
 export class WaitForReplicas implements Wait {
   readonly kind = 'replicas';
   readonly deadlineMs: number;
@@ -80,6 +80,22 @@ export class WaitForReplicas implements Wait {
 
   end(): void {
     this.#facts.ended?.();
+  }
+}
+
+/** CLUSTER SETSLOT: the same, but a replica that leaves is not waited for. It may have followed the slot to another primary. */
+export class WaitForRemainingReplicas extends WaitForReplicas {
+  readonly #replication: ReplicationPort | null;
+
+  constructor(replication: ReplicationPort | null, facts: ReplicaWaitFacts) {
+    super(replication, facts);
+    this.#replication = replication;
+  }
+
+  override get isOver(): boolean {
+    const replication = this.#replication;
+    if (replication?.role !== 'primary') return true;
+    return super.isOver || this.reached >= replication.replicasAt(0);
   }
 }
 

@@ -58,9 +58,11 @@ export const clusterNodesCommand: CommandHandler = inCluster((cluster, context, 
 });
 
 export const clusterInfoCommand: CommandHandler = inCluster((cluster, _context, _args, reply) => {
-  const text = clusterInfoText(cluster.topology, {
+  const { topology } = cluster;
+  const text = clusterInfoText(topology, {
     messageCounts: cluster.messageCounts(),
     linksBufferLimitExceeded: cluster.linksBufferLimitExceeded,
+    refusesWrites: topology.isVoter(topology.self) && cluster.mayWrite?.() === false,
   });
   const { saveError = null } = cluster;
   // A line of our own, there only when an operator has to do something.

@@ -203,6 +203,7 @@ describe('CLUSTER', () => {
     const replication = new TestReplication();
     const { cluster, client } = serving({ replication });
     replication.slotFollowerCount = 1;
+    replication.acknowledged.push(0);
     const open = `CLUSTER SETSLOT 1 MIGRATING ${OTHER_ID}`;
     const closed = [`0 CLUSTER SETSLOT 1 NODE ${SELF_ID}`, '0 CLUSTER SETSLOT 1 STABLE'];
     expect(client.run(...open.split(' '))).toBe('');
@@ -213,7 +214,7 @@ describe('CLUSTER', () => {
     expect(replication.take()).toEqual(closed);
 
     client.run(...open.split(' '));
-    replication.acknowledged.push(replication.offset);
+    replication.acknowledged[0] = replication.offset;
     cluster.node.processor.replicasAcknowledged();
     expect(client.take()).toBe('+OK\r\n');
     expect(replication.take()).toEqual([`0 ${open}`, ...closed, `0 ${open}`]);

@@ -3,11 +3,13 @@
 
 import type { SetSlot } from '@slotmesh/cluster-core';
 import type { Arguments } from '@slotmesh/resp';
+import { NO_NODE } from '@slotmesh/topology';
 import { integerOf, isWord, printedOf } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NO_REPLICAS } from '../engine/errors.ts';
 import { sendSlot } from '../engine/open-slots.ts';
+import type { ClusterPort } from '../ports/cluster-port.ts';
 import { order } from './cluster.ts';
 import { slotAt } from './cluster-keys.ts';
 import { inCluster } from './cluster-views.ts';
@@ -22,8 +24,15 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
   if (change === null) return;
   const timeoutMs = timeoutOf(context, args);
   if (timeoutMs === null) return;
+  // The new owner's claim of the last slot has made this node a replica while the command waited.
+  if (context.isRepeated && server.isReplica && isDone(cluster, change)) {
+    reply.simple('OK');
+    return;
+  }
   const replicas = server.replication?.slotFollowerCount ?? 0;
-  if (replicas === 0 || context.isRepeated || context.isInner || session.isPrimaryLink) {
+  // A replica that still receives its snapshot is sent the open slots when it is online.
+  const isAwaited = replicas > 0 && server.replication?.replicasAt(0) !== 0;
+  if (!isAwaited || context.isRepeated || context.isInner || session.isPrimaryLink) {
     order(cluster, context, reply, change);
     return;
   }
@@ -35,6 +44,11 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
     context.replicateFirst(args, replicas, { deadlineMs, refusal: NO_REPLICAS, ended });
   }
 });
+
+function isDone({ topology }: ClusterPort, { slot, state, id }: SetSlot): boolean {
+  const owner = topology.ownerOf(slot);
+  return state === 'node' && owner !== NO_NODE && topology.idOf(owner) === id;
+}
 
 function changeOf(context: CommandContext, args: Arguments, mode: SetSlot['mode']): SetSlot | null {
   const slot = slotAt(args, 2);

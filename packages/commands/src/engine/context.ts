@@ -9,7 +9,7 @@ import {
   type ValueKind,
 } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { UNTIL_SCRIPT_GOES_ON, WaitForKeys, WaitForReplicas } from '../blocking/waits.ts';
+import { UNTIL_SCRIPT_GOES_ON, WaitForKeys, WaitForRemainingReplicas } from '../blocking/waits.ts';
 import { latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
@@ -190,8 +190,9 @@ export class CommandContext {
   }
 
   /**
-   * Sends the command to the replicas and blocks the client. The command runs again when `count` replicas have it. If they do not
-   * acknowledge it in time, the client gets `refusal`. `ended` is called afterwards, and if the client has gone meanwhile.
+   * Sends the command to the replicas and blocks the client. The command runs again when `count` replicas have it, or all that are left,
+   * or when this node has become a replica. If they do not acknowledge it in time, the client gets `refusal`.
+   * `ended` is called afterwards, and if the client has gone meanwhile.
    */
   replicateFirst(
     args: Arguments,
@@ -202,10 +203,10 @@ export class CommandContext {
     const { replication, feed, stats } = server;
     feed.command(session.database, args);
     const kept = new KeptArguments(args);
-    const wait = new WaitForReplicas(replication, {
+    const wait = new WaitForRemainingReplicas(replication, {
       ...{ offset: replication?.offset ?? 0, count, deadlineMs, ended },
-      answer: (reply, reached) => {
-        if (reached >= count) {
+      answer: (reply) => {
+        if (wait.isOver) {
           this.#caller.callAgain(session, command, kept, 0);
           return;
         }

@@ -9,7 +9,8 @@ import type { GossipContext } from '../context.ts';
 import { becomePrimary } from '../membership/role.ts';
 import { buildHeader, isSaneEpoch } from '../messages/header.ts';
 import { addDispute, isFirstContactPending } from './disputed-slots.ts';
-import { isOfSameShard, replaceInOpenSlots } from './open-slots.ts';
+import { closeImportsOfPrimary, isOfSameShard, replaceInOpenSlots } from './open-slots.ts';
+import { isReleased } from './released-imports.ts';
 import { defendSlots } from './slot-defence.ts';
 
 /**
@@ -25,6 +26,8 @@ export function processSlotClaim(
   const isPrimary = topology.isPrimary(sender);
   const primary = isPrimary ? sender : topology.primaryOf(sender);
   if (primary === NO_NODE) return;
+  if (context.lastSlot !== null && isPrimary) followLastSlot(context, sender, header);
+  if (topology.importingSlots.size > 0) closeImportsOfPrimary(context, sender, header.slots);
   const owned = topology.slotsOf(primary);
   // Nearly every message ends here. Equal sets are usually the same object, so one comparison is
   // enough.
@@ -36,7 +39,36 @@ export function processSlotClaim(
     return;
   }
   if (isPrimary) takeClaim(context, sender, header);
+  else updateOrphan(context, sender, header);
   answerStaleClaim(context, sender, header);
+}
+
+/**
+ * Makes this replica follow the new owner of its primary's last slot. The table has that owner
+ * already, from the replication stream, so the claim takes nothing away and {@link reportLoss} does
+ * not run.
+ */
+function followLastSlot(context: GossipContext, claimant: NodeIndex, header: BusHeader): void {
+  const { topology, options, lastSlot } = context;
+  if (lastSlot === null || !header.slots.has(lastSlot.slot)) return;
+  if (topology.ownerOf(lastSlot.slot) !== claimant) return;
+  context.lastSlot = null;
+  const { primary } = lastSlot;
+  if (topology.primaryOf(topology.self) !== primary || topology.slotsOf(primary).count > 0) return;
+  if (options.allowReplicaMigration) context.news.push({ kind: 'replaced', node: claimant });
+}
+
+/**
+ * Tells a replica of slots that its primary took just before it failed. If they are the primary's
+ * only slots, the replica would not even stand for election.
+ */
+function updateOrphan(context: GossipContext, replica: NodeIndex, header: BusHeader): void {
+  const { topology } = context;
+  const primary = topology.primaryOf(replica);
+  if (!topology.isFail(primary) && !topology.isPfail(primary)) return;
+  // With outdated slots in its header the replica gets an UPDATE from answerStaleClaim.
+  if (header.slots.count > 0 || topology.configEpochOf(primary) <= header.configEpoch) return;
+  sendUpdate(context, replica, primary);
 }
 
 /** Handles a primary's claim that differs from the table. */
@@ -120,12 +152,13 @@ export function applyClaim(
 }
 
 /**
- * Whether a slot keeps its owner because this primary imports it: only SETSLOT ends that. A successor
- * of the source may still take it.
+ * Whether a slot keeps its owner because this primary imports it: only SETSLOT ends that. The source
+ * and its successor may still take it, and any primary may once the source has given it up.
  */
 function isKeptForImport(topology: Topology, slot: number, claimant: NodeIndex): boolean {
   const source = topology.importingSlots.get(slot);
   if (source === undefined || topology.isReplica(topology.self)) return false;
+  if (topology.ownerOf(slot) === NO_NODE || isReleased(topology, slot)) return false;
   return !isOfSameShard(topology, source, claimant);
 }
 
@@ -164,8 +197,8 @@ function reportLoss(
 /**
  * Whether the shard has no slots left and becomes part of the claimant's shard. Without
  * `allowReplicaMigration` that happens only if the claimant was a replica of this shard. Redis 7.0
- * does not send its shard id. Such a claimant counts as a former replica if it claims nothing but
- * the slots that it took here.
+ * does not send its shard id. If the claimant or the primary has none, the claimant counts as a
+ * former replica if it claims nothing but the slots that it took here.
  */
 function isReplaced(
   { topology, options }: GossipContext,
@@ -178,7 +211,8 @@ function isReplaced(
   if (topology.slotsOf(primary).count > 0) return false;
   const shardId = topology.shardIdOf(self);
   const isOfThisShard = shardId !== '' && topology.shardIdOf(claimant) === shardId;
-  return options.allowReplicaMigration || isOfThisShard || taken === claimed;
+  const isShardUnknown = topology.shardIdOf(claimant) === '' || topology.shardIdOf(primary) === '';
+  return options.allowReplicaMigration || isOfThisShard || (isShardUnknown && taken === claimed);
 }
 
 /**
@@ -197,8 +231,6 @@ export function answerStaleClaim(
   header: BusHeader,
 ): void {
   const { topology } = context;
-  const link = topology.outboundLink(sender);
-  if (link === NO_LINK) return;
   const marked = topology.relinquishedSlots;
   let asked: NodeIndex = NO_NODE;
   for (const slot of header.slots.difference(topology.slotsOf(sender))) {
@@ -208,15 +240,22 @@ export function answerStaleClaim(
     if (topology.configEpochOf(owner) <= header.configEpoch) continue;
     // A claim of this node that is not on disk yet must not be told.
     if (owner === topology.self && context.savedClaim.toRepeat !== null) continue;
-    context.send(link, {
-      kind: 'update',
-      header: buildHeader(context),
-      node: topology.idOf(owner),
-      configEpoch: topology.configEpochOf(owner),
-      slots: topology.slotsOf(owner).difference(marked),
-    });
+    sendUpdate(context, sender, owner);
     return;
   }
+}
+
+function sendUpdate(context: GossipContext, receiver: NodeIndex, owner: NodeIndex): void {
+  const { topology } = context;
+  const link = topology.outboundLink(receiver);
+  if (link === NO_LINK) return;
+  context.send(link, {
+    kind: 'update',
+    header: buildHeader(context),
+    node: topology.idOf(owner),
+    configEpoch: topology.configEpochOf(owner),
+    slots: topology.slotsOf(owner).difference(topology.relinquishedSlots),
+  });
 }
 
 /**

@@ -79,6 +79,11 @@ export function wordNotice(notice: ClusterNotice): readonly [level: LogLevel, li
         'notice',
         `I have keys for ${notice.slots.length} unassigned slots, the first is ${notice.slots[0]}. Taking responsibility for them.`,
       ];
+    case 'importsFinished':
+      return [
+        'notice',
+        `No node claims ${notice.slots.length} slots that this node imports, the first is ${notice.slots[0]}. Taking them with configEpoch ${notice.configEpoch}`,
+      ];
     case 'keysOfOthers':
       return [
         'warning',

@@ -355,6 +355,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     const isSame = primaryAddress?.host === host && primaryAddress.port === port;
     this.#noteInConfig(`${host} ${port}`);
     this.#input({ kind: 'follow', address: { host, port } });
+    this.#reviewWaits();
     return isSame ? 'already' : 'started';
   }
 
@@ -457,7 +458,16 @@ export class NodeReplication implements ReplicationPort, Stage {
   }
 
   replicaLeft(session: Session): void {
-    if (this.#replicas.remove(session)) this.#input({ kind: 'clientClosed', client: session.id });
+    if (!this.#replicas.remove(session)) return;
+    this.#input({ kind: 'clientClosed', client: session.id });
+    this.#reviewWaits();
+  }
+
+  /** CLUSTER SETSLOT does not wait for replicas that have left. */
+  #reviewWaits(): void {
+    this.#parts.host.time.soon(() => {
+      if (!this.#isClosed) this.#processor.replicasAcknowledged();
+    });
   }
 
   /** Bytes came from a replica, be it only an empty line. */

@@ -288,6 +288,9 @@ export class Writes implements Observer {
         this.#manual.delete(node);
         this.#ready.delete(node);
         break;
+      case 'importsFinished':
+        this.#take(node, SlotSet.from(notice.slots));
+        break;
       case 'configEpochTaken':
         this.#replace(node, this.#modeOf(node));
         this.#manual.delete(node);

@@ -1,6 +1,6 @@
 // What clients are served, and what they are told.
 
-import type { SlotSet } from '@slotmesh/crc16-slots';
+import { SlotSet } from '@slotmesh/crc16-slots';
 import type { NodeIndex } from '@slotmesh/topology';
 import { getOrAdd, PerNode } from '../collections.ts';
 import type { Write } from '../history/writes.ts';
@@ -117,8 +117,9 @@ export const CLIENT_RULES: readonly Invariant[] = [
           startTurn(node, slotsTaken(node, command));
           if (command.kind === 'failover' && command.mode !== 'graceful') isPromised = false;
         },
-        noticed(node, { kind }) {
-          if (kind === 'configEpochTaken') startTurn(node, ownSlots(node));
+        noticed(node, notice) {
+          if (notice.kind === 'configEpochTaken') startTurn(node, ownSlots(node));
+          if (notice.kind === 'importsFinished') startTurn(node, SlotSet.from(notice.slots));
         },
         served(node, { slot, write }) {
           if (!write || slot < 0 || isOpen(node, slot)) return null;
@@ -247,6 +248,11 @@ export const CLIENT_RULES: readonly Invariant[] = [
        */
       const missing = new Map<SimNode, Change[]>();
       const forget = (node: SimNode): boolean => own.delete(node);
+      // The slot may have been here before, and its keys may have been lost elsewhere since.
+      const take = (node: SimNode, taken: SlotSet): void => {
+        const others = own.get(node)?.filter(({ slot }) => !taken.has(slot));
+        if (others !== undefined && taken.count > 0) own.set(node, others);
+      };
       const isLost = ({ data }: SimNode, { slot, value }: Change): boolean => {
         return !data.has(slot, value) && !writes.isDeleted(value);
       };
@@ -254,11 +260,9 @@ export const CLIENT_RULES: readonly Invariant[] = [
         started: forget,
         dataReplaced: forget,
         deleting: forget,
-        // The slot may have been here before, and its keys may have been lost elsewhere since.
-        executed(node, command) {
-          const taken = slotsTaken(node, command);
-          const others = own.get(node)?.filter(({ slot }) => !taken.has(slot));
-          if (others !== undefined && taken.count > 0) own.set(node, others);
+        executed: (node, command) => take(node, slotsTaken(node, command)),
+        noticed(node, notice) {
+          if (notice.kind === 'importsFinished') take(node, SlotSet.from(notice.slots));
         },
         acknowledged(node, changes) {
           const added = changes.filter(({ kind }) => kind === 'add');

@@ -226,6 +226,7 @@ const GIVING_ORDERS: ReadonlySet<string> = new Set([
 /** Notices that a node has taken a config epoch. */
 const GIVING: ReadonlySet<string> = new Set([
   ...['epochCollision', 'epochRenewed', 'configEpochTaken', 'slotsDefended'],
+  'importsFinished',
 ]);
 
 /** What a node announces of itself. */

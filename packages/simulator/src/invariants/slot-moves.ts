@@ -1,6 +1,7 @@
 // The owners of slots. In the table of a node, a slot gets another owner for one of three reasons: the new owner has a greater config
 // epoch, the old owner has stopped announcing the slot (`owner_not_claiming_slot` in Redis), or an operator says so at this node. A
-// late message on the other link, or a message of a former owner that comes back, changes nothing.
+// late message on the other link, or a message of a former owner that comes back, changes nothing. A slot that the node imports goes
+// to its shard without a claim if the source has stopped announcing it, or has failed and been replaced.
 //
 // The rule is evaluated here a second time, from the messages. A slot that moves without a message that explains it is a failure.
 // Forged messages can explain anything, so the rule is not checked where messages are forged.
@@ -84,6 +85,8 @@ class View {
   #rows: ReadonlyMap<NodeIndex, Row> = new Map();
   /** The id of the primary that the node followed. */
   #primary: string | null = null;
+  /** The slots that the node imported. */
+  #imported: SlotSet = SlotSet.EMPTY;
   /** By id of the primary. */
   readonly #dropped = new Map<string, Drop>();
   #claim: Claim | null = null;
@@ -114,6 +117,9 @@ class View {
       rows.set(row, { id, slots, configEpoch: topology.configEpochOf(row) });
     }
     this.#rows = rows;
+    const { importingSlots } = topology;
+    this.#imported =
+      importingSlots.size === 0 ? SlotSet.EMPTY : SlotSet.from(importingSlots.keys());
     this.#primary = idOfPrimary(this.#node);
   }
 
@@ -179,10 +185,10 @@ class View {
     this.#dropped.set(id, { owned, announced: slots, dropped: owned.difference(slots) });
   }
 
-  /** After a message. Does nothing if the message was no announcement. */
+  /** After a message. Does nothing if the message was no announcement, and no slot is imported. */
   judgeClaim(): Verdict {
     this.#countHeld();
-    return this.#claim && this.judge();
+    return this.#claim !== null || this.#imported.count > 0 ? this.judge() : null;
   }
 
   /** Looks for a reason for each slot that has another owner than before. */
@@ -215,12 +221,25 @@ class View {
     return null;
   }
 
+  #isReleasedImport({ id, configEpoch }: Row, taken: SlotSet): boolean {
+    if (!this.#imported.includes(taken)) return false;
+    if (this.#dropped.get(id)?.dropped.includes(taken)) return true;
+    const topology = this.#topology;
+    const source = topology.find(id);
+    const isSuccessor = (node: NodeIndex): boolean =>
+      topology.isVoter(node) &&
+      topology.shardIdOf(node) === topology.shardIdOf(source) &&
+      topology.configEpochOf(node) > configEpoch;
+    return topology.isFail(source) && [...topology.nodes()].some(isSuccessor);
+  }
+
   #explain(id: string, former: Row, taken: SlotSet): Verdict {
     const node = this.#node;
     // The node itself has replaced its primary, with a greater config epoch.
     const isPromoted = id === node.id && former.id === this.#primary && isPrimary(node);
     const { self } = this.#topology;
     if (isPromoted && this.#topology.configEpochOf(self) > former.configEpoch) return null;
+    if (id === (this.#primary ?? node.id) && this.#isReleasedImport(former, taken)) return null;
     const faults = [...this.#released, this.#claim].map((claim): Verdict => {
       if (claim?.id !== id) return 'nobody said so';
       if (!claim.slots.includes(taken)) return 'it does not claim them';

@@ -72,6 +72,7 @@ export const EVENT_KINDS: readonly EventKind[] = [
   event('slots', {
     slotsTaken: ({ slots, by }, ids) => `${SlotSet.from(slots)} to ${ids.of(by)}`,
     slotsAdopted: ({ slots }) => `${SlotSet.from(slots)} are nobody's, and have keys here`,
+    importsFinished: ({ slots }) => `${SlotSet.from(slots)} are nobody's, and were imported here`,
     keysOfOthers: ({ slots }) => `${SlotSet.from(slots)} are others', and have keys here`,
   }),
   event('defended', { slotsDefended: ({ id }, ids) => `against ${ids.of(id)}` }),

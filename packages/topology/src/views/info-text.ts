@@ -20,12 +20,15 @@ export interface ClusterInfoFacts {
   readonly messageCounts: Iterable<BusTypeCount>;
   /** How often a link was closed because it exceeded `cluster-link-sendbuf-limit`. */
   readonly linksBufferLimitExceeded: number;
+  /** This node refuses writes to its slots. The state is `fail` then, because clients wait for `ok` before they write. */
+  readonly refusesWrites?: boolean;
 }
 
 /** CLUSTER INFO: `name:value` lines that end with CR LF. Types without messages are left out. */
 export function clusterInfoText(topology: Topology, facts: ClusterInfoFacts): string {
   const counts = [...facts.messageCounts];
   const lines = [
+    `cluster_state:${facts.refusesWrites ? 'fail' : topology.clusterState}`,
     ...stateLines(topology),
     ...countLines(counts, 'sent'),
     ...countLines(counts, 'received'),
@@ -45,7 +48,6 @@ function stateLines(topology: Topology): string[] {
     else slots.ok += count;
   }
   return [
-    `cluster_state:${topology.clusterState}`,
     `cluster_slots_assigned:${slots.ok + slots.pfail + slots.fail}`,
     `cluster_slots_ok:${slots.ok}`,
     `cluster_slots_pfail:${slots.pfail}`,
