@@ -110,7 +110,9 @@ describeWithRedis('beside redis-server', () => {
       for (const { fullName, keys, arity, flags } of learned.all) {
         const name = bytesOf(fullName);
         const command = known.findFullName(name, 0, name.length);
-        expect(arity, fullName).toBe(command?.arity);
+        // The table has the arity of Redis 7.2 for these, with WITHSCORE.
+        const isLonger = fullName === 'zrank' || fullName === 'zrevrank';
+        expect(isLonger ? -arity : arity, fullName).toBe(command?.arity);
         if (keys[0]?.kind === 'unspecified') unknown.push(fullName);
         else expect(keys, fullName).toEqual(command?.keys.map(({ notes, ...spec }) => spec));
         expect(flags & 3, fullName).toBe((command?.flags ?? 0) & 3);

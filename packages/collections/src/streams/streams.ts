@@ -151,6 +151,11 @@ export class Streams {
     return this.#tree.count;
   }
 
+  /** Whether the open stream has changes that {@link save} has not stored yet. */
+  get hasChanges(): boolean {
+    return this.#isChanging;
+  }
+
   /** To be called before the fields of the open stream are changed. Methods that change it do so themselves. */
   change(): void {
     if (this.#isChanging) return;

@@ -136,7 +136,7 @@ export class KeyEvents {
     by: Session | null,
     hasExpired = false,
   ): void {
-    for (const observer of this.#observers) observer.keyChanged(bytes, start, end);
+    this.touchedQuietly(bytes, start, end);
     if (this.#watched.size === 0 && this.#waiting.keyCount === 0 && !this.#tracking.isActive)
       return;
     if (this.#isArriving(bytes, start, end)) return;
@@ -144,6 +144,11 @@ export class KeyEvents {
     const client = by?.caller ?? by;
     if (this.#undo.isOpen) this.#notifyLater(database, key, client, hasExpired);
     else this.#notify(database, key, client, hasExpired);
+  }
+
+  /** A key has changed in a way that watching and tracking clients do not notice, as the consumer groups of a stream do. */
+  touchedQuietly(bytes: Uint8Array, start: number, end: number): void {
+    for (const observer of this.#observers) observer.keyChanged(bytes, start, end);
   }
 
   #notifyLater(database: number, key: string, by: Session | null, hasExpired: boolean): void {

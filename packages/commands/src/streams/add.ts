@@ -8,7 +8,7 @@ import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { sendReplacement } from '../engine/plain-commands.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
-import { openForWrite, streamsOf } from './find-stream.ts';
+import { openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { takesProducers } from './idempotence.ts';
 import { addId, idAt, newIdAt, replyWithId } from './ids.ts';
 import { policyAt, type ReferencePolicy, trimReferenced } from './references.ts';
@@ -86,7 +86,7 @@ export function xaddCommand(context: CommandContext, args: Arguments, reply: Rep
     sendReplacement(context);
   }
   const removed = thresholdAt > 0 ? trim(context, args) : 0;
-  streams.save();
+  saveStream(context, args, 1);
   context.changed(args, 1, KeyEventClass.stream, 'xadd');
   if (removed > 0) context.noted(args, 1, KeyEventClass.stream, 'xtrim');
   if (OPTIONS.policy !== null) propagateLength(context, args, removed);
@@ -138,7 +138,7 @@ export function xtrimCommand(context: CommandContext, args: Arguments, reply: Re
   }
   const streams = streamsOf(context);
   const removed = trim(context, args);
-  streams.save();
+  saveStream(context, args, 1);
   if (removed > 0) {
     context.changed(args, 1, KeyEventClass.stream, 'xtrim');
     if (OPTIONS.policy !== null) propagateLength(context, args, removed);

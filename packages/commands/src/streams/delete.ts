@@ -7,7 +7,7 @@ import { countAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
-import { findGroup, openForWrite, streamsOf } from './find-stream.ts';
+import { findGroup, openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { idAt } from './ids.ts';
 import {
   acknowledge,
@@ -62,7 +62,7 @@ function deleteEntries(
     else if (!mayRemove(context, args, policy, ID)) reply.integer(STILL_REFERENCED);
     else reply.integer(removeEntry(context, args, ID) || acknowledges ? DELETED : NOT_FOUND);
   }
-  streams.save();
+  saveStream(context, args, KEY);
   if (streams.length < length) context.changed(args, KEY, KeyEventClass.stream, 'xdel');
   // Replicas have got each step already.
   context.dirty = false;

@@ -30,6 +30,22 @@ function openFound(context: CommandContext, exists: boolean | null): boolean | n
   return exists;
 }
 
+/**
+ * Stores the changes of the open stream, which is at argument `i`. Changes of its groups do not count as changes of the key for clients, but
+ * a slot migration that has copied the key must send it again.
+ */
+export function saveStream(
+  context: CommandContext,
+  { buffer, starts, ends }: Arguments,
+  i: number,
+): void {
+  const streams = streamsOf(context);
+  if (!streams.hasChanges) return;
+  streams.save();
+  const { keyEvents } = context.server;
+  if (keyEvents.isObserved) keyEvents.touchedQuietly(buffer, starts[i], ends[i]);
+}
+
 /** Selects the group that argument `i` names, in the open stream. */
 export function findGroup(context: CommandContext, args: Arguments, i: number): boolean {
   return streamsOf(context).groups.find(args.buffer, args.starts[i], args.ends[i]);

@@ -7,7 +7,7 @@ import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import { createStream } from './add.ts';
-import { findGroup, openForWrite, streamsOf } from './find-stream.ts';
+import { findGroup, openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { idAt, RANGE_START } from './ids.ts';
 
 const KEY = 2;
@@ -42,7 +42,7 @@ export function xgroupCreateCommand(
     context.error('BUSYGROUP Consumer Group name already exists');
     return;
   }
-  setPosition(context, id, options.entriesRead);
+  setPosition(context, args, id, options.entriesRead);
   if (isOpen) noteChange(context, args, 'xgroup-create');
   else context.changed(args, KEY, KeyEventClass.stream, 'xgroup-create');
   reply.simple('OK');
@@ -62,18 +62,23 @@ export function xgroupSetidCommand(
   const id = new StreamId();
   if (latin1Of(args, 4) === LATEST) id.copy(streamsOf(context).lastId);
   else if (!idAt(context, args, 4, id, RANGE_START)) return;
-  setPosition(context, id, options.entriesRead);
+  setPosition(context, args, id, options.entriesRead);
   noteChange(context, args, 'xgroup-setid');
   reply.simple('OK');
 }
 
-function setPosition(context: CommandContext, id: StreamId, entriesRead: Int64): void {
+function setPosition(
+  context: CommandContext,
+  args: Arguments,
+  id: StreamId,
+  entriesRead: Int64,
+): void {
   const streams = streamsOf(context);
   const { groups } = streams;
   groups.change();
   groups.lastId.copy(id);
   groups.entriesRead = entriesRead;
-  streams.save();
+  saveStream(context, args, KEY);
 }
 
 export function xgroupDestroyCommand(
@@ -89,7 +94,7 @@ export function xgroupDestroyCommand(
   }
   const streams = streamsOf(context);
   streams.groups.remove();
-  streams.save();
+  saveStream(context, args, KEY);
   noteChange(context, args, 'xgroup-destroy');
   // Clients that wait for entries of the group get an error.
   const { buffer, starts, ends } = args;
@@ -112,7 +117,7 @@ export function xgroupCreateconsumerCommand(
     return;
   }
   groups.createConsumer(buffer, starts[4], ends[4], context.nowMs);
-  streams.save();
+  saveStream(context, args, KEY);
   noteChange(context, args, 'xgroup-createconsumer');
   reply.integer(1);
 }
@@ -132,7 +137,7 @@ export function xgroupDelconsumerCommand(
   }
   const pending = groups.countOwned(groups.consumer);
   groups.removeConsumer();
-  streams.save();
+  saveStream(context, args, KEY);
   noteChange(context, args, 'xgroup-delconsumer');
   reply.integer(pending);
 }

@@ -7,7 +7,14 @@ import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { findForRead } from '../engine/lookup.ts';
 import { deliveredAgain, useConsumer } from './consumers.ts';
-import { findGroup, openForRead, openForWrite, openGroup, streamsOf } from './find-stream.ts';
+import {
+  findGroup,
+  openForRead,
+  openForWrite,
+  openGroup,
+  saveStream,
+  streamsOf,
+} from './find-stream.ts';
 import { idAt, isId, rangeEndAt, rangeStartAt, replyWithId } from './ids.ts';
 import { type ElementWriter, OpenArray } from './open-array.ts';
 import { type GroupArguments, propagateClaim, propagateLastId } from './propagate-group.ts';
@@ -40,7 +47,7 @@ export function xackCommand(context: CommandContext, args: Arguments, reply: Rep
     groups.removePending();
     count++;
   }
-  streams.save();
+  saveStream(context, args, KEY);
   if (count > 0) context.dirty = true;
   reply.integer(count);
 }
@@ -220,7 +227,7 @@ export function xclaimCommand(context: CommandContext, args: Arguments, reply: R
     }
   }
   if (isLastIdNew) propagateLastId(context, names);
-  streams.save();
+  saveStream(context, args, KEY);
   ELEMENTS.end(reply);
 }
 
@@ -383,7 +390,7 @@ export function xautoclaimCommand(
     }
     more = ID.increment() && groups.seekPending(ID);
   }
-  streams.save();
+  saveStream(context, args, KEY);
   reply.array(3);
   // Where the next command goes on.
   replyWithId(reply, more ? groups.pendingId : ID.toMin());

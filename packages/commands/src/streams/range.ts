@@ -8,7 +8,7 @@ import type { CommandContext } from '../engine/context.ts';
 import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../engine/errors.ts';
 import { findForRead } from '../engine/lookup.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
-import { openForRead, openForWrite, streamsOf } from './find-stream.ts';
+import { openForRead, openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { idAt, rangeEndAt, rangeStartAt } from './ids.ts';
 import { replyWithRange, replyWithRangeBack } from './reply-entries.ts';
 
@@ -76,7 +76,7 @@ export function xdelCommand(context: CommandContext, args: Arguments, reply: Rep
     idAt(context, args, i, FIRST);
     if (streams.remove(FIRST)) count++;
   }
-  streams.save();
+  saveStream(context, args, 1);
   if (count > 0) context.changed(args, 1, KeyEventClass.stream, 'xdel');
   reply.integer(count);
 }
@@ -122,7 +122,7 @@ export function xsetidCommand(context: CommandContext, args: Arguments, reply: R
   streams.lastId.copy(id);
   if (entriesAdded !== null) streams.entriesAdded = entriesAdded;
   if (!deletedId.isZero) streams.maxDeletedId.copy(deletedId);
-  streams.save();
+  saveStream(context, args, 1);
   context.dirty = true;
   context.noted(args, 1, KeyEventClass.stream, 'xsetid');
   reply.simple('OK');

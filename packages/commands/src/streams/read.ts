@@ -10,7 +10,7 @@ import { anyTimeoutAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { deliveredAgain, useConsumer } from './consumers.ts';
-import { findGroup, openForRead, streamsOf } from './find-stream.ts';
+import { findGroup, openForRead, saveStream, streamsOf } from './find-stream.ts';
 import { findIdleEntries, type IdleEntry } from './idle-entries.ts';
 import { addId, idAt, replyWithId } from './ids.ts';
 import { OpenArray } from './open-array.ts';
@@ -195,7 +195,7 @@ function readAsGroup(context: CommandContext, args: Arguments, reply: ReplyWrite
     else if (!isNew) repeat(context, streams);
     ENTRIES.endWithin(STREAMS);
   }
-  streams.save();
+  saveStream(context, args, key);
 }
 
 /** The pending entries that CLAIM takes. */

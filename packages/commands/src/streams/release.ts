@@ -10,7 +10,7 @@ import { integerOf, isWord, latin1Bytes, latin1Of, printedOf } from '../bytes/by
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
 import { DELIVERY_COUNT_MAX } from './consumers.ts';
-import { openForWrite, openGroup, streamsOf } from './find-stream.ts';
+import { openForWrite, openGroup, saveStream, streamsOf } from './find-stream.ts';
 import { idAt } from './ids.ts';
 import { propagateClaim } from './propagate-group.ts';
 import { acknowledge } from './references.ts';
@@ -58,7 +58,7 @@ export function xnackCommand(context: CommandContext, args: Arguments, reply: Re
     groups.setPending(ID, groups.consumer, 0, count);
     propagateClaim(context, { args, key: KEY, group: GROUP }, ID);
   }
-  streams.save();
+  saveStream(context, args, KEY);
   // Clients that wait with XREADGROUP CLAIM can have the entries.
   if (released > 0)
     context.server.waiting.keyChanged(context.session.database, latin1Of(args, KEY));
