@@ -12,7 +12,7 @@ export interface RedisOptions {
   /** Directives as on redis-server's command line: `['--maxmemory', '1mb']`. They override ours. */
   readonly args?: readonly string[];
   /** Another program than the redis-server on PATH. */
-  readonly command?: string;
+  readonly command?: string | undefined;
   /** Cluster mode, with `nodes.conf` in `dir` and a port whose bus port is free too. */
   readonly cluster?: boolean;
   /** Only for a restart on the same port. */
