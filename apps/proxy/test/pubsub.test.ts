@@ -41,7 +41,7 @@ it('notices that a node ends a subscription right after it has begun', async () 
       onEnded: () => resolve(subscriber),
       onClosed: () => undefined,
     };
-    const greeting = { bytes: new Uint8Array(0), replyCount: 0 };
+    const greeting = { bytes: new Uint8Array(0), replyCount: 0, readsReplicas: false };
     const subscriber = new SubscriptionLink(
       NODE_HOST.network,
       new ClusterNode('127.0.0.1', port),

@@ -97,6 +97,11 @@ describe('PUBLISH', () => {
     scene.cluster.advance(1000);
     for (let i = 0; i < 6; i++) expect(scene.connect().call('PUBLISH', 'news', 'hello')).toBe(3);
     expect(scene.connect().call('EVAL', "return redis.call('PUBLISH', 'news', 1)", '0')).toBe(3);
+    // Only one proxy is redirected to the new hub.
+    failOver(scene, 'a');
+    scene.connect().call('GET', 'a');
+    scene.cluster.advance(7000);
+    expect(scene.connect().call('PUBLISH', 'news', 'hello')).toBe(3);
   });
 
   it('counts them in a transaction on any node', () => {

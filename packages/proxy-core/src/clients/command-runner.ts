@@ -220,10 +220,12 @@ export class CommandRunner {
 
   #publish(args: Arguments): void {
     const client = this.#client;
+    const { primaries } = client.proxy.cluster;
     const problem = problemOfPublish(args);
+    primaries.isHubUsed = true;
     // Messages stay in their order when the hub changes.
     if (client.caller.unanswered === 0 || this.#hubSlot < 0) {
-      this.#hubSlot = client.proxy.cluster.primaries.hubSlot();
+      this.#hubSlot = primaries.hubSlot();
     }
     if (problem === null) this.#sendToSlot(this.#hubSlot, args);
     else client.fail(problem);

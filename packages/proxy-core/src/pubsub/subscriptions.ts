@@ -304,6 +304,7 @@ export class Subscriptions implements PrimariesWatcher {
         link.close();
       } else startTask(this.#subscriber.proxy.cluster.turn, link.run(new Uint8Array(0)));
     }
+    if (this.#links.size > 0) this.#subscriber.proxy.cluster.primaries.isHubUsed = true;
     if (this.#adjustments.length === 0) this.#correct();
   }
 }
