@@ -196,7 +196,7 @@ export const EPOCHS: readonly Mutant[] = [
       {
         file: 'gossip/src/slots/slot-claim.ts',
         find: 'if (isPrimary) takeClaim(context, sender, header);',
-        replace: 'applyClaim(context, primary, header.configEpoch, header.slots);',
+        replace: 'if (true) applyClaim(context, primary, header.configEpoch, header.slots);',
       },
     ],
     script: 's35-circles',
