@@ -38,7 +38,7 @@ const HOST = '127.0.0.1';
 /** Their slots start in three different shards. */
 const QUEUE_NAMES = ['a', 'b', 'c'];
 const MOVES = { atomic: moveAtomically, keys: moveKeyByKey };
-/** Between two operations. It keeps the whole run below half a CPU core. */
+/** Between two operations, so that the run leaves most of a CPU core free. */
 const REST_MS = 1000;
 /** A job whose completion was lost has to run again within this time, or it would go unnoticed. */
 const DRAIN_MS_MAX: number = 2 * LOCK_MS;
