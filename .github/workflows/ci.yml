@@ -6,7 +6,7 @@ on:
   workflow_call:
   # Finds a release of Node.js that breaks something, also while nobody pushes.
   schedule:
-    - cron: '17 4 * * 1'
+    - cron: "17 4 * * 1"
 
 permissions:
   contents: read

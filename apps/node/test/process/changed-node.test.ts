@@ -1,0 +1,25 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
+import { TestClient } from '../support/client.ts';
+import { NodeProcess } from '../support/node-process.ts';
+
+const CHANGED_NODE = new URL('changed-node.mjs', import.meta.url).href;
+
+it('serves clients with the public API of a Node.js whose private parts have changed', async () => {
+  const node = await NodeProcess.start([], {
+    cluster: false,
+    nodeArgs: ['--import', CHANGED_NODE],
+  });
+  onTestFinished(() => node.discard());
+  const port = await freeClusterPort();
+  const first = await node.client();
+  onTestFinished(() => first.close());
+  const value = 'v'.repeat(3_000_000);
+  expect(await first.text('SET', 'k', value)).toBe('OK');
+  expect(await first.text('CONFIG', 'SET', 'port', String(port))).toBe('OK');
+  const second = await TestClient.connect(port);
+  onTestFinished(() => second.close());
+  expect((await second.text('GET', 'k')) === value).toBe(true);
+  node.child.kill('SIGTERM');
+  expect(await node.exit).toMatchObject({ code: 0, stderr: '' });
+});
