@@ -95,7 +95,7 @@ function replyWith(
     if (details > 0) reply.array(1 + details);
     reply.bulk(member);
     if (withDistance) writeDistance(reply, distance / unit);
-    if (withHash) reply.integer(score);
+    if (withHash) reply.integer(hashOf(score));
     if (withPosition) writePosition(reply, position);
   }
 }
@@ -115,4 +115,9 @@ function store(
   }
   const event = destination === 1 ? 'geosearchstore' : 'georadiusstore';
   storeResult(context, args, destination, event, reply);
+}
+
+/** Any sorted set can be searched, so the score need not be a geohash. It is cut as C casts a double to 64 bits on x86. */
+function hashOf(score: number): bigint {
+  return Math.abs(score) < 2 ** 63 ? BigInt(Math.trunc(score)) : -(2n ** 63n);
 }
