@@ -8,6 +8,7 @@ export type { NamedSlots } from './dataset/import-fields.ts';
 export { DatasetLoader, type DatasetLoaderOptions } from './dataset/loader.ts';
 export { DatasetWriter, type DatasetWriterOptions } from './dataset/writer.ts';
 export { CommandBatch, PendingCommand } from './engine/batch.ts';
+export type { CommandWatcher } from './engine/command-watcher.ts';
 export type { SlotReader } from './migration/slot-reader.ts';
 export { PubSub } from './notifications/subscriptions.ts';
 export type { ClusterPort } from './ports/cluster-port.ts';

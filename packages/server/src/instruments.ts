@@ -11,6 +11,7 @@ import type {
   OperatorOutcome,
   RouteRequest,
 } from '@slotmesh/cluster-core';
+import type { CommandWatcher } from '@slotmesh/commands';
 import type { ReplicationNotice } from '@slotmesh/replication';
 import type { LinkId } from '@slotmesh/topology';
 import type { BusCodec } from './cluster/bus-link.ts';
@@ -57,6 +58,7 @@ export interface DataWatcher {
 export interface Instruments {
   readonly cluster?: ClusterWatcher;
   readonly data?: DataWatcher;
+  readonly commands?: CommandWatcher;
   /**
    * The clock by which replicas get snapshots. Work takes no virtual time: by the clock of the host a snapshot would be complete before the
    * next command comes.

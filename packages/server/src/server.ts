@@ -146,7 +146,7 @@ export class Server {
       readSlots: (slots) => this.processor.readSlots(slots),
     });
     this.#ports = this.#portsOfCommands();
-    this.processor = new CommandProcessor(this.#ports);
+    this.processor = new CommandProcessor(this.#ports, instruments.commands);
     this.replication.attach(this.processor);
     this.#shutdown = new Shutdown({
       time: host.time,
@@ -409,8 +409,9 @@ export class Server {
         break;
       case 'pauseWrites': {
         // The rules count by the cluster's clock, commands by the wall clock.
-        const forMs = effect.untilMs - this.clocks.clusterNow();
-        processor.pauseWrites('failover', this.clocks.wallMs() + forMs);
+        const untilMs = this.clocks.wallMs() + effect.untilMs - this.clocks.clusterNow();
+        if (this.config.isOn('cluster-write-lease')) processor.pauseKeys(untilMs);
+        else processor.pauseWrites('failover', untilMs);
         replication.pause(true);
         break;
       }

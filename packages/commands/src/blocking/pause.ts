@@ -4,7 +4,8 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Session } from '../sessions/session.ts';
 
-export type PauseMode = 'write' | 'all';
+/** `keys` holds back writes, and the reads of keys by clients that have not sent READONLY. */
+export type PauseMode = 'write' | 'keys' | 'all';
 export type PausePurpose = 'client' | 'failover' | 'shutdown';
 
 interface RunningPause {
@@ -12,7 +13,16 @@ interface RunningPause {
   readonly endMs: number;
 }
 
-const STRICTNESS: Readonly<Record<PauseMode | 'none', number>> = { none: 0, write: 1, all: 2 };
+const STRICTNESS: Readonly<Record<PauseMode | 'none', number>> = {
+  none: 0,
+  write: 1,
+  keys: 2,
+  all: 3,
+};
+
+function stricter(mode: PauseMode, other: PauseMode | null): PauseMode {
+  return other !== null && STRICTNESS[other] > STRICTNESS[mode] ? other : mode;
+}
 
 export class Pause {
   /** Null while nothing is paused. Changed by the methods below only. */
@@ -31,7 +41,7 @@ export class Pause {
   begin(mode: PauseMode, endMs: number, purpose: PausePurpose = 'client'): void {
     const before = this.#running.get(purpose);
     this.#running.set(purpose, {
-      mode: before?.mode === 'all' ? 'all' : mode,
+      mode: stricter(mode, before?.mode ?? null),
       endMs: Math.max(before?.endMs ?? 0, endMs),
     });
     this.#settle();
@@ -56,19 +66,22 @@ export class Pause {
   holdsBack(session: Session, command: Command): boolean {
     if (session.isReplica) return false;
     const isExec = (command.flags & CommandFlag.exec) !== 0;
-    return this.holdsFlags(isExec ? (session.transaction?.flags ?? 0) : command.flags);
+    const flags = isExec ? (session.transaction?.flags ?? 0) : command.flags;
+    if (this.holdsFlags(flags)) return true;
+    const readsKeys = (flags & CommandFlag.readonly) !== 0 && (isExec || command.keys.length > 0);
+    return this.mode === 'keys' && readsKeys && !session.readonly;
   }
 
   /** Whether commands with these {@link CommandFlag} bits have to wait. */
   holdsFlags(flags: number): boolean {
-    if (this.mode !== 'write') return this.mode === 'all';
+    if (this.mode === null || this.mode === 'all') return this.mode === 'all';
     return (flags & (CommandFlag.write | CommandFlag.mayReplicate)) !== 0;
   }
 
   #settle(): void {
     const was = this.mode;
     this.mode = null;
-    for (const { mode } of this.#running.values()) if (this.mode !== 'all') this.mode = mode;
+    for (const { mode } of this.#running.values()) this.mode = stricter(mode, this.mode);
     if (was === this.mode) return;
     const isWeaker = STRICTNESS[this.mode ?? 'none'] < STRICTNESS[was ?? 'none'];
     this.#onChange(isWeaker);

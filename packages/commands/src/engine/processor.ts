@@ -289,6 +289,16 @@ export class Processor {
     this.#server.pause.begin('write', untilMs, purpose);
   }
 
+  /** As {@link pauseWrites} for a manual failover, but reads of keys wait too: the replica may have taken over, and changed them. */
+  pauseKeys(untilMs: number): void {
+    this.#server.pause.begin('keys', untilMs, 'failover');
+  }
+
+  /** Whether writes to a slot wait, because its migration is about to end. */
+  holdsSlot(slot: number): boolean {
+    return this.#server.keysInTransit.holdsSlot(slot);
+  }
+
   resumeWrites(purpose: 'failover' | 'shutdown'): void {
     this.#server.pause.end(purpose);
   }

@@ -30,6 +30,10 @@ export class KeysInTransit {
     this.#noteSize();
   }
 
+  holdsSlot(slot: number): boolean {
+    return this.#slots.has(slot);
+  }
+
   /** The target may take these held slots at any moment, and change their keys. So reads wait too. */
   grantSlots(slots: SlotSet): void {
     this.#granted = this.#granted.union(slots);

@@ -42,10 +42,11 @@ export function execCommand(context: CommandContext, _args: Arguments, reply: Re
     context.error('ERR EXEC without MULTI');
     return;
   }
+  const migratingSlots = server.ports.cluster?.topology.migratingSlots;
   const isStale =
     session.watchBroken ||
     context.withExpired('hide', () =>
-      server.watchedKeys.hasExpired(session, server.databases, context.nowMs),
+      server.watchedKeys.hasChangedUnseen(session, server.databases, context.nowMs, migratingSlots),
     );
   server.unwatch(session);
   try {
