@@ -460,6 +460,9 @@ importers:
       '@slotmesh/cluster-core':
         specifier: workspace:^
         version: link:../cluster-core
+      '@slotmesh/command-table':
+        specifier: workspace:^
+        version: link:../command-table
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots

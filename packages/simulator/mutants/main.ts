@@ -14,7 +14,7 @@ import {
   type ScriptedMutant,
   type SearchedMutant,
 } from './mutant.ts';
-import { MutantPool } from './search.ts';
+import { isFound, MutantPool } from './search.ts';
 
 /** Searches that are to say something about the mean begin this far apart. */
 const SEEDS_APART = 1_000_000;
@@ -51,30 +51,30 @@ async function lookFor(
   const needed: number[] = [];
   const foundBy = new Set<string>();
   const seedsMax = searches === 1 ? mutant.seedsMax : MEASURED_SEEDS_MAX;
-  let isFound = true;
+  let isAlwaysFound = true;
   for (let k = 0; k < searches; k++) {
     const search = { firstSeed: 1 + k * SEEDS_APART, seedsMax };
-    const { seeds, failure } = await pool.search(mutant, search, 'mutated');
-    const by = failure?.invariant;
-    if (by !== undefined) foundBy.add(by);
-    isFound &&= by !== undefined && mutant.foundBy.includes(by);
-    needed.push(failure === null ? Number.POSITIVE_INFINITY : seeds);
+    const { seeds, finding } = await pool.search(mutant, search, 'mutated');
+    if (finding !== null) foundBy.add(finding.check ?? `no check: ${finding.message}`);
+    isAlwaysFound &&= isFound(mutant, finding);
+    needed.push(finding === null ? Number.POSITIVE_INFINITY : seeds);
   }
   const mean = needed.reduce((sum, seeds) => sum + seeds, 0) / needed.length;
   const found = foundBy.size === 0 ? 'nothing' : [...foundBy].join(', ');
   const seeds = searches === 1 ? `seed ${needed[0]}` : `${mean.toFixed(1)} seeds (${needed})`;
-  report(isFound, mutant, `${found.padEnd(10)} ${seeds}`);
-  return isFound;
+  report(isAlwaysFound, mutant, `${found.padEnd(10)} ${seeds}`);
+  return isAlwaysFound;
 }
 
 async function play(pool: MutantPool, mutant: ScriptedMutant): Promise<boolean> {
-  const told = await pool.play(mutant);
-  report(told !== null, mutant, `script     ${mutant.script}`);
-  return told !== null;
+  const finding = await pool.play(mutant);
+  const found = finding === null ? 'nothing' : (finding.check ?? `no check: ${finding.message}`);
+  report(isFound(mutant, finding), mutant, `${found.padEnd(10)} script ${mutant.script}`);
+  return isFound(mutant, finding);
 }
 
-function report(isFound: boolean, { name }: Mutant, how: string): void {
-  console.log(`${isFound ? 'ok' : '!!'}  ${name.padEnd(28)} ${how}`);
+function report(isOk: boolean, { name }: Mutant, how: string): void {
+  console.log(`${isOk ? 'ok' : '!!'}  ${name.padEnd(28)} ${how}`);
 }
 
 /** Runs the simulator's command line with the rules of a mutant; gives its exit code. */
@@ -110,7 +110,7 @@ async function main(words: readonly string[]): Promise<number> {
     }),
   );
   await pool.close();
-  const missed = found.filter((isFound) => !isFound).length;
+  const missed = found.filter((isOk) => !isOk).length;
   console.log(`${mutants.length - missed} of ${mutants.length} mutants were found`);
   return missed === 0 ? 0 : 1;
 }

@@ -12,7 +12,7 @@ The tests do the same for those that are mostly found by the first seed, and for
 seeds with the rules as they are, which must find nothing.
 
 "Seeds" is how many runs the search needs on average, and how many it may take at most when it begins at seed 1. A
-mutant is found by any of the checks that are named; "error" is a rule that stops by itself. What happens too rarely for a
+mutant is found by any of the checks that are named, and never by an exception that is no check; "assert" is an assertion in a package. What happens too rarely for a
 search, or is hidden by other events in it, is told by a script.
 `;
 

@@ -3,20 +3,39 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import type { Failure } from '../src/simulation.ts';
 import { buildMutants, type MutantBuild } from './build.ts';
-import type { Mutant, ScriptedMutant, SearchedMutant } from './mutant.ts';
+import { isScripted, type Mutant, type ScriptedMutant, type SearchedMutant } from './mutant.ts';
 
 export interface Search {
   readonly firstSeed: number;
   readonly seedsMax: number;
 }
 
+/** How a run or a script has failed. */
+export interface Finding {
+  /**
+   * The id of a rule; `transcript` or `condition` for what a script expects; `assert: ` with the message of an assertion in a package.
+   * Null: an exception that is no check, such as a TypeError.
+   */
+  readonly check: string | null;
+  readonly message: string;
+}
+
+/** Whether a check has found the mutant: for a search, one of those that the mutant names. */
+export function isFound(mutant: Mutant, finding: Finding | null): boolean {
+  const check = finding?.check ?? null;
+  if (check === null) return false;
+  if (isScripted(mutant)) return true;
+  return mutant.foundBy.some((name) => {
+    return name.startsWith('assert: ') ? check.startsWith(name) : check === name;
+  });
+}
+
 /** What a search came to. */
 export interface Found {
   /** How many were run; the last of them failed, if any did. */
   readonly seeds: number;
-  readonly failure: Failure | null;
+  readonly finding: Finding | null;
 }
 
 /** Threads that run the simulator with one mutant at a time. */
@@ -40,10 +59,10 @@ export class MutantPool {
     return this.#ask({ mutant: name, options: mutant.options, ...search }) as Promise<Found>;
   }
 
-  /** Plays the script of a mutant with its bug. Gives what came otherwise than the script says; null: nothing. */
-  play({ name, script }: ScriptedMutant): Promise<string | null> {
+  /** Plays the script of a mutant with its bug. Null if everything happens as the script says. */
+  play({ name, script }: ScriptedMutant): Promise<Finding | null> {
     const text = readFileSync(new URL(`../scripts/${script}.txt`, import.meta.url), 'utf8');
-    return this.#ask({ mutant: name, script: text }) as Promise<string | null>;
+    return this.#ask({ mutant: name, script: text }) as Promise<Finding | null>;
   }
 
   /** Ends the threads and deletes the build. All answers must have come. */

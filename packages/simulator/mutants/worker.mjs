@@ -3,7 +3,9 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 
-const { describeDifferences, runScript, runSeed } = await import(workerData.simulator);
+const { describeDifferences, InvariantError, runScript, runSeed } = await import(
+  workerData.simulator
+);
 
 /** Runs seeds up to the first that fails. */
 function search({ options, firstSeed, seedsMax }) {
@@ -13,17 +15,30 @@ function search({ options, firstSeed, seedsMax }) {
     ({ failure } = runSeed(firstSeed + seeds, {}, { base: options }));
     seeds++;
   }
-  return { seeds, failure };
+  if (failure === null) return { seeds, finding: null };
+  const { invariant, message, stack } = failure;
+  const check = invariant === 'error' ? assertionIn(stack ?? '') : invariant;
+  return { seeds, finding: { check, message } };
 }
 
-/** What came otherwise than the script says; null: nothing. */
+/** Null if everything happens as the script says. */
 function play(script) {
   try {
     const { differences } = runScript(script);
-    return differences.length === 0 ? null : describeDifferences(differences);
+    if (differences.length === 0) return null;
+    return { check: 'transcript', message: describeDifferences(differences) };
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    const { code, cause, message } = error;
+    if (code === 'NOT_SO') return { check: 'condition', message };
+    if (cause instanceof InvariantError) return { check: cause.invariant, message };
+    return { check: assertionIn(cause?.stack ?? ''), message };
   }
+}
+
+/** The name of the failed assertion in the text of an error; null for any other exception. A server logs those that it catches. */
+function assertionIn(text) {
+  const [, message] = /AssertionError: (.*)/.exec(text) ?? [];
+  return message === undefined ? null : `assert: ${message}`;
 }
 
 parentPort?.on('message', ({ mutant, script, ...task }) => {

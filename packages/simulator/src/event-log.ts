@@ -87,6 +87,8 @@ export function logEvents(world: World, write: (event: LogEvent) => void): Obser
     acknowledged: (node, changes, position) => {
       detail(node, 'write', () => `${describeChanges(changes)}, up to ${at(position)}`);
     },
+    exchanged: detail,
+    worked: (node, forMs) => news(node, 'work', () => `${forMs} ms`),
     dataReplaced: (node, position) => {
       detail(node, 'data', () => (position === null ? 'dropped' : `of ${at(position)}`));
     },

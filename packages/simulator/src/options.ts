@@ -11,6 +11,12 @@ import type { ReplicationOptions } from '@slotmesh/replication';
  */
 export type Assumption = 'tcp' | 'disk' | 'bus';
 
+/**
+ * The two kinds of runs. `nodes`: every fault, simple clients, and checks of what the nodes do. `clients`: short runs with every command and
+ * the proxy, which are also judged by what clients receive.
+ */
+export type Judge = 'nodes' | 'clients';
+
 /** A fault or a kind of clients that a run has. */
 export interface ActorSetting {
   readonly name: string;
@@ -48,6 +54,8 @@ export interface ReplicationSetting {
 export interface SimulationOptions {
   /** Whole, 0 to 2^53 - 1. */
   readonly seed: number;
+  /** Default: `nodes`. */
+  readonly judge?: Judge;
   readonly nodes: number;
   /** The first so many of them own the slots. */
   readonly voters: number;
@@ -61,6 +69,8 @@ export interface SimulationOptions {
   readonly cluster: Partial<ClusterOptions> &
     Pick<ClusterOptions, 'nodeTimeoutMs' | 'lease' | 'requireFullCoverage' | 'blacklistTtlS'>;
   readonly replication: ReplicationSetting;
+  /** busy-reply-threshold; default: 5000. */
+  readonly busyThresholdMs?: number;
   /** One way, ms: the least, and the mean of the exponential part. */
   readonly delay: { readonly minMs: number; readonly meanMs: number };
   /** Each node's clock runs at a rate between these. */

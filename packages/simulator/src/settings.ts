@@ -2,6 +2,7 @@
 // frequent and another rare, because what all of them together hide, two of them alone may show. Each option is drawn from a stream of its
 // own: setting one by hand leaves the others as they were. The command line can express all settings, so one command repeats any run.
 
+import { forClients } from './client-settings.ts';
 import type { ActorSetting, Assumption, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import { REGISTRY, type Registry } from './registry.ts';
@@ -63,7 +64,14 @@ export function optionsOf(
       .map((workload) => drawActor(seed, 'workload', workload)),
     masked: [],
   };
-  return { ...drawn, ...overrides };
+  if (overrides.judge !== 'clients') return { ...drawn, ...overrides };
+  const small = forClients(drawn, draw('clients'), (name) => {
+    return drawActor(seed, 'fault', chosen('fault', registry.faults, [name])[0]);
+  });
+  const size = overrides.nodes ?? small.nodes;
+  const voters = Math.min(overrides.voters ?? small.voters, size);
+  const replication = { ...small.replication, replicas: mayReplicate ? size - voters : 0 };
+  return { ...small, voters, replication, ...overrides };
 }
 
 /** How strong a fault or how busy a kind of clients is in the run of that seed, if it is in it. */
@@ -132,7 +140,10 @@ function drawOperators(dice: Dice, { operators }: Registry): SimulationOptions['
 /** Plain data; what is left out is drawn from the seed. */
 export interface Settings
   extends Partial<
-    Pick<SimulationOptions, 'nodes' | 'voters' | 'faultyMs' | 'start' | 'codec' | 'masked'>
+    Pick<
+      SimulationOptions,
+      'judge' | 'nodes' | 'voters' | 'faultyMs' | 'start' | 'codec' | 'masked'
+    >
   > {
   readonly nodeTimeoutMs?: number;
   /** False: there are none, and nobody makes any. */
@@ -173,7 +184,7 @@ export function optionsWith(
   checkRange('the node timeout', nodeTimeoutMs, 100, 600_000);
   checkRange('the faulty phase in ms', given.faultyMs, 0, 1e12);
   const cluster = nodeTimeoutMs && {
-    cluster: { ...optionsOf(seed, base).cluster, nodeTimeoutMs },
+    cluster: { ...optionsOf(seed, { ...base, ...given }).cluster, nodeTimeoutMs },
   };
   const drawn = optionsOf(seed, { ...base, ...given, ...cluster }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);

@@ -2,6 +2,7 @@
 // heals, and the cluster must come to rest in time, and stay at rest. All phases are events of the world's schedule, so a run
 // does not depend on the size of the batches in which it is executed.
 
+import { ClientRun } from './client-run.ts';
 import { Driver } from './driver.ts';
 import { formCluster, makeReplicas } from './forming.ts';
 import type { RecordedWorld } from './history/history.ts';
@@ -35,6 +36,7 @@ import { closeSlots } from './operators/resharding.ts';
 import type { SimulationOptions } from './options.ts';
 import { REGISTRY, type Registry } from './registry.ts';
 import { publishEverywhere } from './workloads.ts';
+import { ClusterWorld } from './world/cluster-world.ts';
 import { type End, NODES_FILE, type Observer, type SimNode } from './world/contract.ts';
 
 /** Virtual time between two checks whether the cluster agrees. */
@@ -45,6 +47,7 @@ export type Phase =
   | 'forming'
   | 'faulty'
   | 'healing'
+  | 'auditing'
   | 'resting'
   | 'drilling'
   | 'enduring'
@@ -82,6 +85,8 @@ export interface RunResult {
   readonly writeOverlapMs: number;
   /** Acknowledged writes that were lost, by cause. */
   readonly lostWrites: ReadonlyMap<string, number>;
+  /** Operations of applications by their outcome: docs/clients.md. Missing unless the run is judged by its clients. */
+  readonly operations?: ReadonlyMap<string, number>;
   /** From the end of faults and bans until all nodes agreed, virtual ms; null if they did not. */
   readonly convergedMs: number | null;
   readonly failure: Failure | null;
@@ -101,6 +106,8 @@ export class Simulation {
   readonly #options: SimulationOptions;
   readonly #monitor: Monitor;
   readonly #driver: Driver;
+  /** Null unless the run is judged by its clients. */
+  readonly #clients: ClientRun | null = null;
   #convergedMs: number | null = null;
   #failure: Failure | null = null;
 
@@ -112,6 +119,10 @@ export class Simulation {
     this.world.observe(...(parts.observe?.(this.world) ?? []));
     this.world.observe(this.#monitor.observer, { stopped: this.#revive });
     this.#driver = new Driver(this.world, registry);
+    if (options.judge === 'clients') {
+      if (!(this.world instanceof ClusterWorld)) throw new TypeError('clients need a ClusterWorld');
+      this.#clients = new ClientRun(this.world);
+    }
     this.world.after(0, () => this.#proceed(this.#live()));
   }
 
@@ -143,6 +154,7 @@ export class Simulation {
       strikes: this.#driver.strikes,
       acknowledgedWrites: writes.acknowledgedCount,
       ...{ commands, lostWrites, writeOverlapMs },
+      ...(this.#clients && { operations: this.#clients.outcomes }),
       convergedMs: this.#convergedMs,
       failure: this.#failure,
     };
@@ -187,6 +199,7 @@ export class Simulation {
 
     this.#enter('faulty');
     this.#driver.start();
+    this.#clients?.start();
     yield options.faultyMs;
 
     this.#enter('healing');
@@ -198,7 +211,11 @@ export class Simulation {
     yield { rule: 'Q8', withinMs: retryMs, ask: () => unsavedTable(world.nodes, 'cluster') };
     // Forged messages may have damaged the tables for ever.
     if (options.beyond.includes('bus')) yield boundMs;
-    else {
+    else if (this.#clients !== null) {
+      yield* this.#converge();
+      this.#enter('auditing');
+      yield* this.#clients.audit();
+    } else {
       yield* this.#converge();
       yield* this.#rest();
       yield* this.#drill();
@@ -212,6 +229,7 @@ export class Simulation {
   #heal(): void {
     const { world } = this;
     this.#driver.stop();
+    this.#clients?.stop();
     world.network.heal();
     for (const node of world.nodes) {
       node.disk.heal();

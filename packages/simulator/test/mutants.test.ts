@@ -10,7 +10,7 @@ import { patched, withMutants } from '../mutants/edit.ts';
 import { findMutant, MUTANTS } from '../mutants/index.ts';
 import { isScripted, type Mutant, MutantError, type SearchedMutant } from '../mutants/mutant.ts';
 import { mutantsPage } from '../mutants/page.ts';
-import { type Found, MutantPool } from '../mutants/search.ts';
+import { type Found, isFound, MutantPool } from '../mutants/search.ts';
 import './support/built.ts';
 import { THREADS } from './support/threads.ts';
 
@@ -45,12 +45,10 @@ describe('the search', () => {
   test.concurrent.each(QUICK)(
     'finds $name',
     async (mutant) => {
-      const { seedsMax, foundBy } = mutant;
-      const search = { firstSeed: 1, seedsMax };
-      const { seeds, failure } = await pool.search(mutant, search, 'mutated');
-      expect(failure, `not found in ${seeds} seeds`).not.toBeNull();
-      expect(foundBy).toContain(failure?.invariant);
-      expect(await searchReal(mutant, seeds)).toEqual({ seeds, failure: null });
+      const search = { firstSeed: 1, seedsMax: mutant.seedsMax };
+      const { seeds, finding } = await pool.search(mutant, search, 'mutated');
+      expect(isFound(mutant, finding), `${seeds} seeds: ${JSON.stringify(finding)}`).toBe(true);
+      expect(await searchReal(mutant, seeds)).toEqual({ seeds, finding: null });
     },
     TIMEOUT_MS,
   );
@@ -61,10 +59,21 @@ describe('a script', () => {
     '$script tells $name',
     async (mutant) => {
       // That it tells nothing of the rules as they are is what test/script/scripts.test.ts is for.
-      expect(await pool.play(mutant)).not.toBeNull();
+      const finding = await pool.play(mutant);
+      expect(isFound(mutant, finding), JSON.stringify(finding)).toBe(true);
     },
     TIMEOUT_MS,
   );
+});
+
+describe('an exception that is no check', () => {
+  test('finds no mutant', () => {
+    const finding = { check: null, message: "Cannot read properties of null (reading 'x')" };
+    for (const mutant of [SEARCHED[0], SCRIPTED[0]]) {
+      expect(isFound(mutant, finding)).toBe(false);
+    }
+    for (const { foundBy } of SEARCHED) expect(foundBy).not.toContain('error');
+  });
 });
 
 describe('the list', () => {

@@ -108,6 +108,7 @@ function flag(name: string, help: string, kind?: Kind, setting?: keyof Settings)
 }
 
 const NODES = whole(1, NODES_MAX);
+const JUDGE = word('WHO', { nodes: 'nodes', clients: 'clients' });
 const START = word('HOW', { meet: 'meet', files: 'files' });
 
 /** By the titles in the help. */
@@ -123,6 +124,12 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
     flag('shrink', 'look for a smaller run that fails in the same way'),
   ],
   'The run (default: drawn from the seed)': [
+    flag(
+      'judge',
+      "by 'nodes' or by 'clients'; a search without settings does both",
+      JUDGE,
+      'judge',
+    ),
     flag('nodes', 'nodes', NODES, 'nodes'),
     flag('voters', 'nodes that own slots', NODES, 'voters'),
     flag('node-timeout', 'cluster-node-timeout', whole(100, 600_000, 'MS'), 'nodeTimeoutMs'),

@@ -1,6 +1,7 @@
 // What the command line can do. Each job returns whether there was no failure.
 
 import { type LogEvent, logEvents, logLine } from '../event-log.ts';
+import { CLIENT_VIEW_RULES } from '../judge/rules.ts';
 import type { SimulationOptions } from '../options.ts';
 import { RunRecorder } from '../recording.ts';
 import { REGISTRY } from '../registry.ts';
@@ -35,6 +36,7 @@ Exit code: 0 = no failure, 1 = a failure, 2 = the command line is wrong.`;
 const EXAMPLES = `
 Examples
   ${COMMAND} --seeds 1000                     search
+  ${COMMAND} --seeds 1000 --judge clients     only the runs with every command and the proxy
   ${COMMAND} --minutes 10 --until-failure --shrink
   ${COMMAND} --seed 7 --brief                 one run, without its messages
   ${COMMAND} --seed 7 --quiet --export run.msgpack
@@ -58,8 +60,14 @@ export function helpText(): string {
       rows.map((one) => [one.name, one.title]),
     );
   });
-  const rules = invariants.map(({ id, title }) => [id, title] as const);
-  return [HEAD, ...flags, EXAMPLES, ...names, ...table('Invariants', rules)].join('\n');
+  const rules = [
+    ...table(
+      'Invariants',
+      invariants.map(({ id, title }) => [id, title]),
+    ),
+    ...table('Rules of --judge clients', Object.entries(CLIENT_VIEW_RULES)),
+  ];
+  return [HEAD, ...flags, EXAMPLES, ...names, ...rules].join('\n');
 }
 
 // ---- a script --------------------------------------------------------------------------------------------------------
@@ -183,16 +191,20 @@ export async function runSearch(context: Context): Promise<boolean> {
   const startMs = performance.now();
   const endMs = startMs + (minutes ?? Number.POSITIVE_INFINITY) * 60_000;
   const jobs = threadsFor(seeds, given.jobs);
-  let nextSeed = from;
+  const kinds = kindsOfRuns(context);
+  let started = 0;
+  let firstFailed = settings;
   await runPool({
     jobs,
     next: () => {
-      if (nextSeed === from + seeds || performance.now() >= endMs) return null;
-      return { seed: nextSeed++, settings, base };
+      if (started === seeds * kinds.length || performance.now() >= endMs) return null;
+      const seed = from + Math.floor(started / kinds.length);
+      return { seed, settings: kinds[started++ % kinds.length], base };
     },
-    done: (result) => {
+    done: (result, task) => {
       const { failure, options } = result;
-      totals.add(result);
+      if (totals.failures.length === 0) firstFailed = task.settings;
+      totals.add(result, task.settings === kinds[0]);
       if (failure !== null && totals.failures.length <= FAILURES_PRINTED) {
         output.print(`seed ${options.seed}: ${failure.invariant}: ${failure.message}`);
       }
@@ -211,10 +223,16 @@ export async function runSearch(context: Context): Promise<boolean> {
   const { seed } = first.options;
   if (first.failure?.invariant === 'A18') output.print(`seed ${seed}: ${first.failure.message}`);
   else {
-    const smaller = given.shrink ? await runShrink(context, seed) : settings;
+    const smaller = given.shrink ? await runShrink(context, seed, firstFailed) : firstFailed;
     await runOne(context, seed, smaller, 'none');
   }
   return false;
+}
+
+/** The settings of the runs of each seed. A search without any has both judges. */
+function kindsOfRuns({ given: { settings }, base }: Context): Settings[] {
+  const isOpen = Object.keys({ ...settings, ...base }).length === 0;
+  return isOpen ? [settings, { judge: 'clients' }] : [settings];
 }
 
 function progressLine(
@@ -235,8 +253,12 @@ function progressLine(
 const ATTEMPTS_MAX = 500;
 
 /** Looks for a smaller run that fails as a seed does. Returns the settings of the smallest one. */
-export async function runShrink({ output, given, base }: Context, seed: number): Promise<Settings> {
-  let { settings } = given;
+export async function runShrink(
+  { output, base }: Context,
+  seed: number,
+  failing: Settings,
+): Promise<Settings> {
+  let settings = failing;
   let attempts = 0;
   const run = (tried: Settings): Attempt => {
     attempts++;

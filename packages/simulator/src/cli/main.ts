@@ -38,7 +38,7 @@ async function run(context: Context): Promise<boolean> {
   if (seed === undefined) return runSearch(context);
   const isOk = await runOne(context, seed, settings);
   if (isOk || !given.shrink) return isOk;
-  return runOne(context, seed, await runShrink(context, seed), 'none');
+  return runOne(context, seed, await runShrink(context, seed, settings), 'none');
 }
 
 const output = new Output();

@@ -15,16 +15,18 @@ export class Totals {
   readonly lostWrites: Map<string, number> = new Map();
   readonly strikes: Map<string, number> = new Map();
   readonly commands: Map<string, number> = new Map();
+  readonly operations: Map<string, number> = new Map();
   readonly failures: RunResult[] = [];
 
-  add(result: RunResult): void {
-    this.seeds++;
+  /** A seed may have several runs. */
+  add(result: RunResult, isNewSeed = true): void {
+    if (isNewSeed) this.seeds++;
     this.shortestMs = Math.min(this.shortestMs, result.simulatedMs);
     for (const sum of ['simulatedMs', 'events', 'messages', 'acknowledgedWrites'] as const) {
       this[sum] += result[sum];
     }
-    for (const counts of ['lostWrites', 'strikes', 'commands'] as const) {
-      for (const [name, count] of result[counts]) countUp(this[counts], name, count);
+    for (const counts of ['lostWrites', 'strikes', 'commands', 'operations'] as const) {
+      for (const [name, count] of result[counts] ?? []) countUp(this[counts], name, count);
     }
     if (result.failure !== null) this.failures.push(result);
   }
@@ -37,6 +39,7 @@ export class Totals {
     return [
       `${this.seeds} seeds, ${hours} simulated hours, ${events} events, ${messages} messages, ${writes} writes acknowledged`,
       `writes lost, by cause: ${countsText(this.lostWrites)}`,
+      `operations of applications: ${countsText(this.operations)}`,
       `faults: ${countsText(this.strikes)}`,
       `operators: ${countsText(this.commands)}`,
     ];

@@ -35,6 +35,10 @@ export class History {
   readonly releasedSlots: Set<number> = new Set();
   /** For each primary that has started without its data: when, and the node timeout that it had then. */
   readonly stepDowns: Map<SimNode, { atMs: number; nodeTimeoutMs: number }> = new Map();
+  /** Slots that applications use. If there are any, operators move these. */
+  readonly busySlots: number[] = [];
+  /** Keys of a MIGRATE that has failed, or has had no answer. */
+  readonly doubledKeys: Set<string> = new Set();
   /** A tool is moving slots key by key. */
   isResharding = false;
   /**

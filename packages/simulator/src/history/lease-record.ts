@@ -16,7 +16,7 @@ interface Life {
   readonly unanswered: Map<LinkId, number[]>;
   /** Send time of the latest answered PING, by the id of the peer. */
   readonly answered: Map<string, number>;
-  /** The last tick, or the start. */
+  /** The last tick, or the start; later by the time that commands have taken since, which is no stall. */
   lastTickMs: number;
   /** The end of the last stall; -Infinity if there was none. */
   stallEndMs: number;
@@ -64,6 +64,10 @@ export class LeaseRecord implements Observer {
     const life = this.of(node);
     if (this.isStalled(node)) life.stallEndMs = node.clockMs;
     life.lastTickMs = node.clockMs;
+  }
+
+  worked(node: SimNode, forMs: number): void {
+    this.of(node).lastTickMs += forMs;
   }
 
   sending(node: SimNode, link: LinkId, { kind }: BusMessage): void {

@@ -188,12 +188,14 @@ export const COMMANDS: readonly OperatorAction[] = [
       weight: 10,
       isOnRequest: true,
     },
-    function* (node, { nodes, dice }) {
+    function* (node, { world, nodes, dice }) {
       const targets = nodes().filter((one) => one !== node && isPrimary(one));
       const target = anyOf(targets, dice);
       const own = ownSlots(node);
       if (target === null || own.count === 0) return;
-      const range = dice.pick(own.ranges());
+      const busy = world.history.busySlots.filter((slot) => own.has(slot));
+      const slot = busy.length > 0 ? dice.pick(busy) : null;
+      const range = slot === null ? dice.pick(own.ranges()) : { start: slot, end: slot };
       const first = dice.between(range.start, range.end);
       const last = Math.min(range.end, first + dice.below(SLOTS_MAX));
       const words = ['SLOTSRANGE', `${first}`, `${last}`, 'NODE', target.id];

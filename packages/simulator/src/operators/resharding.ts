@@ -28,7 +28,8 @@ export const reshard: OperatorAction = {
       if (closeSlots(world, disagreement(world))) yield 'closes slots that are open';
       const own = ownSlots(source);
       // Those with keys, and one that may have none.
-      const slots = [...new Set([...source.data.slots(), own.first])].filter((slot) => {
+      const filled = [...history.busySlots, ...source.data.slots()];
+      const slots = [...new Set([...filled, own.first])].filter((slot) => {
         return own.has(slot) && !world.nodes.some((node) => isOpen(node, slot));
       });
       for (const slot of dice.sample(slots, SLOTS_MAX)) {
@@ -104,7 +105,8 @@ export function migrate(
   let isOver = false;
   const end = (isMoved: boolean): void => {
     isOver = true;
-    const { copies } = world.history;
+    const { copies, doubledKeys } = world.history;
+    if (!isMoved) for (const key of keys) doubledKeys.add(key);
     for (const key of keys) copies[isMoved ? 'delete' : 'add'](Number.parseInt(key, 10));
   };
   from.send([['ASKING'], ['MIGRATE', ...target, 'REPLACE', 'KEYS', ...keys]], (reply) => {

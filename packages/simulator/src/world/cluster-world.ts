@@ -28,7 +28,7 @@ export class ClusterWorld implements RecordedWorld {
   readonly strangers: SimulatedNode[] = [];
   readonly network: SimulatedNetwork;
   readonly history: History;
-  readonly #time = new VirtualTime();
+  readonly time: VirtualTime = new VirtualTime();
   readonly #hash: RunHash;
   readonly #clockDice: Dice;
   readonly #surroundings: NodeSurroundings;
@@ -42,13 +42,11 @@ export class ClusterWorld implements RecordedWorld {
     this.#hash = hash;
     this.#clockDice = this.dice('clock');
     this.history = new History(this);
-    const time = this.#time;
+    const { time } = this;
     const codec = options.codec ? WIRE_CODEC : OBJECT_CODEC;
     const { delay } = options;
     this.network = new SimulatedNetwork({ time, dice: this.dice('network'), codec, delay });
-    const failed = (error: unknown): void => {
-      this.#failure ??= { error };
-    };
+    const failed = (error: unknown): void => this.fail(error);
     this.observe(...this.history.observers(keepsLeases));
     this.#surroundings = {
       ...{ options, time, codec, failed, network: this.network, hash },
@@ -63,20 +61,25 @@ export class ClusterWorld implements RecordedWorld {
   // ---- time
 
   get nowMs(): number {
-    return this.#time.nowMs;
+    return this.time.nowMs;
   }
 
   get events(): number {
-    return this.#time.events;
+    return this.time.events;
   }
 
   after(delayMs: number, run: () => void): void {
-    this.#time.after(Math.max(0, Math.round(delayMs)), run);
+    this.time.after(Math.max(0, Math.round(delayMs)), run);
   }
 
   step(): void {
-    this.#time.step();
+    this.time.step();
     this.check();
+  }
+
+  /** Ends the run after the present event. */
+  fail(error: unknown): void {
+    this.#failure ??= { error };
   }
 
   check(): void {
@@ -85,8 +88,8 @@ export class ClusterWorld implements RecordedWorld {
 
   run(forMs: number): void {
     const endMs = this.nowMs + forMs;
-    while (this.#time.nextMs <= endMs) this.step();
-    this.#time.advanceTo(endMs);
+    while (this.time.nextMs <= endMs) this.step();
+    this.time.advanceTo(endMs);
   }
 
   runUntil(holds: () => boolean, limitMs: number): boolean {
@@ -144,6 +147,13 @@ export class ClusterWorld implements RecordedWorld {
     this.#hash.text(what);
     this.#hash.text(detail);
     this.#surroundings.tell('noted', what, detail, node ?? null);
+  }
+
+  /** Logs a step in the life of an operation of a client. */
+  exchanged(node: SimNode | null, what: string, detail: () => string): void {
+    this.#hash.event(this.nowMs, node?.index ?? -1, 4);
+    this.#hash.text(what);
+    this.#surroundings.tell('exchanged', node, what, detail);
   }
 
   digest(): string {

@@ -13,8 +13,8 @@ import type {
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { NodesConf } from '@slotmesh/nodes-conf';
 import type { Replication, ReplicationNotice } from '@slotmesh/replication';
-import type { CommandArgument, Reply } from '@slotmesh/resp';
-import type { ServedCommand } from '@slotmesh/server';
+import type { Arguments, CommandArgument, Reply } from '@slotmesh/resp';
+import type { Instruments, ServedCommand } from '@slotmesh/server';
 import type { LinkId, Topology } from '@slotmesh/topology';
 import type { NodeDisk } from '../disk/node-disk.ts';
 import type { SimulationOptions } from '../options.ts';
@@ -307,6 +307,11 @@ export interface Publication {
   readonly sharded: boolean;
 }
 
+type CommandEnded = Parameters<NonNullable<Instruments['commands']>['ended']>;
+/** One run of a command in a server, and how it has ended. */
+export type WatchedCall = CommandEnded[0];
+export type CallEnd = CommandEnded[1];
+
 /** Is told what happens in a world. An observer changes nothing; it may throw to end the run. */
 export interface Observer {
   started?(node: SimNode): void;
@@ -338,6 +343,13 @@ export interface Observer {
 
   /** The node has decided to execute a command, and not to redirect or refuse it. */
   served?(node: SimNode, command: ServedCommand): void;
+  /** Only in runs that are judged by their clients: the handler of any command is about to run, or has run. */
+  commandBeginning?(node: SimNode, call: WatchedCall, args: Arguments): void;
+  commandEnded?(node: SimNode, call: WatchedCall, end: CallEnd): void;
+  /** A command of the node takes this long. */
+  worked?(node: SimNode, forMs: number): void;
+  /** An application has sent something or has got a reply, or a node has executed it. */
+  exchanged?(node: SimNode | null, what: string, detail: () => string): void;
   /** The reply to a read leaves the node. */
   read?(node: SimNode, slot: number): void;
   /** The reply to a write leaves the node. */

@@ -6,7 +6,7 @@ import { Config, findDirective } from '@slotmesh/server';
 import type { SimulationOptions } from '../options.ts';
 
 /** So low that collections of a few elements are stored as large ones are. */
-const COLLECTION_LIMITS: Directives = [
+export const COLLECTION_LIMITS: Directives = [
   ['hash-max-listpack-entries', '8'],
   ['zset-max-listpack-entries', '8'],
   ['list-max-listpack-size', '8'],
@@ -64,7 +64,7 @@ export function clusterDirectives(options: Partial<ClusterOptions>): Directives 
 
 /** The configuration with which a node of this run starts. */
 export function configOf(
-  { replication }: SimulationOptions,
+  { replication, busyThresholdMs = 5000 }: SimulationOptions,
   cluster: Partial<ClusterOptions>,
   port: number,
 ): Config {
@@ -75,6 +75,7 @@ export function configOf(
     ['protected-mode', 'no'],
     ['save', saveEveryMs === 0 ? '' : `${seconds(saveEveryMs)} 1`],
     ['shutdown-timeout', seconds(shutdownTimeoutMs)],
+    ['busy-reply-threshold', String(busyThresholdMs)],
     ...COLLECTION_LIMITS,
     ...clusterDirectives(cluster),
     ...written(REPLICATION, machine),

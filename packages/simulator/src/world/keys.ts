@@ -8,11 +8,15 @@ import type { NodeData } from './contract.ts';
 import { ElementReader } from './element-reader.ts';
 import { SlotCollection, SPARE } from './slot-collections.ts';
 
+/** Keys that begin with it are those of `applications/`. The judge of clients checks them, and {@link KeyView} leaves them out. */
+export const APPLICATION_PREFIX = 'app:';
+
 /** Hash tags by slot. */
 const TAGS = new Map<number, string>();
 const COLLECTIONS = new Map<number, SlotCollection>();
 const DIGIT_0 = 0x30;
 const DIGIT_9 = 0x39;
+const APPLICATION_FIRST: number = APPLICATION_PREFIX.charCodeAt(0);
 const SPARE_FIRST: number = SPARE.charCodeAt(0);
 type Keyspace = Server['keyspace'];
 
@@ -180,8 +184,9 @@ export class KeyView implements NodeData {
         const value = numberIn(key);
         values.add(value);
         digest = (digest + mix(slot, value)) >>> 0;
-      } else
+      } else if (key[0] !== APPLICATION_FIRST) {
         digest = (digest + mix(slot, this.#readCollection(slot, key, values, withGroups))) >>> 0;
+      }
     }
     return { keyCount: keys.length, values, digest };
   }

@@ -15,6 +15,8 @@ import { NODES_FILE, type SimNode } from './contract.ts';
 export class NodeProcess extends VirtualProcess {
   readonly node: SimNode;
   readonly #startMs: number;
+  /** The virtual time that its clocks have reached by work. */
+  #workedUntilMs = 0;
 
   constructor(time: VirtualTime, node: SimNode) {
     super(time, UNIX_START_MS, node.clock.rate);
@@ -22,9 +24,23 @@ export class NodeProcess extends VirtualProcess {
     this.#startMs = time.nowMs;
   }
 
+  /** Moves its clocks ahead of virtual time. Returns by how much they are ahead. */
+  work(forMs: number): number {
+    this.#workedUntilMs = this.time.nowMs + this.#aheadMs + forMs;
+    return this.#aheadMs;
+  }
+
+  get #aheadMs(): number {
+    return Math.max(0, this.#workedUntilMs - this.time.nowMs);
+  }
+
+  override monotonicMs(): number {
+    return super.monotonicMs() + this.#aheadMs * this.clockRate;
+  }
+
   override wallMs(): number {
     const { rate, wallOffsetMs } = this.node.clock;
-    const sinceStartMs = (this.time.nowMs - this.#startMs) * rate;
+    const sinceStartMs = (this.time.nowMs + this.#aheadMs - this.#startMs) * rate;
     return Math.floor(UNIX_START_MS + this.#startMs + wallOffsetMs + sinceStartMs);
   }
 

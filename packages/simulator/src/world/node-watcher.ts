@@ -1,23 +1,28 @@
 // Hot path: per message. Watches the server of a simulated node, hashes what happens there, and tells the observers of the world.
 
-import type { Instruments } from '@slotmesh/server';
+import type { Instruments, Server } from '@slotmesh/server';
 import type { SimNode } from './contract.ts';
 import type { NodeClients } from './node-clients.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
 
 /** For the next life of a node. */
 export function watchNode(
-  node: SimNode,
-  { tell, hash, time, network, note }: NodeSurroundings,
+  node: SimNode & { readonly server: Server },
+  { tell, hash, time, network, note, options }: NodeSurroundings,
   clients: () => NodeClients,
-): Required<Pick<Instruments, 'cluster' | 'data'>> {
+): Pick<Instruments, 'cluster' | 'data' | 'commands'> {
   const { life, index } = node;
   /** Observers do not know a server that has not started yet. */
   const isKnown = (): boolean => node.life > life;
   /** Up to where the stream of the primary has arrived. */
   let receivedOffset = 0;
   let writtenOffset = -1;
+  const commands: Instruments['commands'] = {
+    beginning: (call, args) => tell('commandBeginning', node, call, args),
+    ended: (call, end) => tell('commandEnded', node, call, end),
+  };
   return {
+    ...(options.judge === 'clients' && { commands }),
     cluster: {
       stepping(input) {
         if (!isKnown()) return;
@@ -48,8 +53,9 @@ export function watchNode(
         tell('executed', node, command, outcome);
       },
       served(command) {
-        // While writes are paused, the command is held back. It asks again when the pause is over.
-        if (!command.write || !node.replication.isPaused) tell('served', node, command);
+        // While writes are paused or their slot is held, the command waits. It asks again afterwards.
+        const isHeld = node.replication.isPaused || node.server.processor.holdsSlot(command.slot);
+        if (!command.write || !isHeld) tell('served', node, command);
       },
       delivered: (publication) => tell('delivered', node, publication),
     },

@@ -232,6 +232,19 @@ export class SimulatedNode implements SimNode {
     this.#current.program.resume();
   }
 
+  /**
+   * The command that is running takes this long. The clocks of the process move at once, and it handles nothing else until virtual time has
+   * caught up: so the end of its turn, and with that its replies, come then.
+   */
+  work(forMs: number): void {
+    const { life } = this;
+    this.#world.tell('worked', this, forMs);
+    this.pause();
+    this.#world.after(this.#current.program.work(forMs), () => {
+      if (this.life === life) this.resume();
+    });
+  }
+
   // ---- its state ---------------------------------------------------------------------------------------------------
 
   get #current(): Life {

@@ -4,6 +4,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { type LinkId, StatusBit } from '@slotmesh/topology';
 import { describe, expect, test } from 'vitest';
 import { disagreement, optionsOf, REGISTRY, type SimNode, Simulation } from '../../src/index.ts';
+import { CLIENT_VIEW_RULES } from '../../src/judge/rules.ts';
 import { ELSEWHERE, NOT_YET } from './safety-rules.ts';
 import { QUIET, run } from './support.ts';
 
@@ -107,6 +108,7 @@ describe('Q8', () => {
 
 test('each safety rule is checked in one place, or cannot be checked yet', () => {
   const ids = [...REGISTRY.invariants.map(({ id }) => id), ...NOT_YET.keys(), ...ELSEWHERE.keys()];
+  ids.push(...Object.keys(CLIENT_VIEW_RULES));
   expect(new Set(ids).size).toBe(ids.length);
   const count = (letter: string, last: number): string[] =>
     Array.from({ length: last }, (_, i) => `${letter}${i + 1}`);

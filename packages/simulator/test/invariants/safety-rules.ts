@@ -22,9 +22,6 @@ export const ELSEWHERE: ReadonlyMap<string, string> = new Map([
 
 /** By id: the missing subject and the rule. */
 export const NOT_YET: ReadonlyMap<string, string> = new Map([
-  ['C1', 'commands: every value that is read was written'],
-  ['C2', 'commands: a key is linearizable while its primary stays the same'],
-  ['C9', 'commands: one reply for each command, in order'],
   ['D2', 'append-only file: appendfsync always keeps every write'],
   ['D3', 'append-only file: everysec loses at most two seconds'],
   ['D4', 'data files: a damaged file is refused'],

@@ -1,0 +1,83 @@
+// A client that sends the operations of the workload: one after the other, or a few in a pipeline. It gives up after a while, and
+// sometimes it leaves right after sending.
+
+import type { Dice } from '../random.ts';
+import { isBlocking, type Operation } from '../workload/operation.ts';
+import type { OperationMaker } from '../workload/operation-maker.ts';
+import type { Values } from '../workload/values.ts';
+import { LedgerClient } from './ledger-client.ts';
+import type { Surroundings } from './surroundings.ts';
+
+export interface ApplicationParts {
+  readonly surroundings: Surroundings;
+  readonly operations: OperationMaker;
+  readonly values: Values;
+  readonly dice: Dice;
+  readonly isProxied: boolean;
+  /** Mean time between a reply and the next operation. */
+  readonly thinkMs: number;
+}
+
+const PIPELINE_CHANCE = 0.2;
+const PIPELINE_MAX = 3;
+const READONLY_CHANCE = 0.05;
+/** Probabilities that the client leaves as soon as it has sent something, and if that includes a blocking command. */
+const HASTY_CHANCE = 0.01;
+const HASTY_BLOCKING_CHANCE = 0.15;
+
+export class Application {
+  readonly #parts: ApplicationParts;
+  readonly #client: LedgerClient;
+  #isStopped = false;
+
+  constructor(parts: ApplicationParts) {
+    const { surroundings, isProxied, dice } = parts;
+    this.#parts = parts;
+    this.#client = new LedgerClient(surroundings, { isProxied, protocol: dice.pick([2, 3]) }, dice);
+    this.#think();
+  }
+
+  /** Sends no further operations, and waits without a limit for those in flight. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  leave(): void {
+    this.#client.leave(false);
+  }
+
+  #think(): void {
+    const { surroundings, dice, thinkMs } = this.#parts;
+    surroundings.world.after(dice.exponential(thinkMs), () => {
+      if (!this.#isStopped) this.#send(this.#draw());
+    });
+  }
+
+  #draw(): Operation[] {
+    const { surroundings, operations, dice } = this.#parts;
+    const count = dice.chance(PIPELINE_CHANCE) ? dice.between(2, PIPELINE_MAX) : 1;
+    const drawn = Array.from({ length: count }, () => {
+      return operations.make(dice.pick(surroundings.slots).keys);
+    });
+    // WATCH holds for the next transaction of its connection, whichever that is.
+    const watching = drawn.find(({ watched }) => watched.length > 0);
+    return watching === undefined ? drawn : [watching];
+  }
+
+  #send(operations: readonly Operation[]): void {
+    const { surroundings, values, dice } = this.#parts;
+    let open = operations.length;
+    for (const operation of operations) {
+      const perform = dice.chance(READONLY_CHANCE) ? 'performAnywhere' : 'perform';
+      this.#client[perform](operation, (_outcome, reply) => {
+        const [{ command }] = operation.calls;
+        if (reply !== undefined && !operation.isTransaction) values.learn(command, reply);
+        if (--open === 0) this.#think();
+      });
+    }
+    const isHasty = dice.chance(operations.some(isBlocking) ? HASTY_BLOCKING_CHANCE : HASTY_CHANCE);
+    surroundings.world.after(isHasty ? 0 : dice.logarithmic(500, 10_000), () => {
+      if (open > 0 && !this.#isStopped) this.#client.leave(dice.chance(0.5));
+    });
+  }
+}

@@ -1,0 +1,110 @@
+// A client with CLIENT TRACKING. It keeps what it has read until the node invalidates the key or the connection ends (C15).
+
+import { type Push, type Reply, ReplyError } from '@slotmesh/resp';
+import type { Verdict } from '../invariants/invariant.ts';
+import { meaningOf } from '../judge/replies.ts';
+import type { Dice } from '../random.ts';
+import type { Step } from '../workload/operation.ts';
+import { readsOf } from '../workload/whole-reads.ts';
+import type { Place } from '../world/contract.ts';
+import { APPLICATION_PREFIX } from '../world/keys.ts';
+import type { Line } from './line.ts';
+import { redirectionIn } from './redirections.ts';
+import type { Surroundings } from './surroundings.ts';
+
+interface Entry {
+  readonly line: Line;
+  readonly read: Step;
+  readonly reply: Reply;
+  readonly atMs: number;
+}
+
+const READ_EVERY_MS = 100;
+const REPLICA_CHANCE = 0.3;
+
+export class CachingClient {
+  readonly #parts: Surroundings;
+  readonly #dice: Dice;
+  readonly #mode: readonly string[];
+  /** By host. */
+  readonly #lines = new Map<string, Line>();
+  readonly #cache = new Map<string, Entry>();
+  readonly #readsReplicas: boolean;
+  #isStopped = false;
+
+  constructor(parts: Surroundings, dice: Dice) {
+    this.#parts = parts;
+    this.#dice = dice;
+    this.#mode = dice.chance(0.25) ? ['BCAST', 'PREFIX', APPLICATION_PREFIX] : [];
+    this.#readsReplicas = dice.chance(REPLICA_CHANCE);
+    this.#next();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** To be called when nothing is written any more, and invalidations have had time to arrive. */
+  staleEntry(): Verdict {
+    const { model, wallMs } = this.#parts;
+    for (const { read, reply, line, atMs } of this.#cache.values()) {
+      const cached = meaningOf(read.command, reply);
+      const actual = meaningOf(read.command, model.call(read.words, wallMs(), 3));
+      if (cached === actual) continue;
+      return `${line.address} keeps ${cached} for ${read.words.join(' ')} since ${atMs} ms, and it is ${actual}`;
+    }
+    return null;
+  }
+
+  #next(): void {
+    const { world, slots, model } = this.#parts;
+    const dice = this.#dice;
+    world.after(dice.exponential(READ_EVERY_MS), () => {
+      if (this.#isStopped) return;
+      const key = dice.pick(dice.pick(slots).keys.all);
+      const [read] = readsOf(key, model.typeOf(key));
+      if (!this.#cache.has(key)) this.#read(read, dice.pick(world.nodes).place, false);
+      this.#next();
+    });
+  }
+
+  #read(read: Step, place: Place, isRedirected: boolean, isAsk = false): void {
+    const line = this.#lineTo(place);
+    line.send([...(isAsk ? [['ASKING']] : []), read.words], (replies) => {
+      const redirection = redirectionIn(replies ?? []);
+      const reply = replies?.at(-1);
+      if (redirection !== null && !isRedirected) {
+        this.#read(read, redirection.place, redirection.isAsk, redirection.isAsk);
+      } else if (reply !== undefined && !(reply instanceof ReplyError)) {
+        this.#cache.set(read.keys[0], { line, read, reply, atMs: this.#parts.world.nowMs });
+      }
+    });
+  }
+
+  #lineTo(place: Place): Line {
+    const known = this.#lines.get(place.host);
+    if (known?.isOpen) return known;
+    const line: Line = this.#parts.connect(place, {
+      pushed: (push) => this.#invalidate(line, push),
+      closed: () => this.#forget(line, null),
+    });
+    const tracking = ['CLIENT', 'TRACKING', 'ON', ...this.#mode];
+    const greeting = [['HELLO', '3'], tracking, ...(this.#readsReplicas ? [['READONLY']] : [])];
+    line.send(greeting, (replies) => {
+      if (replies?.some((reply) => reply instanceof ReplyError)) line.leave();
+    });
+    this.#lines.set(place.host, line);
+    return line;
+  }
+
+  #invalidate(line: Line, { kind, items: [, keys] }: Push): void {
+    if (kind === 'invalidate') this.#forget(line, Array.isArray(keys) ? keys : null);
+  }
+
+  /** `keys` null = all that were read on that connection. */
+  #forget(line: Line, keys: readonly Reply[] | null): void {
+    for (const [key, entry] of this.#cache) {
+      if (entry.line === line && (keys?.includes(key) ?? true)) this.#cache.delete(key);
+    }
+  }
+}

@@ -1,0 +1,229 @@
+// The clients of a run that is judged by what they see, with the proxy and the judge: docs/clients.md.
+
+import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { MemoryProxy, UNIX_START_MS, VirtualProcess } from '@slotmesh/memory-host';
+import { Application } from './applications/application.ts';
+import { CachingClient } from './applications/caching-client.ts';
+import { Line } from './applications/line.ts';
+import { Subscriber } from './applications/subscriber.ts';
+import type { Surroundings } from './applications/surroundings.ts';
+import { type ClientSetting, drawClients } from './client-settings.ts';
+import { InvariantError } from './invariants/invariant.ts';
+import {
+  auditCaches,
+  auditData,
+  auditSubscribers,
+  blockedClient,
+  eventually,
+  NEWS,
+  publishAll,
+  type Story,
+  unanswered,
+} from './judge/audit.ts';
+import { Disturbances } from './judge/disturbances.ts';
+import { Ledger } from './judge/ledger.ts';
+import { NodeCalls } from './judge/node-calls.ts';
+import { PlainServer } from './judge/plain-server.ts';
+import { probeReplicas, probeState } from './judge/probes.ts';
+import { auditProxy } from './judge/proxy-audit.ts';
+import type { Fail } from './judge/rules.ts';
+import { SlotModel } from './judge/slot-model.ts';
+import { OperationMaker } from './workload/operation-maker.ts';
+import { SlotKeys } from './workload/slot-keys.ts';
+import { Values } from './workload/values.ts';
+import type { ClusterWorld } from './world/cluster-world.ts';
+import type { Place } from './world/contract.ts';
+import { NodeProcess } from './world/node-host.ts';
+import type { SimulatedNode } from './world/simulated-node.ts';
+
+const PROXY: Place = { host: '10.201.0.1', port: 7777 };
+const APPLICATIONS_HOST = '10.202.0.1';
+const PROBE_EVERY_MS = 100;
+const PUBLISH_EVERY_MS = 300;
+
+export class ClientRun {
+  readonly #setting: ClientSetting;
+  readonly #parts: Surroundings;
+  readonly #calls: NodeCalls;
+  readonly #applications: Application[] = [];
+  readonly #caches: CachingClient[] = [];
+  readonly #subscribers: Subscriber[] = [];
+  #isStopped = false;
+
+  /** To be called before the first event of the world. */
+  constructor(world: ClusterWorld) {
+    const setting = drawClients(world.options, world.dice('clients'));
+    const model = new PlainServer();
+    const fail: Fail = (rule, message, node = -1) => {
+      world.fail(new InvariantError(rule, node, message));
+    };
+    const { streams, doubledKeys } = world.history;
+    const hasReached = streams.hasReached.bind(streams);
+    const slots = Array.from({ length: setting.slots }, (_, i) => {
+      const slot = Math.floor(((i + 0.5) * SLOT_COUNT) / setting.slots);
+      const keys = new SlotKeys(slot, setting.mix.types);
+      return new SlotModel({ keys, model, fail, hasReached, doubledKeys });
+    });
+    const bySlot = new Map(slots.map((one) => [one.keys.slot, one]));
+    const disturbances = new Disturbances(world, slots);
+    const ledger = new Ledger({ world, model, slots: bySlot, disturbances, fail });
+    const machine = new VirtualProcess(world.time);
+    const { sockets } = world.network;
+    this.#setting = setting;
+    this.#calls = new NodeCalls({ world, ledger, slots: bySlot, proxyHost: PROXY.host, fail });
+    this.#parts = {
+      world,
+      ledger,
+      model,
+      slots,
+      fail,
+      proxy: PROXY,
+      retryMs: setting.retrySeconds * 1000,
+      wallMs: () => UNIX_START_MS + world.nowMs,
+      connect: (to, events) => {
+        return new Line(
+          (handler) => sockets.connect(machine, APPLICATIONS_HOST, to, handler),
+          events,
+        );
+      },
+    };
+    world.history.busySlots.push(...bySlot.keys());
+    world.observe(disturbances, {
+      commandBeginning: (node, call, args) =>
+        this.#calls.beginning(node as SimulatedNode, call, args),
+      commandEnded: (node, call, end) => this.#calls.ended(node, call, end),
+      wrote: (node, position) => {
+        for (const slot of slots) slot.wrote(node, position);
+      },
+      stopped: (node) => {
+        for (const slot of slots) slot.stopped(node);
+      },
+    });
+  }
+
+  /** How many operations have ended in each way, and how often a slot has gone back to an earlier state. */
+  get outcomes(): Map<string, number> {
+    const { ledger, slots } = this.#parts;
+    const rollbacks = slots.reduce((sum, slot) => sum + slot.rollbacks, 0);
+    return new Map([...ledger.outcomes, ['rollbacks', rollbacks]]);
+  }
+
+  start(): void {
+    const { world, slots } = this.#parts;
+    const { resetEveryMs } = this.#setting;
+    const dice = world.dice('probes');
+    this.#startProxy();
+    this.#startApplications();
+    this.#startListeners();
+    this.#repeat(PROBE_EVERY_MS, () => {
+      const slot = dice.pick(slots);
+      this.#calls.noteBlocked();
+      probeReplicas(this.#parts, slot, dice.sample(slot.keys.all, 1));
+      if (dice.chance(0.3)) probeState(this.#parts, dice);
+    });
+    this.#repeat(PUBLISH_EVERY_MS, () => publishAll(this.#parts));
+    if (resetEveryMs > 0) this.#repeat(resetEveryMs, () => this.#resetConnection());
+  }
+
+  /** No further operations are sent. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const one of [...this.#applications, ...this.#caches]) one.stop();
+  }
+
+  /** To be played once the cluster has healed. */
+  *audit(): Story {
+    const parts = this.#parts;
+    this.#keepAlive();
+    yield* auditData(parts);
+    yield eventually(parts, 'C14', () => unanswered(parts));
+    for (const application of this.#applications) application.leave();
+    yield eventually(parts, 'C14', () => blockedClient(parts));
+    yield* auditData(parts);
+    yield* auditCaches(parts, this.#caches);
+    yield* auditSubscribers(parts, this.#subscribers);
+    yield* auditProxy(parts);
+  }
+
+  #repeat(everyMs: number, act: () => void): void {
+    this.#parts.world.after(everyMs, () => {
+      if (this.#isStopped) return;
+      act();
+      this.#repeat(everyMs, act);
+    });
+  }
+
+  #startProxy(): void {
+    const { world } = this.#parts;
+    const { retrySeconds, proxyConnections } = this.#setting;
+    const proxy = new MemoryProxy({
+      time: world.time,
+      network: world.network.sockets,
+      random: world.dice('proxy'),
+      machine: 'proxy',
+      address: PROXY.host,
+      port: PROXY.port,
+      settings: {
+        cluster: world.nodes.map(({ place }) => place),
+        connections: proxyConnections,
+        retrySeconds,
+        nodeTimeoutSeconds: Math.ceil(world.options.cluster.nodeTimeoutMs / 1000),
+      },
+      log: (line) => world.note('proxy', line),
+    });
+    proxy.start();
+  }
+
+  #startApplications(): void {
+    const surroundings = this.#parts;
+    const { world, model, wallMs } = surroundings;
+    const { mix, applications, proxied, thinkMs } = this.#setting;
+    const dice = world.dice('workload');
+    const values = new Values(dice, wallMs);
+    const operations = new OperationMaker({ mix, dice, values, digests: model.digests });
+    for (let i = 0; i < applications; i++) {
+      const own = { dice: world.dice(`application/${i}`), isProxied: i < proxied, thinkMs };
+      this.#applications.push(new Application({ surroundings, operations, values, ...own }));
+    }
+  }
+
+  #startListeners(): void {
+    const parts = this.#parts;
+    const dice = parts.world.dice('listeners');
+    this.#caches.push(new CachingClient(parts, dice), new CachingClient(parts, dice));
+    const channels = [
+      { command: 'SUBSCRIBE', channel: NEWS },
+      { command: 'PSUBSCRIBE', channel: 'new?' },
+      ...parts.slots.map(({ keys }) => ({ command: 'SSUBSCRIBE', channel: keys.channel }) as const),
+    ] as const;
+    for (const channel of channels) {
+      for (const isProxied of [false, true]) {
+        this.#subscribers.push(new Subscriber(parts, { ...channel, isProxied }, dice));
+      }
+    }
+  }
+
+  /** The connections that an application or the proxy has opened. */
+  #connections() {
+    const { sockets } = this.#parts.world.network;
+    return [...sockets.sockets].filter(
+      (end) => end.isOpener && !(end.process instanceof NodeProcess),
+    );
+  }
+
+  #resetConnection(): void {
+    const { world } = this.#parts;
+    for (const end of world.dice(`reset/${world.nowMs}`).sample(this.#connections(), 2)) {
+      world.note('client-reset', `${end.localAddress}:${end.localPort} to ${end.remoteAddress}`);
+      world.network.sockets.break(end, [end, end.peer]);
+    }
+  }
+
+  /** As TCP does after a while: ends the connections to a machine that had no power, also those that never opened. */
+  #keepAlive(): void {
+    for (const end of this.#connections()) {
+      const isDead = end.peer.process.isOver || end.peer.handler === null;
+      if (isDead) this.#parts.world.network.sockets.break(end, [end]);
+    }
+  }
+}

@@ -1,0 +1,111 @@
+// What a seed decides in a run that is judged by its clients. Such runs are short, and their clusters small: what counts is how often an
+// operation meets a slot that moves, or a failover.
+
+import type { SimulationOptions } from './options.ts';
+import type { Dice } from './random.ts';
+import { TYPES } from './workload/catalog.ts';
+import type { Mix } from './workload/operation-maker.ts';
+
+export interface ClientSetting {
+  /** Slots with keys. They are spread over the primaries. */
+  readonly slots: number;
+  readonly applications: number;
+  /** How many of them use the proxy. */
+  readonly proxied: number;
+  readonly thinkMs: number;
+  readonly mix: Mix;
+  /** Between two resets of connections of the applications or the proxy; 0 = there are none. */
+  readonly resetEveryMs: number;
+  readonly retrySeconds: number;
+  readonly proxyConnections: number;
+}
+
+export function drawClients({ cluster }: SimulationOptions, dice: Dice): ClientSetting {
+  const applications = dice.between(4, 8);
+  // Streams have the most state, and with lists and sorted sets they have the commands that block.
+  const types = dice.sample([...TYPES, 'stream', 'stream', 'list'] as const, dice.between(1, 3));
+  return {
+    slots: dice.between(1, 3),
+    applications,
+    proxied: dice.between(0, applications),
+    thinkMs: dice.logarithmic(20, 100),
+    mix: {
+      types: [...new Set(types)],
+      transactions: dice.fraction() * 0.4,
+      scripts: dice.fraction() * 0.6,
+      slowScripts: dice.chance(0.4) ? dice.logarithmic(0.005, 0.05) : 0,
+      slowMsMax: 0.6 * cluster.nodeTimeoutMs,
+    },
+    resetEveryMs: dice.chance(0.4) ? Math.round(dice.logarithmic(300, 3000)) : 0,
+    retrySeconds: dice.pick([1, 1, 5]),
+    proxyConnections: dice.between(1, 2),
+  };
+}
+
+/** Faults and actions that lose no write, unless they last for long enough to cause an election. */
+const GENTLE_FAULTS = [
+  'delay',
+  'clog',
+  'late-connection',
+  'reset',
+  'half-open',
+  'slow-replica',
+  'replication-cut',
+  'stall',
+  'late-ticks',
+  'slow-disk',
+];
+const GENTLE_ACTIONS = ['failover', 'reshard', 'migrate-slots', 'replicate'];
+const HARSH_FAULTS = ['crash', 'pause', 'partition', 'oom', 'lost-data'];
+const HARSH_ACTIONS = ['failover-forced', 'shutdown'];
+const HARSH_CHANCE = 0.35;
+const FAULTY_MS = 8000;
+/** Faults strike more often than in longer runs. */
+const FAULT_RATE = 4;
+
+/** Changes the options that a seed has drawn. `drawFault` gives a fault as strong as the seed draws it. */
+export function forClients(
+  drawn: SimulationOptions,
+  dice: Dice,
+  drawFault: (name: string) => SimulationOptions['faults'][number],
+): SimulationOptions {
+  const voters = dice.pick([2, 3, 3]);
+  const replicas = dice.between(1, voters + 1);
+  const isHarsh = dice.chance(HARSH_CHANCE);
+  const some = (names: readonly string[], min: number, max: number): string[] =>
+    dice.sample(names, dice.between(min, max));
+  const faults = [...some(GENTLE_FAULTS, 0, 3), ...(isHarsh ? some(HARSH_FAULTS, 1, 2) : [])];
+  const nodeTimeoutMs = Math.round(dice.logarithmic(isHarsh ? 1000 : 2000, isHarsh ? 2500 : 6000));
+  const meanMs = dice.logarithmic(0.3, 10);
+  const { replication, cluster } = drawn;
+  return {
+    ...drawn,
+    nodes: voters + replicas,
+    voters,
+    start: 'files',
+    faultyMs: FAULTY_MS,
+    codec: false,
+    cluster: { ...cluster, nodeTimeoutMs, lease: true, stallGuard: true },
+    replication: {
+      ...replication,
+      replicas,
+      machine: { ...replication.machine, disklessSyncDelayMs: 0 },
+    },
+    busyThresholdMs: dice.pick([100, 5000]),
+    delay: { minMs: Math.round(dice.fraction() * meanMs), meanMs },
+    // Keys expire by the wall clocks, and the model has one.
+    clockRate: { min: 1, max: 1 },
+    disk: { minMs: drawn.disk.minMs, meanMs: Math.min(drawn.disk.meanMs, 10) },
+    beyond: [],
+    faults: faults.map(drawFault).map((fault) => {
+      return { ...fault, everyMs: Math.round(fault.everyMs / FAULT_RATE) };
+    }),
+    operators: {
+      actions: [...some(GENTLE_ACTIONS, 1, 4), ...(isHarsh ? some(HARSH_ACTIONS, 0, 2) : [])],
+      everyMs: Math.round(dice.logarithmic(300, 1500)),
+      stepMs: Math.round(dice.logarithmic(2, 100)),
+      interruption: dice.chance(0.8) ? 0 : 0.02,
+    },
+    workloads: [],
+  };
+}

@@ -1,0 +1,116 @@
+// Decides when a slot may lose writes. These are the causes that the docs permit:
+//
+//   - a replica is promoted without its primary's consent: by an election, FORCE or TAKEOVER, or after a manual failover has timed out;
+//   - the process of a primary ends, so that it may come back with older data;
+//   - the target of a migration fails while it takes the slots;
+//   - a MIGRATE gets no answer, so that its keys may be at two nodes (`History.doubledKeys`).
+//
+// Moving slots, manual failovers, broken connections and slow links are none of them. A disturbance ends when all nodes agree on the owner.
+
+import type { ClusterNotice, OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
+import { NO_NODE } from '@slotmesh/topology';
+import { isLive } from '../operators/operator.ts';
+import { isOpen, isPrimary } from '../tables.ts';
+import type { Observer, SimNode, World } from '../world/contract.ts';
+import type { SlotModel } from './slot-model.ts';
+
+export class Disturbances implements Observer {
+  readonly #world: World;
+  readonly #slots: readonly SlotModel[];
+  /** Replicas in a manual failover that have everything from their paused primary. */
+  readonly #caughtUp = new Set<SimNode>();
+  readonly #forced = new Set<SimNode>();
+
+  constructor(world: World, slots: readonly SlotModel[]) {
+    this.#world = world;
+    this.#slots = slots;
+  }
+
+  stopped(node: SimNode): void {
+    this.#caughtUp.delete(node);
+    this.#forced.delete(node);
+    if (isPrimary(node)) this.#disturb(node, `the end of primary ${node.index}`);
+  }
+
+  started(node: SimNode): void {
+    if (node.life > 1 && isPrimary(node)) this.#disturb(node, `a restart of node ${node.index}`);
+  }
+
+  noticed(node: SimNode, notice: ClusterNotice): void {
+    switch (notice.kind) {
+      case 'manualFailoverAccepted':
+        this.#caughtUp.delete(node);
+        if (notice.mode === 'graceful') this.#forced.delete(node);
+        else this.#forced.add(node);
+        break;
+      case 'manualFailoverReady':
+        this.#caughtUp.add(node);
+        break;
+      case 'manualFailoverTimedOut':
+        this.#caughtUp.delete(node);
+        if (isPrimary(node)) this.#resumed(node);
+        break;
+      case 'reconfigured':
+        this.#caughtUp.delete(node);
+        break;
+      case 'configEpochTaken':
+        if (!this.#caughtUp.delete(node) || this.#forced.delete(node)) {
+          this.#disturb(node, `the promotion of node ${node.index}`);
+        }
+        break;
+      default:
+    }
+  }
+
+  executed(node: SimNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
+    if (ok && command.kind === 'endHandover' && command.isTargetLost) {
+      this.#disturb(node, `the loss of the target of node ${node.index}`);
+    }
+  }
+
+  /** A primary has ended its pause. That matters if its replica has won already, or still can. */
+  #resumed(primary: SimNode): void {
+    const isReplaced = this.#slots.some(({ keys: { slot } }) => {
+      const claims = this.#world.nodes.filter((node) => owns(node, slot));
+      return claims.includes(primary) && claims.length > 1;
+    });
+    if (isReplaced) this.#disturb(primary, `a timeout of primary ${primary.index}`);
+    this.#caughtUp.clear();
+  }
+
+  /** Disturbs the slots that the shard of a node has, gets or gives away. */
+  #disturb(node: SimNode, cause: string): void {
+    for (const model of this.#slots) {
+      const { slot } = model.keys;
+      const isMoving = this.#isMoving(slot);
+      if (!owns(node, slot) && !isMoving && !node.data.keysOf(slot).length) continue;
+      model.disturbance = cause;
+      model.isSplit ||= this.#world.nodes.some((one) => isOpen(one, slot));
+    }
+  }
+
+  /** The slot is open somewhere, or the nodes disagree on its shard. */
+  #isMoving(slot: number): boolean {
+    const { nodes } = this.#world;
+    if (nodes.some((node) => isOpen(node, slot) || node.movingSlots.has(slot))) return true;
+    return new Set(nodes.map((node) => ownerIdAt(node, slot))).size > 1;
+  }
+
+  /** A node is about to execute a command, and the model agrees with its data. */
+  agrees(node: SimNode, model: SlotModel): void {
+    if (model.disturbance === null) return;
+    const { slot } = model.keys;
+    if (!this.#world.nodes.every(isLive) || this.#isMoving(slot) || !owns(node, slot)) return;
+    model.disturbance = null;
+    model.isSplit = false;
+  }
+}
+
+function owns({ topology }: SimNode, slot: number): boolean {
+  return topology.ownerOf(slot) === topology.self;
+}
+
+function ownerIdAt({ topology }: SimNode, slot: number): string {
+  const owner = topology.ownerOf(slot);
+  return owner === NO_NODE ? '' : topology.idOf(owner);
+}

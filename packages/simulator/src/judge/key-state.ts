@@ -1,0 +1,140 @@
+// The whole state of a key as text, read from the memory of a server. It is equal on all servers, however each of them stores the value.
+
+import { latin1 } from '@slotmesh/resp';
+import type { Server } from '@slotmesh/server';
+import { bytesOf } from '../applications/line.ts';
+
+type Keyspace = Server['keyspace'];
+type Collections = Keyspace['collections'];
+type Cell = Keyspace['databases'][number]['foundCell'];
+type StreamId = Collections['streams']['lastId'];
+
+/** A key, also if it has expired and is not deleted yet. */
+export interface KeyState {
+  /** The type and the content; '' = there is no such key. */
+  readonly value: string;
+  /** Infinity = never. */
+  readonly expireAtMs: number;
+}
+
+const MISSING: KeyState = { value: '', expireAtMs: Number.POSITIVE_INFINITY };
+
+/** Where a server keeps a key. Without cluster mode all keys are in slot 0. */
+export interface KeyPlace {
+  readonly keyspace: Keyspace;
+  readonly database: number;
+  readonly slot: number;
+}
+
+/** Changes nothing. Fields of a hash that have expired at `nowMs` are left out. */
+export function stateOf(place: KeyPlace, key: string, nowMs: number): KeyState {
+  const { collections, databases } = place.keyspace;
+  const database = databases[place.database];
+  const { touchOnFind } = database;
+  database.touchOnFind = false;
+  const isFound = database.find(place.slot, bytesOf(key), 0, key.length, 0);
+  database.touchOnFind = touchOnFind;
+  if (!isFound) return MISSING;
+  const { foundType, foundCell, foundExpireAtMs, foundBytes, foundStart, foundEnd } = database;
+  const parts =
+    foundType === 'string'
+      ? [latin1(foundBytes, foundStart, foundEnd)]
+      : READERS[foundType](collections, foundCell, nowMs);
+  if (parts.length === 0) return MISSING;
+  const expireAtMs = foundExpireAtMs < 0 ? Number.POSITIVE_INFINITY : Number(foundExpireAtMs);
+  return { value: `${foundType} ${parts.join(', ')}`, expireAtMs };
+}
+
+/** What a command sees at that time. */
+export function liveValue({ value, expireAtMs }: KeyState, nowMs: number): string {
+  return nowMs > expireAtMs ? '' : value;
+}
+
+type Reader = (collections: Collections, cell: Cell, nowMs: number) => string[];
+
+const READERS: Readonly<Record<string, Reader>> = {
+  list({ list }, cell) {
+    const parts: string[] = [];
+    list.open(cell);
+    list.seek(0);
+    while (list.next()) parts.push(textOf(list.element));
+    return parts;
+  },
+
+  hash({ hashes }, cell, nowMs) {
+    const fields: string[] = [];
+    hashes.open(cell);
+    for (let more = hashes.seek(0); more; more = hashes.next()) {
+      fields.push(latin1(hashes.fieldBytes, hashes.fieldStart, hashes.fieldEnd));
+    }
+    return fields.sort().flatMap((field) => {
+      hashes.find(bytesOf(field), 0, field.length);
+      const { valueBytes, valueStart, valueEnd, expireAtMs } = hashes;
+      if (expireAtMs !== 0 && nowMs > expireAtMs) return [];
+      return `${field}=${latin1(valueBytes, valueStart, valueEnd)}@${expireAtMs}`;
+    });
+  },
+
+  set({ sets }, cell) {
+    const parts: string[] = [];
+    sets.open(cell);
+    for (let more = sets.seek(0); more; more = sets.next()) {
+      parts.push(latin1(sets.memberBytes, sets.memberStart, sets.memberEnd));
+    }
+    return parts.sort();
+  },
+
+  zset({ sortedSets }, cell) {
+    const parts: string[] = [];
+    sortedSets.open(cell);
+    for (let more = sortedSets.seek(0); more; more = sortedSets.next()) {
+      const { memberBytes, memberStart, memberEnd, score } = sortedSets;
+      parts.push(`${latin1(memberBytes, memberStart, memberEnd)}=${score}`);
+    }
+    return parts;
+  },
+
+  stream({ streams }, cell) {
+    streams.open(cell);
+    const { entry, lastId, maxDeletedId, entriesAdded } = streams;
+    const parts = [`last ${idOf(lastId)} deleted ${idOf(maxDeletedId)} added ${entriesAdded}`];
+    for (let more = streams.seek(streams.firstId); more; more = streams.next()) {
+      const words = [idOf(entry.id)];
+      for (let i = entry.fieldCount; i > 0; i--) {
+        entry.nextField();
+        words.push(textOf(entry.field), textOf(entry.value));
+      }
+      parts.push(words.join(' '));
+    }
+    return [...parts, ...groupsOf(streams)];
+  },
+};
+
+/** Without the times at which consumers were seen: each node has its own. */
+function groupsOf({ groups, lastId }: Collections['streams']): string[] {
+  const name = (): string => latin1(groups.nameBytes, groups.nameStart, groups.nameEnd);
+  const consumerName = (consumer: number): string => {
+    groups.showConsumerName(consumer);
+    return name();
+  };
+  const lowest = new (lastId.constructor as new () => StreamId)();
+  const parts: string[] = [];
+  for (let i = 0; groups.seek(i); i++) {
+    groups.showName();
+    parts.push(`group ${name()} at ${idOf(groups.lastId)} read ${groups.entriesRead}`);
+    for (let k = 0; groups.seekConsumer(k); k++) parts.push(consumerName(groups.consumer));
+    for (let more = groups.seekPending(lowest); more; more = groups.nextPending()) {
+      const { pendingId, deliveryCount, deliveredAtMs, owner } = groups;
+      parts.push(`${idOf(pendingId)} ${deliveryCount}x ${deliveredAtMs} ${consumerName(owner)}`);
+    }
+  }
+  return parts;
+}
+
+function idOf({ ms, seq }: StreamId): string {
+  return `${ms}-${seq}`;
+}
+
+function textOf(range: { bytes: Uint8Array; start: number; end: number }): string {
+  return latin1(range.bytes, range.start, range.end);
+}

@@ -1,0 +1,248 @@
+// Records what clients send and receive, and checks that it is a history of one plain server.
+//
+// A search for an order of the operations that explains the replies would be exponential. The simulator knows a candidate: the order in
+// which the nodes executed them (`node-calls.ts`). At each execution the model gets the words that the client has sent, at the same time.
+// That moment lies between sending and receiving, so the history is linearizable if the client then receives the model's reply. The nodes
+// only suggest the order: nothing that they compute is believed.
+
+import type { Command } from '@slotmesh/command-table';
+import type { Reply } from '@slotmesh/resp';
+import { countUp } from '../collections.ts';
+import { isOpen, isPrimary } from '../tables.ts';
+import {
+  canBlock,
+  describeOperation,
+  isBlocking,
+  isWrite,
+  type Operation,
+} from '../workload/operation.ts';
+import { scriptNameIn } from '../workload/scripts.ts';
+import type { ClusterWorld } from '../world/cluster-world.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import { Attempt, type Sender } from './attempt.ts';
+import type { Disturbances } from './disturbances.ts';
+import type { PlainServer } from './plain-server.ts';
+import { onReplica, type Result, type RunningCall, replay } from './replay.ts';
+import { textOf } from './replies.ts';
+import type { ClientViewRule, Fail } from './rules.ts';
+import type { SlotModel } from './slot-model.ts';
+import { type Outcome, verdictOn } from './verdict.ts';
+
+export interface LedgerParts {
+  readonly world: ClusterWorld;
+  readonly model: PlainServer;
+  readonly slots: ReadonlyMap<number, SlotModel>;
+  readonly disturbances: Disturbances;
+  readonly fail: Fail;
+}
+
+/** An attempt that a node is executing. */
+export interface Running {
+  readonly attempt: Attempt;
+  readonly node: SimulatedNode;
+  /** A blocked client was woken. */
+  readonly isWoken: boolean;
+  /** Those of its calls that have begun. */
+  readonly calls: RunningCall[];
+}
+
+/** Beside the delays of the network: how long a node may take to learn that the client of the proxy has left. */
+const LEAVING_MS = 500;
+
+/**
+ * Tells a command from the others that come from one address. The proxy may change the timeout and the ids of a blocking command, and the
+ * form in which a script is named.
+ */
+export function signatureOf(command: Command, words: readonly string[]): string {
+  if (!canBlock(command)) return scriptNameIn(words) ?? words.join(' ');
+  return [words[0], ...words.filter((word) => word.endsWith('}'))].join(' ');
+}
+
+export class Ledger {
+  /** How many attempts have ended in each way. */
+  readonly outcomes: Map<string, number> = new Map();
+  readonly #parts: LedgerParts;
+  /** Attempts that a node may still execute, by their origin and the signature of their first call. */
+  readonly #open = new Map<string, Attempt>();
+  /** Those of XREAD with `$` that no node has executed yet. */
+  readonly #unresolved = new Set<Attempt>();
+  #count = 0;
+
+  constructor(parts: LedgerParts) {
+    this.#parts = parts;
+  }
+
+  // ---- what clients do ---------------------------------------------------------------------------------------------
+
+  /** False if the executions of the operation could not be told from those of another one that is in flight. */
+  canTell(origin: string, operation: Operation): boolean {
+    return !this.#open.has(nameOf(origin, operation));
+  }
+
+  send(sender: Sender, operation: Operation, wallMs: number): Attempt {
+    const attempt = new Attempt(++this.#count, operation, sender, this.#parts.world.nowMs);
+    this.#open.set(nameOf(sender.origin, operation), attempt);
+    this.#parts.world.exchanged(null, 'sent', () => {
+      return `#${attempt.number} from ${sender.origin}: ${describeOperation(operation)}`;
+    });
+    const [{ command, words }] = operation.calls;
+    if (command.fullName === 'xread' && isBlocking(operation) && words.at(-1) === '$') {
+      this.#unresolved.add(attempt);
+      this.#noteLastId(attempt, wallMs);
+    }
+    return attempt;
+  }
+
+  /** `reply` is that to the last command of the attempt; undefined if the connection has closed. Such an attempt may still be executed. */
+  receive(attempt: Attempt, reply: Reply | undefined): Outcome {
+    const { world } = this.#parts;
+    world.exchanged(null, 'received', () => {
+      return `#${attempt.number}: ${reply === undefined ? 'nothing' : textOf(reply)}`;
+    });
+    const verdict = reply === undefined ? 'unknown' : verdictOn(attempt, reply);
+    if (typeof verdict !== 'string') {
+      this.fail(verdict.rule, attempt, `the reply ${textOf(reply as Reply)} ${verdict.what}`);
+      return 'unknown';
+    }
+    countUp(this.outcomes, verdict);
+    if (verdict === 'unknown') attempt.leftMs = world.nowMs;
+    else this.#open.delete(nameOf(attempt.sender.origin, attempt.operation));
+    return verdict;
+  }
+
+  /** The client watches nothing any more. */
+  unwatch(sender: Sender): void {
+    sender.watch?.line.leave();
+    sender.watch = null;
+  }
+
+  fail(rule: ClientViewRule, attempt: Attempt, what: string, node?: SimulatedNode): void {
+    const { operation, sender, sentMs } = attempt;
+    const route = sender.isProxied ? 'through the proxy' : `by ${sender.origin}`;
+    const sent = `${describeOperation(operation)}, sent ${route} at ${sentMs} ms`;
+    this.#parts.fail(rule, `${what}: #${attempt.number}, ${sent}`, node?.index);
+  }
+
+  // ---- what nodes do -----------------------------------------------------------------------------------------------
+
+  find(origin: string, signature: string): Attempt | undefined {
+    return this.#open.get(`${origin} ${signature}`);
+  }
+
+  /** The attempts that wait for a reply. */
+  waiting(): Attempt[] {
+    return [...this.#open.values()].filter(({ leftMs }) => leftMs === Number.POSITIVE_INFINITY);
+  }
+
+  /** A node is about to execute the first call of an attempt. */
+  begin({ attempt, node, calls: [{ nowMs }] }: Running): void {
+    if (!isPrimary(node)) return;
+    const { slots, disturbances } = this.#parts;
+    const { operation } = attempt;
+    const slot = slots.get(operation.slot) as SlotModel;
+    // A script without keys may have reached a node that has nothing to do with the slot.
+    const isHolder = node.topology.ownerOf(operation.slot) === node.topology.self;
+    if (!isHolder && !isOpen(node, operation.slot)) return;
+    slot.prepare(node, keysOf(operation), isOpen(node, operation.slot), nowMs);
+    disturbances.agrees(node, slot);
+    this.#checkWatch(attempt, slot, nowMs);
+  }
+
+  /** The transaction runs, so no key that its client watches may have changed. */
+  #checkWatch(attempt: Attempt, slot: SlotModel, nowMs: number): void {
+    const { watch, isProxied } = attempt.sender;
+    if (attempt.operation.watched.length === 0 || Number.isFinite(attempt.leftMs)) return;
+    if (watch === null) {
+      // A client that has sent READONLY may have sent WATCH to a replica.
+      if (isProxied)
+        this.fail('C2', attempt, 'a transaction runs although no node watches its keys');
+      return;
+    }
+    const [, result] = this.#parts.model.send(watch.line, [['MULTI'], ['EXEC']], nowMs);
+    const isExcused = slot.corrections !== watch.corrections || slot.disturbance !== null;
+    if (result === null && !isExcused) {
+      this.fail('C2', attempt, 'a transaction runs although a watched key has changed');
+    }
+  }
+
+  /** A node has executed an attempt, and has not taken it back. */
+  executed(running: Running): void {
+    const { world, model, slots } = this.#parts;
+    const { attempt, node, calls } = running;
+    const { operation, executions } = attempt;
+    const slot = slots.get(operation.slot) as SlotModel;
+    const hadEffect = attempt.hasEffect;
+    const results = calls.map((call, i) => {
+      return isPrimary(node) ? replay(model, slot, attempt, i, call) : onReplica(attempt, i, call);
+    });
+    for (const [i, result] of results.entries()) {
+      executions[i].push({ ...result, node: node.index, atMs: world.nowMs });
+    }
+    world.exchanged(node, 'executed', () => {
+      const replies = results.map(({ replies }) => replies?.map(textOf).join(' or ') ?? 'stale');
+      return `#${attempt.number}: ${replies.join('; ')}`;
+    });
+    const hasEffect = results.some((one) => one.hasEffect);
+    if (hasEffect && hadEffect)
+      this.fail('C12', attempt, 'a command has had its effect twice', node);
+    if (hasEffect) this.#checkWhole(running, results);
+    if (hasEffect) this.#checkMoment(running);
+    if (!isPrimary(node)) return;
+    this.#unresolved.delete(attempt);
+    if (!operation.calls.some(({ command }) => isWrite(command))) return;
+    const { nowMs } = calls[calls.length - 1];
+    slot.record(keysOf(operation), nowMs, node);
+    for (const other of this.#unresolved) this.#noteLastId(other, nowMs);
+  }
+
+  /** A script that declares no key runs at any node and in any state, up to its first key. It may have published a message by then. */
+  #checkWhole({ attempt, node, calls }: Running, results: readonly Result[]): void {
+    const sent = attempt.operation.calls;
+    for (const [i, { isCut, hasEffect }] of results.entries()) {
+      const { script } = sent[i];
+      if (script === null || !isCut || !hasEffect) continue;
+      const hasUsedKeys = script.steps.slice(0, calls[i].steps).some(({ keys }) => keys.length > 0);
+      if (!hasUsedKeys && script.declaredKeys.length === 0) continue;
+      this.fail(
+        'C13',
+        attempt,
+        `a script ends after a part of its effects: ${calls[i].error}`,
+        node,
+      );
+    }
+    if (calls.length < sent.length) {
+      this.fail('C13', attempt, `a transaction ends after ${calls.length} commands`, node);
+    }
+  }
+
+  #checkMoment({ attempt, node, isWoken }: Running): void {
+    const { world } = this.#parts;
+    const { operation, sender, number, leftMs, executions } = attempt;
+    const latest = sender.lastExecuted.get(operation.slot) ?? 0;
+    if (latest > number && leftMs === Number.POSITIVE_INFINITY) {
+      this.fail('C9', attempt, 'a command runs after a later one of its client', node);
+    }
+    sender.lastExecuted.set(operation.slot, Math.max(number, latest));
+    if (!isWoken) return;
+    const { minMs, meanMs } = world.network.delay;
+    const sinceMs = Math.max(leftMs, executions[0][0].atMs);
+    if (world.nowMs > sinceMs + LEAVING_MS + 20 * (minMs + meanMs)) {
+      this.fail('C14', attempt, `data are taken for a client that has left at ${leftMs} ms`, node);
+    }
+  }
+
+  #noteLastId(attempt: Attempt, nowMs: number): void {
+    const [key] = attempt.operation.calls[0].keys;
+    const info = this.#parts.model.call(['XINFO', 'STREAM', key], nowMs);
+    const id = Array.isArray(info) ? info[info.indexOf('last-generated-id') + 1] : '0-0';
+    attempt.lastIds.add(id as string);
+  }
+}
+
+function nameOf(origin: string, { calls: [{ command, words }] }: Operation): string {
+  return `${origin} ${signatureOf(command, words)}`;
+}
+
+function keysOf({ calls }: Operation): string[] {
+  return [...new Set(calls.flatMap(({ keys }) => keys))];
+}

@@ -1,0 +1,137 @@
+// Hot path: per command of a node. Finds out which attempt of a client a node is executing, and reports that to the ledger.
+
+import { CommandFlag } from '@slotmesh/command-table';
+import { keySlot } from '@slotmesh/crc16-slots';
+import { type Arguments, latin1 } from '@slotmesh/resp';
+import { canBlock, isBlocking } from '../workload/operation.ts';
+import { scriptNameIn, workMsOf } from '../workload/scripts.ts';
+import type { CallEnd, SimNode, WatchedCall, World } from '../world/contract.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import type { Attempt } from './attempt.ts';
+import { type Ledger, type Running, signatureOf } from './ledger.ts';
+import type { Fail } from './rules.ts';
+import type { SlotModel } from './slot-model.ts';
+
+type Session = WatchedCall['session'];
+
+export interface NodeCallsParts {
+  readonly world: World;
+  readonly ledger: Ledger;
+  readonly slots: ReadonlyMap<number, SlotModel>;
+  readonly proxyHost: string;
+  readonly fail: Fail;
+}
+
+export class NodeCalls {
+  readonly #parts: NodeCallsParts;
+  /** What each session is executing. A script that is paused stays here until it has finished. */
+  readonly #running = new WeakMap<Session, Running>();
+  /** The blocking command that each session has executed last. */
+  readonly #blocked = new Map<Session, { readonly attempt: Attempt; readonly node: SimNode }>();
+  /** When the last MIGRATE of each key began. */
+  readonly #migratedMs = new Map<string, number>();
+
+  constructor(parts: NodeCallsParts) {
+    this.#parts = parts;
+  }
+
+  beginning(node: SimulatedNode, call: WatchedCall, args: Arguments): void {
+    const { session, command, nowMs } = call;
+    if (session.isPrimaryLink) return;
+    if (session.caller !== null) {
+      this.#step(node, session.caller, call, args);
+      return;
+    }
+    const running = this.#running.get(session);
+    if (command.keys.length === 0 || (running !== undefined && call.isRepeated)) return;
+    const words = wordsOf(args);
+    if (command.fullName === 'migrate' || command.fullName === 'restore-asking') {
+      this.#noteMigration(call, words);
+    } else if (running === undefined) this.#begin(node, call, words);
+    else if (isNext(running, call, words)) running.calls.push({ nowMs, steps: 0, error: null });
+  }
+
+  #begin(node: SimulatedNode, call: WatchedCall, words: readonly string[]): void {
+    const { session, command, nowMs, isRepeated } = call;
+    const attempt = this.#find(node, call, words);
+    if (attempt === undefined) return;
+    const isWoken = isRepeated && canBlock(command);
+    const running = { attempt, node, isWoken, calls: [{ nowMs, steps: 0, error: null }] };
+    this.#running.set(session, running);
+    this.#blocked.delete(session);
+    this.#parts.ledger.begin(running);
+  }
+
+  ended(node: SimNode, { session, command }: WatchedCall, { error, isWithdrawn }: CallEnd): void {
+    const running = this.#running.get(session);
+    if (running === undefined) return;
+    const { attempt, calls } = running;
+    const isExec = (command.flags & CommandFlag.exec) !== 0;
+    const isUnit = isExec || (command.flags & CommandFlag.script) !== 0;
+    if (isUnit && running.node.server.processor.isBusy) return;
+    if (!isExec) calls[calls.length - 1].error ??= error;
+    // The proxy may send a single command as a transaction.
+    if (session.transaction !== null) return;
+    this.#running.delete(session);
+    if (isWithdrawn && isUnit) return;
+    if (isBlocking(attempt.operation)) this.#blocked.set(session, { attempt, node });
+    this.#parts.ledger.executed(running);
+  }
+
+  /** To be called often: notes which attempts are still waiting at a node. */
+  noteBlocked(): void {
+    for (const [session, { attempt, node }] of this.#blocked) {
+      if (session.isWaiting && !session.closed && node.isUp) {
+        attempt.blockedMs = this.#parts.world.nowMs;
+      } else this.#blocked.delete(session);
+    }
+  }
+
+  /** A script calls a command. */
+  #step(node: SimulatedNode, caller: Session, { command }: WatchedCall, args: Arguments): void {
+    const call = this.#running.get(caller)?.calls.at(-1);
+    if (call !== undefined) call.steps++;
+    if (command.fullName === 'echo') node.work(workMsOf(wordsOf(args)));
+  }
+
+  #find(
+    node: SimNode,
+    { session, command }: WatchedCall,
+    words: readonly string[],
+  ): Attempt | undefined {
+    const { ledger, proxyHost, fail } = this.#parts;
+    const signature = signatureOf(command, words);
+    const isProxy = session.address.startsWith(`${proxyHost}:`);
+    const attempt = ledger.find(isProxy ? proxyHost : session.address, signature);
+    if (attempt !== undefined) return attempt;
+    // The proxy may read what it likes.
+    const isWrite = (command.flags & CommandFlag.write) !== 0;
+    const isOurScript = scriptNameIn(words) !== undefined && words[0].endsWith('_RO') === false;
+    if (isProxy && (isWrite || isOurScript)) {
+      fail('C12', `the proxy sends a command that it has answered: ${signature}`, node.index);
+    }
+    return undefined;
+  }
+
+  #noteMigration({ command, nowMs }: WatchedCall, words: readonly string[]): void {
+    if (command.fullName === 'migrate') {
+      for (const key of words.slice(words.indexOf('KEYS') + 1)) this.#migratedMs.set(key, nowMs);
+      return;
+    }
+    const [, key] = words;
+    const slot = this.#parts.slots.get(keySlot(key));
+    if (slot === undefined) return;
+    slot.migrated(key, nowMs - (this.#migratedMs.get(key) ?? nowMs));
+  }
+}
+
+/** Whether a command of a transaction is the next one of the client, and not one that the proxy has added. */
+function isNext({ attempt, calls }: Running, call: WatchedCall, words: readonly string[]): boolean {
+  const next = attempt.operation.calls.at(calls.length);
+  if (next === undefined) return false;
+  return signatureOf(next.command, next.words) === signatureOf(call.command, words);
+}
+
+function wordsOf({ buffer, starts, ends, count }: Arguments): string[] {
+  return Array.from({ length: count }, (_, i) => latin1(buffer, starts[i], ends[i]));
+}

@@ -1,0 +1,90 @@
+// Questions that a client beside a node asks within one moment, so that no race explains a wrong answer (C17, C19).
+
+import { type Reply, ReplyError } from '@slotmesh/resp';
+import type { Surroundings } from '../applications/surroundings.ts';
+import { isLive } from '../operators/operator.ts';
+import type { Dice } from '../random.ts';
+import { idOfPrimary, isOpen, isPrimary } from '../tables.ts';
+import { commandNamed } from '../workload/catalog.ts';
+import type { Step } from '../workload/operation.ts';
+import { readsOf } from '../workload/whole-reads.ts';
+import type { SimNode } from '../world/contract.ts';
+import { APPLICATION_PREFIX } from '../world/keys.ts';
+import { isRefusal, meaningOf } from './replies.ts';
+import type { SlotModel } from './slot-model.ts';
+
+const LIST_KEYS: Step = {
+  command: commandNamed('keys'),
+  words: ['KEYS', `${APPLICATION_PREFIX}*`],
+  keys: [],
+};
+
+/** Asks a node something that it answers in this millisecond or not at all. */
+function askNow(
+  { world }: Surroundings,
+  node: SimNode,
+  commands: readonly (readonly string[])[],
+  answered: (reply: Reply) => void,
+): void {
+  const { nowMs } = world;
+  node.send(commands, (reply) => {
+    if (world.nowMs === nowMs) answered(reply);
+  });
+}
+
+/** Each replica that has everything from its primary must list the same keys, and give the same answers about these keys. */
+export function probeReplicas(parts: Surroundings, slot: SlotModel, keys: readonly string[]): void {
+  const { world, model } = parts;
+  for (const replica of world.liveNodes()) {
+    const primary = world.nodes.find(({ id }) => id === idOfPrimary(replica));
+    if (primary === undefined || !isLive(primary) || !isPrimary(primary)) continue;
+    if (!replica.replication.isLinkUp || !isLevel(replica, primary)) continue;
+    const { topology } = primary;
+    const isOwner = topology.ownerOf(slot.keys.slot) === topology.self;
+    const mayRead = isOwner && !isOpen(primary, slot.keys.slot);
+    const reads = mayRead ? keys.flatMap((key) => readsOf(key, model.typeOf(key))) : [];
+    for (const read of [LIST_KEYS, ...reads]) compare(parts, replica, primary, read);
+  }
+}
+
+function isLevel({ position: a }: SimNode, { position: b }: SimNode): boolean {
+  return a.id === b.id && a.offset === b.offset;
+}
+
+function compare(parts: Surroundings, replica: SimNode, primary: SimNode, read: Step): void {
+  const meanings: string[] = [];
+  for (const node of [replica, primary]) {
+    askNow(parts, node, [['READONLY'], read.words], (reply) => {
+      if (isRefusal(reply) || !isLevel(replica, primary)) return;
+      const count = meanings.push(meaningOf(read.command, reply));
+      if (count < 2 || meanings[0] === meanings[1]) return;
+      const what = `${read.words.join(' ')} gives ${meanings.join(' and ')}`;
+      parts.fail(
+        'C17',
+        `at a replica and its primary, node ${primary.index}, ${what}`,
+        replica.index,
+      );
+    });
+  }
+}
+
+/** A node must not refuse a write as CLUSTERDOWN while it calls the cluster ok. */
+export function probeState(parts: Surroundings, dice: Dice): void {
+  const { world, slots, fail } = parts;
+  const key = dice.pick(slots).keys.named('absent');
+  for (const node of world.liveNodes().filter(isPrimary)) {
+    let isOk = false;
+    askNow(parts, node, [['CLUSTER', 'INFO']], (reply) => {
+      isOk = String(reply).includes('cluster_state:ok');
+    });
+    askNow(parts, node, [['DEL', key]], (reply) => {
+      if (
+        isOk &&
+        reply instanceof ReplyError &&
+        reply.message === 'CLUSTERDOWN The cluster is down'
+      ) {
+        fail('C19', 'calls the cluster ok, and answers a write with CLUSTERDOWN', node.index);
+      }
+    });
+  }
+}

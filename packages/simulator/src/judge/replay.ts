@@ -1,0 +1,68 @@
+// Has the model do what a node has done, in the words of the client.
+
+import type { Reply } from '@slotmesh/resp';
+import { canBlock } from '../workload/operation.ts';
+import { scriptWords } from '../workload/scripts.ts';
+import type { Attempt, Execution } from './attempt.ts';
+import type { PlainServer } from './plain-server.ts';
+import type { SlotModel } from './slot-model.ts';
+
+/** A call in a node. */
+export interface RunningCall {
+  /** The Unix time that it sees. */
+  readonly nowMs: number;
+  /** How many commands its script has called. */
+  steps: number;
+  /** The reply of the node if that is an error. */
+  error: string | null;
+}
+
+export type Result = Omit<Execution, 'node' | 'atMs'>;
+
+/** `index` says which call of the attempt it is. */
+export function replay(
+  model: PlainServer,
+  slot: SlotModel,
+  attempt: Attempt,
+  index: number,
+  { nowMs, steps, error }: RunningCall,
+): Result {
+  const { operation, sender, lastIds } = attempt;
+  const { command, words, script } = operation.calls[index];
+  const { changes } = model;
+  if (command.fullName === 'watch') {
+    if (Number.isFinite(attempt.leftMs)) return whole([], false);
+    sender.watch ??= { line: model.connect(), corrections: slot.corrections };
+    return whole(model.send(sender.watch.line, [words], nowMs), false);
+  }
+  // The node discards what such a script has done. If it does not, later replies show that.
+  if (error?.startsWith('ERR the script was ended')) return whole([], false);
+  if (canBlock(command)) {
+    const variants = lastIds.size === 0 ? [words] : [...lastIds].map((id) => words.with(-1, id));
+    const replies = variants.map((one) => model.callWithoutBlocking(one, nowMs, sender.protocol));
+    // A command that goes on waiting may have created its consumer, and does the same each time.
+    return whole(replies, model.changes !== changes && replies[0] !== null);
+  }
+  const isPartial = script !== null && steps < script.steps.length;
+  const done = isPartial
+    ? scriptWords({ ...script, steps: script.steps.slice(0, steps), ownError: '' })
+    : words;
+  const reply = model.call(done, nowMs, sender.protocol);
+  const hasEffect = model.changes !== changes || hasPublished(attempt, index, steps);
+  // A script also ends early by an error of one of its commands. Then it does so in the model.
+  return { replies: [reply], hasEffect, isCut: isPartial && Array.isArray(reply) };
+}
+
+/** A replica changes no data for its clients, and may answer with old ones. */
+export function onReplica(attempt: Attempt, index: number, { steps }: RunningCall): Result {
+  return { replies: null, hasEffect: hasPublished(attempt, index, steps), isCut: false };
+}
+
+function whole(replies: readonly Reply[], hasEffect: boolean): Result {
+  return { replies, hasEffect, isCut: false };
+}
+
+function hasPublished({ operation }: Attempt, index: number, steps: number): boolean {
+  const done = operation.calls[index].script?.steps.slice(0, steps) ?? [];
+  return done.some(({ words }) => words[0] === 'PUBLISH');
+}

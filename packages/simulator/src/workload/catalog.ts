@@ -1,0 +1,39 @@
+// The commands that simulated applications send: every command of the command table that reads or writes keys.
+
+import {
+  COMMANDS,
+  type Command,
+  CommandFlag,
+  type CommandGroup,
+  CommandTable,
+} from '@slotmesh/command-table';
+
+const TABLE = new CommandTable(COMMANDS);
+const BY_NAME: ReadonlyMap<string, Command> = new Map(TABLE.all.map((one) => [one.fullName, one]));
+
+/** Commands with keys that mean something else in a cluster than on a plain server. */
+const OF_OTHER_SERVERS: ReadonlySet<string> = new Set(['move', 'migrate', 'restore-asking']);
+
+export const DATA_COMMANDS: readonly Command[] = TABLE.all.filter((command) => {
+  const { keys, flags, facts, fullName } = command;
+  const usesData = (flags & (CommandFlag.write | CommandFlag.readonly)) !== 0;
+  const isSpecial = (flags & (CommandFlag.admin | CommandFlag.script)) !== 0;
+  const isServed = facts.isPlanned !== true && !OF_OTHER_SERVERS.has(fullName);
+  return keys.length > 0 && usesData && !isSpecial && isServed;
+});
+
+/** Groups whose commands work on keys of every type. */
+export function isTypeless(group: CommandGroup): boolean {
+  return group === 'generic' || group === 'server';
+}
+
+/** The groups that stand for a type of value, such as `list` and `geo`. */
+export const TYPES: readonly CommandGroup[] = [
+  ...new Set(DATA_COMMANDS.map(({ facts }) => facts.group)),
+].filter((group) => !isTypeless(group));
+
+export function commandNamed(fullName: string): Command {
+  const command = BY_NAME.get(fullName);
+  if (command === undefined) throw new RangeError(`the command table has no ${fullName}`);
+  return command;
+}

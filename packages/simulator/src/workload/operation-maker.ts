@@ -1,0 +1,142 @@
+// Draws what applications do: each command alone, in a transaction, and in a script. A run has a few types of values and its own mix of
+// these forms, because a fault that needs two things to meet is found sooner where little else happens.
+
+import { type Command, CommandFlag, type CommandGroup } from '@slotmesh/command-table';
+import type { Dice } from '../random.ts';
+import { commandNamed, DATA_COMMANDS, isTypeless } from './catalog.ts';
+import { CommandMaker } from './command-maker.ts';
+import {
+  type Call,
+  canBlock,
+  isWrite,
+  type Operation,
+  type Script,
+  type Step,
+} from './operation.ts';
+import { type Declaration, SOURCES, scriptName, scriptWords, workWords } from './scripts.ts';
+import type { SlotKeys } from './slot-keys.ts';
+import type { Values } from './values.ts';
+
+/** What the applications of a run do, and how often. Shares are probabilities. */
+export interface Mix {
+  readonly types: readonly CommandGroup[];
+  readonly transactions: number;
+  readonly scripts: number;
+  /** Of scripts. */
+  readonly slowScripts: number;
+  readonly slowMsMax: number;
+}
+
+export interface OperationMakerParts {
+  readonly mix: Mix;
+  readonly dice: Dice;
+  readonly values: Values;
+  /** The SHA-1 of each of the `SOURCES`. */
+  readonly digests: Readonly<Record<Declaration, string>>;
+}
+
+/** A script may answer with any error, also with one that a server uses to say that nothing was done. */
+const OWN_ERRORS = [
+  'TRYAGAIN too many attempts',
+  'TRYAGAIN Multiple keys request during rehashing of slot',
+  'CLUSTERDOWN The cluster is down',
+  'LOADING Redis is loading the dataset in memory',
+  'MOVED 1 10.0.0.1:7000',
+];
+const OWN_ERROR_CHANCE = 0.05;
+const PUBLISH_CHANCE = 0.05;
+const TYPELESS_CHANCE = 0.15;
+
+/** Commands that add data keep the keys filled. Few commands block, and much can happen to them. */
+function weightOf(command: Command): number {
+  if (command.fullName === 'xadd') return 10;
+  if (canBlock(command)) return command.facts.group === 'stream' ? 6 : 2;
+  return (command.flags & CommandFlag.denyOom) === 0 ? 1 : 3;
+}
+
+function weighted(isMeant: (group: CommandGroup) => boolean): Command[] {
+  return DATA_COMMANDS.filter(({ facts }) => isMeant(facts.group)).flatMap((command) => {
+    return Array.from({ length: weightOf(command) }, () => command);
+  });
+}
+
+export class OperationMaker {
+  readonly #parts: OperationMakerParts;
+  readonly #commands: CommandMaker;
+  readonly #byType: readonly (readonly Command[])[];
+  readonly #typeless = weighted(isTypeless);
+  #scripts = 0;
+
+  constructor(parts: OperationMakerParts) {
+    this.#parts = parts;
+    this.#commands = new CommandMaker(parts.dice, parts.values);
+    this.#byType = parts.mix.types.map((type) => weighted((group) => group === type));
+  }
+
+  make(keys: SlotKeys): Operation {
+    const { dice, mix } = this.#parts;
+    const isTransaction = dice.chance(mix.transactions);
+    const calls = Array.from({ length: isTransaction ? dice.between(1, 3) : 1 }, (): Call => {
+      return dice.chance(mix.scripts) ? this.#script(keys) : { ...this.#step(keys), script: null };
+    });
+    const watched = isTransaction ? dice.sample(keys.all, dice.below(3)) : [];
+    return { slot: keys.slot, calls, isTransaction, watched };
+  }
+
+  #step(keys: SlotKeys, refusedFlags = 0): Step {
+    const { dice } = this.#parts;
+    while (true) {
+      const pool = dice.chance(TYPELESS_CHANCE) ? this.#typeless : dice.pick(this.#byType);
+      const command = dice.pick(pool);
+      if ((command.flags & refusedFlags) === 0) return this.#commands.make(command, keys);
+    }
+  }
+
+  #script(slotKeys: SlotKeys): Call {
+    const { dice } = this.#parts;
+    const steps = this.#steps(slotKeys);
+    const keys = [...new Set(steps.flatMap((step) => step.keys))];
+    const declared = dice.pick([keys, keys, keys, keys.slice(0, 1), [dice.pick(slotKeys.all)], []]);
+    const [name, target] = this.#start(steps.every(({ command }) => !isWrite(command)));
+    const script: Script = {
+      name: scriptName(++this.#scripts),
+      head: [name.toUpperCase(), target],
+      declaredKeys: declared,
+      steps,
+      ownError: dice.chance(OWN_ERROR_CHANCE) ? dice.pick(OWN_ERRORS) : '',
+    };
+    return { command: commandNamed(name), words: scriptWords(script), keys, script };
+  }
+
+  #steps(keys: SlotKeys): Step[] {
+    const { dice, mix } = this.#parts;
+    const steps = Array.from({ length: dice.between(1, 3) }, () => {
+      return this.#step(keys, CommandFlag.noScript);
+    });
+    const insert = (words: readonly string[]): void => {
+      const command = commandNamed(words[0].toLowerCase());
+      steps.splice(dice.below(steps.length), 0, { command, words, keys: [] });
+    };
+    if (dice.chance(PUBLISH_CHANCE)) insert(['PUBLISH', 'unheard', 'message']);
+    if (dice.chance(mix.slowScripts)) {
+      for (let i = dice.between(1, 3); i > 0; i--) {
+        insert(workWords(Math.round(dice.logarithmic(20, mix.slowMsMax))));
+      }
+    }
+    return steps;
+  }
+
+  /** The name of the command, and its first argument. */
+  #start(onlyReads: boolean): [string, string] {
+    const { dice, digests } = this.#parts;
+    const isReadOnly = onlyReads && dice.chance(0.5);
+    const suffix = isReadOnly && dice.chance(0.5) ? '_ro' : '';
+    const stated = isReadOnly ? 'reads' : 'writes';
+    const declaration = dice.pick<Declaration>(['none', stated]);
+    return dice.pick([
+      [`eval${suffix}`, SOURCES[declaration]],
+      [`evalsha${suffix}`, digests[declaration]],
+      [`fcall${suffix}`, stated],
+    ]);
+  }
+}

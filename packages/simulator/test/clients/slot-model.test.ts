@@ -1,0 +1,73 @@
+// Which states of a node the model accepts after a fault that may lose writes. A second plain server stands for the node.
+
+import { beforeEach, expect, test } from 'vitest';
+import { PlainServer } from '../../src/judge/plain-server.ts';
+import { SlotModel } from '../../src/judge/slot-model.ts';
+import { SlotKeys } from '../../src/workload/slot-keys.ts';
+import type { SimulatedNode } from '../../src/world/simulated-node.ts';
+
+const NOW_MS = 1_700_000_000_000;
+const keys = new SlotKeys(0, ['string']);
+const [A, B] = keys.all;
+
+let model: PlainServer;
+let actual: PlainServer;
+let slot: SlotModel;
+let node: SimulatedNode;
+let broken: string[];
+let reachedOffset: number;
+
+beforeEach(() => {
+  [model, actual] = [new PlainServer(), new PlainServer()];
+  node = { index: 0, server: { keyspace: actual.keyspace } } as SimulatedNode;
+  broken = [];
+  reachedOffset = 0;
+  slot = new SlotModel({
+    keys,
+    model,
+    doubledKeys: new Set(),
+    fail: (rule) => broken.push(rule),
+    hasReached: (_node, { offset }) => offset <= reachedOffset,
+  });
+  for (const offset of [1, 2, 3]) {
+    model.call(['MSET', A, `${offset}`, B, `${offset}`], NOW_MS);
+    slot.record([A, B], NOW_MS, node);
+    slot.wrote(node, { id: 'history', offset });
+  }
+  slot.disturbance = 'an election';
+});
+
+function stateAfter(a: string, b: string, isOpen = false) {
+  actual.call(['MSET', A, a, B, b], NOW_MS);
+  slot.prepare(node, [A, B], isOpen, NOW_MS);
+  return model.call(['MGET', A, B], NOW_MS);
+}
+
+test('goes back to an earlier state', () => {
+  expect([stateAfter('2', '2'), broken]).toEqual([['2', '2'], []]);
+});
+
+test('does not look at the node without such a fault', () => {
+  slot.disturbance = null;
+  expect([stateAfter('2', '2'), broken]).toEqual([['3', '3'], []]);
+});
+
+test('refuses a value that was never written', () => {
+  stateAfter('9', '9');
+  expect(broken).toEqual(['C1']);
+});
+
+test('refuses half of a write', () => {
+  stateAfter('3', '2');
+  expect(broken).toEqual(['C1']);
+});
+
+test('lets each key go back by itself while keys move one by one', () => {
+  expect([stateAfter('3', '2', true), broken]).toEqual([['3', '2'], []]);
+});
+
+test('refuses the loss of a write that had reached the node', () => {
+  reachedOffset = 2;
+  stateAfter('1', '1');
+  expect(broken).toContain('C1');
+});

@@ -1,0 +1,70 @@
+// The workload follows the command table. A command that it cannot make succeed needs a line in `workload/values.ts`.
+
+import { ReplyError } from '@slotmesh/resp';
+import { beforeAll, expect, test } from 'vitest';
+import { PlainServer } from '../../src/judge/plain-server.ts';
+import { stream } from '../../src/random.ts';
+import { DATA_COMMANDS, TYPES } from '../../src/workload/catalog.ts';
+import { CommandMaker } from '../../src/workload/command-maker.ts';
+import { bodyOf } from '../../src/workload/operation.ts';
+import { OperationMaker } from '../../src/workload/operation-maker.ts';
+import { SlotKeys } from '../../src/workload/slot-keys.ts';
+import { Values } from '../../src/workload/values.ts';
+
+const NOW_MS = 1_700_000_000_000;
+const ROUNDS = 80;
+/** It needs an eviction policy that counts accesses. */
+const ALWAYS_FAILS = ['object|freq'];
+
+const keys = new SlotKeys(7, TYPES);
+let model: PlainServer;
+beforeAll(() => {
+  model = new PlainServer();
+});
+
+test('every command with keys succeeds at times', () => {
+  const dice = stream(1, 'commands');
+  const values = new Values(dice, () => NOW_MS);
+  const maker = new CommandMaker(dice, values);
+  const failing = new Map(DATA_COMMANDS.map(({ fullName }) => [fullName, '']));
+  for (let round = 0; round < ROUNDS; round++) {
+    // Typeless commands move values to the keys of other types.
+    if (round % 8 === 0) model.call(['FLUSHALL'], NOW_MS);
+    const commands = DATA_COMMANDS.filter(
+      ({ facts }) => round % 8 > 5 || facts.group !== 'generic',
+    );
+    for (const command of dice.shuffle(commands)) {
+      const { words } = maker.make(command, keys);
+      const reply = model.callWithoutBlocking(words, NOW_MS, 2);
+      values.learn(command, reply);
+      if (!(reply instanceof ReplyError)) failing.delete(command.fullName);
+      else if (failing.has(command.fullName))
+        failing.set(command.fullName, `${words}: ${reply.message}`);
+    }
+  }
+  for (const name of ALWAYS_FAILS) failing.delete(name);
+  expect(DATA_COMMANDS.length).toBeGreaterThan(180);
+  expect(failing).toEqual(new Map());
+});
+
+test('commands come alone, in transactions and in every kind of script', () => {
+  const dice = stream(1, 'operations');
+  const mix = { types: TYPES, transactions: 0.3, scripts: 0.5, slowScripts: 0, slowMsMax: 0 };
+  const values = new Values(dice, () => NOW_MS);
+  const maker = new OperationMaker({ mix, dice, values, digests: model.digests });
+  const line = model.connect();
+  const forms = new Set<string>();
+  for (let i = 0; i < 2000; i++) {
+    const operation = maker.make(keys);
+    const { calls, isTransaction, watched } = operation;
+    const [{ script, command }] = calls;
+    if (isTransaction) forms.add(watched.length > 0 ? 'watch' : 'multi');
+    else if (script === null) forms.add('alone');
+    else if (Array.isArray(model.send(line, bodyOf(operation), NOW_MS)[0])) {
+      const isDeclared = calls[0].keys.every((key) => script.declaredKeys.includes(key));
+      forms.add(command.fullName).add(isDeclared ? 'declared' : 'undeclared');
+    }
+  }
+  const scripts = ['eval', 'evalsha', 'fcall'].flatMap((name) => [name, `${name}_ro`]);
+  expect(forms).toEqual(new Set(['alone', 'multi', 'watch', 'declared', 'undeclared', ...scripts]));
+});
