@@ -142,6 +142,8 @@ export class Node {
       this.#options.onListening?.(this);
     }
     await started;
+    // Where listeners have to use the public API of Node.js, they open in the next tick. The log must not say "ready" before.
+    await new Promise((resolve) => process.nextTick(resolve));
     this.#server.heartbeat.add('watching the load', watchLoad);
     this.#announceStart();
   }

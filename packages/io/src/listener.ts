@@ -47,7 +47,7 @@ function keepListening(server: Server): void {
   server.on('error', () => undefined);
 }
 
-/** Listens on a TCP address; it is open when this returns. Throws a {@link ListenError}. */
+/** Listens on a TCP address; it is open when this returns, or a tick later if Node.js hides its handles. Throws a {@link ListenError}. */
 export function listenTcp(options: TcpListenOptions, accept: Accept): Listener {
   return listenForSockets(options, acceptor(accept));
 }

@@ -17,6 +17,8 @@ it('serves clients with the public API of a Node.js whose private parts have cha
   const value = 'v'.repeat(3_000_000);
   expect(await first.text('SET', 'k', value)).toBe('OK');
   expect(await first.text('CONFIG', 'SET', 'port', String(port))).toBe('OK');
+  // Without the private handles, the new port opens one tick after the reply.
+  await first.text('PING');
   const second = await TestClient.connect(port);
   onTestFinished(() => second.close());
   expect((await second.text('GET', 'k')) === value).toBe(true);
