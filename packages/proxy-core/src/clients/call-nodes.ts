@@ -57,7 +57,7 @@ export function callNodes(
       return yield* all(cluster.lowestSlots().map((slot) => send(slot, command)));
     },
     *sendToOthers() {
-      const members = yield* listMembers(cluster);
+      const members = yield* listMembers(cluster, cluster.primaries.hubSlot());
       const others =
         members?.filter(({ role }) => role !== 'primary') ??
         [...cluster.table.shards].flatMap(({ replicas }) => replicas);

@@ -1,17 +1,27 @@
 // Commands of the proxy itself. The router repeats them like those of clients.
 
 import { CommandDecoder } from '@slotmesh/resp';
-import type { RequestBatch } from '@slotmesh/router';
+import type { RequestBatch, RequestRouter, SlotFinder, SlotTable } from '@slotmesh/router';
+import type { HostTime } from '../host.ts';
 import { type Task, waitFor } from '../task.ts';
 import type { SharedCaller } from './caller.ts';
-import type { Cluster } from './cluster.ts';
+
+/** What sends commands to the nodes. */
+export interface Routing {
+  readonly time: HostTime;
+  readonly table: SlotTable;
+  readonly finder: SlotFinder;
+  readonly router: RequestRouter;
+  /** For commands with the rights of the proxy itself. */
+  readonly ownCaller: SharedCaller;
+}
 
 /**
  * Sends an encoded command to the primary that owns a slot, with the protocol and the rights of `owner`. Returns the bytes of the
  * reply, which may be an error.
  */
 export function callSlot(
-  cluster: Cluster,
+  cluster: Routing,
   slot: number,
   command: Uint8Array,
   owner: SharedCaller = cluster.ownCaller,
@@ -30,7 +40,7 @@ export function callSlot(
 
 /** Like {@link callSlot}, for several commands with one reply. */
 export function callBatch(
-  { router, time }: Cluster,
+  { router, time }: Routing,
   batch: RequestBatch,
   owner: SharedCaller,
 ): Task<Uint8Array> {

@@ -4,8 +4,7 @@ import { encodeCommand, type Reply } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
 import { decodeTextReply, fieldsOf } from '../commands/merge-replies.ts';
 import type { Task } from '../task.ts';
-import { callSlot } from './call-slot.ts';
-import type { Cluster } from './cluster.ts';
+import { callSlot, type Routing } from './call-slot.ts';
 
 const CLUSTER_SHARDS: Uint8Array = encodeCommand(['CLUSTER', 'SHARDS']);
 
@@ -18,9 +17,8 @@ export function addressOf({ host, port }: NodeAddress): string {
   return `${host}:${port}`;
 }
 
-/** Asks a node for the members. Returns null if it does not tell. */
-export function* listMembers(cluster: Cluster): Task<Member[] | null> {
-  const slot = cluster.primaries.hubSlot();
+/** Asks the owner of a slot for the members. Returns null if it does not tell. */
+export function* listMembers(cluster: Routing, slot: number): Task<Member[] | null> {
   const shards = decodeTextReply(yield* callSlot(cluster, slot, CLUSTER_SHARDS));
   if (!Array.isArray(shards)) return null;
   const askedHost = cluster.table.shardOf(slot)?.primary.host ?? '';

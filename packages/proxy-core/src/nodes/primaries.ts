@@ -7,8 +7,8 @@ import { encodeCommand } from '@slotmesh/resp';
 import { ClusterNode, readClusterView } from '@slotmesh/router';
 import { decodeTextReply } from '../commands/merge-replies.ts';
 import { delay, startTask, type Task } from '../task.ts';
-import { callSlot } from './call-slot.ts';
-import type { Cluster } from './cluster.ts';
+import type { Turn } from '../turn.ts';
+import { callSlot, type Routing } from './call-slot.ts';
 import { addressOf, listMembers } from './members.ts';
 
 const CLUSTER_SLOTS: Uint8Array = encodeCommand(['CLUSTER', 'SLOTS']);
@@ -17,6 +17,12 @@ const REFRESH_MS_MAX = 2_000;
 const TABLE_CHECK_MS = 10;
 /** No redirection shows that the hub has changed, so the slot table is refreshed this often while the hub is used. */
 const HUB_REFRESH_MS = 5_000;
+
+interface WatchedCluster extends Routing {
+  readonly turn: Turn;
+  /** The slot table may be wrong. */
+  refresh(): void;
+}
 
 /** Something that depends on the primaries. */
 export interface PrimariesWatcher {
@@ -31,7 +37,7 @@ export class Primaries {
   /** Set this with each PUBLISH, and regularly for a subscriber. */
   isHubUsed = false;
   #hubRefreshedMs = Number.NEGATIVE_INFINITY;
-  readonly #cluster: Cluster;
+  readonly #cluster: WatchedCluster;
   /** Primaries without slots at the last poll, by address. */
   #empty: Map<string, ClusterNode> = new Map();
   #isPolling = false;
@@ -39,7 +45,7 @@ export class Primaries {
   #notified = '';
   #isComparing = false;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: WatchedCluster) {
     this.#cluster = cluster;
   }
 
@@ -104,7 +110,7 @@ export class Primaries {
 
   *#poll(): Task<void> {
     this.#isPolling = true;
-    const members = yield* listMembers(this.#cluster);
+    const members = yield* listMembers(this.#cluster, this.hubSlot());
     this.#isPolling = false;
     const empty = members?.filter(({ role }) => role === 'emptyPrimary') ?? [];
     this.#empty = new Map(
