@@ -1,6 +1,7 @@
 export { ConfigFileError, StartError } from '@slotmesh/server';
 export { Config } from './config/config.ts';
-export { ConfigReadError, loadConfigText } from './config/config-file.ts';
+export { ConfigReadError } from './config/config-file.ts';
+export { loadConfigText, NodeStartError } from './deprecated/names.ts';
 export {
   AgreementError,
   type FormedNode,

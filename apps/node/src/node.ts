@@ -30,12 +30,14 @@ export interface NodeOptions {
   readonly configFile?: string;
   /** Where log lines go. Default: where `logfile` says. */
   readonly writeLog?: (line: string) => void;
-  /** Called when the node has ended because a client has sent SHUTDOWN. */
-  readonly onEnd?: () => void;
+  /** Called when the node has ended because a client has sent SHUTDOWN. The argument is deprecated, and always null. */
+  readonly onEnd?: (error: null) => void;
   /** Called when the node accepts connections, before its data are loaded: from here on it can be stopped. */
   readonly onListening?: (node: Node) => void;
   /** Log the logo in place of the line about the port. */
   readonly showsLogo?: boolean;
+  /** @deprecated Use the directive `slotmesh-writable-delay-ms`. */
+  readonly writableDelayMs?: number;
 }
 
 /** A running node. */
@@ -52,6 +54,9 @@ export class Node {
     const { config, configFile = '' } = options;
     this.#options = options;
     this.config = config;
+    const { writableDelayMs } = options;
+    if (writableDelayMs !== undefined)
+      config.note('slotmesh-writable-delay-ms', `${writableDelayMs}`);
     this.log = new Logger({
       write: options.writeLog ?? logWriter(this.#path('logfile')),
       level: () => config.text('loglevel') as LogLevel,
@@ -66,7 +71,7 @@ export class Node {
       configFile,
       onShutdown: () => {
         this.#removeFiles();
-        options.onEnd?.();
+        options.onEnd?.(null);
       },
     });
   }

@@ -9,7 +9,7 @@ export type {
   VoteRefusal,
 } from '@slotmesh/failover';
 export type { ShareEntry } from '@slotmesh/gossip';
-export { type BusLink, ClusterCore, type ClusterCoreParts } from './cluster-core.ts';
+export type { BusLink, ClusterCoreParts } from './cluster-core.ts';
 export {
   type ClusterEffect,
   type ClusterInput,
@@ -24,5 +24,9 @@ export {
   type RouteRequest,
   type SetSlot,
 } from './contract.ts';
+export {
+  PublicClusterCore as ClusterCore,
+  recoverySilenceMsMax,
+} from './deprecated/cluster-core.ts';
 export { recoveryWaitMsMax } from './loaded-data.ts';
 export { decideRoute } from './route.ts';

@@ -1,33 +1,39 @@
-export { CommandProcessor } from './command-processor.ts';
 export { DatasetCheck } from './dataset/check.ts';
 export {
   DatasetError,
   type DatasetErrorCode,
 } from './dataset/errors.ts';
 export type { NamedSlots } from './dataset/import-fields.ts';
-export { DatasetLoader, type DatasetLoaderOptions } from './dataset/loader.ts';
-export { DatasetWriter, type DatasetWriterOptions } from './dataset/writer.ts';
-export { CommandBatch, PendingCommand } from './engine/batch.ts';
-export type { CommandWatcher } from './engine/command-watcher.ts';
-export type { SlotReader } from './migration/slot-reader.ts';
-export { PubSub } from './notifications/subscriptions.ts';
-export type { ClusterPort } from './ports/cluster-port.ts';
-export type {
-  LoadingFacts,
-  PersistenceFacts,
-  PersistencePort,
-  SaveOutcome,
-} from './ports/persistence-port.ts';
+export type { DatasetLoaderOptions } from './dataset/loader.ts';
+export type { DatasetWriterOptions } from './dataset/writer.ts';
+export {
+  PublicDatasetLoader as DatasetLoader,
+  PublicDatasetWriter as DatasetWriter,
+} from './deprecated/dataset.ts';
 export type {
   AuthPort,
   ClockPort,
+  ClusterPort,
+  PersistenceFacts,
+  PersistencePort,
+  Ports,
+  ReplicationPort,
+  ServerFacts,
+  ServerPort,
+} from './deprecated/ports.ts';
+export {
+  PublicProcessor as CommandProcessor,
+  PublicPubSub as PubSub,
+} from './deprecated/processor.ts';
+export { CommandBatch, PendingCommand } from './engine/batch.ts';
+export type { CommandWatcher } from './engine/command-watcher.ts';
+export type { SlotReader } from './migration/slot-reader.ts';
+export type { LoadingFacts, SaveOutcome } from './ports/persistence-port.ts';
+export type {
   CommandFailure,
   ConfigPort,
   ConfigSetOutcome,
   DebugPort,
-  Ports,
-  ServerFacts,
-  ServerPort,
   ShutdownRequest,
   UpkeepFacts,
 } from './ports/ports.ts';
@@ -36,7 +42,6 @@ export type {
   ReplicaFacts,
   ReplicationFacts,
   ReplicationFeed,
-  ReplicationPort,
 } from './ports/replication-port.ts';
 export type { SlotExportPort, SlotMigrationFacts } from './ports/slot-export-port.ts';
 export type {

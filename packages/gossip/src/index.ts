@@ -10,7 +10,7 @@ export type {
   GossipOptions,
   ShareEntry,
 } from './contract.ts';
-export { Gossip } from './gossip.ts';
+export { CLOCK_RATE_SAFETY, PublicGossip as Gossip } from './deprecated/gossip.ts';
 export { majorityAnsweredMs } from './lease/majority.ts';
 export { isInbound, type LinkTable } from './links/link-table.ts';
 export type { MeetOutcome } from './membership/handshake.ts';

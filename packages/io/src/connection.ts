@@ -81,7 +81,7 @@ export class Connection {
   #isFinished = false;
   #reason: CloseReason | null = null;
 
-  private constructor(handler: ConnectionHandler) {
+  protected constructor(handler: ConnectionHandler) {
     this.#handler = handler;
     this.#socket = undefined as unknown as Socket;
   }

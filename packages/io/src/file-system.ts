@@ -3,7 +3,7 @@
 // whose caller cannot wait.
 
 import * as sync from 'node:fs';
-import { link, open, unlink } from 'node:fs/promises';
+import { link, open, readdir, unlink } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { renameOver, renameOverSync } from './rename.ts';
 
@@ -37,6 +37,8 @@ export interface FileSystem {
   /** A second name for a file. */
   link(from: string, to: string): Maybe<void>;
   unlink(path: string): Maybe<void>;
+  /** @deprecated Only the older form of `removeLeftovers` lists a folder. */
+  list?(directory: string): Maybe<readonly string[]>;
   /** Until the names in a directory are on the disk. */
   syncDirectory(path: string): Maybe<void>;
 }
@@ -55,6 +57,7 @@ export const nodeFileSystem: FileSystem = {
   rename: renameOver,
   link,
   unlink,
+  list: (directory) => readdir(directory),
   async syncDirectory(path) {
     if (!CAN_SYNC_DIRECTORIES) return;
     const handle = await open(path, 'r');
@@ -80,6 +83,7 @@ export const nodeFileSystemSync: FileSystem = {
   rename: renameOverSync,
   link: sync.linkSync,
   unlink: sync.unlinkSync,
+  list: (directory) => sync.readdirSync(directory),
   syncDirectory(path) {
     if (!CAN_SYNC_DIRECTORIES) return;
     const descriptor = sync.openSync(path, 'r');

@@ -4,7 +4,25 @@ export {
   replaceFile,
   replaceFileSync,
 } from './atomic-file.ts';
-export { type CloseReason, Connection, type ConnectionHandler, type Target } from './connection.ts';
+export type { ConnectionHandler, Target } from './connection.ts';
+export { Backoff, type BackoffOptions, DEFAULT_BACKOFF } from './deprecated/backoff.ts';
+export {
+  BufferedConnection,
+  type CloseReason,
+  type OutputSource,
+} from './deprecated/buffered-connection.ts';
+export { ClusterClock, StallDetector, systemTime, type TimeSource } from './deprecated/clock.ts';
+export { DurableFile } from './deprecated/durable-file.ts';
+export { removeLeftovers } from './deprecated/leftovers.ts';
+export { NO_OUTPUT_LIMITS, type OutputLimits, OutputMeter } from './deprecated/output-meter.ts';
+export {
+  type LinkHandler,
+  type LinkOptions,
+  type LinkState,
+  ReconnectingLink,
+} from './deprecated/reconnecting-link.ts';
+export { listenTcp, listenUnix, PublicConnection as Connection } from './deprecated/sockets.ts';
+export { type Flushable, TurnEnd } from './deprecated/turn.ts';
 export { errorCode, FileError, FileLockedError, type FileStep, ListenError } from './errors.ts';
 export { FileLock } from './file-lock.ts';
 export {
@@ -19,11 +37,9 @@ export {
   type Accept,
   type Listener,
   listenForSockets,
-  listenTcp,
-  listenUnix,
   type TcpListenOptions,
   type UnixListenOptions,
 } from './listener.ts';
 export { Logger, type LoggerOptions, type LogLevel, logWriter, timestamp } from './logger.ts';
 export { endWithParent, reportToParent, type StartReport } from './parent.ts';
-export { removeLeftovers, temporaryPath } from './temporary-files.ts';
+export { temporaryPath } from './temporary-files.ts';

@@ -1,5 +1,13 @@
 export type { HashKey } from '@slotmesh/arena';
 export { ArenaFullError, copyBytes, writeBytes } from '@slotmesh/arena';
+export { PublicKeyspace as MemoryKeyspace } from './deprecated/keyspace.ts';
+export type {
+  PartVisitor,
+  Structure,
+  StructureHost,
+  StructureImage,
+  StructureType,
+} from './deprecated/structures.ts';
 export { GlobPattern, GlobPatternError, PATTERN_BYTES_MAX } from './glob.ts';
 export {
   type Database,
@@ -20,5 +28,5 @@ export {
   type SnapshotVisitor,
   VALUE_BYTES_MAX,
 } from './keyspace.ts';
-export { type KeyspaceOptions, MemoryKeyspace } from './memory-keyspace.ts';
+export type { KeyspaceOptions } from './memory-keyspace.ts';
 export { TYPE_NAMES, ValueKind } from './value-kind.ts';

@@ -70,12 +70,15 @@ export class MemoryKeyspace implements Keyspace {
       onRemoval: null,
       onFieldsDue: null,
     };
-    this.#databases = Array.from(
-      { length: options.databases },
-      (_, number) => new MemoryDatabase(number, slotCount, this.#shared),
+    this.#databases = Array.from({ length: options.databases }, (_, number) =>
+      this.createDatabase(number, slotCount, this.#shared),
     );
     this.databases = this.#databases;
     this.#evictor = new Evictor(this.#databases, random, options.hashKey);
+  }
+
+  protected createDatabase(number: number, slotCount: number, shared: Shared): MemoryDatabase {
+    return new MemoryDatabase(number, slotCount, shared);
   }
 
   get expiredCount(): number {

@@ -3,14 +3,18 @@ export type {
   PartialRefusal,
   PrimaryAddress,
   ReplicaDrop,
-  ReplicationEffect,
-  ReplicationInput,
   ReplicationNotice,
   ReplicationOptions,
   SavedHistory,
   SnapshotContent,
 } from './contract.ts';
+export {
+  PublicReplication as Replication,
+  type ReplicationEffect,
+  type ReplicationInput,
+  type WaitEnd,
+} from './deprecated/replication.ts';
 export type { LinkFacts, ReplicaFacts, ReplicationFacts } from './facts.ts';
 export { DEFAULT_REPLICATION_OPTIONS } from './limits.ts';
 export { PrimaryStream } from './primary-stream.ts';
-export { Replication, type ReplicationParts } from './replication.ts';
+export type { ReplicationParts } from './replication.ts';

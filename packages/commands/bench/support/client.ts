@@ -1,7 +1,8 @@
 // A client in the process, without a socket.
 
 import { CommandDecoder, ReplyWriter } from '@slotmesh/resp';
-import { type CommandProcessor, Session } from '../../src/index.ts';
+import type { CommandProcessor } from '../../src/command-processor.ts';
+import { Session } from '../../src/index.ts';
 
 export function session(): Session {
   return new Session({

@@ -121,7 +121,7 @@ export class WaitingClients {
 
   #resume(session: Session): void {
     session.isUnblocked = true;
-    session.transport.resume();
+    session.transport.resume?.();
   }
 
   #answerError(session: Session, text: string): void {

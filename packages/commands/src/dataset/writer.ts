@@ -36,6 +36,8 @@ export interface DatasetWriterOptions {
   readonly checksum?: boolean;
   /** Default: `redis`. */
   readonly format?: DataFormat;
+  /** @deprecated Use `format`, which decides the version. */
+  readonly version?: number;
   /** `rdbcompression`; true unless told otherwise. */
   readonly compression?: boolean;
 }
@@ -115,8 +117,9 @@ export class DatasetWriter {
       checksum = true,
       compression = true,
       format = 'redis',
+      version = rdbVersionOf(format),
     } = options;
-    this.#writer = new RdbWriter({ version: rdbVersionOf(format), checksum, compression });
+    this.#writer = new RdbWriter({ version, checksum, compression });
     this.#collections = collections;
     this.#collectionWriter = new CollectionWriter(collections, format);
     for (const [name, value] of aux) this.#writer.aux(name, value);

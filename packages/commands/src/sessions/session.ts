@@ -21,8 +21,11 @@ export interface SessionTransport {
    * The client was waiting (`session.isWaiting`) and waits no more. When the turn is over, because another client's command may be
    * running now, execute what the client has sent meanwhile: call `CommandProcessor.readBatch` until it returns false, also
    * if the decoder holds nothing. The first batches are commands that were decoded before the client began to wait.
+   * Without this method, the processor executes them itself, at its next `execute` or `tick`.
    */
-  resume(): void;
+  resume?(): void;
+  /** @deprecated Never called: the host goes on reading from a client that waits. Implement `resume`. */
+  setReading?(on: boolean): void;
   /** Bytes received and not yet executed. */
   readonly inputBytes: number;
   /** Bytes of replies taken from the writer and not yet accepted by the socket. */

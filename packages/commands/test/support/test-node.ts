@@ -154,7 +154,10 @@ export class TestNode {
       replication: options.replication ?? null,
       persistence: options.persistence ?? null,
     };
-    this.processor = new Processor(this.ports, options.commands ?? SERVED_COMMANDS);
+    this.processor = new Processor(
+      this.ports as ConstructorParameters<typeof Processor>[0],
+      options.commands ?? SERVED_COMMANDS,
+    );
   }
 
   #random(): number {

@@ -58,6 +58,7 @@ export class TestNode {
   readonly port: number;
   readonly surroundings: Surroundings;
   readonly format: SnapshotFormat;
+  readonly endedWaits: Extract<ReplicationEffect, { kind: 'waitDone' }>[] = [];
   readonly notices: ReplicationNotice[] = [];
   machine: Replication;
   /** What was executed, each with its database. */
@@ -296,6 +297,9 @@ export class TestNode {
         break;
       case 'notice':
         this.notices.push(effect.notice);
+        break;
+      case 'waitDone':
+        this.endedWaits.push(effect);
         break;
       default: {
         const never: never = effect;

@@ -310,6 +310,8 @@ export class NodeReplication implements ReplicationPort, Stage {
         log[level](line);
         break;
       }
+      case 'waitDone': // Answers an input that the server never gives.
+        break;
       default:
         unreachable(effect);
     }

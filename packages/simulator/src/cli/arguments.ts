@@ -18,6 +18,8 @@ export interface Arguments {
   readonly shrink?: boolean;
   readonly mutant?: string;
   readonly export?: string;
+  readonly trace?: string;
+  readonly replay?: string;
   readonly brief?: boolean;
   readonly quiet?: boolean;
   readonly jobs?: number;
@@ -151,6 +153,10 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
     flag('jobs', 'threads; default: one for each core', whole(1, 1024)),
     flag('help', 'print this, and the names of faults, operators and clients'),
   ],
+  Deprecated: [
+    flag('trace', 'write a trace of the run, or of the first failure; use --export', FILE),
+    flag('replay', 'repeat the run of a trace, and compare; use --seed', FILE),
+  ],
 };
 export const FLAGS: readonly Flag[] = Object.values(FLAG_GROUPS).flat();
 
@@ -160,7 +166,10 @@ const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
   script: FLAGS.map(({ name }) => name).filter((name) => {
     return !['script', 'export', 'mutant'].includes(name);
   }),
-  'lost-writes': ['minutes', 'until-failure', 'shrink', 'export', 'mutant'],
+  replay: FLAGS.map(({ name }) => name).filter((name) => {
+    return !['replay', 'mutant', 'brief', 'quiet'].includes(name);
+  }),
+  'lost-writes': ['trace', 'minutes', 'until-failure', 'shrink', 'export', 'mutant'],
 };
 
 /** Throws {@link UsageError}. Names of faults, operators and clients are not checked. */

@@ -17,6 +17,8 @@ import { runPool, threadsFor } from './pool.ts';
 import { Totals } from './totals.ts';
 
 export interface Context {
+  /** Is given the options of each run that is shown. */
+  readonly onRun?: (options: SimulationOptions) => void;
   readonly output: Output;
   readonly given: Arguments;
   /** The known bug of these rules, if they have one. */
@@ -106,12 +108,13 @@ const BATCH = 5000;
 
 /** Runs one seed, and prints its event log and its result. */
 export async function runOne(
-  { output, given, base, mutant }: Context,
+  { output, given, base, mutant, onRun }: Context,
   seed: number,
   settings: Settings,
   log: 'all' | 'brief' | 'none' = given.quiet ? 'none' : given.brief ? 'brief' : 'all',
 ): Promise<boolean> {
   const options = optionsWith(seed, settings, { base });
+  onRun?.(options);
   const write = given.export === undefined ? null : openOutput(given.export);
   let events: LogEvent[] = [];
   let lines: string[] = [];

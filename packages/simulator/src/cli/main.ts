@@ -2,6 +2,7 @@
 
 import { SettingsError } from '../settings.ts';
 import { type Arguments, parseArguments, UsageError } from './arguments.ts';
+import { replayTrace, writeTrace } from './deprecated/traces.ts';
 import { type Context, helpText, playScript, runOne, runSearch, runShrink } from './jobs.ts';
 import { runLostWrites } from './lost-writes.ts';
 import { Output } from './output.ts';
@@ -22,7 +23,8 @@ function contextOf(output: Output, given: Arguments): Context {
     );
   }
   const { name = null, options = {} } = JSON.parse(variable ?? '{}');
-  return { output, given, mutant: name, base: options };
+  const tracing = given.trace !== undefined && { onRun: writeTrace.bind(null, given.trace) };
+  return { output, given, mutant: name, base: options, ...tracing };
 }
 
 /** Returns whether there was no failure. */
@@ -33,6 +35,7 @@ async function run(context: Context): Promise<boolean> {
     output.print(helpText());
     return true;
   }
+  if (given.replay !== undefined) return replayTrace(context, given.replay);
   if (script !== undefined) return playScript(context, script);
   if (given['lost-writes'] !== undefined) return runLostWrites(context, given['lost-writes']);
   if (seed === undefined) return runSearch(context);

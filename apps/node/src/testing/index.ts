@@ -1,0 +1,5 @@
+export {
+  startCluster,
+  type TestCluster,
+  type TestClusterOptions,
+} from '../deprecated/test-cluster.ts';

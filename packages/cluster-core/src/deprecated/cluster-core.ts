@@ -1,0 +1,47 @@
+// The rules of a node, with their older members and the older order of a first batch.
+
+import type { EffectSink, Millis } from '@slotmesh/machine';
+import { ClusterCore } from '../cluster-core.ts';
+import type { ClusterEffect, ClusterInput } from '../contract.ts';
+import { recoveryWaitMsMax } from '../loaded-data.ts';
+
+/** @deprecated Use `recoveryWaitMsMax`. */
+export function recoverySilenceMsMax(nodeTimeoutMs: number): Millis {
+  return recoveryWaitMsMax(nodeTimeoutMs);
+}
+
+/**
+ * The rules of a cluster node. A batch is any number of `step`s and `execute`s, followed by one `settle`. Then the caller carries out the
+ * effects of the batch, durable saves first.
+ */
+export class PublicClusterCore extends ClusterCore {
+  #hasTicked = false;
+
+  /** @deprecated Use `hasSteppedDown`. */
+  isSilent(_nowMs: Millis): boolean {
+    return this.hasSteppedDown;
+  }
+
+  override step(nowMs: Millis, input: ClusterInput, effects: EffectSink<ClusterEffect>): void {
+    if (input.kind === 'tick') this.#hasTicked = true;
+    super.step(nowMs, input, effects);
+  }
+
+  /** A node that is alone, and changes its state at a tick, reports that after its save: programs for fbea207 expect this order. */
+  override settle(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {
+    const reportsLast = this.#hasTicked && this.topology.size === 1;
+    this.#hasTicked = false;
+    if (!reportsLast) {
+      super.settle(nowMs, effects);
+      return;
+    }
+    const batch: ClusterEffect[] = [];
+    super.settle(nowMs, batch);
+    for (const effect of batch) if (!isStateChange(effect)) effects.push(effect);
+    for (const effect of batch) if (isStateChange(effect)) effects.push(effect);
+  }
+}
+
+function isStateChange(effect: ClusterEffect): boolean {
+  return effect.kind === 'notice' && effect.notice.kind === 'stateChanged';
+}

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { OLD_ID, Solo } from './support/solo.ts';
+
+function primaryWithWait(timeoutMs: number): Solo {
+  const solo = new Solo();
+  solo.attach(3);
+  solo.write('SET', 'a', '1');
+  const { offset } = solo.machine;
+  expect(solo.step({ kind: 'wait', waiter: 7, offset, count: 1, timeoutMs })).toEqual([]);
+  expect(solo.settle().join()).toContain('GETACK');
+  return solo;
+}
+
+const ack = (solo: Solo) => solo.command(3, 'REPLCONF', 'ACK', String(solo.machine.offset));
+
+it('ends a wait when the replicas have acknowledged, unless it was cancelled', () => {
+  expect(ack(primaryWithWait(0))).toContain('waitDone 7 1 acked');
+  const solo = primaryWithWait(0);
+  solo.step({ kind: 'waitCancelled', waiter: 7 });
+  expect(ack(solo)).toEqual([]);
+});
+
+it('ends a wait at its timeout, and when the primary becomes a replica', () => {
+  const solo = primaryWithWait(200);
+  expect(solo.tick()).not.toContain('waitDone 7 0 timeout');
+  expect(solo.tick()).toContain('waitDone 7 0 timeout');
+  const follow = { kind: 'follow', address: { host: '10.0.0.1', port: 7000 } } as const;
+  expect(primaryWithWait(0).step(follow)).toContain('waitDone 7 0 demoted');
+});
+
+it('synchronizes with a scripted primary that does not answer REPLCONF version', () => {
+  const solo = new Solo();
+  solo.step({ kind: 'follow', address: { host: '10.0.0.1', port: 7000 } });
+  solo.step({ kind: 'linkUp', link: 1 });
+  solo.data(1, '+PONG\r\n+OK\r\n+OK\r\n');
+  expect(solo.data(1, `+FULLRESYNC ${OLD_ID} 100\r\n`).join()).toContain('fullSyncStarted');
+});
