@@ -30,7 +30,8 @@ await launch(async () => {
         (await tool('tsc', '--noEmit', '-p', join(examples, 'commonjs'))),
     ],
     ['lint and format', () => tool('biome', 'check', '--error-on-warnings', '.')],
-    ['layers, cycles, purity, files, comments, manifests', () => ours('sources')],
+    ['layers, cycles, purity, files, comments, deprecated, manifests', () => ours('sources')],
+    ['what was released', () => ours('released')],
     ['fit to be published', () => ours('publish')],
   ];
   const failed = [];

@@ -1,5 +1,6 @@
 // For check.mjs: the checks that read the sources (`sources`), those of what would be published (`publish`), and the
-// READMEs' examples written where the compiler can check them (`examples <folder>`). For fix.mjs: `fix`.
+// READMEs' examples written where the compiler can check them (`examples <folder>`), and what releases guarantee
+// (`released`). For fix.mjs: `fix`. For record-release.mjs: `record <name> <checkout>`.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { temporaryDirectory } from '../testing/ports.ts';
 import { checkComments } from './comments.ts';
 import { checkCycles } from './cycles.ts';
+import { checkDeprecated } from './deprecated.ts';
 import { linkPackages, toolsOf, writeExamples } from './examples.ts';
 import { checkFiles, checkLength } from './files.ts';
 import { type Finding, formatFinding } from './finding.ts';
@@ -15,6 +17,7 @@ import { checkManifests, fixManifests } from './manifests.ts';
 import { packWorkspace, tarballName } from './pack.ts';
 import { checkTarball } from './publish.ts';
 import { checkPurity } from './purity.ts';
+import { checkReleased, recordRelease } from './released/released.ts';
 import { readCode, readPackages } from './workspace.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -28,6 +31,7 @@ function report(name: string, findings: readonly Finding[]): boolean {
 
 function checkSources(): boolean {
   const packages = readPackages(root);
+  const upgrading = readFileSync(join(root, 'docs/upgrading.md'), 'utf8');
   const tooling = [...readCode(root, 'scripts')].flatMap(([path, text]) => checkLength(path, text));
   return [
     report('layers', checkLayers(packages)),
@@ -35,6 +39,7 @@ function checkSources(): boolean {
     report('purity', checkPurity(packages)),
     report('files', [...checkFiles(packages), ...tooling]),
     report('comments', checkComments(packages)),
+    report('deprecated', checkDeprecated(packages, upgrading)),
     report('manifests', checkManifests(packages, root)),
   ].every(Boolean);
 }
@@ -65,12 +70,17 @@ function writeProjects(directory: string): void {
   linkPackages(new Map([...built, ...toolsOf(root)]), directory);
 }
 
-function run(job: string, target: string): boolean | Promise<boolean> {
+async function run(job: string, target: string, checkout: string): Promise<boolean> {
   switch (job) {
     case 'sources':
       return checkSources();
     case 'publish':
       return checkPublished();
+    case 'released':
+      return report('released', await checkReleased(root));
+    case 'record':
+      await recordRelease(root, target, checkout);
+      return true;
     case 'fix':
       fixManifests(readPackages(root), root);
       return true;
@@ -82,4 +92,4 @@ function run(job: string, target: string): boolean | Promise<boolean> {
   }
 }
 
-process.exitCode = (await run(process.argv[2], process.argv[3])) ? 0 : 1;
+process.exitCode = (await run(process.argv[2], process.argv[3], process.argv[4])) ? 0 : 1;

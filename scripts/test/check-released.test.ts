@@ -1,0 +1,216 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { checkDeprecated } from '../check/deprecated.ts';
+import { checkApi } from '../check/released/check-api.ts';
+import { checkDirectives, recordDirectives } from '../check/released/directives.ts';
+import {
+  type Break,
+  formatRecord,
+  type Guarantee,
+  parseRecord,
+} from '../check/released/guarantees.ts';
+import { checkPrograms, recordPrograms } from '../check/released/programs.ts';
+import { recordApi } from '../check/released/record-api.ts';
+import { findingsOf } from '../check/released/released.ts';
+import { parseSource } from '../check/source.ts';
+import type { Package } from '../check/workspace.ts';
+import { temporaryDirectory } from '../testing/ports.ts';
+
+const directory = temporaryDirectory();
+afterAll(directory.remove);
+
+let checkouts = 0;
+function checkout(files: Record<string, string | object>): string {
+  const root = join(directory.path, String(checkouts++));
+  for (const [path, content] of Object.entries({ 'package.json': { type: 'module' }, ...files })) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(
+      join(root, path),
+      typeof content === 'string' ? content : JSON.stringify(content),
+    );
+  }
+  return root;
+}
+
+const stored = (guarantees: Guarantee[]) => parseRecord('v1', formatRecord(guarantees));
+const subjectsOf = (breaks: Break[]) => [...new Set(breaks.map((one) => one.guarantee.subject))];
+
+describe('exports', () => {
+  const RELEASED = `
+    interface Hidden { size: number | string }
+    declare class Base { inherited(): void }
+    export interface Port { now(): number; log(text: string): void; close?(): void }
+    export interface Options { name: string; limit?: number }
+    export interface Facts { readonly count: number; readonly state: 'up' | 'down' }
+    export type Input = { kind: 'tick' } | { kind: 'data'; length: number };
+    export type Effect = { kind: 'send'; to: number } | { kind: 'save' };
+    export type Mode = 'fast' | 'safe';
+    export declare const LIMIT = 10;
+    export declare function parse(text: string | Uint8Array, mode?: Mode): number;
+    export declare function measure(what: Hidden): void;
+    export declare class Machine extends Base {
+      #private;
+      label: string;
+      constructor(port: Port, options: Options);
+      static create(): Machine;
+      get facts(): Facts;
+      step(input: Input): Effect[];
+      pause(untilMs: number | null): void;
+    }
+    export {};`;
+
+  /** Changes that break a program, with the subject that has to be reported. */
+  const BREAKS: [string, string, string, string][] = [
+    ['a function is gone', 'export declare function parse', 'declare function parse', 'parse'],
+    ['a type is gone', 'export type Mode', 'type Mode', 'Mode'],
+    ['a constant has another type', 'LIMIT = 10', "LIMIT = '10'", 'LIMIT'],
+    ['a method is gone', 'pause(', 'hold(', 'Machine.pause'],
+    ['an inherited method is gone', 'inherited()', 'other()', 'Machine.inherited'],
+    ['a static method is gone', 'static create', 'create', 'Machine::create'],
+    ['a field is read-only', 'label:', 'readonly label:', 'Machine.label'],
+    ['a parameter is narrower', 'string | Uint8Array', 'string', 'parse'],
+    ['a parameter of a method is narrower', 'number | null', 'number', 'Machine.pause'],
+    ['a parameter is required', 'mode?:', 'mode:', 'parse'],
+    ['a parameter is gone', ', mode?: Mode', '', 'parse'],
+    ['a result is wider', 'Mode): number', 'Mode): number | bigint', 'parse'],
+    ['a constructor needs more', 'options: Options', 'options: Options, id: number', 'Machine'],
+    ['an option is gone', '; limit?: number', '', 'Options.limit'],
+    ['an option is required', 'limit?:', 'limit:', 'Options'],
+    ['a port needs a new member', 'now(): number;', 'now(): number; later(): void;', 'Port'],
+    ['a port is given more', 'log(text: string)', 'log(text: string | null)', 'Port'],
+    ['a fact may be missing', 'count:', 'count?:', 'Facts.count'],
+    ['a word is gone', "'up' | 'down'", "'up'", 'Facts.state'],
+    ['a mode is gone', "'fast' | 'safe'", "'fast'", 'Mode'],
+    ['an input needs more', 'length: number', 'length: number; link: number', 'Input'],
+    ['an effect is gone', " | { kind: 'save' }", '', 'Effect|save'],
+    ['an effect lacks a member', '; to: number', '', 'Effect|send.to'],
+    ['a type without a public name is narrower', 'number | string', 'number', 'measure'],
+  ];
+
+  const ADDITIONS: [string, string, string][] = [
+    ['a name', 'export {};', 'export declare const MORE: string; export {};'],
+    ['another value of a constant', 'LIMIT = 10', 'LIMIT = 20'],
+    ['a method', '#private;', '#private; resume(): void;'],
+    ['an overload', '#private;', "#private; pause(why: 'failover', untilMs: number): void;"],
+    ['an optional parameter', 'mode?: Mode', 'mode?: Mode, strict?: boolean'],
+    ['a wider parameter', 'string | Uint8Array', 'string | Uint8Array | null'],
+    ['a wider option', 'name: string', 'name?: string | number'],
+    ['an optional member of a port', 'now(): number;', 'now(): number; later?(): void;'],
+    ['a fact', 'readonly count', 'readonly size: number; readonly count'],
+    ['a word', "'up' | 'down'", "'up' | 'down' | 'paused'"],
+    ['an input', "{ kind: 'tick' }", "{ kind: 'tick' } | { kind: 'stop' }"],
+    ['an effect', "{ kind: 'save' }", "{ kind: 'save' } | { kind: 'close' }"],
+    ['a member of an effect', 'to: number', 'to: number; bytes: Uint8Array'],
+  ];
+
+  // Each case is a package of its own, so that one run of the compiler judges all.
+  const cases = [...BREAKS, ...ADDITIONS];
+  const packageOf = (name: string, text: string, entries = ['.']) => ({
+    [`packages/${name}/index.d.ts`]: text,
+    [`packages/${name}/package.json`]: {
+      name,
+      type: 'module',
+      exports: Object.fromEntries(entries.map((entry) => [entry, { types: './index.d.ts' }])),
+    },
+  });
+  let breaks: Break[];
+  const brokenIn = (scope: string) => subjectsOf(breaks.filter((b) => b.guarantee.scope === scope));
+  const scopeOf = (title: string) => `p${cases.findIndex(([other]) => other === title)}`;
+
+  beforeAll(async () => {
+    const before = packageOf('sub', RELEASED, ['.', './testing']);
+    const after = packageOf('sub', RELEASED);
+    for (const [i, [, from, to]] of cases.entries()) {
+      expect(RELEASED).toContain(from);
+      Object.assign(before, packageOf(`p${i}`, RELEASED));
+      Object.assign(after, packageOf(`p${i}`, RELEASED.replace(from, to)));
+    }
+    breaks = await checkApi(checkout(after), stored(recordApi(checkout(before))));
+  });
+
+  it.each(BREAKS)('reports that %s', (title, _from, _to, subject) => {
+    expect(brokenIn(scopeOf(title))).toContain(subject);
+  });
+
+  it.each(ADDITIONS)('permits %s', (title) => {
+    expect(brokenIn(scopeOf(title))).toEqual([]);
+  });
+
+  it('reports that a subpath is gone', () => {
+    expect(brokenIn('sub/testing')).toContain('parse');
+  });
+});
+
+it('reports commands and flags that are gone, and permits new ones', async () => {
+  const programs = (commands: string[], flags: string) =>
+    checkout({
+      'apps/a/package.json': { name: 'a', bin: Object.fromEntries(commands.map((c) => [c, 'b'])) },
+      'apps/a/b': `console.log('Usage: a [options]\\n\\n${flags}')`,
+    });
+  const record = stored(await recordPrograms(programs(['a', 'b'], '  -p, --port N  the port')));
+  const causes = async (root: string) =>
+    (await checkPrograms(root, record)).map(({ guarantee, cause }) => [guarantee.subject, cause]);
+  expect(await causes(programs(['a', 'b', 'c'], '  -p, --port N\\n  --host'))).toEqual([]);
+  expect(await causes(programs(['a'], '  -p, --port-number N'))).toEqual([
+    ['a:a', '--help lacks --port'],
+    ['a:b', 'there is no such command'],
+    ['a:b', 'there is no such command'],
+  ]);
+});
+
+it('reports directives that are gone or accept less, and permits more', () => {
+  const node = (defaults: object, levels: string[], hzMax: number) =>
+    checkout({
+      'apps/node/dist/index.js': `
+        export class Config { entries = () => Object.entries(${JSON.stringify(defaults)}); }
+        export function loadConfigText(_, line) {
+          const [name, value] = line.split(' ');
+          if (name === 'hz' && !(value >= 1 && value <= ${hzMax}))
+            throw new Error('argument must be between 1 and ${hzMax} inclusive');
+          if (name === 'level' && !${JSON.stringify(levels)}.includes(value))
+            throw new Error('argument(s) must be one of the following: ${levels.join(', ')}');
+        }`,
+    });
+  const kept = { hz: '10', level: 'low' };
+  const record = stored(recordDirectives(node({ ...kept, name: '' }, ['low', 'high'], 500)));
+  const wider = node({ ...kept, name: '', more: '' }, ['low', 'high', 'top'], 1000);
+  expect(checkDirectives(wider, record)).toEqual([]);
+  const narrower = node(kept, ['low'], 499);
+  expect(subjectsOf(checkDirectives(narrower, record))).toEqual(['hz', 'level', 'name']);
+});
+
+it('lets an exception excuse one subject of one release, and only while it is broken', () => {
+  const [v1, v2] = ['v1', 'v2'].map((release) => parseRecord(release, '[a]\nf call () => void')[0]);
+  const breaks = [v1, v2].map((guarantee) => ({ guarantee, cause: 'gone' }));
+  const findings = findingsOf(breaks, [{ release: 'v1', scope: 'a', subjects: ['f', 'g'] }]);
+  expect(findings).toMatchObject([
+    { file: expect.stringContaining('v2.txt'), line: 2 },
+    { message: 'v1 a g needs no exception' },
+  ]);
+});
+
+it('keeps current code away from adapters, and has them documented', () => {
+  const sourcesOf = (name: string, files: Record<string, string>) =>
+    ({
+      name,
+      sources: Object.entries(files).map(([path, text]) =>
+        parseSource(`${name}/src/${path}`, text),
+      ),
+    }) as unknown as Package;
+  const packages = [
+    sourcesOf('a', {
+      'index.ts': "export { old, both } from './deprecated/old.ts';",
+      'uses.ts': "import { both } from './deprecated/old.ts';",
+      'deprecated/other.ts': "import { old } from './old.ts';",
+      'deprecated/old.ts': `/** @deprecated */ export const old = 1;
+        export function both(): void; /** @deprecated */ export function both(n?: 1) {}`,
+    }),
+    sourcesOf('b', { 'uses.ts': "import { both, old as renamed } from 'a';" }),
+  ];
+  expect(checkDeprecated(packages, '`older`').map(({ message }) => message)).toEqual([
+    "current code imports './deprecated/old.ts'",
+    'old of a is deprecated',
+    'does not list the deprecated old of a',
+  ]);
+});
