@@ -1,0 +1,164 @@
+// What each release showed in its READMEs, and what it wrote to disk. The files are in `released/<release>`, and never change.
+
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { Config, loadConfigText, Node } from '@slotmesh/node';
+import {
+  formatNodesConf,
+  nodesConfFromJson,
+  nodesConfToJson,
+  parseNodesConf,
+} from '@slotmesh/nodes-conf';
+import { Redis } from 'ioredis';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { linkPackages, toolsOf, writeExamples } from '../check/examples.ts';
+import { readManifests } from '../check/released/entries.ts';
+import { RECORDS } from '../check/released/guarantees.ts';
+import { freeClusterPort, freePort, temporaryDirectory } from '../testing/ports.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const RELEASES = readdirSync(join(root, RECORDS)).map((file) => file.replace('.txt', ''));
+
+/** `statSync`: Node.js 20 does not resolve links while the last file that it looked at is a socket, such as the output of this program. */
+const RUN_ALL = `
+for (const name of process.argv.slice(1)) {
+  console.log(name);
+  (await import('node:fs')).statSync('.');
+  await import('./' + name + '.js');
+}`;
+
+const fileOf = (release: string, name: string) =>
+  join(root, 'scripts/test/released', release, name);
+const textOf = (release: string, name: string) => readFileSync(fileOf(release, name), 'utf8');
+
+function folder(): string {
+  const directory = temporaryDirectory();
+  onTestFinished(directory.remove);
+  return directory.path;
+}
+
+function clientOf(port: number): Redis {
+  const client = new Redis(port, '127.0.0.1', { retryStrategy: null });
+  onTestFinished(() => client.disconnect());
+  return client;
+}
+
+/** A client of a node that has started with the release's redis.conf and dump.rdb. */
+async function startWithFiles(release: string): Promise<Redis> {
+  const directory = folder();
+  cpSync(fileOf(release, 'dump.rdb'), join(directory, 'dump.rdb'));
+  const config = new Config();
+  loadConfigText(config, textOf(release, 'redis.conf'));
+  loadConfigText(config, `bind 127.0.0.1\nport ${await freePort()}\ndir '${directory}'`);
+  const node = await Node.start({ config, writeLog: () => undefined });
+  onTestFinished(() => node.kill());
+  return clientOf(node.port);
+}
+
+describe.each(RELEASES)('release %s', (release) => {
+  it('has README examples that compile and run', async () => {
+    const examples = textOf(release, 'examples.txt').split(/^\/\/\/\/ (.*)\n/m);
+    const readmes = new Map<string, string>();
+    for (let i = 1; i < examples.length; i += 2) {
+      readmes.set(examples[i], `\`\`\`ts\n${examples[i + 1]}\`\`\``);
+    }
+    const directory = folder();
+    const names = writeExamples(readmes, directory);
+    const built = readManifests(root).map(({ name, folder }): [string, string] => [name, folder]);
+    linkPackages(new Map([...built, ...toolsOf(root)]), directory);
+    const run = (...args: string[]) =>
+      promisify(execFile)(process.execPath, args, { cwd: join(directory, 'esm') }).catch((error) =>
+        assert.fail(error.stdout + error.stderr),
+      );
+    // Not every release wrote its examples for this option.
+    await run(join(root, 'node_modules/typescript/bin/tsc'), '--noUncheckedIndexedAccess', 'false');
+    const { stdout } = await run('--input-type=module', '-e', RUN_ALL, ...names);
+    expect(names.length).toBeGreaterThanOrEqual(16);
+    expect(stdout.split('\n')).toEqual(expect.arrayContaining(names));
+  });
+
+  it('wrote a nodes.conf that opens, as text and as JSON', () => {
+    const json = JSON.parse(textOf(release, 'nodes.json.txt'));
+    const conf = parseNodesConf(textOf(release, 'nodes.conf'));
+    expect(conf.nodes.map(({ slots }) => slots.count).sort()).toEqual([0, 0, 8192, 8192]);
+    expect(nodesConfToJson(conf)).toMatchObject(json);
+    expect(formatNodesConf(nodesConfFromJson(json))).toBe(formatNodesConf(conf));
+  });
+
+  it('wrote a redis.conf and an RDB file with strings that a node starts with', async () => {
+    const client = await startWithFiles(release);
+    const settings = {
+      maxmemory: String(64 << 20),
+      'maxmemory-policy': 'allkeys-lru',
+      masterauth: 'two words',
+      'notify-keyspace-events': 'AKE',
+      save: '900 1 60 1000',
+      timeout: '300',
+    };
+    for (const [name, value] of Object.entries(settings)) {
+      expect(await client.call('CONFIG', 'GET', name)).toEqual([name, value]);
+    }
+    expect(await client.mget('text', 'number', 'empty', 'binary', 'long')).toEqual([
+      'hello',
+      '-12345',
+      '',
+      '\0\x01\r\n',
+      `${'\0'.repeat(2000)}end`,
+    ]);
+    expect(await client.pexpiretime('expiring')).toBe(99_999_999_999_999);
+    await client.select(3);
+    expect(await client.get('text')).toBe('other');
+  });
+
+  it.each([
+    ['apps/slotmesh/bin/slotmesh', 'cluster', '--proxy-port', 'no'],
+    ['apps/node/bin/slotmesh-cluster'],
+  ])('wrote a cluster folder that %s starts', async (program, ...args) => {
+    // The cluster has one node, so it can move to a free port.
+    const [directory, port] = [folder(), await freeClusterPort()];
+    const shape = { ...JSON.parse(textOf(release, 'cluster/cluster.json.txt')), port };
+    writeFileSync(join(directory, 'cluster.json'), JSON.stringify(shape));
+    cpSync(fileOf(release, 'cluster/node'), join(directory, `node-${port}`), { recursive: true });
+    const child = spawn(process.execPath, [join(root, program), ...args, '--dir', directory]);
+    const exit = once(child, 'exit');
+    try {
+      let output = '';
+      const ready = new Promise<void>((resolve) => {
+        for (const stream of [child.stdout, child.stderr]) {
+          stream.on('data', (chunk) => {
+            output += chunk;
+            if (output.includes('is ready')) resolve();
+          });
+        }
+      });
+      await Promise.race([ready, exit]);
+      expect(output).toContain(textOf(release, 'cluster/node/nodes.conf').slice(0, 8));
+      const client = clientOf(port);
+      expect(await client.get('greeting')).toBe('hello');
+      client.disconnect();
+    } finally {
+      child.kill();
+      await exit;
+    }
+  });
+});
+
+it('opens the collections, functions and scripts that 1ff5c707 saved', async () => {
+  const client = await startWithFiles('1ff5c707');
+  expect(await client.lrange('list', 0, -1)).toEqual(['a', 'b', 'c']);
+  expect(await client.hgetall('hash')).toEqual({ name: 'Ada', born: '1815' });
+  expect(await client.smembers('integers')).toEqual(['1', '2', '3']);
+  expect(await client.smembers('words')).toEqual(['x']);
+  expect(await client.zscore('ranks', 'a')).toBe('1.5');
+  expect(await client.zrank('large', 'm200')).toBe(199);
+  expect(await client.xrange('stream', '-', '+')).toEqual([['1-1', ['field', 'value']]]);
+  expect(await client.xpending('stream', 'group')).toEqual([1, '1-1', '1-1', [['reader', '1']]]);
+  expect(await client.pfcount('counter')).toBe(3);
+  expect(await client.fcall('answer', 0)).toBe(42);
+  expect(await client.evalsha('d457ee593133dd3d9e4ca11115845d0996225524', 0)).toBe('stored');
+});
