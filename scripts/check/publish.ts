@@ -53,8 +53,13 @@ export function manifestProblems({ name, bin = {}, dependencies = {} }: PackedMa
     // An exact version of our own package would be installed a second time beside another one.
     if (/^(workspace:|\d)/.test(range)) problems.push(`depends on ${dependency} as ${range}`);
   }
-  // npx runs the command that is named like the package, or the only one. If several are one file it takes any of them.
-  const isClear = Object.keys(bin).length <= 1 || name.replace(/^.*\//, '') in bin;
+  // npx runs the command that is named like the package, or the only one. If several are one file it takes the first: of the manifest,
+  // or of the alphabet where the package is installed.
+  const [commands, shortName] = [Object.keys(bin), name.replace(/^.*\//, '')];
+  const firstIsMeant =
+    new Set(Object.values(bin)).size === 1 &&
+    [commands[0], commands.toSorted()[0]].every((first) => first.endsWith(`-${shortName}`));
+  const isClear = commands.length <= 1 || shortName in bin || firstIsMeant;
   if (!isClear) problems.push(`npx ${name} does not know which of its commands to run`);
   return problems;
 }

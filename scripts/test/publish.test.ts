@@ -100,3 +100,9 @@ describe('checkTarball', () => {
     expect((await check(commonjs)).length).toBeGreaterThan(0);
   });
 });
+
+it('accepts commands that are one file only if npx takes the right one in either order', () => {
+  const bin = { 'a-node': 'x', 'a-cluster': 'x' };
+  expect(manifestProblems({ name: '@a/node', bin })).toHaveLength(1);
+  expect(manifestProblems({ name: '@a/node', bin: { ...bin, 'a-a-node': 'x' } })).toEqual([]);
+});

@@ -117,7 +117,7 @@ describe.each(RELEASES)('release %s', (release) => {
 
   it.each([
     ['apps/slotmesh/bin/slotmesh', 'cluster', '--proxy-port', 'no'],
-    ['apps/node/bin/slotmesh-cluster'],
+    ['apps/node/bin/slotmesh-node', '--primaries', '1'],
   ])('wrote a cluster folder that %s starts', async (program, ...args) => {
     // The cluster has one node, so it can move to a free port.
     const [directory, port] = [folder(), await freeClusterPort()];

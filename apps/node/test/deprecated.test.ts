@@ -22,13 +22,13 @@ it.each([
   ['--primaries 2', 'has --primaries 1; see --reset'],
   ['--reset --primaries x', 'must give 1 to 100 nodes'],
   ['--reset --port 60000', 'on ports from 1 to 55535'],
-  ['--nodes 3', "Unknown option '--nodes'"],
+  ['--reset --nodes 3', "Unknown option '--nodes'"],
 ])('slotmesh-cluster refuses %s, and keeps the data', (line, message) => {
   const { path, remove } = temporaryDirectory();
   onTestFinished(remove);
   writeFileSync(join(path, 'cluster.json'), '{"primaries":1,"replicas":0,"port":7000}');
   mkdirSync(join(path, 'node-7000'));
-  const program = fileURLToPath(new URL('../bin/slotmesh-cluster', import.meta.url));
+  const program = fileURLToPath(new URL('../bin/slotmesh-node', import.meta.url));
   const run = spawnSync(process.execPath, [program, '--dir', path, ...line.split(' ')]);
   expect([run.status, String(run.stderr)]).toEqual([1, expect.stringContaining(message)]);
   expect(existsSync(join(path, 'node-7000'))).toBe(true);

@@ -34,9 +34,13 @@ function programsOf(root: string): Map<string, string | null> {
   return programs;
 }
 
-function helpOf(root: string, file: string, subcommand?: string): Promise<string> {
+/** `subject`: `package:command`, or `package:command+subcommand`. */
+function helpOf(root: string, file: string, subject: string): Promise<string> {
+  const [, command, subcommand] = subject.split(/[:+]/);
+  // A file that serves several commands looks at the name by which it was called.
+  const naming = `data:text/javascript,process.argv[1]='${command}'`;
   const hooks = pathToFileURL(join(root, 'scripts/lib/register-ts.mjs')).href;
-  const args = [...(file.endsWith('.ts') ? ['--import', hooks] : []), file];
+  const args = ['--import', file.endsWith('.ts') ? hooks : naming, file];
   if (subcommand !== undefined) args.push(subcommand);
   return new Promise((resolve) => {
     const options = { timeout: HELP_TIMEOUT_MS };
@@ -61,13 +65,14 @@ export async function recordPrograms(root: string): Promise<Guarantee[]> {
   for (const [program, file] of programsOf(root)) {
     add(program, 'command');
     if (file === null) continue;
-    const help = await helpOf(root, file);
+    const help = await helpOf(root, file, program);
     const subcommands = program === MAIN_PROGRAM ? (help.match(/(?<=^ {2})[a-z]+/gm) ?? []) : [];
     // A usage line such as `slotmesh-cluster check ADDRESS` names a subcommand too.
     const inUsage = help.split('\n\n')[0].match(/(?<=^(?:Usage:| +) slotmesh\S* )[a-z]+/gm) ?? [];
     add(program, 'flags', [...subcommands, ...inUsage, ...flagsIn(help)].join(' '));
     for (const word of subcommands) {
-      add(`${program}+${word}`, 'flags', flagsIn(await helpOf(root, file, word)).join(' '));
+      const subject = `${program}+${word}`;
+      add(subject, 'flags', flagsIn(await helpOf(root, file, subject)).join(' '));
     }
   }
   // Subcommands with one help text are asked once.
@@ -86,11 +91,11 @@ export async function checkPrograms(
   const helps = new Map<string, Promise<string>>();
   const check = async (guarantee: Recorded): Promise<Break[]> => {
     const { subject, kind, text } = guarantee;
-    const [program, subcommand] = subject.split('+');
+    const [program] = subject.split('+');
     const file = programs.get(program);
     if (file === undefined) return [{ guarantee, cause: 'there is no such command' }];
     if (kind === 'command' || file === null) return [];
-    if (!helps.has(subject)) helps.set(subject, helpOf(root, file, subcommand));
+    if (!helps.has(subject)) helps.set(subject, helpOf(root, file, subject));
     const words = new Set((await helps.get(subject))!.match(/[\w-]+/g));
     const missing = text.split(' ').filter((flag) => !words.has(flag));
     return missing.length === 0 ? [] : [{ guarantee, cause: `--help lacks ${missing.join(' ')}` }];
