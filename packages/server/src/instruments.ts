@@ -18,7 +18,10 @@ import type { BusCodec } from './cluster/bus-link.ts';
 import type { HostTime } from './host.ts';
 
 /** A command of a client that this node serves. */
-export type ServedCommand = Pick<RouteRequest, 'slot' | 'write' | 'asking' | 'shardedPubSub'>;
+export type ServedCommand = Pick<
+  RouteRequest,
+  'slot' | 'write' | 'asking' | 'shardedPubSub' | 'hasBegun'
+>;
 
 /** Watches the cluster's rules. */
 export interface ClusterWatcher {

@@ -86,8 +86,6 @@ function establish(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const refusal = refusalOfMigrations(cluster);
-  if (refusal !== null) throw new SlotArgumentError(refusal);
   let sourceId = '';
   let name = '';
   let format = '';
@@ -107,9 +105,15 @@ function establish(
     else throw new SlotArgumentError(SYNTAX_ERROR);
     i += 2;
   }
+  const { topology } = cluster;
+  const { slotImports } = context.server;
+  // A source that has sent TAKE holds its clients back until it has an answer. A slot that was opened since must not delay that.
+  const isKnown =
+    topology.isPrimary(topology.self) && slotImports.list().some((one) => one.name === name);
+  const refusal = isKnown ? null : refusalOfMigrations(cluster);
+  if (refusal !== null) throw new SlotArgumentError(refusal);
   if (slots === null || name === '') throw new SlotArgumentError(SYNTAX_ERROR);
   if (format !== 'KEYS') throw new SlotArgumentError(OTHER_FORMAT);
-  const { topology } = cluster;
   if (topology.slotsOf(topology.self).includes(slots)) {
     reply.simple('TAKEN');
     return;
@@ -121,7 +125,6 @@ function establish(
   if (!topology.slotsOf(source).includes(slots)) {
     throw new SlotArgumentError('Target node does not agree about current slot ownership');
   }
-  const { slotImports } = context.server;
   reply.simple(slotImports.begin(context.session, { name, sourceId, slots }, cluster));
 }
 

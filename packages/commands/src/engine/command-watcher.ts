@@ -14,6 +14,8 @@ export interface WatchedCall {
   readonly command: Command;
   /** The Unix time that the command sees, ms. */
   readonly nowMs: number;
+  /** It runs inside a transaction or a script. */
+  readonly isInner: boolean;
   /** The command runs again: its client was blocked, or its script was paused. */
   readonly isRepeated: boolean;
 }

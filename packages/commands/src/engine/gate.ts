@@ -34,6 +34,9 @@ const NOT_LOCAL = 'ERR Script attempted to access a non local key in a cluster n
 const OTHER_SLOT = 'ERR Script attempted to access keys that do not hash to the same slot';
 const IN_TRANSIT = 'ERR Script attempted to access a key that is being moved to another node';
 
+/** Commands without keys that change nothing, and lack the flag `readonly`. The proxy puts INFO around some scripts. */
+const HARMLESS: ReadonlySet<string> = new Set(['ping', 'echo', 'time', 'info']);
+
 const CHANGES = CommandFlag.write | CommandFlag.mayReplicate;
 
 export class Gate {
@@ -381,5 +384,5 @@ export class Gate {
 /** Whether the undo log covers all that a command does. */
 function canBeUndone({ keys, flags, fullName }: Command): boolean {
   if ((flags & CommandFlag.pubsub) !== 0) return (flags & CommandFlag.mayReplicate) !== 0;
-  return keys.length > 0 || (flags & CommandFlag.readonly) !== 0 || fullName === 'ping';
+  return keys.length > 0 || (flags & CommandFlag.readonly) !== 0 || HARMLESS.has(fullName);
 }

@@ -18,6 +18,7 @@ describe('a primary that does not know yet that its manual failover has finished
     });
     const client = new Talk(cluster, PRIMARY);
     client.say(`SET ${KEY} old`);
+    cluster.advance(2000);
     cluster.setDelay(PRIMARY, 200);
     const successor = new Talk(cluster, REPLICA);
     expect(successor.say('CLUSTER FAILOVER')).toEqual(['OK']);
