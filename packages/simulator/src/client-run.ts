@@ -32,13 +32,13 @@ import { OperationMaker } from './workload/operation-maker.ts';
 import { SlotKeys } from './workload/slot-keys.ts';
 import { Values } from './workload/values.ts';
 import type { ClusterWorld } from './world/cluster-world.ts';
-import type { Place } from './world/contract.ts';
+import type { Place, Position, SimNode } from './world/contract.ts';
 import { NodeProcess } from './world/node-host.ts';
 import type { SimulatedNode } from './world/simulated-node.ts';
 
 const PROXY: Place = { host: '10.201.0.1', port: 7777 };
 const APPLICATIONS_HOST = '10.202.0.1';
-const PROBE_EVERY_MS = 100;
+const PROBE_EVERY_MS = 150;
 const PUBLISH_EVERY_MS = 300;
 
 export class ClientRun {
@@ -58,7 +58,8 @@ export class ClientRun {
       world.fail(new InvariantError(rule, node, message));
     };
     const { streams, doubledKeys } = world.history;
-    const hasReached = streams.hasReached.bind(streams);
+    const hasReached = (node: SimNode, position: Position): boolean =>
+      streams.contains(node.position, position);
     const slots = Array.from({ length: setting.slots }, (_, i) => {
       const slot = Math.floor(((i + 0.5) * SLOT_COUNT) / setting.slots);
       const keys = new SlotKeys(slot, setting.mix.types);
@@ -135,11 +136,11 @@ export class ClientRun {
   *audit(): Story {
     const parts = this.#parts;
     this.#keepAlive();
-    yield* auditData(parts);
+    yield* auditData(parts, false);
     yield eventually(parts, 'C14', () => unanswered(parts));
     for (const application of this.#applications) application.leave();
     yield eventually(parts, 'C14', () => blockedClient(parts));
-    yield* auditData(parts);
+    yield* auditData(parts, true);
     yield* auditCaches(parts, this.#caches);
     yield* auditSubscribers(parts, this.#subscribers);
     yield* auditProxy(parts);

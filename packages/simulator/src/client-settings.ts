@@ -28,7 +28,7 @@ export function drawClients({ cluster }: SimulationOptions, dice: Dice): ClientS
     slots: dice.between(1, 3),
     applications,
     proxied: dice.between(0, applications),
-    thinkMs: dice.logarithmic(20, 100),
+    thinkMs: dice.logarithmic(40, 160),
     mix: {
       types: [...new Set(types)],
       transactions: dice.fraction() * 0.4,
@@ -59,9 +59,9 @@ const GENTLE_ACTIONS = ['failover', 'reshard', 'migrate-slots', 'replicate'];
 const HARSH_FAULTS = ['crash', 'pause', 'partition', 'oom', 'lost-data'];
 const HARSH_ACTIONS = ['failover-forced', 'shutdown'];
 const HARSH_CHANCE = 0.35;
-const FAULTY_MS = 8000;
+const FAULTY_MS = 5000;
 /** Faults strike more often than in longer runs. */
-const FAULT_RATE = 4;
+const FAULT_RATE = 6;
 
 /** Changes the options that a seed has drawn. `drawFault` gives a fault as strong as the seed draws it. */
 export function forClients(
@@ -102,7 +102,7 @@ export function forClients(
     }),
     operators: {
       actions: [...some(GENTLE_ACTIONS, 1, 4), ...(isHarsh ? some(HARSH_ACTIONS, 0, 2) : [])],
-      everyMs: Math.round(dice.logarithmic(300, 1500)),
+      everyMs: Math.round(dice.logarithmic(250, 1000)),
       stepMs: Math.round(dice.logarithmic(2, 100)),
       interruption: dice.chance(0.8) ? 0 : 0.02,
     },

@@ -63,8 +63,7 @@ export class Subscriber {
     else if (kind.endsWith('subscribe')) this.isSubscribed = true;
     else {
       const message = String(items.at(-1));
-      const { command, isProxied } = this.subscription;
-      const mayRepeat = isProxied && command !== 'SSUBSCRIBE' && !this.isSettled;
+      const mayRepeat = this.subscription.isProxied && !this.isSettled;
       if (this.received.has(message) && !mayRepeat) {
         this.#parts.fail('C16', `${this.name} gets ${message} twice`);
       }

@@ -69,13 +69,17 @@ export class ReplicationHistories implements Observer {
 
   /** Whether the data of a node have ever contained everything up to a position. */
   hasReached(node: SimNode, position: Position): boolean {
+    const reached = [...(this.#reached.get(node) ?? [])];
+    return reached.some(([id, offset]) => this.contains({ id, offset }, position));
+  }
+
+  /** Whether data at one position contain everything up to another one. */
+  contains(data: Position, position: Position): boolean {
     const { id, offset } = this.origin(position);
-    for (const [other, end] of this.#reached.get(node) ?? []) {
-      for (let at: Position | null = { id: other, offset: end }; at !== null; ) {
-        const chain = this.#chain(at);
-        if (chain.some((one) => one.id === id && one.offset >= offset)) return true;
-        at = this.#histories.get(chain[chain.length - 1].id)?.data ?? null;
-      }
+    for (let at: Position | null = data; at !== null; ) {
+      const chain = this.#chain(at);
+      if (chain.some((one) => one.id === id && one.offset >= offset)) return true;
+      at = this.#histories.get(chain[chain.length - 1].id)?.data ?? null;
     }
     return false;
   }

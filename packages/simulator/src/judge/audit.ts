@@ -40,37 +40,32 @@ export function* ask(parts: Surroundings, to: Place, commands: Commands): Story<
   return replies ?? [];
 }
 
-/** Reads every key, at its node and through the proxy, and at the replicas. */
-export function* auditData(parts: Surroundings): Story {
-  const { world, slots, model } = parts;
-  const dice = world.dice('audit');
-  for (const isProxied of [false, true]) {
-    const client = new LedgerClient(parts, { isProxied, protocol: 2 }, dice);
-    const reads = slots.flatMap(({ keys: { slot, all } }) => {
-      return all
-        .flatMap((key) => readsOf(key, model.typeOf(key)))
-        .map((step) => single(slot, step));
-    });
-    // An earlier read whose client has left may still be executed.
-    const { ledger, proxy } = parts;
-    const unread = new Set(reads.filter((read) => !isProxied || ledger.canTell(proxy.host, read)));
-    const inFlight = new Set<Operation>();
-    yield eventually(parts, 'C19', () => {
-      for (const read of unread) {
-        if (inFlight.has(read)) continue;
-        inFlight.add(read);
-        client.perform(read, (outcome) => {
-          inFlight.delete(read);
-          const isLost = outcome === 'unknown' && isProxied;
-          if (outcome === 'checked' || isLost) unread.delete(read);
-        });
-      }
-      const [read] = unread;
-      return read === undefined ? null : `no node serves ${describeOperation(read)}`;
-    });
-    client.leave(false);
-  }
-  for (const slot of slots) probeReplicas(parts, slot, slot.keys.all);
+/** Reads every key: at its node, or through the proxy and at the replicas. */
+export function* auditData(parts: Surroundings, isProxied: boolean): Story {
+  const { world, slots, model, ledger, proxy } = parts;
+  const client = new LedgerClient(parts, { isProxied, protocol: 2 }, world.dice('audit'));
+  const reads = slots.flatMap(({ keys: { slot, all } }) => {
+    return all.flatMap((key) => readsOf(key, model.typeOf(key))).map((step) => single(slot, step));
+  });
+  // The same read of a client that has left may still be in flight.
+  const isTellable = (read: Operation): boolean => !isProxied || ledger.canTell(proxy.host, read);
+  const unread = new Set(reads);
+  const inFlight = new Set<Operation>();
+  yield eventually(parts, 'C19', () => {
+    for (const read of unread) {
+      if (inFlight.has(read)) continue;
+      if (!isTellable(read)) unread.delete(read);
+      inFlight.add(read);
+      client.perform(read, (outcome) => {
+        inFlight.delete(read);
+        if (outcome === 'checked') unread.delete(read);
+      });
+    }
+    const [read] = unread;
+    return read === undefined ? null : `no node serves ${describeOperation(read)}`;
+  });
+  client.leave(false);
+  if (isProxied) for (const slot of slots) probeReplicas(parts, slot, slot.keys.all);
 }
 
 /** Only blocking commands may still be in flight, and only if there is nothing for them. */

@@ -195,14 +195,14 @@ export class Ledger {
     for (const other of this.#unresolved) this.#noteLastId(other, nowMs);
   }
 
-  /** A script that declares no key runs at any node and in any state, up to its first key. It may have published a message by then. */
+  /** A script that does not say that it writes may begin where its first key is refused. It may have published a message by then. */
   #checkWhole({ attempt, node, calls }: Running, results: readonly Result[]): void {
     const sent = attempt.operation.calls;
     for (const [i, { isCut, hasEffect }] of results.entries()) {
       const { script } = sent[i];
       if (script === null || !isCut || !hasEffect) continue;
       const hasUsedKeys = script.steps.slice(0, calls[i].steps).some(({ keys }) => keys.length > 0);
-      if (!hasUsedKeys && script.declaredKeys.length === 0) continue;
+      if (!hasUsedKeys) continue;
       this.fail(
         'C13',
         attempt,

@@ -22,12 +22,18 @@ export interface NodeCallsParts {
   readonly fail: Fail;
 }
 
+interface Blocked {
+  readonly attempt: Attempt;
+  readonly node: SimNode;
+  readonly life: number;
+}
+
 export class NodeCalls {
   readonly #parts: NodeCallsParts;
   /** What each session is executing. A script that is paused stays here until it has finished. */
   readonly #running = new WeakMap<Session, Running>();
   /** The blocking command that each session has executed last. */
-  readonly #blocked = new Map<Session, { readonly attempt: Attempt; readonly node: SimNode }>();
+  readonly #blocked = new Map<Session, Blocked>();
   /** When the last MIGRATE of each key began. */
   readonly #migratedMs = new Map<string, number>();
 
@@ -62,7 +68,11 @@ export class NodeCalls {
     this.#parts.ledger.begin(running);
   }
 
-  ended(node: SimNode, { session, command }: WatchedCall, { error, isWithdrawn }: CallEnd): void {
+  ended(
+    node: SimNode,
+    { session, command, isInner }: WatchedCall,
+    { error, isWithdrawn }: CallEnd,
+  ): void {
     const running = this.#running.get(session);
     if (running === undefined) return;
     const { attempt, calls } = running;
@@ -71,17 +81,18 @@ export class NodeCalls {
     if (isUnit && running.node.server.processor.isBusy) return;
     if (!isExec) calls[calls.length - 1].error ??= error;
     // The proxy may send a single command as a transaction.
-    if (session.transaction !== null) return;
+    if (isInner) return;
     this.#running.delete(session);
     if (isWithdrawn && isUnit) return;
-    if (isBlocking(attempt.operation)) this.#blocked.set(session, { attempt, node });
+    if (isBlocking(attempt.operation))
+      this.#blocked.set(session, { attempt, node, life: node.life });
     this.#parts.ledger.executed(running);
   }
 
   /** To be called often: notes which attempts are still waiting at a node. */
   noteBlocked(): void {
-    for (const [session, { attempt, node }] of this.#blocked) {
-      if (session.isWaiting && !session.closed && node.isUp) {
+    for (const [session, { attempt, node, life }] of this.#blocked) {
+      if (session.isWaiting && !session.closed && node.isUp && node.life === life) {
         attempt.blockedMs = this.#parts.world.nowMs;
       } else this.#blocked.delete(session);
     }

@@ -7,7 +7,7 @@
 import type { SlotKeys } from '../workload/slot-keys.ts';
 import type { Position, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
-import { type KeyState, liveValue, stateOf } from './key-state.ts';
+import { type KeyPlace, type KeyState, liveValue, stateOf } from './key-state.ts';
 import { ARCHIVE, type PlainServer } from './plain-server.ts';
 import type { Fail } from './rules.ts';
 
@@ -106,6 +106,16 @@ export class SlotModel {
     });
     if (differing.length > 0) this.#rollBack(node, states, new Map(differing), nowMs);
     for (const [key, state] of states) this.#adoptExpiry(key, state, nowMs);
+    for (const key of used) this.#adoptEmptyHash(place, key, nowMs);
+  }
+
+  /** As in Redis, a hash whose fields have all expired exists until the server deletes it, at a moment of its own choice. */
+  #adoptEmptyHash(place: KeyPlace, key: string, nowMs: number): void {
+    const { model } = this.#parts;
+    if (model.typeOf(key) !== 'hash' || stateOf(place, key, 0).value !== '') return;
+    if (this.#stateOf(0, key, nowMs).value !== '') return;
+    model.call(['DEL', key], nowMs);
+    this.corrections++;
   }
 
   #stateOf(database: number, key: string, nowMs: number): KeyState {

@@ -8,15 +8,13 @@ import type { Dice } from '../random.ts';
 const STREAM_ID = /^\d+-\d+$/;
 const IDS_KEPT = 6;
 const MEMBERS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k', 'l', '1', '2'];
-/** The DUMP of the string `x`, with a checksum of 0, which stands for none. */
-const FIRST_PAYLOAD = '\x00\x01x\x09\x00\x00\x00\x00\x00\x00\x00\x00\x00';
 
 export class Values {
   readonly #dice: Dice;
   readonly #wallMs: () => number;
   /** The latest ids of stream entries that clients have seen. */
   readonly #ids: string[] = ['1-1'];
-  #payload = FIRST_PAYLOAD;
+  #payload = '';
   #lastNumber = 0;
 
   constructor(dice: Dice, wallMs: () => number) {

@@ -55,7 +55,8 @@ export function watchNode(
       served(command) {
         // While writes are paused or their slot is held, the command waits. It asks again afterwards.
         const isHeld = node.replication.isPaused || node.server.processor.holdsSlot(command.slot);
-        if (!command.write || !isHeld) tell('served', node, command);
+        // A script or a transaction counts when it begins.
+        if (command.hasBegun !== true && (!command.write || !isHeld)) tell('served', node, command);
       },
       delivered: (publication) => tell('delivered', node, publication),
     },

@@ -13,8 +13,8 @@ import { Values } from '../../src/workload/values.ts';
 
 const NOW_MS = 1_700_000_000_000;
 const ROUNDS = 80;
-/** It needs an eviction policy that counts accesses. */
-const ALWAYS_FAILS = ['object|freq'];
+/** The first needs an eviction policy that counts accesses. The server takes the others only from its primary. */
+const ALWAYS_FAILS = ['object|freq', 'xcfgset', 'xidmprecord'];
 
 const keys = new SlotKeys(7, TYPES);
 let model: PlainServer;
