@@ -7,7 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /** What a bench file exports. */
 interface BenchModule {
-  /** `only`: words of which a row's name must contain one, in any case; none chooses all rows. */
+  /** `only`: words that choose rows by their names, in any case; none chooses all rows. */
   run(options: { quick: boolean; only: readonly string[] }): Promise<void>;
 }
 

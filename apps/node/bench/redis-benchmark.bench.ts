@@ -1,14 +1,16 @@
 // The tests of `redis-benchmark -t`, and commands on collections of a million elements: CPU time that the server's process
-// spends on a command, as a share of what redis-server spends. `npm run bench -- redis-benchmark --only=HGET,SADD` measures
-// some of the rows.
+// spends on a command, as a multiple of what Valkey 9.1 and Redis 8.8 spend.
+// `npm run bench -- redis-benchmark.bench.ts --only=HGET,SADD` measures the rows of those commands.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { median } from '../../../scripts/bench-kit.ts';
-import type { ServerProcess } from '../test/interop/support/server-process.ts';
-import { benchmark, cpuMicroseconds, fill, keyName, type Pair, withPair } from './support/pair.ts';
+import { ensureNewerServers, REDIS_8, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
+import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
+import { benchmark, cpuMicroseconds, fill, keyName, withServers } from './support/pair.ts';
 
+const PEERS = [VALKEY_9, REDIS_8];
 const CONNECTIONS = 50;
 /** Different numbers in the names of keys, fields and members. */
 const NAMES = 1_000_000;
@@ -18,7 +20,7 @@ const RANGE_LENGTH = 600;
 /** Commands in flight on each connection. */
 const PIPELINES: readonly number[] = [1, 16, 100];
 
-/** How long each server works under one load before it is the other's turn. */
+/** How long each server works under one load before it is the next one's turn. */
 const SLICE_MS = 100;
 const SLICES = 9;
 /** Load before each slice: opening the connections costs more than their first commands. */
@@ -219,61 +221,60 @@ async function slice(
 }
 
 /**
- * The two servers take turns in short slices, and each slice is compared with its neighbour: a change of the machine's
- * speed meets both alike. Gives the median of the ratios, and the medians of the times.
+ * The servers take turns in short slices, so a change of the machine's speed affects all of them. Returns the median of our
+ * times, and for each peer the median of the ratios within a round. The first server is ours.
  */
 async function compare(
-  pair: Pair,
+  servers: readonly ServerProcess[],
   commandLoad: CommandLoad,
   options: { readonly pipeline: number; readonly names: number; readonly quick: boolean },
-): Promise<{ ratio: number; ours: number; theirs: number }> {
+): Promise<{ oursUs: number; ratios: number[] }> {
   const { pipeline, names, quick } = options;
-  const samples: (readonly [number, number])[] = [];
+  const rounds: number[][] = [];
   for (let round = 0; round < (quick ? 1 : SLICES); round++) {
     const ms = quick ? 1 : SLICE_MS;
     const times: number[] = [];
-    for (const server of pair) {
+    for (const server of servers) {
       await prepare(server, commandLoad, names);
       times.push(await slice(server, commandLoad, { pipeline, names, ms }));
     }
-    samples.push([times[0], times[1]]);
+    rounds.push(times);
   }
   return {
-    ratio: median(samples.map(([ours, theirs]) => ours / theirs)),
-    ours: median(samples.map(([ours]) => ours)),
-    theirs: median(samples.map(([, theirs]) => theirs)),
+    oursUs: median(rounds.map(([ours]) => ours)),
+    ratios: PEERS.map((_, peer) => median(rounds.map((times) => times[0] / times[peer + 1]))),
   };
 }
 
 const cells = (name: string, others: readonly string[]): string =>
-  [name.padEnd(20), ...others.map((cell) => cell.padStart(20))].join('');
+  [name.padEnd(20), ...others.map((cell) => cell.padStart(24))].join('');
 
-/** Prints a row per command, each as soon as it is measured: the ratio, and the times in microseconds. */
+/** Prints a row per command, each as soon as it is measured. */
 export async function run(options: {
   readonly quick: boolean;
   readonly only?: readonly string[];
 }): Promise<void> {
   const { quick, only = [] } = options;
-  const isWanted = ({ what }: CommandLoad): boolean =>
-    only.length === 0 || only.some((word) => what.toLowerCase().includes(word.toLowerCase()));
-  await withPair(async (pair) => {
+  const problem = ensureNewerServers(console.log);
+  if (problem !== null) throw new Error(problem);
+  const isWanted = ({ words }: CommandLoad): boolean =>
+    only.length === 0 || only.some((word) => word.toUpperCase() === words[0]);
+  await withServers([slotmeshNode, ...PEERS], async (servers) => {
     const names = quick ? BATCH : NAMES;
+    const peers = PEERS.map(({ name }) => name).join(' and of ');
+    console.log(`Our CPU time per command in us, and as a multiple of that of ${peers}`);
     console.log(
       cells(
-        'CPU us per command',
+        'command',
         PIPELINES.map((pipeline) => `pipeline ${pipeline}`),
       ),
     );
     for (const commandLoad of LOADS.filter(isWanted)) {
-      for (const server of pair) await warmUp(server, commandLoad, { names, quick });
+      for (const server of servers) await warmUp(server, commandLoad, { names, quick });
       const row: string[] = [];
       for (const pipeline of PIPELINES) {
-        const { ratio, ours, theirs } = await compare(pair, commandLoad, {
-          pipeline,
-          names,
-          quick,
-        });
-        row.push(`${ours.toFixed(2)}/${theirs.toFixed(2)} ${ratio.toFixed(2)}x`);
+        const { oursUs, ratios } = await compare(servers, commandLoad, { pipeline, names, quick });
+        row.push([oursUs.toFixed(2), ...ratios.map((ratio) => `${ratio.toFixed(2)}x`)].join(' '));
       }
       console.log(cells(commandLoad.what, row));
     }

@@ -6,6 +6,7 @@ import { runTool } from '../../../../scripts/testing/redis-server.ts';
 import { Fleet } from '../../test/interop/support/fleet.ts';
 import {
   redisServer,
+  type ServerKind,
   type ServerProcess,
   slotmeshNode,
 } from '../../test/interop/support/server-process.ts';
@@ -20,22 +21,31 @@ const BATCHES_AHEAD = 4;
 /** Our node first, then redis-server. */
 export type Pair = readonly [ours: ServerProcess, theirs: ServerProcess];
 
-/** Runs `work` with both servers, cluster on, each alone with all slots; ends them afterwards. */
-export async function withPair(
+/** Runs `work` with our node and redis-server: see {@link withServers}. */
+export function withPair(
   work: (pair: Pair) => Promise<void>,
+  args: readonly string[] = [],
+): Promise<void> {
+  return withServers([slotmeshNode, redisServer], ([ours, theirs]) => work([ours, theirs]), args);
+}
+
+/** Runs `work` with a server of each kind, in cluster mode, each alone with all slots. Stops them afterwards. */
+export async function withServers(
+  kinds: readonly ServerKind[],
+  work: (servers: readonly ServerProcess[]) => Promise<void>,
   args: readonly string[] = [],
 ): Promise<void> {
   const fleet = new Fleet();
   try {
-    const [ours, theirs] = await fleet.start([slotmeshNode, redisServer], args);
-    for (const server of [ours, theirs]) {
+    const servers = await fleet.start(kinds, args);
+    for (const server of servers) {
       await server.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16383);
       await eventually(`${server.kind.name} serves`, async () => {
         await server.call('SET', keyName(0), 'x');
       });
       await server.call('FLUSHALL');
     }
-    await work([ours, theirs]);
+    await work(servers);
   } finally {
     await fleet.dispose();
   }
