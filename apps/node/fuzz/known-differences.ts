@@ -1,5 +1,5 @@
 // Where our server and redis-server 7.0 differ on purpose, or redis-server fails. Scenes that would meet one of these are
-// not played, so each of them is as narrow as it can be. The list is shown in apps/node/docs/fuzzing.md.
+// not played, so each of them is as narrow as it can be. The list is shown in docs/compatibility.md.
 
 import type { Step, Words } from '../../../scripts/testing/scenes/language.ts';
 

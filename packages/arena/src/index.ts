@@ -1,3 +1,19 @@
+/**
+ * `arena.bytes` and `arena.views` show the same memory as bytes and for unaligned access.
+ *
+ * ## How it works
+ *
+ * - A segment of 256 KiB holds blocks of one size. Sizes up to 512 bytes are exact, larger ones at most an eighth apart. A
+ *   block above 85 KiB has a segment of its own.
+ * - Segments of blocks up to 168 bytes are SharedArrayBuffers: V8 does not count them, so their growth causes no garbage
+ *   collections. V8 copies longer ranges several times as fast in ordinary memory, so the other segments lie there, in a few
+ *   large buffers.
+ * - `retire` and `moveSegment` help a caller who can move its blocks to close gaps. The memory of empty segments returns to the
+ *   system.
+ *
+ * @packageDocumentation
+ */
+
 export { Arena, type ArenaCapacity, ArenaFullError, FREE_HEAD, SEGMENTS_MAX } from './arena.ts';
 export {
   clearBytes,

@@ -1,3 +1,14 @@
+/**
+ * - `COMMANDS` holds the facts that COMMAND INFO and COMMAND DOCS print. The tests compare them with a real redis-server
+ *   7.0.15, and the keys that `findKeys` finds with its COMMAND GETKEYSANDFLAGS. Later commands and options have a later
+ *   `since`, and are compared with the server that has them.
+ * - `findKeys` gives positions, not copies, in an object that is used again for the next command: nothing is allocated for a
+ *   command.
+ * - It returns false for malformed arguments, such as a number of keys that is not a number.
+ *
+ * @packageDocumentation
+ */
+
 export type { ArgumentOptions, ArgumentSpec } from './arguments.ts';
 export { ACL_CATEGORIES, categoriesOf } from './categories.ts';
 export { Command, CommandTable } from './command.ts';

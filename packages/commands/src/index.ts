@@ -1,3 +1,49 @@
+/**
+ * ## Replication
+ *
+ * This package decides what goes into the replication stream, and executes the stream of a primary. The caller owns the
+ * connections, the backlog and the files.
+ *
+ * - Each change is handed to `ReplicationFeed.command` in the words of redis-server 7.0.15: as it came, or rewritten (`SETEX`
+ *   to `SET ... PXAT`, `EXPIRE` to `PEXPIREAT`, `INCRBYFLOAT` to `SET ... KEEPTTL`, `GETDEL` to `DEL`...), keys that expire or
+ *   are evicted as `DEL` before it, several commands of one unit between `MULTI` and `EXEC`. While `feed.isActive` is false
+ *   that costs one branch a command.
+ * - `executeFromPrimary(session, args)` executes one command of the primary's stream, on a session made with `isPrimaryLink:
+ *   true`. It is not routed, paused, refused or answered; watchers, trackers and subscribers hear of it. Errors go to
+ *   `ReplicationPort.streamFailed`, which must end the stream. A transaction stops at its first error; `streamTorn` says that
+ *   it had written before.
+ * - `replicationChanged()` reads role, link, good replicas and loading anew. On a replica expired keys are hidden and stay
+ *   until the primary's DEL; `expiresKeys` is false and nothing is evicted (unless `replica-ignore-maxmemory no`). A primary
+ *   that becomes a replica ends the waits of its clients; a replica that becomes a primary deletes expired keys as any.
+ * - A blocked or paused client has `session.isWaiting`, and `readBatch` reads nothing for it. Go on reading its socket, or you
+ *   will not notice that it has gone, and keep the bytes until `transport.resume()`. `tick()` ends waits that have lasted.
+ * - `pauseWrites(purpose, untilMs)` and `resumeWrites(purpose)` are for a manual failover and for a shutdown. CLIENT PAUSE has
+ *   a pause of its own.
+ *
+ * ## Data sets
+ *
+ * `DatasetWriter` writes all databases as one RDB file as they were at one moment, in slices between commands:
+ *
+ * ```js
+ * const writer = new DatasetWriter(keyspace.databases, { aux: [['redis-ver', '7.0.15']] });
+ * while (writer.step(1000)) await send(writer.take());
+ * await send(writer.take());
+ * ```
+ *
+ * `DatasetLoader` loads such a file, ours or Redis's, as its chunks arrive. The databases must be empty, and whatever goes
+ * wrong (damage, the value of a module, a library of functions with an error, a key that stands there twice) empties them
+ * again, so nothing is ever half loaded. To keep the old data until the new are complete, load into a fresh keyspace.
+ *
+ * ## Tests against Redis
+ *
+ * Some 20,000 commands, most of them wrong in some way, run here and on redis-server 7.0.15: in RESP2 and RESP3, alone, with a
+ * password and in cluster mode. The replies are compared byte by byte, INFO by its sections and names.
+ * `engine/propagation.test.ts` attaches to redis-server as a replica and compares the two replication streams command by
+ * command. Then our replica executes both, and DEBUG DIGEST must be that of the real primary.
+ *
+ * @packageDocumentation
+ */
+
 export { DatasetCheck } from './dataset/check.ts';
 export {
   DatasetError,

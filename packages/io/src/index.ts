@@ -1,3 +1,17 @@
+/**
+ * | name | what it does |
+ * |---|---|
+ * | `Connection`, `listenTcp`, `listenUnix` | one socket, accepted or opened: a shared read buffer, writes that go to the system at once, `unsentBytes` for backpressure, half-close, one typed reason at the end |
+ * | `replaceFile`, `replaceFileSync` | replace a file atomically: temporary file, fsync, rename, fsync of the directory. The content may be made while it is written |
+ * | `nodeFileSystem`, `smallFileSystem` | what `replaceFile` works with: all in the thread pool, or for small files only what waits for the disk |
+ * | `temporaryPath`, `removeLeftovers` | names for temporary files, and the deletion of those that a crash has left |
+ * | `Logger`, `logWriter` | a log in the format of redis-server, to a file that may be moved away, or to standard output |
+ * | `reportToParent`, `endWithParent` | for a process that another program has started: it reports its start, and ends with that program |
+ * | `FileLock` | a lock for the life of the process, free at once after kill -9 or a power cut |
+ *
+ * @packageDocumentation
+ */
+
 export {
   type FileContent,
   type ReplaceOptions,

@@ -1,3 +1,19 @@
+/**
+ * | name | what it does |
+ * |---|---|
+ * | `MemoryCluster` | a cluster that has agreed when the constructor returns. Nodes can be killed, paused, started again with what is on their disks, and cut off from each other |
+ * | `MemoryServers` | servers without a cluster; their ports can be those of real connections, which a host passes on. `slotmesh/testing` is such a host |
+ * | `MemoryNode`, `MemoryClient` | one machine with the server that runs on it at times; a client |
+ * | `MemoryProxy` | one machine with a proxy of `@slotmesh/proxy-core`, which can be stopped, killed and started again. `cluster.startProxy()` makes one |
+ * | `MemoryHost` | the surroundings of one server, made of the parts below |
+ * | `VirtualTime`, `VirtualProcess` | events in their order; an event loop with clocks and timers that can stand still and end |
+ * | `VirtualNetwork` | connections as TCP makes them, with backpressure, half-close and resets. `NetworkConditions` decide what is delayed, held or lost |
+ * | `MemoryFiles` | the files of a machine, and locks that end with their process |
+ * | `Pace`, `WebTime` | let virtual time keep pace with a real clock, so that real clients can connect |
+ *
+ * @packageDocumentation
+ */
+
 export type { Problem } from './cluster-health.ts';
 export {
   emptyDataFile,

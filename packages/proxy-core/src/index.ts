@@ -1,3 +1,22 @@
+/**
+ * | name | what it does |
+ * |---|---|
+ * | `createProxyCore`, `ProxyCore` | a whole proxy, or one of its workers |
+ * | `ProxyHost` | time, connections to nodes, and random bytes. The `Host` of `@slotmesh/server` fits |
+ * | `ProxyCoreSettings`, `DEFAULT_PROXY_SETTINGS` | how clients are served. The host checks the values |
+ * | `Peers`, `refuseClient`, `addMetrics`, `countersOf` | for a host with several workers, which carries their messages, counts their clients and adds their metrics |
+ *
+ * ## How it works
+ *
+ * Clients share one connection per node and protocol. Only subscribers, WATCH and commands that block have one of their own. A
+ * transaction is collected in the proxy and sent at EXEC, so it needs none, and it can be repeated when its slot has moved.
+ *
+ * All subscriptions to channels and patterns are on one node, the owner of the highest slot that can be reached. PUBLISH goes
+ * there too, so that node counts the receivers.
+ *
+ * @packageDocumentation
+ */
+
 export { refuseClient } from './clients/refuse-client.ts';
 export type {
   Connection,

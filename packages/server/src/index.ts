@@ -1,3 +1,19 @@
+/**
+ * ## What a host does
+ *
+ * `src/host.ts` is the interface: time, connections, files, random bytes, and facts about the process. A host
+ *
+ * - calls the server from its event loop only, never from inside a call that the server has made;
+ * - keeps the order of the bytes within a connection, and calls `onDrained` when the other side has caught up;
+ * - calls back when a file is on the disk, not before. Promises to other nodes and acknowledgements to clients depend on it.
+ * - catches what the server throws. `endsProcess` is true for an `AssertionError`: the data cannot be trusted any more. After
+ *   any other exception the server goes on.
+ *
+ * `turn.ts` lists what leaves the server at the end of a turn, and in which order.
+ *
+ * @packageDocumentation
+ */
+
 export type { BusCodec } from './cluster/bus-link.ts';
 export type { ClusterNode } from './cluster/cluster-node.ts';
 export { BUS_PORT_OFFSET } from './cluster/cluster-options.ts';

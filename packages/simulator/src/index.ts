@@ -1,3 +1,41 @@
+/**
+ * ## A run
+ *
+ * The nodes become a cluster, as redis-cli makes one or from files. Faults, operators and clients are let loose on it, and
+ * every step of every node is checked. Then everything heals, an operator puts together again what operators took apart, and
+ * the cluster must agree within the bounds, and stay so.
+ *
+ * Every strike of a fault and every action of an operator has its own random stream and its own name (`partition#3`): leaving
+ * one out leaves the others as they were.
+ *
+ * Each node is a whole `Server` of `@slotmesh/server`, the one that ships, with a network, disks and a clock of the simulator.
+ * Clients and operators send it commands as bytes. Replication streams, snapshots and data files are bytes as well. Messages of
+ * the cluster bus pass as objects in most runs, because that is faster; in the others they are encoded and decoded.
+ *
+ * Each write creates a key with a unique number, or adds an element with that number to the list, hash, set, sorted set or
+ * stream of its slot. Clients also pop elements, wait for them, and copy, rename and delete whole collections. Collections
+ * become trees of blocks at 9 elements, and some are so large that snapshots read them in slices while clients go on.
+ *
+ * Every write that was acknowledged is remembered; one that is gone in the end must have a cause that is permitted (`async`,
+ * `minority`, `durability`, `admin`), and the totals count them. In half of the runs with replicas some primaries are killed
+ * once more at the end, and must be replaced within the bounds. Then comes an ordeal, in half of the runs: a primary is cut off
+ * and gets a new config epoch, a connection is late, a dead node is forgotten, or several primaries come back without their
+ * data. No operator repairs anything after that, and every shard must be served again, with its data. In the end all keys are
+ * deleted in the memory of each node, and nothing may stay in use (D9).
+ *
+ * ## For programs
+ *
+ * | name | what it does |
+ * |---|---|
+ * | `optionsOf`, `optionsWith`, `Simulation` | the options of a seed, some set by hand; a run |
+ * | `runSeed`, `attempt`, `shrink` | a seed of a search as plain data; making a failing one smaller |
+ * | `RunRecorder` | a run as data for a player |
+ * | `runScript` | protocol behaviour as text |
+ * | `REGISTRY` | the tables of faults, actions, clients and invariants; a run takes other ones as well |
+ *
+ * @packageDocumentation
+ */
+
 export {
   type Disk,
   type DiskError,

@@ -1,5 +1,5 @@
-// Runs that once failed: each showed a bug of a package, which has been fixed. The table of what was found is in
-// docs/track-record.md. Options and draws change with the simulator, so the run of an old seed is no longer the run that
+// Runs that once failed: each showed a bug of a package, which has been fixed.
+// Options and draws change with the simulator, so the run of an old seed is no longer the run that
 // failed. So only two kinds are kept: runs that were made small, whose options are mostly set by hand, and those whose bug
 // has no script, mutant or test of its own.
 

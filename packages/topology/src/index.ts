@@ -1,3 +1,31 @@
+/**
+ * ## The views
+ *
+ * Views are functions of the table. NODES, INFO and REPLICAS are text. SLOTS, SHARDS and LINKS are plain read-only objects,
+ * which a server encodes as RESP2 or RESP3. Tests compare them with real servers byte by byte, for every
+ * `cluster-preferred-endpoint-type` and in both protocols. They differ from Redis 7.0.15 on purpose in this:
+ *
+ * - **Order.** Redis lists nodes in the order of a hash table, which differs between processes. Here all nodes that agree
+ *   return the same list: primaries by their first slot, then primaries without slots by id, each followed by its replicas by
+ *   id; then replicas of an unknown primary, then nodes in handshake. CLUSTER LINKS and SHARDS use the same order.
+ * - **Shards** are grouped by shard id if there is one, as in Redis 7.2. A replica is always in the shard of its primary. Two
+ *   primaries with one shard id form one shard with the slots of both.
+ * - **TLS.** Both client ports are known, with and without `tls-cluster`, as in Redis 7.2. If a node announces only one, every
+ *   client gets it.
+ *
+ * `Topology.revision` changes with everything that CLUSTER SLOTS shows, so its reply can be cached until the revision or the
+ * options change. NODES, SHARDS, LINKS and INFO also show times, offsets and counters, which do not change the revision.
+ *
+ * ## Invariants
+ *
+ * The methods refuse changes that would break the table (`TopologyError`, with a stable `code`). `checkInvariants` scans the
+ * whole table and throws `TopologyAssertionError`. It is for tests and the simulator, because it checks every slot: ids and
+ * rows refer to each other; replicas follow known nodes without cycles and own no slots; bitmaps, counts and slot owners agree;
+ * no slot is migrating and importing; no node is pfail and fail.
+ *
+ * @packageDocumentation
+ */
+
 export type { Census } from './census.ts';
 export { STATUS_LIMIT, StatusBit } from './columns.ts';
 export { PublicTopology as Topology } from './deprecated/topology.ts';

@@ -1,19 +1,16 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import type { Directive } from '../../../../packages/server/src/config/directive.ts';
-import { directivesPage } from '../../../../packages/server/src/config/directives-page.ts';
 import { DIRECTIVES } from '../../../../packages/server/src/config/table/index.ts';
+import { directivesPage } from './directives-page.ts';
 
 const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
-const page = new URL('../../docs/directives.md', import.meta.url);
+const page = new URL('../../../../docs/configuration.md', import.meta.url);
 
-it('docs/directives.md says what the table says (UPDATE_DOCS=1 writes it)', () => {
-  if (process.env.UPDATE_DOCS === '1') {
-    mkdirSync(new URL('.', page), { recursive: true });
-    writeFileSync(page, directivesPage());
-  }
+it('docs/configuration.md says what the table says (UPDATE_DOCS=1 writes it)', () => {
+  if (process.env.UPDATE_DOCS === '1') writeFileSync(page, directivesPage());
   expect(readFileSync(page, 'utf8')).toBe(directivesPage());
 });
 
@@ -34,7 +31,7 @@ it('a directive counts as used where the server reads it, and only there', () =>
     ...filesBelow('packages/server/src/'),
     join(ROOT, 'packages/commands/src/engine/settings.ts'),
   ]
-    .filter((path) => !/\/config\/(table\/|directives-page)/.test(path))
+    .filter((path) => !path.includes('/config/table/'))
     .map((path) => readFileSync(path, 'utf8'))
     .join('\n');
   const isRead = ({ name, alias }: Directive) =>

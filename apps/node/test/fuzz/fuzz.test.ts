@@ -36,7 +36,10 @@ describe('grown scenes', () => {
   });
 
   it('leave out what is known to differ, and the document tells of each', () => {
-    const page = readFileSync(new URL('../../docs/fuzzing.md', import.meta.url), 'utf8');
+    const page = readFileSync(
+      new URL('../../../../docs/compatibility.md', import.meta.url),
+      'utf8',
+    );
     const reasons = [
       ...KNOWN_DIFFERENCES.map(({ reason }) => reason),
       ...UNCERTAIN_FIGURES.values(),

@@ -10,7 +10,7 @@ import { runTool, temporaryDirectory } from '../../../../scripts/testing/real-re
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const app = join(root, 'apps/slotmesh');
-const recipes = join(app, 'docs/recipes');
+const recipes = join(root, 'docs/recipes');
 
 interface Recipe {
   /** By name: blocks of code whose first line is `// NAME`. */

@@ -27,10 +27,9 @@ describe('scripts', () => {
     expect(text).toBe(script);
   });
 
-  test('the list of scripts names each of them', () => {
-    const list = readFileSync(`${folder}README.md`, 'utf8');
-    const named = [...list.matchAll(/\]\(([a-z0-9-]+\.txt)\)/g)].map((match) => match[1]);
-    expect(named).toEqual([...names].sort());
+  test('each script begins with its story', () => {
+    const hasStory = (name: string) => readFileSync(folder + name, 'utf8').startsWith('# ');
+    expect(names.filter((name) => !hasStory(name))).toEqual([]);
   });
 
   test('a script has the same transcript twice', () => {
