@@ -14,6 +14,7 @@ import { checkFiles, checkLength } from './files.ts';
 import { type Finding, formatFinding } from './finding.ts';
 import { checkLayers } from './layers.ts';
 import { checkManifests, fixManifests } from './manifests.ts';
+import { checkMarkdown, readTree } from './markdown.ts';
 import { packWorkspace, tarballName } from './pack.ts';
 import { checkTarball } from './publish.ts';
 import { checkPurity } from './purity.ts';
@@ -41,6 +42,7 @@ function checkSources(): boolean {
     report('comments', checkComments(packages)),
     report('deprecated', checkDeprecated(packages, upgrading)),
     report('manifests', checkManifests(packages, root)),
+    report('markdown', checkMarkdown(readTree(root))),
   ].every(Boolean);
 }
 
