@@ -2,36 +2,44 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './scripts/testing/longest-first.ts';
+import { TIERS } from './scripts/testing/tiers.ts';
 
 const root = fileURLToPath(new URL('.', import.meta.url));
 
+// Tests of one package run its neighbours from source, so no build comes before them.
+const resolve = {
+  alias: [
+    { find: '@slotmesh/node', replacement: `${root}apps/node/src/index.ts` },
+    { find: '@slotmesh/cluster', replacement: `${root}apps/cluster/src/index.ts` },
+    { find: '@slotmesh/proxy', replacement: `${root}apps/proxy/src/index.ts` },
+    { find: 'slotmesh/testing', replacement: `${root}apps/slotmesh/src/testing/index.ts` },
+    { find: /^slotmesh$/, replacement: `${root}apps/slotmesh/src/index.ts` },
+    { find: /^@slotmesh\/([a-z0-9-]+)$/, replacement: `${root}packages/$1/src/index.ts` },
+  ],
+};
+
+const shared = {
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
+  // Test files share the processes of the workers, and with them the modules and their compiled code: loading both anew
+  // takes longer than the tests of most files.
+  isolate: false,
+  // Most tests end before heavily inlined code has paid for its compilation.
+  execArgv: ['--max-inlined-bytecode-size-cumulative=300'],
+  // packages/simulator/test/support/built.ts
+  server: { deps: { external: [/\/packages\/simulator\/dist\//] } },
+};
+
 export default defineConfig({
-  // Tests of one package run its neighbours from source, so no build comes before them.
-  resolve: {
-    alias: [
-      { find: '@slotmesh/node', replacement: `${root}apps/node/src/index.ts` },
-      { find: '@slotmesh/cluster', replacement: `${root}apps/cluster/src/index.ts` },
-      { find: '@slotmesh/proxy', replacement: `${root}apps/proxy/src/index.ts` },
-      { find: 'slotmesh/testing', replacement: `${root}apps/slotmesh/src/testing/index.ts` },
-      { find: /^slotmesh$/, replacement: `${root}apps/slotmesh/src/index.ts` },
-      { find: /^@slotmesh\/([a-z0-9-]+)$/, replacement: `${root}packages/$1/src/index.ts` },
-    ],
-  },
   test: {
+    projects: Object.entries(TIERS).map(([name, files]) => ({
+      resolve,
+      test: { name, ...files, ...shared },
+    })),
     globalSetup: ['scripts/testing/global-setup.ts'],
-    include: ['packages/*/{src,test}/**/*.test.ts', '{apps/*,scripts}/test/**/*.test.ts'],
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
     // Many tests wait for timeouts of real servers, and leave their core to others.
     maxWorkers: availableParallelism() + 1,
-    // Test files share the processes of the workers, and with them the modules and their compiled code: loading both anew
-    // takes longer than the tests of most files.
-    isolate: false,
-    // Most tests end before heavily inlined code has paid for its compilation.
-    execArgv: ['--max-inlined-bytecode-size-cumulative=300'],
     sequence: { sequencer: LongestFirst },
     silent: 'passed-only',
-    // packages/simulator/test/support/built.ts
-    server: { deps: { external: [/\/packages\/simulator\/dist\//] } },
   },
 });

@@ -21,7 +21,7 @@ await launch(async () => {
   /** @type {[string, () => Promise<number>][]} */
   const steps = [
     ['types of the sources (the build)', build],
-    ['types of tests, benches and scripts', () => tool('tsc', '-p', 'tsconfig.test.json')],
+    ['types of scripts and benchmarks', () => tool('tsc', '-p', 'tsconfig.tools.json')],
     [
       "types of the READMEs' examples",
       async () =>

@@ -1,5 +1,6 @@
 // npm test [-- arguments of vitest]: installs, builds, runs the tests, and ends with the line
 // `N passed, N failed, N skipped`. Whatever keeps the tests from running counts as one that failed.
+// It runs the quick tier, unless the arguments name files or a tier (scripts/testing/tiers.ts).
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +23,10 @@ async function runTests(args) {
     const env = { ...(await installAndBuild()), SLOTMESH_TEST_SUMMARY: file };
     const reporters = ['--reporter=default', '--reporter=./scripts/lib/summary-reporter.mjs'];
     const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
-    const outcome = await run(process.execPath, [vitest, 'run', ...reporters, ...args], { env });
+    // It needs vitest, which may just have been installed.
+    const { withTier } = await import('./lib/tier.mjs');
+    const command = [vitest, 'run', ...reporters, ...withTier(args)];
+    const outcome = await run(process.execPath, command, { env });
     const counts = concludeRun(readSummary(file), outcome.code);
     if (!outcome.leftBehind) return counts;
     console.error('slotmesh: the tests left processes behind; they have been ended');

@@ -15,7 +15,7 @@ jobs:
   test:
     name: Node.js ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
@@ -27,11 +27,10 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           check-latest: true
-      - name: Install what the tests compare with, and the other runtimes
+      - name: Install what the tests compare with
         run: |
           sudo apt-get update
           sudo apt-get install --yes redis-server lua5.1
-          npm install --global bun deno
-      - name: Check and test
+      - name: Check, and run both tiers of tests
         # The image has conda, which installs Redis 8 and Valkey 9 for the tests, but not on the path.
         run: PATH="$PATH:$CONDA/bin" .ci/run

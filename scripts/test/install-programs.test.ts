@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { ensurePrograms } from '../testing/install-programs.ts';
+import { BROWSER, ensurePrograms } from '../testing/install-programs.ts';
 import { ensureNewerServers, NEWER_SERVERS } from '../testing/newer-servers.ts';
+import { ensureRuntimes } from '../testing/runtimes.ts';
 
 /** A machine that records what is asked of it. `installed` are the programs it has; `failing` are the commands that exit with 1. */
 function makeMachine(options: {
@@ -19,7 +20,8 @@ function makeMachine(options: {
     run(command: string, args: string[]) {
       const line = `${command} ${args[0]}`;
       log.push(line);
-      const isMissing = args[0] === '-v' && !installed.has(command);
+      const isProbed = args[0] === '-v' || ['chromium', 'bun', 'deno'].includes(command);
+      const isMissing = isProbed && !installed.has(command);
       const failed = options.failing?.includes(line) || isMissing;
       if (line === 'apt-get install' && !failed) {
         log.push(files.has('/usr/sbin/policy-rc.d') ? 'start forbidden' : 'SERVICE STARTED');
@@ -64,6 +66,13 @@ describe('ensurePrograms', () => {
     expect(ensurePrograms((line) => said.push(line), machine)).toBeNull();
     expect(said).toEqual(['lua5.1 is missing: installing with apt-get']);
     expect(machine.log).not.toContain('systemctl disable');
+  });
+
+  it('installs the programs that it is given', () => {
+    const machine = makeMachine({});
+    const said: string[] = [];
+    expect(ensurePrograms((line) => said.push(line), machine, [BROWSER])).toBeNull();
+    expect(said).toEqual(['chromium is missing: installing with apt-get']);
   });
 
   it("leaves the machine's own policy file alone", () => {
@@ -115,6 +124,22 @@ describe('ensureNewerServers', () => {
     );
     expect(ensureNewerServers(silent, makeMachine({ failing: ['micromamba create'] }))).toBe(
       'Redis 8 and Valkey 9 cannot be compared with: E: no network',
+    );
+  });
+});
+
+describe('ensureRuntimes', () => {
+  it('installs only what is missing', () => {
+    const said: string[] = [];
+    for (const installed of [['bun', 'deno'], ['bun']]) {
+      expect(ensureRuntimes((line) => said.push(line), makeMachine({ installed }))).toBeNull();
+    }
+    expect(said).toEqual(['installing deno with npm']);
+  });
+
+  it('says why it cannot', () => {
+    expect(ensureRuntimes(silent, makeMachine({ failing: ['npm install'] }))).toBe(
+      'bun and deno cannot be installed: first',
     );
   });
 });

@@ -1,7 +1,7 @@
 // What users get from npm: packages packed from their built files, and installed from a registry of this test. `npm test`
 // builds before it, on your own run `npm run build`.
 
-import { execFile, spawn } from 'node:child_process';
+import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -13,6 +13,7 @@ import { LAYERS } from '../check/layers.ts';
 import { packPackage, packWorkspace } from '../check/pack.ts';
 import { root } from '../lib/run.mjs';
 import { bundleExamples, findBrowser, runInBrowser } from '../testing/browser.ts';
+import { needProgram } from '../testing/installed.ts';
 import { type PackageRegistry, startPackageRegistry } from '../testing/package-registry.ts';
 import { freePort, temporaryDirectory } from '../testing/ports.ts';
 
@@ -117,12 +118,12 @@ describe('the examples of the READMEs', () => {
 
   it.for([['bun'], ['deno', 'run', '--allow-all']])('run in %s', async (command, { skip }) => {
     const [program, ...args] = command;
-    await run(program, ['--version']).catch(() => skip(`there is no ${program} on PATH`));
+    needProgram(program, spawnSync(program, ['--version']).status === 0, skip);
     await inProject(program, ...args, 'esm/run.mjs', JSON.stringify(pure()));
   });
 
   it('run in a browser', async ({ skip }) => {
-    if (findBrowser() === null) skip('there is no chromium on PATH');
+    needProgram('chromium', findBrowser() !== null, skip);
     const files = pure().map((name) => join(project, 'commonjs', `${name}.ts`));
     const bundle = await bundleExamples(files, 'examples');
     const seen = runInBrowser(bundle, "examples.finished.then(() => 'finished')");

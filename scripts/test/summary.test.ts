@@ -145,24 +145,26 @@ describe('the reporter in a real run of vitest', () => {
     expect(await runVitest('empty', {})).toBe('0 passed, 1 failed, 0 skipped');
   });
 
-  it('skips tests that need a redis-server which is missing, and fails them on a build server', async () => {
+  it('skips tests that need a program which is missing, and fails them on a build server', async () => {
     const helper = join(root, 'scripts/testing/real-redis.ts');
     const files = {
       'a.test.ts': `
         import { describeWithRedis } from '${helper}';
+        import { needProgram } from '${join(root, 'scripts/testing/installed.ts')}';
         describeWithRedis('replies', () => {
           it('one', () => {});
           it('two', () => {});
         });
         it('needs nothing', () => {});
+        it('needs a tool', ({ skip }) => needProgram('a tool', false, skip));
       `,
     };
     const nowhere = { PATH: directory.path };
     expect(await runVitest('missing', files, { ...nowhere, CI: '' })).toBe(
-      '1 passed, 0 failed, 2 skipped',
+      '1 passed, 0 failed, 3 skipped',
     );
     expect(await runVitest('missing-ci', files, { ...nowhere, CI: 'true' })).toBe(
-      '1 passed, 1 failed, 0 skipped',
+      '1 passed, 2 failed, 0 skipped',
     );
   });
 });

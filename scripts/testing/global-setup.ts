@@ -1,17 +1,27 @@
 // Runs once before the tests of a run, in vitest's own process.
 
-import { ensurePrograms } from './install-programs.ts';
+import { findBrowser } from './browser.ts';
+import { BROWSER, ensurePrograms, PEERS, TOOLS, thisMachine } from './install-programs.ts';
 import { ensureNewerServers } from './newer-servers.ts';
 import { PORTS_FOLDER_VARIABLE, temporaryDirectory } from './ports.ts';
+import { ensureRuntimes, withRuntimes } from './runtimes.ts';
 
 /** Returns what is to be done after the run. */
 export default function setup(): () => Promise<void> {
   const ports = temporaryDirectory('slotmesh-ports-');
   process.env[PORTS_FOLDER_VARIABLE] = ports.path;
-  for (const ensure of [ensurePrograms, ensureNewerServers]) {
-    const problem = ensure((line) => console.log(line));
-    const outcome = process.env.CI === 'true' ? 'fail' : 'are skipped';
-    if (problem !== null) console.warn(`${problem}: tests that need that ${outcome}`);
+  process.env.PATH = withRuntimes(process.env.PATH);
+  const isCi = process.env.CI === 'true';
+  const say = (line: string) => console.log(line);
+  // Browsers and runtimes are large and few tests need them, so only a build server installs them.
+  const programs = isCi ? [...PEERS, ...TOOLS, ...(findBrowser() ? [] : [BROWSER])] : PEERS;
+  const problems = [
+    ensurePrograms(say, thisMachine, programs),
+    ensureNewerServers(say),
+    isCi ? ensureRuntimes(say) : null,
+  ];
+  for (const problem of problems.filter((one) => one !== null)) {
+    console.warn(`${problem}: tests that need that ${isCi ? 'fail' : 'are skipped'}`);
   }
   return () => ports.remove();
 }

@@ -30,14 +30,34 @@ export const thisMachine: Machine = {
   uid: process.getuid?.() ?? -1,
 };
 
-/** The programs that tests compare with, and the packages that have them. */
-const PROGRAMS: ReadonlyMap<string, readonly string[]> = new Map([
-  ['redis-server', ['redis-server', 'redis-tools']],
-  ['lua5.1', ['lua5.1']],
-]);
+/** A program of Debian. */
+export interface Program {
+  readonly name: string;
+  /** The option with which it prints its version and ends. */
+  readonly versionOption: string;
+  readonly packages: readonly string[];
+}
+
+/** The programs that tests compare with. */
+export const PEERS: readonly Program[] = [
+  { name: 'redis-server', versionOption: '-v', packages: ['redis-server', 'redis-tools'] },
+  { name: 'lua5.1', versionOption: '-v', packages: ['lua5.1'] },
+];
+
+/** The programs that give a process limits, or a terminal. */
+export const TOOLS: readonly Program[] = [
+  { name: 'prlimit', versionOption: '--version', packages: ['util-linux'] },
+  { name: 'script', versionOption: '--version', packages: ['bsdutils'] },
+];
+
+export const BROWSER: Program = {
+  name: 'chromium',
+  versionOption: '--version',
+  packages: ['chromium'],
+};
 
 /**
- * Makes redis-server and lua5.1 available if it can. Returns null when they are there, otherwise one line that says why they are not.
+ * Makes programs available if it can. Returns null when they are there, otherwise one line that says why they are not.
  *
  * The package of redis-server would start a system service and have it started at every boot. Nobody asked for that: a policy file
  * forbids the start, and where systemd runs the service is disabled again.
@@ -47,8 +67,10 @@ const PROGRAMS: ReadonlyMap<string, readonly string[]> = new Map([
 export function ensurePrograms(
   say: (line: string) => void,
   machine: Machine = thisMachine,
+  programs: readonly Program[] = PEERS,
 ): string | null {
-  const missing = missingPrograms(machine);
+  const wanted = missingPrograms(machine, programs);
+  const missing = wanted.map(({ name }) => name);
   if (missing.length === 0) return null;
   const problem = `${missing.join(' and ')} ${missing.length === 1 ? 'is' : 'are'} missing`;
   if (machine.uid !== 0) return `${problem} and only root could install that`;
@@ -56,7 +78,7 @@ export function ensurePrograms(
     return `${problem} and there is no apt-get to install that with`;
   }
   say(`${problem}: installing with apt-get`);
-  const packages = missing.flatMap((program) => PROGRAMS.get(program)!);
+  const packages = wanted.flatMap((program) => program.packages);
   const ownPolicy = !machine.exists(POLICY);
   if (ownPolicy) machine.write(POLICY, '#!/bin/sh\nexit 101\n', 0o755);
   try {
@@ -75,10 +97,12 @@ export function ensurePrograms(
   if (missing.includes('redis-server') && machine.exists('/run/systemd/system')) {
     machine.run('systemctl', ['disable', '--now', 'redis-server.service']);
   }
-  if (missingPrograms(machine).length === 0) return null;
+  if (missingPrograms(machine, programs).length === 0) return null;
   return `${problem} although apt-get says that it installed everything`;
 }
 
-function missingPrograms(machine: Machine): string[] {
-  return [...PROGRAMS.keys()].filter((program) => machine.run(program, ['-v']).status !== 0);
+function missingPrograms(machine: Machine, programs: readonly Program[]): Program[] {
+  return programs.filter(
+    ({ name, versionOption }) => machine.run(name, [versionOption]).status !== 0,
+  );
 }

@@ -1,4 +1,4 @@
-import { describe, it } from 'vitest';
+import { describe, it, type TestContext } from 'vitest';
 
 /**
  * A `describe` whose tests need a program. Where it is missing they are skipped and the name says why; with CI=true that is a failure,
@@ -23,4 +23,16 @@ export function describeIfInstalled(
   } else {
     describe.skip(`${name} (skipped: ${missing})`, fn);
   }
+}
+
+/** The same for one test: skips the rest of it where `program` is missing, and fails it with CI=true. */
+export function needProgram(
+  program: string,
+  isInstalled: boolean,
+  skip: TestContext['skip'],
+): void {
+  if (isInstalled) return;
+  const missing = `${program} is not installed`;
+  if (process.env.CI === 'true') throw new Error(missing);
+  skip(missing);
 }

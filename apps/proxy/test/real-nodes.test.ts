@@ -96,12 +96,13 @@ function testNodes(kind: ServerKind): void {
     expect(await client.call('WAIT 1 0')).toBe(':1\r\n');
   });
 
-  it.runIf(isNewer)('merges WAITAOF, and refuses commands for one node', async () => {
-    const client = await connect();
-    expect(await client.call('WAITAOF 0 0 0')).toBe('*2\r\n:0\r\n:0\r\n');
-    const command = kind.name.includes('Valkey') ? 'COMMANDLOG LEN slow' : 'HOTKEYS GET';
-    expect(await client.call(command)).toContain('is meant for a single node');
-  });
+  if (isNewer)
+    it('merges WAITAOF, and refuses commands for one node', async () => {
+      const client = await connect();
+      expect(await client.call('WAITAOF 0 0 0')).toBe('*2\r\n:0\r\n:0\r\n');
+      const command = kind.name.includes('Valkey') ? 'COMMANDLOG LEN slow' : 'HOTKEYS GET';
+      expect(await client.call(command)).toContain('is meant for a single node');
+    });
 
   it('gives a setting to the replicas too', async () => {
     await (await connect()).call('CONFIG SET notify-keyspace-events Ex');

@@ -3,6 +3,7 @@
 import { runInThisContext } from 'node:vm';
 import { beforeAll, expect, it } from 'vitest';
 import { type Bundle, bundle, runInBrowser } from '../../../scripts/testing/browser.ts';
+import { needProgram } from '../../../scripts/testing/installed.ts';
 
 /** Six nodes, a write, a key that lives for 30 days, the failover of its primary, and a read through a proxy. */
 const PROGRAM = `(() => {
@@ -40,6 +41,6 @@ it('runs a cluster in Node.js', () => {
 
 it('runs the same cluster in a browser', ({ skip }) => {
   const seen = runInBrowser(made, PROGRAM);
-  if (seen === null) return skip('there is no chromium on PATH');
+  needProgram('chromium', seen !== null, skip);
   expect(seen).toBe('OK kept kept kept null');
 });

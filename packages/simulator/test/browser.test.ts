@@ -5,6 +5,7 @@
 import { createContext, runInContext } from 'node:vm';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Bundle, bundle, runInBrowser } from '../../../scripts/testing/browser.ts';
+import { needProgram } from '../../../scripts/testing/installed.ts';
 import { optionsOf, Simulation } from './support/simulator.ts';
 
 const SEED = 5;
@@ -63,7 +64,7 @@ describe('without Node.js', () => {
 
   it('a seed gives the same hash in a browser', ({ skip }) => {
     const seen = runInBrowser(made, PROGRAM);
-    if (seen === null) return skip('there is no chromium on PATH');
+    needProgram('chromium', seen !== null, skip);
     expect(seen).toBe(hash);
   });
 });

@@ -4,7 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
+import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { asPairs, type TestClient } from '../support/client.ts';
 import { NodeProcess, type StartOptions } from '../support/node-process.ts';
 
@@ -43,7 +44,7 @@ function descriptors(node: NodeProcess): number {
   return readdirSync(`/proc/${node.pid}/fd`).length;
 }
 
-describe.runIf(canLimit)('with few file descriptors', () => {
+describeIfInstalled('prlimit', canLimit, 'with few file descriptors', () => {
   it('lowers maxclients as redis-server does, and refuses to raise it again', async () => {
     const node = await start([], { cluster: false });
     const client = await node.client();

@@ -1,9 +1,9 @@
 // The benches run with tiny inputs, so that they cannot rot; their figures mean nothing here.
+// replicas/trials.test.ts runs what the benchmarks `failover` and `two-primaries` measure.
 
 import { expect, it, vi } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { run as evalsha } from '../../bench/evalsha.bench.ts';
-import { run as failover } from '../../bench/failover.bench.ts';
 import { run as fullSync } from '../../bench/full-sync.bench.ts';
 import { run as hundredNodes } from '../../bench/hundred-nodes.bench.ts';
 import { run as idle } from '../../bench/idle.bench.ts';
@@ -15,7 +15,6 @@ import { run as pause } from '../../bench/pause.bench.ts';
 import { run as streams } from '../../bench/streams.bench.ts';
 import { REPLICATED } from '../../bench/support/replicated.ts';
 import { run as throughput } from '../../bench/throughput.bench.ts';
-import { run as twoPrimaries } from '../../bench/two-primaries.bench.ts';
 
 /** What a bench prints. */
 async function output(bench: (options: { quick: boolean }) => Promise<void>): Promise<string> {
@@ -84,20 +83,6 @@ describeWithRedis('the benches of the node', () => {
     const lines = await output(idle);
     const row = /^(three ranges|single slots) +(slotmesh-node|redis-server)( +\d+(\.\d+)?){4}$/gm;
     expect(lines.match(row)).toHaveLength(2 * REPLICATED.length);
-  });
-
-  it('failover prints how long slots are not served', async () => {
-    const lines = await output(failover);
-    const row = /^ +500 +(slotmesh-node(, valkey9)?|redis-server)( +\d+\.\d\d){3}$/gm;
-    expect(lines.match(row)?.length).toBeGreaterThanOrEqual(REPLICATED.length);
-  });
-
-  it('two primaries prints what a paused one and an isolated one acknowledge', async () => {
-    const lines = await output(twoPrimaries);
-    const paused = /^(slotmesh-node|redis-server)( +\d+){4}$/gm;
-    expect(lines.match(paused)).toHaveLength(REPLICATED.length);
-    const cut = /^(slotmesh-node|redis-server) +\S+ \(\S+\) +\d+\.\d\d +\d of 1( +\d+){3}$/gm;
-    expect(lines.match(cut)).toHaveLength(REPLICATED.length);
   });
 
   it('full synchronisation prints what it takes', async () => {

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { needProgram } from '../../../../scripts/testing/installed.ts';
 import { describeWithRedis, runRedisCli, runTool } from '../../../../scripts/testing/real-redis.ts';
 import { clusterInfo, clusterNodes, fields } from './support/cluster-view.ts';
 import { createByRedisCli, Fleet, untilAgreed } from './support/fleet.ts';
@@ -219,8 +220,8 @@ describeWithRedis('redis-cli as a shell', () => {
     expect(mine).toEqual(theirs);
   });
 
-  const script = spawnSync('script', ['--version']);
-  it.skipIf(script.error)('starts on a terminal and loads the commands for its hints', async () => {
+  it('starts on a terminal and loads the commands for its hints', async ({ skip }) => {
+    needProgram('script', spawnSync('script', ['--version']).error === undefined, skip);
     const before = await docsAsked();
     const { code, stdout } = await runTool(
       'script',

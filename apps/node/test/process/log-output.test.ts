@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
+import { needProgram } from '../../../../scripts/testing/installed.ts';
 import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
 import { TestClient } from '../support/client.ts';
 import { NodeProcess, PROGRAM } from '../support/node-process.ts';
@@ -42,7 +43,8 @@ it('is lost when its reader has gone', async () => {
   expect(node.child.exitCode).toBeNull();
 });
 
-it.runIf(canLimit)('tells that the data file has reached the limit for files', async () => {
+it('tells that the data file has reached the limit for files', async ({ skip }) => {
+  needProgram('prlimit', canLimit, skip);
   const launcher = ['prlimit', '--fsize=2000'];
   const node = await NodeProcess.start(['--save', ''], { cluster: false, launcher });
   ends.push(() => node.discard());

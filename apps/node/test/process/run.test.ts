@@ -280,7 +280,8 @@ describe('who may talk to a node', () => {
     .flat()
     .find((address) => address !== undefined && !address.internal && address.family === 'IPv4');
 
-  it.runIf(outside !== undefined)('protected mode lets in nobody from outside', async () => {
+  it('protected mode lets in nobody from outside', async ({ skip }) => {
+    skip(outside === undefined, 'this machine has no IPv4 address but loopback');
     const node = await start(['--bind', '*']);
     const stranger = await TestClient.connect(node.port, outside?.address);
     clients.push(stranger);

@@ -1,4 +1,4 @@
-// The harness itself, held against redis-server: a cluster forms, fails over by each kind of fault, and leaves nothing.
+// The harness itself: a cluster of our nodes forms, fails over by each kind of fault, and leaves nothing.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { REPLICATED } from '../../bench/support/replicated.ts';
+import { slotmeshVariant } from '../../bench/support/replicated.ts';
 import { eventually } from '../interop/support/wait.ts';
 import { ReplicaCluster } from '../support/replicas/replica-cluster.ts';
 import { replicationState } from '../support/replicas/replication-state.ts';
@@ -23,7 +23,8 @@ function isAlive(pid: number): boolean {
 }
 
 describeWithRedis('a cluster with replicas', () => {
-  it.each(REPLICATED)('of $name fails over by each kind of fault', async ({ kind, args }) => {
+  it('fails over by each kind of fault', async () => {
+    const { kind, args } = slotmeshVariant;
     const cluster = await ReplicaCluster.start({ kind, args, nodeTimeoutMs: 1000, cuttable: true });
     try {
       expect(cluster.members).toHaveLength(6);

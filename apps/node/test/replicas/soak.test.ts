@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { REPLICATED } from '../../bench/support/replicated.ts';
+import { slotmeshVariant } from '../../bench/support/replicated.ts';
 import { parseArguments, UsageError } from '../../soak/arguments.ts';
 import { soak } from '../../soak/soak.ts';
 import { redisServer, slotmeshNode } from '../interop/support/server-process.ts';
@@ -45,10 +45,10 @@ describe('the command line of the soak', () => {
   });
 });
 
-const runs = REPLICATED.flatMap((variant) => [
-  { ...variant, wait: false, seed: 3 },
-  { ...variant, wait: true, seed: 1 },
-]);
+const runs = [
+  { ...slotmeshVariant, wait: false, seed: 3 },
+  { ...slotmeshVariant, wait: true, seed: 1 },
+];
 
 describeWithRedis('the soak', () => {
   it.each(runs)('explains what is lost: $name, WAIT $wait', async ({ kind, args, wait, seed }) => {

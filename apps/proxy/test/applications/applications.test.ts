@@ -1,10 +1,10 @@
 // Packages of npm, and queues as applications write them, run unchanged: with one of our nodes, with a cluster of them, and through the
-// proxy. They also run with redis-server: what fails there is wrong in the tests.
+// proxy.
 
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { Fleet, formClusterByHand } from '../../../node/test/interop/support/fleet.ts';
-import { ours, redisServer } from '../../../node/test/interop/support/server-process.ts';
+import { ours } from '../../../node/test/interop/support/server-process.ts';
 import { PlainServers } from '../../../node/test/support/plain-servers.ts';
 import type { RedisProxy } from '../../src/index.ts';
 import { startProxy } from '../support/proxied-cluster.ts';
@@ -32,17 +32,13 @@ describeWithRedis('applications', () => {
   const plain = new PlainServers();
   const fleet = new Fleet();
   let proxy: RedisProxy;
-  const ports = { node: 0, cluster: 0, redis: 0 };
+  const ports = { node: 0, cluster: 0 };
 
   beforeAll(async () => {
-    const [node, redis, members] = await Promise.all([
-      plain.start(ours),
-      plain.start(redisServer),
-      fleet.start([ours, ours, ours]),
-    ]);
+    const [node, members] = await Promise.all([plain.start(ours), fleet.start([ours, ours, ours])]);
     await formClusterByHand(members);
     proxy = await startProxy(members);
-    Object.assign(ports, { node: node.port, cluster: members[0].port, redis: redis.port });
+    Object.assign(ports, { node: node.port, cluster: members[0].port });
   });
   afterAll(async () => {
     await proxy?.stop();
@@ -53,7 +49,6 @@ describeWithRedis('applications', () => {
     ['one node', () => ({ port: ports.node, kind: 'server' })],
     ['a cluster', () => ({ port: ports.cluster, kind: 'cluster' })],
     ['a cluster behind the proxy', () => ({ port: proxy.port, kind: 'proxy' })],
-    ['redis-server', () => ({ port: ports.redis, kind: 'server' })],
   ])('with %s', (name, deployment) => {
     it('express-session with connect-redis', () => useSessions(deployment()));
 
@@ -69,7 +64,7 @@ describeWithRedis('applications', () => {
     it('bullmq', () => useBullmq(deployment(), `bullmq:${name}`));
 
     // The package knows no cluster clients.
-    it.skipIf(name === 'a cluster')('bee-queue', () => useBeeQueue(deployment(), `bee:${name}`));
+    if (name !== 'a cluster') it('bee-queue', () => useBeeQueue(deployment(), `bee:${name}`));
 
     it('redlock', () => useLocks(deployment(), `locks:${name}`));
 

@@ -6,6 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { findBrowser } from '../../../../scripts/testing/browser.ts';
+import { needProgram } from '../../../../scripts/testing/installed.ts';
 import { runTool, temporaryDirectory } from '../../../../scripts/testing/real-redis.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
@@ -87,7 +88,7 @@ describe('the recipe', () => {
   const browser = findBrowser();
 
   it.concurrent.for(names)('%s works', async (name, { skip }) => {
-    if (name === 'playwright.md' && browser === null) skip('there is no chromium on PATH');
+    if (name === 'playwright.md') needProgram('chromium', browser !== null, skip);
     const recipe = readRecipe(name);
     expect(recipe.files.size).toBeGreaterThan(0);
     expect(recipe.commands.length).toBeGreaterThan(1);

@@ -1,0 +1,27 @@
+// The two tiers of tests. `npm test` runs the quick one, `npm run test:long` the long one. A test file is quick unless it is listed here.
+
+const ALL = ['packages/*/{src,test}/**/*.test.ts', '{apps/*,scripts}/test/**/*.test.ts'];
+
+const LONG = [
+  // Searches of the simulator
+  'packages/simulator/test/{seeds,mutants,simulation}.test.ts',
+  'packages/simulator/test/cli/program.test.ts',
+  'packages/simulator/test/shrink/shrink.test.ts',
+  // Benchmarks with tiny inputs
+  '{packages,apps}/*/test/**/{bench,benches}.test.ts',
+  // Packaging, other test runners and other runtimes
+  'scripts/test/{installed,publish}.test.ts',
+  'apps/slotmesh/test/testing/recipes.test.ts',
+  'packages/*/test/browser.test.ts',
+  // Real processes that wait for one node timeout after another
+  'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
+  'apps/node/test/interop/{crash,mixed-failover,mixed-rules,resharding}.test.ts',
+  'apps/proxy/test/clients.test.ts',
+  'apps/proxy/test/applications/failover.test.ts',
+];
+
+/** The files of each tier, as globs from the root. Each tier is a project of vitest. */
+export const TIERS: Readonly<Record<'quick' | 'long', { include: string[]; exclude: string[] }>> = {
+  quick: { include: ALL, exclude: LONG },
+  long: { include: LONG, exclude: [] },
+};
