@@ -14,10 +14,10 @@ import { banner } from './process/banner.ts';
 import { allowFullSpeed, watchLoad } from './process/engine.ts';
 import { VERSION } from './process/version.ts';
 
-/** A data file up to this size is loaded in a moment, however slowly. */
+/** An RDB file up to this size loads quickly even without the optimizing compiler. */
 const SMALL_DATA_BYTES = 1_000_000;
 
-/** What SHUTDOWN can ask for. */
+/** The options of a shutdown. */
 export type StopRequest = Parameters<Server['stop']>[0];
 
 /** How SIGTERM ends a node. */
@@ -106,8 +106,8 @@ export class Node {
   }
 
   /**
-   * Ends the node as SIGTERM does: replicas get what they have not received yet, the data are saved where `save` rules are set, and
-   * clients get their last replies. Resolves to false if the node goes on, because the data cannot be saved or the shutdown was called off.
+   * Stops the node as SIGTERM does: replicas catch up, the data are saved if `save` rules are set, and clients get their
+   * last replies. Resolves to false if the node keeps running, because the save failed or the shutdown was aborted.
    */
   stop(request: StopRequest = ORDERLY): Promise<boolean> {
     this.#stopping ??= new Promise<boolean>((resolve) => {
@@ -160,7 +160,7 @@ export class Node {
     try {
       this.#host.files.removeLeftovers(configFile);
     } catch {
-      // The folder of the configuration is often not the server's to list or change.
+      // The server often has no permission to list or change the configuration's folder.
     }
   }
 

@@ -1,12 +1,12 @@
-// A snapshot as it arrives: either so many bytes, or bytes up to a mark of 40 that the primary has drawn for it.
+// Frames an incoming snapshot: it has either a length, or a random end mark of 40 bytes.
 //
-// After a mark the primary sends nothing before our first ack. So the mark is looked for at the end of what has arrived
-// alone, as the real server does, and the last 40 bytes are always held back: they may be the mark.
+// After the mark the primary sends nothing until our first ack. So, as in Redis, the mark is only looked for at the end of
+// the input. The last 40 bytes are always held back, because they may be the mark.
 
 import { latin1 } from '@slotmesh/resp';
 import { ID_LENGTH } from './limits.ts';
 
-/** How the transfer is framed, read from its first line. Null if that is no such line. */
+/** Parses the framing from the transfer's first line. Null if the line is malformed. */
 export function parseBulkHeader(line: string): Bulk | null {
   if (line.startsWith('$EOF:')) {
     const mark = line.slice(5, 5 + ID_LENGTH);
@@ -17,9 +17,9 @@ export function parseBulkHeader(line: string): Bulk | null {
 }
 
 export class Bulk {
-  /** Null if only the mark tells where the end is. */
+  /** Null for a transfer with an end mark. */
   readonly sizeBytes: number | null;
-  /** How many bytes have arrived, those held back among them. */
+  /** The bytes received, including those held back. */
   receivedBytes = 0;
   readonly #mark: string;
   #held: Uint8Array = new Uint8Array(0);
@@ -30,8 +30,8 @@ export class Bulk {
   }
 
   /**
-   * Takes what is the snapshot's of `bytes` from `at` on, and hands it to `out`. Returns where the rest begins if the
-   * snapshot is complete, or -1.
+   * Passes the snapshot's part of `bytes`, from `at` on, to `out`. Returns where the rest begins if the snapshot is
+   * complete, or -1.
    */
   take(bytes: Uint8Array, at: number, out: (bytes: Uint8Array) => void): number {
     if (this.sizeBytes !== null) {

@@ -1,12 +1,11 @@
-// What goes into the replication machine and what comes out of it. The node's sockets and keyspace carry the effects
-// out; the simulator does the same with virtual ones.
+// The inputs and effects of the replication machine. The caller carries the effects out with its sockets and keyspace.
 //
-// Two kinds of connections have numbers. A `client` came to us: the app numbers it, and it becomes a replica by SYNC or
-// PSYNC. A `link` is our own connection to the primary that we follow: the `connect` effect numbers it.
+// Two kinds of connections have numbers. A `client` is an incoming connection, numbered by the caller; SYNC or PSYNC makes
+// it a replica. A `link` is our connection to our primary, numbered by the `connect` effect.
 //
-// Bytes: what an effect carries never changes afterwards, and the machine keeps the bytes of inputs, so they must not
-// change either. Two exceptions: the arguments of `command` are read during the step alone, and the bytes of
-// `snapshotChunk` are not looked at any more when the effects of its step have been carried out.
+// The bytes of an effect never change. The machine keeps the bytes of inputs, so those must not change either. Two
+// exceptions: the arguments of `command` are read only during the step, and the bytes of `snapshotChunk` only until the
+// effects of its step have been carried out.
 
 import type { Arguments } from '@slotmesh/resp';
 
@@ -16,7 +15,7 @@ export interface PrimaryAddress {
   readonly port: number;
 }
 
-/** What a snapshot contains: everything but for tools that ask for less (`REPLCONF rdb-filter-only`). */
+/** What a snapshot contains: everything, unless a tool asks for less (`REPLCONF rdb-filter-only`). */
 export interface SnapshotContent {
   readonly data: boolean;
   readonly functions: boolean;
@@ -24,7 +23,7 @@ export interface SnapshotContent {
   readonly format: 'redis' | 'valkey9';
 }
 
-/** What a snapshot file says of the history that it belongs to (its `repl-*` fields), so that a restart can go on. */
+/** The replication history in an RDB file (its `repl-*` fields), which allows a partial resynchronization after a restart. */
 export interface SavedHistory {
   /** `repl-id`. */
   readonly id: string;
@@ -34,7 +33,7 @@ export interface SavedHistory {
   readonly streamDb: number;
 }
 
-/** Events. */
+/** The inputs of the machine. */
 export type ReplicationInput =
   /** Every 100 ms. */
   | { readonly kind: 'tick' }
@@ -42,7 +41,7 @@ export type ReplicationInput =
   | { readonly kind: 'follow'; readonly address: PrimaryAddress }
   /** Become a primary: a promotion. */
   | { readonly kind: 'followNobody' }
-  /** Clients are paused for a failover: the stream must stand still, so no PING and no GETACK go into it. */
+  /** Clients are paused for a failover. The offset must not advance, so no PING or GETACK is appended. */
   | { readonly kind: 'pause'; readonly isPaused: boolean }
 
   // ---- clients that are, or become, our replicas
@@ -54,15 +53,15 @@ export type ReplicationInput =
       readonly args: Arguments;
       readonly hasPendingOutput?: boolean;
     }
-  /** Bytes came from a client that is a replica, be it only an empty line: it lives. */
+  /** A replica has sent bytes. Even an empty line shows that it is alive. */
   | { readonly kind: 'clientActive'; readonly client: number }
-  /** So many bytes of `send` effects have left for the client: the socket's buffer has room for more. */
+  /** This many bytes of `send` effects have been flushed, so the socket has room for more. */
   | { readonly kind: 'sent'; readonly client: number; readonly bytes: number }
   /** A client that has sent REPLCONF, SYNC or PSYNC is gone; also after a `close` effect. */
   | { readonly kind: 'clientClosed'; readonly client: number }
 
   // ---- snapshots for replicas
-  /** The snapshot is taken: it has what was appended until now, and nothing that is appended from now on. */
+  /** The snapshot is taken: it contains every write appended so far, and no later one. */
   | { readonly kind: 'snapshotStarted'; readonly snapshot: number }
   /** With `length` framing, before the first chunk: how many bytes there will be. */
   | { readonly kind: 'snapshotLength'; readonly snapshot: number; readonly bytes: number }
@@ -95,29 +94,29 @@ export type ReplicationInput =
    */
   | { readonly kind: 'applyFailed'; readonly reason: string; readonly isTorn: boolean };
 
-/** What should be done, in this order. */
+/** The effects, to be carried out in order. */
 export type ReplicationEffect =
   // ---- to clients
-  /** A few bytes for a client that are not counted: replies, empty lines. */
+  /** A few bytes for a client that flow control does not count: replies and keepalive newlines. */
   | { readonly kind: 'reply'; readonly client: number; readonly bytes: Uint8Array }
-  /** Bytes of a snapshot or of the stream for a replica; answer `sent` when they have left. */
+  /** Bytes of a snapshot or of the stream for a replica. Report `sent` when they are flushed. */
   | { readonly kind: 'send'; readonly client: number; readonly bytes: Uint8Array }
   /**
-   * End the connection: after what was sent on it before, but for a replica that does not take it (`outputHardLimit`,
-   * `outputSoftLimit`, `ackTimeout`, `sendTimeout`), of which nothing may stay in memory.
+   * Flush, then close. If the replica was dropped for not reading (`outputHardLimit`, `outputSoftLimit`, `ackTimeout`,
+   * `sendTimeout`), close at once and free its output.
    */
   | { readonly kind: 'close'; readonly client: number; readonly why: ReplicaDrop }
-  /** Take a snapshot, and say `snapshotStarted` at the moment that it shows. */
+  /** Take a snapshot, and report `snapshotStarted` at its point in time. */
   | {
       readonly kind: 'startSnapshot';
       readonly snapshot: number;
-      /** `eof`: chunks as they come. `length`: `snapshotLength` first, so it has to be written somewhere before. */
+      /** `eof`: stream the chunks. `length`: report `snapshotLength` first, which requires writing the whole snapshot beforehand. */
       readonly framing: 'eof' | 'length';
       readonly content: SnapshotContent;
     }
-  /** After `wantsSnapshot` was false: it is true again. */
+  /** Backpressure has ended: `wantsSnapshot` is true again. */
   | { readonly kind: 'snapshotResume'; readonly snapshot: number }
-  /** Nobody waits for it any more; nothing about it needs to be said. */
+  /** No replica waits for the snapshot any more. It needs no further input. */
   | { readonly kind: 'cancelSnapshot'; readonly snapshot: number }
 
   // ---- to our primary
@@ -128,8 +127,8 @@ export type ReplicationEffect =
   | { readonly kind: 'linkPause'; readonly link: number }
   | { readonly kind: 'linkResume'; readonly link: number }
   /**
-   * A snapshot comes. `replaces: 'now'`: empty the data set, the chunks are to be loaded as they come. `'atEnd'`: keep
-   * the chunks aside and replace the data set at `loadEnd`.
+   * A snapshot begins. `replaces: 'now'`: empty the data set, and load the chunks as they arrive. `'atEnd'`: store the
+   * chunks, and replace the data set at `loadEnd`.
    */
   | {
       readonly kind: 'loadBegin';
@@ -138,15 +137,15 @@ export type ReplicationEffect =
       readonly replaces: 'now' | 'atEnd';
     }
   | { readonly kind: 'loadChunk'; readonly load: number; readonly bytes: Uint8Array }
-  /** All of it is there: answer `loaded` or `loadFailed`. */
+  /** The snapshot is complete: answer `loaded` or `loadFailed`. */
   | { readonly kind: 'loadEnd'; readonly load: number }
-  /** The rest will not come: forget the chunks; a data set that was replaced in part becomes empty. */
+  /** The transfer was aborted: discard the chunks, and empty a partly replaced data set. */
   | { readonly kind: 'loadAbort'; readonly load: number }
-  /** A stream begins: forget what is left of the one before, and select this database. */
+  /** A stream begins: discard the rest of the previous one, and select this database. */
   | { readonly kind: 'streamBegin'; readonly db: number }
   /** Bytes of the stream, cut anywhere: execute what is complete, and call `applied`. */
   | { readonly kind: 'apply'; readonly bytes: Uint8Array }
-  /** The stream has ended: a command or transaction that was cut is forgotten. */
+  /** The stream has ended: discard an incomplete command or transaction. */
   | { readonly kind: 'streamEnd' }
   | { readonly kind: 'notice'; readonly notice: ReplicationNotice };
 
@@ -160,7 +159,7 @@ export type ReplicaDrop =
   | 'historyChanged'
   | 'snapshotOnly';
 
-/** Why the link to the primary was given up. */
+/** Why the link to the primary was dropped. */
 export type LinkDrop =
   | 'closed'
   | 'timeout'
@@ -175,7 +174,7 @@ export type LinkDrop =
 /** Why a partial resynchronization was refused. */
 export type PartialRefusal = 'notAsked' | 'unknownId' | 'secondIdEnded' | 'outsideBacklog';
 
-/** Something worth a line in a log; the app words it. */
+/** An event for the log; the caller formats it. */
 export type ReplicationNotice =
   | { readonly kind: 'fullSyncAsked'; readonly client: number; readonly why: PartialRefusal }
   | {
@@ -206,7 +205,7 @@ export type ReplicationNotice =
   | { readonly kind: 'fullSyncFinished'; readonly id: string; readonly offset: number }
   | { readonly kind: 'partialSyncAccepted'; readonly id: string; readonly offset: number };
 
-/** The configuration; each with the directive that it is. May be replaced while the node runs. */
+/** The options, each with its directive. They may be replaced while the node runs. */
 export interface ReplicationOptions {
   /** repl-backlog-size. */
   readonly backlogBytes: number;
@@ -220,9 +219,9 @@ export interface ReplicationOptions {
   readonly disklessSync: boolean;
   /** repl-diskless-sync-delay. */
   readonly disklessSyncDelayMs: number;
-  /** repl-diskless-sync-max-replicas: so many waiting replicas are not made to wait longer; 0 is no such number. */
+  /** repl-diskless-sync-max-replicas: starts the sync as soon as this many replicas wait. 0 turns it off. */
   readonly disklessSyncReplicasMax: number;
-  /** repl-diskless-load: load a snapshot while it arrives, which gives up the old data set at its first byte. */
+  /** repl-diskless-load: load a snapshot while it arrives, which discards the old data set at its first byte. */
   readonly disklessLoad: boolean;
   /** client-output-buffer-limit replica, hard; 0 is none. Less than the backlog counts as the backlog. */
   readonly outputHardBytesMax: number;
@@ -236,12 +235,12 @@ export interface ReplicationOptions {
   /** masteruser and masterauth; null where there is none. */
   readonly user: string | null;
   readonly password: string | null;
-  /** What the primary is told of us: replica-announce-port or port, and replica-announce-ip or null. */
+  /** The address announced to the primary: replica-announce-port or port, and replica-announce-ip or null. */
   readonly announcePort: number;
   readonly announceHost: string | null;
   /**
-   * The id of this cluster node, which goes with it when it moves; null where it is none, or is not to be told. Valkey 9
-   * tells it as well; an older primary says that it does not know the option, and goes on.
+   * The cluster node id to announce, which identifies this replica across changes of address; null announces none. Valkey 9
+   * announces it too. An older primary answers with an error, and the handshake continues.
    */
   readonly announceNodeId: string | null;
 }

@@ -1,4 +1,4 @@
-// What the machine knows, as INFO, ROLE and the failover rules ask for it.
+// The state of replication, for INFO, ROLE and the failover rules.
 
 import type { Millis } from '@slotmesh/machine';
 import type { Context } from './context.ts';
@@ -9,13 +9,13 @@ import { STATE_NAMES } from './replica.ts';
 /** A replica of this node. */
 export interface ReplicaFacts {
   readonly client: number;
-  /** What it announced, or where it came from. */
+  /** The announced address, or else that of the connection. */
   readonly host: string;
   readonly port: number;
   /** As INFO names it. */
   readonly state: 'wait_bgsave' | 'send_bulk' | 'online';
   readonly isOnline: boolean;
-  /** What it acknowledged last. */
+  /** The last offset that it has acknowledged. */
   readonly offset: number;
   /** Whole seconds since its last ack; 0 unless it is online. */
   readonly lagS: number;
@@ -30,10 +30,10 @@ export interface LinkFacts {
   /** As ROLE names it. */
   readonly state: 'connect' | 'connecting' | 'handshake' | 'sync' | 'connected';
   readonly isUp: boolean;
-  /** Whole seconds since the primary was heard; -1 while the link is down. */
+  /** Whole seconds since the last input from the primary; -1 while the link is down. */
   readonly lastIoS: number;
   readonly isSyncing: boolean;
-  /** While it is syncing: the snapshot's size, 0 if that is not known; what has come; seconds since the last of it. */
+  /** During a sync: the snapshot's size (0 if unknown), the bytes received, and the seconds since the last of them. */
   readonly syncTotalBytes: number;
   readonly syncReadBytes: number;
   readonly syncLastIoS: number;
@@ -42,20 +42,20 @@ export interface LinkFacts {
   /** Bytes received, and bytes applied. */
   readonly readOffset: number;
   readonly appliedOffset: number;
-  /** Whether the data set is that of the primary that is followed now; a rank by offset means nothing without. */
+  /** Whether the data set comes from the current primary. Otherwise its offset must not rank it in an election. */
   readonly isSynced: boolean;
   /** When bytes last came from the primary; for how old the data are, see `dataAgeMs`. */
   readonly lastInteractionMs: Millis;
   /**
-   * For how long the data may have missed something: the time since the last sign of the primary, or since the stream
-   * broke. Infinite if this primary's data were never here.
+   * How stale the data may be: the time since the last input from the primary, or since the stream broke. Infinite if this
+   * node has never synchronized with this primary.
    */
   readonly dataAgeMs: number;
   /** Present while the replica cannot apply what its primary sends. `count`: stalls in a row. */
   readonly stall?: { readonly reason: string; readonly count: number; readonly retryInS: number };
 }
 
-/** All of it at one moment. */
+/** The whole state at one moment. */
 export interface ReplicationFacts {
   readonly role: 'primary' | 'replica';
   readonly id: string;
@@ -153,7 +153,7 @@ function linkFacts(context: Context, link: PrimaryLink, nowMs: Millis): LinkFact
   };
 }
 
-/** A link that there is not is one that is still to be opened. */
+/** Without a link, the state is that of waiting to connect. */
 function roleState(state: PrimaryLink['state']): LinkFacts['state'] {
   if (state === 'none') return 'connect';
   if (state === 'ping' || state === 'handshake' || state === 'psync') return 'handshake';

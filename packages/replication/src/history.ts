@@ -1,9 +1,9 @@
-// Hot path: per command written. Which history this node's data set belongs to, and how far: replication id and offset
-// (PSYNC2 of Redis 4.0), the second id that it had before, and the end of its stream.
+// Hot path: per command written. The history of this node's data set: replication id and offset (PSYNC2 of Redis 4.0), the
+// previous id, and the end of the stream.
 //
-// The promise that everything else rests on: two nodes that were ever at the same id and offset had the same stream up
-// to there. So the offset counts while a log exists; the id is given up when the log is, because what is written
-// without a log is not counted; and a promotion starts a new id, for two primaries may go on from the same offset.
+// The invariant: two nodes with the same id and offset have had the same stream up to there. So the offset advances only
+// while a log exists, and the id is dropped with the log, because writes without a log are not counted. A promotion starts a
+// new id, because two primaries may continue from the same offset.
 
 import { assert, type Random } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
@@ -33,7 +33,7 @@ function digits(value: number): number {
   return count;
 }
 
-/** Writes a number and a line's end, and returns where that ends. */
+/** Writes a number and CRLF, and returns the position after them. */
 function writeNumber(to: Uint8Array, at: number, value: number): number {
   const end = at + digits(value);
   for (let i = end - 1; i >= at; i--) {
@@ -55,7 +55,7 @@ function writeHeader(to: Uint8Array, at: number, type: number, value: number): n
 export class History {
   id: string;
   secondId: string = NO_ID;
-  /** The first offset that the second id has not: it may be asked for, and nothing after it. -1 without a second id. */
+  /** The first offset after the history of the second id, and the greatest that PSYNC may request with it. -1 without a second id. */
   secondOffset = -1;
   /** The database that the stream has selected at its end. */
   db: number = NO_DB;
@@ -73,21 +73,21 @@ export class History {
     return this.log === null ? this.#offset : this.log.end;
   }
 
-  /** Begins to keep the stream; in a history of its own, if this node's writes were not counted until now. */
+  /** Creates the log. Starts a new history if this node's writes were not counted until now. */
   openLog(sizeBytes: number, isNewHistory: boolean): void {
     assert(this.log === null, 'there is a log already');
     if (isNewHistory) this.#startAnew();
     this.log = new StreamLog(sizeBytes, this.#offset);
   }
 
-  /** Stops keeping the stream. What is written from now on is not counted, so it belongs to another history. */
+  /** Drops the log. Later writes are not counted, so they belong to another history. */
   closeLog(): void {
     this.#offset = this.offset;
     this.log = null;
     this.#startAnew();
   }
 
-  /** Another name for the same data, and no former one. */
+  /** Takes a new id for the same data, and clears the second id. */
   changeId(): void {
     this.#startAnew();
   }
@@ -98,7 +98,7 @@ export class History {
     this.secondOffset = -1;
   }
 
-  /** A promotion: what was shared until now stays reachable by the old id, and what comes is nobody else's. */
+  /** A promotion: the shared history stays reachable by the old id, and new writes get a new one. */
   promote(): void {
     this.secondId = this.id;
     this.secondOffset = this.offset + 1;
@@ -106,14 +106,14 @@ export class History {
     this.db = NO_DB;
   }
 
-  /** The primary goes on under another id, from exactly where we are. */
+  /** The primary continues from our offset under another id. */
   rename(id: string): void {
     this.secondId = this.id;
     this.secondOffset = this.offset + 1;
     this.id = id;
   }
 
-  /** The data set is about to go: nothing that this node will say of its history may be about the old one. */
+  /** The data set is about to be discarded, so its history must not be reported any more. */
   forget(): void {
     this.log = null;
     this.#offset = 0;
@@ -121,7 +121,7 @@ export class History {
     this.#startAnew();
   }
 
-  /** The data set is that of this history now. A null id: the primary has not told it, and it is nobody else's. */
+  /** Adopts the history of a loaded snapshot. If the primary has sent no id (null), a new one is drawn. */
   adopt(id: string | null, offset: number, db: number): void {
     this.log = null;
     this.#offset = offset;
@@ -130,14 +130,14 @@ export class History {
     this.db = db;
   }
 
-  /** After a restart as a primary: a new history, whose beginning is the saved one. */
+  /** After a restart as a primary: a new history that continues the saved one. */
   continueFrom(saved: SavedHistory): void {
     this.#offset = saved.offset;
     this.secondId = saved.id;
     this.secondOffset = saved.offset + 1;
   }
 
-  /** Null if who asks for the stream of `id` from `from` on has our history up to there, and we still have the rest. */
+  /** Null if a replica that requests `id` from offset `from` shares our history up to there, and the backlog has the rest. */
   refusal(id: string, from: number): PartialRefusal | null {
     if (id.startsWith('?')) return 'notAsked';
     const asked = id.toLowerCase();

@@ -1,8 +1,8 @@
-// The bounds of what peers can make this node keep, and the times and sizes that are not configured.
+// Limits on the memory that peers can make this node use, and times and sizes that are not configurable.
 
 import type { ReplicationOptions } from './contract.ts';
 
-/** What Redis 7.0 does unless it is told otherwise. The app sets the announced port. */
+/** The defaults of Redis 7.0. The caller sets the announced port. */
 export const DEFAULT_REPLICATION_OPTIONS: ReplicationOptions = {
   backlogBytes: 1024 * 1024,
   backlogTtlMs: 3_600_000,
@@ -34,8 +34,7 @@ export const ANNOUNCED_HOST_BYTES_MAX = 255;
 export const REPLY_LINE_BYTES_MAX = 1024;
 
 /**
- * Bytes under way to one replica. What is beyond that waits in the log, which all replicas share, and not in a socket's
- * buffer, which each has for itself.
+ * Bytes in flight to one replica. The rest waits in the log, which all replicas share, instead of in each socket's buffer.
  */
 export const SEND_WINDOW_BYTES: number = 1024 * 1024;
 
@@ -55,7 +54,7 @@ export const RETRY_MS_MAX = 60_000;
 export const BLOCK_BYTES_MIN = 1024;
 export const BLOCK_BYTES_MAX: number = 64 * 1024;
 
-/** Newlines that keep a waiting peer patient, and acks: one a second. */
+/** The interval of keepalive newlines and of acks. */
 export const KEEP_ALIVE_MS = 1000;
 
 /** The mark at the end of a streamed snapshot, and a replication id. */

@@ -1,4 +1,4 @@
-// Lines of a primary's replies, cut anywhere: what it answers before the bulk transfer and the stream begin.
+// Reads the lines that a primary sends before the snapshot and the stream. A line may be split across chunks.
 
 import { latin1 } from '@slotmesh/resp';
 import { REPLY_LINE_BYTES_MAX } from './limits.ts';
@@ -10,8 +10,8 @@ export class LineReader {
   #text = '';
 
   /**
-   * Reads from `at` to the end of a line. `line` is null if that is not there yet; it is without its line break. `next`
-   * is where reading goes on, or -1 if the line is too long to be one.
+   * Reads from `at` to the end of a line. `line` has no line break, and is null if the line is incomplete. `next` is where
+   * to continue, or -1 if the line is too long.
    */
   read(bytes: Uint8Array, at: number): { readonly line: string | null; readonly next: number } {
     let end = at;

@@ -1,12 +1,12 @@
-// Hot path: per batch and replica. The stream from the log to the replicas, as much as their sockets take, and the
-// limits of what may wait for a slow one (client-output-buffer-limit replica).
+// Hot path: per batch and replica. Sends the log to the replicas with backpressure, and enforces their output limits
+// (client-output-buffer-limit replica).
 
 import type { Context } from './context.ts';
 import { SEND_BYTES_MAX, SEND_WINDOW_BYTES } from './limits.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicaTable } from './replica-table.ts';
 
-/** Sends what is new to everybody who may have it, and drops who is too far behind. */
+/** Sends new bytes to every replica that is ready, and drops those that lag too far. */
 export function flushStreams(context: Context, table: ReplicaTable): void {
   const { log } = context.history;
   if (log === null || table.attached.length === 0) return;
@@ -28,7 +28,7 @@ function flushStream(context: Context, replica: Replica): void {
   }
 }
 
-/** Sends counted bytes; for its socket, see `sent`. */
+/** Sends bytes, and counts them as in flight until `sent`. */
 export function sendBytes(context: Context, replica: Replica, bytes: Uint8Array): void {
   if (replica.inFlightBytes === 0) replica.progressMs = context.nowMs;
   replica.inFlightBytes += bytes.length;
@@ -38,12 +38,12 @@ export function sendBytes(context: Context, replica: Replica, bytes: Uint8Array)
 function checkOutput(context: Context, table: ReplicaTable, replica: Replica): void {
   const { options, nowMs, history } = context;
   const { outputHardBytesMax, outputSoftBytesMax, outputSoftMs, backlogBytes } = options;
-  // A snapshot under way is no part of it: one that is larger than the limit could never be sent.
+  // The snapshot does not count: one that is larger than the limit could never be sent.
   const waiting = Math.min(
     history.offset - replica.sentOffset + replica.inFlightBytes,
     history.offset - replica.streamOffset,
   );
-  // Under the size of the backlog a limit would only make the replica come back for the same bytes.
+  // A limit below the backlog's size would only make the replica reconnect for the same bytes.
   if (outputHardBytesMax > 0 && waiting > Math.max(outputHardBytesMax, backlogBytes)) {
     table.drop(replica, 'outputHardLimit');
   } else if (outputSoftBytesMax === 0 || waiting <= outputSoftBytesMax) {

@@ -1,9 +1,9 @@
 // This node as a replica: the link to its primary, from connecting to the stream (the handshake of Redis 7.0: PING,
 // AUTH, REPLCONF, PSYNC, then a snapshot or `+CONTINUE`).
 //
-// A stream's bytes count when they are applied, not when they arrive: a command or a transaction that a broken link has
-// cut was never there, and the next link begins before it. Applied bytes go into our own log as they are, for replicas
-// of ours and for the day that we are promoted. Nothing is skipped: see stalls.ts.
+// Bytes of the stream count when they are applied, not when they arrive. If a link breaks inside a command or a transaction,
+// the next link resumes before it. Applied bytes are appended to our own log unchanged, for our replicas and for a later
+// promotion. Nothing is skipped: see stalls.ts.
 
 import { assert, type Millis, unreachable } from '@slotmesh/machine';
 import { encodeCommand, encodeCommands } from '@slotmesh/resp';
@@ -22,8 +22,8 @@ const NEWLINE = asciiBytes('\n');
 const VALKEY_VERSION = '9.0.0';
 
 /**
- * `none`: this node is a primary. `connect`: the next attempt is to come. `ping`, `handshake`, `psync`: a reply is
- * awaited. `transfer`: the snapshot arrives. `loading`: it is all there, and being loaded.
+ * `none`: this node is a primary. `connect`: waiting for the next attempt. `ping`, `handshake`, `psync`: waiting for a
+ * reply. `transfer`: receiving the snapshot. `loading`: it is complete, and being loaded.
  */
 export type LinkState =
   | 'none'
@@ -36,16 +36,16 @@ export type LinkState =
   | 'loading'
   | 'connected';
 
-/** A full synchronization under way. */
+/** A full synchronization in progress. */
 interface FullSync {
-  /** What the primary said of it; null after SYNC, which says nothing. */
+  /** The id and offset of `+FULLRESYNC`; null after SYNC, which has neither. */
   readonly id: string | null;
   readonly offset: number;
   /** Null until its first line has come. */
   bulk: Bulk | null;
   load: number;
   replaces: 'now' | 'atEnd';
-  /** What the old data set was when all of the snapshot had come; null before that, and if it had no history. */
+  /** The history of the old data set when the transfer ended; null before that, or if it had none. */
   former: { readonly history: SavedHistory; readonly isSynced: boolean } | null;
 }
 
@@ -58,7 +58,7 @@ export class PrimaryLink {
   downSinceMs: Millis | null = null;
   /** Whether the data set is, or was lately, that of the primary that is followed now. */
   isSynced = false;
-  /** Whether the data set has a history that another node may know: the primary may have what follows. */
+  /** Whether the data set has a history that the primary may share, so that PSYNC may continue it. */
   canContinue = false;
   /** Whether the data set has a part of a transaction of the stream. */
   isTorn = false;
@@ -80,7 +80,7 @@ export class PrimaryLink {
   #wantsAck = false;
   #ackMs: Millis = 0;
   #newlineMs: Millis = 0;
-  /** What came while the snapshot was loaded. */
+  /** Bytes of the stream that arrived while the snapshot was loading. */
   #early: Uint8Array[] = [];
   #earlyBytes = 0;
 
@@ -92,7 +92,7 @@ export class PrimaryLink {
   // ---- orders
   // ------------------------------------------------------------------------------------------------------------
 
-  /** `canContinue`: the history at hand is counted, so that the new primary may know it. */
+  /** `canContinue`: our writes have been counted, so the new primary may share our history. */
   follow(address: PrimaryAddress, canContinue: boolean): void {
     if (this.state === 'none') this.canContinue = canContinue;
     else this.#end('newPrimary', '');
@@ -158,7 +158,7 @@ export class PrimaryLink {
     }
   }
 
-  /** Reads a line and handles it; returns where reading goes on. */
+  /** Reads and handles a line. Returns where to continue. */
   #readLine(bytes: Uint8Array, at: number): number {
     const { line, next } = this.#lines.read(bytes, at);
     if (next < 0) this.#fail('badProtocol', '');
@@ -195,7 +195,7 @@ export class PrimaryLink {
   }
 
   #onPingReply(line: string): void {
-    // What a server answers to a stranger that has a password to give.
+    // A server with a password answers an unauthenticated PING with one of these errors.
     const isAlive = /^(\+|-NOAUTH|-NOPERM|-ERR operation not permitted)/.test(line);
     if (!isAlive) {
       this.#fail('refused', line);
@@ -227,7 +227,7 @@ export class PrimaryLink {
         this.#fail('refused', line);
         return;
       }
-      // An older primary; it is enough that it streams.
+      // An older primary may not know the option, which does no harm.
       this.#context.notice({ kind: 'primaryRefusedOption', option, reply: line });
     }
     if (this.#asked.length > 0) return;
@@ -263,7 +263,7 @@ export class PrimaryLink {
   }
 
   #continue(line: string): void {
-    // Nobody may go on with what was not asked for.
+    // `+CONTINUE` is valid only if we asked to continue.
     if (!this.#asksToContinue) {
       this.#fail('badProtocol', line);
       return;
@@ -272,7 +272,7 @@ export class PrimaryLink {
     const id = line.slice('+CONTINUE '.length).toLowerCase();
     if (/^[0-9a-f]{40}$/.test(id) && id !== history.id) {
       history.rename(id);
-      // Replicas of ours have to learn the new id.
+      // Our own replicas must learn the new id.
       this.#table.dropAll();
     }
     if (history.log === null) history.openLog(options.backlogBytes, false);
@@ -295,7 +295,7 @@ export class PrimaryLink {
   }
 
   #onBulkHeader(line: string): void {
-    // Empty lines keep us patient while the primary takes its snapshot.
+    // The primary sends empty lines as keepalives while it takes its snapshot.
     if (line === '') return;
     const sync = this.#sync;
     assert(sync !== null, 'a transfer without a beginning');
@@ -313,7 +313,7 @@ export class PrimaryLink {
     if (bulk.sizeBytes === 0) this.#endBulk(sync);
   }
 
-  /** The data set goes; and with it everything that was true of it, for our replicas too. */
+  /** Discards the data set's history, which also invalidates that of our replicas. */
   #giveUpHistory(): void {
     this.canContinue = false;
     this.isSynced = false;
@@ -349,7 +349,7 @@ export class PrimaryLink {
   #keepEarly(bytes: Uint8Array): void {
     this.#early.push(bytes);
     this.#earlyBytes += bytes.length;
-    // The snapshot is good without them; the link can be made again.
+    // The snapshot is valid without these bytes, and a new link can request them again.
     if (this.#earlyBytes > LOADING_BYTES_MAX) this.#closeLink('overrun', '');
   }
 
@@ -377,7 +377,7 @@ export class PrimaryLink {
     }
     this.#context.push({ kind: 'linkResume', link: this.#link });
     this.#beginStream();
-    // The primary sends nothing after an end mark until it hears that the mark was found.
+    // After an end mark the primary sends nothing until our first ack.
     if (bulk?.sizeBytes === null) this.#sendAck();
     for (const bytes of early) this.#stream(bytes);
   }
@@ -498,10 +498,10 @@ export class PrimaryLink {
   // ---- endings
   // ------------------------------------------------------------------------------------------------------------
 
-  /** Gives the link up and tries again: at once where a stream broke, for the backlog does not wait; else later. */
+  /** Drops the link and reconnects: at once if a stream broke, before the backlog moves on; otherwise after a delay. */
   #fail(why: LinkDrop, reply: string): void {
     if (this.state === 'loading' && this.#sync !== null) {
-      // All of the snapshot is here: it will be loaded, and another link goes on from there.
+      // The snapshot is complete, so it is loaded, and the next link continues from it.
       this.#closeLink(why, reply);
       return;
     }
@@ -511,7 +511,7 @@ export class PrimaryLink {
     if (wasConnected) this.#connect();
   }
 
-  /** Gives the link up because of what the primary has sent, which it would send again. */
+  /** Drops the link because of data that the primary would send again. */
   #stall(why: LinkDrop, reason: string, isBeyondRetry: boolean): void {
     const { nowMs, options } = this.#context;
     this.#end(why, '');
@@ -535,7 +535,7 @@ export class PrimaryLink {
     this.#link = 0;
   }
 
-  /** The link, and what was under way on it. */
+  /** Closes the link, and aborts its transfer or stream. */
   #end(why: LinkDrop, reply: string): void {
     const { state } = this;
     const sync = this.#sync;

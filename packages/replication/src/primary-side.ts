@@ -1,5 +1,5 @@
-// Replicas of this node: what they ask for and get. A node that is a replica itself serves replicas as well; they get
-// the stream of its primary, byte for byte, so that they can go on with any node of the same history.
+// Serves the replicas of this node. A replica can have replicas too: they get the stream of its primary byte for byte, so
+// they can continue with any node of the same history.
 
 import { assert } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
@@ -23,7 +23,7 @@ type CommandInput = Extract<ReplicationInput, { kind: 'command' }>;
 export interface PrimarySideParts {
   /** Whether the stream of our own primary is there to be passed on. */
   isLinkConnected(): boolean;
-  /** `PSYNC id offset FAILOVER` from our primary: it wants us in its place. */
+  /** `PSYNC id offset FAILOVER`: our primary asks this node to replace it. */
   promote(): void;
 }
 
@@ -35,7 +35,7 @@ export class PrimarySide {
   partialSyncs = 0;
   partialSyncsRefused = 0;
   isPaused = false;
-  /** The replicas are to be asked how far they are, with the next batch. */
+  /** The next batch sends REPLCONF GETACK. */
   wantsAcks = false;
   readonly #context: Context;
   readonly #parts: PrimarySideParts;
@@ -77,7 +77,7 @@ export class PrimarySide {
 
   /** SYNC (`args` is null) or PSYNC. */
   #sync(replica: Replica, args: Arguments | null, hasPendingOutput: boolean): void {
-    // What comes twice is ignored, as in Redis.
+    // A repeated SYNC or PSYNC is ignored, as in Redis.
     if (replica.state !== 'idle') return;
     const refusal = this.#refusal(replica, args, hasPendingOutput);
     if (refusal !== null) {
@@ -98,7 +98,7 @@ export class PrimarySide {
     this.fullSyncs++;
     const { history, options } = this.#context;
     if (history.log === null) {
-      // Nothing was counted until now, so what there is belongs to no history that anybody knows.
+      // No write has been counted so far, so no other node shares this history.
       history.openLog(options.backlogBytes, true);
       this.#context.notice({ kind: 'backlogCreated', id: history.id });
     }
@@ -151,8 +151,8 @@ export class PrimarySide {
   }
 
   /**
-   * What would wait for it is more than may wait for anybody: it would be dropped at once, and be back for the same bytes.
-   * The log can be so long where one command is longer than all limits.
+   * The missing bytes exceed the output limit: the replica would be dropped at once, and ask for the same bytes again. The
+   * log can be that long if one command exceeds all limits.
    */
   #tooMuch(offset: number): PartialRefusal | null {
     const { history, options } = this.#context;
@@ -229,7 +229,7 @@ export class PrimarySide {
     this.#context.notice({ kind: 'backlogFreed', id: history.id });
   }
 
-  /** Everything that waited for the end of the batch. */
+  /** Does the work that was deferred to the end of the batch. */
   settle(): void {
     const { history } = this.#context;
     if (this.wantsAcks && !this.isPaused) {

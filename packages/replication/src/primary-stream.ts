@@ -1,15 +1,15 @@
-// Hot path: per command of the stream. Cuts what a primary sends into commands, and knows how many of its bytes may be
-// called applied: those of whole commands, and of a transaction only when it has been executed. A link that breaks in
-// the middle of a transaction begins again before its MULTI.
+// Hot path: per command of the stream. Splits a primary's stream into commands, and counts the applied bytes: those of whole
+// commands, and those of a transaction only after its EXEC. A link that breaks inside a transaction resumes before its
+// MULTI.
 
 import { CommandDecoder, type CommandLimits, DEFAULT_COMMAND_LIMITS } from '@slotmesh/resp';
 
-/** Whether the name of the command at hand is `name`, which is in capital letters. */
+/** Whether the current command is `name`, which is in upper case. */
 function isNamed({ buffer, starts, ends }: CommandDecoder, name: string): boolean {
   const start = starts[0];
   if (ends[0] - start !== name.length) return false;
   for (let i = 0; i < name.length; i++) {
-    // Only letters can become capital letters by the loss of this bit, but for a few signs that no name has.
+    // Clearing this bit converts letters to upper case. The few other characters that it affects are in no command name.
     if ((buffer[start + i] & 0xdf) !== name.charCodeAt(i)) return false;
   }
   return true;
@@ -17,11 +17,11 @@ function isNamed({ buffer, starts, ends }: CommandDecoder, name: string): boolea
 
 /** The stream of one link, from its `streamBegin` to its `streamEnd`. */
 export class PrimaryStream {
-  /** The command at hand; its arguments are valid until the next call of `next` or `push`. */
+  /** The current command. Its arguments are valid until the next call of `next` or `push`. */
   readonly args: CommandDecoder;
   #received = 0;
   #taken = 0;
-  /** Where the command at hand begins. */
+  /** Where the current command begins. */
   #commandAt = 0;
   /** Where the transaction that is open began; -1 if there is none. */
   #transactionAt = -1;
@@ -39,7 +39,7 @@ export class PrimaryStream {
 
   /**
    * Reads the next command; false if more bytes are needed. The one before has been executed by then.
-   * @throws ProtocolError if the primary sends no commands: say `applyFailed`
+   * @throws ProtocolError if the stream is malformed: report `applyFailed`
    */
   next(): boolean {
     const before = this.#read;
@@ -62,8 +62,8 @@ export class PrimaryStream {
   }
 
   /**
-   * How many bytes have been applied since this was last asked, all commands that were read having been executed; but for
-   * the one at hand, where `isLastDone` is false: it has failed, or it could not be read.
+   * The bytes applied since the last call. Every command that was read counts as executed, except the current one if
+   * `isLastDone` is false: it has failed, or could not be read.
    */
   takeApplied(isLastDone = true): number {
     const isOpen = this.#transactionAt >= 0 && !(this.#closesTransaction && isLastDone);

@@ -1,6 +1,5 @@
-// REPLCONF from a client, as Redis 7.0 answers it: what a replica tells of itself before SYNC or PSYNC, and its acks
-// afterwards, which get no reply. What it wants of its snapshot is settled by its SYNC: the log and the snapshot under way
-// go by it.
+// Handles REPLCONF as Redis 7.0 does: what a replica announces before SYNC or PSYNC, and its later acks, which get no reply.
+// The options of its snapshot are fixed at its SYNC, because the log and the running snapshot depend on them.
 
 import type { Arguments } from '@slotmesh/resp';
 import { ANNOUNCED_HOST_BYTES_MAX } from './limits.ts';
@@ -11,13 +10,13 @@ const NODE_ID = /^[0-9a-f]{40}$/;
 const VERSION = /^(\d+)\.\d+\.\d+$/;
 const NOT_AN_INTEGER = 'value is not an integer or out of range';
 
-/** What the machine has to do besides. */
+/** The follow-up work of a REPLCONF. */
 export interface ReplconfSinks {
   ack(offset: number): void;
   reply(bytes: Uint8Array | string): void;
 }
 
-/** Handles one REPLCONF. Options before one that is wrong have taken effect, as in the real server. */
+/** Handles one REPLCONF. Options before an invalid one take effect, as in Redis. */
 export function replconf(replica: Replica, args: Arguments, sinks: ReplconfSinks): void {
   const fail = (text: string): void => sinks.reply(errorReply(text));
   if (args.count % 2 === 0) {
@@ -47,12 +46,12 @@ export function replconf(replica: Replica, args: Arguments, sinks: ReplconfSinks
         replica.announcedHost = value === '' ? null : value;
         break;
       case 'capa':
-        // What is not understood is somebody's from a later version.
+        // An unknown capability comes from a later version.
         if (value.toLowerCase() === 'eof') replica.canEof = true;
         if (value.toLowerCase() === 'psync2') replica.canPsync2 = true;
         break;
       case 'version': {
-        // Valkey tells it. Redis does not.
+        // Valkey announces its version. Redis does not.
         const [, major] = VERSION.exec(value) ?? [];
         if (major === undefined) {
           fail(`Unrecognized version format: ${value}`);
@@ -76,7 +75,7 @@ export function replconf(replica: Replica, args: Arguments, sinks: ReplconfSinks
         return;
       }
       case 'getack':
-        // For a primary's link alone, where the app says so by another input.
+        // Valid only on the link to a primary, where the caller reports it by another input.
         return;
       case 'rdb-only': {
         const flag = parseInteger(value);
@@ -102,7 +101,7 @@ export function replconf(replica: Replica, args: Arguments, sinks: ReplconfSinks
   sinks.reply('+OK\r\n');
 }
 
-/** A list of what the snapshot is to have; it has nothing else. */
+/** The list of what the snapshot includes. */
 function filterOnly(replica: Replica, value: string, fail: (text: string) => void): boolean {
   if (value.split('"').length % 2 === 0 || value.split("'").length % 2 === 0) {
     fail('Missing rdb-filter-only values');

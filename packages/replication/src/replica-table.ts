@@ -1,5 +1,5 @@
-// The clients that are replicas or may become one, what they have acknowledged, and which of them are good enough to
-// write for (min-replicas-to-write). Dropping one is decided elsewhere and done here.
+// The clients that are replicas or may become one, their acknowledged offsets, and which of them count for
+// min-replicas-to-write. Other modules decide when to drop one.
 
 import { assert, type Millis } from '@slotmesh/machine';
 import type { Context } from './context.ts';
@@ -10,11 +10,11 @@ import { Replica } from './replica.ts';
 export class ReplicaTable {
   readonly #context: Context;
   readonly #byClient = new Map<number, Replica>();
-  /** In the order of their SYNC: those that are replicas. A new array when it changes, so that it may be walked. */
+  /** The replicas, in the order of their SYNC. The array is replaced on each change, so it is safe to iterate. */
   #attached: readonly Replica[] = [];
   /** Since when there is no replica. */
   emptySinceMs: Millis;
-  /** A replica has gone: whoever knows of it has to forget it. */
+  /** Called when a replica is removed, so that other modules drop their references. */
   hasRemoved = false;
 
   constructor(context: Context) {
@@ -73,7 +73,7 @@ export class ReplicaTable {
     this.#context.push({ kind: 'close', client, why });
   }
 
-  /** The history changed: replicas learn of it by asking again, and most of them can go on from where they are. */
+  /** The history has changed. Replicas learn that by reconnecting, and most can resynchronize partially. */
   dropAll(): void {
     for (const replica of this.#attached) this.drop(replica, 'historyChanged');
   }
@@ -87,9 +87,8 @@ export class ReplicaTable {
   }
 
   /**
-   * How many replicas have acknowledged the stream up to `offset`. One that has come back counts once, though its former
-   * connection may be dead on its side alone: who announces the same node id is the same replica, and so is who announces
-   * the same place. (The real server counts connections.)
+   * How many replicas have acknowledged `offset`. A replica that has reconnected counts once, even if its old connection is
+   * half-open: connections that announce the same node id or the same address are one replica. Redis counts connections.
    */
   countAcked(offset: number): number {
     let count = 0;
@@ -107,7 +106,7 @@ export class ReplicaTable {
     return count;
   }
 
-  /** How many replicas are online and were heard within the time that `min-replicas-max-lag` allows. */
+  /** How many replicas are online and have acknowledged within `min-replicas-max-lag`. */
   countGood(nowMs: Millis): number {
     const { goodReplicaLagMs } = this.#context.options;
     let count = 0;
@@ -119,7 +118,7 @@ export class ReplicaTable {
     return count;
   }
 
-  /** Tells the log what is still to be sent. */
+  /** Makes the log keep the bytes that are still to be sent. */
   holdLog(): void {
     const { log } = this.#context.history;
     if (log === null) return;
@@ -150,7 +149,7 @@ function hasAcked({ state, ackOffset }: Replica, offset: number): boolean {
   return state === 'online' && ackOffset >= offset;
 }
 
-/** A node may come back elsewhere. Without a port no place was announced, and nothing can be said of it. */
+/** A node may reconnect from another address. A replica that announced no port cannot be identified by its address. */
 function isSame(a: Replica, b: Replica): boolean {
   if (a.nodeId !== null && a.nodeId === b.nodeId) return true;
   return a.listeningPort !== 0 && a.listeningPort === b.listeningPort && a.host === b.host;

@@ -1,11 +1,11 @@
-// One client that is a replica, or has told with REPLCONF that it may become one.
+// A client that is a replica, or has sent REPLCONF and may become one.
 
 import type { Millis } from '@slotmesh/machine';
 import type { SnapshotContent } from './contract.ts';
 
 /**
- * `idle`: has sent REPLCONF, no SYNC yet. `waitStart`: wants a snapshot that is not begun. `waitEnd`: its snapshot is
- * taken, and no byte was sent of it. `sendBulk`: its snapshot is being sent. `online`: it has it, or needed none.
+ * `idle`: has sent REPLCONF, but no SYNC. `waitStart`: waits for a snapshot to start. `waitEnd`: its snapshot is taken, and
+ * no byte of it is sent yet. `sendBulk`: its snapshot is being sent. `online`: it has the snapshot, or needed none.
  */
 export type ReplicaState = 'idle' | 'waitStart' | 'waitEnd' | 'sendBulk' | 'online';
 
@@ -24,10 +24,10 @@ export class Replica {
   readonly client: number;
   state: ReplicaState = 'idle';
   remoteHost: string;
-  /** What it announced; null and 0 where it did not. */
+  /** Its announced address; null and 0 if it announced none. */
   announcedHost: string | null = null;
   listeningPort = 0;
-  /** The id of the cluster node that it is; null where it told none. */
+  /** Its cluster node id; null if it announced none. */
   nodeId: string | null = null;
   /** `capa eof` and `capa psync2`. */
   canEof = false;
@@ -35,19 +35,19 @@ export class Replica {
   /** `rdb-only`: it wants no stream after the snapshot. */
   isSnapshotOnly = false;
   content: SnapshotContent = EVERYTHING;
-  /** It came with SYNC: it is told neither id nor offset, and sends no acks. */
+  /** It used SYNC, so it gets neither id nor offset, and sends no acks. */
   isPrePsync = false;
   /** Since when it waits for a snapshot. */
   waitingSinceMs: Millis = 0;
-  /** The stream that it has been sent, or has by its snapshot, ends here. */
+  /** The offset up to which it has been sent the stream, or has it by its snapshot. */
   sentOffset = 0;
   /** Where its stream began: what it was sent before that is its snapshot. */
   streamOffset = 0;
-  /** Its snapshot had an end mark, which is the last that it is sent before its first ack. */
+  /** Its snapshot had an end mark, so nothing more is sent until its first ack. */
   startsOnAck = false;
   ackOffset = 0;
   ackMs: Millis = 0;
-  /** Bytes of `send` effects that have not left yet, and when some last left, or the first of them was added. */
+  /** Bytes of `send` effects in flight, and the time of the last progress or of the first of them. */
   inFlightBytes = 0;
   progressMs: Millis = 0;
   /** Since when its output has been over the soft limit; -1 if it is not. */
@@ -62,7 +62,7 @@ export class Replica {
     return this.announcedHost ?? this.remoteHost;
   }
 
-  /** Whether the stream is kept for it: from its snapshot on, while it wants one. */
+  /** Whether the log keeps the stream for it: from its snapshot on, unless it wants no stream. */
   get needsStream(): boolean {
     if (this.isSnapshotOnly) return false;
     return this.state === 'online' || this.state === 'waitEnd' || this.state === 'sendBulk';

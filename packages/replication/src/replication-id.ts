@@ -1,10 +1,10 @@
-// Replication ids: 40 hexadecimal digits that name a history of the data set. Who has the same id and the same offset
-// has the same data.
+// Replication ids: 40 hexadecimal digits that name a history of the data set. Nodes with the same id and offset have the
+// same data.
 
 import type { Random } from '@slotmesh/machine';
 import { ID_LENGTH } from './limits.ts';
 
-/** The second id of who has none. */
+/** The second id of a node that has none. */
 export const NO_ID: string = '0'.repeat(ID_LENGTH);
 
 /** A new id, or the end mark of a streamed snapshot. */

@@ -1,6 +1,5 @@
-// Replication of one node, PSYNC2 as Redis 7.0 speaks it: the history that its data set belongs to, its replicas, and
-// the link to the primary that it follows. Bytes in, bytes out; who has the sockets, the keyspace and the files does
-// what the effects say.
+// Replication of one node, by PSYNC2 as in Redis 7.0: the history of its data set, its replicas, and the link to its
+// primary. The caller owns the sockets, the keyspace and the files, and carries out the effects.
 
 import {
   assert,
@@ -26,18 +25,18 @@ import { NO_ID } from './replication-id.ts';
 
 const LOAD_FAILED = 'the snapshot cannot be loaded';
 
-/** What the machine is made of. */
+/** The constructor's arguments. */
 export interface ReplicationParts {
   readonly options: ReplicationOptions;
   readonly random: Random;
   readonly nowMs: Millis;
-  /** What the snapshot that was loaded at the start says of its history; null without one. */
+  /** The history in the RDB file that was loaded at the start; null without one. */
   readonly saved: SavedHistory | null;
-  /** Whether the node starts as a replica, which can go on with the saved history; `follow` has to be the first input. */
+  /** Whether the node starts as a replica, which can continue the saved history. `follow` must be the first input then. */
   readonly startsAsReplica: boolean;
 }
 
-/** A file may say anything. */
+/** Validates a saved history, because a file may contain anything. */
 function isHistory({ id, offset, streamDb }: SavedHistory): boolean {
   const numbers = Number.isSafeInteger(offset) && offset >= 0 && streamDb >= 0;
   return numbers && /^[0-9a-f]{40}$/.test(id) && id !== NO_ID;
@@ -65,7 +64,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
       history.adopt(saved.id, saved.offset, saved.streamDb);
       this.#isRestored = true;
     } else {
-      // Its writes go on from the saved ones, under a name of their own: another node may have been promoted meanwhile.
+      // A primary continues the saved history under a new id, because another node may have been promoted meanwhile.
       history.continueFrom(saved);
       history.openLog(options.backlogBytes, false);
     }
@@ -180,7 +179,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
       return;
     }
     const { history, isPrimary } = this.#context;
-    // A primary without a log has written what no offset tells of.
+    // A primary without a log has writes that its offset does not count.
     const canContinue = isPrimary && (history.log !== null || this.#isRestored);
     this.#isRestored = false;
     if (isPrimary) {
@@ -197,7 +196,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     history.promote();
     const { id, secondId, secondOffset } = history;
     this.#context.notice({ kind: 'promoted', id, secondId, secondOffset });
-    // Replicas ask again, hear the new id, and go on from where they are.
+    // Replicas reconnect, learn the new id, and resynchronize partially.
     this.#side.table.dropAll();
     this.#side.table.emptySinceMs = nowMs;
   }
@@ -211,8 +210,8 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   }
 
   /**
-   * Appends a command that was executed in database `db`, -1 = in any (MULTI, EXEC). Free where nobody listens. A
-   * replica's own writes are its own affair, as in Redis.
+   * Appends a command that was executed in database `db`; -1 means any (MULTI, EXEC). Does nothing without a log. A
+   * replica's own writes are not replicated, as in Redis.
    */
   appendCommand(db: number, args: Arguments): void {
     if (!this.isWriting) return;
@@ -241,7 +240,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     this.#link.applied(bytes, db);
   }
 
-  /** REPLCONF ACK without the way through `command`. */
+  /** Handles REPLCONF ACK without going through `command`. */
   ack(nowMs: Millis, client: number, offset: number, effects: EffectSink<ReplicationEffect>): void {
     this.#context.begin(nowMs, effects);
     this.#side.ack(client, offset);
@@ -270,12 +269,12 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#side.table.countAcked(offset);
   }
 
-  /** How many replicas are good enough to write for (min-replicas-to-write). */
+  /** How many replicas count for min-replicas-to-write. */
   countGoodReplicas(nowMs: Millis): number {
     return this.#side.table.countGood(nowMs);
   }
 
-  /** Whether all replicas have acknowledged all there is; true where there is none. */
+  /** Whether all replicas have acknowledged the whole stream; true without replicas. */
   get isEveryReplicaUpToDate(): boolean {
     const { history } = this.#context;
     return this.#side.table.followers.every(({ ackOffset }) => ackOffset === history.offset);
@@ -294,22 +293,22 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#side.table.followers.some(({ nodeId }) => nodeId === null);
   }
 
-  /** Clients' writes are paused for a handover. */
+  /** Clients' writes are paused for a manual failover. */
   get isPaused(): boolean {
     return this.#side.isPaused;
   }
 
-  /** Has the replicas asked how far they are, with the next batch. */
+  /** Sends REPLCONF GETACK with the next batch. */
   requestAcks(): void {
     this.#side.wantsAcks = true;
   }
 
-  /** DEBUG CHANGE-REPL-ID: nobody goes on from here by the old name. */
+  /** DEBUG CHANGE-REPL-ID: no replica can continue with the old id. */
   changeId(): void {
     this.#context.history.changeId();
   }
 
-  // ---- the link to the primary, for those who ask all the time: the rest is in the facts
+  // ---- the link to the primary, for frequent callers; `facts` has the rest
 
   /** Null on a primary. */
   get primaryAddress(): PrimaryAddress | null {
@@ -330,7 +329,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#link.isTorn;
   }
 
-  /** Up to when the data are known to be complete: the last sign of the primary while there is a stream, else its end. */
+  /** The time up to which the data are known to be complete: the last input from the primary, or the end of its stream. */
   get completeUntilMs(): Millis | null {
     const { isSynced, downSinceMs, lastIoMs } = this.#link;
     if (!isSynced) return null;
@@ -341,14 +340,14 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#side.table.get(client) !== undefined;
   }
 
-  /** Whether the snapshot's next chunk may come; after false, `snapshotResume` tells when. */
+  /** Whether the snapshot's next chunk may be fed. After false, wait for `snapshotResume`. */
   wantsSnapshot(snapshot: number): boolean {
     return this.#side.snapshots.wants(snapshot);
   }
 
   /**
-   * What a snapshot that is taken now says of its history; null if nothing: on a primary that no replica ever followed,
-   * and on a replica without data of its primary.
+   * The history to store in a snapshot that is taken now. Null on a primary that never had a replica, and on a replica
+   * without data of its primary.
    */
   savedHistory(): SavedHistory | null {
     const { history, isPrimary } = this.#context;

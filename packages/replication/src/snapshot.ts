@@ -1,9 +1,9 @@
 // The snapshot that a full synchronization begins with: one at a time, for all replicas that wait for the same content.
 //
-// The app takes it, and says when: what was appended before is in it, what is appended afterwards follows it. Replicas
-// that understand an end mark get the bytes as they come (repl-diskless-sync); others must be told the length first, so
-// the app keeps the bytes aside until it knows it. All replicas of a snapshot get each chunk at the same time; the app
-// is held up by the slowest of them, and a replica that stands still for the time of repl-timeout is dropped.
+// The caller takes it and reports when: earlier writes are in it, later ones follow it. Replicas that support an end mark
+// get the bytes as they are produced (repl-diskless-sync). Others need the length first, so the caller stores the bytes
+// until it knows it. All replicas of a snapshot get each chunk together, so the slowest one applies backpressure. A replica
+// that stalls for repl-timeout is dropped.
 
 import { assert } from '@slotmesh/machine';
 import type { Context } from './context.ts';
@@ -16,7 +16,7 @@ import type { ReplicaTable } from './replica-table.ts';
 import { randomId } from './replication-id.ts';
 import { asciiBytes, errorReply } from './text.ts';
 
-/** `asked`: not taken yet. `taken`: its length is to come. `sending`: chunks are. */
+/** `asked`: not taken yet. `taken`: waiting for its length. `sending`: its chunks are being sent. */
 type Stage = 'asked' | 'taken' | 'sending';
 
 interface Snapshot {
@@ -25,14 +25,14 @@ interface Snapshot {
   readonly content: SnapshotContent;
   readonly replicas: Set<Replica>;
   stage: Stage;
-  /** The history that it is of, as it was when it was taken. */
+  /** The history at the time of the snapshot. */
   id: string;
   offset: number;
   /** The mark after the last byte; '' with a length. */
   readonly mark: string;
   lengthBytes: number;
   sentBytes: number;
-  /** The app was told to wait. */
+  /** The caller is under backpressure. */
   isHeld: boolean;
 }
 
@@ -51,7 +51,7 @@ export class Snapshots {
     return this.#current;
   }
 
-  /** Whether the replica is sent newlines: nothing else keeps it patient. */
+  /** Whether the replica needs keepalive newlines, because it gets no other bytes. */
   needsNewline(replica: Replica): boolean {
     if (replica.state === 'waitStart') return true;
     return replica.state === 'waitEnd' && this.#current?.framing === 'length';
@@ -71,7 +71,7 @@ export class Snapshots {
     if (!disklessSync || !replica.canEof || disklessSyncDelayMs === 0) this.startPending(true);
   }
 
-  /** One that came while nothing of the snapshot was sent can have it, if the stream since then is still there. */
+  /** A replica can join a snapshot of which nothing has been sent, if the log still has the stream since then. */
   #canJoin(replica: Replica, current: Snapshot): boolean {
     if (!sameContent(replica.content, current.content)) return false;
     if (current.stage === 'asked') return current.framing === 'length' || replica.canEof;
@@ -82,7 +82,7 @@ export class Snapshots {
     return replica.isSnapshotOnly || history.log.first <= current.offset + 1;
   }
 
-  /** Begins a snapshot for those that have waited long enough, and for all that can share it. */
+  /** Starts a snapshot for the replicas that have waited long enough, and for all that can share it. */
   startPending(isAtOnce: boolean): void {
     if (this.#current !== null) return;
     const waiting = this.#table.attached.filter(({ state }) => state === 'waitStart');
@@ -115,7 +115,7 @@ export class Snapshots {
     this.#context.push({ kind: 'startSnapshot', snapshot: number, framing, content });
   }
 
-  /** The snapshot if it is the one that is under way; the app may be late with one that was cancelled. */
+  /** The running snapshot, if it has this number. The caller may still report on a cancelled one. */
   #get(number: number): Snapshot | null {
     return this.#current?.number === number ? this.#current : null;
   }
@@ -137,8 +137,8 @@ export class Snapshots {
     replica.state = 'waitEnd';
     replica.sentOffset = offset;
     replica.streamOffset = offset;
-    // The replica need not know which database is selected: the next command says so. A stream that we pass on is not
-    // ours to change; there the replica begins in the database that its snapshot names.
+    // On a primary the next command comes with a SELECT. A stream that is passed on must not change, so there the replica
+    // starts in the database that its snapshot names.
     if (this.#context.isPrimary) history.db = NO_DB;
     this.#table.holdLog();
     if (!replica.isPrePsync) {
@@ -179,7 +179,7 @@ export class Snapshots {
     current.isHeld = !this.wants(number);
   }
 
-  /** Whether the app may go on with the snapshot: while every replica's socket takes what it is given. */
+  /** Whether the caller may feed more chunks: every replica's socket has room. */
   wants(number: number): boolean {
     const current = this.#get(number);
     if (current === null) return false;
@@ -189,7 +189,7 @@ export class Snapshots {
     return true;
   }
 
-  /** Bytes have left, or a replica has gone. */
+  /** Checks whether backpressure has ended, after bytes were flushed or a replica has left. */
   resume(): void {
     const current = this.#current;
     if (current === null || !current.isHeld || !this.wants(current.number)) return;
@@ -244,7 +244,7 @@ export class Snapshots {
     }
   }
 
-  /** Replicas have gone; the last one takes the snapshot along. */
+  /** Cancels the snapshot when its last replica has left. */
   removed(): void {
     this.#table.hasRemoved = false;
     const current = this.#current;

@@ -1,9 +1,8 @@
-// Hot path: per command written. The end of the replication stream, as a list of blocks: it is the backlog, from which
-// a replica that was away is served, and the output of every replica that is behind. Written once for all of them.
+// Hot path: per command written. The tail of the replication stream, as a list of blocks. It is both the backlog for partial
+// resynchronizations and the shared output buffer of all replicas.
 //
-// A block is only ever written behind what has been handed out, never over it. So views of it may be given to sockets,
-// which keep them for as long as they need: nothing is copied for a replica, and a block's memory is freed when the log
-// and the last socket have let go of it.
+// Blocks are append-only, so sockets can hold views of them for as long as they need. Nothing is copied for a replica, and a
+// block is freed when neither the log nor a socket refers to it.
 //
 // Offsets count bytes from 1, as the protocol does: the byte with offset n is the n-th of the history.
 
@@ -27,7 +26,7 @@ class Block {
   }
 }
 
-/** Keeps at least the last `sizeBytes` of the stream, and what lies from `heldFrom` on. */
+/** Keeps at least the last `sizeBytes` of the stream, and everything from `heldFrom` on. */
 export class StreamLog {
   /** repl-backlog-size. */
   sizeBytes: number;
@@ -104,7 +103,7 @@ export class StreamLog {
     this.end += length;
   }
 
-  /** Bytes from `offset` on, as many as lie in one piece, at most `limit`; none at the end of the log. */
+  /** The contiguous bytes from `offset` on, at most `limit`; empty at the end of the log. */
   read(offset: number, limit: number): Uint8Array {
     assert(offset >= this.first && offset <= this.end + 1, `offset ${offset} is not in the log`);
     const block = offset >= this.#tail.first ? this.#tail : this.#blockAt(offset);
@@ -112,7 +111,7 @@ export class StreamLog {
     return block.bytes.subarray(at, Math.min(block.used, at + limit));
   }
 
-  /** Drops the blocks that nobody needs. */
+  /** Drops the blocks that neither the backlog nor a replica needs. */
   trim(): void {
     const blocks = this.#blocks;
     const keepFrom = Math.min(this.heldFrom, this.end - this.sizeBytes + 1);

@@ -14,7 +14,7 @@ export function argumentText(args: Arguments, i: number): string {
   return latin1(args.buffer, args.starts[i], args.ends[i]);
 }
 
-/** A whole number as the real server reads it: no blanks, no plus sign, no leading zeros. Undefined if it is none. */
+/** Parses an integer as Redis does: no blanks, plus sign or leading zeros. Undefined if the text is none. */
 export function parseInteger(text: string): number | undefined {
   if (!/^(0|-?[1-9]\d{0,18})$/.test(text)) return undefined;
   const exact = BigInt(text);

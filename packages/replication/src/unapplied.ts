@@ -1,5 +1,5 @@
-// Hot path: per chunk of the stream. Bytes that came from the primary and were handed out to be executed; they belong to
-// the history once they are.
+// Hot path: per chunk of the stream. Bytes from the primary that were handed out for execution. They join the history when
+// they are applied.
 
 import { assert } from '@slotmesh/machine';
 import type { StreamLog } from './stream-log.ts';
@@ -8,7 +8,7 @@ export class UnappliedBytes {
   length = 0;
   #chunks: Uint8Array[] = [];
   #next = 0;
-  /** How much of the next chunk is gone. */
+  /** How many bytes of the first chunk have been consumed. */
   #at = 0;
 
   push(bytes: Uint8Array): void {

@@ -1,5 +1,5 @@
-// The command line of redis-server: a file first, then `--name value...` pairs that override it. The pairs become lines
-// of a configuration text, so everything else is said once, in load.ts.
+// Parses the command line of redis-server: a file, then `--name value...` pairs that override it. The pairs become lines of
+// a configuration text, so one parser serves both.
 
 import { resolve } from 'node:path';
 import { quoteArgument, splitArguments } from '@slotmesh/server';
@@ -18,7 +18,7 @@ export type CommandLine =
       readonly options: string;
     };
 
-/** Understands the arguments after the program's own name. */
+/** Parses the arguments after the program's name. */
 export function parseCommandLine(args: readonly string[], workingDirectory: string): CommandLine {
   if (args.length === 1 && (args[0] === '-v' || args[0] === '--version'))
     return { kind: 'version' };

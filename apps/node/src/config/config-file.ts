@@ -26,7 +26,7 @@ export function readConfigFile(path: string, given: string = path): string {
   }
 }
 
-/** Takes every line of `text` into `config`. Throws a ConfigFileError or a {@link ConfigReadError}. */
+/** Loads every line of `text` into `config`. Throws a ConfigFileError or a {@link ConfigReadError}. */
 export function loadConfigText(config: Config, text: string): void {
   loadText(config, text, readIncluded);
 }

@@ -1,7 +1,6 @@
-// Makes one cluster of nodes that run, by the commands that an operator would send: each primary gets its share of the
-// slots and an epoch of its own, all meet the first, the others become replicas, and then they are asked until all say the
-// same. Every step looks first what is there, so a start that was cut short is completed by the next one, and a cluster
-// that stands is left as it is, whoever has taken whose place meanwhile.
+// Forms a cluster of running nodes with an operator's commands: each primary gets its slots and a unique epoch, all nodes
+// meet the first, the others become replicas, and all are polled until they agree. Every step is idempotent. So the next
+// start completes an interrupted one, and leaves an existing cluster unchanged, even after failovers.
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
@@ -18,21 +17,21 @@ export interface NodeEndpoint {
 export interface FormedNode {
   readonly id: string;
   readonly port: number;
-  /** `0-5460`; '' of a replica. */
+  /** `0-5460`; empty for a replica. */
   readonly slots: string;
-  /** The port of the node that it replicates; null of a primary. */
+  /** The port of its primary; null for a primary. */
   readonly primaryPort: number | null;
 }
 
 /** How to form a cluster of running nodes. */
 export interface FormOptions {
-  /** Of each primary; default 0. The primaries come first among the nodes, then a replica of each, and so on. */
+  /** Replicas per primary; default 0. The primaries come first among the nodes, then a replica of each, and so on. */
   readonly replicas?: number;
-  /** Of the default user; '' = the nodes need none. */
+  /** The password of the default user; empty if the nodes need none. */
   readonly password?: string;
-  /** How long all of it may take. */
+  /** The timeout of the whole operation. */
   readonly timeoutMs: number;
-  /** Calls it off. */
+  /** Aborts the operation. */
   readonly signal?: AbortSignal;
 }
 
@@ -43,12 +42,12 @@ export class AgreementError extends Error {
 }
 
 const POLL_MS = 20;
-/** Up to so many nodes meet each other one by one. */
+/** In a cluster of up to this many nodes, every node meets every other directly. */
 const MESH_MAX = 12;
 
 /**
- * Resolves when these nodes agree and serve every slot. They may know others, which do not run. Rejects with an
- * {@link AgreementError} when the time is over.
+ * Resolves when these nodes agree and serve every slot. They may know other nodes that are down. Rejects with an {@link
+ * AgreementError} on timeout.
  */
 export async function formCluster(
   nodes: readonly NodeEndpoint[],
@@ -61,7 +60,7 @@ export async function formCluster(
     const primaries = nodes.length / (1 + (options.replicas ?? 0));
     for (const [i, client] of clients.entries()) await prepare(client, i, primaries);
     for (const [i, client] of clients.entries()) {
-      // All meet the first and hear of each other by gossip; a few meet everybody at once, which is quicker.
+      // All nodes meet the first and discover each other by gossip. In a small cluster, direct MEETs are quicker.
       for (const other of nodes.slice(0, nodes.length <= MESH_MAX ? i : Math.min(i, 1))) {
         await client.call('CLUSTER', 'MEET', other.host, other.port, other.busPort);
       }
@@ -97,7 +96,7 @@ async function prepare(client: RespClient, index: number, primaries: number): Pr
   }
 }
 
-/** Every node beyond the primaries that has no slots and replicates nobody becomes a replica. */
+/** Makes a replica of every node after the primaries that has neither slots nor a primary. */
 async function addReplicas(clients: readonly RespClient[], primaries: number): Promise<void> {
   const ids = await Promise.all(clients.map((client) => client.call('CLUSTER', 'MYID')));
   for (let i = primaries; i < clients.length; i++) {
@@ -111,7 +110,7 @@ async function addReplicas(clients: readonly RespClient[], primaries: number): P
   }
 }
 
-/** A replica that has not got its primary's data yet; null if there is none. */
+/** A replica that has not finished its synchronization; null if there is none. */
 async function unfollowed(clients: readonly RespClient[]): Promise<string | null> {
   for (const client of clients) {
     const info = fields(await client.call('INFO', 'replication'));
@@ -122,13 +121,13 @@ async function unfollowed(clients: readonly RespClient[]): Promise<string | null
   return null;
 }
 
-/** A node that has just got its primary's data, or its own, is busy for a moment. */
+/** A node answers LOADING for a moment while it loads data. */
 function whileLoading(error: Error): string {
   if (error.message.startsWith('LOADING ')) return 'a node is loading its data';
   throw error;
 }
 
-/** Asks again and again, until there is no problem. */
+/** Polls until no problem is reported. */
 async function until(ask: () => Promise<string | null>, options: FormOptions): Promise<void> {
   const giveUpAt = performance.now() + options.timeoutMs;
   for (;;) {
@@ -142,7 +141,7 @@ async function until(ask: () => Promise<string | null>, options: FormOptions): P
   }
 }
 
-/** What is still to come before these nodes serve all slots and see the same owners; null if nothing. */
+/** Why these nodes do not yet serve all slots or agree on their owners; null if they do. */
 async function disagreement(clients: readonly RespClient[]): Promise<string | null> {
   const views: string[][][] = [];
   for (const client of clients) {
@@ -169,7 +168,7 @@ function isMyself([, , flags]: readonly string[]): boolean {
   return flags.split(',').includes('myself');
 }
 
-/** Of ranges such as `0-5460` and `7`; slots that are on their way (`[...]`) are in them already. */
+/** Counts the slots in ranges such as `0-5460` and `7`. Open slots (`[...]`) are part of those ranges. */
 function slotCount(ranges: readonly string[]): number {
   let count = 0;
   for (const range of ranges) {
@@ -179,7 +178,7 @@ function slotCount(ranges: readonly string[]): number {
   return count;
 }
 
-/** Ids, roles, epochs and slots of all nodes; handshakes and failures show, times and links do not. */
+/** Ids, roles, epochs and slots of all nodes. Includes handshakes and failures, but not times and links. */
 function signature(lines: readonly string[][]): string {
   return lines
     .map(([id, , flags, primary, , , epoch, , ...slots]) =>

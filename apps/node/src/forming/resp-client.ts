@@ -13,7 +13,7 @@ export class RespClient {
   private constructor(socket: Socket) {
     this.#socket = socket;
     socket.on('data', (chunk) => this.#read(chunk));
-    // A connection that nothing is asked of may rest.
+    // A connection without a pending command may be idle.
     socket.setTimeout(REPLY_TIMEOUT_MS, () => {
       if (this.#waiting.length > 0) socket.destroy(new Error('no reply'));
     });

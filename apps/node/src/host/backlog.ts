@@ -5,7 +5,7 @@ import type { Config, Log } from '@slotmesh/server';
 
 const SOMAXCONN = '/proc/sys/net/core/somaxconn';
 
-/** The longest queue that the kernel allows; infinite where it does not say. */
+/** The longest accept queue that the kernel allows; infinite if unknown. */
 export function backlogMax(): number {
   try {
     return Number(readFileSync(SOMAXCONN, 'latin1'));
@@ -14,7 +14,7 @@ export function backlogMax(): number {
   }
 }
 
-/** In the words of redis-server. */
+/** Warns, in the words of redis-server, if the kernel limits `tcp-backlog`. */
 export function warnOfBacklog(config: Config, log: Pick<Log, 'warning'>, possible: number): void {
   const wanted = config.number('tcp-backlog');
   if (wanted <= possible) return;

@@ -10,7 +10,7 @@ import type { Config, Log } from '@slotmesh/server';
  */
 export const DESCRIPTORS_RESERVED = 32;
 
-/** What is assumed where the system does not tell its limit. Windows has none. */
+/** The assumed limit if the OS reports none, as on Windows. */
 const DESCRIPTORS_ASSUMED = process.platform === 'win32' ? Number.POSITIVE_INFINITY : 1024;
 
 /** How many files and connections this process may have open. Node.js has raised the soft limit to the hard one. */
@@ -34,7 +34,7 @@ function reportedMax(): number {
   return soft === 'unlimited' ? Number.POSITIVE_INFINITY : soft;
 }
 
-/** Lowers `maxclients` to what the limit leaves, and has CONFIG SET refuse more. False: the limit leaves nothing. */
+/** Lowers `maxclients` to fit the limit, and makes CONFIG SET refuse more. Returns false if no client fits. */
 export function limitClients(config: Config, log: Log, openMax: number): boolean {
   const possible = openMax - DESCRIPTORS_RESERVED;
   const explain = () => {

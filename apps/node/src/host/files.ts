@@ -1,4 +1,4 @@
-// The file system, as a server wants it: callbacks for everything that waits for the disk.
+// The host's file system. Every operation that waits for the disk takes a callback.
 
 import { closeSync, fstatSync, openSync, read, readFileSync, rm, write } from 'node:fs';
 import { resolve } from 'node:path';

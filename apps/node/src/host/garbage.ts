@@ -1,12 +1,12 @@
-// Has the JavaScript engine free memory that nothing refers to any more. A process at rest makes no garbage, so the engine
-// would not look for any, and the memory of deleted data would stay with the process.
+// Forces a garbage collection. An idle process allocates nothing, so V8 would never collect, and the memory of deleted data
+// would not return to the OS.
 
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 let collect: (() => void) | null = null;
 
-/** A full collection. It takes some ten milliseconds: the heap is small, as data lie outside of it. */
+/** A full collection. It takes tens of milliseconds: the heap is small, because the data are stored outside of it. */
 export function collectGarbage(): void {
   collect ??= collector();
   collect();

@@ -6,7 +6,7 @@ import { isIP } from 'node:net';
 import { ListenError, type Listener, listenTcp } from '@slotmesh/io';
 import { type Config, errorText, type Log, type Service } from '@slotmesh/server';
 
-/** Errors that are accepted of an address with a `-` before it: the machine does not have the address, or its family. */
+/** Errors that are ignored for an optional address (`-` prefix): the machine lacks the address or its family. */
 const MAY_BE_MISSING = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT', 'EINVAL']);
 
 /** One address of `bind`. */
@@ -29,7 +29,7 @@ function parseBindAddress(text: string): BindAddress {
   return { text: address, host: ANY_ADDRESS.get(address) ?? address, isOptional };
 }
 
-/** One socket that is to be open. */
+/** A socket to open. */
 interface Place extends BindAddress {
   readonly service: Service;
 }
@@ -61,7 +61,7 @@ export class Listeners {
     return this.#config.words('bind').map(parseBindAddress);
   }
 
-  /** Finds the addresses of the host names in `bind`. Names that are not found fail when they are to be opened. */
+  /** Resolves the host names in `bind`. An unresolved name fails when its socket is opened. */
   async resolveNames(): Promise<void> {
     for (const { host } of this.#addresses()) {
       if (isIP(host) !== 0 || this.#hosts.has(host)) continue;

@@ -1,4 +1,4 @@
-// What INFO says of this process, and what commands can do to it.
+// Process statistics for INFO, and the operations that commands perform on the process.
 
 import { readFileSync } from 'node:fs';
 import { arch, machine, release, totalmem, type } from 'node:os';
@@ -57,7 +57,7 @@ export class NodeProcess implements HostProcess {
   }
 }
 
-/** Microseconds that the thread which serves clients has used; null where the platform does not say it. */
+/** CPU time of the main thread in microseconds; null if the platform does not report it. */
 function mainThreadCpu(): CpuTime | null {
   const { threadCpuUsage } = process as { threadCpuUsage?: () => CpuTime };
   if (threadCpuUsage !== undefined) return threadCpuUsage.call(process);

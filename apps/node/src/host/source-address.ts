@@ -3,8 +3,8 @@ import { networkInterfaces } from 'node:os';
 import type { Config } from '@slotmesh/server';
 
 /**
- * The address from which this node connects to others; '' = the system chooses. As in redis-server, a `bind-source-addr` that this
- * machine does not have is ignored: no connection could be made with it.
+ * The source address of outgoing connections; empty lets the kernel choose. As in redis-server, a `bind-source-addr` that
+ * this machine lacks is ignored, because every connection would fail.
  */
 export function sourceAddress(config: Config): string {
   const address = config.text('bind-source-addr');

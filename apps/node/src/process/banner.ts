@@ -1,4 +1,4 @@
-// What the log begins with on a terminal, or where `always-show-logo` asks for it. Test tools look for ` PID: ` in it.
+// The logo at the start of the log, on a terminal or with `always-show-logo`. Test tools look for ` PID: ` in it.
 
 export interface BannerFacts {
   readonly version: string;

@@ -1,6 +1,5 @@
-// How much the JavaScript engine spends on speed. By default it grows the space for new objects to 16 MB while the program
-// loads, and compiles whatever runs often. Both pay off under load only: a process that is started lean needs 12 MB less, and
-// gets back what was held from it as soon as it has something to do.
+// Tunes V8. By default it grows the young generation to 16 MB while the program loads, and optimizes every hot function.
+// Both pay off only under load. So a process starts without them, which saves 12 MB, and enables them when load arrives.
 //
 // This file is loaded before all others, so it must not import any of them.
 
@@ -8,9 +7,9 @@ import { spawnSync } from 'node:child_process';
 import type { EventLoopUtilization } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 
-/** The part of the time in which the event loop does not wait, when a process is under load. */
+/** The event loop utilization that counts as load. */
 const LOAD_MIN = 0.5;
-/** Looks in a row that have to show such load: forming a cluster takes a moment, and is none. */
+/** Consecutive samples that must show load. The short burst of forming a cluster must not count. */
 const LOADED_LOOKS = 2;
 
 /** The newest V8 that is known to have all flags below. V8 renames and removes flags without notice. */
@@ -22,25 +21,25 @@ const FULL_SPEED_FLAGS = [
   '--semi-space-growth-factor=2',
   '--no-optimize-for-size',
   '--opt',
-  // By default, collections of garbage discard the code of functions that were not called lately, and optimized code for classes without
-  // objects. The next commands would wait some milliseconds until it is compiled again.
+  // By default, garbage collections flush the bytecode of idle functions, and optimized code for classes without instances.
+  // The next commands would wait some milliseconds for recompilation.
   '--no-flush-bytecode',
   '--retain-maps-for-n-gc=1000000',
-  // A process that comes to rest discards such code too, to save memory.
+  // V8's memory reducer flushes such code too, when the process becomes idle.
   '--gc-memory-reducer-start-delay-ms=1000000000',
-  // Most collections take half a millisecond. With helper threads they take ten when no processor is free for those.
+  // Most collections take half a millisecond. With helper threads they take ten if no CPU is free for those.
   '--no-parallel-scavenge',
   '--no-parallel-compaction',
   '--no-parallel-pointer-update',
-  // To move objects together can make a collection take ten milliseconds. The heap is small, so its gaps do not matter.
+  // Compaction can make a collection take ten milliseconds. The heap is small, so fragmentation does not matter.
   '--no-compact',
   // The heap is small, and buffers count towards its limit. By default every 8 MB of short-lived buffers would cause a full collection.
   '--heap-growing-percent=300',
 ];
 
 /**
- * A command runs through many short functions, and by default the compiler stops inlining long before their end. But a mix of commands is
- * slow if its machine code exceeds the processor's caches. So long functions are not inlined, and the first round of a loop is not duplicated.
+ * A command runs through many short functions, and by default the compiler stops inlining too early. But a mix of commands
+ * is slow if its machine code exceeds the CPU's caches. So long functions are not inlined, and loops are not peeled.
  */
 const COMPILER_FLAGS = [
   '--max-inlined-bytecode-size=460',
@@ -61,14 +60,14 @@ export function startLean(): void {
   setFlags([...LEAN_FLAGS, ...COMPILER_FLAGS]);
 }
 
-/** Lets the engine use more memory for speed, for good. */
+/** Permanently lets V8 use more memory for speed. */
 export function allowFullSpeed(): void {
   if (!isLean) return;
   isLean = false;
   setFlags(FULL_SPEED_FLAGS);
 }
 
-/** The help text of V8, which names each flag at the start of a line. Empty if it cannot be had. */
+/** The help text of V8, which names each flag at the start of a line. Empty if it is unavailable. */
 function listFlags(): string {
   const options = { encoding: 'utf8', env: { ...process.env, NODE_OPTIONS: '' } } as const;
   return spawnSync(process.execPath, ['--v8-options'], options).stdout ?? '';
@@ -85,7 +84,7 @@ function setFlags(flags: readonly string[]): void {
 /** To be called regularly: allows full speed when the process is under load. */
 export function watchLoad(): void {
   if (!isLean) return;
-  // Not the processor time: on a busy machine a process under load may get little of it.
+  // CPU time would mislead: on a busy machine a process under load may get little of it.
   const look = performance.eventLoopUtilization();
   const { utilization } = performance.eventLoopUtilization(look, lastLook);
   lastLook = look;

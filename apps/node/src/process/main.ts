@@ -1,5 +1,5 @@
-// The program `slotmesh-node`: reads the command line and the configuration, starts one node, and ends as redis-server
-// does. One process from begin to end: the one that was started.
+// The program `slotmesh-node`: reads the command line and the configuration, starts one node, and exits as redis-server
+// does. It never forks.
 
 import { accessSync, closeSync, constants, openSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -35,9 +35,9 @@ Examples:
 type Signal = 'SIGTERM' | 'SIGINT';
 type Start = Extract<CommandLine, { readonly kind: 'start' }>;
 
-/** Runs the program; `args` are those after its name. It ends the process itself where it cannot start. */
+/** Runs the program with the arguments after its name. Exits the process if it cannot start. */
 export async function main(args: readonly string[]): Promise<void> {
-  // The reader of our output may go away; that is no reason to end.
+  // A closed output pipe must not end the server.
   process.stdout.on('error', () => undefined);
   process.stderr.on('error', () => undefined);
   const commandLine = parseCommandLine(args, process.cwd());
@@ -95,7 +95,7 @@ async function start(commandLine: Start): Promise<void> {
   }
 }
 
-/** The configuration, or the end of the process with redis-server's words about what is wrong with it. */
+/** Reads the configuration, or exits with redis-server's message about the error. */
 function loadConfig({ configFile, readsStdin, options }: Start): Config {
   const config = new Config();
   try {
@@ -140,7 +140,7 @@ function checkLogFile(config: Config): void {
   }
 }
 
-/** The log of the process around its node: before the node is there, and for what is nobody's. */
+/** The logger for messages before the node exists, and for those of the process itself. */
 function processLog(write: (line: string) => void, level: () => LogLevel): Logger {
   return new Logger({ write, level, role: () => 'C', processId: process.pid });
 }
@@ -150,7 +150,7 @@ function showsLogo(config: Config): boolean {
   return config.isOn('always-show-logo') || (onTerminal && !config.isOn('syslog-enabled'));
 }
 
-/** Errors that nothing has handled: see guard.ts for those after which the server goes on. */
+/** Handles uncaught errors. guard.ts decides after which of them the server continues. */
 function catchBugs(log: Logger): void {
   const guard = new Guard(log, new NodeTime());
   process.on('uncaughtException', (error) => {
@@ -168,7 +168,7 @@ function endAfterBug(log: Logger, error: unknown): never {
   process.exit(1);
 }
 
-/** Ends the node on SIGTERM and SIGINT; gives the function that hands the node over once it is there. */
+/** Stops the node on SIGTERM and SIGINT. Returns a function that registers the node once it exists. */
 function listenToSignals(write: (line: string) => void): (node: Node) => void {
   let asked = 0;
   let running: Node | null = null;
@@ -177,7 +177,7 @@ function listenToSignals(write: (line: string) => void): (node: Node) => void {
     const seconds = Math.floor(Date.now() / 1000);
     asked++;
     asking = signal;
-    // A second Ctrl-C is from somebody who does not want to wait.
+    // A second Ctrl-C exits without waiting.
     if (signal === 'SIGINT' && asked > 1) {
       write(`${process.pid}:signal-handler (${seconds}) You insist... exiting now.\n`);
       process.exit(1);

@@ -1,4 +1,4 @@
-// Where the program `slotmesh-node` begins. The engine's settings come first: they decide how the rest is loaded.
+// The entry point of `slotmesh-node`. V8's flags are set first, because they affect how the rest is loaded.
 
 import { startLean } from './engine.ts';
 

@@ -1,5 +1,5 @@
-// What commands need of the cluster: its table to read, one question to ask per command, orders to give. The app
-// implements it around the machine of cluster-core and collects the machine's effects in its outbox.
+// The commands' interface to the cluster: the table, routing, and operator commands. The server implements it around the
+// machine of cluster-core, and collects the machine's effects in its outbox.
 
 import type { OperatorCommand, OperatorOutcome, Route, RouteRequest } from '@slotmesh/cluster-core';
 import type {
@@ -18,23 +18,23 @@ export interface ClusterPort {
   readonly endpointType: EndpointType;
   /** `tls-cluster`: a node's first port is then its TLS port. */
   readonly tlsCluster: boolean;
-  /** Whether a command on keys of one slot is served here, whoever sends it; false: {@link route} has to be asked. */
+  /** Whether a command on keys of one slot is served here for every client. If false, ask {@link route}. */
   serves(slot: number, write: boolean): boolean;
   /** Whether the lease of this node allows writes now. Missing: it does. */
   mayWrite?(): boolean;
   /** A command has kept the process busy for this many milliseconds. That was no stall. */
   worked?(ms: number): void;
-  /** Whether this node stays the only one that may write to its slots, for so long. */
+  /** Whether this node remains the only writer of its slots for the given time. */
   isPrimaryFor(ms: number): boolean;
   /** Where a command is served. Reads the table and changes nothing. */
   route(request: RouteRequest): Route;
-  /** Carries an operator's command out; what it changes durably is flushed before the reply goes out. */
+  /** Executes an operator's command. Durable changes are saved before the reply is sent. */
   execute(command: OperatorCommand): OperatorOutcome;
-  /** Over the bus to all nodes, or to those of this shard. The bytes are copies that nobody changes. */
+  /** Publishes over the bus to all nodes, or to this shard. The bytes are copies and never change. */
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void;
   /** This node's own replication offset. */
   readonly replicationOffset: number;
-  /** Reports of a node's failure that are not too old. */
+  /** The failure reports about a node that have not expired. */
   failureReportCount(node: NodeIndex): number;
   /** Undefined for a link that is not open. */
   linkFacts(link: LinkId): LinkFacts | undefined;
@@ -42,7 +42,7 @@ export interface ClusterPort {
   messageCounts(): Iterable<BusTypeCount>;
   /** How often a link was closed over `cluster-link-sendbuf-limit`. */
   readonly linksBufferLimitExceeded: number;
-  /** Why the node cannot save what it knows of the cluster; null or missing: it can. */
+  /** Why nodes.conf cannot be saved; null or missing if it can. */
   readonly saveError?: string | null;
 
   /** Bytes that wait to be sent on the links of the cluster bus. */

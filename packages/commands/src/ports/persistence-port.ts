@@ -1,6 +1,6 @@
-// What commands need of whoever keeps data on the disk. The app implements it; tests fake it.
+// The commands' interface to persistence. The server implements it; tests fake it.
 
-/** While data are being loaded, at the start or from a primary. */
+/** The progress of a load, at the start or from a primary. */
 export interface LoadingFacts {
   readonly startedAtS: number;
   /** 0 where it is not known. */
@@ -17,10 +17,10 @@ export interface PersistenceFacts {
   readonly lastSaveAtS: number;
   readonly lastSaveOk: boolean;
   readonly lastSaveTookS: number;
-  /** How long the save that is under way has taken. */
+  /** How long the running save has taken. */
   readonly currentSaveS: number;
   readonly saves: number;
-  /** Keys that the save under way has written, and those that it will have written; 0 while there is none. */
+  /** Keys that the running save has written, and its total; 0 without a running save. */
   readonly savedKeys: number;
   readonly keysToSave: number;
   /** Keys that the last load has read, and those it left out because they had expired. */
@@ -28,21 +28,21 @@ export interface PersistenceFacts {
   readonly keysExpiredInLoad: number;
 }
 
-/** `inProgress`: one is under way already. `failed`: the log says why. */
+/** `inProgress`: another save is running. `failed`: the log has the reason. */
 export type SaveOutcome = 'ok' | 'inProgress' | 'failed';
 
 /** What commands need of the part that writes data to the disk. */
 export interface PersistencePort {
-  /** Data are being loaded: most commands are refused. After a change `processor.replicationChanged()` is called. */
+  /** Data are being loaded, so most commands are refused. Call `processor.replicationChanged()` after a change. */
   readonly isLoading: boolean;
-  /** There are rules to save by, and the last save has failed. After a change as above. */
+  /** `save` rules are set, and the last save has failed. Call `processor.replicationChanged()` after a change. */
   readonly isFailing: boolean;
   facts(): PersistenceFacts;
   /**
-   * SAVE: `done` is called once, at once or when the file is written; the client waits until then and is served nothing
-   * else. Other clients may be served meanwhile.
+   * SAVE. Calls `done` once, immediately or when the file is written. The client blocks until then; other clients may be
+   * served.
    */
   save(done: (outcome: SaveOutcome) => void): void;
-  /** BGSAVE. With `schedule` one that cannot begin now because another is under way begins after that. */
+  /** BGSAVE. With `schedule`, a save that cannot start because another is running starts after that one. */
   saveInBackground(schedule: boolean): 'started' | 'scheduled' | 'inProgress' | 'failed';
 }

@@ -1,7 +1,7 @@
-// What commands need of the world: the app implements these, tests fake them. Everything is synchronous; where a
-// command's outcome must be on disk before its reply is seen, the app flushes its outbox before it sends replies.
+// The interfaces through which commands reach their surroundings. The server implements them; tests fake them. All are
+// synchronous. If a command's outcome must be durable, the server holds its reply back until it is on the disk.
 //
-// What the app calls in return:
+// The server calls the processor in return:
 //   const processor = new CommandProcessor(ports);
 //   processor.connect(session); processor.disconnect(session);      // as clients come and go
 //   processor.execute(session, args);                               // one command; its reply is in session.reply
@@ -12,7 +12,7 @@
 //   processor.leaveSlots(slots);                                    // and their keys
 //   processor.deleteLeavingKeys(limit);                             // from a timer, because replicas have to hear of each key
 //   processor.tick();                                               // from a timer: ends of pauses and waits
-// and, where there is a replication port, what replication-port.ts lists.
+// and, with a replication port, the methods that replication-port.ts lists.
 
 import type { Keyspace } from '@slotmesh/keyspace';
 import type { Session } from '../sessions/session.ts';
@@ -25,7 +25,7 @@ import type { TransferPort } from './transfer-port.ts';
 /** Everything that commands need of their surroundings. */
 export interface Ports {
   readonly clock: ClockPort;
-  /** A random uint32: what RANDOMKEY draws with. */
+  /** A random uint32, for RANDOMKEY and the like. */
   readonly random: () => number;
   readonly keyspace: Keyspace;
   readonly auth: AuthPort;
@@ -34,7 +34,7 @@ export interface Ports {
   readonly debug: DebugPort;
   /** Null where cluster-enabled is no. */
   readonly cluster: ClusterPort | null;
-  /** Null or missing: the server is a primary without replicas for ever. */
+  /** Null or missing: the server is always a primary without replicas. */
   readonly replication?: ReplicationPort | null;
   /** Null or missing: the server opens no connections, so there is no MIGRATE. */
   readonly transfers?: TransferPort | null;
@@ -50,7 +50,7 @@ export interface ClockPort {
   wallMs(): number;
   /** Wall clock, Unix microseconds, never cached: TIME and `server_time_usec`. */
   wallUs(): number;
-  /** Microseconds of a clock that never goes back: how long commands take. */
+  /** Monotonic microseconds, for timing commands. */
   monotonicUs(): number;
   /** The same clock, for the time at which a command begins. May be the end of the command before it, if that was timed. */
   startUs(): number;
@@ -83,7 +83,7 @@ export interface ConfigPort {
    * twice fails with `duplicate parameter`, an immutable one with `can't set immutable config`.
    */
   set(pairs: readonly (readonly [name: string, value: string])[]): ConfigSetOutcome;
-  /** Writes the file that the server was started with. Returns what went wrong, e.g. `no-file`, or null. */
+  /** Rewrites the configuration file that the server was started with. */
   rewrite():
     | { readonly kind: 'ok' }
     | { readonly kind: 'noFile' }
@@ -97,7 +97,7 @@ export interface ServerFacts {
   /** 40 hex characters, new at every start. */
   readonly runId: string;
   readonly processId: number;
-  /** What runs it, e.g. `Linux 6.1.0 x86_64`. */
+  /** The operating system, e.g. `Linux 6.1.0 x86_64`. */
   readonly operatingSystem: string;
   readonly runtime: string;
   readonly architectureBits: number;
@@ -114,7 +114,7 @@ export interface ServerFacts {
   /** The heap of the runtime: what is in use, and what it holds. It is no part of `used_memory`. */
   readonly heapUsed: number;
   readonly heapHeld: number;
-  /** Which clock times commands, as `monotonic_clock` words it. */
+  /** The clock that times commands, for `monotonic_clock`. */
   readonly monotonicClock: string;
   readonly connectionsReceived: number;
   readonly connectionsRejected: number;
@@ -139,12 +139,12 @@ export interface ServerFacts {
   readonly cpuSystemSecondsMainThread: number;
 }
 
-/** What the server has done for its data between commands. */
+/** Statistics of the background work between commands. */
 export interface UpkeepFacts {
   /** Time spent deleting expired keys, and how often a slice of it ended before all of them were deleted. */
   readonly expiryMs: number;
   readonly expirySlicesCut: number;
-  /** Time spent moving entries together, how many were moved, and whether there are more to move. */
+  /** Time spent on compaction, how many entries it has moved, and whether more are left. */
   readonly compactionMs: number;
   readonly compactedEntries: number;
   readonly isCompacting: boolean;
@@ -165,31 +165,31 @@ export interface CommandFailure {
   readonly session: Session;
   readonly error: unknown;
   /**
-   * False: nothing has changed, the client gets an error and the server goes on. True: data may be half changed; the
-   * processor throws an error whose `code` is `ASSERTION`, and the process has to end.
+   * False: nothing has changed, the client gets an error and the server continues. True: data may be half changed; the
+   * processor throws an error whose `code` is `ASSERTION`, and the process must exit.
    */
   readonly isFatal: boolean;
 }
 
-/** What commands need of the process: facts for INFO, and its end. */
+/** What commands need of the process: statistics for INFO, and shutdown. */
 export interface ServerPort {
   /** Read when INFO or HELLO asks: may cost a system call or two. */
   facts(): ServerFacts;
-  /** Starts to end the process after this batch; no reply is sent. False: it cannot end, and the log says why. */
+  /** Starts a shutdown after this batch; no reply is sent. Returns false if it fails, and logs the reason. */
   shutdown(request: ShutdownRequest): boolean;
-  /** True if a shutdown was waiting and is called off. */
+  /** Aborts a pending shutdown. Returns false if there was none. */
   abortShutdown(): boolean;
   /** A command has ended with an exception, which is a bug: to be logged. */
   commandThrew(failure: CommandFailure): void;
   /** A client has sent `POST` or `Host:`: a web page is trying to run commands. Its connection is closed. */
   httpRequest(session: Session): void;
-  /** CONFIG RESETSTAT: the app's own counters back to zero. */
+  /** CONFIG RESETSTAT: resets the server's own counters. */
   resetStats(): void;
-  /** What the runtime tells of its heap, as text: MEMORY MALLOC-STATS. */
+  /** MEMORY MALLOC-STATS: the runtime's report on its heap. */
   allocatorReport(): string;
-  /** Frees memory that nothing refers to any more, now: MEMORY PURGE. */
+  /** MEMORY PURGE: forces a garbage collection. */
   purgeMemory(): void;
-  /** Runs a task in a later turn, after the connections that have data now were read. A script that runs for long goes on then. */
+  /** Runs a task in a later turn, after pending input has been read. A slow script resumes this way. */
   later(task: () => void): void;
   /** A script has called `redis.log`. The text has a character per byte. */
   scriptLogged(level: 'debug' | 'verbose' | 'notice' | 'warning', text: string): void;
@@ -197,11 +197,11 @@ export interface ServerPort {
   clientEvicted(client: string | null): void;
 }
 
-/** What DEBUG reaches; each is a hook of the real servers' own test suites. */
+/** The hooks of DEBUG, which the test suites of Redis and Valkey use. */
 export interface DebugPort {
   /** `enable-debug-command`. */
   readonly allowed: 'yes' | 'no' | 'local';
-  /** Stops the whole process for that long. */
+  /** Blocks the whole process for the given time. */
   sleep(seconds: number): void;
   /** Writes the text to the log as a warning. */
   log(text: string): void;

@@ -1,43 +1,42 @@
-// What commands need of replication: a place where changes go, facts to print, orders to give. The app implements it
-// around the machine of the replication package; tests fake it.
+// The commands' interface to replication: the feed of changes, the state for INFO, and role changes. The server implements
+// it around the machine of the replication package; tests fake it.
 //
-// The other way round, whoever owns the links calls the processor:
+// The server calls the processor in return:
 //   processor.executeFromPrimary(session, args);   // one command of the primary's stream, on the session of that link
 //   processor.replicationChanged();                // role, link, good replicas or loading are not what they were
 //   processor.replicasAcknowledged();              // a replica has acknowledged more of the stream
 //   processor.pauseWrites('failover', untilMs); processor.resumeWrites('failover');
 //
-// A connection becomes that of a replica by PSYNC or SYNC: the port sets `session.isReplica`. What goes to it then is
-// written by the port: `session.reply.raw(bytes); session.transport.wake()`. Bytes that stand in `reply` already go first.
-// How much may wait for it is for the port to say.
+// PSYNC or SYNC turns a connection into a replica's: the port sets `session.isReplica`. From then on the port writes to it,
+// by `session.reply.raw(bytes); session.transport.wake()`, behind any bytes that are in `reply` already. The port also
+// enforces its output limit.
 
 import type { Arguments } from '@slotmesh/resp';
 import type { Session } from '../sessions/session.ts';
 
-/** Where changes go: the stream that replicas read. */
+/** The replication stream, to which changes are appended. */
 export interface ReplicationFeed {
   /**
-   * Somebody reads the stream, or may come back for it: this node is a primary and has a backlog. A plain field, for it
-   * is looked at with every command; false costs that look and nothing more. May change at any time.
+   * This node is a primary with a backlog, so a replica reads the stream or may reconnect for it. It is a plain field
+   * because every command checks it. It may change at any time.
    */
   readonly isActive: boolean;
   /**
-   * Appends one command. `database` is that which it is meant for, -1 = any (MULTI, EXEC): SELECT is put before it where
-   * the last command was for another. The arguments are read at once: they are gone afterwards. Whatever comes between a
-   * MULTI and its EXEC comes in one turn.
+   * Appends one command for `database`; -1 means any (MULTI, EXEC). A SELECT is inserted if the database changes. The
+   * arguments are valid only during the call. A MULTI and its EXEC are appended in the same turn.
    */
   command(database: number, args: Arguments): void;
 }
 
 /** A replica as INFO and ROLE list it. */
 export interface ReplicaFacts {
-  /** As it announced it, else the connection's. */
+  /** The announced address, or else that of the connection. */
   readonly address: string;
   readonly port: number;
   readonly state: 'wait_bgsave' | 'send_bulk' | 'online';
-  /** What it has acknowledged. */
+  /** The offset that it has acknowledged. */
   readonly offset: number;
-  /** Seconds since it acknowledged something; 0 where it cannot. */
+  /** Seconds since its last acknowledgement; 0 if it sends none. */
   readonly lagS: number;
 }
 
@@ -45,9 +44,9 @@ export interface ReplicaFacts {
 export interface PrimaryLinkFacts {
   readonly host: string;
   readonly port: number;
-  /** `connect`: is to be opened. `handshake`: words are exchanged. `sync`: data are being received. */
+  /** `connect`: waiting to connect. `handshake`: before PSYNC is answered. `sync`: receiving a snapshot. */
   readonly state: 'connect' | 'connecting' | 'handshake' | 'sync' | 'connected';
-  /** Seconds since something came in; -1 = the link is not up. */
+  /** Seconds since the last input; -1 if the link is down. */
   readonly lastIoSecondsAgo: number;
   /** Bytes of the stream that were received, and those of them that were executed. */
   readonly readOffset: number;
@@ -58,7 +57,7 @@ export interface PrimaryLinkFacts {
     readonly readBytes: number;
     readonly lastIoSecondsAgo: number;
   } | null;
-  /** Seconds since the link broke, -1 = it never was up; of no meaning while it is. */
+  /** Seconds since the link broke; -1 if it was never up. Meaningless while it is up. */
   readonly downSinceS: number;
   /** While the replica cannot apply what the primary sends: why, how often in a row, and when it tries again. */
   readonly stall?: {
@@ -76,9 +75,9 @@ export interface ReplicationFacts {
   /** 40 hex characters each; the second is that of the history before the last change of role, or zeros. */
   readonly id: string;
   readonly secondId: string;
-  /** How far the stream goes. */
+  /** The offset of the end of the stream. */
   readonly offset: number;
-  /** Up to where {@link secondId} is valid, -1 = nowhere. */
+  /** The offset up to which {@link secondId} is valid; -1 without one. */
   readonly secondOffset: number;
   readonly backlog: {
     readonly isActive: boolean;
@@ -114,17 +113,17 @@ export interface ReplicationPort {
   readonly slotFollowerCount: number;
   /** Whether a replica does not follow the commands about slots. */
   readonly hasOlderReplica?: boolean;
-  /** How far the stream goes, with all that was fed: what WAIT waits for. */
+  /** The offset after the last appended command, which WAIT waits for. */
   readonly offset: number;
-  /** Online replicas that have acknowledged the stream up to there. */
+  /** How many online replicas have acknowledged the offset. */
   replicasAt(offset: number): number;
   facts(): ReplicationFacts;
 
   // ---- orders ----------------------------------------------------------------------------------------------------
 
-  /** Has all replicas asked soon how far they are (REPLCONF GETACK): somebody waits for it. */
+  /** Sends REPLCONF GETACK to all replicas soon, because a client waits for their offsets. */
   requestAcks(): void;
-  /** REPLICAOF. The role changes within the call. `already` where that is the primary already. */
+  /** REPLICAOF. The role changes within the call. Returns `already` if that is the current primary. */
   follow(host: string, port: number): 'started' | 'already';
   /** REPLICAOF NO ONE. */
   followNobody(): void;
@@ -134,13 +133,13 @@ export interface ReplicationPort {
   // ---- connections of replicas -----------------------------------------------------------------------------------
 
   /**
-   * REPLCONF, PSYNC or SYNC of a client, with all that they say. The answer is written by the port, now or later; with
-   * PSYNC and SYNC it takes the connection over.
+   * Handles REPLCONF, PSYNC or SYNC of a client. The port writes the reply, now or later. After PSYNC and SYNC it owns the
+   * connection.
    */
   replicaCommand(session: Session, args: Arguments): void;
-  /** The stream of the primary has asked how much of it was executed. */
+  /** The primary has sent REPLCONF GETACK. */
   acknowledge(): void;
-  /** A session is gone that may have sent one of these. */
+  /** A session has closed that may have sent one of these commands. */
   replicaLeft(session: Session): void;
 
   /**
@@ -152,7 +151,7 @@ export interface ReplicationPort {
   streamTorn?(): void;
 }
 
-/** Of a server that replicates nothing. */
+/** The state of a server without replication. */
 export const NO_REPLICATION_FACTS: ReplicationFacts = {
   primaryLink: null,
   replicas: [],

@@ -13,10 +13,10 @@ export interface SlotMigrationFacts {
   readonly createdAtMs: number;
   /** When the state has changed last. */
   readonly updatedAtMs: number;
-  /** When the other node was heard last. */
+  /** The time of the last message from the other node. */
   readonly heardAtMs: number;
   readonly state: string;
-  /** More about the state; '' = nothing. */
+  /** Details of the state; may be empty. */
   readonly message: string;
   /** Keys sent or received. A key that changes meanwhile counts again. */
   readonly keysDone: number;
@@ -35,12 +35,12 @@ export interface SlotMigrationFacts {
 export interface SlotExportPort {
   /** Begins to move slots of this node. The caller has checked that it is possible. */
   start(slots: SlotSet, targetId: string): void;
-  /** Migrations that are under way, and the latest that are over. Newest first. */
+  /** The running migrations and the latest finished ones, newest first. */
   list(): readonly SlotMigrationFacts[];
-  /** Slots of the migrations that are under way. */
+  /** The slots of the running migrations. */
   readonly slots: SlotSet;
-  /** Ends all of them; the slots stay here. */
+  /** Cancels all migrations; the slots stay here. */
   cancel(): void;
-  /** Stops all of them for a while, or lets them go on. */
+  /** Pauses or resumes all migrations. */
   pause(isPaused: boolean): void;
 }

@@ -6,7 +6,7 @@ import type { CommandArgument } from '@slotmesh/resp';
 export interface KeyTransferRequest {
   readonly host: string;
   readonly port: number;
-  /** The transfer fails when nothing has moved for so long. */
+  /** The transfer fails after this long without progress. */
   readonly timeoutMs: number;
   /** The arguments of AUTH; empty: the target needs none. */
   readonly credentials: readonly Uint8Array[];
@@ -17,11 +17,11 @@ export interface KeyTransferRequest {
   restoreCommand(i: number): readonly CommandArgument[] | null;
 }
 
-/** What has become of the keys of a MIGRATE. */
+/** The result of a MIGRATE. */
 export interface KeyTransferOutcome {
   /** By key: the target has confirmed that it has the key. */
   readonly isStored: readonly boolean[];
-  /** The error for the client; null: all went well. */
+  /** The error for the client; null on success. */
   readonly error: string | null;
 }
 
