@@ -7,8 +7,6 @@ import { patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
 import { writeHelp } from '../engine/help.ts';
-import type { DebugPort } from '../ports/ports.ts';
-import type { Session } from '../sessions/session.ts';
 import { debugDigest, debugDigestValue, debugObject, debugPopulate } from './debug-data.ts';
 import { debugProtocol } from './debug-protocol.ts';
 import { debugReload } from './debug-reload.ts';
@@ -16,16 +14,6 @@ import { debugReload } from './debug-reload.ts';
 const NOT_CLUSTER = 'ERR Debug option only available for cluster mode enabled setup!';
 const UTF8 = new TextDecoder();
 const ANY = Number.POSITIVE_INFINITY;
-
-/** The error for a client that may not use DEBUG; null for one that may. */
-export function debugRefusal(port: DebugPort, session: Session): string | null {
-  if (port.allowed === 'yes' || (port.allowed === 'local' && session.isLocal)) return null;
-  return (
-    'ERR DEBUG command not allowed. If the enable-debug-command option is set to "local", you can ' +
-    'run it from a local connection, otherwise you need to set this option in the configuration ' +
-    'file, and then restart the server.'
-  );
-}
 
 type Subcommand = (context: CommandContext, args: Arguments, reply: ReplyWriter) => void;
 

@@ -1,5 +1,5 @@
 // What each section of INFO says: every field of Redis 7.0, in its order and number format, and a few of our own between
-// them. A field about something that this server does not do (forks, append-only files, Lua, threads for I/O) has the value
+// them. A field about something that this server does not do (forks, append-only files, threads for I/O) has the value
 // that a Redis which does not use it shows.
 
 import type { ServerState } from '../engine/server-state.ts';

@@ -22,7 +22,6 @@ export const KEY_LENGTH_SHIFT = 21;
 export const KEY_LENGTH_MAX = 2047;
 export const VALUE_LENGTH_MASK = 0xff;
 export const ACCESS_SHIFT = 8;
-export const ACCESS_MASK = 0xffffff;
 
 /** The kind of an index page. The kinds of values (value-kind.ts) follow. */
 export const KIND_PAGE = 1;
