@@ -274,9 +274,7 @@ export class Topology extends NodeTimes {
     this.revision++;
   }
 
-  /**
-   * A primary may receive spare replicas from its first replica on, until its last one has left.
-   */
+  /** A primary may receive spare replicas from its first replica on, until its last one has left. */
   #setPrimaryOf(node: NodeIndex, primary: NodeIndex): void {
     const former = this.primaryOf(node);
     this.#columns.primary[node] = primary;
