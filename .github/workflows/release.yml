@@ -33,7 +33,7 @@ jobs:
         with:
           title: Next release
           commit: Next release
-          version: node scripts/pnpm.mjs changeset version
+          version: npm run release:version
           publish: node scripts/pnpm.mjs changeset publish
         env:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}

@@ -85,13 +85,35 @@ function oldTypes(entry: string): [string, string[]] {
   return [name, [`./dist/commonjs/${name}/index.d.ts`]];
 }
 
+/** The root's manifest ships the package `slotmesh` from the folder `standalone` (scripts/lib/standalone.mjs), so it has the same entries. */
+function completeRootManifest(own: Manifest, slotmesh: Manifest): Manifest {
+  const { name, version, description, keywords, main, types, typesVersions, exports, bin } =
+    slotmesh;
+  const entries = JSON.stringify({ main, types, typesVersions, exports, bin });
+  const shipped = JSON.parse(entries.replace(/"(?:\.\/)?(dist|bin)\//g, '"./standalone/$1/'));
+  return { ...own, name, version, description, keywords, ...shipped, files: ['standalone'] };
+}
+
+/** The text that each manifest should have, by its path. */
+function completeTexts(packages: readonly Package[], root: string): Map<string, string> {
+  const read = (directory: string): Manifest =>
+    JSON.parse(readFileSync(join(root, directory, 'package.json'), 'utf8'));
+  const texts = new Map<string, string>();
+  for (const { directory, name } of packages) {
+    const manifest = completeManifest(directory, read(directory));
+    texts.set(`${directory}/package.json`, formatManifest(manifest));
+    if (name !== 'slotmesh') continue;
+    texts.set('package.json', formatManifest(completeRootManifest(read('.'), manifest)));
+  }
+  return texts;
+}
+
 /** Finds manifests that differ from what `completeManifest` makes of them, and those that no search would find. */
 export function checkManifests(packages: readonly Package[], root: string): Finding[] {
-  return packages.flatMap(({ directory }) => {
-    const file = `${directory}/package.json`;
+  return [...completeTexts(packages, root)].flatMap(([file, complete]) => {
     const text = readFileSync(join(root, file), 'utf8');
     const findings: Finding[] = [];
-    if (text !== formatManifest(completeManifest(directory, JSON.parse(text)))) {
+    if (text !== complete) {
       const message = 'differs from the other manifests; `npm run fix` repairs it';
       findings.push({ file, line: 0, message });
     }
@@ -104,11 +126,9 @@ export function checkManifests(packages: readonly Package[], root: string): Find
 
 /** Writes what `checkManifests` asks for. */
 export function fixManifests(packages: readonly Package[], root: string): void {
-  for (const { directory } of packages) {
-    const file = join(root, directory, 'package.json');
-    const before = readFileSync(file, 'utf8');
-    const after = formatManifest(completeManifest(directory, JSON.parse(before)));
-    if (after !== before) writeFileSync(file, after);
+  for (const [file, complete] of completeTexts(packages, root)) {
+    const path = join(root, file);
+    if (readFileSync(path, 'utf8') !== complete) writeFileSync(path, complete);
   }
 }
 

@@ -5,7 +5,9 @@ import { pnpmEnvironment } from '../lib/workspace.mjs';
 
 /** Writes the tarballs of all packages of the repository into `target`. The packages must be built. */
 export async function packWorkspace(target: string): Promise<void> {
-  await pack(root, ['--recursive', '--pack-destination', target]);
+  // Without the root, whose tarball has the same name as that of apps/slotmesh.
+  const filters = ['--filter=./packages/*', '--filter=./apps/*'];
+  await pack(root, ['--recursive', ...filters, '--pack-destination', target]);
 }
 
 /** Writes the tarball of the package in `directory` into `target`, without running the package's scripts. */

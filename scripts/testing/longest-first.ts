@@ -8,6 +8,7 @@ const FIRST = [
   // These two simulate on threads of their own. Meanwhile a third process compiles the simulator, and runs its other tests.
   'packages/simulator/test/seeds.test.ts',
   'packages/simulator/test/mutants.test.ts',
+  'apps/slotmesh/test/standalone.test.ts',
   'packages/simulator/test/script/scripts.test.ts',
   'packages/simulator/test/simulation.test.ts',
   'packages/simulator/test/',

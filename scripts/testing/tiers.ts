@@ -11,6 +11,7 @@ const LONG = [
   '{packages,apps}/*/test/**/{bench,benches}.test.ts',
   // Packaging, other test runners and other runtimes
   'scripts/test/{installed,publish}.test.ts',
+  'apps/slotmesh/test/standalone.test.ts',
   'apps/slotmesh/test/testing/recipes.test.ts',
   'packages/*/test/browser.test.ts',
   // Real processes that wait for one node timeout after another

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-const bin = fileURLToPath(new URL('../../bin/slotmesh', import.meta.url));
+const BIN = fileURLToPath(new URL('../../bin/slotmesh', import.meta.url));
 
 /** How a process ended, and what it has printed. */
 export interface Ended {
@@ -24,8 +24,9 @@ export class Program {
   stderr = '';
   #wake: () => void = () => undefined;
 
-  /** Starts `slotmesh` in a folder. */
-  constructor(directory: string, ...args: readonly string[]) {
+  /** Starts `slotmesh` in a folder: that of the checkout, unless `bin` names another. */
+  constructor(place: string | { directory: string; bin: string }, ...args: readonly string[]) {
+    const { directory, bin } = typeof place === 'string' ? { directory: place, bin: BIN } : place;
     this.child = spawn(process.execPath, [bin, ...args], {
       cwd: directory,
       env: { ...process.env, INIT_CWD: directory },

@@ -1,0 +1,118 @@
+// The two ways to install the repository as one package: the tarball of `npm pack`, and its git URL. Both start from a repository outside the
+// checkout that has the checkout's files, uncommitted ones too. They fetch the build tools as a user's install does.
+
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { linkPackages, PROJECTS, toolsOf, writeExamples } from '../../../scripts/check/examples.ts';
+import { capture, root } from '../../../scripts/lib/run.mjs';
+import { freeClusterPort, freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { ask } from './support/ask.ts';
+import { endAll, Program } from './support/program.ts';
+
+const INSTALL_TIMEOUT_MS = 900_000;
+const SIZE_KB_MAX = 15_000;
+
+const EXAMPLE = `\`\`\`ts
+import assert from 'node:assert/strict';
+import { type ProxySettings, RedisProxy } from 'slotmesh';
+import { startCluster } from 'slotmesh/testing';
+
+// @ts-expect-error: the types of the inner packages are there, so this is not \`any\`.
+const reads: ProxySettings['reads'] = 'nowhere';
+assert.equal(typeof RedisProxy.start, 'function');
+const cluster = await startCluster({ proxy: true });
+assert.equal(await cluster.proxy.call('SET', 'a', reads ?? ''), 'OK');
+assert.equal(await cluster.nodeOf('a').call('GET', 'a'), 'nowhere');
+await cluster.stop();
+\`\`\``;
+
+const directory = temporaryDirectory('slotmesh-standalone-');
+const repository = join(directory.path, 'repository');
+const env: NodeJS.ProcessEnv = { ...process.env, npm_config_prefer_offline: 'true' };
+
+function run(cwd: string, command: string, ...args: readonly string[]): Promise<string> {
+  return capture(`${command} ${args.join(' ')}`, command, args, { cwd, env });
+}
+
+beforeAll(async () => {
+  const files = await run(root, 'git', 'ls-files', '-z', '-co', '--exclude-standard');
+  for (const file of files.split('\0')) {
+    if (file && existsSync(join(root, file))) cpSync(join(root, file), join(repository, file));
+  }
+  const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];
+  await run(repository, 'git', 'init', '--quiet');
+  await run(repository, 'git', 'add', '--all');
+  await run(repository, 'git', ...author, 'commit', '--quiet', '--no-gpg-sign', '-m', 'All');
+  // The checkout has just compiled the same sources. Turbo keeps one cache for all work trees of a repository.
+  const gitDirectory = (await run(root, 'git', 'rev-parse', '--git-common-dir')).trim();
+  env.TURBO_CACHE_DIR ??= join(dirname(resolve(root, gitDirectory)), '.turbo', 'cache');
+});
+afterEach(endAll);
+afterAll(() => directory.remove());
+
+async function pack(): Promise<string> {
+  const tarball = await run(repository, 'npm', 'pack', '--silent');
+  expect(readdirSync(repository).filter((name) => name.endsWith('.tgz'))).toEqual([tarball.trim()]);
+  return join(repository, tarball.trim());
+}
+
+describe.each([
+  ['tarball', pack],
+  ['git', async () => `slotmesh@git+${pathToFileURL(repository)}`],
+])('installed from %s', (way, specifier) => {
+  const project = join(directory.path, way);
+  const bin = join(project, 'node_modules/.bin/slotmesh');
+  const start = (...args: readonly string[]) => new Program({ directory: project, bin }, ...args);
+
+  beforeAll(async () => {
+    mkdirSync(project);
+    writeFileSync(join(project, 'package.json'), '{ "private": true }');
+    await run(project, 'npm', 'install', '--no-audit', await specifier());
+  }, INSTALL_TIMEOUT_MS);
+
+  it('is one package of at most 15 MB, whose command has its version', async () => {
+    const installed = readdirSync(join(project, 'node_modules'));
+    expect(installed.filter((name) => !name.startsWith('.'))).toEqual(['slotmesh']);
+    const sizeKb = Number.parseInt(await run(project, 'du', '-sk', 'node_modules'), 10);
+    expect(sizeKb).toBeLessThanOrEqual(SIZE_KB_MAX);
+    const manifest = readFileSync(join(project, 'node_modules/slotmesh/package.json'), 'utf8');
+    expect(await run(project, bin, '--version')).toBe(`slotmesh ${JSON.parse(manifest).version}\n`);
+  });
+
+  it('starts a server', async () => {
+    const port = await freePort();
+    await start('--port', `${port}`, '--bind', '127.0.0.1').printed('Ready to accept');
+    expect(await ask(port, 'EVAL', 'return redis.call("PING")', '0')).toBe('PONG');
+  });
+
+  it('starts a cluster that answers through its proxy, a proxy with workers, and the tools', async () => {
+    const [port, first, second] = [await freeClusterPort(), await freePort(), await freePort()];
+    const shape = ['--primaries', '1', '--replicas', '0', '--port', `${port}`];
+    await start('cluster', ...shape, '--proxy-port', `${first}`).printed('The cluster is ready');
+    expect(await ask(first, 'SET', 'a', 'kept')).toBe('OK');
+
+    const node = `127.0.0.1:${port}`;
+    const proxy = start('proxy', '--cluster', node, '--port', `${second}`, '--workers', '2');
+    await proxy.printed('Ready to accept');
+    expect(await ask(second, 'GET', 'a')).toBe('kept');
+    expect(await run(project, bin, 'cli', '-p', `${port}`, 'GET', 'a')).toContain('kept');
+    expect(await run(project, bin, 'check', node)).toContain('in order');
+  });
+
+  it.each(Object.keys(PROJECTS))('has both entries with their types for %s', async (folder) => {
+    linkPackages(toolsOf(root), project);
+    const examples = writeExamples(new Map([['example', EXAMPLE]]), project);
+    await run(
+      project,
+      join(root, 'node_modules/.bin/tsc'),
+      '-p',
+      folder,
+      '--skipLibCheck',
+      'false',
+    );
+    const program = [join(folder, 'run.mjs'), JSON.stringify(examples)];
+    expect(await run(project, process.execPath, ...program)).toBe('example\n');
+  });
+});

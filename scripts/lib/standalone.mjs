@@ -1,0 +1,109 @@
+// The package `slotmesh` with the other packages in a node_modules of its own, so that it installs without a registry.
+//
+// The files are the built ones, unchanged and in their usual places, so they find each other as they do when installed one by one. Only what a
+// command or an entry of `slotmesh` can reach is copied: the programs are bundles, so most modules are not needed a second time.
+
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { Failure, root } from './run.mjs';
+import { packageDirectories } from './workspace.mjs';
+
+const MAIN = 'apps/slotmesh';
+/** The imports of our own files and packages, as the compiler and the bundler write them. */
+const IMPORT = /\b(?:from ?|import ?\(?|require\()["'`]((?:\.\.?|@slotmesh)\/[^"'`]+)["'`]/g;
+
+/**
+ * @typedef {'import' | 'require'} Condition
+ * @typedef {object} Manifest
+ * @property {string} name
+ * @property {Record<string, string>} [bin]
+ * @property {Record<string, string | Record<Condition, { types: string, default: string }>>} exports
+ */
+
+/**
+ * Fills the folder `target` anew. The packages must be built.
+ *
+ * @param {string} target
+ */
+export function assemble(target) {
+  const packages = new Map(packageDirectories().map((one) => [one, readManifest(one)]));
+  const files = new Set(startingPoints(packages));
+  // A Set also visits what is added meanwhile.
+  for (const file of files) {
+    for (const needed of [...importsOf(file, packages), ...manifestsOf(file)]) files.add(needed);
+  }
+  rmSync(target, { recursive: true, force: true });
+  for (const file of files) {
+    const directory = packageOf(file);
+    const home = directory === MAIN ? '' : `node_modules/${packages.get(directory)?.name}`;
+    cpSync(join(root, file), join(target, home, posix.relative(directory, file)));
+  }
+}
+
+/**
+ * The entries of `slotmesh`, and the programs of all apps, which are started by their paths. Paths are from the root.
+ *
+ * @param {ReadonlyMap<string, Manifest>} packages
+ */
+function* startingPoints(packages) {
+  for (const entry of Object.values(readManifest(MAIN).exports)) {
+    if (typeof entry === 'string') continue;
+    for (const file of Object.values(entry).flatMap(Object.values)) yield posix.join(MAIN, file);
+  }
+  for (const [directory, { bin = {} }] of packages) {
+    if (!directory.startsWith('apps/')) continue;
+    for (const file of Object.values(bin)) yield posix.join(directory, file);
+    const bundles = `${directory}/dist/program`;
+    if (!existsSync(join(root, bundles))) continue;
+    for (const name of readdirSync(join(root, bundles))) yield `${bundles}/${name}`;
+  }
+}
+
+/**
+ * The files that a file imports: declarations for declarations, code for code.
+ *
+ * @param {string} file
+ * @param {ReadonlyMap<string, Manifest>} packages
+ */
+function* importsOf(file, packages) {
+  const isTypes = file.endsWith('.d.ts');
+  const condition = file.includes('/dist/commonjs/') ? 'require' : 'import';
+  for (const [, specifier] of readFileSync(join(root, file), 'utf8').matchAll(IMPORT)) {
+    if (specifier.startsWith('.')) {
+      const path = posix.join(posix.dirname(file), specifier);
+      yield isTypes ? path.replace(/\.[jt]s$/, '.d.ts') : path;
+      continue;
+    }
+    const [scope, name, ...subpath] = specifier.split('/');
+    const [directory, manifest] =
+      [...packages].find(([, one]) => one.name === `${scope}/${name}`) ?? [];
+    const entry = manifest?.exports[['.', ...subpath].join('/')];
+    if (directory === undefined || typeof entry !== 'object') {
+      throw new Failure(`${file} imports ${specifier}, which no package exports`);
+    }
+    yield posix.join(directory, entry[condition][isTypes ? 'types' : 'default']);
+  }
+}
+
+/**
+ * The package.json files that tell Node.js and TypeScript which kind of module a file is.
+ *
+ * @param {string} file
+ */
+function* manifestsOf(file) {
+  yield `${packageOf(file)}/package.json`;
+  if (file.includes('/dist/commonjs/')) yield `${packageOf(file)}/dist/commonjs/package.json`;
+}
+
+/** @param {string} file such as `packages/resp/dist/index.js` */
+function packageOf(file) {
+  return file.split('/', 2).join('/');
+}
+
+/**
+ * @param {string} directory
+ * @returns {Manifest}
+ */
+function readManifest(directory) {
+  return JSON.parse(readFileSync(join(root, directory, 'package.json'), 'utf8'));
+}

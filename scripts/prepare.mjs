@@ -1,0 +1,24 @@
+// Runs before the repository is packed, by `npm pack` or by an install from its git URL: installs, builds, and fills `standalone`, which is
+// all that the root's package.json ships.
+
+import { basename, join } from 'node:path';
+import { launch, root } from './lib/run.mjs';
+import { assemble } from './lib/standalone.mjs';
+import { installAndBuild } from './lib/workspace.mjs';
+
+/** Options of the npm that started us. They must not reach the npm that fetches pnpm. */
+const OUTER_OPTIONS = ['npm_config_dry_run', 'npm_config_global', 'npm_config_json'];
+
+await launch(async () => {
+  if (isPnpmInstall()) return 0;
+  for (const name of OUTER_OPTIONS) delete process.env[name];
+  await installAndBuild();
+  assemble(join(root, 'standalone'));
+  return 0;
+});
+
+/** pnpm runs `prepare` after every install in a checkout. When it packs, it runs `prepack` too; npm's git install runs only `prepare`. */
+function isPnpmInstall() {
+  const { npm_lifecycle_event: event, npm_execpath: program = '' } = process.env;
+  return event === 'prepare' && basename(program).includes('pnpm');
+}
