@@ -29,6 +29,10 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
     reply.simple('OK');
     return;
   }
+  if (!session.isPrimaryLink && opensMovingSlot(context, change)) {
+    context.error(`ERR Slot ${change.slot} is being moved by CLUSTER MIGRATESLOTS`);
+    return;
+  }
   const replicas = server.replication?.slotFollowerCount ?? 0;
   // A replica that still receives its snapshot is sent the open slots when it is online.
   const isAwaited = replicas > 0 && server.replication?.replicasAt(0) !== 0;
@@ -44,6 +48,12 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
     context.replicateFirst(args, replicas, { deadlineMs, refusal: NO_REPLICAS, ended });
   }
 });
+
+/** Two migrations of one slot would each take a part of its keys. */
+function opensMovingSlot({ server }: CommandContext, { slot, state }: SetSlot): boolean {
+  if (state === 'importing') return server.slotImports.slots.has(slot);
+  return state === 'migrating' && (server.ports.exports?.slots.has(slot) ?? false);
+}
 
 function isDone({ topology }: ClusterPort, { slot, state, id }: SetSlot): boolean {
   const owner = topology.ownerOf(slot);

@@ -107,10 +107,11 @@ function establish(
   }
   const { topology } = cluster;
   const { slotImports } = context.server;
-  // A source that has sent TAKE holds its clients back until it has an answer. A slot that was opened since must not delay that.
-  const isKnown =
-    topology.isPrimary(topology.self) && slotImports.list().some((one) => one.name === name);
-  const refusal = isKnown ? null : refusalOfMigrations(cluster);
+  // A source that has sent TAKE holds its clients back until it has an answer. Another slot that was opened since must not delay that.
+  const isKnown = slotImports.list().some((one) => one.name === name);
+  const isOpen = [...topology.importingSlots.keys()].some((slot) => slots?.has(slot));
+  const isAnswered = isKnown && !isOpen && topology.isPrimary(topology.self);
+  const refusal = isAnswered ? null : refusalOfMigrations(cluster);
   if (refusal !== null) throw new SlotArgumentError(refusal);
   if (slots === null || name === '') throw new SlotArgumentError(SYNTAX_ERROR);
   if (format !== 'KEYS') throw new SlotArgumentError(OTHER_FORMAT);

@@ -39,7 +39,8 @@ export function pfaddCommand(context: CommandContext, args: Arguments, reply: Re
 }
 
 export function pfcountCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  if (args.count > 2) {
+  // Storing the number would change the value, which the clients of a replica must not do.
+  if (args.count > 2 || (context.server.isReplica && !context.session.isPrimaryLink)) {
     countTogether(context, args, reply);
     return;
   }

@@ -63,20 +63,11 @@ export class WatchedKeys {
     }
   }
 
-  /**
-   * Whether a watched key may have changed without a command of this server: it has expired, or it is missing in one of the `migratingSlots`,
-   * so that clients create it at the target.
-   */
-  hasChangedUnseen(
-    session: Session,
-    databases: readonly Database[],
-    nowMs: number,
-    migratingSlots?: { has(slot: number): boolean },
-  ): boolean {
+  /** Whether a key has expired since the client began to watch it. */
+  hasExpired(session: Session, databases: readonly Database[], nowMs: number): boolean {
     return session.watches.some(({ database, key, slot, existed }) => {
-      if (!existed && migratingSlots?.has(slot) !== true) return false;
       const bytes = latin1Bytes(key);
-      return !databases[database].find(slot, bytes, 0, bytes.length, nowMs);
+      return existed && !databases[database].find(slot, bytes, 0, bytes.length, nowMs);
     });
   }
 }

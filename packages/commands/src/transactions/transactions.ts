@@ -42,11 +42,10 @@ export function execCommand(context: CommandContext, _args: Arguments, reply: Re
     context.error('ERR EXEC without MULTI');
     return;
   }
-  const migratingSlots = server.ports.cluster?.topology.migratingSlots;
   const isStale =
     session.watchBroken ||
     context.withExpired('hide', () =>
-      server.watchedKeys.hasChangedUnseen(session, server.databases, context.nowMs, migratingSlots),
+      server.watchedKeys.hasExpired(session, server.databases, context.nowMs),
     );
   server.unwatch(session);
   try {

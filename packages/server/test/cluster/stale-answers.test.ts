@@ -58,3 +58,11 @@ it('aborts a transaction whose watched key was created at the target of a migrat
   expect(new Talk(moving.cluster, TARGET).say('ASKING', `SET ${KEY} 1`)).toEqual(['OK', 'OK']);
   expect(client.say('MULTI', `INCR ${OTHER_KEY}`, 'EXEC')).toEqual(['OK', 'QUEUED', null]);
 });
+
+it('PFCOUNT at a replica leaves the value as the primary has it', () => {
+  const cluster = new MemoryCluster({ replicas: 1 });
+  const [primary, replica] = [new Talk(cluster, 0), new Talk(cluster, 3)];
+  const [, value] = primary.say(`PFADD ${KEY} a b`, `GET ${KEY}`);
+  cluster.advance(100);
+  expect(replica.say('READONLY', `PFCOUNT ${KEY}`, `GET ${KEY}`)).toEqual(['OK', 2, value]);
+});

@@ -37,3 +37,15 @@ it('a script is taken back in a transaction with INFO, as the proxy sends it', (
   expect(client.say('MULTI', 'INFO commandstats', script, 'EXEC').at(-1)).toMatch(/^-TRYAGAIN /);
   expect(client.say(`GET ${here}`)).toEqual(['0']);
 });
+
+it('a slot that moves as a whole cannot be opened', () => {
+  const moving = Moving.slowly();
+  const refusal = '-ERR Slot 0 is being moved by CLUSTER MIGRATESLOTS';
+  expect(moving.call(TARGET, 'CLUSTER', 'SETSLOT', '0', 'IMPORTING', moving.id(SOURCE))).toBe(
+    refusal,
+  );
+  expect(moving.call(SOURCE, 'CLUSTER', 'SETSLOT', '0', 'MIGRATING', moving.id(TARGET))).toBe(
+    refusal,
+  );
+  expect(moving.until('success', 'failed').state).toBe('success');
+});
