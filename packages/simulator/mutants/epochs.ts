@@ -184,7 +184,7 @@ export const EPOCHS: readonly Mutant[] = [
       },
     ],
     options: operated(200, 'addslots', 'delslots', 'bumpepoch'),
-    foundBy: ['A9', 'error'],
+    foundBy: ['A9', 'assert: has another owner already'],
     seedsMean: 1,
     seedsMax: 10,
   },

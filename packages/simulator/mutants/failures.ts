@@ -122,7 +122,7 @@ export const FAILURES: readonly Mutant[] = [
       },
     ],
     options: CUT,
-    foundBy: ['A9', 'error'],
+    foundBy: ['A9'],
     seedsMean: 1.2,
     seedsMax: 10,
   },

@@ -1,5 +1,6 @@
 // The table of mutants.
 
+import { CLIENTS } from './clients.ts';
 import { COLLECTIONS } from './collections.ts';
 import { ELECTIONS } from './elections.ts';
 import { EPOCHS } from './epochs.ts';
@@ -27,6 +28,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...SERVER,
   ...MIGRATION,
   ...COLLECTIONS,
+  ...CLIENTS,
 ];
 
 /** The mutant of that name. Throws {@link MutantError}. */

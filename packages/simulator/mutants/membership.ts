@@ -98,7 +98,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
       },
     ],
     options: operated(500, 'meet'),
-    foundBy: ['error'],
+    foundBy: ['assert: is in the table already'],
     seedsMean: 1,
     seedsMax: 10,
   },

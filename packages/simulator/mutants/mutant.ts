@@ -42,7 +42,7 @@ interface Bug {
 export interface SearchedMutant extends Bug {
   /** It is looked for in runs of the seeds 1, 2, 3... with these options; all others are drawn. */
   readonly options: Partial<SimulationOptions>;
-  /** The checks that catch it: ids of rules such as 'L1', or 'assert: ' with the beginning of an assertion's message. */
+  /** The checks that catch it: ids of rules such as 'L1', or 'assert: ' with a part of the message of a package's own check. */
   readonly foundBy: readonly string[];
   /** Seeds that a search needs on average; measured by searches that begin at different seeds. */
   readonly seedsMean: number;

@@ -21,13 +21,18 @@ export interface Finding {
   readonly message: string;
 }
 
+const ASSERT = 'assert: ';
+
 /** Whether a check has found the mutant: for a search, one of those that the mutant names. */
 export function isFound(mutant: Mutant, finding: Finding | null): boolean {
   const check = finding?.check ?? null;
   if (check === null) return false;
   if (isScripted(mutant)) return true;
   return mutant.foundBy.some((name) => {
-    return name.startsWith('assert: ') ? check.startsWith(name) : check === name;
+    const [, message] = name.split(ASSERT);
+    return message === undefined
+      ? check === name
+      : check.startsWith(ASSERT) && check.includes(message);
   });
 }
 

@@ -195,7 +195,7 @@ export const SERVER: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/server.ts',
-        find: "processor.pauseWrites('failover', this.clocks.wallMs() + forMs);",
+        find: "if (this.config.isOn('cluster-write-lease')) processor.pauseKeys(untilMs); else processor.pauseWrites('failover', untilMs);",
         replace: '',
       },
     ],
@@ -243,9 +243,9 @@ export const SERVER: readonly Mutant[] = [
       'A command of the stream counts as executed although its end has not arrived, and is missing after a partial synchronization.',
     edits: [
       {
-        file: 'server/src/replication/stream-session.ts',
-        find: 'applied(stream.takeApplied(this.#refusal === null), database);',
-        replace: 'applied(bytes.length, database);',
+        file: 'replication/src/primary-stream.ts',
+        find: 'const end = isOpen ? this.#transactionAt : read;',
+        replace: 'const end = this.#received;',
       },
     ],
     options: { ...REPLICATED, delay: { minMs: 1, meanMs: 50 } },

@@ -35,9 +35,9 @@ function play(script) {
   }
 }
 
-/** The name of the failed assertion in the text of an error; null for any other exception. A server logs those that it catches. */
+/** The message of a package's own check in the text of an error; null for any other exception. A server logs those that it catches. */
 function assertionIn(text) {
-  const [, message] = /AssertionError: (.*)/.exec(text) ?? [];
+  const [, message] = /(?:Assertion|Topology|NodesConf)Error: (.*)/.exec(text) ?? [];
   return message === undefined ? null : `assert: ${message}`;
 }
 

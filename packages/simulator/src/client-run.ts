@@ -2,6 +2,7 @@
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { MemoryProxy, UNIX_START_MS, VirtualProcess } from '@slotmesh/memory-host';
+import { latin1 } from '@slotmesh/resp';
 import { Application } from './applications/application.ts';
 import { CachingClient } from './applications/caching-client.ts';
 import { Line } from './applications/line.ts';
@@ -32,13 +33,14 @@ import { OperationMaker } from './workload/operation-maker.ts';
 import { SlotKeys } from './workload/slot-keys.ts';
 import { Values } from './workload/values.ts';
 import type { ClusterWorld } from './world/cluster-world.ts';
-import type { Place, Position, SimNode } from './world/contract.ts';
+import type { Observer, Place, Position, SimNode } from './world/contract.ts';
 import { NodeProcess } from './world/node-host.ts';
 import type { SimulatedNode } from './world/simulated-node.ts';
 
 const PROXY: Place = { host: '10.201.0.1', port: 7777 };
 const APPLICATIONS_HOST = '10.202.0.1';
 const PROBE_EVERY_MS = 150;
+const HURRY_HOPS = 5;
 const PUBLISH_EVERY_MS = 300;
 
 export class ClientRun {
@@ -89,10 +91,11 @@ export class ClientRun {
       },
     };
     world.history.busySlots.push(...bySlot.keys());
-    world.observe(disturbances, {
+    world.observe(disturbances, this.#criticalMoments(), {
       commandBeginning: (node, call, args) =>
         this.#calls.beginning(node as SimulatedNode, call, args),
       commandEnded: (node, call, end) => this.#calls.ended(node, call, end),
+      published: (_node, { message }) => ledger.published(latin1(message)),
       wrote: (node, position) => {
         for (const slot of slots) slot.wrote(node, position);
       },
@@ -144,6 +147,25 @@ export class ClientRun {
     yield* auditCaches(parts, this.#caches);
     yield* auditSubscribers(parts, this.#subscribers);
     yield* auditProxy(parts);
+  }
+
+  /** Keys change hands within a few round trips. The applications are at their busiest then. */
+  #criticalMoments(): Observer {
+    const hurry = (): void => {
+      const { minMs, meanMs } = this.#parts.world.network.delay;
+      for (const one of this.#applications) one.hurry(HURRY_HOPS * (1 + minMs + meanMs));
+    };
+    return {
+      commandBeginning: (_node, { command: { fullName } }) => {
+        if (fullName === 'migrate' || fullName === 'cluster|migrateslots') hurry();
+      },
+      executed: (_node, { kind }) => {
+        if (kind === 'startHandover') hurry();
+      },
+      noticed: (_node, { kind }) => {
+        if (kind === 'manualFailoverReady') hurry();
+      },
+    };
   }
 
   #repeat(everyMs: number, act: () => void): void {

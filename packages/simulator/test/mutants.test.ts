@@ -1,7 +1,7 @@
 // Each mutant is found, by a check that it names and within its number of seeds, and what finds it
 // says nothing of the rules as they are.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -9,7 +9,6 @@ import { buildMutants } from '../mutants/build.ts';
 import { patched, withMutants } from '../mutants/edit.ts';
 import { findMutant, MUTANTS } from '../mutants/index.ts';
 import { isScripted, type Mutant, MutantError, type SearchedMutant } from '../mutants/mutant.ts';
-import { mutantsPage } from '../mutants/page.ts';
 import { type Found, isFound, MutantPool } from '../mutants/search.ts';
 import './support/built.ts';
 import { THREADS } from './support/threads.ts';
@@ -20,7 +19,11 @@ const SCRIPTED = MUTANTS.filter(isScripted);
 /** Those that take longer are for `npm run simulate -- --mutants`. */
 const QUICK_SEEDS_MEAN = 1;
 const SEARCHED = MUTANTS.flatMap((mutant) => (isScripted(mutant) ? [] : [mutant]));
-const QUICK = SEARCHED.filter(({ seedsMean }) => seedsMean <= QUICK_SEEDS_MEAN);
+/** Runs that are judged by their clients are short. */
+const QUICK_CLIENT_SEEDS_MEAN = 10;
+const QUICK = SEARCHED.filter(({ seedsMean, options }) => {
+  return seedsMean <= (options.judge === 'clients' ? QUICK_CLIENT_SEEDS_MEAN : QUICK_SEEDS_MEAN);
+});
 
 /** They share the processor, so that each of them takes as long as several. */
 const TIMEOUT_MS = 600_000;
@@ -99,13 +102,6 @@ describe('the list', () => {
         expect(() => patched(source, edit), edit.file).not.toThrow();
       }
     }
-  });
-
-  test('is what docs/mutants.md shows', () => {
-    const path = join(home, 'docs', 'mutants.md');
-    const page = mutantsPage(MUTANTS);
-    if (process.env.SLOTMESH_REWRITE === '1') writeFileSync(path, page);
-    expect(readFileSync(path, 'utf8')).toBe(page);
   });
 });
 

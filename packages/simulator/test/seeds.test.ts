@@ -44,6 +44,7 @@ const MOVED_KEY_BY_KEY = [
   ...tasksOf(MIGRATION_SEEDS, {}, RESHARDED_IN_CRASHES),
   ...tasksOf(1, {}, COLLECTIONS_RESHARDED),
 ];
+const JUDGED_BY_CLIENTS = tasksOf(SEEDS, { judge: 'clients' });
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 const OPEN = OPEN_FINDINGS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 
@@ -51,7 +52,14 @@ const results = new Map<SeedTask, RunResult>();
 
 /** All runs share the threads, and with them what V8 has compiled. */
 beforeAll(async () => {
-  const groups = [SEARCH, MOVED_AS_A_WHOLE, MOVED_KEY_BY_KEY, FAILED_BEFORE, OPEN];
+  const groups = [
+    SEARCH,
+    JUDGED_BY_CLIENTS,
+    MOVED_AS_A_WHOLE,
+    MOVED_KEY_BY_KEY,
+    FAILED_BEFORE,
+    OPEN,
+  ];
   const left = groups.flat().values();
   await runPool({
     jobs: THREADS,
@@ -96,6 +104,18 @@ describe('the search', () => {
     }
     for (const fault of ['partition', 'crash', 'pause', 'reset', 'delay']) {
       expect(totals.strikes.get(fault), fault).toBeGreaterThan(0);
+    }
+  });
+
+  test(`${SEEDS} seeds that are judged by their clients find nothing`, () => {
+    const totals = new Totals();
+    for (const task of JUDGED_BY_CLIENTS) totals.add(results.get(task) as RunResult);
+    expect(failuresOf(JUDGED_BY_CLIENTS)).toBe('');
+    // A cluster that refuses everything would be linearizable too.
+    const { operations, commands } = totals;
+    expect(operations.get('checked')).toBeGreaterThan(2 * (operations.get('refused') ?? 0));
+    for (const command of ['failover', 'takeSlots', 'setSlot']) {
+      expect(commands.get(command), command).toBeGreaterThan(0);
     }
   });
 

@@ -20,7 +20,7 @@ export interface ApplicationParts {
 
 const PIPELINE_CHANCE = 0.2;
 const PIPELINE_MAX = 3;
-const READONLY_CHANCE = 0.05;
+const READONLY_CHANCE = 0.1;
 /** Probabilities that the client leaves as soon as it has sent something, and if that includes a blocking command. */
 const HASTY_CHANCE = 0.01;
 const HASTY_BLOCKING_CHANCE = 0.15;
@@ -29,6 +29,9 @@ export class Application {
   readonly #parts: ApplicationParts;
   readonly #client: LedgerClient;
   #isStopped = false;
+  #hurriesUntilMs = 0;
+  /** Identifies the pause between two operations; null while the client waits for a reply. */
+  #pause: object | null = null;
 
   constructor(parts: ApplicationParts) {
     const { surroundings, isProxied, dice } = parts;
@@ -46,10 +49,22 @@ export class Application {
     this.#client.leave(false);
   }
 
+  /** Sends operations almost without a pause for this long. */
+  hurry(forMs: number): void {
+    this.#hurriesUntilMs = this.#parts.surroundings.world.nowMs + forMs;
+    if (this.#pause !== null) this.#think();
+  }
+
   #think(): void {
     const { surroundings, dice, thinkMs } = this.#parts;
-    surroundings.world.after(dice.exponential(thinkMs), () => {
-      if (!this.#isStopped) this.#send(this.#draw());
+    const { nowMs, network } = surroundings.world;
+    const meanMs = nowMs < this.#hurriesUntilMs ? 1 + 2 * network.delay.meanMs : thinkMs;
+    const pause = {};
+    this.#pause = pause;
+    surroundings.world.after(dice.exponential(meanMs), () => {
+      if (this.#isStopped || this.#pause !== pause) return;
+      this.#pause = null;
+      this.#send(this.#draw());
     });
   }
 
@@ -68,7 +83,7 @@ export class Application {
     const { surroundings, values, dice } = this.#parts;
     let open = operations.length;
     for (const operation of operations) {
-      const perform = dice.chance(READONLY_CHANCE) ? 'performAnywhere' : 'perform';
+      const perform = dice.chance(READONLY_CHANCE) ? 'performAtReplica' : 'perform';
       this.#client[perform](operation, (_outcome, reply) => {
         const [{ command }] = operation.calls;
         if (reply !== undefined && !operation.isTransaction) values.learn(command, reply);

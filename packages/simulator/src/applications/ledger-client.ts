@@ -5,6 +5,7 @@ import type { Attempt, Sender } from '../judge/attempt.ts';
 import { textOf } from '../judge/replies.ts';
 import type { Outcome } from '../judge/verdict.ts';
 import type { Dice } from '../random.ts';
+import { isPrimary } from '../tables.ts';
 import { commandNamed } from '../workload/catalog.ts';
 import { bodyOf, type Operation, single } from '../workload/operation.ts';
 import { LOADS } from '../workload/scripts.ts';
@@ -35,6 +36,8 @@ interface Way {
 }
 
 const HOPS_MAX = 4;
+/** The errors with which the proxy ends a command that it has tried in vain. */
+const GIVES_UP = /^(CLUSTERDOWN|TRYAGAIN|LOADING|MASTERDOWN|MOVED|ASK|UNBLOCKED force)/;
 const SCRIPT_MISSING = /^(NOSCRIPT|ERR Function not found)/;
 
 export class LedgerClient {
@@ -57,10 +60,16 @@ export class LedgerClient {
     this.#start(operation, { place: this.#placeOf(operation.slot), prefix: null, hops: 0 }, done);
   }
 
-  /** The same at any node, after READONLY. */
-  performAnywhere(operation: Operation, done: Done): void {
-    if (this.#options.isProxied) this.perform(operation, done);
-    else this.#start(operation, { place: this.#anyPlace(), prefix: 'READONLY', hops: 0 }, done);
+  /** The same after READONLY, at a replica that has keys of the slot. */
+  performAtReplica(operation: Operation, done: Done): void {
+    const replicas = this.#parts.world.nodes.filter((node) => {
+      return !isPrimary(node) && node.data.keysOf(operation.slot).length > 0;
+    });
+    if (this.#options.isProxied || replicas.length === 0) this.perform(operation, done);
+    else {
+      const { place } = this.#dice.pick(replicas);
+      this.#start(operation, { place, prefix: 'READONLY', hops: 0 }, done);
+    }
   }
 
   /** Closes all connections. */
@@ -68,13 +77,9 @@ export class LedgerClient {
     for (const { line } of [...this.#links.values()]) line.leave(gently);
   }
 
-  #anyPlace(): Place {
-    return this.#dice.pick(this.#parts.world.nodes).place;
-  }
-
   #placeOf(slot: number): Place {
     if (this.#options.isProxied) return this.#parts.proxy;
-    return this.#owners.get(slot) ?? this.#anyPlace();
+    return this.#owners.get(slot) ?? this.#dice.pick(this.#parts.world.nodes).place;
   }
 
   #linkTo(place: Place): Link {
@@ -149,7 +154,7 @@ export class LedgerClient {
     if (SCRIPT_MISSING.test(message)) line.send(LOADS);
     // The time that a command has waited at a node does not count against the patience of the proxy.
     const isHasty = world.nowMs - attempt.blockedMs < retryMs / 2;
-    if (attempt.sender.isProxied && isHasty && !/^(UNBLOCKED the|BUSY)/.test(message)) {
+    if (attempt.sender.isProxied && isHasty && GIVES_UP.test(message)) {
       ledger.fail('C14', attempt, `the proxy gives up a blocked command at once: ${message}`);
     }
   }

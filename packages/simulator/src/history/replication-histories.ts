@@ -69,19 +69,19 @@ export class ReplicationHistories implements Observer {
 
   /** Whether the data of a node have ever contained everything up to a position. */
   hasReached(node: SimNode, position: Position): boolean {
-    const reached = [...(this.#reached.get(node) ?? [])];
-    return reached.some(([id, offset]) => this.contains({ id, offset }, position));
-  }
-
-  /** Whether data at one position contain everything up to another one. */
-  contains(data: Position, position: Position): boolean {
-    const { id, offset } = this.origin(position);
-    for (let at: Position | null = data; at !== null; ) {
-      const chain = this.#chain(at);
-      if (chain.some((one) => one.id === id && one.offset >= offset)) return true;
-      at = this.#histories.get(chain[chain.length - 1].id)?.data ?? null;
+    for (const [id, offset] of this.#reached.get(node) ?? []) {
+      for (let at: Position | null = { id, offset }; at !== null; ) {
+        if (this.contains(at, position)) return true;
+        at = this.#histories.get(this.rootOf(at))?.data ?? null;
+      }
     }
     return false;
+  }
+
+  /** Whether the stream up to one position contains everything up to another one. */
+  contains(end: Position, position: Position): boolean {
+    const { id, offset } = this.origin(position);
+    return this.#chain(end).some((one) => one.id === id && one.offset >= offset);
   }
 
   /** The same position, named by the history in which it was written. */

@@ -25,8 +25,8 @@ export interface Sender {
   readonly origin: string;
   readonly isProxied: boolean;
   readonly protocol: 2 | 3;
-  /** The number of the last attempt that had an effect, by slot. */
-  readonly lastExecuted: Map<number, number>;
+  /** The number of the last attempt that had an effect, by key. */
+  readonly lastExecuted: Map<string, number>;
   /** Watches in the model what the client watches; null = nothing. */
   watch: { readonly line: Line; readonly corrections: number } | null;
 }

@@ -10,7 +10,7 @@
 import type { ClusterNotice, OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { NO_NODE } from '@slotmesh/topology';
 import { isLive } from '../operators/operator.ts';
-import { isOpen, isPrimary } from '../tables.ts';
+import { isOpen, isPrimary, slotsTaken } from '../tables.ts';
 import type { Observer, SimNode, World } from '../world/contract.ts';
 import type { SlotModel } from './slot-model.ts';
 
@@ -63,6 +63,11 @@ export class Disturbances implements Observer {
   }
 
   executed(node: SimNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
+    const taken = slotsTaken(node, command);
+    for (const model of ok ? this.#slots : []) {
+      if (taken.has(model.keys.slot)) model.taken();
+      if (isOpen(node, model.keys.slot)) model.isSplit = true;
+    }
     if (ok && command.kind === 'endHandover' && command.isTargetLost) {
       this.#disturb(node, `the loss of the target of node ${node.index}`);
     }
@@ -85,7 +90,6 @@ export class Disturbances implements Observer {
       const isMoving = this.#isMoving(slot);
       if (!owns(node, slot) && !isMoving && !node.data.keysOf(slot).length) continue;
       model.disturbance = cause;
-      model.isSplit ||= this.#world.nodes.some((one) => isOpen(one, slot));
     }
   }
 
@@ -102,7 +106,6 @@ export class Disturbances implements Observer {
     const { slot } = model.keys;
     if (!this.#world.nodes.every(isLive) || this.#isMoving(slot) || !owns(node, slot)) return;
     model.disturbance = null;
-    model.isSplit = false;
   }
 }
 

@@ -50,6 +50,11 @@ export function liveValue({ value, expireAtMs }: KeyState, nowMs: number): strin
   return nowMs > expireAtMs ? '' : value;
 }
 
+/** What `$` stands for in XREAD. */
+export function lastIdOf(value: string): string {
+  return /^stream last (\S+)/.exec(value)?.[1] ?? '0-0';
+}
+
 type Reader = (collections: Collections, cell: Cell, nowMs: number) => string[];
 
 const READERS: Readonly<Record<string, Reader>> = {

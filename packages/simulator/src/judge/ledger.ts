@@ -21,9 +21,10 @@ import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { Attempt, type Sender } from './attempt.ts';
 import type { Disturbances } from './disturbances.ts';
+import { lastIdOf, liveValue, stateOf } from './key-state.ts';
 import type { PlainServer } from './plain-server.ts';
-import { onReplica, type Result, type RunningCall, replay } from './replay.ts';
-import { textOf } from './replies.ts';
+import { onReplica, type Result, type RunningCall, replay, watchBesideScript } from './replay.ts';
+import { invitesRepeat, textOf } from './replies.ts';
 import type { ClientViewRule, Fail } from './rules.ts';
 import type { SlotModel } from './slot-model.ts';
 import { type Outcome, verdictOn } from './verdict.ts';
@@ -66,6 +67,8 @@ export class Ledger {
   readonly #open = new Map<string, Attempt>();
   /** Those of XREAD with `$` that no node has executed yet. */
   readonly #unresolved = new Set<Attempt>();
+  /** The names of the scripts whose message has left a node. */
+  readonly #published = new Set<string>();
   #count = 0;
 
   constructor(parts: LedgerParts) {
@@ -104,6 +107,11 @@ export class Ledger {
       this.fail(verdict.rule, attempt, `the reply ${textOf(reply as Reply)} ${verdict.what}`);
       return 'unknown';
     }
+    const { calls } = attempt.operation;
+    const hasPublished = calls.some(({ script }) => script && this.#published.has(script.name));
+    if (verdict === 'refused' && hasPublished && invitesRepeat(reply as Reply)) {
+      this.fail('C12', attempt, `a script has published, and gets ${textOf(reply as Reply)}`);
+    }
     countUp(this.outcomes, verdict);
     if (verdict === 'unknown') attempt.leftMs = world.nowMs;
     else this.#open.delete(nameOf(attempt.sender.origin, attempt.operation));
@@ -129,6 +137,10 @@ export class Ledger {
     return this.#open.get(`${origin} ${signature}`);
   }
 
+  published(message: string): void {
+    this.#published.add(message);
+  }
+
   /** The attempts that wait for a reply. */
   waiting(): Attempt[] {
     return [...this.#open.values()].filter(({ leftMs }) => leftMs === Number.POSITIVE_INFINITY);
@@ -136,15 +148,13 @@ export class Ledger {
 
   /** A node is about to execute the first call of an attempt. */
   begin({ attempt, node, calls: [{ nowMs }] }: Running): void {
-    if (!isPrimary(node)) return;
     const { slots, disturbances } = this.#parts;
     const { operation } = attempt;
+    if (!isHolder(node, operation.slot) || node.server.processor.isBusy) return;
     const slot = slots.get(operation.slot) as SlotModel;
-    // A script without keys may have reached a node that has nothing to do with the slot.
-    const isHolder = node.topology.ownerOf(operation.slot) === node.topology.self;
-    if (!isHolder && !isOpen(node, operation.slot)) return;
     slot.prepare(node, keysOf(operation), isOpen(node, operation.slot), nowMs);
     disturbances.agrees(node, slot);
+    if (this.#unresolved.has(attempt)) this.#noteLastId(attempt, nowMs);
     this.#checkWatch(attempt, slot, nowMs);
   }
 
@@ -172,7 +182,9 @@ export class Ledger {
     const { operation, executions } = attempt;
     const slot = slots.get(operation.slot) as SlotModel;
     const hadEffect = attempt.hasEffect;
+    const { changes } = model;
     const results = calls.map((call, i) => {
+      if (node.server.processor.isBusy) return watchBesideScript(model, attempt);
       return isPrimary(node) ? replay(model, slot, attempt, i, call) : onReplica(attempt, i, call);
     });
     for (const [i, result] of results.entries()) {
@@ -187,22 +199,23 @@ export class Ledger {
       this.fail('C12', attempt, 'a command has had its effect twice', node);
     if (hasEffect) this.#checkWhole(running, results);
     if (hasEffect) this.#checkMoment(running);
-    if (!isPrimary(node)) return;
     this.#unresolved.delete(attempt);
+    if (!hasEffect && !isHolder(node, operation.slot)) return;
     if (!operation.calls.some(({ command }) => isWrite(command))) return;
     const { nowMs } = calls[calls.length - 1];
-    slot.record(keysOf(operation), nowMs, node);
+    const isReplicated = model.changes !== changes && node.replication.savedHistory() !== null;
+    slot.record(keysOf(operation), nowMs, isReplicated ? node : null);
     for (const other of this.#unresolved) this.#noteLastId(other, nowMs);
   }
 
-  /** A script that does not say that it writes may begin where its first key is refused. It may have published a message by then. */
+  /** A script that does not say that it writes may begin where its first write is refused. It may have published a message by then. */
   #checkWhole({ attempt, node, calls }: Running, results: readonly Result[]): void {
     const sent = attempt.operation.calls;
     for (const [i, { isCut, hasEffect }] of results.entries()) {
       const { script } = sent[i];
       if (script === null || !isCut || !hasEffect) continue;
-      const hasUsedKeys = script.steps.slice(0, calls[i].steps).some(({ keys }) => keys.length > 0);
-      if (!hasUsedKeys) continue;
+      const done = script.steps.slice(0, calls[i].steps);
+      if (!done.some(({ command, keys }) => isWrite(command) && keys.length > 0)) continue;
       this.fail(
         'C13',
         attempt,
@@ -218,11 +231,14 @@ export class Ledger {
   #checkMoment({ attempt, node, isWoken }: Running): void {
     const { world } = this.#parts;
     const { operation, sender, number, leftMs, executions } = attempt;
-    const latest = sender.lastExecuted.get(operation.slot) ?? 0;
-    if (latest > number && leftMs === Number.POSITIVE_INFINITY) {
-      this.fail('C9', attempt, 'a command runs after a later one of its client', node);
+    // While a slot moves key by key, the proxy keeps the order for each key.
+    for (const key of operation.calls.flatMap(({ keys, script }) => script?.declaredKeys ?? keys)) {
+      const latest = sender.lastExecuted.get(key) ?? 0;
+      if (latest > number && !Number.isFinite(leftMs)) {
+        this.fail('C9', attempt, 'a command runs after a later one of its client', node);
+      }
+      sender.lastExecuted.set(key, Math.max(number, latest));
     }
-    sender.lastExecuted.set(operation.slot, Math.max(number, latest));
     if (!isWoken) return;
     const { minMs, meanMs } = world.network.delay;
     const sinceMs = Math.max(leftMs, executions[0][0].atMs);
@@ -233,14 +249,23 @@ export class Ledger {
 
   #noteLastId(attempt: Attempt, nowMs: number): void {
     const [key] = attempt.operation.calls[0].keys;
-    const info = this.#parts.model.call(['XINFO', 'STREAM', key], nowMs);
-    const id = Array.isArray(info) ? info[info.indexOf('last-generated-id') + 1] : '0-0';
-    attempt.lastIds.add(id as string);
+    const state = stateOf(
+      { keyspace: this.#parts.model.keyspace, database: 0, slot: 0 },
+      key,
+      nowMs,
+    );
+    attempt.lastIds.add(lastIdOf(liveValue(state, nowMs)));
   }
 }
 
 function nameOf(origin: string, { calls: [{ command, words }] }: Operation): string {
   return `${origin} ${signatureOf(command, words)}`;
+}
+
+/** A script without keys may also reach a node that has nothing to do with its slot. */
+function isHolder(node: SimulatedNode, slot: number): boolean {
+  const { topology } = node;
+  return isPrimary(node) && (topology.ownerOf(slot) === topology.self || isOpen(node, slot));
 }
 
 function keysOf({ calls }: Operation): string[] {

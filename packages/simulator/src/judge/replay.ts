@@ -28,10 +28,12 @@ export function replay(
   { nowMs, steps, error }: RunningCall,
 ): Result {
   const { operation, sender, lastIds } = attempt;
-  const { command, words, script } = operation.calls[index];
+  const { command, words, keys, script } = operation.calls[index];
   const { changes } = model;
   if (command.fullName === 'watch') {
     if (Number.isFinite(attempt.leftMs)) return whole([], false);
+    // Fields that have expired before must not count as a change when the model comes to delete them.
+    for (const key of keys) if (model.typeOf(key) === 'hash') model.call(['HLEN', key], nowMs);
     sender.watch ??= { line: model.connect(), corrections: slot.corrections };
     return whole(model.send(sender.watch.line, [words], nowMs), false);
   }
@@ -51,6 +53,12 @@ export function replay(
   const hasEffect = model.changes !== changes || hasPublished(attempt, index, steps);
   // A script also ends early by an error of one of its commands. Then it does so in the model.
   return { replies: [reply], hasEffect, isCut: isPartial && Array.isArray(reply) };
+}
+
+/** A node with a paused script executes WATCH and nothing else. The model gets the script only at its end, so it watches nothing. */
+export function watchBesideScript(model: PlainServer, { sender }: Attempt): Result {
+  sender.watch ??= { line: model.connect(), corrections: -1 };
+  return whole(['OK'], false);
 }
 
 /** A replica changes no data for its clients, and may answer with old ones. */

@@ -3,7 +3,7 @@
 export const CLIENT_VIEW_RULES = {
   C1: 'After a fault that may lose writes, a slot is as it once was, and has what was replicated',
   C2: 'Without such a fault, the replies for each slot are those of one plain server',
-  C9: 'Each command gets one reply, and the commands of a client for a slot run in their order',
+  C9: 'Each command gets one reply, and the commands of a client for a key run in their order',
   C12: 'A command runs at most once, and not at all if its reply says so',
   C13: 'A script or a transaction runs to its end',
   C14: 'A blocked client is served when there are data, and only while it is connected',

@@ -41,7 +41,7 @@ export class SlotModel {
   readonly keys: SlotKeys;
   /** Why writes may be lost now; null = none may. */
   disturbance: string | null = null;
-  /** Keys have moved one by one during the disturbance, so each of them may go back by itself. */
+  /** Keys have moved one by one. A file or a replica may have any part of them, so each key may go back by itself. */
   isSplit = false;
   /** How often the model was changed by anything but a command of a client. */
   corrections = 0;
@@ -58,7 +58,7 @@ export class SlotModel {
     this.keys = parts.keys;
   }
 
-  /** A command, a script or a transaction has changed these keys. */
+  /** A command, a script or a transaction has changed these keys. `node` is about to send that to its replicas, unless it is null. */
   record(changed: readonly string[], nowMs: number, node: SimNode | null): void {
     const versions = this.#versions;
     const copies = new Map(versions[versions.length - 1].copies);
@@ -79,6 +79,12 @@ export class SlotModel {
     this.#unplaced = null;
   }
 
+  /** Another shard takes the slot. What the streams of earlier owners have carried says nothing about its replicas. */
+  taken(): void {
+    for (const version of this.#versions) version.position = null;
+    this.#unplaced = null;
+  }
+
   stopped(node: SimNode): void {
     if (this.#unplaced?.node === node) this.#unplaced = null;
   }
@@ -91,7 +97,6 @@ export class SlotModel {
   /** A node is about to execute a command with these keys. `isOpen`: other keys of the slot may be at another node. */
   prepare(node: SimulatedNode, used: readonly string[], isOpen: boolean, nowMs: number): void {
     const isDisturbed = this.disturbance !== null;
-    if (isDisturbed && isOpen) this.isSplit = true;
     const suspects = isDisturbed && !isOpen ? this.keys.all : used;
     const place = { keyspace: node.server.keyspace, database: 0, slot: this.keys.slot };
     const states = new Map<string, KeyState>();
@@ -112,9 +117,14 @@ export class SlotModel {
   /** As in Redis, a hash whose fields have all expired exists until the server deletes it, at a moment of its own choice. */
   #adoptEmptyHash(place: KeyPlace, key: string, nowMs: number): void {
     const { model } = this.#parts;
-    if (model.typeOf(key) !== 'hash' || stateOf(place, key, 0).value !== '') return;
-    if (this.#stateOf(0, key, nowMs).value !== '') return;
-    model.call(['DEL', key], nowMs);
+    const type = model.typeOf(key);
+    if (type !== 'hash' && type !== 'none') return;
+    const isThere = liveValue(stateOf(place, key, 0), nowMs) !== '';
+    if (isThere === (type === 'hash')) return;
+    if (this.#stateOf(0, key, nowMs).value !== '' || stateOf(place, key, nowMs).value !== '')
+      return;
+    if (isThere) model.call(['HSETEX', key, 'PX', '1', 'FIELDS', '1', 'a', 'a'], nowMs - 2);
+    else model.call(['DEL', key], nowMs);
     this.corrections++;
   }
 

@@ -8,6 +8,7 @@ import { idOfPrimary, isPrimary, ownSlots } from '../tables.ts';
 import { BUS_PORT_OFFSET, type SimNode } from '../world/contract.ts';
 import {
   anyOf,
+  busySlot,
   freeSlots,
   isLive,
   meetable,
@@ -188,13 +189,13 @@ export const COMMANDS: readonly OperatorAction[] = [
       weight: 10,
       isOnRequest: true,
     },
-    function* (node, { world, nodes, dice }) {
+    function* (any, context) {
+      const { nodes, dice } = context;
+      const [slot, node] = busySlot(context) ?? [null, any];
       const targets = nodes().filter((one) => one !== node && isPrimary(one));
       const target = anyOf(targets, dice);
       const own = ownSlots(node);
       if (target === null || own.count === 0) return;
-      const busy = world.history.busySlots.filter((slot) => own.has(slot));
-      const slot = busy.length > 0 ? dice.pick(busy) : null;
       const range = slot === null ? dice.pick(own.ranges()) : { start: slot, end: slot };
       const first = dice.between(range.start, range.end);
       const last = Math.min(range.end, first + dice.below(SLOTS_MAX));

@@ -47,6 +47,15 @@ export function onNode(
   };
 }
 
+/** A slot that applications use, with the node that owns it and answers; null if there is none. */
+export function busySlot({ world, nodes, dice }: OperatorContext): [number, SimNode] | null {
+  const { busySlots } = world.history;
+  if (busySlots.length === 0) return null;
+  const slot = dice.pick(busySlots);
+  const owner = nodes().find((node) => ownSlots(node).has(slot));
+  return owner === undefined ? null : [slot, owner];
+}
+
 export function anyOf(nodes: readonly SimNode[], dice: Dice): SimNode | null {
   return nodes.length === 0 ? null : dice.pick(nodes);
 }

@@ -6,7 +6,7 @@ import type { Verdict } from '../invariants/invariant.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import { isOpen, isPrimary, ownerOf, ownSlots } from '../tables.ts';
 import type { SimNode, Words } from '../world/contract.ts';
-import { isLive, type OperatorAction } from './operator.ts';
+import { busySlot, isLive, type OperatorAction } from './operator.ts';
 
 /** Few, so that much happens while a slot moves. */
 const KEYS_PER_MIGRATE = 3;
@@ -18,9 +18,12 @@ export const reshard: OperatorAction = {
   title: 'moves slots and their keys to another primary, step by step, as redis-cli does',
   weight: 10,
   isOnRequest: true,
-  *run({ world, nodes, dice }) {
+  *run(context) {
+    const { world, nodes, dice } = context;
     const { history } = world;
-    const [source, target] = dice.sample(nodes().filter(isPrimary), 2);
+    const [busy, owner] = busySlot(context) ?? [];
+    const others = dice.sample(nodes().filter(isPrimary), 2).filter((node) => node !== owner);
+    const [source, target] = owner === undefined ? others : [owner, ...others];
     // Two tools that move the same slot would undo each other's steps.
     if (target === undefined || history.isResharding) return;
     history.isResharding = true;
@@ -28,8 +31,8 @@ export const reshard: OperatorAction = {
       if (closeSlots(world, disagreement(world))) yield 'closes slots that are open';
       const own = ownSlots(source);
       // Those with keys, and one that may have none.
-      const filled = [...history.busySlots, ...source.data.slots()];
-      const slots = [...new Set([...filled, own.first])].filter((slot) => {
+      const wanted = busy === undefined ? [...source.data.slots(), own.first] : [busy];
+      const slots = [...new Set(wanted)].filter((slot) => {
         return own.has(slot) && !world.nodes.some((node) => isOpen(node, slot));
       });
       for (const slot of dice.sample(slots, SLOTS_MAX)) {
@@ -52,10 +55,12 @@ function* moveSlot(
     return (yield* ask(node, setSlot(slot, state, other.id))) === 'OK';
   };
   const { life } = source;
+  // Applications have only a few keys.
+  const keysPerMigrate = world.history.busySlots.includes(slot) ? 1 : KEYS_PER_MIGRATE;
   if (!(yield* isSet(target, 'IMPORTING', source))) return;
   if (!(yield* isSet(source, 'MIGRATING', target))) return;
   while (true) {
-    const words = ['CLUSTER', 'GETKEYSINSLOT', `${slot}`, `${KEYS_PER_MIGRATE}`];
+    const words = ['CLUSTER', 'GETKEYSINSLOT', `${slot}`, `${keysPerMigrate}`];
     const keys = yield* ask(source, words);
     // If the source was started again, the connection of the tool is broken.
     if (!Array.isArray(keys) || source.life !== life) return;

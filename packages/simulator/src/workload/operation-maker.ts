@@ -44,7 +44,7 @@ const OWN_ERRORS = [
   'MOVED 1 10.0.0.1:7000',
 ];
 const OWN_ERROR_CHANCE = 0.05;
-const PUBLISH_CHANCE = 0.05;
+const PUBLISH_CHANCE = 0.15;
 const TYPELESS_CHANCE = 0.15;
 
 /** Commands that add data keep the keys filled. Few commands block, and much can happen to them. */
@@ -94,12 +94,13 @@ export class OperationMaker {
 
   #script(slotKeys: SlotKeys): Call {
     const { dice } = this.#parts;
-    const steps = this.#steps(slotKeys);
+    const ownName = scriptName(++this.#scripts);
+    const steps = this.#steps(slotKeys, ownName);
     const keys = [...new Set(steps.flatMap((step) => step.keys))];
     const declared = dice.pick([keys, keys, keys, keys.slice(0, 1), [dice.pick(slotKeys.all)], []]);
     const [name, target] = this.#start(steps.every(({ command }) => !isWrite(command)));
     const script: Script = {
-      name: scriptName(++this.#scripts),
+      name: ownName,
       head: [name.toUpperCase(), target],
       declaredKeys: declared,
       steps,
@@ -108,21 +109,22 @@ export class OperationMaker {
     return { command: commandNamed(name), words: scriptWords(script), keys, script };
   }
 
-  #steps(keys: SlotKeys): Step[] {
+  #steps(keys: SlotKeys, ownName: string): Step[] {
     const { dice, mix } = this.#parts;
     const steps = Array.from({ length: dice.between(1, 3) }, () => {
       return this.#step(keys, CommandFlag.noScript);
     });
-    const insert = (words: readonly string[]): void => {
-      const command = commandNamed(words[0].toLowerCase());
-      steps.splice(dice.below(steps.length), 0, { command, words, keys: [] });
+    const stepOf = (words: readonly string[]): Step => {
+      return { command: commandNamed(words[0].toLowerCase()), words, keys: [] };
     };
-    if (dice.chance(PUBLISH_CHANCE)) insert(['PUBLISH', 'unheard', 'message']);
     if (dice.chance(mix.slowScripts)) {
-      for (let i = dice.between(1, 3); i > 0; i--) {
-        insert(workWords(Math.round(dice.logarithmic(20, mix.slowMsMax))));
+      // Work between two commands. A script that is paused needs a second piece of work to be paused again.
+      for (let i = dice.between(1, 2); i > 0; i--) {
+        const forMs = Math.round(dice.logarithmic(mix.slowMsMax / 8, mix.slowMsMax));
+        steps.push(stepOf(workWords(forMs)), this.#step(keys, CommandFlag.noScript));
       }
     }
+    if (dice.chance(PUBLISH_CHANCE)) steps.unshift(stepOf(['PUBLISH', 'scripts', ownName]));
     return steps;
   }
 

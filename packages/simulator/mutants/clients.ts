@@ -1,0 +1,229 @@
+// Mutants of the places where two features meet. Only a judge of what clients see finds them: docs/clients.md.
+
+import type { Edit, Mutant, SearchedMutant } from './mutant.ts';
+
+const GATE = 'commands/src/engine/gate.ts';
+
+/** Nothing but the judge is set, so the search finds the mutant by itself. */
+function seenByClients(
+  mutant: Pick<SearchedMutant, 'name' | 'breaks' | 'edits' | 'foundBy' | 'seedsMean'>,
+): Mutant {
+  const source = `rule ${mutant.foundBy[0]}`;
+  return { ...mutant, source, options: { judge: 'clients' }, seedsMax: 5 * mutant.seedsMean + 5 };
+}
+
+/** The commands of a script do not wait for keys in flight. */
+const NO_INNER_HOLD: Edit = {
+  file: GATE,
+  find: 'return this.#withdraw(UNTIL_KEYS_ARRIVE, IN_TRANSIT);',
+  replace: '',
+};
+
+export const CLIENTS: readonly Mutant[] = [
+  seenByClients({
+    name: 'script-writes-to-held-slot',
+    breaks: 'A script is not held back at the end of an atomic migration, and its writes are lost.',
+    edits: [
+      {
+        ...NO_INNER_HOLD,
+        replace: `if (!keysInTransit.holdsSlot(this.slot)) ${NO_INNER_HOLD.find}`,
+      },
+      {
+        file: GATE,
+        find: 'if (found.count === 0) return (flags & CommandFlag.write) !== 0;',
+        replace:
+          'if (found.count === 0) return (flags & CommandFlag.write) !== 0; if ((flags & CommandFlag.script) !== 0 && keysInTransit.holdsSlot(this.slot)) return false;',
+      },
+    ],
+    foundBy: ['C2', 'C17', 'C1'],
+    seedsMean: 15,
+  }),
+  seenByClients({
+    name: 'script-writes-key-in-flight',
+    breaks: 'A script changes an undeclared key that MIGRATE has sent already.',
+    edits: [
+      {
+        ...NO_INNER_HOLD,
+        replace: `if (keysInTransit.holdsSlot(this.slot)) ${NO_INNER_HOLD.find}`,
+      },
+    ],
+    foundBy: ['C2', 'C17', 'C1'],
+    seedsMean: 20,
+  }),
+  seenByClients({
+    name: 'redirected-after-publish',
+    breaks: 'A script on a replica is answered with MOVED after it has published a message.',
+    edits: [
+      { file: GATE, find: 'if (unit.hasEffects && !undo.isOpen) return refusal;', replace: '' },
+    ],
+    foundBy: ['C12'],
+    seedsMean: 15,
+  }),
+  seenByClients({
+    name: 'slow-script-is-cut',
+    breaks: 'The time that a script takes counts as a stall, and its next write is refused.',
+    edits: [
+      { file: 'gossip/src/gossip.ts', find: 'this.#ticker.workedMs += ms;', replace: '' },
+      {
+        file: GATE,
+        find: 'request.hasBegun = request.write ? unit.beganWritable || unit.hasWritten : unit.beganReadable;',
+        replace: 'request.hasBegun = false;',
+      },
+    ],
+    foundBy: ['C13'],
+    seedsMean: 10,
+  }),
+  seenByClients({
+    name: 'slot-leaves-without-invalidation',
+    breaks: 'A client with tracking is not notified when the slot of its keys moves.',
+    edits: [
+      {
+        file: 'commands/src/engine/served-slots.ts',
+        find: 'tracking.invalidateSlots(lost);',
+        replace: '',
+      },
+    ],
+    foundBy: ['C15'],
+    seedsMean: 5,
+  }),
+  seenByClients({
+    name: 'shard-subscriber-forgotten',
+    breaks: 'A replica that changes its shard keeps the subscriptions of the former one.',
+    edits: [
+      { file: 'commands/src/engine/served-slots.ts', find: 'pubsub.dropSlots(lost);', replace: '' },
+    ],
+    foundBy: ['C16'],
+    seedsMean: 8,
+  }),
+  seenByClients({
+    name: 'replica-shows-arriving-keys',
+    breaks: 'The replica of a migration’s target lists the keys that its primary hides.',
+    edits: [
+      {
+        file: 'commands/src/migration/slot-imports.ts',
+        find: 'this.#server.shardImports.announce(request, request.sourceId);',
+        replace: '',
+      },
+    ],
+    foundBy: ['C17'],
+    seedsMean: 6,
+  }),
+  seenByClients({
+    name: 'entries-read-not-replicated',
+    breaks:
+      'A replica does not learn how many entries a group has read, so the lag is wrong after a failover.',
+    edits: [
+      {
+        file: 'commands/src/streams/propagate-group.ts',
+        find: ".word('ENTRIESREAD').integer(groups.entriesRead)",
+        replace: ".word('ENTRIESREAD').integer(0)",
+      },
+    ],
+    foundBy: ['C17', 'C2', 'C1'],
+    seedsMean: 4,
+  }),
+  seenByClients({
+    name: 'ok-without-lease',
+    breaks: 'CLUSTER INFO says ok while the node refuses writes.',
+    edits: [
+      {
+        file: 'commands/src/cluster/cluster-views.ts',
+        find: 'cluster.mayWrite?.() === false',
+        replace: 'false',
+      },
+    ],
+    foundBy: ['C19'],
+    seedsMean: 10,
+  }),
+  seenByClients({
+    name: 'proxy-repeats-script',
+    breaks: 'The proxy runs a script again that has answered with TRYAGAIN itself.',
+    edits: [
+      {
+        file: 'proxy-core/src/nodes/node-link.ts',
+        find: 'this.#host.router.executed(',
+        replace: 'this.#host.router.replied(',
+      },
+    ],
+    foundBy: ['C12'],
+    seedsMean: 4,
+  }),
+  seenByClients({
+    name: 'proxy-repeats-dollar',
+    breaks: 'The proxy sends XREAD with `$` again at another node, and the reader misses entries.',
+    edits: [
+      {
+        file: 'proxy-core/src/clients/blocked-commands.ts',
+        find: "isWord(args, 0, 'XREAD')",
+        replace: 'false',
+      },
+    ],
+    foundBy: ['C2', 'C14'],
+    seedsMean: 15,
+  }),
+  seenByClients({
+    name: 'proxy-counts-blocked-time',
+    breaks: 'The proxy gives up a command that has blocked for long at its first redirection.',
+    edits: [
+      {
+        file: 'router/src/order/request-router.ts',
+        find: 'Math.max(sinceMs, lane.stuckSinceMs)',
+        replace: 'sinceMs',
+      },
+    ],
+    foundBy: ['C14'],
+    seedsMean: 25,
+  }),
+  seenByClients({
+    name: 'proxy-blocks-for-gone-client',
+    breaks: 'The proxy waits for data for a client that has left, and loses them.',
+    edits: [
+      {
+        file: 'proxy-core/src/clients/session.ts',
+        find: 'this.#commands.blocked.interrupt();',
+        replace: '',
+      },
+    ],
+    foundBy: ['C14'],
+    seedsMean: 15,
+  }),
+  seenByClients({
+    name: 'proxy-events-of-one-node',
+    breaks: 'The proxy subscribes to keyspace events at one node only.',
+    edits: [
+      {
+        file: 'proxy-core/src/pubsub/subscriptions.ts',
+        find: 'of reachable.map(',
+        replace: 'of [node].map(',
+      },
+    ],
+    foundBy: ['C18'],
+    seedsMean: 2,
+  }),
+  seenByClients({
+    name: 'proxy-script-sees-one-node',
+    breaks: 'The proxy lets a script list the keys of one node as if they were all.',
+    edits: [
+      {
+        file: 'proxy-core/src/nodes/cluster.ts',
+        find: 'first === undefined || second !== undefined',
+        replace: 'false',
+      },
+    ],
+    foundBy: ['C18'],
+    seedsMean: 2,
+  }),
+  seenByClients({
+    name: 'proxy-publish-counts-one-node',
+    breaks: 'PUBLISH through the proxy counts the subscribers of any one node.',
+    edits: [
+      {
+        file: 'proxy-core/src/clients/command-runner.ts',
+        find: 'this.#hubSlot = primaries.hubSlot();',
+        replace: 'this.#hubSlot = client.homeSlot;',
+      },
+    ],
+    foundBy: ['C18'],
+    seedsMean: 2,
+  }),
+];
