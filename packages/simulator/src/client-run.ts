@@ -96,6 +96,10 @@ export class ClientRun {
         this.#calls.beginning(node as SimulatedNode, call, args),
       commandEnded: (node, call, end) => this.#calls.ended(node, call, end),
       published: (_node, { message }) => ledger.published(latin1(message)),
+      // A full synchronization would hide the cause.
+      replicationNoticed: (node, notice) => {
+        if (notice.kind === 'stalled') fail('C17', `cannot apply: ${notice.reason}`, node.index);
+      },
       wrote: (node, position) => {
         for (const slot of slots) slot.wrote(node, position);
       },

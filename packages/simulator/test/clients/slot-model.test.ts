@@ -37,9 +37,9 @@ beforeEach(() => {
   slot.disturbance = 'an election';
 });
 
-function stateAfter(a: string, b: string, isOpen = false) {
+function stateAfter(a: string, b: string) {
   actual.call(['MSET', A, a, B, b], NOW_MS);
-  slot.prepare(node, [A, B], isOpen, NOW_MS);
+  slot.prepare(node, [A, B], false, NOW_MS);
   return model.call(['MGET', A, B], NOW_MS);
 }
 
@@ -62,8 +62,9 @@ test('refuses half of a write', () => {
   expect(broken).toEqual(['C1']);
 });
 
-test('lets each key go back by itself while keys move one by one', () => {
-  expect([stateAfter('3', '2', true), broken]).toEqual([['3', '2'], []]);
+test('lets each key go back by itself once keys have moved one by one', () => {
+  slot.isSplit = true;
+  expect([stateAfter('3', '2'), broken]).toEqual([['3', '2'], []]);
 });
 
 test('refuses the loss of a write that had reached the node', () => {
