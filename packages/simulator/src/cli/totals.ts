@@ -39,7 +39,7 @@ export class Totals {
     return [
       `${this.seeds} seeds, ${hours} simulated hours, ${events} events, ${messages} messages, ${writes} writes acknowledged`,
       `writes lost, by cause: ${countsText(this.lostWrites)}`,
-      `operations of applications: ${countsText(this.operations)}`,
+      ...(this.operations.size === 0 ? [] : [`operations: ${countsText(this.operations)}`]),
       `faults: ${countsText(this.strikes)}`,
       `operators: ${countsText(this.commands)}`,
     ];

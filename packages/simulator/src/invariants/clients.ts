@@ -105,8 +105,11 @@ export const CLIENT_RULES: readonly Invariant[] = [
       const { clockRate } = world.options;
       let isPromised = clockRate.max / clockRate.min <= RATES_MAX;
       return {
-        started({ core: { options } }) {
-          isPromised &&= options.lease && options.stallGuard;
+        started(node) {
+          const { lease, stallGuard } = node.core.options;
+          isPromised &&= lease && stallGuard;
+          // A target that ends before it has saved its claim comes back without the slots, and their source keeps them.
+          for (const [slot, lastMs] of slots) if (!ownSlots(node).has(slot)) lastMs.delete(node);
         },
         // What it has acknowledged since its election may be gone, and the election with it.
         stopped(node, end) {
