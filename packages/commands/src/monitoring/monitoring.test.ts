@@ -143,7 +143,7 @@ describe('MONITOR', () => {
     ]);
     expect(watcher.wakes).toBe(6);
     expect(watcher.run('GET', 'a')).toBe("-ERR Replica can't interact with the keyspace\r\n");
-    expect(client.run('CLIENT', 'LIST', 'TYPE', 'replica')).toContain('flags=O');
+    expect(client.run('CLIENT', 'LIST', 'TYPE', 'normal')).toContain('flags=O');
     watcher.run('RESET');
     expect(client.run('PING')).toBe('+PONG\r\n');
     expect(watcher.take()).toBe('');
