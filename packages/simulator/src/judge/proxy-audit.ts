@@ -6,10 +6,12 @@ import { Subscriber } from '../applications/subscriber.ts';
 import type { Surroundings } from '../applications/surroundings.ts';
 import { ownerOf } from '../tables.ts';
 import { commandNamed } from '../workload/catalog.ts';
+import type { SlotKeys } from '../workload/slot-keys.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
 import { ask, eventually, type Story } from './audit.ts';
 import { meaningOf, textOf } from './replies.ts';
 
+const MARK = 'mark';
 const ALL_KEYS = `${APPLICATION_PREFIX}*`;
 const COUNT_KEYS = ['EVAL', "return #redis.call('KEYS', ARGV[1])", '0', ALL_KEYS];
 /** Far more than a scan of a few keys needs. */
@@ -18,11 +20,9 @@ const PUBLISHERS = 3;
 
 /** Changes the data behind the back of the model, so it comes last. */
 export function* auditProxy(parts: Surroundings): Story {
-  const keys = parts.slots.map(({ keys }) => keys.named('mark'));
+  const keys = parts.slots.map(({ keys }) => keys.named(MARK));
   // No key expires between the question to the proxy and that to the model.
-  for (const { keys: slotKeys } of parts.slots) {
-    ownerOf(parts.world, slotKeys.slot)?.send([['DEL', ...slotKeys.all]]);
-  }
+  yield* writeInEachSlot(parts, ({ all }) => ['DEL', ...all]);
   yield* auditEvents(parts, keys);
   yield* auditKeys(parts, keys);
   yield* auditScan(parts, keys);
@@ -30,9 +30,26 @@ export function* auditProxy(parts: Surroundings): Story {
   yield* auditWatch(parts, keys);
 }
 
+/** At the owners. A node may have to get its lease back first, after the last slow script. */
+function* writeInEachSlot(parts: Surroundings, wordsOf: (keys: SlotKeys) => string[]): Story {
+  const unsent = new Set(parts.slots.map(({ keys }) => keys));
+  const unwritten = new Set(unsent);
+  yield eventually(parts, 'C19', () => {
+    for (const keys of [...unsent]) {
+      unsent.delete(keys);
+      ownerOf(parts.world, keys.slot)?.send([wordsOf(keys)], (reply) => {
+        if (reply instanceof ReplyError) unsent.add(keys);
+        else unwritten.delete(keys);
+      });
+    }
+    const [keys] = unwritten;
+    return keys === undefined ? null : `no node takes a write to slot ${keys.slot}`;
+  });
+}
+
 /** Writes the keys. A subscriber must get the events of all nodes. */
 function* auditEvents(parts: Surroundings, keys: readonly string[]): Story {
-  const { world, proxy, slots } = parts;
+  const { world, proxy } = parts;
   yield* ask(parts, proxy, [['CONFIG', 'SET', 'notify-keyspace-events', 'E$']]);
   const subscription = {
     command: 'SUBSCRIBE',
@@ -43,8 +60,7 @@ function* auditEvents(parts: Surroundings, keys: readonly string[]): Story {
   yield eventually(parts, 'C18', () =>
     listener.isSubscribed ? null : 'no subscription to events',
   );
-  for (const [i, key] of keys.entries())
-    ownerOf(world, slots[i].keys.slot)?.send([['SET', key, key]]);
+  yield* writeInEachSlot(parts, (slotKeys) => ['SET', slotKeys.named(MARK), slotKeys.named(MARK)]);
   yield eventually(parts, 'C18', () => {
     const missed = keys.find((key) => !listener.received.has(key));
     return missed === undefined ? null : `${listener.name} gets no event for ${missed}`;
