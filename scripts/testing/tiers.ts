@@ -7,18 +7,31 @@ const LONG = [
   'packages/simulator/test/{seeds,mutants,simulation}.test.ts',
   'packages/simulator/test/cli/program.test.ts',
   'packages/simulator/test/shrink/shrink.test.ts',
+  'packages/simulator/test/{script/scripts,operators/operators,faults/faults}.test.ts',
+  'packages/simulator/test/invariants/breaches.test.ts',
+  // Large data
+  'packages/server/test/migration/large-collections.test.ts',
+  'packages/commands/test/sizes.test.ts',
+  'packages/keyspace/test/memory.test.ts',
   // Benchmarks with tiny inputs
   '{packages,apps}/*/test/**/{bench,benches}.test.ts',
   // Packaging, other test runners and other runtimes
-  'scripts/test/{installed,publish}.test.ts',
+  'scripts/test/{installed,publish,released,summary,tiers}.test.ts',
   'apps/slotmesh/test/standalone.test.ts',
   'apps/slotmesh/test/testing/recipes.test.ts',
   'packages/*/test/browser.test.ts',
+  // One start of a program after another
+  'apps/node/test/process/{figures,run,start}.test.ts',
+  'apps/node/test/persistence/persistence.test.ts',
+  'apps/node/test/replication/{collections,plain}.test.ts',
+  'apps/node/test/interop/{damaged-nodes-conf,mixed-cluster,newer-servers,replicas}.test.ts',
+  'apps/cluster/test/moving-slots.test.ts',
+  'apps/proxy/test/workers.test.ts',
   // Real processes that wait for one node timeout after another
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
   'apps/node/test/interop/{crash,mixed-failover,mixed-rules,resharding}.test.ts',
-  'apps/proxy/test/clients.test.ts',
-  'apps/proxy/test/applications/failover.test.ts',
+  'apps/proxy/test/{clients,failover}.test.ts',
+  'apps/proxy/test/applications/{applications,failover}.test.ts',
 ];
 
 /** The files of each tier, as globs from the root. Each tier is a project of vitest. */
