@@ -62,6 +62,8 @@ export class SimulatedNode implements SimNode {
   /** The present life, or the last one. */
   #life: Life | null = null;
   #pauses = 0;
+  /** Pieces of work whose time has not passed yet. Unlike a pause, nothing ends them early. */
+  #works = 0;
   /** The content of nodes.conf that is certainly on the disk, and the same as a table. */
   #savedBytes: Uint8Array | null = null;
   #saved: NodesConf | null = null;
@@ -88,7 +90,7 @@ export class SimulatedNode implements SimNode {
   // ---- the process -------------------------------------------------------------------------------------------------
 
   get isPaused(): boolean {
-    return this.#pauses > 0;
+    return this.#pauses > 0 || this.#works > 0;
   }
 
   start(place: Place = this.place): boolean {
@@ -203,6 +205,7 @@ export class SimulatedNode implements SimNode {
     const { program } = this.#current;
     this.isUp = false;
     this.#pauses = 0;
+    this.#works = 0;
     this.isShuttingDown = false;
     program.end();
     network.sockets.processEnded(program, this.place.host, end !== 'powerLost');
@@ -228,8 +231,9 @@ export class SimulatedNode implements SimNode {
   }
 
   resume(): void {
-    if (!this.isPaused || --this.#pauses > 0) return;
-    this.#current.program.resume();
+    if (this.#pauses === 0) return;
+    this.#pauses--;
+    if (!this.isPaused) this.#current.program.resume();
   }
 
   /**
@@ -237,11 +241,14 @@ export class SimulatedNode implements SimNode {
    * caught up: so the end of its turn, and with that its replies, come then.
    */
   work(forMs: number): void {
-    const { life } = this;
+    const { program } = this.#current;
     this.#world.tell('worked', this, forMs);
-    this.pause();
-    this.#world.after(this.#current.program.work(forMs), () => {
-      if (this.life === life) this.resume();
+    this.#works++;
+    program.pause();
+    this.#world.after(program.work(forMs), () => {
+      if (program.isOver) return;
+      this.#works--;
+      if (!this.isPaused) program.resume();
     });
   }
 
