@@ -8,7 +8,7 @@ import { integerOf, isWord, printedOf } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NO_REPLICAS } from '../engine/errors.ts';
-import { sendSlot } from '../engine/open-slots.ts';
+import { noteInStream, sendSlot } from '../engine/open-slots.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import { order } from './cluster.ts';
 import { slotAt } from './cluster-keys.ts';
@@ -29,7 +29,8 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
     reply.simple('OK');
     return;
   }
-  if (!session.isPrimaryLink && opensMovingSlot(context, change)) {
+  if (session.isPrimaryLink) noteInStream(server, change.slot, change.state);
+  else if (opensMovingSlot(context, change)) {
     context.error(`ERR Slot ${change.slot} is being moved by CLUSTER MIGRATESLOTS`);
     return;
   }

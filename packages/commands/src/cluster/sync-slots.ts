@@ -37,6 +37,9 @@ const REPLICAS_MS_MAX = 2000;
 const MINUS = 0x2d;
 
 /** A step of a migration that this connection has begun. */
+/** Ends a refusal that also says that this node does not have the slots, and will not take them. The source looks for these words. */
+const NOT_TAKEN = '; the slots are not taken';
+
 interface Step {
   /** The number of arguments, with CLUSTER and SYNCSLOTS. */
   readonly count: number;
@@ -107,17 +110,17 @@ function establish(
   }
   const { topology } = cluster;
   const { slotImports } = context.server;
-  // A source that has sent TAKE holds its clients back until it has an answer. Another slot that was opened since must not delay that.
-  const isKnown = slotImports.list().some((one) => one.name === name);
-  const isOpen = [...topology.importingSlots.keys()].some((slot) => slots?.has(slot));
-  const isAnswered = isKnown && !isOpen && topology.isPrimary(topology.self);
-  const refusal = isAnswered ? null : refusalOfMigrations(cluster);
-  if (refusal !== null) throw new SlotArgumentError(refusal);
+  const refusal = refusalOfMigrations(cluster);
+  if (refusal !== null && topology.isReplica(topology.self)) throw new SlotArgumentError(refusal);
   if (slots === null || name === '') throw new SlotArgumentError(SYNTAX_ERROR);
   if (format !== 'KEYS') throw new SlotArgumentError(OTHER_FORMAT);
   if (topology.slotsOf(topology.self).includes(slots)) {
     reply.simple('TAKEN');
     return;
+  }
+  // A source that has sent TAKE holds its clients back until it knows the outcome. A slot that was opened since must not delay that.
+  if (refusal !== null && !slotImports.isRunning(name)) {
+    throw new SlotArgumentError(`${refusal}${NOT_TAKEN}`);
   }
   const source = topology.find(sourceId);
   if (source === NO_NODE) {

@@ -4,11 +4,17 @@ import { NO_NODE, type Topology } from '@slotmesh/topology';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { ServerState } from './server-state.ts';
 
-/** For a replica that has just come: its data do not say which slots are open. The others know it already. */
+/**
+ * For a replica that has just come: its data do not say which slots are open. The others know it already. The backlog may also open slots
+ * that were closed while no replica was there to be told.
+ */
 export function sendOpenSlots(server: ServerState): void {
   const topology = server.ports.cluster?.topology;
   if (topology === undefined || (server.replication?.slotFollowerCount ?? 0) === 0) return;
   const { migratingSlots, importingSlots } = topology;
+  for (const slot of [...server.slotsOpenInStream]) {
+    if (!migratingSlots.has(slot) && !importingSlots.has(slot)) send(server, slot, 'STABLE');
+  }
   for (const slots of [migratingSlots, importingSlots]) {
     for (const slot of slots.keys()) sendOpenSlot(server, topology, slot);
   }
@@ -46,8 +52,19 @@ function sendOpenSlot(server: ServerState, topology: Topology, slot: number): vo
   if (source !== undefined) send(server, slot, 'IMPORTING', topology.idOf(source));
 }
 
-function send({ feed }: ServerState, slot: number, ...words: readonly string[]): void {
+/** A SETSLOT with this state, in lower case, is in the stream: this node has sent it, or has received it as a replica. */
+export function noteInStream(
+  { slotsOpenInStream }: ServerState,
+  slot: number,
+  state: string,
+): void {
+  if (state === 'stable') slotsOpenInStream.delete(slot);
+  else if (state !== 'node') slotsOpenInStream.add(slot);
+}
+
+function send(server: ServerState, slot: number, ...words: readonly string[]): void {
+  noteInStream(server, slot, words[0].toLowerCase());
   const command = new CommandBuffer().begin('CLUSTER').word('SETSLOT').integer(slot);
   for (const word of words) command.word(word);
-  feed.command(0, command);
+  server.feed.command(0, command);
 }

@@ -57,6 +57,8 @@ export class ServerState {
   readonly waiting: WaitingClients;
   readonly pause: Pause;
   readonly keysInTransit: KeysInTransit = new KeysInTransit();
+  /** Slots that are open according to the replication stream: see open-slots.ts. */
+  readonly slotsOpenInStream: Set<number> = new Set();
   readonly slotImports: SlotImports = new SlotImports(this);
   readonly shardImports: ShardImports = new ShardImports(this);
 

@@ -87,6 +87,10 @@ export class SlotImports implements KeyObserver {
     return slots;
   }
 
+  isRunning(name: string): boolean {
+    return [...this.#active].some((one) => one.name === name);
+  }
+
   /** The migration whose source sends on this connection. */
   of(session: Session): SlotImport | null {
     for (const one of this.#active) if (one.session === session) return one;
@@ -201,8 +205,6 @@ export class SlotImports implements KeyObserver {
         this.end(one, 'failed', 'The source has not come back');
       }
     }
-    this.#server.shardImports.settle(topology, (name) =>
-      [...this.#active].some((one) => one.name === name),
-    );
+    this.#server.shardImports.settle(topology, (name) => this.isRunning(name));
   }
 }

@@ -29,6 +29,8 @@ const RETRY_MS = 1000;
 /** After so much time without anything to send the target is told that the source is still there. */
 const SILENCE_MS_MAX = 5000;
 const ATTEMPTS_MAX = 10;
+/** Ends a refusal of a target that does not have the slots, and will not take them. */
+const NOT_TAKEN = '; the slots are not taken';
 const TARGET_LOST = 'The target node has failed, or is not a primary any more';
 
 /** The words of Valkey 9. The last three are final. */
@@ -304,6 +306,11 @@ export class SlotExport {
 
   #established(error: string | null, text: string, nowMs: number): void {
     if (error !== null) {
+      if (this.state === 'failover-granted' && error.endsWith(NOT_TAKEN)) {
+        this.#options.cluster.endHandover(false);
+        this.#end('failed', `The target has refused the slots: ${error}`, nowMs);
+        return;
+      }
       // A target that is loading its data, or has no majority, may agree later.
       const isTemporary = /^(LOADING|CLUSTERDOWN|BUSY)\b/.test(error);
       if (isTemporary && this.state !== 'failover-granted') this.#tryLater(error, nowMs);

@@ -49,3 +49,38 @@ it('a slot that moves as a whole cannot be opened', () => {
   );
   expect(moving.until('success', 'failed').state).toBe('success');
 });
+
+it('a source keeps its slots when the target has restarted after TAKE, and has an open slot', () => {
+  const moving = Moving.slowly();
+  const { cluster } = moving;
+  const [source, target] = [cluster.nodes[SOURCE], cluster.nodes[TARGET]];
+  const otherId = moving.id(OTHER);
+  cluster.setDelay(TARGET, 5);
+  const isGranted = () => source.server.exports.list()[0].state === 'failover-granted';
+  expect(cluster.time.advanceUntil(isGranted, 20_000)).toBe(true);
+  target.kill();
+  target.start();
+  cluster.advance(50);
+  expect(moving.call(TARGET, 'CLUSTER', 'SETSLOT', '16000', 'IMPORTING', otherId)).toBe('OK');
+  expect(moving.until('success', 'failed').message).toMatch(/not taken$/);
+  expect(moving.call(SOURCE, 'GET', keyOf(1, 1))).toBe('1 1');
+});
+
+it('a replica does not keep a slot open that was closed while it was away', () => {
+  const moving = new Moving(1);
+  const { cluster } = moving;
+  const REPLICA = 3;
+  const targetId = moving.id(TARGET);
+  const operator = new Talk(cluster, SOURCE);
+  cluster.advance(2000);
+  cluster.setCut(SOURCE, REPLICA, true);
+  operator.say(`CLUSTER SETSLOT 0 MIGRATING ${targetId}`);
+  expect(moving.call(SOURCE, 'CLIENT', 'KILL', 'TYPE', 'replica')).toBe(1);
+  expect(operator.hear(100)).toEqual(['OK']);
+  operator.send('CLUSTER SETSLOT 0 STABLE');
+  expect(operator.hear(100)).toEqual(['OK']);
+  cluster.mendCuts();
+  cluster.advance(3000);
+  expect(moving.call(REPLICA, 'INFO', 'replication')).toContain('master_link_status:up');
+  expect(cluster.nodes[REPLICA].server.cluster?.topology.migratingSlots.size).toBe(0);
+});
