@@ -63,6 +63,10 @@ export const FAILURE_RULES: readonly Invariant[] = [
           isQuiet = false;
           isAtRest = false;
         },
+        // Slow scripts may follow each other for longer than the node timeout.
+        worked() {
+          isQuiet = false;
+        },
         executed(_node, { kind }, { ok }) {
           if (ok && (kind === 'forget' || kind === 'reset')) isQuiet = false;
           if (ok) isAtRest = false;

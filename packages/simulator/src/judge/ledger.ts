@@ -5,7 +5,7 @@
 // That moment lies between sending and receiving, so the history is linearizable if the client then receives the model's reply. The nodes
 // only suggest the order: nothing that they compute is believed.
 
-import type { Command } from '@slotmesh/command-table';
+import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Reply } from '@slotmesh/resp';
 import { countUp } from '../collections.ts';
 import { isOpen, isPrimary } from '../tables.ts';
@@ -215,7 +215,7 @@ export class Ledger {
       const { script } = sent[i];
       if (script === null || !isCut || !hasEffect) continue;
       const done = script.steps.slice(0, calls[i].steps);
-      if (!done.some(({ command, keys }) => isWrite(command) && keys.length > 0)) continue;
+      if (!done.some(({ command }) => (command.flags & CommandFlag.write) !== 0)) continue;
       this.fail(
         'C13',
         attempt,

@@ -60,8 +60,15 @@ function* auditEvents(parts: Surroundings, keys: readonly string[]): Story {
   yield eventually(parts, 'C18', () =>
     listener.isSubscribed ? null : 'no subscription to events',
   );
-  yield* writeInEachSlot(parts, (slotKeys) => ['SET', slotKeys.named(MARK), slotKeys.named(MARK)]);
+  const mark = (slotKeys: SlotKeys): string[] => [
+    'SET',
+    slotKeys.named(MARK),
+    slotKeys.named(MARK),
+  ];
+  yield* writeInEachSlot(parts, mark);
   yield eventually(parts, 'C18', () => {
+    // The proxy subscribes later at a node that has lately not answered it.
+    for (const one of parts.slots) ownerOf(world, one.keys.slot)?.send([mark(one.keys)]);
     const missed = keys.find((key) => !listener.received.has(key));
     return missed === undefined ? null : `${listener.name} gets no event for ${missed}`;
   });

@@ -1,5 +1,6 @@
 // Has the model do what a node has done, in the words of the client.
 
+import { CommandFlag } from '@slotmesh/command-table';
 import type { Reply } from '@slotmesh/resp';
 import { canBlock } from '../workload/operation.ts';
 import { scriptWords } from '../workload/scripts.ts';
@@ -50,7 +51,9 @@ export function replay(
     ? scriptWords({ ...script, steps: script.steps.slice(0, steps), ownError: '' })
     : words;
   const reply = model.call(done, nowMs, sender.protocol);
-  const hasEffect = model.changes !== changes || hasPublished(attempt, index, steps);
+  // PFCOUNT stores its result, and may be repeated like any other read.
+  const isRead = (command.flags & CommandFlag.readonly) !== 0;
+  const hasEffect = (!isRead && model.changes !== changes) || hasPublished(attempt, index, steps);
   // A script also ends early by an error of one of its commands. Then it does so in the model.
   return { replies: [reply], hasEffect, isCut: isPartial && Array.isArray(reply) };
 }

@@ -1,6 +1,7 @@
 // The network, and messages that no node has sent.
 
 import { BusDecodeError, BusDecoder, encodeBusMessage } from '@slotmesh/cluster-bus';
+import { InvariantError } from '../../invariants/invariant.ts';
 import type { Connection, Side } from '../../world/contract.ts';
 import { type Commands, command } from '../command.ts';
 import { applyPatches, FORGED_FIELDS, FORGED_KINDS, forgeMessage, PATCH } from '../forge.ts';
@@ -98,6 +99,9 @@ export const NETWORK_COMMANDS: Commands = {
         network.forge(connection, side, message);
         return line(`taken as ${message.kind}`);
       } catch (error) {
+        if (error instanceof RangeError) {
+          throw new InvariantError('S71', way.to, 'the decoder reads beyond the end of a frame');
+        }
         if (!(error instanceof BusDecodeError)) throw error;
         if (error.closesLink) network.reset(connection, 'both');
         return line(`${error.closesLink ? 'link closed' : 'dropped'}: ${error.code}`);
