@@ -4,7 +4,7 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Session } from '../sessions/session.ts';
 
-/** `keys` holds back writes, and the reads of keys by clients that have not sent READONLY. */
+/** `keys` holds back writes, CLUSTER SETSLOT, and the reads of keys by clients that have not sent READONLY. */
 export type PauseMode = 'write' | 'keys' | 'all';
 export type PausePurpose = 'client' | 'failover' | 'shutdown';
 
@@ -69,7 +69,9 @@ export class Pause {
     const flags = isExec ? (session.transaction?.flags ?? 0) : command.flags;
     if (this.holdsFlags(flags)) return true;
     const readsKeys = (flags & CommandFlag.readonly) !== 0 && (isExec || command.keys.length > 0);
-    return this.mode === 'keys' && readsKeys && !session.readonly;
+    if (this.mode !== 'keys') return false;
+    // A replica that has taken over would not learn that the slot is open.
+    return (readsKeys && !session.readonly) || command.fullName === 'cluster|setslot';
   }
 
   /** Whether commands with these {@link CommandFlag} bits have to wait. */

@@ -24,7 +24,7 @@ import { DATASET_LIMITS } from './limits.ts';
 export interface DatasetLoaderOptions {
   /** Keys are kept by slot, as in cluster mode. */
   readonly bySlot: boolean;
-  /** The time of now, Unix milliseconds: keys that have expired by then are left out. */
+  /** The time of now, Unix milliseconds: keys that have expired by then are left out, unless the file has a replication history. */
   readonly nowMs: number;
   /** They are loaded all the same: a replica waits until its primary says that they are gone. */
   readonly keepsExpired: boolean;
@@ -234,7 +234,8 @@ export class DatasetLoader {
     }
     const { bySlot, nowMs, keepsExpired } = this.#options;
     const hasExpired = expireAtMs !== NO_EXPIRY && expireAtMs < nowMs;
-    if (hasExpired && !keepsExpired) {
+    // Replicas may continue the history of this file. They keep the key until the primary has deleted it, and has sent them DEL.
+    if (hasExpired && !keepsExpired && !this.aux.has('repl-id')) {
       this.#expiredCount++;
       return false;
     }

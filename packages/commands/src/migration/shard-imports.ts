@@ -5,7 +5,7 @@
 // that are under way in its RDB files. So a replica knows them at every offset: after a full synchronization and after a restart too.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { NO_NODE, type Topology } from '@slotmesh/topology';
+import type { Topology } from '@slotmesh/topology';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
 import type { Propagation } from '../engine/propagation.ts';
@@ -70,19 +70,18 @@ export class ShardImports {
   }
 
   /**
-   * Ends the migrations whose end will not be announced, or need not be waited for. `isReceived` says whether this node itself receives one.
+   * Ends the migrations that a primary has inherited by a promotion or a restart. `isReceived` says whether it receives one itself. If it
+   * does not own the slots, the cluster's rules delete the keys, like all keys of foreign slots.
    *
-   * - The shard owns the slots: the keys are served.
-   * - This node was promoted or has restarted as a primary. The cluster's rules delete the keys then, like all keys of foreign slots.
+   * A replica waits for the end in its stream. Its table may be behind, and say that the shard still owns slots that are coming back.
    */
   settle(topology: Topology, isReceived: (name: string) => boolean): void {
     const { isReplica, isLoading, leavingSlots } = this.#server;
-    if (isLoading) return;
-    const primary = isReplica ? topology.primaryOf(topology.self) : topology.self;
+    if (isLoading || isReplica) return;
     for (const [name, slots] of this.#byName) {
       if (isReceived(name)) continue;
-      if (primary !== NO_NODE && topology.slotsOf(primary).includes(slots)) this.finish(name, true);
-      else if (!isReplica && !leavingSlots.slots.intersects(slots)) this.finish(name, false);
+      if (topology.slotsOf(topology.self).includes(slots)) this.finish(name, true);
+      else if (!leavingSlots.slots.intersects(slots)) this.finish(name, false);
     }
   }
 

@@ -40,6 +40,13 @@ describe('a primary that does not know yet that its manual failover has finished
     },
   );
 
+  it('does not open a slot', () => {
+    const { cluster, client } = replaced('yes');
+    const topology = cluster.nodes[1].server.cluster?.topology;
+    expect(client.say(`CLUSTER SETSLOT 0 MIGRATING ${topology?.idOf(topology.self)}`)).toEqual([]);
+    expect(client.hear(1000)).toEqual(['-ERR Please use SETSLOT only with masters.']);
+  });
+
   it('answers clients that have sent READONLY', () => {
     expect(replaced('yes').client.say('READONLY', `GET ${KEY}`)).toEqual(['OK', 'old']);
   });
@@ -65,4 +72,19 @@ it('PFCOUNT at a replica leaves the value as the primary has it', () => {
   const [, value] = primary.say(`PFADD ${KEY} a b`, `GET ${KEY}`);
   cluster.advance(100);
   expect(replica.say('READONLY', `PFCOUNT ${KEY}`, `GET ${KEY}`)).toEqual(['OK', 2, value]);
+});
+
+it('a key that expires while its primary restarts is deleted at the replica too', () => {
+  const cluster = new MemoryCluster({ replicas: 1 });
+  cluster.advance(2000);
+  new Talk(cluster, 0).say(`SET ${KEY} old PX 100`, `SET ${OTHER_KEY} 1`);
+  cluster.advance(10);
+  expect(cluster.call(0, 'SAVE')).toBe('OK');
+  cluster.nodes[0].kill();
+  cluster.advance(200);
+  cluster.nodes[0].start();
+  cluster.advance(5000);
+  expect(new Talk(cluster, 0).say(`SETNX ${KEY} new`)).toEqual([1]);
+  cluster.advance(10);
+  expect(new Talk(cluster, 3).say('READONLY', `GET ${KEY}`)).toEqual(['OK', 'new']);
 });
