@@ -118,6 +118,10 @@ export function migrate(
     end(reply === 'OK');
     answered(reply);
   });
+  // After a timeout the source serves the waiting clients before it answers.
+  world.after(MIGRATE_MS_MAX - 1, () => {
+    if (!isOver) for (const key of keys) world.history.doubledKeys.add(key);
+  });
   // The source may have ended.
   world.after(2 * MIGRATE_MS_MAX, () => isOver || end(false));
 }
