@@ -36,7 +36,7 @@ function testNodes(kind: ServerKind): void {
     [primaries, replicas] = [servers.slice(0, 2), servers.slice(2)];
     await formClusterByHand(primaries);
     for (const [i, replica] of replicas.entries()) {
-      await replica.call('CLUSTER', 'MEET', '127.0.0.1', primaries[i].port);
+      for (const { port } of primaries) await replica.call('CLUSTER', 'MEET', '127.0.0.1', port);
       const id = await primaries[i].text('CLUSTER', 'MYID');
       await eventually('the replica follows', async () => {
         expect(await replica.text('CLUSTER', 'REPLICATE', id)).toBe('OK');
@@ -47,6 +47,15 @@ function testNodes(kind: ServerKind): void {
       await eventually('the replica is online', async () => {
         expect(await server.text('INFO', 'replication')).toContain('state=online');
       });
+      // The proxy asks any primary for the members of the cluster.
+      for (const replica of replicas) {
+        const id = await replica.text('CLUSTER', 'MYID');
+        await eventually('the primary knows each replica', async () => {
+          expect(await server.text('CLUSTER', 'NODES')).toMatch(
+            new RegExp(`^${id} \\S+ slave `, 'm'),
+          );
+        });
+      }
     }
     proxy = await startProxy(primaries, { passLogin: true });
   });
