@@ -50,9 +50,9 @@ function testNodes(kind: ServerKind): void {
       // The proxy asks any primary for the members of the cluster.
       for (const replica of replicas) {
         const id = await replica.text('CLUSTER', 'MYID');
-        await eventually('the primary knows each replica', async () => {
+        await eventually('the primary knows whom each replica follows', async () => {
           expect(await server.text('CLUSTER', 'NODES')).toMatch(
-            new RegExp(`^${id} \\S+ slave `, 'm'),
+            new RegExp(`^${id} \\S+ slave [0-9a-f]{40} `, 'm'),
           );
         });
       }
