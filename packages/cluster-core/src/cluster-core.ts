@@ -154,6 +154,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
       if (news.kind === 'replicationCycle')
         this.#adoptSlots(findStrayKeys(this.topology, this.#facts).unowned, effects);
     }
+    // Commands may run before the batch ends, and the voters may have changed.
+    if (this.#gossip.isStateDirty) this.#lease.invalidate();
     if (input.kind !== 'tick') return;
     this.#failover.step(nowMs, input, sink);
     this.#finishImports(nowMs, effects);

@@ -8,6 +8,7 @@ import { id, NODE_TIMEOUT_MS, TestNode } from './support.ts';
 
 /** A primary, and two others that answer each PING after `delayMs`. */
 class AnsweredNode extends TestNode {
+  readonly answered = [];
   readonly #answers: { readonly atMs: number; readonly effect: ClusterEffect }[] = [];
   readonly #peerOf = new Map<number, string>();
   readonly #delayMs: number;
@@ -47,6 +48,7 @@ class AnsweredNode extends TestNode {
     const slots = this.topology.slotsOf(this.topology.find(peer));
     const header = { ...(effect.message.header as BusHeader), sender: peer, slots, host: '' };
     const message = { kind: 'pong' as const, header, gossip: [], extensions: [] };
+    this.answered.push({ link: effect.link, message });
     this.input({ kind: 'message', link: effect.link, message });
   }
 }
@@ -62,6 +64,22 @@ describe('the lease', () => {
     const node = new AnsweredNode(100);
     node.run(1000);
     expect(node.core.mayWrite(node.nowMs + NODE_TIMEOUT_MS)).toBe(false);
+  });
+
+  it('closes before the batch ends if a message brings a voter that has not answered', () => {
+    const node = new AnsweredNode(100);
+    const { core, topology } = node;
+    const heir = node.add('c');
+    node.run(1000);
+    topology.setPingAnswered(heir, 0);
+    expect(core.mayWrite(node.nowMs)).toBe(true);
+    // It takes the slots of both voters that did answer.
+    const { link, message } = node.answered.find((one) => one.message.header.sender === id('c'));
+    const claim = { slots: SlotSet.of(2, 3), currentEpoch: 9, configEpoch: 9 };
+    const ping = { ...message, kind: 'ping', header: { ...message.header, ...claim } };
+    core.step(node.nowMs, { kind: 'message', link, message: ping }, []);
+    expect(topology.ownerOf(3)).toBe(heir);
+    expect(core.mayWrite(node.nowMs)).toBe(false);
   });
 
   it.each([0, 500])('is closed until a majority has answered, also at Unix time %i', (startMs) => {

@@ -175,6 +175,11 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     return isDirty;
   }
 
+  /** What {@link takeStateDirty} would return. */
+  get isStateDirty(): boolean {
+    return this.#context.dirty.state;
+  }
+
   /** The events since the last call for the rules of failover. */
   takeNews(): readonly GossipNews[] {
     const { news } = this.#context;
