@@ -180,6 +180,8 @@ export class VirtualSocket implements Connection {
     if (readMs === 0) return;
     this.process.after(readMs, () => {
       if (this.#isBusy && this.#isReading) this.#takeNext();
+      // The end of the stream takes no time to read.
+      if (this.#isReading && this.#arrived[0]?.kind === 'finished') this.#takeNext();
       this.#readSlowly();
     });
   }

@@ -65,6 +65,16 @@ describe('a connection', () => {
     expect(server.events).toEqual(['drained']);
   });
 
+  it('tells a slow reader of the end that follows the last bytes', () => {
+    const machines = new TwoMachines();
+    const [client, server] = machines.open();
+    machines.server.kibReadMs = 1024;
+    client.write('words');
+    client.connection.end();
+    machines.settle(100);
+    expect(server.events).toEqual(['words', 'finished']);
+  });
+
   it('keeps the order of what arrives around a pause of its reader', () => {
     const machines = new TwoMachines();
     const [client, server] = machines.open();
