@@ -132,7 +132,8 @@ export class NodeCalls {
     const [, key] = words;
     const slot = this.#parts.slots.get(keySlot(key));
     if (slot === undefined) return;
-    slot.migrated(key, nowMs - (this.#migratedMs.get(key) ?? nowMs));
+    // The clock of a source that has just run a slow script is ahead of the target's.
+    slot.migrated(key, Math.max(0, nowMs - (this.#migratedMs.get(key) ?? nowMs)));
   }
 }
 
