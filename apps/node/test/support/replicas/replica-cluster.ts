@@ -237,10 +237,6 @@ export class ReplicaCluster {
       await shard[0].server.call('CLUSTER', 'SET-CONFIG-EPOCH', i + 1);
       await shard[0].server.call('CLUSTER', 'ADDSLOTSRANGE', firstSlot, next - 1);
     }
-    for (const { announcedPort, seat } of members.slice(1)) {
-      const busPort = seat?.busPort ?? announcedPort + BUS_PORT_OFFSET;
-      await members[0].server.call('CLUSTER', 'MEET', '127.0.0.1', announcedPort, busPort);
-    }
     await this.#untilAllKnown(members);
     for (const { members: shard } of this.shards) {
       for (const replica of shard.slice(1)) {
@@ -260,7 +256,14 @@ export class ReplicaCluster {
   }
 
   async #untilAllKnown(members: readonly Member[]): Promise<void> {
+    const [first, ...others] = members;
     await eventually('all nodes know each other', async () => {
+      // A handshake is given up after a node timeout, which a busy machine may need for it.
+      const met = await first.server.text('CLUSTER', 'NODES');
+      for (const { announcedPort, seat } of others.filter(({ id }) => !met.includes(id))) {
+        const busPort = seat?.busPort ?? announcedPort + BUS_PORT_OFFSET;
+        await first.server.call('CLUSTER', 'MEET', '127.0.0.1', announcedPort, busPort);
+      }
       for (const { server } of members) {
         const nodes = await clusterNodes(server);
         const known = nodes.filter(({ flags }) => !flags.includes('handshake'));
