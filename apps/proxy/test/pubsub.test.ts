@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { keySlot } from '@slotmesh/crc16-slots';
+import { keySlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { ClusterNode } from '@slotmesh/router';
 import { expect, it } from 'vitest';
 import { SubscriptionLink } from '../../../packages/proxy-core/src/pubsub/subscription-link.ts';
@@ -113,10 +113,19 @@ describeWithRedis('through a proxy', () => {
     await isHeard();
     for (const server of cluster.servers) await server.call('CLIENT', 'KILL', 'TYPE', 'pubsub');
     await eventually('both are subscribed again', isHeard);
-    for (const target of cluster.servers) {
-      const id = await target.text('CLUSTER', 'MYID');
-      for (const server of cluster.servers) {
-        await server.call('CLUSTER', 'SETSLOT', keySlot(channel), 'NODE', id);
+    const { servers } = cluster;
+    const slot = keySlot(channel);
+    const first = Math.floor((slot * servers.length) / SLOT_COUNT);
+    for (let i = first; i < first + servers.length; i++) {
+      const [source, target, third] = [0, 1, 2].map((n) => servers[(i + n) % servers.length]);
+      const [sourceId, id] = [
+        await source.text('CLUSTER', 'MYID'),
+        await target.text('CLUSTER', 'MYID'),
+      ];
+      // An import ends with a new config epoch. Without it, a late message of the source takes the slot back.
+      expect(await target.call('CLUSTER', 'SETSLOT', slot, 'IMPORTING', sourceId)).toBe('OK');
+      for (const server of [target, source, third]) {
+        await server.call('CLUSTER', 'SETSLOT', slot, 'NODE', id);
       }
       await eventually('the shard channel is subscribed there', isHeard);
     }
