@@ -74,7 +74,7 @@ afterEach(() => {
 });
 
 it('begins on the new node before it ends on the old one', async () => {
-  // The clock stands still, and the test decides when the regular check runs.
+  // A fake clock: the test triggers the periodic check itself.
   let check = (): void => undefined;
   const time: HostTime = {
     ...NODE_HOST.time,

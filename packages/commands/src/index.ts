@@ -9,7 +9,7 @@
  *   are evicted as `DEL` before it, several commands of one unit between `MULTI` and `EXEC`. While `feed.isActive` is false
  *   that costs one branch a command.
  * - `executeFromPrimary(session, args)` executes one command of the primary's stream, on a session made with `isPrimaryLink:
- *   true`. It is not routed, paused, refused or answered; watchers, trackers and subscribers hear of it. Errors go to
+ *   true`. It is not routed, paused, refused or answered; watchers, trackers and subscribers are notified. Errors go to
  *   `ReplicationPort.streamFailed`, which must end the stream. A transaction stops at its first error; `streamTorn` says that
  *   it had written before.
  * - `replicationChanged()` reads role, link, good replicas and loading anew. On a replica expired keys are hidden and stay

@@ -3,7 +3,7 @@
  *
  * ## How it works
  *
- * - **Entries** (`src/entries`) lie in blocks of typed arrays: a header of two words, the key and the value. An expiry or a
+ * - **Entries** (`src/entries`) are stored in blocks of typed arrays: a header of two words, the key and the value. An expiry or a
  *   long value adds words. A 16-byte key with a 64-byte value takes 88 bytes. A value above 85 KiB has a buffer of its own,
  *   which moves with it when the value gets another key.
  * - **Types** (`value-kind.ts`): an entry can be a string, list, set, sorted set, hash or stream. Collections are read and

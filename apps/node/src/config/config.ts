@@ -5,8 +5,8 @@ import { resolve } from 'node:path';
 import { DirectiveError, errorText, Config as ServerConfig } from '@slotmesh/server';
 
 /**
- * The process never changes its working directory: paths of the configuration are resolved against `dir`. So many nodes can
- * share one process.
+ * The process never changes its working directory: paths of the configuration are resolved against `dir`. This lets several
+ * nodes share one process.
  */
 export class Config extends ServerConfig {
   constructor() {

@@ -39,7 +39,7 @@ const FULL_SPEED_FLAGS = [
 
 /**
  * A command runs through many short functions, and by default the compiler stops inlining too early. But a mix of commands
- * is slow if its machine code exceeds the CPU's caches. So long functions are not inlined, and loops are not peeled.
+ * is slow if its machine code exceeds the CPU's caches. These flags therefore limit inlining and turn off loop peeling.
  */
 const COMPILER_FLAGS = [
   '--max-inlined-bytecode-size=460',

@@ -9,7 +9,7 @@
 // The answer is one of three: the command runs, its client waits, or it gets an error. Only the primary's stream is not asked.
 //
 // A script or a transaction is one unit. The state of the cluster and the lease count as they were when it began, so it is not cut between
-// two writes. If it meets a key that is on its way or at another node, the whole unit is withdrawn (undo-log.ts): its client waits, or is
+// two writes. If it meets a key that is migrating or at another node, the whole unit is withdrawn (undo-log.ts): its client waits, or is
 // told to try again. A unit that has had an effect is never withdrawn.
 
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
@@ -111,7 +111,7 @@ export class Gate {
     return pause.holdsBack(session, command);
   }
 
-  /** Whether the command has to wait for keys that are on their way to another server. */
+  /** Whether the command has to wait for keys that are migrating to another server. */
   isHeld(session: Session, command: Command, args: Arguments): boolean {
     if ((command.flags & CommandFlag.exec) === 0) return this.#isHeld(command, args);
     const { transaction } = session;

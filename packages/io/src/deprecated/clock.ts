@@ -1,5 +1,5 @@
 // The cluster's clock: Unix time read once, carried on by the monotonic clock. A jump of the wall clock (NTP, an operator,
-// a suspended machine) never reaches the cluster's rules, so no node is declared dead because somebody set the time.
+// a suspended machine) does not affect the cluster's timeouts, so setting the system time never marks a node as failed.
 
 /**
  * Where time comes from. Milliseconds, fractions allowed.

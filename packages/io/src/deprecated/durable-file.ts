@@ -1,5 +1,5 @@
 // A file that follows a state in memory. Many changes in a row become few writes: the content is formatted when a write
-// starts, so whoever asks while one is running shares the next.
+// starts, so all save requests made during a write share the next write.
 //
 // After a failed fsync nothing is known about what the disk holds, and a second fsync may succeed without having
 // written anything: such a failure is final, and every later save is refused with it.
