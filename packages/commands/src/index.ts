@@ -45,6 +45,7 @@
  */
 
 export { DatasetCheck } from './dataset/check.ts';
+export { type DatasetCommandSink, DatasetCommands } from './dataset/dataset-commands.ts';
 export {
   DatasetError,
   type DatasetErrorCode,

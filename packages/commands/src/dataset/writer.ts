@@ -69,7 +69,7 @@ interface Part {
 const PART_BYTES = 128 * 1024;
 
 /** The number of keys in a snapshot, which has those of hidden slots too. */
-function countKeys(database: Database): number {
+export function countKeys(database: Database): number {
   let count = database.size;
   for (const slot of database.hiddenSlots) count += database.countInSlot(slot);
   return count;

@@ -22,11 +22,12 @@ export class StreamCommands {
     this.#streams = new Streams(blocks, limits);
   }
 
-  /** Each command is valid until the next one is asked for. The stream must have entries or groups, and must not change meanwhile. */
+  /** Each command is valid until the next one is asked for. The stream must not change meanwhile. */
   *commandsFor(cell: ValueCell, key: Uint8Array): Generator<Arguments> {
     const streams = this.#streams;
     streams.open(cell);
     const { groups, lastId, maxDeletedId, entriesAdded } = streams;
+    if (streams.length === 0 && groups.count === 0) yield* this.#empty(key);
     for (let i = 0; groups.seek(i); i++) yield* this.#group(key);
     for (let i = 0; groups.seek(i); i++) yield* this.#pendingButDeleted(key);
     for (let more = streams.seek(new StreamId()); more; more = streams.next()) {
@@ -36,7 +37,20 @@ export class StreamCommands {
     // XSETID refuses a counter that has overflowed.
     const added = entriesAdded < 0 ? streams.length : entriesAdded;
     yield addId(position.integer(added).word('MAXDELETEDID'), maxDeletedId);
-    for (let i = 0; groups.seek(i); i++) yield* this.#pending(key);
+    for (let i = 0; groups.seek(i); i++) {
+      // Newer servers limit ENTRIESREAD to the entries that the stream has had, so it is set after them.
+      const group = addId(this.#beginGroup('SETID', key), groups.lastId);
+      yield group.word('ENTRIESREAD').integer(groups.entriesRead);
+      yield* this.#pending(key);
+    }
+  }
+
+  /** Only a group creates a stream without adding an entry. */
+  *#empty(key: Uint8Array): Generator<Arguments> {
+    const begin = (subcommand: string): CommandBuffer =>
+      this.#command.begin('XGROUP').word(subcommand).bytes(key, 0, key.length).word('temporary');
+    yield begin('CREATE').word('0').word('MKSTREAM');
+    yield begin('DESTROY');
   }
 
   #begin(name: string, key: Uint8Array): CommandBuffer {
@@ -58,11 +72,7 @@ export class StreamCommands {
   /** The current group, without its pending entries. */
   *#group(key: Uint8Array): Generator<Arguments> {
     const { groups } = this.#streams;
-    const group = this.#beginGroup('CREATE', key);
-    yield addId(group, groups.lastId)
-      .word('MKSTREAM')
-      .word('ENTRIESREAD')
-      .integer(groups.entriesRead);
+    yield addId(this.#beginGroup('CREATE', key), groups.lastId).word('MKSTREAM');
     for (let i = 0; groups.seekConsumer(i); i++) {
       const consumer = this.#beginGroup('CREATECONSUMER', key);
       groups.showConsumerName(groups.consumer);
