@@ -62,6 +62,9 @@ importers:
 
   apps/cluster:
     dependencies:
+      '@slotmesh/connect':
+        specifier: workspace:^
+        version: link:../../packages/connect
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../../packages/crc16-slots
@@ -77,6 +80,9 @@ importers:
       '@slotmesh/commands':
         specifier: workspace:^
         version: link:../../packages/commands
+      '@slotmesh/connect':
+        specifier: workspace:^
+        version: link:../../packages/connect
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../../packages/crc16-slots
@@ -102,6 +108,9 @@ importers:
 
   apps/proxy:
     dependencies:
+      '@slotmesh/connect':
+        specifier: workspace:^
+        version: link:../../packages/connect
       '@slotmesh/io':
         specifier: workspace:^
         version: link:../../packages/io
@@ -160,6 +169,9 @@ importers:
       '@slotmesh/cluster':
         specifier: workspace:^
         version: link:../cluster
+      '@slotmesh/connect':
+        specifier: workspace:^
+        version: link:../../packages/connect
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../../packages/crc16-slots
@@ -274,6 +286,15 @@ importers:
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
+
+  packages/connect:
+    dependencies:
+      '@slotmesh/io':
+        specifier: workspace:^
+        version: link:../io
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
 
   packages/crc16-slots: {}
 

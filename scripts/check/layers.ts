@@ -97,9 +97,10 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     },
   ],
   ['io', outside()],
-  ['apps/node', outside('crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io')],
-  ['apps/cluster', outside('crc16-slots', 'resp', 'migration')],
-  ['apps/proxy', outside('proxy-core', 'io')],
+  ['connect', outside('resp', 'io')],
+  ['apps/node', outside('crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io', 'connect')],
+  ['apps/cluster', outside('crc16-slots', 'resp', 'migration', 'connect')],
+  ['apps/proxy', outside('proxy-core', 'io', 'connect')],
   [
     'apps/slotmesh',
     outside(
@@ -109,6 +110,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'proxy-core',
       'memory-host',
       'io',
+      'connect',
       'apps/node',
       'apps/cluster',
       'apps/proxy',

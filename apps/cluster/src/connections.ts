@@ -1,7 +1,7 @@
 // Connections to the nodes of a cluster, and what runs a coordinator's tasks over them.
 
-import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { ConnectionError, ServerConnection } from '@slotmesh/connect';
 import {
   type ClusterAnswer,
   type ClusterReply,
@@ -11,7 +11,7 @@ import {
   type NodeCall,
   NoReply,
 } from '@slotmesh/migration';
-import { type CommandArgument, encodeCommands, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import type { CommandArgument } from '@slotmesh/resp';
 
 type Command = readonly CommandArgument[];
 
@@ -19,7 +19,7 @@ type Command = readonly CommandArgument[];
 export class NodeConnections {
   /** AUTH with its arguments. Null if the nodes have no password. */
   readonly #login: Command | null;
-  readonly #connections = new Map<string, NodeConnection>();
+  readonly #connections = new Map<string, ServerConnection>();
 
   constructor(login: Command | null) {
     this.#login = login;
@@ -68,19 +68,30 @@ export class NodeConnections {
     commands: readonly Command[],
     timeoutMs: number,
   ): Promise<ClusterReply[]> {
-    let connection = this.#connections.get(name);
-    if (connection === undefined || connection.hasFailed) {
-      connection = new NodeConnection(address);
-      this.#connections.set(name, connection);
-      if (this.#login !== null) {
-        const [reply] = await connection.exchange([this.#login], timeoutMs);
-        if (reply instanceof ReplyError) {
-          connection.close();
-          return commands.map(() => reply);
-        }
-      }
+    const replies: ClusterReply[] = [];
+    try {
+      const connection = await this.#connectionTo(name, address, timeoutMs);
+      connection.send(commands);
+      while (replies.length < commands.length) replies.push(await connection.receive(timeoutMs));
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+      const failure = error.reply ?? new NoReply(error.message);
+      while (replies.length < commands.length) replies.push(failure);
     }
-    return connection.exchange(commands, timeoutMs);
+    return replies;
+  }
+
+  async #connectionTo(
+    name: string,
+    address: NodeAddress,
+    timeoutMs: number,
+  ): Promise<ServerConnection> {
+    const known = this.#connections.get(name);
+    if (known?.isOpen) return known;
+    const login = this.#login === null ? [] : [this.#login];
+    const connection = await ServerConnection.open(address, login, timeoutMs);
+    this.#connections.set(name, connection);
+    return connection;
   }
 }
 
@@ -91,79 +102,4 @@ async function wait(ms: number): Promise<void> {
   let leftMs = ms;
   for (; leftMs > DELAY_MS_MAX; leftMs -= DELAY_MS_MAX) await delay(DELAY_MS_MAX);
   await delay(leftMs);
-}
-
-interface Exchange {
-  readonly replies: ClusterReply[];
-  readonly count: number;
-  readonly done: (replies: ClusterReply[]) => void;
-}
-
-/** A connection for one batch of commands at a time. */
-class NodeConnection {
-  readonly #socket: Socket;
-  readonly #decoder = new ReplyDecoder();
-  #exchange: Exchange | null = null;
-  #failure: string | null = null;
-
-  constructor({ host, port }: NodeAddress) {
-    this.#socket = connect({ host, port, noDelay: true });
-    this.#socket.on('data', (chunk) => this.#read(chunk));
-    this.#socket.on('timeout', () => this.#fail('no reply in time'));
-    // An error of several attempts to connect has a code only.
-    this.#socket.on('error', (error: NodeJS.ErrnoException) =>
-      this.#fail(error.message || String(error.code)),
-    );
-    this.#socket.on('close', () => this.#fail('the connection was closed'));
-  }
-
-  get hasFailed(): boolean {
-    return this.#failure !== null;
-  }
-
-  /** Sends commands and collects their replies. If the connection fails, the rest of them are {@link NoReply}. */
-  exchange(commands: readonly Command[], timeoutMs: number): Promise<ClusterReply[]> {
-    return new Promise((done) => {
-      this.#exchange = { replies: [], count: commands.length, done };
-      if (this.#failure === null) {
-        this.#socket.setTimeout(timeoutMs);
-        this.#socket.write(encodeCommands(commands));
-      } else {
-        this.#fail(this.#failure);
-      }
-    });
-  }
-
-  close(): void {
-    this.#fail('the connection was closed');
-  }
-
-  #read(chunk: Uint8Array): void {
-    try {
-      this.#decoder.push(chunk);
-      for (let reply = this.#decoder.next(); reply !== undefined; reply = this.#decoder.next()) {
-        this.#exchange?.replies.push(reply);
-      }
-    } catch (error) {
-      this.#fail(`not a reply of a Redis server: ${(error as Error).message}`);
-    }
-    if (this.#exchange?.replies.length === this.#exchange?.count) this.#finish();
-  }
-
-  #fail(reason: string): void {
-    this.#failure ??= reason;
-    this.#socket.destroy();
-    if (this.#exchange === null) return;
-    const { replies, count } = this.#exchange;
-    while (replies.length < count) replies.push(new NoReply(this.#failure));
-    this.#finish();
-  }
-
-  #finish(): void {
-    const exchange = this.#exchange;
-    this.#exchange = null;
-    // An idle connection may stay open.
-    this.#socket.setTimeout(0);
-    exchange?.done(exchange.replies);
-  }
 }

@@ -1,12 +1,14 @@
 // `slotmesh-cluster rebalance`, `move`, `fix` and `check`: manages a cluster that is running.
 
 import { createInterface } from 'node:readline/promises';
+import { withLoginAdvice } from '@slotmesh/connect';
 import {
   MigrationCoordinator,
   MigrationError,
   type MigrationResult,
   PlanError,
 } from '@slotmesh/migration';
+import { loginCommands } from '@slotmesh/resp';
 import { NodeConnections } from './connections.ts';
 import { UsageError } from './errors.ts';
 import { readInfo } from './info.ts';
@@ -29,7 +31,7 @@ export async function main(args: readonly string[]): Promise<void> {
     ? new JsonOutput(process.stdout)
     : new TextOutput(process.stdout, process.stderr);
   try {
-    const options = parseToolOptions(args, process.env.REDISCLI_AUTH);
+    const options = parseToolOptions(args, process.env);
     if (options === null) process.stdout.write(USAGE);
     else process.exitCode = await run(options, output);
   } catch (error) {
@@ -39,13 +41,8 @@ export async function main(args: readonly string[]): Promise<void> {
 
 async function run(options: ToolOptions, output: ToolOutput): Promise<number> {
   const { command, isDryRun, isConfirmed, isJson } = options;
-  const { credentials } = options.coordinator;
-  const login = credentials && [
-    'AUTH',
-    ...(credentials.user === undefined ? [] : [credentials.user]),
-    credentials.password,
-  ];
-  const connections = new NodeConnections(login ?? null);
+  const [auth = null] = loginCommands(options.coordinator.credentials ?? {});
+  const connections = new NodeConnections(auth);
   const coordinator = new MigrationCoordinator({
     ...options.coordinator,
     onProgress: reporter(output),
@@ -111,6 +108,6 @@ function report(error: unknown, output: ToolOutput): number {
   if (!(error instanceof MigrationError || error instanceof BrokenClusterError)) throw error;
   const open = error instanceof MigrationError ? error.openSlots : null;
   const note = open?.count ? `. Slots ${open} are still open: the next run finishes them` : '';
-  output.error(error.code, error.message + note);
+  output.error(error.code, withLoginAdvice(error.message) + note);
   return FAILED;
 }

@@ -1,8 +1,15 @@
 // The command line of `slotmesh-cluster rebalance`, `move`, `fix` and `check`.
 
-import { parseArgs } from 'node:util';
+import {
+  CONNECTION_FLAGS,
+  type FlagValues,
+  parseFlags,
+  readDestination,
+  withoutPassword,
+} from '@slotmesh/connect';
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
-import type { CoordinatorOptions, NodeAddress, RebalanceStrategy } from '@slotmesh/migration';
+import type { CoordinatorOptions, RebalanceStrategy } from '@slotmesh/migration';
+import type { Login } from '@slotmesh/resp';
 import { UsageError } from './errors.ts';
 
 /** What to do, with the options of that command. */
@@ -33,12 +40,11 @@ export interface ToolOptions {
   readonly coordinator: CoordinatorOptions;
 }
 
-const PORT_MAX = 65_535;
-
 const TEXT = { type: 'string' } as const;
 const TEXTS = { type: 'string', multiple: true } as const;
 const FLAG = { type: 'boolean' } as const;
 const OPTIONS = {
+  ...CONNECTION_FLAGS,
   strategy: TEXT,
   weight: TEXTS,
   threshold: TEXT,
@@ -52,8 +58,6 @@ const OPTIONS = {
   yes: FLAG,
   json: FLAG,
   help: FLAG,
-  user: TEXT,
-  pass: TEXT,
   'replace-keys': FLAG,
   'keys-per-migrate': TEXT,
   'keys-per-second': TEXT,
@@ -73,29 +77,33 @@ const COMMAND_OF: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Parses the words after `slotmesh-cluster`. `password` is used if `--pass` is not given. Null if help is asked for.
+ * Parses the words after `slotmesh-cluster`. The environment may have the password. Null if help is asked for.
  * @throws UsageError
  */
 export function parseToolOptions(
   args: readonly string[],
-  password: string | undefined,
+  environment: NodeJS.ProcessEnv,
 ): ToolOptions | null {
-  const { values, positionals } = parse(args);
+  const { values, positionals } = parseFlags(args, OPTIONS);
   if (values.help) return null;
-  const [name, address, ...rest] = positionals;
+  const [name, ...words] = positionals;
   if (!isCommand(name)) {
-    const problem = name === undefined ? 'a command is missing' : `unknown command ${name}`;
+    const problem =
+      name === undefined ? 'a command is missing' : `unknown command ${withoutPassword(name)}`;
     throw new UsageError(`${problem}. The commands are ${COMMANDS.join(', ')}`);
   }
-  if (address === undefined) throw new UsageError(`${name} needs the address of a node: host:port`);
-  if (rest.length > 0) throw new UsageError(`unknown argument ${rest[0]}`);
+  if (words.length > 1) throw new UsageError(`unknown argument ${withoutPassword(words[1])}`);
+  const { addresses, login } = readDestination(values, words, environment);
+  if (addresses.length === 0)
+    throw new UsageError(`${name} needs the address of a node: host:port`);
+  if (addresses.length > 1)
+    throw new UsageError('give the node either as an address or with flags');
+  if (login.database) throw new UsageError(`${name} concerns whole nodes: leave out the database`);
   for (const option of Object.keys(values)) {
     const owner: string = COMMAND_OF.get(option) ?? name;
     if (owner !== name)
       throw new UsageError(`--${option} is an option of ${owner}, not of ${name}`);
   }
-  const pass = values.pass ?? password;
-  if (values.user !== undefined && pass === undefined) throw new UsageError('--user needs --pass');
   const number = (option: NumberOption) => numberOf(option, values[option]);
   const seconds = number('time-limit');
   return {
@@ -104,9 +112,9 @@ export function parseToolOptions(
     isConfirmed: values.yes ?? false,
     isJson: values.json ?? false,
     coordinator: {
-      seeds: [addressOf(address)],
+      seeds: addresses,
       replaceKeys: values['replace-keys'] ?? false,
-      ...given('credentials', pass === undefined ? undefined : credentialsOf(pass, values.user)),
+      ...given('credentials', credentialsOf(login)),
       ...given('keysPerMigrate', number('keys-per-migrate')),
       ...given('keysPerSecond', number('keys-per-second')),
       ...given('slotsAtOnce', number('slots-at-once')),
@@ -119,7 +127,7 @@ function isCommand(name: string | undefined): name is ToolCommand['name'] {
   return (COMMANDS as readonly (string | undefined)[]).includes(name);
 }
 
-type Values = ReturnType<typeof parse>['values'];
+type Values = FlagValues<typeof OPTIONS>;
 type NumberOption =
   | 'threshold'
   | 'slots-max'
@@ -127,15 +135,6 @@ type NumberOption =
   | 'keys-per-second'
   | 'slots-at-once'
   | 'time-limit';
-
-function parse(args: readonly string[]) {
-  try {
-    return parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true });
-  } catch (error) {
-    // The first sentence names the option. The others are about arguments that begin with a dash.
-    throw new UsageError((error as Error).message.split('. ')[0]);
-  }
-}
 
 function commandOf(
   name: ToolCommand['name'],
@@ -170,7 +169,8 @@ function given<K extends string, V>(name: K, value: V | undefined): { readonly [
   return value === undefined ? {} : ({ [name]: value } as { [name in K]: V });
 }
 
-function credentialsOf(password: string, user: string | undefined) {
+function credentialsOf({ user, password }: Login) {
+  if (password === undefined || (password === '' && user === undefined)) return undefined;
   return user === undefined ? { password } : { user, password };
 }
 
@@ -182,7 +182,8 @@ function numberOf(option: string, text: string | undefined): number | undefined 
 
 function weightOf(text: string): [string, number] {
   const [, node, weight] = /^(.+)=(\d+(?:\.\d+)?)$/.exec(text) ?? [];
-  if (node === undefined) throw new UsageError(`--weight must be NODE=NUMBER, not ${text}`);
+  if (node === undefined)
+    throw new UsageError(`--weight must be NODE=NUMBER, not ${withoutPassword(text)}`);
   return [node, Number(weight)];
 }
 
@@ -193,12 +194,4 @@ function slotsOf(text: string): SlotSet {
     if (error instanceof SlotRangeError) throw new UsageError(`--slots: ${error.message}`);
     throw error;
   }
-}
-
-/** IPv6 addresses may have brackets. */
-function addressOf(text: string): NodeAddress {
-  const [, bracketed, host = bracketed, port] = /^(?:\[(.+)\]|(.+)):(\d{1,5})$/.exec(text) ?? [];
-  if (Number(port) > PORT_MAX) throw new UsageError(`${port} is not a port: ${PORT_MAX} at most`);
-  if (host !== undefined) return { host, port: Number(port) };
-  throw new UsageError(`${text} is not an address: give host:port`);
 }

@@ -65,12 +65,13 @@ function* planMoves(
   names: ClusterNames,
 ): ClusterTask<{ readonly steps: readonly SlotMove[]; readonly lines: readonly string[] }> {
   if (command.name === 'move') {
-    const [from, to] = [names.idOf(command.from), names.idOf(command.to)];
+    const [from, to] = [yield* names.idOf(command.from), yield* names.idOf(command.to)];
     const { slots } = command;
     const line = `Move slots ${slots} from ${from} to ${to}.`;
     return { steps: [{ from, to, slots }], lines: [line] };
   }
-  const weights = new Map([...command.weights].map(([name, weight]) => [names.idOf(name), weight]));
+  const weights = new Map<string, number>();
+  for (const [name, weight] of command.weights) weights.set(yield* names.idOf(name), weight);
   const loads = command.strategy === 'adaptive' ? yield* coordinator.readLoads() : {};
   const primaries = names.primaries.map(({ id, slots }) => {
     return { id, slots, weight: weights.get(id) ?? 1 };

@@ -1,12 +1,14 @@
 // The text of `slotmesh-cluster --help`.
 
+import { CONNECTION_HELP } from '@slotmesh/connect';
+
 export const USAGE: string = `Usage: slotmesh-cluster check ADDRESS
        slotmesh-cluster rebalance ADDRESS [--strategy NAME] [--weight NODE=N]...
        slotmesh-cluster move ADDRESS --from NODE --to NODE --slots SLOTS
        slotmesh-cluster fix ADDRESS [--abandon-unreachable]
 
-Moves slots of a running cluster of slotmesh, Redis or Valkey while clients use it. ADDRESS is host:port of any
-node. NODE is host:port, a node id or the beginning of one. SLOTS is a list such as '0-99 200'.
+Moves slots of a running cluster of slotmesh, Redis or Valkey while clients use it. ADDRESS is host:port or the
+URL of any node. NODE is host:port, a node id or the beginning of one. SLOTS is a list such as '0-99 200'.
 
   check      shows the primaries, and what is wrong with the cluster
   rebalance  moves slots so that every primary has its share
@@ -29,14 +31,13 @@ all:
   --dry-run              only show the plan
   --yes                  do not ask before the start
   --json                 one JSON object per line
-  --user NAME            user of the nodes, and of MIGRATE
-  --pass PASSWORD        password; better in the environment variable REDISCLI_AUTH
   --keys-per-migrate N   keys in one MIGRATE (default 10)
   --keys-per-second N    limit
   --slots-at-once N      slots that may be open at a time (default 64)
   --time-limit SECONDS   stop after this time, as after Ctrl-C
   --replace-keys         if two nodes have a key with different values, keep the one of the slot's owner
-
+connection, also of MIGRATE:
+${CONNECTION_HELP}
 Ctrl-C stops after the current batch of keys and leaves no slot open. A second Ctrl-C ends at once.
 
 Exit codes: 0 done, 1 failed, 2 wrong command line, 3 stopped before the end, 130 ended by a second Ctrl-C.

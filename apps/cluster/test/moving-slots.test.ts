@@ -139,10 +139,10 @@ describeWithRedis('the cluster tool', () => {
     for (const server of servers) await server.call('CONFIG', 'SET', 'requirepass', 'secret');
     const refused = await tool('check');
     expect(refused.code).toBe(1);
-    expect(refused.stderr).toContain('NOAUTH');
+    expect(refused.stderr).toMatch(/NOAUTH.*--pass/);
     const slot = SlotSet.parse((await nodeOn(servers[2], servers[2].port)).slots).first;
     await servers[2].call('SET', keyForSlot(slot, 'secret:'), 'value');
-    const nodes = ['--from', servers[2].address, '--to', servers[1].address];
+    const nodes = ['--from', `localhost:${servers[2].port}`, '--to', servers[1].address];
     const options = [...nodes, '--slots', String(slot), '--pass', 'secret', '--yes'];
     expect(await succeed('move', ...options)).toMatch(/Done: 1 of 1 slots, [1-9]\d* keys moved/);
     for (const server of servers) await server.call('CONFIG', 'SET', 'requirepass', '');

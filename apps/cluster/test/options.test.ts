@@ -2,7 +2,8 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { expect, it } from 'vitest';
 import { parseToolOptions } from '../src/options.ts';
 
-const parse = (line: string, password?: string) => parseToolOptions(line.split(' '), password);
+const parse = (line: string, password?: string) =>
+  parseToolOptions(line.split(' '), { REDISCLI_AUTH: password });
 
 it('reads the options of each command', () => {
   expect(parse('check [::1]:7000 --json')).toMatchObject({
@@ -51,7 +52,22 @@ it('reads limits and credentials', () => {
   });
 });
 
+it('takes URLs and the flags of redis-cli', () => {
+  const expected = { seeds: [{ host: 'h', port: 1 }], credentials: { user: 'me', password: 'p@' } };
+  for (const line of [
+    'check redis://me:p%40@h:1/0',
+    'check -u valkey://me:p%40@h:1',
+    '-c -h h -p 1 --user me -a p@ --no-auth-warning check',
+  ]) {
+    expect(parse(line)?.coordinator).toMatchObject(expected);
+  }
+  expect(parse('check -h')).toBeNull();
+});
+
 it.each([
+  ['check redis://h/1', 'check concerns whole nodes: leave out the database'],
+  ['check h:1 redis://:secret@h:2', 'unknown argument redis://***@h:2'],
+  ['check h:1 -p 2', 'give the node either as an address or with flags'],
   ['check', 'check needs the address of a node: host:port'],
   ['check h', 'h is not an address: give host:port'],
   ['check h:1 h:2', 'unknown argument h:2'],

@@ -44,6 +44,8 @@ export interface Target {
   readonly host: string;
   readonly port: number;
   readonly localAddress?: string;
+  /** A unix socket, in place of `host` and `port`. */
+  readonly path?: string;
 }
 
 /** Every connection of the process reads into this buffer, so a chunk is overwritten after its callback. */

@@ -72,6 +72,7 @@ export {
   type ReplyLimits,
   UNAUTHENTICATED_COMMAND_LIMITS,
 } from './limits.ts';
+export { type Login, loginCommands } from './login.ts';
 export { ProtocolError, type ProtocolErrorCode } from './protocol-error.ts';
 export { Push, type Reply, ReplyError, VerbatimText } from './reply.ts';
 export { ReplyDecoder, type ReplyDecoderOptions } from './reply-decoder.ts';

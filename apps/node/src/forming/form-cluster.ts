@@ -53,10 +53,9 @@ export async function formCluster(
   nodes: readonly NodeEndpoint[],
   options: FormOptions,
 ): Promise<FormedNode[]> {
-  const clients = await Promise.all(nodes.map(({ host, port }) => RespClient.open(host, port)));
+  const clients: RespClient[] = [];
   try {
-    const { password = '' } = options;
-    if (password !== '') await Promise.all(clients.map((client) => client.call('AUTH', password)));
+    for (const node of nodes) clients.push(await RespClient.open(node, options.password));
     const primaries = nodes.length / (1 + (options.replicas ?? 0));
     for (const [i, client] of clients.entries()) await prepare(client, i, primaries);
     for (const [i, client] of clients.entries()) {

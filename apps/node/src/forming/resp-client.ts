@@ -1,60 +1,30 @@
 // A connection to one node for a few commands. Replies come as text; an error reply rejects.
 
-import { connect, type Socket } from 'node:net';
-import { encodeCommand, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import { type Address, ServerConnection } from '@slotmesh/connect';
+import { loginCommands, ReplyError } from '@slotmesh/resp';
 
 const REPLY_TIMEOUT_MS = 10_000;
 
 export class RespClient {
-  readonly #socket: Socket;
-  readonly #decoder = new ReplyDecoder();
-  readonly #waiting: { resolve(text: string): void; reject(error: Error): void }[] = [];
+  readonly #connection: ServerConnection;
 
-  private constructor(socket: Socket) {
-    this.#socket = socket;
-    socket.on('data', (chunk) => this.#read(chunk));
-    // A connection without a pending command may be idle.
-    socket.setTimeout(REPLY_TIMEOUT_MS, () => {
-      if (this.#waiting.length > 0) socket.destroy(new Error('no reply'));
-    });
-    const fail = (error?: Error) => {
-      const reason = error ?? new Error('the connection was closed');
-      for (const { reject } of this.#waiting.splice(0)) reject(reason);
-    };
-    socket.on('error', fail);
-    socket.on('close', () => fail());
+  private constructor(connection: ServerConnection) {
+    this.#connection = connection;
   }
 
-  static open(host: string, port: number): Promise<RespClient> {
-    return new Promise((resolve, reject) => {
-      const socket = connect({ host, port });
-      socket.once('error', reject);
-      socket.once('connect', () => {
-        socket.off('error', reject);
-        resolve(new RespClient(socket));
-      });
-    });
+  static async open(address: Address, password: string | undefined): Promise<RespClient> {
+    const login = loginCommands({ password });
+    return new RespClient(await ServerConnection.open(address, login, REPLY_TIMEOUT_MS));
   }
 
-  call(...args: readonly (string | number)[]): Promise<string> {
-    return new Promise((resolve, reject) => {
-      if (this.#socket.destroyed) throw new Error('the connection was closed');
-      this.#waiting.push({ resolve, reject });
-      this.#socket.write(encodeCommand(args.map(String)));
-    });
+  /** Wait for the reply before the next call. */
+  async call(...args: readonly (string | number)[]): Promise<string> {
+    const reply = await this.#connection.call(args.map(String), REPLY_TIMEOUT_MS);
+    if (reply instanceof ReplyError) throw new Error(reply.message);
+    return reply instanceof Uint8Array ? new TextDecoder().decode(reply) : String(reply);
   }
 
   close(): void {
-    this.#socket.destroy();
-  }
-
-  #read(chunk: Uint8Array): void {
-    this.#decoder.push(chunk);
-    for (let reply = this.#decoder.next(); reply !== undefined; reply = this.#decoder.next()) {
-      const waiting = this.#waiting.shift();
-      if (reply instanceof ReplyError) waiting?.reject(new Error(reply.message));
-      else if (reply instanceof Uint8Array) waiting?.resolve(new TextDecoder().decode(reply));
-      else waiting?.resolve(String(reply));
-    }
+    this.#connection.close();
   }
 }

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
-import { Connection } from '@slotmesh/io';
+import { openSocket } from '@slotmesh/connect';
 import type { ProxyHost, Timer } from '@slotmesh/proxy-core';
 
 /** Node.js fires a longer timer after one millisecond. */
@@ -15,7 +15,7 @@ export const NODE_HOST: ProxyHost = {
     soon: (task) => void setImmediate(task),
     after,
   },
-  network: { connect: (target, handler) => Connection.open(target, handler) },
+  network: { connect: openSocket },
   randomBytes: (count) => randomBytes(count),
 };
 

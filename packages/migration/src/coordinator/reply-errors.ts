@@ -55,8 +55,9 @@ const RULES: readonly ErrorRule[] = [
     code: 'TOPOLOGY_CHANGED',
     advice: 'wait until the nodes agree about the cluster, and try again',
   },
+  { pattern: /^(NOAUTH|WRONGPASS)/, code: 'ACCESS_DENIED', advice: 'the login has failed' },
   {
-    pattern: /^(NOAUTH|WRONGPASS|NOPERM)/,
+    pattern: /^NOPERM/,
     code: 'ACCESS_DENIED',
     advice: 'connect with a user that may run CLUSTER, MIGRATE and DUMP',
   },

@@ -1,6 +1,6 @@
 // What the proxy sends first on each connection to a node.
 
-import { type CommandArgument, encodeCommands } from '@slotmesh/resp';
+import { encodeCommands, loginCommands } from '@slotmesh/resp';
 
 /** How the proxy logs in to the nodes. */
 export interface Login {
@@ -24,12 +24,7 @@ export function greetingFor(
   { user, password }: Login,
   readsReplicas: boolean,
 ): Greeting {
-  const commands: CommandArgument[][] = [];
-  if (protocol === 3) {
-    commands.push(['HELLO', '3', ...(password ? ['AUTH', user || 'default', password] : [])]);
-  } else if (password) {
-    commands.push(['AUTH', ...(user ? [user] : []), password]);
-  }
+  const commands = loginCommands({ user, password: password || undefined, protocol });
   if (readsReplicas) commands.push(['READONLY']);
   return { bytes: encodeCommands(commands), replyCount: commands.length, readsReplicas };
 }

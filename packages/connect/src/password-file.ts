@@ -1,0 +1,62 @@
+// A password in a file, as an editor, `echo` or a mounted secret has saved it.
+
+import { closeSync, openSync, readSync } from 'node:fs';
+import { errorCode } from '@slotmesh/io';
+import { OptionError } from './errors.ts';
+
+/** Far above any password. A wrong path may lead to a huge file, or to a device without an end. */
+const FILE_BYTES_MAX = 64 * 1024;
+
+const CAUSES: ReadonlyMap<string, string> = new Map([
+  ['ENOENT', 'does not exist'],
+  ['EACCES', 'is not readable for this user'],
+  ['EISDIR', 'is a directory'],
+]);
+
+/**
+ * The one line of a file in UTF-8 or UTF-16, without a BOM and line ends. Spaces and quotes are part of the password.
+ * @throws OptionError
+ */
+export function readPasswordFile(path: string): string {
+  const refusal = (problem: string) => new OptionError(`the password file ${path} ${problem}`);
+  let bytes: Uint8Array;
+  try {
+    bytes = readStart(path, FILE_BYTES_MAX + 1);
+  } catch (error) {
+    throw refusal(CAUSES.get(errorCode(error)) ?? `cannot be read: ${errorCode(error)}`);
+  }
+  if (bytes.length > FILE_BYTES_MAX) throw refusal('is too large: it must hold the password alone');
+  const text = decode(bytes);
+  if (text === null) throw refusal('is not text: save it as UTF-8');
+  const lines = text.split(/[\r\n]+/).filter((line) => line !== '');
+  if (lines.length === 0) throw refusal('is empty');
+  if (lines.length > 1) throw refusal(`has ${lines.length} lines: it must hold the password alone`);
+  return lines[0];
+}
+
+/** Also reads pipes, such as that of `<(command)`. */
+function readStart(path: string, bytesMax: number): Uint8Array {
+  const bytes = new Uint8Array(bytesMax);
+  const file = openSync(path, 'r');
+  try {
+    let length = 0;
+    for (let count = 1; count > 0 && length < bytesMax; length += count) {
+      count = readSync(file, bytes, length, bytesMax - length, null);
+    }
+    return bytes.subarray(0, length);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** TextDecoder drops the BOM. */
+function decode(bytes: Uint8Array): string | null {
+  const mark = bytes[0] * 256 + bytes[1];
+  const encoding = mark === 0xfffe ? 'utf-16le' : mark === 0xfeff ? 'utf-16be' : 'utf-8';
+  try {
+    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return text.includes('\0') ? null : text;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,142 @@
+// A client's connection to one server: opens the socket, logs in, sends commands and reads replies.
+
+import { type CloseReason, Connection, type ConnectionHandler } from '@slotmesh/io';
+import {
+  type CommandArgument,
+  encodeCommands,
+  ProtocolError,
+  type Reply,
+  ReplyDecoder,
+  ReplyError,
+} from '@slotmesh/resp';
+import type { Address } from './address.ts';
+import { ConnectionError, socketError } from './errors.ts';
+
+type Command = readonly CommandArgument[];
+
+/** Reading pauses when this many chunks are unread, so a slow caller slows the server down. */
+const UNREAD_CHUNKS_MAX = 64;
+/** A timer of Node.js with a longer delay fires at once. */
+const DELAY_MS_MAX = 2 ** 31 - 1;
+
+/** Opens the socket to a server. Every tool and the proxy connect through this function. */
+export function openSocket({ host, port }: Address, handler: ConnectionHandler): Connection {
+  return Connection.open(port === 0 ? { host: '', port, path: host } : { host, port }, handler);
+}
+
+/**
+ * One caller at a time may wait for it. Its methods reject with a {@link ConnectionError}, and the connection is closed then.
+ * A `timeoutMs` limits how long the server may be silent; without one there is no limit.
+ */
+export class ServerConnection {
+  readonly #socket: Connection;
+  readonly #decoder = new ReplyDecoder();
+  readonly #chunks: Uint8Array[] = [];
+  #isConnected = false;
+  #failure: ConnectionError | null = null;
+  #wake: (() => void) | null = null;
+
+  private constructor(address: Address) {
+    this.#socket = openSocket(address, {
+      onOpened: () => {
+        this.#isConnected = true;
+        this.#wake?.();
+      },
+      onData: (chunk) => {
+        if (this.#chunks.push(chunk.slice()) === UNREAD_CHUNKS_MAX) this.#socket.pause();
+        this.#wake?.();
+      },
+      onFinished: () => this.close(),
+      onClosed: (reason) => this.#fail(errorOf(reason)),
+    });
+  }
+
+  /** Connects, and sends `login`, which `loginCommands` of `@slotmesh/resp` makes. */
+  static async open(
+    address: Address,
+    login: readonly Command[],
+    timeoutMs: number,
+  ): Promise<ServerConnection> {
+    const connection = new ServerConnection(address);
+    while (!connection.#isConnected) await connection.#nextEvent(timeoutMs);
+    for (const command of login) {
+      const reply = await connection.call(command, timeoutMs);
+      if (!(reply instanceof ReplyError)) continue;
+      // A server that does not know AUTH or HELLO quotes their arguments.
+      const refusal = new ReplyError(reply.message.replace(/, with args beginning.*/s, ''));
+      throw connection.#fail(new ConnectionError('LOGIN', refusal.message, refusal));
+    }
+    return connection;
+  }
+
+  /** False once the connection has failed or was closed by either side. */
+  get isOpen(): boolean {
+    return this.#failure === null;
+  }
+
+  /** Sends a command and resolves with the next reply. An error reply is a value, not a rejection. */
+  call(command: Command, timeoutMs?: number): Promise<Reply> {
+    this.send([command]);
+    return this.receive(timeoutMs);
+  }
+
+  /** Sends commands without waiting for their replies. */
+  send(commands: readonly Command[]): void {
+    this.#socket.write(encodeCommands(commands));
+  }
+
+  /** The next reply or message. Those that arrived before a failure are still returned. */
+  async receive(timeoutMs?: number): Promise<Reply> {
+    try {
+      for (;;) {
+        const reply = this.#decoder.next();
+        if (reply !== undefined) return reply;
+        this.#decoder.push(await this.receiveBytes(timeoutMs));
+      }
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      const message = `not a reply of a Redis server: ${error.message}`;
+      throw this.#fail(new ConnectionError('PROTOCOL', message));
+    }
+  }
+
+  /** The next bytes, for an answer that is not RESP, such as that to SYNC. Receive all earlier replies before you send that command. */
+  async receiveBytes(timeoutMs?: number): Promise<Uint8Array> {
+    for (;;) {
+      if (this.#chunks.length === UNREAD_CHUNKS_MAX) this.#socket.resume();
+      const chunk = this.#chunks.shift();
+      if (chunk !== undefined) return chunk;
+      await this.#nextEvent(timeoutMs);
+    }
+  }
+
+  close(): void {
+    this.#fail(errorOf({ kind: 'closed' }));
+  }
+
+  async #nextEvent(timeoutMs: number | undefined): Promise<void> {
+    if (this.#failure !== null) throw this.#failure;
+    const expire = () => {
+      const silence = new ConnectionError('TIMEOUT', 'no reply in time');
+      this.#fail(this.#isConnected ? silence : socketError('ETIMEDOUT'));
+    };
+    const timer =
+      timeoutMs === undefined ? undefined : setTimeout(expire, Math.min(timeoutMs, DELAY_MS_MAX));
+    await new Promise<void>((resolve) => {
+      this.#wake = resolve;
+    });
+    clearTimeout(timer);
+  }
+
+  #fail(error: ConnectionError): ConnectionError {
+    this.#failure ??= error;
+    this.#socket.destroy();
+    this.#wake?.();
+    return error;
+  }
+}
+
+function errorOf(reason: CloseReason): ConnectionError {
+  if (reason.kind === 'failed') return socketError(reason.code);
+  return new ConnectionError('CLOSED', 'the connection was closed');
+}

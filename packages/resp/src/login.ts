@@ -1,0 +1,26 @@
+// The commands with which a client starts a connection: they log in, and choose the protocol and the database.
+
+/** How a client starts a connection. Every field is optional: a server without a password needs nothing. */
+export interface Login {
+  /** Absent or empty: the default user. */
+  readonly user?: string | undefined;
+  /** Absent: no login. Empty is a password only together with a user, who may have `nopass`. */
+  readonly password?: string | undefined;
+  /** Default 0. */
+  readonly database?: number | undefined;
+  /** Default 2. */
+  readonly protocol?: 2 | 3 | undefined;
+}
+
+/** The commands to send before any other. Each has one reply, and an error reply means that the login has failed. */
+export function loginCommands({ user, password, database, protocol }: Login): string[][] {
+  const hasLogin = password !== undefined && (password !== '' || Boolean(user));
+  const commands: string[][] = [];
+  if (protocol === 3) {
+    commands.push(['HELLO', '3', ...(hasLogin ? ['AUTH', user || 'default', password] : [])]);
+  } else if (hasLogin) {
+    commands.push(['AUTH', ...(user ? [user] : []), password]);
+  }
+  if (database) commands.push(['SELECT', String(database)]);
+  return commands;
+}
