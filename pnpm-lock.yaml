@@ -207,6 +207,12 @@ importers:
         specifier: 1.2.19
         version: 1.2.19
 
+  packages/aof:
+    dependencies:
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
+
   packages/arena: {}
 
   packages/cluster-bus:

@@ -26,6 +26,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['resp', pure()],
   // Programs read files from streams.
   ['rdb', { imports: [], pure: true, impureFolder: 'async' }],
+  ['aof', pure('resp')],
   ['machine', pure()],
   ['replication', pure('machine', 'resp')],
   ['migration', pure('crc16-slots', 'resp')],
@@ -71,7 +72,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'nodes-conf',
         'cluster-core',
       ],
-      ...['keyspace', 'commands', 'replication', 'migration'],
+      ...['keyspace', 'commands', 'replication', 'migration', 'aof'],
     ),
   ],
   [

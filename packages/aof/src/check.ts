@@ -1,0 +1,267 @@
+// Hot path: per command of a file. Decides how much of a file can be trusted.
+//
+// There is one rule for a flaw. If any seal says that its place had been synced, the file is damaged. Otherwise the flaw is what
+// a crash leaves behind, and the file may be cut before it.
+//
+// What Redis or Valkey have written has no seals. There a flaw is taken for a crash only if it looks like one: the file ends
+// early, or ends in zeros.
+
+import { type Arguments, latin1 } from '@slotmesh/resp';
+import { crc32 } from './crc32.ts';
+import { AofError } from './errors.ts';
+import { AofReader } from './reader.ts';
+import { type AofHistory, parseSeal, SEAL_BYTES_MAX, type Seal } from './seal.ts';
+import { beginsSeal, SealSearch } from './seal-search.ts';
+import { isOpenAfter } from './transactions.ts';
+
+/** A crash loses whole sectors. That breaks the framing of a command, unless one of its arguments is as long as a sector. */
+const SECTOR_BYTES = 512;
+/** How many places in half a command are tried as the start of a whole one. */
+const SWALLOWED_TRIES = 64;
+
+/**
+ * - `cutOff`: the file ends, or has only zeros, from the middle of a command, a comment or a transaction.
+ * - `unsealed`: the last batch has no seal, and a long value that cannot be verified.
+ * - `format`: bytes that are no command. `checksum`: a batch or its seal has changed.
+ */
+export type FlawKind = 'cutOff' | 'unsealed' | 'format' | 'checksum';
+
+/** The first thing that is wrong with a file. */
+export interface Flaw {
+  readonly kind: FlawKind;
+  /** The byte at which the command or batch with the flaw begins. */
+  readonly position: number;
+  readonly message: string;
+  /** A crash does not explain it, so cutting the file could lose acknowledged writes. */
+  readonly isDamage: boolean;
+}
+
+/** The result of an {@link AofCheck}. */
+export interface AofVerdict {
+  readonly sizeBytes: number;
+  /** This many bytes can be loaded: all, or those before the flaw. They end outside a transaction. */
+  readonly goodBytes: number;
+  /** The most that a seal reports as synced. */
+  readonly syncedBytes: number;
+  readonly flaw: Flaw | null;
+  /** Commands in the good bytes, and those of them that no checksum covers. */
+  readonly commandCount: number;
+  readonly uncheckedCount: number;
+  /** The first and the last seal of the good bytes; null in a file of another server. */
+  readonly firstSeal: Seal | null;
+  readonly lastSeal: Seal | null;
+  /** The replication history of the data after the good bytes; null if it is not known. */
+  readonly history: AofHistory | null;
+  /** The file ends with the seal of a server that stopped in good order. */
+  readonly isClosed: boolean;
+}
+
+/** A place between commands, outside a transaction. */
+interface Boundary {
+  position: number;
+  commandCount: number;
+}
+
+/** Checks a file of commands. Push all of it, in chunks of any size, then call {@link end}. */
+export class AofCheck {
+  readonly #reader: AofReader;
+  readonly #search = new SealSearch();
+  #sizeBytes: number;
+  #commandCount = 0;
+  #checkedCount = 0;
+  #isInTransaction = false;
+  /** The last boundary, and the one behind the last seal. */
+  readonly #whole: Boundary;
+  #sealed: Boundary;
+  /** The boundary before the first long argument since the last seal. */
+  #unverifiable: Boundary | null = null;
+  /** What follows the last seal is not from a server that writes seals. */
+  #isForeign = true;
+  #firstSeal: Seal | null = null;
+  #lastSeal: Seal | null = null;
+  #historyId: string | undefined;
+  /** The checksum of the bytes from the last seal up to `#summedTo`. */
+  #checksum = 0;
+  #summedTo: number;
+  #failure: { kind: FlawKind; position: number; message: string } | null = null;
+
+  /** `position` is that of the first byte in the file: not 0 where commands follow an RDB part. */
+  constructor(position = 0) {
+    this.#reader = new AofReader(position);
+    this.#sizeBytes = position;
+    this.#summedTo = position;
+    this.#whole = { position, commandCount: 0 };
+    this.#sealed = { ...this.#whole };
+  }
+
+  push(chunk: Uint8Array): void {
+    if (this.#failure === null) this.#read(chunk);
+    else if (this.#failure.kind === 'cutOff' && !isZeros(chunk)) this.#failure.kind = 'format';
+    this.#search.push(chunk, this.#sizeBytes, this.#firstSeal?.seed ?? null);
+    this.#sizeBytes += chunk.length;
+  }
+
+  #read(chunk: Uint8Array): void {
+    const reader = this.#reader;
+    reader.push(chunk);
+    try {
+      for (let entry = reader.next(); entry !== null; entry = reader.next()) {
+        if (entry === 'command') this.#command(reader);
+        else if (!this.#comment()) return;
+        if (this.#isInTransaction) continue;
+        this.#whole.position = reader.entryEnd;
+        this.#whole.commandCount = this.#commandCount;
+      }
+      this.#sumUpTo(reader.entryEnd);
+    } catch (error) {
+      if (!(error instanceof AofError)) throw error;
+      const kind = isZeros(reader.bytes(error.position)) ? 'cutOff' : 'format';
+      this.#failure = { kind, position: reader.entryEnd, message: error.message };
+    }
+  }
+
+  #command(command: Arguments): void {
+    this.#commandCount++;
+    this.#isInTransaction = isOpenAfter(command, this.#isInTransaction);
+    if (this.#isForeign) return;
+    if (isForeignSelect(command)) this.#isForeign = true;
+    else if (this.#unverifiable === null && hasLongArgument(command)) {
+      this.#unverifiable = { ...this.#whole };
+    }
+  }
+
+  /** False if the comment is a seal that does not fit. */
+  #comment(): boolean {
+    const { entryStart, entryEnd } = this.#reader;
+    const line = this.#reader.bytes(entryStart, entryEnd);
+    if (!beginsSeal(line, 0)) return true;
+    this.#sumUpTo(entryStart);
+    const seal = parseSeal(line, entryStart);
+    if (seal === null || !this.#fits(seal)) {
+      const { position } = this.#sealed;
+      const message = `the bytes from ${position} to ${entryEnd} do not match their checksum`;
+      this.#failure = { kind: 'checksum', position, message };
+      return false;
+    }
+    if (seal.mark !== 'open') this.#checkedCount += this.#commandCount - this.#sealed.commandCount;
+    this.#sealed = { position: entryEnd, commandCount: this.#commandCount };
+    this.#firstSeal ??= seal;
+    this.#lastSeal = seal;
+    this.#historyId = seal.historyId ?? this.#historyId;
+    this.#isForeign = seal.mark === 'close';
+    this.#unverifiable = null;
+    this.#checksum = seal.seed;
+    this.#summedTo = entryEnd;
+    return true;
+  }
+
+  #fits(seal: Seal): boolean {
+    if (this.#isInTransaction) return false;
+    if (this.#firstSeal === null) return seal.mark === 'open';
+    if (seal.seed !== this.#firstSeal.seed) return false;
+    if (seal.mark === 'open') return true;
+    const beginsAtLastSeal = seal.position - seal.coveredBytes === this.#sealed.position;
+    return beginsAtLastSeal && seal.checksum === this.#checksum;
+  }
+
+  #sumUpTo(position: number): void {
+    if (this.#firstSeal !== null) {
+      this.#checksum = crc32(this.#checksum, this.#reader.bytes(this.#summedTo, position));
+    }
+    this.#summedTo = position;
+  }
+
+  end(): AofVerdict {
+    const found = this.#failure ?? this.#flawAtEnd();
+    const good = this.#goodEnd(found?.kind);
+    const { syncedBytes } = this.#search;
+    const wasSynced = syncedBytes > this.#sealed.position;
+    const isDamage =
+      wasSynced || (this.#isForeign && found?.kind !== 'cutOff' && !this.#endsInSeal);
+    const seal = good.commandCount === this.#sealed.commandCount ? this.#lastSeal : null;
+    const id = this.#historyId;
+    return {
+      sizeBytes: this.#sizeBytes,
+      goodBytes: good.position,
+      syncedBytes,
+      flaw: found === null ? null : { ...found, isDamage },
+      commandCount: good.commandCount,
+      uncheckedCount: good.commandCount - this.#checkedCount,
+      firstSeal: this.#firstSeal,
+      lastSeal: this.#lastSeal,
+      history:
+        seal?.offset === undefined || id === undefined
+          ? null
+          : { id, offset: seal.offset, streamDb: seal.streamDb ?? 0 },
+      isClosed: seal?.mark === 'close' && found === null,
+    };
+  }
+
+  /** Whether the flaw may be a torn seal with which a server began to append. It syncs that seal before it writes more. */
+  get #endsInSeal(): boolean {
+    const { entryStart, entryEnd } = this.#reader;
+    const position = this.#failure?.kind === 'checksum' ? entryStart : entryEnd;
+    const [first] = this.#reader.bytes(position, position + 1);
+    return this.#sizeBytes - position <= SEAL_BYTES_MAX && (first === 0 || first === 0x23);
+  }
+
+  #flawAtEnd(): Omit<Flaw, 'isDamage'> | null {
+    const { entryEnd } = this.#reader;
+    if (this.#isForeign && endsWithCommand(this.#reader.bytes(entryEnd))) {
+      const message = `a length in the command at byte ${entryEnd} swallows the commands behind it`;
+      return { kind: 'format', position: entryEnd, message };
+    }
+    if (this.#whole.position < this.#sizeBytes) {
+      const { position } = this.#whole;
+      const what = this.#isInTransaction ? 'transaction' : 'command';
+      const message = `the file ends inside the ${what} at byte ${position}`;
+      return { kind: 'cutOff', position, message };
+    }
+    const { position } = this.#sealed;
+    if (this.#search.syncedBytes > position) {
+      return { kind: 'checksum', position, message: `the seal behind byte ${position} is lost` };
+    }
+    if (this.#isForeign || this.#unverifiable === null) return null;
+    return { kind: 'unsealed', position, message: `the batch at byte ${position} has no seal` };
+  }
+
+  /** Whole commands without a seal are kept if nothing suggests that a part of them was lost. */
+  #goodEnd(kind: FlawKind | undefined): Boundary {
+    if (this.#isForeign) return this.#whole;
+    const isSuspect = kind === 'checksum' || kind === 'format';
+    if (isSuspect || this.#search.syncedBytes > this.#sealed.position) return this.#sealed;
+    return this.#unverifiable ?? this.#whole;
+  }
+}
+
+function isZeros(bytes: Uint8Array): boolean {
+  return bytes.every((byte) => byte === 0);
+}
+
+function isForeignSelect({ count, buffer, starts, ends }: Arguments): boolean {
+  const mayBe = count === 2 && ends[0] - starts[0] === 6 && buffer[starts[0] + 1] === 0x45;
+  return mayBe && latin1(buffer, starts[0], ends[0]) === 'SELECT';
+}
+
+function hasLongArgument({ count, starts, ends }: Arguments): boolean {
+  for (let i = 0; i < count; i++) if (ends[i] - starts[i] >= SECTOR_BYTES) return true;
+  return false;
+}
+
+/** Whether half a command ends with a whole one. Then one of its lengths has grown, and the file is not short. */
+function endsWithCommand(half: Uint8Array): boolean {
+  let tries = 0;
+  for (let at = half.length - 1; at > 1 && tries < SWALLOWED_TRIES; at--) {
+    if (half[at] !== 0x2a || half[at - 1] !== 0x0a) continue;
+    tries++;
+    const reader = new AofReader(at);
+    reader.push(half.subarray(at));
+    try {
+      while (reader.next() !== null);
+    } catch {
+      continue;
+    }
+    if (reader.entryEnd === half.length) return true;
+  }
+  return false;
+}

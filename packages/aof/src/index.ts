@@ -1,0 +1,7 @@
+export { BASE_FIELDS, beginsWithRdb } from './base.ts';
+export { AofCheck, type AofVerdict, type Flaw, type FlawKind } from './check.ts';
+export { AofError, type AofErrorCode } from './errors.ts';
+export { type AofFile, formatManifest, type Manifest, parseManifest } from './manifest.ts';
+export { AofReader } from './reader.ts';
+export { type AofHistory, parseSeal, type Seal } from './seal.ts';
+export { AofWriter, type AofWriterOptions, type SealFacts } from './writer.ts';

@@ -1,0 +1,95 @@
+// A seal is a comment line that vouches for the bytes before it. Redis and Valkey skip it.
+//
+//   #SEAL:k=9f3a01c2 p=1234 n=56 c=89abcdef s=1000 t=1766722000123 o=4567 d=0 l=0c1d2e3f
+//
+// It names its own position and the random seed of its file, and ends with a checksum of the line. So it can be recognized
+// anywhere in a damaged file, and no value that a client has stored passes for one. Readers ignore fields that they do not know.
+
+import { latin1, writeLatin1 } from '@slotmesh/resp';
+import { crc32 } from './crc32.ts';
+
+export const SEAL_PREFIX = '#SEAL:';
+/** With its line end. */
+export const SEAL_BYTES_MAX = 320;
+/** ` l=`, eight digits, CR and LF. */
+const LINE_CHECKSUM_BYTES = 13;
+
+/** The place in a replication stream that corresponds to the data. */
+export interface AofHistory {
+  /** The replication id: 40 hexadecimal digits. */
+  readonly id: string;
+  readonly offset: number;
+  /** The database that the stream has selected there. */
+  readonly streamDb: number;
+}
+
+/** The fields of a seal, each with its letter in the line. */
+export interface Seal {
+  /** `k`: the same in all seals of a file. Checksums start from it. */
+  readonly seed: number;
+  /** `p`: where the line begins in the file. */
+  readonly position: number;
+  /** `n` and `c`: how many bytes before the line it covers, and their CRC-32. */
+  readonly coveredBytes: number;
+  readonly checksum: number;
+  /** `s`: this many bytes of the file had been synced when the line was written. */
+  readonly syncedBytes: number;
+  /** `t`: Unix time. No command before the line is later. */
+  readonly timeMs: number;
+  /** `m`: a server has begun to append to the file, or has stopped in good order. */
+  readonly mark?: 'open' | 'close' | undefined;
+  /** `a`: in the first seal of a file that continues another one without a gap, the size of that file. */
+  readonly previousBytes?: number | undefined;
+  /** `f`: in the first seal of a base, the sequence number of the incremental file that continues it. */
+  readonly nextSequence?: number | undefined;
+  /** `o`, `d` and `i`: see {@link AofHistory}. The id is left out while it stays the same. */
+  readonly offset?: number | undefined;
+  readonly streamDb?: number | undefined;
+  readonly historyId?: string | undefined;
+}
+
+const hex = (value: number): string => value.toString(16).padStart(8, '0');
+
+/** Writes the line with its end, and returns the position behind it. */
+export function writeSeal(to: Uint8Array, at: number, seal: Seal): number {
+  let text = `${SEAL_PREFIX}k=${hex(seal.seed)} p=${seal.position} n=${seal.coveredBytes}`;
+  text += ` c=${hex(seal.checksum)} s=${seal.syncedBytes} t=${seal.timeMs}`;
+  if (seal.mark !== undefined) text += ` m=${seal.mark}`;
+  if (seal.previousBytes !== undefined) text += ` a=${seal.previousBytes}`;
+  if (seal.nextSequence !== undefined) text += ` f=${seal.nextSequence}`;
+  if (seal.offset !== undefined) text += ` o=${seal.offset} d=${seal.streamDb}`;
+  if (seal.historyId !== undefined) text += ` i=${seal.historyId}`;
+  const end = at + text.length;
+  writeLatin1(to, at, text);
+  writeLatin1(to, end, ` l=${hex(crc32(seal.seed, to.subarray(at, end)))}\r\n`);
+  return end + LINE_CHECKSUM_BYTES;
+}
+
+const LINE =
+  /^#SEAL:k=([0-9a-f]{8}) p=(\d+) n=(\d+) c=([0-9a-f]{8}) s=(\d+) t=(-?\d+)((?: \w=\w+)*?) l=([0-9a-f]{8})\r\n$/;
+
+/** Reads a line with its end. Null unless it is an undamaged seal that belongs at `position`. */
+export function parseSeal(line: Uint8Array, position: number): Seal | null {
+  const match = line.length > SEAL_BYTES_MAX ? null : LINE.exec(latin1(line, 0, line.length));
+  if (match === null || Number(match[2]) !== position) return null;
+  const seed = Number.parseInt(match[1], 16);
+  const checked = line.subarray(0, line.length - LINE_CHECKSUM_BYTES);
+  if (crc32(seed, checked) !== Number.parseInt(match[8], 16)) return null;
+  const fields = new Map(match[7].split(' ').map((field) => [field[0], field.slice(2)]));
+  const number = (letter: string) => (fields.has(letter) ? Number(fields.get(letter)) : undefined);
+  const mark = fields.get('m');
+  return {
+    seed,
+    position,
+    coveredBytes: Number(match[3]),
+    checksum: Number.parseInt(match[4], 16),
+    syncedBytes: Number(match[5]),
+    timeMs: Number(match[6]),
+    mark: mark === 'open' || mark === 'close' ? mark : undefined,
+    previousBytes: number('a'),
+    nextSequence: number('f'),
+    offset: number('o'),
+    streamDb: number('d'),
+    historyId: fields.get('i'),
+  };
+}

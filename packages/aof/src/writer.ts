@@ -1,0 +1,185 @@
+// Hot path: per command written. Makes the bytes of an append-only file: batches of commands, each followed by a seal.
+
+import { type Arguments, writeBytes, writeLatin1 } from '@slotmesh/resp';
+import { Blocks } from './blocks.ts';
+import { crc32 } from './crc32.ts';
+import { type AofHistory, SEAL_BYTES_MAX, type Seal, writeSeal } from './seal.ts';
+import { isOpenAfter } from './transactions.ts';
+
+const LF = 0x0a;
+const CR = 0x0d;
+const DOLLAR = 0x24;
+const STAR = 0x2a;
+/** A type byte, ten digits, and the line ends of a length and of its argument. */
+const FRAMING_BYTES_MAX = 15;
+const ANY_DATABASE = -1;
+
+/** The file that a writer appends to. */
+export interface AofWriterOptions {
+  /** 32 random bits, or the seed of the seals that the file has already. */
+  readonly seed: number;
+  /** The size of the file; 0 by default. */
+  readonly position?: number;
+}
+
+/** What a seal says beside its checksum. See {@link Seal}. */
+export interface SealFacts
+  extends Pick<Seal, 'timeMs' | 'syncedBytes' | 'mark' | 'previousBytes' | 'nextSequence'> {
+  /** The history that corresponds to the data after the last command; null if there is none. */
+  readonly history?: AofHistory | null;
+}
+
+/** Collects commands, and returns them in sealed batches. The first batch has to be one without commands, marked `open`. */
+export class AofWriter {
+  /** The size of the file with all batches so far. */
+  position: number;
+  /** Commands added, and those of them that were returned in a batch. */
+  addedCount = 0;
+  sealedCount = 0;
+  readonly #seed: number;
+  readonly #blocks = new Blocks();
+  #database = ANY_DATABASE;
+  #timestampS = -1;
+  #historyId = '';
+  #isInTransaction = false;
+  /** The unsealed bytes, and the count of all commands, before the open transaction. */
+  #wholeBytes = 0;
+  #wholeCount = 0;
+
+  constructor({ seed, position = 0 }: AofWriterOptions) {
+    this.#seed = seed >>> 0;
+    this.position = position;
+  }
+
+  /** Bytes that are not in a batch yet. */
+  get unsealedBytes(): number {
+    return this.#blocks.length;
+  }
+
+  /** Whether {@link seal} would return commands. */
+  get hasCommands(): boolean {
+    return (this.#isInTransaction ? this.#wholeCount : this.addedCount) > this.sealedCount;
+  }
+
+  /** Adds a command, after a SELECT if it needs one. `database` is -1 for commands that need none. */
+  command(database: number, command: Arguments): void {
+    const blocks = this.#blocks;
+    const isOpen = isOpenAfter(command, this.#isInTransaction);
+    if (isOpen && !this.#isInTransaction) {
+      this.#wholeBytes = blocks.length;
+      this.#wholeCount = this.addedCount;
+    }
+    this.#isInTransaction = isOpen;
+    if (database !== this.#database && database !== ANY_DATABASE) this.#select(database);
+    const { count, buffer, starts, ends } = command;
+    let length = (count + 1) * FRAMING_BYTES_MAX;
+    for (let i = 0; i < count; i++) length += ends[i] - starts[i];
+    blocks.reserve(length);
+    const to = blocks.bytes;
+    let at = writeLine(to, blocks.at, STAR, count);
+    for (let i = 0; i < count; i++) {
+      const size = ends[i] - starts[i];
+      at = writeLine(to, at, DOLLAR, size);
+      writeBytes(to, at, buffer, starts[i], ends[i]);
+      to[at + size] = CR;
+      to[at + size + 1] = LF;
+      at += size + 2;
+    }
+    blocks.at = at;
+    this.addedCount++;
+  }
+
+  /** Adds a `#TS:` line, as `aof-timestamp-enabled` does, unless the last one has the same second. */
+  timestamp(timeMs: number): void {
+    const seconds = Math.floor(timeMs / 1000);
+    if (seconds === this.#timestampS || this.#isInTransaction) return;
+    this.#timestampS = seconds;
+    this.#text(`#TS:${seconds}\r\n`);
+  }
+
+  /** In lower case: Redis and Valkey begin to append with SELECT in upper case, by which `AofCheck` recognizes their part of a file. */
+  #select(database: number): void {
+    this.#database = database;
+    this.#text(`*2\r\n$6\r\nselect\r\n$${String(database).length}\r\n${database}\r\n`);
+  }
+
+  #text(text: string): void {
+    const blocks = this.#blocks;
+    blocks.reserve(text.length);
+    writeLatin1(blocks.bytes, blocks.at, text);
+    blocks.at += text.length;
+  }
+
+  /**
+   * Returns the next bytes of the file: what was added since the last call, and a seal. An open transaction is kept for a later
+   * batch. The pieces stay valid until {@link recycle} is called with their end.
+   */
+  seal(facts: SealFacts): Uint8Array[] {
+    const blocks = this.#blocks;
+    const isOpen = this.#isInTransaction;
+    if (!isOpen) blocks.reserve(SEAL_BYTES_MAX);
+    const length = isOpen ? this.#wholeBytes : blocks.length;
+    const pieces = blocks.take(length, this.position + length);
+    this.position += length;
+    this.sealedCount = isOpen ? this.#wholeCount : this.addedCount;
+    this.#wholeBytes = 0;
+    // An opening seal covers nothing, because other servers may have written what is before it.
+    const covered = facts.mark === 'open' ? [] : pieces;
+    const seal = this.#sealOf(covered, isOpen ? { ...facts, history: null } : facts);
+    const to = isOpen ? new Uint8Array(SEAL_BYTES_MAX) : blocks.bytes;
+    const start = isOpen ? 0 : blocks.at;
+    const end = writeSeal(to, start, seal);
+    this.position += end - start;
+    if (!isOpen) {
+      blocks.at = end;
+      blocks.take(end - start, this.position);
+    }
+    // One piece, where the seal follows the commands in memory, saves the caller a write.
+    const joined = pieces.at(-1)?.buffer === to.buffer ? (pieces.pop() as Uint8Array).length : 0;
+    pieces.push(to.subarray(start - joined, end));
+    return pieces;
+  }
+
+  #sealOf(covered: readonly Uint8Array[], facts: SealFacts): Seal {
+    let checksum = this.#seed;
+    let coveredBytes = 0;
+    for (const piece of covered) {
+      checksum = crc32(checksum, piece);
+      coveredBytes += piece.length;
+    }
+    const { history } = facts;
+    const historyId = history?.id === this.#historyId ? undefined : history?.id;
+    this.#historyId = historyId ?? this.#historyId;
+    return {
+      seed: this.#seed,
+      position: this.position,
+      coveredBytes,
+      checksum,
+      syncedBytes: facts.syncedBytes,
+      timeMs: Math.floor(facts.timeMs),
+      mark: facts.mark,
+      previousBytes: facts.previousBytes,
+      nextSequence: facts.nextSequence,
+      offset: history?.offset,
+      streamDb: history?.streamDb,
+      historyId,
+    };
+  }
+
+  /** The pieces that end at or before this position of the file are no longer needed, so their memory is reused. */
+  recycle(position: number): void {
+    this.#blocks.recycle(position);
+  }
+}
+
+/** Writes a type byte, a number and a line end. Returns the position behind them. */
+function writeLine(to: Uint8Array, at: number, type: number, value: number): number {
+  let end = at + 2;
+  for (let rest = value; rest >= 10; rest = (rest / 10) | 0) end++;
+  to[at] = type;
+  for (let i = end - 1, rest = value; i > at; i--, rest = (rest / 10) | 0)
+    to[i] = 0x30 + (rest % 10);
+  to[end] = CR;
+  to[end + 1] = LF;
+  return end + 2;
+}
