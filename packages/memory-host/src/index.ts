@@ -8,7 +8,7 @@
  * | `MemoryHost` | the surroundings of one server, made of the parts below |
  * | `VirtualTime`, `VirtualProcess` | events in their order; an event loop with clocks and timers that can stand still and end |
  * | `VirtualNetwork` | connections as TCP makes them, with backpressure, half-close and resets. `NetworkConditions` decide what is delayed, held or lost |
- * | `MemoryFiles` | the files of a machine, and locks that end with their process |
+ * | `MemoryFiles` | the files of a machine, and locks that end with their process. `MemoryDisk.intercept` makes operations slow, hang or fail |
  * | `Pace`, `WebTime` | let virtual time keep pace with a real clock, so that real clients can connect |
  *
  * @packageDocumentation
@@ -36,6 +36,7 @@ export {
   MemoryTemporary,
   newDisk,
 } from './memory-files.ts';
+export type { DiskOperation } from './memory-folders.ts';
 export { MemoryHost, type MemoryHostParts, MemoryProcess } from './memory-host.ts';
 export { MemoryNode, type MemoryNodeParts } from './memory-node.ts';
 export { MemoryProxy, type MemoryProxyParts } from './memory-proxy.ts';

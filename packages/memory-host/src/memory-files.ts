@@ -7,11 +7,13 @@ import type {
   FileLock,
   FileReader,
   HostFiles,
+  HostFolders,
   HostTime,
   ReplaceOptions,
   TakePiece,
   TemporaryFile,
 } from '@slotmesh/server';
+import { type DiskOperation, MemoryFolders, operate, store } from './memory-folders.ts';
 
 const READ_BYTES = 64 * 1024;
 
@@ -20,6 +22,15 @@ export interface MemoryDisk {
   readonly files: Map<string, Uint8Array>;
   /** Locked paths, with the process that holds the lock. */
   readonly locks: Map<string, HostTime>;
+  /** Folders that were created. A folder also exists if a path of {@link files} is in it. */
+  folders?: Set<string>;
+  /** Unix times of the last changes, by paths. A file without an entry has the time 0. */
+  modifiedMs?: Map<string, number>;
+  /**
+   * For tests: called when an operation that takes a callback starts. The operation happens in the turn after `proceed()`, so a late
+   * call makes the disk slow, and no call makes it hang. `proceed(failure)` fails the operation, which then changes nothing.
+   */
+  intercept?: ((operation: DiskOperation, proceed: (failure?: FileFailure) => void) => void) | null;
 }
 
 /** An empty disk. */
@@ -29,6 +40,7 @@ export function newDisk(): MemoryDisk {
 
 /** The files of one machine, in memory. They outlive the processes that write them. */
 export class MemoryFiles implements HostFiles {
+  readonly folders: HostFolders;
   readonly #disk: MemoryDisk;
   readonly #time: HostTime;
 
@@ -36,6 +48,7 @@ export class MemoryFiles implements HostFiles {
   constructor(disk: MemoryDisk, time: HostTime) {
     this.#disk = disk;
     this.#time = time;
+    this.folders = new MemoryFolders(disk, time);
   }
 
   resolve(directory: string, path: string): string {
@@ -62,11 +75,16 @@ export class MemoryFiles implements HostFiles {
       if (previousPath !== undefined && previous !== null) {
         this.#disk.files.set(previousPath, previous);
       }
-      this.#disk.files.set(path, bytes);
+      store(this.#disk, this.#time, path, bytes);
       done(null);
     };
-    if (content instanceof Uint8Array) this.#time.soon(() => finish(content));
-    else this.#collect(content, [], finish, done);
+    const finishLater = (bytes: Uint8Array): void =>
+      operate(this.#disk, this.#time, { step: 'replace', path }, (failure) => {
+        if (failure === null) finish(bytes);
+        else done(failure);
+      });
+    if (content instanceof Uint8Array) finishLater(content);
+    else this.#collect(content, [], this.#disk.intercept ? finishLater : finish, done);
   }
 
   #collect(
@@ -95,7 +113,7 @@ export class MemoryFiles implements HostFiles {
   }
 
   replaceNow(path: string, content: Uint8Array): void {
-    this.#disk.files.set(path, content);
+    store(this.#disk, this.#time, path, content);
   }
 
   temporary(): TemporaryFile {

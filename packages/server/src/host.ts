@@ -136,12 +136,65 @@ export interface HostFiles {
   removeLeftovers(path: string): readonly string[];
   /** Locks a file for as long as this server runs. Fails with the code `LOCKED` if another one holds the lock. */
   lock(path: string): FileLock;
+  /** Folders, and files that grow. The append-only file needs them. The methods above work on paths in such a folder too. */
+  readonly folders?: HostFolders;
 }
 
-/** What happens to the old content of a file that is replaced. */
+/** Called once, in a later turn, when an operation has ended: with null if it has succeeded. */
+export type FileDone = (failure: FileFailure | null) => void;
+
+/** The operations of the append-only file. "Durable" means that a loss of power does not undo it. */
+export interface HostFolders {
+  /** The files of a folder, without its subfolders; null if there is no such folder. Blocks. Throws a {@link FileFailure}. */
+  list(folder: string): readonly FolderEntry[] | null;
+  /** Creates a folder in an existing one, durably. The folder may exist already. */
+  create(folder: string, done: FileDone): void;
+  /** Renames a file, durably. Replaces a file that has the new name. After a failure the file may have either name. */
+  move(from: string, to: string, done: FileDone): void;
+  /** Deletes a file, which may be missing already. Not durable: the file may be back after a loss of power. */
+  remove(path: string, done: FileDone): void;
+  /**
+   * Opens a file for writing, creates it if needed, and cuts it to `keepBytes`, which must not exceed its size. Its name is durable
+   * when `done` is called; the cut and the content are durable only after {@link AppendFile.sync}.
+   */
+  openAppend(
+    path: string,
+    keepBytes: number,
+    done: (file: AppendFile | null, failure: FileFailure | null) => void,
+  ): void;
+}
+
+/** A file in a folder. */
+export interface FolderEntry {
+  /** Without the folder. */
+  readonly name: string;
+  readonly sizeBytes: number;
+  /** Unix time of the last change of its content. */
+  readonly modifiedMs: number;
+}
+
+/** A file that grows. At most one write and one sync may be in flight, possibly at the same time. */
+export interface AppendFile {
+  /**
+   * Writes all bytes or fails; after a failure a part may have been written. The bytes must not change until `done` is called.
+   * The position lets the caller write the same bytes again after a failed write or sync.
+   */
+  write(position: number, bytes: Uint8Array, done: FileDone): void;
+  /**
+   * Makes the writes durable that had finished before this call (fdatasync). After a failure the kernel may have dropped them, although
+   * they can still be read: a later sync covers them only if they are written again.
+   */
+  sync(done: FileDone): void;
+  /** No callback is called any more. Operations in flight still reach the file, and the descriptor is closed after them. */
+  close(): void;
+}
+
+/** How a file is replaced. */
 export interface ReplaceOptions {
   /** The old content is kept under this path. */
   readonly previousPath?: string;
+  /** The file is small, and must not queue behind other files: a vote waits for nodes.conf. */
+  readonly isUrgent?: boolean;
 }
 
 /** Content that is made while it is written. */

@@ -25,15 +25,19 @@ export { findDirective } from './config/table/index.ts';
 export { errorText } from './error-text.ts';
 export { endsProcess, Guard } from './guard.ts';
 export type {
+  AppendFile,
   ByteSource,
   Connection,
   ConnectionHandler,
   ConnectionTarget,
+  FileDone,
   FileFailure,
   FileLock,
   FileReader,
+  FolderEntry,
   Host,
   HostFiles,
+  HostFolders,
   HostNetwork,
   HostProcess,
   HostTime,

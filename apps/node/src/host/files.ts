@@ -1,13 +1,14 @@
 // The host's file system. Every operation that waits for the disk takes a callback.
 
-import { closeSync, fstatSync, openSync, read, readFileSync, rm, write } from 'node:fs';
+import { closeSync, fstatSync, openSync, read, readFileSync, write } from 'node:fs';
+import { unlink } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import {
   errorCode,
   FileError,
   FileLock,
-  nodeFileSystem,
   removeLeftovers,
   replaceFile,
   replaceFileSync,
@@ -19,14 +20,21 @@ import type {
   FileFailure,
   FileReader,
   HostFiles,
+  HostFolders,
   ReplaceOptions,
   TakePiece,
   TemporaryFile,
 } from '@slotmesh/server';
+import { queued, queuedFileSystem } from './disk-queue.ts';
+import { NodeFolders } from './folders.ts';
 
 const READ_BYTES = 256 * 1024;
 
+const writeSome = promisify(write);
+
 export class NodeFiles implements HostFiles {
+  readonly folders: HostFolders = new NodeFolders();
+
   resolve(directory: string, path: string): string {
     return resolve(directory, path);
   }
@@ -45,11 +53,10 @@ export class NodeFiles implements HostFiles {
     done: (failure: FileFailure | null) => void,
     options: ReplaceOptions = {},
   ): void {
-    const isSmall = content instanceof Uint8Array;
-    const fileSystem = isSmall ? smallFileSystem : nodeFileSystem;
-    const written = replaceFile(path, isSmall ? content : piecesOf(content), {
-      fileSystem,
-      ...options,
+    const { isUrgent = false, ...rest } = options;
+    const written = replaceFile(path, content instanceof Uint8Array ? content : piecesOf(content), {
+      fileSystem: isUrgent ? smallFileSystem : queuedFileSystem,
+      ...rest,
     });
     written.then(() => done(null), done);
   }
@@ -159,18 +166,24 @@ class NodeTemporaryFile implements TemporaryFile {
       return;
     }
     this.#isWriting = true;
-    write(this.#descriptor, bytes, (error, count) => {
-      this.#isWriting = false;
-      if (this.#isClosed) {
-        closeSync(this.#descriptor);
-        return;
-      }
-      this.unwrittenBytes -= count;
-      if (error !== null) this.#failure = new FileError('write', this.#path, error);
-      else if (count < bytes.length) this.#queue[0] = bytes.subarray(count);
-      else this.#queue.shift();
-      this.#writeNext();
-    });
+    queued(() => writeSome(this.#descriptor, bytes)).then(
+      ({ bytesWritten }) => {
+        this.unwrittenBytes -= bytesWritten;
+        if (bytesWritten < bytes.length) this.#queue[0] = bytes.subarray(bytesWritten);
+        else this.#queue.shift();
+        this.#written();
+      },
+      (error: unknown) => {
+        this.#failure = new FileError('write', this.#path, error);
+        this.#written();
+      },
+    );
+  }
+
+  #written(): void {
+    this.#isWriting = false;
+    if (this.#isClosed) closeSync(this.#descriptor);
+    else this.#writeNext();
   }
 
   whenWritten(ready: (failure: FileFailure | null) => void): void {
@@ -196,6 +209,6 @@ class NodeTemporaryFile implements TemporaryFile {
     this.#reader?.close();
     if (!this.#isWriting) closeSync(this.#descriptor);
     // A file that cannot be deleted now is found at the next start.
-    rm(this.#path, { force: true }, () => undefined);
+    queued(() => unlink(this.#path)).catch(() => undefined);
   }
 }

@@ -91,7 +91,7 @@ export class TableFile {
       this.path,
       new TextEncoder().encode(text),
       (failure) => this.#written(position, failure),
-      { previousPath: `${this.path}.bak` },
+      { previousPath: `${this.path}.bak`, isUrgent: true },
     );
   }
 

@@ -9,6 +9,7 @@ import type {
   Host,
   PieceReader,
 } from '../../src/host.ts';
+import { testFolders } from './folders-suite.ts';
 
 export interface HostUnderTest {
   readonly host: Host;
@@ -37,6 +38,7 @@ export function testHost(name: string, create: () => Promise<HostUnderTest>): vo
 
     testTime(() => test);
     testFiles(() => test);
+    testFolders(() => test);
     testNetwork(() => test);
   });
 }

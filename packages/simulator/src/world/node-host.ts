@@ -8,7 +8,9 @@ import {
   type VirtualTime,
 } from '@slotmesh/memory-host';
 import type { ByteSource, FileFailure, HostTime, Timer } from '@slotmesh/server';
+import { DiskFolders } from '../disk/disk-folders.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
+import type { SectorDisk } from '../disk/sector-disk.ts';
 import { NODES_FILE, type SimNode } from './contract.ts';
 
 /** Unix time is right when it starts, except for the offset of the machine's clock. From then on it goes at the clock's own rate. */
@@ -79,35 +81,47 @@ export class SliceTime implements HostTime {
   }
 }
 
+export const DATA_FILE = 'dump.rdb';
+
 export interface NodeFilesParts {
   readonly disk: NodeDisk;
   readonly dataDisk: NodeDisk;
+  readonly appendDisk: SectorDisk;
   /** The process that uses the files. */
   readonly time: HostTime;
   /** Called as soon as this is certainly the content of nodes.conf. */
   readonly saved: (bytes: Uint8Array) => void;
 }
 
-/** nodes.conf has a disk of its own, which faults strike. All other files are on a second one. */
+/** nodes.conf has a disk of its own, which faults strike. The RDB file is on a second one, and all other files are on a third. */
 export class NodeFiles extends MemoryFiles {
+  override readonly folders: DiskFolders;
   readonly #parts: NodeFilesParts;
 
   constructor(parts: NodeFilesParts) {
     super(newDisk(), parts.time);
     this.#parts = parts;
+    this.folders = new DiskFolders(parts.appendDisk, parts.time);
   }
 
-  #diskOf(path: string): NodeDisk {
-    return path === NODES_FILE ? this.#parts.disk : this.#parts.dataDisk;
+  /** Null for the third disk. */
+  #diskOf(path: string): NodeDisk | null {
+    if (path === NODES_FILE) return this.#parts.disk;
+    return path === DATA_FILE ? this.#parts.dataDisk : null;
   }
 
-  /** A disk has one folder. */
-  override resolve(_directory: string, path: string): string {
-    return path.slice(path.lastIndexOf('/') + 1);
+  /** The server's directory is the root, and paths have no leading slash. */
+  override resolve(directory: string, path: string): string {
+    const parts = (path.startsWith('/') ? path : `${directory}/${path}`).split('/');
+    return parts.filter((part) => part !== '' && part !== '.').join('/');
   }
 
   override read(path: string): Uint8Array | null {
-    return this.#diskOf(path).read(path);
+    return (this.#diskOf(path) ?? this.#parts.appendDisk).read(path);
+  }
+
+  override removeLeftovers(path = ''): readonly string[] {
+    return this.#diskOf(path) === null ? this.folders.removeLeftovers(path) : [];
   }
 
   override replace(
@@ -116,8 +130,13 @@ export class NodeFiles extends MemoryFiles {
     done: (failure: FileFailure | null) => void,
   ): void {
     const { time, saved } = this.#parts;
+    const disk = this.#diskOf(path);
+    if (disk === null) {
+      this.folders.replace(path, content, done);
+      return;
+    }
     if (content instanceof Uint8Array) {
-      this.#diskOf(path).replace(path, content, (failure) => {
+      disk.replace(path, content, (failure) => {
         if (failure === null && path === NODES_FILE) saved(content);
         time.soon(() => done(failure));
       });
@@ -132,6 +151,6 @@ export class NodeFiles extends MemoryFiles {
   }
 
   override replaceNow(path: string, content: Uint8Array): void {
-    this.#diskOf(path).files.put(path, content);
+    (this.#diskOf(path)?.files ?? this.#parts.appendDisk).put(path, content);
   }
 }

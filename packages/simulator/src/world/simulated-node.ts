@@ -13,7 +13,8 @@ import type { Replication } from '@slotmesh/replication';
 import type { Reply } from '@slotmesh/resp';
 import { type Host, Server } from '@slotmesh/server';
 import type { LinkId, Topology } from '@slotmesh/topology';
-import { NodeDisk } from '../disk/node-disk.ts';
+import { NodeDisk, RandomDiskFaults } from '../disk/node-disk.ts';
+import { SectorDisk } from '../disk/sector-disk.ts';
 import { type Dice, stream } from '../random.ts';
 import {
   type ClientReply,
@@ -30,11 +31,10 @@ import {
 import { clusterDirectives, configOf } from './directives.ts';
 import { KeyView } from './keys.ts';
 import { NodeClients } from './node-clients.ts';
-import { NodeFiles, NodeProcess, SliceTime } from './node-host.ts';
+import { DATA_FILE, NodeFiles, NodeProcess, SliceTime } from './node-host.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
 import { watchNode } from './node-watcher.ts';
 
-const DATA_FILE = 'dump.rdb';
 /** Lines that a server logs when it has caught an exception. */
 const CAUGHT = /^(Error while|BUG:)/;
 
@@ -50,6 +50,8 @@ export class SimulatedNode implements SimNode {
   readonly index: number;
   readonly clock: NodeClock;
   readonly disk: NodeDisk;
+  /** Has the append-only file. */
+  readonly appendDisk: SectorDisk;
   place: Place;
   life = 0;
   isUp = false;
@@ -84,6 +86,8 @@ export class SimulatedNode implements SimNode {
     this.clock = { rate, wallOffsetMs: 0, lateMs: null };
     this.disk = newDisk('disk');
     this.#dataDisk = newDisk('data disk');
+    const dice = stream(options.seed, `append disk/${index}`);
+    this.appendDisk = new SectorDisk(dice, new RandomDiskFaults(dice, options.disk));
     this.#options = options.cluster;
   }
 
@@ -152,6 +156,7 @@ export class SimulatedNode implements SimNode {
       },
       files: new NodeFiles({
         ...{ disk: this.disk, dataDisk: this.#dataDisk, time: program },
+        appendDisk: this.appendDisk,
         saved: (bytes) => {
           this.#savedBytes = bytes;
           this.#saved = null;
@@ -198,6 +203,7 @@ export class SimulatedNode implements SimNode {
       if (end === 'powerLost') disk.powerLost(dice);
       else disk.processEnded();
     }
+    if (end === 'powerLost') this.appendDisk.powerLost();
   }
 
   #end(end: End): void {
