@@ -12,7 +12,7 @@
  *   true`. It is not routed, paused, refused or answered; watchers, trackers and subscribers are notified. Errors go to
  *   `ReplicationPort.streamFailed`, which must end the stream. A transaction stops at its first error; `streamTorn` says that
  *   it had written before.
- * - `replicationChanged()` reads role, link, good replicas and loading anew. On a replica expired keys are hidden and stay
+ * - `stateChanged()` reads role, link, good replicas and loading anew. On a replica expired keys are hidden and stay
  *   until the primary's DEL; `expiresKeys` is false and nothing is evicted (unless `replica-ignore-maxmemory no`). A primary
  *   that becomes a replica ends the waits of its clients; a replica that becomes a primary deletes expired keys as any.
  * - A blocked or paused client has `session.isWaiting`, and `readBatch` reads nothing for it. Go on reading its socket, or you
@@ -38,7 +38,7 @@
  *
  * Some 20,000 commands, most of them wrong in some way, run here and on redis-server 7.0.15: in RESP2 and RESP3, alone, with a
  * password and in cluster mode. The replies are compared byte by byte, INFO by its sections and names.
- * `engine/propagation.test.ts` attaches to redis-server as a replica and compares the two replication streams command by
+ * `propagation/propagation.test.ts` attaches to redis-server as a replica and compares the two replication streams command by
  * command. Then our replica executes both, and DEBUG DIGEST must be that of the real primary.
  *
  * @packageDocumentation
@@ -75,6 +75,7 @@ export {
 export { CommandBatch, PendingCommand } from './engine/batch.ts';
 export type { CommandWatcher } from './engine/command-watcher.ts';
 export type { SlotReader } from './migration/slot-reader.ts';
+export type { AppendOnlyFacts, AppendOnlyPort } from './ports/append-only-port.ts';
 export type { LoadingFacts, SaveOutcome } from './ports/persistence-port.ts';
 export type {
   CommandFailure,
@@ -96,6 +97,7 @@ export type {
   KeyTransferRequest,
   TransferPort,
 } from './ports/transfer-port.ts';
+export type { Replay, ReplayOutcome } from './propagation/replay.ts';
 export { ClientRegistry } from './sessions/client-registry.ts';
 export {
   type ReplyMode,

@@ -11,7 +11,7 @@ export const MIGRATION: readonly Mutant[] = [
     edits: [
       {
         file: 'commands/src/migration/slot-reader.ts',
-        find: 'else if (!this.#large.has(name)) this.#changed.add(name);',
+        find: 'if (!this.#followed.has(name) && !this.#large.has(name)) this.#changed.add(name);',
         replace: '',
       },
     ],

@@ -1,12 +1,12 @@
-// Pauses hold back commands for a time: all commands, or those that write. CLIENT PAUSE, a manual failover and a shutdown have a
-// pause each. While several run, the strictest mode counts.
+// Pauses hold back commands for a time: all commands, or those that write. CLIENT PAUSE, a manual failover, a shutdown and a
+// slow disk have a pause each. While several run, the strictest mode counts.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Session } from '../sessions/session.ts';
 
 /** `keys` holds back writes, CLUSTER SETSLOT, and the reads of keys by clients that have not sent READONLY. */
 export type PauseMode = 'write' | 'keys' | 'all';
-export type PausePurpose = 'client' | 'failover' | 'shutdown';
+export type PausePurpose = 'client' | 'failover' | 'shutdown' | 'disk';
 
 interface RunningPause {
   readonly mode: PauseMode;

@@ -8,6 +8,7 @@ import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/comman
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { ArenaFullError, type ExpiredKeys } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
+import { sinksOf } from '../propagation/propagation.ts';
 import type { Session } from '../sessions/session.ts';
 import { requireRoom } from './capacity.ts';
 import type { CommandHandler } from './command-handler.ts';
@@ -27,6 +28,8 @@ export class Calls implements CommandCaller {
   readonly #server: ServerState;
   /** By the `id` of a command. */
   readonly #handlers: readonly (CommandHandler | null)[];
+  /** By the `id` of a command: the sinks that get it. */
+  readonly #sinks: Uint8Array;
   /** By depth. */
   readonly #contexts: CommandContext[] = [];
   readonly #keys = new FoundKeys();
@@ -40,6 +43,7 @@ export class Calls implements CommandCaller {
     this.gate = new Gate(server);
     this.#server = server;
     this.#handlers = handlers;
+    this.#sinks = Uint8Array.from(server.table.all, sinksOf);
     while (this.#contexts.length < PREPARED_CONTEXTS) this.#addContext();
   }
 
@@ -87,6 +91,11 @@ export class Calls implements CommandCaller {
     const context = this.#run(session, command, args, -1);
     if (slotStats !== null) slotStats.end(context, args, ports.clock.monotonicUs() - startUs);
     if (context.failed) stats.failed[command.id]++;
+  }
+
+  /** Runs a command of an append-only file, unseen by statistics and monitors. Returns whether it has failed. */
+  replay(session: Session, command: Command, args: Arguments, slot: number): boolean {
+    return this.#run(session, command, args, slot).failed;
   }
 
   /** Returns the context of the call, which stays as it is until the next call. */
@@ -167,17 +176,18 @@ export class Calls implements CommandCaller {
 
   // ---- after the handler -----------------------------------------------------------------------------------------
 
-  /** What replicas are told of a command. If that fails, their data differ from now on. */
+  /** Feeds what a command has changed. If that fails, replicas and the file differ from the data from now on. */
   #propagate(context: CommandContext, args: Arguments): void {
-    const { propagation, replication } = this.#server;
+    const { propagation, replication, filePositions } = this.#server;
     const { session, isInner } = context;
     try {
       if (context.dirty) {
         const command = context.isReplaced ? context.replacement : args;
-        propagation.add(session.database, command, !isInner);
+        propagation.add(session.database, command, !isInner, this.#sinks[context.command.id]);
       }
       if (isInner) return;
-      propagation.end();
+      if (propagation.end()) filePositions?.awaitAll(session);
+      else if (filePositions?.holdsReads) filePositions.noteRead(session, context.command, args);
       // WAIT of this client waits for this offset.
       session.replicationOffset = replication?.offset ?? 0;
     } catch (error) {
@@ -238,7 +248,8 @@ export class Calls implements CommandCaller {
     session.reply.truncate(before);
     // A command of the primary must not be left out: the link breaks, and the stream begins again with that command.
     const text = isFull ? DATABASE_FULL : COMMAND_FAILED;
-    if (session.isPrimaryLink) server.replication?.streamFailed(null, text);
-    else context.error(text);
+    if (session.isPrimaryLink && session !== server.replaySession) {
+      server.replication?.streamFailed(null, text);
+    } else context.error(text);
   }
 }

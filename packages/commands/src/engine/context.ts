@@ -14,6 +14,7 @@ import { latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { Sink } from '../propagation/change-feed.ts';
 import type { Session } from '../sessions/session.ts';
 import { FailedOrderError } from './errors.ts';
 import type { Gate } from './gate.ts';
@@ -131,7 +132,7 @@ export class CommandContext {
 
   // ---- what replicas are told ------------------------------------------------------------------------------------
 
-  /** Changes are sent to replicas. Only then need a handler say how. */
+  /** Changes are sent to replicas or to the append-only file. Only then need a handler say how. */
   get isPropagated(): boolean {
     return this.server.feed.isActive;
   }
@@ -201,7 +202,7 @@ export class CommandContext {
   ): void {
     const { server, session, command } = this;
     const { replication, feed, stats } = server;
-    feed.command(session.database, args);
+    feed.send(Sink.replicas, session.database, args);
     const kept = new KeptArguments(args);
     const wait = new WaitForRemainingReplicas(replication, {
       ...{ offset: replication?.offset ?? 0, count, deadlineMs, ended },

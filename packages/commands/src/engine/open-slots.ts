@@ -2,6 +2,7 @@
 
 import { NO_NODE, type Topology } from '@slotmesh/topology';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
+import { Sink } from '../propagation/change-feed.ts';
 import type { ServerState } from './server-state.ts';
 
 /**
@@ -66,5 +67,5 @@ function send(server: ServerState, slot: number, ...words: readonly string[]): v
   noteInStream(server, slot, words[0].toLowerCase());
   const command = new CommandBuffer().begin('CLUSTER').word('SETSLOT').integer(slot);
   for (const word of words) command.word(word);
-  server.feed.command(0, command);
+  server.feed.send(Sink.replicas, 0, command);
 }

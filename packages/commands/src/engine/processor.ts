@@ -5,12 +5,15 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
 import type { Arguments, CommandDecoder } from '@slotmesh/resp';
 import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS } from '../blocking/waits.ts';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
 import { deleteExpiredFields } from '../hashes/expired-fields.ts';
 import { SlotReader } from '../migration/slot-reader.ts';
 import type { KeyObserver } from '../notifications/key-events.ts';
 import type { PubSub } from '../notifications/subscriptions.ts';
 import type { Ports } from '../ports/ports.ts';
+import { Sink } from '../propagation/change-feed.ts';
+import { FileReplay, type Replay } from '../propagation/replay.ts';
 import { Scripts } from '../scripting/scripts.ts';
 import type { ClientRegistry } from '../sessions/client-registry.ts';
 import { applyReplyMode } from '../sessions/reply-mode.ts';
@@ -38,6 +41,9 @@ const REDIRECTION = /^(MOVED|ASK|TRYAGAIN|CROSSSLOT|CLUSTERDOWN) /;
 
 /** Commands that run others. */
 const UNIT = CommandFlag.script | CommandFlag.exec;
+
+/** Why the host holds writes back. `disk`: too many bytes wait for the append-only file. */
+type WritePause = 'failover' | 'shutdown' | 'disk';
 
 /** The commands that a server runs. */
 export interface ServedCommands {
@@ -257,10 +263,16 @@ export class Processor {
 
   /**
    * To be called when one of these has changed: the role of this node, the link to its primary, the number of good replicas,
-   * whether data are being loaded, and whether data can be saved. When a primary becomes a replica, its clients stop waiting.
+   * whether data are being loaded, whether data can be saved, and the state of the append-only file. When a primary becomes a
+   * replica, its clients stop waiting.
    */
+  stateChanged(): void {
+    this.#server.stateChanged();
+  }
+
+  /** @deprecated Use {@link stateChanged}. */
   replicationChanged(): void {
-    this.#server.replicationChanged();
+    this.stateChanged();
   }
 
   /** This replica has loaded a snapshot of its primary. */
@@ -285,7 +297,7 @@ export class Processor {
   }
 
   /** Holds back commands that write, until then or {@link resumeWrites} for the same purpose. */
-  pauseWrites(purpose: 'failover' | 'shutdown', untilMs: number = Number.POSITIVE_INFINITY): void {
+  pauseWrites(purpose: WritePause, untilMs: number = Number.POSITIVE_INFINITY): void {
     this.#server.pause.begin('write', untilMs, purpose);
   }
 
@@ -299,7 +311,7 @@ export class Processor {
     return this.#server.keysInTransit.holdsSlot(slot);
   }
 
-  resumeWrites(purpose: 'failover' | 'shutdown'): void {
+  resumeWrites(purpose: WritePause): void {
     this.#server.pause.end(purpose);
   }
 
@@ -338,13 +350,22 @@ export class Processor {
     this.#server.shardImports.replace(imports);
   }
 
-  /** Deletes all keys, because a primary's data are to take their place. This node's replicas are not told. */
+  /** Deletes all keys, because other data are to take their place. Neither replicas nor the append-only file learn of it. */
   emptyData(): void {
     this.#server.stopScript('ERR the script was ended, because all data are replaced');
     for (const database of this.#ports.keyspace.databases) database.clear();
     this.#server.keyEvents.flushed(-1);
     this.#server.shardImports.replace([]);
     this.#server.tracking.flush();
+  }
+
+  /** As {@link emptyData}, but no other data follow, so the append-only file gets FLUSHALL. */
+  discardData(): void {
+    this.emptyData();
+    const { feed, propagation, callDepth } = this.#server;
+    if (!feed.isActive) return;
+    propagation.add(0, new CommandBuffer().begin('FLUSHALL'), false, Sink.file);
+    if (callDepth === 0) propagation.end();
   }
 
   /** Deletes all keys of slots that another node serves now: at once, or by {@link deleteLeavingKeys} if replicas have to be told of each key. */
@@ -373,6 +394,18 @@ export class Processor {
   /** Tells an observer of every key that changes, for as long as the server runs. */
   observeKeys(observer: KeyObserver): void {
     this.#server.keyEvents.observe(observer, true);
+  }
+
+  // ---- the append-only file --------------------------------------------------------------------------------------
+
+  /** More of the file is on the disk, or the file was turned on or off: clients that wait for that are answered. */
+  fileSynced(): void {
+    this.replicasAcknowledged();
+  }
+
+  /** Begins to execute the commands of append-only files. To be closed. The caller refuses clients meanwhile, by `isLoading`. */
+  openReplay(): Replay {
+    return new FileReplay(this.#server, this.#calls, this.#lookAhead);
   }
 
   // ---- time ------------------------------------------------------------------------------------------------------
@@ -435,7 +468,7 @@ export class Processor {
     this.#server.whenIdle(task);
   }
 
-  /** A script is paused. */
+  /** A script is paused. Only then is a MULTI in the feeds without its EXEC between two commands. */
   get isBusy(): boolean {
     return this.#server.isBusy;
   }

@@ -17,22 +17,24 @@ import { Pushes } from '../notifications/pushes.ts';
 import { PubSub } from '../notifications/subscriptions.ts';
 import { Tracking } from '../notifications/tracking.ts';
 import { WatchedKeys } from '../notifications/watched-keys.ts';
+import type { AppendOnlyPort } from '../ports/append-only-port.ts';
 import type { Ports } from '../ports/ports.ts';
 import {
   NO_REPLICATION_FACTS,
   type ReplicationFacts,
   type ReplicationPort,
 } from '../ports/replication-port.ts';
+import { ChangeFeed, type ChangeListener, Sink } from '../propagation/change-feed.ts';
+import { FilePositions } from '../propagation/file-positions.ts';
+import { Propagation } from '../propagation/propagation.ts';
 import { ClientRegistry } from '../sessions/client-registry.ts';
 import type { Session } from '../sessions/session.ts';
 import { MemoryMeter } from '../statistics/memory-meter.ts';
 import { OutsideCounters } from '../statistics/outside-counts.ts';
 import { SlotStats } from '../statistics/slot-stats.ts';
 import { ServerStats } from '../statistics/stats.ts';
-import { ChangeFeed, type ChangeListener } from './change-feed.ts';
 import { LeavingSlots } from './leaving-slots.ts';
 import { CommandObserver } from './observer.ts';
-import { Propagation } from './propagation.ts';
 import type { ScriptHost } from './script-host.ts';
 import { Settings } from './settings.ts';
 import { UndoLog } from './undo-log.ts';
@@ -49,6 +51,9 @@ export class ServerState {
   readonly databases: Database[];
   readonly settings: Settings = new Settings();
   readonly replication: ReplicationPort | null;
+  readonly appendOnly: AppendOnlyPort | null;
+  /** Null without {@link appendOnly}. */
+  readonly filePositions: FilePositions | null;
   readonly feed: ChangeFeed;
   readonly propagation: Propagation;
   readonly undo: UndoLog;
@@ -96,6 +101,10 @@ export class ServerState {
   isLoading = false;
   /** The last save has failed, so that later changes could be lost. */
   isUnsaved = false;
+  /** Why the append-only file cannot be written, or null. */
+  fileFailure: string | null = null;
+  /** The session that executes the commands of an append-only file; null while none is being loaded. */
+  replaySession: Session | null = null;
   /** A script has been running for long, and is paused. */
   isBusy = false;
   readonly #idleTasks: (() => void)[] = [];
@@ -112,7 +121,9 @@ export class ServerState {
     this.collectionWriter = new CollectionWriter(ports.keyspace.collections);
     this.collectionLoader = new CollectionLoader(ports.keyspace.collections);
     this.replication = ports.replication ?? null;
-    this.feed = new ChangeFeed(this.replication?.feed);
+    this.appendOnly = ports.appendOnly ?? null;
+    this.filePositions = this.appendOnly && new FilePositions(this.appendOnly, table);
+    this.feed = new ChangeFeed(this.replication?.feed, this.filePositions ?? undefined);
     this.undo = new UndoLog(this.keyspace);
     this.propagation = new Propagation(this.feed, this.undo);
     this.stats = new ServerStats(table.all.length);
@@ -131,7 +142,7 @@ export class ServerState {
       this.#keyRemoved(cause, this.keyspace.databases[database], bytes, start, end);
     this.scripts = makeScripts(this);
     this.readSettings();
-    this.replicationChanged();
+    this.stateChanged();
   }
 
   // ---- changes of the state --------------------------------------------------------------------------------------
@@ -156,15 +167,18 @@ export class ServerState {
     else this.slotStats ??= new SlotStats({ topology: ports.cluster.topology, replication, stats });
   }
 
-  /** The role, the link to the primary, or the state of loading and saving has changed. */
-  replicationChanged(): void {
+  /** The role, the link to the primary, or the state of loading, saving or the append-only file has changed. */
+  stateChanged(): void {
     const { persistence } = this.ports;
     const isReplica = this.replication?.role === 'replica';
     this.isLoading = persistence?.isLoading ?? false;
     this.isUnsaved = persistence?.isFailing ?? false;
+    this.fileFailure = this.appendOnly?.failure ?? null;
+    this.filePositions?.update();
+    if (this.filePositions?.isActive === false) this.propagation.reset(Sink.file);
     if (isReplica !== this.isReplica) {
       this.isReplica = isReplica;
-      this.propagation.reset();
+      this.propagation.reset(Sink.replicas);
       this.#updateExpiry();
       this.hideSlots();
       if (isReplica) {
@@ -189,8 +203,16 @@ export class ServerState {
   /** Begins to tell a listener of all changes, or ends it. */
   listen(listener: ChangeListener, on: boolean): void {
     this.feed.listen(listener, on);
-    // A change may be held that was meant for the listener alone.
-    if (!this.feed.isActive) this.propagation.reset();
+  }
+
+  /** The commands of a file run in this session from now on; null: the file is loaded. */
+  setReplaying(session: Session | null): void {
+    this.replaySession = session;
+    this.feed.isSuspended = session !== null;
+    this.keyEvents.isMuted = session !== null;
+    this.keyEvents.update();
+    this.#updateExpiry();
+    if (session === null) this.keyEvents.loaded();
   }
 
   /** Calls a task when no script is paused: now, or as soon as the script is over. Tasks keep their order. */
@@ -226,11 +248,13 @@ export class ServerState {
       this.isReplica ||
       this.isLoading ||
       this.isUnsaved ||
+      this.fileFailure !== null ||
       (this.replication !== null && this.settings.replicasToWrite > 0);
   }
 
   #updateExpiry(): void {
-    this.standingExpiry = this.isReplica || this.pause.mode !== null ? 'hide' : 'delete';
+    if (this.replaySession !== null) this.standingExpiry = 'keep';
+    else this.standingExpiry = this.isReplica || this.pause.mode !== null ? 'hide' : 'delete';
     this.keyspace.expiredKeys = this.standingExpiry;
   }
 
@@ -255,7 +279,7 @@ export class ServerState {
   /** Whether keys are evicted if memory is short. A replica may leave that to its primary, and a paused server evicts none. */
   get mayEvict(): boolean {
     if (this.isReplica && this.settings.replicaIgnoresLimit) return false;
-    return this.pause.mode === null;
+    return this.pause.mode === null && this.replaySession === null;
   }
 
   // ---- published messages ----------------------------------------------------------------------------------------
@@ -319,6 +343,8 @@ export class ServerState {
 
   /** A command of the primary's stream has failed. Null: this server does not have it. The rest of its transaction does not run. */
   streamFailed(link: Session, command: string | null, error: string): void {
+    // A replay reads the error from the reply.
+    if (link === this.replaySession) return;
     if (link.transaction !== null) link.transaction.isBroken = true;
     this.outsideCounters.streamErrors++;
     this.stats.countError(error);
@@ -366,7 +392,8 @@ export class ServerState {
       keyEvents.publish(number, key, 0, length, KeyEventClass.generic, 'del');
       keyEvents.touched(number, key, 0, length, null);
     }
-    if (command.count > 1 && this.feed.isActive) this.propagation.add(number, command, true);
+    if (command.count > 1 && this.feed.isActive)
+      this.propagation.without(number, command, this.callDepth === 0);
     if (tracking.isActive) tracking.flush();
   }
 

@@ -10,8 +10,8 @@ import { latin1, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { CollectionLoader } from '../dataset/collections/collection-loader.ts';
 import { DATASET_LIMITS } from '../dataset/limits.ts';
-import type { Propagation } from '../engine/propagation.ts';
-import type { ReplicationFeed } from '../ports/replication-port.ts';
+import type { ChangeFeed } from '../propagation/change-feed.ts';
+import type { Propagation } from '../propagation/propagation.ts';
 
 /** Runs a command as a replica runs those of its primary. Returns its error, or null. */
 export type RepeatCommand = (command: Command, args: Arguments, slot: number) => string | null;
@@ -20,7 +20,7 @@ export type RepeatCommand = (command: Command, args: Arguments, slot: number) =>
 export interface LoadingServer {
   readonly table: CommandTable;
   readonly databases: readonly Database[];
-  readonly feed: ReplicationFeed;
+  readonly feed: ChangeFeed;
   readonly propagation: Propagation;
   readonly collectionLoader: CollectionLoader;
   /** Wall clock, Unix milliseconds. */

@@ -13,8 +13,8 @@ import { KeyBatchWriter } from '@slotmesh/migration';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 import { CollectionCommands } from '../dataset/collections/collection-commands.ts';
-import type { ChangeListener } from '../engine/change-feed.ts';
 import type { ServerState } from '../engine/server-state.ts';
+import type { ChangeListener } from '../propagation/change-feed.ts';
 
 /** Changes that wait to be sent may take so much memory, as the output for a replica in Redis. Above it the collections are sent again. */
 const CHANGES_BYTES_MAX = 256 * 1024 * 1024;

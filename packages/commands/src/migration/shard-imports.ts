@@ -8,14 +8,14 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Topology } from '@slotmesh/topology';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
-import type { Propagation } from '../engine/propagation.ts';
 import type { Ports } from '../ports/ports.ts';
-import type { ReplicationFeed } from '../ports/replication-port.ts';
+import { type ChangeFeed, Sink } from '../propagation/change-feed.ts';
+import type { Propagation } from '../propagation/propagation.ts';
 
 /** What {@link ShardImports} need of the server. */
 export interface AnnouncingServer {
   readonly ports: Ports;
-  readonly feed: ReplicationFeed;
+  readonly feed: ChangeFeed;
   readonly propagation: Propagation;
   readonly leavingSlots: { readonly slots: SlotSet };
   readonly isReplica: boolean;
@@ -93,7 +93,7 @@ export class ShardImports {
 
   #send(command: CommandBuffer): void {
     const { isReplica, feed, propagation, callDepth } = this.#server;
-    if (!isReplica && feed.isActive) propagation.afterUnit(command, callDepth === 0);
+    if (!isReplica && feed.isActive) propagation.afterUnit(Sink.replicas, command, callDepth === 0);
   }
 }
 

@@ -191,9 +191,7 @@ export class SlotReader implements SlotSource, KeyObserver {
     const slot = keySlotOfRange(bytes, start, end);
     if (!this.#isSent(slot)) return;
     const name = latin1(bytes, start, end);
-    if (this.#followed.has(name)) {
-      if (this.#server.propagation.isMuted) this.#followed.sendAgain(name);
-    } else if (!this.#large.has(name)) this.#changed.add(name);
+    if (!this.#followed.has(name) && !this.#large.has(name)) this.#changed.add(name);
   }
 
   slotEmptied(slot: number): void {

@@ -77,6 +77,8 @@ export interface KeyEventParts {
 export class KeyEvents {
   /** A change of a key has consequences. */
   isObserved = false;
+  /** No change has consequences, because data are being loaded. Call {@link update} after a change. */
+  isMuted = false;
   /** Which classes are published: `notify-keyspace-events` as {@link keyEventClasses} gives it. */
   classes = 0;
   /** At a replica: slots that migrate to its primary. Clients are not notified of their keys, which are hidden. */
@@ -99,12 +101,13 @@ export class KeyEvents {
 
   /** To be called when clients begin or end to watch, track or wait for keys, and when {@link classes} has changed. */
   update(): void {
-    this.isObserved =
+    const isWanted =
       this.classes !== 0 ||
       this.#watched.size > 0 ||
       this.#tracking.isActive ||
       this.#waiting.keyCount > 0 ||
       this.#observers.size > 0;
+    this.isObserved = isWanted && !this.isMuted;
   }
 
   /** Runs `change` without events, and without telling watching, tracking and waiting clients: the keys are hidden from clients. */

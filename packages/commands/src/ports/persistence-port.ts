@@ -33,9 +33,9 @@ export type SaveOutcome = 'ok' | 'inProgress' | 'failed';
 
 /** What commands need of the part that writes data to the disk. */
 export interface PersistencePort {
-  /** Data are being loaded, so most commands are refused. Call `processor.replicationChanged()` after a change. */
+  /** Data are being loaded, so most commands are refused. Call `processor.stateChanged()` after a change. */
   readonly isLoading: boolean;
-  /** `save` rules are set, and the last save has failed. Call `processor.replicationChanged()` after a change. */
+  /** `save` rules are set, and the last save has failed. Call `processor.stateChanged()` after a change. */
   readonly isFailing: boolean;
   facts(): PersistenceFacts;
   /**

@@ -12,10 +12,11 @@
 //   processor.leaveSlots(slots);                                    // and their keys
 //   processor.deleteLeavingKeys(limit);                             // from a timer, because replicas have to hear of each key
 //   processor.tick();                                               // from a timer: ends of pauses and waits
-// and, with a replication port, the methods that replication-port.ts lists.
+// and the methods that replication-port.ts and append-only-port.ts list.
 
 import type { Keyspace } from '@slotmesh/keyspace';
 import type { Session } from '../sessions/session.ts';
+import type { AppendOnlyPort } from './append-only-port.ts';
 import type { ClusterPort } from './cluster-port.ts';
 import type { PersistencePort } from './persistence-port.ts';
 import type { ReplicationPort } from './replication-port.ts';
@@ -42,6 +43,8 @@ export interface Ports {
   readonly exports?: SlotExportPort | null;
   /** Null or missing: data are kept in memory only. */
   readonly persistence?: PersistencePort | null;
+  /** Null or missing: there is no append-only file. */
+  readonly appendOnly?: AppendOnlyPort | null;
 }
 
 /** The clocks that commands read. */

@@ -3,7 +3,7 @@
 //
 // The server calls the processor in return:
 //   processor.executeFromPrimary(session, args);   // one command of the primary's stream, on the session of that link
-//   processor.replicationChanged();                // role, link, good replicas or loading are not what they were
+//   processor.stateChanged();                      // role, link, good replicas or loading are not what they were
 //   processor.replicasAcknowledged();              // a replica has acknowledged more of the stream
 //   processor.pauseWrites('failover', untilMs); processor.resumeWrites('failover');
 //
@@ -97,7 +97,7 @@ export interface ReplicationFacts {
 export interface ReplicationPort {
   readonly feed: ReplicationFeed;
 
-  // ---- state; after a change of any of these `processor.replicationChanged()` is called --------------------------
+  // ---- state; after a change of any of these `processor.stateChanged()` is called --------------------------
 
   readonly role: 'primary' | 'replica';
   /** At a replica: the link is up and the data are those of the primary. */

@@ -12,6 +12,7 @@ import {
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { sha1Hex } from '../bytes/sha1.ts';
 import type { ServerState } from '../engine/server-state.ts';
+import { Sink } from '../propagation/change-feed.ts';
 import { REDIS_VERSION } from '../version.ts';
 import { errorText } from './reply-values.ts';
 import type { ScriptCalls } from './script-calls.ts';
@@ -19,9 +20,9 @@ import { textBeforeZero } from './value-replies.ts';
 
 const LOG_LEVELS = ['debug', 'verbose', 'notice', 'warning'] as const;
 
-/** Bits of `redis.set_repl`. There is no append-only file, so only the second one means something. */
-const REPL_AOF = 1;
-const REPL_REPLICA = 2;
+/** Bits of `redis.set_repl`. */
+const REPL_AOF: number = Sink.file;
+const REPL_REPLICA: number = Sink.replicas;
 const REPL_ALL: number = REPL_AOF | REPL_REPLICA;
 
 type Fields = Record<string, LuaValue>;
@@ -79,7 +80,7 @@ export function runningFields(server: ServerState, calls: ScriptCalls): Fields {
           'Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.',
         );
       }
-      calls.isReplicated = (targets & REPL_REPLICA) !== 0;
+      calls.sinks = targets;
       return [];
     },
     REPL_NONE: 0,

@@ -9,13 +9,15 @@ import {
   type LuaValue,
   memoryTaken,
 } from '@slotmesh/lua';
-import { type Arguments, ReplyWriter } from '@slotmesh/resp';
+import type { Arguments } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import type { PendingCommand } from '../engine/batch.ts';
 import { type CommandContext, writeError } from '../engine/context.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { ScriptRights } from '../engine/unit.ts';
-import { Session } from '../sessions/session.ts';
+import { Sink } from '../propagation/change-feed.ts';
+import { innerSession } from '../sessions/inner-session.ts';
+import type { Session } from '../sessions/session.ts';
 import { CallArguments, CallSite } from './call-arguments.ts';
 import { ReplyLog } from './reply-log.ts';
 import { errorTable, ReplyValues } from './reply-values.ts';
@@ -44,7 +46,7 @@ export interface ScriptStart {
 export class ScriptCalls {
   readonly #server: ServerState;
   /** The commands of all scripts run in it, because only one script runs at a time. */
-  readonly session: Session = newSession();
+  readonly session: Session = innerSession('lua');
   readonly #arguments = new CallArguments();
   /** Stands for all places in programs that compute the name of their command. */
   readonly #anySite = new CallSite(null);
@@ -67,7 +69,8 @@ export class ScriptCalls {
   #isInParts = false;
   #isLogged = false;
   #isReplaying = false;
-  #isMuted = false;
+  /** What the paused script had chosen by `redis.set_repl`. */
+  #pausedSinks: number = Sink.all;
   /** The commands that were called, as one number, and what it was when the script began again. */
   #trace = 0;
   #expectedTrace = 0;
@@ -95,9 +98,9 @@ export class ScriptCalls {
     return !this.#isInParts;
   }
 
-  /** `redis.set_repl`: whether replicas are sent what the script changes from now on. */
-  set isReplicated(is: boolean) {
-    this.#server.propagation.isMuted = !is;
+  /** `redis.set_repl`: the sinks that get what the script changes from now on. A migration has to move the keys as they are. */
+  set sinks(sinks: number) {
+    this.#server.propagation.sinks = sinks | Sink.migration;
   }
 
   /** `context` and `args` are those of the command that runs the script, `flags` are `ScriptFlag` bits. */
@@ -133,7 +136,7 @@ export class ScriptCalls {
   end(): void {
     const { session } = this;
     this.#context = null;
-    this.isReplicated = true;
+    this.sinks = Sink.all;
     this.#isReplaying = false;
     this.#log.clear();
     this.#arguments.scriptEnded(memoryTaken() - this.#memoryBefore);
@@ -153,6 +156,7 @@ export class ScriptCalls {
     this.#isInParts = true;
     this.#expectedTrace = this.#trace;
     this.#trace = 0;
+    this.sinks = Sink.all;
     this.session.reply.protocol = 2;
     if (this.#isLogged) this.#log.rewind(this.session.reply);
     this.#isLogged = false;
@@ -162,13 +166,13 @@ export class ScriptCalls {
   /** A part of the script is over: other commands may run. */
   pause(): void {
     this.#context = null;
-    this.#isMuted = this.#server.propagation.isMuted;
-    this.isReplicated = true;
+    this.#pausedSinks = this.#server.propagation.sinks;
+    this.sinks = Sink.all;
   }
 
   goOn(context: CommandContext): void {
     this.#context = context;
-    this.isReplicated = !this.#isMuted;
+    this.sinks = this.#pausedSinks;
   }
 
   // ---- calls -------------------------------------------------------------------------------------------------------
@@ -312,27 +316,4 @@ function plainError(text: string): LuaTable {
 function answer(error: LuaValue, raises: boolean): LuaValue {
   if (raises) throw new LuaError(error);
   return error;
-}
-
-function newSession(): Session {
-  return new Session({
-    id: 0,
-    address: 'lua',
-    localAddress: '',
-    isLocal: true,
-    isUnixSocket: false,
-    isTls: false,
-    nowMs: 0,
-    authenticated: true,
-    reply: new ReplyWriter(),
-    transport: {
-      wake: () => undefined,
-      flush: () => undefined,
-      close: () => undefined,
-      resume: () => undefined,
-      inputBytes: 0,
-      outputBytes: 0,
-      descriptor: -1,
-    },
-  });
 }

@@ -113,6 +113,11 @@ export class Session {
    * table. The host then saves before it sends what is in `reply`, and clears this field.
    */
   awaitsSave: AwaitedSave = 'nothing';
+  /**
+   * The position in the append-only file that the replies written so far depend on: that of the client's last write. While the port
+   * holds reads, it also covers the writes that the client may have seen. It only grows.
+   */
+  awaitedPosition = 0;
   /** Set when the transport was told to close: later input is not executed. */
   closed = false;
 

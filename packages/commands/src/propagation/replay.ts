@@ -1,0 +1,193 @@
+// Hot path while an append-only file is loaded: executes its commands; bench in bench/execute.bench.ts.
+//
+// They run as the stream of a primary does: without routing or any other check, and with expired keys in place, because a later command
+// may need them. But a command that fails ends nothing, and neither a client nor a sink learns of any change.
+
+import { type Command, CommandFlag } from '@slotmesh/command-table';
+import type { Arguments, CommandDecoder } from '@slotmesh/resp';
+import { latin1 } from '../bytes/bytes.ts';
+import { KeptArguments } from '../bytes/kept-arguments.ts';
+import { CommandBatch } from '../engine/batch.ts';
+import type { Calls } from '../engine/call.ts';
+import { COMMAND_FAILED, DATABASE_FULL } from '../engine/errors.ts';
+import type { LookAhead } from '../engine/look-ahead.ts';
+import type { ServerState } from '../engine/server-state.ts';
+import { unknownCommandText } from '../engine/unknown-command.ts';
+import { slotFlushesOf } from '../replication/slot-flushes.ts';
+import { innerSession } from '../sessions/inner-session.ts';
+
+/**
+ * `failed`: the command has answered with an error such as WRONGTYPE, as it would on any server. Loading may continue. `unknown`: this
+ * server cannot do what the command asks for: it lacks the command, an option, the database or the room. Continuing would lose a write.
+ */
+export type ReplayOutcome = 'ok' | 'failed' | 'unknown';
+
+/**
+ * Executes the commands of append-only files, in as many turns as the caller likes. Until {@link close}, no key expires or is evicted,
+ * and nothing is fed to replicas or to the file. Commands that change no data, such as PING and PUBLISH, are skipped.
+ */
+export interface Replay {
+  /** The error of the last command that was not `ok`, with the command's name. A character per byte. */
+  readonly lastError: string;
+  /** How many commands have failed. Each one in a transaction counts. */
+  readonly failedCount: number;
+  /** MULTI has come and EXEC has not. Its commands are kept, and run at EXEC. */
+  readonly isInTransaction: boolean;
+  /** Whether the command exists with this number of arguments; sets {@link lastError} if not. Options are checked only when it runs. */
+  knows(args: Arguments): boolean;
+  /** Executes one command. The arguments need to be valid only during the call. EXEC has the worst outcome of its commands. */
+  apply(args: Arguments): ReplayOutcome;
+  /**
+   * Executes all complete commands of a decoder, and returns the worst outcome. It stops at the first `unknown`. This is faster than
+   * {@link apply} in a large database, because the memory of several keys is fetched together.
+   * @throws ProtocolError
+   */
+  applyAll(decoder: CommandDecoder): ReplayOutcome;
+  /** The next file begins: in database 0, and without an open transaction. */
+  nextFile(): void;
+  /** Drops an open transaction, and returns the server to normal. */
+  close(): void;
+}
+
+/** What an error begins with. */
+const MINUS = 0x2d;
+const CHANGES = CommandFlag.write | CommandFlag.script;
+/** They matter although they lack the flag `write`. */
+const ALSO_RUN: ReadonlySet<string> = new Set([
+  'select',
+  'pfcount',
+  'script|load',
+  'script|flush',
+  'cluster|flushslot',
+  'cluster|syncslots',
+]);
+/** Errors that are caused by the words of a command, and not by the data that it meets. */
+const NOT_UNDERSTOOD =
+  /^ERR (syntax error|unknown|unsupported|unrecognized|wrong number of arg|invalid stream ID|DB index|DUMP payload|bad data format)|not allowed in cluster mode|cluster support disabled/i;
+
+export class FileReplay implements Replay {
+  lastError = '';
+  failedCount = 0;
+  readonly #server: ServerState;
+  readonly #calls: Calls;
+  readonly #lookAhead: LookAhead;
+  readonly #session = innerSession('aof', true);
+  readonly #batch = new CommandBatch();
+  #queue: KeptArguments[] | null = null;
+
+  constructor(server: ServerState, calls: Calls, lookAhead: LookAhead) {
+    this.#server = server;
+    this.#calls = calls;
+    this.#lookAhead = lookAhead;
+    server.setReplaying(this.#session);
+  }
+
+  get isInTransaction(): boolean {
+    return this.#queue !== null;
+  }
+
+  knows(args: Arguments): boolean {
+    return this.#knows(this.#server.table.resolve(args), args);
+  }
+
+  #knows(command: Command | null, args: Arguments): boolean {
+    if (command === null ? slotFlushesOf(args) !== null : command.accepts(args.count)) return true;
+    this.lastError =
+      command === null
+        ? unknownCommandText(this.#server.table, args)
+        : `ERR wrong number of arguments for '${command.fullName}' command`;
+    return false;
+  }
+
+  apply(args: Arguments): ReplayOutcome {
+    const server = this.#server;
+    server.nowMs = server.ports.clock.wallMs();
+    return this.#apply(server.table.resolve(args), args, -1);
+  }
+
+  applyAll(decoder: CommandDecoder): ReplayOutcome {
+    const server = this.#server;
+    const batch = this.#batch;
+    const { failedCount } = this;
+    server.nowMs = server.ports.clock.wallMs();
+    while (batch.read(decoder, false)) {
+      this.#lookAhead.prepare(this.#session, batch);
+      for (let i = 0; i < batch.size; i++) {
+        const pending = batch.commands[i];
+        if (this.#apply(pending.command, pending, pending.slot) === 'unknown') return 'unknown';
+      }
+    }
+    return this.failedCount === failedCount ? 'ok' : 'failed';
+  }
+
+  /** `slot` is that of the command's keys, -1 = not known. */
+  #apply(command: Command | null, args: Arguments, slot: number): ReplayOutcome {
+    if (!this.#knows(command, args)) return 'unknown';
+    if (command !== null && (command.flags & CommandFlag.inTransaction) !== 0) {
+      return this.#frame(command);
+    }
+    if (this.#queue !== null) {
+      this.#queue.push(new KeptArguments(args));
+      return 'ok';
+    }
+    if (command === null) return this.#applyEach(slotFlushesOf(args) ?? []);
+    const matters = (command.flags & CHANGES) !== 0 || ALSO_RUN.has(command.fullName);
+    return matters ? this.#run(command, args, slot) : 'ok';
+  }
+
+  #frame({ fullName }: Command): ReplayOutcome {
+    const queue = this.#queue;
+    if (fullName === 'multi') {
+      if (queue !== null) return this.#fail(fullName, 'ERR MULTI calls can not be nested');
+      this.#queue = [];
+    } else if (fullName === 'exec') {
+      if (queue === null) return this.#fail(fullName, 'ERR EXEC without MULTI');
+      this.#queue = null;
+      return this.#applyEach(queue);
+    } else if (fullName === 'discard') this.#queue = null;
+    return 'ok';
+  }
+
+  #applyEach(commands: Iterable<Arguments>): ReplayOutcome {
+    const { failedCount } = this;
+    for (const args of commands) {
+      if (this.#apply(this.#server.table.resolve(args), args, -1) === 'unknown') return 'unknown';
+    }
+    return this.failedCount === failedCount ? 'ok' : 'failed';
+  }
+
+  #run(command: Command, args: Arguments, slot: number): ReplayOutcome {
+    const session = this.#session;
+    const { reply } = session;
+    const hasFailed = this.#calls.replay(session, command, args, slot);
+    if (session.waitsFor !== null) this.#server.waiting.cancel(session);
+    // The error of a script is seen only in its reply.
+    const mayHaveFailed = hasFailed || (command.flags & CommandFlag.script) !== 0;
+    const error = mayHaveFailed ? reply.read(errorIn) : null;
+    reply.truncate(0);
+    return error === null ? 'ok' : this.#fail(command.fullName, error);
+  }
+
+  #fail(name: string, error: string): ReplayOutcome {
+    this.lastError = `'${name}' has failed: ${error}`;
+    if (error === DATABASE_FULL || error === COMMAND_FAILED || NOT_UNDERSTOOD.test(error)) {
+      return 'unknown';
+    }
+    this.failedCount++;
+    return 'failed';
+  }
+
+  nextFile(): void {
+    this.#session.database = 0;
+    this.#queue = null;
+  }
+
+  close(): void {
+    this.#queue = null;
+    if (this.#server.replaySession === this.#session) this.#server.setReplaying(null);
+  }
+}
+
+function errorIn(bytes: Uint8Array, start: number, end: number): string | null {
+  return end > start && bytes[start] === MINUS ? latin1(bytes, start + 1, end - 2) : null;
+}
