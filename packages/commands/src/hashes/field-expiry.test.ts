@@ -139,3 +139,49 @@ describe('replicas', () => {
     expect(run(client, 'HGET h a')).toBe('$1\r\n2\r\n');
   });
 });
+
+describe('a replica has the hash of its primary', () => {
+  const BEFORE = { nothing: [], 'a live field': ['HSET h a 1'] };
+  const COMMANDS = [
+    'HDEL h a',
+    'HGETDEL h FIELDS 1 a',
+    'HPEXPIREAT h 1 FIELDS 1 a',
+    'HGETEX h PXAT 1 FIELDS 1 a',
+    ...['a', 'new', 'f399'].flatMap((field) => [
+      `HSETEX h PXAT 1 FIELDS 1 ${field} 2`,
+      `HSETEX h KEEPTTL FIELDS 1 ${field} 2`,
+      `HSETEX h FNX PX 100 FIELDS 1 ${field} 2`,
+      `HSET h ${field} 2`,
+      `HSETNX h ${field} 2`,
+      `HINCRBY h ${field} 2`,
+      `HINCRBYFLOAT h ${field} 2`,
+      `HPERSIST h FIELDS 1 ${field}`,
+      `HDEL h a ${field}`,
+    ]),
+  ];
+
+  // A command deletes only some of 400 expired fields, and hides the others.
+  test.each([0, 3, 400])('with %d expired fields', (count) => {
+    const fields = Array.from({ length: count }, (_, i) => `f${i} 1`).join(' ');
+    const expiring = count === 0 ? [] : [`HSETEX h PX 10 FIELDS ${count} ${fields}`];
+    for (const [name, before] of Object.entries(BEFORE)) {
+      for (const command of COMMANDS) {
+        const [primary, replica] = [replicating('primary'), replicating('replica')];
+        for (const line of [...before, ...expiring]) run(primary.client, line);
+        primary.node.nowMs += 11;
+        replica.node.nowMs = primary.node.nowMs;
+        run(primary.client, command);
+        primary.node.keyspace.expireCycle(primary.node.nowMs, 1000);
+        for (const line of primary.replication.take()) {
+          replica.fromPrimary(...line.replace(/^0 /, '').split(' '));
+        }
+        const [ours, theirs] = [primary, replica].map(({ client }) =>
+          ['EXISTS h', 'HLEN h', 'HMGET h a new f399', 'HPTTL h FIELDS 3 a new f399'].map((line) =>
+            run(client, line),
+          ),
+        );
+        expect(theirs, `${command} after ${name}`).toEqual(ours);
+      }
+    }
+  });
+});

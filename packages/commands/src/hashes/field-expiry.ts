@@ -3,7 +3,8 @@
 import type { Hashes } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { elementsRemoved, storeDraft } from '../engine/collection-keys.ts';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
+import { storeDraft } from '../engine/collection-keys.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
@@ -22,7 +23,7 @@ import {
   type OptionGroup,
   plainFieldsOf,
 } from './field-options.ts';
-import { openHashForRead, openHashForWrite, scheduleFields } from './open-hash.ts';
+import { fieldsRemoved, openHashForRead, openHashForWrite, scheduleFields } from './open-hash.ts';
 
 /** Replies for each field. */
 const NO_FIELD = -2;
@@ -86,9 +87,8 @@ function fieldsDeleted(
   hashes: Hashes,
   removed: readonly number[],
 ): void {
-  const isEmpty = hashes.count === 0;
-  elementsRemoved(context, args, 1, { eventClass: KeyEventClass.hash, event: 'hdel', isEmpty });
-  if (!context.isPropagated) return;
+  fieldsRemoved(context, args, hashes);
+  if (!context.isPropagated || context.isReplaced) return;
   const command = context.propagateAs('HDEL').argument(args, 1);
   for (const i of removed) command.argument(args, i);
 }
@@ -283,22 +283,25 @@ function setFields(
 ): void {
   const { hashes, draft } = context.server.keyspace.collections;
   const expires = lifetime !== '' && lifetime !== 'KEEPTTL';
+  const isDeleted = expires && isOver(context, timeMs);
   if (found === false) hashes.create(draft);
   const beforeMs = hashes.nextExpiryMs;
   const fields: number[] = [];
   for (let i = first; i < end; i += 2) {
     hashes.find(args.buffer, args.starts[i], args.ends[i]);
+    if (hashes.hasExpired && lifetime === 'KEEPTTL') persistAtReplicas(context, args, i);
     hashes.put(args.buffer, args.starts[i + 1], args.ends[i + 1], lifetime === 'KEEPTTL');
-    if (expires) hashes.expire(timeMs);
+    if (expires && !isDeleted) hashes.expire(timeMs);
     fields.push(i);
   }
   if (found === false) storeDraft(context, args, 1, ValueKind.hash);
   else scheduleFields(context, args, hashes, beforeMs);
   context.changed(args, 1, KeyEventClass.hash, 'hset');
-  if (expires && isOver(context, timeMs)) {
-    const stored = openHashForWrite(context, args);
-    if (stored) for (const i of fields) if (find(stored, args, i)) stored.remove();
-    if (stored) fieldsDeleted(context, args, stored, fields);
+  if (isDeleted) {
+    // The new fields have no expiry, so the hash is still there.
+    const stored = openHashForWrite(context, args) as Hashes;
+    for (const i of fields) if (find(stored, args, i)) stored.remove();
+    fieldsDeleted(context, args, stored, fields);
     return;
   }
   if (expires) context.noted(args, 1, KeyEventClass.hash, 'hexpire');
@@ -310,4 +313,12 @@ function setFields(
   else if (!isPlain) command.word('KEEPTTL');
   if (!isPlain) command.word('FIELDS').integer(fields.length);
   for (let i = first; i < end; i++) command.argument(args, i);
+}
+
+/** Replicas still have the expired field of argument `i`. KEEPTTL would keep its time there. */
+function persistAtReplicas(context: CommandContext, args: Arguments, i: number): void {
+  if (!context.isPropagated) return;
+  const command = new CommandBuffer().begin('HPERSIST').argument(args, 1);
+  command.word('FIELDS').integer(1).argument(args, i);
+  context.server.propagation.without(context.session.database, command, false);
 }

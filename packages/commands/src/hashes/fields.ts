@@ -3,10 +3,10 @@
 import type { Hashes } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { elementsRemoved, storeDraft } from '../engine/collection-keys.ts';
+import { storeDraft } from '../engine/collection-keys.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
-import { openHashForRead, openHashForWrite } from './open-hash.ts';
+import { fieldsRemoved, openHashForRead, openHashForWrite } from './open-hash.ts';
 
 export function hsetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const added = setFields(context, args);
@@ -109,10 +109,7 @@ export function hdelCommand(context: CommandContext, args: Arguments, reply: Rep
     hashes.remove();
     removed++;
   }
-  if (hashes !== false && removed > 0) {
-    const isEmpty = hashes.count === 0;
-    elementsRemoved(context, args, 1, { eventClass: KeyEventClass.hash, event: 'hdel', isEmpty });
-  }
+  if (hashes !== false && removed > 0) fieldsRemoved(context, args, hashes);
   reply.integer(removed);
 }
 

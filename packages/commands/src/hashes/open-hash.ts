@@ -4,8 +4,13 @@ import type { Hashes } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { copyOf } from '../bytes/bytes.ts';
-import { findCollectionForRead, findCollectionForWrite } from '../engine/collection-keys.ts';
+import {
+  elementsRemoved,
+  findCollectionForRead,
+  findCollectionForWrite,
+} from '../engine/collection-keys.ts';
 import type { CommandContext } from '../engine/context.ts';
+import { KeyEventClass } from '../notifications/key-events.ts';
 import { deleteExpiredFields } from './expired-fields.ts';
 
 /** Expired fields that a command deletes when it opens a hash. More are hidden, and deleted by the timer. */
@@ -51,4 +56,14 @@ export function scheduleFields(
   const { database, slot } = context;
   const { buffer, starts, ends } = args;
   database.scheduleFields(slot, buffer, starts[1], ends[1], beforeMs, hashes.nextExpiryMs);
+}
+
+/** A command has removed fields. Deletes the key if all that are left have expired. */
+export function fieldsRemoved(context: CommandContext, args: Arguments, hashes: Hashes): void {
+  const isEmpty = hashes.count === 0;
+  // Replicas still have the expired fields, so HDEL would leave the key there.
+  if (isEmpty && hashes.hidesFields && context.isPropagated) {
+    context.propagateAs('DEL').argument(args, 1);
+  }
+  elementsRemoved(context, args, 1, { eventClass: KeyEventClass.hash, event: 'hdel', isEmpty });
 }
