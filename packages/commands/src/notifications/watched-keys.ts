@@ -1,7 +1,8 @@
 // WATCH: which transactions a changed key aborts.
 
-import type { Database } from '@slotmesh/keyspace';
+import { type Database, ValueKind } from '@slotmesh/keyspace';
 import { latin1Bytes } from '../bytes/bytes.ts';
+import type { CommandContext } from '../engine/context.ts';
 import type { Session } from '../sessions/session.ts';
 import { keyName, SessionsByName } from '../sessions/sessions-by-name.ts';
 import type { Watch } from '../sessions/transaction.ts';
@@ -63,11 +64,19 @@ export class WatchedKeys {
     }
   }
 
-  /** Whether a key has expired since the client began to watch it. */
-  hasExpired(session: Session, databases: readonly Database[], nowMs: number): boolean {
-    return session.watches.some(({ database, key, slot, existed }) => {
+  /** Whether a key, or a field of a hash, has expired since the client began to watch it. */
+  hasExpired({ session, server, nowMs }: CommandContext): boolean {
+    const { hashes } = server.keyspace.collections;
+    return session.watches.some(({ database, key, slot, existed, sinceMs }) => {
+      if (!existed) return false;
+      const keys = server.databases[database];
       const bytes = latin1Bytes(key);
-      return existed && !databases[database].find(slot, bytes, 0, bytes.length, nowMs);
+      if (!keys.find(slot, bytes, 0, bytes.length, nowMs)) return true;
+      if (keys.foundKind !== ValueKind.hash) return false;
+      hashes.open(keys.foundCell, sinceMs);
+      const { count } = hashes;
+      hashes.open(keys.foundCell, nowMs);
+      return hashes.count < count;
     });
   }
 }

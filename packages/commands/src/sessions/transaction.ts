@@ -12,6 +12,8 @@ export interface Watch {
   readonly slot: number;
   /** The key existed when WATCH named it. If it is gone now, it was deleted or has expired. */
   readonly existed: boolean;
+  /** When WATCH named it, in Unix milliseconds. */
+  readonly sinceMs: number;
 }
 
 export interface QueuedCommand {

@@ -44,9 +44,7 @@ export function execCommand(context: CommandContext, _args: Arguments, reply: Re
   }
   const isStale =
     session.watchBroken ||
-    context.withExpired('hide', () =>
-      server.watchedKeys.hasExpired(session, server.databases, context.nowMs),
-    );
+    context.withExpired('hide', () => server.watchedKeys.hasExpired(context));
   server.unwatch(session);
   try {
     if (transaction.isBroken) context.error(`${EXEC_ABORT} previous errors.`);
@@ -92,7 +90,7 @@ function runQueued(context: CommandContext, command: Command, args: Arguments): 
 }
 
 export function watchCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const { session, slot } = context;
+  const { session, slot, nowMs } = context;
   if (session.transaction !== null) {
     context.error('ERR WATCH inside MULTI is not allowed');
     return;
@@ -103,7 +101,8 @@ export function watchCommand(context: CommandContext, args: Arguments, reply: Re
         context.withExpired('hide', () => findForWrite(context, args, i)),
       );
       const { database } = session;
-      context.server.watchedKeys.add(session, { database, key: latin1Of(args, i), slot, existed });
+      const key = latin1Of(args, i);
+      context.server.watchedKeys.add(session, { database, key, slot, existed, sinceMs: nowMs });
     }
     context.server.keyEvents.update();
   }

@@ -31,3 +31,24 @@ describe('EXEC after WATCH of a key that has expired', () => {
     expect(exec('before', 'SET', 'key', 'new')).toBe(ABORTED);
   });
 });
+
+describe('EXEC after WATCH of a hash with expired fields that are not deleted yet', () => {
+  test.each([
+    [0, 5, DONE],
+    [0, 15, ABORTED],
+    [15, 18, DONE],
+    [15, 25, ABORTED],
+  ])('with WATCH at %d ms and EXEC at %d ms', (watchMs, execMs, reply) => {
+    const node = new TestNode();
+    const client = node.connect();
+    client.run('HSET', 'key', 'stays', 'v');
+    client.run('HSETEX', 'key', 'PX', '10', 'FIELDS', '1', 'a', 'v');
+    client.run('HSETEX', 'key', 'PX', '20', 'FIELDS', '1', 'b', 'v');
+    node.nowMs += watchMs;
+    client.run('WATCH', 'key');
+    node.nowMs += execMs - watchMs;
+    client.run('MULTI');
+    client.run('PING');
+    expect(client.run('EXEC')).toBe(reply);
+  });
+});
