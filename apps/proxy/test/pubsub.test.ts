@@ -43,7 +43,7 @@ it('notices that a node ends a subscription right after it has begun', async () 
     };
     const greeting = { bytes: new Uint8Array(0), replyCount: 0, readsReplicas: false };
     const subscriber = new SubscriptionLink(
-      NODE_HOST.network,
+      NODE_HOST,
       new ClusterNode('127.0.0.1', port),
       greeting,
       listener,

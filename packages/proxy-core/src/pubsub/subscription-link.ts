@@ -1,13 +1,13 @@
 // Hot path: per message. A connection to a node for the subscriptions of one client. Messages are passed on as they are.
 
-import { encodeCommand, ProtocolError, Push, type Reply } from '@slotmesh/resp';
+import { encodeCommand, latin1, ProtocolError, Push, type Reply } from '@slotmesh/resp';
 import { type ClusterNode, RawReplies } from '@slotmesh/router';
 import { concatBytes } from '../bytes.ts';
 import { decodeReply } from '../commands/merge-replies.ts';
-import type { Connection, ConnectionHandler, HostNetwork } from '../host.ts';
+import type { Connection, ConnectionHandler, HostNetwork, HostTime } from '../host.ts';
 import type { Greeting } from '../nodes/greeting.ts';
 import { type Task, waitFor } from '../task.ts';
-import { encodeChange, keyOf, type Subscription } from './subscription.ts';
+import { encodeChange, keyOf, PREFIXES, type Subscription } from './subscription.ts';
 
 const MINUS = 0x2d;
 const LF = 0x0a;
@@ -16,6 +16,11 @@ const STAR = 0x2a;
 const GREATER = 0x3e;
 /** The node answers this when it has executed everything before it. */
 const PING: Uint8Array = encodeCommand(['PING']);
+/**
+ * A node ends a shard subscription with the same push that confirms SUNSUBSCRIBE. So one of these errors may follow what looked like the
+ * confirmation.
+ */
+const NEVER_FOR_PING = /^(MOVED|ASK|CLUSTERDOWN) /;
 const decoder = new TextDecoder();
 
 /** Hears what happens on a {@link SubscriptionLink}. */
@@ -32,6 +37,16 @@ export interface SubscriptionListener {
   readonly onClosed: (link: SubscriptionLink) => void;
 }
 
+/** A change of a subscription followed by PING, or PING alone. */
+interface Request {
+  /** The confirmation that has not arrived yet, as `<kind> <name>`. Null: the next reply is that to PING. */
+  awaited: string | null;
+  /** The node's reply to the change, if it is an error. */
+  error: string | null;
+  readonly sentMs: number;
+  readonly finish: (error: string | null) => void;
+}
+
 export class SubscriptionLink implements ConnectionHandler {
   node: ClusterNode;
   /** What the node sends messages for, by `keyOf`. */
@@ -45,15 +60,14 @@ export class SubscriptionLink implements ConnectionHandler {
   passesMessages = false;
   passesEvents = false;
   readonly #listener: SubscriptionListener;
+  readonly #time: HostTime;
   readonly #connection: Connection;
   readonly #replies: RawReplies = new RawReplies();
   #greetingsMissing: number;
-  /** Called with the first error since the last PING, or null. */
-  readonly #pings: ((error: string | null) => void)[] = [];
-  #error: string | null = null;
+  readonly #requests: Request[] = [];
 
   constructor(
-    network: HostNetwork,
+    { network, time }: { readonly network: HostNetwork; readonly time: HostTime },
     node: ClusterNode,
     greeting: Greeting,
     listener: SubscriptionListener,
@@ -61,46 +75,64 @@ export class SubscriptionLink implements ConnectionHandler {
     this.node = node;
     this.#greetingsMissing = greeting.replyCount;
     this.#listener = listener;
+    this.#time = time;
     this.#connection = network.connect({ host: node.host, port: node.port }, this);
     if (greeting.replyCount > 0) this.#connection.write(greeting.bytes);
   }
 
-  /** Whether the node has not answered the last {@link run} yet. */
+  /** Whether the node has not answered everything yet. */
   get isWaiting(): boolean {
-    return this.#pings.length > 0;
+    return this.#requests.length > 0;
   }
 
-  /** Begins a subscription. Ends like {@link run}. */
+  /** The age of the oldest command without a reply; 0 if there is none. */
+  get waitingMs(): number {
+    return this.isWaiting ? this.#time.monotonicMs() - this.#requests[0].sentMs : 0;
+  }
+
+  /** Begins a subscription. Returns the error, or null if the node has done it. */
   *subscribe(subscription: Subscription): Task<string | null> {
     const key = keyOf(subscription);
     // The node can end a subscription right after it has begun, so it must be known before the reply.
     this.subscriptions.set(key, subscription);
-    return yield* this.run(encodeChange('subscribe', subscription), () =>
-      this.subscriptions.delete(key),
-    );
+    return yield* this.#change('subscribe', subscription, () => this.subscriptions.delete(key));
   }
 
-  /** Ends a subscription. Ends like {@link run}. */
+  /** Ends a subscription. Returns the error, or null if the node has done it. */
   *unsubscribe(subscription: Subscription): Task<string | null> {
-    this.subscriptions.delete(keyOf(subscription));
-    return yield* this.run(encodeChange('unsubscribe', subscription));
+    const key = keyOf(subscription);
+    this.subscriptions.delete(key);
+    return yield* this.#change('unsubscribe', subscription, (error) => {
+      if (error.startsWith('BUSY ')) this.subscriptions.set(key, subscription);
+    });
   }
 
-  /**
-   * Sends commands. Returns the first error, or null if the node has executed all. `onFailed` is called before anything else can
-   * happen.
-   */
-  run(commands: Uint8Array, onFailed: () => void = () => undefined): Task<string | null> {
+  /** Any reply shows that the node is alive, also BUSY. */
+  ping(): void {
+    this.#send(PING, null, () => undefined);
+  }
+
+  /** `onFailed` is called before anything else can happen. */
+  #change(
+    verb: 'subscribe' | 'unsubscribe',
+    subscription: Subscription,
+    onFailed: (error: string) => void,
+  ): Task<string | null> {
+    const commands = concatBytes([encodeChange(verb, subscription), PING]);
+    const awaited = `${PREFIXES[subscription.kind]}${verb} ${latin1(subscription.name)}`;
     return waitFor((resume) => {
-      const finish = (error: string | null): void => {
-        if (error !== null) onFailed();
+      this.#send(commands, awaited, (error) => {
+        if (error !== null) onFailed(error);
         resume(error);
-      };
-      if (this.isOpen) {
-        this.#pings.push(finish);
-        this.#connection.write(concatBytes([commands, PING]));
-      } else finish('LOST the connection is closed');
+      });
     });
+  }
+
+  #send(commands: Uint8Array, awaited: string | null, finish: Request['finish']): void {
+    if (this.isOpen) {
+      this.#requests.push({ awaited, error: null, sentMs: this.#time.monotonicMs(), finish });
+      this.#connection.write(commands);
+    } else finish('LOST the connection is closed');
   }
 
   onData(chunk: Uint8Array): void {
@@ -117,34 +149,41 @@ export class SubscriptionLink implements ConnectionHandler {
   }
 
   #read(bytes: Uint8Array, start: number, end: number): void {
-    if (bytes[start] === MINUS) {
-      this.#error ??= decoder.decode(bytes.subarray(start + 1, end - 2));
-      if (this.#greetingsMissing > 0) this.close();
-    } else if (this.#greetingsMissing > 0) {
-      this.#greetingsMissing--;
-    } else {
+    if (bytes[start] === MINUS) this.#refused(decoder.decode(bytes.subarray(start + 1, end - 2)));
+    else if (this.#greetingsMissing > 0) this.#greetingsMissing--;
+    else {
       const kind = kindOf(bytes, start);
       if (kind.endsWith('message')) this.#listener.onMessage(this, bytes, start, end);
-      else if (kind === 'sunsubscribe') this.#ended(bytes.slice(start, end));
-      else if (!kind.endsWith('subscribe')) this.#ponged();
+      else if (kind.endsWith('subscribe')) this.#confirmed(kind, bytes.slice(start, end));
+      else if (this.#requests[0]?.awaited === null) this.#pingAnswered();
     }
   }
 
-  /** Subscriptions that the client has ended are not in {@link subscriptions} any more. */
-  #ended(bytes: Uint8Array): void {
+  #refused(error: string): void {
+    const [request] = this.#requests;
+    if (this.#greetingsMissing > 0) this.close(error);
+    else if (request?.awaited === null && !NEVER_FOR_PING.test(error)) this.#pingAnswered();
+    else if (request !== undefined) {
+      request.awaited = null;
+      request.error ??= error;
+    }
+  }
+
+  #confirmed(kind: string, bytes: Uint8Array): void {
     const reply = decodeReply(bytes);
-    const [, channel] = reply instanceof Push ? reply.items : (reply as Reply[]);
-    if (!(channel instanceof Uint8Array)) return;
-    if (this.subscriptions.delete(keyOf({ kind: 'shardChannel', name: channel }))) {
-      this.#listener.onEnded();
-    }
+    const [, name] = reply instanceof Push ? reply.items : (reply as Reply[]);
+    if (!(name instanceof Uint8Array)) return;
+    const [request] = this.#requests;
+    if (request?.awaited === `${kind} ${latin1(name)}`) request.awaited = null;
+    // Subscriptions that the client has ended are not in `subscriptions` any more.
+    const key = keyOf({ kind: 'shardChannel', name });
+    if (kind === 'sunsubscribe' && this.subscriptions.delete(key)) this.#listener.onEnded();
   }
 
-  #ponged(): void {
+  #pingAnswered(): void {
     this.hasAnswered = true;
-    const error = this.#error;
-    this.#error = null;
-    this.#pings.shift()?.(error);
+    const request = this.#requests.shift();
+    request?.finish(request.error);
   }
 
   onFinished(): void {
@@ -156,11 +195,12 @@ export class SubscriptionLink implements ConnectionHandler {
     this.onFinished();
   }
 
-  close(): void {
+  /** Changes without a reply fail with `reason`. */
+  close(reason = 'LOST the connection broke'): void {
     if (!this.isOpen) return;
     this.isOpen = false;
     this.#connection.destroy();
-    for (const finish of this.#pings.splice(0)) finish(this.#error ?? 'LOST the connection broke');
+    for (const { finish, error } of this.#requests.splice(0)) finish(error ?? reason);
     this.#listener.onClosed(this);
   }
 }

@@ -22,11 +22,13 @@ import { keyOf, type Subscription, type SubscriptionKind } from './subscription.
 import { SubscriptionLink, type SubscriptionListener } from './subscription-link.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
+/** At a check, a node counts as unreachable if a command has waited for this long. */
+const SILENT_MS_MAX = 1_000;
 const RETRY_DELAY_MS = 100;
 /** How long a subscription that moves stays on the old node too. Earlier messages may still be on their way there, over the cluster bus. */
 const OVERLAP_MS = 100;
 /** Errors that pass when the cluster has recovered. */
-const TEMPORARY = /^(LOST|MOVED|CLUSTERDOWN|LOADING|MASTERDOWN|TRYAGAIN) /;
+const TEMPORARY = /^(LOST|MOVED|CLUSTERDOWN|LOADING|MASTERDOWN|TRYAGAIN|BUSY) /;
 
 /** What one connection should do. */
 interface Duty {
@@ -258,10 +260,10 @@ export class Subscriptions implements PrimariesWatcher {
   #linkTo(node: ClusterNode): SubscriptionLink {
     let link = this.#links.get(addressOf(node));
     if (link === undefined) {
-      const { network, time } = this.#subscriber.proxy.cluster;
-      link = new SubscriptionLink(network, node, this.#subscriber.access.greeting, this.#listener);
+      const { cluster } = this.#subscriber.proxy;
+      link = new SubscriptionLink(cluster, node, this.#subscriber.access.greeting, this.#listener);
       this.#links.set(addressOf(node), link);
-      this.#checks ??= repeat(time, CHECK_INTERVAL_MS, () => this.#check());
+      this.#checks ??= repeat(cluster.time, CHECK_INTERVAL_MS, () => this.#check());
     }
     // The slot table has an object of its own for a primary that has got its first slot.
     link.node = node;
@@ -299,10 +301,10 @@ export class Subscriptions implements PrimariesWatcher {
       this.#checks = undefined;
     }
     for (const link of [...this.#links.values()]) {
-      if (link.isWaiting) {
+      if (link.waitingMs > SILENT_MS_MAX) {
         link.node.isReachable = false;
         link.close();
-      } else startTask(this.#subscriber.proxy.cluster.turn, link.run(new Uint8Array(0)));
+      } else if (!link.isWaiting) link.ping();
     }
     if (this.#links.size > 0) this.#subscriber.proxy.cluster.primaries.isHubUsed = true;
     if (this.#adjustments.length === 0) this.#correct();
