@@ -24,7 +24,7 @@ import type { Disturbances } from './disturbances.ts';
 import { lastIdOf, liveValue, stateOf } from './key-state.ts';
 import type { PlainServer } from './plain-server.ts';
 import { onReplica, type Result, type RunningCall, replay, watchBesideScript } from './replay.ts';
-import { invitesRepeat, textOf } from './replies.ts';
+import { invitesRepeat, isInterruption, textOf } from './replies.ts';
 import type { ClientViewRule, Fail } from './rules.ts';
 import type { SlotModel } from './slot-model.ts';
 import { type Outcome, verdictOn } from './verdict.ts';
@@ -223,7 +223,7 @@ export class Ledger {
         node,
       );
     }
-    if (calls.length < sent.length) {
+    if (calls.length < sent.length && !calls.some(({ error }) => isInterruption(error))) {
       this.fail('C13', attempt, `a transaction ends after ${calls.length} commands`, node);
     }
   }

@@ -74,3 +74,8 @@ export function isRefusal(reply: Reply): boolean {
 export function isInDoubt(reply: Reply): boolean {
   return reply instanceof ReplyError && IN_DOUBT.test(reply.message);
 }
+
+/** The node has become a replica, or shuts down, while the script was paused. It refuses the later writes of the same transaction. */
+export function isInterruption(error: string | null): boolean {
+  return error?.startsWith('ERR the script was ended, because') ?? false;
+}

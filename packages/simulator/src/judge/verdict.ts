@@ -1,9 +1,17 @@
 // Judges the reply that a client has received by what the model answered when the nodes executed the operation.
 
+import { CommandFlag } from '@slotmesh/command-table';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { Call } from '../workload/operation.ts';
 import type { Attempt, Execution } from './attempt.ts';
-import { invitesRepeat, isInDoubt, isRefusal, meaningOfCall, textOf } from './replies.ts';
+import {
+  invitesRepeat,
+  isInDoubt,
+  isInterruption,
+  isRefusal,
+  meaningOfCall,
+  textOf,
+} from './replies.ts';
 import type { ClientViewRule } from './rules.ts';
 
 /**
@@ -29,7 +37,14 @@ export function verdictOn(attempt: Attempt, reply: Reply): Outcome | Breach {
     return attempt.hasEffect ? DONE_AND_REFUSED : 'refused';
   }
   if (reply.length !== calls.length) return { rule: 'C9', what: 'has another number of results' };
-  const verdicts = calls.map((call, i) => verdictOnCall(call, executions[i], reply[i]));
+  const interrupted = reply.findIndex(
+    (one) => one instanceof ReplyError && isInterruption(one.message),
+  );
+  const verdicts = calls.map((call, i) =>
+    interrupted >= 0 && i > interrupted
+      ? verdictAfterInterruption(call, reply[i])
+      : verdictOnCall(call, executions[i], reply[i]),
+  );
   const breach = verdicts.find((one) => typeof one !== 'string');
   if (breach !== undefined) return breach;
   // A script may be missing, or refused, like any other command that fails inside a transaction.
@@ -43,6 +58,12 @@ const DONE_AND_REFUSED: Breach = {
   rule: 'C12',
   what: 'says that nothing was done, but the command has had its effect',
 };
+
+/** The rest of the transaction has run on a replica. */
+function verdictAfterInterruption({ command }: Call, reply: Reply): Outcome | Breach {
+  if ((command.flags & CommandFlag.write) === 0 || reply instanceof ReplyError) return 'stale';
+  return { rule: 'C13', what: 'has a write after a script that the node has ended' };
+}
 
 function verdictOnCall(
   call: Call,
