@@ -442,6 +442,9 @@ importers:
 
   packages/server:
     dependencies:
+      '@slotmesh/aof':
+        specifier: workspace:^
+        version: link:../aof
       '@slotmesh/cluster-bus':
         specifier: workspace:^
         version: link:../cluster-bus

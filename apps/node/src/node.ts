@@ -191,11 +191,6 @@ export class Node {
     } else {
       log.notice(`Running mode=${mode}, port=${port}.`);
     }
-    if (config.isOn('appendonly')) {
-      log.warning(
-        'WARNING: appendonly yes has no effect: there is no append-only file, only the data file of `save`.',
-      );
-    }
     this.#writePidFile();
     log.warning('Server initialized');
     if (port !== 0) log.notice('Ready to accept connections');

@@ -21,6 +21,11 @@ export function secretRandom(host: Host): Random {
   return { uint32, below: (limit) => Math.floor((uint32() / 2 ** 32) * limit) };
 }
 
+/** The seed of the checksums of a file: clients must not be able to forge them. */
+export function newSeed(host: Host): number {
+  return words(host, 1)[0];
+}
+
 /** A key for hash functions: clients must not find keys that collide. */
 export function newHashKey(host: Host): { readonly low: number; readonly high: number } {
   const [low, high] = words(host, 2);

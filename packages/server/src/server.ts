@@ -2,33 +2,31 @@
 // and no connection of its own: its host provides them (host.ts), so the same code runs in a process, in a browser, and in the
 // simulator. Results come by callbacks.
 
-import type { RoleEffect } from '@slotmesh/cluster-core';
 import { CommandProcessor, type Ports, type ShutdownRequest } from '@slotmesh/commands';
-import { SlotSet } from '@slotmesh/crc16-slots';
 import { type Database, type Keyspace, MemoryKeyspace } from '@slotmesh/keyspace';
-import { unreachable } from '@slotmesh/machine';
-import type { SavedHistory } from '@slotmesh/replication';
-import { Clients, noTraffic } from './clients/clients.ts';
-import { CommandNotices } from './clients/command-notices.ts';
+import { Clients } from './clients/clients.ts';
 import { Clocks } from './clocks.ts';
 import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
 import { BUS_PORT_OFFSET, busPortOf } from './cluster/cluster-options.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
+import { commandPorts } from './command-ports.ts';
 import type { Config } from './config/config.ts';
-import { rewriteConfigText } from './config/rewrite.ts';
-import { primaryAddress } from './config/special-kinds.ts';
-import { errorText, fileFailureText } from './error-text.ts';
+import { ReplyBarrier } from './durability/reply-barrier.ts';
+import { fileFailureText } from './error-text.ts';
+import { loadFirstData } from './first-data.ts';
 import { Guard } from './guard.ts';
 import { Heartbeat } from './heartbeat.ts';
 import type { Connection, ConnectionHandler, Host, Log, Service } from './host.ts';
 import type { Instruments } from './instruments.ts';
 import { KeyTransfers } from './migration/key-transfers.ts';
 import { SlotExports } from './migration/slot-exports.ts';
+import { AppendOnly } from './persistence/aof/append-only.ts';
 import { Persistence } from './persistence/persistence.ts';
 import { Shutdown } from './persistence/shutdown.ts';
 import { newHashKey, newId, newRandom } from './random.ts';
 import { NodeReplication } from './replication/node-replication.ts';
+import { RoleChanges } from './role-changes.ts';
 import { StartError } from './start-error.ts';
 import { Turn } from './turn.ts';
 import { KeyUpkeep } from './upkeep/key-upkeep.ts';
@@ -74,13 +72,13 @@ export class Server {
   readonly #options: ServerOptions;
   readonly #host: Host;
   readonly #log: Log;
+  readonly #appendOnly: AppendOnly;
+  readonly #barrier: ReplyBarrier;
   readonly #upkeep: KeyUpkeep;
   readonly #rates: TrafficRates;
   readonly #shutdown: Shutdown;
   readonly #transfers: KeyTransfers;
   readonly #ports: { -readonly [Name in keyof Ports]: Ports[Name] };
-  readonly #runId: string;
-  readonly #startedAtMs: number;
   readonly #housekeeping = () => this.#onBeat();
   #cluster: ClusterNode | null = null;
   #secondAtMs = 0;
@@ -91,8 +89,7 @@ export class Server {
     this.#host = host;
     this.#log = log;
     this.config = config;
-    this.#runId = newId(host);
-    this.#startedAtMs = host.time.wallMs();
+    const runId = newId(host);
     this.guard = new Guard(log, host.time);
     this.clocks = new Clocks(host.time);
     this.turn = new Turn(host.time, this.guard);
@@ -116,7 +113,28 @@ export class Server {
       path: () => this.path('dbfilename'),
       isTorn: () => this.replication.isTorn,
       savedHistory: () => this.replication.savedHistory(),
-      changed: () => this.processor.replicationChanged(),
+      changed: () => this.processor.stateChanged(),
+    });
+    this.#appendOnly = new AppendOnly({
+      host,
+      config,
+      log,
+      clocks: this.clocks,
+      turn: this.turn,
+      heartbeat: this.heartbeat,
+      persistence: this.persistence,
+      processor: () => this.processor,
+      waits: () => this.#barrier.file,
+      history: () => this.replication.savedHistory(),
+      isReplica: () => this.replication.role === 'replica',
+      isTorn: () => this.replication.isTorn,
+      synced: () => this.processor.fileSynced(),
+      snapshotTime: instruments.snapshotTime ?? host.time,
+    });
+    this.#barrier = new ReplyBarrier({
+      holdUnsaved: (replies, hasChanged) =>
+        this.#cluster?.holdUnsaved(replies, hasChanged) ?? false,
+      file: this.#appendOnly.feed,
     });
     this.replication = new NodeReplication({
       host,
@@ -128,6 +146,7 @@ export class Server {
       random: newRandom(host),
       guard: this.guard,
       persistence: this.persistence,
+      dataReplaced: () => this.#appendOnly.dataReplaced(),
       dataPath: () => this.path('dbfilename') || host.files.resolve(config.text('dir'), 'dump.rdb'),
       isEmpty: () => this.#sum((database) => database.size) === 0,
       nodeId: () => {
@@ -145,7 +164,16 @@ export class Server {
       cluster: () => this.#cluster as ClusterNode,
       readSlots: (slots) => this.processor.readSlots(slots),
     });
-    this.#ports = this.#portsOfCommands();
+    this.#ports = commandPorts({
+      server: this,
+      options,
+      runId,
+      transfers: this.#transfers,
+      appendOnly: this.#appendOnly,
+      shutdown: () => this.#shutdown,
+      upkeep: () => this.#upkeep,
+      rates: () => this.#rates,
+    });
     this.processor = new CommandProcessor(this.#ports, instruments.commands);
     this.replication.attach(this.processor);
     this.#shutdown = new Shutdown({
@@ -154,6 +182,7 @@ export class Server {
       log,
       processor: this.processor,
       persistence: this.persistence,
+      appendOnly: this.#appendOnly,
       replication: this.replication,
     });
     this.#upkeep = new KeyUpkeep({
@@ -172,8 +201,7 @@ export class Server {
       auth: this.#ports.auth,
       turn: this.turn,
       replicas: this.replication,
-      holdUnsaved: (replies, hasChanged) =>
-        this.#cluster?.holdUnsaved(replies, hasChanged) ?? false,
+      barrier: this.#barrier,
       clusterConnections: () => this.#cluster?.connectionCount ?? null,
       heartbeat: this.heartbeat,
       log,
@@ -235,7 +263,13 @@ export class Server {
     try {
       if (this.config.isOn('cluster-enabled')) this.#startCluster();
       this.#listen();
-      this.#loadData((error) => {
+      const parts = {
+        server: this,
+        appendOnly: this.#appendOnly,
+        host: this.#host,
+        log: this.#log,
+      };
+      loadFirstData(parts, (error) => {
         if (error !== null || this.#cluster === null) finish(error);
         else this.#saveFirst(this.#cluster, finish);
       });
@@ -263,6 +297,12 @@ export class Server {
         this.#log,
       );
       const { instruments = {} } = this.#options;
+      const roles = new RoleChanges({
+        server: this,
+        upkeep: this.#upkeep,
+        log: this.#log,
+        watcher: instruments.data,
+      });
       const parts: ClusterNodeParts = {
         host,
         config: this.config,
@@ -274,6 +314,7 @@ export class Server {
         random: newRandom(host),
         topology,
         file,
+        waits: this.#barrier.table,
         facts: {
           keyCountInSlot: (slot) => this.#sum((database) => database.countInSlot(slot)),
           keyCount: () => this.#sum((database) => database.size),
@@ -285,8 +326,8 @@ export class Server {
         instruments,
         deliver: ({ sharded, channel, message }) =>
           this.processor.deliver(sharded, channel, message),
-        slotsLost: ({ slots, deleteKeys }) => this.#slotsLost(slots, deleteKeys),
-        role: (effect) => this.#changeRole(effect),
+        slotsLost: ({ slots, deleteKeys }) => roles.slotsLost(slots, deleteKeys),
+        role: (effect) => roles.carryOut(effect),
         settled: () => this.processor.clusterChanged(),
       };
       const watcher = instruments.cluster;
@@ -325,29 +366,6 @@ export class Server {
     return services;
   }
 
-  /** Loads the data file, and continues the replication history that it belongs to. */
-  #loadData(done: Started): void {
-    const topology = this.#cluster?.topology;
-    const primary = primaryAddress(this.config.text('replicaof'));
-    const isReplica = topology === undefined ? primary !== null : topology.isReplica(topology.self);
-    this.persistence.loadAtStart(isReplica, (error, loaded) => {
-      if (error === null && this.state === 'starting') {
-        this.replication.start(loaded?.history ?? null, isReplica);
-        this.#cluster?.dataLoaded(!this.#hasData(loaded?.history ?? null));
-        if (topology === undefined && primary) this.replication.follow(primary.host, primary.port);
-      }
-      done(error);
-    });
-  }
-
-  /**
-   * Whether there were data to load. A primary that waits for a replica to take its place may have saved that it has nothing: then there
-   * is no key, and no history that a replica has followed.
-   */
-  #hasData(history: SavedHistory | null): boolean {
-    return (history?.offset ?? 0) > 0 || this.#sum((database) => database.size) > 0;
-  }
-
   #saveFirst(cluster: ClusterNode, done: Started): void {
     cluster.start((failure) => {
       if (failure === null) {
@@ -373,6 +391,7 @@ export class Server {
     if (this.processor.needsTicks) this.heartbeat.noteEvent();
     guard.run('ending pauses and waits', () => this.processor.tick());
     this.#upkeep.run();
+    guard.run('looking after the append-only file', () => this.#appendOnly.tick());
     if (!this.processor.isBusy) {
       guard.run('looking whether the data is to be saved', () => this.persistence.tick());
     }
@@ -381,53 +400,6 @@ export class Server {
     this.#secondAtMs = nowMs;
     guard.run('looking for idle clients', () => this.clients.sweep());
     guard.run('measuring traffic', () => this.#rates.tick());
-  }
-
-  #slotsLost(slots: readonly number[], deleteKeys: boolean): void {
-    this.processor.dropShardSubscriptions(SlotSet.from(slots));
-    this.exports.slotsLost();
-    if (!deleteKeys) return;
-    this.#options.instruments?.data?.deleting(slots);
-    const [database] = this.keyspace.databases;
-    const filled = slots.filter((slot) => database.countInSlot(slot) > 0);
-    if (filled.length === 0) return;
-    const count = filled.reduce((sum, slot) => sum + database.countInSlot(slot), 0);
-    this.#log.notice(`Deleting ${count} keys of slots that are served elsewhere now`);
-    this.processor.leaveSlots(filled);
-    this.#upkeep.run();
-  }
-
-  /** What the cluster's rules ask of replication and the keyspace when this server's role changes. */
-  #changeRole(effect: RoleEffect): void {
-    const { replication, processor } = this;
-    switch (effect.kind) {
-      case 'follow':
-        replication.follow(effect.address.host, effect.address.port);
-        break;
-      case 'promote':
-        replication.followNobody();
-        break;
-      case 'pauseWrites': {
-        // The rules count by the cluster's clock, commands by the wall clock.
-        const untilMs = this.clocks.wallMs() + effect.untilMs - this.clocks.clusterNow();
-        if (this.config.isOn('cluster-write-lease')) processor.pauseKeys(untilMs);
-        else processor.pauseWrites('failover', untilMs);
-        replication.pause(true);
-        break;
-      }
-      case 'resumeWrites':
-        replication.pause(false);
-        processor.resumeWrites('failover');
-        break;
-      case 'emptyData':
-        this.#options.instruments?.data?.deleting('all');
-        processor.emptyData();
-        // Replicas with the old data must not continue from here.
-        replication.changeId();
-        break;
-      default:
-        unreachable(effect);
-    }
   }
 
   #sum(of: (database: Database) => number): number {
@@ -472,6 +444,7 @@ export class Server {
     const hasStarted = this.heartbeat.has(this.#housekeeping);
     this.heartbeat.remove(this.#housekeeping);
     this.#upkeep.stop();
+    this.#appendOnly.close();
     this.replication.close();
     this.#transfers.close();
     this.exports.close();
@@ -487,114 +460,5 @@ export class Server {
       if (this.#cluster === null) over();
       else this.#cluster.close(gently && hasStarted, over);
     });
-  }
-
-  // ---- what commands ask -------------------------------------------------------------------------------------------
-
-  #portsOfCommands(): Ports {
-    const { config } = this;
-    const host = this.#host;
-    const { defaultUser } = config;
-    const random = newRandom(host);
-    const notices = new CommandNotices(this.#log, host.time);
-    return {
-      clock: this.clocks,
-      random: () => random.uint32(),
-      keyspace: this.keyspace,
-      auth: {
-        get required() {
-          return defaultUser.hasPassword;
-        },
-        verify: (user, password) => defaultUser.verify(user, password),
-        passwordHashes: () => defaultUser.passwordHashes(),
-        randomBytes: (count) => host.randomBytes(count),
-      },
-      config: {
-        entries: () => config.entries(),
-        set: (pairs) => config.set(pairs),
-        rewrite: () => this.#rewriteConfig(),
-      },
-      server: {
-        facts: () => this.#facts(),
-        shutdown: (request) => {
-          this.stop(request, (hasEnded) => {
-            if (hasEnded) this.#options.onShutdown?.();
-          });
-          return true;
-        },
-        abortShutdown: () => this.#shutdown.abort(),
-        commandThrew: (failure) => notices.commandThrew(failure),
-        httpRequest: (session) => notices.httpRequest(session),
-        resetStats: () => this.#resetStats(),
-        purgeMemory: () => host.process.collectGarbage(),
-        allocatorReport: () => host.process.heapReport(),
-        clientEvicted: (client) => notices.clientEvicted(client),
-        later: (task) => host.time.soon(() => this.guard.run('running a script', task)),
-        scriptLogged: (level, text) => this.#log[level](text),
-      },
-      debug: {
-        get allowed() {
-          return config.text('enable-debug-command') as 'yes' | 'no' | 'local';
-        },
-        sleep: (seconds) => host.process.sleep(seconds),
-        log: (text) => this.#log.warning(`DEBUG LOG: ${text}`),
-      },
-      cluster: null,
-      replication: this.replication,
-      persistence: this.persistence,
-      transfers: this.#transfers,
-      exports: this.exports,
-    };
-  }
-
-  #facts(): ReturnType<Ports['server']['facts']> {
-    const { traffic } = this.clients;
-    const { perSecond } = this.#rates;
-    return {
-      ...this.#host.process.facts(),
-      runId: this.#runId,
-      startedAtMs: this.#startedAtMs,
-      tcpPort: this.port,
-      configFile: this.#options.configFile ?? '',
-      hz: this.config.number('hz'),
-      clientsMax: this.config.number('maxclients'),
-      clusterConnections: this.#cluster?.bus.size ?? 0,
-      connectionsReceived: traffic.connections,
-      connectionsRejected: traffic.rejected,
-      inputBytes: traffic.inputBytes,
-      outputBytes: traffic.outputBytes,
-      reads: traffic.reads,
-      writes: traffic.writes,
-      replyBufferShrinks: traffic.replyBufferShrinks,
-      replyBufferExpands: traffic.replyBufferExpands,
-      upkeep: this.#upkeep.facts(),
-      inputBytesPerSecond: perSecond.inputBytes,
-      outputBytesPerSecond: perSecond.outputBytes,
-      commandsPerSecond: perSecond.commands,
-      replicationInputBytesPerSecond: perSecond.replicationInputBytes,
-      replicationOutputBytesPerSecond: perSecond.replicationOutputBytes,
-    };
-  }
-
-  #resetStats(): void {
-    Object.assign(this.clients.traffic, noTraffic());
-    this.#upkeep.resetCounts();
-    this.#rates.reset();
-  }
-
-  #rewriteConfig(): ReturnType<Ports['config']['rewrite']> {
-    const { files } = this.#host;
-    const path = this.#options.configFile ?? '';
-    if (path === '') return { kind: 'noFile' };
-    try {
-      const old = new TextDecoder().decode(files.read(path) ?? new Uint8Array(0));
-      files.replaceNow(path, new TextEncoder().encode(rewriteConfigText(old, this.config)));
-    } catch (error) {
-      const reason = errorText(error);
-      this.#log.warning(`CONFIG REWRITE failed: ${reason}`);
-      return { kind: 'failed', reason };
-    }
-    this.#log.warning('CONFIG REWRITE executed with success.');
-    return { kind: 'ok' };
   }
 }

@@ -2,14 +2,15 @@
 //
 //   1. Clients whose wait has ended run the commands that they had sent meanwhile. So a client that reads a reply of this turn cannot
 //      overtake those commands. redis-server keeps the same order.
-//   2. The cluster's rules settle: what must be durable is on its way to the disk.
-//   3. Replicas are sent the writes.
-//   4. Everything else that was written leaves: replies, and messages of the cluster.
+//   2. The cluster's rules settle: a save of nodes.conf starts if the table has changed.
+//   3. The writes start for the append-only file.
+//   4. Replicas are sent the writes.
+//   5. Everything else that was written leaves: replies, and messages of the cluster.
 //
-// So a node that is killed has told its replicas before it told its clients, and loses next to nothing that it has acknowledged.
-// Replies that acknowledge something durable wait longer, until it is on the disk: see reply-barrier.ts.
+// So replicas have a write before its client has the reply, and a node that is killed loses next to nothing that it has acknowledged.
+// Replies that acknowledge something durable wait longer, until it is on the disk: see durability/reply-barrier.ts.
 //
-// Long replies leave before the turn is over. Whoever writes to a client calls `settle` first, so that the order is the same.
+// Long replies leave before the turn is over. The client calls `settle` first, so that the order is the same.
 
 import type { Guard } from './guard.ts';
 import type { HostTime } from './host.ts';
@@ -26,12 +27,16 @@ export interface Output {
   flush(): void;
 }
 
+/** Steps 2 to 4. */
+const STAGES = ['cluster', 'appendOnly', 'replicas'] as const;
+
+const NO_STAGE: Stage = { isPending: false, settle: () => undefined };
 const NOTHING: Output = { flush: () => undefined };
 
 export class Turn {
   readonly #time: HostTime;
   readonly #guard: Guard;
-  readonly #stages: Stage[] = [];
+  readonly #stages: Stage[] = STAGES.map(() => NO_STAGE);
   #resumed: (() => void)[] = [];
   #outputs: Output[] = [];
   /** Takes the place of `#outputs` while those are written: emptying a list would give its memory away. */
@@ -44,9 +49,8 @@ export class Turn {
     this.#guard = guard;
   }
 
-  /** Stages settle in the order in which they were added. */
-  addStage(stage: Stage): void {
-    this.#stages.push(stage);
+  setStage(name: (typeof STAGES)[number], stage: Stage): void {
+    this.#stages[STAGES.indexOf(name)] = stage;
   }
 
   /** To be called when a stage becomes pending. */

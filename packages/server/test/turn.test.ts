@@ -8,7 +8,7 @@ function turnWithStages() {
   const { time, hostTime, guard, lines } = surroundings();
   const turn = new Turn(hostTime, guard);
   const events: string[] = [];
-  const stage = (name: string) => {
+  const stage = (name: 'cluster' | 'appendOnly' | 'replicas') => {
     const one: { -readonly [Name in keyof Stage]: Stage[Name] } & { error: Error | null } = {
       isPending: false,
       error: null,
@@ -18,7 +18,7 @@ function turnWithStages() {
         if (one.error !== null) throw one.error;
       },
     };
-    turn.addStage(one);
+    turn.setStage(name, one);
     return one;
   };
   const output = (name: string): Output => ({ flush: () => void events.push(name) });
@@ -27,15 +27,17 @@ function turnWithStages() {
     turn,
     events,
     lines,
-    cluster: stage('cluster'),
     replicas: stage('replicas'),
+    appendOnly: stage('appendOnly'),
+    cluster: stage('cluster'),
     output,
   };
 }
 
 describe('Turn', () => {
   it('settles its stages in their order, then flushes the outputs in theirs', () => {
-    const { time, turn, events, cluster, replicas, output } = turnWithStages();
+    const { time, turn, events, cluster, appendOnly, replicas, output } = turnWithStages();
+    appendOnly.isPending = true;
     turn.addOutput(output('reply 1'));
     turn.addOutput(output('reply 2'));
     replicas.isPending = true;
@@ -44,7 +46,7 @@ describe('Turn', () => {
     turn.schedule();
     expect(events).toEqual([]);
     time.advance(0);
-    expect(events).toEqual(['cluster', 'replicas', 'reply 1', 'reply 2']);
+    expect(events).toEqual(['cluster', 'appendOnly', 'replicas', 'reply 1', 'reply 2']);
     expect(time.events).toBe(1);
   });
 

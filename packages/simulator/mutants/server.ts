@@ -22,7 +22,7 @@ export const SERVER: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/cluster/cluster-node.ts',
-        find: 'this.#barrier.hold(replies, this.#parts.file.position, hasChanged); return true;',
+        find: 'this.#parts.waits.hold(replies, this.#parts.file.position, hasChanged); return true;',
         replace: 'return false;',
       },
     ],
@@ -54,7 +54,7 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'A change of the cluster is confirmed although its save has failed.',
     edits: [
       {
-        file: 'server/src/clients/reply-barrier.ts',
+        file: 'server/src/durability/position-waits.ts',
         find: 'if (hasChanged) replies.refuse();',
         replace: 'if (false) replies.refuse();',
       },
@@ -108,8 +108,8 @@ export const SERVER: readonly Mutant[] = [
       },
       {
         file: 'server/src/clients/client.ts',
-        find: 'this.#owner.settle(); this.#holdUnsaved();',
-        replace: 'this.#holdUnsaved();',
+        find: 'this.#owner.settle(); if (this.checkOutput()) return;',
+        replace: 'if (this.checkOutput()) return;',
       },
     ],
     options: REPLICATED,
@@ -194,8 +194,8 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'A primary goes on taking writes while it is handed over.',
     edits: [
       {
-        file: 'server/src/server.ts',
-        find: "if (this.config.isOn('cluster-write-lease')) processor.pauseKeys(untilMs); else processor.pauseWrites('failover', untilMs);",
+        file: 'server/src/role-changes.ts',
+        find: "if (config.isOn('cluster-write-lease')) processor.pauseKeys(untilMs); else processor.pauseWrites('failover', untilMs);",
         replace: '',
       },
     ],
@@ -210,7 +210,7 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'Keys stay at a node whose slots belong to another one now.',
     edits: [
       {
-        file: 'server/src/server.ts',
+        file: 'server/src/role-changes.ts',
         find: 'if (!deleteKeys) return;',
         replace: 'return;',
       },
@@ -259,7 +259,7 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'A node that had to drop its data lets replicas continue the history of these data.',
     edits: [
       {
-        file: 'server/src/server.ts',
+        file: 'server/src/role-changes.ts',
         find: 'replication.changeId();',
         replace: '',
       },
@@ -275,9 +275,9 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'A primary that has saved that it has no data comes back and empties its replicas.',
     edits: [
       {
-        file: 'server/src/server.ts',
-        find: 'this.#cluster?.dataLoaded(!this.#hasData(loaded?.history ?? null));',
-        replace: 'this.#cluster?.dataLoaded(loaded === null);',
+        file: 'server/src/first-data.ts',
+        find: 'cluster?.dataLoaded(!hasData(server, loaded));',
+        replace: 'cluster?.dataLoaded(loaded === null);',
       },
     ],
     options: EMPTIED,

@@ -15,11 +15,13 @@ import {
 } from '@slotmesh/commands';
 import { CommandDecoder, type CommandLimits, ProtocolError, ReplyWriter } from '@slotmesh/resp';
 import type { Clocks } from '../clocks.ts';
+import { HeldOutput } from '../durability/held-output.ts';
+import type { HeldReplies } from '../durability/position-waits.ts';
+import type { ReplyBarrier } from '../durability/reply-barrier.ts';
 import type { Connection, ConnectionHandler, HostTime } from '../host.ts';
 import type { Output } from '../turn.ts';
 import { KeptInput } from './kept-input.ts';
 import { type OutputLimits, OutputMeter } from './output-meter.ts';
-import type { HeldReplies } from './reply-barrier.ts';
 
 /**
  * Replies of one turn that leave before its end. The connection bounds their memory then, and the next ones are written to the same
@@ -64,6 +66,7 @@ export interface ClientOwner {
   readonly clocks: Clocks;
   readonly time: HostTime;
   readonly traffic: Traffic;
+  readonly barrier: ReplyBarrier;
   /** Whether clients have to log in. */
   readonly asksForPassword: boolean;
   commandLimits(trusted: boolean): CommandLimits;
@@ -78,11 +81,6 @@ export interface ClientOwner {
   addOutput(output: Output): void;
   /** Saves what has changed and sends the writes to the replicas: to be called before replies leave. */
   settle(): void;
-  /**
-   * True: the replies have to wait for a save, and will be released or refused. `hasChanged`: they acknowledge a change, and do
-   * not only show the state.
-   */
-  holdUnsaved(replies: HeldReplies, hasChanged: boolean): boolean;
   /** The client has sent more than it may while it waits. */
   sentTooMuch(client: Client): void;
   /** The client leaves too much output unread. Its connection is closed already. */
@@ -100,14 +98,15 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   readonly #reply: ReplyWriter;
   readonly #meter: OutputMeter;
   readonly #kept = new KeptInput();
+  readonly #held: HeldOutput;
   /** The limits of a client that has logged in are in force. */
   #isTrusted: boolean;
   /** Input is kept because the client waited: newer input has to queue behind it. */
   #isBehind = false;
   /** The commands have taken their time in this turn. The connection is not read until the rest has run. */
   #isPostponed = false;
-  /** Saves that the replies wait for. */
-  #holds = 0;
+  /** Something else than this client's commands has written output since the last {@link flush}. */
+  #wasWoken = false;
   /** The replies are written at the end of this turn. */
   #isScheduled = false;
   /** The other side has finished sending. The connection ends when everything has been answered. */
@@ -130,6 +129,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     this.connection = connection;
     this.#reply = new ReplyWriter(2);
     this.#meter = new OutputMeter(owner.time);
+    this.#held = new HeldOutput(owner.barrier, this);
     this.#activeMs = owner.time.monotonicMs();
     this.#isTrusted = !owner.asksForPassword;
     this.#decoder = new CommandDecoder(owner.commandLimits(this.#isTrusted));
@@ -295,12 +295,18 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   /** Has the replies written when the turn is over. Replies after which the connection ends are written now. */
   readonly #send = (): void => {
     if (!this.session.closeAfterReply) {
-      if (this.#reply.length > 0) this.#schedule();
+      if (this.#outputLength > 0) this.#schedule();
       return;
     }
     this.#holdUnsaved();
-    if (this.#holds === 0) this.leave();
+    if (this.#held.isWaiting) this.#schedule();
+    else this.leave();
   };
+
+  /** Bytes that were not handed to the connection yet. */
+  get #outputLength(): number {
+    return this.#held.length + this.#reply.length;
+  }
 
   #schedule(): void {
     // The limits are checked here while the client reads nothing: `flush` writes nothing then.
@@ -315,12 +321,15 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     this.#isScheduled = false;
     if (this.isClosed || this.connection.unsentBytes > 0) return;
     const reply = this.#reply;
-    while (reply.length > 0) {
-      if (!this.#mayReply()) return;
+    while (this.#outputLength > 0) {
+      this.#owner.settle();
+      if (this.checkOutput()) return;
+      this.#holdUnsaved();
       // Settling may have written to this connection already, if the client is a replica.
       if (this.connection.unsentBytes > 0) return;
-      if (reply.length === 0) break;
-      const bytes = reply.take();
+      if (this.#outputLength === 0) break;
+      const bytes = this.#held.length > 0 ? this.#held.take() : reply.take();
+      if (bytes === null) return;
       const { traffic } = this.#owner;
       traffic.outputBytes += bytes.length;
       traffic.writes++;
@@ -340,22 +349,14 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     this.flush();
   }
 
-  #mayReply(): boolean {
-    this.#owner.settle();
-    this.#holdUnsaved();
-    return !this.checkOutput() && this.#holds === 0;
-  }
-
   #holdUnsaved(): void {
-    const { awaitsSave } = this.session;
-    if (awaitsSave === 'nothing') return;
-    this.session.awaitsSave = 'nothing';
-    if (this.#owner.holdUnsaved(this, awaitsSave === 'changed')) this.#holds++;
+    if (this.#wasWoken) this.#owner.barrier.notePush(this.session);
+    this.#wasWoken = false;
+    this.#held.holdIfUnsaved(this.session);
   }
 
   /** What the replies acknowledge is on the disk. */
   release(): void {
-    this.#holds--;
     this.#send();
   }
 
@@ -372,8 +373,8 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     const { unsentBytes } = this.connection;
     const waitingBytes =
       unsentBytes > 0
-        ? unsentBytes + this.#reply.length
-        : Math.max(0, this.#reply.length - UNCOUNTED_OUTPUT_BYTES);
+        ? unsentBytes + this.#outputLength
+        : Math.max(0, this.#outputLength - UNCOUNTED_OUTPUT_BYTES);
     const exceeded = this.#meter.check(waitingBytes, limits);
     if (exceeded === null) return false;
     this.#owner.readTooLittle(this, exceeded, waitingBytes);
@@ -391,6 +392,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   // ---- what commands ask for ---------------------------------------------------------------------------------------
 
   wake(): void {
+    this.#wasWoken = true;
     if (this.session.closeAfterReply) this.#owner.time.soon(this.#send);
     else this.#schedule();
   }
@@ -409,7 +411,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     return this.#decoder.buffered + this.#kept.length;
   }
   get outputBytes(): number {
-    return this.connection.unsentBytes;
+    return this.connection.unsentBytes + this.#held.length;
   }
   get descriptor(): number {
     return -1;
@@ -435,7 +437,8 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   /** How long nothing has arrived and no output has left, as far as regular calls of this method can tell. */
   idleMs(nowMs: number): number {
     const { unsentBytes } = this.connection;
-    if (this.#chunks !== this.#chunksSeen || unsentBytes !== this.#unsentSeen) {
+    const hasTraffic = this.#chunks !== this.#chunksSeen || unsentBytes !== this.#unsentSeen;
+    if (hasTraffic || this.#held.isWaiting) {
       this.#chunksSeen = this.#chunks;
       this.#unsentSeen = unsentBytes;
       this.#activeMs = nowMs;

@@ -9,6 +9,7 @@ import {
 } from '@slotmesh/resp';
 import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
+import type { ReplyBarrier } from '../durability/reply-barrier.ts';
 import type { Heartbeat } from '../heartbeat.ts';
 import type { Connection, ConnectionHandler, HostTime, Log } from '../host.ts';
 import type { Output, Turn } from '../turn.ts';
@@ -22,7 +23,6 @@ import {
 } from './client.ts';
 import { DENIED } from './denied.ts';
 import { NO_OUTPUT_LIMITS, type OutputLimits } from './output-meter.ts';
-import type { HeldReplies } from './reply-barrier.ts';
 
 /** A client that has not logged in needs no more than a few errors. */
 const UNAUTHENTICATED_OUTPUT: OutputLimits = { hardBytes: 1024, softBytes: 0, softMs: 0 };
@@ -53,7 +53,7 @@ export interface ClientsParts {
   readonly auth: AuthPort;
   readonly turn: Turn;
   readonly replicas: ReplicaListener;
-  readonly holdUnsaved: (replies: HeldReplies, hasChanged: boolean) => boolean;
+  readonly barrier: ReplyBarrier;
   /** Connections that the cluster bus has or needs; null without a cluster. */
   readonly clusterConnections: () => number | null;
   readonly heartbeat: Heartbeat;
@@ -64,12 +64,15 @@ export class Clients implements ClientOwner {
   readonly processor: CommandProcessor;
   readonly clocks: Clocks;
   readonly time: HostTime;
+  readonly barrier: ReplyBarrier;
   readonly traffic: Traffic = noTraffic();
   readonly #parts: ClientsParts;
   readonly #clients = new Set<Client>();
   /** Clients that count no more, but have not read their last replies. */
   readonly #leaving = new Set<Client>();
   #lastId = 0;
+  /** New clients are not read yet. */
+  #isDeferring = false;
   #trustedLimits: CommandLimits = DEFAULT_COMMAND_LIMITS;
   #normalOutput: OutputLimits = NO_OUTPUT_LIMITS;
   #pubsubOutput: OutputLimits = NO_OUTPUT_LIMITS;
@@ -79,6 +82,7 @@ export class Clients implements ClientOwner {
     this.processor = parts.processor;
     this.clocks = parts.clocks;
     this.time = parts.time;
+    this.barrier = parts.barrier;
     this.#readLimits();
     parts.config.onChange(
       ['client-output-buffer-limit', 'proto-max-bulk-len', 'client-query-buffer-limit'],
@@ -155,10 +159,6 @@ export class Clients implements ClientOwner {
     this.#parts.turn.settle();
   }
 
-  holdUnsaved(replies: HeldReplies, hasChanged: boolean): boolean {
-    return this.#parts.holdUnsaved(replies, hasChanged);
-  }
-
   // ---- coming and going --------------------------------------------------------------------------------------------
 
   /** Takes a client that came by TCP. */
@@ -195,9 +195,16 @@ export class Clients implements ClientOwner {
     connection.setKeepAlive(this.#parts.config.number('tcp-keepalive') * 1000);
     const client = new Client(this, connection, this.nextId(), addresses);
     this.#clients.add(client);
+    if (this.#isDeferring) connection.pause();
     this.processor.connect(client.session);
     this.#parts.log.verbose(`Accepted ${client.session.address}`);
     return client;
+  }
+
+  /** Leaves the commands of new clients unread, or reads them. A short wait is better for a client than a LOADING error. */
+  defer(on: boolean): void {
+    if (this.#isDeferring && !on) for (const { connection } of this.#clients) connection.resume();
+    this.#isDeferring = on;
   }
 
   /** The system takes a few words at once, so the descriptor is free again when this returns. */

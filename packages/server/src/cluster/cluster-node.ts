@@ -21,9 +21,9 @@ import type {
   NodeIndex,
   Topology,
 } from '@slotmesh/topology';
-import { type HeldReplies, ReplyBarrier } from '../clients/reply-barrier.ts';
 import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
+import type { HeldReplies, PositionWaits } from '../durability/position-waits.ts';
 import { fileFailureText } from '../error-text.ts';
 import type { Guard } from '../guard.ts';
 import type { Heartbeat } from '../heartbeat.ts';
@@ -62,6 +62,8 @@ export interface ClusterNodeParts {
   readonly random: Random;
   readonly topology: Topology;
   readonly file: TableFile;
+  /** The replies that wait for that file. */
+  readonly waits: PositionWaits;
   readonly facts: LocalFacts;
   readonly instruments: Instruments;
   /** Messages for the subscribers here, and slots that are served elsewhere now. */
@@ -80,7 +82,6 @@ export class ClusterNode implements ClusterPort, Stage {
   isPending = false;
   readonly #parts: ClusterNodeParts;
   readonly #outbox: Outbox;
-  readonly #barrier = new ReplyBarrier();
   readonly #saveFailures: RepeatFilter;
   readonly #tick = (): void => this.#onBeat();
   #isClosed = false;
@@ -145,7 +146,7 @@ export class ClusterNode implements ClusterPort, Stage {
       saved: (position) => this.#saved(position),
       failed: (failure) => this.#saveFailed(failure),
     });
-    turn.addStage(this);
+    turn.setStage('cluster', this);
   }
 
   // ---- life --------------------------------------------------------------------------------------------------------
@@ -166,7 +167,7 @@ export class ClusterNode implements ClusterPort, Stage {
       },
       refuse: () => done(file.failure),
     };
-    this.#barrier.hold(started, file.save(), true);
+    this.#parts.waits.hold(started, file.save(), true);
   }
 
   /** Ends the node. With `saves`, the table is written once more. */
@@ -211,7 +212,7 @@ export class ClusterNode implements ClusterPort, Stage {
     }
     this.#input({ kind: 'saved' });
     this.#outbox.saved(position);
-    this.#barrier.saved(position);
+    this.#parts.waits.saved(position);
   }
 
   #saveFailed(failure: FileFailure): void {
@@ -219,7 +220,7 @@ export class ClusterNode implements ClusterPort, Stage {
     const reason = fileFailureText(failure);
     this.#hasFailedToSave = true;
     this.#outbox.dropPromises();
-    this.#barrier.failed();
+    this.#parts.waits.failed();
     this.#input({ kind: 'saveFailed', reason });
     if (!this.#saveFailures.passes('save')) return;
     log.warning(
@@ -228,7 +229,10 @@ export class ClusterNode implements ClusterPort, Stage {
     );
   }
 
-  /** See `ClientOwner.holdUnsaved`. */
+  /**
+   * True: the replies have to wait for a save, and will be released or refused. `hasChanged`: they acknowledge a change, and do not
+   * only show the state.
+   */
   holdUnsaved(replies: HeldReplies, hasChanged: boolean): boolean {
     const { saveState } = this;
     if (saveState === 'saved') return false;
@@ -237,7 +241,7 @@ export class ClusterNode implements ClusterPort, Stage {
       if (hasChanged) this.#parts.host.time.soon(() => replies.refuse());
       return hasChanged;
     }
-    this.#barrier.hold(replies, this.#parts.file.position, hasChanged);
+    this.#parts.waits.hold(replies, this.#parts.file.position, hasChanged);
     return true;
   }
 

@@ -4,6 +4,7 @@
 import {
   type CommandProcessor,
   DatasetCheck,
+  DatasetCommands,
   DatasetLoader,
   DatasetWriter,
   type LoadingFacts,
@@ -22,7 +23,7 @@ import { StartError } from '../start-error.ts';
 
 import { FileLoad, LOADED_AT_ONCE_BYTES } from './file-load.ts';
 import { SaveRules } from './save-rules.ts';
-import { historyOf } from './saved-history.ts';
+import { type AuxField, fieldsOf, historyOf } from './saved-history.ts';
 import { SnapshotSource } from './snapshot-source.ts';
 
 const EVERYTHING: SnapshotContent = { data: true, functions: true, format: 'redis' };
@@ -64,6 +65,8 @@ export interface PersistenceParts {
 export interface LoadedData {
   /** The replication history that the data belong to; null if the file names none. */
   readonly history: SavedHistory | null;
+  /** The server may have acknowledged writes that these data lack, and replicas may have them. */
+  readonly mayBeBehind?: boolean;
 }
 
 /** A save that is under way. */
@@ -158,10 +161,12 @@ export class Persistence implements PersistencePort {
     if (this.#loading !== null) this.#loading.loadedBytes = bytes;
   }
 
-  endLoading(): void {
+  /** `isFromDisk`: the data are this server's own, so they count as saved. */
+  endLoading(isFromDisk = false): void {
     this.#loading = null;
-    this.#keysLoaded = this.#loader?.loadedCount ?? 0;
-    this.#keysExpiredInLoad = this.#loader?.expiredCount ?? 0;
+    if (isFromDisk) this.#changesAtSave = this.#parts.keyspace.changeCount;
+    this.#keysLoaded = this.#loader?.loadedCount ?? this.#keysLoaded;
+    this.#keysExpiredInLoad = this.#loader?.expiredCount ?? this.#keysExpiredInLoad;
     this.#loader = null;
     this.#parts.changed();
   }
@@ -174,7 +179,7 @@ export class Persistence implements PersistencePort {
     keepsExpired: boolean,
     done: (error: StartError | null, loaded: LoadedData | null) => void,
   ): void {
-    const { host, log, keyspace } = this.#parts;
+    const { host, log } = this.#parts;
     const path = this.#parts.path();
     const failed = (error: unknown): void =>
       done(
@@ -189,12 +194,11 @@ export class Persistence implements PersistencePort {
     let loader: DatasetLoader;
     const finished = (error: unknown): void => {
       this.#startLoad = null;
-      this.endLoading();
+      this.endLoading(true);
       if (error !== null) {
         failed(error);
         return;
       }
-      this.#changesAtSave = keyspace.changeCount;
       const seconds = ((host.time.monotonicMs() - startedMs) / 1000).toFixed(3);
       log.notice(`DB loaded from disk: ${seconds} seconds`);
       done(null, { history: historyOf(loader.aux) });
@@ -247,6 +251,10 @@ export class Persistence implements PersistencePort {
 
   // ---- saving ------------------------------------------------------------------------------------------------------
 
+  get isSaving(): boolean {
+    return this.#save !== null;
+  }
+
   /** There are rules to save by, and the last save has failed. */
   get isFailing(): boolean {
     return !this.#lastSaveOk && this.#rules.exist;
@@ -254,28 +262,44 @@ export class Persistence implements PersistencePort {
 
   /** Opens a snapshot of the data as they are now, with all keys and functions or only a part of them. */
   openSnapshot(content: SnapshotContent = EVERYTHING): DatasetWriter {
-    const { config, keyspace, databases, lua } = this.#parts;
     const history = this.#parts.savedHistory();
+    return this.#openRdb(content, this.#parts.config.isOn('rdbchecksum'), [
+      ...(history === null ? [] : fieldsOf(history)),
+      ['aof-base', '0'],
+    ]);
+  }
+
+  /** Opens a snapshot for the base of the append-only file. It always has a checksum, and its history is in the incremental file. */
+  openBase(fields: readonly AuxField[]): DatasetWriter {
+    return this.#openRdb(EVERYTHING, true, [['aof-base', '1'], ...fields]);
+  }
+
+  /** Opens a snapshot as commands. */
+  openCommands(): DatasetCommands {
+    const { keyspace, databases, lua } = this.#parts;
+    const functions = lua().functionCodes;
+    return new DatasetCommands(databases(), keyspace.collections, { functions });
+  }
+
+  #openRdb(
+    content: SnapshotContent,
+    checksum: boolean,
+    fields: readonly AuxField[],
+  ): DatasetWriter {
+    const { config, keyspace, databases, lua } = this.#parts;
     return new DatasetWriter(content.data ? databases() : [], keyspace.collections, {
       functions: content.functions ? lua().functionCodes : [],
       scripts: content.data ? lua().scriptCodes : [],
       slotImports: this.#parts.migrations().slotImports,
       format: content.format,
       compression: config.isOn('rdbcompression'),
-      checksum: config.isOn('rdbchecksum'),
+      checksum,
       aux: [
         ['redis-ver', REDIS_VERSION],
         ['redis-bits', '64'],
         ['ctime', String(this.#nowS())],
         ['used-mem', String(keyspace.usedBytes)],
-        ...(history === null
-          ? []
-          : ([
-              ['repl-stream-db', String(history.streamDb)],
-              ['repl-id', history.id],
-              ['repl-offset', String(history.offset)],
-            ] as const)),
-        ['aof-base', '0'],
+        ...fields,
       ],
     });
   }

@@ -4,6 +4,17 @@ import type { SavedHistory } from '@slotmesh/replication';
 
 const ID = /^[0-9a-f]{40}$/;
 
+/** The name and the value of an auxiliary field. */
+export type AuxField = readonly [name: string, value: string];
+
+export function fieldsOf({ id, offset, streamDb }: SavedHistory): AuxField[] {
+  return [
+    ['repl-stream-db', String(streamDb)],
+    ['repl-id', id],
+    ['repl-offset', String(offset)],
+  ];
+}
+
 /** The database that the replication stream had selected; 0 if the file does not say it. */
 export function streamDbOf(aux: ReadonlyMap<string, string>): number {
   const db = Number(aux.get('repl-stream-db') ?? 0);

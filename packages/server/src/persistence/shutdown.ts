@@ -5,6 +5,7 @@ import type { CommandProcessor, ShutdownRequest } from '@slotmesh/commands';
 import type { Config } from '../config/config.ts';
 import type { HostTime, Log } from '../host.ts';
 import type { NodeReplication } from '../replication/node-replication.ts';
+import type { AppendOnly } from './aof/append-only.ts';
 import type { Persistence } from './persistence.ts';
 
 /** Between two looks at the replicas. */
@@ -22,6 +23,7 @@ export interface ShutdownParts {
   readonly log: Log;
   readonly processor: CommandProcessor;
   readonly persistence: Persistence;
+  readonly appendOnly: AppendOnly;
   readonly replication: NodeReplication;
 }
 
@@ -60,8 +62,24 @@ export class Shutdown {
       }
       done(mayEnd);
     };
-    if (request.now) this.#save(request, finish);
-    else this.#awaitReplicas(() => this.#save(request, finish), finish);
+    const save = (): void =>
+      this.#save(request, (mayEnd) =>
+        mayEnd ? this.#finishAppending(request, finish) : finish(false),
+      );
+    if (request.now) save();
+    else this.#awaitReplicas(save, finish);
+  }
+
+  /** The last step, because the server cannot continue once the file is closed. */
+  #finishAppending({ force }: ShutdownRequest, done: (mayEnd: boolean) => void): void {
+    const { appendOnly, log } = this.#parts;
+    appendOnly.finish((reason) => {
+      if (reason !== null) {
+        const outcome = force ? 'Exiting anyway.' : "Can't exit without SHUTDOWN FORCE.";
+        log.warning(`Error trying to sync the AOF file: ${reason}. ${outcome}`);
+      }
+      done(reason === null || force);
+    });
   }
 
   #awaitReplicas(then: () => void, done: (mayEnd: boolean) => void): void {

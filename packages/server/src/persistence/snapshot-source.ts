@@ -11,13 +11,16 @@ const ENTRIES = 32;
 const PART_BYTES = 64 * 1024;
 const NOTHING = new Uint8Array(0);
 
+/** Turns a snapshot into bytes, step by step. */
+export type SlicedWriter = Pick<DatasetWriter, 'length' | 'step' | 'take' | 'recycle' | 'close'>;
+
 export class SnapshotSource implements ByteSource {
-  readonly #writer: DatasetWriter;
+  readonly #writer: SlicedWriter;
   readonly #time: HostTime;
   #hasMore = true;
 
   /** Takes an open snapshot over, and closes it at the end. */
-  constructor(writer: DatasetWriter, time: HostTime) {
+  constructor(writer: SlicedWriter, time: HostTime) {
     this.#writer = writer;
     this.#time = time;
   }

@@ -62,6 +62,8 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   readonly random: Random;
   readonly guard: Guard;
   readonly persistence: Persistence;
+  /** The data are about to be deleted for those of the primary. */
+  readonly dataReplaced: () => void;
   /** The data file, absolute. */
   readonly dataPath: () => string;
   /** Whether this primary has lost its data and waits for a replica to take its place. */
@@ -152,6 +154,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       },
       setReading: (on) => this.#link.setReading(on),
       empty: () => {
+        parts.dataReplaced();
         this.#processor.emptyData();
         parts.watcher?.emptied();
       },
@@ -160,7 +163,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       this.#machine.options = replicationOptions(config, parts);
       return null;
     });
-    turn.addStage(this);
+    turn.setStage('replicas', this);
   }
 
   #newMachine(saved: SavedHistory | null, startsAsReplica: boolean): Replication {

@@ -9,7 +9,7 @@ const used = true;
 export const NEWER_REDIS_DIRECTIVES: readonly Directive[] = [
   directive('slowlog-entry-max-argc', integer(32, 2, INT_MAX), { used }),
   directive('slowlog-entry-max-string-len', integer(128, 1, LONG_MAX), { used }),
-  directive('aof-load-corrupt-tail-max-size', integer(0, 0, LONG_MAX)),
+  directive('aof-load-corrupt-tail-max-size', integer(0, 0, LONG_MAX), { used: true }),
   directive('array-slice-size', integer(4096, 256, 65_536)),
   directive('array-sparse-kmax', integer(10, 0, 256)),
   directive('array-sparse-kmin', integer(5, 0, 256)),

@@ -1,7 +1,6 @@
-// Holds back replies until what they acknowledge is on the disk. Changes are numbered: each position stands for everything up to
-// it. Today the positions are saves of nodes.conf; an append-only file will have a barrier of its own.
+// The replies that wait for one file. Its changes are numbered, and each position stands for everything up to it.
 
-/** A client whose replies wait. */
+/** Replies that wait. */
 export interface HeldReplies {
   /** The position is on the disk. */
   release(): void;
@@ -16,7 +15,7 @@ interface Held {
   readonly hasChanged: boolean;
 }
 
-export class ReplyBarrier {
+export class PositionWaits {
   #held: Held[] = [];
 
   /** Calls `release` or `refuse` of the replies once, later. */

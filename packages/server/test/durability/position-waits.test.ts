@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { ReplyBarrier } from '../../src/clients/reply-barrier.ts';
+import { PositionWaits } from '../../src/durability/position-waits.ts';
 
 /** A barrier that holds replies at positions 1, 2 and 3. Only the reply at 2 shows the state; the others acknowledge a change. */
 function barrier() {
-  const held = new ReplyBarrier();
+  const held = new PositionWaits();
   const events: string[] = [];
   const hold = (position: number, hasChanged: boolean, then: () => void = () => undefined) => {
     const release = (): void => {

@@ -1,0 +1,139 @@
+// What commands ask of the server: its clock, configuration, statistics, and its other parts.
+
+import type { Ports } from '@slotmesh/commands';
+import { noTraffic } from './clients/clients.ts';
+import { CommandNotices } from './clients/command-notices.ts';
+import { rewriteConfigText } from './config/rewrite.ts';
+import { errorText } from './error-text.ts';
+import type { KeyTransfers } from './migration/key-transfers.ts';
+import type { AppendOnly } from './persistence/aof/append-only.ts';
+import type { Shutdown } from './persistence/shutdown.ts';
+import { newRandom } from './random.ts';
+import type { Server, ServerOptions } from './server.ts';
+import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
+import type { TrafficRates } from './upkeep/traffic-rates.ts';
+
+/** The functions return parts that are made after the ports. */
+export interface CommandPortsParts {
+  readonly server: Server;
+  readonly options: ServerOptions;
+  readonly runId: string;
+  readonly transfers: KeyTransfers;
+  readonly appendOnly: AppendOnly;
+  readonly shutdown: () => Shutdown;
+  readonly upkeep: () => KeyUpkeep;
+  readonly rates: () => TrafficRates;
+}
+
+export function commandPorts(parts: CommandPortsParts): Ports {
+  const { server, options, runId } = parts;
+  const { host, config, log } = options;
+  const startedAtMs = host.time.wallMs();
+  const { defaultUser } = config;
+  const random = newRandom(host);
+  const notices = new CommandNotices(log, host.time);
+  return {
+    clock: server.clocks,
+    random: () => random.uint32(),
+    keyspace: server.keyspace,
+    auth: {
+      get required() {
+        return defaultUser.hasPassword;
+      },
+      verify: (user, password) => defaultUser.verify(user, password),
+      passwordHashes: () => defaultUser.passwordHashes(),
+      randomBytes: (count) => host.randomBytes(count),
+    },
+    config: {
+      entries: () => config.entries(),
+      set: (pairs) => config.set(pairs),
+      rewrite: () => rewriteConfig(options),
+    },
+    server: {
+      facts: () => ({ ...facts(parts), runId, startedAtMs }),
+      shutdown: (request) => {
+        server.stop(request, (hasEnded) => {
+          if (hasEnded) options.onShutdown?.();
+        });
+        return true;
+      },
+      abortShutdown: () => parts.shutdown().abort(),
+      commandThrew: (failure) => notices.commandThrew(failure),
+      httpRequest: (session) => notices.httpRequest(session),
+      resetStats: () => resetStats(parts),
+      purgeMemory: () => host.process.collectGarbage(),
+      allocatorReport: () => host.process.heapReport(),
+      clientEvicted: (client) => notices.clientEvicted(client),
+      later: (task) => host.time.soon(() => server.guard.run('running a script', task)),
+      scriptLogged: (level, text) => log[level](text),
+    },
+    debug: {
+      get allowed() {
+        return config.text('enable-debug-command') as 'yes' | 'no' | 'local';
+      },
+      sleep: (seconds) => host.process.sleep(seconds),
+      log: (text) => log.warning(`DEBUG LOG: ${text}`),
+    },
+    cluster: null,
+    replication: server.replication,
+    persistence: server.persistence,
+    appendOnly: parts.appendOnly,
+    transfers: parts.transfers,
+    exports: server.exports,
+  };
+}
+
+function facts({
+  server,
+  options,
+  upkeep,
+  rates,
+}: CommandPortsParts): Omit<ReturnType<Ports['server']['facts']>, 'runId' | 'startedAtMs'> {
+  const { traffic } = server.clients;
+  const { perSecond } = rates();
+  return {
+    ...options.host.process.facts(),
+    tcpPort: server.port,
+    configFile: options.configFile ?? '',
+    hz: server.config.number('hz'),
+    clientsMax: server.config.number('maxclients'),
+    clusterConnections: server.cluster?.bus.size ?? 0,
+    connectionsReceived: traffic.connections,
+    connectionsRejected: traffic.rejected,
+    inputBytes: traffic.inputBytes,
+    outputBytes: traffic.outputBytes,
+    reads: traffic.reads,
+    writes: traffic.writes,
+    replyBufferShrinks: traffic.replyBufferShrinks,
+    replyBufferExpands: traffic.replyBufferExpands,
+    upkeep: upkeep().facts(),
+    inputBytesPerSecond: perSecond.inputBytes,
+    outputBytesPerSecond: perSecond.outputBytes,
+    commandsPerSecond: perSecond.commands,
+    replicationInputBytesPerSecond: perSecond.replicationInputBytes,
+    replicationOutputBytesPerSecond: perSecond.replicationOutputBytes,
+  };
+}
+
+function resetStats({ server, upkeep, rates }: CommandPortsParts): void {
+  Object.assign(server.clients.traffic, noTraffic());
+  upkeep().resetCounts();
+  rates().reset();
+}
+
+function rewriteConfig(options: ServerOptions): ReturnType<Ports['config']['rewrite']> {
+  const { host, config, log } = options;
+  const { files } = host;
+  const path = options.configFile ?? '';
+  if (path === '') return { kind: 'noFile' };
+  try {
+    const old = new TextDecoder().decode(files.read(path) ?? new Uint8Array(0));
+    files.replaceNow(path, new TextEncoder().encode(rewriteConfigText(old, config)));
+  } catch (error) {
+    const reason = errorText(error);
+    log.warning(`CONFIG REWRITE failed: ${reason}`);
+    return { kind: 'failed', reason };
+  }
+  log.warning('CONFIG REWRITE executed with success.');
+  return { kind: 'ok' };
+}

@@ -1,0 +1,62 @@
+// Hot path (per turn and client). Holds replies back until what they acknowledge or show is on the disk. A reply has one position
+// in each file: nodes.conf, and the append-only file. Commands note these on their session, so the rule is the same for a single
+// command, a transaction, a script, and a client that was woken.
+
+import type { Session } from '@slotmesh/commands';
+import { type HeldReplies, PositionWaits } from './position-waits.ts';
+
+/** What the barrier needs of the append-only file. */
+export interface FileProgress {
+  /** That of the last write. */
+  readonly position: number;
+  /** Replies that depend on no later write may leave. */
+  readonly releasedPosition: number;
+  /** Nothing may show a write before it is released. */
+  readonly holdsReads: boolean;
+}
+
+export interface ReplyBarrierParts {
+  /** Has the replies wait in {@link ReplyBarrier.table} if nodes.conf lacks a change; true if so. */
+  readonly holdUnsaved: (replies: HeldReplies, hasChanged: boolean) => boolean;
+  readonly file: FileProgress;
+}
+
+export class ReplyBarrier {
+  /** Replies that wait for nodes.conf, and those that wait for the append-only file. */
+  readonly table: PositionWaits = new PositionWaits();
+  readonly file: PositionWaits = new PositionWaits();
+  readonly #parts: ReplyBarrierParts;
+
+  constructor(parts: ReplyBarrierParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * To be called before output leaves that the client's own commands did not write: a message, an invalidation, or the reply that
+   * ends a wait. Any write so far may have caused it.
+   */
+  notePush(session: Session): void {
+    const { file } = this.#parts;
+    if (file.holdsReads && !session.isReplica) session.awaitedPosition = file.position;
+  }
+
+  /** False: the output of this session may leave. True: {@link hold} decides. */
+  mayHold(session: Session): boolean {
+    return session.awaitsSave !== 'nothing' || this.#awaitsFile(session);
+  }
+
+  #awaitsFile({ awaitedPosition }: Session): boolean {
+    return awaitedPosition > 0 && awaitedPosition > this.#parts.file.releasedPosition;
+  }
+
+  /** Returns for how many files the replies wait. Each of them calls `release` or `refuse` once, later. */
+  hold(replies: HeldReplies, session: Session): number {
+    const { awaitsSave } = session;
+    session.awaitsSave = 'nothing';
+    const awaitsTable =
+      awaitsSave !== 'nothing' && this.#parts.holdUnsaved(replies, awaitsSave === 'changed');
+    const awaitsFile = this.#awaitsFile(session);
+    if (awaitsFile) this.file.hold(replies, session.awaitedPosition, true);
+    return Number(awaitsTable) + Number(awaitsFile);
+  }
+}

@@ -1,0 +1,71 @@
+// The data that a server starts with: those of the append-only file or of the RDB file, and the replication history that they belong to.
+
+import { primaryAddress } from './config/special-kinds.ts';
+import type { Host, Log } from './host.ts';
+import type { AppendOnly } from './persistence/aof/append-only.ts';
+import type { LoadedData } from './persistence/persistence.ts';
+import type { Server, Started } from './server.ts';
+import type { StartError } from './start-error.ts';
+
+/** For this long, clients wait for the append-only file to open. After that they get LOADING. */
+const DEFERRED_MS = 500;
+
+export interface FirstDataParts {
+  readonly server: Server;
+  readonly appendOnly: AppendOnly;
+  readonly host: Host;
+  readonly log: Log;
+}
+
+/** Loads the data, and continues their history. */
+export function loadFirstData(parts: FirstDataParts, done: Started): void {
+  const { server, appendOnly, host } = parts;
+  const { config, cluster, persistence, replication, clients } = server;
+  const topology = cluster?.topology;
+  const primary = primaryAddress(config.text('replicaof'));
+  const isReplica = topology === undefined ? primary !== null : topology.isReplica(topology.self);
+  const begin = (error: StartError | null, loaded: LoadedData | null): void => {
+    if (error === null && server.state === 'starting') {
+      replication.start(loaded?.history ?? null, isReplica);
+      cluster?.dataLoaded(!hasData(server, loaded));
+      if (topology === undefined && primary) replication.follow(primary.host, primary.port);
+    }
+    done(error);
+  };
+  if (!config.isOn('appendonly')) {
+    warnOfUnusedFiles(parts);
+    persistence.loadAtStart(isReplica, begin);
+    return;
+  }
+  clients.defer(true);
+  const timer = host.time.after(DEFERRED_MS, () => clients.defer(false));
+  appendOnly.start(
+    (loaded) => persistence.loadAtStart(isReplica, loaded),
+    (error, loaded) => {
+      timer.cancel();
+      clients.defer(false);
+      begin(error, loaded);
+    },
+  );
+}
+
+/**
+ * Whether there were data to load. A primary that waits for a replica to take its place may have saved that it has nothing: then there
+ * is no key, and no history that a replica has followed.
+ */
+function hasData({ keyspace }: Server, loaded: LoadedData | null): boolean {
+  return (loaded?.history?.offset ?? 0) > 0 || keyspace.databases.some(({ size }) => size > 0);
+}
+
+function warnOfUnusedFiles({ server, host, log }: FirstDataParts): void {
+  const folder = server.path('appenddirname');
+  const manifest = `${server.config.text('appendfilename')}.manifest`;
+  try {
+    if (!host.files.folders?.list(folder)?.some(({ name }) => name === manifest)) return;
+    log.warning(
+      `WARNING: ${folder} has an append-only file. It is not loaded, because appendonly is no.`,
+    );
+  } catch {
+    // The server does not need that folder.
+  }
+}

@@ -1,0 +1,306 @@
+// Hot path (per write command and per turn). Appends to one incremental file, off the event loop. One write and one fsync are in
+// flight at most; what arrives meanwhile goes with the next one (group commit).
+//
+// Bytes stay in memory until they are synced. After a failed fsync the kernel may have dropped them, and a second fsync would
+// succeed without them. So after any failure all unsynced bytes are written again, to the same place.
+
+import type { AofHistory, AofWriter, SealFacts } from '@slotmesh/aof';
+import type { Arguments } from '@slotmesh/resp';
+import type { AppendFile, FileDone, FileFailure, HostTime } from '../../host.ts';
+
+const RETRY_MS = 1000;
+/** Under every policy, an fsync starts when this much is unsynced. */
+const SYNC_BYTES: number = 16 * 1024 * 1024;
+/** An idle file follows the replication offset at most this often. */
+const HISTORY_INTERVAL_MS = 1000;
+
+/** Bytes that are not synced yet. */
+interface Piece {
+  readonly bytes: Uint8Array;
+  /** Where they belong in the file. */
+  readonly at: number;
+  /** What the file has once they are in it: commands up to this position, and the replication stream up to this offset. */
+  readonly position: number;
+  readonly offset: number;
+  /** When their first command was added; infinite without commands. */
+  readonly sinceMs: number;
+}
+
+export interface AppenderOwner {
+  readonly time: HostTime;
+  /** The least time between the starts of two fsyncs. */
+  readonly syncIntervalMs: number;
+  /** The replication history of the data as they are now. */
+  history(): AofHistory | null;
+  /** A write or an fsync has ended. */
+  progressed(appender: Appender): void;
+  failed(failure: FileFailure): void;
+}
+
+export interface AppenderStart {
+  readonly file: AppendFile;
+  readonly writer: AofWriter;
+  /** The end of the file as it was loaded, which may not be on the disk. It is written again. */
+  readonly tail?: readonly Uint8Array[];
+  /** The size of the file that this one continues. */
+  readonly previousBytes?: number | undefined;
+}
+
+export class Appender {
+  /** The manifest names the file, so a restart would load it. */
+  isListed = false;
+  /** The next file has recorded the size of this one, so it must not grow. */
+  isContinued = false;
+  /** The last command that is written, and the last one that is synced. Positions continue those of earlier files. */
+  writtenPosition: number;
+  syncedPosition: number;
+  syncedOffset = 0;
+  isSyncing = false;
+  failure: FileFailure | null = null;
+  readonly #owner: AppenderOwner;
+  readonly #file: AppendFile;
+  readonly #writer: AofWriter;
+  readonly #firstPosition: number;
+  readonly #pieces: Piece[] = [];
+  /** How many of the pieces are written. */
+  #writtenCount = 0;
+  #isWriting = false;
+  #isRetired = false;
+  #syncedBytes: number;
+  #syncStartedMs: number;
+  /** After a failure: when to begin again. Null while the disk is being used. */
+  #retryAtMs: number | null = null;
+  #unsealedSinceMs = Number.POSITIVE_INFINITY;
+  /** The last seal, and whether a later one has to report that its commands were synced. */
+  #sealedHistory: AofHistory | null = null;
+  #sealedMs = 0;
+  #needsWitness = false;
+  #awaitedSync: { readonly bytes: number; readonly done: FileDone } | null = null;
+  #whenClosed: (() => void) | null = null;
+
+  constructor(owner: AppenderOwner, position: number, start: AppenderStart) {
+    const { file, writer, tail = [], previousBytes } = start;
+    this.#owner = owner;
+    this.#file = file;
+    this.#writer = writer;
+    this.#firstPosition = position;
+    this.writtenPosition = position;
+    this.syncedPosition = position;
+    this.#syncStartedMs = owner.time.monotonicMs();
+    this.#syncedBytes = tail.reduce((at, { length }) => at - length, writer.position);
+    this.#queue(tail, this.#syncedBytes, { position, offset: 0 }, Number.POSITIVE_INFINITY);
+    if (writer.position === 0) writer.timestamp(owner.time.wallMs());
+    this.#seal({ mark: 'open', previousBytes });
+    this.#needsWitness = true;
+  }
+
+  /** The size of the file when all sealed bytes are written. */
+  get sizeBytes(): number {
+    return this.#writer.position;
+  }
+
+  /** Bytes that are kept in memory. */
+  get unsyncedBytes(): number {
+    return this.#writer.unsealedBytes + this.#writer.position - this.#syncedBytes;
+  }
+
+  get unwrittenBytes(): number {
+    const { unsealedBytes, position } = this.#writer;
+    return unsealedBytes + position - (this.#pieces[this.#writtenCount]?.at ?? position);
+  }
+
+  /** When the oldest command that is not synced was added; infinite if there is none. */
+  get unsyncedSinceMs(): number {
+    return this.#pieces.find(({ sinceMs }) => sinceMs < Infinity)?.sinceMs ?? this.#unsealedSinceMs;
+  }
+
+  /** `timeMs` is for a `#TS:` line; null = none. */
+  command(database: number, args: Arguments, timeMs: number | null): void {
+    if (this.#unsealedSinceMs === Infinity) this.#unsealedSinceMs = this.#owner.time.monotonicMs();
+    if (timeMs !== null) this.#writer.timestamp(timeMs);
+    this.#writer.command(database, args);
+  }
+
+  /** Starts the next write and the next fsync, if they are due. To be called between commands only. */
+  flush(): void {
+    if (this.#retryAtMs !== null || this.#whenClosed !== null) return;
+    const pieces = this.#pieces;
+    if (!this.#isWriting) {
+      const isFree = this.#writtenCount === pieces.length && this.failure === null;
+      if (isFree && this.#writer.hasCommands) this.#seal({});
+      if (this.#writtenCount < pieces.length) this.#write(pieces[this.#writtenCount]);
+    }
+    if (!this.isSyncing && this.#writtenCount > 0 && this.#isSyncDue()) this.#sync();
+  }
+
+  /** To be called at each beat. */
+  tick(): void {
+    const nowMs = this.#owner.time.monotonicMs();
+    if (this.#retryAtMs !== null) {
+      if (nowMs < this.#retryAtMs || this.#isWriting || this.isSyncing) return;
+      this.#retryAtMs = null;
+      this.#writtenCount = 0;
+    } else if (this.unsyncedBytes === 0 && !this.#isRetired) {
+      if (this.#needsWitness || this.#isHistoryStale(nowMs)) this.#seal({});
+    }
+    this.flush();
+  }
+
+  #isHistoryStale(nowMs: number): boolean {
+    if (nowMs - this.#sealedMs < HISTORY_INTERVAL_MS) return false;
+    const [sealed, present] = [this.#sealedHistory, this.#owner.history()];
+    return present !== null && (present.id !== sealed?.id || present.offset !== sealed.offset);
+  }
+
+  /** Seals the commands so far, even while the disk is busy. */
+  sealNow(): void {
+    if (this.#writer.hasCommands) this.#seal({});
+  }
+
+  /** Ends a synced file with a seal that reports all of it as synced. The data may have moved on, so it repeats the last history. */
+  sealLast(mark?: 'close'): void {
+    if (!this.isContinued) this.#seal({ mark }, this.#sealedHistory);
+  }
+
+  /** Seals the commands so far and the present history. Nothing is added afterwards, except by {@link sealLast}. */
+  retire(): void {
+    this.#isRetired = true;
+    this.#seal({});
+  }
+
+  /** Calls `done` when all sealed bytes are synced, or at the next failure. One caller may wait at a time. */
+  sync(done: FileDone): void {
+    if (this.#pieces.length === 0) {
+      done(null);
+      return;
+    }
+    this.#awaitedSync = { bytes: this.#writer.position, done };
+    this.flush();
+  }
+
+  /** Drops what is not written. `done` is called when no operation is in flight, so the file's name may be used again. */
+  close(done: () => void): void {
+    this.#whenClosed = done;
+    this.#closeIfIdle();
+  }
+
+  /** The server ends. */
+  destroy(): void {
+    this.#file.close();
+  }
+
+  #seal(
+    facts: Pick<SealFacts, 'mark' | 'previousBytes'>,
+    history: AofHistory | null = this.#owner.history(),
+  ): void {
+    const writer = this.#writer;
+    const { time } = this.#owner;
+    const { position: at, sealedCount } = writer;
+    const pieces = writer.seal({
+      timeMs: time.wallMs(),
+      syncedBytes: this.#syncedBytes,
+      mark: facts.mark,
+      previousBytes: facts.previousBytes,
+      history,
+    });
+    // An open transaction stays behind, and the offset is in the middle of it.
+    const isAll = writer.unsealedBytes === 0;
+    const position = this.#firstPosition + writer.sealedCount;
+    const offset = isAll ? (history?.offset ?? 0) : 0;
+    this.#queue(pieces, at, { position, offset }, this.#unsealedSinceMs);
+    this.#unsealedSinceMs = Number.POSITIVE_INFINITY;
+    this.#needsWitness = writer.sealedCount > sealedCount;
+    this.#sealedHistory = history;
+    this.#sealedMs = time.monotonicMs();
+  }
+
+  /** A batch counts only when its last piece is in the file. */
+  #queue(
+    batch: readonly Uint8Array[],
+    start: number,
+    reached: Pick<Piece, 'position' | 'offset'>,
+    sinceMs: number,
+  ): void {
+    let at = start;
+    for (let i = 0; i < batch.length; i++) {
+      const { position, offset } = i === batch.length - 1 ? reached : { position: 0, offset: 0 };
+      this.#pieces.push({ bytes: batch[i], at, position, offset, sinceMs });
+      at += batch[i].length;
+    }
+  }
+
+  #write(piece: Piece): void {
+    this.#isWriting = true;
+    this.#file.write(piece.at, piece.bytes, (failure) => {
+      this.#isWriting = false;
+      if (failure === null) {
+        this.#writtenCount++;
+        this.writtenPosition = Math.max(this.writtenPosition, piece.position);
+      }
+      this.#ended(failure);
+    });
+  }
+
+  #isSyncDue(): boolean {
+    const isAllWritten = this.#writtenCount === this.#pieces.length;
+    if (this.failure !== null) return isAllWritten;
+    const { at, bytes } = this.#pieces[this.#writtenCount - 1];
+    const end = at + bytes.length;
+    if (end - this.#syncedBytes >= SYNC_BYTES) return true;
+    if (this.#awaitedSync !== null) return end >= this.#awaitedSync.bytes;
+    const { time, syncIntervalMs } = this.#owner;
+    return syncIntervalMs === 0 || time.monotonicMs() - this.#syncStartedMs >= syncIntervalMs;
+  }
+
+  #sync(): void {
+    const count = this.#writtenCount;
+    this.isSyncing = true;
+    this.#syncStartedMs = this.#owner.time.monotonicMs();
+    this.#file.sync((failure) => {
+      this.isSyncing = false;
+      if (failure === null) this.#synced(count);
+      this.#ended(failure);
+    });
+  }
+
+  #synced(count: number): void {
+    for (const { at, bytes, position, offset } of this.#pieces.splice(0, count)) {
+      this.#syncedBytes = at + bytes.length;
+      this.syncedPosition = Math.max(this.syncedPosition, position);
+      if (offset > 0) this.syncedOffset = offset;
+    }
+    this.#writtenCount -= count;
+    this.#writer.recycle(this.#syncedBytes);
+    if (this.#retryAtMs === null) this.failure = null;
+  }
+
+  #ended(failure: FileFailure | null): void {
+    if (this.#whenClosed !== null) {
+      this.#closeIfIdle();
+      return;
+    }
+    if (failure === null) {
+      this.flush();
+      this.#owner.progressed(this);
+      this.#notify(this.#syncedBytes, null);
+      return;
+    }
+    this.failure = failure;
+    this.#retryAtMs = this.#owner.time.monotonicMs() + RETRY_MS;
+    this.#owner.failed(failure);
+    this.#notify(Infinity, failure);
+  }
+
+  #notify(bytes: number, failure: FileFailure | null): void {
+    const awaited = this.#awaitedSync;
+    if (awaited === null || awaited.bytes > bytes) return;
+    this.#awaitedSync = null;
+    awaited.done(failure);
+  }
+
+  #closeIfIdle(): void {
+    if (this.#isWriting || this.isSyncing) return;
+    this.#file.close();
+    this.#whenClosed?.();
+  }
+}

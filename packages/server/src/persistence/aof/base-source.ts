@@ -1,0 +1,96 @@
+// The bytes of a new base, made in slices from a snapshot: an RDB file, or commands with seals.
+
+import { AofWriter, BASE_FIELDS } from '@slotmesh/aof';
+import type { DatasetCommands } from '@slotmesh/commands';
+import type { ByteSource, Host, HostTime } from '../../host.ts';
+import { newSeed } from '../../random.ts';
+import type { Persistence } from '../persistence.ts';
+import { type SlicedWriter, SnapshotSource } from '../snapshot-source.ts';
+
+/** Commands, in the form in which {@link SnapshotSource} takes the bytes of an RDB file. */
+class CommandBytes implements SlicedWriter {
+  readonly #commands: DatasetCommands;
+  readonly #writer: AofWriter;
+  readonly #timeMs: number;
+  #pieces: Uint8Array[];
+  #takenBytes = 0;
+
+  constructor(commands: DatasetCommands, host: Host, nextSequence: number | undefined) {
+    this.#commands = commands;
+    this.#timeMs = host.time.wallMs();
+    this.#writer = new AofWriter({ seed: newSeed(host) });
+    this.#writer.timestamp(this.#timeMs);
+    const facts = { timeMs: this.#timeMs, syncedBytes: 0, nextSequence };
+    this.#pieces = this.#writer.seal({ ...facts, mark: 'open' });
+  }
+
+  get length(): number {
+    return this.#writer.position + this.#writer.unsealedBytes - this.#takenBytes;
+  }
+
+  step(entries: number): boolean {
+    if (this.#commands.step(entries, this.#writer)) return true;
+    this.#seal();
+    this.#seal('close');
+    return false;
+  }
+
+  /** The file gets its name when all of it is synced, so each seal may report the bytes before it as synced. */
+  #seal(mark?: 'close'): void {
+    const writer = this.#writer;
+    this.#pieces.push(...writer.seal({ timeMs: this.#timeMs, syncedBytes: writer.position, mark }));
+  }
+
+  take(): Uint8Array {
+    if (this.#pieces.length === 0) this.#seal();
+    const piece = this.#pieces.shift() as Uint8Array;
+    this.#takenBytes += piece.length;
+    return piece;
+  }
+
+  recycle(): void {
+    this.#writer.recycle(this.#takenBytes);
+  }
+
+  close(): void {
+    this.#commands.close();
+  }
+}
+
+export interface BaseOptions {
+  readonly isRdb: boolean;
+  /** That of the incremental file which continues the base. */
+  readonly nextSequence: number | undefined;
+  /** The clock by which slices end. */
+  readonly time: HostTime;
+}
+
+export class BaseSource implements ByteSource {
+  sizeBytes = 0;
+  /** The next piece fails, so the file is given up. */
+  isCancelled = false;
+  readonly #source: SnapshotSource;
+  #isClosed = false;
+
+  /** Opens a snapshot of the data as they are now. */
+  constructor(host: Host, persistence: Persistence, { isRdb, nextSequence, time }: BaseOptions) {
+    const fields: [string, string][] = [[BASE_FIELDS.timeMs, `${Math.floor(host.time.wallMs())}`]];
+    if (nextSequence !== undefined) fields.push([BASE_FIELDS.nextSequence, `${nextSequence}`]);
+    const writer = isRdb
+      ? persistence.openBase(fields)
+      : new CommandBytes(persistence.openCommands(), host, nextSequence);
+    this.#source = new SnapshotSource(writer, time);
+  }
+
+  next(): Uint8Array | null {
+    if (this.isCancelled) throw new Error('the rewrite was cancelled');
+    const piece = this.#source.next();
+    this.sizeBytes += piece?.length ?? 0;
+    return piece;
+  }
+
+  close(): void {
+    if (!this.#isClosed) this.#source.close();
+    this.#isClosed = true;
+  }
+}

@@ -1,0 +1,267 @@
+// Loads the files of a manifest, and changes none of them. The commands of a file are read twice: a check decides how much of it
+// can be trusted, and only that part is executed.
+
+import {
+  AofCheck,
+  type AofFile,
+  AofReader,
+  type AofVerdict,
+  BASE_FIELDS,
+  beginsWithRdb,
+} from '@slotmesh/aof';
+import type { DatasetLoader, Replay } from '@slotmesh/commands';
+import type { Config } from '../../config/config.ts';
+import { fileFailureText } from '../../error-text.ts';
+import type { FileReader, Host, Log } from '../../host.ts';
+import type { Persistence } from '../persistence.ts';
+import { type Steps, waitFor } from './steps.ts';
+import { UNSYNCED_BYTES_MAX } from './write-path.ts';
+
+/** Work between two turns, in which clients get LOADING and the bus is served. */
+const SLICE_MS = 10;
+const PIECE_BYTES: number = 64 * 1024;
+const FAILURES_LOGGED_MAX = 10;
+const WAY_OUT =
+  'No file was changed. `slotmesh aof check` shows the details, and `slotmesh aof restore` copies what is before the damage.';
+
+/** A file of the manifest, and where it is. */
+export interface ListedFile extends AofFile {
+  readonly path: string;
+  readonly isBase: boolean;
+}
+
+/** A file that has been loaded. */
+export interface LoadedFile extends ListedFile {
+  /** How much of it was loaded. */
+  readonly goodBytes: number;
+  /** Null if it has no commands behind an RDB part. */
+  readonly verdict: AofVerdict | null;
+  /** The end of the good bytes that no seal reports as synced. Only of the last file. */
+  readonly tail: readonly Uint8Array[];
+}
+
+export interface LoaderParts {
+  readonly host: Host;
+  readonly config: Config;
+  readonly log: Log;
+  readonly persistence: Persistence;
+  readonly replay: Replay;
+}
+
+/** The start must end: the data would be wrong or incomplete. */
+class Refusal extends Error {}
+
+export class Loader {
+  readonly #parts: LoaderParts;
+  #loadedBytes = 0;
+  #loggedCount = 0;
+  /** The incremental file that continues the base, if the base names it. */
+  #nextSequence: number | undefined;
+
+  constructor(parts: LoaderParts) {
+    this.#parts = parts;
+  }
+
+  /** Loads into empty databases. After an error they have a part of the data. */
+  *load(files: readonly ListedFile[]): Steps<LoadedFile[]> {
+    const sizes = files.map(({ path }) => this.#sizeOf(path));
+    this.#parts.persistence.beginLoading(sizes.reduce((sum, size) => sum + size, 0));
+    const loaded: LoadedFile[] = [];
+    for (const [i, file] of files.entries()) {
+      const isLast = i === files.length - 1;
+      try {
+        loaded.push(yield* this.#loadFile(file, sizes[i], loaded.at(-1), isLast));
+      } catch (error) {
+        if (error instanceof Refusal) throw error;
+        const reason = fileFailureText(error);
+        throw new Refusal(`Error reading the append only file ${file.path}: ${reason}`);
+      }
+      if (file.isBase) this.#checkSuccessor(file, files[1]);
+    }
+    return loaded;
+  }
+
+  #open(path: string): FileReader {
+    const file = this.#parts.host.files.open(path);
+    if (file !== null) return file;
+    throw new Refusal(`The append only file ${path} of the manifest: No such file or directory`);
+  }
+
+  #sizeOf(path: string): number {
+    const file = this.#open(path);
+    file.close();
+    return file.sizeBytes;
+  }
+
+  #checkSuccessor(base: ListedFile, successor: ListedFile | undefined): void {
+    const sequence = this.#nextSequence;
+    if (sequence === undefined || sequence === successor?.sequence) return;
+    throw new Refusal(
+      `The manifest lacks the incremental file with seq ${sequence}, which continues ${base.path}`,
+    );
+  }
+
+  *#loadFile(
+    file: ListedFile,
+    sizeBytes: number,
+    previous: LoadedFile | undefined,
+    isLast: boolean,
+  ): Steps<LoadedFile> {
+    const start = previous === undefined ? yield* this.#loadRdbPart(file.path) : 0;
+    if (start > 0 && start === sizeBytes) {
+      return { ...file, goodBytes: start, verdict: null, tail: [] };
+    }
+    const check = new AofCheck(start);
+    yield* this.#read(file.path, start, sizeBytes, (piece) => check.push(piece));
+    const verdict = check.end();
+    this.#judge(file, verdict, isLast);
+    this.#checkLink(file, verdict, previous);
+    if (file.isBase) this.#nextSequence ??= verdict.firstSeal?.nextSequence;
+    const { goodBytes, syncedBytes, firstSeal } = verdict;
+    const hasTail = isLast && firstSeal !== null;
+    const tailStart = hasTail ? Math.max(syncedBytes, goodBytes - UNSYNCED_BYTES_MAX) : goodBytes;
+    const tail = yield* this.#execute(file.path, { start, tailStart, end: goodBytes });
+    return { ...file, goodBytes, verdict, tail };
+  }
+
+  /** Returns the size of the RDB part; 0 if the file has none. */
+  *#loadRdbPart(path: string): Steps<number> {
+    const { persistence } = this.#parts;
+    const state: { loader: DatasetLoader | null } = { loader: null };
+    try {
+      yield* this.#read(path, 0, Number.POSITIVE_INFINITY, (piece, position) => {
+        if (position === 0 && !beginsWithRdb(piece)) return 'stop';
+        // A later command may need a key that has expired by now.
+        state.loader ??= persistence.openLoader(true);
+        state.loader.push(piece);
+        this.#advance(piece.length);
+        return state.loader.isDone ? 'stop' : undefined;
+      });
+      state.loader?.end();
+    } catch (error) {
+      state.loader?.abort();
+      throw error;
+    }
+    const next = state.loader?.aux.get(BASE_FIELDS.nextSequence);
+    if (next !== undefined) this.#nextSequence = Number(next);
+    return state.loader?.consumedBytes ?? 0;
+  }
+
+  /** Only the last file may have a flaw, and only one that a crash explains. */
+  #judge({ path, isBase }: ListedFile, verdict: AofVerdict, isLast: boolean): void {
+    const { config } = this.#parts;
+    const { flaw, sizeBytes, goodBytes, syncedBytes, firstSeal, isClosed } = verdict;
+    const refuse = (isShort: boolean, why: string): never => {
+      const what = isShort ? 'Unexpected end of file' : 'Bad file format';
+      throw new Refusal(`${what} reading the append only file ${path}: ${why}`);
+    };
+    if (flaw === null) {
+      const isOurBase = isBase && firstSeal?.mark === 'open' && !isLast;
+      if (isOurBase && !isClosed) refuse(true, `it ends at byte ${sizeBytes}. ${WAY_OUT}`);
+      return;
+    }
+    const isShort = flaw.kind === 'cutOff' || flaw.kind === 'unsealed';
+    const isTolerated =
+      syncedBytes <= goodBytes &&
+      sizeBytes - goodBytes <= config.number('aof-load-corrupt-tail-max-size');
+    if (!isLast) refuse(isShort, `${flaw.message}, and another file follows. ${WAY_OUT}`);
+    if (flaw.isDamage && !isTolerated) refuse(false, `${flaw.message}. ${WAY_OUT}`);
+    if (!flaw.isDamage && !config.isOn('aof-load-truncated')) {
+      refuse(true, `${flaw.message}. With aof-load-truncated yes the server cuts that end off.`);
+    }
+  }
+
+  /** An incremental file records the size of the one that it continues. */
+  #checkLink({ path }: ListedFile, { firstSeal }: AofVerdict, previous?: LoadedFile): void {
+    const expected = firstSeal?.previousBytes;
+    if (expected === undefined || previous === undefined || previous.isBase) return;
+    if (expected === previous.goodBytes) return;
+    throw new Refusal(
+      `The append only file ${path} continues a file of ${expected} bytes, but ${previous.path} ends at byte ${previous.goodBytes}. ${WAY_OUT}`,
+    );
+  }
+
+  /** Executes the commands from `start` to `end`. Returns the bytes from `tailStart` on. */
+  *#execute(
+    path: string,
+    range: Record<'start' | 'tailStart' | 'end', number>,
+  ): Steps<Uint8Array[]> {
+    const { replay } = this.#parts;
+    const reader = new AofReader(range.start);
+    const tail: Uint8Array[] = [];
+    replay.nextFile();
+    yield* this.#read(path, range.start, range.end, (piece, position) => {
+      reader.push(piece);
+      for (let entry = reader.next(); entry !== null; entry = reader.next()) {
+        const outcome = entry === 'command' ? replay.apply(reader) : 'ok';
+        if (outcome !== 'ok') this.#notApplied(outcome, `${path} at byte ${reader.entryStart}`);
+      }
+      const skipped = Math.max(0, range.tailStart - position);
+      if (skipped < piece.length) tail.push(piece.subarray(skipped));
+      this.#advance(piece.length);
+    });
+    return tail;
+  }
+
+  #notApplied(outcome: 'failed' | 'unknown', place: string): void {
+    const { replay, log } = this.#parts;
+    const error = replay.lastError.replace(/[^ -~]/g, '?');
+    if (outcome === 'unknown') {
+      throw new Refusal(`Can't execute the append only file ${place}: ${error}`);
+    }
+    if (this.#loggedCount++ < FAILURES_LOGGED_MAX) log.warning(`Loading ${place}: ${error}`);
+  }
+
+  #advance(bytes: number): void {
+    this.#loadedBytes += bytes;
+    this.#parts.persistence.loaded(this.#loadedBytes);
+  }
+
+  /** Passes the bytes from `start` to `end` to `take`, in slices. The pieces are the caller's. */
+  *#read(
+    path: string,
+    start: number,
+    end: number,
+    take: (piece: Uint8Array, position: number) => unknown,
+  ): Steps {
+    const { time } = this.#parts.host;
+    const file = this.#open(path);
+    try {
+      for (let position = 0; position < end; ) {
+        const chunk = yield* nextChunk(file);
+        if (chunk === null) return;
+        let untilMs = time.monotonicMs() + SLICE_MS;
+        const stop = Math.min(chunk.length, end - position);
+        for (let at = Math.max(0, start - position); at < stop; at += PIECE_BYTES) {
+          const piece = chunk.subarray(at, Math.min(at + PIECE_BYTES, stop));
+          if (take(piece, position + at) === 'stop') return;
+          if (time.monotonicMs() < untilMs) continue;
+          yield* waitFor((done) => time.soon(() => done(null)));
+          untilMs = time.monotonicMs() + SLICE_MS;
+        }
+        position += chunk.length;
+      }
+    } finally {
+      file.close();
+    }
+  }
+
+  /** The bytes of a file from `start` on. */
+  *bytesFrom(path: string, start: number): Steps<Uint8Array[]> {
+    const pieces: Uint8Array[] = [];
+    yield* this.#read(path, start, Number.POSITIVE_INFINITY, (piece) => pieces.push(piece));
+    return pieces;
+  }
+}
+
+/** Null at the end of the file. */
+function* nextChunk(file: FileReader): Steps<Uint8Array | null> {
+  let chunk: Uint8Array | null = null;
+  yield* waitFor((done) =>
+    file.next((piece, failure) => {
+      chunk = piece;
+      done(failure);
+    }),
+  );
+  return chunk;
+}

@@ -1,0 +1,134 @@
+// Brings the folder into the state in which the server appends to it. The files are loaded first, and changed only if that has
+// succeeded: what a crash has left is cut off, a single file of Redis 6 moves into the folder, and the last file is opened.
+
+import { type AofHistory, AofWriter } from '@slotmesh/aof';
+import type { Host, Log } from '../../host.ts';
+import { newSeed } from '../../random.ts';
+import type { AppenderStart } from './appender.ts';
+import type { Folder } from './folder.ts';
+import type { ListedFile, LoadedFile, Loader } from './loader.ts';
+import { type Steps, waitFor } from './steps.ts';
+
+export interface RecoveryParts {
+  readonly host: Host;
+  readonly log: Log;
+  readonly folder: Folder;
+}
+
+export class Recovery {
+  readonly #parts: RecoveryParts;
+  #files: LoadedFile[] = [];
+
+  constructor(parts: RecoveryParts) {
+    this.#parts = parts;
+  }
+
+  /** The files to load; none if the server has never had an append-only file here. */
+  findFiles(): ListedFile[] {
+    const { folder } = this.#parts;
+    const single = { name: folder.stem, sequence: 1, path: folder.singlePath, isBase: true };
+    if (!folder.readManifest()) return folder.exists(single.path) ? [single] : [];
+    const { base, incrementals } = folder.manifest;
+    const files = [...(base === null ? [] : [base]), ...incrementals].map((one) => ({
+      ...one,
+      path: folder.pathOf(one.name),
+      isBase: one === base,
+    }));
+    // An upgrade writes the manifest first, and may have ended before it moved the file.
+    const isHalfMoved =
+      files.length === 1 && base?.name === single.name && !folder.exists(files[0].path);
+    return isHalfMoved && folder.exists(single.path) ? [single] : files;
+  }
+
+  /**
+   * Without a manifest, files with sequence number 1 may be those of a first rewrite that did not finish. They are kept under other
+   * names. Later ones prove that a manifest was lost.
+   */
+  *setUnlistedAside(): Steps {
+    const { host, log, folder } = this.#parts;
+    const files = folder.dataFiles();
+    const later = files.find(({ sequence }) => sequence > 1);
+    if (later !== undefined) {
+      throw new Error(
+        `${folder.manifestPath} is missing, but the folder has ${later.name}. Restore the manifest, or move the folder away.`,
+      );
+    }
+    for (const { name } of files) {
+      const path = folder.pathOf(`${name}.unlisted-${Math.floor(host.time.wallMs())}`);
+      yield* folder.move(folder.pathOf(name), path);
+      log.warning(`There is no manifest that lists ${name}. It is not loaded, and kept as ${path}`);
+    }
+  }
+
+  *load(loader: Loader, files: readonly ListedFile[]): Steps {
+    this.#files = yield* loader.load(files);
+    const last = this.#last;
+    const flaw = last.verdict?.flaw;
+    if (!flaw) return;
+    const { host, log, folder } = this.#parts;
+    const sidePath = `${last.path}.cut-${last.goodBytes}-${Math.floor(host.time.wallMs())}`;
+    const pieces = yield* loader.bytesFrom(last.path, last.goodBytes);
+    yield* folder.replace(sidePath, { next: () => pieces.shift() ?? null, close: () => undefined });
+    // The cut is synced first. Otherwise a second crash could bring the old end back, behind new commands.
+    const file = yield* folder.openAppend(last.path, last.goodBytes);
+    try {
+      yield* waitFor((done) => file.sync(done));
+    } finally {
+      file.close();
+    }
+    log.warning(
+      `Truncating the AOF ${last.path} at offset ${last.goodBytes}: ${flaw.message}. The rest is kept in ${sidePath}`,
+    );
+  }
+
+  get #last(): LoadedFile {
+    return this.#files[this.#files.length - 1];
+  }
+
+  /** The replication history of the loaded data. */
+  get history(): AofHistory | null {
+    return this.#last.verdict?.history ?? null;
+  }
+
+  /** The server that wrote the files stopped in good order. */
+  get wasClosed(): boolean {
+    return this.#last.verdict?.isClosed ?? true;
+  }
+
+  /** Of the files that are not appended to. */
+  get earlierBytes(): number {
+    const earlier = this.#last.isBase ? this.#files : this.#files.slice(0, -1);
+    return earlier.reduce((sum, { goodBytes }) => sum + goodBytes, 0);
+  }
+
+  /** Opens the last incremental file, or a first one. */
+  *open(): Steps<AppenderStart> {
+    const { host, folder } = this.#parts;
+    const { path, isBase, goodBytes, verdict, tail } = this.#last;
+    if (path === folder.singlePath) yield* this.#upgrade();
+    if (!isBase) {
+      const seed = verdict?.firstSeal?.seed ?? newSeed(host);
+      const file = yield* folder.openAppend(path, goodBytes);
+      return { file, writer: new AofWriter({ seed, position: goodBytes }), tail };
+    }
+    const next = folder.nextIncremental();
+    const file = yield* folder.openAppend(folder.pathOf(next.name), 0);
+    try {
+      yield* waitFor((done) => file.sync(done));
+      yield* folder.saveManifest({ ...folder.manifest, incrementals: [next] });
+    } catch (error) {
+      file.close();
+      throw error;
+    }
+    return { file, writer: new AofWriter({ seed: newSeed(host) }) };
+  }
+
+  *#upgrade(): Steps {
+    const { log, folder } = this.#parts;
+    yield* folder.create();
+    const base = { name: folder.stem, sequence: 1 };
+    yield* folder.saveManifest({ base, incrementals: [], history: [] });
+    yield* folder.move(folder.singlePath, folder.pathOf(base.name));
+    log.notice(`Successfully migrated an old-style AOF into the AOF directory ${folder.path}`);
+  }
+}

@@ -1,0 +1,53 @@
+// Work that waits for the disk, written as generators: `yield*` stands where other code has `await`. Promises would run outside of
+// the host's event loop, so virtual time could not drive them.
+
+/** Starts something, and calls `done` once: with null, or with why it has failed. */
+type Wait = (done: (failure: unknown) => void) => void;
+
+/** Work with a result of type `T`. A failure of the disk is thrown. */
+export type Steps<T = void> = Generator<Wait, T, unknown>;
+
+/** Waits for an operation with a callback. */
+export function* waitFor(wait: Wait): Steps {
+  const failure = yield wait;
+  if (failure !== null) throw failure;
+}
+
+/** Runs one piece of work at a time. */
+export class Runner {
+  #abort: ((reason: unknown) => void) | null = null;
+
+  get isRunning(): boolean {
+    return this.#abort !== null;
+  }
+
+  /** `done` gets null, or what the steps have thrown. */
+  run(steps: Steps, done: (error: unknown) => void): void {
+    let abortion: unknown = null;
+    const proceed = (failure: unknown): void => {
+      let step: IteratorResult<Wait, void>;
+      try {
+        do step = steps.next(abortion ?? failure);
+        while (abortion !== null && !step.done);
+      } catch (error) {
+        this.#abort = null;
+        done(error);
+        return;
+      }
+      if (step.done) {
+        this.#abort = null;
+        done(null);
+      } else step.value((result) => abortion === null && proceed(result));
+    };
+    this.#abort = (reason) => {
+      abortion = reason;
+      proceed(reason);
+    };
+    proceed(null);
+  }
+
+  /** Fails the present wait and all later ones at once. Operations that have started are not awaited. */
+  abort(reason: unknown): void {
+    this.#abort?.(reason);
+  }
+}

@@ -1,0 +1,261 @@
+// Hot path (per write command and per turn). Takes the changes of the data, and decides when their replies may leave:
+//
+//   always     when the write is synced. Reads that may have seen it wait as well.
+//   everysec   when it is written, so the death of the process loses nothing. If the fsyncs fall two seconds behind, when it is synced.
+//   no         when it is written.
+//
+// Only the clients that wait for a reply notice a slow disk. If too many bytes wait, writes are paused.
+
+import type { AofHistory } from '@slotmesh/aof';
+import type { CommandProcessor, ReplicationFeed } from '@slotmesh/commands';
+import type { Arguments } from '@slotmesh/resp';
+import type { Clocks } from '../../clocks.ts';
+import type { PositionWaits } from '../../durability/position-waits.ts';
+import type { FileProgress } from '../../durability/reply-barrier.ts';
+import { errorText, fileFailureText } from '../../error-text.ts';
+import type { Heartbeat } from '../../heartbeat.ts';
+import type { HostTime, Log } from '../../host.ts';
+import type { Stage, Turn } from '../../turn.ts';
+import { Appender, type AppenderOwner, type AppenderStart } from './appender.ts';
+import { type Steps, waitFor } from './steps.ts';
+
+export type SyncPolicy = 'always' | 'everysec' | 'no';
+
+/** `no` syncs as often as Linux does by itself, because unsynced bytes are kept in memory. */
+const SYNC_INTERVALS_MS = { always: 0, everysec: 1000, no: 30_000 };
+/** For how long writes are acknowledged while an earlier one is not synced. `everysec` leaves the replies time to be sent. */
+const LAGS_MS_MAX = { always: -1, everysec: 1950, no: Number.POSITIVE_INFINITY };
+/** Writes are paused above this many unsynced bytes, until half of them are synced. */
+export const UNSYNCED_BYTES_MAX: number = 64 * 1024 * 1024;
+
+export interface WritePathParts {
+  readonly time: HostTime;
+  readonly clocks: Clocks;
+  readonly log: Log;
+  readonly turn: Turn;
+  readonly heartbeat: Heartbeat;
+  readonly processor: () => CommandProcessor;
+  /** The replies that wait for the file. */
+  readonly waits: () => PositionWaits;
+  readonly history: () => AofHistory | null;
+  readonly isReplica: () => boolean;
+  /** More is synced. */
+  readonly synced: () => void;
+  /** A replica has more unsynced bytes than it may keep. It cannot pause its primary. */
+  readonly overflowed: () => void;
+}
+
+export class WritePath implements ReplicationFeed, FileProgress, Stage, AppenderOwner {
+  readonly time: HostTime;
+  readonly history: () => AofHistory | null;
+  /** `appendonly yes`. */
+  isActive = false;
+  isPending = false;
+  policy: SyncPolicy = 'everysec';
+  hasTimestamps = false;
+  /** Counts the commands. */
+  position = 0;
+  /** -1 until the manifest names files with the present data. */
+  syncedPosition = -1;
+  syncedOffset = 0;
+  failure: string | null = null;
+  /** How often replies were held for a slow fsync. */
+  delayedCount = 0;
+  /** Null while there is no file to append to. The commands are dropped then: the next base will have their effects. */
+  appender: Appender | null = null;
+  readonly #parts: WritePathParts;
+  /** Replies wait for the file. False from CONFIG SET until the first base is complete. */
+  #isPromised = false;
+  #released = 0;
+  /** Files that get no more commands and are not closed yet, the oldest first. */
+  readonly #retired: Appender[] = [];
+  #isDelayed = false;
+  #isPaused = false;
+
+  constructor(parts: WritePathParts) {
+    this.#parts = parts;
+    this.time = parts.time;
+    this.history = parts.history;
+    parts.turn.setStage('appendOnly', this);
+  }
+
+  get releasedPosition(): number {
+    return this.#isPromised ? this.#released : this.position;
+  }
+
+  get isPromised(): boolean {
+    return this.#isPromised;
+  }
+
+  /** A replica may be stale anyway, so its reads do not wait. */
+  get holdsReads(): boolean {
+    return this.#isPromised && this.policy === 'always' && !this.#parts.isReplica();
+  }
+
+  get syncIntervalMs(): number {
+    return SYNC_INTERVALS_MS[this.policy];
+  }
+
+  get unsyncedBytes(): number {
+    let bytes = this.appender?.unsyncedBytes ?? 0;
+    for (const retired of this.#retired) bytes += retired.unsyncedBytes;
+    return bytes;
+  }
+
+  /** A file that has to be closed. */
+  get retired(): Appender | null {
+    return this.#retired.at(0) ?? null;
+  }
+
+  command(database: number, args: Arguments): void {
+    this.position++;
+    const { clocks, turn } = this.#parts;
+    this.appender?.command(database, args, this.hasTimestamps ? clocks.wallMs() : null);
+    if (this.isPending) return;
+    this.isPending = true;
+    turn.schedule();
+  }
+
+  settle(): void {
+    this.isPending = false;
+    this.appender?.flush();
+    this.#parts.heartbeat.noteEvent();
+    if (this.#isPaused || this.unsyncedBytes <= UNSYNCED_BYTES_MAX) return;
+    if (this.#parts.isReplica()) this.#parts.overflowed();
+    else this.#pause(true);
+  }
+
+  /** To be called at each beat, and after a change of the policy. */
+  tick(): void {
+    for (const retired of this.#retired) retired.tick();
+    this.appender?.tick();
+    const oldest = this.retired ?? this.appender;
+    if (oldest !== null) this.progressed(oldest);
+  }
+
+  #pause(on: boolean): void {
+    if (this.#isPaused === on) return;
+    this.#isPaused = on;
+    const { log, processor } = this.#parts;
+    if (on) {
+      log.warning('The disk is too slow for the append-only file: writes are paused');
+      processor().pauseWrites('disk');
+    } else processor().resumeWrites('disk');
+  }
+
+  // ---- files -------------------------------------------------------------------------------------------------------
+
+  /** Appends to another file from the next command on. It continues the file so far, if there is one. */
+  attach(start: Omit<AppenderStart, 'previousBytes'>): Appender {
+    const previous = this.retire();
+    if (previous !== null) previous.isContinued = true;
+    this.appender = new Appender(this, this.position, {
+      ...start,
+      previousBytes: previous?.sizeBytes,
+    });
+    return this.appender;
+  }
+
+  /** Seals the commands so far, and drops later ones. Returns the file, which stays open until {@link closeRetired}. */
+  retire(): Appender | null {
+    const { appender } = this;
+    if (appender === null) return null;
+    appender.retire();
+    this.appender = null;
+    this.#retired.push(appender);
+    return appender;
+  }
+
+  *closeRetired(appender: Appender): Steps {
+    yield* waitFor((done) => appender.close(() => done(null)));
+    this.#retired.splice(this.#retired.indexOf(appender), 1);
+    if (this.appender === null) this.#pause(false);
+  }
+
+  /** The manifest names this file, and all that it continues. */
+  listed(appender: Appender): void {
+    appender.isListed = true;
+    if (!this.isActive) return;
+    if (!this.#isPromised) {
+      this.#released = this.position;
+      this.#isPromised = true;
+      this.#parts.processor().stateChanged();
+    }
+    this.progressed(appender);
+  }
+
+  /** The files no longer have the present data. Replies wait for the next base. */
+  invalidate(): void {
+    this.syncedPosition = -1;
+    this.syncedOffset = 0;
+    this.retire();
+    for (const retired of this.#retired) retired.isListed = false;
+  }
+
+  /** `appendonly no`: nothing is promised any more. */
+  turnOff(): void {
+    this.invalidate();
+    this.isActive = false;
+    this.#isPromised = false;
+    this.failure = null;
+    this.#pause(false);
+    this.#parts.waits().saved(this.position);
+  }
+
+  /** The server ends. */
+  destroy(): void {
+    for (const retired of this.#retired.splice(0)) retired.destroy();
+    this.appender?.destroy();
+    this.appender = null;
+  }
+
+  // ---- progress ----------------------------------------------------------------------------------------------------
+
+  #isLagging(appender: Appender): boolean {
+    const lagMsMax = LAGS_MS_MAX[this.policy];
+    return lagMsMax < 0 || this.time.monotonicMs() - appender.unsyncedSinceMs > lagMsMax;
+  }
+
+  progressed(appender: Appender): void {
+    if (this.#isPaused && this.unsyncedBytes <= UNSYNCED_BYTES_MAX / 2) this.#pause(false);
+    if (!appender.isListed) return;
+    if (appender === this.appender && appender.failure === null) this.#setFailure(null);
+    const isLagging = this.#isLagging(appender);
+    if (isLagging && !this.#isDelayed && this.policy === 'everysec') this.delayedCount++;
+    this.#isDelayed = isLagging;
+    this.#release(isLagging ? appender.syncedPosition : appender.writtenPosition);
+    const { syncedPosition, syncedOffset } = appender;
+    if (syncedPosition <= this.syncedPosition && syncedOffset <= this.syncedOffset) return;
+    this.syncedPosition = syncedPosition;
+    this.syncedOffset = syncedOffset;
+    this.#parts.synced();
+  }
+
+  #release(position: number): void {
+    if (position <= this.#released) return;
+    this.#released = position;
+    this.#parts.waits().saved(position);
+  }
+
+  /**
+   * Later writes are refused. Those that have been executed are acknowledged as far as the policy allows a loss. The other clients
+   * are disconnected, which means that the outcome is unknown.
+   */
+  failed(failure: unknown): void {
+    if (!this.#isPromised) return;
+    if (this.failure === null) {
+      this.#parts.log.warning(`Error writing to the AOF file: ${fileFailureText(failure)}`);
+    }
+    this.#setFailure(errorText(failure));
+    const oldest = this.retired ?? this.appender;
+    if (oldest?.isListed && !this.#isLagging(oldest)) this.#release(this.position);
+    else this.#parts.waits().failed();
+  }
+
+  #setFailure(failure: string | null): void {
+    if (failure === this.failure) return;
+    this.failure = failure;
+    if (failure === null) this.#parts.log.notice('AOF write error looks solved. Writes continue.');
+    this.#parts.processor().stateChanged();
+  }
+}

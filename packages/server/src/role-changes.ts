@@ -1,0 +1,71 @@
+// What the server does with its data, its replication and its clients when the cluster's rules change its role or its slots.
+
+import type { RoleEffect } from '@slotmesh/cluster-core';
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { unreachable } from '@slotmesh/machine';
+import type { Log } from './host.ts';
+import type { DataWatcher } from './instruments.ts';
+import type { Server } from './server.ts';
+import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
+
+export interface RoleChangesParts {
+  readonly server: Server;
+  readonly upkeep: KeyUpkeep;
+  readonly log: Log;
+  readonly watcher: DataWatcher | undefined;
+}
+
+export class RoleChanges {
+  readonly #parts: RoleChangesParts;
+
+  constructor(parts: RoleChangesParts) {
+    this.#parts = parts;
+  }
+
+  slotsLost(slots: readonly number[], deleteKeys: boolean): void {
+    const { server, upkeep, log, watcher } = this.#parts;
+    server.processor.dropShardSubscriptions(SlotSet.from(slots));
+    server.exports.slotsLost();
+    if (!deleteKeys) return;
+    watcher?.deleting(slots);
+    const [database] = server.keyspace.databases;
+    const filled = slots.filter((slot) => database.countInSlot(slot) > 0);
+    if (filled.length === 0) return;
+    const count = filled.reduce((sum, slot) => sum + database.countInSlot(slot), 0);
+    log.notice(`Deleting ${count} keys of slots that are served elsewhere now`);
+    server.processor.leaveSlots(filled);
+    upkeep.run();
+  }
+
+  carryOut(effect: RoleEffect): void {
+    const { replication, processor, clocks, config } = this.#parts.server;
+    switch (effect.kind) {
+      case 'follow':
+        replication.follow(effect.address.host, effect.address.port);
+        break;
+      case 'promote':
+        replication.followNobody();
+        break;
+      case 'pauseWrites': {
+        // The rules count by the cluster's clock, commands by the wall clock.
+        const untilMs = clocks.wallMs() + effect.untilMs - clocks.clusterNow();
+        if (config.isOn('cluster-write-lease')) processor.pauseKeys(untilMs);
+        else processor.pauseWrites('failover', untilMs);
+        replication.pause(true);
+        break;
+      }
+      case 'resumeWrites':
+        replication.pause(false);
+        processor.resumeWrites('failover');
+        break;
+      case 'emptyData':
+        this.#parts.watcher?.deleting('all');
+        processor.discardData();
+        // Replicas with the old data must not continue from here.
+        replication.changeId();
+        break;
+      default:
+        unreachable(effect);
+    }
+  }
+}
