@@ -32,7 +32,7 @@ import type {
 } from './contract.ts';
 import { FailoverSink } from './failover-sink.ts';
 import { Lease } from './lease.ts';
-import { findStrayKeys, recoveryWaitMs } from './loaded-data.ts';
+import { comparisonWaitMs, findStrayKeys, isReplaceable, recoveryWaitMs } from './loaded-data.ts';
 import { Operator } from './operator.ts';
 import { decideRoute } from './route.ts';
 import { SlotChanges } from './slot-changes.ts';
@@ -217,10 +217,27 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   }
 
   /**
-   * Whether this primary started without its data and leaves its place to its replicas. Until then
-   * PSYNC and SYNC have to be refused with `-NOMASTERLINK`, so that replicas try again. Otherwise
-   * they would discard their data.
+   * To be called after {@link dataLoaded} if the data may lack the last writes before a crash. A
+   * primary then serves nothing until it knows that no replica is ahead of it, and steps down if one is.
    */
+  dataMayBeBehind(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {
+    const { recoverySilence, nodeTimeoutMs } = this.#options;
+    if (!recoverySilence || this.hasSteppedDown || !isReplaceable(this.topology)) return;
+    const waitMs = comparisonWaitMs(nodeTimeoutMs);
+    this.#gossip.compareOffsets(nowMs + waitMs);
+    effects.push({ kind: 'notice', notice: { kind: 'dataMayBeBehind', waitMs } });
+  }
+
+  /**
+   * Whether the replicas of this primary have, or may have, more data than it has. Meanwhile PSYNC
+   * and SYNC have to be refused with `-LOADING`, so that replicas try again. Otherwise they would
+   * discard their data.
+   */
+  get withholdsData(): boolean {
+    return this.#gossip.withholdsData;
+  }
+
+  /** Whether this primary started without all its data and leaves its place to its replicas. It then {@link withholdsData}. */
   get hasSteppedDown(): boolean {
     return this.#gossip.hasSteppedDown;
   }
@@ -322,10 +339,10 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
 
   /**
    * Whether this primary is sure to stay the owner of its slots until then. During a manual failover
-   * it is not.
+   * it is not, nor while it withholds its data.
    */
   isPrimaryUntil(ms: Millis): boolean {
-    return this.mayWrite(ms) && !this.#failover.isBeingReplaced;
+    return this.mayWrite(ms) && !this.#failover.isBeingReplaced && !this.withholdsData;
   }
 
   /** Messages by type, as CLUSTER INFO prints them. */

@@ -48,6 +48,8 @@ export type ClusterNotice =
   | FailoverNotice
   /** A primary started without its data and waits for a replica to take its place. */
   | { readonly kind: 'dataMissing'; readonly waitMs: number }
+  /** A primary started after a crash, and waits at most this long for the offsets of its replicas. */
+  | { readonly kind: 'dataMayBeBehind'; readonly waitMs: number }
   /** This node had keys in slots without an owner, and owns the slots now. */
   | { readonly kind: 'slotsAdopted'; readonly slots: readonly number[] }
   /** The source of slots that this node imported has given them up. This node owns them now. */

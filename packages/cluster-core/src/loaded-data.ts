@@ -7,7 +7,7 @@
 //   RESET: the keys may be those of the cluster that the node has left. If the node joined that
 //   cluster again, it could win the slot, and the owner would delete the current keys.
 // - A primary without data leaves its place to its replicas, which have it (step-down.ts of
-//   gossip).
+//   gossip). One that has crashed does so if a replica is ahead of it (offset-comparison.ts).
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import type { Millis } from '@slotmesh/machine';
@@ -34,9 +34,21 @@ export function findStrayKeys(
 
 /** How long a primary without data waits at least for a replica to win; 0 if it has no replicas. */
 export function recoveryWaitMs(topology: Topology, nodeTimeoutMs: number): Millis {
+  return isReplaceable(topology) ? recoveryWaitMsMax(nodeTimeoutMs) : 0;
+}
+
+/** Whether this node is a primary with slots and replicas. */
+export function isReplaceable(topology: Topology): boolean {
   const { self } = topology;
-  if (!topology.isVoter(self) || topology.replicasOf(self).length === 0) return 0;
-  return recoveryWaitMsMax(nodeTimeoutMs);
+  return topology.isVoter(self) && topology.replicasOf(self).length > 0;
+}
+
+/**
+ * How long a primary waits at most for the offsets of its replicas. A replica that has restarted
+ * too gets a node timeout to load its data, and then needs a few attempts to connect.
+ */
+export function comparisonWaitMs(nodeTimeoutMs: number): Millis {
+  return nodeTimeoutMs + 3000;
 }
 
 /**

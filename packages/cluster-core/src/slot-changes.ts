@@ -17,6 +17,8 @@ import type { OperatorParts } from './operator-parts.ts';
 
 type TakeSlots = Extract<OperatorCommand, { readonly kind: 'takeSlots' }>;
 
+const DATA_LOST = 'This node has lost its data, and waits for a replica that has them';
+const WITHHOLDING = 'This node may have lost its data, and waits for its replicas';
 const HANDOVER = 'This node is handing slots over to another one. Try again';
 
 export class SlotChanges {
@@ -67,6 +69,7 @@ export class SlotChanges {
       return refuse(`The slots are no longer owned by ${sourceId}`);
     }
     if (this.#isHandingOver) return refuse(HANDOVER);
+    if (gossip.withholdsData) return refuse(WITHHOLDING);
     if (sourceEpoch > topology.configEpochOf(source)) topology.setConfigEpoch(source, sourceEpoch);
     topology.assignSlots(slots, self);
     gossip.bumpEpoch();
@@ -86,7 +89,7 @@ export class SlotChanges {
       gossip.noteChange(true);
       return;
     }
-    if (this.#isHandingOver || gossip.hasSteppedDown) return;
+    if (this.#isHandingOver || gossip.withholdsData) return;
     for (const slot of slots) this.#assign(nowMs, slot, self, effects);
     gossip.noteOwnChange(true);
     const configEpoch = topology.configEpochOf(self);
@@ -105,8 +108,7 @@ export class SlotChanges {
     const { self } = topology;
     if (topology.isReplica(self)) return 'Please use SETSLOT only with masters.';
     // A tool would find no keys here and give the slot away. A replica has them.
-    if (gossip.hasSteppedDown)
-      return 'This node has lost its data, and waits for a replica that has them';
+    if (gossip.withholdsData) return gossip.hasSteppedDown ? DATA_LOST : WITHHOLDING;
     if (state === 'stable') return null;
     if (state === 'node' && node === self && this.#isHandingOver) return HANDOVER;
     const isOwn = topology.ownerOf(slot) === self;

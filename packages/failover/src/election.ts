@@ -154,6 +154,7 @@ export class Election {
     if (!this.#topology.hasVoteMemory) return 'noVoteMemory';
     const lastMs = this.#facts.lastPrimaryInteractionMs();
     if (lastMs === null && !this.#holdsAnyOf(primary)) return 'dataAge';
+    if (this.#isBehind(nowMs, primary, options)) return 'dataAge';
     if (this.#isOutdated(primary, lastMs, options)) return 'dataAge';
     return (
       this.#loadingObstacle() ??
@@ -169,12 +170,21 @@ export class Election {
   #isOutdated(primary: NodeIndex, lastMs: Millis | null, options: FailoverOptions): boolean {
     const topology = this.#topology;
     if (options.replicaValidityFactor === 0) return false;
-    // The primary itself says that it has no data.
+    // The primary itself says that it lacks data.
     if (topology.hasStatus(primary, StatusBit.steppedDown)) return false;
     if (lastMs === null) return true;
     // The time until the failure was detected does not count.
     const missedMs = topology.failTimeMs(primary) - lastMs - options.nodeTimeoutMs;
     return missedMs > dataAgeMaxMs(options);
+  }
+
+  /** Whether a primary that has stepped down for a replica with more data has at least as much as this one. */
+  #isBehind(nowMs: Millis, primary: NodeIndex, { nodeTimeoutMs }: FailoverOptions): boolean {
+    const topology = this.#topology;
+    const offset = topology.offsetOf(primary);
+    if (!topology.hasStatus(primary, StatusBit.steppedDown) || offset === 0) return false;
+    const isAlive = nowMs - topology.dataReceivedMs(primary) <= nodeTimeoutMs;
+    return isAlive && this.#facts.replicationOffset() <= offset;
   }
 
   /**
@@ -184,6 +194,8 @@ export class Election {
    */
   #holdsAnyOf(primary: NodeIndex): boolean {
     const facts = this.#facts;
+    // An offset is reported only for data of the primary's history, which may end without a key.
+    if (facts.replicationOffset() > 0) return true;
     if (facts.keyCount() === 0) return false;
     for (const slot of this.#topology.slotsOf(primary)) {
       if (facts.keyCountInSlot(slot) > 0) return true;

@@ -139,6 +139,10 @@ export class GossipContext {
   withoutMajorityMs: Millis;
   /** This node leaves its place to its replicas at least until then; see step-down.ts. */
   steppedDownUntilMs: Millis = Number.NEGATIVE_INFINITY;
+  /** The latest end of this primary's comparison with its replicas; 0 = there is none. See offset-comparison.ts. */
+  comparesUntilMs: Millis = 0;
+  /** The offset of the data that this primary has loaded after a crash; 0 = unknown, or no data. */
+  loadedOffset = 0;
   /** Whether a member has connected since the start, which shows this node's host. */
   isOwnHostConfirmed = false;
   /** Number of rows in handshake. */
@@ -217,7 +221,13 @@ export class GossipContext {
     if (topology.hasStatus(node, StatusBit.meet)) topology.setStatus(node, StatusBit.meet, false);
   }
 
-  /** Whether this node is a primary without its data that leaves its place to its replicas. */
+  /** Whether this node is a primary whose replicas have, or may have, more data than it has. */
+  get withholdsData(): boolean {
+    const { topology } = this;
+    return this.hasSteppedDown || (this.comparesUntilMs !== 0 && topology.isVoter(topology.self));
+  }
+
+  /** Whether this node is a primary without all its data that leaves its place to its replicas. */
   get hasSteppedDown(): boolean {
     const { topology } = this;
     return (

@@ -82,6 +82,8 @@ export type GossipNotice =
   | { readonly kind: 'nodeForgotten'; readonly id: string }
   | { readonly kind: 'handshakeTimedOut'; readonly address: NodeAddress }
   | { readonly kind: 'nodePfail'; readonly id: string }
+  /** This primary has loaded data up to `offset` after a crash. It steps down if it is behind a replica, and leads otherwise. */
+  | { readonly kind: 'offsetsCompared'; readonly offset: number; readonly isBehind: boolean }
   /**
    * `reporter` is the node whose FAIL message said so; null if this node counted the reports
    * itself.

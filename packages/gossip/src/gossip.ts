@@ -31,6 +31,7 @@ import { buildHeader } from './messages/header.ts';
 import type { IgnoredReason, MessageCounts } from './messages/message-counts.ts';
 import { announceToMembers, announceToShard, greet, sendPing } from './messages/ping.ts';
 import { publish } from './messages/publish.ts';
+import { compareOffsets } from './offset-comparison.ts';
 import { receive } from './receive.ts';
 import { bumpWithoutConsensus, takeEpoch } from './slots/config-epoch.ts';
 import { hasDisputedSlots } from './slots/disputed-slots.ts';
@@ -112,20 +113,30 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     this.#context.end();
   }
 
+  /** Makes this primary wait for the offsets of its replicas, and step down if one is ahead: see offset-comparison.ts. */
+  compareOffsets(untilMs: Millis): void {
+    compareOffsets(this.#context, untilMs);
+  }
+
   /**
    * Whether this node may serve the slots that its table says are its own. It may not while their
-   * ownership is disputed, while it stands aside for another process with its id, or after {@link
-   * stepDown}.
+   * ownership is disputed, while it stands aside for another process with its id, or while it
+   * {@link withholdsData}.
    */
   mayServe(nowMs: Millis): boolean {
     const context = this.#context;
     context.nowMs = nowMs;
-    return !context.duplicates.standsAside && !context.hasSteppedDown && !hasDisputedSlots(context);
+    return !context.duplicates.standsAside && !context.withholdsData && !hasDisputedSlots(context);
   }
 
   /** Whether other nodes are told that this slot of this node is its own: only once that is saved. */
   announces(slot: number): boolean {
     return this.#context.savedClaim.announces(slot);
+  }
+
+  /** Whether {@link stepDown} or {@link compareOffsets} is in force. */
+  get withholdsData(): boolean {
+    return this.#context.withholdsData;
   }
 
   /** Whether {@link stepDown} is in force. */

@@ -1,12 +1,13 @@
 // A primary that starts without its data steps down. Its replicas have the data, and would replace
-// them by the primary's empty data set (kubeblocks#10753).
+// them by the primary's empty data set (kubeblocks#10753). So does one that has loaded less than a
+// replica has (offset-comparison.ts).
 //
 // The primary serves nothing, refuses to synchronize its replicas, and reports itself as failed.
 // All peers believe that, also Redis and Valkey, so its replicas stand for election at once.
 // Otherwise it is an ordinary member. It still votes, even for its own replicas: if most primaries
 // restart without their data, there is no majority without them.
 //
-// This ends when a replica has won. The primary waits for as long as a replica with data is
+// This ends when a replica has won. The primary waits for as long as a replica with more data is
 // reachable, because no replica can win while a majority of the primaries is down.
 
 import { type LinkId, NO_LINK, StatusBit } from '@slotmesh/topology';
@@ -59,11 +60,12 @@ export function endStepDownOfReplica({ topology }: GossipContext): void {
   }
 }
 
-/** Whether a replica that may be elected was heard within the last node timeout and has data. */
-function hasElectableReplica({ topology, options, nowMs }: GossipContext): boolean {
+/** Whether a replica that may be elected was heard within the last node timeout and is ahead of this primary. */
+export function hasElectableReplica(context: GossipContext): boolean {
+  const { topology, options, nowMs, loadedOffset } = context;
   return topology.replicasOf(topology.self).some((replica) => {
     const isHeard = nowMs - topology.dataReceivedMs(replica) <= options.nodeTimeoutMs;
     const mayStand = !topology.hasStatus(replica, StatusBit.noFailover);
-    return isHeard && mayStand && topology.offsetOf(replica) > 0;
+    return isHeard && mayStand && topology.offsetOf(replica) > loadedOffset;
   });
 }

@@ -19,6 +19,7 @@ import {
 import { watchHandshake } from './membership/handshake.ts';
 import { MeetRetries } from './membership/meet-retries.ts';
 import { sendPing } from './messages/ping.ts';
+import { watchComparison } from './offset-comparison.ts';
 import { watchMajority } from './slots/slot-defence.ts';
 import { watchStepDown } from './step-down.ts';
 
@@ -73,6 +74,7 @@ export class Ticker {
       this.#meetRetries.sweep(context);
       this.#sweepReconnects(context);
     }
+    if (context.comparesUntilMs !== 0 && !isStalled) watchComparison(context);
     if (context.duplicates.isActive) checkDuplicates(context);
     if (context.votesAgainstUs.size > 0) renewEpoch(context);
     if (context.sightings.size > 0 && !isStalled) followClaims(context);

@@ -153,7 +153,7 @@ export class Server {
         const topology = this.#cluster?.topology;
         return topology === undefined ? null : topology.idOf(topology.self);
       },
-      hasSteppedDown: () => this.#cluster?.core.hasSteppedDown ?? false,
+      withholdsData: () => this.#cluster?.core.withholdsData ?? false,
       nextClientId: () => this.clients.nextId(),
       watcher: instruments.data ?? null,
       snapshotTime: instruments.snapshotTime ?? host.time,

@@ -129,8 +129,8 @@ export const MIGRATION: readonly Mutant[] = [
     edits: [
       {
         file: 'cluster-core/src/slot-changes.ts',
-        find: 'if (gossip.hasSteppedDown) return',
-        replace: 'if (false) return',
+        find: 'if (gossip.withholdsData) return gossip',
+        replace: 'if (false) return gossip',
       },
     ],
     script: 'slot-of-a-primary-without-data',

@@ -37,7 +37,7 @@ export const StatusBit = {
   myPrimaryFail: 1024,
   /** The node respects write leases. */
   leaseAware: 2048,
-  /** The node is a primary that started without its data and leaves its place to its replicas. */
+  /** The node is a primary that started without all its data and leaves its place to its replicas. */
   steppedDown: 4096,
   /**
    * The node has shown that it knows this node's slots since this node got them. On this node's own

@@ -23,7 +23,8 @@ export function buildHeader(context: GossipContext, moreFlags = 0): BusHeader {
     sender: topology.idOf(self),
     currentEpoch: topology.currentEpoch,
     configEpoch: claim === null ? topology.configEpochOf(speaksOf) : claim.configEpoch,
-    offset: facts.replicationOffset(),
+    // Replicas compare themselves with the loaded data. The offset moves on when keys expire.
+    offset: context.hasSteppedDown ? context.loadedOffset : facts.replicationOffset(),
     slots: claim === null ? topology.slotsOf(speaksOf) : claim.slots,
     replicaOf:
       claim !== null ? claim.replicaOf : primary === NO_NODE ? null : topology.idOf(primary),

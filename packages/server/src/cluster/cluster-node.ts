@@ -151,9 +151,11 @@ export class ClusterNode implements ClusterPort, Stage {
 
   // ---- life --------------------------------------------------------------------------------------------------------
 
-  /** The data that the server starts with are loaded; `isMissing`: there was no file. To be called before {@link start}. */
-  dataLoaded(isMissing: boolean): void {
-    this.core.dataLoaded(this.#parts.clocks.clusterNow(), isMissing, this.#outbox);
+  /** The data that the server starts with are loaded; `isMissing`: there was no file; `mayBeBehind`: it may lack the last writes. To be called before {@link start}. */
+  dataLoaded(isMissing: boolean, mayBeBehind = false): void {
+    const nowMs = this.#parts.clocks.clusterNow();
+    this.core.dataLoaded(nowMs, isMissing, this.#outbox);
+    if (mayBeBehind) this.core.dataMayBeBehind(nowMs, this.#outbox);
     this.#schedule();
   }
 

@@ -74,6 +74,15 @@ export function wordNotice(notice: ClusterNotice): readonly [level: LogLevel, li
         'warning',
         `This master has started without its data. It serves nothing until a replica has taken its place, or for ${notice.waitMs} milliseconds if no replica has data`,
       ];
+    case 'dataMayBeBehind':
+      return [
+        'warning',
+        `This master was not stopped cleanly. It serves nothing until it knows the offsets of its replicas, or for ${notice.waitMs} milliseconds`,
+      ];
+    case 'offsetsCompared':
+      return notice.isBehind
+        ? ['warning', `A replica is ahead of the loaded offset ${notice.offset}: stepping down`]
+        : ['notice', `No reachable replica is ahead of the loaded offset ${notice.offset}`];
     case 'slotsAdopted':
       return [
         'notice',

@@ -40,9 +40,8 @@ import {
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 import { StreamSession } from './stream-session.ts';
+import { historyInRefusal, refusalOfReplicas } from './withheld-data.ts';
 
-/** What a primary without its data tells replicas: they keep theirs and try again later. */
-const NOT_NOW = 'LOADING Redis is loading the dataset in memory';
 const TORN = 'in the middle of a transaction, so the data are not served';
 /** A replica that was dropped for one of these does not read, so output for it would wait for ever. */
 const STUCK: ReadonlySet<ReplicaDrop> = new Set([
@@ -66,8 +65,8 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   readonly dataReplaced: () => void;
   /** The data file, absolute. */
   readonly dataPath: () => string;
-  /** Whether this primary has lost its data and waits for a replica to take its place. */
-  readonly hasSteppedDown: () => boolean;
+  /** Whether this primary may have less data than its replicas, which must keep theirs. */
+  readonly withholdsData: () => boolean;
   /** An id for the session of the primary's stream, among those of the clients. */
   readonly nextClientId: () => number;
   readonly watcher: DataWatcher | null;
@@ -110,6 +109,10 @@ export class NodeReplication implements ReplicationPort, Stage {
   #stream: StreamSession | null = null;
   /** A snapshot that begins when the script that is paused is over; 0 = none. */
   #awaitedSnapshot = 0;
+  /** The history of the data with which this server has started. */
+  #loadedHistory: SavedHistory | null = null;
+  /** The history that the present primary has named when it refused this replica. */
+  #primaryHistoryId: string | null = null;
   readonly #effects: ReplicationEffect[] = [];
   #isCarryingOut = false;
   #isClosed = false;
@@ -182,6 +185,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   /** Begins, with the history that the data file has named. */
   start(saved: SavedHistory | null, startsAsReplica: boolean): void {
     this.#machine = this.#newMachine(saved, startsAsReplica);
+    this.#loadedHistory = saved;
     this.#refresh();
     this.#parts.heartbeat.add('looking after replication', this.#tick);
   }
@@ -307,6 +311,9 @@ export class NodeReplication implements ReplicationPort, Stage {
         if (kind === 'replicaOnline' || kind === 'partialSyncGranted') {
           this.#processor.replicaOnline();
         } else if (kind === 'partialSyncAccepted') this.#processor.streamBegins();
+        if (effect.notice.kind === 'linkDropped' && effect.notice.why === 'retryLater') {
+          this.#primaryHistoryId = historyInRefusal(effect.notice.reply);
+        }
         const [level, line] = wordReplication(effect.notice, (client) =>
           this.#replicas.name(client),
         );
@@ -358,6 +365,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   follow(host: string, port: number): 'started' | 'already' {
     const { primaryAddress } = this.#machine;
     const isSame = primaryAddress?.host === host && primaryAddress.port === port;
+    if (!isSame) this.#primaryHistoryId = null;
     this.#noteInConfig(`${host} ${port}`);
     this.#input({ kind: 'follow', address: { host, port } });
     this.#reviewWaits();
@@ -409,9 +417,10 @@ export class NodeReplication implements ReplicationPort, Stage {
     return this.#machine.id;
   }
 
-  /** The offset that counts in an election: 0 until the data are those of the primary. */
+  /** The offset that counts in an election: 0 until the data are known to be of the primary's history. */
   get offsetForRank(): number {
-    return this.#machine.isPrimary || this.#machine.isSynced ? this.#machine.offset : 0;
+    const { isPrimary, isSynced, id, offset } = this.#machine;
+    return isPrimary || isSynced || id === this.#primaryHistoryId ? offset : 0;
   }
 
   /** Until when the data are known to be those of the present primary; null = never. */
@@ -446,8 +455,8 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   replicaCommand(session: Session, args: Arguments): void {
     // Acknowledgements on a running stream are accepted: they are not answered anyway.
-    if (this.#parts.hasSteppedDown() && !this.#replicas.has(session.id)) {
-      session.reply.error(NOT_NOW);
+    if (this.#parts.withholdsData() && !this.#replicas.has(session.id)) {
+      session.reply.error(refusalOfReplicas(this.#loadedHistory?.id ?? null));
       return;
     }
     this.#replicas.add(session);

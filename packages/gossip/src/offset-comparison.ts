@@ -1,0 +1,49 @@
+// A primary that has crashed may have loaded less than its replicas have: it sends them a write
+// before that write is on its disk. If it led again, they would discard the rest. If it always
+// stepped down, a replica that lags behind could replace it. So it compares first:
+//
+// 1. The primary serves nothing and refuses to synchronize its replicas. It is not failed.
+// 2. It waits for the offset of each replica that may be elected, for a limited time. A replica
+//    that has restarted too reports 0 until it knows that its data are of the primary's history.
+// 3. If a replica is ahead, the primary steps down (step-down.ts). Otherwise it leads.
+
+import { NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
+import type { GossipContext } from './context.ts';
+import { sendPing } from './messages/ping.ts';
+import { hasElectableReplica, stepDown } from './step-down.ts';
+
+/** Starts the comparison. It ends at `untilMs` at the latest. */
+export function compareOffsets(context: GossipContext, untilMs: number): void {
+  context.comparesUntilMs = untilMs;
+  context.loadedOffset = context.facts.replicationOffset();
+  context.dirty.state = true;
+}
+
+/** Runs in every tick of a comparison. */
+export function watchComparison(context: GossipContext): void {
+  const { topology, nowMs } = context;
+  const { self } = topology;
+  const isVoter = topology.isVoter(self);
+  const unknown = topology.replicasOf(self).filter((replica) => isAwaited(context, replica));
+  if (isVoter && unknown.length > 0 && nowMs < context.comparesUntilMs) {
+    for (const replica of unknown) {
+      const link = topology.outboundLink(replica);
+      if (link !== NO_LINK && topology.pingSentMs(replica) === 0) sendPing(context, link, 'ping');
+    }
+    return;
+  }
+  context.comparesUntilMs = 0;
+  context.dirty.state = true;
+  if (!isVoter) return;
+  const isBehind = hasElectableReplica(context);
+  if (isBehind) stepDown(context, nowMs);
+  context.notice({ kind: 'offsetsCompared', offset: context.loadedOffset, isBehind });
+}
+
+/** Whether the offset of a replica is needed and may still arrive. Its FAIL in nodes.conf may be stale, so only its silence counts. */
+function isAwaited({ topology, options, nowMs }: GossipContext, replica: NodeIndex): boolean {
+  if (topology.hasStatus(replica, StatusBit.noFailover)) return false;
+  const pingSentMs = topology.pingSentMs(replica);
+  const isSilent = pingSentMs !== 0 && nowMs - pingSentMs > options.nodeTimeoutMs;
+  return topology.offsetOf(replica) === 0 && !isSilent;
+}
