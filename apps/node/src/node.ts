@@ -183,7 +183,7 @@ export class Node {
   }
 
   #announceStart(): void {
-    const { config, log, port } = this;
+    const { log, port } = this;
     const mode = this.cluster === null ? 'standalone' : 'cluster';
     if (this.#options.showsLogo) {
       const facts = { version: VERSION, redisVersion: REDIS_VERSION, mode, port } as const;
