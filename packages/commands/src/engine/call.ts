@@ -186,7 +186,7 @@ export class Calls implements CommandCaller {
         propagation.add(session.database, command, !isInner, this.#sinks[context.command.id]);
       }
       if (isInner) return;
-      if (propagation.end()) filePositions?.awaitAll(session);
+      if (propagation.end()) filePositions?.noteWrite(session, context.command);
       else if (filePositions?.holdsReads) filePositions.noteRead(session, context.command, args);
       // WAIT of this client waits for this offset.
       session.replicationOffset = replication?.offset ?? 0;

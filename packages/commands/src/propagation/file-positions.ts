@@ -120,6 +120,11 @@ export class FilePositions implements ReplicationFeed {
     session.awaitedPosition = this.#port.position;
   }
 
+  /** A command of a client has fed something. A read that has only deleted expired keys is no write to wait for. */
+  noteWrite(session: Session, { flags }: Command): void {
+    if (this.holdsReads || (flags & CommandFlag.readonly) === 0) this.awaitAll(session);
+  }
+
   /** A command of a client has run, and has not written. */
   noteRead(session: Session, command: Command, args: Arguments): void {
     const reads = this.#reads[command.id];
