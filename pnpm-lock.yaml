@@ -80,6 +80,9 @@ importers:
       '@slotmesh/commands':
         specifier: workspace:^
         version: link:../../packages/commands
+      '@slotmesh/conf-file':
+        specifier: workspace:^
+        version: link:../../packages/conf-file
       '@slotmesh/connect':
         specifier: workspace:^
         version: link:../../packages/connect
@@ -108,6 +111,9 @@ importers:
 
   apps/proxy:
     dependencies:
+      '@slotmesh/conf-file':
+        specifier: workspace:^
+        version: link:../../packages/conf-file
       '@slotmesh/connect':
         specifier: workspace:^
         version: link:../../packages/connect
@@ -293,6 +299,8 @@ importers:
         specifier: workspace:^
         version: link:../topology
 
+  packages/conf-file: {}
+
   packages/connect:
     dependencies:
       '@slotmesh/io':
@@ -387,6 +395,9 @@ importers:
 
   packages/nodes-conf:
     dependencies:
+      '@slotmesh/conf-file':
+        specifier: workspace:^
+        version: link:../conf-file
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
@@ -454,6 +465,9 @@ importers:
       '@slotmesh/commands':
         specifier: workspace:^
         version: link:../commands
+      '@slotmesh/conf-file':
+        specifier: workspace:^
+        version: link:../conf-file
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots

@@ -24,6 +24,7 @@ const outside = (...imports: string[]): Layer => ({ imports, pure: false });
 export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['crc16-slots', pure()],
   ['resp', pure()],
+  ['conf-file', pure()],
   // Programs read files from streams.
   ['rdb', { imports: [], pure: true, impureFolder: 'async' }],
   ['aof', pure('resp')],
@@ -32,7 +33,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['migration', pure('crc16-slots', 'resp')],
   ['cluster-bus', pure('crc16-slots')],
   ['topology', pure('crc16-slots')],
-  ['nodes-conf', pure('topology', 'crc16-slots')],
+  ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file')],
   ['gossip', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],
   ['failover', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],
   ['cluster-core', pure('machine', 'topology', 'cluster-bus', 'gossip', 'failover', 'crc16-slots')],
@@ -72,7 +73,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'nodes-conf',
         'cluster-core',
       ],
-      ...['keyspace', 'commands', 'replication', 'migration', 'aof'],
+      ...['keyspace', 'commands', 'replication', 'migration', 'aof', 'conf-file'],
     ),
   ],
   [
@@ -99,9 +100,12 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ],
   ['io', outside()],
   ['connect', outside('resp', 'io')],
-  ['apps/node', outside('crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io', 'connect')],
+  [
+    'apps/node',
+    outside('crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io', 'connect', 'conf-file'),
+  ],
   ['apps/cluster', outside('crc16-slots', 'resp', 'migration', 'connect')],
-  ['apps/proxy', outside('proxy-core', 'io', 'connect')],
+  ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file')],
   [
     'apps/slotmesh',
     outside(

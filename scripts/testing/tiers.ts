@@ -21,7 +21,7 @@ const LONG = [
   'apps/slotmesh/test/testing/recipes.test.ts',
   'packages/*/test/browser.test.ts',
   // One start of a program after another
-  'apps/node/test/process/{figures,run,start}.test.ts',
+  'apps/node/test/process/{figures,run,start,supervision}.test.ts',
   'apps/node/test/persistence/persistence.test.ts',
   'apps/node/test/replication/{collections,plain}.test.ts',
   'apps/node/test/interop/{damaged-nodes-conf,mixed-cluster,newer-servers,replicas}.test.ts',

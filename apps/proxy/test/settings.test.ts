@@ -20,14 +20,14 @@ describe('the command line', () => {
   });
 
   it('overrides the file', () => {
-    const file = '# a comment\ncluster  a:1\r\n\nport 1\n password two words # one\nreads nearest';
+    const file = '# a comment\ncluster  a:1\r\n\nport 1\n password two words#one\nreads nearest';
     const settings = parseCommandLine(['proxy.conf', '--port=2'], (path) =>
       path === 'proxy.conf' ? file : noFile(path),
     );
     expect(settings).toMatchObject({
       cluster: [{ host: 'a', port: 1 }],
       port: 2,
-      password: 'two words # one',
+      password: 'two words#one',
       reads: 'nearest',
     });
   });
@@ -42,6 +42,23 @@ describe('the command line', () => {
     [['-x'], 'unknown argument -x'],
   ])('explains what is wrong with %j', (args, message) => {
     expect(() => parseCommandLine(args, noFile)).toThrow(new SettingsError(message));
+  });
+
+  it('reads quotes, lists with spaces, CR and any letter case as the clean file', () => {
+    const clean = 'cluster a:1,b:2\npassword secret\nreads preferReplica\nsplit-writes no\n';
+    for (const file of [
+      '# mine\rCLUSTER a:1, b:2\rPassword "secret"\rreads preferreplica\rsplit-writes NO\rlog-file ""',
+      "cluster a:1 b:2\r\npassword 'secret'\r\nreads\t'preferReplica'\r\nsplit-writes no",
+    ]) {
+      expect(parseCommandLine(['f'], () => file)).toEqual(parseCommandLine(['f'], () => clean));
+    }
+  });
+
+  it.each([
+    ['password secret # change me', 'line 1: A comment needs a line of its own. If all of it is'],
+    ['port=1', 'line 1: unknown setting port=1. Write the name and the value without ='],
+  ])('names the way out of %j', (file, message) => {
+    expect(() => parseCommandLine(['f'], () => file)).toThrow(message);
   });
 
   it('names the line of the file', () => {

@@ -94,6 +94,14 @@ export class CommandTable {
     this.all = all;
   }
 
+  /** The same commands, with the same ids, found by the names that `namesOf` gives in lower case. A command may have none, or several. */
+  withNames(namesOf: (command: Command) => readonly string[]): CommandTable {
+    const { commands } = this.index;
+    const named = commands.flatMap((command) => namesOf(command).map(() => command));
+    const index = new NameIndex(named, commands.flatMap(namesOf));
+    return Object.assign(Object.create(CommandTable.prototype), this, { index });
+  }
+
   /**
    * The command that the arguments from `at` on name: a container's subcommand, or the container itself where it stands
    * alone; null if there is none.

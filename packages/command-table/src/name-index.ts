@@ -13,10 +13,14 @@ export class NameIndex<Entry extends Named> {
   /** Open addressing: place in `commands`, or -1. */
   readonly #places: Int16Array;
 
-  constructor(commands: readonly Entry[]) {
+  /** `names` has a name in lower case for each command; by default its own. */
+  constructor(
+    commands: readonly Entry[],
+    names: readonly string[] = commands.map(({ facts }) => facts.name),
+  ) {
     this.commands = commands;
-    this.#names = commands.map(({ facts }) =>
-      Uint8Array.from(facts.name, (character) => character.charCodeAt(0)),
+    this.#names = names.map((name) =>
+      Uint8Array.from(name, (character) => character.charCodeAt(0)),
     );
     let size = 8;
     while (size < commands.length * 4) size *= 2;

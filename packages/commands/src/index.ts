@@ -98,6 +98,7 @@ export type {
   TransferPort,
 } from './ports/transfer-port.ts';
 export type { Replay, ReplayOutcome } from './propagation/replay.ts';
+export { isCommandName } from './served-commands.ts';
 export { ClientRegistry } from './sessions/client-registry.ts';
 export {
   type ReplyMode,

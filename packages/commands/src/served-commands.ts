@@ -64,6 +64,11 @@ export const SERVED_COMMANDS: ServedCommands = {
   ),
 };
 
+/** Whether Redis or Valkey has a command of this name, which is in lower case. */
+export function isCommandName(name: string): boolean {
+  return COMMANDS.some((row) => row.name === name);
+}
+
 function withoutPlanned(rows: readonly CommandFacts[]): CommandFacts[] {
   return rows
     .filter(({ isPlanned }) => isPlanned !== true)

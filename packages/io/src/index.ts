@@ -56,4 +56,5 @@ export {
 } from './listener.ts';
 export { Logger, type LoggerOptions, type LogLevel, logWriter, timestamp } from './logger.ts';
 export { endWithParent, reportToParent, type StartReport } from './parent.ts';
+export { readSmallFile } from './small-file.ts';
 export { temporaryPath } from './temporary-files.ts';

@@ -3,7 +3,7 @@
 import type { Ports } from '@slotmesh/commands';
 import { noTraffic } from './clients/clients.ts';
 import { CommandNotices } from './clients/command-notices.ts';
-import { rewriteConfigText } from './config/rewrite.ts';
+import { rewriteConfigFile } from './config/rewrite.ts';
 import { errorText } from './error-text.ts';
 import type { KeyTransfers } from './migration/key-transfers.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
@@ -45,6 +45,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
       randomBytes: (count) => host.randomBytes(count),
     },
     config: {
+      renamedCommands: config.renamedCommands.names,
       entries: () => config.entries(),
       set: (pairs) => config.set(pairs),
       rewrite: () => rewriteConfig(options),
@@ -127,8 +128,7 @@ function rewriteConfig(options: ServerOptions): ReturnType<Ports['config']['rewr
   const path = options.configFile ?? '';
   if (path === '') return { kind: 'noFile' };
   try {
-    const old = new TextDecoder().decode(files.read(path) ?? new Uint8Array(0));
-    files.replaceNow(path, new TextEncoder().encode(rewriteConfigText(old, config)));
+    files.replaceNow(path, rewriteConfigFile(files.read(path), config));
   } catch (error) {
     const reason = errorText(error);
     log.warning(`CONFIG REWRITE failed: ${reason}`);

@@ -14,13 +14,21 @@
  * @packageDocumentation
  */
 
+export { quoteArgument, splitArguments } from '@slotmesh/conf-file';
 export type { BusCodec } from './cluster/bus-link.ts';
 export type { ClusterNode } from './cluster/cluster-node.ts';
 export { BUS_PORT_OFFSET } from './cluster/cluster-options.ts';
-export { quoteArgument, splitArguments } from './config/arguments.ts';
 export { Config, type Directories } from './config/config.ts';
 export { type Directive, DirectiveError } from './config/directive.ts';
-export { ConfigFileError, checkConfig, loadConfigText, type ReadIncluded } from './config/load.ts';
+export {
+  ConfigFileError,
+  type ConfigSource,
+  checkConfig,
+  loadConfigSources,
+  loadConfigText,
+  type ReadIncluded,
+  type ReadIncludedFiles,
+} from './config/load.ts';
 export { findDirective } from './config/table/index.ts';
 export { errorText } from './error-text.ts';
 export { endsProcess, Guard } from './guard.ts';

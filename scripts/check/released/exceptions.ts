@@ -36,6 +36,18 @@ export const EXCEPTIONS: readonly Exception[] = [
   ),
   except('fbea207', 'simulator', 'SeedOutcome.{lostWrites,strikes,commands} Failure.error'),
 
+  // Ignoring a value other than the default was not harmless, so it is refused.
+  {
+    release: 'fbea207',
+    scope: 'directives',
+    subjects: ['socket-mark-id', 'import-mode', 'rdma-port'],
+  },
+  {
+    release: '1ff5c707',
+    scope: 'directives',
+    subjects: ['cluster-announce-client-port', 'cluster-announce-client-tls-port'],
+  },
+
   // Only one release has each of these members, so they are optional.
   except('fbea207', 'io', 'FileSystem.list'),
   except('fbea207', 'commands', 'SessionTransport.setReading'),

@@ -2,7 +2,7 @@
 // a configuration text, so one parser serves both.
 
 import { resolve } from 'node:path';
-import { quoteArgument, splitArguments } from '@slotmesh/server';
+import { quoteArgument, splitArguments } from '@slotmesh/conf-file';
 
 export type CommandLine =
   | { readonly kind: 'version' }

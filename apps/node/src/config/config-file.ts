@@ -1,8 +1,9 @@
 // Configuration files on this machine.
 
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type Config, errorText, loadConfigText as loadText } from '@slotmesh/server';
+import { CONF_FILE_BYTES_MAX, decodeText } from '@slotmesh/conf-file';
+import { readSmallFile } from '@slotmesh/io';
+import { type Config, type ConfigSource, errorText, loadConfigSources } from '@slotmesh/server';
 import { expandPath } from './expand-path.ts';
 
 /** A configuration file that cannot be read. */
@@ -17,24 +18,27 @@ export class ConfigReadError extends Error {
   }
 }
 
-/** The text of a configuration file. Throws a {@link ConfigReadError}, which names the path as it was given. */
-export function readConfigFile(path: string, given: string = path): string {
+/** Reads a path or a descriptor. Throws a {@link ConfigReadError}, which has the `name`. */
+export function readConfigFile(file: string | number, name: string): ConfigSource {
   try {
-    return readFileSync(path, 'utf8');
+    return { name, text: decodeText(readSmallFile(file, CONF_FILE_BYTES_MAX)) };
   } catch (error) {
-    throw new ConfigReadError(given, errorText(error));
+    throw new ConfigReadError(name, errorText(error));
   }
 }
 
 /** Loads every line of `text` into `config`. Throws a ConfigFileError or a {@link ConfigReadError}. */
 export function loadConfigText(config: Config, text: string): void {
-  loadText(config, text, readIncluded);
+  loadSources(config, [{ name: '', text }]);
+}
+
+/** The same for several texts, in their order. */
+export function loadSources(config: Config, sources: readonly ConfigSource[]): void {
+  loadConfigSources(config, sources, readIncluded);
 }
 
 /** A pattern may match nothing. A plain name must exist, and an error names it as it was given. */
-function readIncluded(pattern: string, directory: string): string {
+function* readIncluded(pattern: string, directory: string): Generator<ConfigSource> {
   const path = resolve(directory, pattern);
-  const paths = expandPath(path);
-  const isPlain = paths.length === 1 && paths[0] === path;
-  return paths.map((one) => readConfigFile(one, isPlain ? pattern : one)).join('');
+  for (const one of expandPath(path)) yield readConfigFile(one, one === path ? pattern : one);
 }

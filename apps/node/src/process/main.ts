@@ -1,12 +1,13 @@
 // The program `slotmesh-node`: reads the command line and the configuration, starts one node, and exits as redis-server
-// does. It never forks.
+// does.
 
-import { accessSync, closeSync, constants, openSync, readFileSync } from 'node:fs';
+import { accessSync, closeSync, constants, openSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { endWithParent, Logger, type LogLevel, logWriter, reportToParent } from '@slotmesh/io';
 import {
   ConfigFileError,
+  type ConfigSource,
   checkConfig,
   endsProcess,
   errorText,
@@ -16,9 +17,11 @@ import {
 } from '@slotmesh/server';
 import { type CommandLine, parseCommandLine } from '../config/command-line.ts';
 import { Config } from '../config/config.ts';
-import { ConfigReadError, loadConfigText, readConfigFile } from '../config/config-file.ts';
+import { ConfigReadError, loadSources, readConfigFile } from '../config/config-file.ts';
 import { NodeTime } from '../host/time.ts';
 import { Node } from '../node.ts';
+import { isDaemon, startDaemon } from './daemon.ts';
+import { findSupervisor } from './supervisor.ts';
 import { VERSION } from './version.ts';
 
 const USAGE = `Usage: slotmesh-node [/path/to/redis.conf] [--directive value]... [-]
@@ -31,6 +34,10 @@ Examples:
        slotmesh-node /etc/redis/redis.conf --loglevel verbose
        echo 'port 7000' | slotmesh-node -
 `;
+
+const STANDARD_INPUT = 'standard input';
+/** An error shows this much of its line. A file that is no text has long ones. */
+const SHOWN_LENGTH_MAX = 200;
 
 type Signal = 'SIGTERM' | 'SIGINT';
 type Start = Extract<CommandLine, { readonly kind: 'start' }>;
@@ -63,20 +70,18 @@ export async function main(args: readonly string[]): Promise<void> {
 }
 
 async function start(commandLine: Start): Promise<void> {
-  const config = loadConfig(commandLine);
+  const { config, stdin } = loadConfig(commandLine);
   const write = logWriter(logPath(config));
   const log = processLog(write, () => config.text('loglevel') as LogLevel);
-  log.warning(`slotmesh is starting, pid=${process.pid}`);
-  log.warning(
-    `slotmesh version=${VERSION}, Redis ${REDIS_VERSION}, node ${process.version}, just started`,
-  );
-  if (commandLine.configFile === '' && commandLine.options === '' && !commandLine.readsStdin) {
-    log.warning('Warning: no config file specified, using the default config.');
-  } else {
-    log.warning('Configuration loaded');
-  }
-  catchBugs(log);
   try {
+    const supervisor = findSupervisor(config.text('supervised'), log);
+    // A supervisor, or a parent with a channel, expects the process that it has started to be the node.
+    if (config.isOn('daemonize') && supervisor === null && process.send === undefined) {
+      await continueAsDaemon(config, stdin);
+    }
+    logStart(log, commandLine, config);
+    catchBugs(log);
+    process.once('exit', (code) => code === 0 && supervisor?.stopping());
     const node = await Node.start({
       config,
       configFile: commandLine.configFile,
@@ -85,7 +90,8 @@ async function start(commandLine: Start): Promise<void> {
       onListening: listenToSignals(write),
       onEnd: () => process.exit(0),
     });
-    endWithParent(() => endOrderly(node, 'SIGTERM'));
+    if (!isDaemon()) endWithParent(() => endOrderly(node, 'SIGTERM'));
+    supervisor?.ready();
     await reportToParent({ kind: 'ready' });
   } catch (error) {
     if (!(error instanceof StartError)) endAfterBug(log, error);
@@ -95,33 +101,62 @@ async function start(commandLine: Start): Promise<void> {
   }
 }
 
+async function continueAsDaemon(config: Config, stdin: string): Promise<never> {
+  if (config.isOn('syslog-enabled') && config.text('logfile') === '') {
+    throw new StartError('syslog is not supported, so this daemon would have no log: set logfile.');
+  }
+  const report = await startDaemon(stdin);
+  if (report.kind === 'failed') process.stderr.write(`${report.reason}\n`);
+  process.exit(report.kind === 'ready' ? 0 : 1);
+}
+
+function logStart(log: Logger, { configFile, options, readsStdin }: Start, config: Config): void {
+  log.warning(`slotmesh is starting, pid=${process.pid}`);
+  log.warning(
+    `slotmesh version=${VERSION}, Redis ${REDIS_VERSION}, node ${process.version}, just started`,
+  );
+  if (configFile === '' && options === '' && !readsStdin) {
+    log.warning('Warning: no config file specified, using the default config.');
+  } else {
+    log.warning('Configuration loaded');
+  }
+  const ignored = config.ignored();
+  if (ignored.length > 0) log.notice(`These directives have no effect: ${ignored.join(', ')}`);
+}
+
 /** Reads the configuration, or exits with redis-server's message about the error. */
-function loadConfig({ configFile, readsStdin, options }: Start): Config {
+function loadConfig({ configFile, readsStdin, options }: Start): { config: Config; stdin: string } {
   const config = new Config();
   try {
-    let text = configFile === '' ? '' : readConfigFile(configFile);
-    if (readsStdin) text += readFileSync(0, 'utf8');
-    if (options !== '') text += `\n${options}`;
-    loadConfigText(config, text);
+    const sources: ConfigSource[] = [];
+    if (configFile !== '') sources.push(readConfigFile(configFile, configFile));
+    const stdin = readsStdin ? readConfigFile(0, STANDARD_INPUT).text : '';
+    sources.push(
+      { name: STANDARD_INPUT, text: stdin },
+      { name: 'the command line', text: options },
+    );
+    loadSources(config, sources);
     checkConfig(config);
     checkLogFile(config);
-    return config;
+    return { config, stdin };
   } catch (error) {
     if (error instanceof ConfigReadError) {
       processLog(logWriter(''), () => 'notice').warning(`Fatal error, ${error.message}`);
     } else if (error instanceof ConfigFileError) {
-      const where =
-        error.lineNumber === 0
-          ? ''
-          : `Reading the configuration file, at line ${error.lineNumber}\n>>> '${error.line}'\n`;
       process.stderr.write(
-        `\n*** FATAL CONFIG FILE ERROR (Redis ${REDIS_VERSION}) ***\n${where}${error.message}\n`,
+        `\n*** FATAL CONFIG FILE ERROR (Redis ${REDIS_VERSION}) ***\n${placeOf(error)}${error.message}\n`,
       );
     } else {
       throw error;
     }
     process.exit(1);
   }
+}
+
+function placeOf({ lineNumber, line, source }: ConfigFileError): string {
+  if (lineNumber === 0) return '';
+  const shown = line.slice(0, SHOWN_LENGTH_MAX).replace(/[^\P{Cc}\t]/gu, '?');
+  return `Reading the configuration file, at line ${lineNumber} of ${source}\n>>> '${shown}'\n`;
 }
 
 function logPath(config: Config): string {

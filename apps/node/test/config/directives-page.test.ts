@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import type { Directive } from '../../../../packages/server/src/config/directive.ts';
 import { DIRECTIVES } from '../../../../packages/server/src/config/table/index.ts';
+import { WITHOUT_EFFECT } from '../../../../packages/server/src/config/table/without-effect.ts';
 import { directivesPage } from './directives-page.ts';
 
 const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -14,11 +15,21 @@ it('docs/configuration.md says what the table says (UPDATE_DOCS=1 writes it)', (
   expect(readFileSync(page, 'utf8')).toBe(directivesPage());
 });
 
+/** These have their place in the section about differences. */
+const APPEND_ONLY = /^(append|aof-|auto-aof-|no-appendfsync)/;
+
+it('a directive is used, or refused, or has a reason why ignoring it is harmless', () => {
+  const ignored = DIRECTIVES.filter(({ used, kind }) => !used && kind.refusal === undefined);
+  expect(WITHOUT_EFFECT.flatMap(({ names }) => names).sort()).toEqual(
+    ignored.flatMap(({ name }) => (APPEND_ONLY.test(name) ? [] : name)).sort(),
+  );
+});
+
 /** Directives that are named in the sources and change nothing but words, and where. */
 const ONLY_TOLD = new Set([
   'hz', // shown by INFO
   'appendonly', // a warning at the start
-  'syslog-enabled', // the same
+  'syslog-enabled', // a reason for refusing a daemon without a log file
   'aclfile', // a reason for refusing it
 ]);
 

@@ -5,13 +5,22 @@ import {
   DIRECTIVES,
   RETIRED_DIRECTIVES,
 } from '../../../../packages/server/src/config/table/index.ts';
+import { WITHOUT_EFFECT } from '../../../../packages/server/src/config/table/without-effect.ts';
 
-/** Directives that are refused, or that have another effect than in Redis. */
+/** Directives that have another effect than in Redis. */
 const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
-  ['`tls-port`, `tls-cluster`, `tls-replication`', 'only their defaults: there is no TLS.'],
-  ['`daemonize yes`', 'refused: the process that is started is the server.'],
-  ['`aclfile`, `user`', 'refused, except for the line about `default` that redis-server writes.'],
-  ['`rename-command`, `loadmodule`', 'refused: a rule that is not enforced must not seem to be.'],
+  [
+    '`daemonize yes`',
+    'the command returns when the node is ready, or fails with the reason. There is no default `pidfile`. Ignored under a supervisor.',
+  ],
+  [
+    '`supervised systemd`, `auto`',
+    'the node notifies by running `systemd-notify`, so the unit needs `NotifyAccess=all`.',
+  ],
+  [
+    '`rename-command`',
+    'replicas get the true names, and a new name cannot be the true name of another command. Nodes, the proxy and the tools send true names to each other: do not rename AUTH, CLUSTER, PING, PSYNC, REPLCONF or RESTORE-ASKING.',
+  ],
   ['`appendonly yes`', '**has no effect**, and the log says so: there is no append-only file.'],
   [
     '`repl-diskless-load swapdb`',
@@ -30,18 +39,31 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
   ['`cluster-slot-stats-enabled`', 'see [slot statistics](monitoring.md#slot-statistics).'],
 ];
 
-/** Directives that take only their default, and so are not among those that are accepted. */
-const REFUSED = new Set(['tls-port', 'tls-cluster', 'tls-replication', 'daemonize', 'aclfile']);
+/** What is refused, besides the directives that take only their default. */
+const REFUSED: readonly (readonly [what: string, why: string])[] = [
+  ['`user`', 'only a line about `default` that restricts nothing is accepted'],
+  ['`loadmodule`', 'modules are not supported'],
+  ['`shutdown-on-sigterm failover`', 'run `slotmesh failover` before the node is stopped'],
+];
 
 /** The page, as Markdown. */
 export function directivesPage(): string {
   const used = DIRECTIVES.filter((one) => one.used);
-  const accepted = DIRECTIVES.filter((one) => !one.used && !REFUSED.has(one.name));
+  const refusals = [...new Set(DIRECTIVES.flatMap(({ kind }) => kind.refusal ?? []))].map((why) => {
+    const names = DIRECTIVES.filter(({ kind }) => kind.refusal === why).map(({ name }) => name);
+    return [code(names), why];
+  });
   return `# Configuration
 
 A node takes a file, and then \`--directive value\` pairs that override it: \`slotmesh node redis.conf --port 7000\`. The file \`-\` is standard input.
 \`include\` and CONFIG GET, SET and REWRITE work as in Redis. All directives of Redis 7.0 to 8.8 and of Valkey up to 9.1 are known, also by their older names.
 An unknown one ends the start with its line.
+
+## Files
+
+The node and the [proxy](proxy.md#settings) read UTF-8 and UTF-16, with or without a BOM, and lines that end with LF, CRLF or CR. Names match in any case.
+A comment has a line of its own, and may be in any encoding. A value with spaces needs straight quotes. A file has at most 4 MiB.
+CONFIG REWRITE keeps the comments, and writes UTF-8 with LF.
 
 ## What differs
 
@@ -55,14 +77,28 @@ CONFIG SET can change them, unless the table says otherwise.
 |---|---|
 ${used.map(row).join('\n')}
 
+## Refused
+
+Ignoring these could lose data, expose it or make it unreachable. So only the default is accepted, unless a later line overrides the value.
+
+| directives | why, and what to do |
+|---|---|
+${[...refusals, ...REFUSED].map(([what, why]) => `| ${what} | ${why} |`).join('\n')}
+
 ## Accepted, without an effect
 
-These are stored and shown, so that existing files and tools work. What they control does not exist here, or needs no setting.
+These are stored and shown, so that existing files and tools work. At the start, the log names those that differ from their default.
 
-${accepted.map(({ name }) => name).join(', ')}.
+| directives | why that is harmless |
+|---|---|
+${WITHOUT_EFFECT.map(({ names, reason }) => `| ${code(names)} | ${reason} |`).join('\n')}
 
 These of older servers are ignored: ${[...RETIRED_DIRECTIVES].join(', ')}.
 `;
+}
+
+function code(names: readonly string[]): string {
+  return names.map((name) => `\`${name}\``).join(', ');
 }
 
 function row({ name, standard, fixed, guarded }: Directive): string {

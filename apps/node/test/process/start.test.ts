@@ -220,8 +220,7 @@ describe('a start that fails', () => {
     for (const [bad, why] of [
       [good.slice(0, -30), /cut/],
       [good.replace('master', 'maester'), /flag|checksum/i],
-      ['', /.+/],
-      ['hello\n', /.+/],
+      ['hello\n', /delete it to start as a new node/],
     ] as const) {
       writeFileSync(path, bad);
       const { code, line } = await refusal(
@@ -259,11 +258,10 @@ describe('a start that fails', () => {
 
   it('refuses what it could only pretend to do', async () => {
     for (const [args, why] of [
-      [['--daemonize', 'yes'], 'daemonize is not supported'],
       [['--tls-port', '6380'], 'TLS is not supported'],
       [['--aclfile', 'users.acl'], 'ACL files are not supported'],
       [['--loadmodule', 'x.so'], 'modules are not supported'],
-      [['--rename-command', 'FLUSHALL', ''], 'rename-command is not supported'],
+      [['--import-mode', 'yes'], 'import mode is not supported'],
       [['--user', 'alice', 'on', '+get'], 'there is no user but default'],
       [['--user', 'default', 'on', '-@all'], 'restrictions are not supported'],
       [

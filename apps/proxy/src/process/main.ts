@@ -1,7 +1,7 @@
 // The program `slotmesh-proxy`: reads the settings, starts a proxy, and stops it on a signal.
 
-import { readFileSync } from 'node:fs';
-import { errorCode, ListenError } from '@slotmesh/io';
+import { CONF_FILE_BYTES_MAX, decodeText } from '@slotmesh/conf-file';
+import { errorCode, ListenError, readSmallFile } from '@slotmesh/io';
 import { RedisProxy } from '../proxy.ts';
 import { parseCommandLine } from '../settings/command-line.ts';
 import { describeSettings, SettingsError } from '../settings/settings.ts';
@@ -68,7 +68,7 @@ function reload(proxy: RedisProxy, args: readonly string[]): void {
 
 function readSettingsFile(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return decodeText(readSmallFile(path, CONF_FILE_BYTES_MAX));
   } catch (error) {
     throw new SettingsError(`cannot read ${path}: ${errorCode(error)}`);
   }

@@ -1,5 +1,6 @@
 // Settings from the command line, and from a file with lines such as `port 7777`.
 
+import { LineError, settingOf, statementsOf, syntaxAdvice } from '@slotmesh/conf-file';
 import { DEFAULT_SETTINGS, type ProxySettings, readSetting, SettingsError } from './settings.ts';
 
 /**
@@ -37,17 +38,17 @@ function parseOptions(args: readonly string[]): Partial<ProxySettings> {
   return settings;
 }
 
-/** The value is the rest of the line. Lines that begin with # are comments. */
 function parseFile(text: string): Partial<ProxySettings> {
-  let settings: Partial<ProxySettings> = {};
-  for (const [index, line] of text.split('\n').entries()) {
-    const [, name, value] = /^\s*([^\s#]\S*)\s*(.*?)\s*$/.exec(line) ?? [];
-    if (name === undefined) continue;
+  const settings: Partial<ProxySettings> = {};
+  for (const line of statementsOf(text)) {
     try {
-      settings = { ...settings, ...readSetting(name, value) };
+      const { name, value } = settingOf(line.text);
+      Object.assign(settings, readSetting(name, value));
     } catch (error) {
-      if (!(error instanceof SettingsError)) throw error;
-      throw new SettingsError(`line ${index + 1}: ${error.message}`);
+      if (!(error instanceof SettingsError || error instanceof LineError)) throw error;
+      const advice = error instanceof LineError ? null : syntaxAdvice(line.text);
+      const reason = advice === null ? error.message : `${error.message}. ${advice}`;
+      throw new SettingsError(`line ${line.number}: ${reason}`);
     }
   }
   return settings;

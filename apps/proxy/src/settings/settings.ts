@@ -73,7 +73,7 @@ const rows: readonly Row[] = [
     name: 'cluster',
     value: 'HOST:PORT,...',
     help: 'nodes of the cluster; one that answers is enough',
-    read: (text) => ({ cluster: text.split(',').map(addressOf) }),
+    read: (text) => ({ cluster: listOf(text).map(addressOf) }),
   },
   {
     name: 'port',
@@ -85,7 +85,7 @@ const rows: readonly Row[] = [
     name: 'bind',
     value: 'IP,...',
     help: 'addresses for clients (127.0.0.1); 0.0.0.0 is every one',
-    read: (text) => ({ bind: text.split(',') }),
+    read: (text) => ({ bind: listOf(text) }),
   },
   {
     name: 'password',
@@ -212,6 +212,11 @@ function addressOf(text: string): ProxySettings['cluster'][number] {
   throw new SettingsError(`cluster must be host:port, not ${text}`);
 }
 
+/** Commas or spaces separate the entries. */
+function listOf(text: string): string[] {
+  return text.match(/[^\s,]+/g) ?? [text];
+}
+
 function numberOf(name: string, text: string, least: number, most: number): number {
   const value = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN;
   if (value >= least && value <= most) return value;
@@ -219,7 +224,7 @@ function numberOf(name: string, text: string, least: number, most: number): numb
 }
 
 function oneOf<T extends string>(name: string, text: string, words: readonly T[]): T {
-  const word = words.find((one) => one === text);
+  const word = words.find((one) => one.toLowerCase() === text.toLowerCase());
   if (word !== undefined) return word;
   throw new SettingsError(`${name} must be one of ${words.join(', ')}, not ${text}`);
 }

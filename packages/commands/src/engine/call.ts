@@ -178,11 +178,11 @@ export class Calls implements CommandCaller {
 
   /** Feeds what a command has changed. If that fails, replicas and the file differ from the data from now on. */
   #propagate(context: CommandContext, args: Arguments): void {
-    const { propagation, replication, filePositions } = this.#server;
+    const { propagation, replication, filePositions, names } = this.#server;
     const { session, isInner } = context;
     try {
       if (context.dirty) {
-        const command = context.isReplaced ? context.replacement : args;
+        const command = names.withTrueName(context.isReplaced ? context.replacement : args);
         propagation.add(session.database, command, !isInner, this.#sinks[context.command.id]);
       }
       if (isInner) return;

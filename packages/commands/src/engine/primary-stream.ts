@@ -28,8 +28,8 @@ export class PrimaryStream {
   /** `session` is that of the link to the primary. */
   execute(session: Session, args: Arguments): void {
     const server = this.#server;
-    const { table, tracking, keyspace, outsideCounters } = server;
-    const command = table.resolve(args);
+    const { names, tracking, keyspace, outsideCounters } = server;
+    const command = names.forStreams.resolve(args);
     const { transaction } = session;
     const { changeCount } = keyspace;
     const { streamErrors } = outsideCounters;
@@ -98,7 +98,8 @@ export class PrimaryStream {
   }
 
   #runUnknown(session: Session, args: Arguments): void {
-    const { table, ports } = this.#server;
+    const { names, ports } = this.#server;
+    const table = names.forStreams;
     const flushes = ports.cluster === null ? null : slotFlushesOf(args);
     if (flushes === null) this.#server.streamFailed(session, null, unknownCommandText(table, args));
     else for (const flush of flushes) this.#run(session, table.resolve(flush)!, flush);

@@ -33,6 +33,7 @@ import { MemoryMeter } from '../statistics/memory-meter.ts';
 import { OutsideCounters } from '../statistics/outside-counts.ts';
 import { SlotStats } from '../statistics/slot-stats.ts';
 import { ServerStats } from '../statistics/stats.ts';
+import { CommandNames } from './command-names.ts';
 import { LeavingSlots } from './leaving-slots.ts';
 import { CommandObserver } from './observer.ts';
 import type { ScriptHost } from './script-host.ts';
@@ -45,7 +46,9 @@ const NAMED_PER_STEP = 1024;
 
 export class ServerState {
   readonly ports: Ports;
+  /** Finds commands by the names that clients use. */
   readonly table: CommandTable;
+  readonly names: CommandNames;
   readonly keyspace: Keyspace;
   /** By their numbers: SWAPDB swaps those. */
   readonly databases: Database[];
@@ -115,7 +118,8 @@ export class ServerState {
 
   constructor(ports: Ports, table: CommandTable, makeScripts: (server: ServerState) => ScriptHost) {
     this.ports = ports;
-    this.table = table;
+    this.names = new CommandNames(table, ports.config.renamedCommands);
+    this.table = this.names.forClients;
     this.keyspace = ports.keyspace;
     this.databases = [...ports.keyspace.databases];
     this.collectionWriter = new CollectionWriter(ports.keyspace.collections);

@@ -1,6 +1,6 @@
 // The keys in a batch from the source of an atomic migration: puts them into the database, and tells the replicas.
 
-import { type Command, type CommandTable, FoundKeys, findKeys } from '@slotmesh/command-table';
+import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlot, keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { type Database, NO_EXPIRY } from '@slotmesh/keyspace';
 import { KeyBatchError, KeyBatchReader, type KeyBatchVisitor } from '@slotmesh/migration';
@@ -10,6 +10,7 @@ import { latin1, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { CollectionLoader } from '../dataset/collections/collection-loader.ts';
 import { DATASET_LIMITS } from '../dataset/limits.ts';
+import type { CommandNames } from '../engine/command-names.ts';
 import type { ChangeFeed } from '../propagation/change-feed.ts';
 import type { Propagation } from '../propagation/propagation.ts';
 
@@ -18,7 +19,7 @@ export type RepeatCommand = (command: Command, args: Arguments, slot: number) =>
 
 /** The server's parts that a batch changes. */
 export interface LoadingServer {
-  readonly table: CommandTable;
+  readonly names: CommandNames;
   readonly databases: readonly Database[];
   readonly feed: ChangeFeed;
   readonly propagation: Propagation;
@@ -136,7 +137,7 @@ export class BatchLoader implements KeyBatchVisitor {
   }
 
   runCommand(args: Arguments): void {
-    const command = this.#server.table.resolve(args);
+    const command = this.#server.names.forStreams.resolve(args);
     const found = this.#found;
     if (
       command === null ||

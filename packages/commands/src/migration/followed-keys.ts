@@ -125,7 +125,7 @@ export class FollowedKeys implements ChangeListener {
   // ---- changes -----------------------------------------------------------------------------------------------------
 
   commandFed(args: Arguments): void {
-    const command = this.#server.table.resolve(args);
+    const command = this.#server.names.forStreams.resolve(args);
     if (command === null) return;
     const found = this.#found;
     findKeys(command, args, found);

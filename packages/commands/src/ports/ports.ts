@@ -79,6 +79,8 @@ export type ConfigSetOutcome =
 
 /** Directives. Names are lower case. Values are text as CONFIG GET prints it. */
 export interface ConfigPort {
+  /** `rename-command`: the name for clients by the true name, both in lower case; '' disables a command. Read once. */
+  readonly renamedCommands?: ReadonlyMap<string, string>;
   /** Every directive with its value, aliases included, in a fixed order. */
   entries(): Iterable<readonly [name: string, value: string]>;
   /**

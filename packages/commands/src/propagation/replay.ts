@@ -87,7 +87,7 @@ export class FileReplay implements Replay {
   }
 
   knows(args: Arguments): boolean {
-    return this.#knows(this.#server.table.resolve(args), args);
+    return this.#knows(this.#server.names.forStreams.resolve(args), args);
   }
 
   #knows(command: Command | null, args: Arguments): boolean {
@@ -102,7 +102,7 @@ export class FileReplay implements Replay {
   apply(args: Arguments): ReplayOutcome {
     const server = this.#server;
     server.nowMs = server.ports.clock.wallMs();
-    return this.#apply(server.table.resolve(args), args, -1);
+    return this.#apply(server.names.forStreams.resolve(args), args, -1);
   }
 
   applyAll(decoder: CommandDecoder): ReplayOutcome {
@@ -151,7 +151,8 @@ export class FileReplay implements Replay {
   #applyEach(commands: Iterable<Arguments>): ReplayOutcome {
     const { failedCount } = this;
     for (const args of commands) {
-      if (this.#apply(this.#server.table.resolve(args), args, -1) === 'unknown') return 'unknown';
+      if (this.#apply(this.#server.names.forStreams.resolve(args), args, -1) === 'unknown')
+        return 'unknown';
     }
     return this.failedCount === failedCount ? 'ok' : 'failed';
   }

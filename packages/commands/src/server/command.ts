@@ -73,7 +73,9 @@ export function commandListCommand(
 ): void {
   const keep = args.count === 2 ? (): boolean => true : listFilter(context, args);
   if (keep === null) return;
-  const names = context.server.table.all.filter(keep).map(({ fullName }) => fullName);
+  const { server } = context;
+  const enabled = server.table.all.filter((command) => !server.names.isDisabled(command));
+  const names = enabled.filter(keep).map(({ fullName }) => fullName);
   reply.array(names.length);
   for (const name of names) reply.text(name);
 }

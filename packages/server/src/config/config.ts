@@ -1,9 +1,10 @@
 // The configuration of one server: the value of each directive, and what has to happen when one changes.
 
 import type { ConfigSetOutcome } from '@slotmesh/commands';
-import { splitArguments } from './arguments.ts';
+import { splitArguments } from '@slotmesh/conf-file';
 import { DefaultUser } from './default-user.ts';
 import { type Directive, DirectiveError, type FileContext } from './directive.ts';
+import { RenamedCommands } from './renamed-commands.ts';
 import { DIRECTIVES, findDirective } from './table/index.ts';
 
 /** Carries a change out. Gives why that is not possible, or null. After a failure it is called again with the old values. */
@@ -39,6 +40,8 @@ export class Config {
   readonly #directories: Directories;
   /** Who may log in, by `requirepass` and `user default`. */
   readonly defaultUser: DefaultUser = new DefaultUser(() => this.text('requirepass'));
+  /** What `rename-command` has changed. A server reads it when it is created. */
+  readonly renamedCommands: RenamedCommands = new RenamedCommands();
 
   constructor(directories: Directories = ANY_DIRECTORY) {
     this.#directories = directories;
@@ -77,6 +80,13 @@ export class Config {
       yield [name, this.text(name)];
       if (alias !== null) yield [alias, this.text(name)];
     }
+  }
+
+  /** The directives that differ from their default and have no effect. */
+  ignored(): string[] {
+    const isIgnored = ({ name, used, standard }: Directive) =>
+      !used && this.text(name) !== standard;
+    return DIRECTIVES.filter(isIgnored).map(({ name }) => name);
   }
 
   // ---- setting -----------------------------------------------------------------------------------------------------

@@ -7,10 +7,15 @@ export class DirectiveError extends Error {
   readonly code = 'BAD_VALUE';
 }
 
+/** A value that redis-server takes, and this server cannot honour. */
+export class UnsupportedValueError extends DirectiveError {}
+
 /** How values of a kind are read and written. A value is kept as the text that CONFIG GET prints. */
 export interface Kind {
   /** Takes any number of arguments, not just one; CONFIG SET splits its value at spaces. */
   readonly takesMany: boolean;
+  /** Why values other than the default are refused, if they are. */
+  readonly refusal?: string;
   /**
    * The value that the arguments mean. `current` is the value so far; `fromFile` is given in a file and on the command
    * line, where some directives add up from line to line. Throws {@link DirectiveError}.
@@ -39,7 +44,7 @@ export interface Directive {
   readonly guarded: boolean;
   /** Found by its whole name only, never by a pattern. */
   readonly hidden: boolean;
-  /** It does something here. The others are accepted, kept and told, so that existing files and tools work. */
+  /** It does something here. The others are refused, or listed in table/without-effect.ts. */
   readonly used: boolean;
   /** It must stand in a rewritten file even at its standard value, if it has one. */
   readonly alwaysWritten: boolean;

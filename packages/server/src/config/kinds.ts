@@ -1,8 +1,8 @@
 // The kinds of values that most directives take. Each function gives a kind together with a directive's standard value.
 // Error texts: redis-server 7.0.
 
-import { quoteArgument } from './arguments.ts';
-import { DirectiveError, type Kind } from './directive.ts';
+import { quoteArgument } from '@slotmesh/conf-file';
+import { DirectiveError, type Kind, UnsupportedValueError } from './directive.ts';
 
 export const INT_MAX = 2_147_483_647n;
 export const UINT_MAX = 4_294_967_295n;
@@ -183,13 +183,17 @@ export function clamped(
   return [{ ...inner, parse }, standard];
 }
 
-/** A value that only one setting of is possible here: anything else says why. */
-export function only(kind: KindAndStandard, why: string): KindAndStandard {
+/** Only the default is possible, and the values that mean the same. `refusal` says why, and what to do instead. */
+export function only(
+  kind: KindAndStandard,
+  refusal: string,
+  equivalents: readonly string[] = [],
+): KindAndStandard {
   const [inner, standard] = kind;
   const parse: Kind['parse'] = (args, current, fromFile) => {
     const value = inner.parse(args, current, fromFile);
-    if (value !== standard) throw new DirectiveError(why);
-    return value;
+    if (value === standard || equivalents.includes(value)) return value;
+    throw new UnsupportedValueError(refusal);
   };
-  return [{ ...inner, parse }, standard];
+  return [{ ...inner, parse, refusal }, standard];
 }

@@ -1,41 +1,63 @@
-// Reads the text of a redis.conf into a configuration. The file, standard input and the command line are one text, in this order: a
-// later line overrides an earlier one wherever it came from, and line numbers count on.
+// Reads the text of a redis.conf into a configuration. A later line overrides an earlier one, whether it is in the file, in an included
+// file, on standard input or on the command line.
 
-import { splitArguments } from './arguments.ts';
+import {
+  argumentsOf,
+  CONF_FILE_BYTES_MAX,
+  type Line,
+  LineError,
+  statementsOf,
+  syntaxAdvice,
+} from '@slotmesh/conf-file';
 import type { Config } from './config.ts';
-import { DirectiveError } from './directive.ts';
+import { type Directive, DirectiveError, UnsupportedValueError } from './directive.ts';
 import { findDirective, RETIRED_DIRECTIVES } from './table/index.ts';
 
-/** A line that is not accepted. The message is what redis-server 7.0 prints after the line. */
+/** A line that is not accepted. The message starts with what redis-server 7.0 prints after the line. */
 export class ConfigFileError extends Error {
   override readonly name = 'ConfigFileError';
   readonly code = 'BAD_LINE';
   /** From 1, in the file or the included file that has the line; 0 = no line alone is wrong. */
   readonly lineNumber: number;
   readonly line: string;
+  /** The name of the {@link ConfigSource} that has the line; '' if it has none. */
+  readonly source: string;
 
-  constructor(lineNumber: number, line: string, reason: string) {
+  constructor(lineNumber: number, line: string, reason: string, source = '') {
     super(reason);
     this.lineNumber = lineNumber;
     this.line = line;
+    this.source = source;
   }
 }
 
+/** A text with lines of redis.conf. */
+export interface ConfigSource {
+  /** For errors, such as the path of the file. */
+  readonly name: string;
+  readonly text: string;
+}
+
+/** Gives the text that an `include` line stands for. `directory` is the present `dir`. */
+export type ReadIncluded = (pattern: string, directory: string) => string;
+
+/** The same for each file that the line names. */
+export type ReadIncludedFiles = (pattern: string, directory: string) => Iterable<ConfigSource>;
+
 /** A file that includes itself would never end. */
 const INCLUDE_DEPTH_MAX = 16;
+/** Files that each include the next several times would multiply the work. */
+const INCLUDES_MAX = 10_000;
+const INCLUDED_LENGTH_MAX = 4 * CONF_FILE_BYTES_MAX;
 
 /** Each database takes about 10 KB of the JavaScript heap, also while it is empty. */
 const DATABASES_MAX = 100_000;
 
 /** Statements that are no directives, and why a file with one of them is refused. */
 const UNSUPPORTED = new Map([
-  ['rename-command', 'rename-command is not supported'],
-  ['loadmodule', 'modules are not supported'],
+  ['loadmodule', 'modules are not supported: delete this line'],
   ['sentinel', 'sentinel directive while not in sentinel mode'],
 ]);
-
-/** Gives the text that an `include` line stands for. `directory` is the present `dir`. */
-export type ReadIncluded = (pattern: string, directory: string) => string;
 
 const NO_INCLUDES: ReadIncluded = () => {
   throw new DirectiveError('include is not supported here');
@@ -48,21 +70,22 @@ export function loadConfigText(
   readIncluded: ReadIncluded = NO_INCLUDES,
   depth = 0,
 ): void {
-  text.split('\n').forEach((raw, index) => {
-    const line = raw.replace(/^[ \t\r\n]+|[ \t\r\n]+$/g, '');
-    if (line === '' || line.startsWith('#')) return;
-    const include = (pattern: string): void => {
-      if (depth >= INCLUDE_DEPTH_MAX) throw new DirectiveError('include goes too deep');
-      const included = readIncluded(pattern, config.text('dir'));
-      loadConfigText(config, included, readIncluded, depth + 1);
-    };
-    try {
-      loadLine(config, line, include);
-    } catch (error) {
-      if (!(error instanceof DirectiveError)) throw error;
-      throw new ConfigFileError(index + 1, line, error.message);
-    }
-  });
+  const loader = new Loader(config, (pattern, directory) => [
+    { name: pattern, text: readIncluded(pattern, directory) },
+  ]);
+  loader.load({ name: '', text }, depth);
+  loader.finish();
+}
+
+/** The same for several texts, in their order. */
+export function loadConfigSources(
+  config: Config,
+  sources: readonly ConfigSource[],
+  readIncluded: ReadIncludedFiles,
+): void {
+  const loader = new Loader(config, readIncluded);
+  for (const source of sources) loader.load(source, 0);
+  loader.finish();
 }
 
 /** Checks what only all lines together can show. Throws a {@link ConfigFileError}. */
@@ -75,23 +98,80 @@ export function checkConfig(config: Config): void {
   }
 }
 
-function loadLine(config: Config, line: string, include: (pattern: string) => void): void {
-  if (line.includes('\0')) {
-    throw new DirectiveError('The line contains a zero byte: the file is damaged, or is not UTF-8');
+class Loader {
+  readonly #config: Config;
+  readonly #readIncluded: ReadIncludedFiles;
+  /** Valid values that this server cannot honour. They are errors only if no later line overrides them. */
+  readonly #unsupported = new Map<Directive, ConfigFileError>();
+  #includeCount = 0;
+  #includedLength = 0;
+
+  constructor(config: Config, readIncluded: ReadIncludedFiles) {
+    this.#config = config;
+    this.#readIncluded = readIncluded;
   }
-  const args = splitArguments(line);
-  if (args === null) throw new DirectiveError('Unbalanced quotes in configuration line');
-  if (args.length === 0) return;
-  const name = args[0].toLowerCase();
-  const directive = findDirective(name);
-  if (directive !== undefined) {
-    config.load(directive, args.slice(1));
-  } else if (name === 'include' && args.length === 2) {
-    include(args[1]);
-  } else if (name === 'user' && args.length >= 2) {
-    config.defaultUser.load(args.slice(1));
-  } else if (!(RETIRED_DIRECTIVES.has(name) && args.length === 2)) {
-    const reason = args.length > 1 ? UNSUPPORTED.get(name) : undefined;
-    throw new DirectiveError(reason ?? 'Bad directive or wrong number of arguments');
+
+  load(source: ConfigSource, depth: number): void {
+    for (const line of statementsOf(source.text)) {
+      try {
+        this.#loadLine(source, line, depth);
+      } catch (error) {
+        if (!(error instanceof DirectiveError || error instanceof LineError)) throw error;
+        throw refusal(source, line, error);
+      }
+    }
   }
+
+  finish(): void {
+    for (const error of this.#unsupported.values()) throw error;
+  }
+
+  #loadLine(source: ConfigSource, line: Line, depth: number): void {
+    const [first, ...args] = argumentsOf(line.text);
+    const name = first.toLowerCase();
+    const directive = findDirective(name);
+    if (directive !== undefined) {
+      try {
+        this.#config.load(directive, args);
+        this.#unsupported.delete(directive);
+      } catch (error) {
+        if (!(error instanceof UnsupportedValueError)) throw error;
+        this.#unsupported.set(directive, refusal(source, line, error));
+      }
+    } else if (name === 'include' && args.length === 1) {
+      this.#include(args[0], depth);
+    } else if (name === 'user' && args.length >= 1) {
+      this.#config.defaultUser.load(args);
+    } else if (name === 'rename-command' && args.length === 2) {
+      this.#config.renamedCommands.add(args[0], args[1]);
+    } else if (!(RETIRED_DIRECTIVES.has(name) && args.length === 1)) {
+      const reason = args.length > 0 ? UNSUPPORTED.get(name) : undefined;
+      throw new DirectiveError(reason ?? 'Bad directive or wrong number of arguments');
+    }
+  }
+
+  #include(pattern: string, depth: number): void {
+    if (depth >= INCLUDE_DEPTH_MAX) {
+      throw new DirectiveError('include goes too deep: does a file include itself?');
+    }
+    this.#countIncluded(0);
+    for (const source of this.#readIncluded(pattern, this.#config.text('dir'))) {
+      this.#countIncluded(source.text.length);
+      this.load(source, depth + 1);
+    }
+  }
+
+  #countIncluded(length: number): void {
+    this.#includedLength += length;
+    if (++this.#includeCount <= INCLUDES_MAX && this.#includedLength <= INCLUDED_LENGTH_MAX) return;
+    throw new DirectiveError(
+      'include reads too many files, or too much text: include each file once',
+    );
+  }
+}
+
+function refusal(source: ConfigSource, line: Line, error: Error): ConfigFileError {
+  const advice = error instanceof LineError ? null : syntaxAdvice(line.text);
+  const reason = advice === null ? error.message : `${error.message.replace(/\.$/, '')}. ${advice}`;
+  return new ConfigFileError(line.number, line.text, reason, source.name);
 }

@@ -1,7 +1,7 @@
 // Directives whose values have a form of their own.
 
-import { quoteArgument, quoteIfNeeded } from './arguments.ts';
-import { DirectiveError, type Kind } from './directive.ts';
+import { quoteArgument, quoteIfNeeded } from '@slotmesh/conf-file';
+import { DirectiveError, type Kind, UnsupportedValueError } from './directive.ts';
 import { formatMemory, type KindAndStandard, parseMemory } from './kinds.ts';
 
 function many(parse: Kind['parse'], lines: Kind['lines']): Kind {
@@ -27,7 +27,7 @@ export function savePoints(standard: string): KindAndStandard {
     });
     const own = numbers.map((number) => String(BigInt(number))).join(' ');
     if (fromFile === null || fromFile.first || clears) return own;
-    return [current, own].filter((part) => part !== '').join(' ');
+    return current === '' || own === '' ? current + own : `${current} ${own}`;
   };
   const lines: Kind['lines'] = (value) => {
     const numbers = words(value);
@@ -87,6 +87,9 @@ const BIND_MAX = 16;
 export function bindAddresses(standard: string): KindAndStandard {
   const parse: Kind['parse'] = (args) => {
     if (args.length > BIND_MAX) throw new DirectiveError('Too many bind addresses specified.');
+    if (args.some((address) => /^[#=]|,/.test(address))) {
+      throw new DirectiveError('bind takes addresses with spaces between them');
+    }
     return args.length === 1 && args[0] === '' ? '' : args.join(' ');
   };
   const lines: Kind['lines'] = (value) => {
@@ -165,7 +168,7 @@ export function percentiles(standard: string): KindAndStandard {
   const parse: Kind['parse'] = (args) => {
     if (args.length === 1 && args[0] === '') return '';
     const values = args.map((argument) => {
-      const value = /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(argument)
+      const value = /^[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?$/i.test(argument)
         ? Number(argument)
         : Number.NaN;
       if (Number.isNaN(value)) {
@@ -195,6 +198,11 @@ export function shutdownFlags(): KindAndStandard {
     }
     if (flags.includes('save') && flags.includes('nosave')) {
       throw new DirectiveError("shutdown options SAVE and NOSAVE can't be used simultaneously");
+    }
+    if (flags.includes('failover')) {
+      throw new UnsupportedValueError(
+        'failover is not supported here: run `slotmesh failover` before the node is stopped',
+      );
     }
     const set = names.filter((name) => name !== 'default' && flags.includes(name));
     return set.length === 0 ? 'default' : set.join(' ');

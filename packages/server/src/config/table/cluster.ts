@@ -126,7 +126,7 @@ export const REPLICATION_DIRECTIVES: readonly Directive[] = [
   ),
 ];
 
-const NO_TLS = 'TLS is not supported';
+const NO_TLS = 'TLS is not supported: use a private network, or a tunnel';
 
 export const TLS_DIRECTIVES: readonly Directive[] = [
   directive('tls-port', only(integer(0, 0, PORT_MAX), NO_TLS), { fixed }),

@@ -33,6 +33,7 @@ function titleTemplate(value: string): string | null {
 }
 
 const NO_ACL = 'ACL files are not supported: use requirepass';
+const NO_MARKS = 'sockets cannot be marked: use bind-source-addr, or match the user of the process';
 
 export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('port', integer(6379, 0, 65_535), { used }),
@@ -44,7 +45,7 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('tcp-backlog', integer(511, 0, INT_MAX), { fixed, used }),
   directive('tcp-keepalive', integer(300, 0, INT_MAX), { used }),
   directive('timeout', integer(0, 0, INT_MAX), { used }),
-  directive('socket-mark-id', integer(0, 0, UINT_MAX), { fixed }),
+  directive('socket-mark-id', only(integer(0, 0, UINT_MAX), NO_MARKS), { fixed }),
   directive('maxclients', integer(10_000, 1, UINT_MAX), { used }),
   directive(
     'client-output-buffer-limit',
@@ -63,15 +64,8 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('enable-debug-command', PERMISSION, { fixed, used }),
   directive('enable-module-command', PERMISSION, { fixed }),
 
-  directive(
-    'daemonize',
-    only(
-      bool('no'),
-      'daemonize is not supported: the process that is started is the server; let a supervisor or the shell keep it',
-    ),
-    { fixed },
-  ),
-  directive('supervised', choice('no', ['upstart', 'systemd', 'auto', 'no']), { fixed }),
+  directive('daemonize', bool('no'), { fixed, used }),
+  directive('supervised', choice('no', ['upstart', 'systemd', 'auto', 'no']), { fixed, used }),
   directive('pidfile', text(), { fixed, used }),
   directive('dir', textOrEmpty(''), { guarded: true, used, alwaysWritten: true }),
   directive('loglevel', choice('notice', ['debug', 'verbose', 'notice', 'warning']), { used }),

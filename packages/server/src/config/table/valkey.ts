@@ -19,13 +19,21 @@ const fixed = true;
 const hidden = true;
 const used = true;
 
+const ONE_ADDRESS =
+  'clients get the address that nodes use: set cluster-announce-hostname and cluster-preferred-endpoint-type hostname';
+const NO_IMPORT_MODE =
+  'import mode is not supported: keys would expire during the import; use replicaof';
+const BYTE_ORDER = 'strings are compared by their bytes: only the locale C is possible';
+const NO_GROUP = 'the socket gets the group of the process: start the node with that group';
+const RANDOM_SEED = 'each process has a random seed: finish a SCAN on the node where it began';
+
 export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('availability-zone', textOrEmpty('')),
   directive('cluster-ping-interval', integer(0, 0, LONG_MAX), { hidden }),
   directive('cluster-slot-stats-enabled', bool('no'), { used }),
   directive('cluster-manual-failover-timeout', integer(5_000, 1, INT_MAX), { used }),
-  directive('cluster-announce-client-ipv4', text()),
-  directive('cluster-announce-client-ipv6', text()),
+  directive('cluster-announce-client-ipv4', only(text(), ONE_ADDRESS)),
+  directive('cluster-announce-client-ipv6', only(text(), ONE_ADDRESS)),
   directive('commandlog-request-larger-than', integer(1 << 20, -1, LONG_MAX)),
   directive('commandlog-large-request-max-len', integer(128, 0, LONG_MAX)),
   directive('commandlog-reply-larger-than', integer(1 << 20, -1, LONG_MAX)),
@@ -38,30 +46,37 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('prefetch-batch-max-size', integer(16, 0, 128)),
   directive('events-per-io-thread', integer(2, 0, INT_MAX), { hidden }),
   directive('dual-channel-replication-enabled', bool('no')),
-  directive('import-mode', bool('no')),
+  directive('import-mode', only(bool('no'), NO_IMPORT_MODE)),
   directive('rdb-version-check', choice('strict', ['strict', 'relaxed'])),
   directive('extended-redis-compatibility', bool('no')),
   directive('hide-user-data-from-log', bool('yes')),
-  directive('log-format', choice('legacy', ['legacy', 'logfmt'])),
+  directive('log-format', choice('legacy', ['legacy', 'logfmt', 'json'])),
   directive('log-timestamp-format', choice('legacy', ['legacy', 'iso8601', 'milliseconds'])),
-  directive('locale-collate', textOrEmpty('')),
+  directive(
+    'locale-collate',
+    only(textOrEmpty(''), BYTE_ORDER, ['C', 'POSIX', 'C.UTF-8', 'C.utf8']),
+  ),
   directive('lua-enable-insecure-api', bool('no'), { alias: 'lua-enable-deprecated-api' }),
   directive('enable-debug-assert', bool('no'), { fixed, hidden, alias: 'debug-assert-enabled' }),
   directive('debug-context', text(), { hidden }),
-  directive('unixsocketgroup', text(), { fixed }),
-  directive('client-default-resp', integer(2, 2, 3), { fixed, hidden }),
+  directive('unixsocketgroup', only(text(), NO_GROUP), { fixed }),
+  directive(
+    'client-default-resp',
+    only(integer(2, 2, 3), 'connections start with RESP2: send HELLO 3'),
+    { fixed, hidden },
+  ),
   directive('req-res-logfile', text(), { fixed, hidden }),
-  directive('rdma-port', integer(0, 0, 65_535), { fixed }),
+  directive('rdma-port', only(integer(0, 0, 65_535), 'RDMA is not supported: use port'), { fixed }),
   directive('rdma-bind', text(), { fixed }),
   directive('rdma-rx-size', integer(1 << 20, 1 << 16, UINT_MAX), { fixed }),
-  directive('cluster-announce-client-port', integer(0, 0, 65_535)),
-  directive('cluster-announce-client-tls-port', integer(0, 0, 65_535)),
+  directive('cluster-announce-client-port', only(integer(0, 0, 65_535), ONE_ADDRESS)),
+  directive('cluster-announce-client-tls-port', only(integer(0, 0, 65_535), ONE_ADDRESS)),
   directive('cluster-config-save-behavior', choice('sync', ['sync', 'best-effort'])),
   directive('cluster-databases', only(integer(1, 1, INT_MAX), 'a cluster has one database'), {
     fixed,
   }),
   directive('cluster-slot-migration-log-max-len', integer(1000, 0, LONG_MAX)),
-  directive('hash-seed', textOrEmpty(''), { fixed }),
+  directive('hash-seed', only(textOrEmpty(''), RANDOM_SEED), { fixed }),
   directive('mptcp', bool('no'), { fixed }),
   directive('repl-mptcp', bool('no'), { fixed }),
   directive('slot-migration-max-failover-repl-bytes', memory(0, -1, LONG_MAX)),

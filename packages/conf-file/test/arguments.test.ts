@@ -1,8 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quoteArgument, splitArguments } from '../../src/config/arguments.ts';
-import { Config } from '../../src/config/config.ts';
-import { loadConfigText } from '../../src/config/load.ts';
+import { quoteArgument, splitArguments } from '../src/index.ts';
 
 describe('splitArguments', () => {
   it.each([
@@ -32,15 +30,5 @@ describe('splitArguments', () => {
         expect(splitArguments(args.map(quoteArgument).join(' '))).toEqual(args);
       }),
     );
-  });
-});
-
-describe('names from outside', () => {
-  it('are looked up as names and nothing else', () => {
-    const config = new Config();
-    for (const name of ['__proto__', 'constructor', 'toString', 'hasOwnProperty', 'valueOf']) {
-      expect(config.set([[name, '1']])).toEqual({ kind: 'unknown', name });
-      expect(() => loadConfigText(config, `${name} 1`)).toThrow('Bad directive');
-    }
   });
 });

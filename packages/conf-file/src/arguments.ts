@@ -11,7 +11,6 @@ const ESCAPES = new Map([
   ['a', 0x07],
 ]);
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 
 function isBlank(character: string): boolean {
   return character === ' ' || (character >= '\t' && character <= '\r');
@@ -27,7 +26,7 @@ class LineReader {
   }
 
   /** The next argument; null at the end of the line; undefined where quotes are not balanced. */
-  next(): string | null | undefined {
+  next(): Uint8Array | null | undefined {
     while (this.#at < this.#line.length && isBlank(this.#line[this.#at])) this.#at++;
     if (this.#at >= this.#line.length) return null;
     const bytes: number[] = [];
@@ -41,7 +40,7 @@ class LineReader {
       }
       this.#push(bytes, character);
     }
-    return decoder.decode(Uint8Array.from(bytes));
+    return Uint8Array.from(bytes);
   }
 
   #push(bytes: number[], character: string): void {
@@ -86,8 +85,14 @@ class LineReader {
 
 /** The arguments of a line; null if its quotes are not balanced. */
 export function splitArguments(line: string): string[] | null {
+  const decoder = new TextDecoder();
+  return readArguments(line)?.map((bytes) => decoder.decode(bytes)) ?? null;
+}
+
+/** The same as bytes. */
+export function readArguments(line: string): Uint8Array[] | null {
   const reader = new LineReader(line);
-  const found: string[] = [];
+  const found: Uint8Array[] = [];
   for (;;) {
     const argument = reader.next();
     if (argument === null) return found;

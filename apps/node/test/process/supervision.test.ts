@@ -1,0 +1,94 @@
+// The program with the files and under the supervisors that operators have.
+
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { freeClusterPort } from '../../../../scripts/testing/ports.ts';
+import { TestClient } from '../support/client.ts';
+import { NodeProcess } from '../support/node-process.ts';
+
+let dir: string;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'slotmesh-node-'));
+});
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
+
+function write(name: string, content: string | Uint8Array, mode = 0o644): string {
+  writeFileSync(join(dir, name), content, { mode });
+  return join(dir, name);
+}
+
+async function start(...[args, options]: Parameters<typeof NodeProcess.start>) {
+  const node = await NodeProcess.start(args, { dir, cluster: false, ...options });
+  onTestFinished(async () => void (await node.end('SIGKILL')));
+  return node;
+}
+
+it('reads the file, included files and standard input, each in its own encoding', async () => {
+  write('a.inc', Buffer.from('\ufeffhz 11', 'utf16le').swap16());
+  write('b.inc', '# mine\rtimeout 12');
+  const file = Buffer.from('\ufeff# mine\r\ninclude *.inc\r\nMAXCLIENTS 13', 'utf16le');
+  const configFile = write('redis.conf', file);
+  const node = await start(['-'], { configFile, input: '\ufeff# mine\r\ndatabases 14' });
+  const client = await node.client();
+  for (const [i, name] of ['hz', 'timeout', 'maxclients', 'databases'].entries()) {
+    expect(await client.text('config', 'get', name)).toContain(`${11 + i}`);
+  }
+  client.close();
+  expect(node.log).toContain('These directives have no effect: hz');
+});
+
+it('names the file and the line of an error, and refuses a file without end', async () => {
+  write('a.inc', '\nport 1 # mine');
+  const { stderr } = await NodeProcess.run([write('redis.conf', 'include a.inc')], { dir }).exit;
+  expect(stderr).toContain("at line 2 of a.inc\n>>> 'port 1 # mine'\n");
+  const { stdout, code } = await NodeProcess.run(['/dev/zero'], { dir }).exit;
+  expect([code, stdout]).toEqual([
+    1,
+    expect.stringMatching(/can't open config file.*(large|more than)/),
+  ]);
+});
+
+describe('supervised by systemd', () => {
+  const launcher = () => ['env', `PATH=${dir}`, `NOTIFY_SOCKET=${dir}/socket`];
+
+  it('stays in the foreground, and notifies when it is ready and when it ends', async () => {
+    write('systemd-notify', `#!/bin/sh\necho "$NOTIFY_SOCKET $1" >>${dir}/messages\n`, 0o755);
+    const messages = () => readFileSync(join(dir, 'messages'), 'utf8');
+    const node = await start(['--supervised', 'auto', '--daemonize', 'yes'], {
+      launcher: launcher(),
+    });
+    await vi.waitFor(() => expect(messages()).toContain('/socket READY=1'), 30_000);
+    expect(messages()).not.toContain('STOPPING');
+    await node.end();
+    expect(messages()).toMatch(/STOPPING=1\n$/);
+  });
+
+  it('does not start if it cannot notify', async () => {
+    const node = NodeProcess.run(['--supervised', 'systemd'], { dir, launcher: launcher() });
+    const { code, stdout } = await node.exit;
+    expect([code, stdout]).toEqual([
+      1,
+      expect.stringContaining('needs the program systemd-notify'),
+    ]);
+  });
+});
+
+it('returns from daemonize yes when the node is ready, or with the reason why it is not', async () => {
+  const port = await freeClusterPort();
+  const input = `daemonize yes\nport ${port}\nbind 127.0.0.1\npidfile pid\nsave ""`;
+  const pidFile = join(dir, 'pid');
+  expect((await NodeProcess.run(['-'], { dir, input }).exit).code).toBe(0);
+  const pid = Number(readFileSync(pidFile, 'utf8'));
+  try {
+    const client = await TestClient.connect(port);
+    expect(await client.text('info', 'server')).toContain(`process_id:${pid}`);
+    client.close();
+    const { code, stderr } = await NodeProcess.run(['-', '--pidfile', ''], { dir, input }).exit;
+    expect([code, stderr]).toEqual([1, expect.stringContaining(`${port}`)]);
+  } finally {
+    process.kill(pid);
+    await vi.waitFor(() => expect(existsSync(pidFile)).toBe(false), 30_000);
+  }
+});

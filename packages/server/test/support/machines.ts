@@ -1,0 +1,118 @@
+// Servers in memory that each have a configuration text, a host name and an address that may change.
+
+import { seededRandom } from '@slotmesh/machine';
+import {
+  MemoryClient,
+  MemoryHost,
+  newDisk,
+  VirtualNetwork,
+  VirtualProcess,
+  VirtualTime,
+} from '@slotmesh/memory-host';
+import type { Reply } from '@slotmesh/resp';
+import { Config } from '../../src/config/config.ts';
+import { loadConfigText } from '../../src/config/load.ts';
+import type { Host } from '../../src/host.ts';
+import { Server } from '../../src/server.ts';
+import { plain } from './moving.ts';
+import { recordedLog } from './surroundings.ts';
+
+export const NODE_TIMEOUT_MS = 4000;
+const PORT = 6379;
+const COMMON = `cluster-enabled yes
+cluster-node-timeout ${NODE_TIMEOUT_MS}
+protected-mode no
+repl-diskless-sync-delay 0
+slotmesh-writable-delay-ms 0`;
+
+class Machine {
+  readonly disk = newDisk();
+  address = '';
+  process: VirtualProcess | null = null;
+  server: Server | null = null;
+}
+
+export class Machines {
+  readonly time = new VirtualTime();
+  readonly network = new VirtualNetwork(this.time, { fateOf: () => 1 });
+  /** Addresses by host name. A name that is missing does not resolve. */
+  readonly dns = new Map<string, string>();
+  /** The names that were resolved, in order. */
+  readonly queries: string[] = [];
+  readonly #machines: Machine[];
+  readonly #configs: readonly string[];
+  readonly #clients = new VirtualProcess(this.time);
+  #starts = 0;
+
+  /** Starts machine `i` at 10.0.0.`i`, and forms a cluster. Machine `primaries + i` replicates machine `i`. */
+  constructor(configs: readonly string[], primaries: number) {
+    this.#configs = configs;
+    this.#machines = configs.map(() => new Machine());
+    for (const i of configs.keys()) this.start(i, `10.0.0.${i}`);
+    const bound = (i: number) => Math.floor((16_384 * i) / primaries);
+    for (const i of configs.keys()) {
+      if (i < primaries) this.call(i, `CLUSTER ADDSLOTSRANGE ${bound(i)} ${bound(i + 1) - 1}`);
+      if (i > 0) this.call(i, `CLUSTER MEET 10.0.0.0 ${PORT}`);
+    }
+    this.time.advance(NODE_TIMEOUT_MS);
+    for (let i = primaries; i < configs.length; i++) {
+      this.call(i, `CLUSTER REPLICATE ${this.call(i - primaries, 'CLUSTER MYID')}`);
+    }
+    this.time.advance(NODE_TIMEOUT_MS);
+  }
+
+  start(i: number, address: string): void {
+    const machine = this.#machines[i];
+    const { network, dns, queries } = this;
+    const process = new VirtualProcess(this.time);
+    const random = seededRandom(++this.#starts);
+    const memory = new MemoryHost({ process, network, address, disk: machine.disk, random });
+    const resolve = (name: string): string => {
+      if (/^[\d.]+$/.test(name)) return name;
+      queries.push(name);
+      return dns.get(name) ?? name;
+    };
+    const host: Host = {
+      time: process,
+      network: {
+        connect: ({ host, port }, handler) =>
+          memory.network.connect({ host: resolve(host), port }, handler),
+        listen: (services) => memory.network.listen(services),
+      },
+      files: memory.files,
+      process: memory.process,
+      randomBytes: (count) => memory.randomBytes(count),
+    };
+    const config = new Config();
+    loadConfigText(config, `${COMMON}\n${this.#configs[i]}`);
+    const server = new Server({ host, config, log: recordedLog().log });
+    Object.assign(machine, { address, process, server });
+    process.soon(() => server.start(() => undefined));
+    this.time.advance(0);
+  }
+
+  /** Saves the data and turns the machine off. Packets to its address get no answer then. */
+  stop(i: number): void {
+    const { process, address, disk } = this.#machines[i];
+    this.call(i, 'SAVE');
+    if (process === null) return;
+    process.end();
+    disk.locks.clear();
+    this.network.processEnded(process, address, false);
+  }
+
+  /** The reply to a command whose words are separated by spaces, or come as a list. */
+  call(i: number, command: string | string[]): unknown {
+    const target = { host: this.#machines[i].address, port: PORT };
+    const client = new MemoryClient((handler) =>
+      this.network.connect(this.#clients, '10.9.0.1', target, handler),
+    );
+    let reply: Reply | undefined;
+    client.send(typeof command === 'string' ? command.split(' ') : command, (one) => {
+      reply = one;
+    });
+    this.time.advanceUntil(() => reply !== undefined, NODE_TIMEOUT_MS);
+    client.close();
+    return plain(reply);
+  }
+}
