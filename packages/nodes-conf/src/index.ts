@@ -49,10 +49,13 @@
  * replica with slots, a replica or an open slot of a node that is not there, cycles of replicas, no `myself` or two, one node
  * twice, an empty file. `NodesConfError` has `code`, `line` and `reason`.
  *
+ * `parseEditedNodesConf` is for a server's start. It also accepts a file that an operator has edited, if that is complete and in order.
+ *
  * @packageDocumentation
  */
 
 export { parseClusterNodes } from './cluster-nodes.ts';
+export { type EditedNodesConf, parseEditedNodesConf } from './edited.ts';
 export { NodesConfError, type NodesConfErrorCode } from './errors.ts';
 export { type FormatOptions, formatNodesConf } from './format.ts';
 export {

@@ -24,8 +24,8 @@ export const VARS = {
 } as const;
 
 /** What ends a checksummed file: the pair, then nothing but the line feed. */
-const CHECKSUM = /^ crc64 ([0-9a-f]{16})\n$/;
-const CHECKSUM_LENGTH = ' crc64 0123456789abcdef\n'.length;
+export const CHECKSUM: RegExp = /^ crc64 ([0-9a-f]{16})\n$/;
+export const CHECKSUM_LENGTH: number = ' crc64 0123456789abcdef\n'.length;
 /** Control characters but line feed, tabulator and carriage return. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
 const CONTROL = /[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]/;
@@ -60,10 +60,8 @@ export function parseNodesConf(input: string | Uint8Array): NodesConf {
   if (vars === null)
     throw new NodesConfError('NO_VARS', 0, 'there is no vars line: the file is cut');
   checkNodes(nodes, (index) => lines[index]);
-  return {
-    nodes,
-    ...readVars(vars.fields, vars.line, nodes, CHECKSUM.test(text.slice(-CHECKSUM_LENGTH))),
-  };
+  const origin = CHECKSUM.test(text.slice(-CHECKSUM_LENGTH)) ? 'checksummed' : 'plain';
+  return { nodes, ...readVars(vars.fields, vars.line, nodes, origin) };
 }
 
 function textOf(input: string | Uint8Array): string {
@@ -83,6 +81,12 @@ function textOf(input: string | Uint8Array): string {
     throw new NodesConfError('NOT_TEXT', 0, 'there are control characters in the file');
   }
   return text;
+}
+
+/** Throws NodesConfError `NOT_TEXT`. */
+export function checkIsText(text: string, line: number): void {
+  if (!HALF.test(text) && !CONTROL.test(text)) return;
+  throw new NodesConfError('NOT_TEXT', line, 'the line is not UTF-8 text');
 }
 
 /** UTF-8 to text. Throws NodesConfError `NOT_TEXT`. */
@@ -126,19 +130,24 @@ export function* linesOf(text: string): Generator<{ fields: string[]; line: numb
   }
 }
 
-function readVars(
+/** Reads the fields of the `vars` line. The labels that it has are written into `nodes`. */
+export function readVars(
   fields: readonly string[],
   line: number,
   nodes: readonly NodeDraft[],
-  isChecksummed: boolean,
+  origin: 'checksummed' | 'plain' | 'edited',
 ): Omit<NodesConf, 'nodes'> {
   const vars = pairsOf(fields, line);
   const labels = vars.get(VARS.labels);
-  if ((labels !== undefined || vars.has(VARS.checksum)) && !isChecksummed) {
+  if ((labels !== undefined || vars.has(VARS.checksum)) && origin === 'plain') {
     throw new NodesConfError('BAD_CHECKSUM', line, 'the checksum is missing or not 16 digits');
   }
   if (labels !== undefined) {
-    readVarsLabels(new Map(nodes.map((node) => [node.id, node])), labels, line);
+    const byId = new Map(nodes.map((node) => [node.id, node]));
+    // An operator who deletes a node leaves its labels behind.
+    const isKept = (entry: string) => origin !== 'edited' || byId.has(entry.split(',', 1)[0]);
+    const kept = labels.split(';').filter(isKept);
+    if (kept.length > 0) readVarsLabels(byId, kept.join(';'), line);
   }
   const currentEpoch = readEpoch(vars, VARS.currentEpoch, line);
   if (currentEpoch === null) {

@@ -1,4 +1,4 @@
-// A nodes.conf that was cut or altered is refused with a line that says what is wrong, and is left as it was: guessing at
+// A nodes.conf that was cut or damaged is refused with a line that says what is wrong, and is left as it was: guessing at
 // slots and epochs is how clusters lose data. (What exactly counts as damage is told in the nodes-conf package's tests.)
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -33,6 +33,7 @@ describeWithRedis('a damaged nodes.conf', () => {
       .split('\n')
       .filter((line) => line.includes('nodes.conf'));
     expect(complaints, victim.log()).toHaveLength(1);
+    expect(complaints[0]).toContain('nodes.conf.bak over it');
     expect(victim.log()).not.toContain('Ready to accept connections');
     expect(victim.log()).not.toMatch(/^\s+at .*:\d+:\d+\)?$/m); // no stack trace
     expect(victim.readNodesConf().equals(damaged)).toBe(true);
@@ -48,12 +49,12 @@ describeWithRedis('a damaged nodes.conf', () => {
     await expectRefused(intact.subarray(0, Math.floor(intact.length * part)));
   });
 
-  it('cut by its last byte, or by its last line', async () => {
-    await expectRefused(intact.subarray(0, intact.length - 1));
+  it('cut within its checksum, or by its last line', async () => {
+    await expectRefused(intact.subarray(0, intact.length - 2));
     await expectRefused(intact.subarray(0, intact.lastIndexOf('\n', intact.length - 2) + 1));
   });
 
-  it('with a flipped bit in an id, a slot range, an epoch, the flags, the checksum', async () => {
+  it('with a flipped bit in an id, a slot range, an epoch, the flags', async () => {
     const text = intact.toString('latin1');
     const at = (pattern: RegExp): number => {
       const match = pattern.exec(text);
@@ -66,7 +67,6 @@ describeWithRedis('a damaged nodes.conf', () => {
       /currentEpoch \d/,
       /lastVoteEpoch \d/,
       /myself,mas/,
-      /crc64 \S{4}/,
     ]) {
       await expectRefused(flip(at(pattern), 1));
     }
@@ -81,8 +81,10 @@ describeWithRedis('a damaged nodes.conf', () => {
     await expectRefused(Buffer.alloc(0));
   });
 
-  it('given back intact lets the node return to its cluster', async () => {
-    writeFileSync(victim.nodesConfPath, intact);
+  it('given back with CRLF and an edited address lets the node return to its cluster', async () => {
+    const edited = `${intact}`.replace(/ 127\.0\.0\.1(?=:\S+ master)/, ' 127.0.0.200');
+    expect(edited).toContain('127.0.0.200');
+    writeFileSync(victim.nodesConfPath, edited.replaceAll('\n', '\r\n'));
     await victim.start();
     await untilAgreed(servers);
     expect(existsSync(victim.nodesConfPath)).toBe(true);

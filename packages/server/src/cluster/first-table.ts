@@ -2,7 +2,12 @@
 // the file becomes the one line that ends the start. A node that guessed its identity, its slots or its votes would harm the others.
 
 import type { Random } from '@slotmesh/machine';
-import { NodesConfError } from '@slotmesh/nodes-conf';
+import {
+  type NodesConf,
+  NodesConfError,
+  parseEditedNodesConf,
+  toTopology,
+} from '@slotmesh/nodes-conf';
 import { EPOCH_MAX, Topology } from '@slotmesh/topology';
 import { errorText, fileFailureText } from '../error-text.ts';
 import type { FileFailure, Host, Log } from '../host.ts';
@@ -36,8 +41,9 @@ export function firstTable(
   ports: { readonly port: number; readonly busPort: number },
   log: Log,
 ): Topology {
-  const saved = read(file, nowMs);
-  if (saved !== null) {
+  const conf = read(host, file, log);
+  if (conf !== null) {
+    const saved = toTopology(conf, { nowMs });
     const { self } = saved;
     saved.setAddress(self, { host: saved.addressOf(self).host, altPort: 0, ...ports });
     log.notice(`Node configuration loaded, I'm ${saved.idOf(self)}`);
@@ -57,15 +63,47 @@ export function firstTable(
   return topology;
 }
 
-function read(file: TableFile, nowMs: number): Topology | null {
+/** Null for a new node. */
+function read(host: Host, file: TableFile, log: Log): NodesConf | null {
   try {
-    return file.read(nowMs);
+    const bytes = host.files.read(file.path);
+    if (bytes === null) return null;
+    const { conf, isEdited } = parseEditedNodesConf(bytes);
+    if (isEdited)
+      log.warning(`${file.path} has been edited. It is consistent, so the node uses it.`);
+    return conf;
   } catch (error) {
-    const reason = error instanceof NodesConfError ? error.message : errorText(error);
+    if (!(error instanceof NodesConfError)) {
+      throw new StartError(
+        `Can't read the cluster configuration file ${file.path}: ${errorText(error)}`,
+      );
+    }
+    const previous = readPrevious(host, file);
+    // `touch` leaves an empty file, and so does a redis-server that is killed during its first start.
+    if (error.code === 'EMPTY' && !isInCluster(previous)) return null;
+    const ways = [
+      ...(error.code === 'EMPTY' ? [] : ['correct the file']),
+      ...(previous === null ? [] : [`copy ${file.previousPath} over it (one save older)`]),
+      'delete it to start as a new node',
+    ];
     throw new StartError(
-      `Unrecoverable error: corrupted cluster config file ${file.path}: ${reason}`,
+      `Unrecoverable error: corrupted cluster config file ${file.path}: ${error.message}. To continue, ${ways.join(', or ')}.`,
     );
   }
+}
+
+/** Null if there is no such file that could be used. */
+function readPrevious(host: Host, file: TableFile): NodesConf | null {
+  try {
+    const bytes = host.files.read(file.previousPath);
+    return bytes === null ? null : parseEditedNodesConf(bytes).conf;
+  } catch {
+    return null;
+  }
+}
+
+function isInCluster(conf: NodesConf | null): boolean {
+  return conf?.nodes.some(({ isSelf, slots }) => !isSelf || slots.count > 0) ?? false;
 }
 
 function warnOfEpochs(epoch: number, log: Log): void {

@@ -8,7 +8,7 @@
 // brings back exactly what the other nodes were told.
 
 import type { Random } from '@slotmesh/machine';
-import { formatNodesConf, fromTopology, parseNodesConf, toTopology } from '@slotmesh/nodes-conf';
+import { formatNodesConf, fromTopology } from '@slotmesh/nodes-conf';
 import type { Topology } from '@slotmesh/topology';
 import { Backoff } from '../backoff.ts';
 import type { FileFailure, FileLock, Host, Timer } from '../host.ts';
@@ -27,6 +27,8 @@ export interface TableFileListener {
 
 export class TableFile {
   readonly path: string;
+  /** Has the content before the last save. */
+  readonly previousPath: string;
   /** The last position that was asked for, and the last one that is on the disk. */
   position = 0;
   savedPosition = 0;
@@ -45,6 +47,7 @@ export class TableFile {
   constructor(host: Host, path: string, random: Random) {
     this.#host = host;
     this.path = path;
+    this.previousPath = `${path}.bak`;
     this.#backoff = new Backoff(random, RETRY);
     this.#lock = host.files.lock(path);
     try {
@@ -53,12 +56,6 @@ export class TableFile {
       this.#lock.release();
       throw error;
     }
-  }
-
-  /** The table that was saved; null if there is no file. Throws a NodesConfError if the file is damaged, or a FileFailure. */
-  read(nowMs: number): Topology | null {
-    const bytes = this.#host.files.read(this.path);
-    return bytes === null ? null : toTopology(parseNodesConf(bytes), { nowMs });
   }
 
   /** From now on {@link save} writes this table. */
@@ -91,7 +88,7 @@ export class TableFile {
       this.path,
       new TextEncoder().encode(text),
       (failure) => this.#written(position, failure),
-      { previousPath: `${this.path}.bak`, isUrgent: true },
+      { previousPath: this.previousPath, isUrgent: true },
     );
   }
 

@@ -8,7 +8,7 @@ import type {
 } from '@slotmesh/cluster-core';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { emptyDataFile, MemoryProcess, newNodeId } from '@slotmesh/memory-host';
-import { type NodesConf, parseNodesConf } from '@slotmesh/nodes-conf';
+import { type NodesConf, parseEditedNodesConf } from '@slotmesh/nodes-conf';
 import type { Replication } from '@slotmesh/replication';
 import type { Reply } from '@slotmesh/resp';
 import { type Host, Server } from '@slotmesh/server';
@@ -128,7 +128,8 @@ export class SimulatedNode implements SimNode {
       this.#refuse(program, refusal);
       return false;
     }
-    this.#savedBytes = saved;
+    // An empty file stands for none.
+    this.#savedBytes = saved?.length ? saved : null;
     this.#saved = null;
     this.life++;
     this.isUp = true;
@@ -292,7 +293,7 @@ export class SimulatedNode implements SimNode {
   }
 
   get saved(): NodesConf | null {
-    if (this.#savedBytes !== null) this.#saved ??= parseNodesConf(this.#savedBytes);
+    if (this.#savedBytes !== null) this.#saved ??= parseEditedNodesConf(this.#savedBytes).conf;
     return this.#saved;
   }
 
