@@ -14,14 +14,14 @@ import { type AofHistory, parseSeal, SEAL_BYTES_MAX, type Seal } from './seal.ts
 import { beginsSeal, SealSearch } from './seal-search.ts';
 import { isOpenAfter } from './transactions.ts';
 
-/** A crash loses whole sectors. That breaks the framing of a command, unless one of its arguments is as long as a sector. */
+/** A crash loses sectors. That breaks the framing of a command, unless an argument covers a whole sector, or shows zeros. */
 const SECTOR_BYTES = 512;
 /** How many places in half a command are tried as the start of a whole one. */
 const SWALLOWED_TRIES = 64;
 
 /**
  * - `cutOff`: the file ends, or has only zeros, from the middle of a command, a comment or a transaction.
- * - `unsealed`: the last batch has no seal, and a long value that cannot be verified.
+ * - `unsealed`: the last batch has no seal, and a value that may have lost bytes.
  * - `format`: bytes that are no command. `checksum`: a batch or its seal has changed.
  */
 export type FlawKind = 'cutOff' | 'unsealed' | 'format' | 'checksum';
@@ -73,8 +73,8 @@ export class AofCheck {
   /** The last boundary, and the one behind the last seal. */
   readonly #whole: Boundary;
   #sealed: Boundary;
-  /** The boundary before the first long argument since the last seal. */
-  #unverifiable: Boundary | null = null;
+  /** A lost sector may hide in the commands since the last seal. */
+  #isUnverifiable = false;
   /** What follows the last seal is not from a server that writes seals. */
   #isForeign = true;
   #firstSeal: Seal | null = null;
@@ -97,7 +97,7 @@ export class AofCheck {
   push(chunk: Uint8Array): void {
     if (this.#failure === null) this.#read(chunk);
     else if (this.#failure.kind === 'cutOff' && !isZeros(chunk)) this.#failure.kind = 'format';
-    this.#search.push(chunk, this.#sizeBytes, this.#firstSeal?.seed ?? null);
+    this.#search.push(chunk, this.#sizeBytes);
     this.#sizeBytes += chunk.length;
   }
 
@@ -112,9 +112,10 @@ export class AofCheck {
         this.#whole.position = reader.entryEnd;
         this.#whole.commandCount = this.#commandCount;
       }
-      this.#sumUpTo(reader.entryEnd);
+      this.#sumUnsealed();
     } catch (error) {
       if (!(error instanceof AofError)) throw error;
+      this.#sumUnsealed();
       const kind = isZeros(reader.bytes(error.position)) ? 'cutOff' : 'format';
       this.#failure = { kind, position: reader.entryEnd, message: error.message };
     }
@@ -125,9 +126,7 @@ export class AofCheck {
     this.#isInTransaction = isOpenAfter(command, this.#isInTransaction);
     if (this.#isForeign) return;
     if (isForeignSelect(command)) this.#isForeign = true;
-    else if (this.#unverifiable === null && hasLongArgument(command)) {
-      this.#unverifiable = { ...this.#whole };
-    }
+    else this.#isUnverifiable ||= hasLongArgument(command);
   }
 
   /** False if the comment is a seal that does not fit. */
@@ -149,7 +148,8 @@ export class AofCheck {
     this.#lastSeal = seal;
     this.#historyId = seal.historyId ?? this.#historyId;
     this.#isForeign = seal.mark === 'close';
-    this.#unverifiable = null;
+    this.#isUnverifiable = false;
+    this.#search.skipTo(seal);
     this.#checksum = seal.seed;
     this.#summedTo = entryEnd;
     return true;
@@ -164,6 +164,15 @@ export class AofCheck {
     return beginsAtLastSeal && seal.checksum === this.#checksum;
   }
 
+  /** Sums the whole commands behind the last seal, before the next chunk replaces them. */
+  #sumUnsealed(): void {
+    const { entryEnd } = this.#reader;
+    if (!this.#isForeign) {
+      this.#isUnverifiable ||= this.#reader.bytes(this.#summedTo, entryEnd).includes(0);
+    }
+    this.#sumUpTo(entryEnd);
+  }
+
   #sumUpTo(position: number): void {
     if (this.#firstSeal !== null) {
       this.#checksum = crc32(this.#checksum, this.#reader.bytes(this.#summedTo, position));
@@ -174,7 +183,7 @@ export class AofCheck {
   end(): AofVerdict {
     const found = this.#failure ?? this.#flawAtEnd();
     const good = this.#goodEnd(found?.kind);
-    const { syncedBytes } = this.#search;
+    const syncedBytes = this.#syncedBytes;
     const wasSynced = syncedBytes > this.#sealed.position;
     const isDamage =
       wasSynced || (this.#isForeign && found?.kind !== 'cutOff' && !this.#endsInSeal);
@@ -197,12 +206,20 @@ export class AofCheck {
     };
   }
 
+  get #syncedBytes(): number {
+    // Before the seed is known, a value can imitate a seal. What was found inside whole commands is such a value.
+    const isValue = this.#firstSeal === null && this.#search.lastPosition < this.#whole.position;
+    return isValue ? 0 : this.#search.syncedBytes;
+  }
+
   /** Whether the flaw may be a torn seal with which a server began to append. It syncs that seal before it writes more. */
   get #endsInSeal(): boolean {
     const { entryStart, entryEnd } = this.#reader;
     const position = this.#failure?.kind === 'checksum' ? entryStart : entryEnd;
-    const [first] = this.#reader.bytes(position, position + 1);
-    return this.#sizeBytes - position <= SEAL_BYTES_MAX && (first === 0 || first === 0x23);
+    const length = this.#sizeBytes - position;
+    if (length > SEAL_BYTES_MAX) return false;
+    const end = latin1(this.#search.lastBytes.subarray(-length));
+    return /^[\0#]/.test(end) && !/\r\n\$\d/.test(end);
   }
 
   #flawAtEnd(): Omit<Flaw, 'isDamage'> | null {
@@ -218,10 +235,10 @@ export class AofCheck {
       return { kind: 'cutOff', position, message };
     }
     const { position } = this.#sealed;
-    if (this.#search.syncedBytes > position) {
+    if (this.#syncedBytes > position) {
       return { kind: 'checksum', position, message: `the seal behind byte ${position} is lost` };
     }
-    if (this.#isForeign || this.#unverifiable === null) return null;
+    if (this.#isForeign || !this.#isUnverifiable) return null;
     return { kind: 'unsealed', position, message: `the batch at byte ${position} has no seal` };
   }
 
@@ -229,8 +246,8 @@ export class AofCheck {
   #goodEnd(kind: FlawKind | undefined): Boundary {
     if (this.#isForeign) return this.#whole;
     const isSuspect = kind === 'checksum' || kind === 'format';
-    if (isSuspect || this.#search.syncedBytes > this.#sealed.position) return this.#sealed;
-    return this.#unverifiable ?? this.#whole;
+    if (isSuspect || this.#syncedBytes > this.#sealed.position) return this.#sealed;
+    return this.#isUnverifiable ? this.#sealed : this.#whole;
   }
 }
 

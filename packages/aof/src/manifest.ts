@@ -29,7 +29,8 @@ function unquote(text: string): string {
   return text.replace(/(?:\\x[0-9a-fA-F]{2})+|\\(.)/g, (bytes, letter?: string) => {
     if (letter !== undefined) return ESCAPED[ESCAPES.indexOf(letter)] ?? letter;
     const codes = bytes.split('\\x').slice(1);
-    return new TextDecoder().decode(Uint8Array.from(codes, (code) => Number.parseInt(code, 16)));
+    const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+    return decoder.decode(Uint8Array.from(codes, (code) => Number.parseInt(code, 16)));
   });
 }
 
@@ -69,20 +70,27 @@ function parseLine(line: string, fail: (why: string) => never): AofFile & { type
 }
 
 /**
- * Reads a manifest. Pairs that are not known are ignored.
+ * Reads a manifest. Pairs that are not known are ignored, and so is what editors add: a byte order mark, CR, and white space at the end.
  * @throws AofError with the line that is wrong
  */
 export function parseManifest(bytes: Uint8Array): Manifest {
   let base: AofFile | null = null;
   const incrementals: AofFile[] = [];
   const history: AofFile[] = [];
+  // Editors on Windows call UTF-16 "Unicode".
+  if (bytes[0] >= 0xfe && bytes[1] >= 0xfe) {
+    throw new AofError('BAD_MANIFEST', `${INVALID}: it is UTF-16; save it as UTF-8`, 1);
+  }
   const lines = new TextDecoder().decode(bytes).trimEnd().split('\n');
   for (const [index, line] of lines.entries()) {
     const fail = (why: string): never => {
       throw new AofError('BAD_MANIFEST', `${why} (line ${index + 1})`, index + 1);
     };
     if (line.startsWith('#') || (lines.length === 1 && line === '')) continue;
-    if (line.length >= LINE_BYTES_MAX) fail('The AOF manifest file contains too long line');
+    if (line.trim() === '') fail(`${INVALID}: an empty line`);
+    if (new TextEncoder().encode(line).length >= LINE_BYTES_MAX) {
+      fail('The AOF manifest file contains too long line');
+    }
     const { type, ...file } = parseLine(line.trim(), fail);
     if (type === 'b') {
       if (base !== null) fail('Found duplicate base file information');

@@ -1,7 +1,4 @@
-// A seal is a comment line that vouches for the bytes before it. Redis and Valkey skip it.
-//
-//   #SEAL:k=9f3a01c2 p=1234 n=56 c=89abcdef s=1000 t=1766722000123 o=4567 d=0 l=0c1d2e3f
-//
+// A seal is a comment line that vouches for the bytes before it. Redis and Valkey skip it. The README has its format.
 // It names its own position and the random seed of its file, and ends with a checksum of the line. So it can be recognized
 // anywhere in a damaged file, and no value that a client has stored passes for one. Readers ignore fields that they do not know.
 
@@ -68,10 +65,10 @@ export function writeSeal(to: Uint8Array, at: number, seal: Seal): number {
 const LINE =
   /^#SEAL:k=([0-9a-f]{8}) p=(\d+) n=(\d+) c=([0-9a-f]{8}) s=(\d+) t=(-?\d+)((?: \w=\w+)*?) l=([0-9a-f]{8})\r\n$/;
 
-/** Reads a line with its end. Null unless it is an undamaged seal that belongs at `position`. */
-export function parseSeal(line: Uint8Array, position: number): Seal | null {
+/** Reads a line with its end. Null unless it is an undamaged seal, and belongs at `position` if that is given. */
+export function parseSeal(line: Uint8Array, position?: number): Seal | null {
   const match = line.length > SEAL_BYTES_MAX ? null : LINE.exec(latin1(line, 0, line.length));
-  if (match === null || Number(match[2]) !== position) return null;
+  if (match === null || (position !== undefined && Number(match[2]) !== position)) return null;
   const seed = Number.parseInt(match[1], 16);
   const checked = line.subarray(0, line.length - LINE_CHECKSUM_BYTES);
   if (crc32(seed, checked) !== Number.parseInt(match[8], 16)) return null;
@@ -80,7 +77,7 @@ export function parseSeal(line: Uint8Array, position: number): Seal | null {
   const mark = fields.get('m');
   return {
     seed,
-    position,
+    position: Number(match[2]),
     coveredBytes: Number(match[3]),
     checksum: Number.parseInt(match[4], 16),
     syncedBytes: Number(match[5]),
