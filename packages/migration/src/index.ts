@@ -117,7 +117,8 @@ export {
   type SlotExportState,
   type SlotSource,
 } from './atomic/slot-export.ts';
-export { MigrationCoordinator, type MigrationResult } from './coordinator/coordinator.ts';
+export { MigrationCoordinator } from './coordinator/coordinator.ts';
+export type { MigrationResult } from './coordinator/run.ts';
 export { MigrationError, type MigrationErrorCode } from './coordinator/errors.ts';
 export type { CoordinatorOptions } from './coordinator/limits.ts';
 export type { MigrationProgress } from './coordinator/progress.ts';

@@ -1,11 +1,18 @@
 // The cluster as the coordinator sees it: what each primary says, and commands for the primaries.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { type CommandArgument, type Reply, VerbatimText } from '@slotmesh/resp';
-import { type ClusterView, clusterViewOf } from '../plan/cluster-view.ts';
+import { type CommandArgument, type Reply, ReplyError } from '@slotmesh/resp';
+import { type ClusterView, clusterViewOf, ownEntryOf } from '../plan/cluster-view.ts';
 import { MigrationError } from './errors.ts';
+import { isFailure, textOf } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
-import type { ClusterAnswer, ClusterReply, ClusterTask, NodeAddress } from './task.ts';
+import {
+  type ClusterAnswer,
+  type ClusterReply,
+  type ClusterTask,
+  type NodeAddress,
+  NoReply,
+} from './task.ts';
 
 export type Command = readonly CommandArgument[];
 
@@ -14,6 +21,13 @@ export interface Order {
   /** The id of the node. */
   readonly node: string;
   readonly commands: readonly Command[];
+}
+
+/** What an address has answered to CLUSTER NODES. */
+interface Answer {
+  readonly address: NodeAddress;
+  readonly reply: ClusterReply;
+  readonly view: ClusterView | null;
 }
 
 /** A longer wait could not be cancelled. */
@@ -27,57 +41,114 @@ export class ClusterAccess {
   nowMs = 0;
   /** What the primaries said at the last {@link look}, by id. */
   views: ReadonlyMap<string, ClusterView> = new Map();
+  /** What all nodes said, replicas too. */
+  allViews: ReadonlyMap<string, ClusterView> = new Map();
+  /** Why the other nodes of the cluster have not answered, by id. */
+  silences: ReadonlyMap<string, string> = new Map();
+  readonly seeds: readonly NodeAddress[];
   readonly #replyTimeoutMs: number;
-  /** The addresses of all nodes that were ever seen, by their text. */
-  readonly #known: Map<string, NodeAddress>;
+  /** The addresses that the tables of the cluster have for each node, by id. */
+  readonly #announced = new Map<string, NodeAddress[]>();
   /** The address at which each node has answered, by id. */
   readonly #addresses = new Map<string, NodeAddress>();
   /** The last known primary of every node that is a replica, or was one. */
   readonly #primaryOf = new Map<string, string>();
 
   constructor(seeds: readonly NodeAddress[], replyTimeoutMs: number) {
-    this.#known = new Map(seeds.map((address) => [addressText(address), address]));
+    this.seeds = seeds;
     this.#replyTimeoutMs = replyTimeoutMs;
   }
 
   /**
-   * Asks all nodes for their view of the cluster. Replicas too, because one of them may have become a primary.
+   * Asks all nodes for their view of the cluster. Replicas too, because one of them may have become a primary. A node that
+   * does not answer at its IP address is asked at its host name.
    * @throws MigrationError if no node answers
    */
   *look(): ClusterTask<void> {
+    const isFirst = this.#announced.size === 0;
     const views = new Map<string, ClusterView>();
-    const asked = new Set<NodeAddress>();
+    const answers = new Map<string, Answer>();
     let failure: MigrationError | null = null;
-    for (let next = [...this.#known.values()]; next.length > 0; ) {
-      const replies = yield* this.#send(next.map((address) => ({ address, command: NODES })));
+    let next = isFirst ? this.seeds : this.#unasked(views, answers);
+    for (let isSeed = isFirst; next.length > 0; isSeed = false) {
+      const replies = yield* this.send(next.map((address) => ({ address, command: NODES })));
       for (const [i, reply] of replies.entries()) {
-        asked.add(next[i]);
-        const error = errorOf(reply, addressText(next[i]), NODES);
-        failure ??= error;
-        if (error !== null) continue;
-        const view = clusterViewOf(textOf(reply));
-        views.set(view.self, view);
-        this.#addresses.set(view.self, next[i]);
-        this.#remember(view);
+        const address = next[i];
+        failure ??= errorOf(reply, addressText(address), NODES);
+        const view = isFailure(reply) ? null : clusterViewOf(textOf(reply));
+        answers.set(addressText(address), { address, view, reply });
+        if (view !== null && isSeed) this.#remember(view);
       }
-      next = [...this.#known.values()].filter((address) => !asked.has(address));
+      // An address may have passed to a node of another cluster, so only known ids count.
+      for (const id of this.#announced.keys()) {
+        const answer = [...answers.values()].find(({ view }) => view?.self === id);
+        if (views.has(id) || !answer?.view) continue;
+        views.set(id, answer.view);
+        this.#addresses.set(id, answer.address);
+        this.#remember(answer.view);
+      }
+      next = this.#unasked(views, answers);
     }
     if (views.size === 0) {
-      throw failure ?? new MigrationError('NODE_UNREACHABLE', 'seeds has no address: add one');
+      const message = isFirst ? 'seeds has no address: add one' : 'no node of the cluster answers';
+      throw failure ?? new MigrationError('NODE_UNREACHABLE', message);
     }
-    const primaries = [...views].filter(([id, { nodes }]) =>
-      nodes.some((node) => node.id === id && node.role === 'primary'),
-    );
-    this.views = new Map(primaries);
+    this.#forgetFormerMembers(views);
+    this.allViews = views;
+    this.views = new Map([...views].filter(([, view]) => ownEntryOf(view).role === 'primary'));
+    const silent = [...this.#announced.keys()].filter((id) => !views.has(id));
+    this.silences = new Map(silent.map((id) => [id, this.#silenceOf(id, answers)]));
+  }
+
+  #candidatesOf(id: string): NodeAddress[] {
+    const last = this.#addresses.get(id);
+    return [...(last === undefined ? [] : [last]), ...(this.#announced.get(id) ?? [])];
+  }
+
+  /** The next address to try for each node that has not answered. */
+  #unasked(views: ReadonlyMap<string, unknown>, answers: ReadonlyMap<string, Answer>) {
+    const next = new Map<string, NodeAddress>();
+    for (const id of this.#announced.keys()) {
+      if (views.has(id)) continue;
+      const address = this.#candidatesOf(id).find((one) => !answers.has(addressText(one)));
+      if (address !== undefined) next.set(addressText(address), address);
+    }
+    return [...next.values()];
   }
 
   #remember({ nodes }: ClusterView): void {
-    for (const { id, host, port, primary, flags } of nodes) {
+    for (const { id, host, hostname = '', port, primary, flags } of nodes) {
+      if (flags.includes('handshake')) continue;
       if (primary !== null) this.#primaryOf.set(id, primary);
-      if (host === '' || flags.includes('handshake') || flags.includes('noaddr')) continue;
-      const text = addressText({ host, port });
-      if (!this.#known.has(text)) this.#known.set(text, { host, port });
+      const known = this.#announced.get(id) ?? [];
+      this.#announced.set(id, known);
+      for (const name of flags.includes('noaddr') ? [] : [host, hostname]) {
+        const isNew = !known.some((one) => one.host === name && one.port === port);
+        if (name !== '' && isNew) known.push({ host: name, port });
+      }
     }
+  }
+
+  /** A node has left the cluster if no other node lists it, and it has neither slots nor peers. */
+  #forgetFormerMembers(views: Map<string, ClusterView>): void {
+    const tables = [...views.values()].filter(
+      (view) => view.nodes.length > 1 || ownEntryOf(view).slots.count > 0,
+    );
+    if (tables.length === 0) return;
+    const listed = new Set(tables.flatMap(({ nodes }) => nodes.map(({ id }) => id)));
+    for (const id of this.#announced.keys()) {
+      if (listed.has(id)) continue;
+      this.#announced.delete(id);
+      views.delete(id);
+    }
+  }
+
+  #silenceOf(id: string, answers: ReadonlyMap<string, Answer>): string {
+    const [address] = this.#candidatesOf(id);
+    if (address === undefined) return 'its address is not known';
+    const reply = answers.get(addressText(address))?.reply;
+    if (reply instanceof NoReply) return reply.reason;
+    return reply instanceof ReplyError ? reply.message : 'another node has its address';
   }
 
   /**
@@ -110,17 +181,23 @@ export class ClusterAccess {
 
   /** The address of a node, for operators. */
   nameOf(id: string): string {
-    const address = this.#addresses.get(id);
+    const [address] = this.#candidatesOf(id);
     return address === undefined ? id : addressText(address);
+  }
+
+  /** Replaces all ids in a text by addresses. */
+  readable(text: string): string {
+    return text.replaceAll(/\b[0-9a-f]{40}\b/g, (id) => this.nameOf(id));
   }
 
   /** The address of `id` for another node, which may be in another network than the caller. */
   addressFor(observer: string, id: string): NodeAddress {
     const node = this.views.get(observer)?.nodes.find((one) => one.id === id);
-    return node === undefined || node.host === '' ? this.#addressOf(id) : node;
+    return node === undefined || node.host === '' ? this.addressOf(id) : node;
   }
 
-  #addressOf(id: string): NodeAddress {
+  /** The address at which a node has answered. @throws MigrationError `NODE_UNREACHABLE` */
+  addressOf(id: string): NodeAddress {
     const address = this.#addresses.get(id);
     if (address !== undefined) return address;
     throw new MigrationError('NODE_UNREACHABLE', `no node with the id ${id} has answered`);
@@ -132,9 +209,9 @@ export class ClusterAccess {
    */
   *exchange(orders: readonly Order[], extraMs = 0): ClusterTask<readonly ClusterReply[]> {
     const calls = orders.flatMap(({ node, commands }) =>
-      commands.map((command) => ({ address: this.#addressOf(node), command })),
+      commands.map((command) => ({ address: this.addressOf(node), command })),
     );
-    return calls.length === 0 ? [] : yield* this.#send(calls, extraMs);
+    return calls.length === 0 ? [] : yield* this.send(calls, extraMs);
   }
 
   /** Sends commands to one node and returns the replies. @throws MigrationError if one of them is an error */
@@ -162,18 +239,20 @@ export class ClusterAccess {
   }
 
   *wait(ms: number): ClusterTask<void> {
-    this.#take(yield { kind: 'wait', ms: Math.min(ms, WAIT_MAX_MS) });
+    this.take(yield { kind: 'wait', ms: Math.min(ms, WAIT_MAX_MS) });
   }
 
-  *#send(
+  /** Like {@link exchange}, for nodes that need not be part of the cluster. */
+  *send(
     calls: readonly { readonly address: NodeAddress; readonly command: Command }[],
     extraMs = 0,
   ): ClusterTask<readonly ClusterReply[]> {
     const timeoutMs = this.#replyTimeoutMs + extraMs;
-    return this.#take(yield { kind: 'call', calls: calls.map((call) => ({ ...call, timeoutMs })) });
+    return this.take(yield { kind: 'call', calls: calls.map((call) => ({ ...call, timeoutMs })) });
   }
 
-  #take({ nowMs, replies }: ClusterAnswer): readonly ClusterReply[] {
+  /** Takes the answer to a request. */
+  take({ nowMs, replies }: ClusterAnswer): readonly ClusterReply[] {
     this.nowMs = nowMs;
     return replies;
   }
@@ -181,11 +260,6 @@ export class ClusterAccess {
 
 const NODES: Command = ['CLUSTER', 'NODES'];
 
-function addressText({ host, port }: NodeAddress): string {
-  return `${host}:${port}`;
-}
-
-function textOf(reply: ClusterReply): string {
-  if (reply instanceof Uint8Array) return new TextDecoder().decode(reply);
-  return reply instanceof VerbatimText ? reply.text : String(reply);
+export function addressText({ host, port }: NodeAddress): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -1,28 +1,15 @@
 // Carries out migrations of slots with commands that every server of Redis Cluster has.
 
-import { SlotSet } from '@slotmesh/crc16-slots';
 import type { ClusterView } from '../plan/cluster-view.ts';
 import type { FixOptions } from '../plan/fix.ts';
 import type { SlotMetric } from '../plan/slot-load.ts';
-import { ClusterAccess } from './cluster-access.ts';
-import { KeyMover } from './key-mover.ts';
-import { type CoordinatorOptions, limitsOf } from './limits.ts';
-import { type MigrationProgress, ProgressMeter } from './progress.ts';
-import { openSlotsOf, repairAll, repairSlots, viewsWithKeys } from './repair.ts';
-import { type MigrationParts, retry } from './retry.ts';
+import type { CoordinatorOptions } from './limits.ts';
+import { moveAll } from './moves.ts';
+import { repairCluster, viewsWithAllKeys } from './repair.ts';
+import { type MigrationResult, Run } from './run.ts';
 import { readSlotLoads } from './slot-loads.ts';
-import { moveSlots, type SlotMove } from './slot-mover.ts';
+import type { SlotMove } from './slot-mover.ts';
 import type { ClusterTask } from './task.ts';
-
-/** So that a slot with many keys does not keep others open for long. */
-const GROUP_KEYS = 1000;
-
-/** How a migration has ended. */
-export interface MigrationResult {
-  /** `cancelled` and `timeLimit`: it has stopped before the end. `move` leaves no slot open then. */
-  readonly outcome: 'done' | 'cancelled' | 'timeLimit';
-  readonly progress: MigrationProgress;
-}
 
 /**
  * Moves slots between the primaries of a cluster while clients use them.
@@ -34,16 +21,11 @@ export interface MigrationResult {
  * migration first finishes or closes the slots that an earlier one has left open, whatever its plan was.
  */
 export class MigrationCoordinator {
-  readonly #parts: MigrationParts;
-  #startMs = 0;
-  #isCancelled = false;
+  readonly #run: Run;
 
   /** @throws PlanError `INVALID_NUMBER` for a wrong limit */
   constructor(options: CoordinatorOptions) {
-    const limits = limitsOf(options);
-    const cluster = new ClusterAccess(options.seeds, limits.replyTimeoutMs);
-    const meter = new ProgressMeter(cluster, options.onProgress ?? (() => undefined));
-    this.#parts = { limits, cluster, meter, keys: new KeyMover(cluster, limits, meter) };
+    this.#run = new Run(options);
   }
 
   /**
@@ -51,9 +33,9 @@ export class MigrationCoordinator {
    * and in slots of other nodes.
    */
   *readViews(): ClusterTask<ClusterView[]> {
-    const { cluster } = this.#parts;
+    const { cluster } = this.#run;
     yield* cluster.look();
-    return yield* viewsWithKeys(cluster, SlotSet.ALL);
+    return yield* viewsWithAllKeys(cluster);
   }
 
   /**
@@ -61,30 +43,23 @@ export class MigrationCoordinator {
    * on).
    */
   *readLoads(): ClusterTask<Partial<Record<SlotMetric, Float64Array>>> {
-    const { cluster } = this.#parts;
+    const { cluster } = this.#run;
     yield* cluster.look();
     return yield* readSlotLoads(cluster);
   }
 
   /**
-   * Moves slots, in the order of the steps. Slots that are at their destination already are left out, and so are slots that
-   * an interrupted migration was moving elsewhere: it is finished instead.
+   * Moves slots, in the order of the steps: atomically between two nodes that have the same kind of atomic migration, and
+   * otherwise key by key. The target first gets the function libraries that it lacks.
+   *
+   * Slots that are at their destination already are left out, and so are slots that an interrupted migration was moving
+   * elsewhere: it is finished instead.
    * @throws MigrationError
    */
   *move(steps: readonly SlotMove[]): ClusterTask<MigrationResult> {
-    const { cluster } = this.#parts;
     yield* this.#start();
-    const interrupted = openSlotsOf(cluster.views.values());
-    if (interrupted.count > 0) {
-      yield* retry(this.#parts, () => repairSlots(this.#parts, interrupted));
-      yield* cluster.look();
-    }
-    const groups = yield* retry(this.#parts, () => this.#groupsOf(steps, interrupted));
-    for (const group of groups) {
-      if (this.#isStopped()) break;
-      yield* moveSlots(this.#parts, group, () => this.#isStopped());
-    }
-    return this.#result();
+    yield* moveAll(this.#run, steps);
+    return this.#run.result();
   }
 
   /**
@@ -94,67 +69,21 @@ export class MigrationCoordinator {
    */
   *fix(options: FixOptions = {}): ClusterTask<MigrationResult> {
     yield* this.#start();
-    yield* retry(this.#parts, () => repairAll(this.#parts, options, () => this.#isStopped()));
-    return this.#result();
+    yield* repairCluster(this.#run, options);
+    return this.#run.result();
   }
 
   /**
-   * Stops `move` after the current batch of keys, and `fix` after the current step. Open slots without keys on the target
-   * go back to the source, and the others are finished. To stop at once, end the task: the next one closes the slots.
+   * Stops `move` after the current batch of keys, and `fix` after the current step. An atomic migration is cancelled. Open
+   * slots without keys on the target go back to the source, and the others are finished. To stop at once, end the task: the
+   * next one closes the slots.
    */
   cancel(): void {
-    this.#isCancelled = true;
+    this.#run.cancel();
   }
 
   *#start(): ClusterTask<void> {
-    const { cluster } = this.#parts;
-    yield* cluster.look();
-    this.#startMs = cluster.nowMs;
+    yield* this.#run.cluster.look();
+    this.#run.start();
   }
-
-  /**
-   * Splits the steps into groups of slots that are open at the same time. Leaves out slots that an interrupted migration has
-   * moved elsewhere.
-   */
-  *#groupsOf(steps: readonly SlotMove[], interrupted: SlotSet): ClusterTask<SlotMove[]> {
-    const { cluster, meter, limits } = this.#parts;
-    const groups: SlotMove[] = [];
-    for (const { from, to, slots } of steps) {
-      const source = cluster.successorOf(from);
-      const left = slots.difference(interrupted.difference(cluster.slotsOf(source)));
-      const counts = yield* cluster.countKeys(source, left);
-      meter.expect(counts);
-      const sets = splitSlots(counts, limits.slotsAtOnce);
-      groups.push(...sets.map((set) => ({ from, to, slots: set })));
-    }
-    return groups;
-  }
-
-  #isStopped(): boolean {
-    const { cluster, limits } = this.#parts;
-    return this.#isCancelled || cluster.nowMs - this.#startMs >= limits.timeLimitMs;
-  }
-
-  #result(): MigrationResult {
-    const { progress } = this.#parts.meter;
-    if (progress.slotsLeft === 0 || !this.#isStopped()) return { outcome: 'done', progress };
-    return { outcome: this.#isCancelled ? 'cancelled' : 'timeLimit', progress };
-  }
-}
-
-/** Splits slots into groups of at most `slotsMax` slots and about {@link GROUP_KEYS} keys. */
-function splitSlots(keys: ReadonlyMap<number, number>, slotsMax: number): SlotSet[] {
-  const groups: number[][] = [];
-  let sum = 0;
-  for (const [slot, count] of keys) {
-    const group = groups.at(-1);
-    sum += count;
-    if (group !== undefined && group.length < slotsMax && sum <= GROUP_KEYS) {
-      group.push(slot);
-    } else {
-      groups.push([slot]);
-      sum = count;
-    }
-  }
-  return groups.map((group) => SlotSet.from(group));
 }

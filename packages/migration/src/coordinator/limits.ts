@@ -10,6 +10,11 @@ export interface CoordinatorOptions {
   readonly seeds: readonly NodeAddress[];
   /** What the target of MIGRATE wants from the source, if it has passwords. */
   readonly credentials?: { readonly user?: string; readonly password: string };
+  /**
+   * Moves key by key even between nodes that have an atomic migration. By default only if `keysPerMigrate`, `keysPerSecond` or
+   * `slotsAtOnce` is given, which an atomic migration cannot obey.
+   */
+  readonly keyByKey?: boolean;
   /** 10 by default, as in redis-cli. redis-server does nothing else while it sends them. */
   readonly keysPerMigrate?: number;
   /** No limit by default. */
@@ -31,9 +36,12 @@ export interface CoordinatorOptions {
   readonly replaceKeys?: boolean;
   /** Called after each batch of keys, each group of slots, and each error that may pass. */
   readonly onProgress?: (progress: MigrationProgress) => void;
+  /** Called with remarks for operators, such as that a function library was copied. */
+  readonly onNote?: (text: string) => void;
 }
 
 export interface MigrationLimits {
+  readonly isKeyByKey: boolean;
   readonly keysPerMigrate: number;
   readonly keysPerSecond: number;
   readonly slotsAtOnce: number;
@@ -49,7 +57,9 @@ export interface MigrationLimits {
 /** @throws PlanError `INVALID_NUMBER` */
 export function limitsOf(options: CoordinatorOptions): MigrationLimits {
   const { credentials } = options;
+  const pace = options.keysPerMigrate ?? options.keysPerSecond ?? options.slotsAtOnce;
   return {
+    isKeyByKey: options.keyByKey ?? pace !== undefined,
     keysPerMigrate: count('keysPerMigrate', options.keysPerMigrate ?? 10),
     keysPerSecond: positive('keysPerSecond', options.keysPerSecond),
     slotsAtOnce: count('slotsAtOnce', options.slotsAtOnce ?? 64),

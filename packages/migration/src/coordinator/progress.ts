@@ -15,6 +15,12 @@ export interface MigrationProgress {
   readonly problem: string | null;
 }
 
+interface SlotGroup {
+  readonly slots: Iterable<number>;
+  readonly keys: number;
+  readonly isDone: boolean;
+}
+
 export class ProgressMeter {
   /** The keys in each slot that is not done. */
   readonly #left = new Map<number, number>();
@@ -24,6 +30,8 @@ export class ProgressMeter {
   #slotsDone = 0;
   #keysDone = 0;
   #keysLeft = 0;
+  /** Keys that the running atomic migration has copied. They have moved only if it succeeds. */
+  #keysCopied = 0;
   #problem: string | null = null;
 
   constructor(clock: { readonly nowMs: number }, report: (progress: MigrationProgress) => void) {
@@ -33,13 +41,15 @@ export class ProgressMeter {
 
   get progress(): MigrationProgress {
     const elapsedMs = this.#clock.nowMs - (this.#startMs ?? this.#clock.nowMs);
+    const copied = Math.min(this.#keysCopied, this.#keysLeft);
+    const keysDone = this.#keysDone + copied;
     return {
       slotsDone: this.#slotsDone,
       slotsLeft: this.#left.size,
-      keysDone: this.#keysDone,
-      keysLeft: this.#keysLeft,
+      keysDone,
+      keysLeft: this.#keysLeft - copied,
       elapsedMs,
-      keysPerSecond: elapsedMs === 0 ? 0 : (1000 * this.#keysDone) / elapsedMs,
+      keysPerSecond: elapsedMs === 0 ? 0 : (1000 * keysDone) / elapsedMs,
       problem: this.#problem,
     };
   }
@@ -50,11 +60,36 @@ export class ProgressMeter {
     for (const [slot, count] of keys) this.#setLeft(slot, count);
   }
 
+  /** Begins to count anew, for work whose keys are known only per group of slots. */
+  restart(groups: readonly SlotGroup[]): void {
+    this.#left.clear();
+    this.#slotsDone = this.#keysDone = this.#keysLeft = this.#keysCopied = 0;
+    for (const { slots, keys } of groups) {
+      this.expect(new Map([...slots].map((slot, i) => [slot, i === 0 ? keys : 0])));
+    }
+    for (const { slots, isDone } of groups) if (isDone) this.slotsMovedWithKeys(slots);
+  }
+
   keysMoved(slot: number, count: number): void {
     this.#keysDone += count;
     const left = this.#left.get(slot);
     if (left !== undefined) this.#setLeft(slot, Math.max(0, left - count));
     this.#changed(null);
+  }
+
+  keysCopied(count: number): void {
+    this.#keysCopied = count;
+    this.#changed(null);
+  }
+
+  forgetCopies(): void {
+    this.#keysCopied = 0;
+  }
+
+  /** Slots have moved as a whole, with the keys that were expected. */
+  slotsMovedWithKeys(slots: Iterable<number>): void {
+    for (const slot of slots) this.#keysDone += this.#left.get(slot) ?? 0;
+    this.slotsMoved(slots);
   }
 
   slotsMoved(slots: Iterable<number>): void {
@@ -68,6 +103,7 @@ export class ProgressMeter {
   }
 
   failed(problem: string): void {
+    this.#startMs ??= this.#clock.nowMs;
     this.#changed(problem);
   }
 

@@ -4,10 +4,13 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import type { ClusterView } from '../plan/cluster-view.ts';
 import { type FixOptions, type FixProblem, planFix, slotsToCount } from '../plan/fix.ts';
 import type { FixStep } from '../plan/fix-steps.ts';
+import { briefly } from '../plan/wording.ts';
+import { slotsInFlight } from './atomic-dialects.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
+import { copyLibraries } from './libraries.ts';
 import { errorOf } from './reply-errors.ts';
-import type { MigrationParts } from './retry.ts';
+import { type MigrationParts, retry } from './retry.ts';
 import type { ClusterTask } from './task.ts';
 
 /** The slots that are on their way from one primary to another, according to either of them. */
@@ -21,7 +24,7 @@ export function openSlotsOf(views: Iterable<ClusterView>): SlotSet {
  * The views of all primaries, with their keys in all questionable slots, and in those of `slots` that they do not have.
  * Needs a recent look at the cluster.
  */
-export function* viewsWithKeys(cluster: ClusterAccess, slots: SlotSet): ClusterTask<ClusterView[]> {
+function* viewsWithKeys(cluster: ClusterAccess, slots: SlotSet): ClusterTask<ClusterView[]> {
   const views: ClusterView[] = [];
   const questionable = slotsToCount([...cluster.views.values()]);
   for (const [id, view] of cluster.views) {
@@ -29,6 +32,11 @@ export function* viewsWithKeys(cluster: ClusterAccess, slots: SlotSet): ClusterT
     views.push({ ...view, keys: yield* cluster.countKeys(id, counted) });
   }
   return views;
+}
+
+/** The same for all slots. The target of an atomic migration counts the keys that are arriving, but they are not strays. */
+export function* viewsWithAllKeys(cluster: ClusterAccess): ClusterTask<ClusterView[]> {
+  return yield* viewsWithKeys(cluster, SlotSet.ALL.difference(yield* slotsInFlight(cluster)));
 }
 
 /**
@@ -46,16 +54,28 @@ export function* repairSlots(parts: MigrationParts, slots: SlotSet): ClusterTask
 }
 
 /**
- * Repairs the whole cluster. Needs a recent look at it. If `isStopped` returns true, stops after the current step.
+ * Repairs the whole cluster. Needs a recent look at it. If the run is stopped, it ends after the current step.
  * @throws MigrationError `NOT_REPAIRABLE` after everything else has been repaired
  */
-export function* repairAll(
-  parts: MigrationParts,
-  options: FixOptions,
-  isStopped: () => boolean,
-): ClusterTask<void> {
-  const { meter } = parts;
-  const views = yield* viewsWithKeys(parts.cluster, SlotSet.ALL);
+export function* repairCluster(parts: MigrationParts, options: FixOptions): ClusterTask<void> {
+  const { cluster } = parts;
+  const primaries = [...cluster.views.keys()];
+  const empty = primaries.filter((id) => cluster.slotsOf(id).count === 0);
+  const source = primaries.find((id) => !empty.includes(id));
+  yield* retry(parts, () => repairAll(parts, options));
+  if (source === undefined || empty.length === 0) return;
+  // Not before: a node may refuse writes while the cluster is down.
+  yield* retry(parts, function* () {
+    yield* cluster.look();
+    for (const id of empty.filter((one) => cluster.slotsOf(one).count > 0)) {
+      yield* copyLibraries(parts, cluster.successorOf(source), id);
+    }
+  });
+}
+
+function* repairAll(parts: MigrationParts, options: FixOptions): ClusterTask<void> {
+  const { meter, isStopped } = parts;
+  const views = yield* viewsWithAllKeys(parts.cluster);
   const { steps, problems } = planFix(views, options);
   for (const { slots, owner } of steps) {
     meter.expect(new Map([...slots].map((slot) => [slot, keysToMove(views, slot, owner)])));
@@ -70,7 +90,7 @@ export function* repairAll(
 
 function explain({ slots, message }: FixProblem): string {
   return (
-    `slots ${slots} cannot be repaired, because ${message}. Start that node again, or repair the ` +
+    `slots ${briefly(slots)} cannot be repaired, because ${message}. Start that node again, or repair the ` +
     'cluster with abandonUnreachable, which gives up its keys'
   );
 }

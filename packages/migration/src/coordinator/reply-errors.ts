@@ -51,7 +51,7 @@ const RULES: readonly ErrorRule[] = [
   },
   {
     pattern:
-      /^(READONLY|MOVED|ASK) |SETSLOT only with|not a (master|primary)|the owner of hash slot|know about node|Unknown node|still hold keys/,
+      /^(READONLY|MOVED|ASK) |SETSLOT only with|not a (master|primary)|the owner of hash slot|know about node|Unknown node|still hold keys|containing keys|not served by this node|already migrating|verlapping import/,
     code: 'TOPOLOGY_CHANGED',
     advice: 'wait until the nodes agree about the cluster, and try again',
   },
@@ -60,6 +60,11 @@ const RULES: readonly ErrorRule[] = [
     pattern: /^NOPERM/,
     code: 'ACCESS_DENIED',
     advice: 'connect with a user that may run CLUSTER, MIGRATE and DUMP',
+  },
+  {
+    pattern: /^OOM/,
+    code: 'TARGET_OUT_OF_MEMORY',
+    advice: 'raise its maxmemory, and run the same command again',
   },
   {
     pattern: /cluster support disabled/,
@@ -76,7 +81,8 @@ export function errorOf(
 ): MigrationError | null {
   if (!(reply instanceof NoReply || reply instanceof ReplyError)) return null;
   // More words would show passwords.
-  const name = command.slice(0, 3).join(' ');
+  const words = command.slice(0, 3).filter((word) => typeof word === 'string');
+  const name = words.join(' ');
   if (reply instanceof NoReply) {
     const message = `${node} does not answer ${name}: ${reply.reason}. Start the node, or let a replica replace it`;
     return new MigrationError('NODE_UNREACHABLE', message);

@@ -13,9 +13,18 @@ export interface MigrationParts {
   readonly limits: MigrationLimits;
   readonly meter: ProgressMeter;
   readonly keys: KeyMover;
+  /** Whether the run was cancelled, or has reached its time limit. */
+  readonly isStopped: () => boolean;
+  readonly note: (text: string) => void;
 }
 
 const RETRY_DELAY_MS = 250;
+const POLL_DELAY_MS_MIN = 10;
+
+/** How long to wait before the next poll, after `waitedMs` of polling. A short wait is noticed soon, and a long one costs little. */
+export function pollDelayMs(waitedMs: number): number {
+  return Math.min(Math.max(waitedMs / 8, POLL_DELAY_MS_MIN), 2 * RETRY_DELAY_MS);
+}
 
 /**
  * Runs `work` until it succeeds. Before each further attempt, looks at the cluster again: a replica may have replaced one

@@ -4,6 +4,7 @@ import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { SlotMetric } from '../plan/slot-load.ts';
 import type { ClusterAccess } from './cluster-access.ts';
+import { fieldsOf } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
 import type { ClusterTask } from './task.ts';
 
@@ -29,23 +30,12 @@ export function* readSlotLoads(
     const error = errorOf(reply, cluster.nameOf(node), SLOT_STATS);
     if (error !== null) throw error;
     for (const [slot, stats] of reply as [number, Reply[]][]) {
-      const values = statsOf(stats);
-      keys[slot] = values.get('key-count') ?? 0;
+      const values = fieldsOf(stats);
+      keys[slot] = Number(values.get('key-count') ?? 0);
       const size = values.get('memory-bytes');
       if (size === undefined) hasBytes = false;
-      else bytes[slot] = size;
+      else bytes[slot] = Number(size);
     }
   }
   return hasBytes ? { keys, bytes } : { keys };
-}
-
-/** Names and values, one after the other. */
-function statsOf(items: readonly Reply[]): Map<string, number> {
-  const stats = new Map<string, number>();
-  for (let i = 0; i + 1 < items.length; i += 2) {
-    const name = items[i];
-    const text = name instanceof Uint8Array ? new TextDecoder().decode(name) : String(name);
-    stats.set(text, Number(items[i + 1]));
-  }
-  return stats;
 }

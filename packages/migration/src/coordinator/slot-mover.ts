@@ -7,6 +7,7 @@
 // refuses keys that the target returns, or answers clients that these keys do not exist.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { briefly } from '../plan/wording.ts';
 import type { ClusterAccess, Command } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import { openSlotsOf, repairSlots } from './repair.ts';
@@ -75,16 +76,17 @@ function migratingOf(cluster: ClusterAccess, id: string): SlotSet {
   return SlotSet.from(cluster.views.get(id)?.migrating.keys() ?? []);
 }
 
-function requireOwner(cluster: ClusterAccess, source: string, slots: SlotSet): void {
+/** @throws MigrationError unless `source` had all the slots at the last look */
+export function requireOwner(cluster: ClusterAccess, source: string, slots: SlotSet): void {
   const foreign = slots.difference(cluster.slotsOf(source));
   if (foreign.count === 0) return;
   const owner = [...cluster.views.keys()].find((id) => cluster.slotsOf(id).intersects(foreign));
   if (owner === undefined) {
-    const message = `no primary has slots ${foreign}. Wait until the nodes agree, or repair the cluster`;
+    const message = `no primary has slots ${briefly(foreign)}. Wait until the nodes agree, or repair the cluster`;
     throw new MigrationError('TOPOLOGY_CHANGED', message);
   }
   const [actual, expected] = [owner, source].map((id) => cluster.nameOf(id));
-  const message = `slots ${foreign} belong to ${actual}, not to ${expected}. Make a new plan`;
+  const message = `slots ${briefly(foreign)} belong to ${actual}, not to ${expected}. Make a new plan`;
   throw new MigrationError('PLAN_OUTDATED', message);
 }
 

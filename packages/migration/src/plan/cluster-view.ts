@@ -9,6 +9,10 @@ export interface KnownNode {
   /** IP address. Empty if it is not known. */
   readonly host: string;
   readonly port: number;
+  /** Missing in the reply of Redis 3. */
+  readonly busPort?: number;
+  /** The name of `cluster-announce-hostname`, if the node has one. */
+  readonly hostname?: string;
   /** All flags as they are in the reply, such as `master` and `fail?`. */
   readonly flags: readonly string[];
   readonly role: 'primary' | 'replica';
@@ -64,11 +68,16 @@ export function clusterViewOf(text: string): ClusterView {
   return { self, nodes, migrating, importing };
 }
 
+/** What a node says about itself. */
+export function ownEntryOf({ self, nodes }: ClusterView): KnownNode {
+  return nodes.find(({ id }) => id === self) as KnownNode;
+}
+
 /** Id, address, flags, primary, time of the PING, time of the PONG, config epoch, state of the link. */
 const FIXED_FIELDS = 8;
 
 /** `host:port@busPort,hostname`. Redis 3 has no bus port, and names are newer still. An IPv6 address has colons. */
-const ADDRESS = /^(.*):(\d+)(?:@\d+)?(?:,.*)?$/;
+const ADDRESS = /^([^,]*):(\d+)(?:@(\d+))?(?:,([^,]*).*)?$/;
 
 function readNode(line: string, fields: readonly string[]): KnownNode {
   const [id, address, flagList, primary, , , epoch] = fields;
@@ -82,6 +91,8 @@ function readNode(line: string, fields: readonly string[]): KnownNode {
     id,
     host: match[1],
     port: Number(match[2]),
+    ...(match[3] ? { busPort: Number(match[3]) } : {}),
+    ...(match[4] ? { hostname: match[4] } : {}),
     flags,
     role: flags.includes('slave') || flags.includes('replica') ? 'replica' : 'primary',
     primary: primary === '-' ? null : primary,

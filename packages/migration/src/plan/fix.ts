@@ -15,6 +15,7 @@ import {
   withdrawActions,
 } from './fix-steps.ts';
 import { Member } from './member.ts';
+import { briefly } from './wording.ts';
 
 /** Why slots cannot be repaired without the risk of losing data. */
 export type FixProblemCode =
@@ -274,12 +275,22 @@ class ProblemList {
   }
 }
 
+/** Steps with the same owner and reason share a line. */
 function explain(steps: readonly FixStep[], problems: readonly FixProblem[]): string[] {
   if (steps.length + problems.length === 0) return ['Nothing to repair.'];
+  const groups = new Map<string, number[]>();
+  for (const { slots, owner, reason } of steps) {
+    const text = `to ${owner}: ${reason}`;
+    const group = groups.get(text) ?? [];
+    groups.set(text, group);
+    for (const slot of slots) group.push(slot);
+  }
   return [
-    ...steps.map(
-      ({ slots, owner, reason }, i) => `${i + 1}. Slots ${slots} to ${owner}: ${reason}.`,
+    ...[...groups].map(
+      ([text, slots], i) => `${i + 1}. Slots ${briefly(SlotSet.from(slots))} ${text}.`,
     ),
-    ...problems.map(({ slots, message }) => `Not repaired: slots ${slots}, because ${message}.`),
+    ...problems.map(
+      ({ slots, message }) => `Not repaired: slots ${briefly(slots)}, because ${message}.`,
+    ),
   ];
 }

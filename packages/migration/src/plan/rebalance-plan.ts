@@ -3,6 +3,7 @@
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Balance } from './balance.ts';
 import type { SlotMetric } from './slot-load.ts';
+import { briefly, count } from './wording.ts';
 
 /** Slots that move from one primary to another. */
 export interface RebalanceStep {
@@ -50,13 +51,9 @@ export function explainPlan(plan: Omit<RebalancePlan, 'explain'>): string[] {
 }
 
 function explainStep({ from, to, slots, reason }: RebalanceStep, index: number): string {
-  return `${index + 1}. Move ${count(slots.count, 'slot')} from ${from} to ${to}: ${slots}. Reason: ${reason}.`;
+  return `${index + 1}. Move ${count(slots.count, 'slot')} from ${from} to ${to}: ${briefly(slots)}. Reason: ${reason}.`;
 }
 
 function percent(value: number): string {
   return `${value.toFixed(1)} %`;
-}
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }

@@ -1,0 +1,151 @@
+// Moves a group of slots with the atomic migration of the nodes themselves.
+//
+// The nodes do the work, and finish it even if the coordinator ends. A migration that fails or is cancelled leaves the slots
+// at the source, so an attempt can always be repeated.
+
+import type { SlotSet } from '@slotmesh/crc16-slots';
+import { ReplyError } from '@slotmesh/resp';
+import { briefly } from '../plan/wording.ts';
+import { type AtomicDialect, type AtomicJob, isRunning, jobsOf } from './atomic-dialects.ts';
+import type { ClusterAccess } from './cluster-access.ts';
+import { MigrationError } from './errors.ts';
+import { errorOf } from './reply-errors.ts';
+import { type MigrationParts, pollDelayMs, retry } from './retry.ts';
+import { requireOwner, type SlotMove } from './slot-mover.ts';
+import type { ClusterTask } from './task.ts';
+
+/** Each attempt may copy all keys, so their number is limited and not only their time. */
+const ATTEMPTS_MAX = 3;
+/** How long the nodes may need to learn the new owner before the next group starts anyway. */
+const SPREAD_MS_MAX = 5000;
+
+/** The source logs in to the target with `masterauth`, which a cluster without replicas may lack. */
+const LOGIN_FAILURE = /auth|WRONGPASS|NOPERM/i;
+
+/**
+ * Moves the slots. If the migration is stopped, they stay at the source.
+ * @returns why these nodes cannot move slots atomically, or null if they can
+ * @throws MigrationError
+ */
+export function* moveAtomically(
+  parts: MigrationParts,
+  dialect: AtomicDialect,
+  move: SlotMove,
+): ClusterTask<string | null> {
+  const { cluster, meter } = parts;
+  let failures = 0;
+  return yield* retry(parts, function* () {
+    const source = cluster.successorOf(move.from);
+    const target = cluster.successorOf(move.to);
+    const slots = move.slots.difference(cluster.slotsOf(target));
+    if (slots.count > 0) {
+      requireOwner(cluster, source, slots);
+      const leader = dialect.leader === 'source' ? source : target;
+      const started = yield* start(parts, dialect, leader, { from: source, to: target, slots });
+      if (typeof started === 'string') return started;
+      const job = yield* follow(parts, dialect, leader, started);
+      if (job.state !== 'done') {
+        if (parts.isStopped()) return null;
+        if (job.state === 'failed' && LOGIN_FAILURE.test(job.message)) {
+          return `${job.message}. Set masterauth on ${cluster.nameOf(source)}`;
+        }
+        throw failureOf(job, cluster.nameOf(leader), ++failures);
+      }
+      yield* awaitSpread(cluster, slots, target);
+    }
+    meter.slotsMovedWithKeys(move.slots);
+    return null;
+  });
+}
+
+/** Starts the migration, unless an attempt whose reply was lost has done so. A string says why the leader refuses. */
+function* start(
+  { cluster }: MigrationParts,
+  dialect: AtomicDialect,
+  leader: string,
+  { to, slots }: SlotMove,
+): ClusterTask<AtomicJob | string> {
+  const command = dialect.start(slots, to);
+  const commands = [dialect.list, command, dialect.list];
+  const [before, reply, after] = yield* cluster.exchange([{ node: leader, commands }]);
+  const earlier = jobsOf(dialect, before);
+  const isOurs = (job: AtomicJob) =>
+    job.slots.equals(slots) && (isRunning(job) || !earlier.some(({ name }) => name === job.name));
+  const job = jobsOf(dialect, after).find(isOurs);
+  if (job !== undefined) return job;
+  const name = cluster.nameOf(leader);
+  const error = errorOf(reply, name, command) ?? errorOf(after, name, dialect.list);
+  if (error !== null && !error.isPassing && reply instanceof ReplyError) return reply.message;
+  throw error ?? lost(name);
+}
+
+/** Polls until the migration has ended. Cancels it if the coordinator is stopped, or if the nodes cannot connect. */
+function* follow(
+  parts: MigrationParts,
+  dialect: AtomicDialect,
+  leader: string,
+  first: AtomicJob,
+): ClusterTask<AtomicJob> {
+  const { cluster, limits, meter } = parts;
+  const startMs = cluster.nowMs;
+  let connectedAtMs = startMs;
+  let job = first;
+  try {
+    while (isRunning(job)) {
+      if (job.state !== 'connecting') connectedAtMs = cluster.nowMs;
+      const isCutOff = cluster.nowMs - connectedAtMs > limits.patienceMs;
+      // The migration may have ended meanwhile, so the reply does not matter.
+      if (isCutOff || parts.isStopped()) {
+        yield* cluster.exchange([{ node: leader, commands: [dialect.cancel(job)] }]);
+      }
+      if (isCutOff) {
+        const message = `${cluster.nameOf(leader)} cannot connect to the other node of slots ${briefly(job.slots)}. Check the network between them`;
+        throw new MigrationError('COMMAND_REFUSED', message);
+      }
+      yield* cluster.wait(pollDelayMs(cluster.nowMs - startMs));
+      const [reply] = yield* cluster.command(leader, [dialect.list]);
+      const next = jobsOf(dialect, reply).find(({ name }) => name === first.name);
+      if (next === undefined) throw lost(cluster.nameOf(leader));
+      job = next;
+      meter.keysCopied(job.keysDone);
+    }
+  } finally {
+    meter.forgetCopies();
+  }
+  if (job.state === 'failed' && dialect.retries) {
+    yield* cluster.command(leader, [dialect.cancel(job)]);
+  }
+  return job;
+}
+
+function lost(leader: string): MigrationError {
+  const message = `${leader} does not list the migration any more. It may have restarted`;
+  return new MigrationError('TOPOLOGY_CHANGED', message);
+}
+
+function failureOf(job: AtomicJob, leader: string, failures: number): MigrationError {
+  const subject = `the migration of slots ${briefly(job.slots)} on ${leader}`;
+  if (/\bOOM\b/.test(job.message)) {
+    const message = `${subject} has failed: ${job.message}. Raise maxmemory of the target or choose another one`;
+    return new MigrationError('TARGET_OUT_OF_MEMORY', message);
+  }
+  // Redis cancels a migration by itself after a failover, and gives a reason then.
+  if (job.state === 'cancelled' && !/slots configuration|node deleted|switch/i.test(job.message)) {
+    return new MigrationError('COMMAND_REFUSED', `${subject} was cancelled by another client`);
+  }
+  const code = failures < ATTEMPTS_MAX ? 'TOPOLOGY_CHANGED' : 'COMMAND_REFUSED';
+  return new MigrationError(code, `${subject} has failed: ${job.message}`);
+}
+
+/** Waits until all primaries know the new owner. One that does not would refuse the next migration of these slots. */
+function* awaitSpread(cluster: ClusterAccess, slots: SlotSet, target: string): ClusterTask<void> {
+  const startMs = cluster.nowMs;
+  while (true) {
+    yield* cluster.look();
+    const isKnown = [...cluster.views.values()].every(({ nodes }) =>
+      nodes.some((node) => node.id === target && node.slots.includes(slots)),
+    );
+    if (isKnown || cluster.nowMs - startMs >= SPREAD_MS_MAX) return;
+    yield* cluster.wait(pollDelayMs(cluster.nowMs - startMs));
+  }
+}

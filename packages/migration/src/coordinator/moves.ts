@@ -1,0 +1,158 @@
+// Carries out a list of moves: finishes what an earlier run has left, and chooses for each move how its slots travel.
+
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { briefly } from '../plan/wording.ts';
+import { commonDialect, slotsInFlight } from './atomic-dialects.ts';
+import { moveAtomically } from './atomic-mover.ts';
+import type { ClusterAccess } from './cluster-access.ts';
+import { MigrationError } from './errors.ts';
+import { copyLibraries } from './libraries.ts';
+import { openSlotsOf, repairSlots } from './repair.ts';
+import { databasesOf, fieldsOf, type Info, infoOf, isFailure, textOf } from './replies.ts';
+import { errorOf } from './reply-errors.ts';
+import { type MigrationParts, pollDelayMs, retry } from './retry.ts';
+import { readsKeysOf, serverKindOf } from './server-kind.ts';
+import { moveSlots, type SlotMove } from './slot-mover.ts';
+import type { ClusterTask } from './task.ts';
+
+/** So that a slot with many keys does not keep others open for long. */
+const GROUP_KEYS = 1000;
+/** A failure or a stop discards the keys that an atomic migration has copied, and both nodes hold them until its end. */
+const ATOMIC_GROUP_KEYS = 500_000;
+
+/** A move with the number of keys in each of its slots. */
+interface CountedMove {
+  readonly from: string;
+  readonly to: string;
+  readonly keys: ReadonlyMap<number, number>;
+}
+
+/** See `MigrationCoordinator.move`. Needs a recent look at the cluster. */
+export function* moveAll(parts: MigrationParts, steps: readonly SlotMove[]): ClusterTask<void> {
+  const { cluster } = parts;
+  const awaited = yield* awaitAtomicMigrations(parts);
+  const open = openSlotsOf(cluster.views.values());
+  if (open.count > 0) {
+    yield* retry(parts, () => repairSlots(parts, open));
+    yield* cluster.look();
+  }
+  const moves = yield* retry(parts, () => countMoves(parts, steps, open.union(awaited)));
+  for (const move of moves) {
+    if (!parts.isStopped() && move.keys.size > 0) yield* moveOne(parts, move);
+  }
+}
+
+/** Waits for the atomic migrations that are running, and returns their slots. */
+export function* awaitAtomicMigrations(parts: MigrationParts): ClusterTask<SlotSet> {
+  const { cluster } = parts;
+  const startMs = cluster.nowMs;
+  const slots = yield* slotsInFlight(cluster);
+  if (slots.count === 0) return slots;
+  parts.note(`Waiting for the atomic migration of slots ${briefly(slots)} that is running.`);
+  do {
+    yield* cluster.wait(pollDelayMs(cluster.nowMs - startMs));
+  } while (!parts.isStopped() && (yield* slotsInFlight(cluster)).count > 0);
+  yield* cluster.look();
+  return slots;
+}
+
+/** Leaves out slots that an interrupted migration has moved elsewhere. */
+function* countMoves(
+  { cluster, meter }: MigrationParts,
+  steps: readonly SlotMove[],
+  interrupted: SlotSet,
+): ClusterTask<CountedMove[]> {
+  const moves: CountedMove[] = [];
+  for (const { from, to, slots } of steps) {
+    const source = cluster.successorOf(from);
+    const left = slots.difference(interrupted.difference(cluster.slotsOf(source)));
+    const keys = yield* cluster.countKeys(source, left);
+    meter.expect(keys);
+    moves.push({ from, to, keys });
+  }
+  return moves;
+}
+
+function* moveOne(parts: MigrationParts, { from, to, keys }: CountedMove): ClusterTask<void> {
+  const { cluster, limits } = parts;
+  const [source, target] = yield* retry(parts, function* () {
+    const nodes = [from, to].map((id) => cluster.successorOf(id));
+    yield* copyLibraries(parts, nodes[0], nodes[1]);
+    return yield* readInfos(cluster, nodes);
+  });
+  const left = new Map(keys);
+  const dialect = commonDialect(serverKindOf(source), serverKindOf(target));
+  if (dialect !== null && !limits.isKeyByKey) {
+    for (const slots of splitSlots(keys, keys.size, ATOMIC_GROUP_KEYS)) {
+      if (parts.isStopped()) return;
+      const refusal = yield* moveAtomically(parts, dialect, { from, to, slots });
+      if (refusal !== null) {
+        parts.note(`Moving key by key, because the atomic migration is refused: ${refusal}.`);
+        break;
+      }
+      for (const slot of slots) left.delete(slot);
+    }
+  }
+  if (left.size > 0) yield* requireKeyByKey(cluster, { from, to, keys: left }, source, target);
+  for (const slots of splitSlots(left, limits.slotsAtOnce, GROUP_KEYS)) {
+    if (parts.isStopped()) return;
+    yield* moveSlots(parts, { from, to, slots }, parts.isStopped);
+  }
+}
+
+/** INFO of each node. Empty for a node that does not allow the command. */
+export function* readInfos(cluster: ClusterAccess, nodes: readonly string[]): ClusterTask<Info[]> {
+  const replies = yield* cluster.exchange(nodes.map((node) => ({ node, commands: [['INFO']] })));
+  return replies.map((reply, i) => {
+    const error = errorOf(reply, cluster.nameOf(nodes[i]), ['INFO']);
+    if (error?.isPassing) throw error;
+    return infoOf(reply);
+  });
+}
+
+/**
+ * Refuses a move that could not be finished, before a slot is open. Clients would write to the target meanwhile, and the
+ * slot could neither go forward nor back.
+ */
+function* requireKeyByKey(
+  cluster: ClusterAccess,
+  { from, to, keys }: CountedMove,
+  sourceInfo: Info,
+  targetInfo: Info,
+): ClusterTask<void> {
+  const [source, target] = [from, to].map((id) => cluster.successorOf(id));
+  const database = [...databasesOf(sourceInfo).keys()].find((number) => number > 0);
+  if (database !== undefined) {
+    const message = `${cluster.nameOf(source)} has keys in database ${database}, which a move key by key would lose. Only the atomic migration between two nodes of Valkey moves them`;
+    throw new MigrationError('INCOMPATIBLE_DATA', message);
+  }
+  const [sender, receiver] = [sourceInfo, targetInfo].map(serverKindOf);
+  const isEmpty = [...keys.values()].every((count) => count === 0);
+  if (isEmpty || targetInfo.size === 0 || readsKeysOf(receiver, sender)) return;
+  const commands = [['CONFIG', 'GET', 'rdb-version-check']];
+  const [check] = yield* cluster.exchange([{ node: target, commands }]);
+  if (!isFailure(check) && textOf(fieldsOf(check).get('rdb-version-check')) === 'relaxed') return;
+  const message = `${cluster.nameOf(target)} (${receiver.name}) cannot read the keys of ${cluster.nameOf(source)} (${sender.name}). Move the slots to a node of slotmesh first, and from there to the target`;
+  throw new MigrationError('INCOMPATIBLE_DATA', message);
+}
+
+/** Splits slots into groups of at most `slotsMax` slots and about `keysMax` keys. */
+function splitSlots(
+  keys: ReadonlyMap<number, number>,
+  slotsMax: number,
+  keysMax: number,
+): SlotSet[] {
+  const groups: number[][] = [];
+  let sum = 0;
+  for (const [slot, count] of keys) {
+    const group = groups.at(-1);
+    sum += count;
+    if (group !== undefined && group.length < slotsMax && sum <= keysMax) {
+      group.push(slot);
+    } else {
+      groups.push([slot]);
+      sum = count;
+    }
+  }
+  return groups.map((group) => SlotSet.from(group));
+}
