@@ -389,6 +389,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/rdb':
+        specifier: workspace:^
+        version: link:../rdb
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp

@@ -30,7 +30,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['aof', pure('resp')],
   ['machine', pure()],
   ['replication', pure('machine', 'resp')],
-  ['migration', pure('crc16-slots', 'resp')],
+  ['migration', pure('crc16-slots', 'resp', 'rdb')],
   ['cluster-bus', pure('crc16-slots')],
   ['topology', pure('crc16-slots')],
   ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file')],

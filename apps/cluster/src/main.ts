@@ -1,37 +1,49 @@
-// `slotmesh-cluster rebalance`, `move`, `fix` and `check`: manages a cluster that is running.
+// `slotmesh-cluster`: manages a cluster that is running. Each command reads the nodes, shows its plan, asks, and carries it out.
 
 import { createInterface } from 'node:readline/promises';
 import { withLoginAdvice } from '@slotmesh/connect';
 import {
-  MigrationCoordinator,
+  type AdminCommand,
+  AdminError,
+  ClusterAdmin,
+  checkHealth,
   MigrationError,
-  type MigrationResult,
+  NoReply,
   PlanError,
 } from '@slotmesh/migration';
-import { loginCommands } from '@slotmesh/resp';
-import { NodeConnections } from './connections.ts';
+import { loginCommands, ReplyError } from '@slotmesh/resp';
+import { BackupDirectoryError } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
-import { readInfo } from './info.ts';
-import { parseToolOptions, type ToolOptions } from './options.ts';
+import { healthReportOf } from './health-report.ts';
+import { parseToolOptions, type ToolCommand, type ToolOptions } from './options.ts';
 import { JsonOutput, reporter, TextOutput, type ToolOutput } from './output.ts';
-import { BrokenClusterError, planCommand, type ToolPlan } from './plans.ts';
+import { TaskRunner } from './task-runner.ts';
 import { USAGE } from './usage.ts';
 
 const DONE = 0;
 const FAILED = 1;
 const WRONG_USAGE = 2;
 const STOPPED = 3;
+const WARNING = 4;
 /** As a shell reports a process that SIGINT has ended. */
 const INTERRUPTED = 130;
+
+interface Tool {
+  readonly options: ToolOptions;
+  readonly admin: ClusterAdmin;
+  readonly runner: TaskRunner;
+  readonly output: ToolOutput;
+}
 
 /** Runs the tool; `args` begin with the command. Sets the exit code. */
 export async function main(args: readonly string[]): Promise<void> {
   process.stdout.on('error', () => undefined);
-  const output = args.includes('--json')
+  const isJson = args.find((word) => word === '--json' || word === '--') === '--json';
+  const output = isJson
     ? new JsonOutput(process.stdout)
     : new TextOutput(process.stdout, process.stderr);
   try {
-    const options = parseToolOptions(args, process.env);
+    const options = await parseToolOptions(args, process.env);
     if (options === null) process.stdout.write(USAGE);
     else process.exitCode = await run(options, output);
   } catch (error) {
@@ -40,28 +52,73 @@ export async function main(args: readonly string[]): Promise<void> {
 }
 
 async function run(options: ToolOptions, output: ToolOutput): Promise<number> {
-  const { command, isDryRun, isConfirmed, isJson } = options;
-  const [auth = null] = loginCommands(options.coordinator.credentials ?? {});
-  const connections = new NodeConnections(auth);
-  const coordinator = new MigrationCoordinator({
-    ...options.coordinator,
+  const { command, coordinator } = options;
+  const runner = new TaskRunner(loginCommands(coordinator.credentials ?? {}));
+  const admin = new ClusterAdmin({
+    ...coordinator,
     onProgress: reporter(output),
+    onStep: (text) => output.step(text),
+    onNote: (text) => output.note(text),
   });
+  const tool = { options, admin, runner, output };
   try {
-    if (command.name === 'check') {
-      const info = await connections.run(readInfo(coordinator));
-      output.info(info);
-      return info.problems.length === 0 ? DONE : FAILED;
-    }
-    const plan = await connections.run(planCommand(coordinator, command));
-    output.plan(plan);
-    if (plan.start === null || isDryRun) return DONE;
-    if (!isConfirmed && !(await confirm(isJson))) return STOPPED;
-    const result = await migrate(plan.start, coordinator, connections, output);
+    if (command.name === 'check') return await check(tool, command);
+    return await (command.name === 'call' ? call(tool, command) : operate(tool, command));
+  } finally {
+    runner.close();
+  }
+}
+
+async function check(
+  { admin, runner, output }: Tool,
+  command: Extract<ToolCommand, { name: 'check' }>,
+): Promise<number> {
+  const nodes = await runner.run(admin.survey());
+  const health = healthReportOf(nodes, checkHealth(nodes, command));
+  output.health(health);
+  return { ok: DONE, warning: WARNING, failure: FAILED }[health.status];
+}
+
+async function call(
+  { options, admin, runner, output }: Tool,
+  { words, only }: Extract<ToolCommand, { name: 'call' }>,
+): Promise<number> {
+  const nodes = (await runner.run(admin.nodes())).filter(
+    ({ primary }) => only !== (primary === null ? 'replicas' : 'primaries'),
+  );
+  // The other words may be a password.
+  const line = `Send ${words[0].toUpperCase()} to ${nodes.length} node${nodes.length === 1 ? '' : 's'}.`;
+  output.plan({ lines: [line], steps: nodes.map(({ id, name }) => ({ id, address: name })) });
+  if (options.isDryRun) return DONE;
+  const replies = await runner.run(admin.call(nodes, words));
+  for (const [i, reply] of replies.entries()) output.reply(nodes[i], reply);
+  return replies.some((one) => one instanceof NoReply || one instanceof ReplyError) ? FAILED : DONE;
+}
+
+/** The first signal stops the plan in good order, the second one at once. */
+async function operate(
+  { options, admin, runner, output }: Tool,
+  command: AdminCommand,
+): Promise<number> {
+  const plan = await runner.run(admin.plan(command));
+  output.plan(plan);
+  if (plan.start === null || options.isDryRun) return DONE;
+  if (!options.isConfirmed && !(await confirm(options.isJson))) return STOPPED;
+  let isStopping = false;
+  const stop = (): void => {
+    if (isStopping) process.exit(INTERRUPTED);
+    isStopping = true;
+    admin.cancel();
+    output.note('Stopping after this step. Ctrl-C again ends at once. The same command continues.');
+  };
+  process.on('SIGINT', stop).on('SIGTERM', stop);
+  try {
+    output.isCopying = command.name === 'backup' || command.name === 'restore';
+    const result = await runner.run(plan.start());
     output.result(result);
     return result.outcome === 'done' ? DONE : STOPPED;
   } finally {
-    connections.close();
+    process.off('SIGINT', stop).off('SIGTERM', stop);
   }
 }
 
@@ -70,42 +127,23 @@ async function confirm(isJson: boolean): Promise<boolean> {
     throw new UsageError('nobody can be asked here: add --yes or --dry-run');
   }
   const prompt = createInterface({ input: process.stdin, output: process.stdout });
-  const answer = await prompt.question('Go on? [y/N] ');
+  const answer = await prompt.question('Continue? [y/N] ');
   prompt.close();
   return /^y(es)?$/i.test(answer.trim());
 }
 
-/** Runs the plan. The first signal stops it in good order, the second one at once. */
-async function migrate(
-  start: NonNullable<ToolPlan['start']>,
-  coordinator: MigrationCoordinator,
-  connections: NodeConnections,
-  output: ToolOutput,
-): Promise<MigrationResult> {
-  let isStopping = false;
-  const stop = (): void => {
-    if (isStopping) process.exit(INTERRUPTED);
-    isStopping = true;
-    coordinator.cancel();
-    output.note(
-      'Stopping after this batch of keys. Ctrl-C again ends at once: run the tool again then.',
-    );
-  };
-  process.on('SIGINT', stop).on('SIGTERM', stop);
-  try {
-    return await connections.run(start());
-  } finally {
-    process.off('SIGINT', stop).off('SIGTERM', stop);
-  }
-}
-
 /** Prints an error and returns the exit code. */
 function report(error: unknown, output: ToolOutput): number {
-  if (error instanceof UsageError || error instanceof PlanError) {
-    output.error(error.code, `${error.message}. See --help`);
+  const isUnknownNode = error instanceof AdminError && error.code === 'UNKNOWN_NODE';
+  if (error instanceof UsageError || error instanceof PlanError || isUnknownNode) {
+    output.error(isUnknownNode ? 'USAGE' : error.code, `${error.message}. See --help`);
     return WRONG_USAGE;
   }
-  if (!(error instanceof MigrationError || error instanceof BrokenClusterError)) throw error;
+  const isKnown =
+    error instanceof MigrationError ||
+    error instanceof AdminError ||
+    error instanceof BackupDirectoryError;
+  if (!isKnown) throw error;
   const open = error instanceof MigrationError ? error.openSlots : null;
   const note = open?.count ? `. Slots ${open} are still open: the next run finishes them` : '';
   output.error(error.code, withLoginAdvice(error.message) + note);

@@ -1,36 +1,155 @@
-// The command line of `slotmesh-cluster rebalance`, `move`, `fix` and `check`.
+// The command line of `slotmesh-cluster`: the flags of each command, and how its words become a request.
 
 import {
+  type Address,
   CONNECTION_FLAGS,
   type FlagValues,
+  formatAddress,
   parseFlags,
   readDestination,
   withoutPassword,
 } from '@slotmesh/connect';
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
-import type { CoordinatorOptions, RebalanceStrategy } from '@slotmesh/migration';
+import type {
+  AdminCommand,
+  CoordinatorOptions,
+  HealthOptions,
+  NodeName,
+} from '@slotmesh/migration';
 import type { Login } from '@slotmesh/resp';
+import { BackupDirectory } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
+import { resolveNodeName } from './node-name.ts';
 
-/** What to do, with the options of that command. */
 export type ToolCommand =
-  | { readonly name: 'check' }
+  | AdminCommand
+  | ({ readonly name: 'check' } & HealthOptions)
   | {
-      readonly name: 'rebalance';
-      readonly strategy: RebalanceStrategy;
-      /** Nodes as they were given, and their weights. */
-      readonly weights: ReadonlyMap<string, number>;
-      readonly thresholdPercent?: number;
-      readonly slotsMax?: number;
-      readonly useEmptyPrimaries: boolean;
-    }
-  | {
-      readonly name: 'move';
-      readonly from: string;
-      readonly to: string;
-      readonly slots: SlotSet;
-    }
-  | { readonly name: 'fix'; readonly abandonUnreachable: boolean };
+      readonly name: 'call';
+      readonly words: readonly string[];
+      readonly only: 'primaries' | 'replicas' | null;
+    };
+
+const TEXT = { type: 'string' } as const;
+const SWITCH = { type: 'boolean' } as const;
+const FLAGS = {
+  help: SWITCH,
+  json: SWITCH,
+  yes: SWITCH,
+  'dry-run': SWITCH,
+  'time-limit': TEXT,
+  replicas: TEXT,
+  replica: SWITCH,
+  'replica-of': TEXT,
+  force: SWITCH,
+  takeover: SWITCH,
+  only: TEXT,
+  strategy: TEXT,
+  weight: { type: 'string', multiple: true },
+  threshold: TEXT,
+  'slots-max': TEXT,
+  'skip-empty': SWITCH,
+  watch: SWITCH,
+  interval: TEXT,
+  'start-threshold': TEXT,
+  from: TEXT,
+  to: TEXT,
+  slots: TEXT,
+  'abandon-unreachable': SWITCH,
+  'key-by-key': SWITCH,
+  'keys-per-migrate': TEXT,
+  'keys-per-second': TEXT,
+  'slots-at-once': TEXT,
+  'replace-keys': SWITCH,
+} as const;
+
+type Flag = keyof typeof FLAGS;
+type Values = FlagValues<typeof FLAGS & typeof CONNECTION_FLAGS>;
+
+interface CommandLine {
+  readonly values: Values;
+  readonly addresses: readonly Address[];
+  /** The words after the addresses. */
+  readonly operands: readonly string[];
+}
+
+interface CommandForm {
+  /** A flag that no command lists is one of all commands. */
+  readonly flags: readonly Flag[];
+  /** 1 by default. */
+  readonly addresses?: 2 | 'many';
+  /** 0 by default. */
+  readonly operandsMax?: number;
+  /** It starts without a question. */
+  readonly isUnasked?: true;
+  /** @throws UsageError */
+  read(line: CommandLine): ToolCommand | Promise<ToolCommand>;
+}
+
+const MIGRATING: readonly Flag[] = [
+  'key-by-key',
+  'keys-per-migrate',
+  'keys-per-second',
+  'slots-at-once',
+  'replace-keys',
+];
+
+const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>([
+  [
+    'check',
+    {
+      // Those of a migration have no effect, and stay accepted.
+      flags: ['replicas', ...MIGRATING],
+      read: ({ values }) => ({ name: 'check', replicas: replicasOf(values) ?? 1 }),
+    },
+  ],
+  [
+    'create',
+    {
+      flags: ['replicas'],
+      addresses: 'many',
+      read: ({ values }) => ({ name: 'create', replicas: replicasOf(values) ?? 0 }),
+    },
+  ],
+  ['add-node', { flags: ['replica', 'replica-of'], addresses: 2, read: readAddNode }],
+  [
+    'remove-node',
+    {
+      flags: MIGRATING,
+      operandsMax: 1,
+      read: async ({ operands: [node] }) => ({
+        name: 'remove-node',
+        node: await resolveNodeName(required(node, 'remove-node needs ADDRESS and NODE')),
+      }),
+    },
+  ],
+  ['failover', { flags: ['from', 'force', 'takeover'], operandsMax: 1, read: readFailover }],
+  [
+    'rebalance',
+    {
+      flags: [
+        ...(['strategy', 'weight', 'threshold', 'slots-max', 'skip-empty'] as const),
+        ...(['watch', 'interval', 'start-threshold'] as const),
+        ...MIGRATING,
+      ],
+      read: readRebalance,
+    },
+  ],
+  ['move', { flags: ['from', 'to', 'slots', ...MIGRATING], read: readMove }],
+  [
+    'fix',
+    {
+      flags: ['abandon-unreachable', ...MIGRATING],
+      read: ({ values }) => ({
+        name: 'fix',
+        abandonUnreachable: values['abandon-unreachable'] ?? false,
+      }),
+    },
+  ],
+  ['call', { flags: ['only'], operandsMax: Infinity, isUnasked: true, read: readCall }],
+  ['backup', { flags: [], operandsMax: 1, isUnasked: true, read: folderReader('backup') }],
+  ['restore', { flags: ['replace-keys'], operandsMax: 1, read: folderReader('restore') }],
+]);
 
 export interface ToolOptions {
   readonly command: ToolCommand;
@@ -40,133 +159,84 @@ export interface ToolOptions {
   readonly coordinator: CoordinatorOptions;
 }
 
-const TEXT = { type: 'string' } as const;
-const TEXTS = { type: 'string', multiple: true } as const;
-const FLAG = { type: 'boolean' } as const;
-const OPTIONS = {
-  ...CONNECTION_FLAGS,
-  strategy: TEXT,
-  weight: TEXTS,
-  threshold: TEXT,
-  'slots-max': TEXT,
-  'skip-empty': FLAG,
-  from: TEXT,
-  to: TEXT,
-  slots: TEXT,
-  'abandon-unreachable': FLAG,
-  'dry-run': FLAG,
-  yes: FLAG,
-  json: FLAG,
-  help: FLAG,
-  'replace-keys': FLAG,
-  'keys-per-migrate': TEXT,
-  'keys-per-second': TEXT,
-  'slots-at-once': TEXT,
-  'time-limit': TEXT,
-};
-
-const COMMANDS: readonly ToolCommand['name'][] = ['check', 'rebalance', 'move', 'fix'];
-
-/** Options that belong to one command. */
-const COMMAND_OF: ReadonlyMap<string, string> = new Map([
-  ...['strategy', 'weight', 'threshold', 'slots-max', 'skip-empty'].map(
-    (name) => [name, 'rebalance'] as const,
-  ),
-  ...['from', 'to', 'slots'].map((name) => [name, 'move'] as const),
-  ['abandon-unreachable', 'fix'],
-]);
-
 /**
- * Parses the words after `slotmesh-cluster`. The environment may have the password. Null if help is asked for.
+ * Parses the words after `slotmesh-cluster`, and resolves the host names of nodes. The environment may have the password. Null if
+ * help is asked for.
  * @throws UsageError
  */
-export function parseToolOptions(
+export async function parseToolOptions(
   args: readonly string[],
   environment: NodeJS.ProcessEnv,
-): ToolOptions | null {
-  const { values, positionals } = parseFlags(args, OPTIONS);
+): Promise<ToolOptions | null> {
+  const { values, positionals } = parse(args);
   if (values.help) return null;
   const [name, ...words] = positionals;
-  if (!isCommand(name)) {
+  const form = COMMANDS.get(name);
+  if (form === undefined) {
     const problem =
       name === undefined ? 'a command is missing' : `unknown command ${withoutPassword(name)}`;
-    throw new UsageError(`${problem}. The commands are ${COMMANDS.join(', ')}`);
+    throw new UsageError(`${problem}. The commands are ${[...COMMANDS.keys()].join(', ')}`);
   }
-  if (words.length > 1) throw new UsageError(`unknown argument ${withoutPassword(words[1])}`);
-  const { addresses, login } = readDestination(values, words, environment);
-  if (addresses.length === 0)
-    throw new UsageError(`${name} needs the address of a node: host:port`);
-  if (addresses.length > 1)
-    throw new UsageError('give the node either as an address or with flags');
+  requireOwnFlags(name, values);
+  const { addressWords, operands } = splitWords(name, form, words, values);
+  const { addresses, login } = readDestination(values, addressWords, environment);
   if (login.database) throw new UsageError(`${name} concerns whole nodes: leave out the database`);
-  for (const option of Object.keys(values)) {
-    const owner: string = COMMAND_OF.get(option) ?? name;
-    if (owner !== name)
-      throw new UsageError(`--${option} is an option of ${owner}, not of ${name}`);
-  }
-  const number = (option: NumberOption) => numberOf(option, values[option]);
-  const seconds = number('time-limit');
+  const seconds = numberOf(values, 'time-limit');
   return {
-    command: commandOf(name, values, number),
+    command: await form.read({ values, operands, addresses }),
     isDryRun: values['dry-run'] ?? false,
-    isConfirmed: values.yes ?? false,
+    isConfirmed: (values.yes || form.isUnasked) ?? false,
     isJson: values.json ?? false,
     coordinator: {
-      seeds: addresses,
+      seeds: form.addresses === 'many' ? addresses : addresses.slice(0, 1),
       replaceKeys: values['replace-keys'] ?? false,
       ...given('credentials', credentialsOf(login)),
-      ...given('keysPerMigrate', number('keys-per-migrate')),
-      ...given('keysPerSecond', number('keys-per-second')),
-      ...given('slotsAtOnce', number('slots-at-once')),
+      ...given('keyByKey', values['key-by-key']),
+      ...given('keysPerMigrate', numberOf(values, 'keys-per-migrate')),
+      ...given('keysPerSecond', numberOf(values, 'keys-per-second')),
+      ...given('slotsAtOnce', numberOf(values, 'slots-at-once')),
       ...given('timeLimitMs', seconds === undefined ? undefined : 1000 * seconds),
     },
   };
 }
 
-function isCommand(name: string | undefined): name is ToolCommand['name'] {
-  return (COMMANDS as readonly (string | undefined)[]).includes(name);
+/** No argument of a process contains it. */
+const MASK = '\0';
+
+/** A negative number, as in `call ADDRESS LRANGE list 0 -1`, is a word and not a flag. */
+function parse(args: readonly string[]): { values: Values; positionals: string[] } {
+  const isNumber = (word: string, i: number) =>
+    /^-(\d|inf$)/.test(word) && !/^--?[a-z]/.test(args[i - 1] ?? '');
+  const masked = args.map((word, i) => (isNumber(word, i) ? MASK + word : word));
+  const { values, positionals } = parseFlags(masked, { ...CONNECTION_FLAGS, ...FLAGS });
+  return { values, positionals: positionals.map((word) => word.replace(MASK, '')) };
 }
 
-type Values = FlagValues<typeof OPTIONS>;
-type NumberOption =
-  | 'threshold'
-  | 'slots-max'
-  | 'keys-per-migrate'
-  | 'keys-per-second'
-  | 'slots-at-once'
-  | 'time-limit';
-
-function commandOf(
-  name: ToolCommand['name'],
-  values: Values,
-  number: (option: NumberOption) => number | undefined,
-): ToolCommand {
-  if (name === 'check') return { name };
-  if (name === 'fix') return { name, abandonUnreachable: values['abandon-unreachable'] ?? false };
-  if (name === 'move') {
-    const { from, to, slots } = values;
-    if (from === undefined || to === undefined || slots === undefined) {
-      throw new UsageError('move needs --from, --to and --slots');
-    }
-    return { name, from, to, slots: slotsOf(slots) };
+function requireOwnFlags(name: string, values: Values): void {
+  for (const flag of Object.keys(values)) {
+    const owners = [...COMMANDS].filter(([, form]) => form.flags.some((one) => one === flag));
+    if (owners.length === 0 || owners.some(([owner]) => owner === name)) continue;
+    const list = owners.map(([owner]) => owner).join(', ');
+    throw new UsageError(`--${flag} is an option of ${list}, not of ${name}`);
   }
-  const { strategy = 'adaptive' } = values;
-  if (strategy !== 'even' && strategy !== 'weighted' && strategy !== 'adaptive') {
-    throw new UsageError(`--strategy must be even, weighted or adaptive, not ${strategy}`);
-  }
-  return {
-    name,
-    strategy,
-    weights: new Map((values.weight ?? []).map(weightOf)),
-    useEmptyPrimaries: !values['skip-empty'],
-    ...given('thresholdPercent', number('threshold')),
-    ...given('slotsMax', number('slots-max')),
-  };
 }
 
-/** An object with the property, or without it if there is no value. */
-function given<K extends string, V>(name: K, value: V | undefined): { readonly [name in K]?: V } {
-  return value === undefined ? {} : ({ [name]: value } as { [name in K]: V });
+/** The addresses come first. The flags of redis-cli may stand for the first one. */
+function splitWords(name: string, form: CommandForm, words: readonly string[], values: Values) {
+  const { addresses = 1, operandsMax = 0 } = form;
+  const inFlags = (values.host ?? values.port ?? values.socket ?? values.uri) === undefined ? 0 : 1;
+  if (words.length + inFlags === 0) {
+    throw new UsageError(`${name} needs the address of a node: host:port`);
+  }
+  const count = addresses === 'many' ? words.length : addresses - inFlags;
+  const operands = words.slice(count);
+  if (inFlags > 0 && operands.length === operandsMax + 1) {
+    throw new UsageError('give the node either as an address or with flags');
+  }
+  if (operands.length > operandsMax) {
+    throw new UsageError(`unknown argument ${withoutPassword(operands[operandsMax])}`);
+  }
+  return { addressWords: words.slice(0, count), operands };
 }
 
 function credentialsOf({ user, password }: Login) {
@@ -174,17 +244,115 @@ function credentialsOf({ user, password }: Login) {
   return user === undefined ? { password } : { user, password };
 }
 
-function numberOf(option: string, text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  if (/^\d+(\.\d+)?$/.test(text)) return Number(text);
-  throw new UsageError(`--${option} must be a number, not ${text}`);
+async function readAddNode({ values, addresses }: CommandLine): Promise<ToolCommand> {
+  const address = required(addresses[1], 'add-node needs ADDRESS and the address of the new node');
+  const named = values['replica-of'];
+  const replicaOf = named === undefined ? null : await resolveNodeName(named);
+  return { name: 'add-node', address, replicaOf: replicaOf ?? (values.replica ? 'any' : null) };
 }
 
-function weightOf(text: string): [string, number] {
+async function readFailover({ values, addresses, operands }: CommandLine): Promise<ToolCommand> {
+  const { from, force, takeover } = values;
+  if (from !== undefined && operands.length > 0) {
+    throw new UsageError('failover takes either the replica to promote, or --from');
+  }
+  return {
+    name: 'failover',
+    node: await resolveNodeName(from ?? operands[0] ?? formatAddress(addresses[0])),
+    becomes: from === undefined ? 'primary' : 'replica',
+    mode: takeover ? 'takeover' : force ? 'force' : 'safe',
+  };
+}
+
+async function readRebalance({ values }: CommandLine): Promise<ToolCommand> {
+  const { strategy = 'adaptive', weight = [] } = values;
+  if (strategy !== 'even' && strategy !== 'weighted' && strategy !== 'adaptive') {
+    throw new UsageError(`--strategy must be even, weighted or adaptive, not ${strategy}`);
+  }
+  return {
+    name: 'rebalance',
+    strategy,
+    weights: await Promise.all(weight.map(weightOf)),
+    useEmptyPrimaries: !values['skip-empty'],
+    ...given('thresholdPercent', numberOf(values, 'threshold')),
+    ...given('slotsMax', numberOf(values, 'slots-max')),
+    ...given('watch', watchOf(values)),
+  };
+}
+
+function watchOf(values: Values) {
+  const seconds = numberOf(values, 'interval');
+  const start = numberOf(values, 'start-threshold');
+  if (!values.watch) {
+    if ((seconds ?? start) === undefined) return undefined;
+    throw new UsageError('--interval and --start-threshold need --watch');
+  }
+  const stop = numberOf(values, 'threshold') ?? 0;
+  if (seconds === 0) throw new UsageError('--interval must be greater than 0');
+  if (start !== undefined && start < (numberOf(values, 'threshold') ?? 2)) {
+    throw new UsageError('--start-threshold must not be less than --threshold');
+  }
+  return { startPercent: start ?? Math.max(10, stop), intervalMs: 1000 * (seconds ?? 60) };
+}
+
+async function readMove({ values: { from, to, slots } }: CommandLine): Promise<ToolCommand> {
+  if (from === undefined || to === undefined || slots === undefined) {
+    throw new UsageError('move needs --from, --to and --slots');
+  }
+  return {
+    name: 'move',
+    slots: slotsOf(slots),
+    from: await resolveNodeName(from),
+    to: await resolveNodeName(to),
+  };
+}
+
+function readCall({ values: { only }, operands }: CommandLine): ToolCommand {
+  required(operands[0], 'call needs ADDRESS and a command');
+  if (only !== undefined && only !== 'primaries' && only !== 'replicas') {
+    throw new UsageError(`--only must be primaries or replicas, not ${only}`);
+  }
+  return { name: 'call', words: operands, only: only ?? null };
+}
+
+function folderReader(name: 'backup' | 'restore'): CommandForm['read'] {
+  return ({ operands: [path] }) => ({
+    name,
+    folder: new BackupDirectory(
+      required(path || undefined, `${name} needs ADDRESS and a directory`),
+    ),
+  });
+}
+
+function required<T>(value: T | undefined, message: string): T {
+  if (value === undefined) throw new UsageError(message);
+  return value;
+}
+
+/** An object with the property, or without it if there is no value. */
+function given<K extends string, V>(name: K, value: V | undefined): { readonly [name in K]?: V } {
+  return value === undefined ? {} : ({ [name]: value } as { [name in K]: V });
+}
+
+function numberOf(values: Values, flag: Flag): number | undefined {
+  const text = values[flag];
+  if (text === undefined) return undefined;
+  if (/^\d+(\.\d+)?$/.test(String(text))) return Number(text);
+  throw new UsageError(`--${flag} must be a number, not ${text}`);
+}
+
+function replicasOf(values: Values): number | undefined {
+  const count = numberOf(values, 'replicas');
+  if (count === undefined || Number.isInteger(count)) return count;
+  throw new UsageError(`--replicas must be a whole number, not ${count}`);
+}
+
+async function weightOf(text: string): Promise<[NodeName, number]> {
   const [, node, weight] = /^(.+)=(\d+(?:\.\d+)?)$/.exec(text) ?? [];
-  if (node === undefined)
+  if (node === undefined) {
     throw new UsageError(`--weight must be NODE=NUMBER, not ${withoutPassword(text)}`);
-  return [node, Number(weight)];
+  }
+  return [await resolveNodeName(node), Number(weight)];
 }
 
 function slotsOf(text: string): SlotSet {

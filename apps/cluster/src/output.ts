@@ -1,16 +1,31 @@
 // What the tool prints: text for people, with a progress line that is rewritten on a terminal, or JSON for programs.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { MigrationProgress, MigrationResult } from '@slotmesh/migration';
-import { type ClusterInfo, infoLines } from './info.ts';
-import type { ToolPlan } from './plans.ts';
+import {
+  type AdminPlan,
+  type ClusterReply,
+  type MigrationProgress,
+  type MigrationResult,
+  NoReply,
+  type SurveyedNode,
+} from '@slotmesh/migration';
+import { ReplyError } from '@slotmesh/resp';
+import { type HealthReport, healthLines } from './health-report.ts';
+
+type ToolPlan = Omit<AdminPlan, 'start'>;
 
 /** Receives everything that happens, in this order. */
 export interface ToolOutput {
   /** Time between two reports of the progress. */
   readonly intervalMs: number;
-  info(info: ClusterInfo): void;
+  /** Whether keys are copied and not moved. */
+  isCopying: boolean;
+  health(report: HealthReport): void;
   plan(plan: ToolPlan): void;
+  /** A step of the plan begins. */
+  step(text: string): void;
+  /** A node's reply to `call`. */
+  reply(node: SurveyedNode, reply: ClusterReply): void;
   progress(progress: MigrationProgress): void;
   result(result: MigrationResult): void;
   /** A remark, such as what Ctrl-C does. */
@@ -40,6 +55,7 @@ const CLEAR_LINE = '\r\x1b[K';
 
 export class TextOutput implements ToolOutput {
   readonly intervalMs: number;
+  isCopying = false;
   readonly #out: OutputStream;
   readonly #errors: OutputStream;
   /** Whether the terminal shows a line that will be rewritten. */
@@ -51,17 +67,26 @@ export class TextOutput implements ToolOutput {
     this.intervalMs = out.isTTY ? 100 : 5000;
   }
 
-  info(info: ClusterInfo): void {
-    for (const line of infoLines(info)) this.#out.write(`${line}\n`);
+  health(report: HealthReport): void {
+    for (const line of healthLines(report)) this.#out.write(`${line}\n`);
   }
 
   plan({ lines }: ToolPlan): void {
     for (const line of lines) this.#out.write(`${line}\n`);
   }
 
+  step(text: string): void {
+    this.#line(this.#out, `> ${text}`);
+  }
+
+  /** Every line names its node, for grep. */
+  reply({ name }: SurveyedNode, reply: ClusterReply): void {
+    for (const line of linesOf(plain(reply))) this.#out.write(`${name}: ${line}\n`);
+  }
+
   progress(progress: MigrationProgress): void {
     const { isTTY = false, columns = 80 } = this.#out;
-    const text = progressText(progress);
+    const text = progressText(progress, this.isCopying);
     // A line that wraps could not be rewritten.
     this.#out.write(isTTY ? `${CLEAR_LINE}${text.slice(0, columns - 1)}` : `${text}\n`);
     this.#hasOpenLine = isTTY;
@@ -69,7 +94,8 @@ export class TextOutput implements ToolOutput {
 
   result({ outcome, progress }: MigrationResult): void {
     const text = outcome === 'done' ? 'Done' : 'Stopped before the end';
-    this.#line(this.#out, `${text}: ${progressText({ ...progress, problem: null })}`);
+    const counts = progressText({ ...progress, problem: null }, this.isCopying);
+    this.#line(this.#out, counts === '' ? `${text}.` : `${text}: ${counts}`);
   }
 
   note(text: string): void {
@@ -91,18 +117,28 @@ export class TextOutput implements ToolOutput {
 /** One object per line, with the kind of the event in `event`. */
 export class JsonOutput implements ToolOutput {
   readonly intervalMs = 1000;
+  isCopying = false;
   readonly #out: OutputStream;
 
   constructor(out: OutputStream) {
     this.#out = out;
   }
 
-  info(info: ClusterInfo): void {
-    this.#write('info', info);
+  health(report: HealthReport): void {
+    this.#write('info', report);
   }
 
   plan({ lines, steps }: ToolPlan): void {
     this.#write('plan', { lines, steps });
+  }
+
+  step(text: string): void {
+    this.#write('step', { text });
+  }
+
+  reply({ id, name, primary }: SurveyedNode, reply: ClusterReply): void {
+    const role = primary === null ? 'primary' : 'replica';
+    this.#write('reply', { address: name, id, role, reply: plain(reply) });
   }
 
   progress(progress: MigrationProgress): void {
@@ -129,11 +165,30 @@ export class JsonOutput implements ToolOutput {
   }
 }
 
-/** `12 of 40 slots, 1500 keys moved, 3200 left, 800 keys/s` */
-function progressText(progress: MigrationProgress): string {
+/** `12 of 40 slots, 1500 keys moved, 3200 left, 800 keys/s`. An operation that moves nothing has no counts. */
+function progressText(progress: MigrationProgress, isCopying: boolean): string {
   const { slotsDone, slotsLeft, keysDone, keysLeft, keysPerSecond, problem } = progress;
-  const text =
-    `${slotsDone} of ${slotsDone + slotsLeft} slots, ${keysDone} keys moved, ${keysLeft} left, ` +
-    `${Math.round(keysPerSecond)} keys/s`;
-  return problem === null ? text : `${text}. Trying again: ${problem}`;
+  const slots = slotsDone + slotsLeft;
+  const counts =
+    `${slotsDone} of ${slots} slots, ${keysDone} keys ${isCopying ? 'copied' : 'moved'}, ` +
+    `${keysLeft} left, ${Math.round(keysPerSecond)} keys/s`;
+  const retrying = problem === null ? [] : [`Trying again: ${problem}`];
+  return [...(slots + keysDone > 0 ? [counts] : []), ...retrying].join('. ');
+}
+
+type Plain = null | boolean | number | string | { readonly error: string } | Plain[];
+
+function plain(reply: ClusterReply): Plain {
+  if (reply instanceof NoReply) return { error: `no reply: ${reply.reason}` };
+  if (reply instanceof ReplyError) return { error: reply.message };
+  if (reply instanceof Uint8Array) return Buffer.from(reply).toString();
+  if (Array.isArray(reply)) return reply.map(plain);
+  return reply === null || typeof reply === 'number' ? reply : String(reply);
+}
+
+function linesOf(value: Plain): string[] {
+  if (value === null) return ['(nil)'];
+  if (Array.isArray(value)) return value.length === 0 ? ['(empty array)'] : value.flatMap(linesOf);
+  if (typeof value === 'object') return [`(error) ${value.error}`];
+  return String(value).trimEnd().split(/\r?\n/);
 }

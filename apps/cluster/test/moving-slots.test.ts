@@ -111,7 +111,8 @@ describeWithRedis('the cluster tool', () => {
     first.child.kill('SIGINT');
     // The slot has keys on both nodes, so it is finished.
     expect(await first.ended).toEqual([0, null]);
-    expect(await succeed('check')).toContain('The cluster is in order.');
+    await untilAgreed(servers);
+    expect(await succeed('check', '--replicas', '0')).toContain('The cluster is in order.');
     await expectAllKeys();
 
     const second = await startSlowly(servers[1], servers[0]);

@@ -5,40 +5,60 @@ import { parseToolOptions } from '../src/options.ts';
 const parse = (line: string, password?: string) =>
   parseToolOptions(line.split(' '), { REDISCLI_AUTH: password });
 
-it('reads the options of each command', () => {
-  expect(parse('check [::1]:7000 --json')).toMatchObject({
+it('reads the options of each command', async () => {
+  expect(await parse('check [::1]:7000 --json')).toMatchObject({
     command: { name: 'check' },
     isJson: true,
     coordinator: { seeds: [{ host: '::1', port: 7000 }] },
   });
   expect(
-    parse('rebalance h:1 --strategy even --weight a=0 --weight h:2=1.5 --skip-empty --slots-max 9'),
+    await parse(
+      'rebalance h:1 --strategy even --weight a=0 --weight [::1]:2=1.5 --skip-empty --slots-max 9',
+    ),
   ).toMatchObject({
     command: {
       strategy: 'even',
-      weights: new Map([
-        ['a', 0],
-        ['h:2', 1.5],
-      ]),
+      weights: [
+        [{ text: 'a', port: null }, 0],
+        [{ hosts: ['::1'], port: 2 }, 1.5],
+      ],
       useEmptyPrimaries: false,
       slotsMax: 9,
     },
     isConfirmed: false,
   });
-  expect(parse('move h:1 --from a --to b --slots 5,7-9 --yes')).toMatchObject({
-    command: { from: 'a', to: 'b', slots: SlotSet.of(5, 7, 8, 9) },
+  expect(await parse('move h:1 --from a --to b --slots 5,7-9 --yes')).toMatchObject({
+    command: { from: { text: 'a' }, to: { text: 'b' }, slots: SlotSet.of(5, 7, 8, 9) },
     isConfirmed: true,
   });
-  expect(parse('fix --abandon-unreachable h:1 --dry-run')).toMatchObject({
+  expect(await parse('fix --abandon-unreachable h:1 --dry-run')).toMatchObject({
     command: { abandonUnreachable: true },
     isDryRun: true,
   });
-  expect(parse('fix --help')).toBeNull();
+  expect(await parse('fix --help')).toBeNull();
 });
 
-it('reads limits and credentials', () => {
+it.each([
+  ['create h:1 h:2 --replicas 1', { replicas: 1 }],
+  ['add-node h:1 h:2', { address: { host: 'h', port: 2 }, replicaOf: null }],
+  ['add-node -p 1 h:2 --replica', { address: { host: 'h', port: 2 }, replicaOf: 'any' }],
+  ['add-node h:1 h:2 --replica-of ab', { replicaOf: { text: 'ab', port: null } }],
+  ['remove-node h:1 localhost', { node: { hosts: expect.arrayContaining(['127.0.0.1']) } }],
+  ['failover [::1]:1', { node: { hosts: ['::1'], port: 1 }, becomes: 'primary', mode: 'safe' }],
+  ['failover h:1 --from ab --force', { node: { text: 'ab' }, becomes: 'replica', mode: 'force' }],
+  ['rebalance h:1 --watch --interval 5', { watch: { intervalMs: 5000, startPercent: 10 } }],
+  ['call h:1 LRANGE list 0 -1 --json', { words: ['LRANGE', 'list', '0', '-1'], only: null }],
+  ['call h:1 --only replicas -- ECHO --json', { words: ['ECHO', '--json'], only: 'replicas' }],
+  ['backup -p 1 folder', { folder: { path: 'folder' } }],
+])('reads "%s"', async (line, command) => {
+  expect(await parse(line)).toMatchObject({ command });
+});
+
+it('reads limits and credentials', async () => {
   const limits = '--keys-per-migrate 5 --keys-per-second 100 --slots-at-once 2 --time-limit 1.5';
-  expect(parse(`fix h:1 ${limits} --user me --pass secret --replace-keys`)?.coordinator).toEqual({
+  expect(
+    (await parse(`fix h:1 ${limits} --user me --pass secret --replace-keys`))?.coordinator,
+  ).toEqual({
     seeds: [{ host: 'h', port: 1 }],
     keysPerMigrate: 5,
     keysPerSecond: 100,
@@ -47,21 +67,21 @@ it('reads limits and credentials', () => {
     credentials: { user: 'me', password: 'secret' },
     replaceKeys: true,
   });
-  expect(parse('check h:1', 'from the environment')?.coordinator.credentials).toEqual({
+  expect((await parse('check h:1', 'from the environment'))?.coordinator.credentials).toEqual({
     password: 'from the environment',
   });
 });
 
-it('takes URLs and the flags of redis-cli', () => {
+it('takes URLs and the flags of redis-cli', async () => {
   const expected = { seeds: [{ host: 'h', port: 1 }], credentials: { user: 'me', password: 'p@' } };
   for (const line of [
     'check redis://me:p%40@h:1/0',
     'check -u valkey://me:p%40@h:1',
     '-c -h h -p 1 --user me -a p@ --no-auth-warning check',
   ]) {
-    expect(parse(line)?.coordinator).toMatchObject(expected);
+    expect((await parse(line))?.coordinator).toMatchObject(expected);
   }
-  expect(parse('check -h')).toBeNull();
+  expect(await parse('check -h')).toBeNull();
 });
 
 it.each([
@@ -78,7 +98,16 @@ it.each([
   ['rebalance h:1 --strategy best', '--strategy must be even, weighted or adaptive, not best'],
   ['rebalance h:1 --weight a', '--weight must be NODE=NUMBER, not a'],
   ['fix h:1 --time-limit soon', '--time-limit must be a number, not soon'],
+  ['create h:1 --replicas 1.5', '--replicas must be a whole number, not 1.5'],
+  ['add-node h:1', 'add-node needs ADDRESS and the address of the new node'],
+  ['remove-node h:1', 'remove-node needs ADDRESS and NODE'],
+  ['remove-node h:1 ', 'the name of a node is empty'],
+  ['failover h:1 a --from b', 'failover takes either the replica to promote, or --from'],
+  ['rebalance h:1 --interval 5', '--interval and --start-threshold need --watch'],
+  ['call h:1', 'call needs ADDRESS and a command'],
+  ['backup h:1', 'backup needs ADDRESS and a directory'],
+  ['backup h:1 d --replicas 1', '--replicas is an option of check, create, not of backup'],
   ['fix h:1 --user me', '--user needs --pass'],
-])('refuses "%s"', (line, message) => {
-  expect(() => parse(line)).toThrow(expect.objectContaining({ code: 'USAGE', message }));
+])('refuses "%s"', async (line, message) => {
+  await expect(parse(line)).rejects.toMatchObject({ code: 'USAGE', message });
 });

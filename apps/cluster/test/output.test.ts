@@ -38,7 +38,7 @@ it('prints one JSON object per line for programs', () => {
   const lines: string[] = [];
   const output = new JsonOutput({ write: (text) => lines.push(text) });
   const steps = [{ from: 'a', to: 'b', slots: SlotSet.parse('1-3') }];
-  output.plan({ lines: ['Move.'], steps, start: null });
+  output.plan({ lines: ['Move.'], steps });
   output.error('USAGE', 'wrong');
   expect(lines).toEqual([
     '{"event":"plan","lines":["Move."],"steps":[{"from":"a","to":"b","slots":"1-3"}]}\n',

@@ -98,7 +98,7 @@ describe.each([
     await proxy.printed('Ready to accept');
     expect(await ask(second, 'GET', 'a')).toBe('kept');
     expect(await run(project, bin, 'cli', '-p', `${port}`, 'GET', 'a')).toContain('kept');
-    expect(await run(project, bin, 'check', node)).toContain('in order');
+    expect(await run(project, bin, 'check', node, '--replicas', '0')).toContain('in order');
   });
 
   it.each(Object.keys(PROJECTS))('has both entries with their types for %s', async (folder) => {

@@ -103,6 +103,12 @@
  * @packageDocumentation
  */
 
+export { type AdminCommand, type AdminOptions, ClusterAdmin } from './admin/admin.ts';
+export { AdminError, type AdminErrorCode } from './admin/errors.ts';
+export type { NodeName } from './admin/node-names.ts';
+export type { AdminPlan } from './admin/steps.ts';
+export type { NodeReport, SurveyedNode } from './admin/survey.ts';
+export type { AdminRequest, AdminTask, Download } from './admin/task.ts';
 export {
   KeyBatchError,
   KeyBatchReader,
@@ -117,12 +123,13 @@ export {
   type SlotExportState,
   type SlotSource,
 } from './atomic/slot-export.ts';
+export type { BackupFile, BackupFolder } from './backup/manifest.ts';
 export { MigrationCoordinator } from './coordinator/coordinator.ts';
-export type { MigrationResult } from './coordinator/run.ts';
 export { MigrationError, type MigrationErrorCode } from './coordinator/errors.ts';
 export type { CoordinatorOptions } from './coordinator/limits.ts';
 export type { MigrationProgress } from './coordinator/progress.ts';
 export { openSlotsOf } from './coordinator/repair.ts';
+export type { MigrationResult } from './coordinator/run.ts';
 export type { SlotMove } from './coordinator/slot-mover.ts';
 export {
   type ClusterAnswer,
@@ -133,6 +140,8 @@ export {
   type NodeCall,
   NoReply,
 } from './coordinator/task.ts';
+export { checkHealth, type HealthOptions } from './health/check-health.ts';
+export type { Finding, FindingCode } from './health/finding.ts';
 export type { Balance, NodeShare } from './plan/balance.ts';
 export { type ClusterView, clusterViewOf, type KnownNode } from './plan/cluster-view.ts';
 export { PlanError, type PlanErrorCode } from './plan/errors.ts';

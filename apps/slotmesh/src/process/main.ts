@@ -11,6 +11,19 @@ import { VERSION } from './version.ts';
 const WRONG_USAGE = 2;
 const SERVER_PORT = 6379;
 const PROXY_PORT = 7777;
+const CLUSTER_COMMANDS = [
+  'check',
+  'create',
+  'add-node',
+  'remove-node',
+  'failover',
+  'rebalance',
+  'move',
+  'fix',
+  'call',
+  'backup',
+  'restore',
+];
 
 /** Runs a command. Resolves with the path of the program that does it, or null if it is done. */
 type Run = (args: readonly string[]) => Promise<string | null>;
@@ -20,7 +33,7 @@ const COMMANDS: ReadonlyMap<string, Run> = new Map<string, Run>([
   ['cli', async (args) => runPart(import('../cli/main.ts'), args)],
   ['proxy', async (args) => becomeProgram('@slotmesh/proxy', await withFreePort(args, PROXY_PORT))],
   ['node', async (args) => becomeProgram('@slotmesh/node', args)],
-  ...['check', 'rebalance', 'move', 'fix'].map((name): [string, Run] => [
+  ...CLUSTER_COMMANDS.map((name): [string, Run] => [
     name,
     async (args) => becomeProgram('@slotmesh/cluster', [name, ...args]),
   ]),

@@ -15,10 +15,17 @@ A client:
   cli [COMMAND]          sends commands to a server or a cluster
 
 Commands for a running cluster, with the address of any node, such as 127.0.0.1:7000:
-  check ADDR             shows the primaries, and what is wrong
+  check ADDR             shows the primaries, what is wrong, and what to do
+  create ADDR...         forms a cluster of empty nodes
+  add-node ADDR NEW      adds a primary or a replica
+  remove-node ADDR NODE  empties a node and removes it
+  failover ADDR [NODE]   promotes a replica
   rebalance ADDR         moves slots so that every primary has its share
   move ADDR              moves slots from one primary to another
   fix ADDR               gives every slot one owner
+  call ADDR COMMAND      sends a command to every node
+  backup ADDR DIR        saves a snapshot of each primary
+  restore ADDR DIR       writes a backup into a cluster of any shape
 
 'slotmesh COMMAND --help' lists the options of a command.
 `;

@@ -1,0 +1,104 @@
+// The directory of a backup on the disk.
+
+import {
+  closeSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import type { BackupFile, BackupFolder } from '@slotmesh/migration';
+
+/** A restore sends the commands of one chunk at a time. */
+const CHUNK_BYTES = 256 * 1024;
+/** A backup has all data of the cluster, so only its owner may read it. */
+const FILE_MODE = 0o600;
+
+/** The OS has refused a file of a backup. */
+export class BackupDirectoryError extends Error {
+  override readonly name = 'BackupDirectoryError';
+  readonly code = 'FILE_ERROR';
+}
+
+/** Its methods throw {@link BackupDirectoryError}. */
+export class BackupDirectory implements BackupFolder {
+  readonly path: string;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  list(): string[] {
+    return this.#guard(() => {
+      try {
+        return readdirSync(this.path);
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+        throw error;
+      }
+    });
+  }
+
+  *read(name: string): Generator<Uint8Array> {
+    const file = this.#guard(() => openSync(join(this.path, name), 'r'));
+    const chunk = new Uint8Array(CHUNK_BYTES);
+    const next = () => this.#guard(() => readSync(file, chunk));
+    try {
+      for (let length = next(); length > 0; length = next()) yield chunk.subarray(0, length);
+    } finally {
+      closeSync(file);
+    }
+  }
+
+  create(name: string): BackupFile {
+    const path = join(this.path, name);
+    const partial = `${path}.partial`;
+    const file = this.#guard(() => {
+      mkdirSync(this.path, { recursive: true });
+      return openSync(partial, 'w', FILE_MODE);
+    });
+    return {
+      write: (bytes) => this.#guard(() => writeFileSync(file, bytes)),
+      commit: () =>
+        this.#guard(() => {
+          fsyncSync(file);
+          closeSync(file);
+          renameSync(partial, path);
+          syncDirectory(this.path);
+        }),
+      discard: () =>
+        this.#guard(() => {
+          closeSync(file);
+          rmSync(partial);
+        }),
+    };
+  }
+
+  remove(name: string): void {
+    this.#guard(() => rmSync(join(this.path, name)));
+  }
+
+  #guard<T>(act: () => T): T {
+    try {
+      return act();
+    } catch (error) {
+      throw new BackupDirectoryError(`cannot use ${this.path}: ${(error as Error).message}`);
+    }
+  }
+}
+
+/** Makes a rename durable. Windows cannot open a directory, and does not need to. */
+function syncDirectory(path: string): void {
+  if (process.platform === 'win32') return;
+  const directory = openSync(path, 'r');
+  try {
+    fsyncSync(directory);
+  } finally {
+    closeSync(directory);
+  }
+}

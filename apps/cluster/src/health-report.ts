@@ -1,0 +1,68 @@
+// What `check` shows: the primaries with their slots and keys, and the findings.
+
+import type { Finding, SurveyedNode } from '@slotmesh/migration';
+
+export interface PrimaryInfo {
+  readonly address: string;
+  readonly id: string;
+  readonly slots: number;
+  readonly keys: number;
+  /** Those that answer and have a link to the primary. */
+  readonly replicas: number;
+}
+
+export interface HealthReport {
+  readonly status: 'ok' | Finding['severity'];
+  /** Those that answer. */
+  readonly primaries: readonly PrimaryInfo[];
+  readonly findings: readonly Finding[];
+  /** The messages of the failures. */
+  readonly problems: readonly string[];
+}
+
+export function healthReportOf(
+  nodes: readonly SurveyedNode[],
+  findings: readonly Finding[],
+): HealthReport {
+  const isWorkingReplicaOf = (id: string) => (node: SurveyedNode) =>
+    node.primary === id && node.report?.info.get('master_link_status') === 'up';
+  const primaries = nodes.flatMap(({ id, name, primary, slots, report }) => {
+    if (primary !== null || report === null) return [];
+    const keys = Number(/keys=(\d+)/.exec(report.info.get('db0') ?? '')?.[1] ?? 0);
+    const replicas = nodes.filter(isWorkingReplicaOf(id)).length;
+    return { address: name, id, slots: slots.count, keys, replicas };
+  });
+  const problems = findings.filter((one) => one.severity === 'failure').map((one) => one.message);
+  const status = problems.length > 0 ? 'failure' : findings.length > 0 ? 'warning' : 'ok';
+  return { status, primaries, findings, problems };
+}
+
+const VERDICTS = {
+  ok: 'The cluster is in order.',
+  warning: 'The cluster works, but needs attention.',
+  failure: 'The cluster is not in order.',
+};
+
+/** The lines for people. */
+export function healthLines({ status, primaries, findings }: HealthReport): string[] {
+  const rows = [
+    ['primary', 'slots', 'keys', 'replicas', 'node id'],
+    ...primaries.map(({ address, slots, keys, replicas, id }) => [
+      address,
+      ...[slots, keys, replicas].map(String),
+      id,
+    ]),
+  ];
+  const widths = rows[0].map((_, column) => Math.max(...rows.map((row) => row[column].length)));
+  const table = rows.map((row) =>
+    row
+      .map((cell, i) => cell.padEnd(widths[i]))
+      .join('  ')
+      .trimEnd(),
+  );
+  const list = findings.flatMap(({ severity, message, advice }) => [
+    `${severity}: ${message}`,
+    `         ${advice}`,
+  ]);
+  return [...table, ...list, VERDICTS[status]];
+}

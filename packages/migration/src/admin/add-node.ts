@@ -1,0 +1,97 @@
+// Adds an empty node to a cluster, as a primary without slots or as a replica.
+
+import { addressText } from '../coordinator/cluster-access.ts';
+import { compareLibraries } from '../coordinator/libraries.ts';
+import type { Run } from '../coordinator/run.ts';
+import type { ClusterTask, NodeAddress } from '../coordinator/task.ts';
+import { awaitAcquaintance, awaitAgreement, awaitSync, isServing, meetings } from './agreement.ts';
+import { replicate, requireEmpty, requireNoOtherCluster } from './create.ts';
+import { refuse } from './errors.ts';
+import { neediestPrimary } from './layout.ts';
+import { findNode, type NodeName } from './node-names.ts';
+import { type Operation, type Stages, type Step, send } from './steps.ts';
+import { inspect, isLive, type LiveNode, ownersOf, type SurveyedNode, survey } from './survey.ts';
+
+export interface AddNodeRequest {
+  readonly name: 'add-node';
+  readonly address: NodeAddress;
+  /** A node of the shard that it joins as a replica. `any`: the shard with the fewest replicas. Null: it becomes a primary. */
+  readonly replicaOf: NodeName | 'any' | null;
+}
+
+export function* addNode({ cluster }: Run, request: AddNodeRequest): ClusterTask<Operation> {
+  const { address, replicaOf } = request;
+  const nodes = yield* survey(cluster);
+  const [node] = yield* inspect(cluster, [address]);
+  if (ownersOf(nodes).length === 0) {
+    const seed = addressText(cluster.seeds[0]);
+    refuse(
+      `${seed} is in no cluster with slots. The address of the cluster comes first, and that of the new node second`,
+    );
+  }
+  if (!nodes.some(({ id }) => id === node.id)) requireNoOtherCluster(node, nodes);
+  const isSettled = replicaOf === null && nodes.some(({ id }) => id === node.id);
+  if (!isSettled) requireEmpty(node);
+  const shard = yield* shardToJoin({ cluster }, nodes, node, replicaOf);
+  return {
+    stages: missingSteps(nodes, node, shard),
+    *replan() {
+      const members = yield* survey(cluster);
+      const [newcomer] = yield* inspect(cluster, [address]);
+      return missingSteps(members, newcomer, shard);
+    },
+    remarks: shard === null ? [`${node.name} will have no slots: 'rebalance' gives it some.`] : [],
+    whenDone: `${node.name} is a ${node.primary === null ? 'primary' : 'replica'} in the cluster already`,
+  };
+}
+
+/** The id of a node of that shard. Null for a primary. */
+function* shardToJoin(
+  { cluster }: Pick<Run, 'cluster'>,
+  nodes: readonly SurveyedNode[],
+  node: LiveNode,
+  replicaOf: AddNodeRequest['replicaOf'],
+): ClusterTask<string | null> {
+  if (replicaOf === null) return null;
+  if (replicaOf === 'any') {
+    const primary = node.primary ?? neediestPrimary(node, nodes)?.id;
+    return primary ?? refuse(`${node.name} cannot read the data of any primary that answers`);
+  }
+  const named = yield* findNode(cluster, nodes, replicaOf);
+  if (named.id === node.id) refuse(`${node.name} cannot be its own replica`);
+  return named.id;
+}
+
+function missingSteps(
+  nodes: readonly SurveyedNode[],
+  node: LiveNode,
+  shard: string | null,
+): Stages {
+  const others = nodes.filter(isLive).filter(({ id }) => id !== node.id);
+  const calls = meetings(node, others);
+  const all = [...others, node];
+  const joining: Stages = [
+    calls.length === 0
+      ? []
+      : [{ kind: 'send', text: `Introduce ${node.name} to the cluster`, calls }],
+    awaitAcquaintance(all),
+  ];
+  const agreement = awaitAgreement(all, others.every(isServing) ? [node] : []);
+  if (shard === null) return [...joining, librarySteps(node, others), agreement];
+  const primaryId = nodes.find(({ id }) => id === shard)?.primary ?? shard;
+  const primary = others.find(({ id }) => id === primaryId);
+  if (primary === undefined) refuse('the primary of that shard does not answer');
+  const role = node.primary === primary.id ? [] : [replicate(node, primary)];
+  return [...joining, role, awaitSync([node]), agreement];
+}
+
+/** A replica gets the libraries with its data. */
+function librarySteps(node: LiveNode, others: readonly LiveNode[]): Step[] {
+  const present = node.report.libraries;
+  if (node.primary !== null || present === null) return [];
+  const wanted = new Map(ownersOf(others).flatMap(({ report }) => [...(report.libraries ?? [])]));
+  return compareLibraries(wanted, present).missing.map((name) => {
+    const text = `Copy the function library ${name} to ${node.name}`;
+    return send(text, node, ['FUNCTION', 'LOAD', wanted.get(name) as Uint8Array]);
+  });
+}

@@ -1,0 +1,116 @@
+// Everything that an operator does to a cluster, as tasks without a connection or a clock.
+
+import type { CommandArgument } from '@slotmesh/resp';
+import { backup } from '../backup/backup.ts';
+import type { BackupFolder } from '../backup/manifest.ts';
+import { restore } from '../backup/restore.ts';
+import type { CoordinatorOptions } from '../coordinator/limits.ts';
+import { viewsWithAllKeys } from '../coordinator/repair.ts';
+import { Run } from '../coordinator/run.ts';
+import { type ClusterReply, type ClusterTask, NoReply } from '../coordinator/task.ts';
+import type { FixOptions } from '../plan/fix.ts';
+import { type AddNodeRequest, addNode } from './add-node.ts';
+import { create } from './create.ts';
+import { type FailoverRequest, failover } from './failover.ts';
+import type { NodeName } from './node-names.ts';
+import { removeNode } from './remove-node.ts';
+import { fix, type MoveRequest, move, type RebalanceRequest, rebalance } from './reshard.ts';
+import { type AdminPlan, type Operation, planOf } from './steps.ts';
+import { isLive, type SurveyedNode, survey } from './survey.ts';
+
+/** What to do to a cluster. `create` forms one of the seeds. */
+export type AdminCommand =
+  | { readonly name: 'create'; readonly replicas: number }
+  | AddNodeRequest
+  | { readonly name: 'remove-node'; readonly node: NodeName }
+  | FailoverRequest
+  | RebalanceRequest
+  | MoveRequest
+  | ({ readonly name: 'fix' } & FixOptions)
+  | { readonly name: 'backup' | 'restore'; readonly folder: BackupFolder };
+
+/** Settings of a {@link ClusterAdmin}. */
+export interface AdminOptions extends CoordinatorOptions {
+  /** Called with the sentence of each step when it begins. */
+  readonly onStep?: (text: string) => void;
+}
+
+/** How long a node may take for an operator's command, such as SAVE. */
+const CALL_MS_MAX = 600_000;
+
+/**
+ * Plans and carries out the operations of `slotmesh-cluster`. Like `MigrationCoordinator` it returns tasks, and saves nothing: after an
+ * interruption, plan the same command again.
+ */
+export class ClusterAdmin {
+  readonly #run: Run;
+  readonly #onStep: (text: string) => void;
+
+  /** @throws PlanError `INVALID_NUMBER` for a wrong limit */
+  constructor(options: AdminOptions) {
+    this.#run = new Run(options);
+    this.#onStep = options.onStep ?? (() => undefined);
+  }
+
+  /** Reads the nodes and says what is missing. Changes nothing. @throws AdminError, MigrationError, PlanError */
+  *plan(command: AdminCommand): ClusterTask<AdminPlan> {
+    const run = this.#run;
+    const of = (operation: Operation) => planOf(run, operation, this.#onStep);
+    switch (command.name) {
+      case 'create':
+        return of(yield* create(run, command.replicas));
+      case 'add-node':
+        return of(yield* addNode(run, command));
+      case 'remove-node':
+        return of(yield* removeNode(run, command.node));
+      case 'failover':
+        return of(yield* failover(run, command));
+      case 'backup':
+        return of(yield* backup(run, command.folder));
+      case 'restore':
+        return of(yield* restore(run, command.folder));
+      case 'rebalance':
+        return yield* rebalance(run, command);
+      case 'move':
+        return yield* move(run, command);
+      case 'fix':
+        return yield* fix(run, command);
+      default:
+        return command satisfies never;
+    }
+  }
+
+  /** Reads what `checkHealth` needs. The views of the primaries have their keys in slots that may need a repair. */
+  *survey(): ClusterTask<SurveyedNode[]> {
+    const { cluster } = this.#run;
+    const nodes = yield* survey(cluster);
+    const counted = yield* viewsWithAllKeys(cluster);
+    return nodes.map((node) => {
+      const view = counted.find(({ self }) => self === node.id);
+      return isLive(node) && view ? { ...node, report: { ...node.report, view } } : node;
+    });
+  }
+
+  /** The nodes of the cluster, without the costly counts of {@link survey}. */
+  nodes(): ClusterTask<SurveyedNode[]> {
+    return survey(this.#run.cluster);
+  }
+
+  /** Sends a command to each of the nodes, once and at the same time. Returns the replies in their order. */
+  *call(
+    nodes: readonly SurveyedNode[],
+    command: readonly CommandArgument[],
+  ): ClusterTask<ClusterReply[]> {
+    const live = nodes.filter(isLive);
+    const calls = live.map(({ report }) => ({ address: report.address, command }));
+    const replies = yield* this.#run.cluster.send(calls, CALL_MS_MAX);
+    return nodes.map((node) =>
+      isLive(node) ? replies[live.indexOf(node)] : new NoReply(node.silence),
+    );
+  }
+
+  /** Stops the plan that is running, as `MigrationCoordinator.cancel` does. Other steps end first. */
+  cancel(): void {
+    this.#run.cancel();
+  }
+}

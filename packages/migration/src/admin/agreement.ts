@@ -1,0 +1,100 @@
+// Whether the nodes have the same picture of their cluster, and the steps that wait for it.
+
+import { canFollow, type ServerKind, serverKindOf } from '../coordinator/server-kind.ts';
+import { ownEntryOf } from '../plan/cluster-view.ts';
+import { briefly } from '../plan/wording.ts';
+import type { Call, Step } from './steps.ts';
+import { isLive, knows, type LiveNode, type SurveyedNode } from './survey.ts';
+
+/** What `observer` has wrong about the first node of which it has a wrong picture. Each node is the authority on itself. */
+export function misconceptionOf(observer: LiveNode, nodes: readonly SurveyedNode[]): string | null {
+  const entries = new Map(observer.report.view.nodes.map((entry) => [entry.id, entry]));
+  for (const node of nodes) {
+    const entry = entries.get(node.id);
+    const subject = `${observer.name} does not know`;
+    if (entry === undefined) return `${subject} ${node.name}`;
+    if (!isLive(node)) continue;
+    if (entry.primary !== node.primary) return `${subject} the role of ${node.name}`;
+    if (entry.slots.equals(node.slots)) continue;
+    const wrong = entry.slots.difference(node.slots).union(node.slots.difference(entry.slots));
+    return `${observer.name} and ${node.name} differ on the owner of slots ${briefly(wrong)}`;
+  }
+  return null;
+}
+
+export function isServing({ report }: LiveNode): boolean {
+  return report.info.get('cluster_state') === 'ok';
+}
+
+/** Waits until all nodes that answer agree about each other, and until those of `mustServe` accept commands. */
+export function awaitAgreement(
+  nodes: readonly SurveyedNode[],
+  mustServe: readonly LiveNode[] = [],
+): Step[] {
+  const live = nodes.filter(isLive);
+  const down = mustServe.find((node) => !isServing(node));
+  const detail =
+    live.map((node) => misconceptionOf(node, live)).find((text) => text !== null) ??
+    (down && `${down.name} has cluster_state:fail`);
+  return detail ? [{ kind: 'wait', text: 'Wait until all nodes agree', detail }] : [];
+}
+
+export function isInSync({ report }: LiveNode): boolean {
+  return report.info.get('master_link_status') === 'up';
+}
+
+/** A full synchronization is being transferred or loaded. */
+export function isSyncing({ report: { info } }: LiveNode): boolean {
+  return ['master_sync_in_progress', 'loading'].some((field) => info.get(field) === '1');
+}
+
+/** Waits until these nodes are replicas with the data of their primaries. */
+export function awaitSync(replicas: readonly LiveNode[]): Step[] {
+  const behind = replicas.filter((node) => !isInSync(node));
+  if (behind.length === 0) return [];
+  const reason = behind[0].report.info.get('master_link_stall_reason');
+  const cause = reason ?? 'see its log, and check masterauth if the nodes have a password';
+  return [
+    {
+      kind: 'wait',
+      text: 'Wait until the replicas have the data',
+      detail: `${behind[0].name} cannot follow its primary (${cause})`,
+      isProgressing: behind.some(isSyncing),
+    },
+  ];
+}
+
+export function kindOf({ report }: LiveNode): ServerKind {
+  return serverKindOf(report.info);
+}
+
+export function mayFollow(replica: LiveNode, primary: LiveNode): boolean {
+  return canFollow(kindOf(replica), kindOf(primary));
+}
+
+/** A node meets at most this many others. It learns of the rest by gossip, which takes seconds. */
+const MEETS_MAX = 12;
+const BUS_PORT_OFFSET = 10_000;
+
+/** The MEETs with which `node` introduces itself to those of `others` that it lacks, or that lack it. */
+export function meetings(node: LiveNode, others: readonly LiveNode[]): Call[] {
+  return others
+    .slice(0, MEETS_MAX)
+    .filter((other) => !knows(node, other) || !knows(other, node))
+    .map(({ host, port, report }) => {
+      const { busPort = port + BUS_PORT_OFFSET } = ownEntryOf(report.view);
+      const command = ['CLUSTER', 'MEET', host, String(port), String(busPort)];
+      return { address: node.report.address, command };
+    });
+}
+
+/** Waits until each of `nodes` knows all the others. */
+export function awaitAcquaintance(nodes: readonly LiveNode[]): Step[] {
+  for (const observer of nodes) {
+    const stranger = nodes.find((node) => !knows(observer, node));
+    if (stranger === undefined) continue;
+    const detail = `${observer.name} does not know ${stranger.name}. Check that the nodes can reach each other's bus ports`;
+    return [{ kind: 'wait', text: 'Wait until the nodes know each other', detail }];
+  }
+  return [];
+}

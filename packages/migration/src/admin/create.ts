@@ -1,0 +1,158 @@
+// Forms a cluster of empty nodes.
+
+import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import { keyCountOf } from '../coordinator/replies.ts';
+import type { Run } from '../coordinator/run.ts';
+import type { ClusterTask } from '../coordinator/task.ts';
+import { ownEntryOf } from '../plan/cluster-view.ts';
+import { briefly, count } from '../plan/wording.ts';
+import {
+  awaitAcquaintance,
+  awaitAgreement,
+  awaitSync,
+  kindOf,
+  mayFollow,
+  meetings,
+} from './agreement.ts';
+import { refuse } from './errors.ts';
+import { layOut, type Shard } from './layout.ts';
+import { type Operation, type Stages, type Step, send } from './steps.ts';
+import { inspect, knows, type LiveNode, ownersOf } from './survey.ts';
+
+/** With fewer primaries, the loss of one leaves no majority. */
+const PRIMARIES_FOR_FAILOVER = 3;
+
+/** The nodes are the seeds of the run. Those that are left over become further replicas. */
+export function* create({ cluster }: Run, replicas: number): ClusterTask<Operation> {
+  const nodes = yield* inspect(cluster, cluster.seeds);
+  const shardCount = Math.floor(nodes.length / (replicas + 1));
+  if (shardCount === 0) {
+    refuse(`${count(replicas, 'replica')} per primary need at least ${replicas + 1} nodes`);
+  }
+  requireDistinct(nodes);
+  const shards = layOut(nodes, shardCount);
+  return {
+    stages: missingSteps(nodes, shardCount),
+    *replan() {
+      return missingSteps(yield* inspect(cluster, cluster.seeds), shardCount);
+    },
+    remarks: warningsOf(shards),
+    whenDone: 'the nodes are a cluster already',
+  };
+}
+
+function missingSteps(nodes: readonly LiveNode[], shardCount: number): Stages {
+  const shards = layOut(nodes, shardCount);
+  for (const node of nodes) requireNoOtherCluster(node, nodes);
+  // Slots may have moved and replicas may have taken over since the cluster was formed.
+  const isFormed = hasAllSlots(nodes) && nodes.every((node) => knows(node, nodes[0]));
+  const owners = ownersOf(nodes);
+  if (isFormed && owners.length !== shardCount) {
+    refuse(`the nodes are a cluster of ${count(owners.length, 'primary', 'primaries')} already`);
+  }
+  // Other machines cannot meet a node at a loopback address.
+  const order = [...nodes].sort((a, b) => Number(isLoopback(a)) - Number(isLoopback(b)));
+  const calls = order.flatMap((node, i) => meetings(node, order.slice(0, i)));
+  const followers = shards.flatMap(({ replicas }) => replicas);
+  return [
+    isFormed ? [] : [...slotSteps(shards), ...epochSteps(nodes)],
+    calls.length === 0 ? [] : [{ kind: 'send', text: 'Introduce the nodes to each other', calls }],
+    awaitAcquaintance(nodes),
+    shards.flatMap((shard) => replicaSteps(shard, nodes)),
+    awaitSync(nodes.filter((node) => isFollower(node, followers))),
+    awaitAgreement(nodes, nodes),
+  ];
+}
+
+function isFollower(node: LiveNode, planned: readonly LiveNode[]): boolean {
+  return node.primary !== null || (node.slots.count === 0 && planned.includes(node));
+}
+
+function hasAllSlots(nodes: readonly LiveNode[]): boolean {
+  return nodes.reduce((sum, { slots }) => sum + slots.count, 0) === SLOT_COUNT;
+}
+
+function isLoopback({ host }: LiveNode): boolean {
+  return /^127\.|^::1$/.test(host);
+}
+
+function slotSteps(shards: readonly Shard[]): Step[] {
+  return shards.flatMap(({ primary, replicas }, i) => {
+    const [start, next] = [i, i + 1].map((k) => Math.round((k * SLOT_COUNT) / shards.length));
+    const share = SlotSet.fromRanges([{ start, end: next - 1 }]);
+    for (const replica of replicas) requireEmpty(replica);
+    if (primary.slots.equals(share)) return [];
+    requireEmpty(primary);
+    const command = ['CLUSTER', 'ADDSLOTSRANGE', String(start), String(next - 1)];
+    return [send(`Give slots ${share} to ${primary.name}`, primary, command)];
+  });
+}
+
+/** Nodes with equal config epochs would have to settle that by gossip first, which takes seconds. */
+function epochSteps(nodes: readonly LiveNode[]): Step[] {
+  const calls = nodes.flatMap(({ report: { address, view } }, i) => {
+    const isNew = view.nodes.length === 1 && ownEntryOf(view).configEpoch === 0;
+    return isNew ? [{ address, command: ['CLUSTER', 'SET-CONFIG-EPOCH', String(i + 1)] }] : [];
+  });
+  return calls.length === 0 ? [] : [{ kind: 'send', text: 'Give each node a config epoch', calls }];
+}
+
+function replicaSteps({ primary, replicas }: Shard, nodes: readonly LiveNode[]): Step[] {
+  const leader = nodes.find(({ id }) => id === primary.primary) ?? primary;
+  return replicas
+    .filter((node) => node.primary === null && node.slots.count === 0)
+    .map((node) => replicate(node, leader));
+}
+
+/** @throws AdminError if the replica could not load the primary's data */
+export function replicate(replica: LiveNode, primary: LiveNode): Step {
+  if (!mayFollow(replica, primary)) {
+    const [follower, leader] = [replica, primary].map((one) => `${one.name} (${kindOf(one).name})`);
+    refuse(`${follower} cannot be a replica of ${leader}, whose data it cannot read`);
+  }
+  const text = `Make ${replica.name} a replica of ${primary.name}`;
+  return send(text, replica, ['CLUSTER', 'REPLICATE', primary.id]);
+}
+
+function requireDistinct(nodes: readonly LiveNode[]): void {
+  for (const node of nodes) {
+    const first = nodes.find(({ id }) => id === node.id) as LiveNode;
+    if (first !== node) refuse(`${first.name} and ${node.name} have the same node id`);
+  }
+}
+
+/** @throws AdminError if `node` knows a node outside of `members` */
+export function requireNoOtherCluster(node: LiveNode, members: readonly { id: string }[]): void {
+  const isMember = (id: string) => id === node.id || members.some((one) => one.id === id);
+  const other = node.report.view.nodes.find(
+    ({ id, flags }) => !flags.includes('handshake') && !isMember(id),
+  );
+  if (other === undefined) return;
+  refuse(
+    `${node.name} is in another cluster, with ${other.host}:${other.port}. Remove it from that one first, or start it with an empty directory`,
+  );
+}
+
+/** @throws AdminError if the node has slots or keys */
+export function requireEmpty({ name, slots, primary, report }: LiveNode): void {
+  const keys = primary === null ? keyCountOf(report.info) : 0;
+  if (slots.count === 0 && keys === 0) return;
+  const content = slots.count > 0 ? `slots ${briefly(slots)}` : count(keys, 'key');
+  refuse(`${name} has ${content}, but a new node must be empty. Start it with an empty directory`);
+}
+
+function warningsOf(shards: readonly Shard[]): string[] {
+  const exposed = shards.filter(
+    ({ primary, replicas }) =>
+      replicas.length > 0 && replicas.every(({ host }) => host === primary.host),
+  );
+  const hasReplicas = shards.some(({ replicas }) => replicas.length > 0);
+  return [
+    ...(exposed.length > 0
+      ? [`Warning: ${exposed.length} of ${count(shards.length, 'shard')} will be on a single host.`]
+      : []),
+    ...(hasReplicas && shards.length < PRIMARIES_FOR_FAILOVER
+      ? [`Warning: an automatic failover needs at least ${PRIMARIES_FOR_FAILOVER} primaries.`]
+      : []),
+  ];
+}

@@ -1,0 +1,66 @@
+// Finds the node that an operator has named.
+
+import type { ClusterAccess } from '../coordinator/cluster-access.ts';
+import { isFailure, textOf } from '../coordinator/replies.ts';
+import type { ClusterTask } from '../coordinator/task.ts';
+import { AdminError } from './errors.ts';
+import type { SurveyedNode } from './survey.ts';
+
+/** A node's id, the beginning of it, or one of its addresses. */
+export interface NodeName {
+  /** As the operator has typed it, without a password. */
+  readonly text: string;
+  /** The host in the text, followed by its IP addresses. */
+  readonly hosts: readonly string[];
+  /** Null if the text has none: then it is an id, or a host with one node. */
+  readonly port: number | null;
+}
+
+const NAMES_SHOWN = 8;
+
+/** The id of the node, which may be outside of `nodes` if it answers at that address. Null if there is none. @throws AdminError */
+export function* findId(
+  cluster: ClusterAccess,
+  nodes: readonly SurveyedNode[],
+  { text, hosts, port }: NodeName,
+): ClusterTask<string | null> {
+  const isAt = (node: SurveyedNode, host: string): boolean =>
+    (port ?? node.port) === node.port &&
+    [node.host, node.hostname].some((one) => one?.toLowerCase() === host.toLowerCase());
+  const matches = nodes.filter(
+    (node) => node.id.startsWith(text.toLowerCase()) || hosts.some((host) => isAt(node, host)),
+  );
+  if (matches.length > 1) {
+    const message = `${text} fits several nodes: ${listOf(matches, ({ id, name }) => `${name} (${id})`)}`;
+    throw new AdminError('UNKNOWN_NODE', message);
+  }
+  if (matches.length === 1 || port === null) return matches[0]?.id ?? null;
+  // A node has more addresses than the one that it announces.
+  const address = { host: hosts[0], port };
+  const [reply] = yield* cluster.send([{ address, command: ['CLUSTER', 'MYID'] }]);
+  return isFailure(reply) ? null : textOf(reply);
+}
+
+/** `role`: the node must have it. @throws AdminError `UNKNOWN_NODE` */
+export function* findNode(
+  cluster: ClusterAccess,
+  nodes: readonly SurveyedNode[],
+  name: NodeName,
+  role: 'node' | 'primary' = 'node',
+): ClusterTask<SurveyedNode> {
+  const candidates = nodes.filter(({ primary }) => role === 'node' || primary === null);
+  const id = yield* findId(cluster, candidates, name);
+  const node = candidates.find((one) => one.id === id);
+  if (node !== undefined) return node;
+  const all = `The ${role === 'node' ? 'nodes' : 'primaries'} are ${listOf(candidates)}`;
+  throw new AdminError('UNKNOWN_NODE', `no ${role} is ${name.text}. ${all}`);
+}
+
+/** The names of the first nodes. */
+export function listOf(
+  nodes: readonly SurveyedNode[],
+  nameOf: (node: SurveyedNode) => string = ({ name }) => name,
+): string {
+  const shown = nodes.slice(0, NAMES_SHOWN).map(nameOf).join(', ');
+  return nodes.length > NAMES_SHOWN ? `${shown} and ${nodes.length - NAMES_SHOWN} more` : shown;
+}

@@ -1,0 +1,138 @@
+// Removes a node: moves its slots and replicas to the other primaries, resets it, and has all others forget it.
+//
+// The reset comes before FORGET. A node that still knows the cluster would gossip itself back after a minute, and a
+// second run finds a node by its id only while the cluster lists it.
+
+import { addressText } from '../coordinator/cluster-access.ts';
+import { moveAll } from '../coordinator/moves.ts';
+import { openSlotsOf } from '../coordinator/repair.ts';
+import type { Run } from '../coordinator/run.ts';
+import { readSlotLoads } from '../coordinator/slot-loads.ts';
+import type { ClusterTask } from '../coordinator/task.ts';
+import { planRebalance } from '../plan/rebalance.ts';
+import { briefly, count } from '../plan/wording.ts';
+import { awaitAgreement } from './agreement.ts';
+import { replicate } from './create.ts';
+import { refuse } from './errors.ts';
+import { neediestPrimary } from './layout.ts';
+import { findId, findNode, listOf, type NodeName } from './node-names.ts';
+import { requireWholeCluster } from './reshard.ts';
+import { type Operation, type Stages, type Step, send } from './steps.ts';
+import {
+  inspect,
+  isLive,
+  knows,
+  type LiveNode,
+  ownersOf,
+  replicasOf,
+  type SurveyedNode,
+  survey,
+} from './survey.ts';
+
+export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
+  const { cluster } = run;
+  const nodes = yield* survey(cluster);
+  const found = yield* findId(cluster, nodes, name);
+  const whenDone = `${name.text} is not in the cluster`;
+  if (found !== null && !nodes.some(({ id }) => id === found)) {
+    return { stages: [], replan: () => missingSteps(run, found), whenDone };
+  }
+  const node = yield* findNode(cluster, nodes, name);
+  const others = nodes.filter((one) => one !== node);
+  if (node.slots.count > 0 && !isLive(node)) {
+    refuse(
+      `${node.name} has slots and does not answer. Start it, promote a replica with 'failover --force', or give up its keys with 'fix --abandon-unreachable'`,
+    );
+  }
+  if (!others.some((one) => isLive(one) && one.primary === null)) {
+    refuse(`${node.name} is the last primary`);
+  }
+  if (node.report !== null && cluster.seeds.includes(node.report.address)) {
+    const other = addressText((others.find(isLive) as LiveNode).report.address);
+    refuse(
+      `${node.name} will forget the cluster. Give the address of another node first: ${other}`,
+    );
+  }
+  const silent = others.filter((one) => !isLive(one));
+  return {
+    stages: yield* missingSteps(run, node.id),
+    *replan() {
+      const stages = yield* missingSteps(run, node.id);
+      return isLive(node) && stages.flat().length === 0 ? [yield* newIdSteps(run, node)] : stages;
+    },
+    remarks:
+      silent.length === 0
+        ? []
+        : [`Warning: no answer from ${listOf(silent)}. If one returns, remove ${node.name} again.`],
+    whenDone,
+  };
+}
+
+function* missingSteps(run: Run, id: string): ClusterTask<Stages> {
+  const nodes = yield* survey(run.cluster);
+  const node = nodes.find((one) => one.id === id);
+  if (node === undefined) return [];
+  const others = nodes.filter(isLive).filter((one) => one !== node);
+  const isKnowing = isLive(node) && node.report.view.nodes.length > 1;
+  const forgets = others
+    .filter((one) => knows(one, node))
+    .map(({ report }) => ({ address: report.address, command: ['CLUSTER', 'FORGET', id] }));
+  return [
+    yield* emptyingSteps(run, node, others),
+    adoptionSteps(node, others),
+    // A node that has missed the move would be left with slots without an owner.
+    awaitAgreement(others),
+    isKnowing ? [send(`Reset ${node.name}`, node, ['CLUSTER', 'RESET', 'SOFT'])] : [],
+    forgets.length === 0
+      ? []
+      : [{ kind: 'send', text: `Make the other nodes forget ${node.name}`, calls: forgets }],
+  ];
+}
+
+function* emptyingSteps(
+  run: Run,
+  node: SurveyedNode,
+  others: readonly LiveNode[],
+): ClusterTask<Step[]> {
+  const { cluster } = run;
+  // An open slot may have keys on this node, which the reset would refuse or delete.
+  const open = openSlotsOf(cluster.views.values());
+  if (open.count > 0 && isLive(node)) {
+    const text = `Finish the interrupted migration of slots ${briefly(open)}`;
+    return [{ kind: 'work', text, run: () => moveAll(run, []) }];
+  }
+  if (node.slots.count === 0) return [];
+  requireWholeCluster(cluster);
+  const receivers = others.filter(({ primary }) => primary === null);
+  const primaries = [...receivers, { ...node, weight: 0 }];
+  const { steps } = planRebalance({ primaries, loads: yield* readSlotLoads(cluster) });
+  return steps
+    .filter(({ from }) => from === node.id)
+    .map((move) => ({
+      kind: 'work',
+      text: `Move ${count(move.slots.count, 'slot')} from ${node.name} to ${cluster.nameOf(move.to)}: ${briefly(move.slots)}`,
+      run: () => moveAll(run, [move]),
+    }));
+}
+
+/** Replicas usually follow the last slot of their primary by themselves. */
+function adoptionSteps(node: SurveyedNode, others: readonly LiveNode[]): Step[] {
+  // Until the move has ended, a primary without slots may be the only candidate.
+  if (node.slots.count > 0 && ownersOf(others).length === 0) return [];
+  let planned = others;
+  return replicasOf(others, node).map((replica) => {
+    const primary = neediestPrimary(replica, planned);
+    if (primary === null) {
+      refuse(`the replica ${replica.name} cannot follow any other primary. Remove it first`);
+    }
+    planned = planned.map((one) => (one === replica ? { ...one, primary: primary.id } : one));
+    return replicate(replica, primary);
+  });
+}
+
+/** The others refuse a forgotten id for a minute. With a new one, the node can join again at once. */
+function* newIdSteps({ cluster }: Run, node: LiveNode): ClusterTask<Step[]> {
+  const [current] = yield* inspect(cluster, [node.report.address]);
+  if (current.id !== node.id) return [];
+  return [send(`Give ${node.name} a new node id`, current, ['CLUSTER', 'RESET', 'HARD'])];
+}

@@ -1,0 +1,179 @@
+// The plans of `rebalance`, `move` and `fix`, and the loop that keeps a cluster balanced.
+
+import type { SlotSet } from '@slotmesh/crc16-slots';
+import { slotsInFlight } from '../coordinator/atomic-dialects.ts';
+import type { ClusterAccess } from '../coordinator/cluster-access.ts';
+import { MigrationError } from '../coordinator/errors.ts';
+import { moveAll } from '../coordinator/moves.ts';
+import { openSlotsOf, repairCluster, viewsWithAllKeys } from '../coordinator/repair.ts';
+import type { MigrationResult, Run } from '../coordinator/run.ts';
+import { readSlotLoads } from '../coordinator/slot-loads.ts';
+import type { SlotMove } from '../coordinator/slot-mover.ts';
+import type { ClusterTask } from '../coordinator/task.ts';
+import { type FixOptions, planFix, slotsToCount } from '../plan/fix.ts';
+import {
+  measureBalance,
+  planRebalance,
+  type RebalanceInput,
+  type RebalanceOptions,
+} from '../plan/rebalance.ts';
+import { RebalanceTrigger } from '../plan/rebalance-trigger.ts';
+import { briefly } from '../plan/wording.ts';
+import { AdminError, refuse } from './errors.ts';
+import { findNode, type NodeName } from './node-names.ts';
+import type { AdminPlan } from './steps.ts';
+import { isLive, type SurveyedNode, survey } from './survey.ts';
+
+export interface RebalanceRequest extends RebalanceOptions {
+  readonly name: 'rebalance';
+  /** Other primaries have weight 1. */
+  readonly weights: readonly (readonly [NodeName, number])[];
+  /** Measures every `intervalMs` until it is stopped, and rebalances when a `RebalanceTrigger` asks for it. */
+  readonly watch?: { readonly startPercent: number; readonly intervalMs: number };
+}
+
+export interface MoveRequest {
+  readonly name: 'move';
+  readonly from: NodeName;
+  readonly to: NodeName;
+  readonly slots: SlotSet;
+}
+
+export function* fix(run: Run, options: FixOptions): ClusterTask<AdminPlan> {
+  const { cluster } = run;
+  yield* cluster.look();
+  const { steps, problems, explain } = planFix(yield* viewsWithAllKeys(cluster), options);
+  const isEmpty = steps.length + problems.length === 0;
+  return {
+    lines: explain().map((line) => cluster.readable(line)),
+    steps,
+    start: isEmpty ? null : () => migrate(run, () => repairCluster(run, options)),
+  };
+}
+
+export function* move(run: Run, request: MoveRequest): ClusterTask<AdminPlan> {
+  const { cluster } = run;
+  const nodes = yield* survey(cluster);
+  requireWholeCluster(cluster);
+  const to = yield* findNode(cluster, nodes, request.to, 'primary');
+  // A primary that has given away its last slot may have become a replica.
+  const isDone = to.slots.includes(request.slots);
+  const from = yield* findNode(cluster, nodes, request.from, isDone ? 'node' : 'primary');
+  const { slots } = request;
+  const line = `Move slots ${briefly(slots)} from ${from.name} to ${to.name}.`;
+  return yield* planOfMoves(run, [{ from: from.id, to: to.id, slots }], [line]);
+}
+
+export function* rebalance(run: Run, request: RebalanceRequest): ClusterTask<AdminPlan> {
+  const { cluster } = run;
+  const nodes = yield* survey(cluster);
+  requireWholeCluster(cluster);
+  const weights = new Map<string, number>();
+  for (const [name, weight] of request.weights) {
+    // A primary that an earlier run has emptied may have become a replica.
+    const { id } = yield* findNode(cluster, nodes, name, weight === 0 ? 'node' : 'primary');
+    weights.set(id, weight);
+  }
+  if (request.watch !== undefined) return planOfWatch(run, request, request.watch, weights);
+  const plan = planRebalance(yield* readInput(cluster, nodes, request, weights), request);
+  return yield* planOfMoves(run, plan.steps, plan.explain());
+}
+
+/** @throws AdminError `BROKEN_CLUSTER` unless every slot that is not open had one owner at the last look */
+export function requireWholeCluster(cluster: ClusterAccess): void {
+  const views = [...cluster.views.values()];
+  const broken = slotsToCount(views).difference(openSlotsOf(views));
+  if (broken.count === 0) return;
+  const message = `slots ${briefly(broken)} have no owner that answers, or several. 'check' says more, and 'fix' repairs them`;
+  throw new AdminError('BROKEN_CLUSTER', message);
+}
+
+function* readInput(
+  cluster: ClusterAccess,
+  nodes: readonly SurveyedNode[],
+  { strategy = 'adaptive' }: RebalanceOptions,
+  weights: ReadonlyMap<string, number>,
+): ClusterTask<RebalanceInput> {
+  const primaries = nodes
+    .filter((node) => isLive(node) && node.primary === null)
+    .map(({ id, slots }) => ({ id, slots, weight: weights.get(id) ?? 1 }));
+  return { primaries, loads: strategy === 'adaptive' ? yield* readSlotLoads(cluster) : {} };
+}
+
+function* planOfMoves(
+  run: Run,
+  steps: readonly SlotMove[],
+  lines: readonly string[],
+): ClusterTask<AdminPlan> {
+  const { cluster } = run;
+  const open = openSlotsOf(cluster.views.values()).union(yield* slotsInFlight(cluster));
+  const first = `First, an interrupted migration of slots ${briefly(open)} will be finished or undone.`;
+  return {
+    lines: [...(open.count > 0 ? [first] : []), ...lines.map((line) => cluster.readable(line))],
+    steps,
+    start: steps.length + open.count === 0 ? null : () => migrate(run, () => moveAll(run, steps)),
+  };
+}
+
+function* migrate(run: Run, work: () => ClusterTask<void>): ClusterTask<MigrationResult> {
+  yield* run.cluster.look();
+  run.start();
+  yield* work();
+  return run.result();
+}
+
+function planOfWatch(
+  run: Run,
+  options: RebalanceOptions,
+  { startPercent, intervalMs }: NonNullable<RebalanceRequest['watch']>,
+  weights: ReadonlyMap<string, number>,
+): AdminPlan {
+  const { thresholdPercent: stopPercent = 2 } = options;
+  // The loop keeps the interval itself.
+  const trigger = new RebalanceTrigger({ startPercent, stopPercent, intervalMs: 0 });
+  const line = `Measure every ${intervalMs / 1000} s. Rebalance when a primary is more than ${startPercent} % from its share, until all are within ${stopPercent} %.`;
+  const { cluster } = run;
+  let shards: string | null = null;
+
+  function* round(): ClusterTask<void> {
+    const nodes = yield* survey(cluster);
+    requireWholeCluster(cluster);
+    // A node that is being added or removed is a primary without slots for a moment.
+    const before = shards;
+    shards = String(nodes.map(({ id, primary, slots }) => [id, primary, slots.count === 0]).sort());
+    if (before !== null && before !== shards) refuse('the nodes or their roles have changed');
+    const busy = openSlotsOf(cluster.views.values()).union(yield* slotsInFlight(cluster));
+    if (before !== null && busy.count > 0) refuse(`slots ${briefly(busy)} are migrating`);
+    // A weight belongs to a shard, whichever of its nodes is the primary.
+    const ofShards = new Map(weights);
+    for (const { id, primary } of nodes) {
+      const weight = weights.get(id);
+      if (primary !== null && weight) ofShards.set(primary, weight);
+    }
+    const input = yield* readInput(cluster, nodes, options, ofShards);
+    const isDue = trigger.isDue(measureBalance(input, options).deviation, cluster.nowMs);
+    const plan = isDue ? planRebalance(input, options) : null;
+    if (plan?.steps.length) for (const text of plan.explain()) run.note(cluster.readable(text));
+    if (plan?.steps.length || busy.count > 0) yield* moveAll(run, plan?.steps ?? []);
+  }
+
+  function* watch(): ClusterTask<MigrationResult> {
+    yield* cluster.wait(0);
+    run.start();
+    while (!run.isStopped()) {
+      try {
+        yield* round();
+      } catch (error) {
+        const isPassing = error instanceof MigrationError && error.isPassing;
+        if (!(isPassing || error instanceof AdminError)) throw error;
+        run.note(`Skipping this round: ${(error as Error).message}.`);
+      }
+      const nextMs = cluster.nowMs + intervalMs;
+      while (cluster.nowMs < nextMs && !run.isStopped())
+        yield* cluster.wait(nextMs - cluster.nowMs);
+    }
+    // A stop is the only end that it has.
+    return run.result(true);
+  }
+  return { lines: [line], steps: [], start: watch };
+}

@@ -1,0 +1,143 @@
+// The one shape of all operations: read the nodes, list the steps that are missing, do the first of them, and read again.
+//
+// A step is listed until its effect shows on the nodes. So nothing has to be saved: a run that was interrupted, a command
+// whose reply was lost and a failover in between all lead to a shorter list.
+
+import { addressText, type Command } from '../coordinator/cluster-access.ts';
+import { MigrationError } from '../coordinator/errors.ts';
+import { errorOf } from '../coordinator/reply-errors.ts';
+import { pollDelayMs } from '../coordinator/retry.ts';
+import type { MigrationResult, Run } from '../coordinator/run.ts';
+import type { NodeAddress } from '../coordinator/task.ts';
+import { AdminError } from './errors.ts';
+import type { LiveNode } from './survey.ts';
+import type { AdminTask } from './task.ts';
+
+/** What an operation will do. */
+export interface AdminPlan {
+  /** For operators. */
+  readonly lines: readonly string[];
+  /** For programs. They can be written as JSON. */
+  readonly steps: readonly object[];
+  /** Carries it out. Null if there is nothing to do. */
+  readonly start: (() => AdminTask<MigrationResult>) | null;
+}
+
+export interface Call {
+  readonly address: NodeAddress;
+  readonly command: Command;
+}
+
+/** `text` is a sentence for operators, and identifies the step. */
+export type Step = { readonly text: string } & (
+  | {
+      readonly kind: 'send';
+      readonly calls: readonly Call[];
+      /** The calls are repeated if they have had no effect after this time. */
+      readonly repeatMs?: number;
+    }
+  | {
+      readonly kind: 'wait';
+      /** What is missing. */
+      readonly detail: string;
+      /** Whether the nodes are making progress, so that the wait has no time limit. */
+      readonly isProgressing?: boolean;
+    }
+  | { readonly kind: 'work'; readonly run: () => AdminTask<void> }
+);
+
+/** The steps of a stage start when all earlier stages are empty. */
+export type Stages = readonly (readonly Step[])[];
+
+export interface Operation {
+  /** The steps that were missing when the operation was planned. */
+  readonly stages: Stages;
+  /** Reads the nodes again. */
+  readonly replan: () => AdminTask<Stages>;
+  /** Lines below the steps, such as warnings. */
+  readonly remarks?: readonly string[];
+  /** Why there is nothing to do, if no step is missing. */
+  readonly whenDone: string;
+}
+
+const REPEAT_MS = 1000;
+
+export function send(text: string, node: LiveNode, ...commands: Command[]): Step {
+  const { address } = node.report;
+  return { kind: 'send', text, calls: commands.map((command) => ({ address, command })) };
+}
+
+export function planOf(run: Run, operation: Operation, onStep: (text: string) => void): AdminPlan {
+  const steps = operation.stages.flat().map(({ kind, text }) => ({ kind, text }));
+  if (steps.length === 0) {
+    return { lines: [`Nothing to do: ${operation.whenDone}.`], steps, start: null };
+  }
+  return {
+    lines: [...steps.map(({ text }, i) => `${i + 1}. ${text}.`), ...(operation.remarks ?? [])],
+    steps,
+    start: () => converge(run, operation.replan, onStep),
+  };
+}
+
+/** Does missing steps until there is none. @throws MigrationError, AdminError */
+function* converge(
+  run: Run,
+  replan: Operation['replan'],
+  onStep: (text: string) => void,
+): AdminTask<MigrationResult> {
+  const { cluster, limits } = run;
+  // The operator may have taken a while to confirm the plan.
+  yield* cluster.wait(0);
+  run.start();
+  /** When each step has run last, by its text. */
+  const ranAtMs = new Map<string, number>();
+  /** The time since the last new step, without the time in which the nodes made progress. */
+  let stalledMs = 0;
+  while (!run.isStopped()) {
+    let sinceMs = cluster.nowMs;
+    let problem: Error;
+    let isProgressing = false;
+    try {
+      const stage = (yield* replan()).find((steps) => steps.length > 0);
+      if (stage === undefined) return run.result(true);
+      for (const step of stage) {
+        if (run.isStopped()) break;
+        if (!ranAtMs.has(step.text)) {
+          stalledMs = 0;
+          ranAtMs.set(step.text, Number.NEGATIVE_INFINITY);
+          onStep(step.text);
+        }
+        yield* carryOut(run, step, ranAtMs);
+        if (step.kind === 'work') sinceMs = cluster.nowMs;
+      }
+      problem = timeoutOf(stage[0]);
+      isProgressing = stage.some((step) => step.kind === 'wait' && step.isProgressing);
+    } catch (error) {
+      if (!(error instanceof MigrationError && error.isPassing)) throw error;
+      problem = error;
+      run.meter.failed(error.message);
+    }
+    if (stalledMs >= limits.patienceMs) throw problem;
+    yield* cluster.wait(pollDelayMs(isProgressing ? limits.patienceMs : stalledMs));
+    if (!isProgressing) stalledMs += cluster.nowMs - sinceMs;
+  }
+  return run.result(false);
+}
+
+function* carryOut({ cluster }: Run, step: Step, ranAtMs: Map<string, number>): AdminTask<void> {
+  if (step.kind === 'work') yield* step.run();
+  if (step.kind !== 'send') return;
+  if (cluster.nowMs - (ranAtMs.get(step.text) as number) < (step.repeatMs ?? REPEAT_MS)) return;
+  ranAtMs.set(step.text, cluster.nowMs);
+  for (const [i, reply] of (yield* cluster.send(step.calls)).entries()) {
+    const { address, command } = step.calls[i];
+    const error = errorOf(reply, addressText(address), command);
+    if (error !== null) throw error;
+  }
+}
+
+function timeoutOf(step: Step): AdminError {
+  const detail = step.kind === 'wait' ? step.detail : 'it has had no effect';
+  const message = `the step '${step.text}' has timed out: ${detail}. The next run continues with it`;
+  return new AdminError('TIMED_OUT', message);
+}

@@ -1,0 +1,153 @@
+// Reads the nodes of a cluster into plain data. Plans and findings are pure functions of it.
+
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { addressText, type ClusterAccess } from '../coordinator/cluster-access.ts';
+import { LIST_LIBRARIES, type Libraries, librariesOf } from '../coordinator/libraries.ts';
+import { type Info, infoOf, textOf } from '../coordinator/replies.ts';
+import { errorOf } from '../coordinator/reply-errors.ts';
+import type { ClusterReply, ClusterTask, NodeAddress } from '../coordinator/task.ts';
+import { type ClusterView, clusterViewOf, ownEntryOf } from '../plan/cluster-view.ts';
+
+/** What a node says about itself. */
+export interface NodeReport {
+  /** Where it has answered. */
+  readonly address: NodeAddress;
+  readonly view: ClusterView;
+  /** The fields of INFO and of CLUSTER INFO. */
+  readonly info: Info;
+  /** Null if it does not list them. */
+  readonly libraries: Libraries | null;
+}
+
+/** A node as it describes itself, or else as the others do. */
+export interface SurveyedNode {
+  readonly id: string;
+  /** Its address, for operators. */
+  readonly name: string;
+  /** The IP address at which other nodes reach it. Nodes with the same one count as being on one machine. */
+  readonly host: string;
+  readonly hostname: string | null;
+  readonly port: number;
+  /** The id of the primary of a replica. Null for a primary. */
+  readonly primary: string | null;
+  readonly slots: SlotSet;
+  /** Null if it does not answer. */
+  readonly report: NodeReport | null;
+  /** Why it does not answer. Empty if it does. */
+  readonly silence: string;
+}
+
+export type LiveNode = SurveyedNode & { readonly report: NodeReport };
+
+export function isLive(node: SurveyedNode): node is LiveNode {
+  return node.report !== null;
+}
+
+export function replicasOf<T extends SurveyedNode>(nodes: readonly T[], { id }: SurveyedNode): T[] {
+  return nodes.filter(({ primary }) => primary === id);
+}
+
+/** The primaries that have slots. */
+export function ownersOf<T extends SurveyedNode>(nodes: readonly T[]): T[] {
+  return nodes.filter(({ primary, slots }) => primary === null && slots.count > 0);
+}
+
+/** Whether `observer` has finished its handshake with `node`. */
+export function knows(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boolean {
+  return observer.report.view.nodes.some(({ id }) => id === node.id);
+}
+
+const REPORT = [['INFO'], ['CLUSTER', 'INFO'], LIST_LIBRARIES];
+
+/** All nodes of the cluster: each primary in the order of the slots, followed by its replicas. */
+export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
+  yield* cluster.look();
+  const views = [...cluster.allViews.values()];
+  const replies = yield* cluster.exchange(
+    views.map(({ self }) => ({ node: self, commands: REPORT })),
+  );
+  const silences = new Map(cluster.silences);
+  const reports = new Map<string, NodeReport>();
+  for (const [i, view] of views.entries()) {
+    const own = replies.slice(i * REPORT.length, (i + 1) * REPORT.length);
+    const error = errorOf(own[0], cluster.nameOf(view.self), REPORT[0]);
+    if (error === null) reports.set(view.self, reportOf(cluster.addressOf(view.self), view, own));
+    else if (error.isPassing) silences.set(view.self, 'it does not answer INFO');
+    else throw error;
+  }
+  const entries = views.flatMap(({ nodes }) => nodes);
+  const claimed = views.reduce((all, view) => all.union(ownEntryOf(view).slots), SlotSet.EMPTY);
+  const nodes = [...reports.keys(), ...silences.keys()].flatMap((id): SurveyedNode[] => {
+    const known = entries.filter((entry) => entry.id === id);
+    const own = known.find(({ flags }) => flags.includes('myself'));
+    const entry = own ?? known[0];
+    if (entry === undefined) return [];
+    // A node may not know its own address.
+    const { host, port } = known.find((one) => one !== own && one.host !== '') ?? entry;
+    return [
+      {
+        id,
+        name: host === '' ? cluster.nameOf(id) : addressText({ host, port }),
+        host,
+        hostname: entry.hostname ?? null,
+        port,
+        primary: entry.primary,
+        slots: own?.slots ?? entry.slots.difference(claimed),
+        report: reports.get(id) ?? null,
+        silence: silences.get(id) ?? '',
+      },
+    ];
+  });
+  return inShardOrder(nodes);
+}
+
+function inShardOrder(nodes: readonly SurveyedNode[]): SurveyedNode[] {
+  const firstSlots = new Map(ownersOf(nodes).map(({ id, slots }) => [id, slots.first]));
+  const rank = ({ id, primary }: SurveyedNode): number =>
+    2 * (firstSlots.get(primary ?? id) ?? SlotSet.ALL.count) + (primary === null ? 0 : 1);
+  return [...nodes].sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));
+}
+
+function reportOf(
+  address: NodeAddress,
+  view: ClusterView,
+  [info, clusterInfo, libraries]: readonly ClusterReply[],
+): NodeReport {
+  return { address, view, info: infoOf(info, clusterInfo), libraries: librariesOf(libraries) };
+}
+
+const INSPECTION = [['CLUSTER', 'NODES'], ...REPORT, ['CLIENT', 'INFO']];
+
+/**
+ * The nodes at these addresses, which need not be part of the cluster.
+ * @throws MigrationError if one does not answer
+ */
+export function* inspect(
+  cluster: ClusterAccess,
+  addresses: readonly NodeAddress[],
+): ClusterTask<LiveNode[]> {
+  const replies = yield* cluster.send(
+    addresses.flatMap((address) => INSPECTION.map((command) => ({ address, command }))),
+  );
+  return addresses.map((address, i) => {
+    const own = replies.slice(i * INSPECTION.length, (i + 1) * INSPECTION.length);
+    const name = addressText(address);
+    const error = errorOf(own[0], name, INSPECTION[0]) ?? errorOf(own[1], name, INSPECTION[1]);
+    if (error !== null) throw error;
+    const view = clusterViewOf(textOf(own[0]));
+    const { id, hostname = null, port, primary, slots } = ownEntryOf(view);
+    const host = ipOf(address, port, textOf(own.at(-1)));
+    const report = reportOf(address, view, own.slice(1));
+    return { id, name, host, hostname, port, primary, slots, report, silence: '' };
+  });
+}
+
+/**
+ * CLUSTER MEET takes no host names. The node itself knows the IP address behind a name, and that behind a forwarded port.
+ * `client` is its reply to CLIENT INFO.
+ */
+function ipOf(address: NodeAddress, ownPort: number, client: string): string {
+  if (address.port === ownPort && /^[\d.]+$|:/.test(address.host)) return address.host;
+  if (address.port === 0) return '127.0.0.1';
+  return /\bladdr=\[?(?:::ffff:)?(\S+?)\]?:\d+ /.exec(client)?.[1] ?? address.host;
+}

@@ -1,0 +1,81 @@
+// A backup is a folder with an RDB file of each primary, and backup.json, which says which slots count in each file.
+
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { AdminError } from '../admin/errors.ts';
+
+/** The folder of a backup. Its errors pass through the tasks. */
+export interface BackupFolder {
+  /** For operators. */
+  readonly path: string;
+  /** The names of its files. Empty if the folder does not exist. */
+  list(): string[];
+  /** The bytes of a file. A chunk may change when the next one is read. */
+  read(name: string): Iterable<Uint8Array>;
+  /** Begins a file that replaces the one of this name at `commit`. Until then its name has a suffix. */
+  create(name: string): BackupFile;
+  remove(name: string): void;
+}
+
+/** A file that is being written. */
+export interface BackupFile {
+  write(bytes: Uint8Array): void;
+  /** Returns when the file is on the disk under its name. */
+  commit(): void;
+  discard(): void;
+}
+
+/** The snapshot of one primary. */
+export interface ShardBackup {
+  readonly file: string;
+  /** The id of the primary. */
+  readonly node: string;
+  readonly address: string;
+  readonly configEpoch: number;
+  /** The file may have keys of other slots, which were arriving or leaving. */
+  readonly slots: SlotSet;
+  /** The keys in these slots. */
+  readonly keys: number;
+  /** Unix time by the primary's clock, shortly before the snapshot. */
+  readonly takenAtMs: number;
+}
+
+export interface Manifest {
+  /** Whether each slot is in exactly one shard. */
+  readonly isComplete: boolean;
+  readonly shards: readonly ShardBackup[];
+}
+
+export const MANIFEST_FILE = 'backup.json';
+const FORMAT = 1;
+
+export function writeManifest(folder: BackupFolder, manifest: Manifest): void {
+  const file = folder.create(MANIFEST_FILE);
+  const text = JSON.stringify({ format: FORMAT, ...manifest }, null, 2);
+  file.write(new TextEncoder().encode(`${text}\n`));
+  file.commit();
+}
+
+/** Null if the folder has none. @throws AdminError `BAD_BACKUP` */
+export function readManifest(folder: BackupFolder): Manifest | null {
+  if (!folder.list().includes(MANIFEST_FILE)) return null;
+  const chunks = Array.from(folder.read(MANIFEST_FILE), (chunk) => [...chunk]);
+  try {
+    const text = new TextDecoder().decode(Uint8Array.from(chunks.flat()));
+    const { format, isComplete, shards } = JSON.parse(text);
+    if (format !== FORMAT) throw new Error(`its format is ${format}, not ${FORMAT}`);
+    if (!Array.isArray(shards)) throw new Error('it lists no shards');
+    return { isComplete: isComplete === true, shards: shards.map(shardOf) };
+  } catch (error) {
+    const message = `${MANIFEST_FILE} in ${folder.path} cannot be read: ${(error as Error).message}`;
+    throw new AdminError('BAD_BACKUP', message);
+  }
+}
+
+function shardOf(stored: Omit<ShardBackup, 'slots'> & { readonly slots: string }): ShardBackup {
+  const isValid =
+    /^\w[\w.-]*$/.test(stored?.file ?? '') &&
+    typeof stored.slots === 'string' &&
+    Number.isInteger(stored.keys);
+  if (!isValid) throw new Error('a shard lacks its file name, its slots or its keys');
+  return { ...stored, slots: SlotSet.parse(stored.slots) };
+}

@@ -1,0 +1,60 @@
+// Checks an RDB file while its bytes pass, and counts what a restore will meet. Keeps no values.
+
+import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
+import { NO_EXPIRY, type RdbEntryHead, type RdbEntryVisitor, RdbReader } from '@slotmesh/rdb';
+
+export class RdbCensus {
+  /** The keys in the slots that count. */
+  keys = 0;
+  databaseMax = 0;
+  hasExpiringFields = false;
+  /** The source code of the function libraries. */
+  readonly libraries: Uint8Array[] = [];
+  readonly #slots: SlotSet;
+  readonly #reader: RdbReader;
+
+  constructor(slots: SlotSet) {
+    this.#slots = slots;
+    const ignore = () => undefined;
+    const accept = () => true;
+    const collections: RdbEntryVisitor = {
+      takesPacked: true,
+      key: (head) => this.#count(head),
+      field: (_field, _value, expireAtMs) => {
+        this.hasExpiringFields ||= expireAtMs !== NO_EXPIRY;
+        return true;
+      },
+      element: accept,
+      member: accept,
+      end: accept,
+      begin: ignore,
+      listpack: ignore,
+      intset: ignore,
+      streamNode: ignore,
+      streamEntry: ignore,
+      streamFacts: ignore,
+    };
+    this.#reader = new RdbReader({ collections });
+  }
+
+  /** @throws RdbError */
+  push(chunk: Uint8Array): void {
+    const reader = this.#reader;
+    reader.push(chunk);
+    for (let event = reader.next(); event !== null; event = reader.next()) {
+      if (event.kind === 'entry') this.#count(event);
+      if (event.kind === 'functionLibrary') this.libraries.push(Uint8Array.from(event.code));
+    }
+  }
+
+  /** @throws RdbError if the file is incomplete */
+  end(): void {
+    this.#reader.end();
+  }
+
+  #count({ database, keyBytes, keyStart, keyEnd }: RdbEntryHead): void {
+    if (!this.#slots.has(keySlotOfRange(keyBytes, keyStart, keyEnd))) return;
+    this.keys++;
+    this.databaseMax = Math.max(this.databaseMax, database);
+  }
+}

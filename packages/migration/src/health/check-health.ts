@@ -1,0 +1,159 @@
+// Decides what is wrong with a cluster. This file has the rules about several nodes, and `node-health.ts` those about one.
+
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { isInSync, isServing, misconceptionOf } from '../admin/agreement.ts';
+import { listOf } from '../admin/node-names.ts';
+import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from '../admin/survey.ts';
+import { compareLibraries } from '../coordinator/libraries.ts';
+import { planFix } from '../plan/fix.ts';
+import { count } from '../plan/wording.ts';
+import type { Finding } from './finding.ts';
+import { nodeFindings } from './node-health.ts';
+
+/** What counts as healthy. */
+export interface HealthOptions {
+  /** The working replicas that each shard should have. 1 by default. */
+  readonly replicas?: number;
+}
+
+/** The findings about the nodes of `ClusterAdmin.survey`, failures first. Empty if the cluster is in order. */
+export function checkHealth(
+  nodes: readonly SurveyedNode[],
+  options: HealthOptions = {},
+): Finding[] {
+  const live = nodes.filter(isLive);
+  const findings = [
+    ...nodes.filter((node) => !isLive(node)).map((node) => silentNode(node, nodes)),
+    ...clusterDown(live),
+    ...brokenSlots(nodes),
+    ...cutOffNodes(live),
+    ...differentViews(nodes),
+    ...ownersOf(live).flatMap((primary) => missingReplicas(primary, live, options.replicas ?? 1)),
+    ...differentLibraries(ownersOf(live)),
+    ...live.flatMap((node) => nodeFindings(node, nodes)),
+  ];
+  const isFailure = ({ severity }: Finding) => Number(severity === 'failure');
+  return findings.sort((a, b) => isFailure(b) - isFailure(a));
+}
+
+function silentNode(node: SurveyedNode, nodes: readonly SurveyedNode[]): Finding {
+  const hasSlots = node.slots.count > 0;
+  const primary = nodes.find(({ id }) => id === node.primary);
+  const role = hasSlots
+    ? `The primary ${node.name}`
+    : primary === undefined
+      ? `${node.name}, which has no slots,`
+      : `The replica ${node.name} of ${primary.name}`;
+  const otherwise = !hasSlots
+    ? "remove it with 'remove-node'"
+    : replicasOf(nodes, node).some(isLive)
+      ? "promote its replica with 'failover --force' if that does not happen by itself"
+      : "give up its keys with 'fix --abandon-unreachable'";
+  return {
+    code: 'NODE_UNREACHABLE',
+    severity: hasSlots ? 'failure' : 'warning',
+    nodes: [node.id],
+    message: `${role} does not answer: ${node.silence}.`,
+    advice: `Start it again, or ${otherwise}.`,
+  };
+}
+
+function clusterDown(live: readonly LiveNode[]): Finding[] {
+  const down = live.filter((node) => !isServing(node));
+  if (down.length === 0) return [];
+  return [
+    {
+      code: 'CLUSTER_DOWN',
+      severity: 'failure',
+      nodes: down.map(({ id }) => id),
+      message: `The cluster is down for ${down.length === live.length ? 'all nodes' : listOf(down)}.`,
+      advice: 'Every slot needs a primary that runs, and each node must reach most primaries.',
+    },
+  ];
+}
+
+function brokenSlots(nodes: readonly SurveyedNode[]): Finding[] {
+  const { steps, problems, explain } = planFix(
+    nodes.filter(isLive).map(({ report }) => report.view),
+  );
+  // The slots of a primary that does not answer have a finding already.
+  const silent = nodes.filter((node) => !isLive(node));
+  const reported = silent.reduce((all, { slots }) => all.union(slots), SlotSet.EMPTY);
+  if ([...steps, ...problems].every(({ slots }) => reported.includes(slots))) return [];
+  const readable = (line: string) =>
+    nodes.reduce((text, { id, name }) => text.replaceAll(id, name), line.replace(/^\d+\. /, ''));
+  return explain().map((line) => ({
+    code: 'SLOTS_NEED_REPAIR',
+    severity: 'failure',
+    nodes: nodes.map(({ id }) => id).filter((id) => line.includes(id)),
+    message: readable(line),
+    advice: "Run 'fix', unless a migration is still running.",
+  }));
+}
+
+function cutOffNodes(live: readonly LiveNode[]): Finding[] {
+  const entries = live.flatMap(({ report }) => report.view.nodes);
+  const failed = new Set(entries.filter(({ flags }) => flags.includes('fail')).map(({ id }) => id));
+  return live
+    .filter(({ id }) => failed.has(id))
+    .map(({ id, name }) => ({
+      code: 'NODE_CUT_OFF',
+      severity: 'warning',
+      nodes: [id],
+      message: `${name} answers, but other nodes count it as failed.`,
+      advice: 'If it has not just restarted, check that they can reach its bus port.',
+    }));
+}
+
+function differentViews(nodes: readonly SurveyedNode[]): Finding[] {
+  const wrong = nodes.filter(isLive).flatMap((node) => {
+    const text = misconceptionOf(node, nodes);
+    return text === null ? [] : [{ id: node.id, text }];
+  });
+  if (wrong.length === 0) return [];
+  const more = wrong.length > 1 ? `, and ${count(wrong.length - 1, 'other view')} differ too` : '';
+  return [
+    {
+      code: 'VIEWS_DIFFER',
+      severity: 'warning',
+      nodes: wrong.map(({ id }) => id),
+      message: `${wrong[0].text}${more}.`,
+      advice: "If this lasts, check the bus ports. 'add-node' introduces a node again.",
+    },
+  ];
+}
+
+function missingReplicas(primary: LiveNode, live: readonly LiveNode[], wanted: number): Finding[] {
+  const working = replicasOf(live, primary).filter(isInSync).length;
+  if (working >= wanted) return [];
+  const has = working === 0 ? 'no working replica' : `${working} of ${wanted} working replicas`;
+  return [
+    {
+      code: 'TOO_FEW_REPLICAS',
+      severity: 'warning',
+      nodes: [primary.id],
+      message: `${primary.name} has ${has}.`,
+      advice: `Add one with 'add-node --replica-of ${primary.name}'.`,
+    },
+  ];
+}
+
+function differentLibraries(primaries: readonly LiveNode[]): Finding[] {
+  const listing = primaries.filter(({ report }) => report.libraries !== null);
+  const all = new Map(listing.flatMap(({ report }) => [...(report.libraries ?? [])]));
+  return [...all].flatMap(([name, code]) => {
+    const odd = listing.filter(({ report }) => {
+      const { missing, different } = compareLibraries(new Map([[name, code]]), report.libraries!);
+      return missing.length + different.length > 0;
+    });
+    if (odd.length === 0) return [];
+    const model = listing.find((node) => !odd.includes(node)) as LiveNode;
+    return {
+      code: 'LIBRARIES_DIFFER',
+      severity: 'warning',
+      nodes: odd.map(({ id }) => id),
+      message: `The function library ${name} of ${model.name} is missing or different on ${listOf(odd)}.`,
+      advice: "Load it everywhere with 'call --only primaries FUNCTION LOAD REPLACE CODE'.",
+    };
+  });
+}

@@ -1,0 +1,35 @@
+/** What a finding is about. The codes are stable, for use by programs. */
+export type FindingCode =
+  /** A node does not answer the caller. */
+  | 'NODE_UNREACHABLE'
+  /** A node answers the caller, but the cluster counts it as failed. */
+  | 'NODE_CUT_OFF'
+  /** Nodes refuse commands: `cluster_state:fail`. */
+  | 'CLUSTER_DOWN'
+  /** Slots are open, have no owner or several, or have keys on other nodes. */
+  | 'SLOTS_NEED_REPAIR'
+  /** A node has another picture of the cluster than the nodes have of themselves. */
+  | 'VIEWS_DIFFER'
+  /** A shard has fewer working replicas than expected. */
+  | 'TOO_FEW_REPLICAS'
+  /** A replica has no link to its primary, or is in a full synchronization. */
+  | 'REPLICA_NOT_IN_SYNC'
+  | 'REPLICA_LAGGING'
+  /** A primary lacks a function library, or has other code for it. */
+  | 'LIBRARIES_DIFFER'
+  /** The RDB file, the append-only file or nodes.conf cannot be written. */
+  | 'SAVE_FAILING'
+  | 'MEMORY_NEAR_LIMIT';
+
+/** Something that is wrong with a cluster. */
+export interface Finding {
+  readonly code: FindingCode;
+  /** `failure`: clients get errors, data are not saved, or slots need a repair. `warning`: the next fault may cause that. */
+  readonly severity: 'warning' | 'failure';
+  /** The ids of the nodes that it concerns. */
+  readonly nodes: readonly string[];
+  /** What is wrong, as a sentence. */
+  readonly message: string;
+  /** What to do about it. */
+  readonly advice: string;
+}

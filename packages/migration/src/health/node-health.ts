@@ -1,0 +1,96 @@
+// What INFO says is wrong with one node.
+
+import { isInSync, isSyncing } from '../admin/agreement.ts';
+import { isLive, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
+import type { Finding } from './finding.ts';
+
+const MIB = 1024 * 1024;
+/** The offsets of two nodes are read a moment apart, so a small difference means nothing. */
+const LAG_BYTES_MAX = 8 * MIB;
+/** A replica acknowledges every second. */
+const LAG_SECONDS_MAX = 10;
+const MEMORY_PERCENT_MAX = 90;
+
+export function nodeFindings(node: LiveNode, nodes: readonly SurveyedNode[]): Finding[] {
+  const primary = nodes.find(({ id }) => id === node.primary);
+  const findings = [
+    ...(primary === undefined ? [] : replication(node, primary)),
+    ...saves(node),
+    ...memory(node),
+  ];
+  return findings.map((finding) => ({ ...finding, nodes: [node.id] }));
+}
+
+type NodeFinding = Omit<Finding, 'nodes'>;
+
+function replication(replica: LiveNode, primary: SurveyedNode): NodeFinding[] {
+  // A primary that does not answer has a finding of its own.
+  if (!isLive(primary)) return [];
+  const subject = `The replica ${replica.name} of ${primary.name}`;
+  if (!isInSync(replica)) {
+    const stall = replica.report.info.get('master_link_stall_reason');
+    const [state, advice] = isSyncing(replica)
+      ? ['is in a full synchronization', 'Wait. If it repeats, raise repl-backlog-size.']
+      : stall === undefined
+        ? ['has no link to it', 'See its log, and check masterauth and the network.']
+        : [`has stalled: ${stall}`, 'Remove the cause. The replica retries by itself.'];
+    const message = `${subject} ${state}.`;
+    return [{ code: 'REPLICA_NOT_IN_SYNC', severity: 'warning', message, advice }];
+  }
+  const lag = lagOf(replica, primary);
+  if (lag === null) return [];
+  const advice = 'A failover would lose these writes. Check its CPU, its disk and the network.';
+  return [{ code: 'REPLICA_LAGGING', severity: 'warning', message: `${subject} ${lag}.`, advice }];
+}
+
+function lagOf(replica: LiveNode, { report: { info } }: LiveNode): string | null {
+  const applied = Number(replica.report.info.get('slave_repl_offset'));
+  const bytes = Number(info.get('master_repl_offset')) - applied;
+  if (bytes > LAG_BYTES_MAX) return `is ${Math.round(bytes / MIB)} MiB behind`;
+  const link = [...info.values()].find((value) =>
+    value.startsWith(`ip=${replica.host},port=${replica.port},state=online`),
+  );
+  const seconds = Number(/\blag=(\d+)/.exec(link ?? '')?.[1]);
+  return seconds >= LAG_SECONDS_MAX ? `has acknowledged nothing for ${seconds} s` : null;
+}
+
+const SAVE_STATES = [
+  ['rdb_last_bgsave_status', 'save its RDB file'],
+  ['aof_last_write_status', 'write its append-only file'],
+  ['aof_last_bgrewrite_status', 'rewrite its append-only file'],
+] as const;
+
+function saves({ name, report: { info } }: LiveNode): NodeFinding[] {
+  const failing: string[] = SAVE_STATES.flatMap(([field, action]) =>
+    (info.get(field) ?? 'ok') === 'ok' ? [] : [action],
+  );
+  const configError = info.get('cluster_config_save_error');
+  if (configError) failing.push(`save nodes.conf: ${configError}`);
+  return failing.map((action) => ({
+    code: 'SAVE_FAILING',
+    severity: 'failure',
+    message: `${name} cannot ${action}.`,
+    advice: 'See its log. Free space on its disk, or repair the permissions of its directory.',
+  }));
+}
+
+function memory({ name, primary, report: { info } }: LiveNode): NodeFinding[] {
+  const number = (field: string) => Number(info.get(field) ?? 0);
+  const hasLimit = number('maxmemory') > 0;
+  const policy = info.get('maxmemory_policy') ?? '';
+  // A cache is meant to be full.
+  if (hasLimit && policy.startsWith('allkeys')) return [];
+  const limit = hasLimit ? number('maxmemory') : number('total_system_memory');
+  const percent = (100 * (number('used_memory') - number('mem_not_counted_for_evict'))) / limit;
+  if (limit === 0 || percent < MEMORY_PERCENT_MAX) return [];
+  const isRefusing = hasLimit && percent >= 100 && policy === 'noeviction' && primary === null;
+  const share = `${Math.floor(percent)} % of ${hasLimit ? 'maxmemory' : 'the memory of its machine'}`;
+  return [
+    {
+      code: 'MEMORY_NEAR_LIMIT',
+      severity: isRefusing ? 'failure' : 'warning',
+      message: `${name} uses ${share}${isRefusing ? ', and refuses writes' : ''}.`,
+      advice: "Give it more memory, delete keys, or add a primary and run 'rebalance'.",
+    },
+  ];
+}
