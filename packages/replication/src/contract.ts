@@ -33,6 +33,14 @@ export interface SavedHistory {
   readonly streamDb: number;
 }
 
+/** How far an append-only file is. Positions only grow; their unit is the caller's choice. */
+export interface FileProgress {
+  /** The file has been given everything that was applied, and ends here. */
+  readonly position: number;
+  /** A restart would find everything up to here. After a full synchronization it is below `position` until the file has the new data. */
+  readonly syncedPosition: number;
+}
+
 /** The inputs of the machine. */
 export type ReplicationInput =
   /** Every 100 ms. */
@@ -76,6 +84,8 @@ export type ReplicationInput =
   | { readonly kind: 'linkDown'; readonly link: number }
   /** The stream had `REPLCONF GETACK *`. */
   | { readonly kind: 'getack' }
+  /** The state of this node's append-only file; null = it is off. To be given after `applied`, and when more is synced. */
+  | { readonly kind: 'fileProgress'; readonly file: FileProgress | null }
   /** The snapshot is the data set now. `streamDb`: its `repl-stream-db`, 0 where it has none. */
   | { readonly kind: 'loaded'; readonly load: number; readonly streamDb: number }
   /**

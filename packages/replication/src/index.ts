@@ -49,6 +49,7 @@
  */
 
 export type {
+  FileProgress,
   LinkDrop,
   PartialRefusal,
   PrimaryAddress,

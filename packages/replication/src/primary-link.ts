@@ -9,11 +9,12 @@ import { assert, type Millis, unreachable } from '@slotmesh/machine';
 import { encodeCommand, encodeCommands } from '@slotmesh/resp';
 import { type Bulk, parseBulkHeader } from './bulk.ts';
 import type { Context } from './context.ts';
-import type { LinkDrop, PrimaryAddress, SavedHistory } from './contract.ts';
+import type { FileProgress, LinkDrop, PrimaryAddress, SavedHistory } from './contract.ts';
 import { KEEP_ALIVE_MS, LOADING_BYTES_MAX, UNAPPLIED_BYTES_MAX } from './limits.ts';
 import { LineReader } from './line-reader.ts';
 import type { ReplicaTable } from './replica-table.ts';
 import { Stalls } from './stalls.ts';
+import { NOT_SYNCED, SyncedOffset } from './synced-offset.ts';
 import { asciiBytes, parseInteger } from './text.ts';
 import { UnappliedBytes } from './unapplied.ts';
 
@@ -67,6 +68,7 @@ export class PrimaryLink {
   readonly #context: Context;
   readonly #table: ReplicaTable;
   readonly #lines = new LineReader();
+  readonly #synced = new SyncedOffset();
   /** Our connection, or 0. */
   #link = 0;
   #linksMade = 0;
@@ -411,6 +413,7 @@ export class PrimaryLink {
     this.downSinceMs = null;
     this.#ackMs = nowMs;
     this.#wantsAck = false;
+    this.#synced.clear();
     this.unapplied.clear();
     this.#context.push({ kind: 'streamBegin', db: Math.max(history.db, 0) });
   }
@@ -448,6 +451,11 @@ export class PrimaryLink {
     this.#wantsAck = true;
   }
 
+  fileProgress(file: FileProgress | null): void {
+    if (this.state !== 'connected' || !this.#acknowledges) return;
+    if (this.#synced.update(file, this.#context.history.offset)) this.#wantsAck = true;
+  }
+
   settle(): void {
     if (this.#wantsAck && this.state === 'connected') this.#sendAck();
     this.#wantsAck = false;
@@ -456,7 +464,8 @@ export class PrimaryLink {
   #sendAck(): void {
     this.#ackMs = this.#context.nowMs;
     const { offset } = this.#context.history;
-    this.#send(encodeCommand(['REPLCONF', 'ACK', String(offset)]));
+    const synced = this.#synced.offset === NOT_SYNCED ? [] : ['FACK', String(this.#synced.offset)];
+    this.#send(encodeCommand(['REPLCONF', 'ACK', String(offset), ...synced]));
   }
 
   // ---- time

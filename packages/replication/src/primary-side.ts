@@ -11,6 +11,7 @@ import { replconf } from './replconf.ts';
 import type { Replica } from './replica.ts';
 import { ReplicaTable } from './replica-table.ts';
 import { Snapshots } from './snapshot.ts';
+import { NOT_SYNCED } from './synced-offset.ts';
 import { argumentText, asciiBytes, errorReply, parseInteger } from './text.ts';
 
 const PING = asciiBytes('*1\r\n$4\r\nPING\r\n');
@@ -62,7 +63,7 @@ export class PrimarySide {
     switch (name) {
       case 'replconf':
         replconf(replica, args, {
-          ack: (offset) => this.ack(client, offset),
+          ack: (offset, syncedOffset) => this.ack(client, offset, syncedOffset),
           reply: (bytes) => this.#context.reply(client, bytes),
         });
         break;
@@ -164,8 +165,8 @@ export class PrimarySide {
       : null;
   }
 
-  ack(client: number, offset: number): void {
-    const replica = this.table.ack(client, offset);
+  ack(client: number, offset: number, syncedOffset: number = NOT_SYNCED): void {
+    const replica = this.table.ack(client, offset, syncedOffset);
     if (replica !== undefined) this.snapshots.acked(replica);
   }
 

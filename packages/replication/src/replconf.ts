@@ -12,7 +12,7 @@ const NOT_AN_INTEGER = 'value is not an integer or out of range';
 
 /** The follow-up work of a REPLCONF. */
 export interface ReplconfSinks {
-  ack(offset: number): void;
+  ack(offset: number, syncedOffset: number | undefined): void;
   reply(bytes: Uint8Array | string): void;
 }
 
@@ -71,7 +71,9 @@ export function replconf(replica: Replica, args: Arguments, sinks: ReplconfSinks
         break;
       case 'ack': {
         const offset = parseInteger(value);
-        if (offset !== undefined) sinks.ack(offset);
+        const hasFile = i + 3 < args.count && argumentText(args, i + 2).toLowerCase() === 'fack';
+        const syncedOffset = hasFile ? parseInteger(argumentText(args, i + 3)) : undefined;
+        if (offset !== undefined) sinks.ack(offset, syncedOffset);
         return;
       }
       case 'getack':

@@ -7,6 +7,9 @@ import type { ReplicaDrop } from './contract.ts';
 import { CLIENTS_MAX } from './limits.ts';
 import { Replica } from './replica.ts';
 
+/** What a replica acknowledges: that it has applied the stream, or that it has it on the disk. */
+type AckKind = 'ackOffset' | 'syncedOffset';
+
 export class ReplicaTable {
   readonly #context: Context;
   readonly #byClient = new Map<number, Replica>();
@@ -78,10 +81,11 @@ export class ReplicaTable {
     for (const replica of this.#attached) this.drop(replica, 'historyChanged');
   }
 
-  ack(client: number, offset: number): Replica | undefined {
+  ack(client: number, offset: number, syncedOffset: number): Replica | undefined {
     const replica = this.get(client);
     if (replica === undefined) return undefined;
     replica.ackOffset = Math.max(replica.ackOffset, offset);
+    replica.syncedOffset = syncedOffset;
     replica.ackMs = this.#context.nowMs;
     return replica;
   }
@@ -90,16 +94,16 @@ export class ReplicaTable {
    * How many replicas have acknowledged `offset`. A replica that has reconnected counts once, even if its old connection is
    * half-open: connections that announce the same node id or the same address are one replica. Redis counts connections.
    */
-  countAcked(offset: number): number {
+  countAcked(offset: number, kind: AckKind): number {
     let count = 0;
     const attached = this.#attached;
     for (let i = 0; i < attached.length; i++) {
       const replica = attached[i];
-      if (!replica.isFollower || !hasAcked(replica, offset)) continue;
+      if (!replica.isFollower || !hasAcked(replica, offset, kind)) continue;
       let isKnown = false;
       for (let j = 0; j < i && !isKnown; j++) {
         const other = attached[j];
-        isKnown = other.isFollower && hasAcked(other, offset) && isSame(other, replica);
+        isKnown = other.isFollower && hasAcked(other, offset, kind) && isSame(other, replica);
       }
       if (!isKnown) count++;
     }
@@ -145,8 +149,8 @@ export class ReplicaTable {
   }
 }
 
-function hasAcked({ state, ackOffset }: Replica, offset: number): boolean {
-  return state === 'online' && ackOffset >= offset;
+function hasAcked(replica: Replica, offset: number, kind: AckKind): boolean {
+  return replica.state === 'online' && replica[kind] >= offset;
 }
 
 /** A node may reconnect from another address. A replica that announced no port cannot be identified by its address. */

@@ -2,6 +2,7 @@
 
 import type { Millis } from '@slotmesh/machine';
 import type { SnapshotContent } from './contract.ts';
+import { NOT_SYNCED } from './synced-offset.ts';
 
 /**
  * `idle`: has sent REPLCONF, but no SYNC. `waitStart`: waits for a snapshot to start. `waitEnd`: its snapshot is taken, and
@@ -46,6 +47,8 @@ export class Replica {
   /** Its snapshot had an end mark, so nothing more is sent until its first ack. */
   startsOnAck = false;
   ackOffset = 0;
+  /** Up to where its append-only file is on the disk (FACK). */
+  syncedOffset: number = NOT_SYNCED;
   ackMs: Millis = 0;
   /** Bytes of `send` effects in flight, and the time of the last progress or of the first of them. */
   inFlightBytes = 0;

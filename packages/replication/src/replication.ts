@@ -146,6 +146,9 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
       case 'getack':
         link.askAck();
         break;
+      case 'fileProgress':
+        link.fileProgress(input.file);
+        break;
       case 'loaded':
         link.loaded(input.load, input.streamDb);
         break;
@@ -266,7 +269,12 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
 
   /** How many replicas have acknowledged `offset`. */
   countAcked(offset: number): number {
-    return this.#side.table.countAcked(offset);
+    return this.#side.table.countAcked(offset, 'ackOffset');
+  }
+
+  /** How many replicas have `offset` on the disk, in their append-only files. */
+  countSynced(offset: number): number {
+    return this.#side.table.countAcked(offset, 'syncedOffset');
   }
 
   /** How many replicas count for min-replicas-to-write. */

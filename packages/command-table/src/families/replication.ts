@@ -85,7 +85,7 @@ export const REPLICATION = [
     tips: 'request_policy:all_shards response_policy:agg_min',
     since: '7.2.0',
     group: 'generic',
-    summary: 'Waits until append-only files have what this connection has written; there are none',
+    summary: 'Waits until append-only files have what this connection has written',
     complexity: 'O(1)',
     arguments: [
       arg('numlocal', 'integer'),
@@ -156,6 +156,7 @@ export const REPLICATION = [
     flags: 'admin noscript no_async_loading',
     since: '1.0.0',
     group: 'server',
-    isPlanned: true,
+    summary: 'Begins to write the append-only file anew, from the present data',
+    complexity: 'O(1)',
   },
 ] as const satisfies readonly CommandFacts[];

@@ -30,7 +30,7 @@ export const UNTIL_TRANSFERRED: Wait = {
   giveUp: () => undefined,
 };
 
-/** SAVE: the end of the save, which answers the client. */
+/** SAVE and DEBUG LOADAOF: the end of their work, which answers the client. */
 export const UNTIL_SAVED: Wait = { kind: 'save', deadlineMs: FOREVER_MS, giveUp: () => undefined };
 
 /** EVAL, FCALL or EXEC with a script that is paused: the next part of the script. */
@@ -96,6 +96,33 @@ export class WaitForRemainingReplicas extends WaitForReplicas {
     const replication = this.#replication;
     if (replication?.role !== 'primary') return true;
     return super.isOver || this.reached >= replication.replicasAt(0);
+  }
+}
+
+/** WAITAOF: the append-only files of enough replicas are on the disk up to an offset, and this node's own up to a position. */
+export class WaitForFiles extends WaitForReplicas {
+  readonly #replication: ReplicationPort | null;
+  readonly #offset: number;
+  readonly #isOver: (hasReplicas: boolean) => boolean;
+
+  /** `isOver` decides, given whether enough replicas have the offset. */
+  constructor(
+    replication: ReplicationPort | null,
+    facts: ReplicaWaitFacts,
+    isOver: (hasReplicas: boolean) => boolean,
+  ) {
+    super(replication, facts);
+    this.#replication = replication;
+    this.#offset = facts.offset;
+    this.#isOver = isOver;
+  }
+
+  override get reached(): number {
+    return this.#replication?.replicasSyncedAt?.(this.#offset) ?? 0;
+  }
+
+  override get isOver(): boolean {
+    return this.#isOver(super.isOver);
   }
 }
 

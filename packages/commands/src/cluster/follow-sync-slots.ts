@@ -42,7 +42,7 @@ function followRedis(imports: ShardImports, args: Arguments): void {
     const text = latin1Of(args, i + 1);
     const task = parseRedisTask(text);
     if (task === null && text !== '') throw new SlotArgumentError('unknown form of ASM-TASK');
-    imports.replace(task?.isImporting === true ? [task] : []);
+    imports.set(task?.isImporting === true ? [task] : []);
   }
 }
 

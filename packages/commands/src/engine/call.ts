@@ -111,7 +111,9 @@ export class Calls implements CommandCaller {
     context.database = database;
     context.slot = slot < 0 ? this.#slotOf(command, args) : slot;
     const { leavingSlots } = server;
-    if (leavingSlots.isActive && command.keys.length > 0) leavingSlots.arrive(context.slot);
+    if (leavingSlots.isActive && command.keys.length > 0 && server.replaySession === null) {
+      leavingSlots.arrive(context.slot);
+    }
     context.nowMs = server.nowMs;
     context.dirty = false;
     context.failed = false;

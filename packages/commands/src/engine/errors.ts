@@ -20,6 +20,8 @@ export const NOT_SAVED: string =
   'Commands that may modify the data set are disabled, because this instance is configured to report ' +
   'errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the ' +
   'Redis logs for details about the RDB error.';
+export const notAppended = (reason: string): string =>
+  `MISCONF Errors writing to the AOF file: ${reason}`;
 export const NO_REPLICAS = 'NOREPLICAS Not enough good replicas to write.';
 export const READ_ONLY_REPLICA = "READONLY You can't write against a read only replica.";
 export const TORN_DATA =

@@ -42,6 +42,9 @@ export class KeyWaits implements KeyServer {
   }
 
   verdictOf(session: Session, wait: WaitForKeys, { key }: AwaitedKey): string | Wait | null {
+    // The client may be answered without its command: for example, if its stream was deleted.
+    const { filePositions } = this.#server;
+    if (filePositions?.holdsReads) filePositions.awaitAll(session);
     return this.#calls.gate.woken(session, wait, key);
   }
 

@@ -8,7 +8,7 @@ import { slotFlushesOf } from '../replication/slot-flushes.ts';
 import type { Session } from '../sessions/session.ts';
 import type { Transaction } from '../sessions/transaction.ts';
 import type { Calls } from './call.ts';
-import { NOT_SAVED } from './errors.ts';
+import { NOT_SAVED, notAppended } from './errors.ts';
 import type { ServerState } from './server-state.ts';
 import { unknownCommandText } from './unknown-command.ts';
 
@@ -53,11 +53,12 @@ export class PrimaryStream {
   #run(session: Session, command: Command, args: Arguments): void {
     const server = this.#server;
     const { flags, fullName } = command;
+    const diskRefusal = (flags & CommandFlag.write) !== 0 ? this.#diskRefusal : null;
     if (!command.accepts(args.count)) {
       const text = `ERR wrong number of arguments for '${fullName}' command`;
       server.streamFailed(session, fullName, text);
-    } else if (server.isUnsaved && (flags & CommandFlag.write) !== 0 && this.#needsDisk) {
-      server.streamFailed(session, fullName, NOT_SAVED);
+    } else if (diskRefusal !== null) {
+      server.streamFailed(session, fullName, diskRefusal);
     } else if (session.transaction !== null && (flags & CommandFlag.inTransaction) === 0) {
       session.transaction.add(command, args);
     } else if ((flags & CommandFlag.script) !== 0) {
@@ -80,9 +81,12 @@ export class PrimaryStream {
     if (fullName !== 'select') session.database = database;
   }
 
-  get #needsDisk(): boolean {
-    const { stopsWritesUnsaved, replicaIgnoresUnsaved } = this.#server.settings;
-    return stopsWritesUnsaved && !replicaIgnoresUnsaved;
+  /** Why writes may not be applied, unless `replica-ignore-disk-write-errors` says so; null if they may. */
+  get #diskRefusal(): string | null {
+    const { isUnsaved, fileFailure, settings } = this.#server;
+    if (settings.replicaIgnoresUnsaved) return null;
+    if (isUnsaved && settings.stopsWritesUnsaved) return NOT_SAVED;
+    return fileFailure === null ? null : notAppended(fileFailure);
   }
 
   /** Primaries before Redis 7 may send scripts. An error of a script is seen only in its reply. */

@@ -361,19 +361,20 @@ export class Processor {
 
   /** As {@link emptyData}, but no other data follow, so the append-only file gets FLUSHALL. */
   discardData(): void {
+    const { feed, propagation, shardImports, callDepth } = this.#server;
+    shardImports.set([]);
     this.emptyData();
-    const { feed, propagation, callDepth } = this.#server;
     if (!feed.isActive) return;
     propagation.add(0, new CommandBuffer().begin('FLUSHALL'), false, Sink.file);
     if (callDepth === 0) propagation.end();
   }
 
-  /** Deletes all keys of slots that another node serves now: at once, or by {@link deleteLeavingKeys} if replicas have to be told of each key. */
+  /** Deletes all keys of slots that another node serves now: at once, or by {@link deleteLeavingKeys} if replicas or the file need a DEL for each key. */
   leaveSlots(slots: readonly number[]): void {
     const server = this.#server;
     server.whenIdle(() => {
       server.nowMs = this.#ports.clock.wallMs();
-      if (server.feed.isActive) server.leavingSlots.add(slots);
+      if (server.feed.isActive || server.replaySession !== null) server.leavingSlots.add(slots);
       else for (const slot of slots) server.deleteSlot(slot);
     });
   }
@@ -381,7 +382,7 @@ export class Processor {
   /** Deletes about `limit` keys of the slots of {@link leaveSlots}, and returns how many. 0: there are none. */
   deleteLeavingKeys(limit: number): number {
     const server = this.#server;
-    if (!server.leavingSlots.isActive || server.isBusy) return 0;
+    if (!server.leavingSlots.isActive || server.isBusy || server.replaySession !== null) return 0;
     server.nowMs = this.#ports.clock.wallMs();
     return server.leavingSlots.deleteSome(limit);
   }

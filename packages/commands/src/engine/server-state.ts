@@ -360,17 +360,9 @@ export class ServerState {
   /** Deletes all keys of a slot. Replicas get a DEL for each key, because only some servers have a command for slots. */
   deleteSlot(slot: number): number {
     if (this.undo.isOpen) return this.undo.bypass(() => this.deleteSlot(slot));
-    const { feed, propagation, nowMs } = this;
     let count = 0;
     for (const [number, database] of this.databases.entries()) {
-      if (feed.isActive) {
-        let cursor = 0n;
-        do {
-          cursor = database.scan(cursor, NAMED_PER_STEP, slot, nowMs, (key) => {
-            propagation.removed('DEL', number, key, 0, key.length, this.callDepth === 0);
-          });
-        } while (cursor !== 0n);
-      }
+      if (this.feed.isActive) this.#feedDeletions(number, slot);
       count += database.deleteSlot(slot);
     }
     this.keyEvents.slotEmptied(slot);
@@ -380,6 +372,20 @@ export class ServerState {
       this.keyEvents.servedSlotEmptied(slot);
     this.leavingSlots.remove(slot);
     return count;
+  }
+
+  /** Also of expired keys: where one of them stayed, a later write to its name would expire with it. */
+  #feedDeletions(number: number, slot: number): void {
+    const { keyspace, propagation, nowMs } = this;
+    const { expiredKeys } = keyspace;
+    keyspace.expiredKeys = 'keep';
+    let cursor = 0n;
+    do {
+      cursor = this.databases[number].scan(cursor, NAMED_PER_STEP, slot, nowMs, (key) => {
+        propagation.removed('DEL', number, key, 0, key.length, this.callDepth === 0);
+      });
+    } while (cursor !== 0n);
+    keyspace.expiredKeys = expiredKeys;
   }
 
   /** Deletes keys that another server has now. Replicas get one DEL. */

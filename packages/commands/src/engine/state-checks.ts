@@ -1,4 +1,4 @@
-// What the state of the server forbids: its role, the link to its primary, loading, failed saves, too few replicas.
+// What the state of the server forbids: its role, the link to its primary, loading, failed writes to the disk, too few replicas.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Session } from '../sessions/session.ts';
@@ -8,6 +8,7 @@ import {
   LOADING,
   NO_REPLICAS,
   NOT_SAVED,
+  notAppended,
   PRIMARY_DOWN,
   READ_ONLY_REPLICA,
   TORN_DATA,
@@ -38,6 +39,7 @@ export function writeRefusal(
   // PING fails as well, so that monitoring notices.
   const isTold = writes || command.fullName === 'ping';
   if (server.isUnsaved && isTold && settings.stopsWritesUnsaved && !isReplica) return NOT_SAVED;
+  if (server.fileFailure !== null && isTold) return notAppended(server.fileFailure);
   if (!writes) return null;
   if (!isReplica && (replication?.goodReplicaCount ?? 0) < settings.replicasToWrite) {
     return NO_REPLICAS;

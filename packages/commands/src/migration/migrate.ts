@@ -81,6 +81,8 @@ export function migrateCommand(context: CommandContext, args: Arguments, reply: 
     const moved = options.copy ? [] : keys.filter((_, i) => outcome.isStored[i]);
     const error = finish(server, source, moved, outcome);
     for (const key of keys) server.keysInTransit.remove(key);
+    server.filePositions?.awaitAll(session);
+    session.replicationOffset = server.replication?.offset ?? 0;
     server.waiting.answer(session, () => {
       if (error === null) session.reply.simple('OK');
       else {

@@ -2,7 +2,7 @@
 // has to hide them as its primary does: otherwise a scan of replicas would find them in two shards.
 //
 // The primary announces the beginning and the end of a migration in its stream, with the commands of Valkey 9, and names the migrations
-// that are under way in its RDB files. So a replica knows them at every offset: after a full synchronization and after a restart too.
+// that are under way in its RDB files and its append-only file. So a replica knows them at every offset: after a full synchronization and after a restart too.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Topology } from '@slotmesh/topology';
@@ -10,6 +10,7 @@ import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
 import type { Ports } from '../ports/ports.ts';
 import { type ChangeFeed, Sink } from '../propagation/change-feed.ts';
+import { importNote } from '../propagation/import-notes.ts';
 import type { Propagation } from '../propagation/propagation.ts';
 
 /** What {@link ShardImports} need of the server. */
@@ -43,14 +44,22 @@ export class ShardImports {
   /** The data were replaced by those of a file that names these migrations. */
   replace(imports: readonly NamedSlots[]): void {
     this.#byName.clear();
-    for (const one of imports) this.add(one);
+    for (const { name, slots } of imports) this.#byName.set(name, slots);
     this.#changed();
+  }
+
+  /** As {@link replace}, but the data stay, so the append-only file has to learn of it. */
+  set(imports: readonly NamedSlots[]): void {
+    if (imports.length === 0 && this.#byName.size === 0) return;
+    this.replace(imports);
+    this.#noteInFile();
   }
 
   /** The primary has announced a migration. */
   add({ name, slots }: NamedSlots): void {
     this.#byName.set(name, slots);
     this.#changed();
+    this.#noteInFile();
   }
 
   /** A migration to this primary begins. Replicas that do not know the command would log an error, so none is told if there is one. */
@@ -66,6 +75,7 @@ export class ShardImports {
   finish(name: string, isSuccess: boolean): void {
     if (!this.#byName.delete(name)) return;
     this.#changed();
+    this.#noteInFile();
     this.#send(syncSlots('FINISH', 'STATE', isSuccess ? 'SUCCESS' : 'FAILED', 'NAME', name));
   }
 
@@ -89,6 +99,11 @@ export class ShardImports {
     this.slots = SlotSet.EMPTY;
     for (const slots of this.#byName.values()) this.slots = this.slots.union(slots);
     this.#server.hideSlots();
+  }
+
+  #noteInFile(): void {
+    const { feed, propagation, callDepth } = this.#server;
+    if (feed.isActive) propagation.afterUnit(Sink.file, importNote(this.list()), callDepth === 0);
   }
 
   #send(command: CommandBuffer): void {

@@ -61,7 +61,7 @@ export function memoryStatsCommand(
     ['clients.slaves', memory.replicas],
     ['clients.normal', memory.clients],
     ['cluster.links', memory.clusterLinks],
-    ['aof.buffer', 0],
+    ['aof.buffer', memory.fileBuffers],
     ['lua.caches', 0],
     ['functions.caches', 0],
   ];

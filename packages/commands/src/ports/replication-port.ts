@@ -117,6 +117,8 @@ export interface ReplicationPort {
   readonly offset: number;
   /** How many online replicas have acknowledged the offset. */
   replicasAt(offset: number): number;
+  /** How many online replicas have the offset on the disk, in their append-only files. */
+  replicasSyncedAt?(offset: number): number;
   facts(): ReplicationFacts;
 
   // ---- orders ----------------------------------------------------------------------------------------------------

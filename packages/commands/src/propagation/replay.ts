@@ -15,6 +15,7 @@ import type { ServerState } from '../engine/server-state.ts';
 import { unknownCommandText } from '../engine/unknown-command.ts';
 import { slotFlushesOf } from '../replication/slot-flushes.ts';
 import { innerSession } from '../sessions/inner-session.ts';
+import { importsOfNote } from './import-notes.ts';
 
 /**
  * `failed`: the command has answered with an error such as WRONGTYPE, as it would on any server. Loading may continue. `unknown`: this
@@ -131,8 +132,14 @@ export class FileReplay implements Replay {
       return 'ok';
     }
     if (command === null) return this.#applyEach(slotFlushesOf(args) ?? []);
+    if (command.fullName === 'echo') this.#readNote(args);
     const matters = (command.flags & CHANGES) !== 0 || ALSO_RUN.has(command.fullName);
     return matters ? this.#run(command, args, slot) : 'ok';
+  }
+
+  #readNote(args: Arguments): void {
+    const imports = importsOfNote(args);
+    if (imports !== null) this.#server.shardImports.replace(imports);
   }
 
   #frame({ fullName }: Command): ReplayOutcome {

@@ -1,5 +1,5 @@
 import type { FamilyHandlers } from '../engine/command-handler.ts';
-import { bgsaveCommand, lastsaveCommand, saveCommand } from './persistence.ts';
+import { bgrewriteaofCommand, bgsaveCommand, lastsaveCommand, saveCommand } from './persistence.ts';
 import {
   failoverCommand,
   psyncCommand,
@@ -23,5 +23,6 @@ export const REPLICATION: FamilyHandlers<'replication'> = {
   replconf: replconfCommand,
   save: saveCommand,
   bgsave: bgsaveCommand,
+  bgrewriteaof: bgrewriteaofCommand,
   lastsave: lastsaveCommand,
 };

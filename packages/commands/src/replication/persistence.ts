@@ -1,4 +1,4 @@
-// SAVE, BGSAVE and LASTSAVE. The file is the port's.
+// SAVE, BGSAVE, BGREWRITEAOF and LASTSAVE. The files are the ports'.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { UNTIL_SAVED } from '../blocking/waits.ts';
@@ -11,30 +11,44 @@ const IN_PROGRESS = 'ERR Background save already in progress';
 /** The real server says no more than this either; its log does. */
 const FAILED = 'ERR';
 const NOT_SUPPORTED = 'ERR this server keeps keys in memory only';
+const SAVE_ERRORS: Readonly<Record<SaveOutcome, string | null>> = {
+  ok: null,
+  inProgress: IN_PROGRESS,
+  failed: FAILED,
+};
+const REWRITING = 'Background append only file rewriting';
+const NOT_REWRITTEN =
+  "ERR Can't execute an AOF background rewriting. Please check the server logs for more information.";
 
-export function saveCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
+export function saveCommand(context: CommandContext): void {
   const { persistence } = context.server.ports;
   if (persistence == null) {
     context.error(NOT_SUPPORTED);
     return;
   }
-  const { session } = context;
-  const { waiting } = context.server;
-  const answer = (outcome: SaveOutcome): void => {
-    if (outcome === 'ok') {
-      reply.simple('OK');
+  answerWhenDone(context, (done) => persistence.save((outcome) => done(SAVE_ERRORS[outcome])));
+}
+
+/** Starts work with the disk, and blocks the client unless it is done at once. `done` takes the error, or null for OK. */
+export function answerWhenDone(
+  { session, server }: CommandContext,
+  start: (done: (error: string | null) => void) => void,
+): void {
+  const { waiting, stats } = server;
+  const answer = (error: string | null): void => {
+    if (error === null) {
+      session.reply.simple('OK');
       return;
     }
-    const text = outcome === 'inProgress' ? IN_PROGRESS : FAILED;
-    context.server.stats.countError(text);
-    reply.error(text);
+    stats.countError(error);
+    session.reply.error(error);
   };
   let isDone = false;
   let isBlocked = false;
-  persistence.save((outcome) => {
+  start((error) => {
     isDone = true;
-    if (isBlocked) waiting.answer(session, () => answer(outcome));
-    else answer(outcome);
+    if (isBlocked) waiting.answer(session, () => answer(error));
+    else answer(error);
   });
   if (isDone) return;
   isBlocked = true;
@@ -59,6 +73,19 @@ export function bgsaveCommand(context: CommandContext, args: Arguments, reply: R
   else if (outcome === 'scheduled' || context.isInner) {
     reply.simple('Background saving scheduled');
   } else reply.simple('Background saving started');
+}
+
+/** In a transaction the rewrite starts after it. */
+export function bgrewriteaofCommand(
+  context: CommandContext,
+  _args: Arguments,
+  reply: ReplyWriter,
+): void {
+  const outcome = context.server.appendOnly?.rewrite();
+  if (outcome === undefined) context.error(NOT_SUPPORTED);
+  else if (outcome === 'inProgress') context.error(`ERR ${REWRITING} already in progress`);
+  else if (outcome === 'failed') context.error(NOT_REWRITTEN);
+  else reply.simple(`${REWRITING} ${context.isInner ? 'scheduled' : outcome}`);
 }
 
 export function lastsaveCommand(

@@ -1,11 +1,12 @@
-// WAIT: until replicas have what this client has written. WAITAOF: the same for append-only files, of which there are none.
+// WAIT: until replicas have what this client has written. WAITAOF: until append-only files have it on the disk.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { WaitForReplicas } from '../blocking/waits.ts';
+import { WaitForFiles, WaitForReplicas } from '../blocking/waits.ts';
 import { integerOf } from '../bytes/bytes.ts';
 import { countAt, timeoutAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
+import type { Session } from '../sessions/session.ts';
 
 const ON_REPLICA =
   'ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a ' +
@@ -32,7 +33,9 @@ export function waitCommand(context: CommandContext, args: Arguments, reply: Rep
   if (timeoutMs === null) return;
   const deadlineMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowMs + timeoutMs;
   const wait = new WaitForReplicas(replication, {
-    ...{ offset: session.replicationOffset, count, deadlineMs },
+    offset: clientOf(context).replicationOffset,
+    count,
+    deadlineMs,
     answer: (later, reached) => later.integer(reached),
   });
   if (wait.isOver || context.isInner) {
@@ -43,7 +46,7 @@ export function waitCommand(context: CommandContext, args: Arguments, reply: Rep
   replication?.requestAcks();
 }
 
-/** Answers as a server does on which neither itself nor a replica has an append-only file. */
+/** Inside a transaction or a script it answers at once, for the client's writes before that. */
 export function waitaofCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const local = integerOf(args, 1);
   if (local !== 0 && local !== 1) {
@@ -55,21 +58,40 @@ export function waitaofCommand(context: CommandContext, args: Arguments, reply: 
   const count = countAt(context, args, 2, 0, 'ERR value is out of range, must be positive');
   const timeoutMs = count === null ? null : timeoutAt(context, args, 3);
   if (count === null || timeoutMs === null) return;
-  const { isReplica, waiting } = context.server;
-  if (isReplica || local === 1) {
+  const { isReplica, waiting, replication, appendOnly, stats } = context.server;
+  const lacksFile = (): boolean => local === 1 && appendOnly?.isOn !== true;
+  if (isReplica || lacksFile()) {
     context.error(isReplica ? AOF_ON_REPLICA : NO_AOF);
     return;
   }
-  const wait = new WaitForReplicas(null, {
-    offset: 0,
-    count,
-    deadlineMs: timeoutMs === 0 ? Number.POSITIVE_INFINITY : context.nowMs + timeoutMs,
-    answer(later, reached) {
-      later.array(2);
-      later.integer(0);
-      later.integer(reached);
-    },
-  });
-  if (wait.isOver || context.isInner) wait.giveUp(reply);
-  else waiting.block(context.session, wait);
+  const { awaitedPosition, replicationOffset: offset } = clientOf(context);
+  const isSynced = (): boolean =>
+    appendOnly?.isOn === true && appendOnly.syncedPosition >= awaitedPosition;
+  const answer = (later: ReplyWriter, reached: number): void => {
+    if (lacksFile()) {
+      stats.countError(NO_AOF);
+      later.error(NO_AOF);
+      return;
+    }
+    later.array(2);
+    later.integer(isSynced() ? 1 : 0);
+    later.integer(reached);
+  };
+  const deadlineMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : context.nowMs + timeoutMs;
+  const wait = new WaitForFiles(
+    replication,
+    { offset, count, deadlineMs, answer },
+    (hasReplicas) => lacksFile() || (hasReplicas && (local === 0 || isSynced())),
+  );
+  if (wait.isOver || context.isInner) {
+    wait.giveUp(reply);
+    return;
+  }
+  waiting.block(context.session, wait);
+  if (count > 0) replication?.requestAcks();
+}
+
+/** The client whose writes count. A script runs its commands in a session of its own. */
+function clientOf({ session }: CommandContext): Session {
+  return session.caller ?? session;
 }

@@ -9,7 +9,7 @@ import { NOT_AN_INTEGER } from '../engine/errors.ts';
 import { writeHelp } from '../engine/help.ts';
 import { debugDigest, debugDigestValue, debugObject, debugPopulate } from './debug-data.ts';
 import { debugProtocol } from './debug-protocol.ts';
-import { debugReload } from './debug-reload.ts';
+import { debugLoadaof, debugReload } from './debug-reload.ts';
 
 const NOT_CLUSTER = 'ERR Debug option only available for cluster mode enabled setup!';
 const UTF8 = new TextDecoder();
@@ -51,6 +51,7 @@ const SUBCOMMANDS: readonly DebugRow[] = [
   row('ERROR', 1, 1, '<message>', 'Answers with an error.', (context, args) =>
     context.error(latin1Of(args, 2))),
   row('JMAP', 0, 0, '', 'Does nothing: there is no Java here.', ok),
+  row('LOADAOF', 0, 0, '', 'Replaces all data by those of the append-only file.', debugLoadaof),
   row('LOG', 1, 1, '<message>', 'Writes a message to the log.', log),
   row('OBJECT', 1, 1, '<key>', 'Tells how a value is stored.', debugObject),
   row('POPULATE', 1, 3, '<count> [<prefix>] [<size>]', 'Creates keys.', debugPopulate),

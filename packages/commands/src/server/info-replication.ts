@@ -1,5 +1,6 @@
 // INFO's sections on replication and persistence: names, order and number formats of Redis 7.0.
 
+import { type AppendOnlyFacts, NO_APPEND_ONLY_FACTS } from '../ports/append-only-port.ts';
 import type { LoadingFacts } from '../ports/persistence-port.ts';
 import type { PrimaryLinkFacts } from '../ports/replication-port.ts';
 import type { InfoFields, InfoSource } from './info-sections.ts';
@@ -90,6 +91,9 @@ export function persistenceSection({ server, facts }: InfoSource): InfoFields {
     keysLoaded: 0,
     keysExpiredInLoad: 0,
   };
+  const file = server.appendOnly?.facts() ?? NO_APPEND_ONLY_FACTS;
+  const isAppending = server.appendOnly?.isOn === true;
+  const counts = server.outsideCounters.sinceReset();
   const savedShare = saved.keysToSave === 0 ? 0 : saved.savedKeys / saved.keysToSave;
   return [
     ['loading', saved.loading === null ? 0 : 1],
@@ -106,23 +110,36 @@ export function persistenceSection({ server, facts }: InfoSource): InfoFields {
     ['rdb_last_bgsave_status', saved.lastSaveOk ? 'ok' : 'err'],
     ['rdb_last_bgsave_time_sec', saved.lastSaveTookS],
     ['rdb_current_bgsave_time_sec', saved.currentSaveS],
-    ['rdb_saves', server.outsideCounters.sinceReset().saves],
+    ['rdb_saves', counts.saves],
     ['rdb_last_cow_size', 0],
     ['rdb_last_load_keys_expired', saved.keysExpiredInLoad],
     ['rdb_last_load_keys_loaded', saved.keysLoaded],
-    ['aof_enabled', 0],
-    ['aof_rewrite_in_progress', 0],
-    ['aof_rewrite_scheduled', 0],
-    ['aof_last_rewrite_time_sec', -1],
-    ['aof_current_rewrite_time_sec', -1],
-    ['aof_last_bgrewrite_status', 'ok'],
-    ['aof_rewrites', 0],
-    ['aof_rewrites_consecutive_failures', 0],
-    ['aof_last_write_status', 'ok'],
+    ['aof_enabled', isAppending ? 1 : 0],
+    ['aof_rewrite_in_progress', file.isRewriting ? 1 : 0],
+    ['aof_rewrite_scheduled', file.isRewriteScheduled ? 1 : 0],
+    ['aof_last_rewrite_time_sec', file.lastRewriteTookS],
+    ['aof_current_rewrite_time_sec', file.currentRewriteS],
+    ['aof_last_bgrewrite_status', file.lastRewriteOk ? 'ok' : 'err'],
+    ['aof_rewrites', counts.rewrites],
+    ['aof_rewrites_consecutive_failures', file.consecutiveRewriteFailures],
+    ['aof_last_write_status', server.fileFailure === null ? 'ok' : 'err'],
     ['aof_last_cow_size', 0],
     ['module_fork_in_progress', 0],
     ['module_fork_last_cow_size', 0],
+    ...(isAppending ? appendingFields(file, counts.delayedFsyncs) : []),
     ...(saved.loading === null ? [] : loadingFields(saved.loading, server.nowMs)),
+  ];
+}
+
+function appendingFields(file: AppendOnlyFacts, delayedFsyncs: number): Fields {
+  return [
+    ['aof_current_size', file.sizeBytes],
+    ['aof_base_size', file.baseSizeBytes],
+    ['aof_pending_rewrite', file.isRewriteScheduled ? 1 : 0],
+    ['aof_buffer_length', file.waitingBytes],
+    ['aof_pending_bio_fsync', file.pendingFsyncs],
+    ['aof_delayed_fsync', delayedFsyncs],
+    ['aof_last_load_commands_failed', file.failedInLoad],
   ];
 }
 

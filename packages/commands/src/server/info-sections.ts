@@ -142,7 +142,7 @@ export function memorySection({ server, facts }: InfoSource): InfoFields {
     ['mem_clients_slaves', memory.replicas],
     ['mem_clients_normal', memory.clients],
     ['mem_cluster_links', memory.clusterLinks],
-    ['mem_aof_buffer', 0],
+    ['mem_aof_buffer', memory.fileBuffers],
     ['mem_allocator', 'v8'],
     ['active_defrag_running', upkeep.isCompacting ? 1 : 0],
     ['lazyfree_pending_objects', 0],

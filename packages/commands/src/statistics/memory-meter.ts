@@ -31,6 +31,8 @@ export interface MemoryReport {
   /** Without reply buffers that are empty at the end of the turn. */
   readonly clients: number;
   readonly clusterLinks: number;
+  /** The buffers of the append-only file. */
+  readonly fileBuffers: number;
   /** The part of {@link used} that `maxmemory` leaves out: to evict keys would only make it grow. */
   readonly notCounted: number;
 }
@@ -90,9 +92,11 @@ export class MemoryMeter {
     }
     this.#noteBuffers(input, output);
     const clusterLinks = this.#ports.cluster?.linkBytes ?? 0;
-    const used = keyspace.usedBytes + clients + replicas + backlog.lengthBytes + clusterLinks;
+    const fileBuffers = this.#ports.appendOnly?.facts().bufferBytes ?? 0;
+    const used =
+      keyspace.usedBytes + clients + replicas + backlog.lengthBytes + clusterLinks + fileBuffers;
     const behindBacklog = Math.max(0, backlog.lengthBytes - backlog.sizeBytes);
-    const notCounted = replicas + behindBacklog;
+    const notCounted = replicas + behindBacklog + fileBuffers;
     keyspace.otherBytes = used - keyspace.usedBytes - notCounted;
     this.#peakBytes = Math.max(this.#peakBytes, used);
     // An empty database has its tables already: they are what was used at the start.
@@ -111,6 +115,7 @@ export class MemoryMeter {
       replicas,
       clients,
       clusterLinks,
+      fileBuffers,
       notCounted,
     };
   }

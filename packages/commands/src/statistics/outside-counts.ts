@@ -1,11 +1,14 @@
 // Counts that other parts of the server keep and that only grow. CONFIG RESETSTAT notes their values, and INFO shows the
 // difference.
 
+import { NO_APPEND_ONLY_FACTS } from '../ports/append-only-port.ts';
 import type { Ports } from '../ports/ports.ts';
 import { NO_REPLICATION_FACTS } from '../ports/replication-port.ts';
 
 export interface OutsideCounts {
   readonly saves: number;
+  readonly rewrites: number;
+  readonly delayedFsyncs: number;
   readonly streamErrors: number;
   readonly fullSyncs: number;
   readonly partialSyncs: number;
@@ -35,6 +38,8 @@ export class OutsideCounters {
     if (then === null) return now;
     return {
       saves: now.saves - then.saves,
+      rewrites: now.rewrites - then.rewrites,
+      delayedFsyncs: now.delayedFsyncs - then.delayedFsyncs,
       streamErrors: now.streamErrors - then.streamErrors,
       fullSyncs: now.fullSyncs - then.fullSyncs,
       partialSyncs: now.partialSyncs - then.partialSyncs,
@@ -45,10 +50,13 @@ export class OutsideCounters {
   }
 
   #now(): OutsideCounts {
-    const { replication, persistence } = this.#ports;
+    const { replication, persistence, appendOnly } = this.#ports;
+    const { rewrites, delayedFsyncs } = appendOnly?.facts() ?? NO_APPEND_ONLY_FACTS;
     const facts = replication?.facts() ?? NO_REPLICATION_FACTS;
     return {
       saves: persistence?.facts().saves ?? 0,
+      rewrites,
+      delayedFsyncs,
       streamErrors: this.streamErrors,
       fullSyncs: facts.fullSyncs,
       partialSyncs: facts.partialSyncs,
