@@ -30,11 +30,11 @@ const table = new CommandTable(COMMANDS);
 const LATER = new Set(
   table.all.filter(({ facts }) => facts.since > '7.0.15').map(({ fullName }) => fullName),
 );
-/** Commands that take more arguments since Redis 7.2. */
-const LONGER = ['zrank', 'zrevrank'];
+/** Since Redis 7.2 they take more arguments, or scripts may call them. */
+const CHANGED = ['zrank', 'zrevrank', 'wait'];
 /** Compared with the newer server that has them. */
 const OF_REDIS_8 = [
-  ...LONGER,
+  ...CHANGED,
   ...[
     'delex',
     'digest',
@@ -201,7 +201,7 @@ describeWithRedis('the table', () => {
     expect(names.sort()).toEqual([...theirs.keys()].sort());
     for (const command of table.all) {
       const their = theirs.get(command.fullName);
-      if (their !== undefined && !LONGER.includes(command.fullName))
+      if (their !== undefined && !CHANGED.includes(command.fullName))
         expect(ourFacts(command), command.fullName).toEqual(theirFacts(their));
     }
   });
@@ -237,7 +237,7 @@ describeWithRedis('the table', () => {
     compareKeys(
       table.all
         .filter(({ keys }) => keys.length > 0 && !keys.some(({ flags }) => flags === 'not_key'))
-        .filter(({ fullName }) => !LATER.has(fullName) && !LONGER.includes(fullName))
+        .filter(({ fullName }) => !LATER.has(fullName) && !CHANGED.includes(fullName))
         .flatMap((command) =>
           [0, 1, 2, 3].map((more) => {
             const name = command.fullName.split('|');

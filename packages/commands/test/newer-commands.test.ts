@@ -21,6 +21,7 @@ import {
   OF_VALKEY,
   PRODUCERS,
   QUESTIONS,
+  replicatedByRedis,
 } from './support/newer-commands.ts';
 import { applyOnRealReplica } from './support/real-replica.ts';
 import { RealStream } from './support/real-stream.ts';
@@ -199,17 +200,6 @@ describeWithRedis('what we replicate for newer commands', () => {
     },
   );
 });
-
-/**
- * Leaves out what Redis 8.8 keeps from its replicas: an XDELEX that only takes a deleted entry off the lists of pending entries, and
- * consumers that are created by claiming nothing.
- */
-function replicatedByRedis(command: TestCommand): TestCommand[] {
-  const [name, key, group, consumer] = command;
-  if (/^XDELEX,.*DELREF/.test(command.join())) return [];
-  const isClaim = /^X(AUTO)?CLAIM$/.test(String(name));
-  return isClaim ? [['XGROUP', 'CREATECONSUMER', key, group, consumer], command] : [command];
-}
 
 /** The reserved name of the consumer of released entries becomes an ordinary one of the same length. */
 function withPlainName(text: string): string {

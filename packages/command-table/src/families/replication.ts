@@ -68,7 +68,7 @@ export const REPLICATION = [
   {
     name: 'wait',
     arity: 3,
-    flags: 'noscript',
+    flags: 'blocking',
     categories: 'connection',
     tips: 'request_policy:all_shards response_policy:agg_min',
     since: '3.0.0',

@@ -109,8 +109,8 @@ describeWithRedis('the command table', () => {
 
   test('gives the facts of the real COMMAND INFO', async () => {
     expect(names.length).toBeGreaterThan(80);
-    // The arity of ZRANK is compared with Redis 8 in the tests of command-table.
-    for (const name of names.filter((one) => !/^z(rev)?rank$/.test(one))) {
+    // ZRANK and WAIT are compared with Redis 8 in the tests of command-table.
+    for (const name of names.filter((one) => !/^(z(rev)?rank|wait)$/.test(one))) {
       const command = ['COMMAND', 'INFO', name];
       expect(plain(ours(command)), name).toEqual(plain(await theirs(command)));
     }

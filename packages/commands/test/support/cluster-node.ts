@@ -8,7 +8,7 @@ import {
 } from '@slotmesh/cluster-core';
 import { Topology } from '@slotmesh/topology';
 import type { ServedCommands } from '../../src/engine/processor.ts';
-import type { ClusterPort, ReplicationPort } from '../../src/index.ts';
+import type { AppendOnlyPort, ClusterPort, ReplicationPort } from '../../src/index.ts';
 import { TestNode } from './test-node.ts';
 
 const OPTIONS: ClusterOptions = { ...clusterDefaults, lease: false };
@@ -33,10 +33,11 @@ export function testCluster(
     port?: number;
     debug?: 'yes' | 'no';
     replication?: ReplicationPort;
+    appendOnly?: AppendOnlyPort;
     commands?: ServedCommands;
   } = {},
 ): TestCluster {
-  const { port = 7000, debug = 'no', replication, commands } = options;
+  const { port = 7000, debug = 'no', replication, appendOnly, commands } = options;
   let nowMs = Date.now();
   const topology = new Topology({
     id: SELF_ID,
@@ -102,6 +103,7 @@ export function testCluster(
     cluster,
     debug,
     ...(replication && { replication }),
+    ...(appendOnly && { appendOnly }),
     ...(commands && { commands }),
   });
   return { node: node.current, core, topology, effects, published, debugged, settle };

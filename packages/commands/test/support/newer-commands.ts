@@ -128,6 +128,7 @@ export const OF_REDIS = {
     'ZREVRANK ZSET MEMBER WITHSCORE',
     'ZRANK ZSET MEMBER MEMBER',
     'WAITAOF WHOLE 0 0',
+    "EVAL return{redis.call('wait',1,0),redis.call('waitaof',0,1,0)} 0",
   ],
   'removed entries': [...STREAMS_READ, ...STREAMS_READ, ...STREAMS_DELETE],
   'released entries': [...STREAMS_READ, ...STREAMS_RELEASE],
@@ -192,3 +193,14 @@ export const QUESTIONS: readonly TestCommand[] = [
   ['HMGET', 'hash', ...POOLS.FIELD],
   ...STREAM_QUESTIONS,
 ];
+
+/**
+ * Leaves out what Redis 8.8 keeps from its replicas: an XDELEX that only takes a deleted entry off the lists of pending entries, and
+ * consumers that are created by claiming nothing.
+ */
+export function replicatedByRedis(command: TestCommand): TestCommand[] {
+  const [name, key, group, consumer] = command;
+  if (/^XDELEX,.*DELREF/.test(command.join())) return [];
+  const isClaim = /^X(AUTO)?CLAIM$/.test(String(name));
+  return isClaim ? [['XGROUP', 'CREATECONSUMER', key, group, consumer], command] : [command];
+}

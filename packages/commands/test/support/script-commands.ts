@@ -108,7 +108,6 @@ const READS = [
   'blpop l 0',
   'eval x 0',
   'multi',
-  'wait 0 0',
   'client id',
   'config get save',
   'script exists a',

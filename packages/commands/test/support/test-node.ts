@@ -5,6 +5,7 @@ import { MemoryKeyspace } from '@slotmesh/keyspace';
 import { CommandDecoder, encodeCommand, ReplyWriter } from '@slotmesh/resp';
 import { Processor, type ServedCommands } from '../../src/engine/processor.ts';
 import {
+  type AppendOnlyPort,
   type ClusterPort,
   type ConfigSetOutcome,
   type PersistencePort,
@@ -67,6 +68,7 @@ export interface TestNodeOptions {
   readonly debug?: 'yes' | 'no' | 'local';
   readonly replication?: ReplicationPort;
   readonly persistence?: PersistencePort;
+  readonly appendOnly?: AppendOnlyPort;
   /** The capacity of the keyspace. */
   readonly segmentsMax?: number;
   /** In place of those of the package. */
@@ -153,6 +155,7 @@ export class TestNode {
       cluster,
       replication: options.replication ?? null,
       persistence: options.persistence ?? null,
+      appendOnly: options.appendOnly ?? null,
     };
     this.processor = new Processor(
       this.ports as ConstructorParameters<typeof Processor>[0],

@@ -21,6 +21,10 @@ export function wordsOf(args: Arguments): string[] {
   );
 }
 
+export function lineOf({ database, words }: StreamCommand): string {
+  return `${database < 0 ? '' : `${database} `}${words.join(' ')}`;
+}
+
 export class TestReplication implements ReplicationPort {
   readonly feed: { isActive: boolean; command(database: number, args: Arguments): void };
   /** What was fed. */
@@ -29,6 +33,8 @@ export class TestReplication implements ReplicationPort {
   readonly calls: string[] = [];
   /** How far each replica is. */
   readonly acknowledged: number[] = [];
+  /** How far the append-only file of each replica is synced. */
+  readonly synced: number[] = [];
   role: 'primary' | 'replica' = 'primary';
   isLinkUp = false;
   goodReplicaCount = 0;
@@ -52,14 +58,15 @@ export class TestReplication implements ReplicationPort {
 
   /** The stream since the last call, a line for each command: `0 SET k v`. */
   take(): string[] {
-    const taken = this.stream.splice(0);
-    return taken.map(
-      ({ database, words }) => `${database < 0 ? '' : `${database} `}${words.join(' ')}`,
-    );
+    return this.stream.splice(0).map(lineOf);
   }
 
   replicasAt(offset: number): number {
     return this.acknowledged.filter((reached) => reached >= offset).length;
+  }
+
+  replicasSyncedAt(offset: number): number {
+    return this.synced.filter((reached) => reached >= offset).length;
   }
 
   facts(): ReplicationFacts {
