@@ -128,7 +128,10 @@ export class Server {
       history: () => this.replication.savedHistory(),
       isReplica: () => this.replication.role === 'replica',
       isTorn: () => this.replication.isTorn,
-      synced: () => this.processor.fileSynced(),
+      synced: () => {
+        this.processor.fileSynced();
+        this.replication.fileSynced();
+      },
       snapshotTime: instruments.snapshotTime ?? host.time,
     });
     this.#barrier = new ReplyBarrier({
@@ -146,6 +149,7 @@ export class Server {
       random: newRandom(host),
       guard: this.guard,
       persistence: this.persistence,
+      appendOnly: this.#appendOnly,
       dataReplaced: () => this.#appendOnly.dataReplaced(),
       dataPath: () => this.path('dbfilename') || host.files.resolve(config.text('dir'), 'dump.rdb'),
       isEmpty: () => this.#sum((database) => database.size) === 0,

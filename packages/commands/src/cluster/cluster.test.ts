@@ -202,6 +202,7 @@ describe('CLUSTER', () => {
   test('SETSLOT is sent to the replicas first, and what has become of it afterwards', () => {
     const replication = new TestReplication();
     const { cluster, client } = serving({ replication });
+    replication.feed.isActive = true;
     replication.slotFollowerCount = 1;
     replication.acknowledged.push(0);
     const open = `CLUSTER SETSLOT 1 MIGRATING ${OTHER_ID}`;

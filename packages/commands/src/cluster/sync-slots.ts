@@ -193,7 +193,7 @@ function cancel({ context, reply, migration }: StepCall): void {
   reply.simple('OK');
 }
 
-/** Answers when all replicas have the keys. The source says how much time there is then to take the slots. */
+/** Answers when all replicas and the append-only file have the keys. The source says how much time there is then to take the slots. */
 function prepare({ context, args, migration }: StepCall): void {
   const { server, session, nowMs } = context;
   const takeoverMs = integerOf(args, 3);
@@ -211,6 +211,7 @@ function prepare({ context, args, migration }: StepCall): void {
         return;
       }
       migration.takeUntilMs = ports.clock.monotonicUs() / 1000 + Number(takeoverMs);
+      server.filePositions?.awaitSync(session);
       reply.simple('READY');
     },
   });

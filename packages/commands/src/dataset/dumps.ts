@@ -70,7 +70,16 @@ interface RestoreOptions {
   frequency: number | null;
 }
 
-/** RESTORE and RESTORE-ASKING. */
+/** What MIGRATE sends in a cluster. */
+export function restoreAskingCommand(
+  context: CommandContext,
+  args: Arguments,
+  reply: ReplyWriter,
+): void {
+  restoreCommand(context, args, reply);
+  context.server.filePositions?.awaitSync(context.session);
+}
+
 export function restoreCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const options = optionsOf(context, args);
   if (options === null) return;

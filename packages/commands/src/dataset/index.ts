@@ -1,8 +1,8 @@
 import type { FamilyHandlers } from '../engine/command-handler.ts';
-import { dumpCommand, restoreCommand } from './dumps.ts';
+import { dumpCommand, restoreAskingCommand, restoreCommand } from './dumps.ts';
 
 export const DUMPS: FamilyHandlers<'dumps'> = {
   dump: dumpCommand,
   restore: restoreCommand,
-  'restore-asking': restoreCommand,
+  'restore-asking': restoreAskingCommand,
 };

@@ -120,6 +120,13 @@ export class FilePositions implements ReplicationFeed {
     session.awaitedPosition = this.#port.position;
   }
 
+  /** The client deletes keys when it gets this reply. They may be old, so even `everysec` must not lose them here. */
+  awaitSync(session: Session): void {
+    if (!this.isActive) return;
+    this.awaitAll(session);
+    session.awaitsSync = true;
+  }
+
   /** A command of a client has fed something. A read that has only deleted expired keys is no write to wait for. */
   noteWrite(session: Session, { flags }: Command): void {
     if (this.holdsReads || (flags & CommandFlag.readonly) === 0) this.awaitAll(session);

@@ -127,7 +127,12 @@ describe('a replay', () => {
 });
 
 const SEEDS = Number(process.env.SLOTMESH_SEEDS ?? 1);
-const QUESTIONS: readonly TestCommand[] = [['DEBUG', 'DIGEST'], ...STREAM_QUESTIONS];
+/** Valkey's digest ignores whether a field expires. */
+const FIELD_QUESTIONS: readonly TestCommand[] = [
+  words('HPEXPIRETIME hash FIELDS 3 f g h'),
+  words('HPERSIST hash FIELDS 3 f g h'),
+];
+const QUESTIONS: readonly TestCommand[] = [words('DEBUG DIGEST'), ...STREAM_QUESTIONS];
 const isHarmless = ([name]: TestCommand): boolean =>
   !/^(debug|shutdown|config|client|hello|auth|waitaof)$/i.test(Buffer.from(name).toString());
 
@@ -152,9 +157,9 @@ test('the files of a primary and of its replica give the same data', () => {
       if (database >= 0) replica.fromPrimary('SELECT', String(database));
       replica.fromPrimary(...words.map((word) => Buffer.from(word, 'latin1')));
     }
+    const copies = [primary, replica].map(({ file }) => load(appending().node, file.bytes));
     const state = ourReplies(primary.node, QUESTIONS).map(commonState);
-    for (const { file } of [primary, replica]) {
-      const loaded = load(appending().node, file.bytes);
+    for (const loaded of copies) {
       expect(ourReplies(loaded, QUESTIONS).map(commonState)).toEqual(state);
     }
   }
@@ -172,23 +177,19 @@ async function compareWithFileOf(
   const server = await startRedis({ command, args });
   try {
     const path = join(server.dir, 'appendonlydir', 'appendonly.aof.1.incr.aof');
+    const questions = command === undefined ? QUESTIONS : [...FIELD_QUESTIONS, ...QUESTIONS];
     const { node } = appending();
     let loadedBytes = 0;
     for (const workload of workloads(templates)) {
       const commands = workload.filter(isPlainIndex).flatMap(replicatedByRedis);
-      // Each part of the file begins with SELECT, because the database changes.
-      await realReplies(server.port, [
-        ['SELECT', '15'],
-        ['FLUSHALL'],
-        ['SELECT', '0'],
-        ...commands,
-      ]);
-      const theirs = await realReplies(server.port, QUESTIONS);
+      // The server writes its file before it replies.
+      await realReplies(server.port, [['FLUSHALL'], ...commands]);
       const bytes = readFileSync(path);
+      const theirs = await realReplies(server.port, questions);
       node.nowMs = Date.now();
       load(node, bytes.subarray(loadedBytes));
       loadedBytes = bytes.length;
-      expect(ourReplies(node, QUESTIONS).map(commonState)).toEqual(theirs.map(commonState));
+      expect(ourReplies(node, questions).map(commonState)).toEqual(theirs.map(commonState));
     }
   } finally {
     await server.stop();

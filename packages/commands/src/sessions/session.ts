@@ -118,6 +118,11 @@ export class Session {
    * holds reads, it also covers the writes that the client may have seen. It only grows.
    */
   awaitedPosition = 0;
+  /**
+   * Set by commands whose reply lets another node delete its keys. The host then syncs the file up to {@link awaitedPosition} before it
+   * sends what is in `reply`, whatever `appendfsync` says, and clears this field.
+   */
+  awaitsSync = false;
   /** Set when the transport was told to close: later input is not executed. */
   closed = false;
 

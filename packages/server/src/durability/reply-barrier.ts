@@ -13,6 +13,8 @@ export interface FileProgress {
   readonly releasedPosition: number;
   /** Nothing may show a write before it is released. */
   readonly holdsReads: boolean;
+  /** Has the replies wait until the position is synced, whatever the policy is; false if they need not wait. */
+  holdUnsynced(replies: HeldReplies, position: number): boolean;
 }
 
 export interface ReplyBarrierParts {
@@ -42,7 +44,7 @@ export class ReplyBarrier {
 
   /** False: the output of this session may leave. True: {@link hold} decides. */
   mayHold(session: Session): boolean {
-    return session.awaitsSave !== 'nothing' || this.#awaitsFile(session);
+    return session.awaitsSave !== 'nothing' || session.awaitsSync || this.#awaitsFile(session);
   }
 
   #awaitsFile({ awaitedPosition }: Session): boolean {
@@ -51,12 +53,16 @@ export class ReplyBarrier {
 
   /** Returns for how many files the replies wait. Each of them calls `release` or `refuse` once, later. */
   hold(replies: HeldReplies, session: Session): number {
-    const { awaitsSave } = session;
+    const { awaitsSave, awaitsSync, awaitedPosition } = session;
     session.awaitsSave = 'nothing';
+    session.awaitsSync = false;
     const awaitsTable =
       awaitsSave !== 'nothing' && this.#parts.holdUnsaved(replies, awaitsSave === 'changed');
+    if (awaitsSync && this.#parts.file.holdUnsynced(replies, awaitedPosition)) {
+      return Number(awaitsTable) + 1;
+    }
     const awaitsFile = this.#awaitsFile(session);
-    if (awaitsFile) this.file.hold(replies, session.awaitedPosition, true);
+    if (awaitsFile) this.file.hold(replies, awaitedPosition, true);
     return Number(awaitsTable) + Number(awaitsFile);
   }
 }

@@ -2,6 +2,7 @@
 // commands and the cluster's rules ask of it. What the commands of one turn have written goes to the replicas at its end.
 
 import type {
+  AppendOnlyPort,
   CommandProcessor,
   ReplicationFacts,
   ReplicationFeed,
@@ -61,6 +62,7 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   readonly random: Random;
   readonly guard: Guard;
   readonly persistence: Persistence;
+  readonly appendOnly: AppendOnlyPort;
   /** The data are about to be deleted for those of the primary. */
   readonly dataReplaced: () => void;
   /** The data file, absolute. */
@@ -221,7 +223,13 @@ export class NodeReplication implements ReplicationPort, Stage {
     for (const [client, bytes] of this.#replicas.takeSent()) {
       this.#input({ kind: 'sent', client, bytes });
     }
-    this.#machine.settle(this.#parts.clocks.clusterNow(), this.#effects);
+    const { clocks, appendOnly } = this.#parts;
+    const nowMs = clocks.clusterNow();
+    if (this.isLinkUp) {
+      const file = appendOnly.isOn ? appendOnly : null;
+      this.#machine.step(nowMs, { kind: 'fileProgress', file }, this.#effects);
+    }
+    this.#machine.settle(nowMs, this.#effects);
     this.#carryOut();
   }
 
@@ -436,6 +444,10 @@ export class NodeReplication implements ReplicationPort, Stage {
     return this.#machine.countAcked(offset);
   }
 
+  replicasSyncedAt(offset: number): number {
+    return this.#machine.countSynced(offset);
+  }
+
   facts(): ReplicationFacts {
     const { inputBytes, outputBytes } = this;
     const facts = this.#machine.facts(this.#parts.clocks.clusterNow());
@@ -510,6 +522,11 @@ export class NodeReplication implements ReplicationPort, Stage {
     // The primary may be gone for good, so what has been received of it is executed first.
     if (this.#stream === null) report();
     else this.#stream.finish(report);
+  }
+
+  /** The primary learns how much of its stream the append-only file has on the disk. */
+  fileSynced(): void {
+    if (this.isLinkUp) this.#schedule();
   }
 
   /** The stream had REPLCONF GETACK. */

@@ -87,18 +87,15 @@ describe('a primary that has crashed', () => {
     expect(shard.outcome()).toEqual([PRIMARY, '1']);
   });
 
-  it.each([1, 2])(
-    'is replaced by the best node when its shard restarts (seed %i)',
-    (seed) => {
-      const shard = new Shard(seed);
-      shard.write(FIRST);
-      shard.write(PRIMARY);
-      shard.write(SECOND);
-      shard.kill(PRIMARY, FIRST, SECOND);
-      shard.start(PRIMARY, FIRST, SECOND);
-      expect(shard.outcome()).toEqual([SECOND, '3']);
-    },
-  );
+  it.each([1, 2])('is replaced by the best node when its shard restarts (seed %i)', (seed) => {
+    const shard = new Shard(seed);
+    shard.write(FIRST);
+    shard.write(PRIMARY);
+    shard.write(SECOND);
+    shard.kill(PRIMARY, FIRST, SECOND);
+    shard.start(PRIMARY, FIRST, SECOND);
+    expect(shard.outcome()).toEqual([SECOND, '3']);
+  });
 
   it('is replaced by a restarted replica whose newer data have no key', () => {
     const shard = new Shard();

@@ -103,13 +103,6 @@ export class AppendOnly implements AppendOnlyPort {
     return this.feed.failure;
   }
 
-  /** How much of the replication stream a restart would find; null if the file is off. `offset` is how much has been applied. */
-  syncedOffset(offset: number): number | null {
-    const { isActive, position, syncedPosition, syncedOffset } = this.feed;
-    if (!isActive) return null;
-    return syncedPosition === position ? offset : syncedOffset;
-  }
-
   // ---- settings ----------------------------------------------------------------------------------------------------
 
   /** Returns why that is not possible, or null. */

@@ -19,9 +19,8 @@ interface Piece {
   readonly bytes: Uint8Array;
   /** Where they belong in the file. */
   readonly at: number;
-  /** What the file has once they are in it: commands up to this position, and the replication stream up to this offset. */
+  /** What the file has once they are in it: commands up to this position. */
   readonly position: number;
-  readonly offset: number;
   /** When their first command was added; infinite without commands. */
   readonly sinceMs: number;
 }
@@ -54,7 +53,6 @@ export class Appender {
   /** The last command that is written, and the last one that is synced. Positions continue those of earlier files. */
   writtenPosition: number;
   syncedPosition: number;
-  syncedOffset = 0;
   isSyncing = false;
   failure: FileFailure | null = null;
   readonly #owner: AppenderOwner;
@@ -88,7 +86,7 @@ export class Appender {
     this.syncedPosition = position;
     this.#syncStartedMs = owner.time.monotonicMs();
     this.#syncedBytes = tail.reduce((at, { length }) => at - length, writer.position);
-    this.#queue(tail, this.#syncedBytes, { position, offset: 0 }, Number.POSITIVE_INFINITY);
+    this.#queue(tail, this.#syncedBytes, position, Number.POSITIVE_INFINITY);
     if (writer.position === 0) writer.timestamp(owner.time.wallMs());
     this.#seal({ mark: 'open', previousBytes });
     this.#needsWitness = true;
@@ -203,11 +201,9 @@ export class Appender {
       previousBytes: facts.previousBytes,
       history,
     });
-    // An open transaction stays behind, and the offset is in the middle of it.
-    const isAll = writer.unsealedBytes === 0;
+    // An open transaction stays behind.
     const position = this.#firstPosition + writer.sealedCount;
-    const offset = isAll ? (history?.offset ?? 0) : 0;
-    this.#queue(pieces, at, { position, offset }, this.#unsealedSinceMs);
+    this.#queue(pieces, at, position, this.#unsealedSinceMs);
     this.#unsealedSinceMs = Number.POSITIVE_INFINITY;
     this.#needsWitness = writer.sealedCount > sealedCount;
     this.#sealedHistory = history;
@@ -215,16 +211,11 @@ export class Appender {
   }
 
   /** A batch counts only when its last piece is in the file. */
-  #queue(
-    batch: readonly Uint8Array[],
-    start: number,
-    reached: Pick<Piece, 'position' | 'offset'>,
-    sinceMs: number,
-  ): void {
+  #queue(batch: readonly Uint8Array[], start: number, reached: number, sinceMs: number): void {
     let at = start;
     for (let i = 0; i < batch.length; i++) {
-      const { position, offset } = i === batch.length - 1 ? reached : { position: 0, offset: 0 };
-      this.#pieces.push({ bytes: batch[i], at, position, offset, sinceMs });
+      const position = i === batch.length - 1 ? reached : 0;
+      this.#pieces.push({ bytes: batch[i], at, position, sinceMs });
       at += batch[i].length;
     }
   }
@@ -264,10 +255,9 @@ export class Appender {
   }
 
   #synced(count: number): void {
-    for (const { at, bytes, position, offset } of this.#pieces.splice(0, count)) {
+    for (const { at, bytes, position } of this.#pieces.splice(0, count)) {
       this.#syncedBytes = at + bytes.length;
       this.syncedPosition = Math.max(this.syncedPosition, position);
-      if (offset > 0) this.syncedOffset = offset;
     }
     this.#writtenCount -= count;
     this.#writer.recycle(this.#syncedBytes);

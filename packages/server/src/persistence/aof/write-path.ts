@@ -10,7 +10,7 @@ import type { AofHistory } from '@slotmesh/aof';
 import type { CommandProcessor, ReplicationFeed } from '@slotmesh/commands';
 import type { Arguments } from '@slotmesh/resp';
 import type { Clocks } from '../../clocks.ts';
-import type { PositionWaits } from '../../durability/position-waits.ts';
+import { type HeldReplies, PositionWaits } from '../../durability/position-waits.ts';
 import type { FileProgress } from '../../durability/reply-barrier.ts';
 import { errorText, fileFailureText } from '../../error-text.ts';
 import type { Heartbeat } from '../../heartbeat.ts';
@@ -57,7 +57,6 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   position = 0;
   /** -1 until the manifest names files with the present data. */
   syncedPosition = -1;
-  syncedOffset = 0;
   failure: string | null = null;
   /** How often replies were held for a slow fsync. */
   delayedCount = 0;
@@ -69,6 +68,9 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   #released = 0;
   /** Files that get no more commands and are not closed yet, the oldest first. */
   readonly #retired: Appender[] = [];
+  /** Replies that wait for an fsync under any policy, and the position of the last of them. */
+  readonly #syncWaits = new PositionWaits();
+  #urgentPosition = -1;
   #isDelayed = false;
   #isPaused = false;
 
@@ -93,7 +95,7 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   }
 
   get syncIntervalMs(): number {
-    return SYNC_INTERVALS_MS[this.policy];
+    return this.#urgentPosition > this.syncedPosition ? 0 : SYNC_INTERVALS_MS[this.policy];
   }
 
   get unsyncedBytes(): number {
@@ -131,6 +133,15 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
     this.appender?.tick();
     const oldest = this.retired ?? this.appender;
     if (oldest !== null) this.progressed(oldest);
+  }
+
+  holdUnsynced(replies: HeldReplies, position: number): boolean {
+    if (!this.#isPromised || position <= this.syncedPosition) return false;
+    this.#syncWaits.hold(replies, position, true);
+    this.#urgentPosition = Math.max(this.#urgentPosition, position);
+    this.isPending = true;
+    this.#parts.turn.schedule();
+    return true;
   }
 
   #pause(on: boolean): void {
@@ -187,7 +198,6 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   /** The files no longer have the present data. Replies wait for the next base. */
   invalidate(): void {
     this.syncedPosition = -1;
-    this.syncedOffset = 0;
     this.retire();
     for (const retired of this.#retired) retired.isListed = false;
   }
@@ -200,6 +210,7 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
     this.failure = null;
     this.#pause(false);
     this.#parts.waits().saved(this.position);
+    this.#syncWaits.saved(this.position);
   }
 
   /** The server ends. */
@@ -224,10 +235,10 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
     if (isLagging && !this.#isDelayed && this.policy === 'everysec') this.delayedCount++;
     this.#isDelayed = isLagging;
     this.#release(isLagging ? appender.syncedPosition : appender.writtenPosition);
-    const { syncedPosition, syncedOffset } = appender;
-    if (syncedPosition <= this.syncedPosition && syncedOffset <= this.syncedOffset) return;
+    const { syncedPosition } = appender;
+    if (syncedPosition <= this.syncedPosition) return;
     this.syncedPosition = syncedPosition;
-    this.syncedOffset = syncedOffset;
+    this.#syncWaits.saved(syncedPosition);
     this.#parts.synced();
   }
 
@@ -247,6 +258,7 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
       this.#parts.log.warning(`Error writing to the AOF file: ${fileFailureText(failure)}`);
     }
     this.#setFailure(errorText(failure));
+    this.#syncWaits.failed();
     const oldest = this.retired ?? this.appender;
     if (oldest?.isListed && !this.#isLagging(oldest)) this.#release(this.position);
     else this.#parts.waits().failed();
