@@ -27,7 +27,7 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
   const begin = (error: StartError | null, loaded: LoadedData | null): void => {
     if (error === null && server.state === 'starting') {
       replication.start(loaded?.history ?? null, isReplica);
-      cluster?.dataLoaded(!hasData(server, loaded));
+      cluster?.dataLoaded(!hasData(server, loaded), loaded?.mayBeBehind);
       if (topology === undefined && primary) replication.follow(primary.host, primary.port);
     }
     done(error);
