@@ -172,9 +172,15 @@ importers:
 
   apps/slotmesh:
     dependencies:
+      '@slotmesh/aof':
+        specifier: workspace:^
+        version: link:../../packages/aof
       '@slotmesh/cluster':
         specifier: workspace:^
         version: link:../cluster
+      '@slotmesh/command-table':
+        specifier: workspace:^
+        version: link:../../packages/command-table
       '@slotmesh/connect':
         specifier: workspace:^
         version: link:../../packages/connect
@@ -215,6 +221,9 @@ importers:
 
   packages/aof:
     dependencies:
+      '@slotmesh/rdb':
+        specifier: workspace:^
+        version: link:../rdb
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp

@@ -27,7 +27,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['conf-file', pure()],
   // Programs read files from streams.
   ['rdb', { imports: [], pure: true, impureFolder: 'async' }],
-  ['aof', pure('resp')],
+  ['aof', pure('resp', 'rdb')],
   ['machine', pure()],
   ['replication', pure('machine', 'resp')],
   ['migration', pure('crc16-slots', 'resp', 'rdb')],
@@ -111,6 +111,8 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     outside(
       'crc16-slots',
       'resp',
+      'aof',
+      'command-table',
       'server',
       'proxy-core',
       'memory-host',

@@ -10,7 +10,11 @@ export const BASE_FIELDS = {
   nextSequence: 'slotmesh-aof-next',
 } as const;
 
+/** The last two are LZ4 and Zstandard, with which Valkey 9.2 compresses a whole base. A reader of RDB files refuses them by name. */
+const MAGICS = ['REDIS', 'VALKEY', '\x04\x22\x4d\x18', '\x28\xb5\x2f\xfd'];
+
 /** Whether a file begins with an RDB part, by its first six bytes. */
 export function beginsWithRdb(head: Uint8Array): boolean {
-  return /^(REDIS|VALKEY)/.test(latin1(head, 0, Math.min(head.length, 6)));
+  const text = latin1(head, 0, Math.min(head.length, 6));
+  return MAGICS.some((magic) => text.startsWith(magic));
 }

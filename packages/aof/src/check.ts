@@ -255,7 +255,8 @@ function isZeros(bytes: Uint8Array): boolean {
   return bytes.every((byte) => byte === 0);
 }
 
-function isForeignSelect({ count, buffer, starts, ends }: Arguments): boolean {
+/** Whether another server has begun to append: `AofWriter` writes SELECT in lower case. */
+export function isForeignSelect({ count, buffer, starts, ends }: Arguments): boolean {
   const mayBe = count === 2 && ends[0] - starts[0] === 6 && buffer[starts[0] + 1] === 0x45;
   return mayBe && latin1(buffer, starts[0], ends[0]) === 'SELECT';
 }

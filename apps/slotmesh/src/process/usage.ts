@@ -27,5 +27,9 @@ Commands for a running cluster, with the address of any node, such as 127.0.0.1:
   backup ADDR DIR        saves a snapshot of each primary
   restore ADDR DIR       writes a backup into a cluster of any shape
 
+Commands for the append-only file:
+  aof check DIR          finds damage, and shows the times that can be restored
+  aof restore DIR        writes a new folder with the data of an earlier time
+
 'slotmesh COMMAND --help' lists the options of a command.
 `;

@@ -156,7 +156,8 @@ export class Loader {
       throw new Refusal(`${what} reading the append only file ${path}: ${why}`);
     };
     if (flaw === null) {
-      const isOurBase = isBase && firstSeal?.mark === 'open' && !isLast;
+      // An old single file may have seals too, but it is a log, which can end anywhere.
+      const isOurBase = isBase && path.endsWith('.base.aof') && firstSeal?.mark === 'open';
       if (isOurBase && !isClosed) refuse(true, `it ends at byte ${sizeBytes}. ${WAY_OUT}`);
       return;
     }
