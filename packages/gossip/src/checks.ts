@@ -2,11 +2,13 @@
 
 import { assert } from '@slotmesh/machine';
 import { NO_LINK, NO_NODE, StatusBit } from '@slotmesh/topology';
+import { searchedOn } from './addresses/name-search.ts';
 import type { GossipContext } from './context.ts';
 import { isInbound } from './links/link-table.ts';
 
 /** Throws an AssertionError if the table, the links and the handshakes contradict each other. */
-export function checkTables({ topology, links, handshakes }: GossipContext): void {
+export function checkTables(context: GossipContext): void {
+  const { topology, links, handshakes } = context;
   let inHandshake = 0;
   for (const node of topology.nodes()) {
     const name = topology.idOf(node);
@@ -34,7 +36,7 @@ export function checkTables({ topology, links, handshakes }: GossipContext): voi
   for (const link of links.ids()) {
     const node = links.nodeOf(link);
     if (node === NO_NODE) {
-      assert(isInbound(link), `link ${link} has no node`);
+      assert(isInbound(link) || searchedOn(context, link) !== NO_NODE, `link ${link} has no node`);
       continue;
     }
     const known = isInbound(link) ? topology.inboundLink(node) : topology.outboundLink(node);

@@ -57,6 +57,16 @@ export interface Sighting {
   readonly isClaimed: boolean;
 }
 
+/** The search for a member by its host name; see name-search.ts. */
+export interface NameSearch {
+  /** The link of the latest attempt, which may be closed. */
+  link: LinkId;
+  /** The next attempt is not before this time. */
+  dueMs: Millis;
+  /** The latest answer came from the member. */
+  wasFound: boolean;
+}
+
 /**
  * A slot claim that differs from the table and changed nothing, with the state of the table at that
  * time.
@@ -166,6 +176,7 @@ export class GossipContext {
     sinceMs: 0,
   };
   readonly sightings: Map<NodeIndex, Sighting> = new Map();
+  readonly nameSearches: Map<NodeIndex, NameSearch> = new Map();
   readonly proofs: PeerProofs;
   readonly held: HeldMessages = new HeldMessages();
   /** Members to connect to in the next tick, without the usual pause. */
@@ -311,6 +322,11 @@ export class GossipContext {
     if (link !== NO_LINK) this.dropLink(link);
   }
 
+  endNameSearch(node: NodeIndex): void {
+    this.dropLink(this.nameSearches.get(node)?.link ?? NO_LINK);
+    this.nameSearches.delete(node);
+  }
+
   /** The node no longer follows this replica, so there is no cycle with it. */
   endCycle(node: NodeIndex): void {
     if (this.replicationCycle.primary === node) this.replicationCycle.primary = NO_NODE;
@@ -325,6 +341,7 @@ export class GossipContext {
     this.claimedIds.delete(node);
     this.meetOrderedMs.delete(node);
     this.sightings.delete(node);
+    this.endNameSearch(node);
     this.proofs.forget(node);
     this.reconnectNow.delete(node);
     this.settledClaims.delete(node);

@@ -297,6 +297,11 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
       return;
     }
     links.setUp(link, remoteHost, localHost);
+    if (links.nodeOf(link) === NO_NODE) {
+      // The link of a search by host name.
+      sendPing(context, link, 'ping');
+      return;
+    }
     greet(context, link);
     if (context.hasSteppedDown) tellStepDown(context, link);
   }

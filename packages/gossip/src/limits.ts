@@ -65,6 +65,9 @@ export const FAIL_UNDO_MULTIPLIER = 2;
 /** A member that has not answered for this fraction of the node timeout may have moved. */
 export const RELOCATION_DIVISOR = 4;
 
+/** Members that are searched for by host name at one time. One that is found can report the others. */
+export const NAME_SEARCHES_MAX = 8;
+
 /** Addresses at which duplicates of this node may run, at one time. */
 export const SUSPECTS_MAX = 4;
 

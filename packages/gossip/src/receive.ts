@@ -17,6 +17,7 @@ import {
   samePlace,
   updateAddress,
 } from './addresses/address.ts';
+import { onSearchAnswer, searchedOn } from './addresses/name-search.ts';
 import { noteClaim } from './addresses/relocation.ts';
 import type { GossipContext } from './context.ts';
 import { onOwnIdAnswer, onOwnIdPing } from './duplicate-id/duplicate-id.ts';
@@ -47,6 +48,11 @@ export function receive(context: GossipContext, link: LinkId, message: BusMessag
     return;
   }
   context.counts.countReceived(message.kind);
+  const searched = context.nameSearches.size === 0 ? NO_NODE : searchedOn(context, link);
+  if (searched !== NO_NODE) {
+    onSearchAnswer(context, searched, message);
+    return;
+  }
   const { header } = message;
   if (header === null) {
     receiveLight(context, link, message);

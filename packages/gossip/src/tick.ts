@@ -3,6 +3,7 @@
 // member as pfail if it does not answer.
 
 import { type LinkId, NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
+import { searchByName } from './addresses/name-search.ts';
 import { followClaims } from './addresses/relocation.ts';
 import type { GossipContext } from './context.ts';
 import { checkDuplicates } from './duplicate-id/duplicate-id.ts';
@@ -73,6 +74,7 @@ export class Ticker {
       context.blacklist.expire(context.nowMs);
       this.#meetRetries.sweep(context);
       this.#sweepReconnects(context);
+      if (!isStalled) searchByName(context);
     }
     if (context.comparesUntilMs !== 0 && !isStalled) watchComparison(context);
     if (context.duplicates.isActive) checkDuplicates(context);

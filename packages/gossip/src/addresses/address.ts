@@ -73,7 +73,9 @@ export function loseAddress(context: GossipContext, node: NodeIndex): void {
   const { topology, dirty, nowMs } = context;
   if (topology.pingSentMs(node) === 0) topology.setPingSent(node, nowMs);
   topology.setStatus(node, StatusBit.noAddress, true);
-  topology.setAddress(node, NOWHERE);
+  // A search by host name needs the ports.
+  const hasName = topology.labelsOf(node).hostname !== '';
+  topology.setAddress(node, hasName ? { ...topology.addressOf(node), host: '' } : NOWHERE);
   context.dropOutboundLink(node);
   dirty.save = true;
 }

@@ -33,7 +33,7 @@ export function followClaims(context: GossipContext): void {
 }
 
 /** Whether a member has no known address, or has not answered there for a while. */
-function isGone({ topology, options, nowMs }: GossipContext, node: NodeIndex): boolean {
+export function isGone({ topology, options, nowMs }: GossipContext, node: NodeIndex): boolean {
   if (topology.hasStatus(node, StatusBit.noAddress)) return true;
   const pingSentMs = topology.pingSentMs(node);
   return pingSentMs !== 0 && nowMs - pingSentMs > options.nodeTimeoutMs / RELOCATION_DIVISOR;

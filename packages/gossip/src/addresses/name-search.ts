@@ -1,0 +1,88 @@
+// Finds a member by its host name (`cluster-announce-hostname`). If all nodes come back at new addresses, as pods do, no node knows
+// a valid address, and none can notify the others of its own.
+//
+// A member that does not answer gets a PING on an extra link, to its host name. That link belongs to no member: it carries no
+// token, and only the id in the answer is read. So a stale or shared name cannot replace an address or speak for the member.
+//
+// The member may just have restarted, and its name may lead to another of its addresses, such as 127.0.1.1. So the first answer only
+// makes this node try the known address again. The second is a claim that the member has moved (relocation.ts).
+
+import type { BusMessage } from '@slotmesh/cluster-bus';
+import { type LinkId, NO_LINK, NO_NODE, type NodeIndex } from '@slotmesh/topology';
+import type { GossipContext, NameSearch } from '../context.ts';
+import { NAME_SEARCHES_MAX, RECONNECT_PAUSE_MS_MAX, RELOCATION_DIVISOR } from '../limits.ts';
+import { announcedAddress, samePlace } from './address.ts';
+import { isGone, noteClaim } from './relocation.ts';
+
+const HOST_NAME = /^[A-Za-z0-9.-]+$/;
+
+/** Starts and ends searches. Called once a second. */
+export function searchByName(context: GossipContext): void {
+  const { topology, nameSearches } = context;
+  let running = 0;
+  for (const [node, search] of nameSearches) {
+    if (!isWanted(context, node)) context.endNameSearch(node);
+    else if (isRunning(context, search)) running++;
+  }
+  for (let i = 0; i < topology.indexLimit; i++) {
+    const node = i as NodeIndex;
+    if (isWanted(context, node) && !nameSearches.has(node)) {
+      nameSearches.set(node, { link: NO_LINK, dueMs: 0, wasFound: false });
+    }
+  }
+  if (nameSearches.size === 0) return;
+  const due = [...nameSearches]
+    .filter(([, { link, dueMs }]) => !context.links.has(link) && dueMs <= context.nowMs)
+    .sort(([, a], [, b]) => a.dueMs - b.dueMs);
+  for (const [node, search] of due.slice(0, NAME_SEARCHES_MAX - running))
+    ask(context, node, search);
+}
+
+function isWanted(context: GossipContext, node: NodeIndex): boolean {
+  const { topology } = context;
+  if (!context.isMember(node) || node === topology.self || !isGone(context, node)) return false;
+  return HOST_NAME.test(topology.labelsOf(node).hostname) && topology.addressOf(node).busPort !== 0;
+}
+
+/** Closes a link that has had no answer for half a node timeout. */
+function isRunning(context: GossipContext, { link }: NameSearch): boolean {
+  const { links, options, nowMs } = context;
+  if (links.has(link) && nowMs - links.createdMs(link) > options.nodeTimeoutMs / 2) {
+    context.dropLink(link);
+  }
+  return links.has(link);
+}
+
+function ask(context: GossipContext, node: NodeIndex, search: NameSearch): void {
+  const { topology, links, options, nowMs } = context;
+  search.link = links.addOutbound(NO_NODE, nowMs);
+  search.dueMs = nowMs + options.nodeTimeoutMs / RELOCATION_DIVISOR;
+  const address = { ...topology.addressOf(node), host: topology.labelsOf(node).hostname };
+  context.push({ kind: 'connect', link: search.link, address });
+}
+
+/** The member that is searched for on this link; NO_NODE for all other links. */
+export function searchedOn({ nameSearches }: GossipContext, link: LinkId): NodeIndex {
+  for (const [node, search] of nameSearches) if (search.link === link) return node;
+  return NO_NODE;
+}
+
+/** Handles the first message on the link of a search, and closes the link. */
+export function onSearchAnswer(context: GossipContext, node: NodeIndex, message: BusMessage): void {
+  const { topology, links, nameSearches, nowMs } = context;
+  const search = nameSearches.get(node) as NameSearch;
+  const isMember = message.kind === 'pong' && message.header.sender === topology.idOf(node);
+  const address = isMember ? announcedAddress(context, search.link, message.header) : null;
+  context.dropLink(search.link);
+  const { wasFound } = search;
+  search.wasFound = address !== null;
+  if (address === null) return;
+  if (wasFound && address.host !== '' && !samePlace(address, topology.addressOf(node))) {
+    noteClaim(context, node, address);
+  } else if (!wasFound) {
+    // An attempt to connect may be waiting to repeat a lost packet.
+    if (!links.isUp(topology.outboundLink(node))) context.dropOutboundLink(node);
+    context.reconnectNow.add(node);
+    search.dueMs = nowMs + RECONNECT_PAUSE_MS_MAX / 2;
+  }
+}
