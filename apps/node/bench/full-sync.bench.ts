@@ -1,10 +1,8 @@
 // An empty replica gets a million keys from its primary, which is written to meanwhile: how long it takes, what memory the
 // primary takes for it beside the data set, and how long the longest command waits.
 
-import { type ChildProcess, fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { median, table } from '../../../scripts/bench-kit.ts';
 import { clusterNodes } from '../test/interop/support/cluster-view.ts';
 import { Fleet } from '../test/interop/support/fleet.ts';
@@ -12,15 +10,14 @@ import type { ServerProcess } from '../test/interop/support/server-process.ts';
 import { eventually } from '../test/interop/support/wait.ts';
 import { replicationState } from '../test/support/replicas/replication-state.ts';
 import { type MemoryPeak, MemoryWatch } from './support/memory-watch.ts';
-import { fill, keyName, open, SetBatch } from './support/pair.ts';
+import { PacedLoad, WRITES_PER_SECOND } from './support/paced-load.ts';
+import { fill, keyName } from './support/pair.ts';
 import { inTurn, REPLICATED, type Variant } from './support/replicated.ts';
-import type { Stalls, Target } from './support/stall-probe.ts';
+import type { Stalls } from './support/stall-probe.ts';
+import { startProbe } from './support/start-probe.ts';
 
 const VALUE_BYTES = 64;
 const ROUNDS = 3;
-/** Writes of the load: so many at once, so often. 5000/s. */
-const BATCH = 50;
-const BATCHES_PER_SECOND = 100;
 const SYNC_TIMEOUT_MS = 300_000;
 const MIB = 2 ** 20;
 
@@ -45,7 +42,7 @@ export async function run({
     }
   }
   console.log(
-    `full synchronisation of ${keys} keys of ${VALUE_BYTES} B under ${BATCH * BATCHES_PER_SECOND} writes/s, medians of ${rounds}`,
+    `full synchronisation of ${keys} keys of ${VALUE_BYTES} B under ${WRITES_PER_SECOND} writes/s, medians of ${rounds}`,
   );
   table(
     variants.map((variant) => {
@@ -82,7 +79,7 @@ async function measure({ kind, args }: Variant, keys: number): Promise<Sample> {
     await join(primary, replica);
     await fill(primary.port, keys, { valueBytes: VALUE_BYTES });
     probe = await startProbe({ port: primary.port, pid: primary.pid });
-    const load = new PacedLoad(primary.port, keys);
+    const load = new PacedLoad(primary.port, keys, VALUE_BYTES);
     await load.start();
     const memory = new MemoryWatch(primary.pid);
     const startMs = performance.now();
@@ -119,68 +116,6 @@ async function join(primary: ServerProcess, replica: ServerProcess): Promise<voi
     }
     await primary.call('SET', keyName(0), 'x');
   });
-}
-
-async function startProbe(target: Target): Promise<ChildProcess> {
-  const register = new URL('../../../scripts/lib/register-ts.mjs', import.meta.url).href;
-  const file = fileURLToPath(new URL('./support/stall-probe.ts', import.meta.url));
-  const probe = fork(file, [], {
-    execArgv: ['--disable-warning=ExperimentalWarning', '--import', register],
-  });
-  probe.send(target);
-  await once(probe, 'message');
-  return probe;
-}
-
-/** Overwrites keys all over the data set, so many a second, whatever the answers take. */
-class PacedLoad {
-  readonly #port: number;
-  readonly #keys: number;
-  #sent = 0;
-  #answeredBytes = 0;
-  #refusal = '';
-  #stopping = false;
-  #running: Promise<void> = Promise.resolve();
-
-  constructor(port: number, keys: number) {
-    this.#port = port;
-    this.#keys = keys;
-  }
-
-  async start(): Promise<void> {
-    const socket = await open(this.#port);
-    socket.on('data', (chunk) => {
-      if (chunk.includes('-')) this.#refusal ||= chunk.toString('latin1');
-      this.#answeredBytes += chunk.length;
-    });
-    const batch = new SetBatch(BATCH, VALUE_BYTES);
-    const step = Math.max(1, Math.floor(this.#keys / BATCH));
-    this.#running = (async () => {
-      const startMs = performance.now();
-      for (let n = 0; !this.#stopping; n++) {
-        const dueMs = startMs + (n * 1000) / BATCHES_PER_SECOND;
-        await delay(Math.max(0, dueMs - performance.now()));
-        // Each batch touches keys that lie far apart, and no two batches soon after each other the same ones.
-        socket.write(batch.from((n * 7919) % step, step));
-        this.#sent += BATCH;
-      }
-      await eventually('all writes are answered', () => {
-        const answered = this.#answeredBytes / '+OK\r\n'.length;
-        if (answered !== this.#sent) throw new Error(`${answered} of ${this.#sent}`);
-      });
-      socket.destroy();
-    })();
-    this.#running.catch(() => undefined); // `stop` tells it
-  }
-
-  /** How many writes were acknowledged; throws where one was not. */
-  async stop(): Promise<number> {
-    this.#stopping = true;
-    await this.#running.catch((error) => {
-      throw this.#refusal === '' ? error : new Error(`a write was answered by ${this.#refusal}`);
-    });
-    return this.#sent;
-  }
 }
 
 /** The bench means nothing unless the copy is one. */
