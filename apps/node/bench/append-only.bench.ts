@@ -23,7 +23,7 @@ const VALUE_BYTES = 64;
 const CONNECTIONS = 50;
 const MIB = 2 ** 20;
 
-const FULL = { keys: 1_000_000, requests: 100_000, rounds: 9, fsyncMs: 1000, loadMs: 15_000 };
+const FULL = { keys: 1_000_000, requests: 50_000, rounds: 7, fsyncMs: 1000, loadMs: 15_000 };
 const QUICK = { keys: 1000, requests: 500, rounds: 1, fsyncMs: 10, loadMs: 50 };
 type Sizes = typeof FULL;
 
@@ -47,7 +47,6 @@ async function inTurns(
 
 async function throughput({ keys, requests, rounds }: Sizes): Promise<void> {
   const words = ['SET', 'key:__rand_int__', 'x'.repeat(VALUE_BYTES)];
-  const rows: Record<string, string>[] = [];
   for (const policy of ['everysec', 'always']) {
     const measure = async (servers: readonly ServerProcess[]): Promise<void> => {
       for (const pipeline of [1, 16]) {
@@ -56,12 +55,11 @@ async function throughput({ keys, requests, rounds }: Sizes): Promise<void> {
           (await benchmark(server, { ...load, pipeline, keys })).perSecond / 1000;
         for (const server of servers) await thousands(server);
         const what = `1000 SET/s, ${policy}, pipeline ${pipeline}`;
-        rows.push(await inTurns(what, servers, rounds, thousands));
+        table([await inTurns(what, servers, rounds, thousands)]);
       }
     };
     await withServers(SERVERS, measure, [...APPENDING, '--appendfsync', policy]);
   }
-  table(rows);
 }
 
 async function load({ keys, rounds }: Sizes): Promise<void> {

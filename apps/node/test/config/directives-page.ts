@@ -21,7 +21,7 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
     '`rename-command`',
     'replicas get the true names, and a new name cannot be the true name of another command. Nodes, the proxy and the tools send true names to each other: do not rename AUTH, CLUSTER, PING, PSYNC, REPLCONF or RESTORE-ASKING.',
   ],
-  ['`appendonly yes`', '**has no effect**, and the log says so: there is no append-only file.'],
+  ['`append*`, `aof-*`, `slotmesh-aof-history-seconds`', 'see [persistence](persistence.md).'],
   [
     '`repl-diskless-load swapdb`',
     'as `disabled`: the old data stay until the new are in a file, and are dropped before it is loaded.',

@@ -2,7 +2,9 @@
 // replicas/trials.test.ts runs what the benchmarks `failover` and `two-primaries` measure.
 
 import { expect, it, vi } from 'vitest';
+import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
+import { run as appendOnly } from '../../bench/append-only.bench.ts';
 import { run as evalsha } from '../../bench/evalsha.bench.ts';
 import { run as fullSync } from '../../bench/full-sync.bench.ts';
 import { run as hundredNodes } from '../../bench/hundred-nodes.bench.ts';
@@ -26,6 +28,14 @@ async function output(bench: (options: { quick: boolean }) => Promise<void>): Pr
     log.mockRestore();
   }
 }
+
+describeWithNewerServers('the benchmark of the append-only file', () => {
+  it('prints a row per measurement', async () => {
+    const lines = await output(appendOnly);
+    expect(lines.match(/^(1000 SET|seconds to start|MiB more).*x$/gm)).toHaveLength(6);
+    expect(lines).toMatch(/^p99.9 of GET.*x$|needs a C compiler/m);
+  });
+}, [VALKEY_9]);
 
 describeWithRedis('the benches of the node', () => {
   it('streams prints a row per command, and the memory', async () => {

@@ -87,6 +87,15 @@ describe('the start', () => {
     expect(refusal(node)).toMatch(/lacks the incremental file with seq 1/);
   });
 
+  it('is refused if our RDB file is newer than the append-only file of another server', () => {
+    const node = LoneServer.running();
+    node.files.disk.files.set('/appendonly.aof', Buffer.from('*2\r\n$4\r\nINCR\r\n$1\r\na\r\n'));
+    node.run('SET a 2\r\nSAVE');
+    expect(refusal(kill(node))).toMatch(/dump.rdb was saved by slotmesh and is newer than/);
+    node.files.disk.files.delete('/dump.rdb');
+    expect(appending('', node).run('GET a')).toBe(bulk('1'));
+  });
+
   it('names the folder in the log if appendonly is no', () => {
     const { lines } = LoneServer.running({ after: kill(appending()) });
     expect(lines.join('\n')).toContain(`${FOLDER} has an append-only file. It is not loaded`);

@@ -326,10 +326,10 @@ export class AppendOnly implements AppendOnlyPort {
   }
 
   *#startSteps(loadRdb: (done: Loaded) => void): Steps {
-    const { host, log, persistence } = this.#parts;
+    const { host, config, log, persistence } = this.#parts;
     persistence.beginLoading(0);
     const folder = this.#openFolder();
-    const recovery = new Recovery({ host, log, folder });
+    const recovery = new Recovery({ host, config, log, folder });
     const files = recovery.findFiles();
     if (files.length > 0) {
       yield* this.#load(recovery, files);
@@ -402,7 +402,7 @@ export class AppendOnly implements AppendOnlyPort {
     yield* this.#syncAll();
     this.feed.retire();
     yield* this.#closeRetired('close');
-    const recovery = new Recovery({ host, log, folder: this.#openFolder() });
+    const recovery = new Recovery({ host, config, log, folder: this.#openFolder() });
     const files = recovery.findFiles();
     if (files.length === 0) throw new Error('there is no append-only file');
     processor().emptyData();

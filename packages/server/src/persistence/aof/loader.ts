@@ -14,7 +14,7 @@ import type { Config } from '../../config/config.ts';
 import { fileFailureText } from '../../error-text.ts';
 import type { FileReader, Host, Log } from '../../host.ts';
 import type { Persistence } from '../persistence.ts';
-import { type Steps, waitFor } from './steps.ts';
+import { nextChunk, type Steps, waitFor } from './steps.ts';
 import { UNSYNCED_BYTES_MAX } from './write-path.ts';
 
 /** Work between two turns, in which clients get LOADING and the bus is served. */
@@ -253,16 +253,4 @@ export class Loader {
     yield* this.#read(path, start, Number.POSITIVE_INFINITY, (piece) => pieces.push(piece));
     return pieces;
   }
-}
-
-/** Null at the end of the file. */
-function* nextChunk(file: FileReader): Steps<Uint8Array | null> {
-  let chunk: Uint8Array | null = null;
-  yield* waitFor((done) =>
-    file.next((piece, failure) => {
-      chunk = piece;
-      done(failure);
-    }),
-  );
-  return chunk;
 }

@@ -2,15 +2,18 @@
 // succeeded: what a crash has left is cut off, a single file of Redis 6 moves into the folder, and the last file is opened.
 
 import { type AofHistory, AofWriter } from '@slotmesh/aof';
+import type { Config } from '../../config/config.ts';
 import type { Host, Log } from '../../host.ts';
 import { newSeed } from '../../random.ts';
 import type { AppenderStart } from './appender.ts';
 import type { Folder } from './folder.ts';
 import type { ListedFile, LoadedFile, Loader } from './loader.ts';
+import { refuseNewerRdb } from './newer-rdb.ts';
 import { type Steps, waitFor } from './steps.ts';
 
 export interface RecoveryParts {
   readonly host: Host;
+  readonly config: Config;
   readonly log: Log;
   readonly folder: Folder;
 }
@@ -61,11 +64,12 @@ export class Recovery {
   }
 
   *load(loader: Loader, files: readonly ListedFile[]): Steps {
+    const { host, config, log, folder } = this.#parts;
     this.#files = yield* loader.load(files);
+    yield* refuseNewerRdb(host.files, config, this.#files);
     const last = this.#last;
     const flaw = last.verdict?.flaw;
     if (!flaw) return;
-    const { host, log, folder } = this.#parts;
     const sidePath = `${last.path}.cut-${last.goodBytes}-${Math.floor(host.time.wallMs())}`;
     const pieces = yield* loader.bytesFrom(last.path, last.goodBytes);
     yield* folder.replace(sidePath, { next: () => pieces.shift() ?? null, close: () => undefined });

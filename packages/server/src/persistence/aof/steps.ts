@@ -1,6 +1,8 @@
 // Work that waits for the disk, written as generators: `yield*` stands where other code has `await`. Promises would run outside of
 // the host's event loop, so virtual time could not drive them.
 
+import type { FileReader } from '../../host.ts';
+
 /** Starts something, and calls `done` once: with null, or with why it has failed. */
 type Wait = (done: (failure: unknown) => void) => void;
 
@@ -11,6 +13,18 @@ export type Steps<T = void> = Generator<Wait, T, unknown>;
 export function* waitFor(wait: Wait): Steps {
   const failure = yield wait;
   if (failure !== null) throw failure;
+}
+
+/** Null at the end of the file. */
+export function* nextChunk(file: FileReader): Steps<Uint8Array | null> {
+  let chunk: Uint8Array | null = null;
+  yield* waitFor((done) =>
+    file.next((piece, failure) => {
+      chunk = piece;
+      done(failure);
+    }),
+  );
+  return chunk;
 }
 
 /** Runs one piece of work at a time. */
