@@ -15,20 +15,16 @@ it('docs/configuration.md says what the table says (UPDATE_DOCS=1 writes it)', (
   expect(readFileSync(page, 'utf8')).toBe(directivesPage());
 });
 
-/** These have their place in the section about differences. */
-const APPEND_ONLY = /^(append|aof-|auto-aof-|no-appendfsync)/;
-
 it('a directive is used, or refused, or has a reason why ignoring it is harmless', () => {
   const ignored = DIRECTIVES.filter(({ used, kind }) => !used && kind.refusal === undefined);
   expect(WITHOUT_EFFECT.flatMap(({ names }) => names).sort()).toEqual(
-    ignored.flatMap(({ name }) => (APPEND_ONLY.test(name) ? [] : name)).sort(),
+    ignored.map(({ name }) => name).sort(),
   );
 });
 
 /** Directives that are named in the sources and change nothing but words, and where. */
 const ONLY_TOLD = new Set([
   'hz', // shown by INFO
-  'appendonly', // a warning at the start
   'syslog-enabled', // a reason for refusing a daemon without a log file
   'aclfile', // a reason for refusing it
 ]);

@@ -25,7 +25,7 @@ export const WITHOUT_EFFECT: readonly Group[] = [
   group(
     'They pace work that the node paces itself.',
     `hz dynamic-hz active-expire-effort maxmemory-eviction-tenacity lookahead prefetch-batch-max-size max-new-connections-per-cycle
-    loading-process-events-interval-bytes rdb-save-incremental-fsync repl-disable-tcp-nodelay`,
+    loading-process-events-interval-bytes rdb-save-incremental-fsync aof-rewrite-incremental-fsync repl-disable-tcp-nodelay`,
   ),
   group(
     'Commands and I/O run in one thread, and nothing forks. The supervisor can set CPU affinity and the OOM score.',
