@@ -21,7 +21,7 @@ const SWALLOWED_TRIES = 64;
 
 /**
  * - `cutOff`: the file ends, or has only zeros, from the middle of a command, a comment or a transaction.
- * - `unsealed`: the last batch has no seal, and a value that may have lost bytes.
+ * - `unsealed`: the last batch has no seal, and may have lost bytes or lacks its replication offset.
  * - `format`: bytes that are no command. `checksum`: a batch or its seal has changed.
  */
 export type FlawKind = 'cutOff' | 'unsealed' | 'format' | 'checksum';
@@ -238,7 +238,7 @@ export class AofCheck {
     if (this.#syncedBytes > position) {
       return { kind: 'checksum', position, message: `the seal behind byte ${position} is lost` };
     }
-    if (this.#isForeign || !this.#isUnverifiable) return null;
+    if (this.#isForeign || !this.#dropsUnsealed) return null;
     return { kind: 'unsealed', position, message: `the batch at byte ${position} has no seal` };
   }
 
@@ -247,7 +247,16 @@ export class AofCheck {
     if (this.#isForeign) return this.#whole;
     const isSuspect = kind === 'checksum' || kind === 'format';
     if (isSuspect || this.#syncedBytes > this.#sealed.position) return this.#sealed;
-    return this.#isUnverifiable ? this.#sealed : this.#whole;
+    return this.#dropsUnsealed ? this.#sealed : this.#whole;
+  }
+
+  /**
+   * Commands without a seal were never acknowledged. They are also dropped if they would cost the data their place in the replication
+   * stream, because a replica would then need a full synchronization.
+   */
+  get #dropsUnsealed(): boolean {
+    const hasUnsealed = this.#whole.commandCount > this.#sealed.commandCount;
+    return this.#isUnverifiable || (hasUnsealed && this.#lastSeal?.offset !== undefined);
   }
 }
 

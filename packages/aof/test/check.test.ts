@@ -180,10 +180,13 @@ describe('a crash', () => {
     }
   });
 
-  test('keeps the history only if the data end at a seal', () => {
+  test('keeps the history at the cost of commands without a seal', () => {
     const file = new SealedFile().add('SET a 1').seal({ history: HISTORY });
-    expect(check(`${file.text}*3\r\n$3`).history).toEqual(HISTORY);
-    expect(check(file.text + resp('SET b 2')).history).toBeNull();
+    for (const rest of ['*3\r\n$3', resp('SET b 2'), resp('SET b 2', 'MULTI')]) {
+      const verdict = check(file.text + rest);
+      expect(verdict).toMatchObject({ history: HISTORY, goodBytes: file.text.length });
+      expect(outcome(verdict)).toBe('cut');
+    }
   });
 });
 

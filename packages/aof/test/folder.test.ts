@@ -207,11 +207,11 @@ describe('our folder', () => {
   });
 
   test('after a crash has an unfinished end, and its unsealed writes have no time', () => {
-    const folder = ourFolder();
-    folder[incr(4)] += resp(set('g'), 'MULTI', set('h'));
-    expect(problems(folder)).toEqual([`${incr(4)} tail`]);
-    expect(restored(folder, 5000)).toBe('abcdef until');
-    expect(restored(folder, Infinity)).toBe('abcdefg end');
+    const { text } = new SealedFile().add(set('a')).seal();
+    const folder = foreignFolder(text + resp(set('b'), 'MULTI', set('c')));
+    expect(problems(folder)).toEqual([`${incr(1)} tail`]);
+    expect(restored(folder, 5000)).toBe('a until');
+    expect(restored(folder, Infinity)).toBe('ab end');
   });
 
   test('does not lend its `#TS:` line to what another server appends', () => {
