@@ -22,7 +22,7 @@ const LONG = [
   'packages/*/test/browser.test.ts',
   // One start of a program after another
   'apps/node/test/process/{figures,run,start,supervision}.test.ts',
-  'apps/node/test/persistence/persistence.test.ts',
+  'apps/node/test/persistence/{persistence,append-only-crash,append-only-peers}.test.ts',
   'apps/node/test/replication/{collections,plain}.test.ts',
   'apps/node/test/interop/{damaged-nodes-conf,mixed-cluster,newer-servers,replicas}.test.ts',
   'apps/cluster/test/moving-slots.test.ts',
