@@ -26,6 +26,7 @@ const LONG = [
   'apps/node/test/replication/{collections,plain}.test.ts',
   'apps/node/test/interop/{damaged-nodes-conf,mixed-cluster,newer-servers,replicas}.test.ts',
   'apps/cluster/test/moving-slots.test.ts',
+  'apps/slotmesh/test/aof/servers.test.ts',
   'apps/proxy/test/workers.test.ts',
   // Real processes that wait for one node timeout after another
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',

@@ -33,7 +33,9 @@ function timestampOf(line: string): number | null {
 
 /** No moment of this base is earlier. Reads only its head; 0 if that has no time. */
 export function earliestTimeOf(name: string, files: AofFiles): number {
-  for (const head of files.read(name, 0, Math.min(files.sizeOf(name) ?? 0, HEAD_BYTES))) {
+  const sizeBytes = files.sizeOf(name);
+  if (sizeBytes === null) return 0;
+  for (const head of files.read(name, 0, Math.min(sizeBytes, HEAD_BYTES))) {
     if (!beginsWithRdb(head)) return timestampOf(latin1(head)) ?? 0;
     const part = new RdbPart();
     try {
@@ -48,6 +50,7 @@ export function earliestTimeOf(name: string, files: AofFiles): number {
 
 /** The moments in the good bytes of a file, in their order. */
 export function* momentsOf(file: FileReport, files: AofFiles): Generator<Moment> {
+  if (file.goodBytes === 0) return;
   const start = file.rdb?.sizeBytes ?? 0;
   const finder = new MomentFinder(start);
   if (file.rdb !== null) yield finder.at(start, file.rdb.timeMs ?? Number.POSITIVE_INFINITY);
