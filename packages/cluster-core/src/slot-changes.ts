@@ -10,7 +10,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { EffectSink, Millis } from '@slotmesh/machine';
-import { NO_NODE, type NodeIndex, StatusBit, topPrimaryOf } from '@slotmesh/topology';
+import { NO_NODE, type NodeIndex, topPrimaryOf } from '@slotmesh/topology';
 import type { ClusterEffect, OperatorCommand, OperatorOutcome, SetSlot } from './contract.ts';
 import { OK, refuse } from './operator-outcome.ts';
 import type { OperatorParts } from './operator-parts.ts';
@@ -141,9 +141,7 @@ export class SlotChanges {
       // The new epoch makes all other nodes believe the new owner.
       gossip.bumpEpoch();
       // The former owner, or a replica that has replaced it, may get a greater one before it hears of this. See slot-defence.ts of gossip.
-      for (const other of topology.nodes()) {
-        if (other !== self) topology.setStatus(other, StatusBit.acceptsSlots, false);
-      }
+      gossip.noteImport(nowMs, slot);
     }
     if (!wasOwn || node === primary) return;
     effects.push({ kind: 'slotsLost', slots: [slot], deleteKeys: false });

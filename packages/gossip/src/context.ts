@@ -31,6 +31,7 @@ import { EntryCache } from './messages/entry-cache.ts';
 import { GossipTargets, RowBuffer } from './messages/gossip-targets.ts';
 import { type IgnoredReason, MessageCounts } from './messages/message-counts.ts';
 import { SavedClaim } from './slots/saved-claim.ts';
+import type { RecentImports } from './slots/slot-defence.ts';
 
 /** What {@link Gossip.settle} has to do at the end of a batch. */
 export interface Dirty {
@@ -145,6 +146,7 @@ export class GossipContext {
   pauseQuestion: { readonly link: LinkId; earlierAnswers: number } | null = null;
   /** The last slot of this replica's primary, from SETSLOT in the stream until the new owner claims it. */
   lastSlot: { readonly slot: number; readonly primary: NodeIndex } | null = null;
+  recentImports: RecentImports | null = null;
   /** When this node last was no primary, or had no majority behind it. */
   withoutMajorityMs: Millis;
   /** This node leaves its place to its replicas at least until then; see step-down.ts. */

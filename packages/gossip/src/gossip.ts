@@ -36,6 +36,7 @@ import { receive } from './receive.ts';
 import { bumpWithoutConsensus, takeEpoch } from './slots/config-epoch.ts';
 import { hasDisputedSlots } from './slots/disputed-slots.ts';
 import { ReleasedImports } from './slots/released-imports.ts';
+import { noteImport } from './slots/slot-defence.ts';
 import { endStepDownOfReplica, stepDown, tellStepDown } from './step-down.ts';
 import { Ticker } from './tick.ts';
 
@@ -351,6 +352,11 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     const isBumped = bumpWithoutConsensus(this.#context);
     if (isBumped) this.#context.dirty.broadcast = true;
     return isBumped;
+  }
+
+  /** This node has taken a slot that it imported. It keeps the slot against claims that are older than that. */
+  noteImport(nowMs: Millis, slot: number): void {
+    noteImport(this.#context, nowMs, slot);
   }
 
   /** Another primary may take these slots from now on. */

@@ -156,7 +156,7 @@ export const MIGRATION: readonly Mutant[] = [
     edits: [
       {
         file: 'cluster-core/src/slot-changes.ts',
-        find: 'if (other !== self) topology.setStatus(other, StatusBit.acceptsSlots, false);',
+        find: 'gossip.noteImport(nowMs, slot);',
         replace: '',
       },
     ],

@@ -50,7 +50,7 @@ export const RECOVERY: readonly Mutant[] = [
     edits: [
       {
         file: 'gossip/src/slots/slot-defence.ts',
-        find: 'if (!isEstablished(context) || !hasMajority(context)) return false;',
+        find: 'return isEstablished(context);',
         replace: 'return false;',
       },
     ],

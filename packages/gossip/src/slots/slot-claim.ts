@@ -133,7 +133,8 @@ export function applyClaim(
     topology.ownerOf(slot) === topology.self &&
     topology.migratingSlots.get(slot) !== claimant &&
     !context.handover.has(slot);
-  if (taken.some(isContested) && defendSlots(context, claimant))
+  const contested = taken.filter(isContested);
+  if (contested.length > 0 && defendSlots(context, claimant, contested))
     taken = taken.filter((slot) => !isContested(slot));
   if (taken.length === 0) return;
   // Usually the whole claim is taken, and its set can be reused.

@@ -15,18 +15,48 @@
 //   elected in its place.
 // - The claimant has not shown yet that it knows D's slots. If it knows them and claims them
 //   anyway, an operator ordered it.
+//
+// A slot that D has just imported needs the same, because SETSLOT carries no epoch:
+//
+// 1. A gets a slot and a new config epoch. Its claim is in flight to D.
+// 2. An operator moves the slot from A to D. D takes an epoch that it believes to be the greatest.
+// 3. A's claim arrives. D would delete the keys, and A does not want the slot any more.
+//
+// For a node timeout after the import, only the second condition is needed, once for each claimant.
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
+import { SlotSet } from '@slotmesh/crc16-slots';
+import type { Millis } from '@slotmesh/machine';
 import { type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { GossipContext } from '../context.ts';
 import { majorityAnsweredMs } from '../lease/majority.ts';
 import { takeEpoch } from './config-epoch.ts';
+import { isOfSameShard } from './open-slots.ts';
 
 /**
  * With fewer voters there is no majority without one of them, so no node can have been elected in
  * its place.
  */
 const VOTERS_MIN = 3;
+
+/** Slots whose import has ended lately. */
+export interface RecentImports {
+  readonly slots: SlotSet;
+  readonly untilMs: Millis;
+  /** Claimants against which this node has defended them. */
+  readonly outbid: Set<NodeIndex>;
+}
+
+/** This node has taken a slot that it imported. No other node knows that yet. */
+export function noteImport(context: GossipContext, nowMs: Millis, slot: number): void {
+  const { topology, options, recentImports: former } = context;
+  const earlier = former !== null && nowMs <= former.untilMs ? former.slots : SlotSet.EMPTY;
+  const slots = earlier.union(SlotSet.of(slot));
+  context.recentImports = { slots, untilMs: nowMs + options.nodeTimeoutMs, outbid: new Set() };
+  for (const other of topology.nodes()) {
+    if (other !== topology.self) topology.setStatus(other, StatusBit.acceptsSlots, false);
+  }
+}
 
 /** Notes whether a member knows that this node's slots are this node's. */
 export function noteAcceptsSlots(
@@ -45,20 +75,42 @@ export function noteAcceptsSlots(
  * Keeps this node's slots when a member claims them with a greater config epoch: takes a greater
  * one, if the conditions above hold. Returns true if it did.
  */
-export function defendSlots(context: GossipContext, claimant: NodeIndex): boolean {
+export function defendSlots(
+  context: GossipContext,
+  claimant: NodeIndex,
+  contested: readonly number[],
+): boolean {
   const { topology, options, dirty } = context;
-  // After a failover the slots of the claimant's shard may have no owner here, until this claim is taken over.
-  const voters = topology.census.voters + (topology.isVoter(claimant) ? 0 : 1);
-  if (!options.lease || context.hasSteppedDown || voters < VOTERS_MIN) return false;
-  if (topology.hasStatus(claimant, StatusBit.acceptsSlots)) return false;
-  if (!isEstablished(context) || !hasMajority(context)) return false;
+  if (!options.lease || context.hasSteppedDown || !hasMajority(context)) return false;
+  if (!areJustImported(context, claimant, contested) && !isUninformed(context, claimant))
+    return false;
   if (!takeEpoch(context, 1)) return false;
   dirty.broadcast = true;
   // From now on the claimant knows it. Two nodes must not outdo each other forever.
   topology.setStatus(claimant, StatusBit.acceptsSlots, true);
+  context.recentImports?.outbid.add(claimant);
   const configEpoch = topology.configEpochOf(topology.self);
   context.notice({ kind: 'slotsDefended', id: topology.idOf(claimant), configEpoch });
   return true;
+}
+
+function areJustImported(
+  { topology, recentImports: recent, nowMs }: GossipContext,
+  claimant: NodeIndex,
+  slots: readonly number[],
+): boolean {
+  if (recent === null || nowMs > recent.untilMs || recent.outbid.has(claimant)) return false;
+  if (isOfSameShard(topology, topology.self, claimant)) return false;
+  return slots.every((slot) => recent.slots.has(slot) && !topology.migratingSlots.has(slot));
+}
+
+/** Whether the claimant may have missed what a majority knows of this node. */
+function isUninformed(context: GossipContext, claimant: NodeIndex): boolean {
+  const { topology } = context;
+  // After a failover the slots of the claimant's shard may have no owner here, until this claim is taken over.
+  const voters = topology.census.voters + (topology.isVoter(claimant) ? 0 : 1);
+  if (voters < VOTERS_MIN || topology.hasStatus(claimant, StatusBit.acceptsSlots)) return false;
+  return isEstablished(context);
 }
 
 /**
