@@ -197,7 +197,7 @@ export class ServerState {
 
   /** Hides the keys of slots that arrive or leave from clients. To be called when these slots have changed. */
   hideSlots(): void {
-    this.keyEvents.arrivingSlots = this.isReplica ? this.shardImports.slots : SlotSet.EMPTY;
+    this.keyEvents.setArrivingSlots(this.isReplica ? this.shardImports.slots : SlotSet.EMPTY);
     const slots = this.slotImports.slots
       .union(this.shardImports.slots)
       .union(this.leavingSlots.slots);

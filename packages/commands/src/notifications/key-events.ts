@@ -82,7 +82,7 @@ export class KeyEvents {
   /** Which classes are published: `notify-keyspace-events` as {@link keyEventClasses} gives it. */
   classes = 0;
   /** At a replica: slots that migrate to its primary. Clients are not notified of their keys, which are hidden. */
-  arrivingSlots: SlotSet = SlotSet.EMPTY;
+  #arrivingSlots: SlotSet = SlotSet.EMPTY;
 
   readonly #pubsub: PubSub;
   readonly #watched: WatchedKeys;
@@ -164,8 +164,21 @@ export class KeyEvents {
     if (this.#tracking.isActive) this.#tracking.invalidate(key, by);
   }
 
+  /**
+   * Clients learn at the end of a migration that any of its keys may have changed. A replica that has missed that a slot had left its
+   * shard has served that slot all the time.
+   */
+  setArrivingSlots(slots: SlotSet): void {
+    const arrived = this.#arrivingSlots.difference(slots);
+    this.#arrivingSlots = slots;
+    if (arrived.count === 0) return;
+    this.#watched.touchWhere(({ slot }) => arrived.has(slot));
+    if (this.#waiting.keyCount > 0) this.#waiting.databaseChanged(-1);
+    this.#tracking.invalidateSlots(arrived);
+  }
+
   #isArriving(bytes: Uint8Array, start: number, end: number): boolean {
-    const slots = this.arrivingSlots;
+    const slots = this.#arrivingSlots;
     return slots.count > 0 && slots.has(keySlotOfRange(bytes, start, end));
   }
 

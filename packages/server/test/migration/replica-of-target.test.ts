@@ -4,6 +4,7 @@ import { RdbWriter } from '@slotmesh/rdb';
 import { encodeCommand, encodeCommands } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
 import { keyOf, Moving, SOURCE, TARGET } from '../support/moving.ts';
+import { Talk } from '../support/talk.ts';
 
 const REPLICA = 4;
 
@@ -95,6 +96,24 @@ it('subscribers and tracking clients of the replica hear nothing of the keys', (
   moving.cluster.advance(100);
   expect(received).toContain(keyOf(6000, 0));
   expect(received).not.toContain(keyOf(0, 1));
+});
+
+it('a replica that has missed that a slot had left notifies its clients when the slot is back', () => {
+  const moving = new Moving(1);
+  const key = keyOf(6000, 0);
+  const [tracking, watching] = [0, 1].map(() => new Talk(moving.cluster, REPLICA));
+  tracking.say('HELLO 3', 'READONLY', 'CLIENT TRACKING ON', `GET ${key}`);
+  watching.say('READONLY', `WATCH ${key}`);
+  const { machine } = moving.cluster.nodes[TARGET].server.replication;
+  for (const line of [
+    'CLUSTER SYNCSLOTS ESTABLISH SOURCE s NAME n SLOTSRANGE 6000 6000',
+    `SET ${key} new`,
+    'CLUSTER SYNCSLOTS FINISH STATE SUCCESS NAME n',
+  ]) {
+    machine.append(0, encodeCommand(line.split(' ')));
+  }
+  expect(tracking.hear(1500)).toHaveLength(1);
+  expect(watching.say('MULTI', `GET ${key}`, 'EXEC')).toEqual(['OK', 'QUEUED', null]);
 });
 
 it('after a failover in the shard of the target no node has or hides the keys', () => {
