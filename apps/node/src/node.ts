@@ -139,7 +139,10 @@ export class Node {
     await this.#host.network.listeners.resolveNames();
     if (fileBytes(this.#path('dbfilename')) > SMALL_DATA_BYTES) allowFullSpeed();
     const started = new Promise<void>((resolve, reject) => {
-      this.#server.start((error) => (error === null ? resolve() : reject(error)));
+      this.#server.start(
+        (error) => (error === null ? resolve() : reject(error)),
+        () => this.#announceStart(),
+      );
     });
     started.catch(() => undefined); // Handled below: sockets are opened while the data are being loaded.
     if (this.#server.state === 'starting' || this.#server.state === 'running') {
@@ -150,7 +153,7 @@ export class Node {
     // Where listeners have to use the public API of Node.js, they open in the next tick. The log must not say "ready" before.
     await new Promise((resolve) => process.nextTick(resolve));
     this.#server.heartbeat.add('watching the load', watchLoad);
-    this.#announceStart();
+    this.#announceReady();
   }
 
   /** A crash during CONFIG REWRITE leaves a temporary file, which may contain passwords. */
@@ -191,8 +194,12 @@ export class Node {
     } else {
       log.notice(`Running mode=${mode}, port=${port}.`);
     }
-    this.#writePidFile();
     log.warning('Server initialized');
+  }
+
+  #announceReady(): void {
+    const { log, port } = this;
+    this.#writePidFile();
     if (port !== 0) log.notice('Ready to accept connections');
     const unixSocket = this.#path('unixsocket');
     if (unixSocket !== '') {

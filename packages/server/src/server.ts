@@ -248,9 +248,9 @@ export class Server {
 
   /**
    * Listens and loads the data. Clients that connect before the data are loaded get a LOADING error. After a failure nothing is
-   * left of the server.
+   * left of the server. `loading` is called between the two steps.
    */
-  start(done: Started): void {
+  start(done: Started, loading?: () => void): void {
     this.state = 'starting';
     const finish = (error: StartError | null): void => {
       if (this.state !== 'starting') {
@@ -267,6 +267,7 @@ export class Server {
     try {
       if (this.config.isOn('cluster-enabled')) this.#startCluster();
       this.#listen();
+      loading?.();
       const parts = {
         server: this,
         appendOnly: this.#appendOnly,

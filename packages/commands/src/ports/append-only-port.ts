@@ -56,6 +56,8 @@ export interface AppendOnlyPort {
   rewrite(): 'started' | 'scheduled' | 'inProgress' | 'failed';
   /** DEBUG LOADAOF: replaces the data by those of the files. Calls `done` once, immediately or later. The client blocks until then. */
   reload(done: (error: string | null) => void): void;
+  /** DEBUG AOF-FLUSH-SLEEP: each write to the file begins this much later, as on a slow disk. */
+  delayWrites?(ms: number): void;
   facts(): AppendOnlyFacts;
 }
 

@@ -3,7 +3,7 @@
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { NO_NODE } from '@slotmesh/topology';
 import { integerOf, isWord, latin1Of, printedOf } from '../bytes/bytes.ts';
-import { patternAt } from '../engine/argument-readers.ts';
+import { countAt, patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
 import { writeHelp } from '../engine/help.ts';
@@ -13,6 +13,8 @@ import { debugLoadaof, debugReload } from './debug-reload.ts';
 
 const NOT_CLUSTER = 'ERR Debug option only available for cluster mode enabled setup!';
 const UTF8 = new TextDecoder();
+/** A shutdown waits for the delayed write. */
+const WRITE_DELAY_MS_MAX = 60_000;
 const ANY = Number.POSITIVE_INFINITY;
 
 type Subcommand = (context: CommandContext, args: Arguments, reply: ReplyWriter) => void;
@@ -38,6 +40,7 @@ function changeId(context: CommandContext, _args: Arguments, reply: ReplyWriter)
 
 /** Subcommands in the order of HELP. */
 const SUBCOMMANDS: readonly DebugRow[] = [
+  row('AOF-FLUSH-SLEEP', 1, 1, '<microseconds>', 'Delays each write to the append-only file.', delayWrites),
   row('CHANGE-REPL-ID', 0, 0, '', 'Takes a new replication ID, so that no replica can go on.', changeId),
   row('CLOSE-CLUSTER-LINK-ON-PACKET-DROP', 1, 1, '<0|1>',
     'Closes the link of a cluster packet that the filter drops.', closeOnDrop),
@@ -97,6 +100,13 @@ export function debugCommand(context: CommandContext, args: Arguments, reply: Re
 
 function sleep(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   context.server.ports.debug.sleep(secondsOf(args, 2));
+  reply.simple('OK');
+}
+
+function delayWrites(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  const delayUs = countAt(context, args, 2, 0, 'ERR value is out of range, must be positive');
+  if (delayUs === null) return;
+  context.server.appendOnly?.delayWrites?.(Math.min(Number(delayUs) / 1000, WRITE_DELAY_MS_MAX));
   reply.simple('OK');
 }
 

@@ -103,6 +103,10 @@ export class AppendOnly implements AppendOnlyPort {
     return this.feed.failure;
   }
 
+  delayWrites(ms: number): void {
+    this.feed.writeDelayMs = ms;
+  }
+
   // ---- settings ----------------------------------------------------------------------------------------------------
 
   /** Returns why that is not possible, or null. */
@@ -275,11 +279,11 @@ export class AppendOnly implements AppendOnlyPort {
         rotated: (previousBytes) => {
           this.#earlierBytes += previousBytes;
         },
+        removeHistory: () => this.#removeHistory(folder),
       });
       this.#readPolicy();
       this.#earlierBytes = yield* this.#rewrite.steps();
       this.#baseSizeBytes = this.#sizeBytes;
-      yield* this.#removeHistory(folder);
       this.#rules.ended(host.time.monotonicMs(), true);
       log.notice('Background AOF rewrite finished successfully');
     } catch (error) {

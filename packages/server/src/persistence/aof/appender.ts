@@ -29,6 +29,8 @@ export interface AppenderOwner {
   readonly time: HostTime;
   /** The least time between the starts of two fsyncs. */
   readonly syncIntervalMs: number;
+  /** DEBUG AOF-FLUSH-SLEEP. */
+  readonly writeDelayMs: number;
   /** The replication history of the data as they are now. */
   history(): AofHistory | null;
   /** A write or an fsync has ended. */
@@ -64,6 +66,7 @@ export class Appender {
   #writtenCount = 0;
   #isWriting = false;
   #isRetired = false;
+  #isDestroyed = false;
   #syncedBytes: number;
   #syncStartedMs: number;
   /** After a failure: when to begin again. Null while the disk is being used. */
@@ -184,6 +187,7 @@ export class Appender {
 
   /** The server ends. */
   destroy(): void {
+    this.#isDestroyed = true;
     this.#file.close();
   }
 
@@ -221,7 +225,13 @@ export class Appender {
   }
 
   #write(piece: Piece): void {
+    const { time, writeDelayMs } = this.#owner;
     this.#isWriting = true;
+    if (writeDelayMs === 0) this.#writeNow(piece);
+    else time.after(writeDelayMs, () => this.#isDestroyed || this.#writeNow(piece));
+  }
+
+  #writeNow(piece: Piece): void {
     this.#file.write(piece.at, piece.bytes, (failure) => {
       this.#isWriting = false;
       if (failure === null) {

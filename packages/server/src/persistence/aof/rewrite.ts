@@ -34,6 +34,8 @@ export interface RewriteParts {
   readonly isRdb: boolean;
   /** The incremental file so far is closed, and has this size. */
   readonly rotated: (previousBytes: number) => void;
+  /** Runs before a first base counts as synced, so that a client whose WAITAOF returns finds the rewrite finished. */
+  readonly removeHistory: () => Steps;
 }
 
 export class Rewrite {
@@ -73,6 +75,7 @@ export class Rewrite {
       if (appender && !previous) yield* waitFor((done) => appender.sync(done));
       this.#endIfCancelled();
       yield* this.#install(base, next);
+      yield* this.#parts.removeHistory();
       if (appender !== null && appender === path.appender) path.listed(appender);
       return source.sizeBytes;
     } finally {

@@ -53,6 +53,7 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   isPending = false;
   policy: SyncPolicy = 'everysec';
   hasTimestamps = false;
+  writeDelayMs = 0;
   /** Counts the commands. */
   position = 0;
   /** -1 until the manifest names files with the present data. */
