@@ -15,6 +15,7 @@ import {
 } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
+import { importNote } from '../propagation/import-notes.ts';
 import { CollectionCommands } from './collections/collection-commands.ts';
 import { isLargeCollection } from './collections/slices.ts';
 import { countKeys, type DatasetWriterOptions } from './writer.ts';
@@ -46,8 +47,8 @@ export class DatasetCommands {
   readonly #collectionCommands: CollectionCommands;
   readonly #command = new CommandBuffer();
   readonly #cell = new BufferCell();
-  /** Libraries and snapshots that are left. */
-  readonly #functions: string[];
+  /** What is left: the commands for libraries, scripts and slot imports, then the snapshots. */
+  readonly #head: Arguments[];
   readonly #snapshots: Snapshot[] = [];
   readonly #waiting: WaitingEntry[] = [];
   readonly #large: WaitingEntry[] = [];
@@ -63,11 +64,18 @@ export class DatasetCommands {
   constructor(
     databases: readonly Database[],
     collections: Collections,
-    { functions = [] }: Pick<DatasetWriterOptions, 'functions'> = {},
+    options: Pick<DatasetWriterOptions, 'functions' | 'scripts' | 'slotImports'> = {},
   ) {
     this.#collections = collections;
     this.#collectionCommands = new CollectionCommands(collections);
-    this.#functions = [...functions];
+    const { functions = [], scripts = [], slotImports = [] } = options;
+    const loading = (name: string, code: string): Arguments =>
+      new CommandBuffer().begin(name).word('LOAD').word(code);
+    this.#head = [
+      ...functions.map((code) => loading('FUNCTION', code)),
+      ...scripts.map((code) => loading('SCRIPT', code)),
+      ...(slotImports.length > 0 ? [importNote(slotImports)] : []),
+    ];
     for (const [number, database] of databases.entries()) {
       const count = countKeys(database);
       if (count === 0) continue;
@@ -102,15 +110,13 @@ export class DatasetCommands {
     for (const entry of this.#large.splice(0)) this.#release(entry);
     if (this.#current !== null) this.#release(this.#current.entry);
     this.#current = null;
-    this.#functions.length = 0;
+    this.#head.length = 0;
   }
 
   /** Does the next piece of work. Returns false if there is none. */
   #advance(): boolean {
-    if (this.#functions.length > 0) {
-      const code = this.#functions.shift()!;
-      this.#emit(NO_DATABASE, this.#command.begin('FUNCTION').word('LOAD').word(code));
-    } else if (this.#current !== null) {
+    if (this.#head.length > 0) this.#emit(NO_DATABASE, this.#head.shift()!);
+    else if (this.#current !== null) {
       const { entry, commands } = this.#current;
       const { done, value } = commands.next();
       if (done) this.#endCollection(entry);

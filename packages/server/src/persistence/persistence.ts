@@ -276,9 +276,12 @@ export class Persistence implements PersistencePort {
 
   /** Opens a snapshot as commands. */
   openCommands(): DatasetCommands {
-    const { keyspace, databases, lua } = this.#parts;
-    const functions = lua().functionCodes;
-    return new DatasetCommands(databases(), keyspace.collections, { functions });
+    const { keyspace, databases, lua, migrations } = this.#parts;
+    return new DatasetCommands(databases(), keyspace.collections, {
+      functions: lua().functionCodes,
+      scripts: lua().scriptCodes,
+      slotImports: migrations().slotImports,
+    });
   }
 
   #openRdb(

@@ -25,8 +25,8 @@ export function plain(reply: Reply | undefined): unknown {
 export class Moving {
   readonly cluster: MemoryCluster;
 
-  constructor(replicas = 0, delayMs = 0) {
-    const directives = { 'cluster-node-timeout': '2000', 'enable-debug-command': 'yes' };
+  constructor(replicas = 0, delayMs = 0, more: Readonly<Record<string, string>> = {}) {
+    const directives = { 'cluster-node-timeout': '2000', 'enable-debug-command': 'yes', ...more };
     this.cluster = new MemoryCluster({ replicas, delayMs, directives });
   }
 
