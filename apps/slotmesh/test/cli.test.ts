@@ -39,9 +39,60 @@ describeWithRedis('slotmesh cli', () => {
       expect(ours.stdout.replaceAll('\n\n', '\n')).toBe(theirs.stdout.replaceAll('\n\n', '\n'));
     }
   });
+
+  it.each([
+    '--no-raw OBJECT HELP',
+    '--no-raw LATENCY DOCTOR',
+    '-3 --no-raw HGETALL hash',
+    '-3 --raw HGETALL hash',
+    '--csv HMGET hash a none',
+    '-d , -r 2 -i 0.01 HKEYS hash',
+    '-c -e -n 0 --no-auth-warning --scan --pattern ha*',
+  ])('prints the same as redis-cli for %s', async (line) => {
+    await server.call('HSET', 'hash', 'a', '1', 'b', 'x y');
+    const args = ['-u', `redis://127.0.0.1:${server.port}`, ...line.split(' ')];
+    const theirs = await runTool('redis-cli', args);
+    expect((await cli(server.port, ...args)).stdout).toBe(theirs.stdout);
+  });
 });
 
 describe('slotmesh cli', () => {
+  it('prints text for people as lines', async () => {
+    const lines = ['INFO keyspace', 'info', 'CLIENT INFO', 'LATENCY DOCTOR'];
+    const { stdout } = await pipe(lines, `${CLI} -p ${server.port} --no-raw`);
+    expect(stdout).toContain('\r\nredis_version:');
+    expect(stdout).not.toMatch(/\\[rn]/);
+  });
+
+  it('takes any bytes from standard input, and prints them unchanged', async () => {
+    const ours = `${CLI} -u redis://localhost:${server.port}/3`;
+    const script = `printf '\\377\\0a' | ${ours} -x SET bytes && ${ours} GET bytes | od -An -tx1`;
+    expect((await runTool('sh', ['-c', script])).stdout).toMatch(/^OK\n\s*ff\s+00\s+61\s+0a\s*$/);
+    expect(await server.call('EXISTS', 'bytes')).toBe(0);
+  });
+
+  it('counts the replies of --pipe', async () => {
+    const result = await pipe(['SET n 1', 'LPOP n', 'INCR n'], `${CLI} -p ${server.port} --pipe`);
+    expect(result).toMatchObject({ code: 1, stdout: 'errors: 1, replies: 3\n' });
+    expect(await server.call('GET', 'n')).toBe('2');
+  });
+
+  it('says what is wrong with a login, without the password', async () => {
+    const locked = await startServer();
+    try {
+      await locked.call('CONFIG', 'SET', 'requirepass', 'p@ss');
+      const url = (password: string) => ['-u', `redis://:${password}@localhost`, 'PING'];
+      expect(await cli(locked.port, ...url('p%40ss'))).toMatchObject({ code: 0, stdout: 'PONG\n' });
+      expect((await cli(locked.port, 'PING')).stderr).toMatch(/NOAUTH.*REDISCLI_AUTH/);
+      const { code, stderr } = await cli(locked.port, ...url('secret'));
+      expect([code, stderr]).toEqual([1, expect.stringMatching(/WRONGPASS.*Check the password/)]);
+      expect(stderr).not.toContain('secret');
+      expect(await cli(server.port, ...url('secret'))).toMatchObject({ code: 0, stdout: 'PONG\n' });
+    } finally {
+      await locked.stop();
+    }
+  });
+
   it('prints JSON for scripts, and says by its exit code whether there was an error', async () => {
     await server.call('RPUSH', 'numbers', '1', '2');
     const fine = await cli(server.port, '--json', 'LRANGE', 'numbers', '0', '-1');
@@ -66,6 +117,9 @@ describe('slotmesh cli', () => {
         const [{ port }] = cluster.nodes;
         expect(await cli(port, 'SET', key, '1')).toMatchObject({ code: 0, stdout: 'OK\n' });
       }
+      const lines = ['MULTI', 'SET a 2', 'EXEC', 'GET a'];
+      const { stdout } = await pipe(lines, `${CLI} -p ${cluster.nodes[0].port}`);
+      expect(stdout).toMatch(/^OK\nMOVED .*\nEXECABORT .*\n1\n$/);
     } finally {
       await cluster.stop();
     }

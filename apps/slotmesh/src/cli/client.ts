@@ -1,82 +1,132 @@
 // A client that sends one command at a time, and follows redirections of a cluster.
 
-import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import { type Address, ConnectionError, formatAddress, ServerConnection } from '@slotmesh/connect';
 import {
   type CommandArgument,
-  encodeCommand,
+  type Login,
+  loginCommands,
   type Reply,
-  ReplyDecoder,
   ReplyError,
 } from '@slotmesh/resp';
+
+export type Command = readonly CommandArgument[];
 
 const REDIRECTIONS_MAX = 5;
 
 export class CliClient {
-  host: string;
-  port: number;
-  /** AUTH with its arguments, or null. */
-  readonly #login: readonly CommandArgument[] | null;
-  #socket: Socket | null = null;
-  #replies: AsyncGenerator<Reply, void, undefined> | null = null;
+  #address: Address;
+  /** Follows AUTH, SELECT and HELLO, so that the next connection has the same state. */
+  #login: Login;
+  readonly #connectTimeoutMs: number;
+  #connection: ServerConnection | null = null;
+  #isInTransaction = false;
 
-  constructor(host: string, port: number, login: readonly CommandArgument[] | null) {
-    this.host = host;
-    this.port = port;
+  constructor(address: Address, login: Login, connectTimeoutMs: number) {
+    this.#address = address;
     this.#login = login;
+    this.#connectTimeoutMs = connectTimeoutMs;
   }
 
-  /** Sends a command. Resolves with its reply, from the node that serves its key. Rejects if there is no connection. */
-  async call(args: readonly CommandArgument[]): Promise<Reply> {
-    let reply = await this.#exchange(args);
-    for (let i = 0; i < REDIRECTIONS_MAX && reply instanceof ReplyError; i++) {
+  get address(): string {
+    return formatAddress(this.#address);
+  }
+
+  get prompt(): string {
+    const { database } = this.#login;
+    return `${this.address}${database ? `[${database}]` : ''}${this.#isInTransaction ? '(TX)' : ''}> `;
+  }
+
+  /** Sends a command. Resolves with its reply, from the node that serves its key. Rejects with a ConnectionError. */
+  async call(command: Command): Promise<Reply> {
+    let reply = await this.#exchange(command);
+    // On another node the command would run outside of the transaction.
+    for (let i = 0; i < REDIRECTIONS_MAX && !this.#isInTransaction; i++) {
+      if (!(reply instanceof ReplyError) || wordAt(command, 0) === 'exec') break;
       const [, kind, host, port] = /^(MOVED|ASK) \d+ (.*):(\d+)$/.exec(reply.message) ?? [];
       if (kind === undefined) break;
       this.close();
-      if (host !== '') this.host = host;
-      this.port = Number(port);
+      const sameHost = this.#address.port === 0 ? '127.0.0.1' : this.#address.host;
+      this.#address = { host: host || sameHost, port: Number(port) };
       if (kind === 'ASK') await this.#exchange(['ASKING']);
-      reply = await this.#exchange(args);
+      reply = await this.#exchange(command);
     }
+    this.#remember(command, reply);
     return reply;
   }
 
-  /** The next message of a connection that has subscribed to something. */
+  /** Sends commands together, and follows no redirection. */
+  async callAll(commands: readonly Command[]): Promise<Reply[]> {
+    (await this.#connect()).send(commands);
+    const replies: Reply[] = [];
+    while (replies.length < commands.length) replies.push(await this.next());
+    return replies;
+  }
+
+  /** The next reply or message. */
   async next(): Promise<Reply> {
-    const { value, done } = (await this.#replies?.next()) ?? { done: true, value: undefined };
-    if (done === true || value === undefined) {
+    try {
+      return await (await this.#connect()).receive();
+    } catch (error) {
       this.close();
-      throw new Error(`the server has closed the connection`);
+      throw error;
     }
-    return value;
   }
 
   close(): void {
-    this.#socket?.destroy();
-    this.#socket = null;
+    this.#connection?.close();
+    this.#connection = null;
+    this.#isInTransaction = false;
   }
 
-  async #exchange(args: readonly CommandArgument[]): Promise<Reply> {
-    if (this.#socket === null) await this.#connect();
-    this.#socket?.write(encodeCommand(args));
-    return this.next();
+  async #exchange(command: Command): Promise<Reply> {
+    return (await this.callAll([command]))[0];
   }
 
-  async #connect(): Promise<void> {
-    const socket = connect(this.port, this.host);
-    await once(socket, 'connect');
-    this.#socket = socket.setNoDelay();
-    this.#replies = repliesOf(socket);
-    if (this.#login === null) return;
-    const reply = await this.#exchange(this.#login);
-    if (reply instanceof ReplyError) throw reply;
+  async #connect(): Promise<ServerConnection> {
+    try {
+      const login = loginCommands(this.#login);
+      this.#connection ??= await ServerConnection.open(
+        this.#address,
+        login,
+        this.#connectTimeoutMs,
+      );
+      return this.#connection;
+    } catch (error) {
+      if (!(error instanceof ConnectionError && /without any password/.test(error.message))) {
+        throw error;
+      }
+      // REDISCLI_AUTH is often set for another server.
+      process.stderr.write(`slotmesh: ${this.address} has no password, so none is sent\n`);
+      this.#login = { ...this.#login, password: undefined };
+      return this.#connect();
+    }
+  }
+
+  #remember(command: Command, reply: Reply): void {
+    const name = wordAt(command, 0);
+    if (['exec', 'discard', 'reset'].includes(name)) this.#isInTransaction = false;
+    if (reply instanceof ReplyError || this.#isInTransaction) return;
+    if (name === 'multi') this.#isInTransaction = true;
+    else this.#login = { ...this.#login, ...loginChange(name, command) };
   }
 }
 
-async function* repliesOf(socket: Socket): AsyncGenerator<Reply, void, undefined> {
-  const decoder = new ReplyDecoder();
-  for await (const chunk of socket) {
-    decoder.push(chunk);
-    for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) yield reply;
-  }
+/** What a command that has succeeded changes about the login. */
+function loginChange(name: string, command: Command): Login {
+  const text = (i: number) => textOf(command.at(i));
+  if (name === 'select') return { database: Number(text(1)) };
+  if (name === 'auth') return { user: command.length > 2 ? text(1) : '', password: text(-1) };
+  if (name === 'reset') return { database: 0, protocol: 2 };
+  if (name !== 'hello' || command.length < 2) return {};
+  const login = wordAt(command, 2) === 'auth' ? { user: text(3), password: text(4) } : {};
+  return { ...login, protocol: text(1) === '3' ? 3 : 2 };
+}
+
+/** Argument `i` in lower case; '' if there is none. */
+export function wordAt(command: Command, i: number): string {
+  return textOf(command[i]).toLowerCase();
+}
+
+function textOf(argument: CommandArgument = ''): string {
+  return argument instanceof Uint8Array ? Buffer.from(argument).toString() : String(argument);
 }

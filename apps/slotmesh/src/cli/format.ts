@@ -1,9 +1,15 @@
-// Replies as text: for people as redis-cli prints them, for scripts raw or as JSON.
+// Replies as redis-cli prints them: with types for people; raw, as CSV or as JSON for scripts.
 
-import { type Reply, ReplyError } from '@slotmesh/resp';
+import { formatDouble, Push, type Reply, ReplyError, VerbatimText } from '@slotmesh/resp';
+import { type Command, wordAt } from './client.ts';
 
 /** How replies are printed. */
-export type Format = (reply: Reply) => string;
+export type Style =
+  | { readonly kind: 'typed' }
+  | { readonly kind: 'json' }
+  | { readonly kind: 'csv' }
+  /** `delimiter` separates elements, and `end` follows each reply. */
+  | { readonly kind: 'raw'; readonly delimiter: string; readonly end: string };
 
 const NAMES: ReadonlyMap<number, string> = new Map([
   [7, '\\a'],
@@ -15,38 +21,94 @@ const NAMES: ReadonlyMap<number, string> = new Map([
   [92, '\\\\'],
 ]);
 
-/** With the type of each value. Elements of arrays are numbered. */
-export function forPeople(reply: Reply, indent = ''): string {
+/** Their replies are text with lines of its own. */
+const TEXT_COMMANDS =
+  /^(info|lolwut) |^(cluster (nodes|info)|client (list|info)|memory (doctor|malloc-stats)|latency (doctor|graph)|debug (htstats|htstats-key|client-eviction))$/;
+
+/** The output for a reply to a command, with its last line end. */
+export function formatReply(reply: Reply, command: Command, style: Style): string | Uint8Array {
+  if (style.kind === 'json') return `${JSON.stringify(plain(reply))}\n`;
+  if (style.kind === 'csv') return `${csv(reply)}\n`;
+  const isText =
+    reply instanceof VerbatimText ||
+    (reply instanceof Uint8Array &&
+      TEXT_COMMANDS.test(`${wordAt(command, 0)} ${wordAt(command, 1)}`));
+  if (isText) return raw(reply, '');
+  if (style.kind === 'typed') return `${typed(reply)}\n`;
+  return Buffer.concat([raw(reply, style.delimiter), Buffer.from(style.end)]);
+}
+
+/** The elements of an aggregate; of a map, keys and values in turn. Null for other replies. */
+function elementsOf(reply: Reply): readonly Reply[] | null {
+  if (reply instanceof Push) return reply.items;
+  if (reply instanceof Map) return [...reply].flat(1);
+  return Array.isArray(reply) || reply instanceof Set ? [...reply] : null;
+}
+
+/** With the type of each value. Elements of aggregates are numbered. */
+function typed(reply: Reply, indent = ''): string {
   if (reply === null) return '(nil)';
   if (reply instanceof ReplyError) return `(error) ${reply.message}`;
   if (reply instanceof Uint8Array) return quote(reply);
-  if (!Array.isArray(reply)) return typeof reply === 'string' ? reply : `(integer) ${reply}`;
-  if (reply.length === 0) return '(empty array)';
-  const width = String(reply.length).length;
+  if (reply instanceof VerbatimText) return reply.text;
+  if (typeof reply === 'string') return reply;
+  if (typeof reply === 'boolean') return `(${reply})`;
+  if (typeof reply === 'bigint' || Number.isInteger(reply)) return `(integer) ${reply}`;
+  if (typeof reply === 'number') return `(double) ${formatDouble(reply)}`;
+  const [mark, name] =
+    reply instanceof Map ? ['#', 'hash'] : reply instanceof Set ? ['~', 'set'] : [')', 'array'];
+  const rows = reply instanceof Map ? [...reply] : (elementsOf(reply) ?? []).map((one) => [one]);
+  if (rows.length === 0) return `(empty ${name})`;
+  const width = String(rows.length).length;
   const inner = indent + ' '.repeat(width + 2);
-  return reply
-    .map((one, i) => `${String(i + 1).padStart(width)}) ${forPeople(one, inner)}`)
+  return rows
+    .map((row, i) => {
+      const text = row.map((one) => typed(one, inner)).join(' => ');
+      return `${String(i + 1).padStart(width)}${mark} ${text}`;
+    })
     .join(`\n${indent}`);
 }
 
-/** Only the values, each on a line. */
-export function raw(reply: Reply): string {
-  if (reply === null) return '';
-  if (reply instanceof ReplyError) return reply.message;
-  if (reply instanceof Uint8Array) return Buffer.from(reply).toString();
-  return Array.isArray(reply) ? reply.map(raw).join('\n') : String(reply);
+/** Only the values. Bytes stay as they are. */
+function raw(reply: Reply, delimiter: string): Uint8Array {
+  if (reply instanceof Uint8Array) return reply;
+  if (reply instanceof Map) {
+    const pairs = [...reply].map((pair) => pair.map((one) => raw(one, delimiter)));
+    return raw(
+      pairs.map((pair) => raw(pair, ' ')),
+      delimiter,
+    );
+  }
+  const elements = elementsOf(reply);
+  if (elements === null) return Buffer.from(textOf(reply));
+  const gap = Buffer.from(delimiter);
+  return Buffer.concat(elements.flatMap((one) => [gap, raw(one, delimiter)]).slice(1));
 }
 
-/** One line of JSON. An error is `{"error": "..."}`. Integers that JSON cannot express exactly are strings. */
-export function json(reply: Reply): string {
-  return JSON.stringify(plain(reply));
+function csv(reply: Reply): string {
+  if (reply === null) return 'NULL';
+  if (reply instanceof ReplyError) return `ERROR,${quote(Buffer.from(reply.message))}`;
+  if (typeof reply !== 'object' && typeof reply !== 'string') return String(reply);
+  return elementsOf(reply)?.map(csv).join(',') ?? quote(raw(reply, ''));
 }
 
+/** For JSON. An error is `{"error": "..."}`. Integers that JSON cannot express exactly are strings. */
 function plain(reply: Reply): unknown {
   if (reply instanceof ReplyError) return { error: reply.message };
+  if (reply instanceof Map) {
+    return Object.fromEntries([...reply].map(([key, value]) => [plain(key), plain(value)]));
+  }
+  if (reply === null || typeof reply === 'boolean' || Number.isFinite(reply)) return reply;
+  return elementsOf(reply)?.map(plain) ?? textOf(reply);
+}
+
+/** A reply that is not an aggregate. */
+function textOf(reply: Reply): string {
+  if (reply instanceof ReplyError) return reply.message;
+  if (reply instanceof VerbatimText) return reply.text;
   if (reply instanceof Uint8Array) return Buffer.from(reply).toString();
-  if (typeof reply === 'bigint') return String(reply);
-  return Array.isArray(reply) ? reply.map(plain) : reply;
+  if (typeof reply === 'number') return formatDouble(reply);
+  return typeof reply === 'boolean' ? `(${reply})` : String(reply ?? '');
 }
 
 /** Bytes in double quotes. Bytes that are not printable ASCII are escaped. */

@@ -1,122 +1,202 @@
 // `slotmesh cli`: sends commands to a server, from the command line, a terminal or a pipe.
 
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
-import { parseArgs } from 'node:util';
-import { type CommandArgument, ReplyError } from '@slotmesh/resp';
+import { buffer } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
+import { ConnectionError, OptionError, withLoginAdvice } from '@slotmesh/connect';
+import { errorCode } from '@slotmesh/io';
+import { CommandDecoder, ProtocolError, Push, type Reply, ReplyError } from '@slotmesh/resp';
 import { UsageError } from '../errors.ts';
-import { CliClient } from './client.ts';
-import { type Format, forPeople, json, raw } from './format.ts';
+import { VERSION } from '../process/version.ts';
+import { CliClient, type Command, wordAt } from './client.ts';
+import { formatReply } from './format.ts';
+import { type CliOptions, type CliWork, parseCliOptions, USAGE } from './options.ts';
 import { wordsOf } from './words.ts';
 
-const USAGE = `Usage: slotmesh cli [options] [COMMAND [ARGUMENT]...]
-
-Sends a command to a server and prints its reply. Without a command it reads commands from the terminal or a
-pipe, one per line. In a cluster it goes to the node that serves the key.
-
-  -h, --host HOST      default 127.0.0.1
-  -p, --port PORT      default 6379
-  -a, --pass PASSWORD  password; better in the environment variable REDISCLI_AUTH
-      --user NAME      user; needs a password
-      --json           one line of JSON for each reply
-      --raw, --no-raw  without or with types; default: with types on a terminal
-      --help           this text
-
-Exit code: 0, or 1 if a reply was an error or the server cannot be reached.
-`;
-
 /** Their connection gets messages until it is closed. */
-const STREAMS = /^(monitor|[ps]?subscribe)$/i;
+const STREAMS = /^(monitor|[ps]?subscribe)$/;
 
 /** Runs the command; `args` are those behind `cli`. Sets the exit code. */
 export async function main(args: readonly string[]): Promise<void> {
-  const { values, command } = parse(args);
-  if (values.help) {
-    process.stdout.write(USAGE);
-    return;
-  }
-  const port = Number(values.port ?? 6379);
-  if (!(Number.isInteger(port) && port > 0 && port < 65_536)) {
-    throw new UsageError(`--port must be a port, not ${values.port}`);
-  }
-  const pass = values.pass ?? process.env.REDISCLI_AUTH;
-  if (values.user !== undefined && pass === undefined) throw new UsageError('--user needs --pass');
-  const login = pass === undefined ? null : ['AUTH', ...(values.user ? [values.user] : []), pass];
-  const client = new CliClient(values.host ?? '127.0.0.1', port, login);
-  const isForPeople = values['no-raw'] ?? (process.stdout.isTTY && !values.raw);
-  const format = values.json ? json : isForPeople ? forPeople : raw;
+  // The reader, such as `head`, has seen enough.
+  process.stdout.on('error', (error) => process.exit(errorCode(error) === 'EPIPE' ? undefined : 1));
   try {
-    if (command.length > 0) await run(client, command, format);
-    else await readLines(client, format);
+    const options = parseCliOptions(args, process.env, process.stdout.isTTY);
+    if (options === 'help') await write(USAGE);
+    else if (options === 'version') await write(`slotmesh ${VERSION}\n`);
+    else await new Cli(options).run();
   } catch (error) {
-    report(client, error);
-  } finally {
-    client.close();
+    throw error instanceof OptionError ? new UsageError(error.message) : error;
   }
 }
 
-function report({ host, port }: CliClient, error: unknown): void {
-  process.stderr.write(`slotmesh: ${host}:${port}: ${(error as Error).message}\n`);
-  process.exitCode = 1;
-}
+class Cli {
+  readonly #options: CliOptions;
+  readonly #client: CliClient;
 
-/** Options end where the command begins: its arguments may look like options. */
-function parse(args: readonly string[]) {
-  const options = {
-    host: { type: 'string', short: 'h' },
-    port: { type: 'string', short: 'p' },
-    pass: { type: 'string', short: 'a' },
-    user: { type: 'string' },
-    json: { type: 'boolean' },
-    raw: { type: 'boolean' },
-    'no-raw': { type: 'boolean' },
-    help: { type: 'boolean' },
-  } as const;
-  const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
-  const first = tokens.find(({ kind }) => kind !== 'option')?.index ?? args.length;
-  try {
-    const { values } = parseArgs({ args: args.slice(0, first), options });
-    return { values, command: args.slice(args[first] === '--' ? first + 1 : first) };
-  } catch (error) {
-    throw new UsageError((error as Error).message.split('. ')[0]);
+  constructor(options: CliOptions) {
+    this.#options = options;
+    this.#client = new CliClient(options.address, options.login, options.connectTimeoutMs);
   }
-}
 
-async function run(
-  client: CliClient,
-  command: readonly CommandArgument[],
-  format: Format,
-): Promise<void> {
-  let reply = await client.call(command);
-  if (reply instanceof ReplyError) process.exitCode = 1;
-  process.stdout.write(`${format(reply)}\n`);
-  while (STREAMS.test(String(command[0])) && !(reply instanceof ReplyError)) {
-    reply = await client.next();
-    process.stdout.write(`${format(reply)}\n`);
-  }
-}
-
-async function readLines(client: CliClient, format: Format): Promise<void> {
-  const { stdin, stdout } = process;
-  const isTerminal = stdin.isTTY && stdout.isTTY;
-  const lines = createInterface({ input: stdin, ...(isTerminal && { output: stdout }) });
-  const prompt = () => {
-    lines.setPrompt(`${client.host}:${client.port}> `);
-    if (isTerminal) lines.prompt();
-  };
-  prompt();
-  for await (const line of lines) {
-    const words = wordsOf(line);
-    if (words === null) {
-      process.stderr.write('slotmesh: a quote is not closed, or no space follows it\n');
-    } else if (words.length > 0) {
-      const name = Buffer.from(words[0]).toString();
-      if (/^(quit|exit)$/i.test(name)) break;
-      const command = [name, ...words.slice(1)];
-      // At a terminal the next command may find the server again.
-      if (isTerminal) await run(client, command, format).catch((error) => report(client, error));
-      else await run(client, command, format);
+  async run(): Promise<void> {
+    const { work } = this.#options;
+    try {
+      if (work.kind === 'command') await this.#repeat(await commandOf(work), work.repetitions);
+      else if (work.kind === 'scan') await this.#scan(work.options);
+      else if (work.kind === 'pipe') await this.#pipe();
+      else await this.#readLines();
+    } catch (error) {
+      this.#report(error);
+    } finally {
+      this.#client.close();
     }
-    prompt();
   }
-  lines.close();
+
+  #report(error: unknown): void {
+    if (!(error instanceof ConnectionError || error instanceof ReplyError)) throw error;
+    complain(`${this.#client.address}: ${withLoginAdvice(error.message)}`);
+  }
+
+  async #repeat(command: Command, repetitions: number): Promise<void> {
+    for (let i = 0; i < repetitions; i++) {
+      if (i > 0) await this.#pause();
+      await this.#execute(command);
+    }
+  }
+
+  async #pause(): Promise<void> {
+    if (this.#options.intervalMs > 0) await delay(this.#options.intervalMs);
+  }
+
+  async #execute(command: Command): Promise<void> {
+    const name = wordAt(command, 0);
+    let reply: Reply;
+    try {
+      reply = await this.#client.call(command);
+    } catch (error) {
+      if (name === 'shutdown' && errorCode(error) === 'CLOSED') return;
+      throw error;
+    }
+    await this.#print(reply, command);
+    // In RESP3 a message may come before the reply.
+    const awaitsMore = () =>
+      STREAMS.test(name)
+        ? !(reply instanceof ReplyError)
+        : reply instanceof Push && !name.endsWith('unsubscribe');
+    while (awaitsMore()) {
+      reply = await this.#client.next();
+      await this.#print(reply, command);
+    }
+  }
+
+  async #print(reply: Reply, command: Command): Promise<void> {
+    await write(formatReply(reply, command, this.#options.style));
+    if (!(reply instanceof ReplyError)) return;
+    process.exitCode = 1;
+    if (reply.code === 'NOAUTH') this.#report(reply);
+  }
+
+  async #scan(options: readonly string[]): Promise<void> {
+    let cursor = '0';
+    do {
+      const reply = await this.#client.call(['SCAN', cursor, ...options]);
+      if (reply instanceof ReplyError) throw reply;
+      const [next, keys] = reply as [Uint8Array, Uint8Array[]];
+      for (const key of keys) await this.#print(key, []);
+      cursor = Buffer.from(next).toString();
+      if (cursor !== '0') await this.#pause();
+    } while (cursor !== '0');
+  }
+
+  async #pipe(): Promise<void> {
+    const decoder = new CommandDecoder();
+    const counts = { errors: 0, replies: 0 };
+    let problem: string | null = null;
+    for await (const chunk of process.stdin) {
+      const commands: Command[] = [];
+      decoder.push(chunk);
+      try {
+        while (decoder.next()) commands.push(copyOf(decoder));
+      } catch (error) {
+        if (!(error instanceof ProtocolError)) throw error;
+        problem = `standard input is not RESP: ${error.message}`;
+      }
+      for (const reply of await this.#client.callAll(commands)) {
+        counts.replies++;
+        if (!(reply instanceof ReplyError)) continue;
+        counts.errors++;
+        complain(withLoginAdvice(reply.message));
+      }
+      if (problem !== null) break;
+    }
+    if (decoder.buffered > 0) problem ??= 'standard input ends in the middle of a command';
+    if (problem !== null) complain(problem);
+    await write(`errors: ${counts.errors}, replies: ${counts.replies}\n`);
+  }
+
+  async #readLines(): Promise<void> {
+    const { stdin, stdout } = process;
+    const isTerminal = stdin.isTTY && stdout.isTTY;
+    const lines = createInterface({ input: stdin, ...(isTerminal && { output: stdout }) });
+    const prompt = () => {
+      lines.setPrompt(this.#client.prompt);
+      if (isTerminal) lines.prompt();
+    };
+    // Otherwise Ctrl-C would only end the input, and not a command that waits.
+    lines.on('SIGINT', () => {
+      lines.close();
+      process.kill(process.pid, 'SIGINT');
+    });
+    try {
+      prompt();
+      for await (const line of lines) {
+        const command = wordsOf(line);
+        if (command === null) complain('a quote is not closed, or no space follows it');
+        else if (/^(quit|exit)$/.test(wordAt(command, 0))) break;
+        else if (command.length > 0) {
+          // At a terminal the next command may find the server again.
+          if (isTerminal) await this.#execute(command).catch((error) => this.#report(error));
+          else await this.#execute(command);
+        }
+        prompt();
+      }
+    } finally {
+      lines.close();
+    }
+  }
+}
+
+async function commandOf(work: Extract<CliWork, { kind: 'command' }>): Promise<Command> {
+  const { words, scriptPath } = work;
+  const last = work.readsLastArgument ? [await buffer(process.stdin)] : [];
+  if (scriptPath === undefined) return [...words, ...last];
+  const keyCount = [...words, ','].indexOf(',');
+  const rest = words.filter((_, i) => i !== keyCount);
+  return ['EVAL', readScript(scriptPath), String(keyCount), ...rest, ...last];
+}
+
+/** Without a BOM, which Lua refuses. */
+function readScript(path: string): Uint8Array {
+  try {
+    const bytes = readFileSync(path);
+    return bytes.subarray(bytes.toString('utf8', 0, 3) === '\ufeff' ? 3 : 0);
+  } catch (error) {
+    throw new OptionError(`cannot read the script ${path}: ${errorCode(error)}`);
+  }
+}
+
+function copyOf({ buffer: bytes, starts, ends, count }: CommandDecoder): Command {
+  return Array.from({ length: count }, (_, i) => Buffer.from(bytes.subarray(starts[i], ends[i])));
+}
+
+async function write(output: string | Uint8Array): Promise<void> {
+  if (!process.stdout.write(output)) await once(process.stdout, 'drain');
+}
+
+function complain(message: string): void {
+  process.stderr.write(`slotmesh: ${message}\n`);
+  process.exitCode = 1;
 }
