@@ -74,8 +74,15 @@ export class WorkerProcess {
 
   accept(id: number, socket: Socket): void {
     this.unsent.set(socket, id);
+    const total = ++this.#accepted;
+    // Node.js reads from a socket as soon as it arrives. Bytes that come while the worker loads its program would be lost.
+    if (this.isStarted) this.#sendClient(id, socket, total);
+    else void this.started.then(() => this.isStarted && this.#sendClient(id, socket, total));
+  }
+
+  #sendClient(id: number, socket: Socket, total: number): void {
     this.#channel.send({ kind: 'accept', id }, socket);
-    this.#channel.send({ kind: 'accepted', total: ++this.#accepted }, undefined, () => {
+    this.#channel.send({ kind: 'accepted', total }, undefined, () => {
       this.unsent.delete(socket);
       socket.destroy();
     });
