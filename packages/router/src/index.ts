@@ -109,6 +109,7 @@ export { RouterError, type RouterErrorCode } from './errors.ts';
 export { type Blocking, RoutedClient } from './order/lane.ts';
 export { ReplyPlace, type WriteReply } from './order/reply-queue.ts';
 export {
+  type Obstacle,
   type RequestBatch,
   RequestRouter,
   type RoutedRequest,

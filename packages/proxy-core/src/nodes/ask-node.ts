@@ -3,6 +3,7 @@
 import {
   type CommandArgument,
   encodeCommands,
+  ProtocolError,
   type Reply,
   ReplyDecoder,
   ReplyError,
@@ -10,7 +11,7 @@ import {
 import type { NodeAddress } from '@slotmesh/router';
 import type { HostNetwork } from '../host.ts';
 import { type Task, waitFor } from '../task.ts';
-import type { Greeting } from './greeting.ts';
+import { type Greeting, needsNoPassword } from './greeting.ts';
 
 /** A node has not answered, or not as expected. */
 export class AskError extends Error {
@@ -47,18 +48,25 @@ export function askNode(
           connection.write(encodeCommands(commands));
         },
         onData(chunk) {
-          decoder.push(chunk);
-          for (let reply = decoder.next(); reply !== undefined; reply = decoder.next()) {
-            replies.push(reply);
-            if (reply instanceof ReplyError && replies.length <= greeting.replyCount) {
-              end(reply.message);
-              return;
-            }
+          try {
+            decoder.push(chunk);
+            for (let one = decoder.next(); one !== undefined; one = decoder.next())
+              replies.push(one);
+          } catch (error) {
+            if (!(error instanceof ProtocolError)) throw error;
+            end(`not a Redis server: ${error.message}`);
+            return;
           }
-          if (replies.length === greeting.replyCount + commands.length) end(null);
+          const refusal = replies.slice(0, greeting.replyCount).find(refusesLogin);
+          if (refusal !== undefined) end(refusal.message);
+          else if (replies.length >= greeting.replyCount + commands.length) end(null);
         },
         onClosed: (reason) => end(reason?.code ?? 'connection closed'),
       },
     );
   });
+}
+
+function refusesLogin(reply: Reply): reply is ReplyError {
+  return reply instanceof ReplyError && !needsNoPassword(reply.message);
 }

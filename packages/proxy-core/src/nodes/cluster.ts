@@ -6,6 +6,7 @@ import { ReplyError } from '@slotmesh/resp';
 import {
   type ClusterNode,
   type NodeAddress,
+  type Obstacle,
   RequestRouter,
   RetryPolicy,
   type Shard,
@@ -25,6 +26,7 @@ import { type Caller, SharedCaller } from './caller.ts';
 import { greetingFor, type Login } from './greeting.ts';
 import { NodeAccess } from './node-access.ts';
 import type { LinkHost } from './node-link.ts';
+import { NodeProblems } from './node-problems.ts';
 import { Primaries } from './primaries.ts';
 import { SlotWatch } from './slot-watch.ts';
 
@@ -76,14 +78,14 @@ export class Cluster implements LinkHost {
   #learningEndMs = Number.POSITIVE_INFINITY;
   /** Nodes that could not be reached, and are being asked again. */
   readonly #probed: Set<ClusterNode> = new Set();
-  /** Addresses of nodes with a problem that was logged. */
-  readonly #troubled: Set<string> = new Set();
+  readonly #problems: NodeProblems;
 
   constructor({ settings, turn, network, random, log, metrics }: ClusterParts) {
     this.#settings = settings;
     this.metrics = metrics;
     this.turn = turn;
     this.#log = log;
+    this.#problems = new NodeProblems(log);
     this.time = turn.time;
     this.network = network;
     this.#retryAlarm = new Alarm(this.time, () => this.router.wake(this.time.monotonicMs()));
@@ -95,6 +97,7 @@ export class Cluster implements LinkHost {
           (request.client as Caller).linkTo(node).send(request, isAsking),
         refresh: () => this.refresh(),
         wake: (atMs) => this.#retryAlarm.set(atMs),
+        obstacle: (node) => this.obstacleOf(node),
       },
     );
     this.#login = { user: settings.nodeUser, password: settings.nodePassword };
@@ -108,7 +111,7 @@ export class Cluster implements LinkHost {
       greeting: greetingFor(2, this.#login, false),
       onUpdated: (removed) => this.#updated(removed),
       onAnswered: (node) => this.nodeAnswered(node),
-      onFailed: ({ host, port }, reason) => this.#report(`${host}:${port}`, reason),
+      onFailed: (node, reason) => this.#problems.report(node, reason),
     });
   }
 
@@ -166,7 +169,7 @@ export class Cluster implements LinkHost {
     const giveUpAtMs = this.time.monotonicMs() + LEARN_TIMEOUT_MS;
     let [shard] = this.table.shards;
     while (shard === undefined) {
-      if (this.time.monotonicMs() >= giveUpAtMs) return 'CLUSTERDOWN no node is known yet';
+      if (this.time.monotonicMs() >= giveUpAtMs) return this.noNodeError;
       yield* delay(TABLE_CHECK_MS);
       [shard] = this.table.shards;
     }
@@ -214,22 +217,27 @@ export class Cluster implements LinkHost {
     };
   }
 
-  linkFailed({ host, port }: ClusterNode, reason: string): void {
+  linkFailed(node: ClusterNode, reason: string): void {
     this.metrics.lostLinkCount++;
-    this.#report(`${host}:${port}`, reason);
+    this.#problems.report(node, reason);
     this.refresh();
   }
 
-  nodeAnswered({ host, port }: NodeAddress): void {
-    const address = `${host}:${port}`;
-    if (this.#troubled.delete(address)) this.#log.notice(`Node ${address} answers again`);
+  nodeAnswered(node: NodeAddress): void {
+    this.#problems.clear(node);
   }
 
-  /** Logs a problem of a node. Others are not logged before it has answered again. */
-  #report(address: string, problem: string): void {
-    if (this.#troubled.has(address)) return;
-    this.#troubled.add(address);
-    this.#log.warning(`Node ${address}: ${problem}`);
+  /** Why a node cannot be used; with null, why no node is known at all. Null if there is no known reason. */
+  obstacleOf(node: NodeAddress | null): Obstacle | null {
+    if (node !== null) return this.#problems.obstacleOf([node]);
+    const [shard] = this.table.shards;
+    return shard === undefined ? this.#problems.obstacleOf(this.#settings.cluster) : null;
+  }
+
+  /** The error for a client while no node is known. */
+  get noNodeError(): string {
+    const obstacle = this.obstacleOf(null);
+    return `CLUSTERDOWN no node is known${obstacle === null ? '' : `: ${obstacle.cause}`}`;
   }
 
   #updated(removed: readonly ClusterNode[]): void {
@@ -264,7 +272,7 @@ export class Cluster implements LinkHost {
       if (!(error instanceof AskError)) throw error;
       // The next update of the table tries again.
       this.#hasLearned = false;
-      this.#report(`${primary.host}:${primary.port}`, error.message);
+      this.#problems.report(primary, error.message);
     }
     this.#learningEndMs = Number.NEGATIVE_INFINITY;
   }

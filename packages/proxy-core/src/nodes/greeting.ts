@@ -28,3 +28,8 @@ export function greetingFor(
   if (readsReplicas) commands.push(['READONLY']);
   return { bytes: encodeCommands(commands), replyCount: commands.length, readsReplicas };
 }
+
+/** Whether an error to the greeting only says that the node has no password. HELLO accepts any then, and so does the proxy. */
+export function needsNoPassword(error: string): boolean {
+  return error.includes('called without any password configured');
+}

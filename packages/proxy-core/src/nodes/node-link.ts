@@ -20,7 +20,7 @@ import type { Metrics, ReplyObserver } from '../metrics/metrics.ts';
 import { BlockPool, Output } from '../output.ts';
 import type { Turn } from '../turn.ts';
 import { BatchReplies, batchError, causeOf } from './batch-replies.ts';
-import type { Greeting } from './greeting.ts';
+import { type Greeting, needsNoPassword } from './greeting.ts';
 import type { RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
 
@@ -299,17 +299,18 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 
   #greeted(bytes: Uint8Array, start: number, end: number): void {
-    if (bytes[start] === MINUS) {
-      this.#fail(`refuses the login: ${decoder.decode(bytes.subarray(start + 1, end - 2))}`);
-    } else if (--this.#greetingsMissing === 0) this.#becomeReady();
+    const error =
+      bytes[start] === MINUS ? decoder.decode(bytes.subarray(start + 1, end - 2)) : null;
+    if (error !== null && !needsNoPassword(error)) this.#fail(`refuses the login: ${error}`);
+    else if (--this.#greetingsMissing === 0) this.#becomeReady();
   }
 
   onFinished(): void {
     this.#fail('has closed the connection');
   }
 
-  onClosed(): void {
-    this.#fail('cannot be reached');
+  onClosed(reason?: { readonly code?: string }): void {
+    this.#fail(`cannot be reached${reason?.code === undefined ? '' : ` (${reason.code})`}`);
   }
 
   /**

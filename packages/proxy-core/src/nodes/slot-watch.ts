@@ -1,7 +1,7 @@
 // Keeps the slot table up to date, and learns what only a node can tell.
 
 import type { EffectSink, Random } from '@slotmesh/machine';
-import type { Reply } from '@slotmesh/resp';
+import { type Reply, ReplyError } from '@slotmesh/resp';
 import {
   type ClusterNode,
   type NodeAddress,
@@ -16,6 +16,7 @@ import { startTask, type Task } from '../task.ts';
 import type { Turn } from '../turn.ts';
 import { AskError, askNode } from './ask-node.ts';
 import type { Greeting } from './greeting.ts';
+import { NO_SLOTS } from './node-problems.ts';
 
 const ANSWER_TIMEOUT_MS = 1_000;
 
@@ -85,7 +86,9 @@ export class SlotWatch {
       this.#step({ kind: 'noReply', from: node });
       return;
     }
-    this.#options.onAnswered(node);
+    if (reply instanceof ReplyError) this.#options.onFailed(node, reply.message);
+    else if (Array.isArray(reply) && reply.length === 0) this.#options.onFailed(node, NO_SLOTS);
+    else this.#options.onAnswered(node);
     this.#step({ kind: 'reply', from: node, reply });
   }
 }

@@ -5,7 +5,7 @@ import { type ClusterNode, RawReplies } from '@slotmesh/router';
 import { concatBytes } from '../bytes.ts';
 import { decodeReply } from '../commands/merge-replies.ts';
 import type { Connection, ConnectionHandler, HostNetwork, HostTime } from '../host.ts';
-import type { Greeting } from '../nodes/greeting.ts';
+import { type Greeting, needsNoPassword } from '../nodes/greeting.ts';
 import { type Task, waitFor } from '../task.ts';
 import { encodeChange, keyOf, PREFIXES, type Subscription } from './subscription.ts';
 
@@ -161,7 +161,8 @@ export class SubscriptionLink implements ConnectionHandler {
 
   #refused(error: string): void {
     const [request] = this.#requests;
-    if (this.#greetingsMissing > 0) this.close(error);
+    if (this.#greetingsMissing > 0 && needsNoPassword(error)) this.#greetingsMissing--;
+    else if (this.#greetingsMissing > 0) this.close(error);
     else if (request?.awaited === null && !NEVER_FOR_PING.test(error)) this.#pingAnswered();
     else if (request !== undefined) {
       request.awaited = null;

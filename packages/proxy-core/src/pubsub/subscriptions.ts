@@ -162,15 +162,17 @@ export class Subscriptions implements PrimariesWatcher {
   }
 
   *#adjustUntilDone(): Task<string | null> {
+    const { cluster } = this.#subscriber.proxy;
     while (!this.#isClosed) {
       const plan = this.#plan();
-      const errors = plan === null ? ['CLUSTERDOWN no node is known'] : yield* this.#carryOut(plan);
+      if (plan === null && cluster.obstacleOf(null)?.isLasting) return cluster.noNodeError;
+      const errors = plan === null ? [cluster.noNodeError] : yield* this.#carryOut(plan);
       const error = errors.find((one) => one !== null) ?? null;
       if (error === null || !TEMPORARY.test(error)) {
         if (error === null) this.#closeUnused();
         return error;
       }
-      this.#subscriber.proxy.cluster.refresh();
+      cluster.refresh();
       yield* delay(RETRY_DELAY_MS);
     }
     return null;

@@ -1,7 +1,12 @@
 // A proxy and its cluster on virtual time.
 
 import { keySlot } from '@slotmesh/crc16-slots';
-import { MemoryCluster, type MemoryClusterOptions, type MemoryProxy } from '@slotmesh/memory-host';
+import {
+  MemoryCluster,
+  type MemoryClusterOptions,
+  type MemoryProxy,
+  type MemoryServers,
+} from '@slotmesh/memory-host';
 import type { Connection, ProxyCoreSettings } from '@slotmesh/proxy-core';
 import { type CommandArgument, encodeCommand, type Reply, ReplyDecoder } from '@slotmesh/resp';
 
@@ -20,8 +25,8 @@ export class VirtualProxy {
     this.proxy = this.cluster.startProxy({ settings, log: (line) => this.lines.push(line) });
   }
 
-  connect(): VirtualClient {
-    return new VirtualClient(this.cluster, this.proxy);
+  connect(proxy: MemoryProxy = this.proxy): VirtualClient {
+    return new VirtualClient(this.cluster, proxy);
   }
 
   /** The index of the node that serves a key. */
@@ -48,9 +53,9 @@ export class VirtualClient {
   /** Replies and messages that {@link next} has not taken yet. */
   readonly received: Reply[] = [];
   isClosed = false;
-  readonly #cluster: MemoryCluster;
+  readonly #cluster: MemoryServers;
 
-  constructor(cluster: MemoryCluster, { address, port }: MemoryProxy) {
+  constructor(cluster: MemoryServers, { address, port }: Pick<MemoryProxy, 'address' | 'port'>) {
     const decoder = new ReplyDecoder({ strings: true });
     this.#cluster = cluster;
     this.connection = cluster.open(

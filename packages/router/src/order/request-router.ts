@@ -82,6 +82,16 @@ export interface RouterEffects {
   readonly refresh: () => void;
   /** Call {@link RequestRouter.wake} at this time. Replaces the former time. */
   readonly wake: (atMs: number) => void;
+  /** Why a node cannot be reached; with null, why a slot has no known node. The client's error then names the cause. */
+  readonly obstacle?: (node: ClusterNode | null) => Obstacle | null;
+}
+
+/** Why requests cannot be sent. */
+export interface Obstacle {
+  /** One line. */
+  readonly cause: string;
+  /** Whether waiting cannot help. Requests without a known node then fail at once. */
+  readonly isLasting: boolean;
 }
 
 /** Settings of a {@link RequestRouter}. */
@@ -240,7 +250,8 @@ export class RequestRouter {
       this.#failOvertaken(lane, pending);
       this.#fail(pending, 'ERR connection to the node lost, the command may have been executed');
     } else if (!this.#postpone(nowMs, pending, 'noReply')) {
-      this.#fail(pending, `CLUSTERDOWN the node of slot ${lane.slot} cannot be reached`);
+      const cause = causeOf(this.#effects.obstacle?.(lane.node));
+      this.#fail(pending, `CLUSTERDOWN the node of slot ${lane.slot} cannot be reached${cause}`);
     }
     this.#advance(nowMs, lane);
   }
@@ -273,8 +284,10 @@ export class RequestRouter {
       request.attempts++;
       if (node === null) {
         this.#effects.refresh();
-        if (!this.#postpone(nowMs, request, 'clusterDown')) {
-          this.#fail(request, `CLUSTERDOWN no node is known for slot ${lane.slot}`);
+        const obstacle = this.#effects.obstacle?.(null);
+        if (obstacle?.isLasting || !this.#postpone(nowMs, request, 'clusterDown')) {
+          const cause = causeOf(obstacle);
+          this.#fail(request, `CLUSTERDOWN no node is known for slot ${lane.slot}${cause}`);
         }
       } else if (request.wait !== null && !prepareBlocking(nowMs, request)) {
         this.#fail(
@@ -395,6 +408,10 @@ function isForOtherKeys({ askNode, hasOneKey }: PendingRequest): boolean {
 /** Other commands can be repeated as well, but tell something about the node itself. */
 function isForReplicas(command: Command | null): boolean {
   return command !== null && (command.flags & CommandFlag.readonly) !== 0;
+}
+
+function causeOf(obstacle: Obstacle | null | undefined): string {
+  return obstacle ? `: ${obstacle.cause}` : '';
 }
 
 function notOneSlot({ command, slot }: Route): RouterError {

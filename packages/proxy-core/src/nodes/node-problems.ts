@@ -1,0 +1,73 @@
+// What is wrong with the nodes, for the log and for the errors that clients get.
+
+import type { NodeAddress, Obstacle } from '@slotmesh/router';
+import type { Log } from '../host.ts';
+
+interface Diagnosis {
+  readonly pattern: RegExp;
+  /** The cause and the way out. */
+  readonly advice: string;
+  /** Whether only an operator can end it, so that commands need not wait. */
+  readonly isLasting: boolean;
+}
+
+/** The problem of a node whose reply to CLUSTER SLOTS is empty. */
+export const NO_SLOTS = 'knows no owner of any slot';
+
+const DIAGNOSES: readonly Diagnosis[] = (
+  [
+    [/\bNOAUTH\b/, 'The nodes need a password: give the proxy --node-password', true],
+    [/\bWRONGPASS\b|invalid password/, 'Check --node-password and --node-user of the proxy', true],
+    [/\bNOPERM\b/, 'The --node-user of the proxy needs CLUSTER SLOTS, COMMAND and INFO', true],
+    [/\bDENIED\b/, 'Give the nodes a password, or set protected-mode no', true],
+    [/cluster support disabled/, 'The proxy needs nodes with cluster-enabled yes', true],
+    [/^not a Redis server/, 'Check the port in --cluster', true],
+    [/\b(ENOTFOUND|EAI_AGAIN)\b/, 'The host name does not resolve', false],
+    [new RegExp(NO_SLOTS), 'Create the cluster first', false],
+  ] as const
+).map(([pattern, advice, isLasting]) => ({ pattern, advice, isLasting }));
+
+interface Problem {
+  readonly text: string;
+  readonly diagnosis: Diagnosis | undefined;
+}
+
+export class NodeProblems {
+  readonly #log: Log;
+  readonly #byAddress: Map<string, Problem> = new Map();
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  /** Logs a problem. Further ones of the node are logged only if they have another diagnosis. */
+  report(node: NodeAddress, problem: string): void {
+    const address = addressOf(node);
+    // A server that does not know AUTH or HELLO quotes their arguments.
+    const cause = problem.replace(/, with args beginning.*/s, '');
+    const diagnosis = DIAGNOSES.find(({ pattern }) => pattern.test(cause));
+    const known = this.#byAddress.get(address);
+    if (known !== undefined && known.diagnosis === diagnosis) return;
+    const advice = diagnosis === undefined ? '' : `. ${diagnosis.advice}`;
+    const text = `${address}: ${advice === '' ? cause : cause.replace(/\.$/, '')}${advice}`;
+    this.#byAddress.set(address, { text, diagnosis });
+    this.#log.warning(`Node ${text}`);
+  }
+
+  clear(node: NodeAddress): void {
+    const address = addressOf(node);
+    if (this.#byAddress.delete(address)) this.#log.notice(`Node ${address} answers again`);
+  }
+
+  /** The most telling problem of these nodes. It lasts if that of each node does. Null if none has one. */
+  obstacleOf(nodes: readonly NodeAddress[]): Obstacle | null {
+    const problems = nodes.map((node) => this.#byAddress.get(addressOf(node)));
+    const shown = problems.find((one) => one?.diagnosis) ?? problems.find((one) => one);
+    if (shown === undefined) return null;
+    return { cause: shown.text, isLasting: problems.every((one) => one?.diagnosis?.isLasting) };
+  }
+}
+
+function addressOf({ host, port }: NodeAddress): string {
+  return port === 0 ? host : `${host}:${port}`;
+}
