@@ -11,6 +11,8 @@
  * Clients share one connection per node and protocol. Only subscribers, WATCH and commands that block have one of their own. A
  * transaction is collected in the proxy and sent at EXEC, so it needs none, and it can be repeated when its slot has moved.
  *
+ * With `crossSlot`, `cross-slot/` splits transactions and pops by slot, and keeps databases apart by a prefix of their keys.
+ *
  * All subscriptions to channels and patterns are on one node, the owner of the highest slot that can be reached. PUBLISH goes
  * there too, so that node counts the receivers.
  *

@@ -33,6 +33,7 @@ const DEMANDS: ReadonlyMap<string, Demand> = new Map(
     connections: wholeFrom(1),
     reads: [`one of ${READ_POLICIES.join(', ')}`, (value) => READ_POLICIES.includes(value)],
     splitWrites: SWITCH,
+    crossSlot: SWITCH,
     retrySeconds: TIME,
     nodeTimeoutSeconds: [
       'a number above 0',

@@ -17,6 +17,7 @@ import { concatBytes, startsWith } from '../bytes.ts';
 import { listArguments, textAt } from '../commands/arguments.ts';
 import { streamOptionsOf, timeoutOf } from '../commands/blocking.ts';
 import { decodeTextReply, fieldsOf } from '../commands/merge-replies.ts';
+import { SplitPop } from '../cross-slot/split-pop.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
@@ -47,6 +48,7 @@ interface BlockingCall {
 export class BlockedCommands {
   readonly #client: BlockingClient;
   readonly #callers: Set<PinnedCaller> = new Set();
+  #splitPop: SplitPop | null = null;
   #mayBlock = true;
 
   constructor(client: BlockingClient) {
@@ -54,19 +56,30 @@ export class BlockedCommands {
   }
 
   get isBlocked(): boolean {
-    return this.#callers.size > 0;
+    return this.#callers.size > 0 || this.#splitPop !== null;
   }
 
   /** Ends the commands that wait, and those that follow. The client is then disconnected, after the replies so far. */
   interrupt(): void {
     this.#mayBlock = false;
+    this.#splitPop?.interrupt();
     for (const caller of this.#callers) caller.interrupt();
   }
 
   /** The client has disconnected. */
   close(): void {
     this.#mayBlock = false;
+    this.#splitPop?.interrupt();
     for (const caller of this.#callers) caller.release(false);
+  }
+
+  /** Executes BLPOP or BRPOP with keys in several slots. */
+  *runSplit(args: Arguments): Task<Uint8Array> {
+    this.#splitPop = this.#mayBlock ? new SplitPop(this.#client, args) : null;
+    const reply = this.#splitPop === null ? NO_REPLY : yield* this.#splitPop.run();
+    this.#splitPop = null;
+    if (reply === NO_REPLY) this.#client.leave();
+    return reply;
   }
 
   /** Executes a command on the node of its keys. */

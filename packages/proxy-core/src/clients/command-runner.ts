@@ -1,6 +1,7 @@
 // Hot path: per command. Decides what happens to each command of one client.
 
 import { CommandFlag } from '@slotmesh/command-table';
+import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import { ASK_SERVER, crossSlotError, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
 import { copyArguments, encodeArguments, wordAt } from '../commands/arguments.ts';
@@ -14,6 +15,10 @@ import type {
   SubscriptionRule,
 } from '../commands/rule.ts';
 import { problemOfSource } from '../commands/whole-keyspace.ts';
+import { inDatabase, withPlainKeys } from '../cross-slot/databases.ts';
+import { withOptionHint } from '../cross-slot/option-hint.ts';
+import type { Ticket } from '../cross-slot/slot-locks.ts';
+import { isListPop } from '../cross-slot/split-pop.ts';
 import type { Login } from '../nodes/greeting.ts';
 import { changeSubscriptions } from '../pubsub/change-subscriptions.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
@@ -29,6 +34,7 @@ import { type TransactionClient, Transactions } from './transactions.ts';
 export interface CommandClient extends Client, TransactionClient, Subscriber {
   readonly proxy: SessionHost;
   lastCommand: string;
+  database: number;
   /** Set this while a command is being executed for which all later ones wait. */
   isBusy: boolean;
   /** Executes a command again, when all earlier ones are answered. */
@@ -49,6 +55,8 @@ export class CommandRunner {
   #hubSlot = -1;
   /** What a node has answered to the login of the current command. */
   #triedLogin: { readonly error: string | null } | null = null;
+  /** The place of the current command in the queues of locked slots. */
+  #ticket: Ticket | null = null;
 
   constructor(client: CommandClient) {
     this.#client = client;
@@ -84,17 +92,30 @@ export class CommandRunner {
 
   /** The client has left. The nodes must not go on waiting for it. */
   close(): void {
+    this.#ticket?.releaseAll();
     this.blocked.close();
     this.forgetState();
+  }
+
+  /** Like {@link execute}, for a new command of a client in another database than 0. */
+  executeInDatabase(args: Arguments): void {
+    const { database, proxy } = this.#client;
+    const prefixed = inDatabase(database, args, proxy.cluster.finder);
+    if (typeof prefixed !== 'string') this.execute(prefixed);
+    else {
+      this.#transactions.abort();
+      this.#client.fail(prefixed);
+    }
   }
 
   /** Executes the next command. The arguments may change after the call. */
   execute(args: Arguments): void {
     const client = this.#client;
-    const { cluster, rules, metrics } = client.proxy;
-    metrics.commandCount++;
+    const { cluster, rules, metrics, locks } = client.proxy;
     const { finder } = cluster;
     const slot = finder.find(args);
+    if (locks.isInUse && this.#waitsForLocks(args)) return;
+    metrics.commandCount++;
     if (client.isLoggedIn) metrics.keys.received(args, finder);
     const { command } = finder;
     const rule = command === null ? null : rules.ruleOf(command);
@@ -137,6 +158,33 @@ export class CommandRunner {
     } else {
       this.#sendToSlot(client.homeSlot, args);
     }
+  }
+
+  /** Holds the command back while a split transaction uses one of its slots. Returns whether it does. */
+  #waitsForLocks(args: Arguments): boolean {
+    const { locks } = this.#client.proxy;
+    const waited = this.#ticket;
+    this.#ticket = null;
+    if (waited !== null && waited.slots.size > 0) {
+      // The next in the queue resumes later, so this command is sent first.
+      waited.releaseAll();
+      return false;
+    }
+    const slots = this.#slotsInUse(args).filter((slot) => locks.isLocked(slot));
+    if (slots.length === 0) return false;
+    this.#ticket = locks.enqueue(slots);
+    this.#executeAfter(this.#ticket.untilFirst(slots), copyArguments(args));
+    return true;
+  }
+
+  /** The slots that the current command is about to read or write. */
+  #slotsInUse({ buffer, starts, ends }: Arguments): number[] {
+    const { command, keys } = this.#client.proxy.cluster.finder;
+    if (this.#transactions.isOpen) {
+      return command?.fullName === 'exec' ? [this.#transactions.unlockedSlot] : [];
+    }
+    const positions = keys.positions.subarray(0, keys.count);
+    return Array.from(positions, (at) => keySlotOfRange(buffer, starts[at], ends[at]));
   }
 
   #applyRule(rule: CommandRule, args: Arguments): void {
@@ -248,9 +296,16 @@ export class CommandRunner {
     const client = this.#client;
     const { slot, command, keys } = client.proxy.cluster.finder;
     const route = { slot: slot < 0 ? client.homeSlot : slot, command, keys };
-    if (slot === SEVERAL_SLOTS) client.fail(crossSlotError(args, keys));
-    else if (!rule.canBlock(args)) this.#sendToSlot(route.slot, args);
-    else client.runAlone(args, (kept) => this.blocked.run(kept, route));
+    const { database } = client;
+    const name = command?.fullName ?? '';
+    const runAlone = (run: (kept: Arguments) => Task<Uint8Array>) =>
+      client.runAlone(args, (kept) => withPlainKeys(database, name, run(kept)));
+    if (slot !== SEVERAL_SLOTS) {
+      if (database === 0 && !rule.canBlock(args)) this.#sendToSlot(route.slot, args);
+      else runAlone((kept) => this.blocked.run(kept, route));
+    } else if (!isListPop(name)) client.fail(crossSlotError(args, keys));
+    else if (client.proxy.settings.crossSlot) runAlone((kept) => this.blocked.runSplit(kept));
+    else client.fail(withOptionHint(crossSlotError(args, keys)));
   }
 
   #subscribe(rule: SubscriptionRule, args: Arguments): void {

@@ -3,6 +3,7 @@
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { Client, ProxyFacts } from '../commands/rule.ts';
 import type { RuleTable } from '../commands/rule-table.ts';
+import type { SlotLocks } from '../cross-slot/slot-locks.ts';
 import type { Log } from '../host.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { Turn } from '../turn.ts';
@@ -12,6 +13,7 @@ export interface SessionHost extends ProxyFacts {
   readonly turn: Turn;
   readonly log: Log;
   readonly cluster: Cluster;
+  readonly locks: SlotLocks;
   readonly rules: RuleTable;
   /** Null if this is the only worker. */
   readonly peers: Peers | null;

@@ -53,6 +53,7 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
   libraryName = '';
   libraryVersion = '';
   lastCommand = '';
+  database = 0;
   #isLoggedIn: boolean;
   replyMode: ReplyMode = 'on';
   readonly proxy: SessionHost;
@@ -159,7 +160,8 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
     const decoder = this.#decoder;
     try {
       while (this.#held === null && !this.isBusy && !this.#isLeaving && decoder.next()) {
-        this.#commands.execute(decoder);
+        if (this.database === 0) this.#commands.execute(decoder);
+        else this.#commands.executeInDatabase(decoder);
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;

@@ -1,18 +1,27 @@
 // The commands between MULTI and EXEC. They are collected here and sent together, because then they need no connection of their own,
-// and because they can be sent again if their slot has moved. The proxy may add commands of its own, whose replies the client does not get.
+// and because they can be sent again if their slot has moved.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
-import { type Arguments, encodeCommand, latin1 } from '@slotmesh/resp';
-import { crossSlotError, isRepeatable, type RequestBatch, type Route } from '@slotmesh/router';
-import { concatBytes } from '../bytes.ts';
+import { type Arguments, latin1 } from '@slotmesh/resp';
+import {
+  crossSlotError,
+  isRepeatable,
+  ReplyMerger,
+  type Route,
+  SEVERAL_SLOTS,
+  type SplitCommand,
+  splitCommand,
+} from '@slotmesh/router';
 import { encodeArguments, listArguments, textAt } from '../commands/arguments.ts';
-import { elementsOf, errorReply } from '../commands/merge-replies.ts';
 import type { CommandRule } from '../commands/rule.ts';
-import { COUNT_COMMANDS, problemOfCounts, problemOfSource } from '../commands/whole-keyspace.ts';
+import { problemOfSource } from '../commands/whole-keyspace.ts';
+import { problemInTransaction } from '../cross-slot/databases.ts';
+import { withOptionHint } from '../cross-slot/option-hint.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
+import type { ProxyCoreSettings } from '../settings/settings.ts';
+import type { Step } from './slot-transaction.ts';
+import type { Watch } from './watch.ts';
 
-const MULTI: Uint8Array = encodeCommand(['MULTI']);
-const EXEC: Uint8Array = encodeCommand(['EXEC']);
 /** Transactions wait in the memory of the proxy. */
 const BYTES_MAX = 64 * 1024 * 1024;
 
@@ -22,136 +31,137 @@ const ALSO_ON_NODES = new Set(['ping', 'echo', 'select']);
 /** Rules that leave the command to a node. */
 const PASSED_ON: ReadonlySet<CommandRule['kind']> = new Set(['blocking', 'publish', 'source']);
 
-/** The keys that a client watches. */
-export interface WatchedKeys {
-  readonly slot: number;
-  /** By their bytes as text. */
-  readonly keys: Map<string, Uint8Array>;
+/** What decides which commands a transaction accepts. */
+export interface TransactionScope {
+  readonly settings: ProxyCoreSettings;
+  readonly isSharded: boolean;
+  readonly database: number;
+  readonly watches: ReadonlyMap<number, Watch> | null;
 }
 
 export class Transaction {
   /** Whether EXEC has to fail, because a command was refused. */
   isBroken = false;
-  /** The slot of its keys and of the watched keys. -1 if there are none. */
-  slot: number;
-  /** The channel of each PUBLISH, by the index of the command. */
-  readonly channels: Map<number, Uint8Array> = new Map();
-  /** The indexes of scripts without keys. */
-  readonly keylessScripts: Set<number> = new Set();
-  /** Whether these scripts are checked: see `whole-keyspace.ts`. */
-  countsCommands = false;
-  /** Watched keys that no command names. */
-  readonly #unnamed: Map<string, Uint8Array> | null;
-  readonly #isSharded: boolean;
+  /** The slot of its first key, or of a watched key. -1 if there is none. */
+  slot = -1;
+  /** Whether a command has a key in another slot. */
+  isSplit = false;
+  /** One for each command, or for each slot of a command such as DEL. */
+  readonly steps: Step[] = [];
+  readonly #scope: TransactionScope;
+  /** The keys of its commands, by their bytes as text. Null if no key is watched. */
+  readonly #named: Set<string> | null;
+  /** Commands with several steps, by the index of the first. */
+  #splitCommands: Map<number, SplitCommand> | null = null;
   #key: Uint8Array | undefined;
-  #isRead = true;
   #sizeBytes = 0;
-  readonly #commands: Uint8Array[] = [];
 
-  constructor(isSharded: boolean, watched: WatchedKeys | null = null) {
-    this.#isSharded = isSharded;
-    this.slot = watched?.slot ?? -1;
-    this.#unnamed = watched && new Map(watched.keys);
-    [this.#key] = watched?.keys.values() ?? [];
-  }
-
-  /** Whether a script without keys could miss the keys of other nodes. */
-  get needsCounts(): boolean {
-    return this.#isSharded && this.keylessScripts.size > 0;
+  constructor(scope: TransactionScope) {
+    this.#scope = scope;
+    this.#named = scope.watches && new Set();
+    if (scope.watches === null) return;
+    const [watch] = scope.watches.values();
+    this.slot = watch.slot;
+    [this.#key] = watch.keys.values();
   }
 
   /** Adds a command. Returns the error if that is impossible, or null. */
   add(args: Arguments, command: Command, route: Route, rule: CommandRule | null): string | null {
-    const problem = this.#problemOf(args, command, route, rule);
+    const { slot, keys } = route;
+    const split = slot === SEVERAL_SLOTS ? this.#split(args, command, route) : null;
+    const problem = this.#problemOf(args, command, rule) ?? this.#problemOfSlot(args, route, split);
     if (problem !== null) {
       this.isBroken = true;
       return problem;
     }
-    const { slot, keys } = route;
-    if (slot >= 0) {
-      const first = keys.positions[0];
-      this.slot = slot;
-      this.#key ??= args.buffer.slice(args.starts[first], args.ends[first]);
-      if (this.#unnamed !== null) {
-        for (const at of keys.positions.subarray(0, keys.count)) {
-          this.#unnamed.delete(latin1(args.buffer, args.starts[at], args.ends[at]));
-        }
+    if (slot >= 0 && this.#key === undefined) {
+      this.#key = listArguments(args)[keys.positions[0]].slice();
+    }
+    if (this.#named !== null) {
+      for (const at of keys.positions.subarray(0, keys.count)) {
+        this.#named.add(latin1(args.buffer, args.starts[at], args.ends[at]));
       }
-    } else if (command.flags & CommandFlag.script) this.keylessScripts.add(this.#commands.length);
-    if (rule?.kind === 'publish')
-      this.channels.set(this.#commands.length, listArguments(args)[1].slice());
-    this.#isRead &&= isRepeatable(command);
-    const encoded = encodeArguments(args);
-    this.#sizeBytes += encoded.length;
-    this.#commands.push(encoded);
+    }
+    if (split === null) {
+      const channel = rule?.kind === 'publish' ? listArguments(args)[1].slice() : null;
+      this.#addStep(encodeArguments(args), slot, command, channel);
+      return null;
+    }
+    this.#splitCommands ??= new Map();
+    this.#splitCommands.set(this.steps.length, split);
+    for (const part of split.parts) {
+      this.#addStep(split.bytes.subarray(part.start, part.end), part.slot, command, null);
+    }
     return null;
   }
 
-  #problemOf(
-    args: Arguments,
-    command: Command,
-    { slot, keys }: Route,
-    rule: CommandRule | null,
-  ): string | null {
-    const name = command.fullName.replace('|', ' ').toUpperCase();
+  #addStep(bytes: Uint8Array, slot: number, command: Command, channel: Uint8Array | null): void {
+    if (this.slot < 0) this.slot = slot;
+    else if (slot >= 0 && slot !== this.slot) this.isSplit = true;
+    const isKeylessScript = slot < 0 && (command.flags & CommandFlag.script) !== 0;
+    this.steps.push({ bytes, slot, isRead: isRepeatable(command), isKeylessScript, channel });
+    this.#sizeBytes += bytes.length;
+  }
+
+  #split(args: Arguments, { flags }: Command, route: Route): SplitCommand | null {
+    const isAllowed = this.#scope.settings.splitWrites || (flags & CommandFlag.write) === 0;
+    return isAllowed ? splitCommand(route, args) : null;
+  }
+
+  #problemOf(args: Arguments, command: Command, rule: CommandRule | null): string | null {
+    const { fullName } = command;
+    const { isSharded, database, settings } = this.#scope;
     if (!command.accepts(args.count)) {
-      return `ERR wrong number of arguments for '${command.fullName}' command`;
+      return `ERR wrong number of arguments for '${fullName}' command`;
     }
     if (command.flags & CommandFlag.noMulti) return 'ERR Command not allowed inside a transaction';
-    const isKnown =
-      rule === null || PASSED_ON.has(rule.kind) || ALSO_ON_NODES.has(command.fullName);
-    if (!isKnown) return `ERR ${name} is not available in a transaction through the proxy`;
+    const isKnown = rule === null || PASSED_ON.has(rule.kind) || ALSO_ON_NODES.has(fullName);
     // Valkey would change the database of all clients that share the connection.
-    if (command.fullName === 'select' && textAt(args, 1) !== '0') {
-      return 'ERR SELECT is not allowed in cluster mode';
+    const changesDatabase = fullName === 'select' && (database !== 0 || textAt(args, 1) !== '0');
+    if (changesDatabase && !settings.crossSlot) return 'ERR SELECT is not allowed in cluster mode';
+    if (!isKnown || changesDatabase) {
+      const name = fullName.replace('|', ' ').toUpperCase();
+      return `ERR ${name} is not available in a transaction through the proxy`;
     }
-    const problem =
-      (rule?.kind === 'publish' ? problemOfPublish(args) : null) ??
-      (rule?.kind === 'source' && this.#isSharded ? problemOfSource(args) : null);
-    if (problem !== null) return problem;
-    if (slot < -1 || (slot >= 0 && this.slot >= 0 && slot !== this.slot)) {
-      return crossSlotError(args, keys, this.#key);
-    }
-    if (this.#sizeBytes < BYTES_MAX) return null;
-    return `ERR the transaction is larger than ${BYTES_MAX} bytes`;
+    if (this.#sizeBytes >= BYTES_MAX)
+      return `ERR the transaction is larger than ${BYTES_MAX} bytes`;
+    if (rule?.kind === 'publish') return problemOfPublish(args);
+    if (rule?.kind === 'source' && isSharded) return problemOfSource(args);
+    return problemInTransaction(database, fullName);
   }
 
-  /** Everything from MULTI to EXEC. Without keys it goes to the node of `anySlot`. */
-  toBatch(anySlot: number): RequestBatch {
-    let commands = this.#commands;
-    if (this.countsCommands) {
-      commands = commands.flatMap((one, i) =>
-        this.keylessScripts.has(i) ? [COUNT_COMMANDS, one, COUNT_COMMANDS] : [one],
-      );
-    }
-    // A node does not notice changes of a watched key that is on another node by now. It refuses a command with that key.
-    if (this.#unnamed?.size) {
-      commands = [...commands, encodeCommand(['EXISTS', ...this.#unnamed.values()])];
-    }
-    return {
-      slot: this.slot < 0 ? anySlot : this.slot,
-      bytes: concatBytes([MULTI, ...commands, EXEC]),
-      replyCount: commands.length + 2,
-      isRead: this.#isRead,
-    };
+  #problemOfSlot(
+    args: Arguments,
+    { slot, keys }: Route,
+    split: SplitCommand | null,
+  ): string | null {
+    if (slot < -1 && split === null) return crossSlotError(args, keys);
+    const fits = slot === -1 || (slot >= 0 && (this.slot < 0 || slot === this.slot));
+    if (fits || this.#scope.settings.crossSlot) return null;
+    return withOptionHint(crossSlotError(args, keys, this.#key));
   }
 
-  /** The replies to the client's commands in the array that EXEC has returned. */
-  repliesIn(array: Uint8Array): Uint8Array[] {
-    const elements = elementsOf(array);
-    let at = 0;
-    return this.#commands.map((_, i) => {
-      if (!this.countsCommands || !this.keylessScripts.has(i)) return elements[at++];
-      const [before, reply, after] = elements.slice(at, at + 3);
-      at += 3;
-      const problem = problemOfCounts(before, after);
-      return problem === null ? reply : errorReply(problem);
-    });
+  /** The keys of a watch that no command names. */
+  unnamedKeysOf({ keys }: Watch): Uint8Array[] {
+    return [...keys].filter(([name]) => !this.#named?.has(name)).map(([, key]) => key);
   }
-}
 
-/** Succeeds if the user may do what {@link Transaction.countsCommands} needs. */
-export function countingProbe(slot: number): RequestBatch {
-  const bytes = concatBytes([MULTI, COUNT_COMMANDS, EXEC]);
-  return { slot, bytes, replyCount: 3, isRead: true, needsPrimary: true };
+  /** The replies to the client's commands, from those to the steps. */
+  merge(stepReplies: readonly Uint8Array[]): Uint8Array[] {
+    const replies: Uint8Array[] = [];
+    for (let at = 0; at < stepReplies.length; ) {
+      const split = this.#splitCommands?.get(at);
+      if (split === undefined) {
+        replies.push(stepReplies[at++]);
+        continue;
+      }
+      const merger = new ReplyMerger(split);
+      for (const part of split.parts.keys()) {
+        const reply = stepReplies[at++];
+        merger.add(part, reply, 0, reply.length);
+      }
+      replies.push(merger.merge());
+    }
+    return replies;
+  }
 }

@@ -1,39 +1,33 @@
 // MULTI, EXEC, DISCARD, WATCH and UNWATCH of one client, and its scripts without keys, which are checked in a transaction.
 //
-// Without WATCH a transaction takes the shared connection, in one piece. With WATCH it needs the connection that watches the keys. If
-// that is lost, or the slot has moved, EXEC answers as if a key had changed: clients then try again.
+// Without WATCH a transaction takes the shared connection, in one piece. With WATCH it needs the connection that watches the keys
+// (`watch.ts`). With keys in several slots it is split (`cross-slot/split-transaction.ts`).
 
 import type { Command } from '@slotmesh/command-table';
-import { type Arguments, encodeCommand, latin1 } from '@slotmesh/resp';
-import { crossSlotError, type RequestBatch, type WriteReply } from '@slotmesh/router';
+import { keySlot } from '@slotmesh/crc16-slots';
+import type { Arguments } from '@slotmesh/resp';
+import { crossSlotError, isRepeatable, type WriteReply } from '@slotmesh/router';
 import { startsWith, utf8Bytes } from '../bytes.ts';
 import { encodeArguments, listArguments } from '../commands/arguments.ts';
-import { arrayOf, elementsOf } from '../commands/merge-replies.ts';
+import { errorReply } from '../commands/merge-replies.ts';
 import type { CommandRule, TransactionRule } from '../commands/rule.ts';
+import { withOptionHint } from '../cross-slot/option-hint.ts';
+import { SplitTransaction } from '../cross-slot/split-transaction.ts';
 import { callBatch, callSlot } from '../nodes/call-slot.ts';
-import type { SharedCaller } from '../nodes/caller.ts';
-import type { NodeAccess } from '../nodes/node-access.ts';
-import { PinnedCaller } from '../nodes/pinned-caller.ts';
 import { all, startTask, type Task, waitFor } from '../task.ts';
 import type { SessionHost } from './session-host.ts';
-import { countingProbe, Transaction, type WatchedKeys } from './transaction.ts';
+import { hasRun, type Sender, SlotTransaction } from './slot-transaction.ts';
+import { Transaction } from './transaction.ts';
+import { Watch } from './watch.ts';
 
-const PLUS = 0x2b;
-const STAR = 0x2a;
-const MINUS = 0x2d;
 const OK: Uint8Array = utf8Bytes('+OK\r\n');
-/** The reply to EXEC if a watched key has changed, by protocol. */
-const CHANGED: Readonly<Record<2 | 3, Uint8Array>> = {
-  2: utf8Bytes('*-1\r\n'),
-  3: utf8Bytes('_\r\n'),
-};
+/** Each watched slot needs a connection. */
+const WATCHED_SLOTS_MAX = 1024;
 
 /** The client, as its transactions see it. */
-export interface TransactionClient {
+export interface TransactionClient extends Sender {
   readonly proxy: SessionHost;
-  readonly access: NodeAccess;
-  readonly caller: SharedCaller;
-  readonly homeSlot: number;
+  readonly database: number;
   readonly nowMs: number;
   fail(text: string): void;
   succeed(status: string): void;
@@ -45,14 +39,11 @@ export interface TransactionClient {
   ): void;
 }
 
-interface Watch extends WatchedKeys {
-  readonly caller: PinnedCaller;
-}
-
 export class Transactions {
   readonly #client: TransactionClient;
   #open: Transaction | null = null;
-  #watch: Watch | null = null;
+  /** By slot. Null instead of empty. */
+  #watches: Map<number, Watch> | null = null;
 
   constructor(client: TransactionClient) {
     this.#client = client;
@@ -65,7 +56,18 @@ export class Transactions {
 
   /** Whether keys are watched. Until EXEC, reads must not come from replicas, which may have older values. */
   get isWatching(): boolean {
-    return this.#watch !== null;
+    return this.#watches !== null;
+  }
+
+  /** The slot that EXEC would use without taking its lock. -1 if there is none. */
+  get unlockedSlot(): number {
+    const open = this.#open;
+    return open === null || this.#takesLocks(open) ? -1 : open.slot;
+  }
+
+  /** A watch must not be checked between two parts of another client's transaction. */
+  #takesLocks({ isSplit }: Transaction): boolean {
+    return isSplit || (this.isWatching && this.#client.proxy.settings.crossSlot === true);
   }
 
   /** Executes the current command, with `args`. */
@@ -75,7 +77,12 @@ export class Transactions {
       case 'multi':
         if (this.#open !== null) client.fail('ERR MULTI calls can not be nested');
         else {
-          this.#open = new Transaction(client.proxy.cluster.isSharded, this.#watch);
+          this.#open = new Transaction({
+            settings: client.proxy.settings,
+            isSharded: client.proxy.cluster.isSharded,
+            database: client.database,
+            watches: this.#watches,
+          });
           client.succeed('OK');
         }
         break;
@@ -104,8 +111,13 @@ export class Transactions {
       this.discard();
       return `EXECABORT Transaction discarded because of: ${problem}`;
     }
-    if (this.#open !== null) this.#open.isBroken = true;
+    this.abort();
     return `ERR ${problem}`;
+  }
+
+  /** Makes the open transaction fail at EXEC, if there is one. */
+  abort(): void {
+    if (this.#open !== null) this.#open.isBroken = true;
   }
 
   /** Adds the current command to the transaction. Returns false if it is unknown. */
@@ -129,162 +141,126 @@ export class Transactions {
     const { cluster } = client.proxy;
     const { keys } = cluster.finder;
     const route = { slot: cluster.primaries.hubSlot(), command, keys };
-    const transaction = new Transaction(cluster.isSharded);
-    transaction.add(args, command, cluster.finder, null);
-    if (!transaction.needsCounts) cluster.router.send(client.nowMs, client.caller, args, route);
-    else client.runAlone(args, (kept) => this.#checkScript(transaction, kept, route.slot));
+    if (!cluster.isSharded) cluster.router.send(client.nowMs, client.caller, args, route);
+    else
+      client.runAlone(args, (kept) =>
+        this.#checkScript(encodeArguments(kept), command, route.slot),
+      );
   }
 
-  *#checkScript(transaction: Transaction, args: Arguments, slot: number): Task<Uint8Array> {
-    const { proxy, caller } = this.#client;
-    yield* this.#prepare(transaction, slot);
+  *#checkScript(bytes: Uint8Array, command: Command, slot: number): Task<Uint8Array> {
+    const client = this.#client;
+    const { cluster } = client.proxy;
+    const isRead = isRepeatable(command);
+    const step = { bytes, slot: -1, isRead, isKeylessScript: true, channel: null };
+    const transaction = new SlotTransaction(cluster, slot, [step]);
+    yield* transaction.prepare(client);
     if (transaction.countsCommands) {
-      const batch = { ...transaction.toBatch(slot), needsPrimary: true };
-      const reply = yield* callBatch(proxy.cluster, batch, caller);
-      if (reply[0] === STAR) return transaction.repliesIn(reply)[0];
+      const batch = { ...transaction.toBatch(client), needsPrimary: true };
+      const reply = yield* callBatch(cluster, batch, client.caller);
+      if (hasRun(reply)) return transaction.repliesIn(reply)[0];
       if (!startsWith(reply, '-EXECABORT ')) return reply;
     }
     // It has not run. The node may accept it alone, or else gives the right error.
-    return yield* callSlot(proxy.cluster, slot, encodeArguments(args), caller);
-  }
-
-  /** Decides whether the scripts of a transaction are checked. */
-  *#prepare(transaction: Transaction, slot: number): Task<void> {
-    const { proxy, caller, access } = this.#client;
-    if (!transaction.needsCounts) return;
-    if (!access.mayCountCommands) {
-      const reply = yield* callBatch(proxy.cluster, countingProbe(slot), caller);
-      access.mayCountCommands = reply[0] === STAR;
-    }
-    transaction.countsCommands = access.mayCountCommands;
+    return yield* callSlot(cluster, slot, bytes, client.caller);
   }
 
   /** Forgets the transaction and the watched keys. */
   discard(): void {
+    for (const watch of this.#watches?.values() ?? []) watch.release();
     this.#open = null;
-    // The node would go on watching.
-    this.#watch?.caller.release(false);
-    this.#watch = null;
+    this.#watches = null;
   }
 
-  /** The connection of the watched keys has the former protocol or user. */
+  /** The connections of the watched keys have the former protocol or user. */
   accessChanged(): void {
-    this.#watch?.caller.disconnect();
+    for (const watch of this.#watches?.values() ?? []) watch.accessChanged(this.#client.access);
   }
 
   #exec(transaction: Transaction, args: Arguments): void {
-    const { proxy, caller, homeSlot, nowMs } = this.#client;
-    const needsHub = transaction.channels.size > 0 || transaction.keylessScripts.size > 0;
-    const anySlot = needsHub ? proxy.cluster.primaries.hubSlot() : homeSlot;
-    const watch = this.#watch;
+    const client = this.#client;
     if (transaction.isBroken) {
       this.discard();
-      this.#client.fail('EXECABORT Transaction discarded because of previous errors.');
-    } else if (watch !== null || transaction.needsCounts) {
-      this.#client.runAlone(args, () => this.#execAlone(transaction, anySlot));
-    } else {
-      this.#open = null;
-      const batch = transaction.toBatch(anySlot);
-      const { router } = proxy.cluster;
-      if (!this.#publishesAwayFromHub(transaction)) {
-        router.sendBatch(nowMs, caller, batch);
-        return;
-      }
-      // Later commands do not wait: job queues end each job with such a transaction.
-      const place = caller.reserve();
-      const sending = waitFor<Uint8Array>((resume) => {
-        const onReply: WriteReply = (bytes, start, end) => resume(bytes.slice(start, end));
-        router.sendBatch(nowMs, caller, { ...batch, onReply });
-      });
-      startTask(proxy.turn, this.#review(transaction, sending), (reply) => place.answer(reply));
+      client.fail('EXECABORT Transaction discarded because of previous errors.');
+      return;
     }
+    if (this.#takesLocks(transaction)) {
+      client.runAlone(args, () => this.#execSplit(transaction));
+      return;
+    }
+    const { slot, steps } = transaction;
+    const watch = this.#watches?.get(slot) ?? null;
+    const unnamedKeys = watch === null ? [] : transaction.unnamedKeysOf(watch);
+    const whole = new SlotTransaction(client.proxy.cluster, slot, steps, unnamedKeys);
+    if (watch === null && !whole.needsCounts) this.#execShared(whole);
+    else client.runAlone(args, () => this.#execAlone(whole, watch));
   }
 
-  *#execAlone(transaction: Transaction, anySlot: number): Task<Uint8Array> {
-    const { proxy, caller } = this.#client;
-    const watch = this.#watch;
+  /** Later commands do not wait: job queues end each job with such a transaction. */
+  #execShared(whole: SlotTransaction): void {
+    const { proxy, caller, nowMs } = this.#client;
+    const { router } = proxy.cluster;
+    const batch = whole.toBatch(this.#client);
     this.#open = null;
-    yield* this.#prepare(transaction, anySlot);
-    const batch = { ...transaction.toBatch(anySlot), needsPrimary: true };
-    const sending =
-      watch === null ? callBatch(proxy.cluster, batch, caller) : this.#execWatched(batch, watch);
-    return yield* this.#review(transaction, sending);
-  }
-
-  /** Runs `sending`, and makes the client's reply of the reply to EXEC. */
-  *#review(transaction: Transaction, sending: Task<Uint8Array>): Task<Uint8Array> {
-    const { cluster } = this.#client.proxy;
-    const { channels } = transaction;
-    const tasks = [sending];
-    // That node has no subscribers, so the hub is asked. It counts only those of channels.
-    if (this.#publishesAwayFromHub(transaction)) {
-      const question = encodeCommand(['PUBSUB', 'NUMSUB', ...channels.values()]);
-      tasks.push(callSlot(cluster, cluster.primaries.hubSlot(), question));
+    if (!whole.publishesAwayFromHub) {
+      router.sendBatch(nowMs, caller, batch);
+      return;
     }
-    const [reply, subscribers] = yield* all(tasks);
-    if (reply[0] !== STAR || reply[1] === MINUS) return reply;
-    const replies = transaction.repliesIn(reply);
-    const counts = subscribers?.[0] === STAR ? elementsOf(subscribers) : [];
-    for (const [i, at] of [...channels.keys()].entries()) {
-      if (replies[at][0] !== MINUS) replies[at] = counts[2 * i + 1] ?? replies[at];
-    }
-    return arrayOf(replies);
+    const place = caller.reserve();
+    const sending = waitFor<Uint8Array>((resume) => {
+      const onReply: WriteReply = (bytes, start, end) => resume(bytes.slice(start, end));
+      router.sendBatch(nowMs, caller, { ...batch, onReply });
+    });
+    startTask(proxy.turn, whole.review(sending), (reply) => place.answer(reply));
   }
 
-  #publishesAwayFromHub({ channels, slot }: Transaction): boolean {
-    const { table, primaries } = this.#client.proxy.cluster;
-    return channels.size > 0 && slot >= 0 && table.shardOf(slot)?.primary !== primaries.hub;
-  }
-
-  *#execWatched(batch: RequestBatch, { caller }: Watch): Task<Uint8Array> {
-    caller.lostReply = CHANGED[this.#client.access.protocol];
-    // Also an attempt that is refused ends the watch.
-    caller.attemptsLeft = 1;
-    const reply = yield* this.#sendWatching(caller, batch);
-    caller.release(true);
-    this.#watch = null;
+  *#execAlone(whole: SlotTransaction, watch: Watch | null): Task<Uint8Array> {
+    this.#open = null;
+    const reply = yield* whole.run(this.#client, watch);
+    this.#watches = null;
     return reply;
   }
 
-  /** Sends a batch to the node that watches keys. ASK may have led the first WATCH to the target of a migration. */
-  #sendWatching(caller: PinnedCaller, batch: RequestBatch): Task<Uint8Array> {
-    const { node } = caller;
-    const owner = this.#client.proxy.cluster.table.shardOf(batch.slot)?.primary;
-    return caller.sendBatch(node === null || node === owner ? batch : { ...batch, askNode: node });
+  #execSplit(transaction: Transaction): Task<Uint8Array> {
+    const watches = [...(this.#watches?.values() ?? [])];
+    this.#open = null;
+    this.#watches = null;
+    return new SplitTransaction(this.#client.proxy, this.#client, transaction, watches).run();
   }
 
   #watchKeys(args: Arguments): void {
-    const { slot, keys } = this.#client.proxy.cluster.finder;
-    const former = this.#watch;
-    if (slot < 0 || (former !== null && former.slot !== slot)) {
-      this.#client.fail(crossSlotError(args, keys, former?.keys.values().next().value));
-      return;
+    const client = this.#client;
+    const { slot, keys } = client.proxy.cluster.finder;
+    const [former] = this.#watches?.values() ?? [];
+    const fits = slot >= 0 && (former === undefined || former.slot === slot);
+    if (fits || client.proxy.settings.crossSlot) {
+      client.runAlone(args, (kept) => this.#watchOnNodes(listArguments(kept).slice(1)));
+    } else {
+      client.fail(withOptionHint(crossSlotError(args, keys, former?.keys.values().next().value)));
     }
-    this.#client.runAlone(args, (kept) => this.#watchOnNode(kept, slot));
   }
 
-  *#watchOnNode(args: Arguments, slot: number): Task<Uint8Array> {
+  *#watchOnNodes(keys: readonly Uint8Array[]): Task<Uint8Array> {
     const { proxy, access } = this.#client;
-    const former = this.#watch;
-    const caller = former?.caller ?? new PinnedCaller(proxy.cluster, access.pool);
-    const keys = former?.keys ?? new Map<string, Uint8Array>();
-    for (const key of listArguments(args).slice(1)) keys.set(latin1(key), key);
-    this.#watch = { caller, slot, keys };
-    const batch = {
-      slot,
-      bytes: encodeArguments(args),
-      replyCount: 1,
-      isRead: true,
-      needsPrimary: true,
-    };
-    const reply = yield* this.#sendWatching(caller, batch);
-    if (reply[0] === PLUS) caller.lostReply = CHANGED[access.protocol];
-    else if (former === null) this.discard();
-    else if (reply[0] !== MINUS) {
-      // These keys cannot be watched together with the earlier ones. EXEC tells the client.
-      caller.disconnect();
-      return OK;
+    const watches = this.#watches ?? new Map<number, Watch>();
+    const bySlot = new Map<number, Uint8Array[]>(keys.map((key) => [keySlot(key), []]));
+    for (const key of keys) bySlot.get(keySlot(key))?.push(key);
+    if (new Set([...watches.keys(), ...bySlot.keys()]).size > WATCHED_SLOTS_MAX) {
+      return errorReply(`ERR the proxy watches keys in up to ${WATCHED_SLOTS_MAX} slots`);
     }
-    return reply;
+    this.#watches = watches;
+    const adding = [...bySlot].map(([slot, keysOfSlot]) => {
+      const watch = watches.get(slot) ?? new Watch(proxy.cluster, access, slot);
+      watches.set(slot, watch);
+      return watch.add(keysOfSlot);
+    });
+    const error = (yield* all(adding)).find((one) => one !== null);
+    for (const watch of watches.values()) {
+      if (watch.hasBegun) continue;
+      watch.release();
+      watches.delete(watch.slot);
+    }
+    if (watches.size === 0) this.#watches = null;
+    return error ?? OK;
   }
 }

@@ -1,6 +1,7 @@
 // Reads arguments of commands that the proxy executes itself.
 
 import { type Arguments, encodeCommand } from '@slotmesh/resp';
+import { concatBytes } from '../bytes.ts';
 
 const decoder = new TextDecoder();
 
@@ -23,6 +24,17 @@ export function integerAt(args: Arguments, i: number): number | null {
 /** Views of all arguments. */
 export function listArguments({ buffer, starts, ends, count }: Arguments): Uint8Array[] {
   return Array.from({ length: count }, (_, i) => buffer.subarray(starts[i], ends[i]));
+}
+
+/** The opposite of {@link listArguments}. */
+export function argumentsOf(list: readonly Uint8Array[]): Arguments {
+  const starts = new Int32Array(list.length);
+  const ends = new Int32Array(list.length);
+  for (const [i, { length }] of list.entries()) {
+    starts[i] = i === 0 ? 0 : ends[i - 1];
+    ends[i] = starts[i] + length;
+  }
+  return { count: list.length, buffer: concatBytes(list), starts, ends };
 }
 
 /** A copy that stays valid when the input has gone on. */

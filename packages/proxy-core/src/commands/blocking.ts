@@ -8,6 +8,12 @@ import type { CommandRule, CommandRules } from './rule.ts';
 /** For commands with the flag `blocking`, also those of modules and newer servers. */
 export const BLOCKING: CommandRule = { kind: 'blocking', canBlock };
 
+/** They never block. But their replies name keys, like those of BLMPOP and BZMPOP. */
+export const MULTI_POP_RULES: CommandRules = {
+  lmpop: { kind: 'blocking', canBlock: () => false },
+  zmpop: { kind: 'blocking', canBlock: () => false },
+};
+
 /** Where a command has its timeout. */
 export interface TimeoutArgument {
   readonly at: number;

@@ -93,7 +93,7 @@ function lineOf(client: Client): string {
     `name=${client.name}`,
     `age=${seconds(client.connectedMs)}`,
     `idle=${seconds(client.activeMs)}`,
-    'flags=N db=0 sub=0 psub=0 ssub=0 multi=-1',
+    `flags=N db=${client.database} sub=0 psub=0 ssub=0 multi=-1`,
     `omem=${connection.unsentBytes}`,
     `cmd=${client.lastCommand || 'NULL'}`,
     'user=default redir=-1',

@@ -2,6 +2,8 @@
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { utf8Bytes } from '../bytes.ts';
+import { DATABASE_COUNT } from '../cross-slot/databases.ts';
+import { withOptionHint } from '../cross-slot/option-hint.ts';
 import type { Login } from '../nodes/greeting.ts';
 import { needsLogin } from '../settings/settings.ts';
 import { integerAt, textAt, wordAt } from './arguments.ts';
@@ -62,18 +64,23 @@ function ping(client: Client, args: Arguments, reply: ReplyWriter): void {
   else reply.simple('PONG');
 }
 
-/** A cluster has one database. */
-function select(_client: Client, args: Arguments, reply: ReplyWriter): void {
+function select(client: Client, args: Arguments, reply: ReplyWriter): void {
   const index = integerAt(args, 1);
+  const { crossSlot } = client.proxy.settings;
   if (index === null) reply.error('ERR value is not an integer or out of range');
-  else if (index < 0) reply.error('ERR DB index is out of range');
-  else if (index !== 0) reply.error('ERR SELECT is not allowed in cluster mode');
-  else reply.simple('OK');
+  else if (index < 0 || index >= DATABASE_COUNT) reply.error('ERR DB index is out of range');
+  else if (index !== 0 && !crossSlot) {
+    reply.error(withOptionHint('ERR SELECT is not allowed in cluster mode'));
+  } else {
+    client.database = index;
+    reply.simple('OK');
+  }
 }
 
 function reset(client: Client, _args: Arguments, reply: ReplyWriter): void {
   client.forgetState();
   client.name = '';
+  client.database = 0;
   client.isLoggedIn = !needsLogin(client.proxy.settings);
   client.protocol = 2;
   client.replyMode = 'on';

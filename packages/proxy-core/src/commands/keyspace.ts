@@ -1,32 +1,55 @@
 // Commands for all keys of the cluster.
 
 import { encodeCommand, ReplyWriter } from '@slotmesh/resp';
+import { countDatabase, flushDatabase, visibleKeys, visibleScan } from '../cross-slot/databases.ts';
 import { all, type Task } from '../task.ts';
 import { askAll } from './ask-all.ts';
 import { confirmOwners } from './confirm-owners.ts';
 import { decodeReply, joinArrays, sameReply, sum } from './merge-replies.ts';
-import type { CommandRule, CommandRules, NodesCall } from './rule.ts';
+import type { CommandRules, NodesCall, NodesRule } from './rule.ts';
 import { scan } from './scan.ts';
 
+type Run = NodesRule['run'];
+
 /** A command for the nodes that own the slots now. */
-function ofOwners(run: (call: NodesCall) => Task<Uint8Array>): CommandRule {
+function ofOwners(run: Run): Run {
+  return function* (call) {
+    return (yield* confirmOwners(call)) ?? (yield* run(call));
+  };
+}
+
+/** A command that lists keys. `visible` removes those of other databases. */
+function listing(run: Run, visible: typeof visibleKeys): NodesRule {
   return {
     kind: 'nodes',
     *run(call) {
-      return (yield* confirmOwners(call)) ?? (yield* run(call));
+      const reply = yield* run(call);
+      return hasDatabases(call) ? visible(call.client.database, reply) : reply;
     },
   };
 }
 
-const flush: CommandRule = ofOwners(askAll(sameReply));
+function hasDatabases({ client }: NodesCall): boolean {
+  return client.proxy.settings.crossSlot === true;
+}
+
+const flushAll: Run = ofOwners(askAll(sameReply));
+const countAll: Run = ofOwners(askAll(sum));
 
 export const KEYSPACE_RULES: CommandRules = {
-  dbsize: ofOwners(askAll(sum)),
-  keys: ofOwners(askAll(joinArrays)),
-  flushall: flush,
-  flushdb: flush,
-  randomkey: ofOwners(randomKey),
-  scan: { kind: 'nodes', run: scan },
+  // Monitoring sends DBSIZE often, so database 0 does not scan, and counts the keys of all.
+  dbsize: {
+    kind: 'nodes',
+    run: (call) => (call.client.database === 0 ? countAll(call) : countDatabase(call)),
+  },
+  keys: listing(ofOwners(askAll(joinArrays)), visibleKeys),
+  flushall: { kind: 'nodes', run: flushAll },
+  flushdb: {
+    kind: 'nodes',
+    run: (call) => (hasDatabases(call) ? flushDatabase(call) : flushAll(call)),
+  },
+  randomkey: { kind: 'nodes', run: ofOwners(randomKey) },
+  scan: listing(scan, visibleScan),
 };
 
 /** Every key has the same chance: nodes with more keys are chosen more often. */

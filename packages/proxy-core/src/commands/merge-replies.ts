@@ -5,6 +5,7 @@ import { RawReplies } from '@slotmesh/router';
 import { concatBytes, latin1Bytes } from '../bytes.ts';
 
 const MINUS = 0x2d;
+const DOLLAR = 0x24;
 const LF = 0x0a;
 
 /** A reply of one node or several. */
@@ -91,6 +92,26 @@ export function errorReply(text: string): Uint8Array {
   const writer = new ReplyWriter();
   writer.error(text);
   return takeAll(writer);
+}
+
+/** The reply of EXEC after a change, and of a blocking command after its timeout. */
+export function nullArray(protocol: 2 | 3): Uint8Array {
+  return latin1Bytes(protocol === 2 ? '*-1\r\n' : '_\r\n');
+}
+
+/** Whether a reply is a bulk string, and not null. */
+export function isString(reply: Uint8Array): boolean {
+  return reply[0] === DOLLAR && reply[1] !== MINUS;
+}
+
+/** The content of a bulk string. */
+export function stringIn(reply: Uint8Array): Uint8Array {
+  return reply.subarray(reply.indexOf(LF) + 1, -2);
+}
+
+/** The opposite of {@link stringIn}. */
+export function stringReply(bytes: Uint8Array): Uint8Array {
+  return concatBytes([latin1Bytes(`$${bytes.length}\r\n`), bytes, latin1Bytes('\r\n')]);
 }
 
 /** The bytes of each element of an array. */

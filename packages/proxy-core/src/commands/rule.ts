@@ -25,6 +25,8 @@ export interface Client {
   name: string;
   libraryName: string;
   libraryVersion: string;
+  /** Set by SELECT. */
+  database: number;
   /** Change it only in a command that `waits`. */
   protocol: 2 | 3;
   isLoggedIn: boolean;

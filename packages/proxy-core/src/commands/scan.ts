@@ -11,6 +11,7 @@
 // The mark stands for the addresses of the node and of those before it. If it differs, a cursor may belong to another node, or a node
 // may have been skipped, and the scan starts again. Then keys are returned twice, which SCAN allows.
 
+import type { Arguments } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
 import { concatBytes, latin1Bytes } from '../bytes.ts';
 import { addressOf } from '../nodes/members.ts';
@@ -98,8 +99,7 @@ export class ScanOrder {
 }
 
 /** Scans one step. */
-export function* scan(call: NodesCall): Task<Uint8Array> {
-  const { args } = call;
+export function* scan(call: NodesCall, args: Arguments = call.args): Task<Uint8Array> {
   const text = textAt(args, 1);
   // A node explains what is wrong.
   if (!/^\d{1,20}$/.test(text)) return yield* call.send(0, encodeArguments(args));

@@ -41,6 +41,11 @@ export class SharedCaller extends Caller {
     return delegate;
   }
 
+  /** An owner for {@link delegate}s that outlives the client: their commands are retried also after it has left. */
+  detached(): SharedCaller {
+    return new SharedCaller(this.links, this.#seat, () => undefined);
+  }
+
   /** The client has disconnected: see `RoutedClient.hasLeft`. */
   leave(): void {
     this.hasLeft = true;

@@ -1,5 +1,6 @@
 // The connections to the nodes for one protocol and one user.
 
+import { ListSignals } from '../cross-slot/list-signals.ts';
 import type { Greeting } from './greeting.ts';
 import { LinkPool } from './link-pool.ts';
 import type { LinkHost } from './node-link.ts';
@@ -13,18 +14,23 @@ export class NodeAccess {
   readonly links: SharedLinks;
   /** Connections that a client can have for itself. */
   readonly pool: LinkPool;
+  readonly listSignals: ListSignals;
   /** Whether the user is known to have the rights for INFO in a transaction. */
   mayCountCommands = false;
+  /** The same for MULTI, DISCARD and EXEC. */
+  mayRehearse = false;
 
   constructor(host: LinkHost, protocol: 2 | 3, greeting: Greeting, linksPerNode: number) {
     this.protocol = protocol;
     this.greeting = greeting;
     this.links = new SharedLinks(host, greeting, linksPerNode);
     this.pool = new LinkPool(host, greeting);
+    this.listSignals = new ListSignals(host, this.pool);
   }
 
   /** Closes all connections. Commands without a reply fail. */
   close(): void {
+    this.listSignals.close();
     this.links.close();
     this.pool.close();
   }

@@ -19,6 +19,11 @@ export interface ProxyCoreSettings {
   readonly reads: ReadPolicy;
   /** Whether MSET, DEL and UNLINK may have keys in several slots. */
   readonly splitWrites: boolean;
+  /**
+   * Whether transactions, WATCH, BLPOP and BRPOP may have keys in several slots, and SELECT may choose databases 1 to 15. Such a
+   * transaction is not atomic. It must not change while the proxy runs.
+   */
+  readonly crossSlot?: boolean;
   /** How long a command may wait while the cluster recovers. */
   readonly retrySeconds: number;
   /** How long a node may take for a reply. */
@@ -41,6 +46,7 @@ export const DEFAULT_PROXY_SETTINGS: ProxyCoreSettings = {
   connections: 1,
   reads: 'primary',
   splitWrites: true,
+  crossSlot: false,
   retrySeconds: 20,
   nodeTimeoutSeconds: 15,
   maxClients: 10_000,

@@ -7,6 +7,8 @@ import { Session } from '../clients/session.ts';
 import type { SessionHost } from '../clients/session-host.ts';
 import { takeAll } from '../commands/merge-replies.ts';
 import { RuleTable } from '../commands/rule-table.ts';
+import { LEASE_MS } from '../cross-slot/cluster-lock.ts';
+import { SlotLocks } from '../cross-slot/slot-locks.ts';
 import type { Connection, ConnectionHandler, HostTime, Log, ProxyHost } from '../host.ts';
 import { Metrics } from '../metrics/metrics.ts';
 import { formatMetrics } from '../metrics/prometheus.ts';
@@ -37,6 +39,7 @@ class Worker implements SessionHost, ProxyCore {
   readonly random: Random;
   readonly turn: Turn;
   readonly cluster: Cluster;
+  readonly locks: SlotLocks;
   readonly rules: RuleTable = new RuleTable();
   readonly writer: ReplyWriter = new ReplyWriter();
   readonly log: Log;
@@ -58,6 +61,7 @@ class Worker implements SessionHost, ProxyCore {
     this.random = random;
     this.turn = turn;
     this.metrics = metrics;
+    this.locks = new SlotLocks(host.time, settings.retrySeconds * 1000 + LEASE_MS);
     this.cluster = new Cluster({ settings, turn, network: host.network, random, log, metrics });
   }
 

@@ -1,0 +1,163 @@
+// Databases 1 to 15 on a cluster that has only database 0: their keys get a prefix, such as `__db1__:`.
+//
+// A cache in database 1 and a job queue in database 0 must not share their keys, or clearing the cache would delete the jobs. The prefix
+// has no braces, so hash tags work as before.
+
+import { keySlot } from '@slotmesh/crc16-slots';
+import { type Arguments, encodeCommand } from '@slotmesh/resp';
+import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
+import { concatBytes, latin1Bytes, startsWith } from '../bytes.ts';
+import { argumentsOf, listArguments, wordAt } from '../commands/arguments.ts';
+import {
+  arrayOf,
+  elementsOf,
+  errorOf,
+  errorReply,
+  isString,
+  stringIn,
+  stringReply,
+} from '../commands/merge-replies.ts';
+import type { NodesCall } from '../commands/rule.ts';
+import { scan } from '../commands/scan.ts';
+import { all, type Task } from '../task.ts';
+import { LOCK_PREFIX } from './cluster-lock.ts';
+
+export const DATABASE_COUNT = 16;
+
+const PREFIXES: readonly string[] = Array.from({ length: DATABASE_COUNT }, (_, database) =>
+  database === 0 ? '' : `__db${database}__:`,
+);
+const STAR = 0x2a;
+const MINUS = 0x2d;
+const PERCENT = 0x25;
+const LF = 0x0a;
+const KEYS_PER_SCAN = '1000';
+
+/** Channels belong to no database, although they have slots. */
+const CHANNEL_COMMANDS = new Set(['spublish', 'ssubscribe', 'sunsubscribe']);
+/** The first element of their reply is a key. */
+const POPS = /^(b[lr]pop|bzpop(min|max)|b?[lz]mpop)$/;
+/** Their reply has a key for each stream. */
+const STREAM_READS = /^xread(group)?$/;
+
+/** The command with the prefix on its keys and patterns, or the error if the proxy cannot find them. Uses the finder. */
+export function inDatabase(
+  database: number,
+  args: Arguments,
+  finder: SlotFinder,
+): Arguments | string {
+  const slot = finder.find(args);
+  const name = finder.command?.fullName ?? '';
+  if (slot === ASK_SERVER || name === 'randomkey') {
+    return 'ERR through the proxy this command works in database 0 only';
+  }
+  if (CHANNEL_COMMANDS.has(name)) return args;
+  const list = listArguments(args);
+  const places = new Set(finder.keys.positions.subarray(0, finder.keys.count));
+  if (name === 'keys' && list.length === 2) places.add(1);
+  if (name === 'scan' && list.length >= 2) {
+    // The last MATCH counts.
+    list.splice(2, 0, latin1Bytes('MATCH'), latin1Bytes('*'));
+    places.add(3);
+    for (let i = 2; i + 1 < args.count; i += 2) if (wordAt(args, i) === 'match') places.add(i + 3);
+  }
+  const prefix = latin1Bytes(PREFIXES[database]);
+  return argumentsOf(list.map((one, i) => (places.has(i) ? concatBytes([prefix, one]) : one)));
+}
+
+/** The error for a command whose reply would show the prefix inside that of EXEC, or null. */
+export function problemInTransaction(database: number, name: string): string | null {
+  if (database === 0 || !(POPS.test(name) || STREAM_READS.test(name))) return null;
+  return `ERR through the proxy ${name.toUpperCase()} works in a transaction in database 0 only`;
+}
+
+/** Runs a command, and removes the prefix from the keys in its reply. */
+export function* withPlainKeys(
+  database: number,
+  name: string,
+  running: Task<Uint8Array>,
+): Task<Uint8Array> {
+  const reply = yield* running;
+  if (database === 0) return reply;
+  const plain = (key: Uint8Array) => stringReply(stringIn(key).subarray(PREFIXES[database].length));
+  const plainFirst = (pair: Uint8Array) =>
+    mapElements(pair, (one, i) => (i === 0 ? plain(one) : one));
+  if (POPS.test(name)) return plainFirst(reply);
+  if (!STREAM_READS.test(name)) return reply;
+  // RESP3 has a map, RESP2 an array of pairs.
+  return mapElements(reply, (one) =>
+    isString(one) ? plain(one) : reply[0] === STAR ? plainFirst(one) : one,
+  );
+}
+
+/** Errors and nulls stay as they are. */
+function mapElements(
+  reply: Uint8Array,
+  change: (element: Uint8Array, index: number) => Uint8Array,
+): Uint8Array {
+  if ((reply[0] !== STAR && reply[0] !== PERCENT) || reply[1] === MINUS) return reply;
+  return concatBytes([reply.subarray(0, reply.indexOf(LF) + 1), ...elementsOf(reply).map(change)]);
+}
+
+function keysOfDatabase(database: number, array: Uint8Array): Uint8Array[] {
+  const databaseOf = (key: Uint8Array) =>
+    PREFIXES.findLastIndex((prefix) => startsWith(key, prefix));
+  return elementsOf(array)
+    .map(stringIn)
+    .filter((key) => databaseOf(key) === database && !startsWith(key, LOCK_PREFIX));
+}
+
+/** The reply to KEYS as a client of the database sees it. */
+export function visibleKeys(database: number, reply: Uint8Array): Uint8Array {
+  if (reply[0] !== STAR) return reply;
+  const { length } = PREFIXES[database];
+  return arrayOf(keysOfDatabase(database, reply).map((key) => stringReply(key.subarray(length))));
+}
+
+/** The same for SCAN. */
+export function visibleScan(database: number, reply: Uint8Array): Uint8Array {
+  return mapElements(reply, (one, i) => (i === 0 ? one : visibleKeys(database, one)));
+}
+
+/** FLUSHDB. A node's own would delete the keys of all databases. */
+export function* flushDatabase(call: NodesCall): Task<Uint8Array> {
+  const { args } = call;
+  if (args.count > 2 || (args.count === 2 && !/^a?sync$/.test(wordAt(args, 1)))) {
+    return errorReply('ERR syntax error');
+  }
+  const unlink = (key: Uint8Array) => call.send(keySlot(key), encodeCommand(['UNLINK', key]));
+  const error = yield* scanDatabase(call, function* (keys) {
+    return errorOf(yield* all(keys.map(unlink)));
+  });
+  return error ?? latin1Bytes('+OK\r\n');
+}
+
+/** DBSIZE. */
+export function* countDatabase(call: NodesCall): Task<Uint8Array> {
+  let count = 0;
+  const error = yield* scanDatabase(call, (keys) => {
+    count += keys.length;
+    return null;
+  });
+  return error ?? latin1Bytes(`:${count}\r\n`);
+}
+
+/** Passes the keys of the client's database to `visit`, with their prefix. Returns the first error, or null. */
+function* scanDatabase(
+  call: NodesCall,
+  visit: (keys: Uint8Array[]) => Task<Uint8Array | null> | null,
+): Task<Uint8Array | null> {
+  const { database } = call.client;
+  const options = ['MATCH', `${PREFIXES[database]}*`, 'COUNT', KEYS_PER_SCAN].map(latin1Bytes);
+  let cursor = latin1Bytes('0');
+  do {
+    const reply = yield* scan(call, argumentsOf([latin1Bytes('SCAN'), cursor, ...options]));
+    if (reply[0] === MINUS) return reply;
+    const [next, keys] = elementsOf(reply);
+    const visiting = visit(keysOfDatabase(database, keys));
+    const error = visiting && (yield* visiting);
+    if (error !== null) return error;
+    cursor = stringIn(next);
+  } while (!startsWith(cursor, '0'));
+  return null;
+}
