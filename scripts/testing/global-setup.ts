@@ -1,7 +1,14 @@
 // Runs once before the tests of a run, in vitest's own process.
 
 import { findBrowser } from './browser.ts';
-import { BROWSER, ensurePrograms, PEERS, TOOLS, thisMachine } from './install-programs.ts';
+import {
+  BROWSER,
+  ensurePrograms,
+  FRAMEWORKS,
+  PEERS,
+  TOOLS,
+  thisMachine,
+} from './install-programs.ts';
 import { ensureNewerServers } from './newer-servers.ts';
 import { PORTS_FOLDER_VARIABLE, temporaryDirectory } from './ports.ts';
 import { ensureRuntimes, withRuntimes } from './runtimes.ts';
@@ -13,8 +20,10 @@ export default function setup(): () => Promise<void> {
   process.env.PATH = withRuntimes(process.env.PATH);
   const isCi = process.env.CI === 'true';
   const say = (line: string) => console.log(line);
-  // Browsers and runtimes are large and few tests need them, so only a build server installs them.
-  const programs = isCi ? [...PEERS, ...TOOLS, ...(findBrowser() ? [] : [BROWSER])] : PEERS;
+  // Browsers, runtimes and frameworks are large and few tests need them, so only a build server installs them.
+  const programs = isCi
+    ? [...PEERS, ...TOOLS, ...FRAMEWORKS, ...(findBrowser() ? [] : [BROWSER])]
+    : PEERS;
   const problems = [
     ensurePrograms(say, thisMachine, programs),
     ensureNewerServers(say),

@@ -33,7 +33,7 @@ export const thisMachine: Machine = {
 /** A program of Debian. */
 export interface Program {
   readonly name: string;
-  /** The option with which it prints its version and ends. */
+  /** An option with which it ends at once, with exit code 0 if it is usable. */
   readonly versionOption: string;
   readonly packages: readonly string[];
 }
@@ -48,6 +48,20 @@ export const PEERS: readonly Program[] = [
 export const TOOLS: readonly Program[] = [
   { name: 'prlimit', versionOption: '--version', packages: ['util-linux'] },
   { name: 'script', versionOption: '--version', packages: ['bsdutils'] },
+];
+
+/** Runs Debian's Python with its modules, whichever is first on the PATH. */
+export const PYTHON = '/usr/bin/python3';
+
+/** The frameworks that run through the proxy. */
+export const FRAMEWORKS: readonly Program[] = [
+  {
+    name: PYTHON,
+    versionOption:
+      "-cimport importlib.util as u; exit(not all(map(u.find_spec, ['celery', 'rq', 'django_redis'])))",
+    packages: ['python3-celery', 'python3-rq', 'python3-django-redis'],
+  },
+  { name: 'sidekiq', versionOption: '--version', packages: ['ruby-sidekiq'] },
 ];
 
 export const BROWSER: Program = {
@@ -101,7 +115,7 @@ export function ensurePrograms(
   return `${problem} although apt-get says that it installed everything`;
 }
 
-function missingPrograms(machine: Machine, programs: readonly Program[]): Program[] {
+export function missingPrograms(machine: Machine, programs: readonly Program[]): Program[] {
   return programs.filter(
     ({ name, versionOption }) => machine.run(name, [versionOption]).status !== 0,
   );

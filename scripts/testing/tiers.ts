@@ -28,6 +28,7 @@ const LONG = [
   'apps/cluster/test/moving-slots.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
   'apps/proxy/test/workers.test.ts',
+  'apps/proxy/test/frameworks/frameworks.test.ts',
   // Real processes that wait for one node timeout after another
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
   'apps/node/test/interop/{crash,mixed-failover,mixed-rules,resharding}.test.ts',

@@ -5,6 +5,7 @@ import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { Connection, type Listener, type Logger, listenForSockets } from '@slotmesh/io';
 import { refuseClient } from '@slotmesh/proxy-core';
+import { resolveBind } from './host/resolve-bind.ts';
 import { createLog } from './log.ts';
 import { serveMetrics } from './metrics/metrics-server.ts';
 import {
@@ -63,13 +64,14 @@ export class RedisProxy {
 
   async #open(): Promise<void> {
     const { bind, metricsPort } = this.settings;
+    const addresses = await resolveBind(bind);
     if (metricsPort !== 0) {
-      this.#metricsServer = await serveMetrics(bind[0], metricsPort, {
+      this.#metricsServer = await serveMetrics(addresses[0], metricsPort, {
         metrics: async () => (await this.#workers.report()).metrics,
         isReady: async () => !this.#isStopping && (await this.#workers.report()).isReady,
       });
     }
-    for (const host of bind) {
+    for (const host of addresses) {
       // All addresses have the same port, also if any free one is taken.
       const port = this.#listeners[0]?.port ?? this.settings.port;
       this.#listeners.push(listenForSockets({ host, port }, (socket) => this.#accept(socket)));

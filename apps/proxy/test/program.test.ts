@@ -7,10 +7,12 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import {
   describeWithRedis,
+  freePort,
   runTool,
   temporaryDirectory,
 } from '../../../scripts/testing/real-redis.ts';
 import { redisServer } from '../../node/test/interop/support/server-process.ts';
+import { eventually } from '../../node/test/interop/support/wait.ts';
 import { bin, portOf } from './support/program.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
 import { RawClient } from './support/raw-client.ts';
@@ -65,6 +67,21 @@ describeWithRedis('slotmesh-proxy', () => {
       }
     },
   );
+
+  it('answers a client that connects while its workers start, on a host name', async () => {
+    const port = await freePort();
+    const args = [bin, `redis://${cluster.servers[0].address}`, '--port', String(port)];
+    const child = spawn(process.execPath, [...args, '--bind', 'localhost', '--workers', '2']);
+    const closed = once(child, 'close');
+    try {
+      const client = await eventually('the port is open', () => RawClient.connect(port));
+      expect(await client.call('SET a 1')).toBe('+OK\r\n');
+      client.close();
+    } finally {
+      child.kill();
+      await closed;
+    }
+  });
 
   it('explains wrong settings', async () => {
     const { code, stderr } = await runTool(process.execPath, [bin, '--port', '1']);

@@ -19,6 +19,29 @@ describe('the command line', () => {
     });
   });
 
+  it.each([
+    '--cluster redis://me:a,b%40@h:1',
+    '--cluster=valkey://me:a,b%40@h:1/0,redis://me:a%2Cb@@i:2,j:3',
+    'redis://me:a,b%40@h:1',
+    '-u redis://me:a,b%40@h:1',
+    '-c -h h -p1 --user me -a a,b@ --no-auth-warning',
+  ])('takes the node and its login from %s', (line) => {
+    const settings = parseCommandLine(line.split(' '), noFile, { REDISCLI_AUTH: 'other' });
+    expect(settings).toMatchObject({
+      nodeUser: 'me',
+      nodePassword: 'a,b@',
+      password: '',
+      port: 7777,
+    });
+    expect(settings.cluster[0]).toEqual({ host: 'h', port: 1 });
+  });
+
+  it('takes passwords from the environment', () => {
+    const environment = { REDISCLI_AUTH: 'nodes', SLOTMESH_PROXY_PASSWORD: 'clients' };
+    const settings = parseCommandLine(['-p', '1', '--user', 'me'], noFile, environment);
+    expect(settings).toMatchObject({ nodeUser: 'me', nodePassword: 'nodes', password: 'clients' });
+  });
+
   it('overrides the file', () => {
     const file = '# a comment\ncluster  a:1\r\n\nport 1\n password two words#one\nreads nearest';
     const settings = parseCommandLine(['proxy.conf', '--port=2'], (path) =>
@@ -34,7 +57,17 @@ describe('the command line', () => {
 
   it.each([
     [[], '--cluster is missing: give the address of a node, such as 127.0.0.1:7000'],
-    [['--cluster', 'a'], 'cluster must be host:port, not a'],
+    [['--cluster', 'a'], 'a is not an address: give host:port'],
+    [
+      ['--cluster', 'redis://a/1'],
+      'the proxy uses database 0 of the nodes: leave out the database',
+    ],
+    [['--cluster', 'a:1', 'redis://:secret@b'], 'unknown argument redis://***@b'],
+    [['--node-password-file', '/no/such'], 'the password file /no/such does not exist'],
+    [
+      ['--cluster', 'a:1', '-p', '7777'],
+      '-h, -p, -s and -u name a node, like --cluster: give only one. The port for clients is --port',
+    ],
     [['--cluster'], '--cluster needs a value'],
     [['--port', '65536'], 'port must be a number from 0 to 65535, not 65536'],
     [['--split-writes', 'maybe'], 'split-writes must be one of yes, no, not maybe'],

@@ -19,6 +19,7 @@ Makes a whole Redis Cluster available on one port, for clients that do not speak
 
 ${describeSettings()}
 FILE has the same settings, one per line, such as 'port 7777'. The command line overrides it.
+As for redis-cli, -h, -p, -s and -u name a node, and -a, --pass, --pass-file and --user the login there.
 `;
 
 /** Runs the program; `args` are those after its name. */
@@ -26,15 +27,21 @@ export async function main(args: readonly string[]): Promise<void> {
   process.stdout.on('error', () => undefined);
   process.stderr.on('error', () => undefined);
   if (args[0] === WORKER_ARGUMENT && process.send !== undefined) runWorker();
-  else if (args.includes('--help') || args.includes('-h')) process.stdout.write(USAGE);
+  else if (asksForHelp(args)) process.stdout.write(USAGE);
   else if (args.includes('--version')) process.stdout.write(`slotmesh-proxy ${VERSION}\n`);
   else await run(args);
+}
+
+/** With a value, -h names a host. */
+function asksForHelp(args: readonly string[]): boolean {
+  const lacksValue = (i: number) => (args[i + 1] ?? '-').startsWith('-');
+  return args.some((arg, i) => arg === '--help' || (arg === '-h' && lacksValue(i)));
 }
 
 async function run(args: readonly string[]): Promise<void> {
   let proxy: RedisProxy;
   try {
-    proxy = await RedisProxy.start(parseCommandLine(args, readSettingsFile));
+    proxy = await RedisProxy.start(parseCommandLine(args, readSettingsFile, process.env));
   } catch (error) {
     const isExpected = [SettingsError, ListenError, WorkerError].some(
       (one) => error instanceof one,
@@ -59,7 +66,7 @@ async function run(args: readonly string[]): Promise<void> {
 
 function reload(proxy: RedisProxy, args: readonly string[]): void {
   try {
-    proxy.reload(parseCommandLine(args, readSettingsFile));
+    proxy.reload(parseCommandLine(args, readSettingsFile, process.env));
   } catch (error) {
     if (!(error instanceof SettingsError)) throw error;
     proxy.log.warning(`The settings stay as they are: ${error.message}`);

@@ -1,10 +1,22 @@
 // Settings from the command line, and from a file with lines such as `port 7777`.
 
 import { LineError, settingOf, statementsOf, syntaxAdvice } from '@slotmesh/conf-file';
-import { DEFAULT_SETTINGS, type ProxySettings, readSetting, SettingsError } from './settings.ts';
+import { CONNECTION_FLAGS, parseFlags, readDestination, withoutPassword } from '@slotmesh/connect';
+import {
+  asSetting,
+  DEFAULT_SETTINGS,
+  type ProxySettings,
+  readSetting,
+  SettingsError,
+  settingsOf,
+} from './settings.ts';
+
+/** The flags of redis-cli, which name a node and the login there. `--port` and `--password` concern the proxy's clients instead. */
+const NODE_FLAG = /^-[hpsuna]|^--(user|pass|pass-file)(=|$)/;
+const NODE_SWITCH = /^(-c|--no-auth-warning|--tls)$/;
 
 /**
- * Reads `[FILE] [--name value]...`. The command line overrides the file.
+ * Reads `[FILE or URL] [--name value]...`. The command line overrides the file, and both override the passwords of the environment.
  *
  * `readFile` returns the text of a file.
  * @throws SettingsError
@@ -12,12 +24,18 @@ import { DEFAULT_SETTINGS, type ProxySettings, readSetting, SettingsError } from
 export function parseCommandLine(
   args: readonly string[],
   readFile: (path: string) => string,
+  environment: NodeJS.ProcessEnv = {},
 ): ProxySettings {
-  const hasFile = args.length > 0 && !args[0].startsWith('-');
+  const [first = '-'] = args;
+  const hasWord = !first.startsWith('-');
+  const readWord = () =>
+    first.includes('://') ? readSetting('cluster', first) : parseFile(readFile(first));
   const settings = {
     ...DEFAULT_SETTINGS,
-    ...(hasFile ? parseFile(readFile(args[0])) : {}),
-    ...parseOptions(hasFile ? args.slice(1) : args),
+    ...settingsOf(readDestination({}, [], environment)),
+    password: environment.SLOTMESH_PROXY_PASSWORD ?? '',
+    ...(hasWord ? readWord() : {}),
+    ...parseOptions(args.slice(hasWord ? 1 : 0)),
   };
   if (settings.cluster.length > 0) return settings;
   throw new SettingsError(
@@ -25,17 +43,42 @@ export function parseCommandLine(
   );
 }
 
-/** `--name value` or `--name=value`. */
+/** `--name value` or `--name=value`, and the flags of redis-cli. */
 function parseOptions(args: readonly string[]): Partial<ProxySettings> {
-  let settings: Partial<ProxySettings> = {};
+  const settings: Partial<ProxySettings> = {};
+  const nodeFlags: string[] = [];
   for (let i = 0; i < args.length; i++) {
-    const [, name, , inline] = /^--([a-z-]+)(=(.*))?$/s.exec(args[i]) ?? [];
-    if (name === undefined) throw new SettingsError(`unknown argument ${args[i]}`);
+    const arg = args[i];
+    if (NODE_SWITCH.test(arg) || NODE_FLAG.test(arg)) {
+      nodeFlags.push(arg);
+      const hasValue = NODE_SWITCH.test(arg) || /^-[a-z].|=/.test(arg);
+      if (!hasValue && ++i < args.length) nodeFlags.push(args[i]);
+      continue;
+    }
+    const [, name, , inline] = /^--([a-z-]+)(=(.*))?$/s.exec(arg) ?? [];
+    if (name === undefined) {
+      throw new SettingsError(`unknown argument ${withoutPassword(arg).replace(/=.*/s, '')}`);
+    }
     const value = inline ?? args[++i];
     if (value === undefined) throw new SettingsError(`--${name} needs a value`);
-    settings = { ...settings, ...readSetting(name, value) };
+    Object.assign(settings, readSetting(name, value));
   }
-  return settings;
+  const ofFlags = asSetting(() => readNodeFlags(nodeFlags));
+  if (settings.cluster === undefined || ofFlags.cluster === undefined) {
+    return { ...settings, ...ofFlags };
+  }
+  throw new SettingsError(
+    '-h, -p, -s and -u name a node, like --cluster: give only one. The port for clients is --port',
+  );
+}
+
+function readNodeFlags(flags: readonly string[]): Partial<ProxySettings> {
+  const { user, ...values } = parseFlags(flags, CONNECTION_FLAGS).values;
+  // The user's password may be in the file or in the environment.
+  return {
+    ...settingsOf(readDestination(values, [], {})),
+    ...(user !== undefined && { nodeUser: user }),
+  };
 }
 
 function parseFile(text: string): Partial<ProxySettings> {

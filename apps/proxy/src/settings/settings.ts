@@ -1,5 +1,11 @@
 // The settings of a proxy. The command line and the file have the same names and values: see `rows` below.
 
+import {
+  type Destination,
+  OptionError,
+  readDestination,
+  readPasswordFile,
+} from '@slotmesh/connect';
 import type { LogLevel } from '@slotmesh/io';
 import { DEFAULT_PROXY_SETTINGS, type ProxyCoreSettings } from '@slotmesh/proxy-core';
 
@@ -7,7 +13,7 @@ import { DEFAULT_PROXY_SETTINGS, type ProxyCoreSettings } from '@slotmesh/proxy-
 export interface ProxySettings extends ProxyCoreSettings {
   /** Port for clients. 0 takes any free one. */
   readonly port: number;
-  /** IP addresses on which clients can connect. */
+  /** IP addresses or host names on which clients can connect. */
   readonly bind: readonly string[];
   /** Processes that serve clients. 1: this one does. */
   readonly workers: number;
@@ -72,8 +78,8 @@ const rows: readonly Row[] = [
   {
     name: 'cluster',
     value: 'HOST:PORT,...',
-    help: 'nodes of the cluster; one that answers is enough',
-    read: (text) => ({ cluster: listOf(text).map(addressOf) }),
+    help: 'nodes of the cluster, also as redis:// URLs; one that answers is enough',
+    read: (text) => clusterOf(text),
   },
   {
     name: 'port',
@@ -83,15 +89,21 @@ const rows: readonly Row[] = [
   },
   {
     name: 'bind',
-    value: 'IP,...',
+    value: 'HOST,...',
     help: 'addresses for clients (127.0.0.1); 0.0.0.0 is every one',
     read: (text) => ({ bind: listOf(text) }),
   },
   {
     name: 'password',
     value: 'TEXT',
-    help: 'password that clients have to send',
+    help: 'password that clients have to send (SLOTMESH_PROXY_PASSWORD)',
     read: (text) => ({ password: text }),
+  },
+  {
+    name: 'password-file',
+    value: 'PATH',
+    help: 'file with that password',
+    read: (text) => ({ password: readPasswordFile(text) }),
   },
   {
     name: 'pass-login',
@@ -108,8 +120,14 @@ const rows: readonly Row[] = [
   {
     name: 'node-password',
     value: 'TEXT',
-    help: 'password of the proxy on the nodes',
+    help: 'password of the proxy on the nodes (REDISCLI_AUTH)',
     read: (text) => ({ nodePassword: text }),
+  },
+  {
+    name: 'node-password-file',
+    value: 'PATH',
+    help: 'file with that password',
+    read: (text) => ({ nodePassword: readPasswordFile(text) }),
   },
   {
     name: 'connections',
@@ -128,6 +146,12 @@ const rows: readonly Row[] = [
     value: 'yes|no',
     help: 'whether MSET, DEL and UNLINK may have keys in several slots (yes)',
     read: (text, name) => ({ splitWrites: oneOf(name, text, ['yes', 'no']) === 'yes' }),
+  },
+  {
+    name: 'cross-slot',
+    value: 'yes|no',
+    help: 'allow MULTI (not atomic), BLPOP and BRPOP over several slots, and SELECT (no)',
+    read: (text, name) => ({ crossSlot: oneOf(name, text, ['yes', 'no']) === 'yes' }),
   },
   {
     name: 'retry-seconds',
@@ -202,14 +226,35 @@ export function describeSettings(): string {
 export function readSetting(name: string, text: string): Partial<ProxySettings> {
   const row = rows.find((one) => one.name === name);
   if (row === undefined) throw new SettingsError(`unknown setting ${name}`);
-  return row.read(text, name);
+  return asSetting(() => row.read(text, name));
 }
 
-/** IPv6 addresses may have brackets. */
-function addressOf(text: string): ProxySettings['cluster'][number] {
-  const [, bracketed, host = bracketed, port] = /^(?:\[(.+)\]|(.+)):(\d{1,5})$/.exec(text) ?? [];
-  if (host !== undefined) return { host, port: Number(port) };
-  throw new SettingsError(`cluster must be host:port, not ${text}`);
+/** Runs `read`, and makes a SettingsError of its OptionError. */
+export function asSetting<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof OptionError ? new SettingsError(error.message) : error;
+  }
+}
+
+/** The settings for the nodes and the login that flags or URLs name. @throws SettingsError */
+export function settingsOf({ addresses, login }: Destination): Partial<ProxySettings> {
+  const { user, password, database } = login;
+  if (database) {
+    throw new SettingsError('the proxy uses database 0 of the nodes: leave out the database');
+  }
+  return {
+    ...(addresses.length > 0 && { cluster: addresses }),
+    ...(user !== undefined && { nodeUser: user }),
+    ...(password !== undefined && { nodePassword: password }),
+  };
+}
+
+function clusterOf(text: string): Partial<ProxySettings> {
+  // A comma before the @ of a URL is part of its password.
+  const entries = text.match(/[a-z]+:\/\/(?:(?!:\/\/).)*@[^\s,]*|[^\s,]+/gi) ?? [text];
+  return settingsOf(readDestination({}, entries, {}));
 }
 
 /** Commas or spaces separate the entries. */
