@@ -7,6 +7,7 @@ import {
   type LocalFacts,
   type OperatorCommand,
   type OperatorOutcome,
+  type RoleEffect,
   type Route,
   type RouteRequest,
 } from '@slotmesh/cluster-core';
@@ -84,6 +85,8 @@ export class ClusterNode implements ClusterPort, Stage {
   readonly #outbox: Outbox;
   readonly #saveFailures: RepeatFilter;
   readonly #tick = (): void => this.#onBeat();
+  /** Changes of the role wait until the data are loaded, because replication starts with their history. Null afterwards. */
+  #earlyRoles: RoleEffect[] | null = [];
   #isClosed = false;
   #hasFailedToSave = false;
 
@@ -134,7 +137,10 @@ export class ClusterNode implements ClusterPort, Stage {
         const [level, line] = wordNotice(notice);
         log[level](line);
       },
-      role: parts.role,
+      role: (effect) => {
+        if (this.#earlyRoles === null) parts.role(effect);
+        else this.#earlyRoles.push(effect);
+      },
     });
     config.onChange(CLUSTER_OPTION_NAMES, () => {
       this.core.options = clusterOptions(config);
@@ -154,6 +160,9 @@ export class ClusterNode implements ClusterPort, Stage {
   /** The data that the server starts with are loaded; `isMissing`: there was no file; `mayBeBehind`: it may lack the last writes. To be called before {@link start}. */
   dataLoaded(isMissing: boolean, mayBeBehind = false): void {
     const nowMs = this.#parts.clocks.clusterNow();
+    const early = this.#earlyRoles ?? [];
+    this.#earlyRoles = null;
+    for (const effect of early) this.#parts.role(effect);
     this.core.dataLoaded(nowMs, isMissing, this.#outbox);
     if (mayBeBehind) this.core.dataMayBeBehind(nowMs, this.#outbox);
     this.#schedule();

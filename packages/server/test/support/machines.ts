@@ -61,7 +61,8 @@ export class Machines {
     this.time.advance(NODE_TIMEOUT_MS);
   }
 
-  start(i: number, address: string): void {
+  /** `readMs`: how long each read of a data file takes. */
+  start(i: number, address: string, readMs = 0): void {
     const machine = this.#machines[i];
     const { network, dns, queries } = this;
     const process = new VirtualProcess(this.time);
@@ -71,6 +72,14 @@ export class Machines {
       if (/^[\d.]+$/.test(name)) return name;
       queries.push(name);
       return dns.get(name) ?? name;
+    };
+    const open = memory.files.open.bind(memory.files);
+    memory.files.open = (path) => {
+      const reader = open(path);
+      if (reader === null || readMs === 0) return reader;
+      const next = reader.next.bind(reader);
+      reader.next = (take) => void process.after(readMs, () => next(take));
+      return reader;
     };
     const host: Host = {
       time: process,
