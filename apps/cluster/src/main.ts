@@ -135,11 +135,13 @@ async function confirm(isJson: boolean): Promise<boolean> {
 /** Prints an error and returns the exit code. */
 function report(error: unknown, output: ToolOutput): number {
   const isUnknownNode = error instanceof AdminError && error.code === 'UNKNOWN_NODE';
-  if (error instanceof UsageError || error instanceof PlanError || isUnknownNode) {
+  const isWrongArgument = error instanceof PlanError && error.code !== 'NODES_SYNTAX';
+  if (error instanceof UsageError || isWrongArgument || isUnknownNode) {
     output.error(isUnknownNode ? 'USAGE' : error.code, `${error.message}. See --help`);
     return WRONG_USAGE;
   }
   const isKnown =
+    error instanceof PlanError ||
     error instanceof MigrationError ||
     error instanceof AdminError ||
     error instanceof BackupDirectoryError;

@@ -1,10 +1,17 @@
 // Adds an empty node to a cluster, as a primary without slots or as a replica.
 
-import { addressText } from '../coordinator/cluster-access.ts';
+import { addressText, type ClusterAccess } from '../coordinator/cluster-access.ts';
 import { compareLibraries } from '../coordinator/libraries.ts';
 import type { Run } from '../coordinator/run.ts';
 import type { ClusterTask, NodeAddress } from '../coordinator/task.ts';
-import { awaitAcquaintance, awaitAgreement, awaitSync, isServing, meetings } from './agreement.ts';
+import {
+  awaitAgreement,
+  awaitSync,
+  introduction,
+  isServing,
+  meetings,
+  mixWarnings,
+} from './agreement.ts';
 import { replicate, requireEmpty, requireNoOtherCluster } from './create.ts';
 import { refuse } from './errors.ts';
 import { neediestPrimary } from './layout.ts';
@@ -32,7 +39,7 @@ export function* addNode({ cluster }: Run, request: AddNodeRequest): ClusterTask
   if (!nodes.some(({ id }) => id === node.id)) requireNoOtherCluster(node, nodes);
   const isSettled = replicaOf === null && nodes.some(({ id }) => id === node.id);
   if (!isSettled) requireEmpty(node);
-  const shard = yield* shardToJoin({ cluster }, nodes, node, replicaOf);
+  const shard = yield* shardToJoin(cluster, nodes, node, replicaOf);
   return {
     stages: missingSteps(nodes, node, shard),
     *replan() {
@@ -40,14 +47,17 @@ export function* addNode({ cluster }: Run, request: AddNodeRequest): ClusterTask
       const [newcomer] = yield* inspect(cluster, [address]);
       return missingSteps(members, newcomer, shard);
     },
-    remarks: shard === null ? [`${node.name} will have no slots: 'rebalance' gives it some.`] : [],
+    remarks: [
+      ...(shard === null ? [`${node.name} will have no slots: 'rebalance' gives it some.`] : []),
+      ...mixWarnings([...nodes.filter(isLive), node]),
+    ],
     whenDone: `${node.name} is a ${node.primary === null ? 'primary' : 'replica'} in the cluster already`,
   };
 }
 
 /** The id of a node of that shard. Null for a primary. */
 function* shardToJoin(
-  { cluster }: Pick<Run, 'cluster'>,
+  cluster: ClusterAccess,
   nodes: readonly SurveyedNode[],
   node: LiveNode,
   replicaOf: AddNodeRequest['replicaOf'],
@@ -70,12 +80,7 @@ function missingSteps(
   const others = nodes.filter(isLive).filter(({ id }) => id !== node.id);
   const calls = meetings(node, others);
   const all = [...others, node];
-  const joining: Stages = [
-    calls.length === 0
-      ? []
-      : [{ kind: 'send', text: `Introduce ${node.name} to the cluster`, calls }],
-    awaitAcquaintance(all),
-  ];
+  const joining = introduction(`Introduce ${node.name} to the cluster`, calls, all);
   const agreement = awaitAgreement(all, others.every(isServing) ? [node] : []);
   if (shard === null) return [...joining, librarySteps(node, others), agreement];
   const primaryId = nodes.find(({ id }) => id === shard)?.primary ?? shard;

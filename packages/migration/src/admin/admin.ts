@@ -101,11 +101,14 @@ export class ClusterAdmin {
     nodes: readonly SurveyedNode[],
     command: readonly CommandArgument[],
   ): ClusterTask<ClusterReply[]> {
-    const live = nodes.filter(isLive);
-    const calls = live.map(({ report }) => ({ address: report.address, command }));
-    const replies = yield* this.#run.cluster.send(calls, CALL_MS_MAX);
+    const { cluster, limits } = this.#run;
+    // A node that is busy with a script takes SCRIPT KILL.
+    const asked = nodes.filter((node) => isLive(node) || node.silence.startsWith('BUSY'));
+    const calls = asked.map((node) => ({ address: node.report?.address ?? node, command }));
+    const timeoutMs = Math.min(CALL_MS_MAX, limits.timeLimitMs);
+    const replies = yield* cluster.send(calls, timeoutMs - limits.replyTimeoutMs);
     return nodes.map((node) =>
-      isLive(node) ? replies[live.indexOf(node)] : new NoReply(node.silence),
+      asked.includes(node) ? replies[asked.indexOf(node)] : new NoReply(node.silence),
     );
   }
 

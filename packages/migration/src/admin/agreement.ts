@@ -3,7 +3,7 @@
 import { canFollow, type ServerKind, serverKindOf } from '../coordinator/server-kind.ts';
 import { ownEntryOf } from '../plan/cluster-view.ts';
 import { briefly } from '../plan/wording.ts';
-import type { Call, Step } from './steps.ts';
+import type { Call, Stages, Step } from './steps.ts';
 import { isLive, knows, type LiveNode, type SurveyedNode } from './survey.ts';
 
 /** What `observer` has wrong about the first node of which it has a wrong picture. Each node is the authority on itself. */
@@ -72,6 +72,14 @@ export function mayFollow(replica: LiveNode, primary: LiveNode): boolean {
   return canFollow(kindOf(replica), kindOf(primary));
 }
 
+/** Valkey mistakes a field that Redis 8 sends on the bus for an address. */
+export function mixWarnings(nodes: readonly LiveNode[]): string[] {
+  const kinds = nodes.map(kindOf);
+  const hasRedis8 = kinds.some(({ product, version }) => product === 'Redis' && version >= 800);
+  if (!hasRedis8 || kinds.every(({ product }) => product !== 'Valkey')) return [];
+  return ['Warning: Valkey gives clients a wrong address for each node of Redis 8.'];
+}
+
 /** A node meets at most this many others. It learns of the rest by gossip, which takes seconds. */
 const MEETS_MAX = 12;
 const BUS_PORT_OFFSET = 10_000;
@@ -88,12 +96,23 @@ export function meetings(node: LiveNode, others: readonly LiveNode[]): Call[] {
     });
 }
 
-/** Waits until each of `nodes` knows all the others. */
-export function awaitAcquaintance(nodes: readonly LiveNode[]): Step[] {
+const CHECK_BUS = "check that the nodes can reach each other's bus ports";
+
+/** Sends the MEETs, and then waits until each of `nodes` knows all the others. */
+export function introduction(
+  text: string,
+  calls: readonly Call[],
+  nodes: readonly LiveNode[],
+): Stages {
+  const meet: Step = { kind: 'send', text, calls, detail: CHECK_BUS };
+  return [calls.length === 0 ? [] : [meet], awaitAcquaintance(nodes)];
+}
+
+function awaitAcquaintance(nodes: readonly LiveNode[]): Step[] {
   for (const observer of nodes) {
     const stranger = nodes.find((node) => !knows(observer, node));
     if (stranger === undefined) continue;
-    const detail = `${observer.name} does not know ${stranger.name}. Check that the nodes can reach each other's bus ports`;
+    const detail = `${observer.name} does not know ${stranger.name}; ${CHECK_BUS}`;
     return [{ kind: 'wait', text: 'Wait until the nodes know each other', detail }];
   }
   return [];

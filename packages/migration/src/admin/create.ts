@@ -7,12 +7,13 @@ import type { ClusterTask } from '../coordinator/task.ts';
 import { ownEntryOf } from '../plan/cluster-view.ts';
 import { briefly, count } from '../plan/wording.ts';
 import {
-  awaitAcquaintance,
   awaitAgreement,
   awaitSync,
+  introduction,
   kindOf,
   mayFollow,
   meetings,
+  mixWarnings,
 } from './agreement.ts';
 import { refuse } from './errors.ts';
 import { layOut, type Shard } from './layout.ts';
@@ -36,7 +37,7 @@ export function* create({ cluster }: Run, replicas: number): ClusterTask<Operati
     *replan() {
       return missingSteps(yield* inspect(cluster, cluster.seeds), shardCount);
     },
-    remarks: warningsOf(shards),
+    remarks: [...warningsOf(shards), ...mixWarnings(nodes)],
     whenDone: 'the nodes are a cluster already',
   };
 }
@@ -56,8 +57,7 @@ function missingSteps(nodes: readonly LiveNode[], shardCount: number): Stages {
   const followers = shards.flatMap(({ replicas }) => replicas);
   return [
     isFormed ? [] : [...slotSteps(shards), ...epochSteps(nodes)],
-    calls.length === 0 ? [] : [{ kind: 'send', text: 'Introduce the nodes to each other', calls }],
-    awaitAcquaintance(nodes),
+    ...introduction('Introduce the nodes to each other', calls, nodes),
     shards.flatMap((shard) => replicaSteps(shard, nodes)),
     awaitSync(nodes.filter((node) => isFollower(node, followers))),
     awaitAgreement(nodes, nodes),

@@ -81,6 +81,7 @@ function missingSteps(
     text: `Promote ${node.name} in place of ${primary?.name ?? node.primary}`,
     calls: [{ address: node.report.address, command }],
     repeatMs: REPEAT_MS,
+    detail: 'the replica must catch up within 5 s, and needs the votes of most primaries',
   };
   // The former primary claims its slots until it learns of the promotion.
   const rivals = live.filter((one) => one !== node && one.slots.intersects(node.slots));

@@ -9,6 +9,8 @@ export interface Shard {
   readonly replicas: readonly LiveNode[];
 }
 
+type OpenShard = { readonly primary: LiveNode; readonly replicas: LiveNode[] };
+
 /** Each cost outweighs any number of the smaller ones. */
 const COST = { cannotFollow: 1e9, hostOfPrimary: 1e4, hostOfSibling: 1 } as const;
 
@@ -29,12 +31,24 @@ function alternateHosts(nodes: readonly LiveNode[]): LiveNode[] {
   return [...nodes].sort((a, b) => (turns.get(a) as number) - (turns.get(b) as number));
 }
 
-/** The first nodes are the primaries. Deals out the others, and swaps two of them as long as that lowers the cost. */
+/** The first nodes are the primaries. Swaps of two replicas cannot improve every start, so two starts are tried. */
 function assign(nodes: readonly LiveNode[], shardCount: number): Shard[] {
-  const shards = nodes.slice(0, shardCount).map((primary, i) => ({
+  const [inOrder, rotated] = [0, 1].map((shift) => improve(deal(nodes, shardCount, shift)));
+  const total = (shards: readonly Shard[]) => shards.reduce((sum, one) => sum + costOf(one), 0);
+  return total(rotated) < total(inOrder) ? rotated : inOrder;
+}
+
+/** Deals out the replicas in rounds. Each round begins `shift` shards further. */
+function deal(nodes: readonly LiveNode[], shardCount: number, shift: number): OpenShard[] {
+  const shardOf = (k: number) => (k + shift * (1 + Math.floor(k / shardCount))) % shardCount;
+  return nodes.slice(0, shardCount).map((primary, i) => ({
     primary,
-    replicas: nodes.slice(shardCount).filter((_, k) => k % shardCount === i),
+    replicas: nodes.slice(shardCount).filter((_, k) => shardOf(k) === i),
   }));
+}
+
+/** Swaps two replicas as long as that lowers the cost. */
+function improve(shards: OpenShard[]): Shard[] {
   const places = shards.flatMap((shard) => shard.replicas.map((_, index) => ({ shard, index })));
   type Place = (typeof places)[number];
   const swap = (a: Place, b: Place): void => {

@@ -11,12 +11,12 @@ import { readSlotLoads } from '../coordinator/slot-loads.ts';
 import type { ClusterTask } from '../coordinator/task.ts';
 import { planRebalance } from '../plan/rebalance.ts';
 import { briefly, count } from '../plan/wording.ts';
-import { awaitAgreement } from './agreement.ts';
+import { readsKeysOf } from '../coordinator/server-kind.ts';
+import { awaitAgreement, kindOf } from './agreement.ts';
 import { replicate } from './create.ts';
 import { refuse } from './errors.ts';
 import { neediestPrimary } from './layout.ts';
 import { findId, findNode, listOf, type NodeName } from './node-names.ts';
-import { requireWholeCluster } from './reshard.ts';
 import { type Operation, type Stages, type Step, send } from './steps.ts';
 import {
   inspect,
@@ -27,6 +27,7 @@ import {
   replicasOf,
   type SurveyedNode,
   survey,
+  surveyWhole,
 } from './survey.ts';
 
 export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
@@ -69,7 +70,8 @@ export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
 }
 
 function* missingSteps(run: Run, id: string): ClusterTask<Stages> {
-  const nodes = yield* survey(run.cluster);
+  let nodes = yield* survey(run.cluster);
+  if (ownersOf(nodes).some((one) => one.id === id)) nodes = yield* surveyWhole(run.cluster);
   const node = nodes.find((one) => one.id === id);
   if (node === undefined) return [];
   const others = nodes.filter(isLive).filter((one) => one !== node);
@@ -102,8 +104,10 @@ function* emptyingSteps(
     return [{ kind: 'work', text, run: () => moveAll(run, []) }];
   }
   if (node.slots.count === 0) return [];
-  requireWholeCluster(cluster);
-  const receivers = others.filter(({ primary }) => primary === null);
+  const candidates = others.filter(({ primary }) => primary === null);
+  // In a mixed cluster, not every server can read the keys of this one.
+  const readers = candidates.filter((one) => isLive(node) && readsKeysOf(kindOf(one), kindOf(node)));
+  const receivers = readers.length > 0 ? readers : candidates;
   const primaries = [...receivers, { ...node, weight: 0 }];
   const { steps } = planRebalance({ primaries, loads: yield* readSlotLoads(cluster) });
   return steps
@@ -117,8 +121,10 @@ function* emptyingSteps(
 
 /** Replicas usually follow the last slot of their primary by themselves. */
 function adoptionSteps(node: SurveyedNode, others: readonly LiveNode[]): Step[] {
-  // Until the move has ended, a primary without slots may be the only candidate.
-  if (node.slots.count > 0 && ownersOf(others).length === 0) return [];
+  if (node.slots.count > 0 && replicasOf(others, node).length > 0) {
+    const text = `Leave the replicas of ${node.name} to other primaries`;
+    return [{ kind: 'wait', text, detail: 'it has slots' }];
+  }
   let planned = others;
   return replicasOf(others, node).map((replica) => {
     const primary = neediestPrimary(replica, planned);

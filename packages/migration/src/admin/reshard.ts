@@ -10,7 +10,7 @@ import type { MigrationResult, Run } from '../coordinator/run.ts';
 import { readSlotLoads } from '../coordinator/slot-loads.ts';
 import type { SlotMove } from '../coordinator/slot-mover.ts';
 import type { ClusterTask } from '../coordinator/task.ts';
-import { type FixOptions, planFix, slotsToCount } from '../plan/fix.ts';
+import { type FixOptions, planFix } from '../plan/fix.ts';
 import {
   measureBalance,
   planRebalance,
@@ -22,7 +22,7 @@ import { briefly } from '../plan/wording.ts';
 import { AdminError, refuse } from './errors.ts';
 import { findNode, type NodeName } from './node-names.ts';
 import type { AdminPlan } from './steps.ts';
-import { isLive, type SurveyedNode, survey } from './survey.ts';
+import { isLive, type SurveyedNode, surveyWhole } from './survey.ts';
 
 export interface RebalanceRequest extends RebalanceOptions {
   readonly name: 'rebalance';
@@ -53,8 +53,7 @@ export function* fix(run: Run, options: FixOptions): ClusterTask<AdminPlan> {
 
 export function* move(run: Run, request: MoveRequest): ClusterTask<AdminPlan> {
   const { cluster } = run;
-  const nodes = yield* survey(cluster);
-  requireWholeCluster(cluster);
+  const nodes = yield* surveyWhole(cluster);
   const to = yield* findNode(cluster, nodes, request.to, 'primary');
   // A primary that has given away its last slot may have become a replica.
   const isDone = to.slots.includes(request.slots);
@@ -66,8 +65,7 @@ export function* move(run: Run, request: MoveRequest): ClusterTask<AdminPlan> {
 
 export function* rebalance(run: Run, request: RebalanceRequest): ClusterTask<AdminPlan> {
   const { cluster } = run;
-  const nodes = yield* survey(cluster);
-  requireWholeCluster(cluster);
+  const nodes = yield* surveyWhole(cluster);
   const weights = new Map<string, number>();
   for (const [name, weight] of request.weights) {
     // A primary that an earlier run has emptied may have become a replica.
@@ -77,15 +75,6 @@ export function* rebalance(run: Run, request: RebalanceRequest): ClusterTask<Adm
   if (request.watch !== undefined) return planOfWatch(run, request, request.watch, weights);
   const plan = planRebalance(yield* readInput(cluster, nodes, request, weights), request);
   return yield* planOfMoves(run, plan.steps, plan.explain());
-}
-
-/** @throws AdminError `BROKEN_CLUSTER` unless every slot that is not open had one owner at the last look */
-export function requireWholeCluster(cluster: ClusterAccess): void {
-  const views = [...cluster.views.values()];
-  const broken = slotsToCount(views).difference(openSlotsOf(views));
-  if (broken.count === 0) return;
-  const message = `slots ${briefly(broken)} have no owner that answers, or several. 'check' says more, and 'fix' repairs them`;
-  throw new AdminError('BROKEN_CLUSTER', message);
 }
 
 function* readInput(
@@ -136,8 +125,7 @@ function planOfWatch(
   let shards: string | null = null;
 
   function* round(): ClusterTask<void> {
-    const nodes = yield* survey(cluster);
-    requireWholeCluster(cluster);
+    const nodes = yield* surveyWhole(cluster);
     // A node that is being added or removed is a primary without slots for a moment.
     const before = shards;
     shards = String(nodes.map(({ id, primary, slots }) => [id, primary, slots.count === 0]).sort());

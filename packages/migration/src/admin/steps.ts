@@ -35,6 +35,8 @@ export type Step = { readonly text: string } & (
       readonly calls: readonly Call[];
       /** The calls are repeated if they have had no effect after this time. */
       readonly repeatMs?: number;
+      /** The likely cause if they have none. */
+      readonly detail?: string;
     }
   | {
       readonly kind: 'wait';
@@ -137,7 +139,7 @@ function* carryOut({ cluster }: Run, step: Step, ranAtMs: Map<string, number>): 
 }
 
 function timeoutOf(step: Step): AdminError {
-  const detail = step.kind === 'wait' ? step.detail : 'it has had no effect';
+  const detail = ('detail' in step && step.detail) || 'it has had no effect';
   const message = `the step '${step.text}' has timed out: ${detail}. The next run continues with it`;
   return new AdminError('TIMED_OUT', message);
 }

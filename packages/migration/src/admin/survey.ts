@@ -3,10 +3,14 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { addressText, type ClusterAccess } from '../coordinator/cluster-access.ts';
 import { LIST_LIBRARIES, type Libraries, librariesOf } from '../coordinator/libraries.ts';
+import { openSlotsOf } from '../coordinator/repair.ts';
 import { type Info, infoOf, textOf } from '../coordinator/replies.ts';
 import { errorOf } from '../coordinator/reply-errors.ts';
 import type { ClusterReply, ClusterTask, NodeAddress } from '../coordinator/task.ts';
 import { type ClusterView, clusterViewOf, ownEntryOf } from '../plan/cluster-view.ts';
+import { slotsToCount } from '../plan/fix.ts';
+import { briefly } from '../plan/wording.ts';
+import { AdminError } from './errors.ts';
 
 /** What a node says about itself. */
 export interface NodeReport {
@@ -57,7 +61,7 @@ export function knows(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boole
   return observer.report.view.nodes.some(({ id }) => id === node.id);
 }
 
-const REPORT = [['INFO'], ['CLUSTER', 'INFO'], LIST_LIBRARIES];
+const REPORT = [['INFO'], ['CLUSTER', 'INFO'], LIST_LIBRARIES, ['CLIENT', 'INFO']];
 
 /** All nodes of the cluster: each primary in the order of the slots, followed by its replicas. */
 export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
@@ -68,8 +72,10 @@ export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
   );
   const silences = new Map(cluster.silences);
   const reports = new Map<string, NodeReport>();
+  const ips = new Map<string, string>();
   for (const [i, view] of views.entries()) {
     const own = replies.slice(i * REPORT.length, (i + 1) * REPORT.length);
+    ips.set(view.self, ipOf(cluster.addressOf(view.self), ownEntryOf(view).port, own));
     const error = errorOf(own[0], cluster.nameOf(view.self), REPORT[0]);
     if (error === null) reports.set(view.self, reportOf(cluster.addressOf(view.self), view, own));
     else if (error.isPassing) silences.set(view.self, 'it does not answer INFO');
@@ -82,14 +88,14 @@ export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
     const own = known.find(({ flags }) => flags.includes('myself'));
     const entry = own ?? known[0];
     if (entry === undefined) return [];
-    // A node may not know its own address.
+    // A node may not know its own address, and `cluster-announce-ip` may be a name.
     const { host, port } = known.find((one) => one !== own && one.host !== '') ?? entry;
     return [
       {
         id,
         name: host === '' ? cluster.nameOf(id) : addressText({ host, port }),
-        host,
-        hostname: entry.hostname ?? null,
+        host: isIp(host) ? host : (ips.get(id) ?? host),
+        hostname: entry.hostname ?? (isIp(host) || host === '' ? null : host),
         port,
         primary: entry.primary,
         slots: own?.slots ?? entry.slots.difference(claimed),
@@ -99,6 +105,24 @@ export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
     ];
   });
   return inShardOrder(nodes);
+}
+
+/** The nodes are not read at one moment, so a slot that changes hands may have two owners or none in one survey. */
+const HANDOVER_MS_MAX = 2000;
+
+/** A survey in which every slot is open or has one owner. @throws AdminError `BROKEN_CLUSTER` */
+export function* surveyWhole(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
+  let nodes = yield* survey(cluster);
+  for (const startMs = cluster.nowMs; ; nodes = yield* survey(cluster)) {
+    const views = nodes.filter(isLive).map(({ report }) => report.view);
+    const broken = slotsToCount(views).difference(openSlotsOf(views));
+    if (broken.count === 0) return nodes;
+    if (cluster.nowMs - startMs >= HANDOVER_MS_MAX) {
+      const message = `slots ${briefly(broken)} have no owner that answers, or several. 'check' says more, and 'fix' repairs them`;
+      throw new AdminError('BROKEN_CLUSTER', message);
+    }
+    yield* cluster.wait(HANDOVER_MS_MAX / 8);
+  }
 }
 
 function inShardOrder(nodes: readonly SurveyedNode[]): SurveyedNode[] {
@@ -116,7 +140,7 @@ function reportOf(
   return { address, view, info: infoOf(info, clusterInfo), libraries: librariesOf(libraries) };
 }
 
-const INSPECTION = [['CLUSTER', 'NODES'], ...REPORT, ['CLIENT', 'INFO']];
+const INSPECTION = [['CLUSTER', 'NODES'], ...REPORT];
 
 /**
  * The nodes at these addresses, which need not be part of the cluster.
@@ -136,7 +160,7 @@ export function* inspect(
     if (error !== null) throw error;
     const view = clusterViewOf(textOf(own[0]));
     const { id, hostname = null, port, primary, slots } = ownEntryOf(view);
-    const host = ipOf(address, port, textOf(own.at(-1)));
+    const host = ipOf(address, port, own);
     const report = reportOf(address, view, own.slice(1));
     return { id, name, host, hostname, port, primary, slots, report, silence: '' };
   });
@@ -144,10 +168,15 @@ export function* inspect(
 
 /**
  * CLUSTER MEET takes no host names. The node itself knows the IP address behind a name, and that behind a forwarded port.
- * `client` is its reply to CLIENT INFO.
+ * The last of its `replies` is that to CLIENT INFO.
  */
-function ipOf(address: NodeAddress, ownPort: number, client: string): string {
-  if (address.port === ownPort && /^[\d.]+$|:/.test(address.host)) return address.host;
+function ipOf(address: NodeAddress, ownPort: number, replies: readonly ClusterReply[]): string {
+  if (address.port === ownPort && isIp(address.host)) return address.host;
   if (address.port === 0) return '127.0.0.1';
+  const client = textOf(replies.at(-1));
   return /\bladdr=\[?(?:::ffff:)?(\S+?)\]?:\d+ /.exec(client)?.[1] ?? address.host;
+}
+
+function isIp(host: string): boolean {
+  return /^[\d.]+$|:/.test(host);
 }

@@ -8,9 +8,8 @@
 import { RdbError } from '@slotmesh/rdb';
 import { AdminError, refuse } from '../admin/errors.ts';
 import { listOf } from '../admin/node-names.ts';
-import { requireWholeCluster } from '../admin/reshard.ts';
 import type { Operation, Stages, Step } from '../admin/steps.ts';
-import { isLive, type LiveNode, ownersOf, survey } from '../admin/survey.ts';
+import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
 import type { AdminTask, Download } from '../admin/task.ts';
 import { isFailure, keyCountOf } from '../coordinator/replies.ts';
 import type { Run } from '../coordinator/run.ts';
@@ -47,14 +46,13 @@ const GREETING = [
 export function* backup(run: Run, folder: BackupFolder): ClusterTask<Operation> {
   const manifest = readManifest(folder);
   if (manifest?.isComplete) refuse(`${folder.path} has a backup already. Choose another directory`);
-  // Such as lost+found, or the temporary file of the first manifest.
   const others = folder.list().filter((name) => name.endsWith('.rdb'));
   if (manifest === null && others.length > 0) {
     refuse(`${folder.path} has other RDB files but no ${MANIFEST_FILE}. Choose another directory`);
   }
   const job = new Backup(run, folder, manifest?.shards ?? []);
+  yield* surveyWhole(run.cluster);
   const stages = yield* job.missingSteps();
-  requireWholeCluster(run.cluster);
   return { stages, replan: () => job.missingSteps(), whenDone: 'the backup is complete' };
 }
 

@@ -8,9 +8,8 @@ import { RdbError } from '@slotmesh/rdb';
 import { latin1 } from '@slotmesh/resp';
 import { kindOf } from '../admin/agreement.ts';
 import { AdminError, refuse } from '../admin/errors.ts';
-import { requireWholeCluster } from '../admin/reshard.ts';
 import type { Operation, Step } from '../admin/steps.ts';
-import { isLive, type LiveNode, ownersOf, survey } from '../admin/survey.ts';
+import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
 import type { ClusterAccess, Command } from '../coordinator/cluster-access.ts';
 import { MigrationError } from '../coordinator/errors.ts';
 import { isFailure, keyCountOf, textOf } from '../coordinator/replies.ts';
@@ -52,8 +51,7 @@ interface Backup {
 export function* restore(run: Run, folder: BackupFolder): ClusterTask<Operation> {
   const { cluster, limits } = run;
   const backup = verify(folder);
-  const nodes = (yield* survey(cluster)).filter(isLive);
-  requireWholeCluster(cluster);
+  const nodes = (yield* surveyWhole(cluster)).filter(isLive);
   const primaries = ownersOf(nodes);
   const isResumed = (yield* readPosition(cluster, primaries))?.backup === backup.id;
   const present = primaries.reduce((sum, { report }) => sum + keyCountOf(report.info), 0);

@@ -261,5 +261,7 @@ export class ClusterAccess {
 const NODES: Command = ['CLUSTER', 'NODES'];
 
 export function addressText({ host, port }: NodeAddress): string {
+  // A unix socket.
+  if (port === 0) return host;
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

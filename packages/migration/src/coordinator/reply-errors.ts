@@ -51,7 +51,7 @@ const RULES: readonly ErrorRule[] = [
   },
   {
     pattern:
-      /^(READONLY|MOVED|ASK) |SETSLOT only with|not a (master|primary)|the owner of hash slot|know about node|Unknown node|still hold keys|containing keys|not served by this node|already migrating|verlapping import/,
+      /^(READONLY|MOVED|ASK) |SETSLOT only with|not a (master|primary)|the owner of hash slot|know about node|Unknown node|still hold keys|containing keys|not served by this node|already migrating|verlapping import|is down or failed|FAILOVER to a/,
     code: 'TOPOLOGY_CHANGED',
     advice: 'wait until the nodes agree about the cluster, and try again',
   },

@@ -5,8 +5,8 @@ import { isInSync, isServing, misconceptionOf } from '../admin/agreement.ts';
 import { listOf } from '../admin/node-names.ts';
 import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from '../admin/survey.ts';
 import { compareLibraries } from '../coordinator/libraries.ts';
-import { planFix } from '../plan/fix.ts';
-import { count } from '../plan/wording.ts';
+import { groupSteps, planFix } from '../plan/fix.ts';
+import { briefly, count } from '../plan/wording.ts';
 import type { Finding } from './finding.ts';
 import { nodeFindings } from './node-health.ts';
 
@@ -73,22 +73,27 @@ function clusterDown(live: readonly LiveNode[]): Finding[] {
 }
 
 function brokenSlots(nodes: readonly SurveyedNode[]): Finding[] {
-  const { steps, problems, explain } = planFix(
-    nodes.filter(isLive).map(({ report }) => report.view),
-  );
+  const { steps, problems } = planFix(nodes.filter(isLive).map(({ report }) => report.view));
+  const causes = [
+    ...groupSteps(steps),
+    ...problems.map(({ slots, message }) => ({ slots, reason: message })),
+  ];
   // The slots of a primary that does not answer have a finding already.
   const silent = nodes.filter((node) => !isLive(node));
   const reported = silent.reduce((all, { slots }) => all.union(slots), SlotSet.EMPTY);
-  if ([...steps, ...problems].every(({ slots }) => reported.includes(slots))) return [];
-  const readable = (line: string) =>
-    nodes.reduce((text, { id, name }) => text.replaceAll(id, name), line.replace(/^\d+\. /, ''));
-  return explain().map((line) => ({
-    code: 'SLOTS_NEED_REPAIR',
-    severity: 'failure',
-    nodes: nodes.map(({ id }) => id).filter((id) => line.includes(id)),
-    message: readable(line),
-    advice: "Run 'fix', unless a migration is still running.",
-  }));
+  return causes
+    .filter(({ slots }) => !reported.includes(slots))
+    .map(({ slots, reason }) => {
+      const named = nodes.filter(({ id }) => reason.includes(id));
+      const text = named.reduce((all, { id, name }) => all.replaceAll(id, name), reason);
+      return {
+        code: 'SLOTS_NEED_REPAIR',
+        severity: 'failure',
+        nodes: named.map(({ id }) => id),
+        message: `Slots ${briefly(slots)}: ${text}.`,
+        advice: "Run 'fix', unless a migration is still running.",
+      };
+    });
 }
 
 function cutOffNodes(live: readonly LiveNode[]): Finding[] {

@@ -48,7 +48,7 @@ export function clusterViewOf(text: string): ClusterView {
   const migrating = new Map<number, string>();
   const importing = new Map<number, string>();
   let self: string | null = null;
-  for (const line of text.split(/\r?\n/)) {
+  for (const line of text.replace(GARBLED_HOST, '$1').split(/\r?\n/)) {
     if (line.trim() === '') continue;
     const fields = line.trim().split(' ');
     const open = fields.slice(FIXED_FIELDS).filter((field) => field.startsWith('['));
@@ -72,6 +72,13 @@ export function clusterViewOf(text: string): ClusterView {
 export function ownEntryOf({ self, nodes }: ClusterView): KnownNode {
   return nodes.find(({ id }) => id === self) as KnownNode;
 }
+
+/**
+ * Valkey 9.1 takes the internal secret that Redis 8 sends on the bus for that node's IP address, and prints it with whatever
+ * follows it in memory, line ends too.
+ */
+const GARBLED_HOST =
+  /^([0-9a-f]{40} )[0-9a-f]{40}(?![\w-]*(?:\.[\w-]+)+:\d+@).*?(?=:\d+@\d+[ ,])/gms;
 
 /** Id, address, flags, primary, time of the PING, time of the PONG, config epoch, state of the link. */
 const FIXED_FIELDS = 8;

@@ -275,19 +275,22 @@ class ProblemList {
   }
 }
 
-/** Steps with the same owner and reason share a line. */
+/** Joins the slots of steps with the same owner and reason. */
+export function groupSteps(steps: readonly FixStep[]): Omit<FixStep, 'actions'>[] {
+  const groups = new Map<string, { owner: string; reason: string; slots: number[] }>();
+  for (const { slots, owner, reason } of steps) {
+    const group = groups.get(owner + reason) ?? { owner, reason, slots: [] };
+    groups.set(owner + reason, group);
+    for (const slot of slots) group.slots.push(slot);
+  }
+  return [...groups.values()].map((group) => ({ ...group, slots: SlotSet.from(group.slots) }));
+}
+
 function explain(steps: readonly FixStep[], problems: readonly FixProblem[]): string[] {
   if (steps.length + problems.length === 0) return ['Nothing to repair.'];
-  const groups = new Map<string, number[]>();
-  for (const { slots, owner, reason } of steps) {
-    const text = `to ${owner}: ${reason}`;
-    const group = groups.get(text) ?? [];
-    groups.set(text, group);
-    for (const slot of slots) group.push(slot);
-  }
   return [
-    ...[...groups].map(
-      ([text, slots], i) => `${i + 1}. Slots ${briefly(SlotSet.from(slots))} ${text}.`,
+    ...groupSteps(steps).map(
+      ({ slots, owner, reason }, i) => `${i + 1}. Slots ${briefly(slots)} to ${owner}: ${reason}.`,
     ),
     ...problems.map(
       ({ slots, message }) => `Not repaired: slots ${briefly(slots)}, because ${message}.`,

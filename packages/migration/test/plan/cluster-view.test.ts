@@ -55,6 +55,19 @@ describe('clusterViewOf', () => {
     expect([...view.importing]).toEqual([[50, B]]);
   });
 
+  it('reads what Valkey prints for a node of Redis 8', () => {
+    const { nodes } = clusterViewOf(
+      `${A} ${B}ects:0\r\n\r\n# Persistence\r\n:7001@17001 master - 0 0 1 connected 5\n` +
+        `${B} ${A}.example:7002@17002 master - 0 0 2 connected\n` +
+        `${C} 10.0.0.1:7003@17003 myself,master - 0 0 3 connected\n`,
+    );
+    expect(nodes.map(({ host, port }) => `${host}:${port}`)).toEqual([
+      ':7001',
+      `${A}.example:7002`,
+      '10.0.0.1:7003',
+    ]);
+  });
+
   it.each([
     ['nothing', ''],
     ['no line of the node itself', `${A} :0@0 master,noaddr - 0 0 0 disconnected`],
