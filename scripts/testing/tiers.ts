@@ -25,7 +25,7 @@ const LONG = [
   'apps/node/test/persistence/{persistence,append-only-crash,append-only-peers}.test.ts',
   'apps/node/test/replication/{collections,plain}.test.ts',
   'apps/node/test/interop/{damaged-nodes-conf,mixed-cluster,newer-servers,replicas}.test.ts',
-  'apps/cluster/test/moving-slots.test.ts',
+  'apps/cluster/test/{moving-slots,peers}.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
   'apps/proxy/test/workers.test.ts',
   'apps/proxy/test/frameworks/frameworks.test.ts',

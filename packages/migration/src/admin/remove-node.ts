@@ -7,11 +7,11 @@ import { addressText } from '../coordinator/cluster-access.ts';
 import { moveAll } from '../coordinator/moves.ts';
 import { openSlotsOf } from '../coordinator/repair.ts';
 import type { Run } from '../coordinator/run.ts';
+import { readsKeysOf } from '../coordinator/server-kind.ts';
 import { readSlotLoads } from '../coordinator/slot-loads.ts';
 import type { ClusterTask } from '../coordinator/task.ts';
 import { planRebalance } from '../plan/rebalance.ts';
 import { briefly, count } from '../plan/wording.ts';
-import { readsKeysOf } from '../coordinator/server-kind.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { replicate } from './create.ts';
 import { refuse } from './errors.ts';
@@ -106,7 +106,9 @@ function* emptyingSteps(
   if (node.slots.count === 0) return [];
   const candidates = others.filter(({ primary }) => primary === null);
   // In a mixed cluster, not every server can read the keys of this one.
-  const readers = candidates.filter((one) => isLive(node) && readsKeysOf(kindOf(one), kindOf(node)));
+  const readers = candidates.filter(
+    (one) => isLive(node) && readsKeysOf(kindOf(one), kindOf(node)),
+  );
   const receivers = readers.length > 0 ? readers : candidates;
   const primaries = [...receivers, { ...node, weight: 0 }];
   const { steps } = planRebalance({ primaries, loads: yield* readSlotLoads(cluster) });
