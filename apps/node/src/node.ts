@@ -1,7 +1,7 @@
 // One node: a server with the sockets and files of this machine. Many of them fit in one process, because a node neither reads the command
 // line nor ends the process.
 
-import { rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { type Listener, Logger, type LogLevel, listenUnix, logWriter } from '@slotmesh/io';
@@ -137,7 +137,7 @@ export class Node {
     warnOfBacklog(config, log, backlogMax());
     this.#removeUnfinishedRewrites();
     await this.#host.network.listeners.resolveNames();
-    if (fileBytes(this.#path('dbfilename')) > SMALL_DATA_BYTES) allowFullSpeed();
+    if (this.#storedBytes() > SMALL_DATA_BYTES) allowFullSpeed();
     const started = new Promise<void>((resolve, reject) => {
       this.#server.start(
         (error) => (error === null ? resolve() : reject(error)),
@@ -154,6 +154,15 @@ export class Node {
     await new Promise((resolve) => process.nextTick(resolve));
     this.#server.heartbeat.add('watching the load', watchLoad);
     this.#announceReady();
+  }
+
+  /** The size of the files that the start may load. */
+  #storedBytes(): number {
+    const paths = [this.#path('dbfilename')];
+    if (this.config.isOn('appendonly')) {
+      paths.push(this.#path('appendfilename'), ...pathsIn(this.#path('appenddirname')));
+    }
+    return paths.reduce((sum, path) => sum + fileBytes(path), 0);
   }
 
   /** A crash during CONFIG REWRITE leaves a temporary file, which may contain passwords. */
@@ -251,5 +260,13 @@ function fileBytes(path: string): number {
     return statSync(path).size;
   } catch {
     return 0;
+  }
+}
+
+function pathsIn(folder: string): string[] {
+  try {
+    return readdirSync(folder).map((name) => resolve(folder, name));
+  } catch {
+    return [];
   }
 }

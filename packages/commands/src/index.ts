@@ -97,7 +97,7 @@ export type {
   KeyTransferRequest,
   TransferPort,
 } from './ports/transfer-port.ts';
-export type { Replay, ReplayOutcome } from './propagation/replay.ts';
+export type { Replay, ReplaySource } from './propagation/replay.ts';
 export { isCommandName } from './served-commands.ts';
 export { ClientRegistry } from './sessions/client-registry.ts';
 export {

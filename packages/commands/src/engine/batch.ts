@@ -39,6 +39,21 @@ export class CommandBatch {
     pending.ends = ends;
   }
 
+  /** Adds a command whose bytes stay in place until it has run. */
+  add({ count, buffer, starts, ends }: Arguments): void {
+    const pending = this.commands[this.size++];
+    if (pending.starts.length < count) {
+      pending.starts = new Int32Array(count);
+      pending.ends = new Int32Array(count);
+    }
+    pending.count = count;
+    pending.buffer = buffer;
+    for (let i = 0; i < count; i++) {
+      pending.starts[i] = starts[i];
+      pending.ends[i] = ends[i];
+    }
+  }
+
   /**
    * Reads commands, one or as many as there are up to a limit; false if there is none. If the stream breaks, the commands
    * before that come first: the decoder throws again.

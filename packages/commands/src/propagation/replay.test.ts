@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
+import { encodeCommands } from '@slotmesh/resp';
 import { describe, expect, test } from 'vitest';
 import { describeWithNewerServers, REDIS_8 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis, startRedis } from '../../../../scripts/testing/real-redis.ts';
@@ -19,24 +19,12 @@ import {
 import { set } from '../../test/support/replicating.ts';
 import { grownStreamCommands } from '../../test/support/stream-data-commands.ts';
 import { commonState, STREAM_QUESTIONS } from '../../test/support/stream-state.ts';
-import { appending, load } from '../../test/support/test-file.ts';
+import { appending, load, replayed } from '../../test/support/test-file.ts';
 import type { TestNode } from '../../test/support/test-node.ts';
 import { ourReplies, realReplies, type TestCommand, words } from '../../test/support/transcript.ts';
 
-/** The outcome of each command, with the error where there is one. */
-function outcomes(node: TestNode, ...lines: string[]): string[] {
-  const replay = node.processor.openReplay();
-  const decoder = new CommandDecoder();
-  const results = lines.map((line) => {
-    decoder.push(encodeCommand(words(line)));
-    decoder.next();
-    const outcome = replay.apply(decoder);
-    while (decoder.next());
-    return outcome === 'ok' ? outcome : `${outcome}: ${replay.lastError}`;
-  });
-  replay.close();
-  return results;
-}
+const problems = (node: TestNode, ...lines: string[]): string[] =>
+  replayed(node, encodeCommands(lines.map(words)));
 
 describe('a replay', () => {
   test('is refused nothing, and is noticed by no client and no sink', () => {
@@ -47,7 +35,7 @@ describe('a replay', () => {
     subscriber.run('PSUBSCRIBE', '*');
     monitor.run('MONITOR');
     const lines = ['select 1', 'SET a 1', 'PUBLISH c m', 'PING', 'BLPOP l 0', 'SHUTDOWN', 'INCR a'];
-    expect(outcomes(node, ...lines)).toEqual(lines.map(() => 'ok'));
+    expect(problems(node, ...lines)).toEqual([]);
     expect([subscriber.take(), monitor.take()]).toEqual(['', '']);
     expect([...file.take(), ...replication.take(), ...node.calls]).toEqual([]);
     expect(client.run('INFO', 'commandstats')).not.toContain('cmdstat_set');
@@ -58,7 +46,7 @@ describe('a replay', () => {
   test.each(['primary', 'replica'] as const)('lets nothing expire on a %s', (role) => {
     const { node } = appending(role);
     node.nowMs = 5000;
-    outcomes(
+    problems(
       node,
       'SET n 1 PXAT 2000',
       'INCR n',
@@ -78,7 +66,7 @@ describe('a replay', () => {
   test('continues a transaction after a command that fails, and drops one without EXEC', () => {
     const { node, client, replication } = appending();
     const lines = ['MULTI', 'SET a 1', 'LPUSH a 1', 'INCR a', 'EXEC', 'MULTI', 'INCR a'];
-    expect(outcomes(node, ...lines)[4]).toMatch(/^failed: 'lpush' has failed: WRONGTYPE/);
+    expect(problems(node, ...lines)[0]).toMatch(/^4 failed: 'lpush' has failed: WRONGTYPE/);
     expect(client.run('GET', 'a')).toBe('$1\r\n2\r\n');
     expect(replication.calls).toEqual([]);
   });
@@ -100,7 +88,7 @@ describe('a replay', () => {
     'SWAPDB 0 16',
     'CLUSTER FLUSHSLOT 1',
   ])('must not skip %s', (line) => {
-    expect(outcomes(appending().node, line)[0]).toMatch(/^unknown: /);
+    expect(problems(appending().node, line)[0]).toMatch(/^0 unknown: /);
   });
 
   test('in a cluster takes keys of any slots, and the commands that delete slots', () => {
@@ -115,14 +103,14 @@ describe('a replay', () => {
       'SET f 1',
       'DEL e f',
     ];
-    expect(outcomes(node, ...lines)).toEqual(lines.map(() => 'ok'));
+    expect(problems(node, ...lines)).toEqual([]);
     const [database] = node.keyspace.databases;
     // The slots of a, b, c and d.
     const slots = [15495, 3300, 7365, 11298];
     expect(slots.map((slot) => database.countInSlot(slot))).toEqual([1, 1, 1, 1]);
-    outcomes(node, 'CLUSTER FLUSHSLOT 15495', 'TRIMSLOTS RANGES 1 0 4000', 'SFLUSH 7000 12000');
+    problems(node, 'CLUSTER FLUSHSLOT 15495', 'TRIMSLOTS RANGES 1 0 4000', 'SFLUSH 7000 12000');
     expect(database.size).toBe(0);
-    expect(outcomes(node, 'RENAME a b')[0]).toMatch(/^unknown: .*CROSSSLOT/);
+    expect(problems(node, 'RENAME a b')[0]).toMatch(/^0 unknown: .*CROSSSLOT/);
   });
 });
 

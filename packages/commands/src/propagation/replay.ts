@@ -1,10 +1,10 @@
-// Hot path while an append-only file is loaded: executes its commands; bench in bench/execute.bench.ts.
+// Hot path while an append-only file is loaded: executes its commands; bench in apps/node/bench/append-only.bench.ts.
 //
 // They run as the stream of a primary does: without routing or any other check, and with expired keys in place, because a later command
 // may need them. But a command that fails ends nothing, and neither a client nor a sink learns of any change.
 
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
-import type { Arguments, CommandDecoder } from '@slotmesh/resp';
+import type { Arguments } from '@slotmesh/resp';
 import { latin1 } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
@@ -23,7 +23,18 @@ import { importsOfNote } from './import-notes.ts';
  * `failed`: the command has answered with an error such as WRONGTYPE, as it would on any server. Loading may continue. `unknown`: this
  * server cannot do what the command asks for: it lacks the command, an option, the database or the room. Continuing would lose a write.
  */
-export type ReplayOutcome = 'ok' | 'failed' | 'unknown';
+type ReplayOutcome = 'ok' | 'failed' | 'unknown';
+
+/** Reads a file, and has the arguments of its last command. The bytes of earlier commands stay in place during `Replay.apply`. */
+export interface ReplaySource extends Arguments {
+  /** Where the last entry begins in the file. */
+  readonly entryStart: number;
+  /** Null: there is no complete entry left. */
+  next(): 'command' | 'comment' | null;
+}
+
+/** Called for a command that was not applied, with its position in the file. For a transaction that is the position of EXEC. */
+type NotApplied = (outcome: 'failed' | 'unknown', position: number) => void;
 
 /**
  * Executes the commands of append-only files, in as many turns as the caller likes. Until {@link close}, no key expires or is evicted,
@@ -34,18 +45,8 @@ export interface Replay {
   readonly lastError: string;
   /** How many commands have failed. Each one in a transaction counts. */
   readonly failedCount: number;
-  /** MULTI has come and EXEC has not. Its commands are kept, and run at EXEC. */
-  readonly isInTransaction: boolean;
-  /** Whether the command exists with this number of arguments; sets {@link lastError} if not. Options are checked only when it runs. */
-  knows(args: Arguments): boolean;
-  /** Executes one command. The arguments need to be valid only during the call. EXEC has the worst outcome of its commands. */
-  apply(args: Arguments): ReplayOutcome;
-  /**
-   * Executes all complete commands of a decoder, and returns the worst outcome. It stops at the first `unknown`. This is faster than
-   * {@link apply} in a large database, because the memory of several keys is fetched together.
-   * @throws ProtocolError
-   */
-  applyAll(decoder: CommandDecoder): ReplayOutcome;
+  /** Executes all complete commands of the source. Those after MULTI are kept, and run at EXEC. `notApplied` may throw to stop it. */
+  apply(source: ReplaySource, notApplied: NotApplied): void;
   /** The next file begins: in database 0, and without an open transaction. */
   nextFile(): void;
   /** Drops an open transaction, and returns the server to normal. */
@@ -83,6 +84,8 @@ export class FileReplay implements Replay {
   readonly #lookAhead: LookAhead;
   readonly #session = innerSession('aof', true);
   readonly #batch = new CommandBatch();
+  /** Where each command of the batch begins in the file. */
+  readonly #positions = new Float64Array(this.#batch.commands.length);
   readonly #found = new FoundKeys();
   #queue: KeptArguments[] | null = null;
 
@@ -93,12 +96,32 @@ export class FileReplay implements Replay {
     server.setReplaying(this.#session);
   }
 
-  get isInTransaction(): boolean {
-    return this.#queue !== null;
+  apply(source: ReplaySource, notApplied: NotApplied): void {
+    const server = this.#server;
+    const batch = this.#batch;
+    server.nowMs = server.ports.clock.wallMs();
+    while (this.#readBatch(source)) {
+      this.#lookAhead.prepare(this.#session, batch);
+      for (let i = 0; i < batch.size; i++) {
+        const pending = batch.commands[i];
+        const outcome = this.#apply(pending.command, pending, pending.slot);
+        if (outcome !== 'ok') notApplied(outcome, this.#positions[i]);
+      }
+    }
   }
 
-  knows(args: Arguments): boolean {
-    return this.#knows(this.#server.names.forStreams.resolve(args), args);
+  /** Commands are read ahead, so that the memory of their keys is fetched together. False if there is none. */
+  #readBatch(source: ReplaySource): boolean {
+    const batch = this.#batch;
+    batch.size = 0;
+    while (batch.size < batch.commands.length) {
+      const entry = source.next();
+      if (entry === null) break;
+      if (entry === 'comment') continue;
+      this.#positions[batch.size] = source.entryStart;
+      batch.add(source);
+    }
+    return batch.size > 0;
   }
 
   #knows(command: Command | null, args: Arguments): boolean {
@@ -108,27 +131,6 @@ export class FileReplay implements Replay {
         ? unknownCommandText(this.#server.table, args)
         : `ERR wrong number of arguments for '${command.fullName}' command`;
     return false;
-  }
-
-  apply(args: Arguments): ReplayOutcome {
-    const server = this.#server;
-    server.nowMs = server.ports.clock.wallMs();
-    return this.#apply(server.names.forStreams.resolve(args), args, -1);
-  }
-
-  applyAll(decoder: CommandDecoder): ReplayOutcome {
-    const server = this.#server;
-    const batch = this.#batch;
-    const { failedCount } = this;
-    server.nowMs = server.ports.clock.wallMs();
-    while (batch.read(decoder, false)) {
-      this.#lookAhead.prepare(this.#session, batch);
-      for (let i = 0; i < batch.size; i++) {
-        const pending = batch.commands[i];
-        if (this.#apply(pending.command, pending, pending.slot) === 'unknown') return 'unknown';
-      }
-    }
-    return this.failedCount === failedCount ? 'ok' : 'failed';
   }
 
   /** `slot` is that of the command's keys, -1 = not known. */

@@ -1,6 +1,6 @@
 // An append-only file that remembers what it is fed, and a node that has one.
 
-import { CommandDecoder, encodeCommands } from '@slotmesh/resp';
+import { CommandArguments, CommandDecoder, encodeCommands } from '@slotmesh/resp';
 import type { AppendOnlyFacts, AppendOnlyPort, ReplicationFeed } from '../../src/index.ts';
 import { NO_APPEND_ONLY_FACTS } from '../../src/ports/append-only-port.ts';
 import { type Replicating, replicating } from './replicating.ts';
@@ -61,12 +61,29 @@ export function appending(
   return { ...replicating(role, { appendOnly: file }), file };
 }
 
-/** Loads a file. Throws unless every command succeeds. */
-export function load(node: TestNode, bytes: Uint8Array): TestNode {
+/** Replays a file. Returns a line for each command that was not applied: its number, the outcome and the error. */
+export function replayed(node: TestNode, bytes: Uint8Array): string[] {
   const replay = node.processor.openReplay();
   const decoder = new CommandDecoder();
   decoder.push(bytes);
-  if (replay.applyAll(decoder) !== 'ok') throw new Error(replay.lastError);
+  const source = Object.assign(new CommandArguments(), {
+    entryStart: -1,
+    next: () => {
+      if (!decoder.next()) return null;
+      decoder.moveTo(source);
+      source.entryStart++;
+      return 'command' as const;
+    },
+  });
+  const problems: string[] = [];
+  replay.apply(source, (outcome, at) => problems.push(`${at} ${outcome}: ${replay.lastError}`));
   replay.close();
+  return problems;
+}
+
+/** Loads a file. Throws unless every command succeeds. */
+export function load(node: TestNode, bytes: Uint8Array): TestNode {
+  const [problem] = replayed(node, bytes);
+  if (problem !== undefined) throw new Error(problem);
   return node;
 }

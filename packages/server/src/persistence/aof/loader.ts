@@ -193,10 +193,7 @@ export class Loader {
     replay.nextFile();
     yield* this.#read(path, range.start, range.end, (piece, position) => {
       reader.push(piece);
-      for (let entry = reader.next(); entry !== null; entry = reader.next()) {
-        const outcome = entry === 'command' ? replay.apply(reader) : 'ok';
-        if (outcome !== 'ok') this.#notApplied(outcome, `${path} at byte ${reader.entryStart}`);
-      }
+      replay.apply(reader, (outcome, at) => this.#notApplied(outcome, `${path} at byte ${at}`));
       const skipped = Math.max(0, range.tailStart - position);
       if (skipped < piece.length) tail.push(piece.subarray(skipped));
       this.#advance(piece.length);
