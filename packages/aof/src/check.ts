@@ -16,6 +16,8 @@ import { isOpenAfter } from './transactions.ts';
 
 /** A crash loses sectors. That breaks the framing of a command, unless an argument covers a whole sector, or shows zeros. */
 const SECTOR_BYTES = 512;
+/** A seal whose first word has changed must not pass for another comment. */
+const SEAL_END = / p=\d+ n=\d+ c=.* l=[0-9a-f]{8}\r\n$/;
 /** How many places in half a command are tried as the start of a whole one. */
 const SWALLOWED_TRIES = 64;
 
@@ -133,7 +135,7 @@ export class AofCheck {
   #comment(): boolean {
     const { entryStart, entryEnd } = this.#reader;
     const line = this.#reader.bytes(entryStart, entryEnd);
-    if (!beginsSeal(line, 0)) return true;
+    if (!beginsSeal(line, 0) && !SEAL_END.test(latin1(line))) return true;
     this.#sumUpTo(entryStart);
     const seal = parseSeal(line, entryStart);
     if (seal === null || !this.#fits(seal)) {
@@ -219,6 +221,9 @@ export class AofCheck {
     const length = this.#sizeBytes - position;
     if (length > SEAL_BYTES_MAX) return false;
     const end = latin1(this.#search.lastBytes.subarray(-length));
+    // In place of the seal there may be old bytes of the disk. Another server would have begun with SELECT.
+    const followsSeal = this.#lastSeal !== null && this.#commandCount === this.#sealed.commandCount;
+    if (followsSeal && !end.includes('SELECT')) return true;
     return /^[\0#]/.test(end) && !/\r\n\$\d/.test(end);
   }
 

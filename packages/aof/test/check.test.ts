@@ -79,6 +79,11 @@ describe('a changed byte in synced data', () => {
     expect(missed).toEqual([]);
   });
 
+  test('is a flaw where it turns the last seal into a plain comment', () => {
+    const { text } = sealed([[['SET', 'a', '1']]]).seal();
+    expect(check(replaced(text, text.lastIndexOf('SEAL'), 'R')).flaw?.kind).toBe('checksum');
+  });
+
   test('is damage, in any file', () => {
     const isDamage = (list: string[][][], place: number, bits: number, sizes: number[]): void => {
       const file = sealed(list);
@@ -125,6 +130,12 @@ describe('a changed byte in synced data', () => {
 });
 
 describe('a crash', () => {
+  test('may leave old bytes of the disk in place of the seal that reopens a file', () => {
+    const { text } = sealed([[['SET', 'a', '1']]]).seal({ mark: 'close' });
+    expectPrefix(`${text}et\r\n$3\r\nold\r\n*3`, text, text.length);
+    expect(outcome(check(`${text}${FOREIGN.replace('*', '+')}`))).toBe('damage');
+  });
+
   test('leaves a prefix, wherever the file ends, also in zeros', () => {
     const { text } = sealed([[['SET', 'a', '1']], [['MULTI'], ['INCR', 'b'], ['EXEC']]]);
     for (const written of [text, `#TS:1700000000\r\n${FOREIGN}`]) {

@@ -117,14 +117,20 @@ export class Recovery {
     }
     const next = folder.nextIncremental();
     const file = yield* folder.openAppend(folder.pathOf(next.name), 0);
+    const writer = new AofWriter({ seed: newSeed(host) });
     try {
+      // What a crash leaves of a first seal looks like damage, so the file is listed when that seal is synced.
+      const timeMs = host.time.wallMs();
+      writer.timestamp(timeMs);
+      const [head] = writer.seal({ timeMs, syncedBytes: 0, mark: 'open' });
+      yield* waitFor((done) => file.write(0, head, done));
       yield* waitFor((done) => file.sync(done));
       yield* folder.saveManifest({ ...folder.manifest, incrementals: [next] });
     } catch (error) {
       file.close();
       throw error;
     }
-    return { file, writer: new AofWriter({ seed: newSeed(host) }) };
+    return { file, writer };
   }
 
   *#upgrade(): Steps {
