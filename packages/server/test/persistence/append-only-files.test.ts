@@ -167,6 +167,20 @@ it('CONFIG SET turns the file on with the present data, off, and on again', () =
   expect(appending('', kill(node)).run('GET a')).toBe(bulk('7'));
 });
 
+it('the first base is reported complete when the writes during its rewrite are synced', () => {
+  const node = appending('appendfsync always');
+  node.run('CONFIG SET appendonly no');
+  const replacements = holding(node, 'replace');
+  node.run('CONFIG SET appendonly yes');
+  replacements.next();
+  const syncs = holding(node, 'sync');
+  expect(node.run('SET a 1')).toBe('+OK\r\n');
+  replacements.next();
+  expect(node.run('INFO persistence')).toContain('aof_rewrite_in_progress:1');
+  syncs.open();
+  expect(node.run('INFO persistence')).toContain('aof_rewrite_in_progress:0');
+});
+
 describe('the end', () => {
   it('waits for the first base', () => {
     const node = LoneServer.running();

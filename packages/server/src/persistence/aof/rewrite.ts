@@ -76,7 +76,7 @@ export class Rewrite {
       this.#endIfCancelled();
       yield* this.#install(base, next);
       yield* this.#parts.removeHistory();
-      if (appender !== null && appender === path.appender) path.listed(appender);
+      if (appender !== null && appender === path.appender) yield* this.#promise(appender);
       return source.sizeBytes;
     } finally {
       source.close();
@@ -109,6 +109,17 @@ export class Rewrite {
     yield* path.closeRetired(previous);
     rotated(previous.sizeBytes);
     if (isCurrent()) path.listed(appender);
+  }
+
+  /** Until a first base is listed, writes are acknowledged without the file. The rewrite has finished when those are synced too. */
+  *#promise(appender: Appender): Steps {
+    const { path } = this.#parts;
+    const wasPromised = path.isPromised;
+    path.listed(appender);
+    if (wasPromised) return;
+    appender.sealNow();
+    const isCurrent = (): boolean => path.appender === appender;
+    yield* this.#insist(isCurrent, () => waitFor((done) => appender.sync(done)));
   }
 
   /** Repeats a step until it succeeds. Writes are refused meanwhile. */
