@@ -345,6 +345,11 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     return this.mayWrite(ms) && !this.#failover.isBeingReplaced && !this.withholdsData;
   }
 
+  /** Whether this replica has begun a manual failover. */
+  get isTakingOver(): boolean {
+    return this.#failover.isTakingOver;
+  }
+
   /** Messages by type, as CLUSTER INFO prints them. */
   get stats(): MessageCounts {
     return this.#gossip.counts;

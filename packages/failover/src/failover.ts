@@ -79,6 +79,11 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     return this.#manual.hasSuccessor;
   }
 
+  /** Whether this replica has begun a manual failover that is not over. */
+  get isTakingOver(): boolean {
+    return this.#manual.isUnderWay && !this.#manual.hasSuccessor;
+  }
+
   step(nowMs: Millis, input: FailoverInput, effects: EffectSink<FailoverEffect>): void {
     switch (input.kind) {
       case 'message':

@@ -100,6 +100,8 @@ export class ManualFailover {
     if (this.#facts.replicationOffset() !== this.#primaryOffset) return;
     // A primary that has counted no bytes yet may have data all the same, and this replica may not have them.
     if (this.#primaryOffset === 0 && !this.#facts.primaryLinkUp()) return;
+    // The primary has promised that its writes survive a crash, and will discard them if this replica comes back without them.
+    if (this.#facts.isDurable?.() === false) return;
     this.canStart = true;
     effects.push({ kind: 'notice', notice: { kind: 'manualFailoverReady' } });
   }

@@ -15,6 +15,8 @@ export interface FirstDataParts {
   readonly appendOnly: AppendOnly;
   readonly host: Host;
   readonly log: Log;
+  /** See `Instruments`. */
+  readonly loaded: (() => void) | undefined;
 }
 
 /** Loads the data, and continues their history. */
@@ -26,6 +28,7 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
   const isReplica = topology === undefined ? primary !== null : topology.isReplica(topology.self);
   const begin = (error: StartError | null, loaded: LoadedData | null): void => {
     if (error === null && server.state === 'starting') {
+      parts.loaded?.();
       replication.start(loaded?.history ?? null, isReplica);
       cluster?.dataLoaded(!hasData(server, loaded), loaded?.mayBeBehind);
       if (topology === undefined && primary) replication.follow(primary.host, primary.port);

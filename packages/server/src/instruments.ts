@@ -67,6 +67,8 @@ export interface Instruments {
    * next command comes.
    */
   readonly snapshotTime?: HostTime;
+  /** The data that the server starts with are loaded, and nothing has changed them yet. */
+  readonly loaded?: () => void;
   /** In place of the wire format. */
   readonly busCodec?: BusCodec;
   /** Lets the tables of many nodes share equal entries. */

@@ -26,7 +26,8 @@ export class RoleChanges {
     const { server, upkeep, log, watcher } = this.#parts;
     server.processor.dropShardSubscriptions(SlotSet.from(slots));
     server.exports.slotsLost();
-    if (!deleteKeys) return;
+    // A deletion during the first load would reach no file. The rules look for the keys of others when it has finished.
+    if (!deleteKeys || (server.state === 'starting' && server.persistence.isLoading)) return;
     watcher?.deleting(slots);
     const [database] = server.keyspace.databases;
     const filled = slots.filter((slot) => database.countInSlot(slot) > 0);

@@ -128,6 +128,8 @@ export class Server {
       history: () => this.replication.savedHistory(),
       isReplica: () => this.replication.role === 'replica',
       isTorn: () => this.replication.isTorn,
+      isTakingOver: () => this.#cluster?.core.isTakingOver ?? false,
+      withholdsData: () => this.#cluster?.core.withholdsData ?? false,
       synced: () => {
         this.processor.fileSynced();
         this.replication.fileSynced();
@@ -273,6 +275,7 @@ export class Server {
         appendOnly: this.#appendOnly,
         host: this.#host,
         log: this.#log,
+        loaded: this.#options.instruments?.loaded,
       };
       loadFirstData(parts, (error) => {
         if (error !== null || this.#cluster === null) finish(error);
@@ -308,6 +311,9 @@ export class Server {
         log: this.#log,
         watcher: instruments.data,
       });
+      const { feed } = this.#appendOnly;
+      // If such a replica were elected, a crash would bring it back as a primary with data of any age.
+      const lacksBase = (): boolean => feed.hasOtherData && this.replication.role === 'replica';
       const parts: ClusterNodeParts = {
         host,
         config: this.config,
@@ -323,10 +329,11 @@ export class Server {
         facts: {
           keyCountInSlot: (slot) => this.#sum((database) => database.countInSlot(slot)),
           keyCount: () => this.#sum((database) => database.size),
-          replicationOffset: () => this.replication.offsetForRank,
+          replicationOffset: () => (lacksBase() ? 0 : this.replication.offsetForRank),
           primaryLinkUp: () => this.replication.isLinkUp,
           lastPrimaryInteractionMs: () => this.replication.completeUntilMs,
-          isLoading: () => this.persistence.isLoading || this.replication.isTorn,
+          isLoading: () => this.persistence.isLoading || this.replication.isTorn || lacksBase(),
+          isDurable: () => feed.isAllSynced,
         },
         instruments,
         deliver: ({ sharded, channel, message }) =>

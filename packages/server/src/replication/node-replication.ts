@@ -118,6 +118,9 @@ export class NodeReplication implements ReplicationPort, Stage {
   readonly #effects: ReplicationEffect[] = [];
   #isCarryingOut = false;
   #isClosed = false;
+  /** The cluster may change this node's role while its data are loading. The last such order is carried out by {@link start}. */
+  #earlyOrder: (() => void) | null = null;
+  #hasStarted = false;
   readonly #tick = () => this.#input({ kind: 'tick' });
 
   constructor(parts: NodeReplicationParts) {
@@ -190,6 +193,8 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.#loadedHistory = saved;
     this.#refresh();
     this.#parts.heartbeat.add('looking after replication', this.#tick);
+    this.#hasStarted = true;
+    this.#earlyOrder?.();
   }
 
   close(): void {
@@ -371,6 +376,10 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   /** Becomes, or stays, a replica of the server at that address. */
   follow(host: string, port: number): 'started' | 'already' {
+    if (!this.#hasStarted) {
+      this.#earlyOrder = () => this.follow(host, port);
+      return 'started';
+    }
     const { primaryAddress } = this.#machine;
     const isSame = primaryAddress?.host === host && primaryAddress.port === port;
     if (!isSame) this.#primaryHistoryId = null;
@@ -381,6 +390,10 @@ export class NodeReplication implements ReplicationPort, Stage {
   }
 
   followNobody(): void {
+    if (!this.#hasStarted) {
+      this.#earlyOrder = () => this.followNobody();
+      return;
+    }
     this.#noteInConfig('');
     this.#input({ kind: 'followNobody' });
   }
@@ -437,6 +450,9 @@ export class NodeReplication implements ReplicationPort, Stage {
   }
 
   savedHistory(): SavedHistory | null {
+    // No replica knows the new id of a primary that withholds its data. After another crash they must still recognize its history.
+    const loaded = this.#loadedHistory;
+    if (this.#parts.withholdsData() && loaded?.offset === this.offset) return loaded;
     return this.#machine.savedHistory();
   }
 

@@ -28,6 +28,8 @@ export interface AppendOnlyParts extends Omit<WritePathParts, 'time' | 'overflow
   readonly snapshotTime: HostTime;
   /** The data have a part of a transaction of the primary, so they must not become a base. */
   readonly isTorn: () => boolean;
+  /** Replicas may have more than the data that were loaded after a crash, so the next start must not take them for complete. */
+  readonly withholdsData: () => boolean;
 }
 
 type Loaded = (error: StartError | null, loaded: LoadedData | null) => void;
@@ -370,7 +372,9 @@ export class AppendOnly implements AppendOnlyPort {
     }
     const seconds = ((host.time.monotonicMs() - startedMs) / 1000).toFixed(3);
     log.notice(`DB loaded from append only file: ${seconds} seconds`);
-    const mayBeBehind = !recovery.wasClosed && config.text('appendfsync') !== 'always';
+    const isAlways = config.text('appendfsync') === 'always';
+    const mayBeBehind =
+      !recovery.wasClosed && (!isAlways || config.isOn('no-appendfsync-on-rewrite'));
     this.#loaded = { history: recovery.history, mayBeBehind };
     if (!this.isOn) return;
     const appender = this.feed.attach(yield* recovery.open());
@@ -453,7 +457,7 @@ export class AppendOnly implements AppendOnlyPort {
     if (this.#lacksBase && this.#hasSoundData) yield* this.#rewriteSteps();
     yield* this.#syncAll();
     this.feed.retire();
-    yield* this.#closeRetired('close');
+    yield* this.#closeRetired(this.#parts.withholdsData() ? undefined : 'close');
   }
 
   /** The server ends: nothing is written or loaded any more. */

@@ -39,6 +39,8 @@ export interface WritePathParts {
   readonly waits: () => PositionWaits;
   readonly history: () => AofHistory | null;
   readonly isReplica: () => boolean;
+  /** This replica is about to replace its primary, and waits until it has synced everything. */
+  readonly isTakingOver: () => boolean;
   /** More is synced. */
   readonly synced: () => void;
   /** A replica has more unsynced bytes than it may keep. It cannot pause its primary. */
@@ -96,7 +98,18 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   }
 
   get syncIntervalMs(): number {
-    return this.#urgentPosition > this.syncedPosition ? 0 : SYNC_INTERVALS_MS[this.policy];
+    const isUrgent = this.#urgentPosition > this.syncedPosition || this.#parts.isTakingOver();
+    return isUrgent ? 0 : SYNC_INTERVALS_MS[this.policy];
+  }
+
+  /** A restart would load other data, those from before a full synchronization. */
+  get hasOtherData(): boolean {
+    return this.#isPromised && this.syncedPosition < 0;
+  }
+
+  /** Whether a restart would find all that was promised. */
+  get isAllSynced(): boolean {
+    return !this.#isPromised || this.syncedPosition >= this.position;
   }
 
   get unsyncedBytes(): number {
