@@ -9,6 +9,7 @@ const LONG = [
   'packages/simulator/test/shrink/shrink.test.ts',
   'packages/simulator/test/{script/scripts,operators/operators,faults/faults}.test.ts',
   'packages/simulator/test/invariants/breaches.test.ts',
+  'packages/simulator/test/disk/every-step.test.ts',
   // Large data
   'packages/server/test/migration/large-collections.test.ts',
   'packages/commands/test/sizes.test.ts',

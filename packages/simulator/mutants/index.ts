@@ -1,5 +1,6 @@
 // The table of mutants.
 
+import { APPEND_ONLY } from './append-only.ts';
 import { CLIENTS } from './clients.ts';
 import { COLLECTIONS } from './collections.ts';
 import { ELECTIONS } from './elections.ts';
@@ -29,6 +30,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...MIGRATION,
   ...COLLECTIONS,
   ...CLIENTS,
+  ...APPEND_ONLY,
 ];
 
 /** The mutant of that name. Throws {@link MutantError}. */

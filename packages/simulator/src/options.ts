@@ -12,10 +12,10 @@ import type { ReplicationOptions } from '@slotmesh/replication';
 export type Assumption = 'tcp' | 'disk' | 'bus';
 
 /**
- * The two kinds of runs. `nodes`: every fault, simple clients, and checks of what the nodes do. `clients`: short runs with every command and
- * the proxy, which are also judged by what clients receive.
+ * The kinds of runs. `nodes`: every fault, simple clients, and checks of what the nodes do. `clients`: short runs with every command and
+ * the proxy, which are also judged by what clients receive. `disk`: short runs with append-only files, judged by what crashes leave.
  */
-export type Judge = 'nodes' | 'clients';
+export type Judge = 'nodes' | 'clients' | 'disk';
 
 /** A fault or a kind of clients that a run has. */
 export interface ActorSetting {
@@ -69,6 +69,8 @@ export interface SimulationOptions {
   readonly cluster: Partial<ClusterOptions> &
     Pick<ClusterOptions, 'nodeTimeoutMs' | 'lease' | 'requireFullCoverage' | 'blacklistTtlS'>;
   readonly replication: ReplicationSetting;
+  /** For the judge `disk`; default: drawn. */
+  readonly appendfsync?: 'always' | 'everysec' | 'no';
   /** busy-reply-threshold; default: 5000. */
   readonly busyThresholdMs?: number;
   /** One way, ms: the least, and the mean of the exponential part. */

@@ -3,6 +3,8 @@
 // own: setting one by hand leaves the others as they were. The command line can express all settings, so one command repeats any run.
 
 import { forClients } from './client-settings.ts';
+import { diskFault, forDisk } from './durability/disk-settings.ts';
+import { DISK_STRIKES } from './durability/strikes.ts';
 import type { ActorSetting, Assumption, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import { REGISTRY, type Registry } from './registry.ts';
@@ -64,6 +66,7 @@ export function optionsOf(
       .map((workload) => drawActor(seed, 'workload', workload)),
     masked: [],
   };
+  if (overrides.judge === 'disk') return forDisk(drawn, overrides);
   if (overrides.judge !== 'clients') return { ...drawn, ...overrides };
   const small = forClients(drawn, draw('clients'), (name) => {
     return drawActor(seed, 'fault', chosen('fault', registry.faults, [name])[0]);
@@ -188,6 +191,7 @@ export function optionsWith(
   };
   const drawn = optionsOf(seed, { ...base, ...given, ...cluster }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);
+  if (drawn.judge === 'disk') return withDiskSettings(drawn, settings);
   const those = faults && chosen('fault', registry.faults, faults);
   const broken = those?.flatMap(({ breaks }) => breaks ?? []) ?? [];
   const orders = operators && chosen("operator's action", registry.operators, operators);
@@ -206,6 +210,21 @@ export function optionsWith(
     },
     workloads: clients?.map((one) => drawActor(seed, 'workload', one)) ?? drawn.workloads,
   };
+}
+
+/** The judge `disk` has its own faults, operator and clients. */
+function withDiskSettings(drawn: SimulationOptions, settings: Settings): SimulationOptions {
+  const { faults, voters = drawn.voters } = settings;
+  const others = ['start', 'codec', 'replicas', 'operators', 'workloads'] as const;
+  const refused = others.find((name) => settings[name] !== undefined);
+  if (refused !== undefined)
+    throw new SettingsError(`the judge 'disk' has no setting '${refused}'`);
+  const fitting = DISK_STRIKES.filter(
+    ({ only }) => only !== (drawn.nodes > 1 ? 'single' : 'cluster'),
+  );
+  const those =
+    faults && chosen('fault', fitting, faults).map(({ name }) => diskFault(drawn.seed, name));
+  return { ...drawn, voters, faults: those ?? drawn.faults };
 }
 
 /** Those of these names, in the table's order. */

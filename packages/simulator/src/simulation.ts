@@ -112,6 +112,7 @@ export class Simulation {
   #failure: Failure | null = null;
 
   constructor(options: SimulationOptions, parts: SimulationParts = {}) {
+    if (options.judge === 'disk') throw new TypeError("the judge 'disk' needs runSeed");
     const registry = parts.registry ?? REGISTRY;
     this.#options = options;
     this.world = registry.createWorld({ options });
@@ -410,12 +411,24 @@ export class Simulation {
 
   #fail(error: unknown): void {
     const { world, phase } = this;
-    const rule = error instanceof InvariantError ? error : null;
-    const { message, stack = null } = error instanceof Error ? error : new Error(String(error));
-    this.#failure = {
-      ...{ invariant: rule?.invariant ?? 'error', node: rule?.node ?? -1, message },
-      ...{ atMs: world.nowMs, event: world.events, phase, stack: rule === null ? stack : null },
-    };
+    this.#failure = failureOf(error, { atMs: world.nowMs, event: world.events, phase });
     this.phase = 'over';
   }
+}
+
+/** What has ended a run, as plain data. */
+export function failureOf(
+  error: unknown,
+  when: Pick<Failure, 'atMs' | 'event' | 'phase'>,
+): Failure {
+  const rule = error instanceof InvariantError ? error : null;
+  const { message, stack = null } = error instanceof Error ? error : new Error(String(error));
+  const invariant = rule?.invariant ?? 'error';
+  return {
+    invariant,
+    node: rule?.node ?? -1,
+    message,
+    ...when,
+    stack: rule === null ? stack : null,
+  };
 }

@@ -19,10 +19,10 @@ const SCRIPTED = MUTANTS.filter(isScripted);
 /** Those that take longer are for `npm run simulate -- --mutants`. */
 const QUICK_SEEDS_MEAN = 1;
 const SEARCHED = MUTANTS.flatMap((mutant) => (isScripted(mutant) ? [] : [mutant]));
-/** Runs that are judged by their clients are short. */
-const QUICK_CLIENT_SEEDS_MEAN = 10;
+/** Runs that are judged by their clients or their disks are short. */
+const QUICK_SHORT_SEEDS_MEAN = 10;
 const QUICK = SEARCHED.filter(({ seedsMean, options }) => {
-  return seedsMean <= (options.judge === 'clients' ? QUICK_CLIENT_SEEDS_MEAN : QUICK_SEEDS_MEAN);
+  return seedsMean <= (options.judge !== undefined ? QUICK_SHORT_SEEDS_MEAN : QUICK_SEEDS_MEAN);
 });
 
 /** They share the processor, so that each of them takes as long as several. */

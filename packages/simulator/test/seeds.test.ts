@@ -45,6 +45,7 @@ const MOVED_KEY_BY_KEY = [
   ...tasksOf(1, {}, COLLECTIONS_RESHARDED),
 ];
 const JUDGED_BY_CLIENTS = tasksOf(SEEDS, { judge: 'clients' });
+const JUDGED_BY_DISKS = tasksOf(SEEDS, { judge: 'disk' });
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 const OPEN = OPEN_FINDINGS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 
@@ -55,6 +56,7 @@ beforeAll(async () => {
   const groups = [
     SEARCH,
     JUDGED_BY_CLIENTS,
+    JUDGED_BY_DISKS,
     MOVED_AS_A_WHOLE,
     MOVED_KEY_BY_KEY,
     FAILED_BEFORE,
@@ -117,6 +119,17 @@ describe('the search', () => {
     for (const command of ['failover', 'takeSlots', 'setSlot']) {
       expect(commands.get(command), command).toBeGreaterThan(0);
     }
+  });
+
+  test(`${SEEDS} seeds that are judged by their disks find nothing`, () => {
+    const totals = new Totals();
+    for (const task of JUDGED_BY_DISKS) totals.add(results.get(task) as RunResult);
+    expect(failuresOf(JUDGED_BY_DISKS)).toBe('');
+    for (const check of ['acknowledged', 'read', 'confirmed', 'starts', 'refused damage']) {
+      expect(totals.operations.get(check), check).toBeGreaterThan(0);
+    }
+    // A disk that loses nothing would pass too.
+    expect(totals.lostWrites.get('unsynced')).toBeGreaterThan(0);
   });
 
   test.each([

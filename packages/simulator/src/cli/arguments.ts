@@ -110,7 +110,7 @@ function flag(name: string, help: string, kind?: Kind, setting?: keyof Settings)
 }
 
 const NODES = whole(1, NODES_MAX);
-const JUDGE = word('WHO', { nodes: 'nodes', clients: 'clients' });
+const JUDGE = word('WHO', { nodes: 'nodes', clients: 'clients', disk: 'disk' });
 const START = word('HOW', { meet: 'meet', files: 'files' });
 
 /** By the titles in the help. */
@@ -128,7 +128,7 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
   'The run (default: drawn from the seed)': [
     flag(
       'judge',
-      "by 'nodes' or by 'clients'; a search without settings does both",
+      "by 'nodes', 'clients' or 'disk'; a search without settings does all",
       JUDGE,
       'judge',
     ),
@@ -172,6 +172,9 @@ const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
   'lost-writes': ['trace', 'minutes', 'until-failure', 'shrink', 'export', 'mutant'],
 };
 
+/** They need the world of the other judges. */
+const NOT_FOR_DISK = ['export', 'trace', 'lost-writes', 'shrink'];
+
 /** Throws {@link UsageError}. Names of faults, operators and clients are not checked. */
 export function parseArguments(words: readonly string[]): Arguments {
   const given = optionsIn(words);
@@ -188,6 +191,8 @@ export function parseArguments(words: readonly string[]): Arguments {
     const other = name in given && others.find((one) => one in given);
     if (other) throw new UsageError(`--${name} and --${other} exclude each other`);
   }
+  const unfit = settings.judge === 'disk' && NOT_FOR_DISK.find((name) => name in given);
+  if (unfit) throw new UsageError(`--judge disk and --${unfit} exclude each other`);
   return { ...values, settings };
 }
 

@@ -1,5 +1,8 @@
 // What the command line can do. Each job returns whether there was no failure.
 
+import { DiskRun } from '../durability/disk-run.ts';
+import { DISK_RULES } from '../durability/rules.ts';
+import { DISK_STRIKES } from '../durability/strikes.ts';
 import { type LogEvent, logEvents, logLine } from '../event-log.ts';
 import { CLIENT_VIEW_RULES } from '../judge/rules.ts';
 import type { SimulationOptions } from '../options.ts';
@@ -9,7 +12,7 @@ import { ScriptError } from '../script/grammar.ts';
 import { describeDifferences, runScript } from '../script/runner.ts';
 import { optionsWith, type Settings } from '../settings.ts';
 import { type Attempt, attempt, shrink } from '../shrink.ts';
-import { type Failure, type RunResult, Simulation } from '../simulation.ts';
+import { type Failure, type RunResult, Simulation, type SimulationParts } from '../simulation.ts';
 import { type Arguments, commandFor, FLAG_GROUPS, UsageError } from './arguments.ts';
 import { COMMAND } from './command.ts';
 import { breathe, type Output, openOutput, readText } from './output.ts';
@@ -39,6 +42,7 @@ const EXAMPLES = `
 Examples
   ${COMMAND} --seeds 1000                     search
   ${COMMAND} --seeds 1000 --judge clients     only the runs with every command and the proxy
+  ${COMMAND} --seeds 1000 --judge disk        only the runs with append-only files
   ${COMMAND} --minutes 10 --until-failure --shrink
   ${COMMAND} --seed 7 --brief                 one run, without its messages
   ${COMMAND} --seed 7 --quiet --export run.msgpack
@@ -55,7 +59,12 @@ export function helpText(): string {
     return table(title, lines);
   });
   const { faults, operators, workloads, invariants } = REGISTRY;
-  const actors = { Faults: faults, 'Actions of operators': operators, Clients: workloads };
+  const actors = {
+    Faults: faults,
+    'Actions of operators': operators,
+    Clients: workloads,
+    'Faults of --judge disk': DISK_STRIKES,
+  };
   const names = Object.entries(actors).flatMap(([title, rows]) => {
     return table(
       title,
@@ -68,6 +77,7 @@ export function helpText(): string {
       invariants.map(({ id, title }) => [id, title]),
     ),
     ...table('Rules of --judge clients', Object.entries(CLIENT_VIEW_RULES)),
+    ...table('Rules of --judge disk', Object.entries(DISK_RULES)),
   ];
   return [HEAD, ...flags, EXAMPLES, ...names, ...rules].join('\n');
 }
@@ -124,12 +134,12 @@ export async function runOne(
     if (log === 'all' || (log === 'brief' && event.isNews)) lines.push(logLine(event));
   };
   let recorder: RunRecorder | undefined;
-  const simulation = new Simulation(options, {
-    observe: (world) => {
-      if (write !== null) recorder = new RunRecorder(world);
-      return [logEvents(world, take), ...(recorder?.observers() ?? [])];
-    },
-  });
+  const observe: SimulationParts['observe'] = (world) => {
+    if (write !== null) recorder = new RunRecorder(world);
+    return [logEvents(world, take), ...(recorder?.observers() ?? [])];
+  };
+  const simulation =
+    options.judge === 'disk' ? new DiskRun(options, take) : new Simulation(options, { observe });
   for (let isOver = false; !isOver; ) {
     isOver = !simulation.advance(BATCH);
     output.print(...lines);
@@ -226,16 +236,17 @@ export async function runSearch(context: Context): Promise<boolean> {
   const { seed } = first.options;
   if (first.failure?.invariant === 'A18') output.print(`seed ${seed}: ${first.failure.message}`);
   else {
-    const smaller = given.shrink ? await runShrink(context, seed, firstFailed) : firstFailed;
+    const shrinks = given.shrink && first.options.judge !== 'disk';
+    const smaller = shrinks ? await runShrink(context, seed, firstFailed) : firstFailed;
     await runOne(context, seed, smaller, 'none');
   }
   return false;
 }
 
-/** The settings of the runs of each seed. A search without any has both judges. */
+/** The settings of the runs of each seed. A search without any has all judges. */
 function kindsOfRuns({ given: { settings }, base }: Context): Settings[] {
   const isOpen = Object.keys({ ...settings, ...base }).length === 0;
-  return isOpen ? [settings, { judge: 'clients' }] : [settings];
+  return isOpen ? [settings, { judge: 'clients' }, { judge: 'disk' }] : [settings];
 }
 
 function progressLine(

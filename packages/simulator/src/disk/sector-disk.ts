@@ -32,6 +32,8 @@ export class SectorDisk {
   faults: DiskFaults;
   /** Bytes that all files together can have. */
   capacityBytes: number = Number.POSITIVE_INFINITY;
+  /** Writes that have failed for lack of room. */
+  fullCount = 0;
   readonly #choices: Choices;
   #names = new Map<string, Entry>();
   #durableNames = new Map<string, Entry>();
@@ -72,7 +74,10 @@ export class SectorDisk {
     const isShort = this.#attempt('write') === 'short';
     const room = file.sizeBytes - position + Math.max(0, this.capacityBytes - this.usedBytes);
     let count = Math.min(bytes.length, room);
-    if (count <= 0) throw new DiskFailure('ENOSPC', 'write', '');
+    if (count <= 0) {
+      this.fullCount++;
+      throw new DiskFailure('ENOSPC', 'write', '');
+    }
     if (isShort && count > 1) count = 1 + this.#choices.below(count - 1);
     file.write(position, bytes.subarray(0, count));
     return count;

@@ -62,6 +62,11 @@ export class SectorFile {
     this.#sizeBytesMin = Math.min(this.#sizeBytesMin, sizeBytes);
   }
 
+  /** Inverts bits of a byte for readers. A second call undoes that. */
+  toggle(position: number, mask: number): void {
+    this.#cache[position] ^= mask;
+  }
+
   syncPoint(): SyncPoint {
     return { change: this.#changes, sizeBytes: this.sizeBytes };
   }

@@ -53,10 +53,10 @@ export class NodeProcess extends VirtualProcess {
 
 /** For work in slices that takes time: each look at the clock ends a slice, and the next slice follows a millisecond later. */
 export class SliceTime implements HostTime {
-  readonly #program: NodeProcess;
+  readonly #program: HostTime;
   #looks = 0;
 
-  constructor(program: NodeProcess) {
+  constructor(program: HostTime) {
     this.#program = program;
   }
 

@@ -36,7 +36,7 @@ import type { NodeSurroundings } from './node-surroundings.ts';
 import { watchNode } from './node-watcher.ts';
 
 /** Lines that a server logs when it has caught an exception. */
-const CAUGHT = /^(Error while|BUG:)/;
+export const CAUGHT: RegExp = /^(Error while|BUG:)/;
 
 /** What belongs to one life of a node. */
 interface Life {
