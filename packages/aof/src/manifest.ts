@@ -60,7 +60,12 @@ function parseLine(line: string, fail: (why: string) => never): AofFile & { type
   const words = splitWords(line);
   if (words === null || words.length % 2 !== 0) fail(`${INVALID}: no pairs of key and value`);
   const pairs = new Map<string, string>();
-  for (let i = 0; i < words.length; i += 2) pairs.set(words[i].toLowerCase(), words[i + 1]);
+  for (let i = 0; i < words.length; i += 2) {
+    const key = words[i].toLowerCase();
+    // Two lines that were joined would lose a file.
+    if (key === 'file' && pairs.has(key)) fail(`${INVALID}: two files in one line`);
+    pairs.set(key, words[i + 1]);
+  }
   const [name, sequence, type] = [pairs.get('file'), Number(pairs.get('seq')), pairs.get('type')];
   if (!name || !type || !Number.isSafeInteger(sequence) || sequence < 1) {
     fail(`${INVALID}: a line needs file, type, and a seq above 0`);
@@ -81,7 +86,7 @@ export function parseManifest(bytes: Uint8Array): Manifest {
   if (bytes[0] >= 0xfe && bytes[1] >= 0xfe) {
     throw new AofError('BAD_MANIFEST', `${INVALID}: it is UTF-16; save it as UTF-8`, 1);
   }
-  const lines = new TextDecoder().decode(bytes).trimEnd().split('\n');
+  const lines = new TextDecoder().decode(bytes).trimEnd().split(/\r\n?|\n/);
   for (const [index, line] of lines.entries()) {
     const fail = (why: string): never => {
       throw new AofError('BAD_MANIFEST', `${why} (line ${index + 1})`, index + 1);
