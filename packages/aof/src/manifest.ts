@@ -86,7 +86,10 @@ export function parseManifest(bytes: Uint8Array): Manifest {
   if (bytes[0] >= 0xfe && bytes[1] >= 0xfe) {
     throw new AofError('BAD_MANIFEST', `${INVALID}: it is UTF-16; save it as UTF-8`, 1);
   }
-  const lines = new TextDecoder().decode(bytes).trimEnd().split(/\r\n?|\n/);
+  const lines = new TextDecoder()
+    .decode(bytes)
+    .trimEnd()
+    .split(/\r\n?|\n/);
   for (const [index, line] of lines.entries()) {
     const fail = (why: string): never => {
       throw new AofError('BAD_MANIFEST', `${why} (line ${index + 1})`, index + 1);

@@ -1,5 +1,7 @@
 // Processes with an append-only file are killed under load and during rewrites. `SLOTMESH_KILLS=200` runs more rounds.
 
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { seededRandom } from '@slotmesh/machine';
 import { afterEach, describe, expect, test } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
@@ -77,11 +79,25 @@ describe('kill -9', () => {
     async (policy) => {
       const random = seededRandom(policy.length);
       const args = ['--appendonly', 'yes', '--appendfsync', policy];
-      const server = await servers.start(slotmeshNode, ...args);
+      const server = await servers.start(
+        slotmeshNode,
+        ...args,
+        '--auto-aof-rewrite-percentage',
+        '0',
+      );
       await fill(server, BALLAST_KEYS, 40);
       const counters = WRITERS.flatMap((writer) => [`last:${writer}`, 0, `count:${writer}`, 0]);
       await server.call('MSET', 'total', 0, ...counters);
       let last = await lastNumbers(server);
+      // As if the process were killed while it writes a base.
+      writeFileSync(
+        join(
+          server.directory.path,
+          'appendonlydir',
+          `appendonly.aof.1.base.rdb.tmp-${server.pid}-1`,
+        ),
+        '',
+      );
       const seen = { rewriting: 0, cut: 0 };
       for (let round = 0; round < KILLS / POLICIES.length; round++) {
         await server.call('CONFIG', 'SET', 'aof-use-rdb-preamble', round % 2 === 0 ? 'yes' : 'no');
@@ -96,14 +112,18 @@ describe('kill -9', () => {
         await Promise.all([rewriting, server.exited()]);
         expect(left, server.log()).toBeLessThanOrEqual(0);
         if (/rewriting started(?!.*rewrite finished)/s.test(server.log())) seen.rewriting++;
+        const killedPid = server.pid;
         await server.start();
         if (server.log().includes('Truncating the AOF')) seen.cut++;
+        const names = readdirSync(join(server.directory.path, 'appendonlydir'));
+        expect(names.filter((name) => name.includes(`.tmp-${killedPid}-`))).toEqual([]);
         last = await lastNumbers(server);
         for (const writer of WRITERS) {
           expect(last[writer], `round ${round}`).toBeGreaterThanOrEqual(acknowledged[writer]);
         }
       }
-      if (process.env.SLOTMESH_KILLS !== undefined) console.info(policy, seen, last);
+      if (process.env.SLOTMESH_KILLS !== undefined)
+        process.stdout.write(`${policy}: ${JSON.stringify(seen)}\n`);
     },
     KILLS * 15_000,
   );

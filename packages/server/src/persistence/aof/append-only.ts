@@ -270,6 +270,7 @@ export class AppendOnly implements AppendOnlyPort {
     log.notice('Background append only file rewriting started');
     try {
       const folder = this.#openFolder();
+      folder.removeLeftovers(log);
       this.#rewrite = new Rewrite({
         host,
         snapshotTime,

@@ -3,7 +3,7 @@
 import { type AofFile, formatManifest, type Manifest, parseManifest } from '@slotmesh/aof';
 import type { Config } from '../../config/config.ts';
 import { fileFailureText } from '../../error-text.ts';
-import type { AppendFile, ByteSource, HostFiles, HostFolders } from '../../host.ts';
+import type { AppendFile, ByteSource, HostFiles, HostFolders, Log } from '../../host.ts';
 import { type Steps, waitFor } from './steps.ts';
 
 const EMPTY: Manifest = { base: null, incrementals: [], history: [] };
@@ -89,6 +89,22 @@ export class Folder {
   }
 
   // ---- operations --------------------------------------------------------------------------------------------------
+
+  /** Deletes the temporary files that killed processes have left. One may be as large as a base. To be called while none is written. */
+  removeLeftovers(log: Log): void {
+    try {
+      const targets = (this.#folders.list(this.path) ?? []).flatMap(({ name }) =>
+        name.startsWith(`${this.stem}.`) ? (/^(.*)\.tmp-[\d-]+$/.exec(name)?.[1] ?? []) : [],
+      );
+      for (const target of new Set(targets)) {
+        for (const name of this.#files.removeLeftovers(this.pathOf(target))) {
+          log.notice(`Removed ${name}: a process that is gone has left it half written`);
+        }
+      }
+    } catch (error) {
+      log.warning(`Can't remove the temporary files in ${this.path}: ${fileFailureText(error)}`);
+    }
+  }
 
   *create(): Steps {
     yield* waitFor((done) => this.#folders.create(this.path, done));

@@ -67,6 +67,7 @@ export class Recovery {
     const { host, config, log, folder } = this.#parts;
     this.#files = yield* loader.load(files);
     yield* refuseNewerRdb(host.files, config, this.#files);
+    folder.removeLeftovers(log);
     const last = this.#last;
     const flaw = last.verdict?.flaw;
     if (!flaw) return;
