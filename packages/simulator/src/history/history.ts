@@ -41,6 +41,8 @@ export class History {
   readonly doubledKeys: Set<string> = new Set();
   /** A tool is moving slots key by key. */
   isResharding = false;
+  /** The slot for which that tool is sending SETSLOT NODE. */
+  closingSlot: number | null = null;
   /**
    * Keys that may be at both nodes of an open slot, after a MIGRATE without an answer or a failover. A client that deletes one may reach one
    * copy alone.

@@ -199,6 +199,9 @@ export const COMMANDS: readonly OperatorAction[] = [
       const range = slot === null ? dice.pick(own.ranges()) : { start: slot, end: slot };
       const first = dice.between(range.start, range.end);
       const last = Math.min(range.end, first + dice.below(SLOTS_MAX));
+      // If the slot went back to its source, the tool's last SETSLOT would order that node to give it up again.
+      const { closingSlot } = context.world.history;
+      if (closingSlot !== null && first <= closingSlot && closingSlot <= last) return;
       const words = ['SLOTSRANGE', `${first}`, `${last}`, 'NODE', target.id];
       node.send([['CLUSTER', 'MIGRATESLOTS', ...words]]);
       yield `${node.index}: migrate slots ${first} to ${last} to ${target.index}`;

@@ -40,6 +40,7 @@ export const reshard: OperatorAction = {
       }
     } finally {
       history.isResharding = false;
+      history.closingSlot = null;
     }
   },
 };
@@ -70,7 +71,9 @@ function* moveSlot(
     });
     if (moved !== 'OK') return;
   }
+  world.history.closingSlot = slot;
   if (yield* isSet(target, 'NODE', target)) yield* isSet(source, 'NODE', target);
+  world.history.closingSlot = null;
 }
 
 type Steps<T> = Generator<string, T>;
