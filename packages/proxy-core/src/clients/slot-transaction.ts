@@ -47,6 +47,8 @@ export class SlotTransaction {
   readonly #slot: number;
   readonly #steps: readonly Step[];
   readonly #unnamedKeys: readonly Uint8Array[];
+  readonly #hasKeylessScript: boolean;
+  readonly #publishes: boolean;
   /** Whether scripts without keys are checked: see `whole-keyspace.ts`. */
   countsCommands = false;
 
@@ -61,16 +63,18 @@ export class SlotTransaction {
     this.#slot = slot;
     this.#steps = steps;
     this.#unnamedKeys = unnamedKeys;
+    this.#hasKeylessScript = steps.some(({ isKeylessScript }) => isKeylessScript);
+    this.#publishes = steps.some(({ channel }) => channel !== null);
   }
 
   /** Whether a script without keys could miss the keys of other nodes. */
   get needsCounts(): boolean {
-    return this.#steps.some(isKeylessScript) && this.#cluster.isSharded;
+    return this.#hasKeylessScript && this.#cluster.isSharded;
   }
 
   /** Whether it has a PUBLISH, and its node has no subscribers to count. */
   get publishesAwayFromHub(): boolean {
-    if (this.#slot < 0 || !this.#steps.some(publishes)) return false;
+    if (this.#slot < 0 || !this.#publishes) return false;
     const { table, primaries } = this.#cluster;
     return table.shardOf(this.#slot)?.primary !== primaries.hub;
   }
@@ -98,7 +102,7 @@ export class SlotTransaction {
   /** Everything from MULTI to EXEC. */
   toBatch({ homeSlot }: Sender): RequestBatch {
     const steps = this.#steps;
-    const needsHub = steps.some(publishes) || steps.some(isKeylessScript);
+    const needsHub = this.#publishes || this.#hasKeylessScript;
     const anySlot = needsHub ? this.#cluster.primaries.hubSlot() : homeSlot;
     const commands = [MULTI];
     for (const step of steps) {
@@ -153,12 +157,4 @@ export class SlotTransaction {
   #isCounted(step: Step): boolean {
     return this.countsCommands && step.isKeylessScript;
   }
-}
-
-function isKeylessScript(step: Step): boolean {
-  return step.isKeylessScript;
-}
-
-function publishes({ channel }: Step): boolean {
-  return channel !== null;
 }

@@ -75,7 +75,8 @@ export class Transaction {
       return problem;
     }
     if (slot >= 0 && this.#key === undefined) {
-      this.#key = listArguments(args)[keys.positions[0]].slice();
+      const first = keys.positions[0];
+      this.#key = args.buffer.slice(args.starts[first], args.ends[first]);
     }
     if (this.#named !== null) {
       for (const at of keys.positions.subarray(0, keys.count)) {

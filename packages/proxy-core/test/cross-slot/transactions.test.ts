@@ -69,7 +69,7 @@ describe('nothing is written', () => {
   it('if a watched key in any slot has changed or moved', () => {
     const scene = split();
     const [client, other] = [scene.connect(), scene.connect()];
-    const changes = [...['a', 'b', 'c'].map((key) => () => other.call('SET', key, '0'))];
+    const changes = ['a', 'b', 'c'].map((key) => () => other.call('SET', key, '0'));
     for (const change of [...changes, () => moveSlotOf(scene, 'c')]) {
       expect(client.call('WATCH', 'a', 'b', 'c')).toBe('OK');
       change();

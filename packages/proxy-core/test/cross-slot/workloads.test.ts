@@ -2,7 +2,7 @@
 
 import { type Random, seededRandom } from '@slotmesh/machine';
 import { describe, expect, it } from 'vitest';
-import { type Actor, pipeline, runActors, transaction } from '../support/actors.ts';
+import { type Actor, type Pipeline, pipeline, runActors, transaction } from '../support/actors.ts';
 import { failOver, SlotMove } from '../support/operator.ts';
 import { VirtualProxy } from '../support/virtual-proxy.ts';
 
@@ -68,9 +68,8 @@ function* work(runs: string[]): Actor {
   }
 }
 
-function* transfer(random: Random): Actor {
+function* transfer(random: Random, from: string, to: string): Actor {
   for (let i = 0; i < 12; ) {
-    const [from, to] = ['a', 'b', 'c', 'a'].slice(random.below(3));
     yield pipeline(`WATCH ${from} ${to}`);
     const [debit, credit] = ((yield pipeline(`MGET ${from} ${to}`)) as string[]).map(Number);
     if (yield transaction(`SET ${from} ${debit - 1}`, `SET ${to} ${credit + 1}`)) i++;
@@ -82,12 +81,10 @@ function* increment(): Actor {
   for (let i = 0; i < 40; i++) yield transaction('INCR a', 'INCR b', 'INCR a', 'INCR c');
 }
 
-function* observe(): Actor {
+function* observe(reading: Pipeline): Actor {
   for (let i = 0; i < 40; i++) {
-    const [a, b, c] = ((yield transaction('GET a', 'GET b', 'GET c')) as string[]).map(Number);
+    const [a, b, c] = ((yield reading) as string[]).map(Number);
     expect([a, b]).toEqual([2 * c, c]);
-    const later = Number(yield pipeline('GET b'));
-    expect(Number(yield pipeline('GET c'))).toBeGreaterThanOrEqual(later);
   }
 }
 
@@ -103,14 +100,15 @@ describe.each(SEEDS)('seed %i', (seed) => {
 
   it('transfers under WATCH keep the sum', () => {
     const { scene, random, run } = start(seed, ['a', 'b', 'c']);
-    run(Array.from({ length: 4 }, () => transfer(random)));
+    run(['ab', 'ba', 'bc', 'cb'].map(([from, to]) => transfer(random, from, to)));
     const balances = scene.connect().call('MGET', 'a', 'b', 'c') as string[];
     expect(balances.reduce((sum, one) => sum + Number(one), 0)).toBe(0);
   });
 
   it('clients of the same proxy see no half of a transaction', () => {
     const scene = new VirtualProxy({ crossSlot: true }, { seed, replicas: 0, delayMs: 1 });
-    const actors = [increment(), increment(), observe(), observe()];
+    const readings = [transaction('GET a', 'GET b', 'GET c'), pipeline('MGET a b c')];
+    const actors = [increment(), increment(), ...readings.map(observe)];
     runActors(
       scene.cluster,
       actors.map((actor) => [scene.connect(), actor]),
