@@ -6,11 +6,11 @@
 // 2. The client registers a dependent job, and the worker marks the first one as finished.
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
+import type { Random } from '@slotmesh/machine';
 import { encodeCommand } from '@slotmesh/resp';
 import { refusalOf } from '@slotmesh/router';
 import { startsWith } from '../bytes.ts';
-import type { SessionHost } from '../clients/session-host.ts';
-import { callSlot } from '../nodes/call-slot.ts';
+import { callSlot, type Routing } from '../nodes/call-slot.ts';
 import { all, delay, type Task } from '../task.ts';
 
 export const LOCK_PREFIX = '__lock__:';
@@ -19,19 +19,21 @@ export const LEASE_MS = 5_000;
 const BACKOFF_MS_MAX = 16;
 
 export class ClusterLock {
-  readonly #proxy: SessionHost;
+  readonly #cluster: Routing;
+  readonly #random: Random;
   readonly #slots: readonly number[];
   #held: readonly number[] = [];
   #sinceMs = 0;
 
-  constructor(proxy: SessionHost, slots: Iterable<number>) {
-    this.#proxy = proxy;
+  constructor(cluster: Routing, random: Random, slots: Iterable<number>) {
+    this.#cluster = cluster;
+    this.#random = random;
     this.#slots = [...slots];
   }
 
   /** Takes all keys or none, so there is no deadlock. Returns false if another process keeps one, or a node cannot be reached. */
   *acquire(): Task<boolean> {
-    const { time, random } = this.#proxy;
+    const { time } = this.#cluster;
     const giveUpAtMs = time.monotonicMs() + 2 * LEASE_MS;
     for (let attempt = 1; time.monotonicMs() < giveUpAtMs; attempt++) {
       this.#sinceMs = time.monotonicMs();
@@ -39,14 +41,14 @@ export class ClusterLock {
       this.#held = this.#slots.filter((_, i) => startsWith(replies[i], '+OK'));
       if (!replies.some(isWorthRetrying)) return true;
       yield* this.release();
-      yield* delay(1 + random.below(Math.min(2 * attempt, BACKOFF_MS_MAX)));
+      yield* delay(1 + this.#random.below(Math.min(2 * attempt, BACKOFF_MS_MAX)));
     }
     return false;
   }
 
   *release(): Task<void> {
     // A key that has expired may belong to another process.
-    const isOwn = this.#proxy.time.monotonicMs() - this.#sinceMs < LEASE_MS;
+    const isOwn = this.#cluster.time.monotonicMs() - this.#sinceMs < LEASE_MS;
     if (isOwn) yield* this.#send(this.#held, 'DEL');
     this.#held = [];
   }
@@ -54,7 +56,7 @@ export class ClusterLock {
   #send(slots: readonly number[], name: string, ...rest: string[]): Task<Uint8Array[]> {
     const commandOf = (slot: number) =>
       encodeCommand([name, keyForSlot(slot, LOCK_PREFIX), ...rest]);
-    return all(slots.map((slot) => callSlot(this.#proxy.cluster, slot, commandOf(slot))));
+    return all(slots.map((slot) => callSlot(this.#cluster, slot, commandOf(slot))));
   }
 }
 

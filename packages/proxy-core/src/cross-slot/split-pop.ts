@@ -6,7 +6,8 @@
 import { keySlot } from '@slotmesh/crc16-slots';
 import { type Arguments, type CommandArgument, encodeCommand, latin1 } from '@slotmesh/resp';
 import { startsWith, utf8Text } from '../bytes.ts';
-import type { BlockingClient } from '../clients/blocked-commands.ts';
+import type { SessionHost } from '../clients/session-host.ts';
+import type { Sender } from '../clients/slot-transaction.ts';
 import { listArguments, textAt, wordAt } from '../commands/arguments.ts';
 import {
   arrayOf,
@@ -24,13 +25,15 @@ import { all, type Task, waitFor } from '../task.ts';
 const MINUS = 0x2d;
 const SECONDS = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
 
+type PoppingClient = Pick<Sender, 'access' | 'caller'> & { readonly proxy: SessionHost };
+
 /** Whether a command is one that {@link SplitPop} executes. */
 export function isListPop(name: string | undefined): boolean {
   return name === 'blpop' || name === 'brpop';
 }
 
 export class SplitPop {
-  readonly #client: BlockingClient;
+  readonly #client: PoppingClient;
   readonly #keys: readonly Uint8Array[];
   readonly #timeout: string;
   readonly #side: 'L' | 'R';
@@ -38,7 +41,7 @@ export class SplitPop {
   #isInterrupted = false;
   #wake: () => void = () => undefined;
 
-  constructor(client: BlockingClient, args: Arguments) {
+  constructor(client: PoppingClient, args: Arguments) {
     const keys = listArguments(args).slice(1, -1);
     this.#client = client;
     // Sidekiq repeats a queue to give it a weight.

@@ -84,7 +84,7 @@ export class SplitTransaction {
     }
     // A holder of the cluster's lock must not wait in this process, or two processes could wait for each other.
     yield* ticket.untilFirst(slots);
-    const lock = new ClusterLock(proxy, slots);
+    const lock = new ClusterLock(proxy.cluster, proxy.random, slots);
     const reply = (yield* lock.acquire())
       ? ((yield* this.#checkWatches()) ?? (yield* this.#runParts(null)))
       : nullArray(this.#sender.access.protocol);
