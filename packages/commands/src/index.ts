@@ -20,6 +20,12 @@
  * - `pauseWrites(purpose, untilMs)` and `resumeWrites(purpose)` are for a manual failover and for a shutdown. CLIENT PAUSE has
  *   a pause of its own.
  *
+ * ## The append-only file
+ *
+ * With `Ports.appendOnly`, every change also goes to that port's feed, on a replica too. Messages and commands about slots do
+ * not. The host holds a reply until the file has `session.awaitedPosition`, and syncs first if `session.awaitsSync` is set.
+ * `openReplay()` executes the commands of a file.
+ *
  * ## Data sets
  *
  * `DatasetWriter` writes all databases as one RDB file as they were at one moment, in slices between commands:

@@ -23,6 +23,8 @@
  * - **The stream.** On `streamBegin` a new `PrimaryStream`, and its database selected; on `apply` push, execute while `next()`,
  *   then `applied(takeApplied(), db)`; on `streamEnd` forget the rest and an open MULTI. No replies. For `REPLCONF GETACK` say
  *   `getack`. If a command fails or `next` throws: `applied(takeApplied(false), db)`, then say `applyFailed`.
+ * - **An append-only file.** A replica gives `fileProgress` before each `settle`, and settles when more is synced. Its ACKs then
+ *   have FACK, which a primary's `countSynced` counts for WAITAOF.
  * - **A restart.** Hand over what the loaded file says as `saved`; a replica says `startsAsReplica`, and `follow` first of all.
  * - **INFO, ROLE, failover** read `facts(nowMs)`. A rank by offset counts only where `link.isSynced`; `link.dataAgeMs` bounds
  *   how old the data may be. `pause` while clients are paused for a failover.

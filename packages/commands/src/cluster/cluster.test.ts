@@ -109,7 +109,7 @@ describe('redirections', () => {
     topology.setReplicaOf(topology.self, other);
     topology.clusterState = 'ok';
     replication.follow('10.0.0.2', 7001);
-    cluster.node.processor.replicationChanged();
+    cluster.node.processor.stateChanged();
     return client;
   }
 

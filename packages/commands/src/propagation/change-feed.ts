@@ -28,6 +28,9 @@ export class ChangeFeed {
   readonly #file: UnitFrame;
   readonly #migration: UnitFrame;
   readonly #listeners = new Listeners();
+  /** The unit may have several commands. Most units have one, which needs no frame. */
+  #isFraming = false;
+  #isUnitInFile = false;
   /** No sink gets anything, because the commands of a file are being replayed. */
   isSuspended = false;
 
@@ -39,23 +42,40 @@ export class ChangeFeed {
 
   /** Whether any sink wants changes. The other methods need no call otherwise. */
   get isActive(): boolean {
-    const isWanted =
-      this.#replicas.sink.isActive || this.#file.sink.isActive || this.#listeners.isActive;
-    return isWanted && !this.isSuspended;
+    return this.#activeSinks !== 0 && !this.isSuspended;
+  }
+
+  get #activeSinks(): number {
+    return (
+      (this.#replicas.sink.isActive ? Sink.replicas : 0) |
+      (this.#file.sink.isActive ? Sink.file : 0) |
+      (this.#listeners.isActive ? Sink.migration : 0)
+    );
   }
 
   /** Feeds a command that stands alone. */
   send(sinks: number, database: number, command: Arguments): void {
-    if ((sinks & Sink.replicas) !== 0) this.#replicas.send(database, command);
-    if ((sinks & Sink.file) !== 0) this.#file.send(database, command);
-    if ((sinks & Sink.migration) !== 0) this.#migration.send(database, command);
+    this.#send(sinks & this.#activeSinks, database, command);
+  }
+
+  #send(chosen: number, database: number, command: Arguments): void {
+    if ((chosen & Sink.replicas) !== 0) this.#replicas.sink.command(database, command);
+    if ((chosen & Sink.file) !== 0) this.#file.sink.command(database, command);
+    if ((chosen & Sink.migration) !== 0) this.#listeners.command(database, command);
   }
 
   /** Feeds a command of a unit. `isLast`: no other follows before {@link endUnit}. */
   add(sinks: number, database: number, command: Arguments, isLast: boolean): void {
-    if ((sinks & Sink.replicas) !== 0) this.#replicas.add(database, command, isLast);
-    if ((sinks & Sink.file) !== 0) this.#file.add(database, command, isLast);
-    if ((sinks & Sink.migration) !== 0) this.#migration.add(database, command, isLast);
+    const chosen = sinks & this.#activeSinks;
+    if ((chosen & Sink.file) !== 0) this.#isUnitInFile = true;
+    if (isLast && !this.#isFraming) {
+      this.#send(chosen, database, command);
+      return;
+    }
+    this.#isFraming = true;
+    if ((chosen & Sink.replicas) !== 0) this.#replicas.add(database, command, isLast);
+    if ((chosen & Sink.file) !== 0) this.#file.add(database, command, isLast);
+    if ((chosen & Sink.migration) !== 0) this.#migration.add(database, command, isLast);
   }
 
   /** Feeds all that the unit has so far, and leaves the unit open. */
@@ -67,9 +87,14 @@ export class ChangeFeed {
 
   /** Returns whether the file got a part of the unit. */
   endUnit(): boolean {
+    const isInFile = this.#isUnitInFile;
+    this.#isUnitInFile = false;
+    if (!this.#isFraming) return isInFile;
+    this.#isFraming = false;
     this.#replicas.end();
+    this.#file.end();
     this.#migration.end();
-    return this.#file.end();
+    return isInFile;
   }
 
   /** These sinks get nothing more of what the unit has done so far, and no EXEC. */
@@ -100,12 +125,11 @@ class UnitFrame {
     this.sink = sink;
   }
 
-  send(database: number, command: Arguments): void {
+  #send(database: number, command: Arguments): void {
     if (this.sink.isActive) this.sink.command(database, command);
   }
 
   add(database: number, command: Arguments, isLast: boolean): void {
-    if (!this.sink.isActive) return;
     if (this.#hasCommands || isLast) {
       this.open();
       this.sink.command(database, command);
@@ -122,19 +146,17 @@ class UnitFrame {
     if (held === null) return;
     this.#held = null;
     this.#isOpen = true;
-    this.send(ANY_DATABASE, MULTI);
-    this.send(this.#heldDatabase, held);
+    this.#send(ANY_DATABASE, MULTI);
+    this.#send(this.#heldDatabase, held);
   }
 
-  /** Returns whether the unit had commands. */
-  end(): boolean {
-    if (!this.#hasCommands) return false;
+  end(): void {
+    if (!this.#hasCommands) return;
     const held = this.#held;
     const isOpen = this.#isOpen;
     this.drop();
-    if (isOpen) this.send(ANY_DATABASE, EXEC);
-    else if (held !== null) this.send(this.#heldDatabase, held);
-    return true;
+    if (isOpen) this.#send(ANY_DATABASE, EXEC);
+    else if (held !== null) this.#send(this.#heldDatabase, held);
   }
 
   drop(): void {

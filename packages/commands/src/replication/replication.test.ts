@@ -262,7 +262,7 @@ describe('a replica', () => {
     const replication = new TestReplication();
     const { node } = testCluster({ replication });
     replication.role = 'replica';
-    node.processor.replicationChanged();
+    node.processor.stateChanged();
     const link = node.connect({ isPrimaryLink: true });
     const decoder = new CommandDecoder();
     for (const command of [
@@ -290,7 +290,7 @@ test('while data are loaded only some commands run', () => {
   client.run('MULTI');
   client.run('GET', 'a');
   persistence.isLoading = true;
-  node.processor.replicationChanged();
+  node.processor.stateChanged();
   expect(client.run('EXEC')).toBe(
     '-EXECABORT Transaction discarded because of: LOADING Redis is loading the dataset in memory\r\n',
   );
@@ -299,7 +299,7 @@ test('while data are loaded only some commands run', () => {
     /loading:1\r\n.*loading_total_bytes:1000\r\n.*loading_loaded_perc:25.00\r\n/s,
   );
   persistence.isLoading = false;
-  node.processor.replicationChanged();
+  node.processor.stateChanged();
   expect(client.run('GET', 'a')).toBe('$-1\r\n');
 });
 
@@ -395,7 +395,7 @@ describeWithRedis('answers equal those of redis-server', () => {
       const node = cluster
         ? testCluster({ replication }).node
         : new TestNode({ replication, persistence });
-      replication.onChange = () => node.processor.replicationChanged();
+      replication.onChange = () => node.processor.stateChanged();
       expect(differences(commands, ourReplies(node, commands), theirs).join('\n')).toBe('');
       await server.stop();
     });

@@ -63,7 +63,7 @@ describeWithRedis('scripts answer as on redis-server', () => {
   test('the state of the server forbids the same', async () => {
     const replication = new TestReplication();
     const node = new TestNode({ replication });
-    replication.onChange = () => node.processor.replicationChanged();
+    replication.onChange = () => node.processor.stateChanged();
     node.config.set('min-replicas-to-write', '0').set('replica-serve-stale-data', 'yes');
     const theirs = await realReplies(server.port, STATES);
     expect(differences(STATES, ourReplies(node, STATES), theirs).join('\n')).toBe('');

@@ -19,11 +19,11 @@ export function replicating(
   const replication = new TestReplication();
   const persistence = new TestPersistence();
   const node = new TestNode({ replication, persistence, debug: 'yes', ...options });
-  replication.onChange = () => node.processor.replicationChanged();
+  replication.onChange = () => node.processor.stateChanged();
   replication.feed.isActive = role === 'primary';
   replication.role = role;
   replication.isLinkUp = role === 'replica';
-  node.processor.replicationChanged();
+  node.processor.stateChanged();
   const link = node.connect({ isPrimaryLink: true });
   return {
     node,

@@ -369,7 +369,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.isLinkUp = isLinkUp;
     this.isTorn = isTorn;
     this.goodReplicaCount = goodReplicaCount;
-    this.#processor.replicationChanged();
+    this.#processor.stateChanged();
   }
 
   // ---- orders of the cluster's rules, and of REPLICAOF -------------------------------------------------------------
