@@ -44,10 +44,11 @@ export const PEERS: readonly Program[] = [
   { name: 'lua5.1', versionOption: '-v', packages: ['lua5.1'] },
 ];
 
-/** The programs that give a process limits, or a terminal. */
+/** The programs that give a process limits, a terminal, or a network of its own. */
 export const TOOLS: readonly Program[] = [
   { name: 'prlimit', versionOption: '--version', packages: ['util-linux'] },
   { name: 'script', versionOption: '--version', packages: ['bsdutils'] },
+  { name: 'ip', versionOption: '-V', packages: ['iproute2'] },
 ];
 
 /** Runs Debian's Python with its modules, whichever is first on the PATH. */

@@ -33,6 +33,7 @@ const LONG = [
   // Real processes that wait for one node timeout after another
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
   'apps/node/test/interop/{crash,mixed-failover,mixed-rules,resharding}.test.ts',
+  'apps/slotmesh/test/runbooks/runbooks.test.ts',
   'apps/proxy/test/{clients,failover}.test.ts',
   'apps/proxy/test/applications/{applications,failover}.test.ts',
 ];

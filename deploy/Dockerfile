@@ -1,0 +1,17 @@
+# In the root of the repository:
+#   npm pack && docker build -f deploy/Dockerfile -t slotmesh .
+FROM node:22-bookworm-slim
+
+RUN --mount=type=bind,target=/context \
+    npm install --global --no-audit /context/slotmesh-*.tgz \
+    && npm cache clean --force \
+    && install -d -o node -g node /var/lib/slotmesh
+COPY deploy/slotmesh.conf /etc/slotmesh/
+COPY deploy/slotmesh-container /usr/local/bin/
+
+# The user `node`. Kubernetes needs the number to check runAsNonRoot.
+USER 1000:1000
+VOLUME /var/lib/slotmesh
+EXPOSE 6379 16379
+HEALTHCHECK --timeout=10s CMD ["slotmesh-container", "live"]
+CMD ["slotmesh-container", "start"]
