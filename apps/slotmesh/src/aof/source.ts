@@ -95,7 +95,9 @@ export class Source implements AofFiles {
     } catch (error) {
       this.close();
       if (!(error instanceof AofError)) throw error;
-      throw new Failure(`${path}: ${error.message}. A start would be refused until it is corrected`);
+      throw new Failure(
+        `${path}: ${error.message}. A start would be refused until it is corrected`,
+      );
     }
   }
 
