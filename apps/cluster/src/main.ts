@@ -16,7 +16,7 @@ import { BackupDirectoryError } from './backup-directory.ts';
 import { UsageError } from './errors.ts';
 import { healthReportOf } from './health-report.ts';
 import { parseToolOptions, type ToolCommand, type ToolOptions } from './options.ts';
-import { JsonOutput, reporter, TextOutput, type ToolOutput } from './output.ts';
+import { JsonOutput, type OutputStream, reporter, TextOutput, type ToolOutput } from './output.ts';
 import { TaskRunner } from './task-runner.ts';
 import { USAGE } from './usage.ts';
 
@@ -28,6 +28,12 @@ const WARNING = 4;
 /** As a shell reports a process that SIGINT has ended. */
 const INTERRUPTED = 130;
 
+interface Surroundings {
+  readonly stdout: OutputStream;
+  readonly stderr: OutputStream;
+  readonly env: NodeJS.ProcessEnv;
+}
+
 interface Tool {
   readonly options: ToolOptions;
   readonly admin: ClusterAdmin;
@@ -38,16 +44,23 @@ interface Tool {
 /** Runs the tool; `args` begin with the command. Sets the exit code. */
 export async function main(args: readonly string[]): Promise<void> {
   process.stdout.on('error', () => undefined);
+  process.exitCode = await execute(args, process);
+}
+
+/** Returns the exit code. */
+export async function execute(
+  args: readonly string[],
+  { stdout, stderr, env }: Surroundings,
+): Promise<number> {
   const isJson = args.find((word) => word === '--json' || word === '--') === '--json';
-  const output = isJson
-    ? new JsonOutput(process.stdout)
-    : new TextOutput(process.stdout, process.stderr);
+  const output = isJson ? new JsonOutput(stdout) : new TextOutput(stdout, stderr);
   try {
-    const options = await parseToolOptions(args, process.env);
-    if (options === null) process.stdout.write(USAGE);
-    else process.exitCode = await run(options, output);
+    const options = await parseToolOptions(args, env);
+    if (options !== null) return await run(options, output);
+    stdout.write(USAGE);
+    return DONE;
   } catch (error) {
-    process.exitCode = report(error, output);
+    return report(error, output);
   }
 }
 

@@ -1,13 +1,12 @@
 // The life of a cluster with the tool alone, on real servers of every kind and on mixed ones.
 
 import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { it } from 'vitest';
 import { describeIfInstalled } from '../../../scripts/testing/installed.ts';
 import { NEWER_SERVERS, REDIS_8, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
-import { describeWithRedis, runTool } from '../../../scripts/testing/real-redis.ts';
+import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import { Fleet } from '../../node/test/interop/support/fleet.ts';
 import {
   slotmeshNode as ours,
@@ -16,8 +15,8 @@ import {
   type ServerKind,
   type ServerProcess,
 } from '../../node/test/interop/support/server-process.ts';
+import { execute } from '../src/main.ts';
 
-const bin = fileURLToPath(new URL('../bin/slotmesh-cluster', import.meta.url));
 const LIBRARY = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
 /** The keys are in the slots that move. */
 const [TEXT, HASH, STREAM] = [0, 1, 2].map((slot) => keyForSlot(slot, 'key:'));
@@ -33,6 +32,17 @@ const CLUSTERS: [string, ServerKind[], string][] = [
   ['Redis 7.0, slotmesh and Redis 8', [ours, redis7, REDIS_8, ours], 'migrate'],
 ];
 
+/** A server stands for its address. */
+async function run(...args: (string | ServerProcess)[]) {
+  const words = args.map((one) => (typeof one === 'string' ? one : `localhost:${one.port}`));
+  const [out, errors]: string[][] = [[], []];
+  const [stdout, stderr] = [out, errors].map((parts) => ({
+    write: (text: string) => parts.push(text),
+  }));
+  const code = await execute([...words, '--yes'], { stdout, stderr, env: {} });
+  return { code, stdout: out.join(''), stderr: errors.join('') };
+}
+
 function lifeOfClusters(): void {
   it.concurrent.for(CLUSTERS)('%s', async ([, kinds, mover], { expect, onTestFinished }) => {
     const fleet = new Fleet();
@@ -40,10 +50,6 @@ function lifeOfClusters(): void {
     onTestFinished(async () => void (await Promise.all([fleet.dispose(), backups.remove()])));
     const servers = await fleet.start(kinds, [...PATIENT, '--repl-diskless-sync-delay', '0']);
     const [first, second, third, replica] = servers;
-    const run = (...args: (string | ServerProcess)[]) => {
-      const words = args.map((one) => (typeof one === 'string' ? one : `localhost:${one.port}`));
-      return runTool(process.execPath, [bin, ...words, '--yes']);
-    };
     const tool = async (...args: (string | ServerProcess)[]) => {
       const { code, stdout, stderr } = await run(...args);
       expect(code, stdout + stderr).toBe(0);
