@@ -37,6 +37,9 @@
  *
  * - `move` takes the steps of `planRebalance`, or your own. `fix` carries out `planFix`. `readViews` and `readLoads` read what
  *   the plans need.
+ * - **Two ways.** Slots move atomically between two nodes of slotmesh, of Valkey 9 or of Redis 8.4, in groups of about 500,000
+ *   keys, and otherwise key by key. The target first gets the function libraries that it lacks. The rest of this list is about
+ *   keys: an atomic migration that is stopped or fails leaves its slots at the source.
  * - **Continuing.** Nothing has to be saved. The open slots of the cluster tell where a migration has stopped, and each `move`
  *   or `fix` first finishes or closes them.
  * - **Stopping.** After `cancel()` or the time limit, slots without keys on the target go back to the source, and the others
@@ -47,6 +50,12 @@
  * - **A key on both nodes** (BUSYKEY) moves if the values are the same. If not, the migration fails with `KEY_CONFLICT`, unless
  *   you set `replaceKeys`. After a MIGRATE that timed out, the source's value is the newer one, and replaces the other.
  * - Run one migration per cluster at a time. A second one would finish the open slots of the first.
+ *
+ * ## Operations
+ *
+ * `ClusterAdmin` has the commands of `slotmesh-cluster`. `plan` reads the nodes and returns the steps that are missing, and the
+ * plan's `start` does them. After each step it reads the nodes again, so it needs no memory of an earlier run. `backup` also
+ * yields downloads, and uses the files of a `BackupFolder`. `checkHealth` turns the result of `survey` into findings.
  *
  * ## Slots that move as a whole
  *

@@ -74,7 +74,10 @@ export function* rebalance(run: Run, request: RebalanceRequest): ClusterTask<Adm
   }
   if (request.watch !== undefined) return planOfWatch(run, request, request.watch, weights);
   const plan = planRebalance(yield* readInput(cluster, nodes, request, weights), request);
-  return yield* planOfMoves(run, plan.steps, plan.explain());
+  const remarks = nodes
+    .filter(({ id, primary }) => primary !== null && weights.has(id))
+    .map(({ name }) => `${name} is a replica, and has no slots to give up.`);
+  return yield* planOfMoves(run, plan.steps, [...remarks, ...plan.explain()]);
 }
 
 function* readInput(
@@ -123,6 +126,8 @@ function planOfWatch(
   const line = `Measure every ${intervalMs / 1000} s. Rebalance when a primary is more than ${startPercent} % from its share, until all are within ${stopPercent} %.`;
   const { cluster } = run;
   let shards: string | null = null;
+  /** Slots that are open at the start, or after a failed round, are not another tool's work. */
+  let mayFinish = true;
 
   function* round(): ClusterTask<void> {
     const nodes = yield* surveyWhole(cluster);
@@ -131,7 +136,7 @@ function planOfWatch(
     shards = String(nodes.map(({ id, primary, slots }) => [id, primary, slots.count === 0]).sort());
     if (before !== null && before !== shards) refuse('the nodes or their roles have changed');
     const busy = openSlotsOf(cluster.views.values()).union(yield* slotsInFlight(cluster));
-    if (before !== null && busy.count > 0) refuse(`slots ${briefly(busy)} are migrating`);
+    if (!mayFinish && busy.count > 0) refuse(`slots ${briefly(busy)} are migrating`);
     // A weight belongs to a shard, whichever of its nodes is the primary.
     const ofShards = new Map(weights);
     for (const { id, primary } of nodes) {
@@ -142,7 +147,9 @@ function planOfWatch(
     const isDue = trigger.isDue(measureBalance(input, options).deviation, cluster.nowMs);
     const plan = isDue ? planRebalance(input, options) : null;
     if (plan?.steps.length) for (const text of plan.explain()) run.note(cluster.readable(text));
+    mayFinish = true;
     if (plan?.steps.length || busy.count > 0) yield* moveAll(run, plan?.steps ?? []);
+    mayFinish = false;
   }
 
   function* watch(): ClusterTask<MigrationResult> {

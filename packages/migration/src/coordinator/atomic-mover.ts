@@ -19,7 +19,7 @@ const ATTEMPTS_MAX = 3;
 /** How long the nodes may need to learn the new owner before the next group starts anyway. */
 const SPREAD_MS_MAX = 5000;
 
-/** The source logs in to the target with `masterauth`, which a cluster without replicas may lack. */
+/** A source that leads logs in to the target with `masterauth`, which a cluster without replicas may lack. */
 const LOGIN_FAILURE = /auth|WRONGPASS|NOPERM/i;
 
 /**
@@ -46,7 +46,7 @@ export function* moveAtomically(
       const job = yield* follow(parts, dialect, leader, started);
       if (job.state !== 'done') {
         if (parts.isStopped()) return null;
-        if (job.state === 'failed' && LOGIN_FAILURE.test(job.message)) {
+        if (leader === source && LOGIN_FAILURE.test(job.message)) {
           return `${job.message}. Set masterauth on ${cluster.nameOf(source)}`;
         }
         throw failureOf(job, cluster.nameOf(leader), ++failures);
@@ -129,8 +129,8 @@ function failureOf(job: AtomicJob, leader: string, failures: number): MigrationE
     const message = `${subject} has failed: ${job.message}. Raise maxmemory of the target or choose another one`;
     return new MigrationError('TARGET_OUT_OF_MEMORY', message);
   }
-  // Redis cancels a migration by itself after a failover, and gives a reason then.
-  if (job.state === 'cancelled' && !/slots configuration|node deleted|switch/i.test(job.message)) {
+  // Redis also cancels a migration by itself, for example after a failover, and gives another reason then.
+  if (job.state === 'cancelled' && /^$|user/i.test(job.message)) {
     return new MigrationError('COMMAND_REFUSED', `${subject} was cancelled by another client`);
   }
   const code = failures < ATTEMPTS_MAX ? 'TOPOLOGY_CHANGED' : 'COMMAND_REFUSED';
