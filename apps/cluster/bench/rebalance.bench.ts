@@ -39,10 +39,17 @@ const WAYS: readonly Way[] = [
   { name: 'slotmesh on Valkey', kind: VALKEY_9, rebalance: bySlotmesh },
 ];
 
-export async function run({ quick }: { quick: boolean }): Promise<void> {
+/** `only` chooses the numbers of keys per slot. */
+export async function run({
+  quick,
+  only = [],
+}: {
+  quick: boolean;
+  only?: readonly string[];
+}): Promise<void> {
   if (!existsSync(VALKEY_9.command)) throw new Error('Valkey 9 is missing: npm test installs it');
   const rows = [];
-  for (const keysPerSlot of quick ? [0] : [1, 64]) {
+  for (const keysPerSlot of quick ? [0] : only.length > 0 ? only.map(Number) : [1, 64]) {
     let peerMs = 0;
     for (const way of quick ? WAYS.slice(0, 2) : WAYS) {
       const { ms, slots, writes } = await measure(way, keysPerSlot, quick ? 0.01 : 1);
@@ -53,7 +60,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
         keys: slots * keysPerSlot,
         'writes/s': Math.round((1000 * writes) / ms),
         seconds: (ms / 1000).toFixed(2),
-        'faster than valkey-cli': ratio(peerMs, ms),
+        'faster than valkey-cli': ratio(ms, peerMs),
       });
     }
   }
