@@ -47,7 +47,8 @@ export const CONNECTION_FLAGS: {
 };
 
 /** The lines of `--help` for {@link CONNECTION_FLAGS}, but for `-n`, which only some programs can use. */
-export const CONNECTION_HELP: string = `  -h HOST, -p PORT       the server (127.0.0.1, 6379)
+export const CONNECTION_HELP: string = `  -h, --host HOST        the server (127.0.0.1)
+  -p, --port PORT        its port (6379)
   -s PATH                its unix socket
   -u URL                 redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE], or valkey://
   --user NAME            user; needs a password
