@@ -9,13 +9,13 @@ import type { KeyTransfers } from './migration/key-transfers.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { Shutdown } from './persistence/shutdown.ts';
 import { newRandom } from './random.ts';
-import type { Server, ServerOptions } from './server.ts';
+import type { ServerOptions, ServerParts } from './server-parts.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
 import type { TrafficRates } from './upkeep/traffic-rates.ts';
 
 /** The functions return parts that are made after the ports. */
 export interface CommandPortsParts {
-  readonly server: Server;
+  readonly server: ServerParts;
   readonly options: ServerOptions;
   readonly runId: string;
   readonly transfers: KeyTransfers;

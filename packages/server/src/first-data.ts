@@ -4,14 +4,14 @@ import { primaryAddress } from './config/special-kinds.ts';
 import type { Host, Log } from './host.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { LoadedData } from './persistence/persistence.ts';
-import type { Server, Started } from './server.ts';
+import type { ServerParts, Started } from './server-parts.ts';
 import type { StartError } from './start-error.ts';
 
 /** For this long, clients wait for the append-only file to open. After that they get LOADING. */
 const DEFERRED_MS = 500;
 
 export interface FirstDataParts {
-  readonly server: Server;
+  readonly server: ServerParts;
   readonly appendOnly: AppendOnly;
   readonly host: Host;
   readonly log: Log;
@@ -56,7 +56,7 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
  * Whether there were data to load. A primary that waits for a replica to take its place may have saved that it has nothing: then there
  * is no key, and no history that a replica has followed.
  */
-function hasData({ keyspace }: Server, loaded: LoadedData | null): boolean {
+function hasData({ keyspace }: ServerParts, loaded: LoadedData | null): boolean {
   return (loaded?.history?.offset ?? 0) > 0 || keyspace.databases.some(({ size }) => size > 0);
 }
 

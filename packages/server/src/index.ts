@@ -66,5 +66,6 @@ export type {
   ServedCommand,
 } from './instruments.ts';
 export { shutdownRequest } from './persistence/shutdown.ts';
-export { Server, type ServerOptions, type ServerState, type Started } from './server.ts';
+export { Server } from './server.ts';
+export type { ServerOptions, ServerState, Started } from './server-parts.ts';
 export { StartError } from './start-error.ts';

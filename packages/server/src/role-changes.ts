@@ -5,11 +5,11 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { unreachable } from '@slotmesh/machine';
 import type { Log } from './host.ts';
 import type { DataWatcher } from './instruments.ts';
-import type { Server } from './server.ts';
+import type { ServerParts } from './server-parts.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
 
 export interface RoleChangesParts {
-  readonly server: Server;
+  readonly server: ServerParts;
   readonly upkeep: KeyUpkeep;
   readonly log: Log;
   readonly watcher: DataWatcher | undefined;

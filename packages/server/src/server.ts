@@ -18,7 +18,6 @@ import { loadFirstData } from './first-data.ts';
 import { Guard } from './guard.ts';
 import { Heartbeat } from './heartbeat.ts';
 import type { Connection, ConnectionHandler, Host, Log, Service } from './host.ts';
-import type { Instruments } from './instruments.ts';
 import { KeyTransfers } from './migration/key-transfers.ts';
 import { SlotExports } from './migration/slot-exports.ts';
 import { AppendOnly } from './persistence/aof/append-only.ts';
@@ -27,6 +26,7 @@ import { Shutdown } from './persistence/shutdown.ts';
 import { newHashKey, newId, newRandom } from './random.ts';
 import { NodeReplication } from './replication/node-replication.ts';
 import { RoleChanges } from './role-changes.ts';
+import type { ServerOptions, ServerParts, ServerState, Started } from './server-parts.ts';
 import { StartError } from './start-error.ts';
 import { Turn } from './turn.ts';
 import { KeyUpkeep } from './upkeep/key-upkeep.ts';
@@ -36,26 +36,8 @@ const PORT_MAX = 65_535;
 /** Half a second, so that work which is due once a second is done in time. */
 const IDLE_INTERVAL_MS_MAX = 500;
 
-/** What a server needs to start. */
-export interface ServerOptions {
-  readonly host: Host;
-  readonly config: Config;
-  readonly log: Log;
-  /** The file that CONFIG REWRITE writes, absolute; '' = none. */
-  readonly configFile?: string;
-  /** A client has asked for the end (SHUTDOWN), and the server has ended. */
-  readonly onShutdown?: () => void;
-  readonly instruments?: Instruments;
-}
-
-/** `starting`: the data are not loaded yet. */
-export type ServerState = 'new' | 'starting' | 'running' | 'stopping' | 'over';
-
-/** Called once when a start is over: with null when the server serves its data, else with the reason why it cannot. */
-export type Started = (error: StartError | null) => void;
-
 /** One whole server. Its host provides time, connections, files and random bytes. */
-export class Server {
+export class Server implements ServerParts {
   readonly config: Config;
   readonly clients: Clients;
   readonly processor: CommandProcessor;

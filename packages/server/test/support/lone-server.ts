@@ -11,7 +11,8 @@ import {
 import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/load.ts';
 import type { ConnectionHandler, Host } from '../../src/host.ts';
-import { Server, type Started } from '../../src/server.ts';
+import { Server } from '../../src/server.ts';
+import type { Started } from '../../src/server-parts.ts';
 import { ControlledFiles } from './controlled-files.ts';
 import { recordedLog } from './surroundings.ts';
 

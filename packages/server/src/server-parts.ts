@@ -1,0 +1,51 @@
+// What a server is started with, and the parts of it that its wiring uses: the ports of commands, the start, and changes of its role.
+
+import type { CommandProcessor, ShutdownRequest } from '@slotmesh/commands';
+import type { Keyspace } from '@slotmesh/keyspace';
+import type { Clients } from './clients/clients.ts';
+import type { Clocks } from './clocks.ts';
+import type { ClusterNode } from './cluster/cluster-node.ts';
+import type { Config } from './config/config.ts';
+import type { Guard } from './guard.ts';
+import type { Host, Log } from './host.ts';
+import type { Instruments } from './instruments.ts';
+import type { SlotExports } from './migration/slot-exports.ts';
+import type { Persistence } from './persistence/persistence.ts';
+import type { NodeReplication } from './replication/node-replication.ts';
+import type { StartError } from './start-error.ts';
+
+/** What a server needs to start. */
+export interface ServerOptions {
+  readonly host: Host;
+  readonly config: Config;
+  readonly log: Log;
+  /** The file that CONFIG REWRITE writes, absolute; '' = none. */
+  readonly configFile?: string;
+  /** A client has asked for the end (SHUTDOWN), and the server has ended. */
+  readonly onShutdown?: () => void;
+  readonly instruments?: Instruments;
+}
+
+/** `starting`: the data are not loaded yet. */
+export type ServerState = 'new' | 'starting' | 'running' | 'stopping' | 'over';
+
+/** Called once when a start is over: with null when the server serves its data, else with the reason why it cannot. */
+export type Started = (error: StartError | null) => void;
+
+/** See `Server`. */
+export interface ServerParts {
+  readonly state: ServerState;
+  readonly config: Config;
+  readonly port: number;
+  readonly clients: Clients;
+  readonly processor: CommandProcessor;
+  readonly replication: NodeReplication;
+  readonly persistence: Persistence;
+  readonly exports: SlotExports;
+  readonly keyspace: Keyspace;
+  readonly cluster: ClusterNode | null;
+  readonly guard: Guard;
+  readonly clocks: Clocks;
+  path(directive: string): string;
+  stop(request: ShutdownRequest, done: (hasEnded: boolean) => void): void;
+}
