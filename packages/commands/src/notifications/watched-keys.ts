@@ -1,8 +1,7 @@
 // WATCH: which transactions a changed key aborts.
 
-import { type Database, ValueKind } from '@slotmesh/keyspace';
+import { type Database, type Keyspace, ValueKind } from '@slotmesh/keyspace';
 import { latin1Bytes } from '../bytes/bytes.ts';
-import type { CommandContext } from '../engine/context.ts';
 import type { Session } from '../sessions/session.ts';
 import { keyName, SessionsByName } from '../sessions/sessions-by-name.ts';
 import type { Watch } from '../sessions/transaction.ts';
@@ -65,7 +64,11 @@ export class WatchedKeys {
   }
 
   /** Whether a key, or a field of a hash, has expired since the client began to watch it. */
-  hasExpired({ session, server, nowMs }: CommandContext): boolean {
+  hasExpired(
+    session: Session,
+    server: { keyspace: Keyspace; databases: readonly Database[] },
+    nowMs: number,
+  ): boolean {
     const { hashes } = server.keyspace.collections;
     return session.watches.some(({ database, key, slot, existed, sinceMs }) => {
       if (!existed) return false;

@@ -44,7 +44,9 @@ export function execCommand(context: CommandContext, _args: Arguments, reply: Re
   }
   const isStale =
     session.watchBroken ||
-    context.withExpired('hide', () => server.watchedKeys.hasExpired(context));
+    context.withExpired('hide', () =>
+      server.watchedKeys.hasExpired(session, server, context.nowMs),
+    );
   server.unwatch(session);
   try {
     if (transaction.isBroken) context.error(`${EXEC_ABORT} previous errors.`);

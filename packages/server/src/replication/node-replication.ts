@@ -2,14 +2,13 @@
 // commands and the cluster's rules ask of it. What the commands of one turn have written goes to the replicas at its end.
 
 import type {
-  AppendOnlyPort,
   CommandProcessor,
   ReplicationFacts,
   ReplicationFeed,
   ReplicationPort,
   Session,
 } from '@slotmesh/commands';
-import { assert, type Millis, type Random, unreachable } from '@slotmesh/machine';
+import { assert, type Millis, unreachable } from '@slotmesh/machine';
 import {
   type ReplicaDrop,
   Replication,
@@ -20,24 +19,14 @@ import {
 } from '@slotmesh/replication';
 import type { Arguments } from '@slotmesh/resp';
 import { hostOf } from '../clients/address.ts';
-import type { Clocks } from '../clocks.ts';
-import type { Config } from '../config/config.ts';
 import { fileFailureText } from '../error-text.ts';
-import type { Guard } from '../guard.ts';
-import type { Heartbeat } from '../heartbeat.ts';
-import type { Host, HostTime, Log } from '../host.ts';
-import type { DataWatcher } from '../instruments.ts';
-import type { Persistence } from '../persistence/persistence.ts';
-import type { Stage, Turn } from '../turn.ts';
+import type { Stage } from '../turn.ts';
 import { printable, wordReplication } from './notices.ts';
 import { PrimaryLink } from './primary-link.ts';
 import { ReplicaConnections } from './replica-connections.ts';
 import { portFacts } from './replication-facts.ts';
-import {
-  REPLICATION_OPTION_NAMES,
-  type ReplicationSurroundings,
-  replicationOptions,
-} from './replication-options.ts';
+import { REPLICATION_OPTION_NAMES, replicationOptions } from './replication-options.ts';
+import type { NodeReplicationParts } from './replication-parts.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 import { StreamSession } from './stream-session.ts';
@@ -51,30 +40,6 @@ const STUCK: ReadonlySet<ReplicaDrop> = new Set([
   'ackTimeout',
   'sendTimeout',
 ]);
-
-export interface NodeReplicationParts extends ReplicationSurroundings {
-  readonly host: Host;
-  readonly config: Config;
-  readonly log: Log;
-  readonly turn: Turn;
-  readonly heartbeat: Heartbeat;
-  readonly clocks: Clocks;
-  readonly random: Random;
-  readonly guard: Guard;
-  readonly persistence: Persistence;
-  readonly appendOnly: AppendOnlyPort;
-  /** The data are about to be deleted for those of the primary. */
-  readonly dataReplaced: () => void;
-  /** The data file, absolute. */
-  readonly dataPath: () => string;
-  /** Whether this primary may have less data than its replicas, which must keep theirs. */
-  readonly withholdsData: () => boolean;
-  /** An id for the session of the primary's stream, among those of the clients. */
-  readonly nextClientId: () => number;
-  readonly watcher: DataWatcher | null;
-  /** See `Instruments`. */
-  readonly snapshotTime: HostTime;
-}
 
 /** Where commands append their changes. */
 class Feed implements ReplicationFeed {

@@ -1,0 +1,37 @@
+// What replication needs of its server.
+
+import type { AppendOnlyPort } from '@slotmesh/commands';
+import type { Random } from '@slotmesh/machine';
+import type { Clocks } from '../clocks.ts';
+import type { Config } from '../config/config.ts';
+import type { Guard } from '../guard.ts';
+import type { Heartbeat } from '../heartbeat.ts';
+import type { Host, HostTime, Log } from '../host.ts';
+import type { DataWatcher } from '../instruments.ts';
+import type { Persistence } from '../persistence/persistence.ts';
+import type { Turn } from '../turn.ts';
+import type { ReplicationSurroundings } from './replication-options.ts';
+
+export interface NodeReplicationParts extends ReplicationSurroundings {
+  readonly host: Host;
+  readonly config: Config;
+  readonly log: Log;
+  readonly turn: Turn;
+  readonly heartbeat: Heartbeat;
+  readonly clocks: Clocks;
+  readonly random: Random;
+  readonly guard: Guard;
+  readonly persistence: Persistence;
+  readonly appendOnly: AppendOnlyPort;
+  /** The data are about to be deleted for those of the primary. */
+  readonly dataReplaced: () => void;
+  /** The data file, absolute. */
+  readonly dataPath: () => string;
+  /** Whether this primary may have less data than its replicas, which must keep theirs. */
+  readonly withholdsData: () => boolean;
+  /** An id for the session of the primary's stream, among those of the clients. */
+  readonly nextClientId: () => number;
+  readonly watcher: DataWatcher | null;
+  /** See `Instruments`. */
+  readonly snapshotTime: HostTime;
+}
