@@ -77,8 +77,8 @@ export const REPLICATION: readonly Mutant[] = [
     edits: [
       {
         file: 'replication/src/replica-table.ts',
-        find: "return state === 'online' && ackOffset >= offset;",
-        replace: "return state === 'online';",
+        find: "return replica.state === 'online' && replica[kind] >= offset;",
+        replace: "return replica.state === 'online';",
       },
     ],
     options: REPLICATED,

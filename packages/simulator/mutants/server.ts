@@ -211,8 +211,8 @@ export const SERVER: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/role-changes.ts',
-        find: 'if (!deleteKeys) return;',
-        replace: 'return;',
+        find: 'if (!deleteKeys ||',
+        replace: 'if (true ||',
       },
     ],
     options: REASSIGNED,
