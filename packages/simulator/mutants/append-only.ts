@@ -34,7 +34,7 @@ const ROWS: readonly Row[] = [
     },
     options: runs(1, 'always', 'power-loss', 'hanging-disk'),
     foundBy: ['P1', 'P2'],
-    seedsMean: 1,
+    seedsMean: 2,
   },
   {
     name: 'read-before-fsync',
@@ -46,7 +46,7 @@ const ROWS: readonly Row[] = [
     },
     options: runs(1, 'always', 'power-loss', 'hanging-disk'),
     foundBy: ['P2'],
-    seedsMean: 1,
+    seedsMean: 4,
   },
   {
     name: 'fsync-falls-behind',
@@ -58,7 +58,7 @@ const ROWS: readonly Row[] = [
     },
     options: runs(1, 'everysec', 'hanging-disk'),
     foundBy: ['P3'],
-    seedsMean: 1,
+    seedsMean: 2,
   },
   {
     name: 'waitaof-counts-written',
@@ -82,7 +82,7 @@ const ROWS: readonly Row[] = [
     },
     options: runs(1, 'always', 'failing-disk', 'power-loss'),
     foundBy: ['P6', 'P1', 'P2', 'P4'],
-    seedsMean: 1,
+    seedsMean: 8,
   },
   {
     name: 'fsync-covers-later-writes',
@@ -118,7 +118,7 @@ const ROWS: readonly Row[] = [
     },
     options: runs(1, 'everysec', 'rewrite'),
     foundBy: ['P6'],
-    seedsMean: 1,
+    seedsMean: 3,
   },
   {
     name: 'snapshot-after-the-switch',
@@ -141,7 +141,7 @@ const ROWS: readonly Row[] = [
     edit: { file: CHECK, find: 'if (this.#isInTransaction) continue;', replace: '' },
     options: runs(1, 'everysec', 'power-loss', 'full-disk'),
     foundBy: ['P5', 'P6'],
-    seedsMean: 1,
+    seedsMean: 4,
   },
   {
     name: 'checksum-is-not-compared',
@@ -205,7 +205,7 @@ const ROWS: readonly Row[] = [
     },
     options: runs(4, 'everysec', 'migrate-slots'),
     foundBy: ['P10', 'P5'],
-    seedsMean: 1,
+    seedsMean: 4,
   },
   {
     name: 'failover-before-fsync',
@@ -217,7 +217,7 @@ const ROWS: readonly Row[] = [
     },
     options: runs(5, 'always', 'failover', 'hanging-disk'),
     foundBy: ['P10'],
-    seedsMean: 1,
+    seedsMean: 8,
   },
 ];
 
