@@ -14,8 +14,6 @@ import { type AofHistory, parseSeal, SEAL_BYTES_MAX, type Seal } from './seal.ts
 import { beginsSeal, SealSearch } from './seal-search.ts';
 import { isOpenAfter } from './transactions.ts';
 
-/** A crash loses sectors. That breaks the framing of a command, unless an argument covers a whole sector, or shows zeros. */
-const SECTOR_BYTES = 512;
 /** A seal whose first word has changed must not pass for another comment. */
 const SEAL_END = / p=\d+ n=\d+ c=.* l=[0-9a-f]{8}\r\n$/;
 /** How many places in half a command are tried as the start of a whole one. */
@@ -23,7 +21,7 @@ const SWALLOWED_TRIES = 64;
 
 /**
  * - `cutOff`: the file ends, or has only zeros, from the middle of a command, a comment or a transaction.
- * - `unsealed`: the last batch has no seal, and may have lost bytes or lacks its replication offset.
+ * - `unsealed`: the last batch has no seal.
  * - `format`: bytes that are no command. `checksum`: a batch or its seal has changed.
  */
 export type FlawKind = 'cutOff' | 'unsealed' | 'format' | 'checksum';
@@ -75,8 +73,6 @@ export class AofCheck {
   /** The last boundary, and the one behind the last seal. */
   readonly #whole: Boundary;
   #sealed: Boundary;
-  /** A lost sector may hide in the commands since the last seal. */
-  #isUnverifiable = false;
   /** What follows the last seal is not from a server that writes seals. */
   #isForeign = true;
   #firstSeal: Seal | null = null;
@@ -114,10 +110,9 @@ export class AofCheck {
         this.#whole.position = reader.entryEnd;
         this.#whole.commandCount = this.#commandCount;
       }
-      this.#sumUnsealed();
+      this.#sumUpTo(reader.entryEnd);
     } catch (error) {
       if (!(error instanceof AofError)) throw error;
-      this.#sumUnsealed();
       const kind = isZeros(reader.bytes(error.position)) ? 'cutOff' : 'format';
       this.#failure = { kind, position: reader.entryEnd, message: error.message };
     }
@@ -126,9 +121,7 @@ export class AofCheck {
   #command(command: Arguments): void {
     this.#commandCount++;
     this.#isInTransaction = isOpenAfter(command, this.#isInTransaction);
-    if (this.#isForeign) return;
-    if (isForeignSelect(command)) this.#isForeign = true;
-    else this.#isUnverifiable ||= hasLongArgument(command);
+    this.#isForeign ||= isForeignSelect(command);
   }
 
   /** False if the comment is a seal that does not fit. */
@@ -150,7 +143,6 @@ export class AofCheck {
     this.#lastSeal = seal;
     this.#historyId = seal.historyId ?? this.#historyId;
     this.#isForeign = seal.mark === 'close';
-    this.#isUnverifiable = false;
     this.#search.skipTo(seal);
     this.#checksum = seal.seed;
     this.#summedTo = entryEnd;
@@ -164,15 +156,6 @@ export class AofCheck {
     if (seal.mark === 'open') return true;
     const beginsAtLastSeal = seal.position - seal.coveredBytes === this.#sealed.position;
     return beginsAtLastSeal && seal.checksum === this.#checksum;
-  }
-
-  /** Sums the whole commands behind the last seal, before the next chunk replaces them. */
-  #sumUnsealed(): void {
-    const { entryEnd } = this.#reader;
-    if (!this.#isForeign) {
-      this.#isUnverifiable ||= this.#reader.bytes(this.#summedTo, entryEnd).includes(0);
-    }
-    this.#sumUpTo(entryEnd);
   }
 
   #sumUpTo(position: number): void {
@@ -243,25 +226,20 @@ export class AofCheck {
     if (this.#syncedBytes > position) {
       return { kind: 'checksum', position, message: `the seal behind byte ${position} is lost` };
     }
-    if (this.#isForeign || !this.#dropsUnsealed) return null;
+    if (this.#isForeign || this.#whole.commandCount === this.#sealed.commandCount) return null;
     return { kind: 'unsealed', position, message: `the batch at byte ${position} has no seal` };
   }
 
-  /** Whole commands without a seal are kept if nothing suggests that a part of them was lost. */
+  /**
+   * Our commands without a seal were never acknowledged, and are dropped even if they look whole: after a loss of power, a sector may
+   * have zeros or old commands. They would also cost the data their replication offset.
+   */
   #goodEnd(kind: FlawKind | undefined): Boundary {
     if (this.#isForeign) return this.#whole;
     const isSuspect = kind === 'checksum' || kind === 'format';
-    if (isSuspect || this.#syncedBytes > this.#sealed.position) return this.#sealed;
-    return this.#dropsUnsealed ? this.#sealed : this.#whole;
-  }
-
-  /**
-   * Commands without a seal were never acknowledged. They are also dropped if they would cost the data their place in the replication
-   * stream, because a replica would then need a full synchronization.
-   */
-  get #dropsUnsealed(): boolean {
     const hasUnsealed = this.#whole.commandCount > this.#sealed.commandCount;
-    return this.#isUnverifiable || (hasUnsealed && this.#lastSeal?.offset !== undefined);
+    const isSealLost = this.#syncedBytes > this.#sealed.position;
+    return isSuspect || hasUnsealed || isSealLost ? this.#sealed : this.#whole;
   }
 }
 
@@ -273,11 +251,6 @@ function isZeros(bytes: Uint8Array): boolean {
 export function isForeignSelect({ count, buffer, starts, ends }: Arguments): boolean {
   const mayBe = count === 2 && ends[0] - starts[0] === 6 && buffer[starts[0] + 1] === 0x45;
   return mayBe && latin1(buffer, starts[0], ends[0]) === 'SELECT';
-}
-
-function hasLongArgument({ count, starts, ends }: Arguments): boolean {
-  for (let i = 0; i < count; i++) if (ends[i] - starts[i] >= SECTOR_BYTES) return true;
-  return false;
 }
 
 /** Whether half a command ends with a whole one. Then one of its lengths has grown, and the file is not short. */

@@ -130,6 +130,12 @@ describe('a changed byte in synced data', () => {
 });
 
 describe('a crash', () => {
+  test('may leave whole commands of a deleted file behind the last seal', () => {
+    const { text } = sealed([[['SET', 'a', 'new']]]);
+    const verdict = check(text + resp('SET a old'));
+    expect([outcome(verdict), verdict.goodBytes]).toEqual(['cut', text.length]);
+  });
+
   test('may leave old bytes of the disk in place of the seal that reopens a file', () => {
     const { text } = sealed([[['SET', 'a', '1']]]).seal({ mark: 'close' });
     expectPrefix(`${text}et\r\n$3\r\nold\r\n*3`, text, text.length);

@@ -206,12 +206,12 @@ describe('our folder', () => {
     expect(restored(short, 2900)).toBe('ab damage');
   });
 
-  test('after a crash has an unfinished end, and its unsealed writes have no time', () => {
+  test('after a crash has an unfinished end, whose unsealed writes are not restored', () => {
     const { text } = new SealedFile().add(set('a')).seal();
     const folder = foreignFolder(text + resp(set('b'), 'MULTI', set('c')));
     expect(problems(folder)).toEqual([`${incr(1)} tail`]);
-    expect(restored(folder, 5000)).toBe('a until');
-    expect(restored(folder, Infinity)).toBe('ab end');
+    expect(restored(folder, 5000)).toBe('a end');
+    expect(restored(folder, Infinity)).toBe('a end');
   });
 
   test('does not lend its `#TS:` line to what another server appends', () => {

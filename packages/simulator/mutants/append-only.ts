@@ -138,7 +138,11 @@ const ROWS: readonly Row[] = [
   {
     name: 'half-a-transaction-is-kept',
     breaks: 'A file is cut behind the last whole command, even inside MULTI.',
-    edit: { file: CHECK, find: 'if (this.#isInTransaction) continue;', replace: '' },
+    edit: {
+      file: CHECK,
+      find: 'return isSuspect || hasUnsealed || isSealLost ? this.#sealed : this.#whole;',
+      replace: 'return { position: this.#reader.entryEnd, commandCount: this.#commandCount };',
+    },
     options: runs(1, 'everysec', 'power-loss', 'full-disk'),
     foundBy: ['P5', 'P6'],
     seedsMean: 4,

@@ -77,7 +77,7 @@ function* startDamaged(world: DiskWorld, machine: Machine, range: SyncedRange, d
   world.watcher.count('refused damage');
 }
 
-/** The seal with which a server opens a file covers nothing: neither the first timestamp, nor whole commands of a torn batch. */
+/** The seal with which a server opens a file covers nothing, so the timestamp before it has no checksum. */
 function isUnchecked(file: SectorFile, position: number): boolean {
   const text = latin1(file.content(), 0, file.sizeBytes);
   const seals = [...text.matchAll(/#SEAL:.*\r\n/g)];
