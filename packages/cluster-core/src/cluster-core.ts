@@ -345,7 +345,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     return this.mayWrite(ms) && !this.#failover.isBeingReplaced && !this.withholdsData;
   }
 
-  /** Whether this replica has begun a manual failover. */
+  /** Whether this replica is to replace a primary that is alive. It does so when its data are durable. */
   get isTakingOver(): boolean {
     return this.#failover.isTakingOver;
   }

@@ -162,7 +162,7 @@ export interface FailoverFacts {
    * applied; 0 while it has none of the data, before and during a full synchronization.
    */
   replicationOffset(): number;
-  /** Whether a crash would keep all that this replica has applied. A manual failover waits for that. Default: true. */
+  /** Whether a crash would keep all that this replica has applied. It waits for that before it replaces a primary that is alive. Default: true. */
   isDurable?(): boolean;
   /** For a replica: whether the link to its primary is up and synchronized. */
   primaryLinkUp(): boolean;

@@ -178,13 +178,14 @@ export class Election {
     return missedMs > dataAgeMaxMs(options);
   }
 
-  /** Whether a primary that has stepped down for a replica with more data has at least as much as this one. */
+  /** Whether a primary that has stepped down for a replica with more data has as much as this one, or as a crash would leave here. */
   #isBehind(nowMs: Millis, primary: NodeIndex, { nodeTimeoutMs }: FailoverOptions): boolean {
     const topology = this.#topology;
     const offset = topology.offsetOf(primary);
     if (!topology.hasStatus(primary, StatusBit.steppedDown) || offset === 0) return false;
     const isAlive = nowMs - topology.dataReceivedMs(primary) <= nodeTimeoutMs;
-    return isAlive && this.#facts.replicationOffset() <= offset;
+    const facts = this.#facts;
+    return isAlive && (facts.replicationOffset() <= offset || facts.isDurable?.() === false);
   }
 
   /**

@@ -79,9 +79,12 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     return this.#manual.hasSuccessor;
   }
 
-  /** Whether this replica has begun a manual failover that is not over. */
+  /** Whether this replica is to replace a primary that is alive: in a manual failover, or because the primary has stepped down. */
   get isTakingOver(): boolean {
-    return this.#manual.isUnderWay && !this.#manual.hasSuccessor;
+    const topology = this.#topology;
+    const primary = topology.primaryOf(topology.self);
+    if (primary === NO_NODE) return false;
+    return this.#manual.isUnderWay || topology.hasStatus(primary, StatusBit.steppedDown);
   }
 
   step(nowMs: Millis, input: FailoverInput, effects: EffectSink<FailoverEffect>): void {

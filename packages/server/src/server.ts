@@ -296,6 +296,9 @@ export class Server implements ServerParts {
       const { feed } = this.#appendOnly;
       // If such a replica were elected, a crash would bring it back as a primary with data of any age.
       const lacksBase = (): boolean => feed.hasOtherData && this.replication.role === 'replica';
+      // A primary that has crashed must not wait for a replica whose file cannot catch up.
+      const isUnfit = (): boolean =>
+        lacksBase() || (feed.failure !== null && this.replication.role === 'replica');
       const parts: ClusterNodeParts = {
         host,
         config: this.config,
@@ -311,7 +314,7 @@ export class Server implements ServerParts {
         facts: {
           keyCountInSlot: (slot) => this.#sum((database) => database.countInSlot(slot)),
           keyCount: () => this.#sum((database) => database.size),
-          replicationOffset: () => (lacksBase() ? 0 : this.replication.offsetForRank),
+          replicationOffset: () => (isUnfit() ? 0 : this.replication.offsetForRank),
           primaryLinkUp: () => this.replication.isLinkUp,
           lastPrimaryInteractionMs: () => this.replication.completeUntilMs,
           isLoading: () => this.persistence.isLoading || this.replication.isTorn || lacksBase(),

@@ -88,3 +88,20 @@ it('a crashed primary that is stopped again still yields to a restarted replica 
   expect(lines.filter((line) => /^0 A replica is ahead/.test(line))).toHaveLength(1);
   expect(cluster.call(REPLICA, 'INCR', 'b')).toBe(3);
 });
+
+it('a replica syncs its file before it replaces a primary that has stepped down', () => {
+  const { cluster, hold, roleOf } = started({ appendfsync: 'no' });
+  const primary = cluster.nodes[PRIMARY];
+  hold(PRIMARY, 'write');
+  const release = hold(REPLICA, 'sync');
+  cluster.connect(PRIMARY).send(['INCR', 'b'], () => undefined);
+  cluster.advance(100);
+  primary.kill();
+  primary.disk.intercept = null;
+  primary.start();
+  cluster.advance(5000);
+  expect([primary.server.cluster?.core.hasSteppedDown, roleOf(REPLICA)]).toEqual([true, 'replica']);
+  release();
+  cluster.agree(5000);
+  expect(cluster.call(REPLICA, 'INCR', 'b')).toBe(3);
+});
