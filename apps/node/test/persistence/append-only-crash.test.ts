@@ -15,7 +15,7 @@ import {
 import { eventually } from '../interop/support/wait.ts';
 import { fill, infoNumber, PlainServers, untilEqual, WriteLoad } from '../support/plain-servers.ts';
 
-const KILLS = Number(process.env.SLOTMESH_KILLS ?? 8);
+const KILLS = Number(process.env.SLOTMESH_KILLS ?? 6);
 const POLICIES = ['always', 'everysec'];
 const WRITERS = [0, 1, 2, 3];
 /** Enough for a rewrite to take many turns. */

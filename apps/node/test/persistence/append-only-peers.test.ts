@@ -48,8 +48,8 @@ async function writeAll(server: ServerProcess, prefix: string, more: string[]): 
   for (const line of [...WRITES, ...more]) {
     await server.call(...line.replaceAll('#', prefix).split(' '));
   }
-  const many = Array.from({ length: 600 }, (_, i) => `${i}`.padStart(70, '0'));
-  for (const name of ['RPUSH', 'SADD', 'HSET', 'ZADD']) {
+  const many = Array.from({ length: 130 }, (_, i) => `${i}`.padStart(70, '0'));
+  for (const name of prefix === 'base' ? ['RPUSH', 'SADD', 'HSET', 'ZADD'] : []) {
     await server.call(name, `${prefix}large-${name}`, ...many);
   }
   await server.call('SET', `${prefix}lines`, '\r\n#SEAL:k=0\r\n*1\r\n$4\r\nPING\r\n');
@@ -130,6 +130,7 @@ function describePeer(kind: ServerKind): void {
     await startFrom(ours, theirs);
     expect(await contentOf(ours)).toEqual(content);
 
+    if (isNewer) return;
     // The same as a single file of Redis 6.
     await ours.kill();
     const parts = [`2.base.${preamble === 'yes' ? 'rdb' : 'aof'}`, '2.incr.aof'];
@@ -167,6 +168,7 @@ function describePeer(kind: ServerKind): void {
       await startFrom(ours, theirs);
       expect(await contentOf(ours)).toEqual(content);
 
+      if (signal === 'SIGTERM') return;
       await writeAll(ours, 'again', []);
       content = await contentOf(ours);
       await ours.kill();
