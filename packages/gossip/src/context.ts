@@ -31,7 +31,6 @@ import { EntryCache } from './messages/entry-cache.ts';
 import { GossipTargets, RowBuffer } from './messages/gossip-targets.ts';
 import { type IgnoredReason, MessageCounts } from './messages/message-counts.ts';
 import { SavedClaim } from './slots/saved-claim.ts';
-import type { RecentImports } from './slots/slot-defence.ts';
 
 /** What {@link Gossip.settle} has to do at the end of a batch. */
 export interface Dirty {
@@ -82,6 +81,14 @@ export interface SettledClaim {
 const NOWHERE: EffectSink<GossipEffect> = {
   push: () => unreachable('an effect outside a step' as never),
 };
+
+/** Slots whose import has ended lately. */
+export interface RecentImports {
+  readonly slots: SlotSet;
+  readonly untilMs: Millis;
+  /** Claimants against which this node has defended them. */
+  readonly outbid: Set<NodeIndex>;
+}
 
 /** What the machine is made of. */
 export interface GossipParts {

@@ -29,14 +29,12 @@ export {
   type MemoryClusterOptions,
   type MemoryProxyOptions,
 } from './memory-cluster.ts';
+export { type DiskOperation, type MemoryDisk, newDisk } from './memory-disk.ts';
 export {
-  type MemoryDisk,
   MemoryFiles,
   MemoryReader,
   MemoryTemporary,
-  newDisk,
 } from './memory-files.ts';
-export type { DiskOperation } from './memory-folders.ts';
 export { MemoryHost, type MemoryHostParts, MemoryProcess } from './memory-host.ts';
 export { MemoryNode, type MemoryNodeParts } from './memory-node.ts';
 export { MemoryProxy, type MemoryProxyParts } from './memory-proxy.ts';

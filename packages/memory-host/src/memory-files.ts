@@ -13,30 +13,10 @@ import type {
   TakePiece,
   TemporaryFile,
 } from '@slotmesh/server';
-import { type DiskOperation, MemoryFolders, operate, store } from './memory-folders.ts';
+import { type MemoryDisk, operate, store } from './memory-disk.ts';
+import { MemoryFolders } from './memory-folders.ts';
 
 const READ_BYTES = 64 * 1024;
-
-/** What is on a disk: contents by absolute paths. */
-export interface MemoryDisk {
-  readonly files: Map<string, Uint8Array>;
-  /** Locked paths, with the process that holds the lock. */
-  readonly locks: Map<string, HostTime>;
-  /** Folders that were created. A folder also exists if a path of {@link files} is in it. */
-  folders?: Set<string>;
-  /** Unix times of the last changes, by paths. A file without an entry has the time 0. */
-  modifiedMs?: Map<string, number>;
-  /**
-   * For tests: called when an operation that takes a callback starts. The operation happens in the turn after `proceed()`, so a late
-   * call makes the disk slow, and no call makes it hang. `proceed(failure)` fails the operation, which then changes nothing.
-   */
-  intercept?: ((operation: DiskOperation, proceed: (failure?: FileFailure) => void) => void) | null;
-}
-
-/** An empty disk. */
-export function newDisk(): MemoryDisk {
-  return { files: new Map(), locks: new Map() };
-}
 
 /** The files of one machine, in memory. They outlive the processes that write them. */
 export class MemoryFiles implements HostFiles {

@@ -8,33 +8,7 @@ import type {
   HostFolders,
   HostTime,
 } from '@slotmesh/server';
-import type { MemoryDisk } from './memory-files.ts';
-
-/** An operation that {@link MemoryDisk.intercept} is asked about. The steps are named after the host's methods. */
-export interface DiskOperation {
-  readonly step: 'replace' | 'create' | 'move' | 'remove' | 'openAppend' | 'write' | 'sync';
-  /** For `move`, the old path. */
-  readonly path: string;
-}
-
-/** Calls `act` in a later turn, when the disk lets the operation proceed or fail. */
-export function operate(
-  disk: MemoryDisk,
-  time: HostTime,
-  operation: DiskOperation,
-  act: FileDone,
-): void {
-  const proceed = (failure?: FileFailure): void => time.soon(() => act(failure ?? null));
-  if (disk.intercept) disk.intercept(operation, proceed);
-  else proceed();
-}
-
-/** Sets the content of a file, and its time. */
-export function store(disk: MemoryDisk, time: HostTime, path: string, bytes: Uint8Array): void {
-  disk.files.set(path, bytes);
-  disk.modifiedMs ??= new Map();
-  disk.modifiedMs.set(path, time.wallMs());
-}
+import { type DiskOperation, type MemoryDisk, operate, store } from './memory-disk.ts';
 
 export class MemoryFolders implements HostFolders {
   readonly #disk: MemoryDisk;

@@ -11,7 +11,8 @@ import type {
   ProcessFacts,
   Service,
 } from '@slotmesh/server';
-import { type MemoryDisk, MemoryFiles } from './memory-files.ts';
+import type { MemoryDisk } from './memory-disk.ts';
+import { MemoryFiles } from './memory-files.ts';
 import type { VirtualNetwork } from './virtual-network.ts';
 import type { VirtualProcess } from './virtual-process.ts';
 

@@ -9,7 +9,8 @@ import {
   Config as ServerConfig,
   type StartError,
 } from '@slotmesh/server';
-import { type MemoryDisk, type MemoryFiles, newDisk } from './memory-files.ts';
+import { type MemoryDisk, newDisk } from './memory-disk.ts';
+import type { MemoryFiles } from './memory-files.ts';
 import { MemoryHost } from './memory-host.ts';
 import type { VirtualNetwork } from './virtual-network.ts';
 import { VirtualProcess } from './virtual-process.ts';

@@ -7,7 +7,7 @@ import {
   type ProxyCore,
   type ProxyCoreSettings,
 } from '@slotmesh/proxy-core';
-import { newDisk } from './memory-files.ts';
+import { newDisk } from './memory-disk.ts';
 import { MemoryHost } from './memory-host.ts';
 import type { VirtualNetwork } from './virtual-network.ts';
 import { VirtualProcess } from './virtual-process.ts';

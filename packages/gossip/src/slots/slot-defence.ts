@@ -39,14 +39,6 @@ import { isOfSameShard } from './open-slots.ts';
  */
 const VOTERS_MIN = 3;
 
-/** Slots whose import has ended lately. */
-export interface RecentImports {
-  readonly slots: SlotSet;
-  readonly untilMs: Millis;
-  /** Claimants against which this node has defended them. */
-  readonly outbid: Set<NodeIndex>;
-}
-
 /** This node has taken a slot that it imported. No other node knows that yet. */
 export function noteImport(context: GossipContext, nowMs: Millis, slot: number): void {
   const { topology, options, recentImports: former } = context;

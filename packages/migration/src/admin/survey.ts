@@ -129,7 +129,9 @@ function inShardOrder(nodes: readonly SurveyedNode[]): SurveyedNode[] {
   const firstSlots = new Map(ownersOf(nodes).map(({ id, slots }) => [id, slots.first]));
   const rank = ({ id, primary }: SurveyedNode): number =>
     2 * (firstSlots.get(primary ?? id) ?? SlotSet.ALL.count) + (primary === null ? 0 : 1);
-  return [...nodes].sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));
+  return [...nodes].sort(
+    (a, b) => rank(a) - rank(b) || Number(a.name > b.name) - Number(a.name < b.name),
+  );
 }
 
 function reportOf(

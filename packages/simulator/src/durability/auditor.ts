@@ -4,7 +4,6 @@
 import type { Instruments } from '@slotmesh/server';
 import { countUp, getOrAdd } from '../collections.ts';
 import type { Book, WriteForm } from './books.ts';
-import type { DiskWorld } from './disk-world.ts';
 import type { Machine, MachineWatcher } from './machine.ts';
 import type { DiskRule } from './rules.ts';
 import { findHole, Term, Write } from './writes.ts';
@@ -35,6 +34,16 @@ export class Dossier {
   isDamaged = false;
 }
 
+/** What the auditor needs of the world. */
+export interface AuditedWorld {
+  readonly directives: Readonly<Record<string, string>>;
+  readonly machines: readonly Machine[];
+  readonly books: readonly Book[];
+  readonly nowMs: number;
+  shardOf(machine: Machine): Machine[];
+  breach(rule: DiskRule, machine: Machine | null, message: string): void;
+}
+
 export class Auditor implements MachineWatcher {
   /** By their numbers. */
   readonly writes: Write[] = [];
@@ -42,12 +51,12 @@ export class Auditor implements MachineWatcher {
   readonly counts: Map<string, number> = new Map();
   /** Promised writes that are gone in the end, by their excuses. */
   readonly losses: Map<string, number> = new Map();
-  readonly #world: DiskWorld;
+  readonly #world: AuditedWorld;
   readonly #dossiers = new Map<Machine, Dossier>();
   /** Books that move, and have met something that may lose any of their writes. */
   readonly #excusedBooks = new Map<Book, string>();
 
-  constructor(world: DiskWorld) {
+  constructor(world: AuditedWorld) {
     this.#world = world;
   }
 

@@ -1,16 +1,17 @@
 // A machine of a run with append-only files: its disks, and the server that runs there most of the time.
 
+import type { VirtualNetwork, VirtualTime } from '@slotmesh/memory-host';
 import { MemoryProcess, VirtualProcess } from '@slotmesh/memory-host';
 import { Config, findDirective, type Host, type Instruments, Server } from '@slotmesh/server';
 import { NodeDisk, RandomDiskFaults } from '../disk/node-disk.ts';
 import { SectorDisk } from '../disk/sector-disk.ts';
 import type { DiskOperation, DiskOutcome } from '../disk/virtual-disk.ts';
+import type { SimulationOptions } from '../options.ts';
 import type { Dice } from '../random.ts';
 import { placeOf } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { NodeFiles, SliceTime } from '../world/node-host.ts';
 import { CAUGHT } from '../world/simulated-node.ts';
-import type { DiskWorld } from './disk-world.ts';
 
 const SYN_RETRY_MS = 200;
 
@@ -28,6 +29,20 @@ export interface MachineWatcher {
   ending(machine: Machine): void;
 }
 
+/** What a machine needs of the world around it. */
+export interface MachineWorld {
+  readonly options: SimulationOptions;
+  readonly directives: Readonly<Record<string, string>>;
+  readonly time: VirtualTime;
+  readonly network: VirtualNetwork;
+  readonly watcher: MachineWatcher;
+  readonly nowMs: number;
+  dice(name: string): Dice;
+  after(delayMs: number, run: () => void): void;
+  note(machine: Machine, what: string, detail: string): void;
+  fail(error: unknown): void;
+}
+
 /** The faults of the disk with the append-only file. Any operation may take a moment, and a crash can wait for one. */
 export class AppendFaults extends RandomDiskFaults {
   /** Called before each system call. */
@@ -35,10 +50,10 @@ export class AppendFaults extends RandomDiskFaults {
   /** Syncs that begin before this time end only then. */
   hangsUntilMs = 0;
   failureCount = 0;
-  readonly #world: DiskWorld;
+  readonly #world: MachineWorld;
   readonly #dice: Dice;
 
-  constructor(world: DiskWorld, dice: Dice) {
+  constructor(world: MachineWorld, dice: Dice) {
     super(dice, world.options.disk);
     this.#world = world;
     this.#dice = dice;
@@ -75,11 +90,11 @@ export class Machine {
   powerLossCount = 0;
   /** A story has the machine to itself, and no fault may strike it. */
   isReserved = false;
-  readonly #world: DiskWorld;
+  readonly #world: MachineWorld;
   #program: VirtualProcess | null = null;
   #server: Server | null = null;
 
-  constructor(world: DiskWorld, index: number) {
+  constructor(world: MachineWorld, index: number) {
     const dice = world.dice(`disk/${index}`);
     const after = (delayMs: number, run: () => void): void => world.after(delayMs, run);
     const newDisk = (): NodeDisk => new NodeDisk({ dice, latency: { minMs: 0, meanMs: 1 }, after });
