@@ -26,11 +26,7 @@ const TRAILING_COMMENT = /\s#/;
 export function argumentsOf(line: string): string[] {
   checkCharacters(line);
   const words = readArguments(line);
-  if (words === null) {
-    throw new LineError(
-      `${UNBALANCED}. Put the whole value in double quotes, and write \\" and \\\\ inside them`,
-    );
-  }
+  if (words === null) throw new LineError(UNBALANCED);
   try {
     const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
     return words.map((word) => decoder.decode(word));
@@ -49,6 +45,11 @@ export function settingOf(line: string): { readonly name: string; readonly value
   const [name] = line.split(/\s/, 1);
   const rest = line.slice(name.length).trimStart();
   const isQuoted = /^["']/.test(rest);
+  if (isQuoted && readArguments(line) === null) {
+    throw new LineError(
+      `${UNBALANCED}. If they belong to the value, put it in double quotes and write \\" inside`,
+    );
+  }
   const words = isQuoted ? argumentsOf(line).slice(1) : [rest];
   const isPlain = isQuoted
     ? words.length === 1

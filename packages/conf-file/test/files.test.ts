@@ -60,7 +60,7 @@ it.each([
   ['appended UTF-16', Buffer.concat([Buffer.from(CLEAN), utf16('a 1')]), 'mixes encodings'],
   ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'Save it as UTF-8'],
   ['UTF-16 that is cut', utf16('port 7000').subarray(0, -1), 'not UTF-8'],
-  ['an open quote', Buffer.from('requirepass "a'), 'Put the whole value in double quotes'],
+  ['an open quote', Buffer.from('requirepass "a'), 'Unbalanced quotes'],
   ['typographic quotes', Buffer.from('requirepass “a”'), 'Use straight ones'],
   [
     'a no-break space',
@@ -93,7 +93,7 @@ describe('a setting with one value', () => {
     ['password "secret" # change me', 'A comment needs a line of its own'],
     ['password = secret', 'without = or :'],
     ['password "a" "b"', 'one value'],
-    ['password "secret', 'Unbalanced quotes'],
+    ['password "secret', 'If they belong to the value'],
   ])('refuses %s', (line, advice) => {
     expect(() => settingOf(line)).toThrow(advice);
   });

@@ -7,7 +7,6 @@ import { REDIS_VERSION } from '@slotmesh/commands';
 import { endWithParent, Logger, type LogLevel, logWriter, reportToParent } from '@slotmesh/io';
 import {
   ConfigFileError,
-  type ConfigSource,
   checkConfig,
   endsProcess,
   errorText,
@@ -128,14 +127,15 @@ function logStart(log: Logger, { configFile, options, readsStdin }: Start, confi
 function loadConfig({ configFile, readsStdin, options }: Start): { config: Config; stdin: string } {
   const config = new Config();
   try {
-    const sources: ConfigSource[] = [];
-    if (configFile !== '') sources.push(readConfigFile(configFile, configFile));
+    const file = configFile === '' ? '' : readConfigFile(configFile, configFile).text;
     const stdin = readsStdin ? readConfigFile(0, STANDARD_INPUT).text : '';
-    sources.push(
+    // As in redis-server, the numbers of the lines continue on the command line.
+    const linesBefore = '\n'.repeat((file + stdin).split('\n').length);
+    loadSources(config, [
+      { name: '', text: file },
       { name: STANDARD_INPUT, text: stdin },
-      { name: 'the command line', text: options },
-    );
-    loadSources(config, sources);
+      { name: '', text: linesBefore + options },
+    ]);
     checkConfig(config);
     checkLogFile(config);
     return { config, stdin };
@@ -156,7 +156,8 @@ function loadConfig({ configFile, readsStdin, options }: Start): { config: Confi
 function placeOf({ lineNumber, line, source }: ConfigFileError): string {
   if (lineNumber === 0) return '';
   const shown = line.slice(0, SHOWN_LENGTH_MAX).replace(/[^\P{Cc}\t]/gu, '?');
-  return `Reading the configuration file, at line ${lineNumber} of ${source}\n>>> '${shown}'\n`;
+  const where = source === '' ? '' : ` of ${source}`;
+  return `Reading the configuration file, at line ${lineNumber}${where}\n>>> '${shown}'\n`;
 }
 
 function logPath(config: Config): string {

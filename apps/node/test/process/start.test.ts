@@ -337,7 +337,10 @@ describeWithRedis('what is said about a configuration that is wrong', () => {
       expect([args, ours.code, plain(ours.stdout + ours.stderr)]).toEqual([
         args,
         real.status,
-        plain(real.stdout + real.stderr),
+        // We name the included file that has the line.
+        plain(real.stdout + real.stderr).replace("\n>>> 'maxclients", (rest) =>
+          args[0] === 'include.conf' ? ` of inner.conf${rest}` : rest,
+        ),
       ]);
     }
   });
