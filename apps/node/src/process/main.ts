@@ -36,7 +36,7 @@ Examples:
 
 const STANDARD_INPUT = 'standard input';
 /** An error shows this much of its line. A file that is no text has long ones. */
-const SHOWN_LENGTH_MAX = 200;
+const SHOWN_LENGTH_MAX = 1000;
 
 type Signal = 'SIGTERM' | 'SIGINT';
 type Start = Extract<CommandLine, { readonly kind: 'start' }>;
