@@ -70,7 +70,7 @@ export class WatchedKeys {
     nowMs: number,
   ): boolean {
     const { hashes } = server.keyspace.collections;
-    return session.watches.some(({ database, key, slot, existed, sinceMs }) => {
+    return session.watches.some(({ database, key, slot, existed, sinceMs = nowMs }) => {
       if (!existed) return false;
       const keys = server.databases[database];
       const bytes = latin1Bytes(key);

@@ -13,7 +13,7 @@ export interface Watch {
   /** The key existed when WATCH named it. If it is gone now, it was deleted or has expired. */
   readonly existed: boolean;
   /** When WATCH named it, in Unix milliseconds. */
-  readonly sinceMs: number;
+  readonly sinceMs?: number;
 }
 
 export interface QueuedCommand {
