@@ -159,7 +159,7 @@ export const CLIENTS: readonly Mutant[] = [
       },
     ],
     foundBy: ['C2', 'C14'],
-    seedsMean: 15,
+    seedsMean: 40,
   }),
   seenByClients({
     name: 'proxy-counts-blocked-time',
