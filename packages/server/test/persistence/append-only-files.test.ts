@@ -70,6 +70,21 @@ describe('the start', () => {
     expect(client.received).toBe('+OK\r\n');
   });
 
+  it('syncs what it has loaded even if the disk is full, because clients will read it', () => {
+    const before = appending();
+    before.run('SET a 1');
+    const node = new LoneServer({ config: 'appendonly yes', after: kill(before) });
+    const steps: string[] = [];
+    node.files.disk.intercept = ({ step }, proceed) => {
+      steps.push(step);
+      proceed(step === 'write' ? { code: 'ENOSPC', step } : undefined);
+    };
+    node.start(() => undefined);
+    node.settle();
+    expect(steps).toEqual(['openAppend', 'sync', 'write']);
+    expect(node.run('GET a\r\nSET a 2')).toMatch(/^\$1\r\n1\r\n-MISCONF/);
+  });
+
   it('is refused while another server uses the files', () => {
     expect(refusal(appending())).toMatch(/appendonly.aof is in use by process/);
   });

@@ -114,6 +114,13 @@ export class Recovery {
     if (!isBase) {
       const seed = verdict?.firstSeal?.seed ?? newSeed(host);
       const file = yield* folder.openAppend(path, goodBytes);
+      try {
+        // A full disk refuses the writes that follow, but it can still sync what was loaded. A failure shows again at the next sync.
+        yield* waitFor((done) => file.sync(() => done(null)));
+      } catch (error) {
+        file.close();
+        throw error;
+      }
       return { file, writer: new AofWriter({ seed, position: goodBytes }), tail };
     }
     const next = folder.nextIncremental();
