@@ -33,6 +33,8 @@ export const FILE_RULES: readonly Invariant[] = [
           const text = new TextDecoder().decode(fileOf(node));
           if (node.saved === null || !CHECKSUM.test(text)) return null;
           if (text === formatNodesConf(node.saved)) return null;
+          // A flipped bit in an address or in the checksum passes for an edit, and the node logs that.
+          if (readingFault(node) !== null) return null;
           return 'starts from a file that no node has written';
         },
       };
