@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { Cluster, Redis } from 'ioredis';
 import { type Host, Network, shell, until } from './hosts.ts';
 import { expectKeys, Writer } from './writer.ts';
@@ -124,8 +125,11 @@ async function restartAtNewAddresses(nodes: readonly Host[]): Promise<void> {
   await untilHealthy();
   for (const { name } of nodes) {
     const client = new Redis({ host: name, password: PASSWORD });
-    const known = String(await client.cluster('NODES')).match(/(?<= )[\d.]+(?=:6379@)/g);
-    assert.deepEqual(known?.sort(), addresses.toSorted(), `the addresses that ${name} knows`);
+    // The cluster is healthy as soon as it serves. A node may learn the address of another shard's replica later.
+    await until(`${name} knows all new addresses`, async () => {
+      const known = String(await client.cluster('NODES')).match(/(?<= )[\d.]+(?=:6379@)/g);
+      return isDeepStrictEqual(known?.sort(), addresses.toSorted());
+    });
     client.disconnect();
   }
 }

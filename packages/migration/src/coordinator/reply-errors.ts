@@ -45,7 +45,8 @@ const RULES: readonly ErrorRule[] = [
     advice: 'some slots have no owner, or too few primaries run: repair the cluster first',
   },
   {
-    pattern: /^(LOADING|BUSY|TRYAGAIN|NOREPLICAS|UNBLOCKED) /,
+    // A node lists a migration as failed up to a tenth of a second before it releases the slots.
+    pattern: /^(LOADING|BUSY|TRYAGAIN|NOREPLICAS|UNBLOCKED) |is being moved by CLUSTER MIGRATESLOTS/,
     code: 'NODE_BUSY',
     advice: 'try again when the node is ready',
   },
