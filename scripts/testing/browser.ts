@@ -123,7 +123,7 @@ export function runInBrowser({ code }: Bundle, program: string): string | null {
 }
 
 function pageOf(program: string): string {
-  return `<!doctype html>
+  return `<!doctype html><meta charset="utf-8">
 <output></output>
 <script src="bundle.js"></script>
 <script>

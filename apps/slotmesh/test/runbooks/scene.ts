@@ -142,8 +142,9 @@ async function main(): Promise<void> {
     'slotmesh proxy --bind 0.0.0.0 --cluster db1:6379,db3:6379 --node-password "$REDISCLI_AUTH"',
   );
   const seeds = ['db1', 'db3'].map((host) => ({ host, port: 6379 }));
-  const direct = new Cluster(seeds, { redisOptions: { password: PASSWORD, connectTimeout: 2000 } });
-  writers.push(new Writer('direct', direct), new Writer('proxied', new Redis(7777, 'proxy')));
+  const direct = () =>
+    new Cluster(seeds, { redisOptions: { password: PASSWORD, connectTimeout: 2000 } });
+  writers.push(new Writer('direct', direct), new Writer('proxied', () => new Redis(7777, 'proxy')));
   const acknowledged = () => writers.flatMap((writer) => writer.acknowledged);
 
   await addMachines('db7 db8');
@@ -188,7 +189,7 @@ async function main(): Promise<void> {
 
   await step('Read everything');
   await Promise.all(writers.map((writer) => writer.stop()));
-  await expectKeys(direct, acknowledged());
+  await expectKeys(direct(), acknowledged());
   console.log(`found all ${acknowledged().length} acknowledged writes`);
 }
 

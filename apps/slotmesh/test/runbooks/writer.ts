@@ -6,27 +6,41 @@ import type { Cluster, Redis } from 'ioredis';
 import { until } from './hosts.ts';
 
 const PAUSE_MS = 20;
+/** ioredis can stall for good if it has asked a node for the slots between that node's removal and its stop. It is replaced then. */
+const STALLED_MS = 10_000;
 
 export class Writer {
   readonly acknowledged: string[] = [];
   readonly #name: string;
-  readonly #client: Redis | Cluster;
+  readonly #connect: () => Redis | Cluster;
   readonly #running: Promise<void>;
   #isStopped = false;
   #lastError = '';
 
-  constructor(name: string, client: Redis | Cluster) {
+  constructor(name: string, connect: () => Redis | Cluster) {
     this.#name = name;
-    this.#client = client;
-    client.on('error', (error) => this.#report(error));
-    this.#running = this.#write(client);
+    this.#connect = connect;
+    this.#running = this.#write();
   }
 
-  async #write(client: Redis | Cluster): Promise<void> {
+  #newClient(): Redis | Cluster {
+    const client = this.#connect();
+    client.on('error', (error) => this.#report(error));
+    return client;
+  }
+
+  async #write(): Promise<void> {
+    let client = this.#newClient();
     for (let i = 0; !this.#isStopped; i++) {
       const key = `${this.#name}:${i}`;
-      if ((await client.set(key, key).catch((error) => this.#report(error))) === 'OK')
-        this.acknowledged.push(key);
+      const set = client.set(key, key).catch((error) => this.#report(error));
+      const acknowledge = set.then((reply) => reply === 'OK' && this.acknowledged.push(key));
+      const hasStalled = (await Promise.race([acknowledge, sleep(STALLED_MS, null)])) === null;
+      if (client.isCluster && (hasStalled || client.status === 'end')) {
+        console.log(`${this.#name}: the client has stalled, and is replaced`);
+        client.disconnect();
+        client = this.#newClient();
+      } else await acknowledge;
       await sleep(PAUSE_MS);
     }
   }
@@ -39,11 +53,7 @@ export class Writer {
   /** Waits until some more writes are acknowledged. */
   progress(): Promise<void> {
     const wanted = this.acknowledged.length + 10;
-    return until(`${this.#name} writes again`, () => {
-      // ioredis may give up if it has asked a node for the slots between that node's removal and its stop.
-      if (this.#client.status === 'close') this.#client.connect().catch(() => undefined);
-      return this.acknowledged.length >= wanted;
-    });
+    return until(`${this.#name} writes again`, () => this.acknowledged.length >= wanted);
   }
 
   stop(): Promise<void> {

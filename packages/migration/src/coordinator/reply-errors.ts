@@ -46,7 +46,8 @@ const RULES: readonly ErrorRule[] = [
   },
   {
     // A node lists a migration as failed up to a tenth of a second before it releases the slots.
-    pattern: /^(LOADING|BUSY|TRYAGAIN|NOREPLICAS|UNBLOCKED) |is being moved by CLUSTER MIGRATESLOTS/,
+    pattern:
+      /^(LOADING|BUSY|TRYAGAIN|NOREPLICAS|UNBLOCKED) |is being moved by CLUSTER MIGRATESLOTS/,
     code: 'NODE_BUSY',
     advice: 'try again when the node is ready',
   },
