@@ -1,7 +1,7 @@
 // Hot path while the append-only file is on: which position of the file a reply depends on; bench in bench/execute.bench.ts.
 //
 // Under `appendfsync always` no client may see a write that a crash could take back. So a read waits for the last write to its keys.
-// Every change passes here on its way to the file, and leaves its position in the buckets of its keys. Keys that share a bucket only
+// Before a change reaches the file, this module records its position in the buckets of its keys. Keys that share a bucket only
 // make a read wait longer than it has to.
 
 import {

@@ -106,7 +106,7 @@ export function isRunning({ state }: AtomicJob): boolean {
   return state === 'connecting' || state === 'running';
 }
 
-/** The slots of all atomic migrations that are running, whoever has started them. Needs a recent look at the cluster. */
+/** The slots of all atomic migrations that are running, also those of other clients. Needs a recent look at the cluster. */
 export function* slotsInFlight(cluster: ClusterAccess): ClusterTask<SlotSet> {
   const primaries = [...cluster.views.keys()];
   const infos = yield* cluster.exchange(

@@ -33,7 +33,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   },
 };
 
-/** Returns whether the scene has lasted for so many system calls. */
+/** Returns whether the scene has lasted for the given number of system calls. */
 function isCutAt(
   step: number,
   scene: Scene,
