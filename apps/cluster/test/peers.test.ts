@@ -56,7 +56,6 @@ function lifeOfClusters(): void {
       return stdout + stderr;
     };
     const expectData = async (server: ServerProcess) => {
-      expect(await server.call('PEXPIRETIME', TEXT)).toBe(EXPIRY_MS);
       expect(await server.call('HGETALL', HASH)).toEqual(['field', 'value']);
       expect(await server.call('XPENDING', STREAM, 'group')).toContain('1-1');
       expect(await server.call('FCALL', 'one', 1, TEXT)).toBe(1);
@@ -76,6 +75,10 @@ function lifeOfClusters(): void {
     await tool('move', first, '--from', replica, '--to', third, '--slots', '0-2');
     expect(await tool('call', first, 'INFO', 'commandstats')).toContain(`cmdstat_${mover}:`);
     await expectData(third);
+    // MIGRATE of the real servers sends the time that is left, so the expiry shifts by the time in flight.
+    const expiryMs = Number(await third.call('PEXPIRETIME', TEXT));
+    if (mover === 'migrate') expect(expiryMs / EXPIRY_MS).toBeCloseTo(1, 6);
+    else expect(expiryMs).toBe(EXPIRY_MS);
     const check = await run('check', first, '--json');
     const { findings } = JSON.parse(check.stdout) as { findings: { code: string }[] };
     expect(findings.filter(({ code }) => code === 'TOO_FEW_REPLICAS')).toHaveLength(2);
@@ -97,6 +100,7 @@ function lifeOfClusters(): void {
     await tool('create', third, '--pass', 'secret');
     await tool('restore', third, backups.path, '--pass', 'secret');
     await expectData(third);
+    expect(await third.call('PEXPIRETIME', TEXT)).toBe(expiryMs);
   });
 }
 
