@@ -25,6 +25,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['crc16-slots', pure()],
   ['resp', pure()],
   ['conf-file', pure()],
+  ['metrics', pure()],
   // Programs read files from streams.
   ['rdb', { imports: [], pure: true, impureFolder: 'async' }],
   ['aof', pure('resp', 'rdb')],
@@ -43,7 +44,8 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['command-table', pure('resp')],
   ['lua', pure()],
   ['router', pure('crc16-slots', 'resp', 'machine', 'command-table')],
-  ['proxy-core', pure('crc16-slots', 'resp', 'machine', 'command-table', 'router')],
+  ['proxy-core', pure('crc16-slots', 'resp', 'machine', 'command-table', 'router', 'metrics')],
+  ['observer', pure('crc16-slots', 'resp', 'machine', 'migration', 'metrics', 'router')],
   [
     'commands',
     pure(
@@ -58,7 +60,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'topology',
         'cluster-core',
       ],
-      ...['migration', 'lua'],
+      ...['migration', 'lua', 'metrics'],
     ),
   ],
   [
@@ -73,7 +75,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'nodes-conf',
         'cluster-core',
       ],
-      ...['keyspace', 'commands', 'replication', 'migration', 'aof', 'conf-file'],
+      ...['keyspace', 'commands', 'replication', 'migration', 'aof', 'conf-file', 'metrics'],
     ),
   ],
   [
@@ -98,14 +100,28 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       impureFolder: 'cli',
     },
   ],
-  ['io', outside()],
+  [
+    'playground',
+    pure(
+      ...['crc16-slots', 'resp', 'machine', 'cluster-bus', 'topology', 'nodes-conf', 'migration'],
+      ...['conf-file', 'server', 'proxy-core', 'memory-host', 'observer', 'simulator'],
+    ),
+  ],
+  ['io', outside('metrics')],
   ['connect', outside('resp', 'io')],
   [
     'apps/node',
-    outside('crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io', 'connect', 'conf-file'),
+    outside(
+      ...['crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io', 'connect', 'conf-file'],
+      'metrics',
+    ),
   ],
   ['apps/cluster', outside('crc16-slots', 'resp', 'migration', 'connect')],
-  ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file')],
+  ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file', 'metrics')],
+  [
+    'apps/dashboard',
+    outside('resp', 'machine', 'migration', 'metrics', 'observer', 'io', 'connect', 'apps/cluster'),
+  ],
   [
     'apps/slotmesh',
     outside(
@@ -121,6 +137,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'apps/node',
       'apps/cluster',
       'apps/proxy',
+      'apps/dashboard',
     ),
   ],
 ]);

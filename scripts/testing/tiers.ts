@@ -20,7 +20,8 @@ const LONG = [
   'scripts/test/{installed,publish,released,summary,tiers}.test.ts',
   'apps/slotmesh/test/standalone.test.ts',
   'apps/slotmesh/test/testing/recipes.test.ts',
-  'packages/*/test/browser.test.ts',
+  '{packages,apps}/*/test/browser.test.ts',
+  '{packages,apps}/*/test/browser/*.test.ts',
   // One start of a program after another
   'apps/node/test/process/{figures,run,start,supervision}.test.ts',
   'apps/node/test/persistence/{persistence,append-only-crash,append-only-peers}.test.ts',
