@@ -75,6 +75,22 @@ importers:
         specifier: workspace:^
         version: link:../../packages/resp
 
+  apps/dashboard:
+    dependencies:
+      '@slotmesh/observer':
+        specifier: workspace:^
+        version: link:../../packages/observer
+    devDependencies:
+      preact:
+        specifier: 11.3.0
+        version: 11.3.0
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
+      uplot:
+        specifier: 1.6.32
+        version: 1.6.32
+
   apps/node:
     dependencies:
       '@slotmesh/commands':
@@ -416,6 +432,12 @@ importers:
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
+
+  packages/observer:
+    dependencies:
+      '@slotmesh/migration':
+        specifier: workspace:^
+        version: link:../migration
 
   packages/proxy-core:
     dependencies:
@@ -3000,6 +3022,14 @@ packages:
     resolution: {integrity: sha512-RVHEU9/Pp1Fnjr/MpAJsZoADukCKhfIi15OunEYiGktIkYLkPVvC1sioWolGDS7XByMTx9m/IGbro0Js13zhnQ==}
     engines: {node: ^10 || ^12 || >=14}
 
+  preact@11.3.0:
+    resolution: {integrity: sha512-wVrk8JgYg6prRFvdGssPI+ZDFNKc5sAlihtovQ/9ZiLYgqctQMGCzlXuPUeYuAO7WwjTPLhvsrD+xMrHZqdKfg==}
+    peerDependencies:
+      preact-render-to-string: '>=6.7.0'
+    peerDependenciesMeta:
+      preact-render-to-string:
+        optional: true
+
   prettier@2.8.8:
     resolution: {integrity: sha512-tdN8qQGvNjw4CHbY+XXk0JgCXn9QiF21a55rBe5LJAU+kDyC4WQn4+awm2Xfk2lQMk5fKup9XgzTZtGkjBdP9Q==}
     engines: {node: '>=10.13.0'}
@@ -3380,6 +3410,9 @@ packages:
     hasBin: true
     peerDependencies:
       browserslist: '>= 4.21.0'
+
+  uplot@1.6.32:
+    resolution: {integrity: sha512-KIMVnG68zvu5XXUbC4LQEPnhwOxBuLyW1AHtpm6IKTXImkbLgkMy+jabjLgSLMasNuGGzQm/ep3tOkyTxpiQIw==}
 
   v8-to-istanbul@9.3.0:
     resolution: {integrity: sha512-kiGUalWN+rgBJ/1OHZsBtU4rXZOfj/7rKQxULKlIzwzQSvMJUUNgPwJEEh7gU6xEVxC0ahoOBvN2YI8GH6FNgA==}
@@ -6250,6 +6283,8 @@ snapshots:
       picocolors: 1.1.1
       source-map-js: 1.2.3
 
+  preact@11.3.0: {}
+
   prettier@2.8.8: {}
 
   pretty-format@30.5.1:
@@ -6756,6 +6791,8 @@ snapshots:
       browserslist: 4.30.0
       escalade: 3.2.0
       picocolors: 1.1.1
+
+  uplot@1.6.32: {}
 
   v8-to-istanbul@9.3.0:
     dependencies:
