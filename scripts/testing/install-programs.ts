@@ -36,16 +36,31 @@ export interface Program {
   /** An option with which it ends at once, with exit code 0 if it is usable. */
   readonly versionOption: string;
   readonly packages: readonly string[];
+  /** The system service that its packages bring. */
+  readonly service?: string;
 }
 
 /** The programs that tests compare with. */
 export const PEERS: readonly Program[] = [
-  { name: 'redis-server', versionOption: '-v', packages: ['redis-server', 'redis-tools'] },
+  {
+    name: 'redis-server',
+    versionOption: '-v',
+    packages: ['redis-server', 'redis-tools'],
+    service: 'redis-server.service',
+  },
   { name: 'lua5.1', versionOption: '-v', packages: ['lua5.1'] },
 ];
 
-/** The programs that give a process limits, a terminal, or a network of its own. */
+export const PROMTOOL: Program = {
+  name: 'promtool',
+  versionOption: '--version',
+  packages: ['prometheus'],
+  service: 'prometheus.service',
+};
+
+/** The programs that check metrics, or give a process limits, a terminal, or a network of its own. */
 export const TOOLS: readonly Program[] = [
+  PROMTOOL,
   { name: 'prlimit', versionOption: '--version', packages: ['util-linux'] },
   { name: 'script', versionOption: '--version', packages: ['bsdutils'] },
   { name: 'ip', versionOption: '-V', packages: ['iproute2'] },
@@ -74,7 +89,7 @@ export const BROWSER: Program = {
 /**
  * Makes programs available if it can. Returns null when they are there, otherwise one line that says why they are not.
  *
- * The package of redis-server would start a system service and have it started at every boot. Nobody asked for that: a policy file
+ * Some packages would start a system service and have it started at every boot. Nobody asked for that: a policy file
  * forbids the start, and where systemd runs the service is disabled again.
  *
  * `say` is told before the installation starts, which takes a while.
@@ -109,8 +124,9 @@ export function ensurePrograms(
   } finally {
     if (ownPolicy) machine.remove(POLICY);
   }
-  if (missing.includes('redis-server') && machine.exists('/run/systemd/system')) {
-    machine.run('systemctl', ['disable', '--now', 'redis-server.service']);
+  const services = wanted.flatMap(({ service }) => service ?? []);
+  if (services.length > 0 && machine.exists('/run/systemd/system')) {
+    machine.run('systemctl', ['disable', '--now', ...services]);
   }
   if (missingPrograms(machine, programs).length === 0) return null;
   return `${problem} although apt-get says that it installed everything`;
