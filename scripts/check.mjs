@@ -22,6 +22,7 @@ await launch(async () => {
   const steps = [
     ['types of the sources (the build)', build],
     ['types of scripts and benchmarks', () => tool('tsc', '-p', 'tsconfig.tools.json')],
+    ['types of the pages', () => tool('tsc', '-p', 'apps/dashboard/page')],
     [
       "types of the READMEs' examples",
       async () =>

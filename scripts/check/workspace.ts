@@ -71,7 +71,7 @@ export function readCode(root: string, directory: string): Map<string, string> {
     if (entry.name.startsWith('.') || SKIPPED.has(entry.name)) continue;
     if (entry.isDirectory()) {
       for (const [inner, text] of readCode(root, path)) found.set(inner, text);
-    } else if (/\.(ts|mjs)$|^README\.md$/.test(entry.name)) {
+    } else if (/\.(tsx?|mjs|css)$|^README\.md$/.test(entry.name)) {
       found.set(path, readFileSync(join(root, path), 'utf8'));
     }
   }

@@ -1,0 +1,58 @@
+import { useMemo, useState } from 'preact/hooks';
+import { formatDuration, formatTime } from '../model/format.ts';
+import { Empty, Panel, Scroller } from '../parts/panel.tsx';
+import { Segmented } from '../parts/segmented.tsx';
+import type { ViewProps } from './props.ts';
+
+const ORDERS = [
+  { value: 'atMs', label: 'Newest' },
+  { value: 'durationMs', label: 'Slowest' },
+] as const;
+
+export function SlowCommands({ view: { slowCommands }, cluster }: ViewProps) {
+  const [order, setOrder] = useState<(typeof ORDERS)[number]['value']>('atMs');
+  return useMemo(() => {
+    const sorted = slowCommands.toSorted((a, b) => b[order] - a[order] || b.id - a.id);
+    const tools = <Segmented label="Order" options={ORDERS} value={order} onChange={setOrder} />;
+    return (
+      <Panel title="Slow commands" class="slow" tools={sorted.length > 0 && tools}>
+        {sorted.length === 0 ? (
+          <Empty title="No slow command">
+            A command appears here if it takes longer than <code>slowlog-log-slower-than</code>.
+          </Empty>
+        ) : (
+          <Scroller label="Table of slow commands">
+            <table>
+              <thead>
+                <tr>
+                  <th>Time</th>
+                  <th class="number">Duration</th>
+                  <th class="command">Command and keys</th>
+                  <th>Node</th>
+                  <th>Client</th>
+                </tr>
+              </thead>
+              <tbody>
+                {sorted.map(({ id, atMs, durationMs, command, keys, node, client, clientName }) => (
+                  <tr key={id}>
+                    <td class="muted">{formatTime(atMs)}</td>
+                    <td class="number">{formatDuration(durationMs)}</td>
+                    <td class="command">
+                      <code>
+                        <strong>{command}</strong> <bdi>{keys.join(' ')}</bdi>
+                      </code>
+                    </td>
+                    <td>{cluster.nameOf(node)}</td>
+                    <td class="client">
+                      <bdi>{clientName}</bdi> <span class="muted">{client}</span>
+                    </td>
+                  </tr>
+                ))}
+              </tbody>
+            </table>
+          </Scroller>
+        )}
+      </Panel>
+    );
+  }, [slowCommands, cluster, order]);
+}
