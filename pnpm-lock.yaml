@@ -418,6 +418,8 @@ importers:
         specifier: workspace:^
         version: link:../topology
 
+  packages/metrics: {}
+
   packages/migration:
     dependencies:
       '@slotmesh/crc16-slots':
@@ -444,9 +446,21 @@ importers:
 
   packages/observer:
     dependencies:
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
+      '@slotmesh/metrics':
+        specifier: workspace:^
+        version: link:../metrics
       '@slotmesh/migration':
         specifier: workspace:^
         version: link:../migration
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
+      '@slotmesh/router':
+        specifier: workspace:^
+        version: link:../router
 
   packages/proxy-core:
     dependencies:

@@ -47,6 +47,8 @@ export interface Observer {
   subscribe(listener: (update: Update) => void): () => void;
   /** Begins an action. Any value is safe to pass: one that is no action is refused. */
   act(action: Action): ActionResult;
+  /** Reads all nodes once, and calls `done` with their metrics in the text format of Prometheus. Needs no subscriber. */
+  scrape(done: (text: string) => void): void;
   /** Closes all connections and ends a running action. */
   stop(): void;
 }

@@ -5,6 +5,7 @@
  */
 
 export type { Observer, ObserverHost, ObserverOptions } from './api.ts';
+export { createObserver } from './observer.ts';
 export type {
   Action,
   ActionResult,

@@ -11,8 +11,11 @@ export type Action =
   | { readonly kind: 'plan-rebalance'; readonly strategy: 'even' | 'adaptive' }
   /** Runs the proposal with this id. */
   | { readonly kind: 'rebalance'; readonly proposal: number }
-  /** These concern the rebalance that this observer runs. A paused one leaves no slot open. */
-  | { readonly kind: 'pause' | 'resume' | 'cancel' };
+  /**
+   * Without `source` these concern the rebalance that this observer runs; a paused one leaves no slot open. With `source` they concern
+   * the atomic migrations from that node, whichever tool has begun them, and the result is an event. Only slotmesh can pause these.
+   */
+  | { readonly kind: 'pause' | 'resume' | 'cancel'; readonly source?: string };
 
 /** Whether an action has begun. */
 export type ActionResult =

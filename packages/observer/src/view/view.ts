@@ -37,7 +37,7 @@ export interface History {
   readonly totals: readonly Totals[];
   /** Each node, about once a second. The last entry has the current figures. */
   readonly loads: readonly LoadRound[];
-  /** One column every 5 s at most. Large clusters and busy nodes are asked less often. */
+  /** One column every 5 s. The figures of a node with many keys are renewed less often. */
   readonly heat: readonly HeatColumn[];
   /** In the order in which the observer has learned of them, which may differ from that of `atMs`. */
   readonly events: readonly TimelineEvent[];
@@ -96,7 +96,7 @@ export interface MigrationView {
   /** Null if the server does not report them. */
   readonly keysDone: number | null;
   readonly keysTotal: number | null;
-  /** What it waits for, in the server's words. May be empty. */
+  /** What it waits for, in the server's words, such as `paused`. May be empty. */
   readonly message: string;
 }
 
@@ -142,7 +142,7 @@ export interface HeatColumn {
   readonly atMs: number;
   readonly keys: readonly number[] | null;
   readonly bytes: readonly number[] | null;
-  /** Per second. An estimate: nodes count time per slot and not commands, so a node's commands are divided by that time. */
+  /** Per second. Redis and Valkey count only time per slot, so a node's commands are divided among its slots by that time. */
   readonly operations: readonly number[] | null;
   /** Up to five slots for each metric, the greatest first. */
   readonly hottest: readonly HotSlot[];

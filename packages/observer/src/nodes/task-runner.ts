@@ -1,0 +1,71 @@
+// Runs the generators of `@slotmesh/migration`, and the observer's own, on a host's connections and timers.
+
+import type { AdminRequest, AdminTask, ClusterReply, NodeCall } from '@slotmesh/migration';
+import { type Access, Link } from './link.ts';
+import { addressText } from './replies.ts';
+
+/** How a task has ended. */
+export type Outcome<T> = { readonly value: T } | { readonly error: Error };
+
+/** Runs one task at a time, and keeps its connections for the next. */
+export class TaskRunner {
+  readonly #access: Access;
+  readonly #links = new Map<string, Link>();
+  #timer: { cancel(): void } | null = null;
+
+  constructor(access: Access) {
+    this.#access = access;
+  }
+
+  run<T>(task: AdminTask<T>, done: (outcome: Outcome<T>) => void): void {
+    const resume = (replies: readonly ClusterReply[]): void => {
+      let step: IteratorResult<AdminRequest, T>;
+      try {
+        step = task.next({ nowMs: this.#access.host.time.monotonicMs(), replies });
+        if (!step.done && step.value.kind === 'download')
+          throw new Error('downloads are not supported');
+      } catch (error) {
+        done({ error: error as Error });
+        return;
+      }
+      if (step.done) done({ value: step.value });
+      else if (step.value.kind === 'wait') this.#wait(step.value.ms, resume);
+      else if (step.value.kind === 'call') this.#call(step.value.calls, resume);
+    };
+    resume([]);
+  }
+
+  /** Closes the connections, and abandons the running task. */
+  close(): void {
+    this.#timer?.cancel();
+    for (const link of this.#links.values()) link.close();
+    this.#links.clear();
+  }
+
+  #wait(ms: number, resume: (replies: readonly ClusterReply[]) => void): void {
+    this.#timer = this.#access.host.time.after(ms, () => resume([]));
+  }
+
+  #call(calls: readonly NodeCall[], resume: (replies: readonly ClusterReply[]) => void): void {
+    const indexesByNode = new Map<string, number[]>();
+    for (const [i, { address }] of calls.entries()) {
+      const name = addressText(address);
+      const indexes = indexesByNode.get(name) ?? [];
+      indexesByNode.set(name, indexes);
+      indexes.push(i);
+    }
+    const replies = new Array<ClusterReply>(calls.length);
+    let missing = indexesByNode.size;
+    if (missing === 0) this.#wait(0, resume);
+    for (const [name, indexes] of indexesByNode) {
+      const { address, timeoutMs } = calls[indexes[0]];
+      const link = this.#links.get(name) ?? new Link(this.#access, address);
+      this.#links.set(name, link);
+      const commands = indexes.map((i) => calls[i].command);
+      link.call(commands, timeoutMs, (received) => {
+        for (const [k, i] of indexes.entries()) replies[i] = received[k];
+        if (--missing === 0) resume(replies);
+      });
+    }
+  }
+}

@@ -1,0 +1,40 @@
+// The findings of `slotmesh check`, for replies that were not read at one moment.
+
+import { checkHealth, type Finding, type FindingCode, slotsToCount } from '@slotmesh/migration';
+import type { Health } from '../view/view.ts';
+import { isLive, type Member } from './members.ts';
+
+/** These compare nodes, so every failover and every move of a slot causes them for a moment. */
+const PASSING: ReadonlySet<FindingCode> = new Set([
+  'SLOTS_NEED_REPAIR',
+  'VIEWS_DIFFER',
+  'LIBRARIES_DIFFER',
+]);
+const PASSING_MS_MAX = 3000;
+
+export class HealthJudge {
+  /** When each of the current findings was first made, by its message. */
+  #sinceMs = new Map<string, number>();
+
+  judge(members: readonly Member[], nowMs: number): Health {
+    const all = checkHealth(withLatestInfo(members));
+    this.#sinceMs = new Map(
+      all.map(({ message }) => [message, this.#sinceMs.get(message) ?? nowMs]),
+    );
+    const isLasting = ({ code, message }: Finding) =>
+      !PASSING.has(code) || nowMs - (this.#sinceMs.get(message) ?? nowMs) >= PASSING_MS_MAX;
+    const findings = all.filter(isLasting);
+    return { status: findings[0]?.severity ?? 'ok', problem: null, findings };
+  }
+}
+
+/** To count the keys in every slot of every node would cost too much. So all counts are 0, and keys on a wrong node are not found. */
+function withLatestInfo(members: readonly Member[]): Member[] {
+  const views = members.filter(isLive).map(({ report }) => report.view);
+  const keys = new Map([...slotsToCount(views)].map((slot) => [slot, 0]));
+  return members.map((member) => {
+    if (!isLive(member)) return member;
+    const { report, watcher } = member;
+    return { ...member, report: { ...report, info: watcher.info, view: { ...report.view, keys } } };
+  });
+}
