@@ -462,6 +462,36 @@ importers:
         specifier: workspace:^
         version: link:../router
 
+  packages/playground:
+    dependencies:
+      '@slotmesh/cluster-bus':
+        specifier: workspace:^
+        version: link:../cluster-bus
+      '@slotmesh/conf-file':
+        specifier: workspace:^
+        version: link:../conf-file
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
+      '@slotmesh/memory-host':
+        specifier: workspace:^
+        version: link:../memory-host
+      '@slotmesh/migration':
+        specifier: workspace:^
+        version: link:../migration
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
+      '@slotmesh/server':
+        specifier: workspace:^
+        version: link:../server
+      '@slotmesh/topology':
+        specifier: workspace:^
+        version: link:../topology
+
   packages/proxy-core:
     dependencies:
       '@slotmesh/command-table':

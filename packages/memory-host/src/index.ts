@@ -14,7 +14,7 @@
  * @packageDocumentation
  */
 
-export type { Problem } from './cluster-health.ts';
+export { findProblem, type Problem } from './cluster-health.ts';
 export {
   emptyDataFile,
   formedFiles,
