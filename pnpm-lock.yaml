@@ -77,6 +77,15 @@ importers:
 
   apps/dashboard:
     dependencies:
+      '@slotmesh/connect':
+        specifier: workspace:^
+        version: link:../../packages/connect
+      '@slotmesh/io':
+        specifier: workspace:^
+        version: link:../../packages/io
+      '@slotmesh/metrics':
+        specifier: workspace:^
+        version: link:../../packages/metrics
       '@slotmesh/observer':
         specifier: workspace:^
         version: link:../../packages/observer
@@ -212,6 +221,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../../packages/crc16-slots
+      '@slotmesh/dashboard':
+        specifier: workspace:^
+        version: link:../dashboard
       '@slotmesh/io':
         specifier: workspace:^
         version: link:../../packages/io

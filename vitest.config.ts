@@ -12,6 +12,7 @@ const resolve = {
     { find: '@slotmesh/node', replacement: `${root}apps/node/src/index.ts` },
     { find: '@slotmesh/cluster', replacement: `${root}apps/cluster/src/index.ts` },
     { find: '@slotmesh/proxy', replacement: `${root}apps/proxy/src/index.ts` },
+    { find: '@slotmesh/dashboard', replacement: `${root}apps/dashboard/src/index.ts` },
     { find: 'slotmesh/testing', replacement: `${root}apps/slotmesh/src/testing/index.ts` },
     { find: /^slotmesh$/, replacement: `${root}apps/slotmesh/src/index.ts` },
     { find: /^@slotmesh\/([a-z0-9-]+)$/, replacement: `${root}packages/$1/src/index.ts` },

@@ -9,6 +9,8 @@ import { Failure, root } from './run.mjs';
 import { packageDirectories } from './workspace.mjs';
 
 const MAIN = 'apps/slotmesh';
+/** The dashboard serves the files of this folder. It finds them by its manifest. */
+const PAGE = 'apps/dashboard/dist/page';
 /** The imports of our own files and packages, as the compiler and the bundler write them. */
 const IMPORT = /\b(?:from ?|import ?\(?|require\()["'`]((?:\.\.?|@slotmesh)\/[^"'`]+)["'`]/g;
 
@@ -32,6 +34,8 @@ export function assemble(target) {
   for (const file of files) {
     for (const needed of [...importsOf(file, packages), ...manifestsOf(file)]) files.add(needed);
   }
+  for (const name of readdirSync(join(root, PAGE))) files.add(`${PAGE}/${name}`);
+  for (const manifest of manifestsOf(PAGE)) files.add(manifest);
   rmSync(target, { recursive: true, force: true });
   for (const file of files) {
     const directory = packageOf(file);

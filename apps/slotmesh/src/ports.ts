@@ -6,6 +6,8 @@ import { UsageError } from './errors.ts';
 /** How many ports are tried if the user has not chosen one. */
 export const PORTS_TRIED = 100;
 
+export const DEFAULT_DASHBOARD_PORT = 7780;
+
 /** Whether a server can listen on the port; without `host` on all addresses. */
 export function isFree(port: number, host?: string): Promise<boolean> {
   return new Promise((resolve) => {

@@ -87,10 +87,16 @@ describe.each([
     expect(await ask(port, 'EVAL', 'return redis.call("PING")', '0')).toBe('PONG');
   });
 
-  it('starts a cluster that answers through its proxy, a proxy with workers, and the tools', async () => {
+  it('starts a cluster that answers through its proxy, its dashboard, a proxy with workers, and the tools', async () => {
     const [port, first, second] = [await freeClusterPort(), await freePort(), await freePort()];
     const shape = ['--primaries', '1', '--replicas', '0', '--port', `${port}`];
-    await start('cluster', ...shape, '--proxy-port', `${first}`).printed('The cluster is ready');
+    const launcher = start('cluster', ...shape, '--proxy-port', `${first}`);
+    await launcher.printed('The cluster is ready');
+    const dashboard = /^Dashboard: (.*)$/m.exec(launcher.stdout)?.[1];
+    for (const path of ['', 'page.js', 'page.css']) {
+      expect((await fetch(`${dashboard}${path}`)).status).toBe(200);
+    }
+    expect(await (await fetch(`${dashboard}metrics`)).text()).toMatch(/^redis_up.* 1$/m);
     expect(await ask(first, 'SET', 'a', 'kept')).toBe('OK');
 
     const node = `127.0.0.1:${port}`;

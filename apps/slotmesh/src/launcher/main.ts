@@ -1,8 +1,10 @@
 // `slotmesh cluster`, which is also what `npm start` runs: a local cluster in the foreground. Each node has a process of its own,
-// and so has the proxy: its clients cannot keep the launcher busy, and if it crashes the nodes go on.
+// and so has the proxy: its clients cannot keep the launcher busy, and if it crashes the nodes go on. The dashboard runs
+// in the launcher, because a process costs 40 MB and it does nothing while no page is open.
 
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Dashboard } from '@slotmesh/dashboard';
 import { type FormedNode, formCluster } from '@slotmesh/node';
 import { UsageError } from '../errors.ts';
 import { isFree, PORTS_TRIED } from '../ports.ts';
@@ -51,6 +53,7 @@ class Launcher {
   readonly #stop = new AbortController();
   #nodes: ChildProgram[] = [];
   #proxy: ChildProgram | null = null;
+  #dashboard: Dashboard | null = null;
 
   constructor(options: LauncherOptions, from: string) {
     this.#options = options;
@@ -69,6 +72,7 @@ class Launcher {
     try {
       const formed = await this.#start(directory);
       const proxyPort = signal.aborted ? null : await this.#startProxy(formed, directory);
+      if (!signal.aborted) await this.#startDashboard(formed);
       if (!signal.aborted) {
         this.#print(formed, proxyPort, directory);
         await Promise.race([stopped, this.#allEnded()]);
@@ -76,6 +80,7 @@ class Launcher {
     } catch (error) {
       if (!signal.aborted) throw error;
     } finally {
+      await this.#dashboard?.stop();
       // The proxy needs the nodes to answer what its clients have sent.
       await this.#proxy?.stop();
       await Promise.all(this.#nodes.map((node) => node.stop()));
@@ -144,7 +149,7 @@ class Launcher {
 
   /** Rejects with a {@link UsageError} if a port that the user has chosen, or that belongs to them, is taken. */
   async #checkPorts(ports: readonly number[]): Promise<void> {
-    const { proxyPort } = this.#options;
+    const { proxyPort, dashboardPort } = this.#options;
     const uses = ports.flatMap((port): [number, string][] => [
       [port, ''],
       [port + BUS_PORT_OFFSET, ` (cluster bus of the node on port ${port})`],
@@ -153,6 +158,10 @@ class Launcher {
       throw new UsageError(`--proxy-port ${proxyPort} is a port of the nodes`);
     }
     if (proxyPort) uses.push([proxyPort, ' (proxy)']);
+    if (dashboardPort && uses.some(([port]) => port === dashboardPort)) {
+      throw new UsageError(`--dashboard-port ${dashboardPort} is a port of the nodes or the proxy`);
+    }
+    if (dashboardPort) uses.push([dashboardPort, ' (dashboard)']);
     for (const [port, use] of uses) {
       if (!(await isFree(port, HOST))) throw new UsageError(`port ${port} is taken${use}`);
     }
@@ -185,6 +194,21 @@ class Launcher {
       if (proxyPort !== null) throw new Error(message);
       complain(message);
       return null;
+    }
+  }
+
+  /** As with the proxy, only a port that the user has chosen can stop the launcher. */
+  async #startDashboard(nodes: readonly FormedNode[]): Promise<void> {
+    const { dashboardPort, allowsActions } = this.#options;
+    if (dashboardPort === 0) return;
+    try {
+      const { startOnFreePort } = await import('../dashboard/start.ts');
+      const seeds = nodes.map(({ port }) => ({ host: HOST, port }));
+      this.#dashboard = await startOnFreePort({ seeds, allowsActions }, dashboardPort);
+    } catch (error) {
+      const message = `the dashboard did not start: ${(error as Error).message}`;
+      if (dashboardPort !== null) throw new Error(message);
+      complain(message);
     }
   }
 
@@ -222,6 +246,7 @@ class Launcher {
     process.stdout.write(
       `${formatRows([['port', 'process', 'serves', 'node id'], ...rows])}\n` +
         `Connect:\n${formatRows(connect)}\n` +
+        (this.#dashboard === null ? '' : `Dashboard: ${this.#dashboard.url}\n`) +
         `Files and logs: ${this.#shown(directory.path)}\n` +
         'The cluster is ready. Ctrl-C stops it.\n',
     );
@@ -236,6 +261,8 @@ function nodeArguments(port: number, directory: DataDirectory): string[] {
   return [
     ...['--port', String(port), '--bind', HOST, '--dir', directory.makeFolder(port)],
     ...['--cluster-enabled', 'yes', '--cluster-node-timeout', String(NODE_TIMEOUT_MS)],
+    // For the dashboard's heat map.
+    ...['--cluster-slot-stats-enabled', 'yes'],
     // A local cluster has nobody to wait for before it sends the data to a new replica.
     ...['--logfile', 'node.log', '--repl-diskless-sync-delay', '0'],
   ];

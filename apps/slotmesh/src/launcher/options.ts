@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { UsageError } from '../errors.ts';
+import { DEFAULT_DASHBOARD_PORT } from '../ports.ts';
 
 export interface LauncherOptions {
   /** null = not given: as the cluster in the directory has it, or {@link DEFAULT_PRIMARIES}. */
@@ -12,6 +13,9 @@ export interface LauncherOptions {
   readonly port: number | null;
   /** 0 = no proxy; null = not given: {@link DEFAULT_PROXY_PORT}, or the next free one. */
   readonly proxyPort: number | null;
+  /** 0 = no dashboard; null = not given: {@link DEFAULT_DASHBOARD_PORT}, or the next free one. */
+  readonly dashboardPort: number | null;
+  readonly allowsActions: boolean;
   /** Absolute. */
   readonly directory: string;
   readonly reset: boolean;
@@ -28,19 +32,29 @@ export const NODES_MAX = 100;
 const PORT_MAX = 65_535;
 const NODE_PORT_MAX = PORT_MAX - BUS_PORT_OFFSET;
 
-const WITH_VALUE = ['--primaries', '--replicas', '--port', '--proxy-port', '--dir'];
+const WITH_VALUE = [
+  '--primaries',
+  '--replicas',
+  '--port',
+  '--proxy-port',
+  '--dashboard-port',
+  '--dir',
+];
+const SWITCHES = ['--allow-actions', '--reset', '--help', '-h'];
 
 export const USAGE: string = `Usage: slotmesh cluster [options]
 
-Starts a local cluster, and a proxy through which every client can use it. Each has a process of its own.
+Starts a local cluster, a proxy through which every client can use it, and a dashboard that shows it.
 Ctrl-C stops them. The next start finds the same cluster again.
 
-  --primaries N   nodes that own slots (${DEFAULT_PRIMARIES})
-  --replicas N    replicas of each of them (${DEFAULT_REPLICAS}); ${NODES_MAX} nodes at most in all
-  --port N        port of the first node; the others take the ports after it (${DEFAULT_PORT})
-  --proxy-port N  port of the proxy (${DEFAULT_PROXY_PORT}, or the next free one); 'no' for no proxy
-  --dir PATH      where the nodes keep their files (.slotmesh)
-  --reset         forgets the cluster in that directory first
+  --primaries N       nodes that own slots (${DEFAULT_PRIMARIES})
+  --replicas N        replicas of each of them (${DEFAULT_REPLICAS}); ${NODES_MAX} nodes at most in all
+  --port N            port of the first node; the others take the ports after it (${DEFAULT_PORT})
+  --proxy-port N      port of the proxy (${DEFAULT_PROXY_PORT}, or the next free one); 'no' for no proxy
+  --dashboard-port N  port of the dashboard (${DEFAULT_DASHBOARD_PORT}, or the next free one); 'no' for no dashboard
+  --allow-actions     lets the dashboard fail over and rebalance
+  --dir PATH          where the nodes keep their files (.slotmesh)
+  --reset             forgets the cluster in that directory first
 `;
 
 /** Understands the arguments after the program's name; a relative directory is taken from `from`. */
@@ -55,7 +69,7 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
   });
   for (let i = 0; i < rest.length; i++) {
     const arg = rest[i];
-    if (arg === '--reset' || arg === '--help' || arg === '-h') {
+    if (SWITCHES.includes(arg)) {
       flags.add(arg);
     } else if (WITH_VALUE.includes(arg)) {
       const value = rest[++i];
@@ -67,12 +81,19 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
   }
   const directory = values.get('--dir') ?? '.slotmesh';
   if (directory === '') throw new UsageError('--dir needs a path');
-  const proxyPort = values.get('--proxy-port');
+  const portOrNone = (name: string) =>
+    values.get(name) === 'no' ? 0 : whole(name, values.get(name), 0, PORT_MAX);
+  const dashboardPort = portOrNone('--dashboard-port');
+  const allowsActions = flags.has('--allow-actions');
+  if (allowsActions && dashboardPort === 0)
+    throw new UsageError('--allow-actions needs a dashboard');
   return {
     primaries: whole('--primaries', values.get('--primaries'), 1, NODES_MAX),
     replicas: whole('--replicas', values.get('--replicas'), 0, NODES_MAX - 1),
     port: whole('--port', values.get('--port'), 1, NODE_PORT_MAX),
-    proxyPort: proxyPort === 'no' ? 0 : whole('--proxy-port', proxyPort, 0, PORT_MAX),
+    proxyPort: portOrNone('--proxy-port'),
+    dashboardPort,
+    allowsActions,
     directory: resolve(from, directory),
     reset: flags.has('--reset'),
     help: flags.has('--help') || flags.has('-h'),

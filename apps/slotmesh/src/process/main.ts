@@ -31,6 +31,7 @@ type Run = (args: readonly string[]) => Promise<string | null>;
 const COMMANDS: ReadonlyMap<string, Run> = new Map<string, Run>([
   ['cluster', async (args) => runPart(import('../launcher/main.ts'), args)],
   ['cli', async (args) => runPart(import('../cli/main.ts'), args)],
+  ['dashboard', async (args) => runPart(import('../dashboard/main.ts'), args)],
   ['aof', async (args) => runPart(import('../aof/main.ts'), args)],
   ['proxy', async (args) => becomeProgram('@slotmesh/proxy', await withFreePort(args, PROXY_PORT))],
   ['node', async (args) => becomeProgram('@slotmesh/node', args)],

@@ -7,8 +7,9 @@ Without a command it starts one server, on port 6379 or the next free one. It ta
 files and options of redis-server.
 
 Commands that start something:
-  cluster                a local cluster with a proxy in front of it
+  cluster                a local cluster, with a proxy and a dashboard
   proxy --cluster ADDR   a proxy: any cluster on one port, for every client
+  dashboard ADDR         a live page and metrics for any cluster
   node                   one server like redis-server: it ends if its port is taken
 
 A client:

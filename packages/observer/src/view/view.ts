@@ -167,6 +167,8 @@ export interface TimelineEvent {
   readonly by: string | null;
   /** The epoch of an election, a vote or a promotion. */
   readonly epoch: number | null;
+  /** With these three: the id of the primary that the candidate followed. Null if the observer never saw it as a replica. */
+  readonly replaces: string | null;
   /** A sentence that names nodes by address. */
   readonly text: string;
 }

@@ -89,9 +89,8 @@ export class ClusterWatch {
       .filter(isLive)
       .flatMap(({ id, watcher }) => watcher.feed.drain(id));
     const derived = before?.members.length ? changesBetween(before, current) : [];
-    const everyone = [...(before?.members ?? []), ...current.members];
-    const names = new Map(everyone.map(({ id, name }) => [id, name]));
-    this.#timeline.add([...reported, ...derived.map((change) => ({ ...change, atMs }))], names);
+    this.#timeline.learn(current.members);
+    this.#timeline.add([...reported, ...derived.map((change) => ({ ...change, atMs }))]);
     this.#store.replace({ shards: shardsOf(current.members) });
     this.#publishState(current);
   }
@@ -118,8 +117,7 @@ export class ClusterWatch {
     const { round, totals } = loadsOf(members, atMs);
     this.#store.append('loads', [round]);
     this.#store.append('totals', [totals]);
-    const moves = this.#slotMoves.take(members).map((move) => ({ ...move, atMs }));
-    this.#timeline.add(moves, new Map(members.map(({ id, name }) => [id, name])));
+    this.#timeline.add(this.#slotMoves.take(members).map((move) => ({ ...move, atMs })));
     const slow = members
       .filter(isLive)
       .flatMap(({ id, watcher }) => watcher.slowLog.drain(id, this.#finder))

@@ -1,5 +1,6 @@
 // Words events, and drops repeated ones: every node reports a failure, and a survey notices it once more.
 
+import type { SurveyedNode } from '@slotmesh/migration';
 import type { ViewStore } from '../view/store.ts';
 import type { TimelineEvent, TimelineEventKind } from '../view/view.ts';
 
@@ -26,19 +27,35 @@ const OPINION_AGE_MS_MAX = 60_000;
 export class Timeline {
   readonly #store: ViewStore;
   #nextId = 1;
+  /** The addresses of the members by their ids, and of those that have just left. */
+  #names = new Map<string, string>();
+  /** The primary that each member follows, or has followed last. */
+  #primaries = new Map<string, string | null>();
 
   constructor(store: ViewStore) {
     this.#store = store;
   }
 
-  /** `names` has the addresses of the nodes by their ids. */
-  add(occurrences: readonly Occurrence[], names: ReadonlyMap<string, string> = new Map()): void {
-    const nameOf = (id = '') => names.get(id) ?? id.slice(0, 8);
+  /** Call it before the events of a survey are added. */
+  learn(members: readonly SurveyedNode[]): void {
+    const earlier = [...this.#names].filter(([id]) => this.#primaries.has(id));
+    this.#names = new Map([...earlier, ...members.map(({ id, name }) => [id, name] as const)]);
+    this.#primaries = new Map(
+      members.map(({ id, primary }) => [id, primary ?? this.#primaries.get(id) ?? null]),
+    );
+  }
+
+  add(occurrences: readonly Occurrence[]): void {
+    const nameOf = (id = '') => this.#names.get(id) ?? id.slice(0, 8);
     for (const occurrence of [...occurrences].sort((a, b) => a.atMs - b.atMs)) {
       if (isKnown(occurrence, this.#store.view.events)) continue;
       const { atMs, kind, node = null, by = null, epoch = null } = occurrence;
+      const replaces = OF_ELECTIONS.includes(kind)
+        ? (this.#primaries.get(node ?? '') ?? null)
+        : null;
       const text = sentenceOf(occurrence, nameOf);
-      this.#store.append('events', [{ id: this.#nextId++, atMs, kind, node, by, epoch, text }]);
+      const id = this.#nextId++;
+      this.#store.append('events', [{ id, atMs, kind, node, by, epoch, replaces, text }]);
     }
   }
 }
