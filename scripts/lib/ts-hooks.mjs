@@ -12,7 +12,7 @@ const OPTIONS = /** @type {const} */ ({
   sourcemap: false,
   typescript: { onlyRemoveTypeImports: true },
 });
-const APPS = ['node', 'cluster', 'proxy'];
+const APPS = ['node', 'cluster', 'proxy', 'dashboard'];
 
 /**
  * Where one of our packages lies as source; any other specifier is returned as it is.
