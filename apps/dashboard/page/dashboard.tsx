@@ -57,10 +57,12 @@ export function Dashboard({ source, name = 'Dashboard', toolbar, panel }: Dashbo
           {view.nodes.length > 0 && (
             <>
               <Totals {...shared} />
-              <Timeline {...shared} />
+              <div class="side">
+                <Timeline {...shared} />
+                <Migrations {...shared} />
+              </div>
               <Slots {...shared} />
               <Nodes {...shared} />
-              <Migrations {...shared} />
               <SlowCommands {...shared} />
             </>
           )}

@@ -3,8 +3,7 @@
 import type { Source } from './source.ts';
 
 /** The server sends an update every second. A longer silence means that it hangs, or that the network is gone. */
-const SILENCE_MS_MAX = 5000;
-const RECONNECT_DELAY_MS = 1000;
+const SILENT_SECONDS_MAX = 5;
 const ACTION_TIMEOUT_MS = 10_000;
 
 /** A route beside the page. `fetch` refuses the page's own URL if that contains a password. */
@@ -12,30 +11,30 @@ const urlOf = (route: string): URL => new URL(route, location.origin + location.
 
 export const serverSource: Source = {
   // EventSource neither notices silence nor retries after an HTTP error, so one timer does both.
+  // The timer counts its ticks, so a tab that was frozen does not blame the server.
   subscribe(onUpdate, onLost) {
-    let events: EventSource;
-    let timer = 0;
-    const schedule = (task: () => void, delayMs: number): void => {
-      clearTimeout(timer);
-      timer = window.setTimeout(task, delayMs);
-    };
-    const reconnect = (): void => {
+    let silentSeconds = 0;
+    const drop = (): void => {
       events.close();
       onLost();
-      schedule(connect, RECONNECT_DELAY_MS);
     };
-    const connect = (): void => {
-      events = new EventSource(urlOf('events'));
-      events.onerror = reconnect;
-      events.onmessage = ({ data }) => {
-        schedule(reconnect, SILENCE_MS_MAX);
+    const connect = (): EventSource => {
+      silentSeconds = 0;
+      const opened = new EventSource(urlOf('events'));
+      opened.onerror = drop;
+      opened.onmessage = ({ data }) => {
+        silentSeconds = 0;
         onUpdate(JSON.parse(data));
       };
-      schedule(reconnect, SILENCE_MS_MAX);
+      return opened;
     };
-    connect();
+    let events = connect();
+    const timer = setInterval(() => {
+      if (events.readyState === EventSource.CLOSED) events = connect();
+      else if (++silentSeconds > SILENT_SECONDS_MAX) drop();
+    }, 1000);
     return () => {
-      clearTimeout(timer);
+      clearInterval(timer);
       events.close();
     };
   },

@@ -4,10 +4,10 @@ import { NodeDialog } from './node.tsx';
 import { RebalanceDialog } from './rebalance.tsx';
 import type { DialogRequest } from './request.ts';
 
-const REBALANCE_CONTROLS = {
-  pause: ['Pause', 'The slots in flight are finished first. You can resume the rebalance later.'],
-  resume: ['Resume', 'The rest of the plan is carried out.'],
-  cancel: ['Cancel', 'The slots that have moved stay with their new owners. The others stay too.'],
+const STEERING = {
+  pause: ['Pause', 'No more slots move until you resume it.'],
+  resume: ['Resume', 'The remaining slots move to their new owners.'],
+  cancel: ['Cancel', 'The slots that have moved stay with their new owners. No more slots move.'],
 } as const;
 
 export function Dialogs({ request, ...props }: ActionProps & { request: DialogRequest }) {
@@ -19,15 +19,12 @@ export function Dialogs({ request, ...props }: ActionProps & { request: DialogRe
     case 'rebalance':
       return <RebalanceDialog {...props} />;
     default: {
-      const [verb, effect] = REBALANCE_CONTROLS[request.kind];
-      const confirm = `${verb} the rebalance`;
+      const [verb, effect] = STEERING[request.kind];
+      const { source } = request;
+      const confirm = `${verb} the ${source ? 'migration' : 'rebalance'}`;
+      const title = source ? `${confirm} from ${props.cluster.nameOf(source)}?` : `${confirm}?`;
       return (
-        <Confirmation
-          {...props}
-          title={`${confirm}?`}
-          confirm={confirm}
-          action={{ kind: request.kind }}
-        >
+        <Confirmation {...props} title={title} confirm={confirm} action={request}>
           <p>{effect}</p>
         </Confirmation>
       );

@@ -1,4 +1,7 @@
+import type { Action } from '@slotmesh/observer';
+
 /** Which dialog to show. */
 export type DialogRequest =
   | { readonly kind: 'node' | 'failover'; readonly node: string }
-  | { readonly kind: 'rebalance' | 'pause' | 'resume' | 'cancel' };
+  | { readonly kind: 'rebalance' }
+  | Extract<Action, { kind: 'pause' | 'resume' | 'cancel' }>;

@@ -94,7 +94,8 @@ function continues(event: TimelineEvent, group: readonly TimelineEvent[]): boole
 
 /** Whether the primary is back. One that answers again can still be replaced while it is marked as failed. */
 function ends({ kind }: TimelineEvent, group: readonly TimelineEvent[] = []): boolean {
-  return kind === 'recovered' || (kind === 'answering' && !group.some((e) => e.kind === 'fail'));
+  const answers = kind === 'answering' || kind === 'restarted';
+  return kind === 'recovered' || (answers && !group.some((one) => one.kind === 'fail'));
 }
 
 function hasElection(events: readonly TimelineEvent[]): boolean {

@@ -62,7 +62,7 @@ function FailoverNote({ view: { operation, atMs } }: { view: View }) {
   if (!hasFailed && operation.state !== 'running') return null;
   return (
     <p class="note" data-tone={hasFailed ? 'failure' : 'accent'} role="status">
-      <strong>{hasFailed ? 'The failover has failed.' : 'Failing over.'}</strong>{' '}
+      {!hasFailed && <strong>Failing over. </strong>}
       {operation.message}
     </p>
   );

@@ -1,10 +1,11 @@
 // The slots that are moving, whichever tool moves them, and the rebalance that this dashboard runs.
 
 import type { MigrationView, Operation } from '@slotmesh/observer';
-import { type Cluster, countSlots, type Tone } from '../model/cluster.ts';
+import type { ComponentChildren } from 'preact';
+import { countSlots, type Tone } from '../model/cluster.ts';
 import { formatAge, formatAmount, formatCount, formatSlots } from '../model/format.ts';
 import { Route } from '../parts/node-labels.tsx';
-import { Empty, Panel } from '../parts/panel.tsx';
+import { Empty, Panel, Scroller } from '../parts/panel.tsx';
 import type { ViewProps } from './props.ts';
 
 const STATES: Record<Operation['state'], [Tone, string]> = {
@@ -20,45 +21,41 @@ export function Migrations({ view: { migrations, operation }, cluster, canAct, o
   const rebalance = operation?.kind === 'rebalance' ? operation : null;
   const state = rebalance?.state;
   const isActive = state === 'running' || state === 'stopping' || state === 'paused';
-  // The first button stays the same element, so it keeps the focus when its action changes.
-  const [kind, label] = !isActive
-    ? (['rebalance', 'Rebalance'] as const)
-    : state === 'paused'
-      ? (['resume', 'Resume'] as const)
-      : (['pause', 'Pause'] as const);
   const tools = (
-    <>
-      <button type="button" class="button" onClick={() => open({ kind })}>
-        {label}
-      </button>
-      {isActive && (
-        <button type="button" class="button" onClick={() => open({ kind: 'cancel' })}>
-          Cancel
-        </button>
-      )}
-    </>
+    <button type="button" class="button" onClick={() => open({ kind: 'rebalance' })}>
+      Rebalance
+    </button>
   );
   return (
     <Panel title="Migrations" class="migrations" tools={canAct && tools}>
       {rebalance === null && migrations.length === 0 ? (
         <Empty title="No slot is moving">A migration appears here, whichever tool starts it.</Empty>
       ) : (
-        <ul>
-          {rebalance && <Rebalance operation={rebalance} />}
-          {migrations.map((one) => (
-            <Migration
-              key={`${one.source} ${one.target} ${one.slots[0]}`}
-              migration={one}
-              cluster={cluster}
-            />
-          ))}
-        </ul>
+        <Scroller label="List of migrations">
+          <ul>
+            {rebalance && (
+              <Rebalance operation={rebalance}>
+                {canAct && isActive && <Steering isPaused={state === 'paused'} open={open} />}
+              </Rebalance>
+            )}
+            {migrations.map((one) => (
+              <Migration
+                key={`${one.source} ${one.target} ${one.slots[0]}`}
+                migration={one}
+                cluster={cluster}
+                open={open}
+                canAct={canAct && !isActive}
+              />
+            ))}
+          </ul>
+        </Scroller>
       )}
     </Panel>
   );
 }
 
-function Rebalance({ operation: { state, message, progress } }: { operation: Operation }) {
+function Rebalance({ operation, children }: { operation: Operation; children: ComponentChildren }) {
+  const { state, message, progress } = operation;
   const [tone, label] = STATES[state];
   const slotCount = progress ? progress.slotsDone + progress.slotsLeft : 0;
   return (
@@ -83,11 +80,14 @@ function Rebalance({ operation: { state, message, progress } }: { operation: Ope
           </span>
         )}
       </p>
+      {children}
     </li>
   );
 }
 
-function Migration({ migration, cluster }: { migration: MigrationView; cluster: Cluster }) {
+/** Only an atomic migration can be steered at its source. The tool that moves keys one by one must be stopped itself. */
+function Migration(props: Omit<ViewProps, 'view'> & { migration: MigrationView }) {
+  const { migration, cluster, canAct, open } = props;
   const { source, target, slots, method, keysDone, keysTotal, message } = migration;
   const isMeasured = keysDone !== null && keysTotal !== null;
   const details = [
@@ -97,16 +97,35 @@ function Migration({ migration, cluster }: { migration: MigrationView; cluster: 
   ];
   return (
     <li data-tone="accent">
-      <p>
-        <Route {...{ cluster, source, target }} />
+      <Route {...{ cluster, source, target }} />
+      {isMeasured && <progress aria-label="Keys moved" value={keysDone} max={keysTotal} />}
+      <p class="muted">
+        <span>{details.filter(Boolean).join(' · ')}</span>
         {isMeasured && (
           <span class="amount">
             {formatCount(keysDone)} of {formatAmount(keysTotal, 'key')}
           </span>
         )}
       </p>
-      {isMeasured && <progress aria-label="Keys moved" value={keysDone} max={keysTotal} />}
-      <p class="muted">{details.filter(Boolean).join(' · ')}</p>
+      {canAct && method === 'atomic' && (
+        <Steering isPaused={message === 'paused'} source={source} open={open} />
+      )}
     </li>
+  );
+}
+
+/** Without `source`, the buttons steer the dashboard's own rebalance. */
+function Steering(props: Pick<ViewProps, 'open'> & { isPaused: boolean; source?: string }) {
+  const { isPaused, open, ...subject } = props;
+  const button = (kind: 'pause' | 'resume' | 'cancel', label: string) => (
+    <button type="button" class="button small" onClick={() => open({ kind, ...subject })}>
+      {label}
+    </button>
+  );
+  return (
+    <p>
+      {isPaused ? button('resume', 'Resume') : button('pause', 'Pause')}
+      {button('cancel', 'Cancel')}
+    </p>
   );
 }

@@ -74,7 +74,7 @@ function Owners({ cluster, moving }: { cluster: Cluster; moving: readonly SlotRa
             >
               <bdi>
                 {cluster.nameOf(primary)}
-                {cluster.isDown(primary) && ' is down'}
+                {cluster.isDown(primary) && <span> is down</span>}
               </bdi>
             </span>
           )),

@@ -10,6 +10,7 @@ export function Totals({ view: { totals, events } }: ViewProps) {
         <Figures
           timesMs={totals.map(({ atMs }) => atMs)}
           samples={totals}
+          labels={{ latencyMs: 'Worst latency' }}
           marksMs={events.filter(({ kind }) => kind === 'promoted').map(({ atMs }) => atMs)}
         />
       </section>

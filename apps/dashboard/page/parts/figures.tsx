@@ -16,16 +16,20 @@ interface FiguresProps {
   /** One for each time. Undefined leaves a gap. */
   readonly samples: readonly (Omit<Totals, 'atMs'> | undefined)[];
   readonly marksMs?: readonly number[];
+  /** Replaces the labels of some figures. */
+  readonly labels?: Partial<Record<keyof Totals, string>>;
 }
 
 /** A row of all figures, each with its chart. */
-export function Figures({ samples, ...shared }: FiguresProps) {
+export function Figures({ samples, labels, ...shared }: FiguresProps) {
   return (
     <div class="figures">
       {FIGURES.map(({ name, label, format }) => (
         <Metric
           key={name}
-          {...{ label, format, ...shared }}
+          {...shared}
+          label={labels?.[name] ?? label}
+          format={format}
           values={samples.map((sample) => sample?.[name] ?? null)}
         />
       ))}
