@@ -1,6 +1,19 @@
 /**
  * Watches a cluster of slotmesh, Redis or Valkey, and keeps a `View` of it.
  *
+ * | name | what it does |
+ * |---|---|
+ * | `createObserver` | gives an `Observer`, on any `ObserverHost` |
+ * | `Observer.subscribe` | watches, and reports each `Update`. Updates can travel as JSON |
+ * | `applyUpdate`, `EMPTY_VIEW` | build the view from the updates, on the other side |
+ * | `Observer.act` | begins an `Action`, if the options allow that |
+ * | `Observer.scrape` | the metrics of all nodes, for Prometheus |
+ *
+ * - Each node is polled on a connection of its own, so a node that hangs delays nothing else.
+ * - Members, findings and actions are those of `ClusterAdmin` and `checkHealth` of `@slotmesh/migration`.
+ * - The observer remembers the members, so it needs its seeds only until one has answered.
+ * - Without a subscriber it polls nothing. The history stays, and the nodes are read anew for the next one.
+ *
  * @packageDocumentation
  */
 
