@@ -34,3 +34,15 @@ jobs:
       - name: Check, and run both tiers of tests
         # The image has conda, which installs Redis 8 and Valkey 9 for the tests, but not on the path.
         run: PATH="$PATH:$CONDA/bin" .ci/run
+
+  site:
+    name: Site
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      # Below a path, so that a link that ignores the base is found.
+      - run: npm run site -- --base /slotmesh/

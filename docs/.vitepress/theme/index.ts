@@ -1,0 +1,13 @@
+import type { Theme } from 'vitepress';
+import DefaultTheme from 'vitepress/theme';
+import { LanguageSwitch } from './language-switch.ts';
+import { ScenarioPlayer } from './scenario-player.ts';
+import './site.css';
+
+export default {
+  extends: DefaultTheme,
+  enhanceApp({ app }) {
+    app.component('LanguageSwitch', LanguageSwitch);
+    app.component('ScenarioPlayer', ScenarioPlayer);
+  },
+} satisfies Theme;

@@ -1,0 +1,65 @@
+// The parts of the site's build that need no VitePress.
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { checkSite } from '../../docs/.vitepress/check-site.ts';
+import { repositoryAt, siteLink } from '../../docs/.vitepress/links.ts';
+import { temporaryDirectory } from '../testing/ports.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+
+describe('a link of the Markdown', () => {
+  const repository = repositoryAt(root, {});
+  const WEB = 'https://github.com/slotmesh/slotmesh';
+
+  test.each([
+    ['handbook/failover.md', '../failover.md#directives', '/failover.md#directives'],
+    ['zh/handbook/README.md', '../../handbook/README.md', '/handbook/index.md'],
+    ['index.md', '../ARCHITECTURE.md', `${WEB}/blob/main/ARCHITECTURE.md`],
+    ['persistence.md', '../packages/rdb#limits', `${WEB}/tree/main/packages/rdb#limits`],
+    ['index.md', '#starting', '#starting'],
+    ['index.md', 'https://example.com/a.md', 'https://example.com/a.md'],
+  ])('on %s to %s leads to %s', (page, link, expected) => {
+    expect(siteLink(repository, page, link)).toBe(expected);
+  });
+
+  test('leads to the commit that a workflow builds', () => {
+    const env = {
+      GITHUB_SERVER_URL: 'https://git.test',
+      GITHUB_REPOSITORY: 'a/b',
+      GITHUB_SHA: 'c',
+    };
+    const link = siteLink(repositoryAt(root, env), 'index.md', '../LICENSE');
+    expect(link).toBe('https://git.test/a/b/blob/c/LICENSE');
+  });
+
+  test('to a missing file ends the build', () => {
+    expect(() => siteLink(repository, 'index.md', '../nothing.ts')).toThrow(
+      'docs/index.md: ../nothing.ts leads to no file',
+    );
+  });
+});
+
+test('the check of a built site finds dead links, and what is loaded from other hosts', () => {
+  const { path, remove } = temporaryDirectory('slotmesh-site-');
+  onTestFinished(remove);
+  const files = {
+    'zh/index.html': '<h2 id="1-槽">',
+    'index.html': `
+      <a href="/base/zh/#1-%E6%A7%BD"> <a class="x" href="zh/?lang=zh"> <a href="https://example.com/">
+      <a href="zh/#2"> <a href="gone.html"> <a href="/zh/">
+      <script type="module" src="https://example.com/a.js">`,
+  };
+  for (const [file, html] of Object.entries(files)) {
+    mkdirSync(dirname(join(path, file)), { recursive: true });
+    writeFileSync(join(path, file), html);
+  }
+  expect(checkSite(path, '/base/')).toEqual([
+    'index.html: zh/#2 leads to no heading',
+    'index.html: gone.html leads to no file',
+    'index.html: /zh/ is outside of /base/',
+    'index.html: https://example.com/a.js is loaded from another host',
+  ]);
+});
