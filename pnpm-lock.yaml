@@ -93,6 +93,9 @@ importers:
       '@fontsource-variable/inter':
         specifier: 5.3.2
         version: 5.3.2
+      '@msgpack/msgpack':
+        specifier: ^3.1.3
+        version: 3.1.3
       axe-core:
         specifier: 4.14.1
         version: 4.14.1
@@ -494,15 +497,25 @@ importers:
       '@slotmesh/migration':
         specifier: workspace:^
         version: link:../migration
+      '@slotmesh/observer':
+        specifier: workspace:^
+        version: link:../observer
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
       '@slotmesh/server':
         specifier: workspace:^
         version: link:../server
+      '@slotmesh/simulator':
+        specifier: workspace:^
+        version: link:../simulator
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology
+    devDependencies:
+      '@msgpack/msgpack':
+        specifier: ^3.1.3
+        version: 3.1.3
 
   packages/proxy-core:
     dependencies:

@@ -3,6 +3,7 @@
  * |---|---|
  * | `runScenario` | runs a scenario as a test |
  * | `parseScenario`, `Playground` | run one step by step, beside lines that people type |
+ * | `Recording` | plays a run of the simulator as the same scenes |
  *
  * docs/scenarios.md describes the language.
  *
@@ -18,4 +19,6 @@ export {
   type ScenarioStep,
 } from './language/scenario.ts';
 export { type Frame, Playground, runScenario } from './playground.ts';
+export { RecordingError } from './recording/check.ts';
+export { Recording, type RecordingFrame } from './recording/recording.ts';
 export type { Flight, FlightKind, Scene, SceneNode } from './scene.ts';

@@ -1,12 +1,14 @@
 // A cluster that people and scenarios control. Its time passes only in `advance`.
 
+import type { Action, ActionResult, Update } from '@slotmesh/observer';
 import type { LoadCounts } from './clients/load.ts';
 import type { ConsoleEntry } from './clients/terminal.ts';
+import { Watch } from './clients/watch.ts';
 import { atLine, notPossible, type ScenarioError } from './errors.ts';
 import { isWholeLine, readLine } from './language/line.ts';
 import { parseScenario, type Scenario, type ScenarioStep } from './language/scenario.ts';
 import { Stage, type Task } from './language/stage.ts';
-import type { Scene, SceneNode } from './scene.ts';
+import type { FlightKind, Scene, SceneNode } from './scene.ts';
 import { sceneNodes } from './world/scene-nodes.ts';
 import { parseSettings } from './world/settings.ts';
 import { World } from './world/world.ts';
@@ -15,6 +17,8 @@ import { World } from './world/world.ts';
 export interface Frame extends Scene {
   /** What the console has printed since the frame before. */
   readonly entries: readonly ConsoleEntry[];
+  /** What the observer has reported since the frame before. */
+  readonly updates: readonly Update[];
   /** How many commands of the console have no reply yet. */
   readonly pendingCommands: number;
   readonly load: Readonly<LoadCounts> & { readonly perSecond: number };
@@ -36,10 +40,11 @@ interface Running {
 
 const TASKS_MAX = 32;
 
-/** Nodes, a proxy and a console on virtual time. Equal calls at equal virtual times have equal results. */
+/** Nodes, a proxy, an observer and a console on virtual time. Equal calls at equal virtual times have equal results. */
 export class Playground {
   readonly #steps: readonly ScenarioStep[];
   readonly #stage: Stage;
+  readonly #watch: Watch;
   readonly #startMs: number;
   readonly #running = new Set<Running>();
   #nodes: readonly SceneNode[] = [];
@@ -52,6 +57,7 @@ export class Playground {
   constructor(scenario: Scenario, options: { readonly seed?: number } = {}) {
     const world = new World({ ...parseSettings(scenario.cluster), ...options });
     this.#steps = scenario.steps;
+    this.#watch = new Watch(world);
     this.#stage = new Stage(world);
     this.#startMs = world.time.nowMs;
     this.#nodes = sceneNodes(world, []);
@@ -78,27 +84,38 @@ export class Playground {
   }
 
   /**
-   * Begins a line of the language. A text that is neither an action nor has a target is a command for `prompt`, such as `A -c>`.
-   * Errors are printed on the console.
+   * Begins lines of the language, which run one after the other until one fails. Errors are printed on the console.
+   * A line that is no action and has no target is a command for `prompt`, such as `A -c>`.
    */
   enter(text: string, prompt = 'proxy>'): void {
-    const typed = text.trim();
-    if (typed !== '') this.#begin(this.#typed(isWholeLine(typed) ? typed : `${prompt} ${typed}`));
+    const lines = text
+      .split('\n')
+      .map((line) => line.trim())
+      .filter((line) => line !== '');
+    this.#begin(this.#typed(lines.map((line) => (isWholeLine(line) ? line : `${prompt} ${line}`))));
   }
 
-  /** Lets up to `forMs` of virtual time pass, and returns how much has passed. It returns early when a step or a typed line ends. */
-  advance(forMs: number): number {
-    const { time } = this.#stage.world;
-    const fromMs = time.nowMs;
-    const untilMs = fromMs + Math.floor(forMs);
+  /** Begins an action of the dashboard. */
+  act(action: Action): ActionResult {
+    return this.#watch.observer.act(action);
+  }
+
+  /**
+   * Lets up to `forMs` of virtual time pass. Returns false if it has stopped before that, because a step or a typed line has ended,
+   * the scenario has changed the speed, or a message of one of the kinds `stopsAt` has left.
+   */
+  advance(forMs: number, stopsAt: readonly FlightKind[] = []): boolean {
+    const { time, traffic } = this.#stage.world;
+    const untilMs = time.nowMs + Math.floor(forMs);
+    const [tasks, speed] = [this.#running.size, this.#stage.speed];
     while (time.nextMs <= untilMs) {
       time.advanceTo(time.nextMs);
-      const count = this.#running.size;
       for (const running of this.#running) this.#resume(running);
-      if (this.#running.size < count) return time.nowMs - fromMs;
+      const hasSent = stopsAt.some((kind) => traffic.lastSentMs.get(kind) === time.nowMs);
+      if (hasSent || this.#running.size < tasks || this.#stage.speed !== speed) return false;
     }
     time.advanceTo(untilMs);
-    return untilMs - fromMs;
+    return true;
   }
 
   /** The present state, and what has happened since the last call. */
@@ -112,6 +129,7 @@ export class Playground {
         .takeFlights()
         .map((one) => ({ ...one, sentMs: one.sentMs - this.#startMs })),
       entries: terminal.takeEntries(),
+      updates: this.#watch.takeUpdates(),
       pendingCommands: terminal.pending,
       load: { ...load.counts, perSecond: load.plan.perSecond },
       isToolRunning: tool.state === 'running',
@@ -137,14 +155,13 @@ export class Playground {
     this.#isStepRunning = false;
   }
 
-  *#typed(text: string): Task {
+  *#typed(lines: readonly string[]): Task {
     try {
-      const task = readLine(text)(this.#stage);
       // Hanging up is the way out of too many blocked commands.
-      if (this.#running.size > TASKS_MAX && text !== 'hangup') {
+      if (this.#running.size > TASKS_MAX && lines.join() !== 'hangup') {
         notPossible(`${TASKS_MAX} lines are waiting already`);
       }
-      yield* task;
+      for (const line of lines) yield* readLine(line)(this.#stage);
     } catch (error) {
       this.#stage.terminal.print('error', atLine(error, 0).message);
     }

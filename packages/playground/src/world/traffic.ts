@@ -22,6 +22,9 @@ export class Traffic {
   /** Only the latest flight of each kind and way is kept, so the map is bounded. */
   readonly #flights = new Map<string, Flight>();
 
+  /** When the last message of each kind has left. */
+  readonly lastSentMs: Map<FlightKind, number> = new Map();
+
   constructor(time: VirtualTime, isNode: (machine: string) => boolean) {
     this.#time = time;
     this.#isNode = isNode;
@@ -32,6 +35,7 @@ export class Traffic {
     if (!this.#isNode(from) || !this.#isNode(to)) return;
     const fly = (kind: FlightKind): string => {
       const key = `${from} ${to} ${kind}`;
+      this.lastSentMs.set(kind, this.#time.nowMs);
       this.#flights.set(key, { kind, from, to, sentMs: this.#time.nowMs, takesMs: delayMs });
       return key;
     };

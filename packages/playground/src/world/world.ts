@@ -32,7 +32,8 @@ export class World {
   readonly wires: Wires;
   readonly network: VirtualNetwork;
   readonly proxy: MemoryProxy;
-  readonly #clients: VirtualProcess;
+  /** The process of the console, the load, the tool and the observer. */
+  readonly clients: VirtualProcess;
 
   /** The nodes agree when this returns. */
   constructor(settings: WorldSettings) {
@@ -41,8 +42,8 @@ export class World {
     this.traffic = new Traffic(time, (machine) => machine.length === 1);
     this.wires = new Wires(settings.delayMs, (...item) => this.traffic.tap(...item));
     this.network = new VirtualNetwork(time, this.wires);
-    this.#clients = new VirtualProcess(time);
-    this.#clients.machine = 'clients';
+    this.clients = new VirtualProcess(time);
+    this.clients.machine = 'clients';
     if (settings.primaries > 0) this.#form();
     this.proxy = new MemoryProxy({
       time,
@@ -120,7 +121,7 @@ export class World {
 
   /** Opens a connection from the machine of the clients, which no cut affects. */
   connect(target: NodeAddress, handler: ConnectionHandler): Connection {
-    return this.network.connect(this.#clients, CLIENTS_ADDRESS, target, handler);
+    return this.network.connect(this.clients, CLIENTS_ADDRESS, target, handler);
   }
 
   /** Null if some nodes that reach each other agree and serve all slots. A node that has met no other is left out. */

@@ -1,0 +1,41 @@
+// The dashboard's observer, on the machine of the clients.
+//
+// It watches in every run, also in a test that ignores it. Its commands wake the nodes, so a run without it would be another run.
+
+import {
+  applyUpdate,
+  createObserver,
+  EMPTY_VIEW,
+  type Observer,
+  type Update,
+} from '@slotmesh/observer';
+import type { World } from '../world/world.ts';
+
+/** Beyond this, one whole view replaces the updates that were not taken. */
+const UPDATES_MAX = 100;
+const FIRST_VIEW_MS_MAX = 1000;
+
+export class Watch {
+  readonly observer: Observer;
+  #view = EMPTY_VIEW;
+  #updates: Update[] = [];
+
+  /** Lets time pass until the observer has its first figures, because a scenario begins with its time stopped. */
+  constructor(world: World) {
+    this.observer = createObserver({
+      host: { time: world.clients, network: world },
+      seeds: world.seeds,
+      allowsActions: true,
+    });
+    this.observer.subscribe((update) => {
+      this.#view = applyUpdate(this.#view, update);
+      if (this.#updates.push(update) > UPDATES_MAX)
+        this.#updates = [{ kind: 'whole', view: this.#view }];
+    });
+    world.time.advanceUntil(() => this.#view.loads.length > 0, FIRST_VIEW_MS_MAX);
+  }
+
+  takeUpdates(): Update[] {
+    return this.#updates.splice(0);
+  }
+}
