@@ -6,6 +6,7 @@ import {
   applyUpdate,
   createObserver,
   EMPTY_VIEW,
+  type NodeView,
   type Observer,
   type Update,
 } from '@slotmesh/observer';
@@ -27,7 +28,8 @@ export class Watch {
       seeds: world.seeds,
       allowsActions: true,
     });
-    this.observer.subscribe((update) => {
+    this.observer.subscribe((plain) => {
+      const update = withNames(plain, world);
       this.#view = applyUpdate(this.#view, update);
       if (this.#updates.push(update) > UPDATES_MAX)
         this.#updates = [{ kind: 'whole', view: this.#view }];
@@ -38,4 +40,14 @@ export class Watch {
   takeUpdates(): Update[] {
     return this.#updates.splice(0);
   }
+}
+
+/** The dashboard calls a node by its address, and the console by its letter. `A (10.0.0.1)` serves both. */
+function withNames(update: Update, world: World): Update {
+  if (update.kind === 'whole' || update.replace.nodes === undefined) return update;
+  const named = (view: NodeView): NodeView => {
+    const node = world.nodes.find(({ address, port }) => view.address === `${address}:${port}`);
+    return node === undefined ? view : { ...view, address: `${node.name} (${node.address})` };
+  };
+  return { ...update, replace: { ...update.replace, nodes: update.replace.nodes.map(named) } };
 }
