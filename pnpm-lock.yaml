@@ -335,6 +335,9 @@ importers:
       '@slotmesh/lua':
         specifier: workspace:^
         version: link:../lua
+      '@slotmesh/metrics':
+        specifier: workspace:^
+        version: link:../metrics
       '@slotmesh/migration':
         specifier: workspace:^
         version: link:../migration
@@ -391,7 +394,11 @@ importers:
         specifier: workspace:^
         version: link:../topology
 
-  packages/io: {}
+  packages/io:
+    dependencies:
+      '@slotmesh/metrics':
+        specifier: workspace:^
+        version: link:../metrics
 
   packages/keyspace:
     dependencies:
@@ -528,6 +535,9 @@ importers:
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine
+      '@slotmesh/metrics':
+        specifier: workspace:^
+        version: link:../metrics
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
@@ -589,6 +599,9 @@ importers:
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine
+      '@slotmesh/metrics':
+        specifier: workspace:^
+        version: link:../metrics
       '@slotmesh/migration':
         specifier: workspace:^
         version: link:../migration

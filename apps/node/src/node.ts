@@ -9,6 +9,7 @@ import { errorText, Server, StartError } from '@slotmesh/server';
 import type { Config } from './config/config.ts';
 import { backlogMax, warnOfBacklog } from './host/backlog.ts';
 import { descriptorsMax, limitClients } from './host/descriptors.ts';
+import { HttpPort } from './host/http-port.ts';
 import { NodeHost } from './host/node-host.ts';
 import { banner } from './process/banner.ts';
 import { allowFullSpeed, watchLoad } from './process/engine.ts';
@@ -47,6 +48,7 @@ export class Node {
   readonly #options: NodeOptions;
   readonly #host: NodeHost;
   readonly #server: Server;
+  readonly #httpPort: HttpPort;
   #unixListener: Listener | null = null;
   #stopping: Promise<boolean> | null = null;
 
@@ -74,6 +76,7 @@ export class Node {
         options.onEnd?.(null);
       },
     });
+    this.#httpPort = new HttpPort(this.#server, this.log);
   }
 
   /**
@@ -124,7 +127,7 @@ export class Node {
   async kill(): Promise<void> {
     this.#stopping ??= new Promise<boolean>((resolve) => this.#server.kill(() => resolve(true)));
     await this.#stopping;
-    this.#unixListener?.close();
+    this.#closeListeners();
   }
 
   // ---- starting ----------------------------------------------------------------------------------------------------
@@ -137,6 +140,7 @@ export class Node {
     warnOfBacklog(config, log, backlogMax());
     this.#removeUnfinishedRewrites();
     await this.#host.network.listeners.resolveNames();
+    await this.#httpPort.resolveNames();
     if (this.#storedBytes() > SMALL_DATA_BYTES) allowFullSpeed();
     const started = new Promise<void>((resolve, reject) => {
       this.#server.start(
@@ -146,6 +150,7 @@ export class Node {
     });
     started.catch(() => undefined); // Handled below: sockets are opened while the data are being loaded.
     if (this.#server.state === 'starting' || this.#server.state === 'running') {
+      this.#httpPort.open();
       await this.#listenUnix();
       this.#options.onListening?.(this);
     }
@@ -180,7 +185,7 @@ export class Node {
     const { config } = this;
     const path = this.#path('unixsocket');
     if (path === '') {
-      if (this.#host.network.listeners.isReachable) return;
+      if (this.#host.network.listeners.services.some(({ kind }) => kind === 'clients')) return;
       throw new StartError('Configured to not listen anywhere, exiting.');
     }
     const mode = Number.parseInt(config.text('unixsocketperm'), 8);
@@ -228,8 +233,14 @@ export class Node {
 
   // ---- ending ------------------------------------------------------------------------------------------------------
 
-  #removeFiles(): void {
+  /** The server closes its own. */
+  #closeListeners(): void {
     this.#unixListener?.close();
+    this.#httpPort.close();
+  }
+
+  #removeFiles(): void {
+    this.#closeListeners();
     for (const [name, line] of [
       ['pidfile', 'Removing the pid file.'],
       ['unixsocket', 'Removing the unix socket file.'],

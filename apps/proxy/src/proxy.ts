@@ -1,13 +1,17 @@
 // A proxy: listens for clients, and gives them to its workers.
 
 import { randomBytes } from 'node:crypto';
-import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
-import { Connection, type Listener, type Logger, listenForSockets } from '@slotmesh/io';
+import {
+  Connection,
+  type Listener,
+  type Logger,
+  listenForSockets,
+  StatusServer,
+} from '@slotmesh/io';
 import { refuseClient } from '@slotmesh/proxy-core';
 import { resolveBind } from './host/resolve-bind.ts';
 import { createLog } from './log.ts';
-import { serveMetrics } from './metrics/metrics-server.ts';
 import {
   changeSettings,
   DEFAULT_SETTINGS,
@@ -25,7 +29,8 @@ export class RedisProxy {
   readonly #workers: WorkerGroup;
   #listeners: Listener[] = [];
   #lastId = 0;
-  #metricsServer: Server | null = null;
+  readonly #status: StatusServer;
+  #statusListener: Listener | null = null;
   #isStopping = false;
 
   private constructor(settings: ProxySettings) {
@@ -33,6 +38,11 @@ export class RedisProxy {
     this.log = createLog(() => this.settings);
     const options = { settings, log: this.log, nodeId: randomBytes(20).toString('hex') };
     this.#workers = settings.workers > 1 ? new WorkerProcesses(options) : new LocalWorker(options);
+    this.#status = new StatusServer({
+      metrics: async () => (await this.#workers.report()).metrics,
+      notReadyReason: () => this.#notReadyReason(),
+      failed: (error) => this.log.warning(`Error while answering an HTTP request: ${error}`),
+    });
   }
 
   /**
@@ -66,10 +76,8 @@ export class RedisProxy {
     const { bind, metricsPort } = this.settings;
     const addresses = await resolveBind(bind);
     if (metricsPort !== 0) {
-      this.#metricsServer = await serveMetrics(addresses[0], metricsPort, {
-        metrics: async () => (await this.#workers.report()).metrics,
-        isReady: async () => !this.#isStopping && (await this.#workers.report()).isReady,
-      });
+      const place = { host: addresses[0], port: metricsPort };
+      this.#statusListener = listenForSockets(place, (socket) => this.#status.accept(socket));
     }
     for (const host of addresses) {
       // All addresses have the same port, also if any free one is taken.
@@ -78,6 +86,11 @@ export class RedisProxy {
     }
     await this.#workers.start(this.port);
     this.log.notice(`Ready to accept connections on port ${this.port}`);
+  }
+
+  async #notReadyReason(): Promise<string | null> {
+    if (this.#isStopping) return 'the proxy is shutting down';
+    return (await this.#workers.report()).isReady ? null : 'no primary of the cluster is known';
   }
 
   #accept(socket: Socket): void {
@@ -102,6 +115,7 @@ export class RedisProxy {
     this.#isStopping = true;
     for (const listener of this.#listeners) listener.close();
     await this.#workers.stop();
-    this.#metricsServer?.close();
+    this.#statusListener?.close();
+    this.#status.close();
   }
 }

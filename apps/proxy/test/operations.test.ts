@@ -1,7 +1,9 @@
 // What operators use: metrics, the slow log, reload and drain.
 
 import { expect, it } from 'vitest';
+import { MetricsPage } from '../../../packages/metrics/src/index.ts';
 import { Histogram } from '../../../packages/proxy-core/src/metrics/histogram.ts';
+import { describeWithPromtool, promtoolFindings } from '../../../scripts/testing/promtool.ts';
 import { describeWithRedis, freePort } from '../../../scripts/testing/real-redis.ts';
 import { redisServer } from '../../node/test/interop/support/server-process.ts';
 import { eventually } from '../../node/test/interop/support/wait.ts';
@@ -11,7 +13,9 @@ import { RawClient } from './support/raw-client.ts';
 it('a histogram has cumulative buckets in seconds', () => {
   const histogram = new Histogram();
   for (const durationMs of [0, 0.0015, 0.003, 1e9]) histogram.add(durationMs);
-  const lines = histogram.format('x', 'a="b"').split('\n');
+  const page = new MetricsPage();
+  histogram.addTo(page, { name: 'x', type: 'histogram', help: 'x' }, { a: 'b' });
+  const lines = page.text().split('\n').slice(2);
   expect(lines.slice(0, 4)).toEqual([
     'x_bucket{a="b",le="0.000001"} 1',
     'x_bucket{a="b",le="0.000002"} 2',
@@ -54,6 +58,20 @@ describeWithRedis('a proxy', () => {
     expect((await get('/nosuch')).status).toBe(404);
     client.close();
     await proxy.stop();
+  });
+
+  describeWithPromtool('its metrics', () => {
+    it('pass promtool, also with a quote in the first word of an error', async () => {
+      const metricsPort = await freePort();
+      const proxy = await startProxy(cluster.servers, { metricsPort });
+      const client = await RawClient.connect(proxy.port);
+      await client.call('EVAL return{err=string.char(65,34,66,32,67)} 1 a');
+      const text = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
+      expect(text).toContain('slotmesh_proxy_node_errors_total{error=');
+      expect(promtoolFindings(text)).toBe('');
+      client.close();
+      await proxy.stop();
+    });
   });
 
   it('remembers slow commands', async () => {

@@ -82,6 +82,7 @@ export { CommandBatch, PendingCommand } from './engine/batch.ts';
 export type { CommandWatcher } from './engine/command-watcher.ts';
 export type { SlotReader } from './migration/slot-reader.ts';
 export type { AppendOnlyFacts, AppendOnlyPort } from './ports/append-only-port.ts';
+export type { ClusterEvent, ClusterEvents } from './ports/cluster-port.ts';
 export type { LoadingFacts, SaveOutcome } from './ports/persistence-port.ts';
 export type {
   CommandFailure,

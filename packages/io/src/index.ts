@@ -7,6 +7,7 @@
  * | `temporaryPath`, `removeLeftovers` | names for temporary files, and the deletion of those that a crash has left |
  * | `Logger`, `logWriter` | a log in the format of redis-server, to a file that may be moved away, or to standard output |
  * | `reportToParent`, `endWithParent` | for a process that another program has started: it reports its start, and ends with that program |
+ * | `StatusServer` | `/metrics` and `/ready` over HTTP, with limits on connections, headers and time. Needs Node.js 20.16 |
  * | `FileLock` | a lock for the life of the process, free at once after kill -9 or a power cut |
  *
  * @packageDocumentation
@@ -57,4 +58,5 @@ export {
 export { Logger, type LoggerOptions, type LogLevel, logWriter, timestamp } from './logger.ts';
 export { endWithParent, reportToParent, type StartReport } from './parent.ts';
 export { readSmallFile } from './small-file.ts';
+export { StatusServer, type StatusSource } from './status-server.ts';
 export { temporaryPath } from './temporary-files.ts';

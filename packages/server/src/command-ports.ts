@@ -6,6 +6,7 @@ import { CommandNotices } from './clients/command-notices.ts';
 import { rewriteConfigFile } from './config/rewrite.ts';
 import { errorText } from './error-text.ts';
 import type { KeyTransfers } from './migration/key-transfers.ts';
+import { notReadyReason } from './monitoring.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { Shutdown } from './persistence/shutdown.ts';
 import { newRandom } from './random.ts';
@@ -52,6 +53,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
     },
     server: {
       facts: () => ({ ...facts(parts), runId, startedAtMs }),
+      isReady: () => notReadyReason(server) === null,
       shutdown: (request) => {
         server.stop(request, (hasEnded) => {
           if (hasEnded) options.onShutdown?.();

@@ -20,6 +20,7 @@ import { Heartbeat } from './heartbeat.ts';
 import type { Connection, ConnectionHandler, Host, Log, Service } from './host.ts';
 import { KeyTransfers } from './migration/key-transfers.ts';
 import { SlotExports } from './migration/slot-exports.ts';
+import { metricsText, notReadyReason } from './monitoring.ts';
 import { AppendOnly } from './persistence/aof/append-only.ts';
 import { Persistence } from './persistence/persistence.ts';
 import { Shutdown } from './persistence/shutdown.ts';
@@ -54,6 +55,7 @@ export class Server implements ServerParts {
   readonly #options: ServerOptions;
   readonly #host: Host;
   readonly #log: Log;
+  readonly #runId: string;
   readonly #appendOnly: AppendOnly;
   readonly #barrier: ReplyBarrier;
   readonly #upkeep: KeyUpkeep;
@@ -71,7 +73,7 @@ export class Server implements ServerParts {
     this.#host = host;
     this.#log = log;
     this.config = config;
-    const runId = newId(host);
+    this.#runId = newId(host);
     this.guard = new Guard(log, host.time);
     this.clocks = new Clocks(host.time);
     this.turn = new Turn(host.time, this.guard);
@@ -155,7 +157,7 @@ export class Server implements ServerParts {
     this.#ports = commandPorts({
       server: this,
       options,
-      runId,
+      runId: this.#runId,
       transfers: this.#transfers,
       appendOnly: this.#appendOnly,
       shutdown: () => this.#shutdown,
@@ -215,6 +217,16 @@ export class Server implements ServerParts {
   /** The cluster as this server knows it; null where `cluster-enabled` is no. */
   get cluster(): ClusterNode | null {
     return this.#cluster;
+  }
+
+  /** Why clients should not be sent here now, as a sentence without a full stop. Null if the server can serve them. */
+  get notReadyReason(): string | null {
+    return notReadyReason(this);
+  }
+
+  /** The statistics of INFO and CLUSTER INFO in the text format of Prometheus. */
+  metrics(): string {
+    return metricsText(this);
   }
 
   /** A path of the configuration, absolute; '' = not set. */
@@ -301,6 +313,7 @@ export class Server implements ServerParts {
         lacksBase() || (feed.failure !== null && this.replication.role === 'replica');
       const parts: ClusterNodeParts = {
         host,
+        runId: this.#runId,
         config: this.config,
         log: this.#log,
         guard: this.guard,

@@ -54,7 +54,12 @@ export {
   preferredEndpoint,
   type ViewOptions,
 } from './views/endpoint.ts';
-export { type BusTypeCount, type ClusterInfoFacts, clusterInfoText } from './views/info-text.ts';
+export {
+  type BusTypeCount,
+  type ClusterInfoFacts,
+  clusterInfoFields,
+  clusterInfoText,
+} from './views/info-text.ts';
 export { type LinkFacts, type LinkView, linksView } from './views/links-view.ts';
 export { clusterNodeLine, clusterNodesText, clusterReplicaLines } from './views/nodes-text.ts';
 export { nodesInOrder } from './views/order.ts';

@@ -2,6 +2,7 @@
 // reserved, as in redis-server, because without any nothing could be saved.
 
 import { readFileSync } from 'node:fs';
+import { StatusServer } from '@slotmesh/io';
 import type { Config, Log } from '@slotmesh/server';
 
 /**
@@ -34,35 +35,41 @@ function reportedMax(): number {
   return soft === 'unlimited' ? Number.POSITIVE_INFINITY : soft;
 }
 
+/** The connections of the HTTP port and its listeners need descriptors of their own. */
+function reserved(config: Config): number {
+  if (config.number('slotmesh-http-port') === 0) return DESCRIPTORS_RESERVED;
+  return DESCRIPTORS_RESERVED + StatusServer.CONNECTIONS_MAX + config.words('bind').length;
+}
+
 /** Lowers `maxclients` to fit the limit, and makes CONFIG SET refuse more. Returns false if no client fits. */
 export function limitClients(config: Config, log: Log, openMax: number): boolean {
-  const possible = openMax - DESCRIPTORS_RESERVED;
+  const possible = () => openMax - reserved(config);
   const explain = () => {
     const wanted = config.number('maxclients');
-    const needed = wanted + DESCRIPTORS_RESERVED;
+    const needed = wanted + reserved(config);
     log.warning(
       `You requested maxclients of ${wanted} requiring at least ${needed} max file descriptors.`,
     );
   };
-  if (possible < 1) {
+  if (possible() < 1) {
     log.warning(
       `Your current 'ulimit -n' of ${openMax} is not enough for the server to start. ` +
-        `Please increase your open file limit to at least ${config.number('maxclients') + DESCRIPTORS_RESERVED}. Exiting.`,
+        `Please increase your open file limit to at least ${config.number('maxclients') + reserved(config)}. Exiting.`,
     );
     return false;
   }
-  if (config.number('maxclients') > possible) {
+  if (config.number('maxclients') > possible()) {
     explain();
-    config.note('maxclients', String(possible));
+    config.note('maxclients', String(possible()));
     log.warning(
-      `Current maximum open files is ${openMax}. maxclients has been reduced to ${possible} to compensate for low ulimit. ` +
+      `Current maximum open files is ${openMax}. maxclients has been reduced to ${possible()} to compensate for low ulimit. ` +
         "If you need higher maxclients increase 'ulimit -n'.",
     );
   }
-  config.onChange(['maxclients'], () => {
-    if (config.number('maxclients') <= possible) return null;
+  config.onChange(['maxclients', 'slotmesh-http-port'], () => {
+    if (config.number('maxclients') <= possible()) return null;
     explain();
-    return `The operating system is not able to handle the specified number of clients, try with ${possible}`;
+    return `The operating system is not able to handle the specified number of clients, try with ${possible()}`;
   });
   return true;
 }

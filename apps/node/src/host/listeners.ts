@@ -1,10 +1,10 @@
-// The sockets on which a node listens: one per address of `bind` for clients and one for the cluster bus. CONFIG SET changes ports and
+// The sockets on which a node listens: one per address of `bind` and service. CONFIG SET changes ports and
 // addresses while the node runs: all of them, or none.
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { ListenError, type Listener, listenTcp } from '@slotmesh/io';
-import { type Config, errorText, type Log, type Service } from '@slotmesh/server';
+import { ListenError, type Listener, type TcpListenOptions } from '@slotmesh/io';
+import { type Config, errorText, type Log } from '@slotmesh/server';
 
 /** Errors that are ignored for an optional address (`-` prefix): the machine lacks the address or its family. */
 const MAY_BE_MISSING = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT', 'EINVAL']);
@@ -30,31 +30,36 @@ function parseBindAddress(text: string): BindAddress {
 }
 
 /** A socket to open. */
-interface Place extends BindAddress {
+interface Place<Service> extends BindAddress {
   readonly service: Service;
 }
 
-interface OpenPlace {
-  readonly place: Place;
+interface OpenPlace<Service> {
+  readonly place: Place<Service>;
   readonly listener: Listener;
 }
 
-export class Listeners {
+/** Opens one socket of a service. Throws a {@link ListenError}. */
+type Open<Service> = (options: TcpListenOptions, service: Service) => Listener;
+
+export class Listeners<Service extends { readonly port: number }> {
   readonly #config: Config;
   readonly #log: Log;
+  readonly #openSocket: Open<Service>;
   /** By host and port. */
-  readonly #open = new Map<string, OpenPlace>();
+  readonly #open = new Map<string, OpenPlace<Service>>();
   /** Addresses of the host names in `bind`, found at the start: CONFIG SET cannot wait for a name server. */
   readonly #hosts = new Map([['localhost', '127.0.0.1']]);
 
-  constructor(config: Config, log: Log) {
+  constructor(config: Config, log: Log, open: Open<Service>) {
     this.#config = config;
     this.#log = log;
+    this.#openSocket = open;
   }
 
-  /** Whether clients can connect by TCP. */
-  get isReachable(): boolean {
-    return [...this.#open.values()].some(({ place }) => place.service.kind === 'clients');
+  /** The service of each open socket. */
+  get services(): Service[] {
+    return [...this.#open.values()].map(({ place }) => place.service);
   }
 
   #addresses(): BindAddress[] {
@@ -72,7 +77,7 @@ export class Listeners {
 
   /** See `HostNetwork.listen`. */
   listen(services: readonly Service[]): Service | null {
-    const wanted = new Map<string, Place>();
+    const wanted = new Map<string, Place<Service>>();
     for (const service of services) {
       for (const address of this.#addresses()) {
         const host = this.#hosts.get(address.host) ?? address.host;
@@ -98,12 +103,12 @@ export class Listeners {
     return null;
   }
 
-  #listen(key: string, place: Place): 'opened' | 'skipped' | 'failed' {
+  #listen(key: string, place: Place<Service>): 'opened' | 'skipped' | 'failed' {
     const { host, text, isOptional, service } = place;
-    const { port, accept } = service;
+    const { port } = service;
     const backlog = this.#config.number('tcp-backlog');
     try {
-      this.#open.set(key, { place, listener: listenTcp({ host, port, backlog }, accept) });
+      this.#open.set(key, { place, listener: this.#openSocket({ host, port, backlog }, service) });
       return 'opened';
     } catch (error) {
       if (!(error instanceof ListenError)) throw error;
@@ -115,7 +120,7 @@ export class Listeners {
     }
   }
 
-  #close(places: readonly (readonly [key: string, open: OpenPlace])[]): void {
+  #close(places: readonly (readonly [key: string, open: OpenPlace<Service>])[]): void {
     for (const [key, { listener }] of places) {
       listener.close();
       this.#open.delete(key);

@@ -1,7 +1,7 @@
 // A server's surroundings in a Node.js process: sockets, files, clocks and timers.
 
 import { randomBytes } from 'node:crypto';
-import { Connection } from '@slotmesh/io';
+import { Connection, listenTcp } from '@slotmesh/io';
 import { useLatin1Codec } from '@slotmesh/resp';
 import type {
   Config,
@@ -20,12 +20,12 @@ import { sourceAddress } from './source-address.ts';
 import { NodeTime } from './time.ts';
 
 class NodeNetwork implements HostNetwork {
-  readonly listeners: Listeners;
+  readonly listeners: Listeners<Service>;
   readonly #config: Config;
 
   constructor(config: Config, log: Log) {
     this.#config = config;
-    this.listeners = new Listeners(config, log);
+    this.listeners = new Listeners(config, log, (place, { accept }) => listenTcp(place, accept));
   }
 
   connect(target: ConnectionTarget, handler: ConnectionHandler): Connection {

@@ -31,8 +31,9 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
     'a replica [never skips a command](replication.md#when-a-replica-cannot-follow).',
   ],
   ['`dir`', 'the process keeps its working directory; all other paths are relative to `dir`.'],
+  ['`slotmesh-http-port`', 'opens [`/metrics` and `/ready`](monitoring.md#the-http-port).'],
   [
-    '`cluster-write-lease`, `slotmesh-*`',
+    '`cluster-write-lease`, the other `slotmesh-*`',
     'only in slotmesh: see [failover](failover.md#directives) and [resharding](resharding.md#atomically).',
   ],
   ['`cluster-manual-failover-timeout`', 'as in Valkey 9; fixed in Redis.'],

@@ -6,6 +6,7 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
+import { freePort } from '../../../../scripts/testing/ports.ts';
 import { asPairs, type TestClient } from '../support/client.ts';
 import { NodeProcess, type StartOptions } from '../support/node-process.ts';
 
@@ -63,6 +64,21 @@ describeIfInstalled('prlimit', canLimit, 'with few file descriptors', () => {
     expect(asPairs(await client.call('config', 'get', 'timeout')).get('timeout')).toBe('0');
     expect(await client.text('config', 'set', 'maxclients', '40')).toBe('OK');
     expect(await client.text('config', 'set', 'maxclients', possible)).toBe('OK');
+  });
+
+  it('keeps descriptors for the HTTP port, and opens it only if they are free', async () => {
+    const node = await start([], { cluster: false });
+    const client = await node.client();
+    clients.push(client);
+    const port = await freePort();
+    const open = ['config', 'set', 'slotmesh-http-port', `${port}`];
+    const possible = `${LIMIT - 32 - 33}`;
+    expect(await client.text(...open)).toContain(`number of clients, try with ${possible}`);
+    expect(await client.text(...open, 'maxclients', possible)).toBe('OK');
+    await flood(node.port, LIMIT);
+    await flood(port, 100);
+    expect((await fetch(`http://127.0.0.1:${port}/ready`)).status).toBe(200);
+    expect(await client.text('save')).toBe('OK');
   });
 
   it.each([

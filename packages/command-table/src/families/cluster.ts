@@ -131,6 +131,17 @@ export const CLUSTER = [
         ],
       },
       {
+        name: 'events',
+        arity: -2,
+        flags: 'stale loading',
+        tips: 'nondeterministic_output',
+        since: '9.0.0',
+        group: 'cluster',
+        summary: 'Lists the latest failure reports, votes and changes of the cluster',
+        complexity: 'O(N), N events returned',
+        arguments: [arg('seq', 'integer', { token: 'SINCE', flags: 'optional' })],
+      },
+      {
         name: 'failover',
         arity: -2,
         flags: 'admin stale no_async_loading',
@@ -424,9 +435,15 @@ export const CLUSTER = [
         complexity: 'O(N), N slots, with ORDERBY O(N*log(N))',
         arguments: [
           oneOf('filter', [
-            block('slotsrange', [arg('start-slot', 'integer'), arg('end-slot', 'integer')], {
-              token: 'SLOTSRANGE',
-            }),
+            block(
+              'slotsrange',
+              [
+                arg('start-slot', 'integer'),
+                arg('end-slot', 'integer'),
+                arg('name', 'string', { token: 'METRICS', flags: 'optional multiple' }),
+              ],
+              { token: 'SLOTSRANGE' },
+            ),
             block(
               'orderby',
               [

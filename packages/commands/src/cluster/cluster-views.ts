@@ -1,9 +1,10 @@
 // CLUSTER's looks at the table: NODES, SLOTS, SHARDS, INFO, LINKS and the single facts.
 
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
+import type { InfoField } from '@slotmesh/metrics';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import {
-  clusterInfoText,
+  clusterInfoFields,
   clusterNodesText,
   clusterReplicaLines,
   linksView,
@@ -58,17 +59,21 @@ export const clusterNodesCommand: CommandHandler = inCluster((cluster, context, 
 });
 
 export const clusterInfoCommand: CommandHandler = inCluster((cluster, _context, _args, reply) => {
+  const lines = clusterInfo(cluster).map(([name, value]) => `${name}:${value}\r\n`);
+  reply.verbatim('txt', lines.join(''));
+});
+
+export function clusterInfo(cluster: ClusterPort): InfoField[] {
   const { topology } = cluster;
-  const text = clusterInfoText(topology, {
+  const fields = clusterInfoFields(topology, {
     messageCounts: cluster.messageCounts(),
     linksBufferLimitExceeded: cluster.linksBufferLimitExceeded,
     refusesWrites: topology.isVoter(topology.self) && cluster.mayWrite?.() === false,
   });
   const { saveError = null } = cluster;
   // A line of our own, there only when an operator has to do something.
-  const warning = saveError === null ? '' : `cluster_config_save_error:${saveError}\r\n`;
-  reply.verbatim('txt', text + warning);
-});
+  return saveError === null ? fields : [...fields, ['cluster_config_save_error', saveError]];
+}
 
 export const clusterMyidCommand: CommandHandler = inCluster(({ topology }, _c, _args, reply) => {
   reply.text(topology.idOf(topology.self));
@@ -145,7 +150,7 @@ function writeShardNode(reply: ReplyWriter, node: ShardNode): void {
   writeFields(reply, fields);
 }
 
-function writeFields(
+export function writeFields(
   reply: ReplyWriter,
   fields: readonly (readonly [name: string, value: string | number])[],
 ): void {

@@ -36,6 +36,7 @@ import {
   clusterSlavesCommand,
   clusterSlotsCommand,
 } from './cluster-views.ts';
+import { clusterEventsCommand } from './events.ts';
 import { clusterSetslotCommand } from './set-slot.ts';
 import {
   clusterCancelslotmigrationsCommand,
@@ -59,6 +60,7 @@ export const CLUSTER: FamilyHandlers<'cluster'> = {
   'cluster|countkeysinslot': clusterCountkeysinslotCommand,
   'cluster|delslots': clusterDelslotsCommand,
   'cluster|delslotsrange': clusterDelslotsrangeCommand,
+  'cluster|events': clusterEventsCommand,
   'cluster|failover': clusterFailoverCommand,
   'cluster|flushslot': clusterFlushslotCommand,
   'cluster|flushslots': clusterFlushslotsCommand,

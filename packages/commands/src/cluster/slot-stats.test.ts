@@ -332,3 +332,28 @@ describe('counters begin at 0', () => {
     expect(costs(client)).toEqual({});
   });
 });
+
+describe('METRICS', () => {
+  const range = ['SLOTSRANGE', `${KEY}`, `${KEY}`];
+
+  test('shows only the named figures, and counts a transaction as one command', () => {
+    const { client } = serving('yes');
+    for (const line of ['SET key 1', 'GET key', 'PING', 'MULTI', 'INCR key', 'INCR key', 'EXEC']) {
+      client.run(...line.split(' '));
+    }
+    expect(stats(client, ...range, 'metrics', 'Command-Count', 'key-count')).toEqual([
+      [KEY, { 'key-count': 1, 'command-count': 3 }],
+    ]);
+    expect(stats(client, ...range)[0][1]).not.toHaveProperty('command-count');
+  });
+
+  test('leaves out a figure that is turned off, and refuses an unknown one', () => {
+    const { client } = serving('no');
+    expect(stats(client, ...range, 'METRICS', 'key-count', 'command-count')).toEqual([
+      [KEY, { 'key-count': 0 }],
+    ]);
+    const refusal = (...args: string[]) => client.run('CLUSTER', 'SLOT-STATS', ...range, ...args);
+    expect(refusal('METRICS', 'nosuch')).toMatch(/^-ERR Unrecognized metric. METRICS takes key-/);
+    expect(refusal('METRICS')).toMatch(/^-ERR /);
+  });
+});

@@ -1,4 +1,4 @@
-// CLUSTER SLOT-STATS of Valkey 8 and Redis 8.2. What its figures count is in docs/monitoring.md.
+// CLUSTER SLOT-STATS of Valkey 8 and Redis 8.2, and our option METRICS. What its figures count is in docs/monitoring.md.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
@@ -11,13 +11,19 @@ import { slotAt } from './cluster-keys.ts';
 import { inCluster } from './cluster-views.ts';
 
 const LIMIT_MAX = SLOT_COUNT;
+/** The figures of a reply without METRICS. `command-count` is ours, so it is shown only on request. */
+const USUAL: readonly string[] = [
+  ...['key-count', 'cpu-usec', 'network-bytes-in', 'network-bytes-out', 'memory-bytes'],
+];
+const KNOWN: ReadonlySet<string> = new Set([...USUAL, 'command-count']);
 
 /** A figure of each slot. */
 type Metric = (slot: number) => number;
 
 export const clusterSlotStatsCommand: CommandHandler = inCluster(
   ({ topology }, context, args, reply) => {
-    if (args.count === 5 && isWord(args, 2, 'SLOTSRANGE')) {
+    const hasNames = args.count > 6 && isWord(args, 5, 'METRICS');
+    if ((args.count === 5 || hasNames) && isWord(args, 2, 'SLOTSRANGE')) {
       statsOfRange(topology, context, args, reply);
     } else if (args.count >= 4 && isWord(args, 2, 'ORDERBY')) {
       statsInOrder(topology, context, args, reply);
@@ -42,6 +48,7 @@ function metricsOf(
   if (slotStats === null) return metrics;
   let memory: Float64Array | null = null;
   return metrics
+    .set('command-count', (slot) => slotStats.commandCount(slot))
     .set('cpu-usec', (slot) => Math.round(slotStats.cpuUs(slot)))
     .set('network-bytes-in', (slot) => slotStats.bytesIn(slot))
     .set('network-bytes-out', (slot) => slotStats.bytesOut(slot))
@@ -64,9 +71,25 @@ function statsOfRange(
   } else if (start > end) {
     context.error(`ERR Start slot number ${start} is greater than end slot number ${end}`);
   } else {
+    const names = args.count === 5 ? USUAL : readNames(context, args);
+    if (names === null) return;
     const slots = slotsShown(topology).filter((slot) => slot >= start && slot <= end);
-    writeStats(context, reply, slots);
+    writeStats(context, reply, slots, names);
   }
+}
+
+/** Reads the names behind METRICS. If one is unknown, answers with an error and returns null. */
+function readNames(context: CommandContext, args: Arguments): readonly string[] | null {
+  const names = new Set<string>();
+  for (let i = 6; i < args.count; i++) {
+    const name = latin1Of(args, i).toLowerCase();
+    if (!KNOWN.has(name)) {
+      context.error(`ERR Unrecognized metric. METRICS takes ${[...KNOWN].join(', ')}.`);
+      return null;
+    }
+    names.add(name);
+  }
+  return [...names];
 }
 
 function statsInOrder(
@@ -85,7 +108,7 @@ function statsInOrder(
   if (order === null) return;
   const sign = order.ascending ? 1 : -1;
   slots.sort((a, b) => sign * (metric(a) - metric(b)) || a - b);
-  writeStats(context, reply, slots.slice(0, order.limit));
+  writeStats(context, reply, slots.slice(0, order.limit), USUAL);
 }
 
 /** Reads `[LIMIT n] [ASC | DESC]` behind the metric. If anything else is there, answers with an error and returns null. */
@@ -120,13 +143,19 @@ function readOrder(
   return { limit: limit ?? LIMIT_MAX, ascending: ascending ?? false };
 }
 
-function writeStats(context: CommandContext, reply: ReplyWriter, slots: readonly number[]): void {
-  const metrics = metricsOf(context, slots);
+/** A figure that is turned off is left out. */
+function writeStats(
+  context: CommandContext,
+  reply: ReplyWriter,
+  slots: readonly number[],
+  names: readonly string[],
+): void {
+  const metrics = [...metricsOf(context, slots)].filter(([name]) => names.includes(name));
   reply.array(slots.length);
   for (const slot of slots) {
     reply.array(2);
     reply.integer(slot);
-    reply.map(metrics.size);
+    reply.map(metrics.length);
     for (const [name, metric] of metrics) {
       reply.text(name);
       reply.integer(metric(slot));

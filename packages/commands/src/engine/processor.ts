@@ -3,6 +3,7 @@
 import { type Command, CommandFlag, type CommandTable } from '@slotmesh/command-table';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
+import type { InfoField } from '@slotmesh/metrics';
 import type { Arguments, CommandDecoder } from '@slotmesh/resp';
 import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS } from '../blocking/waits.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
@@ -15,6 +16,7 @@ import type { Ports } from '../ports/ports.ts';
 import { Sink } from '../propagation/change-feed.ts';
 import { FileReplay, type Replay } from '../propagation/replay.ts';
 import { Scripts } from '../scripting/scripts.ts';
+import { allStatistics } from '../server/info.ts';
 import type { ClientRegistry } from '../sessions/client-registry.ts';
 import { applyReplyMode } from '../sessions/reply-mode.ts';
 import type { Session } from '../sessions/session.ts';
@@ -467,6 +469,11 @@ export class Processor {
    */
   whenIdle(task: () => void): void {
     this.#server.whenIdle(task);
+  }
+
+  /** All that INFO and CLUSTER INFO show. May be called between any two commands, also while data are loaded or a script is paused. */
+  statistics(): InfoField[] {
+    return allStatistics(this.#server);
   }
 
   /** A script is paused. Only then is a MULTI in the feeds without its EXEC between two commands. */

@@ -11,6 +11,36 @@ import type {
   Topology,
 } from '@slotmesh/topology';
 
+/** One entry of CLUSTER EVENTS. A field that does not apply is '' or 0. */
+export interface ClusterEvent {
+  /** Counts from 1 in each run of the server. */
+  readonly seq: number;
+  /** Unix time. */
+  readonly timeMs: number;
+  readonly kind: string;
+  /** The id of the other node that the event is about. */
+  readonly node: string;
+  /** The id of the node that has reported a failure. */
+  readonly reporter: string;
+  readonly epoch: number;
+  /** One word that programs can compare. */
+  readonly reason: string;
+  /** A sentence for people. */
+  readonly message: string;
+}
+
+/** The latest events of a node. */
+export interface ClusterEvents {
+  /** `run_id` of INFO. */
+  readonly runId: string;
+  /** 0 before the first event. */
+  readonly lastSeq: number;
+  /** How many events of each kind this run has had. */
+  readonly counts: ReadonlyMap<string, number>;
+  /** The kept events after this one, oldest first. */
+  since(seq: number): readonly ClusterEvent[];
+}
+
 /** What commands need of the cluster. */
 export interface ClusterPort {
   readonly topology: Topology;
@@ -22,6 +52,8 @@ export interface ClusterPort {
   serves(slot: number, write: boolean): boolean;
   /** Whether the lease of this node allows writes now. Missing: it does. */
   mayWrite?(): boolean;
+  /** The same for statistics. Null or missing: this node has no slots. */
+  readonly holdsLease?: boolean | null;
   /** A command has kept the process busy for this many milliseconds. That was no stall. */
   worked?(ms: number): void;
   /** Whether this node remains the only writer of its slots for the given time. */
@@ -44,6 +76,8 @@ export interface ClusterPort {
   readonly linksBufferLimitExceeded: number;
   /** Why nodes.conf cannot be saved; null or missing if it can. */
   readonly saveError?: string | null;
+  /** What has happened lately. Missing: CLUSTER EVENTS is refused. */
+  readonly events?: ClusterEvents;
 
   /** Bytes that wait to be sent on the links of the cluster bus. */
   readonly linkBytes: number;

@@ -180,6 +180,8 @@ export interface CommandFailure {
 export interface ServerPort {
   /** Read when INFO or HELLO asks: may cost a system call or two. */
   facts(): ServerFacts;
+  /** Whether a load balancer should send clients here. Missing: INFO SLOTMESH does not say. */
+  isReady?(): boolean;
   /** Starts a shutdown after this batch; no reply is sent. Returns false if it fails, and logs the reason. */
   shutdown(request: ShutdownRequest): boolean;
   /** Aborts a pending shutdown. Returns false if there was none. */

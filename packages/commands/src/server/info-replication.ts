@@ -1,11 +1,12 @@
 // INFO's sections on replication and persistence: names, order and number formats of Redis 7.0.
 
+import type { InfoField } from '@slotmesh/metrics';
 import { type AppendOnlyFacts, NO_APPEND_ONLY_FACTS } from '../ports/append-only-port.ts';
 import type { LoadingFacts } from '../ports/persistence-port.ts';
 import type { PrimaryLinkFacts } from '../ports/replication-port.ts';
 import type { InfoFields, InfoSource } from './info-sections.ts';
 
-type Fields = (readonly [name: string, value: string | number])[];
+type Fields = InfoField[];
 
 export function replicationSection({ server }: InfoSource): InfoFields {
   const facts = server.replicationFacts;
@@ -23,8 +24,7 @@ export function replicationSection({ server }: InfoSource): InfoFields {
     fields.push(['min_slaves_good_slaves', replication?.goodReplicaCount ?? 0]);
   }
   replicas.forEach(({ address, port, state, offset, lagS }, i) => {
-    const where = `ip=${address},port=${port},state=${state}`;
-    fields.push([`slave${i}`, `${where},offset=${offset},lag=${lagS}`]);
+    fields.push([`slave${i}`, Object.entries({ ip: address, port, state, offset, lag: lagS })]);
   });
   fields.push(
     ['master_failover_state', 'no-failover'],
@@ -59,7 +59,7 @@ function primaryFields(link: PrimaryLinkFacts): Fields {
       ['master_sync_total_bytes', totalBytes],
       ['master_sync_read_bytes', readBytes],
       ['master_sync_left_bytes', totalBytes - readBytes],
-      ['master_sync_perc', percent.toFixed(2)],
+      ['master_sync_perc', percent, 2],
       ['master_sync_last_io_seconds_ago', sync.lastIoSecondsAgo],
     );
   }
@@ -75,7 +75,7 @@ function primaryFields(link: PrimaryLinkFacts): Fields {
 }
 
 /** Without a port this server keeps nothing on the disk but its cluster table. */
-export function persistenceSection({ server, facts }: InfoSource): InfoFields {
+export function persistenceSection({ server, facts, nowMs }: InfoSource): InfoFields {
   const { persistence, keyspace } = server.ports;
   const saved = persistence?.facts() ?? {
     loading: null,
@@ -101,7 +101,7 @@ export function persistenceSection({ server, facts }: InfoSource): InfoFields {
     ['current_cow_peak', 0],
     ['current_cow_size', 0],
     ['current_cow_size_age', 0],
-    ['current_fork_perc', (100 * savedShare).toFixed(2)],
+    ['current_fork_perc', 100 * savedShare, 2],
     ['current_save_keys_processed', saved.savedKeys],
     ['current_save_keys_total', saved.keysToSave],
     ['rdb_changes_since_last_save', saved.changesSinceSave],
@@ -127,7 +127,7 @@ export function persistenceSection({ server, facts }: InfoSource): InfoFields {
     ['module_fork_in_progress', 0],
     ['module_fork_last_cow_size', 0],
     ...(isAppending ? appendingFields(file, counts.delayedFsyncs) : []),
-    ...(saved.loading === null ? [] : loadingFields(saved.loading, server.nowMs)),
+    ...(saved.loading === null ? [] : loadingFields(saved.loading, nowMs)),
   ];
 }
 
@@ -155,7 +155,7 @@ function loadingFields(
     ['loading_start_time', startedAtS],
     ['loading_total_bytes', totalBytes],
     ['loading_loaded_bytes', loadedBytes],
-    ['loading_loaded_perc', percent.toFixed(2)],
+    ['loading_loaded_perc', percent, 2],
     ['loading_eta_seconds', etaS],
   ];
 }

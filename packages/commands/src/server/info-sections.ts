@@ -1,7 +1,8 @@
 // What each section of INFO says: every field of Redis 7.0, in its order and number format, and a few of our own between
 // them. A field about something that this server does not do (forks, append-only files, threads for I/O) has the value
-// that a Redis which does not use it shows.
+// that a Redis which does not use it shows. The metrics are made of the same fields, so a number stays a number here.
 
+import type { InfoField } from '@slotmesh/metrics';
 import type { ServerState } from '../engine/server-state.ts';
 import type { ServerFacts } from '../ports/ports.ts';
 import { scriptsOf } from '../scripting/scripts.ts';
@@ -11,9 +12,11 @@ import { REDIS_VERSION } from '../version.ts';
 export interface InfoSource {
   readonly server: ServerState;
   readonly facts: ServerFacts;
+  /** Unix time. That of the server stands still while a script is paused. */
+  readonly nowMs: number;
 }
 
-export type InfoFields = readonly (readonly [name: string, value: string | number])[];
+export type InfoFields = readonly InfoField[];
 
 const SECONDS_PER_DAY = 86_400;
 /** Redis's clock for the age of keys wraps at 24 bits. */
@@ -21,10 +24,10 @@ const LRU_CLOCK_MAX = 0xff_ffff;
 /** Expired keys of a database that INFO counts; more of them are a share of 100 % or close to it. */
 const EXPIRED_COUNTED_MAX = 10_000;
 
-export function serverSection({ server, facts }: InfoSource): InfoFields {
+export function serverSection({ server, facts, nowMs }: InfoSource): InfoFields {
   const { clock, cluster } = server.ports;
-  const nowS = Math.floor(server.nowMs / 1000);
-  const uptimeS = Math.max(0, Math.floor((server.nowMs - facts.startedAtMs) / 1000));
+  const nowS = Math.floor(nowMs / 1000);
+  const uptimeS = Math.max(0, Math.floor((nowMs - facts.startedAtMs) / 1000));
   return [
     ['redis_version', REDIS_VERSION],
     ['server_name', 'slotmesh'],
@@ -128,13 +131,13 @@ export function memorySection({ server, facts }: InfoSource): InfoFields {
     ['maxmemory', memoryLimit.maxMemoryBytes],
     ['maxmemory_human', humanBytes(memoryLimit.maxMemoryBytes)],
     ['maxmemory_policy', memoryLimit.policy],
-    ['allocator_frag_ratio', allocator.fragmentationRatio.toFixed(2)],
+    ['allocator_frag_ratio', allocator.fragmentationRatio, 2],
     ['allocator_frag_bytes', allocator.fragmentationBytes],
-    ['allocator_rss_ratio', allocator.residentRatio.toFixed(2)],
+    ['allocator_rss_ratio', allocator.residentRatio, 2],
     ['allocator_rss_bytes', allocator.residentBytes],
-    ['rss_overhead_ratio', allocator.processRatio.toFixed(2)],
+    ['rss_overhead_ratio', allocator.processRatio, 2],
     ['rss_overhead_bytes', allocator.processBytes],
-    ['mem_fragmentation_ratio', ratioOf(memoryResident, used).toFixed(2)],
+    ['mem_fragmentation_ratio', ratioOf(memoryResident, used), 2],
     ['mem_fragmentation_bytes', memoryResident - used],
     ['mem_not_counted_for_evict', memory.notCounted],
     ['mem_replication_backlog', memory.backlog],
@@ -150,11 +153,11 @@ export function memorySection({ server, facts }: InfoSource): InfoFields {
   ];
 }
 
-export function statsSection({ server, facts }: InfoSource): InfoFields {
+export function statsSection({ server, facts, nowMs }: InfoSource): InfoFields {
   const { stats, pubsub, ports } = server;
   const { upkeep } = facts;
   const replication = server.outsideCounters.sinceReset();
-  const exceeded = server.memory.exceeded(server.nowMs);
+  const exceeded = server.memory.exceeded(nowMs);
   return [
     ['total_connections_received', facts.connectionsReceived],
     ['total_commands_processed', stats.commandsProcessed],
@@ -163,16 +166,16 @@ export function statsSection({ server, facts }: InfoSource): InfoFields {
     ['total_net_output_bytes', facts.outputBytes],
     ['total_net_repl_input_bytes', replication.inputBytes],
     ['total_net_repl_output_bytes', replication.outputBytes],
-    ['instantaneous_input_kbps', kilobytes(facts.inputBytesPerSecond)],
-    ['instantaneous_output_kbps', kilobytes(facts.outputBytesPerSecond)],
-    ['instantaneous_input_repl_kbps', kilobytes(facts.replicationInputBytesPerSecond)],
-    ['instantaneous_output_repl_kbps', kilobytes(facts.replicationOutputBytesPerSecond)],
+    ['instantaneous_input_kbps', facts.inputBytesPerSecond / 1024, 2],
+    ['instantaneous_output_kbps', facts.outputBytesPerSecond / 1024, 2],
+    ['instantaneous_input_repl_kbps', facts.replicationInputBytesPerSecond / 1024, 2],
+    ['instantaneous_output_repl_kbps', facts.replicationOutputBytesPerSecond / 1024, 2],
     ['rejected_connections', facts.connectionsRejected],
     ['sync_full', replication.fullSyncs],
     ['sync_partial_ok', replication.partialSyncs],
     ['sync_partial_err', replication.refusedPartialSyncs],
     ['expired_keys', ports.keyspace.expiredCount],
-    ['expired_stale_perc', expiredShare(server).toFixed(2)],
+    ['expired_stale_perc', expiredShare(server, nowMs), 2],
     ['expired_time_cap_reached_count', upkeep.expirySlicesCut],
     ['expire_cycle_cpu_milliseconds', Math.round(upkeep.expiryMs)],
     ['evicted_keys', ports.keyspace.evictedCount],
@@ -210,12 +213,8 @@ export function statsSection({ server, facts }: InfoSource): InfoFields {
   ];
 }
 
-function kilobytes(bytes: number): string {
-  return (bytes / 1024).toFixed(2);
-}
-
 /** Percentage of the keys with an expiry that have expired and are still there. */
-function expiredShare({ databases, nowMs }: ServerState): number {
+function expiredShare({ databases }: ServerState, nowMs: number): number {
   let expiring = 0;
   let expired = 0;
   for (const database of databases) {
@@ -227,29 +226,33 @@ function expiredShare({ databases, nowMs }: ServerState): number {
 
 export function cpuSection({ facts }: InfoSource): InfoFields {
   return [
-    ['used_cpu_sys', facts.cpuSystemSeconds.toFixed(6)],
-    ['used_cpu_user', facts.cpuUserSeconds.toFixed(6)],
-    ['used_cpu_sys_children', '0.000000'],
-    ['used_cpu_user_children', '0.000000'],
-    ['used_cpu_sys_main_thread', facts.cpuSystemSecondsMainThread.toFixed(6)],
-    ['used_cpu_user_main_thread', facts.cpuUserSecondsMainThread.toFixed(6)],
+    ['used_cpu_sys', facts.cpuSystemSeconds, 6],
+    ['used_cpu_user', facts.cpuUserSeconds, 6],
+    ['used_cpu_sys_children', 0, 6],
+    ['used_cpu_user_children', 0, 6],
+    ['used_cpu_sys_main_thread', facts.cpuSystemSecondsMainThread, 6],
+    ['used_cpu_user_main_thread', facts.cpuUserSecondsMainThread, 6],
   ];
 }
 
 /** Times of fast commands are estimated from a sample (processor.ts). */
 export function commandStatsSection({ server }: InfoSource): InfoFields {
   const { stats, table } = server;
-  const fields: [name: string, value: string][] = [];
+  const fields: InfoField[] = [];
   for (const { id, fullName } of table.all) {
     const calls = stats.calls[id];
     const rejected = stats.rejected[id];
     if (calls === 0 && rejected === 0) continue;
     const usec = Math.round(stats.microsecondsIn(id));
-    const perCall = (calls === 0 ? 0 : usec / calls).toFixed(2);
     fields.push([
       `cmdstat_${fullName}`,
-      `calls=${calls},usec=${usec},usec_per_call=${perCall},` +
-        `rejected_calls=${rejected},failed_calls=${stats.failed[id]}`,
+      [
+        ['calls', calls],
+        ['usec', usec],
+        ['usec_per_call', calls === 0 ? 0 : usec / calls, 2],
+        ['rejected_calls', rejected],
+        ['failed_calls', stats.failed[id]],
+      ],
     ]);
   }
   return fields;
@@ -258,21 +261,21 @@ export function commandStatsSection({ server }: InfoSource): InfoFields {
 /** From the times that were taken; those of fast commands are a sample. */
 export function latencyStatsSection({ server }: InfoSource): InfoFields {
   const { stats, table, settings } = server;
-  const fields: [name: string, value: string][] = [];
+  const fields: InfoField[] = [];
   for (const { id, fullName } of table.all) {
     const histogram = stats.histograms[id];
     if (histogram === null) continue;
     const values = settings.latencyPercentiles.map(
-      (percentile) => `p${percentile}=${histogram.percentileUs(percentile).toFixed(3)}`,
+      (percentile): InfoField => [`p${percentile}`, histogram.percentileUs(percentile), 3],
     );
-    fields.push([`latency_percentiles_usec_${fullName}`, values.join(',')]);
+    fields.push([`latency_percentiles_usec_${fullName}`, values]);
   }
   return fields;
 }
 
 export function errorStatsSection({ server }: InfoSource): InfoFields {
   const errors = [...server.stats.errors].sort(([a], [b]) => (a < b ? -1 : 1));
-  return errors.map(([kind, count]) => [`errorstat_${kind}`, `count=${count}`]);
+  return errors.map(([kind, count]) => [`errorstat_${kind}`, [['count', count]]]);
 }
 
 export function clusterSection({ server }: InfoSource): InfoFields {
@@ -280,14 +283,17 @@ export function clusterSection({ server }: InfoSource): InfoFields {
 }
 
 /** Databases without keys are not shown. */
-export function keyspaceSection({ server }: InfoSource): InfoFields {
-  const fields: [name: string, value: string][] = [];
+export function keyspaceSection({ server, nowMs }: InfoSource): InfoFields {
+  const fields: InfoField[] = [];
   server.databases.forEach((database, index) => {
     if (database.size === 0) return;
-    const averageTtlMs = database.averageTtlMs(server.nowMs);
     fields.push([
       `db${index}`,
-      `keys=${database.size},expires=${database.expiringCount},avg_ttl=${averageTtlMs}`,
+      [
+        ['keys', database.size],
+        ['expires', database.expiringCount],
+        ['avg_ttl', database.averageTtlMs(nowMs)],
+      ],
     ]);
   });
   return fields;

@@ -14,6 +14,7 @@ const NO_SLOT = -1;
 const CPU_US = 0;
 const BYTES_IN = 1;
 const BYTES_OUT = 2;
+const COMMANDS = 3;
 const SLOT_BITS = 2;
 /** MULTI, which has arrived before the slot of its transaction was known. */
 const MULTI_BYTES = '*1\r\n$5\r\nMULTI\r\n'.length;
@@ -68,6 +69,10 @@ export class SlotStats {
     return this.#counters[(slot << SLOT_BITS) + BYTES_OUT];
   }
 
+  commandCount(slot: number): number {
+    return this.#counters[(slot << SLOT_BITS) + COMMANDS];
+  }
+
   reset(): void {
     this.#clear(SlotSet.ALL);
   }
@@ -95,7 +100,10 @@ export class SlotStats {
     const counters = this.#counters;
     const at = slot << SLOT_BITS;
     counters[at + CPU_US] += this.#timeOf(command.id, tookUs);
-    if (!call.isRepeated) counters[at + BYTES_IN] += encodedLength(args);
+    if (!call.isRepeated) {
+      counters[at + COMMANDS]++;
+      counters[at + BYTES_IN] += encodedLength(args);
+    }
     if ((command.flags & CommandFlag.exec) !== 0) counters[at + BYTES_IN] += MULTI_BYTES;
     // The primary gets no replies, and a replica in a cluster has no replicas of its own.
     if (session.isPrimaryLink) return;

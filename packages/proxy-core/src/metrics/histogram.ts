@@ -1,5 +1,7 @@
 // Hot path: per reply. How long something takes.
 
+import type { Labels, MetricFamily, MetricsPage } from '@slotmesh/metrics';
+
 /** Each bucket is twice as long as the one before. The last one has no end. */
 const BUCKET_COUNT = 24;
 
@@ -15,16 +17,15 @@ export class Histogram {
     this.counts[bucket < BUCKET_COUNT ? bucket : BUCKET_COUNT - 1]++;
   }
 
-  /** The lines of a Prometheus histogram, in seconds. `labels` are like `command="get"`. */
-  format(name: string, labels: string): string {
+  /** Adds the samples of a Prometheus histogram, in seconds. */
+  addTo(page: MetricsPage, family: MetricFamily, labels: Labels): void {
     let total = 0;
-    const lines: string[] = [];
     for (let i = 0; i < BUCKET_COUNT; i++) {
       total += this.counts[i];
-      const end = i === BUCKET_COUNT - 1 ? '+Inf' : String(2 ** i / 1e6);
-      lines.push(`${name}_bucket{${labels},le="${end}"} ${total}`);
+      const le = i === BUCKET_COUNT - 1 ? '+Inf' : String(2 ** i / 1e6);
+      page.add(family, total, { ...labels, le }, '_bucket');
     }
-    lines.push(`${name}_sum{${labels}} ${this.sumMs / 1000}`, `${name}_count{${labels}} ${total}`);
-    return `${lines.join('\n')}\n`;
+    page.add(family, this.sumMs / 1000, labels, '_sum');
+    page.add(family, total, labels, '_count');
   }
 }

@@ -125,6 +125,11 @@ export class Clients implements ClientOwner {
     return this.#parts.auth.required;
   }
 
+  /** Whether protected mode lets a connection from this IP address in. */
+  admits(host: string): boolean {
+    return !this.#parts.config.isOn('protected-mode') || this.asksForPassword || isLoopback(host);
+  }
+
   commandLimits(trusted: boolean): CommandLimits {
     return trusted ? this.#trustedLimits : UNAUTHENTICATED_COMMAND_LIMITS;
   }
@@ -163,13 +168,11 @@ export class Clients implements ClientOwner {
 
   /** Takes a client that came by TCP. */
   readonly accept = (connection: Connection): ConnectionHandler => {
-    const { config } = this.#parts;
     const host = connection.remoteAddress;
     // The address of a client that has reset the connection already is unknown, so its commands are not trusted.
     if (host === '') return this.#refuse(connection, null);
     if (!this.#hasRoom) return this.#refuse(connection, this.#fullReply);
-    const isOpen = !config.isOn('protected-mode') || this.asksForPassword;
-    if (!isOpen && !isLoopback(host)) return this.#refuse(connection, DENIED);
+    if (!this.admits(host)) return this.#refuse(connection, DENIED);
     return this.#admit(connection, {
       address: addressText(host, connection.remotePort),
       localAddress: addressText(connection.localAddress, connection.localPort),

@@ -36,6 +36,7 @@ import type { Stage, Turn } from '../turn.ts';
 import { ClusterBus } from './bus.ts';
 import { BUS_CODEC } from './bus-link.ts';
 import { CLUSTER_OPTION_NAMES, clusterOptions } from './cluster-options.ts';
+import { EventFeed } from './event-feed.ts';
 import { wordNotice } from './notices.ts';
 import { Outbox, type OutboxActions } from './outbox.ts';
 import type { TableFile } from './table-file.ts';
@@ -54,6 +55,7 @@ const REPORT_VALIDITY = 2;
 
 export interface ClusterNodeParts {
   readonly host: Host;
+  readonly runId: string;
   readonly config: Config;
   readonly log: Log;
   readonly guard: Guard;
@@ -79,6 +81,7 @@ export interface ClusterNodeParts {
 export class ClusterNode implements ClusterPort, Stage {
   readonly bus: ClusterBus;
   readonly core: ClusterCore;
+  readonly events: EventFeed;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;
@@ -94,6 +97,7 @@ export class ClusterNode implements ClusterPort, Stage {
     this.#parts = parts;
     const { host, config, log, clocks, turn, topology, random, facts, instruments } = parts;
     this.#saveFailures = new RepeatFilter(host.time);
+    this.events = new EventFeed(parts.runId, host.time);
     this.core = new ClusterCore({
       topology,
       random,
@@ -134,6 +138,7 @@ export class ClusterNode implements ClusterPort, Stage {
       notice: (notice) => {
         parts.heartbeat.noteEvent();
         instruments.cluster?.noticed(notice);
+        this.events.add(notice);
         const [level, line] = wordNotice(notice);
         log[level](line);
       },
@@ -192,7 +197,17 @@ export class ClusterNode implements ClusterPort, Stage {
 
   #onBeat(): void {
     if (this.#awaitsAnswer()) this.#parts.heartbeat.noteEvent();
+    // Before the tick, which ends a stall of this process.
+    this.events.noteLease(this.holdsLease);
     this.#input({ kind: 'tick' });
+  }
+
+  /** Whether the write lease is open; null for a node without slots. */
+  get holdsLease(): boolean | null {
+    const { topology } = this;
+    if (!topology.isVoter(topology.self)) return null;
+    // The lease remembers a refusal for the rest of its millisecond. Asking about the one before keeps this look from refusing a write.
+    return this.core.mayWrite(this.#parts.clocks.clusterNow() - 1);
   }
 
   /** Whether a node has owed an answer for so long that it may be failing. */

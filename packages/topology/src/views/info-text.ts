@@ -3,6 +3,8 @@
 import type { Topology } from '../topology.ts';
 import { shownConfigEpoch } from './nodes-text.ts';
 
+type Field = readonly [name: string, value: number | string];
+
 /** The number of bus messages of one type. */
 export interface BusTypeCount {
   /**
@@ -26,18 +28,23 @@ export interface ClusterInfoFacts {
 
 /** CLUSTER INFO: `name:value` lines that end with CR LF. Types without messages are left out. */
 export function clusterInfoText(topology: Topology, facts: ClusterInfoFacts): string {
-  const counts = [...facts.messageCounts];
-  const lines = [
-    `cluster_state:${facts.refusesWrites ? 'fail' : topology.clusterState}`,
-    ...stateLines(topology),
-    ...countLines(counts, 'sent'),
-    ...countLines(counts, 'received'),
-    `total_cluster_links_buffer_limit_exceeded:${facts.linksBufferLimitExceeded}`,
-  ];
-  return lines.map((line) => `${line}\r\n`).join('');
+  const lines = clusterInfoFields(topology, facts).map(([name, value]) => `${name}:${value}\r\n`);
+  return lines.join('');
 }
 
-function stateLines(topology: Topology): string[] {
+/** The lines of {@link clusterInfoText}, as names and values. */
+export function clusterInfoFields(topology: Topology, facts: ClusterInfoFacts): Field[] {
+  const counts = [...facts.messageCounts];
+  return [
+    ['cluster_state', facts.refusesWrites ? 'fail' : topology.clusterState],
+    ...stateFields(topology),
+    ...countFields(counts, 'sent'),
+    ...countFields(counts, 'received'),
+    ['total_cluster_links_buffer_limit_exceeded', facts.linksBufferLimitExceeded],
+  ];
+}
+
+function stateFields(topology: Topology): Field[] {
   const slots = { ok: 0, pfail: 0, fail: 0 };
   let size = 0;
   for (const node of topology.nodes()) {
@@ -48,25 +55,25 @@ function stateLines(topology: Topology): string[] {
     else slots.ok += count;
   }
   return [
-    `cluster_slots_assigned:${slots.ok + slots.pfail + slots.fail}`,
-    `cluster_slots_ok:${slots.ok}`,
-    `cluster_slots_pfail:${slots.pfail}`,
-    `cluster_slots_fail:${slots.fail}`,
-    `cluster_known_nodes:${topology.size}`,
-    `cluster_size:${size}`,
-    `cluster_current_epoch:${topology.currentEpoch}`,
-    `cluster_my_epoch:${shownConfigEpoch(topology, topology.self)}`,
+    ['cluster_slots_assigned', slots.ok + slots.pfail + slots.fail],
+    ['cluster_slots_ok', slots.ok],
+    ['cluster_slots_pfail', slots.pfail],
+    ['cluster_slots_fail', slots.fail],
+    ['cluster_known_nodes', topology.size],
+    ['cluster_size', size],
+    ['cluster_current_epoch', topology.currentEpoch],
+    ['cluster_my_epoch', shownConfigEpoch(topology, topology.self)],
   ];
 }
 
-function countLines(counts: readonly BusTypeCount[], way: 'sent' | 'received'): string[] {
-  const lines: string[] = [];
+function countFields(counts: readonly BusTypeCount[], way: 'sent' | 'received'): Field[] {
+  const fields: Field[] = [];
   let total = 0;
   for (const count of counts) {
     if (count[way] === 0) continue;
-    lines.push(`cluster_stats_messages_${count.type}_${way}:${count[way]}`);
+    fields.push([`cluster_stats_messages_${count.type}_${way}`, count[way]]);
     total += count[way];
   }
-  lines.push(`cluster_stats_messages_${way}:${total}`);
-  return lines;
+  fields.push([`cluster_stats_messages_${way}`, total]);
+  return fields;
 }

@@ -40,6 +40,7 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('bind', bindAddresses('* -::*'), { used }),
   directive('bind-source-addr', text(), { used }),
   directive('protected-mode', bool('yes'), { used }),
+  directive('slotmesh-http-port', integer(0, 0, 65_535), { used }),
   directive('unixsocket', text(), { fixed, used }),
   directive('unixsocketperm', octal(0, 0o777n), { fixed, used }),
   directive('tcp-backlog', integer(511, 0, INT_MAX), { fixed, used }),

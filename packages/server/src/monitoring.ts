@@ -1,0 +1,23 @@
+// What a server tells Prometheus and load balancers. The host brings the HTTP.
+
+import { addServer, MetricsPage } from '@slotmesh/metrics';
+import type { ServerParts } from './server-parts.ts';
+
+/** See `Server.metrics`. */
+export function metricsText({ processor }: ServerParts): string {
+  const page = new MetricsPage();
+  addServer(page, processor.statistics());
+  return page.text();
+}
+
+/** See `Server.notReadyReason`. The first reason that applies is the one that an operator has to remove first. */
+export function notReadyReason(server: ServerParts): string | null {
+  const { state, persistence, processor, replication, cluster } = server;
+  if (state === 'stopping' || state === 'over') return 'the server is shutting down';
+  if (state !== 'running' || persistence.isLoading) return 'the data are being loaded';
+  if (processor.isBusy) return 'a slow script is running';
+  if (cluster?.topology.clusterState === 'fail') return 'the cluster is down';
+  if (cluster?.holdsLease === false) return 'this primary has no write lease';
+  const isBehind = replication.role === 'replica' && (!replication.isLinkUp || replication.isTorn);
+  return isBehind ? 'this replica is not in sync with its primary' : null;
+}
