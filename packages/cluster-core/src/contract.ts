@@ -78,9 +78,9 @@ export type OperatorCommand =
   | SetSlot
   /**
    * The last step of an atomic migration, at the source: from now on the target may take the slots. Until it ends, this node takes
-   * no new config epoch, because it would win the slots back.
+   * no new config epoch, because it would win the slots back. With `targetId` the handover is saved, and outlasts a restart.
    */
-  | { readonly kind: 'startHandover'; readonly slots: SlotSet }
+  | { readonly kind: 'startHandover'; readonly slots: SlotSet; readonly targetId?: string }
   /** `isTargetLost`: this node keeps the slots, with a config epoch that a late claim of the target cannot beat. */
   | { readonly kind: 'endHandover'; readonly slots: SlotSet; readonly isTargetLost: boolean }
   /** The same step at the target: it takes the slots of their owner, with a new config epoch. */

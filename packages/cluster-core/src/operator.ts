@@ -51,7 +51,7 @@ export class Operator {
       case 'takeSlots':
         return this.#slotChanges.take(command);
       case 'startHandover':
-        this.#gossip.startHandover(command.slots);
+        this.#gossip.startHandover(command.slots, command.targetId);
         return OK;
       case 'endHandover':
         this.#gossip.endHandover(command.slots, command.isTargetLost);

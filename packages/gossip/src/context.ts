@@ -85,7 +85,7 @@ const NOWHERE: EffectSink<GossipEffect> = {
 /** Slots whose import has ended lately. */
 export interface RecentImports {
   readonly slots: SlotSet;
-  readonly untilMs: Millis;
+  untilMs: Millis;
   /** Claimants against which this node has defended them. */
   readonly outbid: Set<NodeIndex>;
 }
@@ -208,6 +208,7 @@ export class GossipContext {
     this.duplicates = new DuplicateIdState(nowMs);
     this.proofs = new PeerProofs(parts.secrets ?? random);
     this.epochWindow = { sinceMs: nowMs, epoch: topology.currentEpoch };
+    for (const { slots } of topology.handovers) this.handover = this.handover.union(slots);
   }
 
   /** Starts a step. Until {@link end}, rules may push effects. */

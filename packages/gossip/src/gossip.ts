@@ -105,6 +105,8 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   /** The process has spent this many milliseconds since the last tick on its own work. */
   worked(ms: number): void {
     this.#ticker.workedMs += ms;
+    const { recentImports, nowMs } = this.#context;
+    if (recentImports !== null && nowMs <= recentImports.untilMs) recentImports.untilMs += ms;
   }
 
   /** Makes this primary leave its place to its replicas: see step-down.ts. */
@@ -359,10 +361,13 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     noteImport(this.#context, nowMs, slot);
   }
 
-  /** Another primary may take these slots from now on. */
-  startHandover(slots: SlotSet): void {
+  /** Another primary may take these slots from now on. With its id, the handover is saved and outlasts a restart. */
+  startHandover(slots: SlotSet, targetId?: string): void {
     const context = this.#context;
     context.handover = context.handover.union(slots);
+    if (targetId === undefined) return;
+    this.topology.handovers = [...this.topology.handovers, { slots, targetId }];
+    this.noteChange(true);
   }
 
   /**
@@ -372,6 +377,9 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   endHandover(slots: SlotSet, isTargetLost: boolean): void {
     const context = this.#context;
     context.handover = context.handover.difference(slots);
+    const others = this.topology.handovers.filter((one) => !one.slots.intersects(slots));
+    if (others.length < this.topology.handovers.length) this.noteChange(true);
+    this.topology.handovers = others;
     if (!isTargetLost) return;
     if (takeEpoch(context, 2 + this.topology.census.voters)) context.dirty.broadcast = true;
   }

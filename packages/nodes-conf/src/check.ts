@@ -4,6 +4,7 @@
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { wrongType } from './argument-types.ts';
 import { NodesConfError, type NodesConfErrorCode } from './errors.ts';
+import { checkHandover } from './handovers.ts';
 import { quote } from './labels.ts';
 import { isHost, isNodeId, isPort, type NodesConf, type NodesConfNode } from './nodes-conf.ts';
 
@@ -13,6 +14,7 @@ export function checkConf(conf: NodesConf): void {
   conf.nodes.forEach(checkValues);
   checkNumber(conf.currentEpoch, 'currentEpoch');
   checkNumber(conf.lastVoteEpoch ?? 0, 'lastVoteEpoch');
+  for (const handover of conf.handovers ?? []) checkHandover(handover);
   checkNodes(conf.nodes);
 }
 

@@ -1,6 +1,7 @@
 // Writes a whole file, so that the oldest of its readers understands every line of it, with the checksum at its end.
 
 import { checkConf } from './check.ts';
+import { formatHandovers } from './handovers.ts';
 import { formatVarsLabels, type LabelAudience, type NodesConfDialect } from './labels.ts';
 import { formatNodeLine } from './node-line.ts';
 import type { NodesConf, NodesConfNode } from './nodes-conf.ts';
@@ -31,6 +32,7 @@ function formatVars(conf: NodesConf, audience: LabelAudience): string {
   const fields = ['vars', VARS.currentEpoch, conf.currentEpoch];
   if (conf.lastVoteEpoch !== null) fields.push(VARS.lastVoteEpoch, conf.lastVoteEpoch);
   if (conf.wasReset) fields.push(VARS.wasReset, 1);
+  if (conf.handovers?.length) fields.push(VARS.handovers, formatHandovers(conf.handovers));
   fields.push(VARS.labels, formatVarsLabels(conf.nodes, audience));
   return fields.join(' ');
 }

@@ -35,6 +35,9 @@
  * The pair `slotmesh-reset 1` (`wasReset`) marks a node that has had neither slots nor a primary since CLUSTER RESET. At its
  * start it does not take the slots of the keys in its RDB file.
  *
+ * The pair `slotmesh-handovers <target id>,0-99,200;...` (`handovers`) names slots that the target of an atomic migration may
+ * have taken. After a start the node serves them only when that is settled.
+ *
  * ## What is noticed
  *
  * With the pair `crc64 <16 digits>` at its end, a file is believed only if that is the CRC64 (Jones, as in RDB files) of all

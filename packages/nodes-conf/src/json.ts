@@ -2,6 +2,7 @@
 // memory. What comes from outside is checked field by field.
 
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
+import type { Handover } from '@slotmesh/topology';
 import { wrongType } from './argument-types.ts';
 import { checkConf } from './check.ts';
 import { NodesConfError } from './errors.ts';
@@ -16,6 +17,7 @@ export interface NodesConfJson {
   readonly currentEpoch: number;
   readonly lastVoteEpoch: number | null;
   readonly wasReset?: boolean;
+  readonly handovers?: readonly { readonly targetId: string; readonly slots: string }[];
 }
 
 /** The configuration as a value that JSON can hold. */
@@ -23,7 +25,14 @@ export function nodesConfToJson(conf: NodesConf): NodesConfJson {
   if (!Array.isArray(conf?.nodes)) throw wrongType('a configuration', 'a NodesConf', conf);
   const nodes = conf.nodes.map((node) => ({ ...node, slots: node.slots.toString() }));
   const { currentEpoch, lastVoteEpoch, wasReset } = conf;
-  return { nodes, currentEpoch, lastVoteEpoch, ...(wasReset && { wasReset }) };
+  const handovers = conf.handovers?.map((one) => ({ ...one, slots: one.slots.toString() }));
+  return {
+    nodes,
+    currentEpoch,
+    lastVoteEpoch,
+    ...(wasReset && { wasReset }),
+    ...(handovers && { handovers }),
+  };
 }
 
 /**
@@ -37,6 +46,9 @@ export function nodesConfFromJson(value: unknown): NodesConf {
     currentEpoch: number(fields.get('currentEpoch'), 'currentEpoch'),
     lastVoteEpoch: orNull(number)(fields.get('lastVoteEpoch'), 'lastVoteEpoch'),
     ...(fields.has('wasReset') && { wasReset: flag(fields.get('wasReset'), 'wasReset') }),
+    ...(fields.has('handovers') && {
+      handovers: list(handover)(fields.get('handovers'), 'handovers'),
+    }),
   };
   for (const name of fields.keys()) if (!Object.hasOwn(conf, name)) throw unknown(name);
   checkConf(conf);
@@ -130,6 +142,14 @@ function openSlot(value: unknown, name: string): OpenSlot {
   return {
     slot: number(fields.get('slot'), `${name}.slot`),
     node: text(fields.get('node'), `${name}.node`),
+  };
+}
+
+function handover(value: unknown, name: string): Handover {
+  const fields = new Map(entriesOf(value, name));
+  return {
+    targetId: text(fields.get('targetId'), `${name}.targetId`),
+    slots: slots(fields.get('slots'), `${name}.slots`),
   };
 }
 

@@ -1,6 +1,7 @@
 // What a nodes.conf file says, as plain data: one node's memory of its cluster between two lives.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import type { Handover } from '@slotmesh/topology';
 
 /** A whole file. */
 export interface NodesConf {
@@ -15,6 +16,8 @@ export interface NodesConf {
   readonly lastVoteEpoch: number | null;
   /** The node has had neither slots nor a primary since CLUSTER RESET. Missing: false. */
   readonly wasReset?: boolean;
+  /** Slots that the target of an atomic migration may have taken. Missing: none. */
+  readonly handovers?: readonly Handover[];
 }
 
 /** A slot on its way to or from another node. */

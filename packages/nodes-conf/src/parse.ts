@@ -5,6 +5,7 @@ import { wrongType } from './argument-types.ts';
 import { checkNodes } from './check.ts';
 import { crc64 } from './crc64.ts';
 import { NodesConfError } from './errors.ts';
+import { readHandovers } from './handovers.ts';
 import { quote, readVarsLabels } from './labels.ts';
 import { parseNodeLine } from './node-line.ts';
 import {
@@ -19,6 +20,7 @@ export const VARS = {
   currentEpoch: 'currentEpoch',
   lastVoteEpoch: 'lastVoteEpoch',
   wasReset: 'slotmesh-reset',
+  handovers: 'slotmesh-handovers',
   labels: 'slotmesh-nodes',
   checksum: 'crc64',
 } as const;
@@ -155,7 +157,13 @@ export function readVars(
   }
   const lastVoteEpoch = readEpoch(vars, VARS.lastVoteEpoch, line);
   const wasReset = vars.get(VARS.wasReset) === '1';
-  return { currentEpoch, lastVoteEpoch, ...(wasReset && { wasReset }) };
+  const handovers = vars.get(VARS.handovers);
+  return {
+    currentEpoch,
+    lastVoteEpoch,
+    ...(wasReset && { wasReset }),
+    ...(handovers !== undefined && { handovers: readHandovers(handovers, line) }),
+  };
 }
 
 function pairsOf(fields: readonly string[], line: number): Map<string, string> {

@@ -43,6 +43,7 @@ export function toTopology(conf: NodesConf, options: ToTopologyOptions): Topolog
   topology.lastVoteEpoch = conf.lastVoteEpoch ?? 0;
   topology.hasVoteMemory = conf.lastVoteEpoch !== null;
   topology.wasReset = conf.wasReset ?? false;
+  topology.handovers = conf.handovers ?? [];
   return topology;
 }
 
@@ -120,8 +121,14 @@ export function fromTopology(topology: DurableTable, options: FromTopologyOption
     .map((node) => nodeOf(topology, node, options.tlsCluster ?? false));
   const lastVoteEpoch =
     (options.hasVoteMemory ?? topology.hasVoteMemory) ? topology.lastVoteEpoch : null;
-  const { currentEpoch, wasReset } = topology;
-  return { nodes, currentEpoch, lastVoteEpoch, ...(wasReset && { wasReset }) };
+  const { currentEpoch, wasReset, handovers = [] } = topology;
+  return {
+    nodes,
+    currentEpoch,
+    lastVoteEpoch,
+    ...(wasReset && { wasReset }),
+    ...(handovers.length > 0 && { handovers }),
+  };
 }
 
 function nodeOf(topology: DurableTable, index: NodeIndex, tlsCluster: boolean): NodesConfNode {

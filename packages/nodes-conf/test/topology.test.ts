@@ -6,6 +6,8 @@ import {
   formatNodesConf,
   fromTopology,
   type NodesConf,
+  nodesConfFromJson,
+  nodesConfToJson,
   parseNodesConf,
   toTopology,
 } from '../src/index.ts';
@@ -185,5 +187,27 @@ describe('what is saved of a table', () => {
     expect(conf.nodes[0].slots).toBe(SlotSet.ALL);
     expect(conf.nodes[1]).toMatchObject({ isConnected: true, primary: id('b'), configEpoch: 9 });
     expect(fromTopology(topology, { hasVoteMemory: false }).lastVoteEpoch).toBeNull();
+  });
+});
+
+describe('handovers', () => {
+  const handovers = [
+    { targetId: id('2'), slots: SlotSet.parse('0-99 200') },
+    { targetId: id('3'), slots: SlotSet.parse('7000') },
+  ];
+  const alone = `${id('1')} :1@2 myself,master - 0 0 1 connected 0-16383\nvars currentEpoch 1`;
+
+  it('pass through table, text and JSON', () => {
+    const table = toTopology(parseNodesConf(`${alone}\n`), { nowMs: NOW });
+    table.handovers = handovers;
+    const text = formatNodesConf(fromTopology(table.image()));
+    expect(text).toContain(` slotmesh-handovers ${id('2')},0-99,200;${id('3')},7000 `);
+    const json = JSON.stringify(nodesConfToJson(parseNodesConf(text)));
+    const again = toTopology(nodesConfFromJson(JSON.parse(json)), { nowMs: NOW });
+    expect(JSON.stringify(again.handovers)).toBe(JSON.stringify(handovers));
+  });
+
+  it.each([id('2'), 'x,1', `${id('2')},16384`])('%s is refused', (value) => {
+    expect(() => parseNodesConf(`${alone} slotmesh-handovers ${value}\n`)).toThrow(/handover/);
   });
 });

@@ -31,6 +31,7 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
       parts.loaded?.();
       replication.start(loaded?.history ?? null, isReplica);
       cluster?.dataLoaded(!hasData(server, loaded), loaded?.mayBeBehind);
+      if (topology !== undefined) server.exports.resume();
       if (topology === undefined && primary) replication.follow(primary.host, primary.port);
     }
     done(error);

@@ -6,6 +6,12 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import { HOT_FIELDS, Hot, type NodeColumns, StatusBit } from './columns.ts';
 import { NO_LINK, type NodeAddress, type NodeIndex, type NodeLabels } from './node.ts';
 
+/** Slots of this node that another primary may take at any moment, at the end of an atomic migration. */
+export interface Handover {
+  readonly slots: SlotSet;
+  readonly targetId: string;
+}
+
 /** The part of a table that is saved. Both a table and its image have it. */
 export interface DurableTable {
   readonly self: NodeIndex;
@@ -13,6 +19,7 @@ export interface DurableTable {
   readonly lastVoteEpoch: number;
   readonly hasVoteMemory: boolean;
   readonly wasReset?: boolean;
+  readonly handovers?: readonly Handover[];
   readonly migratingSlots: ReadonlyMap<number, NodeIndex>;
   readonly importingSlots: ReadonlyMap<number, NodeIndex>;
   nodes(): IterableIterator<NodeIndex>;
@@ -39,6 +46,7 @@ export class TopologyImage implements DurableTable {
   readonly lastVoteEpoch: number;
   readonly hasVoteMemory: boolean;
   readonly wasReset: boolean;
+  readonly handovers: readonly Handover[];
   readonly migratingSlots: ReadonlyMap<number, NodeIndex>;
   readonly importingSlots: ReadonlyMap<number, NodeIndex>;
   readonly #ids: readonly string[];
@@ -58,6 +66,7 @@ export class TopologyImage implements DurableTable {
     this.lastVoteEpoch = table.lastVoteEpoch;
     this.hasVoteMemory = table.hasVoteMemory;
     this.wasReset = table.wasReset ?? false;
+    this.handovers = table.handovers ?? [];
     this.migratingSlots = openSlots(table.migratingSlots);
     this.importingSlots = openSlots(table.importingSlots);
     this.#ids = columns.id.slice(0, limit);

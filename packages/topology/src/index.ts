@@ -32,7 +32,7 @@ export { PublicTopology as Topology } from './deprecated/topology.ts';
 export { countEpochSharers, EPOCH_MAX, epochAfter } from './epochs.ts';
 export { TopologyAssertionError, TopologyError } from './errors.ts';
 export type { NamedNode } from './id-hints.ts';
-export { type DurableTable, TopologyImage } from './image.ts';
+export { type DurableTable, type Handover, TopologyImage } from './image.ts';
 export { checkInvariants } from './invariants.ts';
 export {
   type LinkId,

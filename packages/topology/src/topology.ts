@@ -12,7 +12,7 @@ import { HOT_FIELDS, Hot, NodeColumns, StatusBit } from './columns.ts';
 import { TopologyError } from './errors.ts';
 import { FailureReports } from './failure-reports.ts';
 import { IdHints, type NamedNode } from './id-hints.ts';
-import { TopologyImage } from './image.ts';
+import { type Handover, TopologyImage } from './image.ts';
 import {
   type LinkId,
   type NewNode,
@@ -45,11 +45,10 @@ export class Topology extends NodeTimes {
    * identity and may have voted under the old one.
    */
   hasVoteMemory = true;
-  /**
-   * This node has had neither slots nor a primary since CLUSTER RESET. Its RDB file may still hold
-   * keys of the cluster that it has left.
-   */
+  /** This node has had neither slots nor a primary since CLUSTER RESET. Its RDB file may still hold keys of its former cluster. */
   wasReset = false;
+  /** They are saved, so that a node that restarts asks the target before it serves the slots. */
+  handovers: readonly Handover[] = [];
   /** The election of this node, while the primary that it replaced may still vote; otherwise null. */
   succession: Succession | null = null;
   /** Whether the cluster is served, as this node sees it. */

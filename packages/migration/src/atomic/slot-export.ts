@@ -5,7 +5,8 @@
 //   2. KEYS: all keys are copied. What changes afterwards is sent again, as often as needed. Each batch has a number, and is confirmed.
 //   3. When few keys are left, the source holds writes to the slots back, and sends the rest.
 //   4. PREPARE: the target has everything, and so have its replicas.
-//   5. TAKE: the target takes the slots with a new config epoch. The source lets the clients go on when it hears of that from the
+//   5. The source saves that it hands the slots over.
+//   6. TAKE: the target takes the slots with a new config epoch. The source lets the clients go on when it hears of that from the
 //      cluster. They are sent to the target.
 //
 // If the connection breaks, the next one continues where it ended: batches without a confirmation are sent again, and the target leaves out
@@ -13,7 +14,7 @@
 //
 // After TAKE the source does not know whether the target has the slots until it hears from it. It holds writes back until then, so no
 // write is lost. If the cluster counts the target as failed, the source keeps the slots, with a config epoch that the target's late
-// claim cannot beat.
+// claim cannot beat. A source that restarts with a saved handover continues from this point.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { type CommandArgument, encodeCommands, ReplyDecoder, ReplyError } from '@slotmesh/resp';
@@ -31,6 +32,7 @@ const SILENCE_MS_MAX = 5000;
 const ATTEMPTS_MAX = 10;
 /** Ends a refusal of a target that does not have the slots, and will not take them. */
 const NOT_TAKEN = '; the slots are not taken';
+const RESTARTED = 'This node has restarted, and the target has not taken the slots';
 const TARGET_LOST = 'The target node has failed, or is not a primary any more';
 
 /** The words of Valkey 9. The last three are final. */
@@ -72,10 +74,10 @@ export interface SlotExportCluster {
   isOwnerFor(ms: number): boolean;
   /** The target has left the cluster or failed, or a replica has replaced it. */
   isTargetLost(): boolean;
-  /** Whether the config epoch of this node is saved. The target takes a greater one, and this node must know its own after a restart. */
+  /** Whether the handover and the config epoch of this node are saved. The target takes a greater one, and this node must know its own after a restart. */
   saveState(): SaveState;
   /**
-   * From now on the target may take the slots. Until `endHandover` this node takes no new config epoch, because it would win
+   * Once this is saved, the target may take the slots. Until `endHandover` this node takes no new config epoch, because it would win
    * the slots back. Returns its present one.
    */
   startHandover(): number;
@@ -96,6 +98,8 @@ export interface SlotExportOptions {
   readonly takeoverMsMax: number;
   readonly source: SlotSource;
   readonly cluster: SlotExportCluster;
+  /** This node has restarted during the handover. Writes wait from this time until the outcome is known, and no keys are sent. */
+  readonly resumedAtMs?: number | undefined;
 }
 
 type Question = 'auth' | 'establish' | 'keys' | 'ack' | 'prepare' | 'take';
@@ -130,6 +134,10 @@ export class SlotExport {
   #isOpen = false;
   #isEstablished = false;
   #isCancelled = false;
+  /** The config epoch of this node during the handover; null outside of it. */
+  #handoverEpoch: number | null = null;
+  /** This node keeps the slots with a new config epoch. Writes wait until that is saved. */
+  #isOutbidding = false;
   #heldSinceMs: number | null = null;
   /** The target was asked for PREPARE since writes are held back. */
   #isPreparing = false;
@@ -142,6 +150,11 @@ export class SlotExport {
 
   constructor(options: SlotExportOptions) {
     this.#options = options;
+    if (options.resumedAtMs === undefined) return;
+    this.#hold(options.resumedAtMs);
+    this.state = 'failover-granted';
+    // TAKE is not sent again, so the epoch is not needed.
+    this.#handoverEpoch = 0;
   }
 
   get isOver(): boolean {
@@ -270,7 +283,7 @@ export class SlotExport {
     for (let reply = this.#decoder.next(); reply !== undefined; reply = this.#decoder.next()) {
       const question = this.#questions.shift();
       const error = reply instanceof ReplyError ? reply.message : null;
-      if (question !== undefined && !this.isOver) {
+      if (question !== undefined && !this.isOver && !this.#isOutbidding) {
         this.#answered(question, error, String(reply), nowMs);
       }
     }
@@ -307,7 +320,6 @@ export class SlotExport {
   #established(error: string | null, text: string, nowMs: number): void {
     if (error !== null) {
       if (this.state === 'failover-granted' && error.endsWith(NOT_TAKEN)) {
-        this.#options.cluster.endHandover(false);
         this.#end('failed', `The target has refused the slots: ${error}`, nowMs);
         return;
       }
@@ -323,12 +335,10 @@ export class SlotExport {
       return;
     }
     const wasGranted = this.state === 'failover-granted';
-    if (wasGranted) this.#options.cluster.endHandover(false);
     this.#release(nowMs);
-    if (this.#isCancelled) {
-      this.#end('cancelled', '', nowMs);
-      return;
-    }
+    if (this.#isCancelled) this.#end('cancelled', '', nowMs);
+    else if (this.#options.resumedAtMs !== undefined) this.#end('failed', RESTARTED, nowMs);
+    if (this.isOver) return;
     if (text !== 'CONTINUE') {
       this.#unconfirmed.length = 0;
       this.#batches = 0;
@@ -370,7 +380,14 @@ export class SlotExport {
     this.#options.source.holdWrites();
   }
 
+  #endHandover(isTargetLost: boolean): void {
+    if (this.#handoverEpoch === null) return;
+    this.#handoverEpoch = null;
+    this.#options.cluster.endHandover(isTargetLost);
+  }
+
   #release(nowMs: number): void {
+    this.#endHandover(false);
     if (this.#heldSinceMs === null) return;
     this.heldMs += nowMs - this.#heldSinceMs;
     this.#heldSinceMs = null;
@@ -404,15 +421,15 @@ export class SlotExport {
       this.#tryLater('This node has not heard from a majority of the primaries lately', nowMs);
       return;
     }
-    const saveState = cluster.saveState();
-    if (saveState === 'failing') {
+    if (cluster.saveState() === 'failing') {
       this.#tryLater('This node cannot save the configuration of the cluster', nowMs);
       return;
     }
+    this.#handoverEpoch ??= cluster.startHandover();
     // A save takes some milliseconds. The target is asked for PREPARE again meanwhile.
-    if (saveState === 'pending') return;
+    if (cluster.saveState() !== 'saved') return;
     this.state = 'failover-granted';
-    this.#ask('take', ['CLUSTER', 'SYNCSLOTS', 'TAKE', String(cluster.startHandover())]);
+    this.#ask('take', ['CLUSTER', 'SYNCSLOTS', 'TAKE', String(this.#handoverEpoch)]);
   }
 
   /** To be called several times a second, and when the cluster's table has changed. */
@@ -421,13 +438,11 @@ export class SlotExport {
     const { cluster } = this.#options;
     const isGranted = this.state === 'failover-granted';
     const owner = cluster.owner();
-    const isTargetLost = owner === 'source' && cluster.isTargetLost();
-    if (isGranted && (owner !== 'source' || isTargetLost)) cluster.endHandover(isTargetLost);
     if (owner === 'target' && isGranted) this.#end('success', '', nowMs);
     else if (owner !== 'source') {
       this.#end('failed', 'The slots are no longer owned by this node', nowMs);
-    } else if (isTargetLost) {
-      this.#end('failed', TARGET_LOST, nowMs);
+    } else if (this.#isOutbidding || cluster.isTargetLost()) {
+      if (!isGranted || this.#outbid()) this.#end('failed', TARGET_LOST, nowMs);
     } else if (
       !isGranted &&
       this.#heldSinceMs !== null &&
@@ -435,6 +450,18 @@ export class SlotExport {
     ) {
       this.#tryLater('Clients write faster than the target takes the changes', nowMs);
     }
+  }
+
+  /** Takes a config epoch that a late claim of the target cannot beat. True when clients may go on. */
+  #outbid(): boolean {
+    const { cluster, resumedAtMs } = this.#options;
+    if (!this.#isOutbidding) {
+      // A node that has restarted may have missed the target's claim. A majority reports it with its answers.
+      if (resumedAtMs !== undefined && !cluster.isOwnerFor(0)) return false;
+      this.#isOutbidding = true;
+      this.#endHandover(true);
+    }
+    return cluster.saveState() !== 'pending';
   }
 
   /** Ends the migration; the slots stay. After TAKE it ends when the target has said that it does not have them. */

@@ -25,6 +25,8 @@ export interface OutgoingMigrationParts {
   readonly name: string;
   readonly slots: SlotSet;
   readonly targetId: string;
+  /** The node has started with a saved handover of these slots. */
+  readonly isResumed: boolean;
 }
 
 export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
@@ -62,7 +64,9 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
       takeoverMsMax: Math.floor(config.number('cluster-node-timeout') * TAKEOVER_SHARE),
       source: this.#reader,
       cluster: this,
+      resumedAtMs: parts.isResumed ? this.#nowMs() : undefined,
     });
+    if (parts.isResumed) this.#reader.holdReads();
     this.readSettings();
     this.#connect();
   }
@@ -130,9 +134,9 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
   }
 
   startHandover(): number {
-    const { cluster, slots } = this.#parts;
+    const { cluster, slots, targetId } = this.#parts;
     this.#reader.holdReads();
-    cluster().execute({ kind: 'startHandover', slots });
+    cluster().execute({ kind: 'startHandover', slots, targetId });
     const { topology } = cluster();
     return topology.configEpochOf(topology.self);
   }

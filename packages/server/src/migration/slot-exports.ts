@@ -3,6 +3,7 @@
 
 import type { SlotExportPort, SlotMigrationFacts } from '@slotmesh/commands';
 import { SlotSet } from '@slotmesh/crc16-slots';
+import type { Handover } from '@slotmesh/topology';
 import type { Config } from '../config/config.ts';
 import type { Heartbeat } from '../heartbeat.ts';
 import type { Host, Log } from '../host.ts';
@@ -34,11 +35,21 @@ export class SlotExports implements SlotExportPort {
   }
 
   start(slots: SlotSet, targetId: string): void {
+    this.#add({ slots, targetId }, false);
+  }
+
+  /** To be called before clients are served. The slots of a saved handover wait until the target or the cluster settles their owner. */
+  resume(): void {
+    for (const handover of this.#parts.cluster().topology.handovers) this.#add(handover, true);
+  }
+
+  #add({ slots, targetId }: Handover, isResumed: boolean): void {
     const { host, log, heartbeat } = this.#parts;
     const name = newId(host);
-    const migration = new OutgoingMigration({ ...this.#parts, name, slots, targetId });
+    const migration = new OutgoingMigration({ ...this.#parts, name, slots, targetId, isResumed });
     this.#active.add(migration);
-    log.notice(`Slot migration ${name}: slots ${slots} to ${targetId}`);
+    const note = isResumed ? '. They were being handed over, and wait for the outcome' : '';
+    log.notice(`Slot migration ${name}: slots ${slots} to ${targetId}${note}`);
     if (this.#active.size === 1) heartbeat.add('looking after slot migrations', this.#watch);
   }
 
