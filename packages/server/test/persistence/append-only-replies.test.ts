@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { appending, failing, holding, incremental, kill } from '../support/appending.ts';
+import { LoneServer } from '../support/lone-server.ts';
 
 const OK = '+OK\r\n';
 
@@ -90,6 +91,46 @@ describe('appendfsync always', () => {
     node.time.advance(2000);
     expect(node.run('SET b 2')).toBe(OK);
     expect(appending('', kill(node)).run('MGET a b')).toBe('*2\r\n$1\r\n1\r\n$1\r\n2\r\n');
+  });
+
+  describe('shows no data after a crash until it has synced them', () => {
+    function restart() {
+      const before = appending('appendfsync always');
+      holding(before, 'sync');
+      before.run('SET a 1');
+      const config = 'appendonly yes\nappendfsync always';
+      const node = new LoneServer({ config, after: kill(before) });
+      const repair = failing(node, 'sync', 'EIO');
+      node.start(() => undefined);
+      node.time.advance(5000);
+      expect(node.run('GET a')).toMatch(/^-LOADING/);
+      expect(node.lines.filter((line) => line.includes("Can't sync"))).toHaveLength(1);
+      return { node, repair };
+    }
+
+    it('and writes them again when the disk works', () => {
+      const { node, repair } = restart();
+      const file = node.files.disk.files.get(incremental(1)) as Uint8Array;
+      file.fill(0, Buffer.from(file).indexOf('SET'));
+      repair();
+      node.time.advance(2000);
+      expect(node.run('GET a')).toBe('$1\r\n1\r\n');
+      expect(appending('', kill(node)).run('GET a')).toBe('$1\r\n1\r\n');
+    });
+
+    it('unless an operator accepts everysec', () => {
+      const { node } = restart();
+      expect(node.run('CONFIG SET appendfsync everysec')).toBe(OK);
+      node.time.advance(2000);
+      expect(node.run('GET a')).toBe('$1\r\n1\r\n');
+    });
+
+    it('and can be shut down meanwhile', () => {
+      const { node } = restart();
+      node.run('SHUTDOWN');
+      node.time.advance(2000);
+      expect(node.server.state).toBe('over');
+    });
   });
 });
 

@@ -381,8 +381,7 @@ export class AppendOnly implements AppendOnlyPort {
     const appender = this.feed.attach(yield* recovery.open());
     this.#earlierBytes = recovery.earlierBytes;
     this.#baseSizeBytes = this.#sizeBytes;
-    // After the death of a process the loaded data may be in the kernel's cache only. They are synced before anybody sees them.
-    // If that fails, the server starts and refuses writes.
+    // If the first seal cannot be synced, the server starts and refuses writes.
     yield* waitFor((done) => appender.sync(() => done(null)));
     this.feed.listed(appender);
     if (appender.failure !== null) this.feed.failed(appender.failure);

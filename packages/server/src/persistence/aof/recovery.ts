@@ -3,13 +3,16 @@
 
 import { type AofHistory, AofWriter } from '@slotmesh/aof';
 import type { Config } from '../../config/config.ts';
-import type { Host, Log } from '../../host.ts';
+import { fileFailureText } from '../../error-text.ts';
+import type { AppendFile, Host, Log } from '../../host.ts';
 import { newSeed } from '../../random.ts';
 import type { AppenderStart } from './appender.ts';
 import type { Folder } from './folder.ts';
 import type { ListedFile, LoadedFile, Loader } from './loader.ts';
 import { refuseNewerRdb } from './newer-rdb.ts';
 import { type Steps, waitFor } from './steps.ts';
+
+const SYNC_RETRY_MS = 1000;
 
 export interface RecoveryParts {
   readonly host: Host;
@@ -115,8 +118,7 @@ export class Recovery {
       const seed = verdict?.firstSeal?.seed ?? newSeed(host);
       const file = yield* folder.openAppend(path, goodBytes);
       try {
-        // A full disk refuses the writes that follow, but it can still sync what was loaded. A failure shows again at the next sync.
-        yield* waitFor((done) => file.sync(() => done(null)));
+        yield* this.#syncLoaded(file);
       } catch (error) {
         file.close();
         throw error;
@@ -139,6 +141,36 @@ export class Recovery {
       throw error;
     }
     return { file, writer };
+  }
+
+  /**
+   * After the death of a process the loaded data may be in the kernel's cache only. A full disk can still sync them. Under `always`
+   * no client may see them before that has succeeded. Under the other policies a failure shows again at the next sync.
+   */
+  *#syncLoaded(file: AppendFile): Steps {
+    const { host, config, log } = this.#parts;
+    const isNeeded = (): boolean => !this.wasClosed && config.text('appendfsync') === 'always';
+    let failure = yield (done) => file.sync(done);
+    if (failure === null || !isNeeded()) return;
+    log.warning(
+      `Can't sync ${this.#last.path}: ${fileFailureText(failure)}. Clients get LOADING until that works, or until CONFIG SET appendfsync everysec.`,
+    );
+    while (failure !== null && isNeeded()) {
+      yield* waitFor((done) => host.time.after(SYNC_RETRY_MS, () => done(null)));
+      failure = (yield* this.#writeTail(file)) ?? (yield (done) => file.sync(done));
+    }
+  }
+
+  /** After a failed fsync the kernel may have dropped these bytes. Returns the failure, or null. */
+  *#writeTail(file: AppendFile): Steps<unknown> {
+    const { goodBytes, tail = [] } = this.#last;
+    let at = tail.reduce((start, { length }) => start - length, goodBytes);
+    for (const bytes of tail) {
+      const failure = yield (done) => file.write(at, bytes, done);
+      if (failure !== null) return failure;
+      at += bytes.length;
+    }
+    return null;
   }
 
   *#upgrade(): Steps {
