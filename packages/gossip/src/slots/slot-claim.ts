@@ -79,6 +79,8 @@ function takeClaim(context: GossipContext, claimant: NodeIndex, header: BusHeade
   const { revision } = topology;
   applyClaim(context, claimant, configEpoch, slots);
   if (topology.revision !== revision) return;
+  // A claim on a recent import may only have been put off: see slot-defence.ts.
+  if (context.nowMs <= (context.recentImports?.untilMs ?? 0)) return;
   const { relinquishedSlots: relinquished } = topology;
   settledClaims.set(claimant, { slots, configEpoch, revision, relinquished });
 }

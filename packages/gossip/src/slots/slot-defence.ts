@@ -23,6 +23,8 @@
 // 3. A's claim arrives. D would delete the keys, and A does not want the slot any more.
 //
 // For a node timeout after the import, only the second condition is needed, once for each claimant.
+// Until it holds, D ignores the claim. D's own long work does not count, because D cannot announce
+// the import meanwhile.
 
 import type { BusHeader } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
@@ -65,7 +67,7 @@ export function noteAcceptsSlots(
 
 /**
  * Keeps this node's slots when a member claims them with a greater config epoch: takes a greater
- * one, if the conditions above hold. Returns true if it did.
+ * one, if the conditions above hold. Returns true if the slots stay.
  */
 export function defendSlots(
   context: GossipContext,
@@ -73,9 +75,10 @@ export function defendSlots(
   contested: readonly number[],
 ): boolean {
   const { topology, options, dirty } = context;
-  if (!options.lease || context.hasSteppedDown || !hasMajority(context)) return false;
-  if (!areJustImported(context, claimant, contested) && !isUninformed(context, claimant))
-    return false;
+  if (!options.lease || context.hasSteppedDown) return false;
+  const isImport = areJustImported(context, claimant, contested);
+  if (!hasMajority(context)) return isImport;
+  if (!isImport && !isUninformed(context, claimant)) return false;
   if (!takeEpoch(context, 1)) return false;
   dirty.broadcast = true;
   // From now on the claimant knows it. Two nodes must not outdo each other forever.

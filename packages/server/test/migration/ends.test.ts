@@ -10,6 +10,7 @@ const KEY = keyOf(SLOT, 0);
 const NODE_TIMEOUT_MS = 2000;
 const PATIENCE_MS = 30_000;
 const ALL_PACKETS = '-2';
+const PONGS = '1';
 const NO_PACKETS = '-1';
 
 /** Primaries with one replica each. The first primary has the key. */
@@ -200,6 +201,27 @@ describe('only the source is told that the slot has moved', () => {
     scene.dropPackets(NO_PACKETS, ...others);
     scene.expectServedBy(TARGET_REPLICA);
   });
+});
+
+it('a target without a majority keeps a slot that it has just imported', () => {
+  const scene = new Scene();
+  const { cluster } = scene;
+  scene.moveKey();
+  scene.dropPackets(PONGS, TARGET);
+  cluster.advance(NODE_TIMEOUT_MS + 100);
+  for (const other of [SOURCE, THIRD, SOURCE_REPLICA, 5]) {
+    for (const node of [TARGET, TARGET_REPLICA]) cluster.setCut(node, other, true);
+  }
+  expect(scene.setSlot(TARGET, 'NODE', TARGET)).toBe('OK');
+  for (const node of [SOURCE, THIRD, SOURCE, THIRD, SOURCE]) {
+    scene.call(node, 'CLUSTER', 'BUMPEPOCH');
+    cluster.advance(20);
+  }
+  cluster.mendCuts();
+  cluster.advance(600);
+  scene.dropPackets(NO_PACKETS, TARGET);
+  scene.call(TARGET, 'DEBUG', 'CLUSTERLINK', 'KILL', 'TO', scene.ids[THIRD]);
+  scene.expectServedBy(TARGET);
 });
 
 describe('a node still imports a slot whose move was given up', () => {
