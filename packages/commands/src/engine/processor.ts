@@ -174,7 +174,8 @@ export class Processor {
       return;
     }
     const nowMs = this.#ports.clock.wallMs();
-    server.nowMs = nowMs;
+    // Routing and WATCH look keys up while a script is paused. They must not expire a key that the script still sees.
+    server.nowMs = server.isBusy ? (server.scripts.paused?.nowMs ?? nowMs) : nowMs;
     session.lastCommandAtMs = nowMs;
     session.lastCommand = command === null ? 'NULL' : command.fullName;
     server.pushes.begin(session);

@@ -128,6 +128,22 @@ describe('a script that is paused', () => {
     expect(client.hear(1000)).toEqual([[101, 1], '102']);
   });
 
+  it.each([[[`GET ${FROM}`]], [['MULTI', `GET ${FROM}`, 'EXEC']], [[`WATCH ${FROM}`]]])(
+    'keeps a key that expires meanwhile, although another client sends %s',
+    (commands) => {
+      let calls = 0;
+      const { cluster, client } = start(0, () => ++calls === 200 && other.send(...commands));
+      const other = new Talk(cluster, 0);
+      cluster.call(1, 'CLUSTER', 'SETSLOT', '0', 'IMPORTING', id(cluster, 0));
+      cluster.call(0, 'CLUSTER', 'SETSLOT', '0', 'MIGRATING', id(cluster, 1));
+      client.say('CONFIG SET busy-reply-threshold 10');
+      const script = `redis.call('PEXPIRE', KEYS[1], 50) ${slow(400)} return redis.call('PTTL', KEYS[1])`;
+      client.send(['EVAL', script, '1', FROM]);
+      expect(client.hear(1000)).toEqual([50]);
+      expect(other.hear(0)).toHaveLength(commands.length);
+    },
+  );
+
   it.each([false, true])(
     'leaves all its writes or none in a manual failover (takeover: %s)',
     (takesOver) => {
