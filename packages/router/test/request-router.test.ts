@@ -224,3 +224,15 @@ it('redirects the commands of a client that has left, but does not keep them wai
   router.wake(100);
   expect(sentNow()).toEqual(['9 SET a 1']);
 });
+
+it('follows the redirection that ends an outage, however late it comes', () => {
+  const { send, reply, router, replies } = start('primary', { patienceMs: 500 });
+  send(0, 'GET b');
+  reply(0, '-CLUSTERDOWN The cluster is down');
+  router.wake(1000);
+  reply(1000, '-MOVED 3300 h:9');
+  expect(replies).toEqual([]);
+  router.wake(2000);
+  reply(2000, '-MOVED 3300 h:1');
+  expect(replies).toEqual(['-CLUSTERDOWN slot 3300 was redirected too often']);
+});

@@ -67,6 +67,8 @@ export class PendingRequest extends ReplyPlace {
   wait: Wait | null = null;
   /** How often it was sent. */
   attempts = 0;
+  /** The last attempt has failed for another reason than a redirection. */
+  wasUnserved = false;
   /** The node that ASK has named for the next attempt. */
   askNode: ClusterNode | null = null;
   /** Whether the last attempt was sent with ASKING. */

@@ -341,7 +341,11 @@ export class RequestRouter {
     const { lane, attempts, sinceMs } = request;
     // Requests that queue behind a refused one share its patience. Otherwise each would wait for the whole time.
     lane.stuckSinceMs ??= nowMs;
-    const waitedMs = nowMs - Math.max(sinceMs, lane.stuckSinceMs);
+    const isRedirection = reason === 'moved' || reason === 'ask';
+    // A redirection that ends an outage names the node that serves the slot now. It is followed however late it comes.
+    const isRecovery = isRedirection && request.wasUnserved;
+    request.wasUnserved = !isRedirection;
+    const waitedMs = isRecovery ? 0 : nowMs - Math.max(sinceMs, lane.stuckSinceMs);
     const delayMs = this.#retries.delayMs(reason, attempts, waitedMs);
     if (delayMs === null) return false;
     request.needsPrimary = true;
