@@ -27,8 +27,8 @@ export interface Sender {
   readonly protocol: 2 | 3;
   /** The number of the last attempt that had an effect, by key. */
   readonly lastExecuted: Map<string, number>;
-  /** Watches in the model what the client watches; null = nothing. */
-  watch: { readonly line: Line; readonly corrections: number } | null;
+  /** Watches in the model what the client watches; null = nothing. `first` is the WATCH that has begun it. */
+  watch: { readonly line: Line; readonly corrections: number; readonly first: Attempt } | null;
 }
 
 export class Attempt {
@@ -41,7 +41,7 @@ export class Attempt {
   readonly executions: Execution[][];
   /** The ids that `$` may stand for: those that the stream had between the sending and the first execution. */
   readonly lastIds: Set<string> = new Set();
-  /** When the command was last seen waiting at a node. */
+  /** When the command was last seen waiting at a node, for long enough that the proxy can notice it. */
   blockedMs: number = Number.NEGATIVE_INFINITY;
   /** When the client has closed its connection without a reply. */
   leftMs: number = Number.POSITIVE_INFINITY;

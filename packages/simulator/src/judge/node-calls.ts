@@ -22,10 +22,14 @@ export interface NodeCallsParts {
   readonly fail: Fail;
 }
 
+/** The proxy cannot distinguish a shorter wait from a slow refusal: see docs/proxy.md. */
+const BLOCKED_MS_MIN = 250;
+
 interface Blocked {
   readonly attempt: Attempt;
   readonly node: SimNode;
   readonly life: number;
+  readonly sinceMs: number;
 }
 
 export class NodeCalls {
@@ -84,16 +88,19 @@ export class NodeCalls {
     if (isInner) return;
     this.#running.delete(session);
     if (isWithdrawn && isUnit) return;
-    if (isBlocking(attempt.operation))
-      this.#blocked.set(session, { attempt, node, life: node.life });
+    if (isBlocking(attempt.operation)) {
+      const sinceMs = this.#parts.world.nowMs;
+      this.#blocked.set(session, { attempt, node, life: node.life, sinceMs });
+    }
     this.#parts.ledger.executed(running);
   }
 
   /** To be called often: notes which attempts are still waiting at a node. */
   noteBlocked(): void {
-    for (const [session, { attempt, node, life }] of this.#blocked) {
+    const { nowMs } = this.#parts.world;
+    for (const [session, { attempt, node, life, sinceMs }] of this.#blocked) {
       if (session.isWaiting && !session.closed && node.isUp && node.life === life) {
-        attempt.blockedMs = this.#parts.world.nowMs;
+        if (nowMs - sinceMs >= BLOCKED_MS_MIN) attempt.blockedMs = nowMs;
       } else this.#blocked.delete(session);
     }
   }

@@ -2,6 +2,7 @@
 
 import { CommandFlag } from '@slotmesh/command-table';
 import type { Reply } from '@slotmesh/resp';
+import type { Line } from '../applications/line.ts';
 import { canBlock } from '../workload/operation.ts';
 import { scriptWords } from '../workload/scripts.ts';
 import type { Attempt, Execution } from './attempt.ts';
@@ -35,8 +36,7 @@ export function replay(
     if (Number.isFinite(attempt.leftMs)) return whole([], false);
     // Fields that have expired before must not count as a change when the model comes to delete them.
     for (const key of keys) if (model.typeOf(key) === 'hash') model.call(['HLEN', key], nowMs);
-    sender.watch ??= { line: model.connect(), corrections: slot.corrections };
-    return whole(model.send(sender.watch.line, [words], nowMs), false);
+    return whole(model.send(watchLine(model, attempt, slot.corrections), [words], nowMs), false);
   }
   // The node discards what such a script has done. If it does not, later replies show that.
   if (error?.startsWith('ERR the script was ended')) return whole([], false);
@@ -59,9 +59,20 @@ export function replay(
 }
 
 /** A node with a paused script executes WATCH and nothing else. The model gets the script only at its end, so it watches nothing. */
-export function watchBesideScript(model: PlainServer, { sender }: Attempt): Result {
-  sender.watch ??= { line: model.connect(), corrections: -1 };
+export function watchBesideScript(model: PlainServer, attempt: Attempt): Result {
+  watchLine(model, attempt, -1);
   return whole(['OK'], false);
+}
+
+/** The proxy repeats a first WATCH whose reply was lost. The client has no reply yet, so the watch begins with the repeat. */
+function watchLine(model: PlainServer, attempt: Attempt, corrections: number): Line {
+  const { sender } = attempt;
+  if (sender.watch?.first === attempt) {
+    sender.watch.line.leave();
+    sender.watch = null;
+  }
+  sender.watch ??= { line: model.connect(), corrections, first: attempt };
+  return sender.watch.line;
 }
 
 /** A replica changes no data for its clients, and may answer with old ones. */
