@@ -13,6 +13,7 @@ import { changesBetween, SlotMoves, type Snapshot, snapshotOf } from './changes.
 import { HealthJudge } from './health.ts';
 import { HEAT_INTERVAL_MS, HeatMap, heatAdviceOf } from './heat-map.ts';
 import { isLive, loadsOf, migrationsOf, nodeViewOf, shardsOf } from './members.ts';
+import { TableReader } from './node-tables.ts';
 import type { Timeline } from './timeline.ts';
 import { type Survey, Watchers } from './watchers.ts';
 
@@ -42,8 +43,12 @@ export class ClusterWatch {
     this.#time = access.host.time;
     this.#store = store;
     this.#timeline = timeline;
-    const onChange = () => this.#surveySoon();
-    this.#watchers = new Watchers(new Membership(book), { access, heat: this.#heat, onChange });
+    this.#watchers = new Watchers(new Membership(book), {
+      access,
+      heat: this.#heat,
+      tables: new TableReader(),
+      onChange: () => this.#surveySoon(),
+    });
   }
 
   start(): void {

@@ -11,7 +11,6 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import {
   type ClusterReply,
   type ClusterTask,
-  clusterViewOf,
   type NodeAddress,
   NoReply,
 } from '@slotmesh/migration';
@@ -23,12 +22,11 @@ import type { MigrationView } from '../view/view.ts';
 import { EventFeed } from './event-feed.ts';
 import type { HeatMap } from './heat-map.ts';
 import { atomicMigrationsOf, listMigrationsOn } from './migrations.ts';
+import type { NodeTable, TableReader } from './node-tables.ts';
 import { productOf } from './server-name.ts';
 import { SlotSweep } from './slot-sweep.ts';
 import { SlowLog } from './slow-log.ts';
 
-/** Every node lists every other, so the work grows with the square of this number. */
-const NODES_MAX = 300;
 /** Counted in ticks and not in time: if the observer itself stalls, no node is blamed. */
 const SILENT_AFTER_TICKS = 6;
 /** Long, because each new connection to a hanging node stays in its accept queue. */
@@ -39,8 +37,6 @@ const RATE_INTERVAL_MS_MIN = 500;
 const LATENCY_SAMPLES = 5;
 /** The fields of CLUSTER INFO that do not change in a quiet cluster. */
 const STATE_FIELDS = /^cluster_(?:state|slots_\w+|known_nodes|size|\w+_epoch):.*$/gm;
-/** The fields of a line of CLUSTER NODES that do change. */
-const PING_TIMES = / \d+ \d+ (\d+) (?:dis)?connected/g;
 
 /** The answer for an address that has neither answered nor failed yet. */
 export const NOT_ASKED_YET: NoReply = new NoReply('it has not been asked yet');
@@ -48,6 +44,7 @@ export const NOT_ASKED_YET: NoReply = new NoReply('it has not been asked yet');
 export interface WatcherParts {
   readonly access: Access;
   readonly heat: HeatMap;
+  readonly tables: TableReader;
   /** The node's table or its failure has changed, or it has new events. */
   readonly onChange: () => void;
 }
@@ -60,8 +57,7 @@ export class NodeWatcher {
   failure: NoReply | ReplyError | null = NOT_ASKED_YET;
   /** Unix time. Null if it has never answered. */
   answeredAtMs: number | null = null;
-  /** The reply to CLUSTER NODES, without the times of PINGs. */
-  table = '';
+  table: NodeTable | null = null;
   info: Info = new Map();
   libraries: ClusterReply = null;
   migrations: readonly MigrationView[] = [];
@@ -73,7 +69,6 @@ export class NodeWatcher {
   /** Ticks since the running poll has received a reply. Null if none runs. */
   #waitedTicks: number | null = null;
   #state = '';
-  #slots = SlotSet.EMPTY;
   #latenciesMs: number[] = [];
   #sentCommands = 0;
   /** The commands of other clients, at the last reading. */
@@ -129,19 +124,22 @@ export class NodeWatcher {
       yield* this.#readAll(clusterInfo);
     this.#state = state;
     const ask = (commands: readonly Command[]) => this.#ask(commands);
-    yield* this.sweep.step(ask, this.#slots, this.info, this.latencyMs);
+    const slots = this.table?.view.nodes[0].slots ?? SlotSet.EMPTY;
+    yield* this.sweep.step(ask, slots, this.info, this.latencyMs);
   }
 
   *#readAll(clusterInfo: string): ClusterTask<void> {
     const sentBefore = this.#sentCommands;
-    const [infoText, table] = (yield* this.#ask([['INFO'], ['CLUSTER', 'NODES']])).map(required);
+    const [infoText, nodes] = (yield* this.#ask([['INFO'], ['CLUSTER', 'NODES']])).map(required);
     const info = infoOf(`${infoText}\n${clusterInfo}`);
     const isRestarted = info.get('run_id') !== this.info.get('run_id');
     if (isRestarted) this.#forgetProcess();
     this.#count(info, sentBefore);
     yield* this.#readLogs(info);
-    const isTableNew = this.#setTable(table.replace(PING_TIMES, ' 0 0 $1 connected'));
+    const table = this.#parts.tables.read(nodes, this.table);
+    const isTableNew = table !== this.table;
     const isStateNew = info.get('cluster_state') !== this.info.get('cluster_state');
+    this.table = table;
     this.info = info;
     this.#setFailure(null);
     if (isRestarted || isTableNew || isStateNew || this.feed.hasNews) this.#parts.onChange();
@@ -215,18 +213,6 @@ export class NodeWatcher {
       last === null
         ? numberOf(info.get('instantaneous_ops_per_sec'))
         : Math.max(0, (1000 * (commands - last.commands)) / (atMs - last.atMs));
-  }
-
-  /** Returns whether it has changed. A table that cannot be read fails this node, and not the survey of all. */
-  #setTable(table: string): boolean {
-    if (table === this.table) return false;
-    const { self, nodes } = clusterViewOf(table);
-    if (nodes.length > NODES_MAX) {
-      throw new Error(`it lists ${nodes.length} nodes, and at most ${NODES_MAX} can be watched`);
-    }
-    this.#slots = nodes.find(({ id }) => id === self)?.slots ?? SlotSet.EMPTY;
-    this.table = table;
-    return true;
   }
 
   #setFailure(failure: NoReply | ReplyError | null): void {

@@ -7,6 +7,7 @@ import type { ClusterReply, NodeCall, SurveyedNode } from '@slotmesh/migration';
 import type { Membership } from '../nodes/membership.ts';
 import { addressText, failureOf } from '../nodes/replies.ts';
 import { type Member, opinionsOf } from './members.ts';
+import { withoutRepeats } from './node-tables.ts';
 import { NOT_ASKED_YET, NodeWatcher, type WatcherParts } from './node-watcher.ts';
 
 export interface Survey {
@@ -45,9 +46,10 @@ export class Watchers {
       while (!step.done) {
         const calls = step.value.kind === 'call' ? step.value.calls : [];
         for (const { address } of calls) asked.add(addressText(address));
-        step = task.next({ nowMs: 0, replies: calls.map((call) => this.#latestReply(call)) });
+        const seen = new Set<string>();
+        step = task.next({ nowMs: 0, replies: calls.map((call) => this.#latestReply(call, seen)) });
       }
-      this.#members = this.#membersOf(step.value);
+      this.#members = this.#membersOf(step.value.map((node) => this.#withWholeTable(node)));
     } catch (error) {
       problem = (error as Error).message;
       this.#members = this.#members.map((member) => this.#silenced(member));
@@ -61,7 +63,7 @@ export class Watchers {
     return { members: this.#members, problem, isComplete };
   }
 
-  #latestReply({ address, command }: NodeCall): ClusterReply {
+  #latestReply({ address, command }: NodeCall, seenLines: Set<string>): ClusterReply {
     let watcher = this.#byAddress.get(addressText(address));
     if (watcher === undefined) {
       watcher = new NodeWatcher(address, this.#parts);
@@ -71,7 +73,13 @@ export class Watchers {
     if (watcher.failure !== null) return watcher.failure;
     if (command[0] === 'FUNCTION') return watcher.libraries;
     // INFO changes all the time, so its readers take it from the watcher.
-    return command[1] === 'NODES' ? watcher.table : '';
+    return command[1] === 'NODES' && watcher.table ? withoutRepeats(watcher.table, seenLines) : '';
+  }
+
+  #withWholeTable(node: SurveyedNode): SurveyedNode {
+    const { report } = node;
+    const view = report && this.#byAddress.get(addressText(report.address))?.table?.view;
+    return report && view ? { ...node, report: { ...report, view } } : node;
   }
 
   #membersOf(nodes: readonly SurveyedNode[]): Member[] {
