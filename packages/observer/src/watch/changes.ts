@@ -1,6 +1,6 @@
 // What has happened between two surveys. This works with every server, but sees no votes, and its times are late by up to a tick.
 
-import { isLive, type Member } from './members.ts';
+import { isLive, type Member, primariesOf } from './members.ts';
 import type { Occurrence } from './timeline.ts';
 
 type Change = Omit<Occurrence, 'atMs'>;
@@ -66,10 +66,11 @@ export class SlotMoves {
   /** The moves since the last call. */
   take(members: readonly Member[]): Change[] {
     const before = this.#before;
-    this.#before = members;
-    return members.flatMap((target) => {
+    const primaries = primariesOf(members);
+    this.#before = primaries;
+    return primaries.flatMap((target) => {
       const was = before.find(({ id }) => id === target.id);
-      if (was === undefined || was.primary !== null || was.slots.equals(target.slots)) return [];
+      if (was === undefined || was.slots.equals(target.slots)) return [];
       const gained = target.slots.difference(was.slots);
       return before
         .filter(({ slots }) => slots.intersects(gained))

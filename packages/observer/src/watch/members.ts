@@ -73,15 +73,23 @@ function linkStateOf(info: Info): NodeView['replication'] {
 }
 
 /**
- * A primary that has been replaced claims its slots until it learns of that, which may take as long as a partition. The greater config
- * epoch wins, as it will in the cluster.
+ * The primaries, with the slots that they own. One that has been replaced claims its slots until it learns of that, which may take as
+ * long as a partition. The greater config epoch wins, as it will in the cluster.
  */
-export function shardsOf(members: readonly Member[]): ShardView[] {
+export function primariesOf(members: readonly Member[]): Member[] {
   const primaries = members.filter(({ primary }) => primary === null);
-  const shards = primaries.map(({ id, slots: claimed, configEpoch }) => {
+  return primaries.map((member) => {
     const slots = primaries
-      .filter((rival) => rival.configEpoch > configEpoch && rival.slots.intersects(claimed))
-      .reduce((left, rival) => left.difference(rival.slots), claimed);
+      .filter(
+        (rival) => rival.configEpoch > member.configEpoch && rival.slots.intersects(member.slots),
+      )
+      .reduce((left, rival) => left.difference(rival.slots), member.slots);
+    return { ...member, slots };
+  });
+}
+
+export function shardsOf(members: readonly Member[]): ShardView[] {
+  const shards = primariesOf(members).map(({ id, slots }) => {
     const replicas = members.filter(({ primary }) => primary === id).map((replica) => replica.id);
     return { primary: id, replicas, slots: rangesOf(slots), slotCount: slots.count };
   });

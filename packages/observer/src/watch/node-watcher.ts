@@ -14,9 +14,9 @@ import {
   type NodeAddress,
   NoReply,
 } from '@slotmesh/migration';
-import { ReplyError } from '@slotmesh/resp';
+import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { Access, Command } from '../nodes/link.ts';
-import { failureOf, type Info, infoOf, numberOf, textOf } from '../nodes/replies.ts';
+import { failureOf, fieldsOf, type Info, infoOf, numberOf, textOf } from '../nodes/replies.ts';
 import { TaskRunner } from '../nodes/task-runner.ts';
 import type { MigrationView } from '../view/view.ts';
 import { EventFeed } from './event-feed.ts';
@@ -165,7 +165,9 @@ export class NodeWatcher {
       [
         areLibrariesDue ? ['FUNCTION', 'LIST', 'WITHCODE'] : null,
         (reply) => {
-          this.libraries = reply;
+          const hasCode = (library: Reply) =>
+            fieldsOf(library).get('library_code') instanceof Uint8Array;
+          this.libraries = Array.isArray(reply) ? reply.filter(hasCode) : null;
           this.#librariesAtMs = this.#nowMs;
         },
       ],
