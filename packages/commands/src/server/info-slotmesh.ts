@@ -10,13 +10,14 @@ import type { InfoFields, InfoSource } from './info-sections.ts';
 const ENDED: ReadonlySet<string> = new Set(['success', 'failed', 'cancelled']);
 
 export function slotmeshSection({ server }: InfoSource): InfoFields {
-  const { cluster, server: process } = server.ports;
+  const { cluster } = server.ports;
+  const isReady = server.ports.server.isReady?.();
   const { slowLog } = server.observer;
   const fields: InfoField[] = [
     ['slowlog_length', slowLog.length],
     ['slowlog_last_id', slowLog.entries(1)[0]?.id ?? 0],
   ];
-  if (process.isReady !== undefined) fields.push(['ready', process.isReady() ? 1 : 0]);
+  if (isReady !== undefined) fields.push(['ready', isReady ? 1 : 0]);
   return cluster === null ? fields : [...fields, ...clusterFields(server, cluster)];
 }
 

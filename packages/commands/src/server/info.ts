@@ -81,8 +81,8 @@ function valueText([, value, decimals]: InfoField): string {
 
 /** The fields of all sections, and those of CLUSTER INFO. */
 export function allStatistics(server: ServerState): InfoField[] {
-  const { server: process, clock, cluster } = server.ports;
-  const source: InfoSource = { server, facts: process.facts(), nowMs: clock.wallMs() };
+  const { clock, cluster } = server.ports;
+  const source: InfoSource = { server, facts: server.ports.server.facts(), nowMs: clock.wallMs() };
   const fields = SECTIONS.flatMap((section) => section.fields(source));
   return cluster === null ? fields : [...fields, ...clusterInfo(cluster)];
 }
