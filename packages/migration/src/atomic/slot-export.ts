@@ -454,10 +454,10 @@ export class SlotExport {
 
   /** Takes a config epoch that a late claim of the target cannot beat. True when clients may go on. */
   #outbid(): boolean {
-    const { cluster, resumedAtMs } = this.#options;
+    const { cluster } = this.#options;
     if (!this.#isOutbidding) {
-      // A node that has restarted may have missed the target's claim. A majority reports it with its answers.
-      if (resumedAtMs !== undefined && !cluster.isOwnerFor(0)) return false;
+      // This node may be the one that was cut off. A majority reports the target's claim with its answers.
+      if (!cluster.isOwnerFor(0)) return false;
       this.#isOutbidding = true;
       this.#endHandover(true);
     }

@@ -317,4 +317,20 @@ describe('the last step', () => {
     expect(trial.migration.state).toBe('failed');
     expect(trial.cluster.log).toEqual(['start', 'outbid']);
   });
+
+  it('outbids only with a majority, and holds writes until the new epoch is saved', () => {
+    const trial = new Trial();
+    const { cluster, source } = trial;
+    trial.prepare();
+    trial.answer('+READY');
+    Object.assign(cluster, { hasLostTarget: true, hasMajority: false });
+    trial.pass(100);
+    expect([cluster.log, source.isHeld]).toEqual([['start'], true]);
+    Object.assign(cluster, { hasMajority: true, saved: 'pending' });
+    trial.pass(100);
+    expect([cluster.log, source.isHeld]).toEqual([['start', 'outbid'], true]);
+    Object.assign(cluster, { hasLostTarget: false, saved: 'saved' });
+    trial.pass(100);
+    expect([trial.migration.state, source.isHeld]).toEqual(['failed', false]);
+  });
 });
