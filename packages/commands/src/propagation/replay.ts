@@ -45,7 +45,9 @@ export interface Replay {
   readonly lastError: string;
   /** How many commands have failed. Each one in a transaction counts. */
   readonly failedCount: number;
-  /** Executes all complete commands of the source. Those after MULTI are kept, and run at EXEC. `notApplied` may throw to stop it. */
+  /** A script has run for long. Call {@link apply} again in a later turn, before the source gets more bytes. */
+  readonly isPaused: boolean;
+  /** Executes all complete commands of the source, or until a script pauses. Those after MULTI run at EXEC. `notApplied` may throw to stop it. */
   apply(source: ReplaySource, notApplied: NotApplied): void;
   /** The next file begins: in database 0, and without an open transaction. */
   nextFile(): void;
@@ -76,6 +78,12 @@ const BY_KEY: ReadonlyMap<string, { readonly name: string; readonly step: number
 const NOT_UNDERSTOOD =
   /^ERR (syntax error|unknown|unsupported|unrecognized|wrong number of arg|invalid stream ID|DB index|DUMP payload|bad data format)|not allowed in cluster mode|cluster support disabled/i;
 
+interface PausedScript {
+  readonly command: Command;
+  readonly args: Arguments;
+  readonly nowMs: number;
+}
+
 export class FileReplay implements Replay {
   lastError = '';
   failedCount = 0;
@@ -87,7 +95,12 @@ export class FileReplay implements Replay {
   /** Where each command of the batch begins in the file. */
   readonly #positions = new Float64Array(this.#batch.commands.length);
   readonly #found = new FoundKeys();
+  /** How many commands of the batch have begun. */
+  #begunCount = 0;
   #queue: KeptArguments[] | null = null;
+  /** What is left of the transaction whose EXEC was the last command, in reverse order. */
+  #committed: KeptArguments[] = [];
+  #paused: PausedScript | null = null;
 
   constructor(server: ServerState, calls: Calls, lookAhead: LookAhead) {
     this.#server = server;
@@ -96,24 +109,35 @@ export class FileReplay implements Replay {
     server.setReplaying(this.#session);
   }
 
+  get isPaused(): boolean {
+    return this.#paused !== null;
+  }
+
   apply(source: ReplaySource, notApplied: NotApplied): void {
     const server = this.#server;
-    const batch = this.#batch;
-    server.nowMs = server.ports.clock.wallMs();
-    while (this.#readBatch(source)) {
-      this.#lookAhead.prepare(this.#session, batch);
-      for (let i = 0; i < batch.size; i++) {
-        const pending = batch.commands[i];
-        const outcome = this.#apply(pending.command, pending, pending.slot);
-        if (outcome !== 'ok') notApplied(outcome, this.#positions[i]);
-      }
-    }
+    server.nowMs = this.#paused?.nowMs ?? server.ports.clock.wallMs();
+    do {
+      const outcome = this.#step(source);
+      if (outcome === null) return;
+      if (outcome !== 'ok') notApplied(outcome, this.#positions[this.#begunCount - 1]);
+    } while (this.#paused === null);
+  }
+
+  /** Runs the next command, or the next part of a script. Null if there is none. */
+  #step(source: ReplaySource): ReplayOutcome | null {
+    if (this.#paused !== null) return this.#continueScript(this.#paused);
+    const queued = this.#committed.pop();
+    if (queued !== undefined) return this.#applyEach([queued]);
+    if (this.#begunCount === this.#batch.size && !this.#readBatch(source)) return null;
+    const pending = this.#batch.commands[this.#begunCount++];
+    return this.#apply(pending.command, pending, pending.slot);
   }
 
   /** Commands are read ahead, so that the memory of their keys is fetched together. False if there is none. */
   #readBatch(source: ReplaySource): boolean {
     const batch = this.#batch;
     batch.size = 0;
+    this.#begunCount = 0;
     while (batch.size < batch.commands.length) {
       const entry = source.next();
       if (entry === null) break;
@@ -121,6 +145,7 @@ export class FileReplay implements Replay {
       this.#positions[batch.size] = source.entryStart;
       batch.add(source);
     }
+    if (batch.size > 0) this.#lookAhead.prepare(this.#session, batch);
     return batch.size > 0;
   }
 
@@ -186,7 +211,7 @@ export class FileReplay implements Replay {
     } else if (fullName === 'exec') {
       if (queue === null) return this.#fail(fullName, 'ERR EXEC without MULTI');
       this.#queue = null;
-      return this.#applyEach(queue);
+      this.#committed = queue.reverse();
     } else if (fullName === 'discard') this.#queue = null;
     return 'ok';
   }
@@ -201,10 +226,25 @@ export class FileReplay implements Replay {
   }
 
   #run(command: Command, args: Arguments, slot: number): ReplayOutcome {
+    return this.#ended(command, args, this.#calls.replay(this.#session, command, args, slot));
+  }
+
+  #continueScript({ command, args }: PausedScript): ReplayOutcome {
+    this.#paused = null;
+    this.#calls.callAgain(this.#session, command, args, 0);
+    if (!this.#server.isBusy) this.#server.runIdleTasks();
+    return this.#ended(command, args, false);
+  }
+
+  #ended(command: Command, args: Arguments, hasFailed: boolean): ReplayOutcome {
+    const server = this.#server;
     const session = this.#session;
     const { reply } = session;
-    const hasFailed = this.#calls.replay(session, command, args, slot);
-    if (session.waitsFor !== null) this.#server.waiting.cancel(session);
+    if (session.waitsFor !== null) server.waiting.cancel(session);
+    if (server.isBusy) {
+      this.#paused = { command, args, nowMs: server.nowMs };
+      return 'ok';
+    }
     // The error of a script is seen only in its reply.
     const mayHaveFailed = hasFailed || (command.flags & CommandFlag.script) !== 0;
     const error = mayHaveFailed ? reply.read(errorIn) : null;

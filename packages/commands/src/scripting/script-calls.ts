@@ -122,7 +122,8 @@ export class ScriptCalls {
     this.#isObeyed = caller.isPrimaryLink;
     this.#hasEffects = false;
     // The stream of the primary is not held up, so its scripts run in one part.
-    this.#isInParts = this.#isObeyed || settings.busyThresholdMs <= 0;
+    const isOfStream = this.#isObeyed && caller !== this.#server.replaySession;
+    this.#isInParts = isOfStream || settings.busyThresholdMs <= 0;
     this.#isLogged = !this.#isInParts;
     this.#trace = 0;
     const { session } = this;

@@ -163,6 +163,28 @@ describe.each([
     expect(node.lines.join('\n')).toContain('WRONGTYPE');
   });
 
+  it.each([false, true])(
+    'pauses a slow script, so that clients get LOADING (in MULTI: %s)',
+    (isQueued) => {
+      const lua = "for i = 1, 2000 do redis.call('INCR', KEYS[1]) end redis.call('HLEN', KEYS[1])";
+      const commands = [`EVAL ${lua.replaceAll(' ', '\t')} 1 a`, 'INCR a'];
+      const after = withCommands(isQueued ? ['MULTI', ...commands, 'EXEC'] : commands);
+      const node = new LoneServer({ config: 'appendonly yes\nbusy-reply-threshold 5', after });
+      node.slowDown();
+      node.start(() => undefined);
+      let pauses = 0;
+      const look = (): void => {
+        if (node.server.processor.isBusy) pauses++;
+        if (node.server.state !== 'running') node.hostTime.soon(look);
+      };
+      node.hostTime.soon(look);
+      node.time.advance(1000);
+      expect(pauses).toBeGreaterThan(1);
+      expect(node.run('GET a')).toBe(bulk('2001'));
+      expect(node.run('INFO persistence')).toContain('aof_last_load_commands_failed:1\r');
+    },
+  );
+
   it('loads its transaction although a client would need a password', () => {
     const node = appending('requirepass secret', written());
     expect(node.run('AUTH secret\r\nGET a')).toBe(`+OK\r\n${bulk('4')}`);

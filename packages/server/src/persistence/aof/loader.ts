@@ -188,15 +188,24 @@ export class Loader {
     range: Record<'start' | 'tailStart' | 'end', number>,
   ): Steps<Uint8Array[]> {
     const { replay } = this.#parts;
+    const { time } = this.#parts.host;
     const reader = new AofReader(range.start);
     const tail: Uint8Array[] = [];
     replay.nextFile();
-    yield* this.#read(path, range.start, range.end, (piece, position) => {
-      reader.push(piece);
+    const apply = (): void =>
       replay.apply(reader, (outcome, at) => this.#notApplied(outcome, `${path} at byte ${at}`));
+    const take = (piece: Uint8Array, position: number): void => {
+      reader.push(piece);
+      apply();
       const skipped = Math.max(0, range.tailStart - position);
       if (skipped < piece.length) tail.push(piece.subarray(skipped));
       this.#advance(piece.length);
+    };
+    yield* this.#read(path, range.start, range.end, take, function* endScripts(): Steps {
+      while (replay.isPaused) {
+        yield* waitFor((done) => time.soon(() => done(null)));
+        apply();
+      }
     });
     return tail;
   }
@@ -215,12 +224,13 @@ export class Loader {
     this.#parts.persistence.loaded(this.#loadedBytes);
   }
 
-  /** Passes the bytes from `start` to `end` to `take`, in slices. The pieces are the caller's. */
+  /** Passes the bytes from `start` to `end` to `take`, in slices. The pieces are the caller's. `finish` runs after each. */
   *#read(
     path: string,
     start: number,
     end: number,
     take: (piece: Uint8Array, position: number) => unknown,
+    finish?: () => Steps,
   ): Steps {
     const { time } = this.#parts.host;
     const file = this.#open(path);
@@ -233,6 +243,7 @@ export class Loader {
         for (let at = Math.max(0, start - position); at < stop; at += PIECE_BYTES) {
           const piece = chunk.subarray(at, Math.min(at + PIECE_BYTES, stop));
           if (take(piece, position + at) === 'stop') return;
+          if (finish !== undefined) yield* finish();
           if (time.monotonicMs() < untilMs) continue;
           yield* waitFor((done) => time.soon(() => done(null)));
           untilMs = time.monotonicMs() + SLICE_MS;
