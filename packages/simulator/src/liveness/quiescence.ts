@@ -136,9 +136,10 @@ function votesInUse(nodes: readonly SimNode[]): Verdict {
   return null;
 }
 
-/** Q7. */
+/** Q7. A replica learns from its stream that a slot is closed, so it is checked when it has one. Q5 demands that. */
 function openSlot(nodes: readonly SimNode[]): Verdict {
-  for (const { topology, index } of nodes) {
+  for (const { topology, index, replication } of nodes) {
+    if (!replication.isPrimary && !replication.isLinkUp) continue;
     const [slot] = [...topology.migratingSlots.keys(), ...topology.importingSlots.keys()];
     if (slot !== undefined) return `Q7: slot ${slot} is still open at node ${index}`;
   }
