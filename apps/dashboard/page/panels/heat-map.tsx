@@ -17,7 +17,7 @@ const RAMP = ['--heat-0', '--heat-1', '--heat-2', '--heat-3', '--heat-4'];
 const TICKS = [0, 4096, 8192, 12_288, 16_383];
 
 const FORMATS: Record<HotSlot['metric'], (value: number) => string> = {
-  operations: (value) => `${formatCount(value)}/s`,
+  operations: (value) => `${value < 10 ? value.toFixed(1) : formatCount(value)} ops/s`,
   keys: (value) => formatAmount(value, 'key'),
   bytes: formatBytes,
 };
@@ -95,7 +95,8 @@ export function HeatMap({ columns, metric, cluster }: HeatMapProps) {
         <span class="muted">{hottest.length > 0 ? 'Top slots' : `No ${metric} in any slot`}</span>
         {hottest.map(({ slot, value }) => (
           <span key={slot} style={cluster.styleOf(cluster.ownerOf(slot)?.primary ?? '')}>
-            <span class="swatch" /> {slot} <span class="muted">{FORMATS[metric](value)}</span>
+            <span class="swatch" /> <strong>{slot}</strong>{' '}
+            <span class="muted">{FORMATS[metric](value)}</span>
           </span>
         ))}
         <span class="heat-legend muted" aria-hidden="true">

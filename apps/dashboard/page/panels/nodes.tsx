@@ -13,6 +13,8 @@ import type { ViewProps } from './props.ts';
 
 /** A longer table scrolls. It gets a filter, and its shards in trouble come first. */
 const SHORT_TABLE_NODES_MAX = 16;
+/** Commands per second. The nodes of an idle cluster must not look busy. */
+const FULL_BAR_COMMANDS_MIN = 100;
 
 export function Nodes(props: ViewProps) {
   const { view, cluster, canAct } = props;
@@ -31,7 +33,7 @@ export function Nodes(props: ViewProps) {
   return (
     <Panel
       title="Shards and nodes"
-      class="nodes"
+      class={isLong ? 'nodes long' : 'nodes'}
       summary={`${formatAmount(cluster.serving.length, 'shard')}, ${formatAmount(view.nodes.length, 'node')}`}
       tools={
         isLong && (
@@ -65,16 +67,17 @@ function select(shards: readonly ShardView[], filter: string, cluster: Cluster):
 function Table(props: ViewProps & { shards: readonly ShardView[]; round: LoadRound | undefined }) {
   const { cluster, shards, round, canAct } = props;
   const loads = new Map(round?.nodes.map((load) => [load.id, load]));
-  const busiest = Math.max(1, ...[...loads.values()].map((load) => load.commandsPerSecond));
+  const busiest = Math.max(
+    FULL_BAR_COMMANDS_MIN,
+    ...[...loads.values()].map((load) => load.commandsPerSecond),
+  );
   return (
     <Scroller label="Table of nodes">
       <table>
         <thead>
           <tr>
-            <th class="shard">
-              <span>Slots</span>
-            </th>
-            <th>Node</th>
+            <th class="shard">Slots</th>
+            <th class="node">Node</th>
             <th class="role">Role</th>
             <th class="number epoch">Epoch</th>
             <th class="number lag">Lag</th>
@@ -118,8 +121,9 @@ interface RowProps extends ViewProps {
 function Row({ view, shard, node, load, busiest, canAct, open }: RowProps) {
   const leads = node.id === shard.primary;
   const { silence } = node;
+  const bar = { backgroundSize: `${(100 * (load?.commandsPerSecond ?? 0)) / busiest}% 20px` };
   let cells: ComponentChildren = FIGURES.map(({ name, format }) => (
-    <td key={name} class={`number ${name}`}>
+    <td key={name} class={`number ${name}`} style={name === 'commandsPerSecond' ? bar : undefined}>
       {load ? format(load[name]) : '–'}
     </td>
   ));
@@ -132,19 +136,14 @@ function Row({ view, shard, node, load, busiest, canAct, open }: RowProps) {
     );
   }
   return (
-    <tr
-      data-silent={silence !== null || undefined}
-      style={{ '--load': `${(load?.commandsPerSecond ?? 0) / busiest}` }}
-    >
+    <tr data-silent={silence !== null || undefined}>
       {leads && <ShardCell shard={shard} />}
       <th scope="row" class="node">
-        <div>
-          {!leads && <Icon name="replica" />}
-          <button type="button" onClick={() => open({ kind: 'node', node: node.id })}>
-            {node.address}
-          </button>
-          <TroubleBadge node={node} />
-        </div>
+        {!leads && <Icon name="replica" />}
+        <button type="button" onClick={() => open({ kind: 'node', node: node.id })}>
+          {node.address}
+        </button>
+        <TroubleBadge node={node} />
       </th>
       <td class={leads ? 'role' : 'role muted'}>{node.role}</td>
       <td class="number epoch">{node.configEpoch}</td>
@@ -173,16 +172,15 @@ function ShardCell({ shard: { slots, slotCount, replicas } }: { shard: ShardView
     <th
       class="shard"
       scope="rowgroup"
+      title={formatSlots(slots, 20)}
       rowSpan={1 + replicas.length}
       data-empty={slotCount === 0 || undefined}
     >
-      <span title={formatSlots(slots, 20)}>
-        {slotCount === 0 ? 'No slots' : formatSlots(slots.slice(0, 1), 1)}
-        {slots.length > 1 && <span class="muted"> +{slots.length - 1}</span>}
-        {slotCount > 0 && replicas.length > 0 && (
-          <div class="muted">{formatAmount(slotCount, 'slot')}</div>
-        )}
-      </span>
+      {slotCount === 0 ? 'No slots' : formatSlots(slots.slice(0, 1), 1)}
+      {slots.length > 1 && <span class="muted"> +{slots.length - 1}</span>}
+      {slotCount > 0 && replicas.length > 0 && (
+        <div class="muted">{formatAmount(slotCount, 'slot')}</div>
+      )}
     </th>
   );
 }

@@ -22,7 +22,7 @@ export function Slots({ view: { heat, heatAdvice, migrations }, cluster }: ViewP
   const [chosen, choose] = useState<HotSlot['metric'] | null>(null);
   return useMemo(() => {
     const has = (metric: HotSlot['metric']) => heat.some((column) => column[metric] !== null);
-    const metric = chosen ?? (has('operations') ? 'operations' : 'keys');
+    const metric = chosen ?? (heat.length === 0 || has('operations') ? 'operations' : 'keys');
     return (
       <Panel
         title="Slots"
