@@ -8,8 +8,13 @@ import { describeInChromium } from './support/suite.ts';
 import { accessibilityFindings, pressByKeyboard } from './support/tab.ts';
 
 const MIGRATION = {
-  ...{ source: idOf(2), target: idOf(4), slots: [[6000, 6099]], method: 'atomic' },
-  ...{ keysDone: 400, keysTotal: 1000, message: '' },
+  source: idOf(2),
+  target: idOf(4),
+  slots: [[6000, 6099]],
+  method: 'atomic',
+  keysDone: 400,
+  keysTotal: 1000,
+  message: '',
 } as const;
 
 describeInChromium('the page', (open) => {

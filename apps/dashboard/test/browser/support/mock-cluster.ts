@@ -120,8 +120,11 @@ export class MockCluster {
     this.emit('fail', 0);
     this.changeNode(0, { failure: 'fail' });
     const finding = {
-      ...{ code: 'NODE_UNREACHABLE', severity: 'failure', nodes: [idOf(0)] },
-      ...{ message: `The primary ${addressOf(0)} does not answer.`, advice: 'Start it again.' },
+      code: 'NODE_UNREACHABLE',
+      severity: 'failure',
+      nodes: [idOf(0)],
+      message: `The primary ${addressOf(0)} does not answer.`,
+      advice: 'Start it again.',
     } as const;
     this.change({ health: { status: 'failure', problem: null, findings: [finding] } });
     this.emit('election', 1, { epoch: 99, replaces: idOf(0) });
