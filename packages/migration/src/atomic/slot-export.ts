@@ -27,6 +27,8 @@ const FEW_KEYS = 1000;
 /** Writes are held back for this long at most before TAKE. Then clients go on, and the next attempt has less to send. */
 const HOLD_MS_MAX = 3000;
 const RETRY_MS = 1000;
+/** Between two checks whether the handover is saved. */
+const SAVE_POLL_MS = 1;
 /** After so much time without anything to send the target is told that the source is still there. */
 const SILENCE_MS_MAX = 5000;
 const ATTEMPTS_MAX = 10;
@@ -270,7 +272,11 @@ export class SlotExport {
     }
     const isReady = this.#heldSinceMs !== null && this.#unconfirmed.length === 0;
     if (!isReady || this.#questions.length > 0) return null;
-    const { takeoverMsMax } = this.#options;
+    const { takeoverMsMax, cluster } = this.#options;
+    if (this.#handoverEpoch !== null && cluster.saveState() === 'pending') {
+      this.#waitsUntilMs = nowMs + SAVE_POLL_MS;
+      return null;
+    }
     this.#isPreparing = true;
     this.#ask('prepare', ['CLUSTER', 'SYNCSLOTS', 'PREPARE', String(takeoverMsMax)]);
     return this.#toSend.shift() ?? null;
@@ -426,7 +432,7 @@ export class SlotExport {
       return;
     }
     this.#handoverEpoch ??= cluster.startHandover();
-    // A save takes some milliseconds. The target is asked for PREPARE again meanwhile.
+    // A save takes some milliseconds. The target is asked for PREPARE again afterwards, so that its time starts then.
     if (cluster.saveState() !== 'saved') return;
     this.state = 'failover-granted';
     this.#ask('take', ['CLUSTER', 'SYNCSLOTS', 'TAKE', String(this.#handoverEpoch)]);

@@ -242,8 +242,9 @@ describe('the last step', () => {
     trial.cluster.saved = 'pending';
     trial.prepare();
     trial.answer('+READY');
-    expect(trial.sent()).toEqual(['PREPARE 100']);
+    expect([trial.sent(), trial.cluster.log]).toEqual([[], ['start']]);
     trial.cluster.saved = 'saved';
+    expect(trial.sent()).toEqual(['PREPARE 100']);
     trial.answer('+READY');
     expect(trial.sent()).toEqual(['TAKE 7']);
   });
