@@ -26,6 +26,7 @@ export type {
   ProposedMove,
   RebalanceProposal,
 } from './view/actions.ts';
+export type { SlotRange } from './view/slot-range.ts';
 export { applyUpdate, EMPTY_VIEW, HISTORY_MAX, type Update } from './view/update.ts';
 export {
   HEAT_CELL_SLOTS,
@@ -39,7 +40,6 @@ export {
   type NodeView,
   type Present,
   type ShardView,
-  type SlotRange,
   type SlowCommand,
   type TimelineEvent,
   type TimelineEventKind,

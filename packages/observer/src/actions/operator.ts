@@ -13,8 +13,8 @@ import type { Access } from '../nodes/link.ts';
 import type { AddressBook } from '../nodes/membership.ts';
 import { TaskRunner } from '../nodes/task-runner.ts';
 import type { Action, Operation } from '../view/actions.ts';
+import { rangesOf } from '../view/slot-range.ts';
 import type { ViewStore } from '../view/store.ts';
-import { rangesOf } from '../watch/migrations.ts';
 import type { Timeline } from '../watch/timeline.ts';
 import { type Steering, steerMigrations } from './steer-migration.ts';
 

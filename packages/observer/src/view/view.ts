@@ -5,6 +5,7 @@
 
 import type { Finding } from '@slotmesh/migration';
 import type { Operation, RebalanceProposal } from './actions.ts';
+import type { SlotRange } from './slot-range.ts';
 
 /** A cluster as it is, and its recent history. */
 export interface View extends Present, History {
@@ -73,9 +74,6 @@ export interface NodeView {
   /** Null while it answers the observer. */
   readonly silence: { readonly sinceMs: number; readonly reason: string } | null;
 }
-
-/** Slots from the first to the last, both included. */
-export type SlotRange = readonly [first: number, last: number];
 
 /** A primary, its slots and its replicas. A slot that is in no shard has no owner. */
 export interface ShardView {

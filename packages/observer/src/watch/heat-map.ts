@@ -2,7 +2,6 @@
 
 import { SLOT_COUNT, type SlotSet } from '@slotmesh/crc16-slots';
 import { HEAT_CELL_SLOTS, type HeatColumn, type HotSlot } from '../view/view.ts';
-import type { SlotFigures } from './slot-sweep.ts';
 
 export const HEAT_INTERVAL_MS = 5000;
 const HOTTEST_MAX = 5;
@@ -13,6 +12,15 @@ interface WorkReading {
   readonly run: string;
   readonly counter: number;
   readonly atMs: number;
+}
+
+/** What a node reports about its slots beside their keys. */
+export interface SlotFigures {
+  /** False if it has no CLUSTER SLOT-STATS. */
+  readonly hasCommand: boolean;
+  readonly hasBytes: boolean;
+  /** What it counts per slot: commands, their time, or nothing. */
+  readonly work: 'commands' | 'time' | null;
 }
 
 /** A primary that answers and has slots. */

@@ -2,6 +2,7 @@
 
 import type { SurveyedNode } from '@slotmesh/migration';
 import { type Info, numberOf } from '../nodes/replies.ts';
+import { rangesOf } from '../view/slot-range.ts';
 import type {
   LoadRound,
   MigrationView,
@@ -10,7 +11,7 @@ import type {
   ShardView,
   Totals,
 } from '../view/view.ts';
-import { openMigrationsOf, rangesOf } from './migrations.ts';
+import { openMigrationsOf } from './migrations.ts';
 import type { NodeWatcher } from './node-watcher.ts';
 import { serverNameOf } from './server-name.ts';
 

@@ -4,7 +4,8 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import type { ClusterReply, ClusterView } from '@slotmesh/migration';
 import type { Command } from '../nodes/link.ts';
 import { fieldsOf, listOf, numberOf, textOf } from '../nodes/replies.ts';
-import type { MigrationView, SlotRange } from '../view/view.ts';
+import { rangesOf } from '../view/slot-range.ts';
+import type { MigrationView } from '../view/view.ts';
 import type { Product } from './server-name.ts';
 
 const ENDED = /^(success|completed|failed|cancell?ed)$/;
@@ -51,8 +52,4 @@ export function openMigrationsOf({ self, migrating }: ClusterView): MigrationVie
     keysTotal: null,
     message: '',
   }));
-}
-
-export function rangesOf(slots: SlotSet): SlotRange[] {
-  return slots.ranges().map(({ start, end }) => [start, end]);
 }

@@ -8,12 +8,14 @@ import type { ClusterReply, ClusterTask } from '@slotmesh/migration';
 import type { ObserverHost } from '../api.ts';
 import type { Command } from '../nodes/link.ts';
 import { failureOf, type Info, listOf, numberOf, textOf } from '../nodes/replies.ts';
-import { HEAT_INTERVAL_MS, type HeatMap } from './heat-map.ts';
+import { HEAT_INTERVAL_MS, type HeatMap, type SlotFigures } from './heat-map.ts';
 import { productOf } from './server-name.ts';
 
 const SLOTS_AT_ONCE = 512;
-/** The share of its time that a node may spend on sweeps. The first sweep does not wait for it. */
+/** The share of its time that a node may spend on sweeps. */
 const TIME_SHARE = 0.0075;
+/** These do not wait for the budget, because a rate needs two. */
+const FREE_SWEEPS = 2;
 /** Limits savings and debts. A reply that was late for another reason must not stop the sweeps for minutes. */
 const CREDIT_MS_MAX = 150;
 /** The keys of a node are idle while these fields of INFO stay the same. */
@@ -21,15 +23,6 @@ const ACTIVITY_FIELDS = ['keyspace_hits', 'keyspace_misses', 'rdb_changes_since_
 const IDLE_INTERVAL_MS = 30_000;
 
 type Ask = (commands: readonly Command[]) => ClusterTask<readonly ClusterReply[]>;
-
-/** What a node reports about its slots beside their keys. */
-export interface SlotFigures {
-  /** False if it has no CLUSTER SLOT-STATS. */
-  readonly hasCommand: boolean;
-  readonly hasBytes: boolean;
-  /** What it counts per slot: commands, their time, or nothing. */
-  readonly work: 'commands' | 'time' | null;
-}
 
 const KEYS_ONLY: SlotFigures = { hasCommand: true, hasBytes: false, work: null };
 
@@ -62,10 +55,12 @@ export class SlotSweep {
 
   /** Reads the next slots, if that is due. `latencyMs` is the time of a reply that costs nothing. */
   *step(ask: Ask, owned: SlotSet, info: Info, latencyMs: number): ClusterTask<void> {
+    // A replica that is promoted begins with the free sweeps.
+    if (owned.count === 0) return this.reset();
     const startMs = this.#time.monotonicMs();
     this.#credit(TIME_SHARE * (startMs - this.#creditedAtMs));
     this.#creditedAtMs = startMs;
-    if (this.finished > 0 && this.#creditMs < 0) return;
+    if (this.finished >= FREE_SWEEPS && this.#creditMs < 0) return;
     if (this.#unread.length === 0) this.#beginIfDue(owned, info, startMs);
     if (this.#unread.length === 0) return;
     const slots = this.#unread.splice(0, SLOTS_AT_ONCE).filter((slot) => owned.has(slot));
