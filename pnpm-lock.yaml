@@ -523,6 +523,9 @@ importers:
       '@msgpack/msgpack':
         specifier: ^3.1.3
         version: 3.1.3
+      playwright-core:
+        specifier: 1.66.1
+        version: 1.66.1
 
   packages/proxy-core:
     dependencies:

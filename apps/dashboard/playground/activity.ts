@@ -16,7 +16,7 @@ export type Activity =
 
 export const FREE_PLAY = { kind: 'free', cluster: 'primaries=3 replicas=1 timeout=4s' } as const;
 
-const FILE_BYTES_MAX = 32 << 20;
+const FILE_BYTES_MAX = 16 << 20;
 
 export function readUrl(): { activity: Activity; language: Language } {
   const query = new URLSearchParams(location.search);

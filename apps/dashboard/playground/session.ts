@@ -175,17 +175,13 @@ export class Session {
 
   /** Returns whether the pace has reached its goal. */
   async #tick(): Promise<boolean> {
-    const { pace, speed, nowMs, recording } = this.state;
+    const { pace, speed, nowMs } = this.state;
     const realMs = performance.now();
     const dueMs = this.#owedMs + Math.min(realMs - this.#tickMs, GAP_MS_MAX) * speed;
     const isSeeking = pace === 'seeking';
     const forMs = isSeeking ? this.#seekUntilMs - nowMs : Math.floor(dueMs);
-    const answer = await this.#ask(
-      recording === null
-        ? { kind: 'advance', forMs, stopsAt: isSeeking ? this.#stopsAt : [] }
-        : { kind: 'seek', atMs: nowMs + forMs },
-      isSeeking ? 0 : TICK_MS,
-    );
+    const stopsAt = isSeeking ? this.#stopsAt : [];
+    const answer = await this.#ask({ kind: 'advance', forMs, stopsAt }, isSeeking ? 0 : TICK_MS);
     this.#tickMs = realMs;
     this.#owedMs = isSeeking ? 0 : dueMs % 1;
     if (answer.kind === 'error' || this.state.pace !== pace) return false;

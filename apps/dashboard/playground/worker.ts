@@ -59,6 +59,7 @@ function answer(request: Request): Answer {
   if (request.kind === 'open') subject = new Recording(decodeFile(request.bytes));
   if (subject instanceof Recording) {
     if (request.kind === 'seek') subject.seek(request.atMs);
+    if (request.kind === 'advance') subject.advance(request.forMs);
     return { kind: 'recording', frame: subject.takeFrame() };
   }
   if (request.kind === 'enter') subject.enter(request.text, request.prompt);

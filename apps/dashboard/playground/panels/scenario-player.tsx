@@ -108,6 +108,20 @@ function Steps({ session, steps, language, restart }: StepsProps) {
   };
   return (
     <>
+      <div class="pg-buttons">
+        <button
+          type="button"
+          class="button primary"
+          aria-disabled={!canGoOn}
+          onClick={() => canGoOn && session.beginStep()}
+        >
+          {line > 0 && !isOver ? words.running : done === 0 ? words.start : words.next}
+        </button>
+        <button type="button" class="button" onClick={restart}>
+          {words.again}
+        </button>
+        <span class="muted">{words.step(shown + 1, steps.length)}</span>
+      </div>
       <p class="pg-narration" aria-live="polite">
         {textOf(step.narration, language)
           .split('`')
@@ -125,20 +139,6 @@ function Steps({ session, steps, language, restart }: StepsProps) {
           {failure === null ? words.end : words.failed}
         </p>
       )}
-      <footer>
-        <button
-          type="button"
-          class="button primary"
-          aria-disabled={!canGoOn}
-          onClick={() => canGoOn && session.beginStep()}
-        >
-          {line > 0 && !isOver ? words.running : done === 0 ? words.start : words.next}
-        </button>
-        <button type="button" class="button" onClick={restart}>
-          {words.again}
-        </button>
-        <span class="muted">{words.step(shown + 1, steps.length)}</span>
-      </footer>
     </>
   );
 }

@@ -44,6 +44,11 @@ export class Recording {
     this.seek(0);
   }
 
+  /** Goes forward, at most to the end of the run. */
+  advance(forMs: number): void {
+    this.seek(this.#nowMs + forMs);
+  }
+
   /** Goes to a time of the run, or to its nearest end. */
   seek(atMs: number): void {
     const { views, simulatedMs } = this.#run;
