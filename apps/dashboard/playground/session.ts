@@ -39,16 +39,19 @@ const TICK_MS = 100;
 const GAP_MS_MAX = 250;
 const SEEK_MS_MAX = 20_000;
 const ENTRIES_MAX = 300;
+/** The cluster counts as quiet this long after the reader's last request. */
+const QUIET_AFTER_MS = 8000;
 
 export class Session {
   state: SessionState;
   /** The picture sets this. `spanMs` is the real time over which these messages have left. */
-  onFlights: (flights: readonly Flight[], spanMs: number) => void = () => {};
+  onFlights: (flights: readonly Flight[], spanMs: number, isQuiet: boolean) => void = () => {};
   readonly #engine = new Engine();
   readonly #listeners = new Set<() => void>();
   readonly #viewers = new Set<(update: Update) => void>();
   #view = EMPTY_VIEW;
   #entryCount = 0;
+  #quietFromMs = 0;
   #isLooping = false;
   /** The real time of the last tick, and the fraction of a virtual millisecond that it has left over. */
   #tickMs = 0;
@@ -200,7 +203,11 @@ export class Session {
     const change =
       answer.kind === 'recording' ? { recording: answer.frame } : this.#take(answer.frame);
     this.#set({ ...change, nowMs, nodes });
-    this.onFlights(flights, spanMs);
+    const { pace, speed, recording } = this.state;
+    const isAttended =
+      request.kind !== 'advance' || pace !== 'running' || speed < 1 || recording !== null;
+    if (isAttended) this.#quietFromMs = performance.now() + QUIET_AFTER_MS;
+    this.onFlights(flights, spanMs, performance.now() > this.#quietFromMs);
     return answer;
   }
 

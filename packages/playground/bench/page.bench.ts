@@ -36,7 +36,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     const { page } = await openTab(browser, site.url + TEN_NODES);
     await page.waitForFunction(READY);
     const spanMs = quick ? 200 : 20_000;
-    // The first seconds compile the nodes' code.
+    // The first seconds compile the nodes' code, and draw every heartbeat.
     await sleep(spanMs);
     const rows = [await measureIdle('heartbeats drawn', browser, page, spanMs)];
     await page.getByLabel('Heartbeats').uncheck();

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { decode } from '@msgpack/msgpack';
 import { optionsOf, RunRecorder, type RunRecording, Simulation } from '@slotmesh/simulator';
 import { describe, expect, it } from 'vitest';
@@ -40,6 +41,15 @@ describe('a recording', () => {
     expect(count).toBe(run.views.slice(1).flatMap(({ messages }) => messages).length);
     recording.advance(1e9);
     expect(recording.takeFrame().nowMs).toBe(run.simulatedMs);
+  });
+
+  it('opens a file that a released simulator has written', () => {
+    const file = readFileSync(new URL('version-1.msgpack', import.meta.url));
+    const recording = new Recording(decode(file));
+    recording.advance(60_000);
+    const { seed, nowMs, nodes } = recording.takeFrame();
+    expect([seed, nowMs]).toEqual([3, 9992]);
+    expect(nodes.map(({ name }) => name)).toEqual(['n0', 'n1', 'n2', 'n3']);
   });
 
   const [first] = run.views;

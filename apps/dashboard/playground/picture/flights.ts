@@ -28,6 +28,9 @@ const ROUTINE_FLIGHT_MS = 450;
 const NEWS_FLIGHT_MS = 800;
 /** Routine messages get fewer frames, because they never end. */
 const ROUTINE_FRAME_MS = 50;
+/** In a quiet cluster, routine messages are shown in waves. Nothing is painted between two waves, which saves most of the CPU. */
+const WAVE_MS = 300;
+const WAVE_EVERY_MS = 4000;
 /** A message that has just left is drawn this far along its way, clear of its sender. */
 const HEAD_START = 0.25;
 /** The two directions keep apart, in pixels. */
@@ -56,6 +59,7 @@ export class FlightPainter {
   readonly #observers: readonly { disconnect(): void }[];
   #isVisible = true;
   #isScheduled = false;
+  #waveFromMs = 0;
 
   /** `clockMs` gives the virtual time. */
   constructor(canvas: HTMLCanvasElement, clockMs: (realMs: number) => number) {
@@ -76,16 +80,20 @@ export class FlightPainter {
   }
 
   /** The flights have left one after the other, within `spanMs` of real time. */
-  add(flights: readonly Flight[], spanMs: number): void {
+  add(flights: readonly Flight[], spanMs: number, isQuiet: boolean): void {
     const realMs = performance.now();
     const nowMs = this.#clockMs(realMs);
+    if (flights.some(({ kind }) => kind === 'ping') && realMs > this.#waveFromMs + WAVE_EVERY_MS) {
+      this.#waveFromMs = realMs;
+    }
+    const isResting = isQuiet && realMs > this.#waveFromMs + WAVE_MS;
     for (const [i, flight] of flights.toSorted((a, b) => a.sentMs - b.sentMs).entries()) {
       const { kind, from, to } = flight;
       const key = `${from} ${to} ${kind}`;
       const earlier = this.#shown.get(key);
       // A step skips time. What has arrived meanwhile is not shown.
       const isSkipped = spanMs === 0 && flight.sentMs + flight.takesMs <= nowMs;
-      if (isSkipped || !this.#isWanted(kind)) continue;
+      if (isSkipped || !this.#isWanted(kind) || (isResting && !LOOKS[kind].label)) continue;
       if (earlier !== undefined && earlier.untilMs > realMs && spanMs > 0) continue;
       const question = this.#shown.get(`${to} ${from} ${QUESTIONS[kind]}`);
       const fromMs = Math.max(realMs + (spanMs * i) / flights.length, question?.untilMs ?? 0);

@@ -119,7 +119,7 @@ function Flights({
       session.clockMs(realMs),
     );
     painter.current = made;
-    session.onFlights = (flights, spanMs) => made.add(flights, spanMs);
+    session.onFlights = (...batch) => made.add(...batch);
     return () => made.close();
   }, [session]);
   useLayoutEffect(() => {

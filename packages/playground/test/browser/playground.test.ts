@@ -143,7 +143,10 @@ describeInChromium('the playground', (open) => {
     await button(page, 'Run time').waitFor();
     await page.getByLabel('Position').fill('2000');
     await page.getByRole('timer').getByText('0:02.000').waitFor();
-    await page.getByRole('log').locator('pre:last-child', { hasText: /^0:0[012]\./ }).waitFor();
+    await page
+      .getByRole('log')
+      .locator('pre:last-child', { hasText: /^0:0[012]\./ })
+      .waitFor();
     expect(await accessibilityFindings(page)).toEqual([]);
   });
 
