@@ -46,6 +46,8 @@ export function App() {
   const restart = (): void => start({ ...activity });
   const panel = (
     <div class="playground" data-activity={activity.kind}>
+      {/* Otherwise the health of the cluster is the page's heading. */}
+      {activity.kind === 'recording' && <h1 class="visually-hidden">Recordings</h1>}
       <div class="pg-intro">
         <Segmented
           label="Activity"
