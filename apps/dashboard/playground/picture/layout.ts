@@ -44,7 +44,7 @@ export function shardsOf(nodes: readonly SceneNode[]) {
     }));
 }
 
-/** The state of a node's process, what the others think of it, and what it thinks of the cluster. */
+/** The state of a node's process, and the worst that the others think of it. */
 export function troublesOf(
   node: SceneNode,
   nodes: readonly SceneNode[],
@@ -53,9 +53,13 @@ export function troublesOf(
     nodes.filter((other) => other.process === 'up' && other[flag].includes(node.name)).length;
   const troubles: [isSo: boolean, tone: Tone, text: string][] = [
     [node.process !== 'up', 'muted', node.process],
-    [count('suspected') > 0, 'warning', `PFAIL ×${count('suspected')}`],
+    [count('suspected') > 0 && count('failed') === 0, 'warning', `PFAIL ×${count('suspected')}`],
     [count('failed') > 0, 'failure', `FAIL ×${count('failed')}`],
-    [node.process === 'up' && !node.isClusterOk, 'failure', 'CLUSTERDOWN'],
   ];
   return troubles.filter(([isSo]) => isSo).map(([, tone, text]) => ({ tone, text }));
+}
+
+/** Whether the node answers commands with CLUSTERDOWN. */
+export function isRefusing(node: SceneNode): boolean {
+  return node.process === 'up' && !node.isClusterOk;
 }

@@ -3,7 +3,7 @@
 import type { SceneNode } from '@slotmesh/playground';
 import { formatAmount, formatCount, formatSlots } from '../../page/model/format.ts';
 import { type Session, useSession } from '../session.ts';
-import { rangesOf } from './layout.ts';
+import { isRefusing, rangesOf } from './layout.ts';
 
 interface NodeBarProps {
   readonly session: Session;
@@ -19,6 +19,7 @@ export function NodeBar({ session, node, nodes }: NodeBarProps) {
     node.slots !== '' && `slots ${formatSlots(rangesOf(node), 2)}`,
     !node.isReplica && `epoch ${node.configEpoch}`,
     formatAmount(node.keys, 'key'),
+    isRefusing(node) && 'answers CLUSTERDOWN',
     suspected.length > 0 && `suspects ${suspected.join(' ')}`,
     failed.length > 0 && `counts ${failed.join(' ')} as failed`,
     cutFrom.length > 0 && `cannot reach ${cutFrom.join(' ')}`,

@@ -8,7 +8,7 @@ import { Panel } from '../../page/parts/panel.tsx';
 import { useColours } from '../../page/parts/theme.tsx';
 import { type Session, useSession } from '../session.ts';
 import { FlightPainter, LOOKS } from './flights.ts';
-import { type Point, placeNodes, rangesOf, shardsOf, troublesOf } from './layout.ts';
+import { isRefusing, type Point, placeNodes, rangesOf, shardsOf, troublesOf } from './layout.ts';
 import { LoadCounts, NodeBar } from './node-bar.tsx';
 
 const COLOURS = ['--surface', ...Object.values(LOOKS).map(({ colour }) => colour)];
@@ -20,8 +20,8 @@ const LEGEND = [
   ['request', 'vote request'],
   ['vote', 'vote'],
 ] as const;
-/** More nodes are drawn smaller. */
-const ROOMY_NODES_MAX = 10;
+/** More nodes are drawn smaller, and without their roles in words. */
+const ROOMY_NODES_MAX = 9;
 const ARCS_MAX = 64;
 
 type Places = ReadonlyMap<string, Point>;
@@ -98,6 +98,7 @@ function Legend() {
           <span class="dot" style={{ '--tone': `var(${LOOKS[kind].colour})` }} /> {text}
         </li>
       ))}
+      <li class="pg-refusing">CLUSTERDOWN</li>
     </ul>
   );
 }
@@ -190,6 +191,7 @@ function NodeButton({ node, nodes, cluster, place, isSelected, onClick }: NodeBu
       data-process={node.process}
       data-role={node.isReplica ? 'replica' : 'primary'}
       data-above={place.y < 40 || undefined}
+      data-refusing={isRefusing(node) || undefined}
       aria-pressed={isSelected}
       onClick={onClick}
     >
