@@ -22,8 +22,9 @@ export async function readPageFile(path: string): Promise<{ type: string; bytes:
   const [, name, extension] = FILE.exec(path === '/' ? '/index.html' : path) ?? [];
   const type = TYPES.get(extension);
   if (type === undefined) return null;
-  // This module may be part of another package's bundle.
-  const manifest = createRequire(import.meta.url).resolve('@slotmesh/dashboard/package.json');
+  // This module may be part of another package's bundle. The search begins above it, because `dist/commonjs` has a manifest that hides ours.
+  const { resolve } = createRequire(new URL('../', import.meta.url));
+  const manifest = resolve('@slotmesh/dashboard/package.json');
   try {
     return { type, bytes: await readFile(join(dirname(manifest), 'dist', 'page', name)) };
   } catch (error) {
