@@ -149,28 +149,29 @@ export class Recovery {
    */
   *#syncLoaded(file: AppendFile): Steps {
     const { host, config, log } = this.#parts;
-    const isNeeded = (): boolean => !this.wasClosed && config.text('appendfsync') === 'always';
-    let failure = yield (done) => file.sync(done);
-    if (failure === null || !isNeeded()) return;
-    log.warning(
-      `Can't sync ${this.#last.path}: ${fileFailureText(failure)}. Clients get LOADING until that works, or until CONFIG SET appendfsync everysec.`,
-    );
-    while (failure !== null && isNeeded()) {
+    for (let attempt = 1; !this.wasClosed && config.text('appendfsync') === 'always'; attempt++) {
+      const failure = yield* this.#rewriteTail(file);
+      if (failure === null) return;
+      if (attempt === 1) {
+        log.warning(
+          `Can't sync ${this.#last.path}: ${fileFailureText(failure)}. Clients get LOADING until that works, or until CONFIG SET appendfsync everysec.`,
+        );
+      }
       yield* waitFor((done) => host.time.after(SYNC_RETRY_MS, () => done(null)));
-      failure = (yield* this.#writeTail(file)) ?? (yield (done) => file.sync(done));
     }
+    yield* waitFor((done) => file.sync(() => done(null)));
   }
 
-  /** After a failed fsync the kernel may have dropped these bytes. Returns the failure, or null. */
-  *#writeTail(file: AppendFile): Steps<unknown> {
-    const { goodBytes, tail = [] } = this.#last;
+  /** After a failed fsync, also one of the last process, the next one succeeds without these bytes. Returns the failure, or null. */
+  *#rewriteTail(file: AppendFile): Steps<unknown> {
+    const { goodBytes, tail } = this.#last;
     let at = tail.reduce((start, { length }) => start - length, goodBytes);
     for (const bytes of tail) {
       const failure = yield (done) => file.write(at, bytes, done);
       if (failure !== null) return failure;
       at += bytes.length;
     }
-    return null;
+    return yield (done) => file.sync(done);
   }
 
   *#upgrade(): Steps {
