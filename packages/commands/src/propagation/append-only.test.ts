@@ -87,6 +87,21 @@ describe('the feed', () => {
     expect(client.session.awaitedPosition).toBe(file.position);
   });
 
+  test('a paused script that outlasts the backlog leaves no EXEC for the next replica', () => {
+    const { node, client, file, replication } = appending();
+    let nowUs = 0;
+    node.monotonicUs = () => (nowUs += 1000);
+    set(node, 'busy-reply-threshold', '1');
+    file.feed.isActive = false;
+    client.run('EVAL', "redis.call('incr', 'n') for i = 1, 500 do redis.call('ping') end", '0');
+    expect(replication.take()).toEqual(['MULTI', '0 incr n']);
+    replication.feed.isActive = false;
+    while (node.later.length > 0) node.later.shift()!();
+    replication.feed.isActive = true;
+    client.run('SET', 'a', '1');
+    expect(replication.take()).toEqual(['0 SET a 1']);
+  });
+
   test('only data that are discarded for good are flushed in the file', () => {
     const { node, file, replication } = appending();
     node.processor.emptyData();

@@ -40,9 +40,9 @@ export class ChangeFeed {
     this.#migration = new UnitFrame(this.#listeners);
   }
 
-  /** Whether any sink wants changes. The other methods need no call otherwise. */
+  /** Whether any sink wants changes, or a unit has to be ended whose sink has gone meanwhile. The other methods need no call otherwise. */
   get isActive(): boolean {
-    return this.#activeSinks !== 0 && !this.isSuspended;
+    return (this.#activeSinks !== 0 || this.#isFraming) && !this.isSuspended;
   }
 
   get #activeSinks(): number {
