@@ -10,7 +10,7 @@
 import { NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { GossipContext } from './context.ts';
 import { sendPing } from './messages/ping.ts';
-import { hasElectableReplica, stepDown } from './step-down.ts';
+import { hasElectableReplica, restartEndMs, stepDown } from './step-down.ts';
 
 /** Starts the comparison. It ends at `untilMs` at the latest. */
 export function compareOffsets(context: GossipContext, untilMs: number): void {
@@ -36,7 +36,7 @@ export function watchComparison(context: GossipContext): void {
   context.dirty.state = true;
   if (!isVoter) return;
   const isBehind = hasElectableReplica(context);
-  if (isBehind) stepDown(context, nowMs);
+  if (isBehind) stepDown(context, restartEndMs(context));
   context.notice({ kind: 'offsetsCompared', offset: context.loadedOffset, isBehind });
 }
 

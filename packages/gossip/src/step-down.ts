@@ -24,6 +24,14 @@ export function stepDown(context: GossipContext, untilMs: number): void {
   dirty.state = true;
 }
 
+/**
+ * Until when a primary with data waits for a replica that is ahead now. After a restart the replica
+ * reports offset 0 until it has reached its primary.
+ */
+export function restartEndMs({ nowMs, options }: GossipContext): number {
+  return nowMs + options.nodeTimeoutMs + 1000;
+}
+
 /** Reports this node as failed to the node at the other end of a link. */
 export function tellStepDown(context: GossipContext, link: LinkId): void {
   const { topology } = context;
@@ -39,7 +47,9 @@ export function watchStepDown(context: GossipContext): void {
   const { topology, dirty, nowMs } = context;
   const { self } = topology;
   if (!topology.hasStatus(self, StatusBit.steppedDown)) return;
-  if (nowMs >= context.steppedDownUntilMs && !hasElectableReplica(context)) {
+  if (hasElectableReplica(context)) {
+    if (context.loadedOffset > 0) context.steppedDownUntilMs = restartEndMs(context);
+  } else if (nowMs >= context.steppedDownUntilMs) {
     topology.setStatus(self, StatusBit.steppedDown, false);
     dirty.state = true;
     return;

@@ -63,4 +63,9 @@ export const REGRESSIONS: readonly Regression[] = [
     settings: { operators: ['migrate-slots'] },
     what: 'L7: slots went on moving to a node whose address belonged to their owner by then',
   },
+  {
+    seed: 920_361,
+    settings: { judge: 'disk' },
+    what: 'P9: a primary ended its step-down while the replica that was ahead restarted',
+  },
 ];
