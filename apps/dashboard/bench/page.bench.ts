@@ -1,4 +1,4 @@
-// The live page in Chromium: how soon it shows a promotion, what an update costs with 100 nodes, and its heap after hours.
+// The live page in Chromium: how soon it shows a promotion, what an update costs with 100 nodes, and its heap after an hour.
 
 import type { Browser, CDPSession, Page } from 'playwright-core';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
@@ -87,9 +87,9 @@ async function updates(browser: Browser, quick: boolean): Promise<TableRow[]> {
       );
     };
     for (const minutes of quick ? [1] : [1, 15, 30, 60]) {
-      const samples = quick ? 3 : 30;
+      const samples = quick ? 3 : 15;
       while (second < 60 * minutes - samples)
-        await live(Math.min(10, 60 * minutes - samples - second));
+        await live(Math.min(60, 60 * minutes - samples - second));
       const cpuMs: number[] = [];
       for (let i = 0; i < samples; i++) {
         const before = await metricsOf(devtools);

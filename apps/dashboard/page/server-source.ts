@@ -1,5 +1,6 @@
 // The dashboard's server as a source: server-sent events in, POST requests out.
 
+import type { Update } from '@slotmesh/observer';
 import type { Source } from './source.ts';
 
 /** The server sends an update every second. A longer silence means that it hangs, or that the network is gone. */
@@ -14,8 +15,14 @@ export const serverSource: Source = {
   // The timer counts its ticks, so a tab that was frozen does not blame the server.
   subscribe(onUpdate, onLost) {
     let silentSeconds = 0;
+    // Updates that arrive together are delivered in one task. The page draws once for them, so a slow device catches up.
+    const arrived: Update[] = [];
+    const deliver = (): void => {
+      for (const update of arrived.splice(0)) onUpdate(update);
+    };
     const drop = (): void => {
       events.close();
+      deliver();
       onLost();
     };
     const connect = (): EventSource => {
@@ -24,7 +31,7 @@ export const serverSource: Source = {
       opened.onerror = drop;
       opened.onmessage = ({ data }) => {
         silentSeconds = 0;
-        onUpdate(JSON.parse(data));
+        if (arrived.push(JSON.parse(data)) === 1) setTimeout(deliver);
       };
       return opened;
     };
@@ -35,6 +42,7 @@ export const serverSource: Source = {
     }, 1000);
     return () => {
       clearInterval(timer);
+      arrived.length = 0;
       events.close();
     };
   },
