@@ -35,8 +35,9 @@ export interface SessionState {
 }
 
 const TICK_MS = 100;
+const QUIET_TICK_MS = 250;
 /** A tab that was hidden or busy does not catch up. */
-const GAP_MS_MAX = 250;
+const GAP_MS_MAX = 400;
 const SEEK_MS_MAX = 20_000;
 const ENTRIES_MAX = 300;
 /** The cluster counts as quiet this long after the reader's last request. */
@@ -146,6 +147,14 @@ export class Session {
     this.#set({ pace: 'stopped', error: message });
   }
 
+  get #isQuiet(): boolean {
+    return performance.now() > this.#quietFromMs;
+  }
+
+  get #intervalMs(): number {
+    return this.#isQuiet ? QUIET_TICK_MS : TICK_MS;
+  }
+
   #finish(answer: Answer): void {
     if (answer.kind === 'cluster' && answer.isBusy && this.state.pace === 'stopped') {
       this.#setPace('finishing');
@@ -163,7 +172,8 @@ export class Session {
     this.#isLooping = true;
     this.#tickMs = performance.now();
     for (;;) {
-      const waitMs = this.state.pace === 'seeking' ? 0 : this.#tickMs + TICK_MS - performance.now();
+      const waitMs =
+        this.state.pace === 'seeking' ? 0 : this.#tickMs + this.#intervalMs - performance.now();
       await new Promise((resolve) => setTimeout(resolve, waitMs));
       if (document.hidden) {
         await new Promise((resolve) =>
@@ -184,7 +194,10 @@ export class Session {
     const isSeeking = pace === 'seeking';
     const forMs = isSeeking ? this.#seekUntilMs - nowMs : Math.floor(dueMs);
     const stopsAt = isSeeking ? this.#stopsAt : [];
-    const answer = await this.#ask({ kind: 'advance', forMs, stopsAt }, isSeeking ? 0 : TICK_MS);
+    const answer = await this.#ask(
+      { kind: 'advance', forMs, stopsAt },
+      isSeeking ? 0 : this.#intervalMs,
+    );
     this.#tickMs = realMs;
     this.#owedMs = isSeeking ? 0 : dueMs % 1;
     if (answer.kind === 'error' || this.state.pace !== pace) return false;
@@ -205,9 +218,9 @@ export class Session {
     this.#set({ ...change, nowMs, nodes });
     const { pace, speed, recording } = this.state;
     const isAttended =
-      request.kind !== 'advance' || pace !== 'running' || speed < 1 || recording !== null;
+      request.kind !== 'advance' || pace !== 'running' || speed !== 1 || recording !== null;
     if (isAttended) this.#quietFromMs = performance.now() + QUIET_AFTER_MS;
-    this.onFlights(flights, spanMs, performance.now() > this.#quietFromMs);
+    this.onFlights(flights, spanMs, this.#isQuiet);
     return answer;
   }
 
