@@ -42,7 +42,8 @@ export interface NodeView {
 /** All nodes by index. */
 export function viewNodes(world: World): NodeView[] {
   const nodes = [...world.nodes, ...world.strangers].sort((a, b) => a.index - b.index);
-  const indexOf = new Map(nodes.map(({ id, index }) => [id, index]));
+  const started = nodes.filter(({ life }) => life > 0);
+  const indexOf = new Map(started.map(({ id, index }) => [id, index]));
   const links = nodes.map((): number[] => []);
   for (const { channel, from, to, isOpen } of world.network.connections()) {
     if (channel === 'bus' && isOpen) links[from.index].push(to.index);
@@ -51,12 +52,22 @@ export function viewNodes(world: World): NodeView[] {
     const others = nodes.filter((other) => other !== node);
     const cut = others.filter((other) => world.network.isHeld(node, other));
     return {
-      ...viewNode(node, indexOf),
+      ...(node.life > 0 ? viewNode(node, indexOf) : viewUnstarted(node)),
       isStranger: world.strangers.includes(node),
       links: links[node.index].sort((a, b) => a - b),
       cutFrom: cut.map(({ index }) => index),
     };
   });
+}
+
+/** Its first nodes.conf is still being written. */
+function viewUnstarted({ place }: SimNode) {
+  return {
+    ...{ id: '', address: `${place.host}:${place.port}`, isReplica: false, primary: null },
+    ...{ slots: '', configEpoch: 0, currentEpoch: 0, isClusterOk: false },
+    ...{ suspected: [], failed: [], keys: 0, replicationOffset: 0 },
+    process: 'down',
+  } as const;
 }
 
 function viewNode(node: SimNode, indexOf: ReadonlyMap<string, number>) {

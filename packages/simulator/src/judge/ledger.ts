@@ -152,7 +152,11 @@ export class Ledger {
     const { operation } = attempt;
     if (!isHolder(node, operation.slot) || node.server.processor.isBusy) return;
     const slot = slots.get(operation.slot) as SlotModel;
-    slot.prepare(node, keysOf(operation), isOpen(node, operation.slot), nowMs);
+    const isSplit = isOpen(node, operation.slot);
+    // A key that is missing here may be in use by a paused script at the other node. The model gets that script at its end.
+    if (!isSplit || !this.#parts.world.nodes.some(({ isBusy }) => isBusy)) {
+      slot.prepare(node, keysOf(operation), isSplit, nowMs);
+    }
     disturbances.agrees(node, slot);
     if (this.#unresolved.has(attempt)) this.#noteLastId(attempt, nowMs);
     this.#checkWatch(attempt, slot, nowMs);

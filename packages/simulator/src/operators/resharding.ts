@@ -6,7 +6,6 @@ import type { Verdict } from '../invariants/invariant.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import { isOpen, isPrimary, ownerOf, ownSlots } from '../tables.ts';
 import type { SimNode, Words } from '../world/contract.ts';
-import { SimulatedNode } from '../world/simulated-node.ts';
 import { busySlot, isLive, type OperatorAction } from './operator.ts';
 
 /** Few, so that much happens while a slot moves. */
@@ -130,10 +129,6 @@ export function migrate(
   world.after(2 * MIGRATE_MS_MAX, () => isOver || end(false));
 }
 
-function isBusy(node: SimNode): boolean {
-  return node instanceof SimulatedNode && node.server.processor.isBusy;
-}
-
 /**
  * Takes the next step for each slot that is still open, if the nodes agree about everything else: its keys go to one node, which then owns
  * it. To be called again and again. False if there was nothing to do.
@@ -150,7 +145,7 @@ export function closeSlots(world: RecordedWorld, trouble: Verdict): boolean {
     const isMoving = source !== undefined && importer !== undefined;
     const [from, to] = isMoving ? [source, importer] : [importer ?? source, ownerOf(world, slot)];
     // A paused script may have deleted a key that comes back. A tool would get BUSY.
-    if (from === undefined || to === undefined || isBusy(from)) continue;
+    if (from === undefined || to === undefined || from.isBusy) continue;
     const keys = from === to ? [] : from.data.keysOf(slot);
     if (keys.length > 0) migrate(world, keys, from, to);
     else if (!isMoving) from.send([setSlot(slot, 'STABLE')]);

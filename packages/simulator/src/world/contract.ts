@@ -109,6 +109,8 @@ export interface SimNode {
   /** Number of starts. */
   readonly life: number;
   readonly isUp: boolean;
+  /** A long script is paused. */
+  readonly isBusy?: boolean;
   /** Stopped as by SIGSTOP: its clock goes on, input waits, timers do not fire. */
   readonly isPaused: boolean;
   /** It has received SIGTERM and waits for its replicas, or saves its data. */

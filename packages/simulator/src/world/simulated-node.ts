@@ -261,6 +261,10 @@ export class SimulatedNode implements SimNode {
 
   // ---- its state ---------------------------------------------------------------------------------------------------
 
+  get isBusy(): boolean {
+    return this.isUp && this.server.processor.isBusy;
+  }
+
   get #current(): Life {
     if (this.#life === null) throw new Error(`node ${this.index} was never started`);
     return this.#life;

@@ -28,6 +28,12 @@ it('a recording is read back', () => {
   expect(bytes.length).toBeLessThan(1_000_000);
 });
 
+it('shows a node that has not started yet as down', () => {
+  const { world } = new Simulation(options);
+  const { index } = world.createStranger();
+  expect(viewNodes(world)[index]).toMatchObject({ id: '', process: 'down', isStranger: true });
+});
+
 it('has the phases, the messages, and views four times a second', () => {
   const phases = recording.events.filter(([, , what]) => what === '~ phase');
   expect(phases.map(([, , , detail]) => detail).slice(0, 3)).toEqual([
