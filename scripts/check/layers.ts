@@ -45,7 +45,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['lua', pure()],
   ['router', pure('crc16-slots', 'resp', 'machine', 'command-table')],
   ['proxy-core', pure('crc16-slots', 'resp', 'machine', 'command-table', 'router', 'metrics')],
-  ['observer', pure('crc16-slots', 'resp', 'machine', 'migration', 'metrics', 'router')],
+  ['observer', pure('crc16-slots', 'resp', 'migration', 'metrics', 'router')],
   [
     'commands',
     pure(
@@ -103,25 +103,19 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   [
     'playground',
     pure(
-      ...['crc16-slots', 'resp', 'machine', 'cluster-bus', 'topology', 'nodes-conf', 'migration'],
-      ...['conf-file', 'server', 'proxy-core', 'memory-host', 'observer', 'simulator'],
+      ...['crc16-slots', 'resp', 'machine', 'cluster-bus', 'topology', 'migration'],
+      ...['conf-file', 'server', 'memory-host', 'observer', 'simulator'],
     ),
   ],
   ['io', outside('metrics')],
   ['connect', outside('resp', 'io')],
   [
     'apps/node',
-    outside(
-      ...['crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io', 'connect', 'conf-file'],
-      'metrics',
-    ),
+    outside('crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io', 'connect', 'conf-file'),
   ],
   ['apps/cluster', outside('crc16-slots', 'resp', 'migration', 'connect')],
-  ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file', 'metrics')],
-  [
-    'apps/dashboard',
-    outside('resp', 'machine', 'migration', 'metrics', 'observer', 'io', 'connect', 'apps/cluster'),
-  ],
+  ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file')],
+  ['apps/dashboard', outside('metrics', 'observer', 'io', 'connect')],
   [
     'apps/slotmesh',
     outside(
