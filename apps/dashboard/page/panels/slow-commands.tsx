@@ -9,10 +9,15 @@ const ORDERS = [
   { value: 'durationMs', label: 'Slowest' },
 ] as const;
 
+/** A new command moves every row, so a long table takes much of the time of an update. */
+const ROWS_SHOWN = 15;
+
 export function SlowCommands({ view: { slowCommands }, cluster }: ViewProps) {
   const [order, setOrder] = useState<(typeof ORDERS)[number]['value']>('atMs');
+  const [showsAll, setShowsAll] = useState(false);
   return useMemo(() => {
     const sorted = slowCommands.toSorted((a, b) => b[order] - a[order] || b.id - a.id);
+    const shown = showsAll ? sorted : sorted.slice(0, ROWS_SHOWN);
     const tools = <Segmented label="Order" options={ORDERS} value={order} onChange={setOrder} />;
     return (
       <Panel title="Slow commands" class="slow" tools={sorted.length > 0 && tools}>
@@ -33,7 +38,7 @@ export function SlowCommands({ view: { slowCommands }, cluster }: ViewProps) {
                 </tr>
               </thead>
               <tbody>
-                {sorted.map(({ id, atMs, durationMs, command, keys, node, client, clientName }) => (
+                {shown.map(({ id, atMs, durationMs, command, keys, node, client, clientName }) => (
                   <tr key={id}>
                     <td class="muted">{formatTime(atMs)}</td>
                     <td class="number">{formatDuration(durationMs)}</td>
@@ -50,9 +55,14 @@ export function SlowCommands({ view: { slowCommands }, cluster }: ViewProps) {
                 ))}
               </tbody>
             </table>
+            {sorted.length > ROWS_SHOWN && (
+              <button type="button" class="button small" onClick={() => setShowsAll(!showsAll)}>
+                {showsAll ? 'Show fewer commands' : `Show all ${sorted.length} commands`}
+              </button>
+            )}
           </Scroller>
         )}
       </Panel>
     );
-  }, [slowCommands, cluster, order]);
+  }, [slowCommands, cluster, order, showsAll]);
 }

@@ -30,7 +30,7 @@ const NEWS_FLIGHT_MS = 800;
 const ROUTINE_FRAME_MS = 50;
 /** In a quiet cluster, routine messages are shown in waves. Nothing is painted between two waves, which saves most of the CPU. */
 const WAVE_MS = 300;
-const WAVE_EVERY_MS = 5000;
+const WAVE_EVERY_MS = 10_000;
 /** A message that has just left is drawn this far along its way, clear of its sender. */
 const HEAD_START = 0.25;
 /** The two directions keep apart, in pixels. */
