@@ -57,6 +57,16 @@ describe('slow commands', () => {
     ]);
     expect(JSON.stringify(scene.updates)).not.toContain('secret');
   });
+
+  it('leave out those of the observer', () => {
+    const scene = new Scene({ replicas: 0 });
+    scene.text(0, 'CONFIG', 'SET', 'slowlog-log-slower-than', '0');
+    scene.watch().cluster.advance(3000);
+    expect(scene.text(0, 'SLOWLOG', 'LEN')).not.toBe('0');
+    expect(scene.view.slowCommands.map(({ clientName }) => clientName)).not.toContain(
+      'slotmesh-observer',
+    );
+  });
 });
 
 describe('a scrape', () => {

@@ -17,7 +17,8 @@ export type Command = readonly CommandArgument[];
 export type Access = Pick<ObserverOptions, 'host' | 'credentials'>;
 
 /** Operators see it in CLIENT LIST and in the slow log. */
-const NAMING: Command = ['CLIENT', 'SETNAME', 'slotmesh-observer'];
+export const CLIENT_NAME = 'slotmesh-observer';
+const NAMING: Command = ['CLIENT', 'SETNAME', CLIENT_NAME];
 const LIMITS = { ...DEFAULT_REPLY_LIMITS, bulkBytesMax: 64 * 1024 * 1024, elementsMax: 1_000_000 };
 
 const CAUSES: ReadonlyMap<string, string> = new Map([

@@ -3,7 +3,7 @@
 import type { ClusterReply } from '@slotmesh/migration';
 import { CommandDecoder, encodeCommand, type Reply } from '@slotmesh/resp';
 import type { SlotFinder } from '@slotmesh/router';
-import type { Command } from '../nodes/link.ts';
+import { CLIENT_NAME, type Command } from '../nodes/link.ts';
 import { listOf, numberOf, textOf } from '../nodes/replies.ts';
 import type { SlowCommand } from '../view/view.ts';
 
@@ -29,11 +29,12 @@ export class SlowLog {
     this.#entries = listOf(reply).slice(0, ENTRIES_PER_ROUND).map(listOf);
   }
 
-  /** The entries since the last call, the oldest first. */
+  /** The entries since the last call, the oldest first. The observer's own commands would crowd out the others on a busy machine. */
   drain(node: string, finder: SlotFinder): Omit<SlowCommand, 'id'>[] {
     const news = this.#entries.filter(([id]) => numberOf(id) > this.#lastId).reverse();
     this.#lastId = Math.max(this.#lastId, ...news.map(([id]) => numberOf(id)));
-    return news.map(([, seconds, microseconds, words, client, clientName]) => ({
+    const ofOthers = news.filter((entry) => textOf(entry[5]) !== CLIENT_NAME);
+    return ofOthers.map(([, seconds, microseconds, words, client, clientName]) => ({
       atMs: 1000 * numberOf(seconds),
       node,
       durationMs: numberOf(microseconds) / 1000,
