@@ -16,6 +16,7 @@ import { inCluster } from './cluster-views.ts';
 
 const UNKNOWN_ACTION =
   'ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP';
+const IMPORT_ENDED = 'ERR The import of the slot has ended while the command waited for replicas';
 const REPLICATION_TIMEOUT_MS = 2000;
 
 export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context, args, reply) => {
@@ -46,9 +47,20 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
   else {
     const deadlineMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowMs + timeoutMs;
     const ended = (): void => sendSlot(server, change.slot);
-    context.replicateFirst(args, replicas, { deadlineMs, refusal: NO_REPLICAS, ended });
+    const obstacle = watchImport(cluster, change);
+    context.replicateFirst(args, replicas, { deadlineMs, refusal: NO_REPLICAS, ended, obstacle });
   }
 });
+
+/**
+ * A tool that loses patience sends SETSLOT NODE again. The slot may have moved on when the first command has finished waiting, and
+ * this node would serve it without its keys.
+ */
+function watchImport(cluster: ClusterPort, change: SetSlot): () => string | null {
+  const isImporting = (): boolean => cluster.topology.importingSlots.has(change.slot);
+  const endsImport = change.state === 'node' && isImporting();
+  return () => (endsImport && !isImporting() && !isDone(cluster, change) ? IMPORT_ENDED : null);
+}
 
 /** Two migrations of one slot would each take a part of its keys. */
 function opensMovingSlot({ server }: CommandContext, { slot, state }: SetSlot): boolean {

@@ -20,6 +20,13 @@ import { FailedOrderError } from './errors.ts';
 import type { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
 
+interface ReplicateFirst {
+  readonly deadlineMs: number;
+  readonly refusal: string;
+  readonly ended: () => void;
+  readonly obstacle?: () => string | null;
+}
+
 const CR = 0x0d;
 const LF = 0x0a;
 const SPACE = 0x20;
@@ -193,12 +200,12 @@ export class CommandContext {
   /**
    * Sends the command to the replicas and blocks the client. The command runs again when `count` replicas have it, or all that are left,
    * or when this node has become a replica. If they do not acknowledge it in time, the client gets `refusal`.
-   * `ended` is called afterwards, and if the client has gone meanwhile.
+   * `ended` is called afterwards, and if the client has gone meanwhile. `obstacle` returns why it must not run any more, or null.
    */
   replicateFirst(
     args: Arguments,
     count: number,
-    { deadlineMs, refusal, ended }: { deadlineMs: number; refusal: string; ended: () => void },
+    { deadlineMs, refusal, ended, obstacle }: ReplicateFirst,
   ): void {
     const { server, session, command } = this;
     const { replication, feed, stats } = server;
@@ -207,12 +214,13 @@ export class CommandContext {
     const wait = new WaitForRemainingReplicas(replication, {
       ...{ offset: replication?.offset ?? 0, count, deadlineMs, ended },
       answer: (reply) => {
-        if (wait.isOver) {
+        const error = wait.isOver ? (obstacle?.() ?? null) : refusal;
+        if (error === null) {
           this.#caller.callAgain(session, command, kept, 0);
           return;
         }
-        stats.countError(refusal);
-        reply.error(refusal);
+        stats.countError(error);
+        reply.error(error);
       },
     });
     server.waiting.block(session, wait);

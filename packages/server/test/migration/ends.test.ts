@@ -3,6 +3,7 @@
 import { MemoryCluster } from '@slotmesh/memory-host';
 import { describe, expect, it } from 'vitest';
 import { keyOf, plain } from '../support/moving.ts';
+import { Talk } from '../support/talk.ts';
 
 const [SOURCE, TARGET, THIRD, SOURCE_REPLICA, TARGET_REPLICA] = [0, 1, 2, 3, 4];
 const SLOT = 0;
@@ -322,6 +323,18 @@ describe('a shard gives away its last slot', () => {
     expect(scene.primaryOf(SOURCE_REPLICA)).toBe(SOURCE);
     scene.expectServedBy(SOURCE);
   });
+});
+
+it('a SETSLOT NODE that has waited for replicas does not take a slot whose import has ended', () => {
+  const scene = new Scene();
+  scene.setSlot(TARGET, 'IMPORTING', SOURCE);
+  scene.cluster.setDelay(TARGET_REPLICA, 100);
+  const [late, other] = [new Talk(scene.cluster, TARGET), new Talk(scene.cluster, TARGET)];
+  late.send(`CLUSTER SETSLOT ${SLOT} NODE ${scene.ids[TARGET]}`);
+  expect(late.hear(20)).toEqual([]);
+  other.send('MULTI', `CLUSTER SETSLOT ${SLOT} STABLE`, 'EXEC');
+  expect(late.hear(1000)).toEqual([expect.stringContaining('import of the slot has ended')]);
+  scene.expectServedBy(SOURCE);
 });
 
 it.each([0, 1])('SETSLOT waits for no snapshot; other replicas: %i', (others) => {
