@@ -245,7 +245,8 @@ export class Ledger {
     }
     if (!isWoken) return;
     const { minMs, meanMs } = world.network.delay;
-    const sinceMs = Math.max(leftMs, executions[0][0].atMs);
+    // A node notices nothing while it runs a script.
+    const sinceMs = Math.max(leftMs, executions[0][0].atMs, node.workEndMs);
     if (world.nowMs > sinceMs + LEAVING_MS + 20 * (minMs + meanMs)) {
       this.fail('C14', attempt, `data are taken for a client that has left at ${leftMs} ms`, node);
     }

@@ -54,6 +54,8 @@ export class SimulatedNode implements SimNode {
   readonly appendDisk: SectorDisk;
   place: Place;
   life = 0;
+  /** When its last long script has ended. */
+  workEndMs = 0;
   isUp = false;
   isShuttingDown = false;
   source: SimNode | null = null;
@@ -255,6 +257,7 @@ export class SimulatedNode implements SimNode {
     this.#world.after(program.work(forMs), () => {
       if (program.isOver) return;
       this.#works--;
+      this.workEndMs = this.#world.time.nowMs;
       if (!this.isPaused) program.resume();
     });
   }
