@@ -20,6 +20,8 @@ import { freePort, temporaryDirectory } from '../testing/ports.ts';
 const run = promisify(execFile);
 /** The only package from outside of this repository that one of ours depends on. */
 const MESSAGEPACK = join(root, 'packages/simulator/node_modules/@msgpack/msgpack');
+/** Packing and installing all packages takes minutes on a busy machine. */
+const SETUP_MS_MAX = 600_000;
 
 const directory = temporaryDirectory('slotmesh-installed-');
 const tarballs = join(directory.path, 'tarballs');
@@ -32,7 +34,7 @@ beforeAll(async () => {
   registry = await startPackageRegistry(tarballs);
   writeFileSync(join(project, 'package.json'), '{ "private": true }');
   await inProject('npm', 'install', 'slotmesh');
-});
+}, SETUP_MS_MAX);
 
 afterAll(async () => {
   registry.close();

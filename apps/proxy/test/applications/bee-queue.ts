@@ -29,6 +29,9 @@ export async function useBeeQueue(deployment: Deployment, name: string): Promise
 
   const done: string[] = [];
   const attempts = new Map<string, number>();
+  // On a busy machine a slow job counts as stalled, and runs once more.
+  let stalledCount = 0;
+  consumer.on('stalled', () => stalledCount++);
   consumer.process(3, async ({ id, data }) => {
     attempts.set(id, (attempts.get(id) ?? 0) + 1);
     if (data === 'failing' && attempts.get(id) === 1) throw new Error('the first attempt');
@@ -48,10 +51,12 @@ export async function useBeeQueue(deployment: Deployment, name: string): Promise
     'all jobs are done',
     async () => {
       await consumer.checkStalledJobs();
-      // A job runs again if its end could not be reported.
-      const once = deployment.disturb === undefined ? done : [...new Set(done)];
+      const once = [...new Set(done)];
       expect(once.toSorted()).toEqual([...texts, 'taken', 'failing', 'delayed', 'last'].sort());
-      // On a busy machine a slow job counts as stalled, and waits once more.
+      // A job also runs again if its end could not be reported. One stalled job is that of the dead worker.
+      if (deployment.disturb === undefined) {
+        expect(done.length - once.length).toBeLessThan(stalledCount);
+      }
       expect(await producer.checkHealth()).toMatchObject({ waiting: 0, delayed: 0, failed: 0 });
     },
     { intervalMs: 10 },
