@@ -18,6 +18,7 @@ import {
 } from '../workload/operation.ts';
 import { scriptNameIn } from '../workload/scripts.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
+import type { SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { Attempt, type Sender } from './attempt.ts';
 import type { Disturbances } from './disturbances.ts';
@@ -155,11 +156,20 @@ export class Ledger {
     const isSplit = isOpen(node, operation.slot);
     // A key that is missing here may be in use by a paused script at the other node. The model gets that script at its end.
     if (!isSplit || !this.#parts.world.nodes.some(({ isBusy }) => isBusy)) {
-      slot.prepare(node, keysOf(operation), isSplit, nowMs);
+      const isHere = (key: string): boolean => !this.#isElsewhere(node, operation.slot, key);
+      const keys = keysOf(operation);
+      slot.prepare(node, isSplit ? keys.filter(isHere) : keys, isSplit, nowMs);
     }
     disturbances.agrees(node, slot);
     if (this.#unresolved.has(attempt)) this.#noteLastId(attempt, nowMs);
     this.#checkWatch(attempt, slot, nowMs);
+  }
+
+  /** A script may name a key that only the other node of an open slot has. That key is not lost. */
+  #isElsewhere(node: SimNode, slot: number, key: string): boolean {
+    const has = (one: SimNode): boolean => one.data.keysOf(slot).includes(key);
+    const holds = (one: SimNode): boolean => one.isUp && isPrimary(one) && isOpen(one, slot);
+    return !has(node) && this.#parts.world.nodes.some((one) => holds(one) && has(one));
   }
 
   /** The transaction runs, so no key that its client watches may have changed. */
@@ -204,7 +214,8 @@ export class Ledger {
     if (hasEffect) this.#checkWhole(running, results);
     if (hasEffect) this.#checkMoment(running);
     this.#unresolved.delete(attempt);
-    if (!hasEffect && !isHolder(node, operation.slot)) return;
+    // Another node may have published a message. To archive the keys could expire one under the holder's paused script.
+    if (model.changes === changes && !isHolder(node, operation.slot)) return;
     if (!operation.calls.some(({ command }) => isWrite(command))) return;
     const { nowMs } = calls[calls.length - 1];
     const isReplicated = model.changes !== changes && node.replication.savedHistory() !== null;
