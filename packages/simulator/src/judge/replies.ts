@@ -61,7 +61,8 @@ const INVITES_REPEAT =
 const REFUSES =
   /^READONLY |^NOGROUP the consumer group this client was blocked on|^ERR (Function not found|Script attempted|the script was ended|Can not execute a script with write flag|Can not run script with write flag)/;
 /** The proxy does not know whether the command was executed, or a node whether it was replaced while a script ran. */
-const IN_DOUBT = /may have been executed|its writes may be lost/;
+const IN_DOUBT =
+  /may have been executed|its writes may be lost|has changed while the command waited/;
 
 export function invitesRepeat(reply: Reply): boolean {
   return reply instanceof ReplyError && INVITES_REPEAT.test(reply.message);
