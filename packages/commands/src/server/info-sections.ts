@@ -12,7 +12,7 @@ import { REDIS_VERSION } from '../version.ts';
 export interface InfoSource {
   readonly server: ServerState;
   readonly facts: ServerFacts;
-  /** Unix time. That of the server stands still while a script is paused. */
+  /** Unix time. The server's `nowMs` is frozen while a script is paused. */
   readonly nowMs: number;
 }
 

@@ -6,8 +6,8 @@
 //   3. When few keys are left, the source holds writes to the slots back, and sends the rest.
 //   4. PREPARE: the target has everything, and so have its replicas.
 //   5. The source saves that it hands the slots over.
-//   6. TAKE: the target takes the slots with a new config epoch. The source lets the clients go on when it hears of that from the
-//      cluster. They are sent to the target.
+//   6. TAKE: the target takes the slots with a new config epoch. The source releases the waiting clients when it receives that
+//      claim on the bus, and redirects them to the target.
 //
 // If the connection breaks, the next one continues where it ended: batches without a confirmation are sent again, and the target leaves out
 // those that it has had.
