@@ -42,9 +42,13 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['collections', pure('arena', 'resp')],
   ['keyspace', pure('arena', 'collections', 'crc16-slots')],
   ['command-table', pure('resp')],
+  ['acl', pure('resp', 'command-table')],
   ['lua', pure()],
   ['router', pure('crc16-slots', 'resp', 'machine', 'command-table')],
-  ['proxy-core', pure('crc16-slots', 'resp', 'machine', 'command-table', 'router', 'metrics')],
+  [
+    'proxy-core',
+    pure('crc16-slots', 'resp', 'machine', 'command-table', 'acl', 'router', 'metrics'),
+  ],
   ['observer', pure('crc16-slots', 'resp', 'migration', 'metrics', 'router')],
   [
     'commands',
@@ -60,7 +64,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'topology',
         'cluster-core',
       ],
-      ...['migration', 'lua', 'metrics'],
+      ...['migration', 'lua', 'metrics', 'acl'],
     ),
   ],
   [
@@ -75,7 +79,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'nodes-conf',
         'cluster-core',
       ],
-      ...['keyspace', 'commands', 'replication', 'migration', 'aof', 'conf-file', 'metrics'],
+      ...['keyspace', 'commands', 'replication', 'migration', 'aof', 'conf-file', 'metrics', 'acl'],
     ),
   ],
   [

@@ -1,8 +1,17 @@
-// What tests need that hold our work against the real redis-server.
+// Real servers for tests. The reference is Valkey 9.1: it judges replies and behaviour. The redis-server on PATH is Redis 7.0, the oldest
+// peer: it judges files, replication and mixed clusters.
 
+import { existsSync } from 'node:fs';
 import { afterAll, beforeAll } from 'vitest';
 import { describeIfInstalled } from './installed.ts';
-import { redisServerVersion, runningServers } from './redis-server.ts';
+import { VALKEY_9 } from './newer-servers.ts';
+import {
+  type RedisOptions,
+  type RedisServer,
+  redisServerVersion,
+  runningServers,
+  startRedis,
+} from './redis-server.ts';
 
 export {
   BUS_PORT_OFFSET,
@@ -22,17 +31,36 @@ export {
   type ToolResult,
 } from './redis-server.ts';
 
-/** A `describe` whose tests need redis-server. Servers that the tests forgot to stop are stopped at the end. */
+/** Starts the reference server, like {@link startRedis}. */
+export function startReference(
+  options: RedisOptions | readonly string[] = {},
+): Promise<RedisServer> {
+  const wanted: RedisOptions = 'length' in options ? { args: options } : options;
+  return startRedis({ ...wanted, command: VALKEY_9.command });
+}
+
+/** A `describe` whose tests need the reference server. */
+export function describeWithReference(name: string, fn: () => void): void {
+  const isInstalled = existsSync(VALKEY_9.command);
+  const where = 'where micromamba or conda is';
+  describeIfInstalled(VALKEY_9.name, isInstalled, name, () => stoppingServers(fn), where);
+}
+
+/** A `describe` whose tests need redis-server. */
 export function describeWithRedis(name: string, fn: () => void): void {
-  describeIfInstalled('redis-server', redisServerVersion() !== null, name, () => {
-    let before = new Set(runningServers);
-    beforeAll(() => {
-      before = new Set(runningServers);
-    });
-    fn();
-    afterAll(async () => {
-      const forgotten = [...runningServers].filter((server) => !before.has(server));
-      await Promise.all(forgotten.map((server) => server.stop('SIGKILL')));
-    });
+  const isInstalled = redisServerVersion() !== null;
+  describeIfInstalled('redis-server', isInstalled, name, () => stoppingServers(fn));
+}
+
+/** Defines tests, and stops the servers that they leave running. */
+function stoppingServers(defineTests: () => void): void {
+  let before = new Set(runningServers);
+  beforeAll(() => {
+    before = new Set(runningServers);
+  });
+  defineTests();
+  afterAll(async () => {
+    const forgotten = [...runningServers].filter((server) => !before.has(server));
+    await Promise.all(forgotten.map((server) => server.stop('SIGKILL')));
   });
 }
