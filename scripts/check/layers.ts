@@ -112,6 +112,11 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     ),
   ],
   ['io', outside('metrics')],
+  // Node.js can read certificates, but not encode them.
+  [
+    'certificates',
+    { imports: [], pure: false, outside: ['@peculiar/asn1-schema', '@peculiar/asn1-x509'] },
+  ],
   ['connect', outside('resp', 'io')],
   [
     'apps/node',
