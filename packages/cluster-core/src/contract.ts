@@ -189,6 +189,8 @@ export interface KeyPresence {
   readonly keyCount: number;
   /** How many of them are not in the keyspace now. */
   missingCount(): number;
+  /** Whether it writes to another database than it reads, as MOVE does. Without this method it does not. */
+  crossesDatabases?(): boolean;
 }
 
 /** A command to be routed. */

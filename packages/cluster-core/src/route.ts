@@ -61,6 +61,8 @@ function refuseWhileDown(options: ClusterOptions, request: RouteRequest): Route 
  */
 function routeOpenSlot(request: RouteRequest, target: NodeIndex | undefined): Route | null {
   if (request.isMigrate) return SERVE;
+  // The key that it would replace may be at the other node, and a tool may have finished with that database.
+  if (request.presence?.crossesDatabases?.() === true) return TRY_AGAIN;
   const missing = missingCount(request);
   if (target !== undefined) {
     if (missing === 0) return null;

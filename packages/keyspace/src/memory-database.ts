@@ -68,8 +68,15 @@ export class MemoryDatabase implements Database {
     });
   }
 
-  #newStore(): Store {
-    return new Store(this.#slotCount, { ...this.#shared, fieldTimers: this.#fieldTimers });
+  /** Most databases besides the first are never used. */
+  #newStore(isBlank: boolean = this.#number > 0): Store {
+    const parts = { ...this.#shared, fieldTimers: this.#fieldTimers };
+    return new Store(this.#slotCount, parts, isBlank);
+  }
+
+  /** To be called before a key is added. */
+  #leaveBlank(): void {
+    if (this.#store.isBlank) this.#store = this.#newStore(false);
   }
 
   get size(): number {
@@ -107,12 +114,12 @@ export class MemoryDatabase implements Database {
 
   get indexBytes(): number {
     const { tableBytes, size } = this.#store.index;
-    return tableBytes + size * CELL_BYTES;
+    return this.#store.isBlank ? 0 : tableBytes + size * CELL_BYTES;
   }
 
   get expiryBytes(): number {
     const { heap, expiring } = this.#store.entries;
-    return heap.heldBytes + expiring.byteLength;
+    return this.#store.isBlank ? 0 : heap.heldBytes + expiring.byteLength;
   }
 
   /** Includes keys of dropped slots until their memory is freed. That hardly changes the mean. */
@@ -281,6 +288,7 @@ export class MemoryDatabase implements Database {
     length: number,
     nowMs: number,
   ): void {
+    this.#leaveBlank();
     const ref = this.#locate(slot, bytes, start, end, nowMs);
     if (ref === 0) {
       // In mode `hide` an expired key may exist here: the new value replaces it.
@@ -505,6 +513,7 @@ export class MemoryDatabase implements Database {
   /** Finds the entry that a new value will replace, 0 if there is none. Afterwards the probe holds the key. */
   #replacing(slot: number, bytes: Uint8Array, start: number, end: number): number {
     this.#shared.changes++;
+    this.#leaveBlank();
     this.#probe.read(bytes, start, end);
     const old = this.#store.index.locate(slot, this.#probe);
     this.#store.beforeChange();

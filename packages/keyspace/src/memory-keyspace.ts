@@ -29,7 +29,7 @@ const RECLAIMED_PER_CALL = 512;
 
 /** How keys are stored, for the life of the keyspace. */
 export interface KeyspaceOptions {
-  /** Number of databases: 16 outside cluster mode, 1 in it. */
+  /** Number of databases. One that has never had a key takes about 10 KB. */
   readonly databases: number;
   /** Whether keys are stored by hash slot. Otherwise all keys are in slot 0. */
   readonly bySlot: boolean;

@@ -3,6 +3,7 @@
 // To empty a database, its store is replaced by a new one. Open snapshots continue with the old store.
 
 import { Arena, type KeyProbe, noteReleasedMemory } from '@slotmesh/arena';
+import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { Compactor } from './compactor.ts';
 import { Entries } from './entries/entries.ts';
 import { DroppedSlots } from './slot-index/dropped-slots.ts';
@@ -12,7 +13,12 @@ import { SlotIndex } from './slot-index/slot-index.ts';
 import { Snapshots } from './snapshots/snapshots.ts';
 import type { StoreParts } from './store-parts.ts';
 
+/** What all blank stores have in place of their tables by slot, which take 192 KiB. */
+const ZEROS: ArrayBuffer = new ArrayBuffer(SLOT_COUNT * Uint32Array.BYTES_PER_ELEMENT);
+
 export class Store {
+  /** The store of a database that is not in use. It can be read, and has to be replaced before the first key is added. */
+  readonly isBlank: boolean;
   readonly arena: Arena;
   readonly entries: Entries;
   readonly index: SlotIndex;
@@ -26,11 +32,14 @@ export class Store {
   readonly #probe: KeyProbe;
   readonly #view: PageView;
 
-  constructor(slotCount: number, parts: StoreParts) {
+  constructor(slotCount: number, parts: StoreParts, isBlank = false) {
     const { probe } = parts;
+    const newTable = () =>
+      isBlank ? new Uint32Array(ZEROS, 0, slotCount) : new Uint32Array(slotCount);
+    this.isBlank = isBlank;
     this.arena = new Arena(parts.capacity);
-    this.entries = new Entries(slotCount, this.arena, parts);
-    this.index = new SlotIndex(slotCount, this.arena, this.entries);
+    this.entries = new Entries(newTable(), this.arena, parts);
+    this.index = new SlotIndex(newTable, this.arena, this.entries);
     this.prefetcher = new Prefetcher(this.arena, this.index);
     this.#dropped = new DroppedSlots(this.arena, this.index, this.entries);
     const { arena, index, entries, prefetcher } = this;
@@ -57,6 +66,7 @@ export class Store {
   }
 
   get #besideArena(): number {
+    if (this.isBlank) return 0;
     const { largeValues, heap, expiring } = this.entries;
     return largeValues.bytes + heap.heldBytes + expiring.byteLength + this.index.tableBytes;
   }

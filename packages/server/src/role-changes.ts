@@ -29,10 +29,11 @@ export class RoleChanges {
     // A deletion during the first load would reach no file. The rules look for the keys of others when it has finished.
     if (!deleteKeys || (server.state === 'starting' && server.persistence.isLoading)) return;
     watcher?.deleting(slots);
-    const [database] = server.keyspace.databases;
-    const filled = slots.filter((slot) => database.countInSlot(slot) > 0);
+    const countIn = (slot: number): number =>
+      server.keyspace.databases.reduce((sum, database) => sum + database.countInSlot(slot), 0);
+    const filled = slots.filter((slot) => countIn(slot) > 0);
     if (filled.length === 0) return;
-    const count = filled.reduce((sum, slot) => sum + database.countInSlot(slot), 0);
+    const count = filled.reduce((sum, slot) => sum + countIn(slot), 0);
     log.notice(`Deleting ${count} keys of slots that are served elsewhere now`);
     server.processor.leaveSlots(filled);
     upkeep.run();

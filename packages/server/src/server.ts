@@ -80,7 +80,7 @@ export class Server implements ServerParts {
     this.heartbeat = new Heartbeat(host.time, this.guard, () => this.#idleIntervalMs());
     const isCluster = config.isOn('cluster-enabled');
     this.keyspace = new MemoryKeyspace({
-      databases: isCluster ? 1 : config.number('databases'),
+      databases: config.number(isCluster ? 'cluster-databases' : 'databases'),
       bySlot: isCluster,
       hashKey: newHashKey(host),
     });

@@ -1,10 +1,9 @@
-// CLUSTER's commands on the keys of slots: counts, lists, removal.
+// CLUSTER's commands on the keys of slots. Counts and lists are those of the client's database. FLUSHSLOT empties all databases.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
-import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { inCluster } from './cluster-views.ts';
 
@@ -19,15 +18,9 @@ export const clusterCountkeysinslotCommand: CommandHandler = inCluster(
     const slot = slotAt(args, 2);
     if (integerOf(args, 2) === null) context.error(NOT_AN_INTEGER);
     else if (slot < 0) context.error('ERR Invalid slot');
-    else reply.integer(keyCountInSlot(context, slot));
+    else reply.integer(context.database.countInSlot(slot));
   },
 );
-
-function keyCountInSlot(context: CommandContext, slot: number): number {
-  let count = 0;
-  for (const database of context.server.databases) count += database.countInSlot(slot);
-  return count;
-}
 
 export const clusterGetkeysinslotCommand: CommandHandler = inCluster(
   (_cluster, context, args, reply) => {

@@ -82,6 +82,9 @@ export const clusterMigrateslotsCommand: CommandHandler = inCluster(
     answeringRefusals(context, () => {
       const refusal = refusalOfMigrations(cluster);
       if (refusal !== null) throw new SlotArgumentError(refusal);
+      if (context.server.databases.length > 1) {
+        throw new SlotArgumentError('MIGRATESLOTS needs cluster-databases 1');
+      }
       // All or nothing.
       for (const { slots, targetId } of movesOf(cluster, exports, args)) {
         exports.start(slots, targetId);

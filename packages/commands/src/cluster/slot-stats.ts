@@ -38,23 +38,25 @@ function slotsShown(topology: Topology): number[] {
   return [...topology.slotsOf(topPrimaryOf(topology, topology.self))];
 }
 
-/** The figures of some slots by their names. Without `cluster-slot-stats-enabled` there is only `key-count`. */
+/** The figures of some slots by their names, over all databases. Without `cluster-slot-stats-enabled` there is only `key-count`. */
 function metricsOf(
-  { database, server }: CommandContext,
+  { server }: CommandContext,
   slots: readonly number[],
 ): ReadonlyMap<string, Metric> {
-  const metrics = new Map<string, Metric>([['key-count', (slot) => database.countInSlot(slot)]]);
+  const databases = server.databases.filter((database) => database.size > 0);
+  const keyCount: Metric = (slot) => databases.reduce((sum, one) => sum + one.countInSlot(slot), 0);
+  const metrics = new Map<string, Metric>([['key-count', keyCount]]);
   const { slotStats } = server;
   if (slotStats === null) return metrics;
-  let memory: Float64Array | null = null;
+  let memory: Float64Array[] | null = null;
   return metrics
     .set('command-count', (slot) => slotStats.commandCount(slot))
     .set('cpu-usec', (slot) => Math.round(slotStats.cpuUs(slot)))
     .set('network-bytes-in', (slot) => slotStats.bytesIn(slot))
     .set('network-bytes-out', (slot) => slotStats.bytesOut(slot))
     .set('memory-bytes', (slot) => {
-      memory ??= database.memoryBySlot(slots);
-      return memory[slot];
+      memory ??= databases.map((database) => database.memoryBySlot(slots));
+      return memory.reduce((sum, bytes) => sum + bytes[slot], 0);
     });
 }
 

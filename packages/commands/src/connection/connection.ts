@@ -36,9 +36,7 @@ export function echoCommand(_context: CommandContext, args: Arguments, reply: Re
 export function selectCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const index = databaseNumberAt(context, args, 1);
   if (index === null) return;
-  if (context.server.ports.cluster !== null && index !== 0) {
-    context.error('ERR SELECT is not allowed in cluster mode');
-  } else if (index < 0 || index >= context.server.databases.length) {
+  if (index < 0 || index >= context.server.databases.length) {
     context.error(NO_SUCH_DATABASE);
   } else {
     context.session.database = index;

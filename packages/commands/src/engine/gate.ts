@@ -19,7 +19,9 @@ import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS, type WaitForKeys } from '../blocki
 import { latin1Of } from '../bytes/bytes.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Session, Wait } from '../sessions/session.ts';
+import { keyName } from '../sessions/sessions-by-name.ts';
 import { OUT_OF_MEMORY, READ_ONLY_REPLICA, TRY_AGAIN } from './errors.ts';
+import { databaseAfter, targetDatabase } from './named-databases.ts';
 import { CommandRoute, redirectionText } from './routing.ts';
 import type { ServerState } from './server-state.ts';
 import { busyText, isStale, writeRefusal } from './state-checks.ts';
@@ -34,8 +36,8 @@ const NOT_LOCAL = 'ERR Script attempted to access a non local key in a cluster n
 const OTHER_SLOT = 'ERR Script attempted to access keys that do not hash to the same slot';
 const IN_TRANSIT = 'ERR Script attempted to access a key that is being moved to another node';
 
-/** Commands without keys that change nothing, and lack the flag `readonly`. The proxy puts INFO around some scripts. */
-const HARMLESS: ReadonlySet<string> = new Set(['ping', 'echo', 'time', 'info']);
+/** Commands without keys that change no data, and lack the flag `readonly`. The proxy puts INFO around some scripts. */
+const HARMLESS: ReadonlySet<string> = new Set(['ping', 'echo', 'time', 'info', 'select']);
 
 const CHANGES = CommandFlag.write | CommandFlag.mayReplicate;
 
@@ -45,13 +47,14 @@ export class Gate {
   /** The script or transaction of a client that runs, or has run last. */
   readonly unit: Unit = new Unit();
   readonly #server: ServerState;
-  readonly #route = new CommandRoute();
+  readonly #route: CommandRoute;
   readonly #found = new FoundKeys();
   /** The command of a client that has passed last has keys. */
   #hasKeys = false;
 
   constructor(server: ServerState) {
     this.#server = server;
+    this.#route = new CommandRoute(server.databases);
   }
 
   // ---- commands of clients ---------------------------------------------------------------------------------------
@@ -84,16 +87,15 @@ export class Gate {
     args: Arguments,
   ): string | null {
     const server = this.#server;
-    const { databases, nowMs } = server;
-    const database = databases[session.database];
+    const { nowMs } = server;
     const request = this.#route;
     const { transaction } = session;
     const hasKeys =
       command.keys.length > 0
-        ? request.prepare(command, args, session, database, nowMs)
+        ? request.prepare(command, args, session, nowMs)
         : transaction !== null &&
           (command.flags & CommandFlag.exec) !== 0 &&
-          request.prepareExec(transaction, session, database, nowMs);
+          request.prepareExec(transaction, session, nowMs);
     this.#hasKeys = hasKeys;
     if (!hasKeys) return null;
     const route = cluster.route(request);
@@ -151,7 +153,8 @@ export class Gate {
     const request = this.#requestOf(session, wait);
     if (cluster.serves(request.slot, request.write)) return null;
     // The client is served from the changed key, and does not touch the other keys that it waits for.
-    request.settledKeys = new Set(wait.keys.filter((other) => other !== key));
+    const others = wait.keys.filter((other) => other !== key);
+    request.settledKeys = new Set(others.map((other) => keyName(session.database, other)));
     const route = cluster.route(request);
     return route.kind === 'serve' ? null : redirectionText(route, cluster, session);
   }
@@ -167,9 +170,9 @@ export class Gate {
   }
 
   #requestOf(session: Session, { command, args }: WaitForKeys): CommandRoute {
-    const { databases, nowMs, ports } = this.#server;
+    const { nowMs, ports } = this.#server;
     const request = this.#route;
-    request.prepare(command, args, session, databases[session.database], nowMs);
+    request.prepare(command, args, session, nowMs);
     // Only ASKING can have led the client to a slot that is being imported.
     request.asking = ports.cluster?.topology.importingSlots.has(request.slot) ?? false;
     return request;
@@ -180,7 +183,7 @@ export class Gate {
   /** To be called before a script or an EXEC runs that has just passed {@link redirection}. */
   beginUnit(session: Session, command: Command, args: Arguments): void {
     const { unit } = this;
-    const { ports, keysInTransit, undo } = this.#server;
+    const { ports, keysInTransit, undo, databases } = this.#server;
     const { cluster } = ports;
     unit.begin(session.asking);
     if (cluster === null) return;
@@ -193,7 +196,13 @@ export class Gate {
     const queue = isExec ? (session.transaction?.queue ?? []) : [{ command, args }];
     // All keys of a transaction without scripts have been checked.
     if (!queue.some((one) => (one.command.flags & CommandFlag.script) !== 0)) return;
-    unit.settledKeys = new Set(queue.flatMap((one) => this.#keysOf(one.command, one.args)));
+    unit.settledKeys = new Set();
+    let { database } = session;
+    for (const one of queue) {
+      const keys = this.#keysOf(one.command, one.args);
+      for (const key of keys) unit.settledKeys.add(keyName(database, key));
+      database = databaseAfter(one.command, one.args, database, databases.length);
+    }
     undo.open();
   }
 
@@ -281,9 +290,8 @@ export class Gate {
     const writes = (command.flags & CommandFlag.write) !== 0;
     let slot = keySlot;
     if (slot < 0 || !cluster.serves(slot, writes)) {
-      const { databases, nowMs } = this.#server;
       const request = this.#route;
-      const hasKeys = request.prepare(command, args, session, databases[session.database], nowMs);
+      const hasKeys = request.prepare(command, args, session, this.#server.nowMs);
       slot = hasKeys ? request.slot : -1;
       const refusal = hasKeys ? this.#innerRouteRefusal(cluster, session, request) : null;
       if (refusal !== null) return refusal;
@@ -291,7 +299,7 @@ export class Gate {
     if (slot >= 0 && script !== null && !script.useSlot(slot)) return OTHER_SLOT;
     this.slot = Math.max(slot, 0);
     if (unit.settledKeys !== null) {
-      const refusal = this.#guard(command, args, unit.settledKeys, script);
+      const refusal = this.#guard(session, command, args, unit.settledKeys, script);
       if (refusal !== null) return refusal;
     }
     if (writes && slot >= 0) unit.wroteTo(slot);
@@ -332,12 +340,13 @@ export class Gate {
 
   /** While keys move: withdraws the unit if the command has to wait, and otherwise saves what it may change. */
   #guard(
+    { database }: Session,
     command: Command,
     args: Arguments,
     settledKeys: Set<string>,
     script: ScriptRights | null,
   ): string | null {
-    const { keysInTransit, leavingSlots, undo, nowMs } = this.#server;
+    const { keysInTransit, leavingSlots, undo, nowMs, databases } = this.#server;
     const { flags } = command;
     if (!keysInTransit.isEmpty && this.#isHeld(command, args)) {
       return this.#withdraw(UNTIL_KEYS_ARRIVE, IN_TRANSIT);
@@ -345,9 +354,13 @@ export class Gate {
     if ((flags & CommandFlag.script) !== 0) return null;
     const keys = this.#keysOf(command, args);
     if (keys.length > 0) leavingSlots.arrive(this.slot);
+    const { slot } = this;
+    const target = targetDatabase(command, args, database, databases.length);
     for (const key of keys) {
-      settledKeys.add(key);
-      if (undo.isOpen) undo.save(this.slot, key, (flags & CHANGES) !== 0, nowMs);
+      settledKeys.add(keyName(database, key));
+      if (!undo.isOpen) continue;
+      undo.save({ database, slot, key }, (flags & CHANGES) !== 0, nowMs);
+      if (target !== database) undo.save({ database: target, slot, key }, true, nowMs);
     }
     // The commands without keys that scripts may call change nothing, unless they write.
     const isFinal = !canBeUndone(command) && (script === null || (flags & CommandFlag.write) !== 0);

@@ -54,23 +54,31 @@ export class LeavingSlots {
   /** Deletes about `limit` keys, and returns how many. A slot counts as one at least. 0: there are none. */
   deleteSome(limit: number): number {
     const server = this.#server;
-    // Slots leave in a cluster alone, where there is one database.
-    const [database] = server.databases;
     let done = 0;
     while (done < limit && this.isActive) {
       const slot = this.slots.first;
-      const count = database.countInSlot(slot);
+      const counts = server.databases.map((database) => database.countInSlot(slot));
+      const count = counts.reduce((sum, one) => sum + one);
       if (count <= limit - done) {
         server.deleteSlot(slot);
         done += Math.max(1, count);
-        continue;
+      } else {
+        this.#deletePart(slot, limit - done);
+        done = limit;
       }
-      // Without expired keys.
-      const keys = database.keysInSlot(slot, limit - done, server.nowMs);
-      if (keys.length === 0) server.deleteSlot(slot);
-      else server.deleteMoved(0, keys);
-      done = limit;
     }
     return done;
+  }
+
+  #deletePart(slot: number, limit: number): void {
+    const server = this.#server;
+    for (const [number, database] of server.databases.entries()) {
+      const keys = database.keysInSlot(slot, limit, server.nowMs);
+      if (keys.length === 0) continue;
+      server.deleteMoved(number, keys);
+      return;
+    }
+    // Only expired keys are left.
+    server.deleteSlot(slot);
   }
 }

@@ -11,8 +11,10 @@ import { clientPort, preferredEndpoint } from '@slotmesh/topology';
 import { latin1Of } from '../bytes/bytes.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Session } from '../sessions/session.ts';
+import { keyName } from '../sessions/sessions-by-name.ts';
 import type { QueuedCommand, Transaction } from '../sessions/transaction.ts';
 import { CROSS_SLOT, TRY_AGAIN } from './errors.ts';
+import { databaseAfter, targetDatabase } from './named-databases.ts';
 
 const OPEN = 0x7b; // {
 const CLOSE = 0x7d; // }
@@ -33,7 +35,7 @@ export class CommandRoute implements RouteRequest, KeyPresence {
   /** The command is only queued, so no key counts as missing. */
   isQueueing = false;
   keyCount = 0;
-  /** Keys that do not count as missing, as latin1. */
+  /** Keys that do not count as missing, each as its {@link keyName}. */
   settledKeys: ReadonlySet<string> | null = null;
 
   readonly #keys = new FoundKeys();
@@ -41,21 +43,21 @@ export class CommandRoute implements RouteRequest, KeyPresence {
   #args!: Arguments;
   /** Of EXEC, whose keys are those of all queued commands; null: of one command. */
   #queue: readonly QueuedCommand[] | null = null;
-  #database!: Database;
+  readonly #databases: readonly Database[];
+  /** The number of the database in which the command or the transaction begins. */
+  #database = 0;
   #nowMs = 0;
+
+  constructor(databases: readonly Database[]) {
+    this.#databases = databases;
+  }
 
   get presence(): KeyPresence {
     return this;
   }
 
   /** False if the command names no keys, so that any node serves it. */
-  prepare(
-    command: Command,
-    args: Arguments,
-    session: Session,
-    database: Database,
-    nowMs: number,
-  ): boolean {
+  prepare(command: Command, args: Arguments, session: Session, nowMs: number): boolean {
     this.slot = -1;
     this.crossSlot = false;
     this.keyCount = 0;
@@ -66,18 +68,13 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     this.#queue = null;
     this.isQueueing = session.transaction !== null;
     this.isMigrate = command.facts.name === 'migrate';
-    this.#ask(command.flags, session, database, nowMs);
+    this.#ask(command.flags, session, nowMs);
     if ((command.flags & CommandFlag.asking) !== 0) this.asking = true;
     return true;
   }
 
   /** As {@link prepare}, for the EXEC of a transaction. */
-  prepareExec(
-    transaction: Transaction,
-    session: Session,
-    database: Database,
-    nowMs: number,
-  ): boolean {
+  prepareExec(transaction: Transaction, session: Session, nowMs: number): boolean {
     this.slot = -1;
     this.crossSlot = false;
     this.keyCount = 0;
@@ -93,7 +90,7 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     this.isMigrate = false;
     this.#queue = transaction.queue;
     this.isQueueing = false;
-    this.#ask(transaction.flags, session, database, nowMs);
+    this.#ask(transaction.flags, session, nowMs);
     // Shard channels have their own rules only if there is no key beside them.
     this.shardedPubSub = channelCount === this.keyCount;
     this.keyCount -= channelCount;
@@ -113,6 +110,7 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     this.asking = false;
     this.hasBegun = false;
     this.isQueueing = true;
+    this.#queue = [];
     return this;
   }
 
@@ -129,38 +127,53 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     this.keyCount += keys.count;
   }
 
-  #ask(flags: number, session: Session, database: Database, nowMs: number): void {
+  #ask(flags: number, session: Session, nowMs: number): void {
     this.write = (flags & CommandFlag.write) !== 0;
     this.shardedPubSub = (flags & CommandFlag.shardedPubSub) !== 0;
     this.readonlyClient = session.readonly;
     this.asking = session.asking;
     this.hasBegun = false;
     this.settledKeys = null;
-    this.#database = database;
+    this.#database = session.database;
     this.#nowMs = nowMs;
   }
 
   /** While commands are queued nothing is missing: keys count when they are used, at EXEC. */
   missingCount(): number {
     if (this.isQueueing) return 0;
-    if (this.#queue === null) return this.#missingOf(this.#command, this.#args);
-    let missing = 0;
-    for (const { command, args } of this.#queue) {
-      missing += this.#missingOf(command, args);
-    }
-    return missing;
+    return this.#sum((command, args, database) => this.#missingOf(command, args, database));
   }
 
-  #missingOf(command: Command, args: Arguments): number {
+  crossesDatabases(): boolean {
+    const { length } = this.#databases;
+    const crosses = (command: Command, args: Arguments, database: number): number =>
+      targetDatabase(command, args, database, length) === database ? 0 : 1;
+    return length > 1 && this.#sum(crosses) > 0;
+  }
+
+  /** Sums over the command, or over those of the transaction. `database` is the one in which a command will run. */
+  #sum(of: (command: Command, args: Arguments, database: number) => number): number {
+    let database = this.#database;
+    if (this.#queue === null) return of(this.#command, this.#args, database);
+    let sum = 0;
+    for (const { command, args } of this.#queue) {
+      sum += of(command, args, database);
+      database = databaseAfter(command, args, database, this.#databases.length);
+    }
+    return sum;
+  }
+
+  #missingOf(command: Command, args: Arguments, number: number): number {
     if ((command.flags & CommandFlag.shardedPubSub) !== 0) return 0;
     const { buffer, starts, ends } = args;
+    const database = this.#databases[number];
     const keys = this.#keys;
     findKeys(command, args, keys);
     let missing = 0;
     for (let i = 0; i < keys.count; i++) {
       const key = keys.positions[i];
-      if (this.settledKeys?.has(latin1Of(args, key))) continue;
-      if (!this.#database.find(this.slot, buffer, starts[key], ends[key], this.#nowMs)) missing++;
+      if (this.settledKeys?.has(keyName(number, latin1Of(args, key)))) continue;
+      if (!database.find(this.slot, buffer, starts[key], ends[key], this.#nowMs)) missing++;
     }
     return missing;
   }

@@ -55,10 +55,11 @@ export class ServedSlots {
     if (waiting.keyCount > 0) this.#keyWaits.redirect();
   }
 
+  /** Tracking does not know in which database a client has read the key. */
   #exists(slot: number, key: string): boolean {
     const { databases, nowMs } = this.#server;
     const bytes = latin1Bytes(key);
-    return databases[0].find(slot, bytes, 0, bytes.length, nowMs);
+    return databases.every((database) => database.find(slot, bytes, 0, bytes.length, nowMs));
   }
 }
 

@@ -416,7 +416,7 @@ export class ServerState {
     end: number,
   ): void {
     const { keyEvents, feed, undo } = this;
-    if (undo.isOpen && !undo.has(latin1(bytes, start, end))) {
+    if (undo.isOpen && !undo.has(this.databases.indexOf(database), latin1(bytes, start, end))) {
       undo.bypass(() => this.#keyRemoved(cause, database, bytes, start, end));
       return;
     }

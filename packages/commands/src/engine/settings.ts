@@ -26,8 +26,6 @@ function clientMemoryMax(value: string, maxMemoryBytes: number): number {
 }
 
 export class Settings {
-  /** `databases`: also what numbers there would be outside cluster mode. */
-  databases = 16;
   /** `proto-max-bulk-len`: no string may become longer. */
   stringBytesMax: number = 512 * 1024 * 1024;
   /** `notify-keyspace-events` as bits. */
@@ -94,7 +92,6 @@ export class Settings {
       const value = values.get(name);
       return value === undefined || value === '' ? standard : Number(value);
     };
-    this.databases = number('databases', this.databases);
     this.stringBytesMax = Math.min(
       number('proto-max-bulk-len', this.stringBytesMax),
       VALUE_BYTES_MAX,

@@ -3,12 +3,11 @@
 //
 //   - Each key is saved before its first change. That takes constant time for a large collection, whose blocks are shared.
 //   - What others would see of the changes is deferred: the replication stream, notifications, invalidations and published messages.
-//
-// Only nodes of a cluster use it, so there is one database.
 
 import { releaseTrees, shareTrees } from '@slotmesh/collections';
 import { type ExpiryTime, type Keyspace, ValueKind } from '@slotmesh/keyspace';
 import { latin1Bytes } from '../bytes/bytes.ts';
+import { keyName } from '../sessions/sessions-by-name.ts';
 
 /** Blocks that are freed for each saved collection, so that replaced blocks do not pile up under load. */
 const RECLAIMED_PER_KEY = 8;
@@ -19,8 +18,16 @@ interface SavedValue {
   readonly expireAtMs: ExpiryTime;
 }
 
-interface SavedKey {
+interface KeyPlace {
+  /** Only nodes of a cluster use the log, so SWAPDB has not changed the numbers. */
+  readonly database: number;
   readonly slot: number;
+  /** As latin1. */
+  readonly key: string;
+}
+
+interface SavedKey {
+  readonly place: KeyPlace;
   /** Null: the key did not exist. */
   readonly value: SavedValue | null;
 }
@@ -29,7 +36,7 @@ export class UndoLog {
   /** Changes can be taken back, and their effects have to go through {@link defer}. */
   isOpen = false;
   readonly #keyspace: Keyspace;
-  /** By the key as latin1. */
+  /** By {@link keyName}. */
   readonly #saved = new Map<string, SavedKey>();
   #deferred: (() => void)[] = [];
 
@@ -42,10 +49,12 @@ export class UndoLog {
   }
 
   /** To be called before a command uses a key. A command that only reads may still delete the expired fields of a hash. */
-  save(slot: number, key: string, mayChange: boolean, nowMs: number): void {
-    if (this.#saved.has(key)) return;
+  save(place: KeyPlace, mayChange: boolean, nowMs: number): void {
+    const { slot, key } = place;
+    const savedAs = keyName(place.database, key);
+    if (this.#saved.has(savedAs)) return;
     const keyspace = this.#keyspace;
-    const [database] = keyspace.databases;
+    const database = keyspace.databases[place.database];
     const name = latin1Bytes(key);
     const { touchOnFind } = database;
     database.touchOnFind = false;
@@ -54,19 +63,19 @@ export class UndoLog {
     const { foundKind: kind, foundExpireAtMs: expireAtMs } = database;
     if (!mayChange && !(exists && kind === ValueKind.hash)) return;
     if (!exists) {
-      this.#saved.set(key, { slot, value: null });
+      this.#saved.set(savedAs, { place, value: null });
       return;
     }
     const bytes = new Uint8Array(
       database.foundBytes.subarray(database.foundStart, database.foundEnd),
     );
     if (kind !== ValueKind.string) shareTrees(keyspace.collections.blocks, bytes, 0);
-    this.#saved.set(key, { slot, value: { kind, bytes, expireAtMs } });
+    this.#saved.set(savedAs, { place, value: { kind, bytes, expireAtMs } });
   }
 
   /** Whether {@link rollBack} restores the key. */
-  has(key: string): boolean {
-    return this.#saved.has(key);
+  has(database: number, key: string): boolean {
+    return this.#saved.has(keyName(database, key));
   }
 
   /** Runs `effect` at {@link commit}, or never. */
@@ -100,9 +109,10 @@ export class UndoLog {
   rollBack(nowMs: number): void {
     const keyspace = this.#keyspace;
     const { databases, expiredKeys } = keyspace;
-    const [database] = databases;
     keyspace.expiredKeys = 'keep';
-    for (const [key, { slot, value }] of this.#saved) {
+    for (const { place, value } of this.#saved.values()) {
+      const { slot, key } = place;
+      const database = databases[place.database];
       const name = latin1Bytes(key);
       const end = name.length;
       if (value === null) {

@@ -35,7 +35,8 @@ export class UnitRunner {
   readonly #calls: Calls;
   readonly #gate: Gate;
   readonly #keyWaits: KeyWaits;
-  /** What the client had before EXEC. It gets both back if it has to wait. */
+  /** What the client had before EXEC. It gets them back if it has to wait. */
+  #database = 0;
   #transaction: Transaction | null = null;
   #watches: readonly Watch[] = [];
   /** What EXEC has answered before its script was paused. */
@@ -56,6 +57,7 @@ export class UnitRunner {
     const flags = command.flags | (session.transaction?.flags ?? 0);
     this.#transaction = session.transaction;
     this.#watches = session.watches;
+    this.#database = session.database;
     gate.beginUnit(session, command, args);
     this.#calls.call(session, command, args, gate.slot);
     const hasRun = this.#endPart(session, args, before);
@@ -95,6 +97,7 @@ export class UnitRunner {
     const { waiting, watchedKeys, keyEvents } = this.#server;
     const { withdrawal, asking } = this.#gate.unit;
     this.#takeReply(session, before);
+    session.database = this.#database;
     if (typeof withdrawal === 'string') this.#answerError(session, withdrawal);
     if (withdrawal === null || typeof withdrawal === 'string' || session.closed) return true;
     session.asking = asking;

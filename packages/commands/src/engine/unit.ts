@@ -18,7 +18,7 @@ export class Unit {
   hasEffects = false;
   /**
    * Null unless keys are moving. Keys that belong to this node even if they do not exist: the client was routed by them, or the unit has
-   * found them here. As latin1.
+   * found them here. Each as its `keyName`.
    */
   settledKeys: Set<string> | null = null;
   /** The unit was taken back. Its client gets this error, or waits and runs it again. */

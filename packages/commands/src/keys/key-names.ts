@@ -80,10 +80,6 @@ export function copyCommand(context: CommandContext, args: Arguments, reply: Rep
   const options = copyOptions(context, args);
   if (options === null) return;
   const { session } = context;
-  if (context.server.ports.cluster !== null && options.database !== 0) {
-    context.error('ERR Copying to another database is not allowed in cluster mode');
-    return;
-  }
   if (options.database === session.database && isSameArgument(args, 1, args, 2)) {
     context.error(SAME_OBJECT);
     return;
@@ -132,13 +128,6 @@ function changedIn(
   keyEvents.publish(database, buffer, starts[i], ends[i], KeyEventClass.generic, event);
 }
 
-/** In cluster mode there is one, but the numbers of the others are read as if they were there. */
-function databaseCount(context: CommandContext): number {
-  return context.server.ports.cluster === null
-    ? context.server.databases.length
-    : context.server.settings.databases;
-}
-
 function copyOptions(context: CommandContext, args: Arguments): CopyOptions | null {
   const options = { database: context.session.database, replace: false };
   for (let i = 3; i < args.count; i++) {
@@ -146,7 +135,7 @@ function copyOptions(context: CommandContext, args: Arguments): CopyOptions | nu
     else if (isWord(args, i, 'DB') && i + 1 < args.count) {
       const number = databaseNumberAt(context, args, ++i);
       if (number === null) return null;
-      if (number < 0 || number >= databaseCount(context)) {
+      if (number < 0 || number >= context.server.databases.length) {
         context.error(NO_SUCH_DATABASE);
         return null;
       }
@@ -160,10 +149,6 @@ function copyOptions(context: CommandContext, args: Arguments): CopyOptions | nu
 }
 
 export function moveCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  if (context.server.ports.cluster !== null) {
-    context.error('ERR MOVE is not allowed in cluster mode');
-    return;
-  }
   const number = databaseNumberAt(context, args, 2);
   if (number === null) return;
   const { session } = context;

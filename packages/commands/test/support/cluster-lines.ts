@@ -119,7 +119,6 @@ export const CLUSTER_LINES = `
   KEYS *
   DBSIZE
   SELECT 0
-  SELECT 1
   ASKING
   ASKING x
   READONLY
@@ -205,10 +204,7 @@ export const CLUSTER_TRANSACTIONS: readonly string[] = [
   `,
   `
   MULTI
-  SELECT 1
-  MOVE a 1
   SWAPDB 0 1
-  COPY {t}a {t}c DB 1
   COPY {t}a {t}c DB 99
   COPY {t}a {t}c
   SELECT 0

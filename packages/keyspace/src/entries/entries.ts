@@ -86,12 +86,12 @@ export class Entries {
   readonly #fieldTimers: FieldTimers;
   readonly #clock: AccessClock;
 
-  constructor(slotCount: number, arena: Arena, { blocks, fieldTimers, clock }: StoreParts) {
+  /** `expiring` has a zero for each slot. */
+  constructor(expiring: Uint32Array, arena: Arena, { blocks, fieldTimers, clock }: StoreParts) {
     this.#arena = arena;
     this.#blocks = blocks;
     this.#fieldTimers = fieldTimers;
     this.#clock = clock;
-    const expiring = new Uint32Array(slotCount);
     this.expiring = expiring;
     this.heap = new ExpiryHeap((ref, place) => {
       const words = arena.words[ref >>> UNIT_BITS];

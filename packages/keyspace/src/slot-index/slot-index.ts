@@ -64,11 +64,13 @@ export class SlotIndex {
   readonly #view: PageView;
   readonly #target: PageView;
 
-  constructor(slotCount: number, arena: Arena, entries: Entries) {
+  /** `newTable` returns a zero for each slot. */
+  constructor(newTable: () => Uint32Array, arena: Arena, entries: Entries) {
     this.#arena = arena;
     this.#entries = entries;
-    this.counts = new Uint32Array(slotCount);
-    this.#roots = new Int32Array(slotCount);
+    this.counts = newTable();
+    const slotCount = this.counts.length;
+    this.#roots = new Int32Array(newTable().buffer, 0, slotCount);
     this.#groups = new Uint32Array((slotCount >> GROUP_BITS) + 1);
     this.tableBytes = 2 * slotCount * Int32Array.BYTES_PER_ELEMENT + this.#groups.byteLength;
     this.#view = new PageView(arena);

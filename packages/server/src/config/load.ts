@@ -90,8 +90,9 @@ export function loadConfigSources(
 
 /** Checks what only all lines together can show. Throws a {@link ConfigFileError}. */
 export function checkConfig(config: Config): void {
-  if (!config.isOn('cluster-enabled') && config.number('databases') > DATABASES_MAX) {
-    throw new ConfigFileError(0, '', `databases must be at most ${DATABASES_MAX}`);
+  const databases = config.isOn('cluster-enabled') ? 'cluster-databases' : 'databases';
+  if (config.number(databases) > DATABASES_MAX) {
+    throw new ConfigFileError(0, '', `${databases} must be at most ${DATABASES_MAX}`);
   }
   if (config.isOn('cluster-enabled') && config.text('replicaof') !== '') {
     throw new ConfigFileError(0, '', 'replicaof directive not allowed in cluster mode');

@@ -72,9 +72,7 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('cluster-announce-client-port', only(integer(0, 0, 65_535), ONE_ADDRESS)),
   directive('cluster-announce-client-tls-port', only(integer(0, 0, 65_535), ONE_ADDRESS)),
   directive('cluster-config-save-behavior', choice('sync', ['sync', 'best-effort'])),
-  directive('cluster-databases', only(integer(1, 1, INT_MAX), 'a cluster has one database'), {
-    fixed,
-  }),
+  directive('cluster-databases', integer(1, 1, INT_MAX), { fixed, used }),
   directive('cluster-slot-migration-log-max-len', integer(1000, 0, LONG_MAX)),
   directive('hash-seed', only(textOrEmpty(''), RANDOM_SEED), { fixed }),
   directive('mptcp', bool('no'), { fixed }),
