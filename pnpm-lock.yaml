@@ -259,6 +259,21 @@ importers:
         specifier: 1.2.19
         version: 1.2.19
 
+  packages/acl:
+    dependencies:
+      '@slotmesh/command-table':
+        specifier: workspace:^
+        version: link:../command-table
+      '@slotmesh/conf-file':
+        specifier: workspace:^
+        version: link:../conf-file
+      '@slotmesh/glob':
+        specifier: workspace:^
+        version: link:../glob
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
+
   packages/aof:
     dependencies:
       '@slotmesh/rdb':
@@ -323,6 +338,9 @@ importers:
 
   packages/commands:
     dependencies:
+      '@slotmesh/acl':
+        specifier: workspace:^
+        version: link:../acl
       '@slotmesh/arena':
         specifier: workspace:^
         version: link:../arena
@@ -388,6 +406,8 @@ importers:
         specifier: workspace:^
         version: link:../topology
 
+  packages/glob: {}
+
   packages/gossip:
     dependencies:
       '@slotmesh/cluster-bus':
@@ -420,6 +440,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/glob':
+        specifier: workspace:^
+        version: link:../glob
 
   packages/lua: {}
 
@@ -587,6 +610,9 @@ importers:
 
   packages/server:
     dependencies:
+      '@slotmesh/acl':
+        specifier: workspace:^
+        version: link:../acl
       '@slotmesh/aof':
         specifier: workspace:^
         version: link:../aof

@@ -26,6 +26,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['resp', pure()],
   ['conf-file', pure()],
   ['metrics', pure()],
+  ['glob', pure()],
   // Programs read files from streams.
   ['rdb', { imports: [], pure: true, impureFolder: 'async' }],
   ['aof', pure('resp', 'rdb')],
@@ -40,9 +41,9 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['cluster-core', pure('machine', 'topology', 'cluster-bus', 'gossip', 'failover', 'crc16-slots')],
   ['arena', pure()],
   ['collections', pure('arena', 'resp')],
-  ['keyspace', pure('arena', 'collections', 'crc16-slots')],
+  ['keyspace', pure('arena', 'collections', 'crc16-slots', 'glob')],
   ['command-table', pure('resp')],
-  ['acl', pure('resp', 'command-table')],
+  ['acl', pure('resp', 'conf-file', 'glob', 'command-table')],
   ['lua', pure()],
   ['router', pure('crc16-slots', 'resp', 'machine', 'command-table')],
   [

@@ -56,6 +56,7 @@
 
 export type { HashKey } from '@slotmesh/arena';
 export { ArenaFullError, copyBytes, writeBytes } from '@slotmesh/arena';
+export { GlobPattern, GlobPatternError, PATTERN_BYTES_MAX } from '@slotmesh/glob';
 export { PublicKeyspace as MemoryKeyspace } from './deprecated/keyspace.ts';
 export type {
   PartVisitor,
@@ -64,7 +65,6 @@ export type {
   StructureImage,
   StructureType,
 } from './deprecated/structures.ts';
-export { GlobPattern, GlobPatternError, PATTERN_BYTES_MAX } from './glob.ts';
 export {
   type Database,
   DEFAULT_MEMORY_LIMIT,

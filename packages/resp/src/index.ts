@@ -63,7 +63,7 @@ export {
   writeCommand,
 } from './encode-command.ts';
 export { formatDouble } from './format-double.ts';
-export { isSpace } from './inline-command.ts';
+export { isSpace, splitInline } from './inline-command.ts';
 export { type Latin1Codec, latin1, useLatin1Codec, writeLatin1 } from './latin1.ts';
 export {
   type CommandLimits,

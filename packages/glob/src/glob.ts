@@ -1,4 +1,4 @@
-// Hot path: runs once per key for KEYS and SCAN, and once per pattern for PUBLISH; bench in bench/keyspace.bench.ts.
+// Hot path: runs once per key for KEYS and SCAN, and once per pattern for PUBLISH; bench in keyspace/bench/keyspace.bench.ts.
 //
 // Glob patterns of KEYS, SCAN, PSUBSCRIBE and CONFIG GET: `*`, `?`, `[a-z]`, `[^a-z]`, and `\` before a literal byte. A
 // pattern is parsed once and matched without recursion. After a mismatch, only the last star before it must be tried
