@@ -36,6 +36,7 @@ export class Users {
   readonly #catalog: CommandCatalog;
   readonly #options: UsersOptions;
   readonly #listeners: ((changes: readonly UserChange[]) => void)[] = [];
+  readonly #guards: ((changes: readonly UserChange[]) => string | null)[] = [];
   readonly #byName = new Map<string, User>();
 
   /** `table` has the true names of the commands: rules ignore `rename-command`. */
@@ -47,6 +48,11 @@ export class Users {
 
   get default(): User {
     return this.#byName.get(DEFAULT_USER)!;
+  }
+
+  /** The default user of a server that has no rules for it. */
+  get openDefault(): User {
+    return this.build(DEFAULT_USER, OPEN_RULES);
   }
 
   /** Whether a new connection must log in before it may run commands. */
@@ -109,7 +115,7 @@ export class Users {
     const next = new Map<string, User | null>(
       Array.from(this.#byName.keys(), (name) => [name, null]),
     );
-    next.set(DEFAULT_USER, this.build(DEFAULT_USER, OPEN_RULES));
+    next.set(DEFAULT_USER, this.openDefault);
     for (const user of users) next.set(user.name, user);
     this.#apply(Array.from(next, ([name, user]) => ({ name, user })));
   }
@@ -119,9 +125,18 @@ export class Users {
     this.#listeners.push(listener);
   }
 
+  /** Calls `guard` before each such change. If it returns a reason, nothing changes, and the method throws an AclError `REFUSED`. */
+  beforeChange(guard: (changes: readonly UserChange[]) => string | null): void {
+    this.#guards.push(guard);
+  }
+
   #apply(wanted: readonly UserChange[]): void {
     const changes = wanted.filter(({ name, user }) => user?.line !== this.#byName.get(name)?.line);
     if (changes.length === 0) return;
+    for (const guard of this.#guards) {
+      const reason = guard(changes);
+      if (reason !== null) throw new AclError('REFUSED', reason);
+    }
     for (const { name, user } of changes) {
       if (user === null) this.#byName.delete(name);
       else this.#byName.set(name, user);
