@@ -70,7 +70,7 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'A save counts for changes that were made while it was written.',
     edits: [
       {
-        file: 'server/src/cluster/table-file.ts',
+        file: 'server/src/durability/replaced-file.ts',
         find: 'this.savedPosition = position;',
         replace: 'this.savedPosition = position = this.position;',
       },
