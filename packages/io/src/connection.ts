@@ -1,5 +1,5 @@
-// Hot path (per chunk read and per write). One TCP or unix-socket connection, accepted or opened: chunks arrive by a callback, and
-// writes go to the system at once.
+// Hot path (per chunk read and per write). One TCP, TLS or unix-socket connection, accepted or opened: chunks arrive by a callback,
+// and writes go to the system at once.
 //
 // All connections of a process read into one buffer. A read that allocates its own buffer costs a third more of this process's time
 // at small commands. Node offers such a buffer for outgoing sockets only (`onread`), so the handle of an accepted socket is taken out
@@ -12,6 +12,7 @@ import { createConnection, Socket } from 'node:net';
 import { DirectWriter } from './direct-writer.ts';
 import { errorCode } from './errors.ts';
 import { moveHandle, nodeInternals, type ReadTarget, streamHandleOf } from './node-internals.ts';
+import type { TlsClient } from './tls/client.ts';
 
 /** Why a connection is closed. */
 export type CloseReason =
@@ -19,7 +20,7 @@ export type CloseReason =
   | { readonly kind: 'closed' }
   /** The other side closed it. */
   | { readonly kind: 'ended' }
-  /** It broke or could not be opened; `code` is the system's ("ECONNRESET", "ECONNREFUSED"...). */
+  /** It broke or could not be opened; `code` is the kernel's ("ECONNRESET", "ECONNREFUSED"...) or OpenSSL's. */
   | { readonly kind: 'failed'; readonly code: string };
 
 /** What a connection reports. Nothing is reported from inside a call of a {@link Connection} method. */
@@ -46,6 +47,26 @@ export interface Target {
   readonly localAddress?: string;
   /** A unix socket, in place of `host` and `port`. */
   readonly path?: string;
+  /** Makes it a TLS connection. It is open when the server has passed the client's checks, and nothing is sent before that. */
+  readonly tls?: TlsClient;
+}
+
+/** What the client of a TLS connection has proven in the handshake. */
+export interface TlsPeer {
+  /** The common name of its certificate, if that has exactly one. */
+  readonly commonName?: string;
+  /** The URIs among the alternative names of its certificate. */
+  readonly uris: readonly string[];
+  /** The shared secret that it has used in place of a certificate. */
+  readonly secret?: string;
+}
+
+/** What has happened on an accepted socket before it gets its handler. */
+interface Prelude {
+  /** It is a TLS socket, and its handshake has finished. */
+  readonly peer?: TlsPeer;
+  /** These bytes were read from it in the current callback. */
+  readonly received?: Uint8Array;
 }
 
 /** Every connection of the process reads into this buffer, so a chunk is overwritten after its callback. */
@@ -82,6 +103,7 @@ export class Connection {
   /** This side of the socket is finished. */
   #isFinished = false;
   #reason: CloseReason | null = null;
+  #peer: TlsPeer | undefined;
 
   protected constructor(handler: ConnectionHandler) {
     this.#handler = handler;
@@ -93,10 +115,24 @@ export class Connection {
     raw: Socket,
     handlerOf: (connection: Connection) => ConnectionHandler,
   ): Connection {
+    return Connection.resumed(raw, {}, handlerOf);
+  }
+
+  /**
+   * The same after a prelude.
+   * @internal
+   */
+  static resumed(
+    socket: Socket,
+    { peer, received }: Prelude,
+    handlerOf: (connection: Connection) => ConnectionHandler,
+  ): Connection {
     const late = new LateHandler();
     const connection = new Connection(late);
-    connection.#attach(connection.#rebuild(raw));
-    connection.#startDirectWrites();
+    connection.#peer = peer;
+    connection.#attach(peer === undefined ? connection.#rebuild(socket) : socket);
+    if (peer === undefined) connection.#startDirectWrites();
+    if (received?.length) process.nextTick(() => connection.#receive(received));
     late.connection = connection;
     late.target = handlerOf(connection);
     return connection;
@@ -107,11 +143,19 @@ export class Connection {
     const connection = new Connection(handler);
     const socket = connect(target, { buffer: READ_BUFFER, callback: connection.#onRead });
     connection.#attach(socket);
-    socket.once('connect', () => {
-      connection.#startDirectWrites();
+    const isTls = target.tls !== undefined;
+    if (isTls) socket.cork();
+    socket.once(isTls ? 'secureConnect' : 'connect', () => {
+      if (isTls) socket.uncork();
+      else connection.#startDirectWrites();
       if (!connection.#isEnding) handler.onOpened?.();
     });
     return connection;
+  }
+
+  /** The client of an accepted TLS connection; undefined for any other connection. */
+  get tls(): TlsPeer | undefined {
+    return this.#peer;
   }
 
   /** '' where the other side has closed the connection already, and for a unix socket. */
@@ -274,6 +318,8 @@ export class Connection {
     socket.on('data', (chunk: Uint8Array) => this.#receive(chunk));
     socket.on('error', (error) => {
       this.#reason ??= { kind: 'failed', code: errorCode(error) };
+      // A TLS socket stays open after an error of the protocol.
+      socket.destroy();
     });
     socket.on('end', () => {
       if (this.#isEnding) return;
@@ -291,7 +337,7 @@ export class Connection {
 /** Node.js throws at a port such as -1 or 65536. The socket reports that like any other failure. */
 function connect(target: Target, onread: ReadTarget): Socket {
   try {
-    return createConnection({ ...target, noDelay: true, onread });
+    return target.tls?.connect(target) ?? createConnection({ ...target, noDelay: true, onread });
   } catch (error) {
     return new Socket().destroy(error as Error);
   }

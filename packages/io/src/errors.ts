@@ -66,3 +66,13 @@ export class ListenError extends Error {
     this.address = address;
   }
 }
+
+/** TLS cannot be set up. The message names the file or the setting, and contains no key and no passphrase. */
+export class TlsError extends Error {
+  override readonly name = 'TlsError';
+  readonly code = 'BAD_TLS_SETTINGS';
+
+  constructor(message: string, cause?: unknown) {
+    super(message, { cause });
+  }
+}

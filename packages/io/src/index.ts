@@ -2,6 +2,7 @@
  * | name | what it does |
  * |---|---|
  * | `Connection`, `listenTcp`, `listenUnix` | one socket, accepted or opened: a shared read buffer, writes that go to the system at once, `unsentBytes` for backpressure, half-close, one typed reason at the end |
+ * | `readTlsFiles`, `TlsClient`, `TlsServer`, `TlsAcceptor` | TLS for such a connection, with certificates or with a shared secret. Handshakes are limited in time and number. Needs Node.js 20.16 |
  * | `replaceFile`, `replaceFileSync` | replace a file atomically: temporary file, fsync, rename, fsync of the directory. The content may be made while it is written |
  * | `nodeFileSystem`, `smallFileSystem` | what `replaceFile` works with: all in the thread pool, or for small files only what waits for the disk |
  * | `temporaryPath`, `removeLeftovers` | names for temporary files, and the deletion of those that a crash has left |
@@ -19,7 +20,7 @@ export {
   replaceFile,
   replaceFileSync,
 } from './atomic-file.ts';
-export type { ConnectionHandler, Target } from './connection.ts';
+export type { ConnectionHandler, Target, TlsPeer } from './connection.ts';
 export { Backoff, type BackoffOptions, DEFAULT_BACKOFF } from './deprecated/backoff.ts';
 export {
   BufferedConnection,
@@ -38,7 +39,14 @@ export {
 } from './deprecated/reconnecting-link.ts';
 export { listenTcp, listenUnix, PublicConnection as Connection } from './deprecated/sockets.ts';
 export { type Flushable, TurnEnd } from './deprecated/turn.ts';
-export { errorCode, FileError, FileLockedError, type FileStep, ListenError } from './errors.ts';
+export {
+  errorCode,
+  FileError,
+  FileLockedError,
+  type FileStep,
+  ListenError,
+  TlsError,
+} from './errors.ts';
 export { FileLock } from './file-lock.ts';
 export {
   type FileSystem,
@@ -60,3 +68,8 @@ export { endWithParent, reportToParent, type StartReport } from './parent.ts';
 export { readSmallFile } from './small-file.ts';
 export { StatusServer, type StatusSource } from './status-server.ts';
 export { temporaryPath } from './temporary-files.ts';
+export { TlsAcceptor, type TlsAcceptorOptions, type TlsPort } from './tls/acceptor.ts';
+export { TlsClient, type TlsClientOptions } from './tls/client.ts';
+export type { TlsCiphers } from './tls/context.ts';
+export { readTlsFiles, type TlsFiles, type TlsMaterial } from './tls/material.ts';
+export { TlsServer, type TlsServerOptions } from './tls/server.ts';

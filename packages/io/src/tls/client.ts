@@ -1,0 +1,67 @@
+// The side of TLS that opens a connection: what it presents, and what it demands of the server.
+
+import { isIP } from 'node:net';
+import type { ConnectionOptions, TLSSocket } from 'node:tls';
+import type { Target } from '../connection.ts';
+import { TlsError } from '../errors.ts';
+import { configuring, contextOptions, nodeTls, type TlsCiphers } from './context.ts';
+import type { TlsMaterial } from './material.ts';
+import { SHARED_KEY_CONTEXT, sharedKeyOf } from './shared-key.ts';
+
+/** How a client checks the server. */
+export interface TlsClientOptions extends TlsCiphers {
+  /**
+   * - `name`: the certificate comes from an authority of the material, or from a public one if it has none. It names the host.
+   * - `chain`: it comes from an authority of the material. This is what Redis nodes and redis-cli check.
+   * - `none`: any certificate passes, so the connection is not protected against a peer in the middle.
+   */
+  readonly verify: 'name' | 'chain' | 'none';
+  /** The name that is sent (SNI) and checked, in place of the host. */
+  readonly servername?: string;
+}
+
+/** Settings for any number of outgoing connections: see {@link Target.tls}. */
+export class TlsClient {
+  readonly #options: ConnectionOptions;
+
+  private constructor(options: ConnectionOptions) {
+    this.#options = options;
+  }
+
+  /** @throws a {@link TlsError} */
+  static withCertificates(material: TlsMaterial, options: TlsClientOptions): TlsClient {
+    const { verify, servername = '' } = options;
+    if (verify === 'chain' && material.ca === undefined) {
+      throw new TlsError('an authority (CA certificate) is needed to check the server');
+    }
+    return new TlsClient({
+      secureContext: configuring(() =>
+        nodeTls().createSecureContext(contextOptions(material, options)),
+      ),
+      rejectUnauthorized: verify !== 'none',
+      ...(verify === 'name' ? {} : { checkServerIdentity: () => undefined }),
+      ...(servername === '' || isIP(servername) !== 0 ? {} : { servername }),
+    });
+  }
+
+  /** Opens only to a server that has the same secret. The secret must be long and random: a recorded handshake lets anyone test guesses. */
+  static withSecret(secret: string): TlsClient {
+    const key = sharedKeyOf(secret);
+    const options: ConnectionOptions = {
+      secureContext: nodeTls().createSecureContext(SHARED_KEY_CONTEXT),
+      rejectUnauthorized: true,
+      pskCallback: () => key,
+      // Node.js calls this only if the server has not used the key.
+      checkServerIdentity: () => new TlsError('the server does not have the secret'),
+    };
+    return new TlsClient(options);
+  }
+
+  /** A socket of Node.js, which emits `secureConnect` when the server has passed. */
+  connect({ host, port, path, localAddress }: Target): TLSSocket {
+    // An address must not be sent as a name.
+    const name = host === '' || isIP(host) !== 0 ? {} : { servername: host };
+    const options = { host, port, path, localAddress, ...name, ...this.#options };
+    return nodeTls().connect(options);
+  }
+}

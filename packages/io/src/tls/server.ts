@@ -1,0 +1,131 @@
+// The side of TLS that accepts a connection: what it presents, and what it demands of the client.
+
+import { constants, type X509Certificate } from 'node:crypto';
+import type { Socket } from 'node:net';
+import type { Server, TLSSocket, TlsOptions } from 'node:tls';
+import type { TlsPeer } from '../connection.ts';
+import { errorCode, TlsError } from '../errors.ts';
+import { configuring, contextOptions, nodeTls, type TlsCiphers } from './context.ts';
+import type { TlsMaterial } from './material.ts';
+import { SHARED_KEY_CONTEXT, sharedKeyOf } from './shared-key.ts';
+
+/** What a server demands of its clients. */
+export interface TlsServerOptions extends TlsCiphers {
+  /** With `optional` a client may have no certificate, but one that it presents must be valid. */
+  readonly clientCertificates: 'required' | 'optional' | 'none';
+  /** Default: false, the client's order counts. */
+  readonly prefersOwnCiphers?: boolean;
+  /** How long a client may resume its session; 0 = never. Default: 300. */
+  readonly sessionTimeoutS?: number;
+}
+
+/** Learns the outcome of a handshake, unless the socket is closed without a reason. */
+export interface HandshakeListener {
+  secured(socket: TLSSocket, peer: TlsPeer): void;
+  failed(code: string): void;
+}
+
+/** Who the client of a finished handshake is, or the code of its refusal. */
+type Identify = (socket: TLSSocket) => TlsPeer | string;
+
+/**
+ * Settings for any number of incoming connections: see `TlsAcceptor`. Each instance has ticket keys of its own, so no session
+ * of another one can be resumed here.
+ */
+export class TlsServer {
+  readonly #server: Server;
+  /** Node.js reports a handshake with a new socket, and only the addresses lead back to the accepted one. */
+  readonly #listeners = new Map<string, HandshakeListener>();
+
+  private constructor(options: TlsOptions, identify: Identify) {
+    this.#server = configuring(() => nodeTls().createServer(options));
+    this.#server.on('secureConnection', (socket) => {
+      const listener = this.#listeners.get(addressesOf(socket));
+      const peer = identify(socket);
+      if (listener !== undefined && typeof peer !== 'string') {
+        listener.secured(socket, peer);
+        return;
+      }
+      if (typeof peer === 'string') listener?.failed(peer);
+      socket.destroy();
+    });
+    this.#server.on('tlsClientError', (error, socket) => {
+      this.#listeners.get(addressesOf(socket))?.failed(errorCode(error));
+      socket.destroy();
+    });
+  }
+
+  /** @throws a {@link TlsError} */
+  static withCertificates(material: TlsMaterial, options: TlsServerOptions): TlsServer {
+    const { clientCertificates, prefersOwnCiphers = false, sessionTimeoutS = 300 } = options;
+    if (material.cert === undefined) throw new TlsError('a server needs a certificate and its key');
+    if (clientCertificates !== 'none' && material.ca === undefined) {
+      throw new TlsError('an authority (CA certificate) is needed to check clients');
+    }
+    const context = contextOptions(material, options);
+    const noTickets = sessionTimeoutS === 0 ? constants.SSL_OP_NO_TICKET : 0;
+    const settings: TlsOptions = {
+      ...context,
+      secureOptions: (context.secureOptions ?? 0) | noTickets,
+      honorCipherOrder: prefersOwnCiphers,
+      sessionTimeout: sessionTimeoutS,
+      requestCert: clientCertificates !== 'none',
+      rejectUnauthorized: clientCertificates === 'required',
+    };
+    return new TlsServer(settings, (socket) => {
+      // Node.js 20 calls a resumed session without any certificate authorized.
+      const certificate = socket.getPeerX509Certificate();
+      if (certificate === undefined) {
+        return clientCertificates === 'required' ? 'NO_CERTIFICATE' : { uris: [] };
+      }
+      return socket.authorized ? namesOf(certificate) : String(socket.authorizationError);
+    });
+  }
+
+  /** Accepts only clients that have one of the secrets. */
+  static withSecrets(secrets: readonly string[]): TlsServer {
+    const keys = secrets.map((secret) => ({ secret, ...sharedKeyOf(secret) }));
+    const used = new WeakMap<TLSSocket, string>();
+    const settings: TlsOptions = {
+      ...SHARED_KEY_CONTEXT,
+      // A ticket would let a client in without a secret. There is no certificate either, so no other handshake can succeed.
+      secureOptions: constants.SSL_OP_NO_TICKET,
+      pskCallback: (socket, identity) => {
+        const key = keys.find((one) => one.identity === identity);
+        // OpenSSL takes the first identity that has a key, and checks the client's proof of that one.
+        if (key !== undefined && !used.has(socket)) used.set(socket, key.secret);
+        return key !== undefined && used.get(socket) === key.secret ? key.psk : null;
+      },
+    };
+    return new TlsServer(settings, (socket) => {
+      const secret = used.get(socket);
+      return secret === undefined ? 'NO_SECRET' : { uris: [], secret };
+    });
+  }
+
+  /** Begins a handshake at once, and sets it no time limit. `TlsAcceptor` does both better. */
+  handshake(socket: Socket, listener: HandshakeListener): void {
+    const addresses = addressesOf(socket);
+    this.#listeners.set(addresses, listener);
+    socket.once('close', () => {
+      if (this.#listeners.get(addresses) === listener) this.#listeners.delete(addresses);
+    });
+    this.#server.emit('connection', socket);
+  }
+}
+
+function addressesOf(socket: Socket): string {
+  return `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress} ${socket.localPort}`;
+}
+
+function namesOf(certificate: X509Certificate): TlsPeer {
+  // Several common names come as an array. None of them names a user then.
+  const commonName: unknown = certificate.toLegacyObject().subject?.CN;
+  // Node.js writes a name with a comma, a quote or a control character as a JSON string, and escapes its commas.
+  const uris = (certificate.subjectAltName ?? '')
+    .split(', ')
+    .filter((name) => name.startsWith('URI:'))
+    .map((name) => name.slice('URI:'.length))
+    .map((uri) => (uri.startsWith('"') ? (JSON.parse(uri) as string) : uri));
+  return typeof commonName === 'string' ? { commonName, uris } : { uris };
+}
