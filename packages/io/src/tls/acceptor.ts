@@ -14,7 +14,10 @@ export interface TlsAcceptorOptions {
   readonly handshakesMax?: () => number;
   /** How many handshakes begin in one turn of the event loop. Default: 1. */
   readonly handshakesPerTurn?: () => number;
-  /** A socket was closed: `code` is OpenSSL's, or `NOT_TLS`, `TIMEOUT`, `TOO_MANY_HANDSHAKES`, `NO_CERTIFICATE` or `CLOSED`. */
+  /**
+   * A socket was closed: `code` is OpenSSL's, or `NOT_TLS`, `TIMEOUT`, `TOO_MANY_HANDSHAKES`, or `NO_CERTIFICATE`.
+   * It is `CLOSED` if the client has left, and also if a required certificate is not valid.
+   */
   readonly onFailure?: (code: string, remoteAddress: string) => void;
 }
 
@@ -125,7 +128,10 @@ export class TlsAcceptor {
       secured: (socket, peer) => {
         if (this.#forget(pending)) Connection.resumed(socket, { peer }, pending.accept);
       },
-      failed: (code) => this.#fail(pending, code),
+      // Node.js crashes if the inner socket is destroyed in a callback of the TLS socket. The server closes that one.
+      failed: (code) => {
+        if (this.#forget(pending)) this.#options.onFailure?.(code, pending.remoteAddress);
+      },
     });
   }
 

@@ -22,6 +22,7 @@ export interface TlsServerOptions extends TlsCiphers {
 /** Learns the outcome of a handshake, unless the socket is closed without a reason. */
 export interface HandshakeListener {
   secured(socket: TLSSocket, peer: TlsPeer): void;
+  /** The socket is closed after this call. */
   failed(code: string): void;
 }
 
