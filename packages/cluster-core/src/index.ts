@@ -28,7 +28,7 @@ export type {
   RoleEffect,
   VoteRefusal,
 } from '@slotmesh/failover';
-export type { ShareEntry } from '@slotmesh/gossip';
+export { normalizeIp, type ShareEntry } from '@slotmesh/gossip';
 export type { BusLink, ClusterCoreParts } from './cluster-core.ts';
 export {
   type ClusterEffect,

@@ -1,7 +1,7 @@
 // Inputs and effects of the gossip machine.
 
 import type { BareMessage, BusMessage, GossipEntry } from '@slotmesh/cluster-bus';
-import type { LinkId, NodeAddress, NodeIndex } from '@slotmesh/topology';
+import type { LinkId, NodeAddress, NodeIndex, NodeLabels } from '@slotmesh/topology';
 
 /**
  * Events for the machine.
@@ -145,6 +145,8 @@ export interface Announcement {
   readonly busPort: number;
   readonly hostname: string;
   readonly nodename: string;
+  /** Addresses and ports that only clients use, and the availability zone. Default: none. */
+  readonly forClients?: Omit<NodeLabels, 'hostname' | 'nodename'>;
 }
 
 /**
@@ -174,4 +176,12 @@ export interface GossipOptions {
    */
   readonly allowReplicaMigration: boolean;
   readonly announce: Announcement;
+  /** cluster-ping-interval: ping a member that is silent for this long. At most half the node timeout, which is the default and 0. */
+  readonly pingIntervalMs?: number;
+  /** cluster-message-gossip-perc: the share of all nodes that a message gossips about. Default: 10. */
+  readonly gossipPercent?: number;
+  /** For tests: open no links. */
+  readonly noReconnection?: boolean;
+  /** For tests: ping no random member. */
+  readonly noRandomPing?: boolean;
 }

@@ -61,6 +61,7 @@
  * |---|---|
  * | believes a member only on links that are known to be its own | any process that reaches the port can use any name |
  * | replaces a link on which an answer is pending for half a node timeout, even if messages arrive on the other link | half-open connections |
+ * | sends Valkey's extensions (addresses for clients, the zone) only to Valkey and slotmesh | Redis 8 has another extension with the same number |
  * | keeps the address of a member that answers there; looks for it elsewhere only if it has not answered for a quarter of the node timeout | one forged PING would lead all nodes to a stranger |
  * | marks a node as failing after a node timeout if another node has its address; gossip may tell the new one | it would stay unknown forever |
  * | after a start, takes its own host from the first PING of a member, unless it is configured | the files may be on another machine now |

@@ -1,5 +1,7 @@
 // Limits for what other nodes can make this node keep, and times that are not configurable.
 
+import type { GossipOptions } from './contract.ts';
+
 /** Nodes in the table. A cluster has 16384 slots, so it cannot have more primaries that own any. */
 export const KNOWN_NODES_MAX = 16384;
 
@@ -82,6 +84,11 @@ export const RANDOM_PING_MS = 950;
 
 /** Candidates for the random ping. The one that was silent for longest is pinged. */
 export const RANDOM_PING_SAMPLES = 5;
+
+/** How long a member may be silent before it is pinged. Other rules rely on hearing each member once per node timeout. */
+export function pingIntervalMs(options: GossipOptions): number {
+  return Math.min(options.pingIntervalMs || Number.POSITIVE_INFINITY, options.nodeTimeoutMs / 2);
+}
 
 /** A node in handshake has to answer within the node timeout, but gets at least a second. */
 export function handshakeTimeoutMs(nodeTimeoutMs: number): number {

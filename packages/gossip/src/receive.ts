@@ -392,7 +392,7 @@ function noteAnswer(
 function learn(context: GossipContext, sender: NodeIndex, message: PingMessage): void {
   learnConfig(context, sender, message.header);
   if (message.extensions.length > 0) context.noteKnownBy(sender);
-  processExtensions(context, sender, message.extensions);
+  processExtensions(context, sender, message);
   mergeGossip(context, sender, message.gossip);
 }
 

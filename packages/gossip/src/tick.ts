@@ -11,6 +11,7 @@ import { detectPfail } from './failure.ts';
 import { renewEpoch } from './lease/epoch-renewal.ts';
 import {
   CONNECTS_PER_TICK_MAX,
+  pingIntervalMs,
   RANDOM_PING_MS,
   RANDOM_PING_SAMPLES,
   RECONNECT_PAUSE_MS_MAX,
@@ -68,7 +69,7 @@ export class Ticker {
     this.#keepLinks(context);
     if (context.nowMs - this.#randomPingMs >= RANDOM_PING_MS) {
       this.#randomPingMs = context.nowMs;
-      pingRandomNode(context);
+      if (!context.options.noRandomPing) pingRandomNode(context);
       watchStepDown(context);
       watchMajority(context);
       context.blacklist.expire(context.nowMs);
@@ -132,6 +133,7 @@ export class Ticker {
   }
 
   #mayConnect(context: GossipContext, node: NodeIndex): boolean {
+    if (context.options.noReconnection) return false;
     if (context.reconnectNow.delete(node)) return true;
     const reconnect = this.#reconnects.get(node);
     return reconnect === undefined || context.nowMs >= reconnect.nextMs;
@@ -160,7 +162,7 @@ export class Ticker {
     const { topology, nowMs } = context;
     const { self } = topology;
     const { lease, nodeTimeoutMs } = context.options;
-    const silentMsMax = nodeTimeoutMs / 2;
+    const silentMsMax = pingIntervalMs(context.options);
     // A primary without slots needs the lease as well, to receive its first keys.
     const leasePingMs = lease && topology.isPrimary(self) ? nodeTimeoutMs / 4 : 0;
     for (let i = 0; i < topology.indexLimit; i++) {
@@ -215,7 +217,7 @@ function pingIfDue(
   const link: LinkId = topology.outboundLink(node);
   if (link === NO_LINK || topology.pingSentMs(node) !== 0) return false;
   const silentMs = nowMs - topology.pongReceivedMs(node);
-  let isDue = silentMs > options.nodeTimeoutMs / 2;
+  let isDue = silentMs > pingIntervalMs(options);
   if (!isDue && leasePingMs !== 0 && topology.isVoter(node)) {
     const answeredMs = topology.pingAnsweredMs(node);
     // The voters have to hear of an election soon: see succession.ts.

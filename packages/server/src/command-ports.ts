@@ -98,6 +98,7 @@ function facts({
     ...options.host.process.facts(),
     tcpPort: server.port,
     configFile: options.configFile ?? '',
+    availabilityZone: options.config.text('availability-zone'),
     hz: server.config.number('hz'),
     clientsMax: server.config.number('maxclients'),
     clusterConnections: server.cluster?.bus.size ?? 0,

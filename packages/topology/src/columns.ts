@@ -44,10 +44,12 @@ export const StatusBit = {
    * row: a majority has elected it.
    */
   acceptsSlots: 8192,
+  /** The node gives the ping extensions above type 3 the meaning that Valkey gives them. */
+  valkeyExtensions: 16384,
 } as const;
 
 /** Every status is below this number. */
-export const STATUS_LIMIT = 16384;
+export const STATUS_LIMIT = 32768;
 
 /**
  * The numbers of a row that every packet and every tick reads. They lie side by side, so that a row

@@ -3,15 +3,14 @@
  *
  * Views are functions of the table. NODES, INFO and REPLICAS are text. SLOTS, SHARDS and LINKS are plain read-only objects,
  * which a server encodes as RESP2 or RESP3. Tests compare them with real servers byte by byte, for every
- * `cluster-preferred-endpoint-type` and in both protocols. They differ from Redis 7.0.15 on purpose in this:
+ * `cluster-preferred-endpoint-type` and in both protocols. They differ from Valkey 9.1 on purpose in this:
  *
- * - **Order.** Redis lists nodes in the order of a hash table, which differs between processes. Here all nodes that agree
+ * - **Order.** Valkey lists nodes in the order of a hash table, which differs between processes. Here all nodes that agree
  *   return the same list: primaries by their first slot, then primaries without slots by id, each followed by its replicas by
  *   id; then replicas of an unknown primary, then nodes in handshake. CLUSTER LINKS and SHARDS use the same order.
- * - **Shards** are grouped by shard id if there is one, as in Redis 7.2. A replica is always in the shard of its primary. Two
+ * - **Shards** are grouped by shard id if there is one; Redis 7.0 announces none. A replica is always in the shard of its primary. Two
  *   primaries with one shard id form one shard with the slots of both.
- * - **TLS.** Both client ports are known, with and without `tls-cluster`, as in Redis 7.2. If a node announces only one, every
- *   client gets it.
+ * - **TLS.** If a node announces only one client port, every client gets it.
  *
  * `Topology.revision` changes with everything that CLUSTER SLOTS shows, so its reply can be cached until the revision or the
  * options change. NODES, SHARDS, LINKS and INFO also show times, offsets and counters, which do not change the revision.
@@ -49,6 +48,7 @@ export { CLOCK_RATE_SAFETY, REPORT_VALIDITY_MULTIPLIER, voteValidityMs } from '.
 export { topPrimaryOf } from './top-primary.ts';
 export { NODES_MAX } from './topology.ts';
 export {
+  clientAddress,
   clientPort,
   type EndpointType,
   preferredEndpoint,

@@ -3,10 +3,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
   runRedisCli,
-  startRedis,
+  startReference,
 } from '../../../scripts/testing/real-redis.ts';
 import {
   clusterInfoText,
@@ -39,7 +39,7 @@ function slotsShape(topology: Topology, options: ViewOptions): Shape {
 
 /** CLUSTER SHARDS in the shape of a reply of `commands`. */
 function shardsShape(topology: Topology, options: ViewOptions): Shape[] {
-  return shardsView(topology, options).map(({ slots, nodes }) => {
+  return shardsView(topology, options).map(({ id, slots, nodes }) => {
     const shards = nodes.map((node) => ({
       pairs: [
         ...['id', node.id],
@@ -51,29 +51,46 @@ function shardsShape(topology: Topology, options: ViewOptions): Shape[] {
         ...['health', node.health],
       ],
     }));
-    return { pairs: ['slots', slots.flatMap(({ start, end }) => [start, end]), 'nodes', shards] };
+    const ranges = slots.flatMap(({ start, end }) => [start, end]);
+    return { pairs: ['slots', ranges, 'nodes', shards, 'id', id] };
   });
 }
 
-/** Takes the offsets from CLUSTER SHARDS, because CLUSTER NODES does not have them. */
-function learnOffsets(topology: Topology, shards: string): void {
-  const offsets = /id\r\n\$40\r\n(\w{40})[\s\S]*?replication-offset\r\n:(\d+)/g;
-  for (const [, id, offset] of shards.matchAll(offsets)) {
-    topology.setOffset(topology.find(id), Number(offset));
+/** Takes the offsets and the shard ids from CLUSTER SHARDS, because CLUSTER NODES does not have them. */
+function learnShards(topology: Topology, shards: string): void {
+  for (const shard of decode(shards) as Shape[]) {
+    for (const fields of field(shard, 'nodes') as Shape[]) {
+      const node = topology.find(field(fields, 'id') as string);
+      topology.setOffset(node, field(fields, 'replication-offset') as number);
+      topology.setShardId(node, field(shard, 'id') as string);
+    }
   }
+}
+
+function field(map: Shape, name: string): Shape {
+  const { pairs = map as Shape[] } = map as { pairs?: Shape[] };
+  return pairs[pairs.indexOf(name) + 1];
+}
+
+/** The nodes of a shard come in any order. */
+function withSortedNodes(shards: string): Shape {
+  return (decode(shards) as Shape[]).map((shard) => [
+    ...[field(shard, 'slots'), field(shard, 'id')],
+    sorted(field(shard, 'nodes')),
+  ]);
 }
 
 const sorted = (shapes: Shape) =>
   (shapes as Shape[]).map((shape) => JSON.stringify(shape)).toSorted();
 
-describeWithRedis('views beside redis-server', () => {
+describeWithReference('views beside Valkey', () => {
   let servers: RedisServer[] = [];
 
   beforeAll(async () => {
     const names = ['h0.example', '', '', 'h3.example', '', ''];
     servers = await Promise.all(
       names.map((name) =>
-        startRedis({
+        startReference({
           cluster: true,
           // A replica gets data, and so an offset, with the first PING of the replication stream.
           args: [
@@ -162,10 +179,10 @@ describeWithRedis('views beside redis-server', () => {
       const topology = tableFromClusterNodes(await text(server, 'CLUSTER', 'NODES'));
       for (const protocol of [2, 3] as const) {
         const real = await ask(server.port, protocol, 'CLUSTER', 'SHARDS');
-        learnOffsets(topology, real);
+        learnShards(topology, real);
         const shards = encode(shardsShape(topology, { endpointType }), protocol);
         expect(shards.length).toBe(real.length);
-        expect(sorted(decode(shards))).toEqual(sorted(decode(real)));
+        expect(sorted(withSortedNodes(shards))).toEqual(sorted(withSortedNodes(real)));
         const slots = encode(slotsShape(topology, { endpointType }), protocol);
         expect(slots).toBe(await ask(server.port, protocol, 'CLUSTER', 'SLOTS'));
       }
@@ -187,7 +204,17 @@ describeWithRedis('views beside redis-server', () => {
           received: number(`cluster_stats_messages_${type}_received`),
         }),
       );
-      expect(clusterInfoText(topology, { messageCounts, linksBufferLimitExceeded: 0 })).toBe(real);
+      const bytes = (kind: string) => ({
+        sent: number(`cluster_stats_${kind}_sent`),
+        received: number(`cluster_stats_${kind}_received`),
+      });
+      const byteCounts = {
+        all: bytes('bytes'),
+        pubsub: bytes('pubsub_bytes'),
+        module: bytes('module_bytes'),
+      };
+      const facts = { messageCounts, byteCounts, linksBufferLimitExceeded: 0 };
+      expect(clusterInfoText(topology, facts)).toBe(real);
     }
   });
 

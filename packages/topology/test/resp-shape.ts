@@ -60,18 +60,19 @@ export function decode(reply: string): Shape {
   return shape;
 }
 
+const MARK = 'the reply follows';
+
 /** The raw bytes of a server's reply, as latin1 text. */
 export async function ask(port: number, protocol: 2 | 3, ...args: string[]): Promise<string> {
   const socket = connect(port, '127.0.0.1').setEncoding('latin1');
   let text = '';
   try {
     // The reply to QUIT comes last, and the server closes the connection.
-    const commands = [['HELLO', String(protocol)], args, ['QUIT']];
+    const commands = [['HELLO', String(protocol)], ['ECHO', MARK], args, ['QUIT']];
     socket.write(commands.map((command) => encode(command, 2)).join(''));
     for await (const chunk of socket) text += chunk;
   } finally {
     socket.destroy();
   }
-  const afterHello = text.indexOf(`modules\r\n*0\r\n`) + `modules\r\n*0\r\n`.length;
-  return text.slice(afterHello, -'+OK\r\n'.length);
+  return text.slice(text.indexOf(MARK) + MARK.length + '\r\n'.length, -'+OK\r\n'.length);
 }

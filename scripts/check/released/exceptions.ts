@@ -42,11 +42,6 @@ export const EXCEPTIONS: readonly Exception[] = [
     scope: 'directives',
     subjects: ['socket-mark-id', 'import-mode', 'rdma-port'],
   },
-  {
-    release: '1ff5c707',
-    scope: 'directives',
-    subjects: ['cluster-announce-client-port', 'cluster-announce-client-tls-port'],
-  },
 
   // Only one release has each of these members, so they are optional.
   except('fbea207', 'io', 'FileSystem.list'),

@@ -20,6 +20,7 @@ import { latin1Of, printedOf } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { CLUSTER_DISABLED } from '../engine/errors.ts';
+import { endpointOptions } from '../engine/routing.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 
 /** A handler that is given the cluster. */
@@ -46,12 +47,7 @@ export function inCluster(handler: ClusterHandler): CommandHandler {
 }
 
 function viewOptions(cluster: ClusterPort, context: CommandContext): ViewOptions {
-  return {
-    endpointType: cluster.endpointType,
-    tlsClient: context.session.isTls,
-    tlsCluster: cluster.tlsCluster,
-    selfOffset: cluster.replicationOffset,
-  };
+  return { ...endpointOptions(cluster, context.session), selfOffset: cluster.replicationOffset };
 }
 
 export const clusterNodesCommand: CommandHandler = inCluster((cluster, context, _args, reply) => {
@@ -67,6 +63,7 @@ export function clusterInfo(cluster: ClusterPort): InfoField[] {
   const { topology } = cluster;
   const fields = clusterInfoFields(topology, {
     messageCounts: cluster.messageCounts(),
+    ...(cluster.byteCounts && { byteCounts: cluster.byteCounts }),
     linksBufferLimitExceeded: cluster.linksBufferLimitExceeded,
     refusesWrites: topology.isVoter(topology.self) && cluster.mayWrite?.() === false,
   });
@@ -115,18 +112,18 @@ function writeSlotsNode(reply: ReplyWriter, node: SlotsNode): void {
   else reply.text(node.endpoint);
   reply.integer(node.port);
   reply.text(node.id);
-  reply.map(node.metadata.length);
-  for (const [name, value] of node.metadata) {
-    reply.text(name);
-    reply.text(value);
-  }
+  writeFields(reply, [...node.metadata, ...zoneField(node)]);
+}
+
+function zoneField({ availabilityZone }: SlotsNode | ShardNode): [name: string, value: string][] {
+  return availabilityZone === undefined ? [] : [['availability-zone', availabilityZone]];
 }
 
 export const clusterShardsCommand: CommandHandler = inCluster((cluster, context, _args, reply) => {
   const shards = shardsView(cluster.topology, viewOptions(cluster, context));
   reply.array(shards.length);
   for (const shard of shards) {
-    reply.map(2);
+    reply.map(3);
     reply.text('slots');
     reply.array(shard.slots.length * 2);
     for (const { start, end } of shard.slots) {
@@ -136,6 +133,8 @@ export const clusterShardsCommand: CommandHandler = inCluster((cluster, context,
     reply.text('nodes');
     reply.array(shard.nodes.length);
     for (const node of shard.nodes) writeShardNode(reply, node);
+    reply.text('id');
+    reply.text(shard.id || shard.nodes[0].id);
   }
 });
 
@@ -146,7 +145,7 @@ function writeShardNode(reply: ReplyWriter, node: ShardNode): void {
   fields.push(['ip', node.ip], ['endpoint', node.endpoint]);
   if (node.hostname !== '') fields.push(['hostname', node.hostname]);
   fields.push(['role', node.role], ['replication-offset', node.replicationOffset]);
-  fields.push(['health', node.health]);
+  fields.push(['health', node.health], ...zoneField(node));
   writeFields(reply, fields);
 }
 

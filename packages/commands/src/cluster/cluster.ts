@@ -78,18 +78,20 @@ export const clusterMeetCommand: CommandHandler = inCluster((cluster, context, a
   }
   const port = integerOf(args, 3);
   if (port === null) {
-    context.error(`ERR Invalid TCP base port specified: ${printedOf(args, 3)}`);
+    context.error(`ERR Invalid base port specified: ${printedOf(args, 3)}`);
+    return;
+  }
+  if (!isPort(port)) {
+    context.error('ERR Port number is out of range');
     return;
   }
   const busPort = args.count === 5 ? integerOf(args, 4) : Number(port) + BUS_PORT_OFFSET;
   if (busPort === null) {
-    context.error(`ERR Invalid TCP bus port specified: ${printedOf(args, 4)}`);
+    context.error(`ERR Invalid bus port specified: ${printedOf(args, 4)}`);
     return;
   }
-  if (!isPort(port) || !isPort(busPort)) {
-    context.error(
-      `ERR Invalid node address specified: ${printedOf(args, 2)}:${printedOf(args, 3)}`,
-    );
+  if (!isPort(busPort)) {
+    context.error('ERR Cluster bus port number is out of range');
     return;
   }
   order(cluster, context, reply, {

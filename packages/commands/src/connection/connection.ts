@@ -152,8 +152,9 @@ const HELLO_NEEDS_AUTH =
   'version at the same time';
 
 function replyWithGreeting(context: CommandContext, reply: ReplyWriter): void {
-  const { cluster } = context.server.ports;
-  reply.map(7);
+  const { cluster, server } = context.server.ports;
+  const { availabilityZone = '' } = server.facts();
+  reply.map(availabilityZone === '' ? 7 : 8);
   reply.text('server');
   reply.text('redis');
   reply.text('version');
@@ -168,4 +169,7 @@ function replyWithGreeting(context: CommandContext, reply: ReplyWriter): void {
   reply.text(context.server.seemsReplica ? 'replica' : 'master');
   reply.text('modules');
   reply.array(0);
+  if (availabilityZone === '') return;
+  reply.text('availability_zone');
+  reply.text(availabilityZone);
 }

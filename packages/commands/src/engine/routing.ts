@@ -7,7 +7,7 @@ import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/comman
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
-import { clientPort, preferredEndpoint } from '@slotmesh/topology';
+import { clientAddress, clientPort, preferredEndpoint, type ViewOptions } from '@slotmesh/topology';
 import { latin1Of } from '../bytes/bytes.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Session } from '../sessions/session.ts';
@@ -209,6 +209,17 @@ function taggedLength(bytes: Uint8Array, start: number, end: number): number {
   return close < end && close > open + 1 ? close + 1 - start : 0;
 }
 
+/** How nodes are named to this client. A script gets the names of its caller. */
+export function endpointOptions(cluster: ClusterPort, session: Session): ViewOptions {
+  const { isTls, address } = session.caller ?? session;
+  return {
+    endpointType: cluster.endpointType,
+    tlsClient: isTls,
+    ipv6Client: address.startsWith('['),
+    tlsCluster: cluster.tlsCluster,
+  };
+}
+
 /** The error that sends a client elsewhere, or tells it why nobody serves the command. */
 export function redirectionText(
   route: Exclude<Route, { kind: 'serve' }>,
@@ -218,13 +229,9 @@ export function redirectionText(
   switch (route.kind) {
     case 'moved':
     case 'ask': {
-      const options = {
-        endpointType: cluster.endpointType,
-        tlsClient: session.isTls,
-        tlsCluster: cluster.tlsCluster,
-      };
+      const options = endpointOptions(cluster, session);
       const host = preferredEndpoint(cluster.topology, route.node, options);
-      const port = clientPort(cluster.topology.addressOf(route.node), options);
+      const port = clientPort(clientAddress(cluster.topology, route.node, options), options);
       return `${route.kind === 'moved' ? 'MOVED' : 'ASK'} ${route.slot} ${host}:${port}`;
     }
     case 'tryAgain':

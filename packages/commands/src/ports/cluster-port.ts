@@ -4,6 +4,7 @@
 import type { OperatorCommand, OperatorOutcome, Route, RouteRequest } from '@slotmesh/cluster-core';
 import type {
   BusTypeCount,
+  ClusterInfoFacts,
   EndpointType,
   LinkFacts,
   LinkId,
@@ -72,6 +73,10 @@ export interface ClusterPort {
   linkFacts(link: LinkId): LinkFacts | undefined;
   /** In the order of the wire's type numbers; types never seen may be left out. */
   messageCounts(): Iterable<BusTypeCount>;
+  /** Missing: CLUSTER INFO has no such lines. */
+  readonly byteCounts?: ClusterInfoFacts['byteCounts'];
+  /** CONFIG RESETSTAT. */
+  resetStats?(): void;
   /** How often a link was closed over `cluster-link-sendbuf-limit`. */
   readonly linksBufferLimitExceeded: number;
   /** Why nodes.conf cannot be saved; null or missing if it can. */
@@ -88,4 +93,6 @@ export interface ClusterPort {
   dropPackets(type: number): void;
   /** DEBUG CLOSE-CLUSTER-LINK-ON-PACKET-DROP. */
   closeLinkOnPacketDrop(on: boolean): void;
+  /** DEBUG DISABLE-CLUSTER-RECONNECTION and DISABLE-CLUSTER-RANDOM-PING. */
+  setDebugOption?(name: 'noReconnection' | 'noRandomPing', on: boolean): void;
 }

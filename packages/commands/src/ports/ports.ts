@@ -111,6 +111,8 @@ export interface ServerFacts {
   readonly executable: string;
   /** Empty where the server was started without one. */
   readonly configFile: string;
+  /** `availability-zone`; '' or missing: none. */
+  readonly availabilityZone?: string;
   readonly hz: number;
   readonly clientsMax: number;
   readonly clusterConnections: number;

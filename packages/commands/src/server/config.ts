@@ -110,5 +110,6 @@ export function configResetstatCommand(
   context.server.ports.keyspace.resetCounts();
   context.server.outsideCounters.reset();
   context.server.ports.server.resetStats();
+  context.server.ports.cluster?.resetStats?.();
   reply.simple('OK');
 }

@@ -49,6 +49,10 @@ const SUBCOMMANDS: readonly DebugRow[] = [
   row('DIGEST', 0, 0, '', 'Prints a digest of all data.', (context, _args, reply) =>
     debugDigest(context, reply)),
   row('DIGEST-VALUE', 0, ANY, '<key> [<key> ...]', 'Prints the digests of values.', debugDigestValue),
+  row('DISABLE-CLUSTER-RANDOM-PING', 1, 1, '<0|1>', 'Stops or starts pinging a random node each second.',
+    clusterOption('noRandomPing')),
+  row('DISABLE-CLUSTER-RECONNECTION', 1, 1, '<0|1>', 'Stops or starts opening cluster bus connections.',
+    clusterOption('noReconnection')),
   row('DROP-CLUSTER-PACKET-FILTER', 1, 1, '<packet-type>',
     'Drops the cluster packets of one type: -1 for none, -2 for all.', dropPackets),
   row('ERROR', 1, 1, '<message>', 'Answers with an error.', (context, args) =>
@@ -120,6 +124,13 @@ function closeOnDrop(context: CommandContext, args: Arguments, reply: ReplyWrite
   reply.simple('OK');
 }
 
+function clusterOption(name: 'noReconnection' | 'noRandomPing'): Subcommand {
+  return (context, args, reply) => {
+    context.server.ports.cluster?.setDebugOption?.(name, isOn(args, 2));
+    reply.simple('OK');
+  };
+}
+
 function setActiveExpire(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   context.server.activeExpire = isOn(args, 2);
   reply.simple('OK');
@@ -171,6 +182,10 @@ function killLinks(context: CommandContext, args: Arguments, reply: ReplyWriter)
   const node = cluster.topology.find(latin1Of(args, 4));
   if (node === NO_NODE) {
     context.error(`ERR Unknown node ${printedOf(args, 4)}`);
+    return;
+  }
+  if (node === cluster.topology.self) {
+    context.error('ERR Cannot free cluster link(s) to myself');
     return;
   }
   const direction = (['to', 'from', 'all'] as const).find((word) =>

@@ -57,6 +57,7 @@ export function serverSection({ server, facts, nowMs }: InfoSource): InfoFields 
     ['executable', facts.executable],
     ['config_file', facts.configFile],
     ['io_threads_active', 0],
+    ['availability_zone', (facts.availabilityZone ?? '').replace(/[\r\n]/g, ' ')],
   ];
 }
 

@@ -1,9 +1,10 @@
 // The address and the names that this node announces: from the configuration, or else learned from
 // links.
 
-import type { NodeAddress } from '@slotmesh/topology';
+import { NO_LABELS, type NodeAddress } from '@slotmesh/topology';
 import type { GossipContext } from '../context.ts';
 import type { GossipOptions } from '../contract.ts';
+import { sameLabels } from '../messages/extensions.ts';
 import { sameAddress } from './address.ts';
 
 /**
@@ -36,14 +37,14 @@ export class Announcer {
       altPort: announce.altPort === 0 ? listening.altPort : announce.altPort,
       busPort: announce.busPort === 0 ? listening.busPort : announce.busPort,
     };
-    const { hostname, nodename } = announce;
-    const labels = topology.labelsOf(self);
-    const isSame = labels.hostname === hostname && labels.nodename === nodename;
+    const { hostname, nodename, forClients } = announce;
+    const labels = { ...NO_LABELS, ...forClients, hostname, nodename };
+    const isSame = sameLabels(labels, topology.labelsOf(self));
     const isMoved = !sameAddress(own, address);
     if (isSame && !isMoved) return;
     dirty.address ||= isMoved;
     topology.setAddress(self, address);
-    topology.setLabels(self, { ...labels, hostname, nodename });
+    topology.setLabels(self, labels);
     dirty.save = true;
     dirty.broadcast = true;
   }

@@ -1,7 +1,7 @@
-// Ping extensions, in both directions: names, the shard id, and nodes that an operator had the
+// Ping extensions, in both directions: names, addresses for clients, the zone, the shard id, and nodes that an operator had the
 // sender forget.
 
-import type { PingExtension } from '@slotmesh/cluster-bus';
+import { MessageFlag, type PingExtension, type PingMessage } from '@slotmesh/cluster-bus';
 import { NO_LABELS, NO_NODE, type NodeIndex, type NodeLabels, StatusBit } from '@slotmesh/topology';
 import type { GossipContext } from '../context.ts';
 import { BLACKLIST_TTL_S_MAX } from '../limits.ts';
@@ -10,10 +10,12 @@ import { BLACKLIST_TTL_S_MAX } from '../limits.ts';
 export function processExtensions(
   context: GossipContext,
   sender: NodeIndex,
-  extensions: readonly PingExtension[],
+  { header, extensions }: PingMessage,
 ): void {
   const { topology } = context;
-  if (extensions.length === 0 && topology.labelsOf(sender) === NO_LABELS) {
+  // A sender with this flag has a shard id at least. It sends nothing if it does not know yet that this node reads extensions.
+  const mayWithhold = (header.messageFlags & MessageFlag.extensionData) !== 0;
+  if (extensions.length === 0 && (mayWithhold || topology.labelsOf(sender) === NO_LABELS)) {
     inheritShardId(context, sender);
     return;
   }
@@ -31,6 +33,10 @@ export function processExtensions(
   }
   if (shardId === '') inheritShardId(context, sender);
   else setShardId(context, sender, shardId);
+  // This node may have become a replica before it knew the shard id of its primary.
+  if (topology.primaryOf(topology.self) === sender && topology.isVoter(sender)) {
+    inheritShardId(context, topology.self);
+  }
 }
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
@@ -63,7 +69,7 @@ function readLabel(labels: Writable<NodeLabels>, extension: PingExtension): void
   }
 }
 
-function sameLabels(a: NodeLabels, b: NodeLabels): boolean {
+export function sameLabels(a: NodeLabels, b: NodeLabels): boolean {
   return (
     a.hostname === b.hostname &&
     a.nodename === b.nodename &&
@@ -119,8 +125,8 @@ function onForgottenNode(
 const NO_EXTENSIONS: readonly PingExtension[] = [];
 
 /**
- * The extensions for a message to `receiver`, if it has said that it reads them. Extension types 0
- * to 3 mean the same to Redis and Valkey, so no others are sent.
+ * The extensions for a message to `receiver`, if it has said that it reads them. Only types 0 to 3
+ * mean the same to Redis and Valkey: Redis 8 would take a client address for its internal secret.
  */
 export function extensionsFor(
   context: GossipContext,
@@ -130,7 +136,8 @@ export function extensionsFor(
   if (receiver === NO_NODE || !topology.hasStatus(receiver, StatusBit.extensionsSupported)) {
     return NO_EXTENSIONS;
   }
-  const { hostname, nodename } = topology.labelsOf(topology.self);
+  const labels = topology.labelsOf(topology.self);
+  const { hostname, nodename } = labels;
   const extensions: PingExtension[] = [];
   if (hostname !== '') extensions.push({ kind: 'hostname', hostname });
   if (nodename !== '') extensions.push({ kind: 'nodename', nodename });
@@ -139,5 +146,15 @@ export function extensionsFor(
   }
   const shardId = topology.shardIdOf(topology.self);
   if (shardId !== '') extensions.push({ kind: 'shardId', shardId });
+  if (topology.hasStatus(receiver, StatusBit.valkeyExtensions)) addClientLabels(extensions, labels);
   return extensions;
+}
+
+function addClientLabels(extensions: PingExtension[], labels: NodeLabels): void {
+  const { clientIpv4, clientIpv6, clientPort, clientTlsPort, availabilityZone: zone } = labels;
+  if (clientIpv4 !== '') extensions.push({ kind: 'clientIpv4', address: clientIpv4 });
+  if (clientIpv6 !== '') extensions.push({ kind: 'clientIpv6', address: clientIpv6 });
+  if (clientPort !== 0) extensions.push({ kind: 'clientPort', port: clientPort });
+  if (clientTlsPort !== 0) extensions.push({ kind: 'clientTlsPort', port: clientTlsPort });
+  if (zone !== '') extensions.push({ kind: 'availabilityZone', zone });
 }

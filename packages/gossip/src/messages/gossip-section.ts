@@ -5,16 +5,17 @@
 // Unlike Redis, pfail nodes without an address are included, or they would never become failed.
 
 import { type GossipEntry, NodeFlag } from '@slotmesh/cluster-bus';
-import { type NodeIndex, STATUS_LIMIT, StatusBit } from '@slotmesh/topology';
+import { type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { GossipContext } from '../context.ts';
 import { addSightings } from '../duplicate-id/sightings.ts';
 
 export function gossipSection(context: GossipContext, receiver: NodeIndex): GossipEntry[] {
-  const { topology, random, targets, rowBuffer } = context;
+  const { topology, options, random, targets, rowBuffer } = context;
   const { size, indexLimit } = topology;
   // All nodes but this one and the receiver.
   const most = size - 2;
-  const wanted = Math.min(Math.max(3, Math.floor(size / 10)), most);
+  const share = Math.floor((size * (options.gossipPercent ?? 10)) / 100);
+  const wanted = Math.min(Math.max(3, share), most);
   targets.begin(indexLimit);
   for (let tries = wanted * 3; tries > 0 && targets.count < wanted; ) {
     // As many as may be needed, so that their rows can be loaded together.
@@ -90,7 +91,7 @@ function gossipEntry(context: GossipContext, node: NodeIndex): GossipEntry {
   const isHeard = topology.dataReceivedMs(node) !== 0;
   const pingSentS = Math.floor(topology.pingSentMs(node) / 1000);
   const pongReceivedS = isHeard ? Math.floor(topology.pongReceivedMs(node) / 1000) : 0;
-  const flags = FLAGS_BY_STATUS[topology.statusOf(node)];
+  const flags = FLAGS_BY_STATUS[topology.statusOf(node) & GOSSIPED_MASK];
   const former = entryCache.find(node, pingSentS, pongReceivedS, flags);
   if (former !== undefined) return former;
   const { host, port, altPort, busPort } = topology.addressOf(node);
@@ -109,9 +110,15 @@ const GOSSIPED_STATUS: readonly (readonly [bit: number, flag: number])[] = [
   [StatusBit.extensionsSupported, NodeFlag.extensionsSupported],
 ];
 
+/** Covers these bits, and that of the role. */
+const GOSSIPED_MASK: number = 2 * StatusBit.extensionsSupported - 1;
+
 /** The flags of an entry by status. A table, because every entry needs them. */
-const FLAGS_BY_STATUS: Uint16Array = Uint16Array.from({ length: STATUS_LIMIT }, (_, status) => {
-  let flags: number = status & StatusBit.replica ? NodeFlag.replica : NodeFlag.primary;
-  for (const [bit, flag] of GOSSIPED_STATUS) if (status & bit) flags |= flag;
-  return flags;
-});
+const FLAGS_BY_STATUS: Uint16Array = Uint16Array.from(
+  { length: GOSSIPED_MASK + 1 },
+  (_, status) => {
+    let flags: number = status & StatusBit.replica ? NodeFlag.replica : NodeFlag.primary;
+    for (const [bit, flag] of GOSSIPED_STATUS) if (status & bit) flags |= flag;
+    return flags;
+  },
+);

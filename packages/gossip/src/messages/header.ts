@@ -80,10 +80,14 @@ export function observeHeader(context: GossipContext, sender: NodeIndex, header:
   if (header.currentEpoch > topology.currentEpoch) topology.currentEpoch = header.currentEpoch;
   context.voteWatch.note(topology.currentEpoch, nowMs);
   topology.setOffset(sender, header.offset);
-  const { messageFlags } = header;
+  const { flags, messageFlags } = header;
   if ((messageFlags & MessageFlag.extensionData) !== 0) {
     topology.setStatus(sender, StatusBit.extensionsSupported, true);
   }
+  // Only slotmesh proves links, and only Valkey has light headers.
+  const isLikeValkey =
+    (messageFlags & MessageFlag.linkProofs) !== 0 || (flags & NodeFlag.lightPublish) !== 0;
+  topology.setStatus(sender, StatusBit.valkeyExtensions, isLikeValkey);
   topology.setStatus(sender, StatusBit.leaseAware, (messageFlags & MessageFlag.leaseAware) !== 0);
   topology.setStatus(sender, StatusBit.steppedDown, (messageFlags & MessageFlag.steppedDown) !== 0);
 }

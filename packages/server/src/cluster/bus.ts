@@ -1,13 +1,14 @@
 // Hot path (per message). The links of the cluster bus: numbers them, decodes what arrives, and encodes what is sent, once
 // for all nodes that it goes to.
 
-import { BusDecodeError, type BusMessage } from '@slotmesh/cluster-bus';
+import { BusDecodeError, type BusMessage, busMessageBytes } from '@slotmesh/cluster-bus';
 import type { ClusterInput } from '@slotmesh/cluster-core';
 import type { LinkFacts, LinkId, NodeAddress } from '@slotmesh/topology';
 import { plainAddress } from '../clients/address.ts';
 import type { Connection, ConnectionHandler, Host, Log } from '../host.ts';
 import type { Turn } from '../turn.ts';
 import { type BusCodec, BusLink, type LinkListener } from './bus-link.ts';
+import { ByteCounts } from './byte-counts.ts';
 
 /** Numbers of message types on the wire, for DEBUG DROP-CLUSTER-PACKET-FILTER. */
 const WIRE_TYPES = new Map<BusMessage['kind'], number>([
@@ -35,6 +36,8 @@ export interface BusParts {
   readonly nowMs: () => number;
   /** What happens on links. */
   readonly input: (input: ClusterInput) => void;
+  /** The filter of DEBUG has dropped a message. */
+  readonly dropped: (message: BusMessage) => void;
   /** cluster-link-sendbuf-limit, bytes; 0 = none. */
   readonly sendBufferMax: () => number;
   /** How long opening a link may take. */
@@ -55,6 +58,7 @@ export class ClusterBus implements LinkListener {
   #encodedBytes: Uint8Array = new Uint8Array(0);
   /** How often a link was closed because too much output waited. */
   bufferLimitExceeded = 0;
+  byteCounts: ByteCounts = new ByteCounts();
   dropFilter: number = DROP_NONE;
   closesOnDrop = false;
 
@@ -72,6 +76,11 @@ export class ClusterBus implements LinkListener {
     let bytes = 0;
     for (const link of this.#links.values()) bytes += link.waitingBytes;
     return bytes;
+  }
+
+  resetCounts(): void {
+    this.bufferLimitExceeded = 0;
+    this.byteCounts = new ByteCounts();
   }
 
   /** Takes a connection that another node opened. */
@@ -114,6 +123,10 @@ export class ClusterBus implements LinkListener {
       this.#encodedMessage = message;
     }
     link.send(this.#encodedBytes);
+    const { length } = this.#encodedBytes;
+    this.byteCounts.all.sent += length;
+    const traffic = this.byteCounts.of(message);
+    if (traffic !== null) traffic.sent += length;
     const limit = this.#parts.sendBufferMax();
     const { waitingBytes } = link;
     if (limit === 0 || waitingBytes < limit) return;
@@ -185,6 +198,7 @@ export class ClusterBus implements LinkListener {
 
   received(link: BusLink, chunk: Uint8Array): void {
     if (this.#links.get(link.id) !== link) return;
+    this.byteCounts.all.received += chunk.length;
     link.decoder.push(chunk);
     // The rules may close the link because of any message.
     while (this.#links.get(link.id) === link && this.#readOne(link)) {}
@@ -212,13 +226,15 @@ export class ClusterBus implements LinkListener {
       return false;
     }
     if (message === undefined) return false;
+    const traffic = this.byteCounts.of(message);
+    if (traffic !== null) traffic.received += busMessageBytes(message);
     if (this.dropFilter === DROP_NONE || !this.#isDropped(message)) {
       this.#parts.input({ kind: 'message', link: link.id, message });
-    } else if (this.closesOnDrop) {
-      this.#drop(link);
-      return false;
+      return true;
     }
-    return true;
+    this.#parts.dropped(message);
+    if (this.closesOnDrop) this.#drop(link);
+    return !this.closesOnDrop;
   }
 
   #isDropped(message: BusMessage): boolean {

@@ -35,6 +35,7 @@ import { RepeatFilter } from '../repeat-filter.ts';
 import type { Stage, Turn } from '../turn.ts';
 import { ClusterBus } from './bus.ts';
 import { BUS_CODEC } from './bus-link.ts';
+import type { ByteCounts } from './byte-counts.ts';
 import { CLUSTER_OPTION_NAMES, clusterOptions } from './cluster-options.ts';
 import { EventFeed } from './event-feed.ts';
 import { wordNotice } from './notices.ts';
@@ -115,6 +116,7 @@ export class ClusterNode implements ClusterPort, Stage {
       codec: instruments.busCodec ?? BUS_CODEC,
       nowMs: () => clocks.clusterNow(),
       input: (input) => this.#input(input),
+      dropped: ({ kind }) => this.core.stats.countReceived(kind),
       sendBufferMax: () => config.number('cluster-link-sendbuf-limit'),
       connectTimeoutMs: () =>
         Math.max(config.number('cluster-node-timeout'), CONNECT_TIMEOUT_MS_MIN),
@@ -148,7 +150,7 @@ export class ClusterNode implements ClusterPort, Stage {
       },
     });
     config.onChange(CLUSTER_OPTION_NAMES, () => {
-      this.core.options = clusterOptions(config);
+      this.core.options = { ...this.core.options, ...clusterOptions(config) };
       this.#schedule();
       return null;
     });
@@ -386,6 +388,15 @@ export class ClusterNode implements ClusterPort, Stage {
     return this.core.stats.entries();
   }
 
+  get byteCounts(): ByteCounts {
+    return this.bus.byteCounts;
+  }
+
+  resetStats(): void {
+    this.core.stats.reset();
+    this.bus.resetCounts();
+  }
+
   get linkBytes(): number {
     return this.bus.waitingBytes;
   }
@@ -405,5 +416,9 @@ export class ClusterNode implements ClusterPort, Stage {
 
   closeLinkOnPacketDrop(on: boolean): void {
     this.bus.closesOnDrop = on;
+  }
+
+  setDebugOption(name: 'noReconnection' | 'noRandomPing', on: boolean): void {
+    this.core.options = { ...this.core.options, [name]: on };
   }
 }

@@ -30,6 +30,13 @@ export const CLUSTER_OPTION_NAMES: readonly string[] = [
   'cluster-announce-bus-port',
   'cluster-announce-hostname',
   'cluster-announce-human-nodename',
+  'cluster-announce-client-ipv4',
+  'cluster-announce-client-ipv6',
+  'cluster-announce-client-port',
+  'cluster-announce-client-tls-port',
+  'availability-zone',
+  'cluster-ping-interval',
+  'cluster-message-gossip-perc',
 ];
 
 /** The port of the bus is this far above the port for clients, unless `cluster-port` is given. */
@@ -60,6 +67,8 @@ export function clusterOptions(config: Config): ClusterOptions {
     replPingPeriodMs: config.number('repl-ping-replica-period') * 1000,
     manualFailoverTimeoutMs: config.number('cluster-manual-failover-timeout'),
     electionStrategy: config.text('slotmesh-election-strategy') as ElectionStrategy,
+    pingIntervalMs: config.number('cluster-ping-interval'),
+    gossipPercent: config.number('cluster-message-gossip-perc'),
     announce: {
       host: config.text('cluster-announce-ip'),
       port: config.number('cluster-announce-port') || config.number('port'),
@@ -67,6 +76,13 @@ export function clusterOptions(config: Config): ClusterOptions {
       busPort: config.number('cluster-announce-bus-port') || busPortOf(config),
       hostname: config.text('cluster-announce-hostname'),
       nodename: config.text('cluster-announce-human-nodename'),
+      forClients: {
+        clientIpv4: config.text('cluster-announce-client-ipv4'),
+        clientIpv6: config.text('cluster-announce-client-ipv6'),
+        clientPort: config.number('cluster-announce-client-port'),
+        clientTlsPort: config.number('cluster-announce-client-tls-port'),
+        availabilityZone: config.text('availability-zone'),
+      },
     },
   };
 }

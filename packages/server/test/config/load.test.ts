@@ -49,7 +49,6 @@ describe('a value that cannot be honoured', () => {
 
   it.each([
     ['import-mode', 'yes'],
-    ['cluster-announce-client-ipv4', '10.0.0.1'],
     ['locale-collate', 'de_DE'],
     ['shutdown-on-sigterm', 'failover'],
   ])('is refused by a file and by CONFIG SET: %s %s', (name, value) => {

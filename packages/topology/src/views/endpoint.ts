@@ -17,10 +17,33 @@ export interface ViewOptions {
   readonly endpointType?: EndpointType;
   /** The client is connected by TLS, so it needs TLS ports. */
   readonly tlsClient?: boolean;
+  /** The client is connected by IPv6, so it gets the IPv6 addresses that nodes announce for clients. */
+  readonly ipv6Client?: boolean;
   /** tls-cluster: {@link NodeAddress.port} is the TLS port. */
   readonly tlsCluster?: boolean;
   /** This node's replication offset in bytes. Default: the one in the table. */
   readonly selfOffset?: number;
+}
+
+/**
+ * The address of a node as this client should see it. The host and the ports that the node announces
+ * for clients replace those that other nodes use.
+ */
+export function clientAddress(
+  topology: Topology,
+  node: NodeIndex,
+  options: ViewOptions = {},
+): NodeAddress {
+  const { host, port, altPort, busPort } = topology.addressOf(node);
+  const { clientIpv4, clientIpv6, clientPort, clientTlsPort } = topology.labelsOf(node);
+  const { ipv6Client, tlsCluster } = options;
+  return {
+    host: (ipv6Client ? clientIpv6 : clientIpv4) || host,
+    // 0: the node has no such port.
+    port: port && ((tlsCluster ? clientTlsPort : clientPort) || port),
+    altPort: altPort && ((tlsCluster ? clientPort : clientTlsPort) || altPort),
+    busPort,
+  };
 }
 
 /**
@@ -34,7 +57,7 @@ export function preferredEndpoint(
 ): string {
   switch (options.endpointType ?? 'ip') {
     case 'ip':
-      return topology.addressOf(node).host;
+      return clientAddress(topology, node, options).host;
     case 'hostname':
       return topology.labelsOf(node).hostname || '?';
     case 'unknown-endpoint':

@@ -5,7 +5,7 @@
 import { StatusBit } from '../columns.ts';
 import { NO_NODE, type NodeIndex } from '../node.ts';
 import type { Topology } from '../topology.ts';
-import { clientPort, type ViewOptions } from './endpoint.ts';
+import { clientAddress, clientPort, type ViewOptions } from './endpoint.ts';
 import { nodesInOrder, replicasInOrder } from './order.ts';
 
 /** CLUSTER NODES: one line per node, each with a line feed. */
@@ -33,7 +33,7 @@ export function clusterNodeLine(
   node: NodeIndex,
   options: ViewOptions = {},
 ): string {
-  const address = topology.addressOf(node);
+  const address = clientAddress(topology, node, options);
   const { hostname } = topology.labelsOf(node);
   const primary = topology.primaryOf(node);
   const isSelf = node === topology.self;

@@ -1,12 +1,18 @@
-// CLUSTER SHARDS, with the fields of Redis 7.0. Nodes are grouped by shard id, as in Redis 7.2.
-// Without shard ids they are grouped by primary, as in Redis 7.0.
+// CLUSTER SHARDS, with the fields of Valkey 9.1. Nodes are grouped by shard id. Those of Redis 7.0
+// have none, and are grouped by primary.
 
 import { type SlotRange, SlotSet } from '@slotmesh/crc16-slots';
 import { StatusBit } from '../columns.ts';
 import type { NodeIndex } from '../node.ts';
 import { topPrimaryOf } from '../top-primary.ts';
 import type { Topology } from '../topology.ts';
-import { clientPorts, preferredEndpoint, shownOffset, type ViewOptions } from './endpoint.ts';
+import {
+  clientAddress,
+  clientPorts,
+  preferredEndpoint,
+  shownOffset,
+  type ViewOptions,
+} from './endpoint.ts';
 import { nodesInOrder } from './order.ts';
 
 /**
@@ -29,11 +35,13 @@ export interface ShardNode {
   readonly replicationOffset: number;
   /** `loading`: a replica without data. */
   readonly health: 'online' | 'fail' | 'loading';
+  /** `availability-zone`. Missing if the node announces none. */
+  readonly availabilityZone?: string;
 }
 
 /** A shard in the reply of CLUSTER SHARDS. */
 export interface ShardView {
-  /** The shard id; '' = unknown. It is not in the reply. */
+  /** The shard id; '' = unknown. The reply has the id of the first node then. */
   readonly id: string;
   /** The reply has one flat array with the start and the end of each range. */
   readonly slots: readonly SlotRange[];
@@ -64,7 +72,8 @@ export function shardsView(topology: Topology, options: ViewOptions = {}): Shard
 }
 
 function shardNode(topology: Topology, node: NodeIndex, options: ViewOptions): ShardNode {
-  const address = topology.addressOf(node);
+  const address = clientAddress(topology, node, options);
+  const { hostname, availabilityZone } = topology.labelsOf(node);
   const ports = clientPorts(address, options);
   const isReplica = topology.isReplica(node);
   const replicationOffset = shownOffset(topology, node, options);
@@ -75,9 +84,10 @@ function shardNode(topology: Topology, node: NodeIndex, options: ViewOptions): S
     tlsPort: ports.tls,
     ip: address.host,
     endpoint: preferredEndpoint(topology, node, options),
-    hostname: topology.labelsOf(node).hostname,
+    hostname,
     role: isReplica ? 'replica' : 'master',
     replicationOffset,
     health: topology.isFail(node) ? 'fail' : isLoading ? 'loading' : 'online',
+    ...(availabilityZone !== '' && { availabilityZone }),
   };
 }

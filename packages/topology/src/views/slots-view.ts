@@ -1,9 +1,15 @@
-// CLUSTER SLOTS, as in Redis 7.0: the nodes that serve each range of slots.
+// CLUSTER SLOTS, as in Valkey 9.1: the nodes that serve each range of slots.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { NO_NODE, type NodeIndex } from '../node.ts';
 import type { Topology } from '../topology.ts';
-import { clientPort, preferredEndpoint, shownOffset, type ViewOptions } from './endpoint.ts';
+import {
+  clientAddress,
+  clientPort,
+  preferredEndpoint,
+  shownOffset,
+  type ViewOptions,
+} from './endpoint.ts';
 import { followersInOrder } from './order.ts';
 
 /** A node that serves a range. In the reply an array of four, with `metadata` as a map. */
@@ -14,6 +20,8 @@ export interface SlotsNode {
   readonly id: string;
   /** The addresses besides the endpoint, `ip` before `hostname`. */
   readonly metadata: readonly (readonly [name: 'ip' | 'hostname', value: string])[];
+  /** `availability-zone`, the last entry of the map. Missing if the node announces none. */
+  readonly availabilityZone?: string;
 }
 
 /** Adjacent slots of one primary, including both ends. */
@@ -62,8 +70,8 @@ function servingNodes(
 
 function slotsNode(topology: Topology, node: NodeIndex, options: ViewOptions): SlotsNode {
   const type = options.endpointType ?? 'ip';
-  const address = topology.addressOf(node);
-  const { hostname } = topology.labelsOf(node);
+  const address = clientAddress(topology, node, options);
+  const { hostname, availabilityZone } = topology.labelsOf(node);
   const metadata: [name: 'ip' | 'hostname', value: string][] = [];
   if (type !== 'ip') metadata.push(['ip', address.host]);
   if (type !== 'hostname' && hostname !== '') metadata.push(['hostname', hostname]);
@@ -72,5 +80,6 @@ function slotsNode(topology: Topology, node: NodeIndex, options: ViewOptions): S
     port: clientPort(address, options),
     id: topology.idOf(node),
     metadata,
+    ...(availabilityZone !== '' && { availabilityZone }),
   };
 }

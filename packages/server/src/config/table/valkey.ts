@@ -1,6 +1,7 @@
 // What Redis 7.2 and Valkey up to 9.1 added and Redis 7.0 does not know; none of it is written into a file unless it was
 // there or differs from its standard value.
 
+import { normalizeIp } from '@slotmesh/cluster-core';
 import { type Directive, directive } from '../directive.ts';
 import {
   bool,
@@ -19,21 +20,34 @@ const fixed = true;
 const hidden = true;
 const used = true;
 
-const ONE_ADDRESS =
-  'clients get the address that nodes use: set cluster-announce-hostname and cluster-preferred-endpoint-type hostname';
 const NO_IMPORT_MODE =
   'import mode is not supported: keys would expire during the import; use replicaof';
 const BYTE_ORDER = 'strings are compared by their bytes: only the locale C is possible';
 const NO_GROUP = 'the socket gets the group of the process: start the node with that group';
 const RANDOM_SEED = 'each process has a random seed: finish a SCAN on the node where it began';
 
+/** Every PING has the zone. */
+const ZONE_MAX = 255;
+
+function zone(value: string): string | null {
+  return value.length > ZONE_MAX ? `A zone must have at most ${ZONE_MAX} characters` : null;
+}
+
+function ipAddress(version: 4 | 6): (value: string) => string | null {
+  return (value) => {
+    const isValid = normalizeIp(value) !== null && value.includes(':') === (version === 6);
+    return isValid || value === '' ? null : `Invalid IPv${version} address`;
+  };
+}
+
 export const VALKEY_DIRECTIVES: readonly Directive[] = [
-  directive('availability-zone', textOrEmpty('')),
-  directive('cluster-ping-interval', integer(0, 0, LONG_MAX), { hidden }),
+  directive('availability-zone', textOrEmpty('', zone), { used }),
+  directive('cluster-ping-interval', integer(0, 0, LONG_MAX), { hidden, used }),
+  directive('cluster-message-gossip-perc', integer(10, 1, 100), { hidden, used }),
   directive('cluster-slot-stats-enabled', bool('no'), { used }),
   directive('cluster-manual-failover-timeout', integer(5_000, 1, INT_MAX), { used }),
-  directive('cluster-announce-client-ipv4', only(text(), ONE_ADDRESS)),
-  directive('cluster-announce-client-ipv6', only(text(), ONE_ADDRESS)),
+  directive('cluster-announce-client-ipv4', text('', ipAddress(4)), { used }),
+  directive('cluster-announce-client-ipv6', text('', ipAddress(6)), { used }),
   directive('commandlog-request-larger-than', integer(1 << 20, -1, LONG_MAX)),
   directive('commandlog-large-request-max-len', integer(128, 0, LONG_MAX)),
   directive('commandlog-reply-larger-than', integer(1 << 20, -1, LONG_MAX)),
@@ -69,8 +83,8 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('rdma-port', only(integer(0, 0, 65_535), 'RDMA is not supported: use port'), { fixed }),
   directive('rdma-bind', text(), { fixed }),
   directive('rdma-rx-size', integer(1 << 20, 1 << 16, UINT_MAX), { fixed }),
-  directive('cluster-announce-client-port', only(integer(0, 0, 65_535), ONE_ADDRESS)),
-  directive('cluster-announce-client-tls-port', only(integer(0, 0, 65_535), ONE_ADDRESS)),
+  directive('cluster-announce-client-port', integer(0, 0, 65_535), { used }),
+  directive('cluster-announce-client-tls-port', integer(0, 0, 65_535), { used }),
   directive('cluster-config-save-behavior', choice('sync', ['sync', 'best-effort'])),
   directive('cluster-databases', integer(1, 1, INT_MAX), { fixed, used }),
   directive('cluster-slot-migration-log-max-len', integer(1000, 0, LONG_MAX)),

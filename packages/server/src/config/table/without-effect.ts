@@ -43,7 +43,7 @@ export const WITHOUT_EFFECT: readonly Group[] = [
   group(
     'They serve the debugging and the tests of Redis and Valkey.',
     `crash-log-enabled crash-memcheck-enabled use-exit-on-panic watchdog-period enable-debug-assert debug-context req-res-logfile
-    rdb-key-save-delay key-load-delay cluster-ping-interval`,
+    rdb-key-save-delay key-load-delay`,
   ),
   group(
     'They size statistics that the node does not keep.',
@@ -79,5 +79,4 @@ export const WITHOUT_EFFECT: readonly Group[] = [
     `cluster-slot-migration-handoff-max-lag-bytes cluster-slot-migration-write-pause-timeout
     slot-migration-max-failover-repl-bytes`,
   ),
-  group('Clients that prefer a zone read from any replica.', 'availability-zone'),
 ];
