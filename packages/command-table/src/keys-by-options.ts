@@ -77,6 +77,28 @@ function keysOfMigrate(args: Arguments, found: FoundKeys, at: number): void {
   found.add(3, MOVE_AWAY);
 }
 
+/** GEORADIUS writes to the key after its last STORE or STOREDIST. The options begin at argument `first`. */
+function keysOfGeoradius(first: number): KeyFinder {
+  return (args, found, at) => {
+    found.add(1, READ);
+    for (let i = at + first; i + 1 < args.count; i++) {
+      if (!isWord(args, i, 'STORE') && !isWord(args, i, 'STOREDIST')) continue;
+      found.count = 1;
+      found.add(++i - at, OVERWRITE);
+    }
+  };
+}
+
+/** A group or a consumer may have the name STREAMS, and GROUP need not be the first option. */
+function keysOfXreadgroup(args: Arguments, found: FoundKeys, at: number): void {
+  let word = at + 1;
+  while (word < args.count && !isWord(args, word, 'STREAMS'))
+    word += isWord(args, word, 'GROUP') ? 3 : 1;
+  const following = args.count - word - 1;
+  if (following % 2 !== 0) return;
+  for (let i = 1; i <= following / 2; i++) found.add(word + i - at, READ);
+}
+
 /** By the full names of the commands. */
 export const KEYS_BY_OPTIONS: ReadonlyMap<string, KeyFinder> = new Map([
   ['set', keysOfSet],
@@ -84,4 +106,7 @@ export const KEYS_BY_OPTIONS: ReadonlyMap<string, KeyFinder> = new Map([
   ['bitfield', keysOfBitfield],
   ['sort', keysOfSort],
   ['migrate', keysOfMigrate],
+  ['georadius', keysOfGeoradius(6)],
+  ['georadiusbymember', keysOfGeoradius(5)],
+  ['xreadgroup', keysOfXreadgroup],
 ]);

@@ -50,6 +50,7 @@
  * @packageDocumentation
  */
 
+export { newUsers } from './acl/new-users.ts';
 export { DatasetCheck } from './dataset/check.ts';
 export { type DatasetCommandSink, DatasetCommands } from './dataset/dataset-commands.ts';
 export {
@@ -85,6 +86,7 @@ export type { AppendOnlyFacts, AppendOnlyPort } from './ports/append-only-port.t
 export type { ClusterEvent, ClusterEvents } from './ports/cluster-port.ts';
 export type { LoadingFacts, SaveOutcome } from './ports/persistence-port.ts';
 export type {
+  AclFilePort,
   CommandFailure,
   ConfigPort,
   ConfigSetOutcome,

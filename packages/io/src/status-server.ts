@@ -100,7 +100,7 @@ export class StatusServer {
     if (path !== '/metrics') return [404, '/metrics and /ready are here\n'];
     if (source.verify?.(...loginOf(headers.authorization)) === false) {
       const challenge = { 'www-authenticate': 'Basic realm="slotmesh", charset="UTF-8"' };
-      return [401, '/metrics needs the user default and its password\n', challenge];
+      return [401, '/metrics needs the name and password of a user that may run INFO\n', challenge];
     }
     return [200, await source.metrics(), { 'content-type': METRICS_CONTENT_TYPE }];
   }

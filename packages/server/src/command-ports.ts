@@ -1,6 +1,6 @@
 // What commands ask of the server: its clock, configuration, statistics, and its other parts.
 
-import type { Ports } from '@slotmesh/commands';
+import type { AclFilePort, Ports } from '@slotmesh/commands';
 import { noTraffic } from './clients/clients.ts';
 import { CommandNotices } from './clients/command-notices.ts';
 import { rewriteConfigFile } from './config/rewrite.ts';
@@ -19,6 +19,7 @@ export interface CommandPortsParts {
   readonly server: ServerParts;
   readonly options: ServerOptions;
   readonly runId: string;
+  readonly aclFile: AclFilePort | null;
   readonly transfers: KeyTransfers;
   readonly appendOnly: AppendOnly;
   readonly shutdown: () => Shutdown;
@@ -30,7 +31,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
   const { server, options, runId } = parts;
   const { host, config, log } = options;
   const startedAtMs = host.time.wallMs();
-  const { defaultUser } = config;
+  const { defaultUser, users } = config;
   const random = newRandom(host);
   const notices = new CommandNotices(log, host.time);
   return {
@@ -39,11 +40,13 @@ export function commandPorts(parts: CommandPortsParts): Ports {
     keyspace: server.keyspace,
     auth: {
       get required() {
-        return defaultUser.hasPassword;
+        return users.requiresLogin;
       },
       verify: (user, password) => defaultUser.verify(user, password),
       passwordHashes: () => defaultUser.passwordHashes(),
       randomBytes: (count) => host.randomBytes(count),
+      users,
+      file: parts.aclFile,
     },
     config: {
       renamedCommands: config.renamedCommands.names,

@@ -11,6 +11,7 @@ import { BUS_PORT_OFFSET, busPortOf } from './cluster/cluster-options.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
 import { commandPorts } from './command-ports.ts';
+import { AclFile } from './config/acl-file.ts';
 import type { Config } from './config/config.ts';
 import { ReplyBarrier } from './durability/reply-barrier.ts';
 import { fileFailureText } from './error-text.ts';
@@ -56,6 +57,7 @@ export class Server implements ServerParts {
   readonly #host: Host;
   readonly #log: Log;
   readonly #runId: string;
+  readonly #aclFile: AclFile | null;
   readonly #appendOnly: AppendOnly;
   readonly #barrier: ReplyBarrier;
   readonly #upkeep: KeyUpkeep;
@@ -154,7 +156,10 @@ export class Server implements ServerParts {
       cluster: () => this.#cluster as ClusterNode,
       readSlots: (slots) => this.processor.readSlots(slots),
     });
+    this.#aclFile =
+      config.text('aclfile') === '' ? null : new AclFile(options, this.path('aclfile'));
     this.#ports = commandPorts({
+      aclFile: this.#aclFile,
       server: this,
       options,
       runId: this.#runId,
@@ -261,6 +266,7 @@ export class Server implements ServerParts {
       }
     };
     try {
+      this.#aclFile?.loadAtStart();
       if (this.config.isOn('cluster-enabled')) this.#startCluster();
       this.#listen();
       loading?.();

@@ -1,6 +1,6 @@
 // The host's file system. Every operation that waits for the disk takes a callback.
 
-import { closeSync, fstatSync, openSync, read, readFileSync, write } from 'node:fs';
+import { closeSync, fstatSync, openSync, read, readFileSync, statSync, write } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -62,7 +62,9 @@ export class NodeFiles implements HostFiles {
   }
 
   replaceNow(path: string, content: Uint8Array): void {
-    replaceFileSync(path, content);
+    // The configuration and the ACL file have secrets, so a file that only its owner may read stays so.
+    const mode = statSync(path, { throwIfNoEntry: false })?.mode ?? 0o644;
+    replaceFileSync(path, content, { mode: mode & 0o777 });
   }
 
   temporary(path: string): TemporaryFile {

@@ -1,6 +1,7 @@
 // `slotmesh-http-port`: `/metrics` and `/ready` on the addresses of `bind`. It shows nobody more than the port for clients would.
 
 import { listenForSockets, StatusServer } from '@slotmesh/io';
+import { latin1 } from '@slotmesh/resp';
 import { type Config, type Log, type Server, StartError } from '@slotmesh/server';
 import { Listeners } from './listeners.ts';
 
@@ -14,13 +15,13 @@ export class HttpPort {
 
   constructor(server: Server, log: Log) {
     const { config } = server;
-    const { defaultUser } = config;
     this.#config = config;
     this.#status = new StatusServer({
       metrics: () => server.metrics(),
       notReadyReason: () => server.notReadyReason,
       refusalOf: (address) => (server.clients.admits(address) ? null : PROTECTED),
-      verify: (user, password) => !defaultUser.hasPassword || defaultUser.verify(user, password),
+      verify: (user, password) =>
+        server.processor.mayReadStatistics(latin1(user), latin1(password)),
       failed: (error) => server.guard.caught('answering an HTTP request', error),
     });
     this.#listeners = new Listeners(config, log, (place) =>

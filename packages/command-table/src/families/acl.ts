@@ -9,7 +9,7 @@ export const ACL = [
     arity: -2,
     since: '6.0.0',
     group: 'server',
-    summary: 'Handles users, of which this server has one',
+    summary: 'Handles users and their permissions',
     complexity: 'as the subcommand',
     subcommands: [
       {

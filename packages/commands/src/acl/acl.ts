@@ -1,23 +1,15 @@
-// ACL of a server with one user, `default`, who may do everything. The replies follow from his passwords and from the
-// command table; what would need a second user, or a rule, is refused.
+// The subcommands of ACL that change no user: CAT, DRYRUN, GENPASS, LOG and WHOAMI.
 
+import type { AclLogEntry } from '@slotmesh/acl';
 import { ACL_CATEGORIES, categoriesOf } from '@slotmesh/command-table';
-import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { integerOf, latin1Of, printedOf } from '../bytes/bytes.ts';
+import type { ReplyWriter } from '@slotmesh/resp';
+import { integerOf, isWord, latin1Of, printedOf } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
-import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
 
-const DEFAULT_USER = 'default';
-const KEYS = '~*';
-const CHANNELS = '&*';
-const COMMANDS = '+@all';
 const PASSWORD_BITS = 256;
 const PASSWORD_BITS_MAX = 4096;
-const NO_FILE =
-  'ERR This Redis instance is not configured to use an ACL file. You may want to specify users via ' +
-  'the ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have a Redis configuration ' +
-  'file set) in order to store users in the Redis configuration.';
+const LOG_ENTRIES_SHOWN = 10;
 
 /** Without a name the categories, with one the commands in it. */
 export const aclCatCommand: CommandHandler = (context, args, reply) => {
@@ -31,7 +23,7 @@ export const aclCatCommand: CommandHandler = (context, args, reply) => {
   }
   const category = latin1Of(args, 2).toLowerCase();
   if (!ACL_CATEGORIES.includes(category)) {
-    context.error(`ERR Unknown category '${printedOf(args, 2)}'`);
+    context.error(`ERR Unknown category '${printedOf(args, 2, 128)}'`);
     return;
   }
   const members = context.server.table.all.filter(({ facts }) =>
@@ -43,28 +35,20 @@ export const aclCatCommand: CommandHandler = (context, args, reply) => {
   );
 };
 
-/** Users other than `default` do not exist, so none is deleted. */
-export const aclDeluserCommand: CommandHandler = (context, args, reply) => {
-  for (let i = 2; i < args.count; i++) {
-    if (latin1Of(args, i) === DEFAULT_USER) {
-      context.error("ERR The 'default' user cannot be removed");
-      return;
-    }
-  }
-  reply.integer(0);
-};
-
-/** Whether a user may execute a command: `default` may if the command is there and has enough arguments. */
+/** Whether a user may run a command in the caller's database. A denial is a string, not an error. */
 export const aclDryrunCommand: CommandHandler = (context, args, reply) => {
-  if (latin1Of(args, 2) !== DEFAULT_USER) {
-    context.error(`ERR User '${printedOf(args, 2)}' not found`);
-    return;
-  }
-  const command = context.server.table.resolve(args, 3);
-  if (command === null) context.error(`ERR Command '${printedOf(args, 3)}' not found`);
+  const { access, table } = context.server;
+  const user = access.users.get(latin1Of(args, 2));
+  const command = table.resolve(args, 3);
+  if (user === undefined) context.error(`ERR User '${printedOf(args, 2)}' not found`);
+  else if (command === null) context.error(`ERR Command '${printedOf(args, 3)}' not found`);
   else if (!command.accepts(args.count - 3)) {
     context.error(`ERR wrong number of arguments for '${command.fullName}' command`);
-  } else reply.simple('OK');
+  } else {
+    const denial = user.check(command, args, context.session.database, 3);
+    if (denial === null) reply.simple('OK');
+    else reply.latin1(denial.details);
+  }
 };
 
 export const aclGenpassCommand: CommandHandler = (context, args, reply) => {
@@ -88,58 +72,53 @@ export const aclGenpassCommand: CommandHandler = (context, args, reply) => {
   }
 };
 
-export const aclGetuserCommand: CommandHandler = (context, args, reply) => {
-  if (latin1Of(args, 2) !== DEFAULT_USER) {
-    reply.null();
+export const aclWhoamiCommand: CommandHandler = (context, _args, reply) => {
+  reply.latin1(context.session.user);
+};
+
+export const aclLogCommand: CommandHandler = (context, args, reply) => {
+  const { log } = context.server.access;
+  if (args.count > 3) {
+    context.subcommandError(printedOf(args, 1, 128));
     return;
   }
-  const passwords = context.server.ports.auth.passwordHashes();
-  reply.map(6);
-  reply.text('flags');
-  const flags = passwords.length === 0 ? ['on', 'nopass'] : ['on'];
-  reply.set(flags.length);
-  for (const flag of flags) reply.text(flag);
-  reply.text('passwords');
-  replyWithTexts(reply, passwords);
-  for (const text of ['commands', COMMANDS, 'keys', KEYS, 'channels', CHANNELS, 'selectors']) {
-    reply.text(text);
+  if (args.count === 3 && isWord(args, 2, 'RESET')) {
+    log.clear();
+    reply.simple('OK');
+    return;
   }
-  reply.array(0);
+  const count = args.count === 3 ? integerOf(args, 2) : LOG_ENTRIES_SHOWN;
+  if (count === null) {
+    context.error(NOT_AN_INTEGER);
+    return;
+  }
+  const entries = log.latest(Number(count));
+  reply.array(entries.length);
+  for (const entry of entries) replyWithEntry(reply, entry, context.nowMs);
 };
 
-/** The users as lines of a configuration file. */
-export function aclListCommand(
-  context: CommandContext,
-  _args: Arguments,
-  reply: ReplyWriter,
-): void {
-  const hashes = context.server.ports.auth.passwordHashes().map((hash) => `#${hash}`);
-  const passwords = hashes.length === 0 ? 'nopass' : hashes.join(' ');
-  replyWithTexts(reply, [`user ${DEFAULT_USER} on ${passwords} ${KEYS} ${CHANNELS} ${COMMANDS}`]);
+function replyWithEntry(reply: ReplyWriter, entry: AclLogEntry, nowMs: number): void {
+  const field = (name: string, value: string | number): void => {
+    reply.text(name);
+    if (typeof value === 'string') reply.latin1(value);
+    else reply.integer(value);
+  };
+  reply.map(10);
+  field('count', entry.count);
+  field('reason', entry.reason);
+  field('context', entry.context);
+  field('object', entry.object);
+  field('username', entry.userName);
+  reply.text('age-seconds');
+  reply.double((nowMs - entry.updatedAtMs) / 1000);
+  field('client-info', entry.clientInfo);
+  field('entry-id', entry.id);
+  field('timestamp-created', entry.createdAtMs);
+  field('timestamp-last-updated', entry.updatedAtMs);
 }
 
-export const aclUsersCommand: CommandHandler = (_context, _args, reply) => {
-  replyWithTexts(reply, [DEFAULT_USER]);
-};
-
-export const aclWhoamiCommand: CommandHandler = (context, _args, reply) => {
-  reply.text(context.session.user);
-};
-
-/** ACL LOAD and ACL SAVE: there is no directive for a file of users. */
-export const aclFileCommand: CommandHandler = (context) => {
-  context.error(NO_FILE);
-};
-
-export const aclSetuserCommand: CommandHandler = (context) => {
-  context.error('ERR ACL SETUSER is not supported by this server: default is its only user');
-};
-
-export const aclLogCommand: CommandHandler = (context) => {
-  context.error('ERR ACL LOG is not supported by this server');
-};
-
-function replyWithTexts(reply: ReplyWriter, texts: readonly string[]): void {
+/** The texts have a character per byte. */
+export function replyWithTexts(reply: ReplyWriter, texts: readonly string[]): void {
   reply.array(texts.length);
-  for (const text of texts) reply.text(text);
+  for (const text of texts) reply.latin1(text);
 }

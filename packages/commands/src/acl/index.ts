@@ -1,17 +1,20 @@
 import type { FamilyHandlers } from '../engine/command-handler.ts';
 import {
   aclCatCommand,
-  aclDeluserCommand,
   aclDryrunCommand,
-  aclFileCommand,
   aclGenpassCommand,
-  aclGetuserCommand,
-  aclListCommand,
   aclLogCommand,
-  aclSetuserCommand,
-  aclUsersCommand,
   aclWhoamiCommand,
 } from './acl.ts';
+import {
+  aclDeluserCommand,
+  aclGetuserCommand,
+  aclListCommand,
+  aclLoadCommand,
+  aclSaveCommand,
+  aclSetuserCommand,
+  aclUsersCommand,
+} from './user-commands.ts';
 
 export const ACL: FamilyHandlers<'acl'> = {
   'acl|cat': aclCatCommand,
@@ -20,9 +23,9 @@ export const ACL: FamilyHandlers<'acl'> = {
   'acl|genpass': aclGenpassCommand,
   'acl|getuser': aclGetuserCommand,
   'acl|list': aclListCommand,
-  'acl|load': aclFileCommand,
+  'acl|load': aclLoadCommand,
   'acl|log': aclLogCommand,
-  'acl|save': aclFileCommand,
+  'acl|save': aclSaveCommand,
   'acl|setuser': aclSetuserCommand,
   'acl|users': aclUsersCommand,
   'acl|whoami': aclWhoamiCommand,

@@ -1,14 +1,13 @@
 // What concerns the connection itself: HELLO, AUTH, PING, ECHO, SELECT, QUIT, RESET.
 
+import { DEFAULT_USER } from '@slotmesh/acl';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { copyOf, integerOf, isWord, latin1Bytes, latin1Of, printedOf } from '../bytes/bytes.ts';
+import { integerOf, isWord, latin1Of, printedOf } from '../bytes/bytes.ts';
 import { clientNameError } from '../client/client.ts';
 import { databaseNumberAt, NO_SUCH_DATABASE } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR, WRONG_PASS } from '../engine/errors.ts';
 import { REDIS_VERSION } from '../version.ts';
-
-const DEFAULT_USER: Uint8Array = latin1Bytes('default');
 
 export function pingCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   if (args.count > 2) {
@@ -58,7 +57,8 @@ export function resetCommand(context: CommandContext, _args: Arguments, reply: R
   context.server.forgetState(session);
   session.database = 0;
   session.name = '';
-  session.authenticated = !context.server.ports.auth.required;
+  context.server.access.useDefault(session);
+  session.authenticated = !context.server.access.requiresLogin;
   session.readonly = false;
   session.asking = false;
   // After CLIENT REPLY SKIP this reply is the one to be skipped.
@@ -72,26 +72,33 @@ export function authCommand(context: CommandContext, args: Arguments, reply: Rep
     context.error(SYNTAX_ERROR);
     return;
   }
-  if (args.count === 2 && !context.server.ports.auth.required) {
+  if (args.count === 2 && !context.server.access.defaultHasPassword) {
     context.error(
       'ERR AUTH <password> called without any password configured for the default user. ' +
         'Are you sure your configuration is correct?',
     );
     return;
   }
-  const user = args.count === 3 ? copyOf(args, 1) : DEFAULT_USER;
-  if (logIn(context, user, copyOf(args, args.count - 1))) reply.simple('OK');
-  else context.error(WRONG_PASS);
+  const user = args.count === 3 ? latin1Of(args, 1) : DEFAULT_USER;
+  if (logIn(context, args, user, args.count - 1)) reply.simple('OK');
 }
 
-/** Where no password is set, the default user logs in with any. */
-function logIn(context: CommandContext, user: Uint8Array, password: Uint8Array): boolean {
-  const { auth } = context.server.ports;
-  const isDefault =
-    user.length === DEFAULT_USER.length && user.every((byte, i) => byte === DEFAULT_USER[i]);
-  const accepted = auth.required ? auth.verify(user, password) : isDefault;
-  if (accepted) context.session.authenticated = true;
-  return accepted;
+/** False: the client has got an error. */
+function logIn(
+  context: CommandContext,
+  args: Arguments,
+  user: string,
+  passwordAt: number,
+): boolean {
+  const { server, session } = context;
+  const isAccepted = server.access.logIn(
+    session,
+    user,
+    latin1Of(args, passwordAt),
+    latin1Of(args, 0),
+  );
+  if (!isAccepted) context.error(WRONG_PASS);
+  return isAccepted;
 }
 
 export function helloCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
@@ -108,46 +115,48 @@ export function helloCommand(context: CommandContext, args: Arguments, reply: Re
     }
   }
   const { session } = context;
-  for (let i = 2; i < args.count; i++) {
-    const taken = helloOption(context, args, i);
-    if (taken === 0) return;
-    i += taken;
-  }
-  if (!session.authenticated && context.server.ports.auth.required) {
+  const options = helloOptions(context, args);
+  if (options === null) return;
+  const { userAt, name } = options;
+  if (userAt > 0 && !logIn(context, args, latin1Of(args, userAt), userAt + 1)) return;
+  if (!session.authenticated && context.server.access.requiresLogin) {
     context.error(HELLO_NEEDS_AUTH);
     return;
   }
+  if (name !== null) session.name = name;
   if (version === 2 || version === 3) reply.protocol = version;
   replyWithGreeting(context, reply);
 }
 
-/**
- * Carries out the option at argument `i`: what follows it may still be wrong then, as with the real server. Returns how
- * many arguments it took; 0: the client has been told what is wrong.
- */
-function helloOption(context: CommandContext, args: Arguments, i: number): number {
-  const more = args.count - 1 - i;
-  if (more >= 2 && isWord(args, i, 'AUTH')) {
-    if (logIn(context, copyOf(args, i + 1), copyOf(args, i + 2))) return 2;
-    context.error(WRONG_PASS);
-    return 0;
-  }
-  if (more >= 1 && isWord(args, i, 'SETNAME')) {
-    const name = latin1Of(args, i + 1);
-    const problem = clientNameError(name);
-    if (problem === null) {
-      context.session.name = name;
-      return 1;
-    }
+/** Of an option that is given twice, the last one counts. */
+interface HelloOptions {
+  /** The argument after AUTH; 0: there is none. */
+  userAt: number;
+  name: string | null;
+}
+
+/** Null: the client has got an error. */
+function helloOptions(context: CommandContext, args: Arguments): HelloOptions | null {
+  const options: HelloOptions = { userAt: 0, name: null };
+  for (let i = 2; i < args.count; i++) {
+    const more = args.count - 1 - i;
+    let problem: string | null = null;
+    if (more >= 2 && isWord(args, i, 'AUTH')) {
+      options.userAt = i + 1;
+      i += 2;
+    } else if (more >= 1 && isWord(args, i, 'SETNAME')) {
+      options.name = latin1Of(args, ++i);
+      problem = clientNameError(options.name);
+    } else problem = `ERR Syntax error in HELLO option '${printedOf(args, i)}'`;
+    if (problem === null) continue;
     context.error(problem);
-    return 0;
+    return null;
   }
-  context.error(`ERR Syntax error in HELLO option '${printedOf(args, i)}'`);
-  return 0;
+  return options;
 }
 
 const HELLO_NEEDS_AUTH =
-  'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO ' +
+  'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> ' +
   'AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol ' +
   'version at the same time';
 

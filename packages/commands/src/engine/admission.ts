@@ -1,7 +1,7 @@
 // Hot path: whether a client's command may run, and if not, the error that says why; bench in bench/execute.bench.ts.
 //
-// The checks stand in the order of redis-server's, because the first that fails words the reply: does the command exist, is
-// the number of arguments right, is the command allowed at all, has the client logged in, does this node serve the keys (gate.ts),
+// The checks stand in the order of Valkey's, because the first that fails words the reply: has the client logged in, does the command
+// exist, is the number of arguments right, is the command allowed at all, may the user run it, does this node serve the keys (gate.ts),
 // may a subscriber send it.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
@@ -36,17 +36,15 @@ export class Admission {
     keySlot: number,
   ): string | null {
     const server = this.#server;
+    if (!session.authenticated && this.#needsLogin(command)) return NO_AUTH;
     if (command === null) return unknownCommandText(server.table, args);
     if (!command.accepts(args.count)) {
       return `ERR wrong number of arguments for '${command.fullName}' command`;
     }
     if ((command.flags & CommandFlag.debug) !== 0 && !this.#mayDebug(session)) return DEBUG_REFUSED;
-    if (
-      !session.authenticated &&
-      (command.flags & CommandFlag.noAuth) === 0 &&
-      this.#ports.auth.required
-    ) {
-      return NO_AUTH;
+    if (session.rights !== null) {
+      const refusal = server.access.refusal(session, session.rights, command, args);
+      if (refusal !== null) return refusal;
     }
     const redirection = this.#gate.redirection(session, command, args, keySlot);
     if (redirection !== null) return redirection;
@@ -72,6 +70,10 @@ export class Admission {
       return "ERR Replica can't interact with the keyspace";
     }
     return null;
+  }
+
+  #needsLogin(command: Command | null): boolean {
+    return ((command?.flags ?? 0) & CommandFlag.noAuth) === 0 && this.#server.access.requiresLogin;
   }
 
   /** `enable-debug-command`. */

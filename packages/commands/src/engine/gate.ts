@@ -6,7 +6,8 @@
 //   a command inside a script or a transaction          inner
 //   the command of a blocked client that is woken       woken
 //
-// The answer is one of three: the command runs, its client waits, or it gets an error. Only the primary's stream is not asked.
+// The answer is one of three: the command runs, its client waits, or it gets an error. The permissions of its user come first (admission.ts
+// asks for them before `redirection`). Only the primary's stream and the append-only file are not asked.
 //
 // A script or a transaction is one unit. The state of the cluster and the lease count as they were when it began, so it is not cut between
 // two writes. If it meets a key that is migrating or at another node, the whole unit is withdrawn (undo-log.ts): its client waits, or is
@@ -145,8 +146,13 @@ export class Gate {
   /** What stops the command of a blocked client now that `key` has changed: an error, or what it has to wait for. Null: it may run. */
   woken(session: Session, wait: WaitForKeys, key: string): string | Wait | null {
     const { command, args } = wait;
-    const { keysInTransit, pause, ports } = this.#server;
+    const { access, keysInTransit, pause, ports, stats } = this.#server;
     const { cluster } = ports;
+    const refusal = session.rights && access.refusal(session, session.rights, command, args);
+    if (refusal !== null) {
+      stats.rejected[command.id]++;
+      return refusal;
+    }
     if (pause.mode !== null && this.isPaused(session, command)) return UNTIL_PAUSE_ENDS;
     if (!keysInTransit.isEmpty && this.#isHeld(command, args)) return UNTIL_KEYS_ARRIVE;
     if (cluster === null) return null;
@@ -230,6 +236,10 @@ export class Gate {
     const { ports, isRestricted } = this.#server;
     const { cluster } = ports;
     this.slot = cluster === null ? 0 : -1;
+    if (session.rights !== null) {
+      const refusal = this.#server.access.innerRefusal(session, session.rights, command, args);
+      if (refusal !== null) return refusal;
+    }
     // EXEC has passed for its queued commands, and nothing has changed since unless a script was paused.
     if (script !== null || unit.wasPaused || unit.settledKeys !== null) {
       if (isRestricted || script?.isLimited === true) {

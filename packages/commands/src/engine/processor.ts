@@ -31,6 +31,7 @@ import { EXEC_ABORT } from './errors.ts';
 import type { Gate } from './gate.ts';
 import { KeyWaits } from './key-waits.ts';
 import { LookAhead } from './look-ahead.ts';
+import { databaseAfter } from './named-databases.ts';
 import { closeOpenSlots, sendOpenSlots } from './open-slots.ts';
 import { PrimaryStream } from './primary-stream.ts';
 import { ServedSlots } from './served-slots.ts';
@@ -102,6 +103,20 @@ export class Processor {
   /** A client has connected. */
   connect(session: Session): void {
     this.clients.add(session);
+    this.#server.access.useDefault(session);
+  }
+
+  /**
+   * Logs a client in as the user that its certificate names, a character per byte. If there is no such user, or it is off, the client stays
+   * with the default user and ACL LOG gets an entry. To be called after {@link connect}.
+   */
+  logInByCertificate(session: Session, name: string): boolean {
+    return this.#server.access.logInByCertificate(session, name);
+  }
+
+  /** Whether a login may run INFO. Name and password have a character per byte. */
+  mayReadStatistics(name: string, password: string): boolean {
+    return this.#server.access.mayReadStatistics(name, password);
   }
 
   /** A client is gone, and with it all that was kept for it. */
@@ -224,6 +239,8 @@ export class Processor {
   #queue(session: Session, command: Command, args: Arguments): void {
     const transaction = session.transaction!;
     if (!transaction.isBroken && !session.watchBroken) transaction.add(command, args);
+    const database = transaction.selected ?? session.database;
+    transaction.selected = databaseAfter(command, args, database, this.#server.databases.length);
     session.reply.simple('QUEUED');
   }
 

@@ -3,6 +3,7 @@
 import type { CommandTable } from '@slotmesh/command-table';
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import type { Database, ExpiredKeys, Keyspace, RemovalCause } from '@slotmesh/keyspace';
+import { Access } from '../acl/access.ts';
 import { Pause } from '../blocking/pause.ts';
 import { WaitingClients } from '../blocking/waiting-clients.ts';
 import { latin1 } from '../bytes/bytes.ts';
@@ -62,6 +63,7 @@ export class ServerState {
   readonly undo: UndoLog;
 
   readonly clients: ClientRegistry = new ClientRegistry();
+  readonly access: Access;
   readonly waiting: WaitingClients;
   readonly pause: Pause;
   readonly keysInTransit: KeysInTransit = new KeysInTransit();
@@ -134,6 +136,7 @@ export class ServerState {
     this.outsideCounters = new OutsideCounters(ports);
     this.observer = new CommandObserver(this.stats, this.settings, this.pushes);
     this.memory = new MemoryMeter(ports, this.clients);
+    this.access = new Access(this, table);
     this.waiting = new WaitingClients(this.stats);
     this.pause = new Pause((isWeaker) => {
       this.#updateExpiry();

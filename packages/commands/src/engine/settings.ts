@@ -34,6 +34,8 @@ export class Settings {
   slowUs = 10_000;
   /** `slowlog-max-len`. */
   slowLogMax = 128;
+  /** `acllog-max-len`. */
+  aclLogMax = 128;
   /** `slowlog-entry-max-argc`: of a longer command, this many arguments are kept. */
   slowArgumentsMax = 32;
   /** `slowlog-entry-max-string-len`: of a longer argument, this many bytes are kept. */
@@ -99,6 +101,7 @@ export class Settings {
     this.keyEventClasses = keyEventClasses(values.get('notify-keyspace-events') ?? '');
     this.slowUs = number('slowlog-log-slower-than', this.slowUs);
     this.slowLogMax = number('slowlog-max-len', this.slowLogMax);
+    this.aclLogMax = number('acllog-max-len', this.aclLogMax);
     this.slowArgumentsMax = number('slowlog-entry-max-argc', this.slowArgumentsMax);
     this.slowArgumentBytesMax = number('slowlog-entry-max-string-len', this.slowArgumentBytesMax);
     this.busyThresholdMs = number('busy-reply-threshold', this.busyThresholdMs);

@@ -5,6 +5,8 @@ import { integerOf, isWord } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 
+/** The keys that a pattern leads to are not checked one by one. */
+const NOT_PERMITTED = 'option of SORT denied due to insufficient ACL permissions.';
 const STAR = 0x2a;
 
 export interface SortOptions {
@@ -30,6 +32,8 @@ export function sortOptions(context: CommandContext, args: Arguments): SortOptio
     ...{ first: 0, count: -1, by: 0, store: 0, get: [] },
   };
   const isCluster = context.server.ports.cluster !== null;
+  const { rights, database } = context.session;
+  const readsAllKeys = rights?.mayReadAllKeys(context.command, args, database) ?? true;
   const mayStore = context.command.fullName === 'sort';
   const refuse = (error: string): null => {
     context.error(error);
@@ -51,8 +55,10 @@ export function sortOptions(context: CommandContext, args: Arguments): SortOptio
       options.by = ++i;
       if (starOf(args, i) < 0) options.keepsOrder = true;
       else if (isCluster) return refuse('ERR BY option of SORT denied in cluster mode.');
+      else if (!readsAllKeys) return refuse(`ERR BY ${NOT_PERMITTED}`);
     } else if (isWord(args, i, 'GET') && following >= 1) {
       if (isCluster) return refuse('ERR GET option of SORT denied in cluster mode.');
+      if (!readsAllKeys) return refuse(`ERR GET ${NOT_PERMITTED}`);
       options.get.push(++i);
     } else return refuse(SYNTAX_ERROR);
   }

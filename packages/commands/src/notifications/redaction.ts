@@ -3,12 +3,21 @@
 import type { Arguments } from '@slotmesh/resp';
 import { isWord } from '../bytes/bytes.ts';
 
-const SECRET_DIRECTIVES = ['REQUIREPASS', 'MASTERAUTH', 'MASTERUSER', 'TLS-KEY-FILE-PASS'];
+const SECRET_DIRECTIVES = [
+  'REQUIREPASS',
+  'MASTERAUTH',
+  'MASTERUSER',
+  'PRIMARYAUTH',
+  'PRIMARYUSER',
+  'TLS-KEY-FILE-PASS',
+];
+const ABOUT_USERS = ['acl|setuser', 'acl|getuser', 'acl|deluser'];
 
 /** Whether argument `i` of a command of that name is not to be shown. */
 export function isSecret(fullName: string, args: Arguments, i: number): boolean {
   if (fullName === 'auth') return i > 0;
   if (fullName === 'hello') return isWordAt(args, i - 1, 'AUTH') || isWordAt(args, i - 2, 'AUTH');
+  if (ABOUT_USERS.includes(fullName)) return i > 1;
   if (fullName === 'migrate') return isSecretOfMigrate(args, i);
   if (fullName !== 'config|set') return false;
   return i > 2 && i % 2 === 1 && SECRET_DIRECTIVES.some((name) => isWordAt(args, i - 1, name));

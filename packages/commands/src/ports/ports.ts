@@ -14,6 +14,7 @@
 //   processor.tick();                                               // from a timer: ends of pauses and waits
 // and the methods that replication-port.ts and append-only-port.ts list.
 
+import type { Users } from '@slotmesh/acl';
 import type { Keyspace } from '@slotmesh/keyspace';
 import type { Session } from '../sessions/session.ts';
 import type { AppendOnlyPort } from './append-only-port.ts';
@@ -61,7 +62,7 @@ export interface ClockPort {
 
 /** Whether clients must log in, and whether a password is right. */
 export interface AuthPort {
-  /** The default user has a password (`requirepass`). Asked before every command of a session that did not log in. */
+  /** The default user has a password, or is off. Asked before every command of a session that did not log in. */
   readonly required: boolean;
   /** Compares in constant time. `user` is `default` where the client named none. */
   verify(user: Uint8Array, password: Uint8Array): boolean;
@@ -69,6 +70,18 @@ export interface AuthPort {
   passwordHashes(): readonly string[];
   /** Unpredictable bytes: ACL GENPASS makes passwords of them. */
   randomBytes(count: number): Uint8Array;
+  /** Made by `newUsers`. Missing: the processor keeps the users, and asks {@link verify} for the password of `default`. */
+  readonly users?: Users;
+  /** `aclfile`. Null or missing: there is none. */
+  readonly file?: AclFilePort | null;
+}
+
+/** The file of users. */
+export interface AclFilePort {
+  /** Takes the users of the file in place of all. Throws an `AclError`, and changes nothing then. */
+  load(): void;
+  /** Returns when the users are on the disk: null, or why that has failed. */
+  save(): string | null;
 }
 
 /** Why CONFIG SET changed nothing. `reason` is worded as the real server does, e.g. `argument must be 'yes' or 'no'`. */

@@ -88,13 +88,12 @@ export function runningFields(server: ServerState, calls: ScriptCalls): Fields {
     REPL_SLAVE: REPL_REPLICA,
     REPL_REPLICA,
     REPL_ALL,
-    // The only user may do everything.
     acl_check_cmd: (...args) => {
       needsScript('redis.acl_check_cmd');
-      const command = calls.resolve(args);
-      if (typeof command === 'string') throw new LuaError(tableOf({ err: command }));
-      if (command === null) throw tableError('Invalid command passed to redis.acl_check_cmd()');
-      return true;
+      const verdict = calls.isPermitted(args);
+      if (typeof verdict === 'string') throw new LuaError(tableOf({ err: verdict }));
+      if (verdict === null) throw tableError('Invalid command passed to redis.acl_check_cmd()');
+      return verdict;
     },
     sha1hex: (...args) => {
       if (args.length !== 1) throw tableError('wrong number of arguments');

@@ -129,6 +129,8 @@ export class ScriptCalls {
     const { session } = this;
     session.caller = caller;
     session.database = caller.database;
+    // The script keeps these permissions to its end, also if it begins again.
+    session.rights = caller.rights;
     session.readonly = caller.readonly;
     session.noTouch = caller.noTouch;
     session.reply.protocol = 2;
@@ -201,10 +203,15 @@ export class ScriptCalls {
     };
   }
 
-  /** The command that the values name, null if there is none. Returns what is wrong with them as a string. */
-  resolve(values: readonly LuaValue[]): Command | null | string {
+  /** Whether the script's user may run the command that the values name; null if there is none. Returns what is wrong as a string. */
+  isPermitted(values: readonly LuaValue[]): boolean | null | string {
     const args = this.#argumentsOf(values);
-    return typeof args === 'string' ? args : this.#server.table.resolve(args);
+    if (typeof args === 'string') return args;
+    const command = this.#server.table.resolve(args);
+    if (command === null) return null;
+    if (!command.accepts(args.count)) return WRONG_ARITY;
+    const { rights, database } = this.session;
+    return rights === null || rights.check(command, args, database) === null;
   }
 
   /** Returns what is wrong with the values as a string. */

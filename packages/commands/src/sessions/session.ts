@@ -1,6 +1,7 @@
 // What the server knows of one client. Pure state: the host owns the connection, makes a Session when a client connects,
 // hands it to the `CommandProcessor` with each command and sends what gathers in `reply`.
 
+import type { User } from '@slotmesh/acl';
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { KeptArguments } from '../bytes/kept-arguments.ts';
 import type { TrackingState } from './tracking-state.ts';
@@ -94,8 +95,10 @@ export class Session {
   libraryName = '';
   libraryVersion = '';
   authenticated: boolean;
-  /** The only user there is. */
+  /** The name of its user, a character per byte. Changed by access.ts only, like {@link rights}. */
   user = 'default';
+  /** Its user; null if that may do everything. */
+  rights: User | null = null;
   database = 0;
   /** READONLY was sent: a replica may serve this client's reads. */
   readonly = false;

@@ -32,6 +32,8 @@ export class Transaction {
   isBroken = false;
   /** In the stream of the primary: how many commands had run when one failed. */
   doneCount = 0;
+  /** The database in which the next queued command will run; null while the queue is empty. */
+  selected: number | null = null;
   /** Bytes of the queued arguments, for CLIENT LIST. */
   bytes = 0;
 

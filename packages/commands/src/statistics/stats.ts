@@ -1,5 +1,6 @@
 // Hot path: what INFO and CONFIG RESETSTAT know of executed commands. Columns indexed by a command's id.
 
+import type { AclLogEvent } from '@slotmesh/acl';
 import type { Histogram } from './histogram.ts';
 
 /** Different error prefixes that are counted; a client can make up new ones only through errors that echo input. */
@@ -24,6 +25,8 @@ export class ServerStats {
   readonly histograms: (Histogram | null)[];
   /** Error replies by their first word. */
   readonly errors: Map<string, number> = new Map();
+  /** Denied commands and failed logins by their reason. */
+  readonly denials: Map<AclLogEvent['reason'], number> = new Map();
 
   constructor(commandCount: number) {
     this.calls = new Float64Array(commandCount);
@@ -41,6 +44,10 @@ export class ServerStats {
     const count = this.errors.get(kind);
     if (count !== undefined) this.errors.set(kind, count + 1);
     else if (this.errors.size < ERROR_KINDS_MAX) this.errors.set(kind, 1);
+  }
+
+  countDenial(reason: AclLogEvent['reason']): void {
+    this.denials.set(reason, (this.denials.get(reason) ?? 0) + 1);
   }
 
   /** Mean time of a command's calls in microseconds, of those that were timed; 0 if none was. */
@@ -66,5 +73,6 @@ export class ServerStats {
     this.failed.fill(0);
     this.histograms.fill(null);
     this.errors.clear();
+    this.denials.clear();
   }
 }

@@ -1,7 +1,9 @@
 // The configuration of one server: the value of each directive, and what has to happen when one changes.
 
+import type { Users } from '@slotmesh/acl';
 import type { ConfigSetOutcome } from '@slotmesh/commands';
 import { splitArguments } from '@slotmesh/conf-file';
+import { DeclaredUsers } from './declared-users.ts';
 import { DefaultUser } from './default-user.ts';
 import { type Directive, DirectiveError, type FileContext } from './directive.ts';
 import { RenamedCommands } from './renamed-commands.ts';
@@ -38,8 +40,10 @@ export class Config {
   readonly #given = new Set<string>();
   readonly #appliers = new Map<string, Apply[]>();
   readonly #directories: Directories;
-  /** Who may log in, by `requirepass` and `user default`. */
-  readonly defaultUser: DefaultUser = new DefaultUser(() => this.text('requirepass'));
+  /** What `user` lines and `requirepass` say of the users. */
+  readonly declaredUsers: DeclaredUsers = new DeclaredUsers(this);
+  /** The login of the user `default`. */
+  readonly defaultUser: DefaultUser = new DefaultUser(() => this.users);
   /** What `rename-command` has changed. A server reads it when it is created. */
   readonly renamedCommands: RenamedCommands = new RenamedCommands();
 
@@ -50,6 +54,11 @@ export class Config {
   }
 
   // ---- reading -----------------------------------------------------------------------------------------------------
+
+  /** The users of the server. Those of `aclfile` are added when it starts. */
+  get users(): Users {
+    return this.declaredUsers.users;
+  }
 
   /** The value as CONFIG GET prints it, by the directive's main name. */
   text(name: string): string {
@@ -100,7 +109,7 @@ export class Config {
     const first = !this.#given.has(directive.name);
     this.#given.add(directive.name);
     this.#values.set(directive.name, this.#parse(directive, args, { first }));
-    if (directive.name === 'requirepass') this.defaultUser.passwordChanged();
+    this.declaredUsers.directiveLoaded(directive.name);
   }
 
   #parse(directive: Directive, args: readonly string[], fromFile: FileContext | null): string {
@@ -173,20 +182,24 @@ export class Config {
     before: readonly string[],
     restore: () => void,
   ): ConfigSetOutcome {
-    if (names.includes('requirepass')) this.defaultUser.passwordChanged();
     const done = new Set<Apply>();
+    const undo = (name: string, reason: string): ConfigSetOutcome => {
+      restore();
+      for (const again of done) again();
+      return { kind: 'failed', name, reason };
+    };
     for (const [i, directive] of directives.entries()) {
       if (this.text(directive.name) === before[i]) continue;
       for (const apply of this.#appliers.get(directive.name) ?? []) {
         if (done.has(apply)) continue;
         done.add(apply);
         const reason = apply();
-        if (reason === null) continue;
-        restore();
-        for (const again of done) again();
-        return { kind: 'failed', name: names[i], reason };
+        if (reason !== null) return undo(names[i], reason);
       }
     }
+    // This comes last, because the passwords that it replaces cannot be restored.
+    const reason = names.includes('requirepass') ? this.declaredUsers.applyRequirepass() : null;
+    if (reason !== null) return undo('requirepass', reason);
     return { kind: 'ok' };
   }
 }

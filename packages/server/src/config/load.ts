@@ -142,7 +142,7 @@ class Loader {
     } else if (name === 'include' && args.length === 1) {
       this.#include(args[0], depth);
     } else if (name === 'user' && args.length >= 1) {
-      this.#config.defaultUser.load(args);
+      this.#config.declaredUsers.add(args);
     } else if (name === 'rename-command' && args.length === 2) {
       this.#config.renamedCommands.add(args[0], args[1]);
     } else if (!(RETIRED_DIRECTIVES.has(name) && args.length === 1)) {
@@ -174,5 +174,10 @@ class Loader {
 function refusal(source: ConfigSource, line: Line, error: Error): ConfigFileError {
   const advice = error instanceof LineError ? null : syntaxAdvice(line.text);
   const reason = advice === null ? error.message : `${error.message.replace(/\.$/, '')}. ${advice}`;
-  return new ConfigFileError(line.number, line.text, reason, source.name);
+  return new ConfigFileError(line.number, withoutPasswords(line.text), reason, source.name);
+}
+
+/** A `user` line is shown up to its first password. */
+function withoutPasswords(line: string): string {
+  return /^user\s/i.test(line) ? line.replace(/(\s["']?[<>]).*/, '$1...') : line;
 }

@@ -32,7 +32,6 @@ function titleTemplate(value: string): string | null {
   return 'template format is invalid or contains unknown variables';
 }
 
-const NO_ACL = 'ACL files are not supported: use requirepass';
 const NO_MARKS = 'sockets cannot be marked: use bind-source-addr, or match the user of the process';
 
 export const SERVER_DIRECTIVES: readonly Directive[] = [
@@ -58,9 +57,11 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('maxmemory-clients', memoryOrPercent(0), { used }),
 
   directive('requirepass', text(), { used }),
-  directive('aclfile', only(textOrEmpty(''), NO_ACL), { fixed }),
-  directive('acllog-max-len', integer(128, 0, LONG_MAX)),
-  directive('acl-pubsub-default', choice('resetchannels', ['allchannels', 'resetchannels'])),
+  directive('aclfile', textOrEmpty(''), { fixed, used }),
+  directive('acllog-max-len', integer(128, 0, LONG_MAX), { used }),
+  directive('acl-pubsub-default', choice('resetchannels', ['allchannels', 'resetchannels']), {
+    used,
+  }),
   directive('enable-protected-configs', PERMISSION, { fixed, used }),
   directive('enable-debug-command', PERMISSION, { fixed, used }),
   directive('enable-module-command', PERMISSION, { fixed }),

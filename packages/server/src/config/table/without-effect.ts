@@ -47,12 +47,12 @@ export const WITHOUT_EFFECT: readonly Group[] = [
   ),
   group(
     'They size statistics that the node does not keep.',
-    `acllog-max-len commandlog-request-larger-than commandlog-large-request-max-len commandlog-reply-larger-than
+    `commandlog-request-larger-than commandlog-large-request-max-len commandlog-reply-larger-than
     commandlog-large-reply-max-len cluster-compatibility-sample-ratio key-memory-histograms cluster-slot-migration-log-max-len`,
   ),
   group(
     'They belong to features whose commands or functions fail with an error.',
-    `acl-pubsub-default enable-module-command lua-enable-insecure-api array-slice-size array-sparse-kmax array-sparse-kmin
+    `enable-module-command lua-enable-insecure-api array-slice-size array-sparse-kmax array-sparse-kmin
     stream-idmp-duration stream-idmp-maxsize vset-force-single-threaded-execution`,
   ),
   group(

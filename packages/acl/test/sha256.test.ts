@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { sha256 } from '../../src/config/sha256.ts';
+import { sha256 } from '../src/sha256.ts';
 
 const expected = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest('hex');
 const actual = (bytes: Uint8Array) => Buffer.from(sha256(bytes)).toString('hex');

@@ -1,0 +1,198 @@
+// Who each client is logged in as, and what follows when a user changes. The rules are in `@slotmesh/acl`.
+//
+// A session carries its user as `rights`, or null if the user may do everything. So the gate tests one field for such a client. A user
+// never changes in place: whatever replaces or deletes one, the sessions are updated here.
+
+import {
+  AclLog,
+  type AclLogEvent,
+  DEFAULT_USER,
+  type Denial,
+  type User,
+  type UserChange,
+  Users,
+} from '@slotmesh/acl';
+import type { Command, CommandTable } from '@slotmesh/command-table';
+import type { Arguments } from '@slotmesh/resp';
+import { latin1Bytes } from '../bytes/bytes.ts';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
+import type { ServerState } from '../engine/server-state.ts';
+import { clientLine } from '../sessions/client-line.ts';
+import type { Session } from '../sessions/session.ts';
+
+const RULES_CHANGED =
+  'NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. ' +
+  'This command is no longer allowed for the following reason: ';
+const REASONS_IN_EXEC: Readonly<Record<Denial['reason'], string>> = {
+  command: 'no permission to execute the command or subcommand',
+  key: 'no permission to touch the specified keys',
+  channel: 'no permission to access one of the channels used as arguments',
+  database: 'no permission',
+};
+
+export class Access {
+  readonly users: Users;
+  readonly log: AclLog = new AclLog();
+  readonly #server: ServerState;
+  /** The client whose command is changing users. It gets its reply before it is closed. */
+  #changer: Session | null = null;
+
+  constructor(server: ServerState, table: CommandTable) {
+    this.#server = server;
+    this.users =
+      server.ports.auth.users ?? new Users(table, { databaseCount: server.databases.length });
+    if (this.#isPasswordInPort) {
+      this.users.set(
+        DEFAULT_USER,
+        server.ports.auth.passwordHashes().map((hash) => `#${hash}`),
+      );
+    }
+    this.users.onChange((changes) => this.#updateSessions(changes));
+  }
+
+  // ---- logins ----------------------------------------------------------------------------------------------------
+
+  /** Whether a client must log in before it may run commands. */
+  get requiresLogin(): boolean {
+    return this.#isPasswordInPort || this.users.requiresLogin;
+  }
+
+  /** Whether `AUTH password` has a password to compare with. */
+  get defaultHasPassword(): boolean {
+    return this.#isPasswordInPort || !this.users.default.needsNoPassword;
+  }
+
+  /** A port without users keeps the password of the default user itself. */
+  get #isPasswordInPort(): boolean {
+    const { auth } = this.#server.ports;
+    return auth.users === undefined && auth.required;
+  }
+
+  /** A new connection, or one after RESET, belongs to the default user. The link to the primary has no user. */
+  useDefault(session: Session): void {
+    if (!session.isPrimaryLink) assign(session, this.users.default);
+  }
+
+  /** AUTH and HELLO; `commandName` is the word that the client sent. After a failure the client keeps its user. */
+  logIn(session: Session, name: string, password: string, commandName: string): boolean {
+    return this.#admit(session, this.#authenticate(name, password), name, 'auth', commandName);
+  }
+
+  logInByCertificate(session: Session, name: string): boolean {
+    const user = this.users.get(name);
+    return this.#admit(session, user?.isEnabled ? user : null, name, 'tls-cert', '');
+  }
+
+  #authenticate(name: string, password: string): User | null {
+    const { users } = this;
+    const isOfPort =
+      this.#isPasswordInPort && (name === DEFAULT_USER || users.get(name) === undefined);
+    if (!isOfPort) return users.authenticate(name, password);
+    const isRight = this.#server.ports.auth.verify(latin1Bytes(name), latin1Bytes(password));
+    return isRight && users.default.isEnabled ? users.default : null;
+  }
+
+  #admit(
+    session: Session,
+    user: User | null,
+    userName: string,
+    reason: 'auth' | 'tls-cert',
+    object: string,
+  ): boolean {
+    if (user === null) {
+      this.#record(session, { reason, object, userName, context: contextOf(session) });
+      return false;
+    }
+    assign(session, user);
+    session.authenticated = true;
+    return true;
+  }
+
+  /** Whether this login may run INFO. A wrong one counts as the default user, if that needs no login. */
+  mayReadStatistics(name: string, password: string): boolean {
+    const user =
+      this.#authenticate(name, password) ?? (this.requiresLogin ? null : this.users.default);
+    const args = new CommandBuffer().begin('INFO');
+    const info = this.#server.names.forStreams.resolve(args);
+    return user !== null && info !== null && user.check(info, args, 0) === null;
+  }
+
+  // ---- checks ----------------------------------------------------------------------------------------------------
+
+  /** The error for a command that a client has sent, or that it was blocked in; null if its user may run it. */
+  refusal(session: Session, rights: User, command: Command, args: Arguments): string | null {
+    const denial = rights.check(command, args, session.transaction?.selected ?? session.database);
+    if (denial === null) return null;
+    this.#recordDenial(session, rights, denial, contextOf(session));
+    return `NOPERM ${denial.message}`;
+  }
+
+  /** The same for a command of a script, or one that EXEC is about to run. */
+  innerRefusal(session: Session, rights: User, command: Command, args: Arguments): string | null {
+    const denial = rights.check(command, args, session.database);
+    if (denial === null) return null;
+    const { caller } = session;
+    this.#recordDenial(caller ?? session, rights, denial, caller === null ? 'multi' : 'lua');
+    return caller === null
+      ? RULES_CHANGED + REASONS_IN_EXEC[denial.reason]
+      : `ERR ACL failure in script: ${denial.message}`;
+  }
+
+  #recordDenial(
+    client: Session,
+    user: User,
+    { reason, object }: Denial,
+    context: AclLogEvent['context'],
+  ): void {
+    this.#record(client, { reason, object, context, userName: user.name });
+  }
+
+  #record(client: Session, event: Omit<AclLogEvent, 'clientInfo'>): void {
+    const { stats, settings, ports } = this.#server;
+    const nowMs = ports.clock.wallMs();
+    stats.countDenial(event.reason);
+    this.log.add({ ...event, clientInfo: clientLine(client, nowMs) }, nowMs, settings.aclLogMax);
+  }
+
+  // ---- changes of users ------------------------------------------------------------------------------------------
+
+  /** Runs a command's change of users. */
+  changeBy(session: Session, change: () => void): void {
+    this.#changer = session;
+    try {
+      change();
+    } finally {
+      this.#changer = null;
+    }
+  }
+
+  /** Closes the clients of a deleted user, and subscribers that have lost a channel. */
+  #updateSessions(changes: readonly UserChange[]): void {
+    const changed = new Map(changes.map(({ name, user }) => [name, user]));
+    for (const session of this.#server.clients) {
+      const user = session.isPrimaryLink ? undefined : changed.get(session.user);
+      if (user === undefined) continue;
+      // The rest of a transaction still runs after its user is deleted, so it gets a user without permissions.
+      assign(session, user ?? this.users.build(session.user, []));
+      if (user !== null && keepsSubscriptions(session, user)) continue;
+      if (session === this.#changer) session.closeAfterReply = true;
+      else this.#server.drop(session);
+    }
+  }
+}
+
+function assign(session: Session, user: User): void {
+  session.user = user.name;
+  session.rights = user.isUnrestricted ? null : user;
+}
+
+function contextOf(session: Session): AclLogEvent['context'] {
+  return session.transaction === null ? 'toplevel' : 'multi';
+}
+
+function keepsSubscriptions({ channels, shardChannels, patterns }: Session, user: User): boolean {
+  return (
+    [...channels, ...shardChannels].every((channel) => user.maySubscribe(channel, false)) &&
+    [...patterns].every((pattern) => user.maySubscribe(pattern, true))
+  );
+}
