@@ -561,6 +561,9 @@ importers:
 
   packages/proxy-core:
     dependencies:
+      '@slotmesh/acl':
+        specifier: workspace:^
+        version: link:../acl
       '@slotmesh/command-table':
         specifier: workspace:^
         version: link:../command-table

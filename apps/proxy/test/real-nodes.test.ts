@@ -109,7 +109,7 @@ function testNodes(kind: ServerKind): void {
     it('merges WAITAOF, and refuses commands for one node', async () => {
       const client = await connect();
       expect(await client.call('WAITAOF 0 0 0')).toBe('*2\r\n:0\r\n:0\r\n');
-      const command = kind.name.includes('Valkey') ? 'COMMANDLOG LEN slow' : 'HOTKEYS GET';
+      const command = kind.name.includes('Valkey') ? 'LATENCY LATEST' : 'HOTKEYS GET';
       expect(await client.call(command)).toContain('is meant for a single node');
     });
 

@@ -32,6 +32,8 @@ export interface Timer {
 
 /** Opens connections to nodes. */
 export interface HostNetwork {
+  /** Whether the connections use TLS, so that they need the nodes' TLS ports. */
+  readonly isTls?: boolean;
   /** Bytes that are written before the connection is open are sent then. */
   connect(target: NodeAddress, handler: ConnectionHandler): Connection;
 }
@@ -43,6 +45,8 @@ export interface Connection {
   readonly remotePort: number;
   readonly localAddress: string;
   readonly localPort: number;
+  /** Set if the connection of a client uses TLS. */
+  readonly tls?: object | undefined;
   /** Bytes written that the kernel has not taken yet. While this is 0, the memory of everything written is free again. */
   readonly unsentBytes: number;
   /** False if the host knows that a write would be dropped. The proxy can then safely send the command elsewhere. */

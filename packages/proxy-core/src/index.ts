@@ -8,10 +8,12 @@
  *
  * ## How it works
  *
- * Clients share one connection per node and protocol. Only subscribers, WATCH and commands that block have one of their own. A
+ * Clients share one connection per node, protocol, login and database. Only subscribers, WATCH and commands that block have one of their own. A
  * transaction is collected in the proxy and sent at EXEC, so it needs none, and it can be repeated when its slot has moved.
  *
  * With `crossSlot`, `cross-slot/` splits transactions and pops by slot, and keeps databases apart by a prefix of their keys.
+ *
+ * With `passLogin`, `users/` keeps a copy of each user's rules, and checks the commands that no node sees as the client has sent them.
  *
  * All subscriptions to channels and patterns are on one node, the owner of the highest slot that can be reached. PUBLISH goes
  * there too, so that node counts the receivers.

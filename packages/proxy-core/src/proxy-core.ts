@@ -31,9 +31,12 @@ export interface ProxyCore {
   /**
    * Serves a client, or refuses it beyond `maxClients`. Returns the handler of its connection. A host with several workers counts the
    * clients itself and passes an `id` that is unique among all workers; such a client is never refused.
+   *
+   * `users` are the names in a certificate that the host has verified. With `passLogin`, the first that is an enabled user of the nodes
+   * logs the client in.
    */
-  accept(connection: Connection, id?: number): ConnectionHandler;
-  /** Applies `password`, `splitWrites`, `maxClients`, `drainSeconds` and the slow log's settings. The others must stay the same. */
+  accept(connection: Connection, id?: number, users?: readonly string[]): ConnectionHandler;
+  /** Applies `password`, `nodePassword`, `splitWrites`, `maxClients`, `drainSeconds` and the slow log's settings. The others must stay the same. */
   changeSettings(settings: ProxyCoreSettings): void;
   report(): ProxyReport;
   /** Executes a command about the proxy for a client of another worker. Returns the reply in RESP2. */

@@ -32,6 +32,7 @@ const DEMANDS: ReadonlyMap<string, Demand> = new Map(
     nodePassword: TEXT,
     connections: wholeFrom(1),
     reads: [`one of ${READ_POLICIES.join(', ')}`, (value) => READ_POLICIES.includes(value)],
+    availabilityZone: TEXT,
     splitWrites: SWITCH,
     crossSlot: SWITCH,
     retrySeconds: TIME,

@@ -46,6 +46,8 @@ interface BlockingCall {
 }
 
 export class BlockedCommands {
+  /** The client's command that may be waiting for keys now. */
+  waiting: Arguments | null = null;
   readonly #client: BlockingClient;
   readonly #callers: Set<PinnedCaller> = new Set();
   #splitPop: SplitPop | null = null;

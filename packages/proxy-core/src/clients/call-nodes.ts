@@ -1,13 +1,16 @@
 // A command for several nodes, on its way.
 
-import type { Arguments } from '@slotmesh/resp';
+import { type Arguments, encodeCommand, ReplyWriter } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
-import { encodeArguments, listArguments } from '../commands/arguments.ts';
-import type { Client, NodesCall } from '../commands/rule.ts';
+import { utf8Bytes } from '../bytes.ts';
+import { argumentsOf, encodeArguments, listArguments } from '../commands/arguments.ts';
+import { type Replies, takeAll } from '../commands/merge-replies.ts';
+import type { Client, NodeAnswer, NodesCall, NodesRule } from '../commands/rule.ts';
 import { AskError, askNode } from '../nodes/ask-node.ts';
 import { callSlot } from '../nodes/call-slot.ts';
-import { listMembers } from '../nodes/members.ts';
-import { all, type Task } from '../task.ts';
+import { addressOf, listMembers } from '../nodes/members.ts';
+import { all, type Task, waitFor } from '../task.ts';
+import type { Identity } from '../users/identity.ts';
 import type { BlockedCommands, BlockingClient } from './blocked-commands.ts';
 
 /** Stands for a slot without an owner. */
@@ -16,11 +19,12 @@ const OTHER_NODE_TIMEOUT_MS = 2_000;
 
 /** The call of a client. `args` stay valid until it is answered. */
 export function callNodes(
-  client: Client & BlockingClient,
+  client: Client & BlockingClient & { readonly identity: Identity },
+  rule: NodesRule,
   args: Arguments,
   blocked: BlockedCommands,
 ): NodesCall {
-  const { cluster } = client.proxy;
+  const { cluster, peers, settings } = client.proxy;
   const send = (slot: number, command: Uint8Array) =>
     callSlot(cluster, slot, command, client.caller);
   let hasAsked = false;
@@ -28,20 +32,21 @@ export function callNodes(
     yield* cluster.primaries.update();
     hasAsked = true;
   }
-  function* sendToOther(node: NodeAddress): Task<void> {
+  function* askOne(node: NodeAddress, timeoutMs: number): Task<NodeAnswer> {
     try {
+      const greeting = cluster.accesses.plainGreeting(client.identity.login);
       const commands = [listArguments(args)];
-      yield* askNode(
-        cluster.network,
-        node,
-        client.access.greeting,
-        commands,
-        OTHER_NODE_TIMEOUT_MS,
-      );
+      const [reply] = yield* askNode(cluster.network, node, greeting, commands, timeoutMs);
+      return { node: addressOf(node), reply };
     } catch (error) {
       if (!(error instanceof AskError)) throw error;
+      return { node: addressOf(node), problem: error.message };
     }
   }
+  // The connections of a client with a certificate have the proxy's rights anyway.
+  const mayRun = (command: readonly string[]): boolean =>
+    client.identity.login === null ||
+    client.identity.refusalOf(argumentsOf(command.map(utf8Bytes))) === null;
   return {
     client,
     args,
@@ -51,6 +56,13 @@ export function callNodes(
     findPrimaries,
     primaryOf: (slot) => cluster.table.shardOf(slot)?.primary ?? NO_ADDRESS,
     send,
+    mayRun,
+    ask(slot, question) {
+      const owner = mayRun(question)
+        ? client.caller
+        : cluster.ownCallerIn(client.identity.database);
+      return callSlot(cluster, slot, encodeCommand(question), owner);
+    },
     sendBlocking: (slot, first) => blocked.runAfter(first, args, slot),
     *sendToAll(command = encodeArguments(args)) {
       if (!hasAsked) yield* findPrimaries();
@@ -59,9 +71,24 @@ export function callNodes(
     *sendToOthers() {
       const members = yield* listMembers(cluster, cluster.primaries.hubSlot());
       const others =
-        members?.filter(({ role }) => role !== 'primary') ??
+        members?.filter(({ role, hasFailed }) => role !== 'primary' && !hasFailed) ??
         [...cluster.table.shards].flatMap(({ replicas }) => replicas);
-      yield* all(others.map(sendToOther));
+      yield* all(others.map((node) => askOne(node, OTHER_NODE_TIMEOUT_MS)));
+    },
+    *askEveryNode() {
+      const members = yield* listMembers(cluster, cluster.primaries.hubSlot());
+      const timeoutMs = settings.nodeTimeoutSeconds * 1000;
+      const asking = members?.map((one) =>
+        askOne(one, one.hasFailed ? OTHER_NODE_TIMEOUT_MS : timeoutMs),
+      );
+      return asking === undefined ? null : yield* all(asking);
+    },
+    *askWorkers() {
+      const own = new ReplyWriter();
+      rule.inWorker?.(client.proxy, args, own);
+      if (peers === null) return [takeAll(own)];
+      const others = yield* waitFor<Replies>((resume) => peers.run(encodeArguments(args), resume));
+      return [takeAll(own), ...others];
     },
   };
 }

@@ -1,6 +1,6 @@
 // Hot path: per command. Decides what happens to each command of one client.
 
-import { CommandFlag } from '@slotmesh/command-table';
+import { type Command, CommandFlag } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import { ASK_SERVER, crossSlotError, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
@@ -19,11 +19,11 @@ import { inDatabase, withPlainKeys } from '../cross-slot/databases.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import type { Ticket } from '../cross-slot/slot-locks.ts';
 import { isListPop } from '../cross-slot/split-pop.ts';
-import type { Login } from '../nodes/greeting.ts';
 import { changeSubscriptions } from '../pubsub/change-subscriptions.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
 import { type Subscriber, Subscriptions } from '../pubsub/subscriptions.ts';
 import { startTask, type Task, waitFor } from '../task.ts';
+import type { Identity } from '../users/identity.ts';
 import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
 import { findSlotByNode } from './find-slot.ts';
@@ -34,7 +34,7 @@ import { type TransactionClient, Transactions } from './transactions.ts';
 export interface CommandClient extends Client, TransactionClient, Subscriber {
   readonly proxy: SessionHost;
   lastCommand: string;
-  database: number;
+  readonly identity: Identity;
   /** Set this while a command is being executed for which all later ones wait. */
   isBusy: boolean;
   /** Executes a command again, when all earlier ones are answered. */
@@ -53,8 +53,10 @@ export class CommandRunner {
   #subscriptions: Subscriptions | null = null;
   /** Where the last PUBLISH went. */
   #hubSlot = -1;
-  /** What a node has answered to the login of the current command. */
-  #triedLogin: { readonly error: string | null } | null = null;
+  /** The command for which the nodes have been asked, and their error. Only the same object, which `hold` has kept, may use it. */
+  #prepared: { readonly args: Arguments; readonly error: string | null } | null = null;
+  /** The command for which the user's rules were read again. */
+  #rechecked: Arguments | null = null;
   /** The place of the current command in the queues of locked slots. */
   #ticket: Ticket | null = null;
 
@@ -70,17 +72,23 @@ export class CommandRunner {
     return subscriptions !== null && subscriptions.size > 0 && this.#client.protocol === 2;
   }
 
-  /** The client has another protocol or user. */
-  accessChanged(): void {
+  /** The client has another protocol, user or database. */
+  accessChanged(keepsSubscriptions: boolean): void {
     this.#transactions.accessChanged();
-    this.#subscriptions?.reconnect();
+    if (!keepsSubscriptions) this.#subscriptions?.reconnect();
   }
 
-  /** What a node has answered to the login among the arguments of this command: an error, or null. */
-  takeLoginError(): string | null {
-    const tried = this.#triedLogin;
-    this.#triedLogin = null;
-    return tried === null ? 'ERR only one login is possible' : tried.error;
+  /** After a change of the rules: aborts a transaction that they forbid. Returns whether they allow the subscriptions and the blocked command. */
+  mayContinue(): boolean {
+    const { identity } = this.#client;
+    const isAllowed = (args: Arguments) => identity.refusalOf(args) === null;
+    if (!this.#transactions.queued.every(isAllowed)) this.#transactions.abort();
+    const { waiting } = this.blocked;
+    const subscriptions = this.#subscriptions?.all ?? [];
+    return (
+      (waiting === null || isAllowed(waiting)) &&
+      subscriptions.every((one) => identity.mayReceive(one))
+    );
   }
 
   /** Forgets an open transaction, watched keys and subscriptions. */
@@ -99,8 +107,8 @@ export class CommandRunner {
 
   /** Like {@link execute}, for a new command of a client in another database than 0. */
   executeInDatabase(args: Arguments): void {
-    const { database, proxy } = this.#client;
-    const prefixed = inDatabase(database, args, proxy.cluster.finder);
+    const { prefixDatabase, proxy } = this.#client;
+    const prefixed = inDatabase(prefixDatabase, args, proxy.cluster.finder);
     if (typeof prefixed !== 'string') this.execute(prefixed);
     else {
       this.#transactions.abort();
@@ -115,18 +123,16 @@ export class CommandRunner {
     const { finder } = cluster;
     const slot = finder.find(args);
     if (locks.isInUse && this.#waitsForLocks(args)) return;
-    metrics.commandCount++;
-    if (client.isLoggedIn) metrics.keys.received(args, finder);
     const { command } = finder;
     const rule = command === null ? null : rules.ruleOf(command);
     client.lastCommand = command?.fullName ?? '';
-    if (
-      slot >= 0 &&
-      rule === null &&
-      client.isLoggedIn &&
-      !this.#transactions.isOpen &&
-      !this.isSubscribed
-    ) {
+    const isPassedOn = slot >= 0 && rule === null && !this.#transactions.isOpen;
+    const { identity } = client;
+    const needsCheck = identity.account !== null && (!isPassedOn || identity.isCheckedByProxyAlone);
+    if (needsCheck && this.#isRefused(args, command)) return;
+    metrics.commandCount++;
+    if (client.isLoggedIn) metrics.keys.received(args, finder);
+    if (isPassedOn && client.isLoggedIn && !this.isSubscribed) {
       cluster.router.send(client.nowMs, client.caller, args, finder, this.#transactions.isWatching);
     } else if (!client.isLoggedIn && !((command?.flags ?? 0) & CommandFlag.noAuth)) {
       client.fail('NOAUTH Authentication required.');
@@ -160,6 +166,22 @@ export class CommandRunner {
     }
   }
 
+  /** Answers a command that the user may not run, or holds it back until the rules were read again. Returns whether it does. */
+  #isRefused(args: Arguments, command: Command | null): boolean {
+    const client = this.#client;
+    const { identity } = client;
+    const refusal = identity.refusalOf(args);
+    if (refusal === null || (command === null && isHttp(args))) return false;
+    if (this.#rechecked === args) {
+      identity.logDenial(refusal, this.#transactions.isOpen ? 'multi' : 'toplevel');
+      client.fail(this.#transactions.refuse(command, refusal.error));
+    } else {
+      this.#rechecked = copyArguments(args);
+      this.#executeAfter(identity.refresh(), this.#rechecked);
+    }
+    return true;
+  }
+
   /** Holds the command back while a split transaction uses one of its slots. Returns whether it does. */
   #waitsForLocks(args: Arguments): boolean {
     const { locks } = this.#client.proxy;
@@ -191,13 +213,14 @@ export class CommandRunner {
     const client = this.#client;
     const { command } = client.proxy.cluster.finder;
     if (command?.accepts(args.count) === false) {
-      client.fail(this.#transactions.refuse(command));
+      const error = `ERR wrong number of arguments for '${command.fullName}' command`;
+      client.fail(this.#transactions.refuse(command, error));
     } else if (rule.kind === 'local') {
       this.#run(rule, args);
     } else if (rule.kind === 'proxy') {
       this.#runForProxy(rule, args);
     } else if (rule.kind === 'nodes') {
-      client.runAlone(args, (kept) => rule.run(callNodes(client, kept, this.blocked)));
+      client.runAlone(args, (kept) => rule.run(callNodes(client, rule, kept, this.blocked)));
     } else if (rule.kind === 'transaction') {
       this.#transactions.step(rule.step, args);
     } else if (rule.kind === 'subscription') {
@@ -222,15 +245,20 @@ export class CommandRunner {
       client.hold(copyArguments(args));
       return;
     }
-    const login = client.proxy.settings.passLogin ? (rule.loginOf?.(args) ?? null) : null;
-    if (login !== null && this.#triedLogin === null) {
-      this.#executeAfter(this.#tryLogin(login), copyArguments(args));
-      return;
+    const prepared = this.#prepared?.args === args ? this.#prepared : null;
+    this.#prepared = null;
+    if (prepared === null && rule.prepare !== undefined) {
+      const kept = copyArguments(args);
+      const preparing = rule.prepare(client, kept);
+      if (preparing !== null) {
+        this.#executeAfter(this.#prepare(preparing, kept), kept);
+        return;
+      }
     }
     const { writer } = client.proxy;
     writer.protocol = client.protocol;
-    rule.run(client, args, writer);
-    this.#triedLogin = null;
+    if (prepared?.error) writer.error(prepared.error);
+    else rule.run(client, args, writer);
     client.answer();
   }
 
@@ -251,8 +279,8 @@ export class CommandRunner {
     });
   }
 
-  *#tryLogin(login: Login): Task<void> {
-    this.#triedLogin = { error: yield* this.#client.proxy.cluster.tryLogin(login) };
+  *#prepare(preparing: Task<string | null>, args: Arguments): Task<void> {
+    this.#prepared = { args, error: yield* preparing };
   }
 
   /** Executes a command again when a task has ended. Later commands wait. */
@@ -296,10 +324,19 @@ export class CommandRunner {
     const client = this.#client;
     const { slot, command, keys } = client.proxy.cluster.finder;
     const route = { slot: slot < 0 ? client.homeSlot : slot, command, keys };
-    const { database } = client;
+    const database = client.prefixDatabase;
     const name = command?.fullName ?? '';
     const runAlone = (run: (kept: Arguments) => Task<Uint8Array>) =>
-      client.runAlone(args, (kept) => withPlainKeys(database, name, run(kept)));
+      client.runAlone(
+        args,
+        (kept) => {
+          this.blocked.waiting = kept;
+          return withPlainKeys(database, name, run(kept));
+        },
+        () => {
+          this.blocked.waiting = null;
+        },
+      );
     if (slot !== SEVERAL_SLOTS) {
       if (database === 0 && !rule.canBlock(args)) this.#sendToSlot(route.slot, args);
       else runAlone((kept) => this.blocked.run(kept, route));

@@ -15,6 +15,7 @@ import { copyArguments } from '../commands/arguments.ts';
 import { takeAll } from '../commands/merge-replies.ts';
 import type { ReplyMode } from '../commands/rule.ts';
 import type { Connection, ConnectionHandler } from '../host.ts';
+import { OWN_ACCESS } from '../nodes/accesses.ts';
 import { SharedCaller } from '../nodes/caller.ts';
 import type { Login } from '../nodes/greeting.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
@@ -22,6 +23,7 @@ import { BlockPool, Output } from '../output.ts';
 import { needsLogin } from '../settings/settings.ts';
 import { startTask, type Task } from '../task.ts';
 import type { TurnTask } from '../turn.ts';
+import { Identity, type IdentityClient } from '../users/identity.ts';
 import { type CommandClient, CommandRunner } from './command-runner.ts';
 import type { SessionHost } from './session-host.ts';
 
@@ -42,7 +44,7 @@ const UNREAD_MESSAGES_MAX = 32 * 1024 * 1024;
 const BLOCKS = new BlockPool(16 * 1024);
 const PROXY_ERROR: Uint8Array = utf8Bytes('-ERR internal error of the proxy\r\n');
 
-export class Session implements CommandClient, ConnectionHandler, TurnTask {
+export class Session implements CommandClient, IdentityClient, ConnectionHandler, TurnTask {
   readonly id: number;
   readonly connection: Connection;
   readonly connectedMs: number;
@@ -52,8 +54,10 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
   name = '';
   libraryName = '';
   libraryVersion = '';
+  capabilities = '';
   lastCommand = '';
-  database = 0;
+  /** The database that the proxy emulates by a prefix of the keys. */
+  prefixDatabase = 0;
   #isLoggedIn: boolean;
   replyMode: ReplyMode = 'on';
   readonly proxy: SessionHost;
@@ -64,8 +68,7 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
   readonly #decoder: CommandDecoder;
   /** The connections to the nodes. */
   access: NodeAccess;
-  /** The user of the nodes whose rights the client has. Undefined: the user of the proxy. */
-  #login: Login | undefined;
+  readonly identity: Identity = new Identity(this);
   /** A command that waits for earlier replies. */
   #held: Arguments | null = null;
   /** Whether a command is being executed for which all later ones wait. */
@@ -93,7 +96,8 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
     this.#isLoggedIn = !needsLogin(proxy.settings);
     this.homeSlot = Math.imul(id, 0x9e3779b1) >>> 18;
     this.#output = new Output(proxy.turn, BLOCKS, connection, UNREAD_BYTES_FATAL);
-    this.access = proxy.cluster.accessFor(2);
+    this.access = proxy.cluster.accesses.get(OWN_ACCESS);
+    this.access.clientCount++;
     // Clients take turns. Their ids do not, because other workers have some of them.
     const seat = proxy.metrics.clientCount;
     this.caller = new SharedCaller(this.access.links, seat, this.#writeReply);
@@ -114,15 +118,32 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
     return this.access.protocol;
   }
   set protocol(protocol: 2 | 3) {
-    this.#use(this.proxy.cluster.accessFor(protocol, this.#login));
+    this.#chooseAccess(protocol);
   }
 
-  /** Everything that this client sends from now on takes other connections. */
-  #use(access: NodeAccess): void {
-    if (access === this.access) return;
+  get database(): number {
+    return this.prefixDatabase + this.identity.database;
+  }
+  set database(database: number) {
+    if (this.proxy.settings.crossSlot) this.prefixDatabase = database;
+    else this.identity.database = database;
+    this.#chooseAccess(this.protocol, true);
+  }
+
+  get userName(): string {
+    return this.identity.account?.name ?? 'default';
+  }
+
+  /** Everything that this client sends from now on takes the connections for its protocol, login and database. */
+  #chooseAccess(protocol: 2 | 3, keepsSubscriptions = false): void {
+    const { login, database } = this.identity;
+    const access = this.proxy.cluster.accesses.get({ protocol, login, database });
+    if (access === this.access || this.#isClosed) return;
+    this.access.clientCount--;
+    access.clientCount++;
     this.access = access;
     this.caller.links = access.links;
-    this.#commands.accessChanged();
+    this.#commands.accessChanged(keepsSubscriptions);
   }
 
   leave(): void {
@@ -133,16 +154,45 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
     return this.#commands.isSubscribed;
   }
 
-  logInToNodes(login: Login): string | null {
-    const error = this.#commands.takeLoginError();
-    if (error !== null) return error;
-    this.#login = login;
-    this.#use(this.proxy.cluster.accessFor(this.protocol, login));
-    return null;
+  logInToNodes(login: Login): Task<string | null> {
+    return this.identity.logIn(login);
+  }
+
+  /** The client's commands wait until a node has said which of the names are users. */
+  logInByCertificate(names: readonly string[]): void {
+    this.isBusy = true;
+    startTask(this.proxy.turn, this.identity.logInByCertificate(names), () => {
+      this.isBusy = false;
+      this.continueLater();
+    });
+  }
+
+  *tryDatabase(database: number): Task<string | null> {
+    const { cluster } = this.proxy;
+    const { login } = this.identity;
+    const isKnown = cluster.accesses.has({ protocol: this.protocol, login, database });
+    return isKnown ? null : yield* cluster.tryLogin(login, database);
+  }
+
+  /** See {@link IdentityClient}. */
+  loggedIn(): void {
+    this.isLoggedIn = true;
+    this.#chooseAccess(this.protocol);
+    this.rulesChanged();
+  }
+
+  rulesChanged(): void {
+    if (this.identity.isCheckedByProxyAlone && !this.#commands.mayContinue()) this.dismiss();
+  }
+
+  dismiss(): void {
+    this.leave();
+    this.#commands.blocked.interrupt();
+    this.continueLater();
   }
 
   forgetState(): void {
-    this.#login = undefined;
+    this.identity.logOut();
     this.#commands.forgetState();
   }
 
@@ -160,7 +210,7 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
     const decoder = this.#decoder;
     try {
       while (this.#held === null && !this.isBusy && !this.#isLeaving && decoder.next()) {
-        if (this.database === 0) this.#commands.execute(decoder);
+        if (this.prefixDatabase === 0) this.#commands.execute(decoder);
         else this.#commands.executeInDatabase(decoder);
       }
     } catch (error) {
@@ -304,6 +354,8 @@ export class Session implements CommandClient, ConnectionHandler, TurnTask {
   onClosed(): void {
     this.#isClosed = true;
     this.caller.leave();
+    this.access.clientCount--;
+    this.identity.close();
     this.#commands.close();
     this.proxy.left(this);
   }

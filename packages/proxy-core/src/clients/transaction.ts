@@ -36,6 +36,7 @@ export interface TransactionScope {
   readonly settings: ProxyCoreSettings;
   readonly isSharded: boolean;
   readonly database: number;
+  readonly prefixDatabase: number;
   readonly watches: ReadonlyMap<number, Watch> | null;
 }
 
@@ -111,15 +112,15 @@ export class Transaction {
 
   #problemOf(args: Arguments, command: Command, rule: CommandRule | null): string | null {
     const { fullName } = command;
-    const { isSharded, database, settings } = this.#scope;
+    const { isSharded, database, prefixDatabase } = this.#scope;
     if (!command.accepts(args.count)) {
       return `ERR wrong number of arguments for '${fullName}' command`;
     }
     if (command.flags & CommandFlag.noMulti) return 'ERR Command not allowed inside a transaction';
     const isKnown = rule === null || PASSED_ON.has(rule.kind) || ALSO_ON_NODES.has(fullName);
     // Valkey would change the database of all clients that share the connection.
-    const changesDatabase = fullName === 'select' && (database !== 0 || textAt(args, 1) !== '0');
-    if (changesDatabase && !settings.crossSlot) return 'ERR SELECT is not allowed in cluster mode';
+    const changesDatabase =
+      fullName === 'select' && (prefixDatabase !== 0 || textAt(args, 1) !== String(database));
     if (!isKnown || changesDatabase) {
       const name = fullName.replace('|', ' ').toUpperCase();
       return `ERR ${name} is not available in a transaction through the proxy`;
@@ -128,7 +129,7 @@ export class Transaction {
       return `ERR the transaction is larger than ${BYTES_MAX} bytes`;
     if (rule?.kind === 'publish') return problemOfPublish(args);
     if (rule?.kind === 'source' && isSharded) return problemOfSource(args);
-    return problemInTransaction(database, fullName);
+    return problemInTransaction(prefixDatabase, fullName);
   }
 
   #problemOfSlot(

@@ -8,7 +8,7 @@ import { keySlot } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
 import { crossSlotError, isRepeatable, type WriteReply } from '@slotmesh/router';
 import { startsWith, utf8Bytes } from '../bytes.ts';
-import { encodeArguments, listArguments } from '../commands/arguments.ts';
+import { decodeArguments, encodeArguments, listArguments } from '../commands/arguments.ts';
 import { errorReply } from '../commands/merge-replies.ts';
 import type { CommandRule, TransactionRule } from '../commands/rule.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
@@ -27,7 +27,8 @@ const WATCHED_SLOTS_MAX = 1024;
 /** The client, as its transactions see it. */
 export interface TransactionClient extends Sender {
   readonly proxy: SessionHost;
-  readonly database: number;
+  database: number;
+  readonly prefixDatabase: number;
   readonly nowMs: number;
   fail(text: string): void;
   succeed(status: string): void;
@@ -59,6 +60,11 @@ export class Transactions {
     return this.#watches !== null;
   }
 
+  /** The commands of the open transaction. */
+  get queued(): Arguments[] {
+    return this.#open?.steps.map(({ bytes }) => decodeArguments(bytes)) ?? [];
+  }
+
   /** The slot that EXEC would use without taking its lock. -1 if there is none. */
   get unlockedSlot(): number {
     const open = this.#open;
@@ -81,6 +87,7 @@ export class Transactions {
             settings: client.proxy.settings,
             isSharded: client.proxy.cluster.isSharded,
             database: client.database,
+            prefixDatabase: client.prefixDatabase,
             watches: this.#watches,
           });
           client.succeed('OK');
@@ -104,15 +111,14 @@ export class Transactions {
     }
   }
 
-  /** Returns the error for a command with a wrong number of arguments. The transaction that is open will fail. */
-  refuse(command: Command): string {
-    const problem = `wrong number of arguments for '${command.fullName}' command`;
-    if (command.fullName === 'exec') {
+  /** Returns the reply for a command that is refused with `error`. The transaction that is open will fail. */
+  refuse(command: Command | null, error: string): string {
+    if (command?.fullName === 'exec') {
       this.discard();
-      return `EXECABORT Transaction discarded because of: ${problem}`;
+      return `EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`;
     }
     this.abort();
-    return `ERR ${problem}`;
+    return error;
   }
 
   /** Makes the open transaction fail at EXEC, if there is one. */

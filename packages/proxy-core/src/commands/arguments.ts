@@ -1,6 +1,6 @@
 // Reads arguments of commands that the proxy executes itself.
 
-import { type Arguments, encodeCommand } from '@slotmesh/resp';
+import { type Arguments, CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import { concatBytes } from '../bytes.ts';
 
 const decoder = new TextDecoder();
@@ -51,4 +51,12 @@ export function copyArguments({ buffer, starts, ends, count }: Arguments): Argum
 /** The command as it is sent to a node, with `replaced` in the place of argument `i`. */
 export function encodeArguments(args: Arguments, i = -1, replaced = ''): Uint8Array {
   return encodeCommand(listArguments(args).map((one, at) => (at === i ? replaced : one)));
+}
+
+/** The opposite of {@link encodeArguments}. */
+export function decodeArguments(command: Uint8Array): Arguments {
+  const args = new CommandDecoder();
+  args.push(command);
+  args.next();
+  return args;
 }

@@ -1,7 +1,14 @@
 // The commonest command for the whole cluster: every primary executes it, and the replies become one.
 
-import { type Combine, errorOf, sameReply } from './merge-replies.ts';
-import type { NodesRule } from './rule.ts';
+import { ReplyError } from '@slotmesh/resp';
+import { utf8Bytes } from '../bytes.ts';
+import type { Task } from '../task.ts';
+import { wordAt } from './arguments.ts';
+import { type Combine, errorOf, errorReply, sameReply } from './merge-replies.ts';
+import type { NodesCall, NodesRule } from './rule.ts';
+
+export const NO_MEMBERS =
+  'ERR the proxy cannot list the nodes: one must answer CLUSTER SHARDS for its --node-user';
 
 /** Sends the client's command to all primaries. `combine` makes the client's reply of theirs. */
 export function askAll(combine: Combine): NodesRule['run'] {
@@ -19,3 +26,28 @@ export const ON_EVERY_NODE: NodesRule = {
     return sameReply(replies);
   },
 };
+
+/**
+ * For users, passwords and certificates. A node that misses such a change stays open to an old login, so the error names each one. The
+ * reply is otherwise OK, or the largest count.
+ */
+export function* onEveryNode(call: NodesCall): Task<Uint8Array> {
+  const answers = yield* call.askEveryNode();
+  if (answers === null) return errorReply(NO_MEMBERS);
+  const failures = answers.flatMap(({ node, reply, problem }) => {
+    const cause = reply instanceof ReplyError ? reply.message : problem;
+    return cause === undefined ? [] : [{ node, cause, hasAnswered: problem === undefined }];
+  });
+  if (failures.length === 0) {
+    const counts = answers.flatMap(({ reply }) => (typeof reply === 'number' ? [reply] : []));
+    return utf8Bytes(counts.length > 0 ? `:${Math.max(...counts)}\r\n` : '+OK\r\n');
+  }
+  const [{ cause }] = failures;
+  const isCommon = failures.every((one) => one.hasAnswered && one.cause === cause);
+  if (isCommon && failures.length === answers.length) return errorReply(cause);
+  const name = `${wordAt(call.args, 0)} ${wordAt(call.args, 1)}`.toUpperCase();
+  const list = failures.map((one) => `${one.node} (${one.cause})`).join(', ');
+  return errorReply(
+    `ERR ${name} was executed on ${answers.length - failures.length} of ${answers.length} nodes. It failed on ${list}`,
+  );
+}

@@ -2,16 +2,13 @@
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { utf8Text } from '../bytes.ts';
-import { integerAt, textAt, wordAt } from './arguments.ts';
+import { textAt, wordAt } from './arguments.ts';
+import { addressOf, type Filter, filterOf, localAddressOf } from './client-filter.ts';
 import { merge, sum } from './merge-replies.ts';
 import type { Client, CommandRules, ProxyFacts } from './rule.ts';
 
 const SYNTAX_ERROR = 'ERR syntax error';
 const PLUS = 0x2b;
-const TYPES = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);
-
-/** Whether a client is meant by the options of a command. */
-type Filter = (client: Client) => boolean;
 
 export const CLIENT_RULES: CommandRules = {
   'client|id': { kind: 'local', run: (client, _args, reply) => reply.integer(client.id) },
@@ -21,6 +18,7 @@ export const CLIENT_RULES: CommandRules = {
   },
   'client|setname': { kind: 'local', run: setName },
   'client|setinfo': { kind: 'local', run: setInfo },
+  'client|capa': { kind: 'local', run: setCapabilities },
   'client|info': {
     kind: 'local',
     run: (client, _args, reply) => reply.verbatim('txt', `${lineOf(client)}\n`),
@@ -81,30 +79,37 @@ function setInfo(client: Client, args: Arguments, reply: ReplyWriter): void {
   }
 }
 
+/** Unknown capabilities are ignored, as in Valkey. The proxy never redirects, so `redirect` only shows in CLIENT LIST. */
+function setCapabilities(client: Client, args: Arguments, reply: ReplyWriter): void {
+  for (let i = 2; i < args.count; i++)
+    if (wordAt(args, i) === 'redirect') client.capabilities = 'r';
+  reply.simple('OK');
+}
+
 /** The fields of Redis that have a meaning here. */
-function lineOf(client: Client): string {
+export function lineOf(client: Client): string {
   const { connection } = client;
   const seconds = (sinceMs: number) =>
     Math.floor((client.proxy.time.monotonicMs() - sinceMs) / 1000);
   return [
     `id=${client.id}`,
-    `addr=${connection.remoteAddress}:${connection.remotePort}`,
-    `laddr=${connection.localAddress}:${connection.localPort}`,
+    `addr=${addressOf(client)}`,
+    `laddr=${localAddressOf(client)}`,
     `name=${client.name}`,
     `age=${seconds(client.connectedMs)}`,
     `idle=${seconds(client.activeMs)}`,
-    `flags=N db=${client.database} sub=0 psub=0 ssub=0 multi=-1`,
+    `flags=N capa=${client.capabilities} db=${client.database} sub=0 psub=0 ssub=0 multi=-1`,
     `omem=${connection.unsentBytes}`,
     `cmd=${client.lastCommand || 'NULL'}`,
-    'user=default redir=-1',
+    `user=${client.userName} redir=-1`,
     `resp=${client.protocol}`,
     `lib-name=${client.libraryName}`,
     `lib-ver=${client.libraryVersion}`,
   ].join(' ');
 }
 
-function list(proxy: ProxyFacts, args: Arguments, reply: ReplyWriter): void {
-  const isShown = filterOf(args);
+function list(proxy: ProxyFacts, args: Arguments, reply: ReplyWriter, client: Client | null): void {
+  const isShown = filterOf(proxy, args, client, false);
   if (typeof isShown === 'string') reply.error(isShown);
   else {
     const lines = [...proxy.clients].filter(isShown).map((client) => `${lineOf(client)}\n`);
@@ -112,71 +117,22 @@ function list(proxy: ProxyFacts, args: Arguments, reply: ReplyWriter): void {
   }
 }
 
-/** CLIENT LIST [TYPE type | ID id...]. Returns the error if the options are wrong. */
-function filterOf(args: Arguments): Filter | string {
-  if (args.count === 2) return () => true;
-  const option = wordAt(args, 2);
-  if (option === 'type' && args.count === 4) return typeFilter(textAt(args, 3));
-  if (option !== 'id' || args.count < 4) return SYNTAX_ERROR;
-  const ids = new Set<number>();
-  for (let i = 3; i < args.count; i++) {
-    const id = integerAt(args, i);
-    if (id === null || id < 1) return 'ERR Invalid client ID';
-    ids.add(id);
-  }
-  return ({ id }) => ids.has(id);
-}
-
-/** Returns the error if there is no such type. All clients of the proxy are shown as normal ones. */
-function typeFilter(type: string): Filter | string {
-  const word = type.toLowerCase();
-  return TYPES.has(word) ? () => word === 'normal' : `ERR Unknown client type '${type}'`;
-}
-
-/** CLIENT KILL address, or pairs of ID, ADDR, LADDR, USER, TYPE and SKIPME. */
+/** CLIENT KILL address, or with filters. */
 function kill(proxy: ProxyFacts, args: Arguments, reply: ReplyWriter, client: Client | null): void {
   const isOldForm = args.count === 3;
-  const filters: Filter[] = [];
-  let skipsMe = !isOldForm;
-  for (let i = isOldForm ? 1 : 2; i < args.count; i += 2) {
-    const option = isOldForm ? 'addr' : wordAt(args, i);
-    const value = i + 1 < args.count ? textAt(args, i + 1) : '';
-    const isSkipMe = option === 'skipme' && /^(yes|no)$/i.test(value);
-    const filter = isSkipMe ? () => true : killFilter(option, value);
-    if (i + 1 >= args.count || typeof filter === 'string') {
-      reply.error(typeof filter === 'string' ? filter : SYNTAX_ERROR);
-      return;
-    }
-    if (isSkipMe) skipsMe = value.toLowerCase() === 'yes';
-    filters.push(filter);
+  const isMeant: Filter | string = isOldForm
+    ? (one) => addressOf(one) === textAt(args, 2)
+    : filterOf(proxy, args, client, true);
+  if (typeof isMeant === 'string') {
+    reply.error(isMeant);
+    return;
   }
-  const killed = [...proxy.clients].filter(
-    (one) => !(skipsMe && one === client) && filters.every((filter) => filter(one)),
-  );
+  const killed = [...proxy.clients].filter(isMeant);
   // The client that asks gets its reply first.
   for (const one of killed) one === client ? one.leave() : one.connection.destroy();
   if (!isOldForm) reply.integer(killed.length);
   else if (killed.length > 0) reply.simple('OK');
   else reply.error('ERR No such client');
-}
-
-/** Returns the error if the option or its value is wrong. */
-function killFilter(option: string, value: string): Filter | string {
-  switch (option) {
-    case 'id':
-      if (!/^[1-9]\d*$/.test(value)) return 'ERR client-id should be greater than 0';
-      return ({ id }) => String(id) === value;
-    case 'addr':
-      return ({ connection }) => `${connection.remoteAddress}:${connection.remotePort}` === value;
-    case 'laddr':
-      return ({ connection }) => `${connection.localAddress}:${connection.localPort}` === value;
-    case 'user':
-      return value === 'default' ? () => true : `ERR No such user '${value}'`;
-    case 'type':
-      return typeFilter(value);
-    default:
-      return SYNTAX_ERROR;
-  }
 }
 
 function acceptSwitch(_client: Client, args: Arguments, reply: ReplyWriter): void {

@@ -41,6 +41,7 @@ export const CLUSTER_RULES: CommandRules = {
   'cluster|help': ofAnyNode,
   'cluster|countkeysinslot': ofSlot,
   'cluster|getkeysinslot': ofSlot,
+  'cluster|flushslot': ofSlot,
   'cluster|*': { kind: 'refused', reason: 'concerns a node, and the proxy hides the nodes' },
 };
 
@@ -99,7 +100,7 @@ function writeShards(client: Client, reply: ReplyWriter): void {
     reply.text(name);
     reply.text(value);
   }
-  reply.text('port');
+  reply.text(client.connection.tls === undefined ? 'port' : 'tls-port');
   reply.integer(port);
   reply.text('replication-offset');
   reply.integer(0);

@@ -2,7 +2,6 @@
 // command with a key shows whether it owns a slot. So one is sent first, and follows the slot to its owner.
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
-import { encodeCommand } from '@slotmesh/resp';
 import { refusalOf } from '@slotmesh/router';
 import { all, type Task } from '../task.ts';
 import type { NodesCall } from './rule.ts';
@@ -21,9 +20,7 @@ export function* confirmOwners(
   for (let round = 1; ; round++) {
     if (slots === undefined) yield* call.findPrimaries();
     const asked = slots ?? call.slots;
-    const replies = yield* all(
-      asked.map((slot) => call.send(slot, encodeCommand(['EXISTS', keyForSlot(slot)]))),
-    );
+    const replies = yield* all(asked.map((slot) => call.ask(slot, ['EXISTS', keyForSlot(slot)])));
     const refusal = replies.find((reply) => refusalOf(reply, 0, reply.length) !== null) ?? null;
     const isSettled = round === ROUNDS_MAX || String(slots ?? call.slots) === String(asked);
     if (refusal !== null || isSettled) return refusal;

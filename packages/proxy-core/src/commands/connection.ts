@@ -6,11 +6,13 @@ import { DATABASE_COUNT } from '../cross-slot/databases.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import type { Login } from '../nodes/greeting.ts';
 import { needsLogin } from '../settings/settings.ts';
+import type { Task } from '../task.ts';
 import { integerAt, textAt, wordAt } from './arguments.ts';
 import { nameProblem } from './client.ts';
 import type { Client, CommandRules, LocalRule } from './rule.ts';
 
 const WRONG_PASSWORD = 'WRONGPASS invalid username-password pair or user is disabled.';
+const NO_SUCH_DATABASE = 'ERR DB index is out of range';
 const LOGIN_FIRST =
   'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> ' +
   'option can be used to authenticate the client and select the RESP protocol version at the same time';
@@ -23,14 +25,15 @@ export const CONNECTION_RULES: CommandRules = {
     kind: 'local',
     run: (_client, { buffer, starts, ends }, reply) => reply.bulk(buffer, starts[1], ends[1]),
   },
-  hello: { kind: 'local', waits: true, loginOf: loginOfHello, run: hello },
+  hello: { kind: 'local', waits: true, prepare: prepareHello, run: hello },
   auth: {
     kind: 'local',
     waits: true,
-    loginOf: (args) => (args.count > 3 ? null : loginAt(args, args.count - 1)),
+    prepare: (client, args) =>
+      args.count > 3 ? null : logInToNodes(client, loginAt(args, args.count - 1)),
     run: auth,
   },
-  select: { kind: 'local', run: select },
+  select: { kind: 'local', waits: true, prepare: prepareSelect, run: select },
   reset: { kind: 'local', waits: true, run: reset },
   quit: {
     kind: 'local',
@@ -64,14 +67,24 @@ function ping(client: Client, args: Arguments, reply: ReplyWriter): void {
   else reply.simple('PONG');
 }
 
+/** With `crossSlot` the proxy emulates databases. Otherwise the nodes decide. */
+function prepareSelect(client: Client, args: Arguments): Task<string | null> | null {
+  const index = integerAt(args, 1) ?? 0;
+  return index <= 0 || client.proxy.settings.crossSlot ? null : tryDatabase(client, index);
+}
+
+function* tryDatabase(client: Client, index: number): Task<string | null> {
+  const error = yield* client.tryDatabase(index);
+  if (error === null || !error.startsWith('ERR ')) return error;
+  return index < DATABASE_COUNT ? withOptionHint(error) : NO_SUCH_DATABASE;
+}
+
 function select(client: Client, args: Arguments, reply: ReplyWriter): void {
   const index = integerAt(args, 1);
   const { crossSlot } = client.proxy.settings;
   if (index === null) reply.error('ERR value is not an integer or out of range');
-  else if (index < 0 || index >= DATABASE_COUNT) reply.error('ERR DB index is out of range');
-  else if (index !== 0 && !crossSlot) {
-    reply.error(withOptionHint('ERR SELECT is not allowed in cluster mode'));
-  } else {
+  else if (index < 0 || (crossSlot && index >= DATABASE_COUNT)) reply.error(NO_SUCH_DATABASE);
+  else {
     client.database = index;
     reply.simple('OK');
   }
@@ -108,14 +121,20 @@ function loginAt(args: Arguments, i: number): Login {
   return { user: i > 1 ? textAt(args, i - 1) : 'default', password: textAt(args, i) };
 }
 
+/** With `passLogin` a node decides, before the command runs. */
+function logInToNodes(client: Client, login: Login): Task<string | null> | null {
+  return client.proxy.settings.passLogin && login.user !== '' ? client.logInToNodes(login) : null;
+}
+
 /** Returns the error, or null. Without a password in the settings, the default user logs in with any, as in Redis. */
 function logIn(client: Client, login: Login): string | null {
   const { password, passLogin } = client.proxy.settings;
+  // A node has accepted every other login before. One without a name would not reach it.
+  if (passLogin) return login.user === '' ? WRONG_PASSWORD : null;
   const isRight =
     login.user === 'default' && (password === '' || isEqual(login.password, password));
-  const problem = passLogin ? client.logInToNodes(login) : isRight ? null : WRONG_PASSWORD;
-  if (problem === null) client.isLoggedIn = true;
-  return problem;
+  if (isRight) client.isLoggedIn = true;
+  return isRight ? null : WRONG_PASSWORD;
 }
 
 /** Takes the same time wherever the texts differ. */
@@ -126,12 +145,16 @@ function isEqual(given: string, expected: string): boolean {
   return difference === 0;
 }
 
-/** HELLO version [AUTH user password] [SETNAME name] */
-function loginOfHello(args: Arguments): Login | null {
-  for (let i = 2; i + 2 < args.count; i += 2) {
-    if (wordAt(args, i) === 'auth') return loginAt(args, i + 2);
+/** HELLO version [AUTH user password] [SETNAME name]. Of several logins the last counts. */
+function prepareHello(client: Client, args: Arguments): Task<string | null> | null {
+  if (args.count < 2 || !/^[23]$/.test(textAt(args, 1))) return null;
+  let login: Login | null = null;
+  for (let i = 2; i < args.count; i += 2) {
+    const option = wordAt(args, i);
+    if (option === 'auth' && i + 2 < args.count) login = loginAt(args, ++i + 1);
+    else if (option !== 'setname') break;
   }
-  return null;
+  return login && logInToNodes(client, login);
 }
 
 function hello(client: Client, args: Arguments, reply: ReplyWriter): void {
@@ -151,7 +174,8 @@ function hello(client: Client, args: Arguments, reply: ReplyWriter): void {
   }
   client.protocol = version;
   reply.protocol = version;
-  reply.map(7);
+  const { availabilityZone = '' } = client.proxy.settings;
+  reply.map(availabilityZone === '' ? 7 : 8);
   reply.text('server');
   reply.text('redis');
   reply.text('version');
@@ -166,6 +190,9 @@ function hello(client: Client, args: Arguments, reply: ReplyWriter): void {
   reply.text('master');
   reply.text('modules');
   reply.array(0);
+  if (availabilityZone === '') return;
+  reply.text('availability_zone');
+  reply.text(availabilityZone);
 }
 
 /** Returns the error, or null. As in Redis, options before the wrong one take effect. */

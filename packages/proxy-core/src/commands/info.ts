@@ -11,6 +11,7 @@ const SUMMED = new Set([
   ...['expired_keys', 'evicted_keys', 'total_net_input_bytes', 'total_net_output_bytes'],
   ...['pubsub_channels', 'pubsub_patterns', 'total_error_replies'],
 ]);
+const DATABASE = /^db\d+\b/;
 const UNITS = 'BKMGTP';
 
 export const INFO_RULES: CommandRules = { info: { kind: 'nodes', run: info } };
@@ -46,6 +47,7 @@ function* factsOf({ client }: NodesCall): Task<ReadonlyMap<string, string>> {
     ['tcp_port', String(port)],
     ['connected_clients', String(yield* client.proxy.countClients())],
     ['maxclients', String(settings.maxClients)],
+    ['availability_zone', settings.availabilityZone ?? ''],
   ]);
 }
 
@@ -62,10 +64,13 @@ export function mergeInfo(texts: readonly string[], facts: ReadonlyMap<string, s
     if (!SUMMED.has(measured)) return `${name}:${value}`;
     return `${name}:${measured === name ? total(name) : humanBytes(total(measured))}`;
   });
-  const databases = nodes.flatMap((fields) => fields.get('db0') ?? []);
-  const text = lines.filter((line) => !line.startsWith('db0:')).join('\r\n');
-  if (databases.length === 0) return text;
-  return text.replace(/# Keyspace\r\n/, (heading) => `${heading}${keyspaceLine(databases)}\r\n`);
+  const names = new Set(nodes.flatMap((fields) => [...fields.keys()]));
+  const databases = [...names]
+    .filter((name) => DATABASE.test(name))
+    .sort((a, b) => Number(a.slice(2)) - Number(b.slice(2)))
+    .map((name) => `${name}:${keyspaceOf(nodes.flatMap((fields) => fields.get(name) ?? []))}\r\n`);
+  const text = lines.filter((line) => !DATABASE.test(line)).join('\r\n');
+  return text.replace(/# Keyspace\r\n/, (heading) => heading + databases.join(''));
 }
 
 function fieldsOf(text: string): ReadonlyMap<string, string> {
@@ -75,7 +80,7 @@ function fieldsOf(text: string): ReadonlyMap<string, string> {
 }
 
 /** `keys=3,expires=1,avg_ttl=1000`. The average counts keys that expire. */
-function keyspaceLine(databases: readonly string[]): string {
+function keyspaceOf(databases: readonly string[]): string {
   let keys = 0;
   let expires = 0;
   let ttlSum = 0;
@@ -86,7 +91,7 @@ function keyspaceLine(databases: readonly string[]): string {
     expires += expiring;
     ttlSum += expiring * ttl;
   }
-  return `db0:keys=${keys},expires=${expires},avg_ttl=${expires && Math.round(ttlSum / expires)}`;
+  return `keys=${keys},expires=${expires},avg_ttl=${expires && Math.round(ttlSum / expires)}`;
 }
 
 /** In the format of Redis, such as `1.50M`. */

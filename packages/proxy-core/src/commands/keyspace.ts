@@ -1,8 +1,10 @@
 // Commands for all keys of the cluster.
 
+import { keySlot } from '@slotmesh/crc16-slots';
 import { encodeCommand, ReplyWriter } from '@slotmesh/resp';
 import { countDatabase, flushDatabase, visibleKeys, visibleScan } from '../cross-slot/databases.ts';
 import { all, type Task } from '../task.ts';
+import { encodeArguments, listArguments } from './arguments.ts';
 import { askAll } from './ask-all.ts';
 import { confirmOwners } from './confirm-owners.ts';
 import { decodeReply, joinArrays, sameReply, sum } from './merge-replies.ts';
@@ -40,7 +42,8 @@ export const KEYSPACE_RULES: CommandRules = {
   // Monitoring sends DBSIZE often, so database 0 does not scan, and counts the keys of all.
   dbsize: {
     kind: 'nodes',
-    run: (call) => (call.client.database === 0 ? countAll(call) : countDatabase(call)),
+    run: (call) =>
+      hasDatabases(call) && call.client.database !== 0 ? countDatabase(call) : countAll(call),
   },
   keys: listing(ofOwners(askAll(joinArrays)), visibleKeys),
   flushall: { kind: 'nodes', run: flushAll },
@@ -50,12 +53,18 @@ export const KEYSPACE_RULES: CommandRules = {
   },
   randomkey: { kind: 'nodes', run: ofOwners(randomKey) },
   scan: listing(scan, visibleScan),
+  clusterscan: listing(clusterScan, visibleScan),
 };
+
+/** Its cursor has the hash tag of the slot that comes next. */
+function clusterScan({ args, send }: NodesCall): Task<Uint8Array> {
+  return send(keySlot(listArguments(args)[1]), encodeArguments(args));
+}
 
 /** Every key has the same chance: nodes with more keys are chosen more often. */
 function* randomKey(call: NodesCall): Task<Uint8Array> {
   const { slots } = call;
-  const replies = yield* all(slots.map((slot) => call.send(slot, encodeCommand(['DBSIZE']))));
+  const replies = yield* all(slots.map((slot) => call.ask(slot, ['DBSIZE'])));
   const sizes = replies.map((reply) => Number(decodeReply(reply)));
   const total = sizes.reduce((sum, size) => sum + (size || 0), 0);
   if (total === 0) {

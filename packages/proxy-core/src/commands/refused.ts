@@ -14,13 +14,13 @@ const OF_ONE_NODE = [
   ...['shutdown', 'slaveof', 'swapdb', 'sync', 'latency|*', 'acl|*'],
   ...['memory|doctor', 'memory|malloc-stats', 'memory|stats'],
   // Of Valkey 9 and Redis 8.
-  ...['clusterscan', 'commandlog|*', 'hotkeys|*', 'sflush', 'trimslots'],
+  ...['hotkeys|*', 'sflush', 'trimslots'],
 ];
 
 export const REFUSED_RULES: CommandRules = Object.fromEntries([
   ...OF_ONE_NODE.map((name) => [name, FOR_ONE_NODE] as const),
   // These only tell something, and any node can do it.
-  ...['module|list', 'module|help', 'acl|whoami', 'acl|cat', 'acl|genpass', 'acl|help'].map(
+  ...['module|list', 'module|help'].map(
     (name) => [name, { kind: 'slot', slotOf: () => null }] as const,
   ),
 ]);

@@ -1,6 +1,7 @@
 // Hot path: per command. The rules of all groups, found by command.
 
 import type { Command } from '@slotmesh/command-table';
+import { ACL_RULES } from './acl.ts';
 import { BLOCKING, MULTI_POP_RULES, TRANSACTION_RULES } from './blocking.ts';
 import { CLIENT_RULES } from './client.ts';
 import { CLUSTER_RULES } from './cluster.ts';
@@ -20,6 +21,7 @@ const RULES: ReadonlyMap<string, CommandRule> = new Map(
   [
     ...[CONNECTION_RULES, CLIENT_RULES, CLUSTER_RULES, KEYSPACE_RULES, SCRIPTING_RULES],
     ...[PUBSUB_RULES, INFO_RULES, TRANSACTION_RULES, WAIT_RULES, SLOW_LOG_RULES, REFUSED_RULES],
+    ACL_RULES,
     MULTI_POP_RULES,
     PROXY_RULES,
     SERVER_RULES,

@@ -1,7 +1,7 @@
 // What the proxy does with a command that it does not just pass on to the node of its keys.
 
 import type { Random } from '@slotmesh/machine';
-import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import type { Arguments, Reply, ReplyWriter } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
 import type { Connection, HostTime } from '../host.ts';
 import type { Metrics } from '../metrics/metrics.ts';
@@ -9,6 +9,7 @@ import type { Login } from '../nodes/greeting.ts';
 import type { SubscriptionKind } from '../pubsub/subscription.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
 import type { Task } from '../task.ts';
+import type { Accounts } from '../users/accounts.ts';
 import type { Replies } from './merge-replies.ts';
 
 /** Which replies a client gets: see CLIENT REPLY. `skip` is for the next reply only. */
@@ -25,8 +26,12 @@ export interface Client {
   name: string;
   libraryName: string;
   libraryVersion: string;
-  /** Set by SELECT. */
+  /** Set by CLIENT CAPA: the letters that CLIENT LIST shows. */
+  capabilities: string;
+  /** Set by SELECT. Change it only in a command that `waits`. */
   database: number;
+  /** The user that it is logged in as. */
+  readonly userName: string;
   /** Change it only in a command that `waits`. */
   protocol: 2 | 3;
   isLoggedIn: boolean;
@@ -36,8 +41,10 @@ export interface Client {
   readonly proxy: ProxyFacts;
   /** Closes the connection after the replies to all commands so far. */
   leave(): void;
-  /** Gives the client the rights of a user of the nodes. Returns the error, or null. */
-  logInToNodes(login: Login): string | null;
+  /** Asks a node about a login. If it accepts, the client has the rights of that user. Returns the error, or null. */
+  logInToNodes(login: Login): Task<string | null>;
+  /** Asks a node whether the client may select a database. Returns the error, or null. */
+  tryDatabase(database: number): Task<string | null>;
   /** Whether it gets nothing but messages, because it has subscriptions and speaks RESP2. */
   readonly isSubscribed: boolean;
   /** Forgets an open transaction, watched keys, subscriptions, and the user of the nodes. */
@@ -56,6 +63,7 @@ export interface ProxyFacts {
   readonly clients: Iterable<Client>;
   /** Returns the number of clients of all workers. */
   countClients(): Task<number>;
+  readonly accounts: Accounts;
   readonly metrics: Metrics;
   readonly time: HostTime;
   readonly random: Random;
@@ -66,8 +74,8 @@ export interface LocalRule {
   readonly kind: 'local';
   /** Whether it is executed only after the replies to all earlier commands, because it changes how replies are sent. */
   readonly waits?: boolean;
-  /** The login among the arguments, or null. The nodes are asked about it before, if they decide: see `passLogin` of the settings. */
-  readonly loginOf?: (args: Arguments) => Login | null;
+  /** What the nodes are asked before; null if nothing. An error that the task returns is the reply, and `run` is not called then. */
+  readonly prepare?: (client: Client, args: Arguments) => Task<string | null> | null;
   /** Writes one reply, or none. */
   readonly run: (client: Client, args: Arguments, reply: ReplyWriter) => void;
 }
@@ -93,6 +101,15 @@ export interface SlotRule {
   readonly slotOf: (args: Arguments) => number | null;
 }
 
+/** What one node has answered. Strings are text. */
+export interface NodeAnswer {
+  /** `host:port`. */
+  readonly node: string;
+  readonly reply?: Reply;
+  /** Why there is no reply. */
+  readonly problem?: string;
+}
+
 /** One call of a command for several nodes. */
 export interface NodesCall {
   readonly client: Client;
@@ -104,12 +121,20 @@ export interface NodesCall {
   primaryOf(slot: number): NodeAddress;
   /** Sends an encoded command to the primary of a slot. Returns the bytes of the reply, in the client's protocol. */
   send(slot: number, command: Uint8Array): Task<Uint8Array>;
+  /** Like {@link send}, for a question that the proxy needs for the command. It has the proxy's rights where the client lacks them. */
+  ask(slot: number, question: readonly string[]): Task<Uint8Array>;
+  /** Whether the client's user may run a command, as far as the proxy knows. */
+  mayRun(command: readonly string[]): boolean;
   /** Sends `first` and then the client's command, which may block, on a connection of their own. Returns the first error or the last reply. */
   sendBlocking(slot: number, first: Uint8Array): Task<Uint8Array>;
   /** Sends it to all primaries. Without an argument: the command of the client. */
   sendToAll(command?: Uint8Array): Task<readonly Uint8Array[]>;
   /** Sends the client's command to the nodes without slots. Their failures are ignored. */
   sendToOthers(): Task<void>;
+  /** Sends the client's command to every node, on new connections. Returns null if the nodes cannot be listed. */
+  askEveryNode(): Task<readonly NodeAnswer[] | null>;
+  /** Returns what the rule's `inWorker` writes in each worker, in RESP2. */
+  askWorkers(): Task<Replies>;
 }
 
 /**
@@ -120,6 +145,8 @@ export interface NodesRule {
   readonly kind: 'nodes';
   /** Returns the bytes of the reply. */
   readonly run: (call: NodesCall) => Task<Uint8Array>;
+  /** The proxy's own part of the command: see {@link NodesCall.askWorkers}. */
+  readonly inWorker?: (proxy: ProxyFacts, args: Arguments, reply: ReplyWriter) => void;
 }
 
 /** A command that can wait for something. It has a connection of its own while it does. */

@@ -1,7 +1,7 @@
 // Scripts and functions are loaded into all primaries, because their keys may be anywhere.
 
 import { askAll } from './ask-all.ts';
-import { errorOf, sameReply, smallest } from './merge-replies.ts';
+import { errorOf, isString, sameReply, smallest } from './merge-replies.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 
 const everywhere: CommandRule = {
@@ -14,6 +14,8 @@ export const SCRIPTING_RULES: CommandRules = {
   'script|flush': everywhere,
   // A script exists if all nodes have it.
   'script|exists': { kind: 'nodes', run: askAll(smallest) },
+  // EVAL leaves a script only on the node of its keys.
+  'script|show': { kind: 'nodes', run: askAll((replies) => replies.find(isString) ?? replies[0]) },
   'script|kill': { kind: 'refused', reason: 'is meant for a single node' },
   'script|debug': { kind: 'refused', reason: 'is meant for a single node' },
   'function|load': everywhere,

@@ -1,13 +1,25 @@
 // Commands about the server as a whole, and those that only the nodes know.
 
 import type { Command } from '@slotmesh/command-table';
-import { askAll, ON_EVERY_NODE } from './ask-all.ts';
+import { latin1 } from '@slotmesh/resp';
+import { listArguments } from './arguments.ts';
+import { askAll, ON_EVERY_NODE, onEveryNode } from './ask-all.ts';
 import { type Combine, largest, sameReply, smallest, sum } from './merge-replies.ts';
 import { FOR_ONE_NODE } from './refused.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 
+/** The directives that decide who may connect. */
+const PROTECTS = /^(requirepass|(master|primary)(auth|user)|tls-.*|acl.*|.*secret.*)$/i;
+
 export const SERVER_RULES: CommandRules = {
-  'config|set': ON_EVERY_NODE,
+  'config|set': {
+    kind: 'nodes',
+    run(call) {
+      const names = listArguments(call.args).filter((_, i) => i >= 2 && i % 2 === 0);
+      const isProtection = names.some((name) => PROTECTS.test(latin1(name)));
+      return isProtection ? onEveryNode(call) : ON_EVERY_NODE.run(call);
+    },
+  },
   'config|resetstat': ON_EVERY_NODE,
   'config|rewrite': ON_EVERY_NODE,
   'memory|purge': { kind: 'nodes', run: askAll(sameReply) },

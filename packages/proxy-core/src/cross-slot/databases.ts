@@ -32,6 +32,8 @@ const MINUS = 0x2d;
 const PERCENT = 0x25;
 const LF = 0x0a;
 const KEYS_PER_SCAN = '1000';
+/** Only a pattern for all keys matches this name. */
+const ANY_KEY = '\0any key\0';
 
 /** Channels belong to no database, although they have slots. */
 const CHANNEL_COMMANDS = new Set(['spublish', 'ssubscribe', 'sunsubscribe']);
@@ -53,9 +55,10 @@ export function inDatabase(
   }
   if (CHANNEL_COMMANDS.has(name)) return args;
   const list = listArguments(args);
-  const places = new Set(finder.keys.positions.subarray(0, finder.keys.count));
+  const isScan = name === 'scan' || name === 'clusterscan';
+  const places = new Set(isScan ? [] : finder.keys.positions.subarray(0, finder.keys.count));
   if (name === 'keys' && list.length === 2) places.add(1);
-  if (name === 'scan' && list.length >= 2) {
+  if (isScan && list.length >= 2) {
     // The last MATCH counts.
     list.splice(2, 0, latin1Bytes('MATCH'), latin1Bytes('*'));
     places.add(3);
@@ -124,6 +127,10 @@ export function* flushDatabase(call: NodesCall): Task<Uint8Array> {
   const { args } = call;
   if (args.count > 2 || (args.count === 2 && !/^a?sync$/.test(wordAt(args, 1)))) {
     return errorReply('ERR syntax error');
+  }
+  // Otherwise the keys that the user may delete would be gone, and the others would stay.
+  if (!call.mayRun(['UNLINK', PREFIXES[call.client.database] + ANY_KEY])) {
+    return errorReply('NOPERM through the proxy FLUSHDB needs UNLINK for all keys of the database');
   }
   const unlink = (key: Uint8Array) => call.send(keySlot(key), encodeCommand(['UNLINK', key]));
   const error = yield* scanDatabase(call, function* (keys) {

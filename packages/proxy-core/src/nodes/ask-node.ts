@@ -45,7 +45,7 @@ export function askNode(
       {
         onOpened() {
           if (greeting.replyCount > 0) connection.write(greeting.bytes);
-          connection.write(encodeCommands(commands));
+          if (commands.length > 0) connection.write(encodeCommands(commands));
         },
         onData(chunk) {
           try {
@@ -57,7 +57,7 @@ export function askNode(
             end(`not a Redis server: ${error.message}`);
             return;
           }
-          const refusal = replies.slice(0, greeting.replyCount).find(refusesLogin);
+          const refusal = replies.slice(0, greeting.replyCount).find(isRefusal);
           if (refusal !== undefined) end(refusal.message);
           else if (replies.length >= greeting.replyCount + commands.length) end(null);
         },
@@ -67,6 +67,6 @@ export function askNode(
   });
 }
 
-function refusesLogin(reply: Reply): reply is ReplyError {
+function isRefusal(reply: Reply): reply is ReplyError {
   return reply instanceof ReplyError && !needsNoPassword(reply.message);
 }

@@ -1,14 +1,15 @@
 // Commands of the proxy itself. The router repeats them like those of clients.
 
-import { CommandDecoder } from '@slotmesh/resp';
 import type { RequestBatch, RequestRouter, SlotFinder, SlotTable } from '@slotmesh/router';
-import type { HostTime } from '../host.ts';
+import { decodeArguments } from '../commands/arguments.ts';
+import type { HostNetwork, HostTime } from '../host.ts';
 import { type Task, waitFor } from '../task.ts';
 import type { SharedCaller } from './caller.ts';
 
 /** What sends commands to the nodes. */
 export interface Routing {
   readonly time: HostTime;
+  readonly network: HostNetwork;
   readonly table: SlotTable;
   readonly finder: SlotFinder;
   readonly router: RequestRouter;
@@ -27,9 +28,7 @@ export function callSlot(
   owner: SharedCaller = cluster.ownCaller,
 ): Task<Uint8Array> {
   return call(owner, (caller) => {
-    const args = new CommandDecoder();
-    args.push(command);
-    args.next();
+    const args = decodeArguments(command);
     const { finder, router } = cluster;
     // The router repeats a command after a broken connection if it knows that the command only reads.
     finder.find(args);

@@ -21,10 +21,10 @@ import type { Gauges } from '../metrics/prometheus.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { delay, startTask, type Task } from '../task.ts';
 import type { Turn } from '../turn.ts';
+import { Accesses, OWN_ACCESS } from './accesses.ts';
 import { AskError, askNode } from './ask-node.ts';
 import { type Caller, SharedCaller } from './caller.ts';
-import { greetingFor, type Login } from './greeting.ts';
-import { NodeAccess } from './node-access.ts';
+import type { Login } from './greeting.ts';
 import type { LinkHost } from './node-link.ts';
 import { NodeProblems } from './node-problems.ts';
 import { Primaries } from './primaries.ts';
@@ -36,6 +36,8 @@ const CHECK_INTERVAL_MS = 1_000;
 const REPLACED_TIMEOUT_MS = 1_000;
 /** How often a login looks whether a node is known. */
 const TABLE_CHECK_MS = 10;
+/** A login is tried on this many primaries while none answers. */
+const LOGIN_NODES_MAX = 3;
 const LEARN_TIMEOUT_MS = 5_000;
 /** What is reported before a node has told its version. */
 const VERSION_ASSUMED = '7.0.0';
@@ -60,6 +62,7 @@ export class Cluster implements LinkHost {
   readonly router: RequestRouter;
   readonly metrics: Metrics;
   readonly primaries: Primaries = new Primaries(this);
+  readonly accesses: Accesses;
   /** For commands with the rights of the proxy itself. */
   readonly ownCaller: SharedCaller;
   /** The version of Redis that the nodes report. */
@@ -67,10 +70,6 @@ export class Cluster implements LinkHost {
   readonly #settings: ProxyCoreSettings;
   readonly #log: Log;
   readonly #slots: SlotWatch;
-  /** How the proxy itself logs in. */
-  readonly #login: Login;
-  /** By protocol, user and password. */
-  readonly #accesses: Map<string, NodeAccess> = new Map();
   readonly #retryAlarm: Alarm;
   #checks: Timer | undefined;
   #hasLearned = false;
@@ -91,7 +90,7 @@ export class Cluster implements LinkHost {
     this.#retryAlarm = new Alarm(this.time, () => this.router.wake(this.time.monotonicMs()));
     const retries = new RetryPolicy(random, { patienceMs: settings.retrySeconds * 1000 });
     this.router = new RequestRouter(
-      { table: this.table, retries, reads: settings.reads },
+      { table: this.table, retries, reads: settings.reads, zone: settings.availabilityZone ?? '' },
       {
         send: (request, node, isAsking) =>
           (request.client as Caller).linkTo(node).send(request, isAsking),
@@ -100,15 +99,15 @@ export class Cluster implements LinkHost {
         obstacle: (node) => this.obstacleOf(node),
       },
     );
-    this.#login = { user: settings.nodeUser, password: settings.nodePassword };
-    this.ownCaller = new SharedCaller(this.accessFor(2).links, 0, () => undefined);
+    this.accesses = new Accesses(this, settings);
+    this.ownCaller = new SharedCaller(this.accesses.get(OWN_ACCESS).links, 0, () => undefined);
     this.#slots = new SlotWatch({
       turn,
       network,
       table: this.table,
       seeds: settings.cluster,
       random,
-      greeting: greetingFor(2, this.#login, false),
+      greeting: () => this.accesses.plainGreeting(null),
       onUpdated: (removed) => this.#updated(removed),
       onAnswered: (node) => this.nodeAnswered(node),
       onFailed: (node, reason) => this.#problems.report(node, reason),
@@ -125,7 +124,7 @@ export class Cluster implements LinkHost {
   stop(): void {
     this.#checks?.cancel();
     this.#slots.stop();
-    for (const access of this.#accesses.values()) access.close();
+    for (const access of this.accesses.all) access.close();
     this.#retryAlarm.clear();
   }
 
@@ -150,45 +149,35 @@ export class Cluster implements LinkHost {
     while (this.isLearning) yield* delay(TABLE_CHECK_MS);
   }
 
-  /** The connections for clients of a protocol and a user. Without a `login`: as the proxy itself. */
-  accessFor(protocol: 2 | 3, login: Login = this.#login): NodeAccess {
-    const key = JSON.stringify([protocol, login.user, login.password]);
-    let access = this.#accesses.get(key);
-    if (access === undefined) {
-      const { reads, connections } = this.#settings;
-      const greeting = greetingFor(protocol, login, reads !== 'primary');
-      access = new NodeAccess(this, protocol, greeting, connections);
-      this.#accesses.set(key, access);
-    }
-    return access;
+  /** Like {@link ownCaller}, for one command in any database. */
+  ownCallerIn(database: number): SharedCaller {
+    const { links } = this.accesses.get({ ...OWN_ACCESS, database });
+    return new SharedCaller(links, 0, () => undefined);
   }
 
-  /** Tries a login on a node. Returns the error, or null if the node accepts it. */
-  *tryLogin(login: Login): Task<string | null> {
+  /** Tries a login and a database on a node. Returns the error, or null if the node accepts them. A null `login` is the proxy's own. */
+  *tryLogin(login: Login | null, database = 0): Task<string | null> {
     // A client may come before the proxy has heard of the cluster.
     const giveUpAtMs = this.time.monotonicMs() + LEARN_TIMEOUT_MS;
-    let [shard] = this.table.shards;
-    while (shard === undefined) {
+    while (this.primaries.hub === null) {
       if (this.time.monotonicMs() >= giveUpAtMs) return this.noNodeError;
       yield* delay(TABLE_CHECK_MS);
-      [shard] = this.table.shards;
     }
-    try {
-      yield* askNode(
-        this.network,
-        shard.primary,
-        greetingFor(2, login, false),
-        [['PING']],
-        LEARN_TIMEOUT_MS,
-      );
-      return null;
-    } catch (error) {
-      if (!(error instanceof AskError)) throw error;
-      // Errors of the node begin with a word such as WRONGPASS.
-      return /^[A-Z]+ /.test(error.message)
-        ? error.message
-        : `CLUSTERDOWN the login cannot be checked: ${error.message}`;
+    const greeting = this.accesses.plainGreeting(login, database);
+    const { hub, reachable } = this.primaries;
+    let problem = '';
+    for (const node of [...new Set([hub, ...reachable])].slice(0, LOGIN_NODES_MAX)) {
+      try {
+        yield* askNode(this.network, node, greeting, [], LEARN_TIMEOUT_MS);
+        return null;
+      } catch (error) {
+        if (!(error instanceof AskError)) throw error;
+        // Errors of the node begin with a word such as WRONGPASS.
+        if (/^[A-Z]+ /.test(error.message)) return error.message;
+        problem = error.message;
+      }
     }
+    return `CLUSTERDOWN the login cannot be checked: ${problem}`;
   }
 
   /** The lowest slot of each primary, in ascending order. Slot 0 if no node is known yet. */
@@ -206,7 +195,7 @@ export class Cluster implements LinkHost {
 
   /** Numbers for the metrics. */
   get gauges(): Omit<Gauges, 'clients'> {
-    const accesses = [...this.#accesses.values()];
+    const accesses = this.accesses.all;
     const links = accesses.flatMap((access) => [...access.links]);
     return {
       sharedLinks: links.length,
@@ -254,9 +243,8 @@ export class Cluster implements LinkHost {
     const shards = [...this.table.shards];
     this.#log.notice(`The cluster has ${shards.length} primaries`);
     const [{ primary }] = shards;
-    const { nodeUser: user, nodePassword: password } = this.#settings;
     try {
-      const greeting = greetingFor(2, { user, password }, false);
+      const greeting = this.accesses.plainGreeting(null);
       const questions = [['COMMAND'], ['INFO', 'server']];
       const [commands, info] = yield* askNode(
         this.network,
@@ -280,10 +268,11 @@ export class Cluster implements LinkHost {
   /** Closes connections to nodes that do not answer, or are not needed any more. */
   #check(): void {
     const nowMs = this.time.monotonicMs();
+    this.accesses.closeUnused(nowMs);
     const present = new Set(this.table.nodes);
     const primaries = new Set([...this.table.shards].map(({ primary }) => primary));
     const reads = this.#settings.reads !== 'primary';
-    for (const { links, pool } of this.#accesses.values()) {
+    for (const { links, pool } of this.accesses.all) {
       for (const link of links) {
         const silentMs = link.waiting > 0 ? nowMs - link.activeMs : 0;
         const isNeeded = reads ? present.has(link.node) : primaries.has(link.node);
@@ -297,7 +286,7 @@ export class Cluster implements LinkHost {
       links.forget(present);
       pool.check(primaries, nowMs, this.primaries.isEmptyPrimary);
     }
-    this.primaries.check([...this.#accesses.values()].some(({ pool }) => pool.usesOtherNodes));
+    this.primaries.check(this.accesses.all.some(({ pool }) => pool.usesOtherNodes));
     for (const node of reads ? present : primaries) {
       if (!node.isReachable && !this.#probed.has(node)) startTask(this.turn, this.#probe(node));
     }
@@ -307,7 +296,8 @@ export class Cluster implements LinkHost {
   *#probe(node: ClusterNode): Task<void> {
     this.#probed.add(node);
     try {
-      yield* askNode(this.network, node, this.accessFor(2).greeting, [['PING']], CHECK_INTERVAL_MS);
+      const { greeting } = this.accesses.get(OWN_ACCESS);
+      yield* askNode(this.network, node, greeting, [['PING']], CHECK_INTERVAL_MS);
       node.isReachable = true;
       this.nodeAnswered(node);
       this.primaries.compare();

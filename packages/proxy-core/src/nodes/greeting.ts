@@ -2,29 +2,37 @@
 
 import { encodeCommands, loginCommands } from '@slotmesh/resp';
 
-/** How the proxy logs in to the nodes. */
+/** How the proxy logs in to the nodes, as itself or for a client. */
 export interface Login {
   /** Empty: the default user. */
   readonly user: string;
-  /** Empty: the nodes need no password. */
+  /** Empty, and without a user: the proxy does not log in. */
   readonly password: string;
 }
 
-/** Commands that choose the protocol and log in. */
+/** Commands that choose the protocol and the database, and log in. */
 export interface Greeting {
   readonly bytes: Uint8Array;
   readonly replyCount: number;
   /** Whether READONLY is among them. */
   readonly readsReplicas: boolean;
+  /** Set if a client has chosen the login or the database. A node that refuses them is not at fault then. */
+  readonly onRefused?: () => void;
+}
+
+/** Has the greeting for the next connection. */
+export interface GreetingSource {
+  readonly greeting: Greeting;
 }
 
 /** `readsReplicas`: the node may be a replica, and has to execute reads. */
 export function greetingFor(
   protocol: 2 | 3,
   { user, password }: Login,
+  database: number,
   readsReplicas: boolean,
 ): Greeting {
-  const commands = loginCommands({ user, password: password || undefined, protocol });
+  const commands = loginCommands({ user, password, protocol, database });
   if (readsReplicas) commands.push(['READONLY']);
   return { bytes: encodeCommands(commands), replyCount: commands.length, readsReplicas };
 }
@@ -32,4 +40,9 @@ export function greetingFor(
 /** Whether an error to the greeting only says that the node has no password. HELLO accepts any then, and so does the proxy. */
 export function needsNoPassword(error: string): boolean {
   return error.includes('called without any password configured');
+}
+
+/** Whether an error to the greeting concerns its login, its rights or its database, and not the state of the node. */
+export function refusesLogin(error: string): boolean {
+  return /^(WRONGPASS|NOAUTH|NOPERM|ERR DB index|ERR SELECT) /.test(error);
 }

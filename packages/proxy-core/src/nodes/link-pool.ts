@@ -1,7 +1,7 @@
 // Connections that one client at a time has for itself, for WATCH and for commands that block.
 
 import type { ClusterNode } from '@slotmesh/router';
-import type { Greeting } from './greeting.ts';
+import type { GreetingSource } from './greeting.ts';
 import { type LinkHost, NodeLink } from './node-link.ts';
 
 /** Free connections that are kept for each node. */
@@ -16,12 +16,12 @@ export class LinkPool {
   /** Connections in use, and since when their node is known to be no primary. Null if it is one. */
   readonly #taken: Map<NodeLink, number | null> = new Map();
   readonly #host: LinkHost;
-  readonly #greeting: Greeting;
+  readonly #source: GreetingSource;
   readonly #free: Map<ClusterNode, NodeLink[]> = new Map();
 
-  constructor(host: LinkHost, greeting: Greeting) {
+  constructor(host: LinkHost, source: GreetingSource) {
     this.#host = host;
-    this.#greeting = greeting;
+    this.#source = source;
   }
 
   get takenCount(): number {
@@ -41,7 +41,7 @@ export class LinkPool {
     const free = this.#free.get(node) ?? [];
     let link = free.pop();
     while (link?.isOpen === false) link = free.pop();
-    link ??= new NodeLink(this.#host, node, this.#greeting, null);
+    link ??= new NodeLink(this.#host, node, this.#source.greeting, null);
     this.#taken.set(link, null);
     return link;
   }

@@ -8,9 +8,10 @@ import { callSlot, type Routing } from './call-slot.ts';
 
 const CLUSTER_SHARDS: Uint8Array = encodeCommand(['CLUSTER', 'SHARDS']);
 
-/** A node that has not failed. */
+/** A node of the cluster. */
 export interface Member extends NodeAddress {
   readonly role: 'primary' | 'emptyPrimary' | 'replica';
+  readonly hasFailed: boolean;
 }
 
 export function addressOf({ host, port }: NodeAddress): string {
@@ -22,20 +23,23 @@ export function* listMembers(cluster: Routing, slot: number): Task<Member[] | nu
   const shards = decodeTextReply(yield* callSlot(cluster, slot, CLUSTER_SHARDS));
   if (!Array.isArray(shards)) return null;
   const askedHost = cluster.table.shardOf(slot)?.primary.host ?? '';
-  return shards.flatMap((shard) => membersOf(fieldsOf(shard), askedHost));
+  const portField = cluster.network.isTls ? 'tls-port' : 'port';
+  return shards.flatMap((shard) => membersOf(fieldsOf(shard), askedHost, portField));
 }
 
-function membersOf(shard: ReadonlyMap<string, Reply>, askedHost: string): Member[] {
+function membersOf(
+  shard: ReadonlyMap<string, Reply>,
+  askedHost: string,
+  portField: string,
+): Member[] {
   const [slots, nodes] = [shard.get('slots'), shard.get('nodes')];
   if (!Array.isArray(slots) || !Array.isArray(nodes)) return [];
   const primaryRole = slots.length > 0 ? 'primary' : 'emptyPrimary';
-  return nodes
-    .map(fieldsOf)
-    .filter((node) => !String(node.get('health')).startsWith('fail') && node.has('port'))
-    .map((node) => ({
-      // The same host as in the slot table.
-      host: String(node.get(node.get('endpoint') === '?' ? 'ip' : 'endpoint') || askedHost),
-      port: Number(node.get('port')),
-      role: node.get('role') === 'master' ? primaryRole : 'replica',
-    }));
+  return nodes.map(fieldsOf).map((node) => ({
+    // The same host as in the slot table.
+    host: String(node.get(node.get('endpoint') === '?' ? 'ip' : 'endpoint') || askedHost),
+    port: Number(node.get(portField) ?? 0),
+    hasFailed: String(node.get('health')).startsWith('fail') || !node.has(portField),
+    role: node.get('role') === 'master' ? primaryRole : 'replica',
+  }));
 }

@@ -1,4 +1,4 @@
-// The connections to the nodes for one protocol and one user.
+// The connections to the nodes for one protocol, one login and one database.
 
 import { ListSignals } from '../cross-slot/list-signals.ts';
 import type { Greeting } from './greeting.ts';
@@ -9,7 +9,9 @@ import { SharedLinks } from './shared-links.ts';
 export class NodeAccess {
   readonly protocol: 2 | 3;
   /** What has to be sent first on each connection. */
-  readonly greeting: Greeting;
+  greeting: Greeting;
+  /** The clients that use it. */
+  clientCount = 0;
   /** Connections that clients share. */
   readonly links: SharedLinks;
   /** Connections that a client can have for itself. */
@@ -23,8 +25,8 @@ export class NodeAccess {
   constructor(host: LinkHost, protocol: 2 | 3, greeting: Greeting, linksPerNode: number) {
     this.protocol = protocol;
     this.greeting = greeting;
-    this.links = new SharedLinks(host, greeting, linksPerNode);
-    this.pool = new LinkPool(host, greeting);
+    this.links = new SharedLinks(host, this, linksPerNode);
+    this.pool = new LinkPool(host, this);
     this.listSignals = new ListSignals(host, this.pool);
   }
 

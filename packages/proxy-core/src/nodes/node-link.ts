@@ -20,7 +20,7 @@ import type { Metrics, ReplyObserver } from '../metrics/metrics.ts';
 import { BlockPool, Output } from '../output.ts';
 import type { Turn } from '../turn.ts';
 import { BatchReplies, batchError, causeOf } from './batch-replies.ts';
-import { type Greeting, needsNoPassword } from './greeting.ts';
+import { type Greeting, needsNoPassword, refusesLogin } from './greeting.ts';
 import type { RequestLink } from './request-link.ts';
 import { type LinkEntry, RequestQueue } from './request-queue.ts';
 
@@ -301,12 +301,20 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   #greeted(bytes: Uint8Array, start: number, end: number): void {
     const error =
       bytes[start] === MINUS ? decoder.decode(bytes.subarray(start + 1, end - 2)) : null;
-    if (error !== null && !needsNoPassword(error)) this.#fail(`refuses the login: ${error}`);
-    else if (--this.#greetingsMissing === 0) this.#becomeReady();
+    const { onRefused } = this.#greeting;
+    if (error === null || needsNoPassword(error)) {
+      if (--this.#greetingsMissing === 0) this.#becomeReady();
+    } else if (onRefused !== undefined && refusesLogin(error)) {
+      const { host, port } = this.node;
+      this.close(utf8Bytes(`-${error} (from node ${host}:${port}, when the proxy connected)\r\n`));
+      onRefused();
+    } else this.#fail(`refuses the login: ${error}`);
   }
 
   onFinished(): void {
-    this.#fail('has closed the connection');
+    // A node closes the connections of a deleted user. If the node has failed, the next connection shows that.
+    if (this.#isReady && this.#greeting.onRefused !== undefined) this.close();
+    else this.#fail('has closed the connection');
   }
 
   onClosed(reason?: { readonly code?: string }): void {
@@ -329,8 +337,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     return this.#output.writes === this.#writes ? this.#unwritten : 0;
   }
 
-  /** Closes the connection. Requests without a reply are sent again elsewhere, or fail. */
-  close(): void {
+  /** Closes the connection. Requests without a reply get `reply`. Without one they are sent again elsewhere, or fail. */
+  close(reply?: Uint8Array): void {
     if (!this.isOpen) return;
     this.isOpen = false;
     this.#connection.destroy();
@@ -342,7 +350,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     while (requests.length > 0) {
       const wasSent = this.#isReady && requests.length > unwritten;
       const request = requests.shift();
-      if (!(request instanceof Uint8Array)) this.#host.router.lost(nowMs, request, wasSent);
+      if (request instanceof Uint8Array) continue;
+      if (reply === undefined) this.#host.router.lost(nowMs, request, wasSent);
+      else this.#host.router.executed(nowMs, request, reply, 0, reply.length);
     }
   }
 

@@ -22,6 +22,19 @@ const DIAGNOSES: readonly Diagnosis[] = (
     [/\bDENIED\b/, 'Give the nodes a password, or set protected-mode no', true],
     [/cluster support disabled/, 'The proxy needs nodes with cluster-enabled yes', true],
     [/^not a Redis server/, 'Check the port in --cluster', true],
+    [/ALTNAME_INVALID/, 'Its certificate has another name: see --sni and --any-name', true],
+    [
+      /SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)/,
+      'Give the authority of the nodes with --cacert',
+      true,
+    ],
+    [/CERT_HAS_EXPIRED/, 'Its certificate has expired', true],
+    [
+      /CERTIFICATE_REQUIRED|UNKNOWN_CA/,
+      'The proxy needs --cert and --key that the nodes trust',
+      true,
+    ],
+    [/WRONG_VERSION_NUMBER/, 'This port has no TLS', true],
     [/\b(ENOTFOUND|EAI_AGAIN)\b/, 'The host name does not resolve', false],
     [new RegExp(NO_SLOTS), 'Create the cluster first', false],
   ] as const

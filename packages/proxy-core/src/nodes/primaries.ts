@@ -110,7 +110,8 @@ export class Primaries {
 
   *#poll(): Task<void> {
     this.#isPolling = true;
-    const members = yield* listMembers(this.#cluster, this.hubSlot());
+    const listed = yield* listMembers(this.#cluster, this.hubSlot());
+    const members = listed?.filter(({ hasFailed }) => !hasFailed);
     this.#isPolling = false;
     const empty = members?.filter(({ role }) => role === 'emptyPrimary') ?? [];
     this.#empty = new Map(

@@ -1,19 +1,19 @@
 // Hot path: per command. The connections to the nodes that clients of one protocol share.
 
 import type { ClusterNode } from '@slotmesh/router';
-import type { Greeting } from './greeting.ts';
+import type { GreetingSource } from './greeting.ts';
 import { type LinkHost, NodeLink } from './node-link.ts';
 
 /** A few connections per node, opened when they are needed. */
 export class SharedLinks {
   readonly #host: LinkHost;
-  readonly #greeting: Greeting;
+  readonly #source: GreetingSource;
   readonly #linksPerNode: number;
   readonly #byNode: Map<ClusterNode, NodeLink[]> = new Map();
 
-  constructor(host: LinkHost, greeting: Greeting, linksPerNode: number) {
+  constructor(host: LinkHost, source: GreetingSource, linksPerNode: number) {
     this.#host = host;
-    this.#greeting = greeting;
+    this.#source = source;
     this.#linksPerNode = linksPerNode;
   }
 
@@ -27,7 +27,7 @@ export class SharedLinks {
     let link = links[index];
     if (link === undefined || !link.isOpen) {
       const observer = this.#host.metrics.observerFor(node);
-      link = new NodeLink(this.#host, node, this.#greeting, observer);
+      link = new NodeLink(this.#host, node, this.#source.greeting, observer);
       links[index] = link;
     }
     return link;

@@ -27,7 +27,7 @@ export interface SlotWatchOptions {
   readonly table: SlotTable;
   readonly seeds: readonly NodeAddress[];
   readonly random: Random;
-  readonly greeting: Greeting;
+  readonly greeting: () => Greeting;
   /** The table is up to date. */
   readonly onUpdated: (removed: readonly ClusterNode[]) => void;
   readonly onAnswered: (node: NodeAddress) => void;
@@ -79,7 +79,7 @@ export class SlotWatch {
     try {
       const commands = [['CLUSTER', 'SLOTS']];
       const { network, greeting } = this.#options;
-      [reply] = yield* askNode(network, node, greeting, commands, ANSWER_TIMEOUT_MS);
+      [reply] = yield* askNode(network, node, greeting(), commands, ANSWER_TIMEOUT_MS);
     } catch (error) {
       if (!(error instanceof AskError)) throw error;
       if (!this.#isStopped) this.#options.onFailed(node, error.message);

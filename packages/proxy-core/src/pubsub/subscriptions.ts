@@ -75,9 +75,13 @@ export class Subscriptions implements PrimariesWatcher {
     return this.#wanted.size;
   }
 
+  get all(): Subscription[] {
+    return [...this.#wanted.values()];
+  }
+
   /** All subscriptions of a kind. */
   of(kind: SubscriptionKind): Subscription[] {
-    return [...this.#wanted.values()].filter((one) => one.kind === kind);
+    return this.all.filter((one) => one.kind === kind);
   }
 
   /**

@@ -17,10 +17,12 @@ export interface ProxyCoreSettings {
   readonly connections: number;
   /** Where reads are sent. */
   readonly reads: ReadPolicy;
+  /** The `availability-zone` of the nodes that are preferred for reads. Empty: none. It has no effect while `reads` is `primary`. */
+  readonly availabilityZone?: string;
   /** Whether MSET, DEL and UNLINK may have keys in several slots. */
   readonly splitWrites: boolean;
   /**
-   * Whether transactions, WATCH, BLPOP and BRPOP may have keys in several slots, and SELECT may choose databases 1 to 15. Such a
+   * Whether transactions, WATCH, BLPOP and BRPOP may have keys in several slots, and SELECT emulates databases 1 to 15. Such a
    * transaction is not atomic. It must not change while the proxy runs.
    */
   readonly crossSlot?: boolean;
@@ -45,6 +47,7 @@ export const DEFAULT_PROXY_SETTINGS: ProxyCoreSettings = {
   nodePassword: '',
   connections: 1,
   reads: 'primary',
+  availabilityZone: '',
   splitWrites: true,
   crossSlot: false,
   retrySeconds: 20,

@@ -1,10 +1,11 @@
 // Serves clients: gives each a session, and sends their commands to the cluster.
 
 import { type Random, seededRandom } from '@slotmesh/machine';
-import { CommandDecoder, ReplyWriter } from '@slotmesh/resp';
+import { ReplyWriter } from '@slotmesh/resp';
 import { refuseClient } from '../clients/refuse-client.ts';
 import { Session } from '../clients/session.ts';
 import type { SessionHost } from '../clients/session-host.ts';
+import { decodeArguments } from '../commands/arguments.ts';
 import { takeAll } from '../commands/merge-replies.ts';
 import { RuleTable } from '../commands/rule-table.ts';
 import { LEASE_MS } from '../cross-slot/cluster-lock.ts';
@@ -17,6 +18,7 @@ import type { ProxyCore, ProxyCoreOptions, ProxyReport } from '../proxy-core.ts'
 import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { startTask, type Task, waitFor } from '../task.ts';
 import { Turn } from '../turn.ts';
+import { Accounts } from '../users/accounts.ts';
 import type { Peers } from './peers.ts';
 
 /** Clients that have vanished without a word are noticed after this time and some more. The default of Redis. */
@@ -39,6 +41,7 @@ class Worker implements SessionHost, ProxyCore {
   readonly random: Random;
   readonly turn: Turn;
   readonly cluster: Cluster;
+  readonly accounts: Accounts;
   readonly locks: SlotLocks;
   readonly rules: RuleTable = new RuleTable();
   readonly writer: ReplyWriter = new ReplyWriter();
@@ -63,6 +66,7 @@ class Worker implements SessionHost, ProxyCore {
     this.metrics = metrics;
     this.locks = new SlotLocks(host.time, settings.retrySeconds * 1000 + LEASE_MS);
     this.cluster = new Cluster({ settings, turn, network: host.network, random, log, metrics });
+    this.accounts = new Accounts(this.cluster, log);
   }
 
   get redisVersion(): string {
@@ -89,13 +93,14 @@ class Worker implements SessionHost, ProxyCore {
     this.cluster.start();
   }
 
-  accept(connection: Connection, id?: number): ConnectionHandler {
+  accept(connection: Connection, id?: number, users: readonly string[] = []): ConnectionHandler {
     const isFull = id === undefined && this.clientCount >= this.settings.maxClients;
     if (isFull) return refuseClient(connection);
     this.metrics.clientCount++;
     connection.setKeepAlive(KEEP_ALIVE_MS);
     const session = new Session(this, id ?? ++this.#lastId, connection);
     this.#sessions.add(session);
+    if (users.length > 0 && this.settings.passLogin) session.logInByCertificate(users);
     return session;
   }
 
@@ -108,6 +113,7 @@ class Worker implements SessionHost, ProxyCore {
 
   changeSettings(settings: ProxyCoreSettings): void {
     this.settings = settings;
+    this.cluster.accesses.changeOwnPassword(settings.nodePassword);
   }
 
   report(): ProxyReport {
@@ -117,14 +123,13 @@ class Worker implements SessionHost, ProxyCore {
   }
 
   run(command: Uint8Array): Uint8Array {
-    const args = new CommandDecoder();
-    args.push(command);
-    args.next();
+    const args = decodeArguments(command);
     const { finder } = this.cluster;
     finder.find(args);
     const rule = finder.command === null ? null : this.rules.ruleOf(finder.command);
     const writer = new ReplyWriter();
     if (rule?.kind === 'proxy') rule.run(this, args, writer, null);
+    else if (rule?.kind === 'nodes') rule.inWorker?.(this, args, writer);
     return takeAll(writer);
   }
 

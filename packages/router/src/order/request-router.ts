@@ -100,6 +100,8 @@ export interface RouterOptions {
   readonly retries: RetryPolicy;
   /** Where reads are sent. To the primaries by default. */
   readonly reads?: ReadPolicy;
+  /** The availability zone whose nodes `reads` prefers. None by default. */
+  readonly zone?: string;
 }
 
 /** Sends the commands of many clients. See the README for the order that it keeps. */
@@ -107,15 +109,20 @@ export class RequestRouter {
   readonly #table: SlotTable;
   readonly #retries: RetryPolicy;
   readonly #reads: ReadPolicy;
+  readonly #zone: string;
   readonly #effects: RouterEffects;
   readonly #memory: CommandMemory = new CommandMemory();
   /** Lanes that wait before they send a request again. */
   readonly #alarms: Alarms<Lane> = new Alarms();
 
-  constructor({ table, retries, reads = 'primary' }: RouterOptions, effects: RouterEffects) {
+  constructor(
+    { table, retries, reads = 'primary', zone = '' }: RouterOptions,
+    effects: RouterEffects,
+  ) {
     this.#table = table;
     this.#retries = retries;
     this.#reads = reads;
+    this.#zone = zone;
     this.#effects = effects;
   }
 
@@ -311,7 +318,7 @@ export class RequestRouter {
     if (shard === null) return null;
     if (this.#reads === 'primary' || !isRead || needsPrimary) return shard.primary;
     // A read need not wait for requests that are in flight to another node of the shard.
-    return lane.inFlight > 0 ? lane.node : readerOf(shard, this.#reads);
+    return lane.inFlight > 0 ? lane.node : readerOf(shard, this.#reads, this.#zone);
   }
 
   #refused(

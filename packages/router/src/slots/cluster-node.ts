@@ -14,6 +14,8 @@ export class ClusterNode implements NodeAddress {
   readonly port: number;
   /** The announced hostname, which a TLS certificate may contain. Empty if there is none. */
   hostname = '';
+  /** Its `availability-zone`. Empty if it announces none. */
+  zone = '';
   /** Set this to false while the node cannot be reached. Reads are then sent to other nodes of the shard. */
   isReachable = true;
   /** Smoothed round-trip time in milliseconds. 0 before the first measurement. */

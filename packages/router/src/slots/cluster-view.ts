@@ -20,6 +20,8 @@ export interface NodeView extends NodeAddress {
   readonly id: string;
   /** The announced hostname, which a TLS certificate may contain. Empty if there is none. */
   readonly hostname: string;
+  /** Its `availability-zone`, if it announces one. */
+  readonly zone?: string;
 }
 
 /** A range of slots, including both ends, and the nodes that serve it. */
@@ -65,7 +67,7 @@ function readSlotsEntry([start, end, ...nodes]: readonly Reply[], source: ViewSo
       id: textOf(id),
       host: hostOf(endpoint, names, source),
       port: Number(port),
-      hostname: textOf(names.get('hostname')),
+      ...namesOf(names),
     };
   });
   if (primary === undefined || !isReachable(primary)) return [];
@@ -104,8 +106,13 @@ function readShardNode(node: ReadonlyMap<string, Reply>, source: ViewSource): No
     id: textOf(node.get('id')),
     host: hostOf(node.get('endpoint'), node, source),
     port: Number(node.get(port) ?? node.get(other) ?? 0),
-    hostname: textOf(node.get('hostname')),
+    ...namesOf(node),
   };
+}
+
+function namesOf(fields: ReadonlyMap<string, Reply>): Pick<NodeView, 'hostname' | 'zone'> {
+  const zone = textOf(fields.get('availability-zone'));
+  return { hostname: textOf(fields.get('hostname')), ...(zone !== '' && { zone }) };
 }
 
 /**

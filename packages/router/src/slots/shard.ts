@@ -28,32 +28,45 @@ export class Shard {
  */
 export type ReadPolicy = 'primary' | 'preferReplica' | 'roundRobin' | 'nearest';
 
-/** The node of `shard` for the next read. The primary if no node can be reached. */
-export function readerOf(shard: Shard, policy: ReadPolicy): ClusterNode {
+/**
+ * The node of `shard` for the next read. The primary if no node can be reached. With a `zone`, the policy chooses among the nodes of
+ * that zone, and among all only if it finds none there.
+ */
+export function readerOf(shard: Shard, policy: ReadPolicy, zone = ''): ClusterNode {
+  return (
+    (zone === '' ? null : choose(shard, policy, zone)) ?? choose(shard, policy, '') ?? shard.primary
+  );
+}
+
+function choose(shard: Shard, policy: ReadPolicy, zone: string): ClusterNode | null {
   switch (policy) {
     case 'primary':
       return shard.primary;
     case 'preferReplica':
-      return nextOf(shard.replicas, shard) ?? shard.primary;
+      return nextOf(shard.replicas, shard, zone);
     case 'roundRobin':
-      return nextOf(shard.nodes, shard) ?? shard.primary;
+      return nextOf(shard.nodes, shard, zone);
     case 'nearest':
-      return nearestOf(shard.nodes) ?? shard.primary;
+      return nearestOf(shard.nodes, zone);
   }
 }
 
-function nextOf(nodes: readonly ClusterNode[], shard: Shard): ClusterNode | null {
+function nextOf(nodes: readonly ClusterNode[], shard: Shard, zone: string): ClusterNode | null {
   for (let i = 0; i < nodes.length; i++) {
     const node = nodes[shard.turn++ % nodes.length];
-    if (node.isReachable) return node;
+    if (canServe(node, zone)) return node;
   }
   return null;
 }
 
-function nearestOf(nodes: readonly ClusterNode[]): ClusterNode | null {
+function nearestOf(nodes: readonly ClusterNode[], zone: string): ClusterNode | null {
   let best: ClusterNode | null = null;
   for (const node of nodes) {
-    if (node.isReachable && (best === null || node.latencyMs < best.latencyMs)) best = node;
+    if (canServe(node, zone) && (best === null || node.latencyMs < best.latencyMs)) best = node;
   }
   return best;
+}
+
+function canServe(node: ClusterNode, zone: string): boolean {
+  return node.isReachable && (zone === '' || node.zone === zone);
 }

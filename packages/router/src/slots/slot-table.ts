@@ -88,9 +88,10 @@ export class SlotTable {
   }
 
   #shardOfView({ primary, replicas }: SlotsView): Shard {
-    const [head, ...others] = [primary, ...replicas].map(({ host, port, hostname }) => {
+    const [head, ...others] = [primary, ...replicas].map(({ host, port, hostname, zone = '' }) => {
       const node = this.#nodeAt(host, port);
       node.hostname = hostname;
+      node.zone = zone;
       return node;
     });
     return new Shard(head, others);

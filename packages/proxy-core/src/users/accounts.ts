@@ -1,0 +1,112 @@
+// The users that clients are logged in as. The nodes own them: the proxy reads the rules with ACL GETUSER at the first login, once a second,
+// after an ACL command that it has passed on, and before it refuses a command. So a right that was granted works at once, and one that
+// was revoked at the nodes ends within a second.
+
+import { AclError, AclLog, type User } from '@slotmesh/acl';
+import { encodeCommand, type Reply, ReplyError } from '@slotmesh/resp';
+import { repeat } from '../alarm.ts';
+import { decodeReply } from '../commands/merge-replies.ts';
+import type { Log, Timer } from '../host.ts';
+import { callSlot } from '../nodes/call-slot.ts';
+import type { Cluster } from '../nodes/cluster.ts';
+import { type Login, refusesLogin } from '../nodes/greeting.ts';
+import { all, startTask, type Task } from '../task.ts';
+import { Account, type AccountClient } from './account.ts';
+import { readUser } from './read-user.ts';
+
+const REFRESH_INTERVAL_MS = 1_000;
+/** Errors to ACL GETUSER that waiting does not end. */
+const LASTING = /^(NOPERM|ERR unknown) /;
+
+export class Accounts {
+  /** The commands that the proxy has refused. No node has seen them. */
+  readonly denials: AclLog = new AclLog();
+  readonly #cluster: Cluster;
+  readonly #log: Log;
+  readonly #byName: Map<string, Account> = new Map();
+  /** Runs only while there is an account. */
+  #refreshes: Timer | undefined;
+  /** Logins that are being tried again. */
+  readonly #retried: Set<Login> = new Set();
+  #lastWarning = '';
+
+  constructor(cluster: Cluster, log: Log) {
+    this.#cluster = cluster;
+    this.#log = log;
+    cluster.accesses.onLoginRefused = (login) => {
+      if (!this.#retried.has(login)) startTask(cluster.turn, this.#retry(login));
+    };
+  }
+
+  /** Makes a client one of a user. Its rules are known after {@link refresh}. */
+  join(name: string, client: AccountClient): Account {
+    const account = this.#byName.get(name) ?? new Account(name);
+    this.#byName.set(name, account);
+    account.clients.add(client);
+    this.#refreshes ??= repeat(this.#cluster.time, REFRESH_INTERVAL_MS, () => this.#poll());
+    return account;
+  }
+
+  leave(account: Account, client: AccountClient): void {
+    account.clients.delete(client);
+    if (account.clients.size === 0) this.#byName.delete(account.name);
+    if (this.#byName.size > 0) return;
+    this.#refreshes?.cancel();
+    this.#refreshes = undefined;
+  }
+
+  /** Reads the rules again. The copy stays if no node answers. The clients of a deleted user are disconnected. */
+  *refresh(account: Account): Task<void> {
+    const cluster = this.#cluster;
+    const number = ++account.asked;
+    const question = encodeCommand(['ACL', 'GETUSER', account.name]);
+    const reply = decodeReply(yield* callSlot(cluster, cluster.primaries.hubSlot(), question));
+    if (number < account.answered) return;
+    account.answered = number;
+    if (reply instanceof ReplyError && !LASTING.test(reply.message)) return;
+    account.isHidden = reply instanceof ReplyError;
+    account.update(this.#userOf(account, reply));
+    if (reply === null) for (const client of [...account.clients]) client.dismiss();
+  }
+
+  *refreshAll(): Task<void> {
+    yield* all(Array.from(this.#byName.values(), (account) => this.refresh(account)));
+  }
+
+  #poll(): void {
+    for (const account of this.#byName.values()) {
+      if (account.isHidden || account.asked > account.answered) continue;
+      startTask(this.#cluster.turn, this.refresh(account));
+    }
+  }
+
+  /** Null if the reply has no rules: `account.problem` says why. */
+  #userOf(account: Account, reply: Reply): User | null {
+    if (reply === null) {
+      account.problem = 'the user does not exist';
+      return null;
+    }
+    try {
+      if (!(reply instanceof ReplyError)) return readUser(account.name, reply);
+      account.problem = 'the --node-user of the proxy needs ACL GETUSER';
+    } catch (error) {
+      if (!(error instanceof AclError)) throw error;
+      account.problem = `the proxy does not understand a rule (${error.reason})`;
+    }
+    const warning = `The rights of a user are unknown: ${account.problem}`;
+    if (warning !== this.#lastWarning) this.#log.warning(warning);
+    this.#lastWarning = warning;
+    return null;
+  }
+
+  /** The proxy can open no more connections with a password that was removed. So its clients have to connect again, with their new one. */
+  *#retry(login: Login): Task<void> {
+    this.#retried.add(login);
+    const error = yield* this.#cluster.tryLogin(login);
+    this.#retried.delete(login);
+    if (error === null || !refusesLogin(error)) return;
+    for (const client of [...(this.#byName.get(login.user)?.clients ?? [])]) {
+      if (client.login?.password === login.password) client.dismiss();
+    }
+  }
+}

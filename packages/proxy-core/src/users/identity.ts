@@ -1,0 +1,127 @@
+// As which user and in which database one client acts on the nodes.
+
+import type { AclLogEvent } from '@slotmesh/acl';
+import { type Arguments, latin1 } from '@slotmesh/resp';
+import { lineOf } from '../commands/client.ts';
+import type { Client } from '../commands/rule.ts';
+import type { Cluster } from '../nodes/cluster.ts';
+import type { Login } from '../nodes/greeting.ts';
+import type { Subscription } from '../pubsub/subscription.ts';
+import type { Task } from '../task.ts';
+import type { Account, AccountClient } from './account.ts';
+import { type Refusal, refusalFor } from './rights.ts';
+
+/** The default of `acllog-max-len`. */
+const DENIALS_MAX = 128;
+
+/** The client, as its identity sees it. */
+export interface IdentityClient extends Client, Omit<AccountClient, 'login'> {
+  readonly proxy: Client['proxy'] & { readonly cluster: Cluster };
+  /** The identity has another user. */
+  loggedIn(): void;
+}
+
+export class Identity implements AccountClient {
+  /** Null: the client has the rights of the proxy, or is not logged in. */
+  account: Account | null = null;
+  /** With which the proxy opens the client's connections to the nodes. Null: its own. */
+  login: Login | null = null;
+  /** The database on the nodes. */
+  database = 0;
+  readonly #client: IdentityClient;
+  #isClosed = false;
+
+  constructor(client: IdentityClient) {
+    this.#client = client;
+  }
+
+  /** Whether a certificate has logged the client in. The nodes then take its commands for the proxy's own. */
+  get isCheckedByProxyAlone(): boolean {
+    return this.account !== null && this.login === null;
+  }
+
+  /** Returns the error, or null if a node accepts the login. After an error the former user stays. */
+  *logIn(login: Login): Task<string | null> {
+    const error = yield* this.#client.proxy.cluster.tryLogin(login);
+    if (error !== null || this.#isClosed) return error;
+    const account = this.#become(login.user, login);
+    if (account.user === null) yield* this.refresh();
+    return null;
+  }
+
+  /** Takes the first name that is an enabled user. Without one, the client has to log in with a password. */
+  *logInByCertificate(names: readonly string[]): Task<void> {
+    const { accounts } = this.#client.proxy;
+    const candidate: AccountClient = { login: null, rulesChanged() {}, dismiss() {} };
+    for (const name of names) {
+      const account = accounts.join(name, candidate);
+      yield* accounts.refresh(account);
+      const isUser = account.user?.isEnabled === true;
+      if (isUser && !this.#isClosed) this.#become(name, null);
+      accounts.leave(account, candidate);
+      if (isUser) return;
+    }
+    this.#log({ reason: 'tls-cert', object: '' }, 'toplevel', names[0]);
+  }
+
+  #become(name: string, login: Login | null): Account {
+    const account = this.#client.proxy.accounts.join(name, this);
+    if (account !== this.account) this.logOut();
+    this.account = account;
+    this.login = login;
+    this.#client.loggedIn();
+    return account;
+  }
+
+  logOut(): void {
+    if (this.account !== null) this.#client.proxy.accounts.leave(this.account, this);
+    this.account = null;
+    this.login = null;
+  }
+
+  /** The client has left. Its commands that are still in flight keep its login. */
+  close(): void {
+    this.#isClosed = true;
+    if (this.account !== null) this.#client.proxy.accounts.leave(this.account, this);
+  }
+
+  /** Reads the user's rules again. */
+  *refresh(): Task<void> {
+    if (this.account !== null) yield* this.#client.proxy.accounts.refresh(this.account);
+  }
+
+  /** Null if the client may run the command. Afterwards the cluster's finder describes `args`. */
+  refusalOf(args: Arguments): Refusal | null {
+    const { account, login, database } = this;
+    if (account === null) return null;
+    const subject = { account, hasPassword: login !== null, database };
+    return refusalFor(subject, args, this.#client.proxy.cluster.finder);
+  }
+
+  mayReceive({ kind, name }: Subscription): boolean {
+    return this.account?.user?.maySubscribe(latin1(name), kind === 'pattern') ?? false;
+  }
+
+  /** Adds a refused command to ACL LOG. */
+  logDenial({ denial }: Refusal, context: 'toplevel' | 'multi'): void {
+    if (denial !== null) this.#log(denial, context, this.#client.userName);
+  }
+
+  #log(
+    { reason, object }: Pick<AclLogEvent, 'reason' | 'object'>,
+    context: AclLogEvent['context'],
+    userName: string,
+  ): void {
+    const { accounts, time } = this.#client.proxy;
+    const event = { reason, object, context, userName, clientInfo: lineOf(this.#client) };
+    accounts.denials.add(event, time.wallMs(), DENIALS_MAX);
+  }
+
+  rulesChanged(): void {
+    this.#client.rulesChanged();
+  }
+
+  dismiss(): void {
+    this.#client.dismiss();
+  }
+}

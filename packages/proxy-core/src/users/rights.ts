@@ -1,0 +1,96 @@
+// Whether a client may run a command. There are two kinds of logins:
+//
+// - With a password, the client's commands travel on connections of that user, so the nodes check them. The proxy checks only what no
+//   node sees as the client has sent it: commands that it answers, collects, splits or replaces.
+// - With a certificate, they travel on the proxy's own connections, and the proxy's check is the only one. So it refuses what it cannot
+//   check: scripts, and commands whose keys it does not know.
+
+import type { Denial } from '@slotmesh/acl';
+import { type Command, CommandFlag } from '@slotmesh/command-table';
+import type { Arguments } from '@slotmesh/resp';
+import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
+import { latin1Bytes, utf8Text } from '../bytes.ts';
+import { argumentsOf, textAt, wordAt } from '../commands/arguments.ts';
+import type { Account } from './account.ts';
+import { canCheck } from './read-user.ts';
+
+/** PROXY shows the names of keys, as SLOWLOG GET does. No rule can name it, so it needs the right to that command. */
+const SLOWLOG_GET: Arguments = argumentsOf(['SLOWLOG', 'GET'].map(latin1Bytes));
+/** They show or end the work of other clients, and no node checks them. */
+const ABOUT_OTHERS = /^(client\|(list|kill)|(slowlog|commandlog)\|(get|len|reset)|proxy|acl\|log)$/;
+
+/** A client that is logged in as a user. */
+export interface Subject {
+  readonly account: Account;
+  readonly hasPassword: boolean;
+  /** The database on the nodes. */
+  readonly database: number;
+}
+
+/** Why a command is not executed. */
+export interface Refusal {
+  readonly error: string;
+  /** For ACL LOG. Null if no rule is the cause. */
+  readonly denial: Pick<Denial, 'reason' | 'object'> | null;
+}
+
+/** Null if the client may run the command. Afterwards the finder describes `args`. */
+export function refusalFor(subject: Subject, args: Arguments, finder: SlotFinder): Refusal | null {
+  const { account, hasPassword, database } = subject;
+  const slot = finder.find(args);
+  const { command } = finder;
+  const { user } = account;
+  if (account.mayDoAnything || (command?.flags ?? 0) & CommandFlag.noAuth) return null;
+  if (user === null) {
+    if (hasPassword && !ABOUT_OTHERS.test(command?.fullName ?? '')) return null;
+    return refusal(`NOPERM the rights of the user are unknown: ${account.problem}`);
+  }
+  if (command === null) return hasPassword ? null : unchecked('this command');
+  if (!command.accepts(args.count)) {
+    // A newer node may accept these arguments.
+    return hasPassword
+      ? null
+      : refusal(`ERR wrong number of arguments for '${command.fullName}' command`);
+  }
+  if (command.fullName === 'proxy') return refusalOfProxy(subject, args, finder);
+  if (!canCheck(command)) return hasPassword ? null : unchecked('this command');
+  const denial = user.check(command, args, database);
+  if (denial !== null) return { error: `NOPERM ${utf8Text(latin1Bytes(denial.message))}`, denial };
+  if (hasPassword) return null;
+  if (command.flags & CommandFlag.script) return unchecked('a script');
+  if (slot === ASK_SERVER) return unchecked('this command');
+  const option = patternOptionOf(command, args);
+  if (option === null || user.mayReadAllKeys(command, args, database)) return null;
+  return refusal(`ERR ${option} option of SORT denied due to insufficient ACL permissions.`);
+}
+
+function refusalOfProxy(subject: Subject, args: Arguments, finder: SlotFinder): Refusal | null {
+  const isAllowed = refusalFor(subject, SLOWLOG_GET, finder) === null;
+  finder.find(args);
+  if (isAllowed) return null;
+  return {
+    error: `NOPERM User ${subject.account.name} has no permissions to run the 'proxy' command, which needs those of 'slowlog|get'`,
+    denial: { reason: 'command', object: 'proxy' },
+  };
+}
+
+/** The option with which SORT reads keys that it does not name, or null. */
+function patternOptionOf({ fullName }: Command, args: Arguments): string | null {
+  if (fullName !== 'sort' && fullName !== 'sort_ro') return null;
+  for (let i = 2; i + 1 < args.count; i++) {
+    const word = wordAt(args, i);
+    const isPattern = (word === 'by' || word === 'get') && textAt(args, i + 1).includes('*');
+    if (isPattern) return word.toUpperCase();
+  }
+  return null;
+}
+
+function unchecked(what: string): Refusal {
+  return refusal(
+    `NOPERM the proxy cannot check ${what} for a user with limited rights that a certificate has logged in: log in with a password`,
+  );
+}
+
+function refusal(error: string): Refusal {
+  return { error, denial: null };
+}
