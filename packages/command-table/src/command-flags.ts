@@ -85,7 +85,7 @@ export function commandFlags(name: string, { flags = '', complexity }: CommandFa
     bit('fast', CommandFlag.fast) |
     bit('no_multi', CommandFlag.noMulti) |
     bit('admin', CommandFlag.admin) |
-    bit('skip_slowlog', CommandFlag.skipSlowLog) |
+    bit('skip_commandlog', CommandFlag.skipSlowLog) |
     bit('loading', CommandFlag.loading) |
     bit('stale', CommandFlag.stale) |
     bit('asking', CommandFlag.asking) |

@@ -95,6 +95,9 @@ export type {
   UpkeepFacts,
 } from './ports/ports.ts';
 export type {
+  FailoverPort,
+  FailoverRequest,
+  FailoverState,
   PrimaryLinkFacts,
   ReplicaFacts,
   ReplicationFacts,

@@ -272,6 +272,8 @@ export interface MemoryLimit {
   /** The limit in bytes. 0 means no limit. */
   readonly maxMemoryBytes: number;
   readonly policy: EvictionPolicy;
+  /** No key is evicted for now, whatever the policy is. */
+  readonly keepsKeys?: boolean;
   /** Number of random keys from which each evicted key is chosen. */
   readonly samples: number;
   readonly lfuLogFactor: number;

@@ -167,6 +167,7 @@ export class MemoryKeyspace implements Keyspace {
     // Do not evict while deleted data remain to be freed. The evictor also relies on it: it never meets a dropped slot.
     const hasMore = this.reclaim(RECLAIMED_PER_CALL) >= RECLAIMED_PER_CALL;
     if (hasMore || this.usedBytes <= dataBytesMax) return true;
+    if (this.#memoryLimit.keepsKeys) return false;
     return this.#evictor.run(this.#memoryLimit, () => this.usedBytes <= dataBytesMax);
   }
 

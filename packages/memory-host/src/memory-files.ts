@@ -73,7 +73,7 @@ export class MemoryFiles implements HostFiles {
     finish: (bytes: Uint8Array) => void,
     failed: (failure: FileFailure) => void,
   ): void {
-    this.#time.soon(() => {
+    const collect = (): void => {
       let piece: Uint8Array | null;
       try {
         piece = source.next();
@@ -89,7 +89,9 @@ export class MemoryFiles implements HostFiles {
       }
       if (piece.length > 0) pieces.push(piece.slice());
       this.#collect(source, pieces, finish, failed);
-    });
+    };
+    if (source.pauseMs) this.#time.after(source.pauseMs, collect);
+    else this.#time.soon(collect);
   }
 
   replaceNow(path: string, content: Uint8Array): void {

@@ -45,8 +45,8 @@ export interface FileProgress {
 export type ReplicationInput =
   /** Every 100 ms. */
   | { readonly kind: 'tick' }
-  /** Become, or stay, a replica of the primary at this address. */
-  | { readonly kind: 'follow'; readonly address: PrimaryAddress }
+  /** Become, or stay, a replica of the primary at this address. `promotes`: it is still our replica, and PSYNC FAILOVER asks it to take over. */
+  | { readonly kind: 'follow'; readonly address: PrimaryAddress; readonly promotes?: boolean }
   /** Become a primary: a promotion. */
   | { readonly kind: 'followNobody' }
   /** Clients are paused for a failover. The offset must not advance, so no PING or GETACK is appended. */

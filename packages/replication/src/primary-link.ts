@@ -74,6 +74,8 @@ export class PrimaryLink {
   #linksMade = 0;
   #loadsMade = 0;
   #attemptMs: Millis = 0;
+  /** PSYNC asks the other node to take over. Null: it does not, or has been accepted. Otherwise how often it has asked. */
+  #promotionsAsked: number | null = null;
   /** The options whose replies are still to come. */
   #asked: string[] = [];
   #sync: FullSync | null = null;
@@ -94,8 +96,9 @@ export class PrimaryLink {
   // ---- orders
   // ------------------------------------------------------------------------------------------------------------
 
-  /** `canContinue`: our writes have been counted, so the new primary may share our history. */
-  follow(address: PrimaryAddress, canContinue: boolean): void {
+  /** `canContinue`: our writes have been counted, so the new primary may share our history. `promotes`: see the input `follow`. */
+  follow(address: PrimaryAddress, canContinue: boolean, promotes = false): void {
+    this.#promotionsAsked = promotes ? 0 : null;
     if (this.state === 'none') this.canContinue = canContinue;
     else this.#end('newPrimary', '');
     this.address = address;
@@ -232,14 +235,18 @@ export class PrimaryLink {
       // An older primary may not know the option, which does no harm.
       this.#context.notice({ kind: 'primaryRefusedOption', option, reply: line });
     }
-    if (this.#asked.length > 0) return;
+    if (this.#asked.length === 0) this.#sendPsync();
+  }
+
+  #sendPsync(): void {
     const { id, offset } = this.#context.history;
+    const words = this.#asksToContinue ? ['PSYNC', id, String(offset + 1)] : ['PSYNC', '?', '-1'];
+    if (this.#promotionsAsked !== null) {
+      this.#promotionsAsked++;
+      words.push('FAILOVER');
+    }
     this.state = 'psync';
-    this.#send(
-      encodeCommand(
-        this.#asksToContinue ? ['PSYNC', id, String(offset + 1)] : ['PSYNC', '?', '-1'],
-      ),
-    );
+    this.#send(encodeCommand(words));
   }
 
   get #asksToContinue(): boolean {
@@ -248,6 +255,11 @@ export class PrimaryLink {
 
   #onPsyncReply(line: string): void {
     if (line === '') return;
+    if (this.#promotionsAsked !== null && line.startsWith('-')) {
+      this.#onPromotionRefused(line, this.#promotionsAsked > 1);
+      return;
+    }
+    this.#promotionsAsked = null;
     if (line.startsWith('+FULLRESYNC')) {
       const [, id, digits] = /^\+FULLRESYNC ([0-9a-fA-F]{40}) (\d+)$/.exec(line) ?? [];
       const offset = digits === undefined ? undefined : parseInteger(digits);
@@ -262,6 +274,14 @@ export class PrimaryLink {
       this.#beginFullSync(null, 0);
       this.#send(asciiBytes('SYNC\r\n'));
     }
+  }
+
+  /** If a link broke before the reply, the other node may have taken over already. Giving up then would leave two primaries. */
+  #onPromotionRefused(line: string, wasRepeated: boolean): void {
+    if (wasRepeated && line.includes("can't be sent to a master")) {
+      this.#promotionsAsked = null;
+      this.#sendPsync();
+    } else this.#fail('refused', line);
   }
 
   #continue(line: string): void {

@@ -99,7 +99,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
         side.tick();
         break;
       case 'follow':
-        this.#follow(input.address);
+        this.#follow(input.address, input.promotes ?? false);
         break;
       case 'followNobody':
         if (!this.#context.isPrimary) this.#promote();
@@ -176,7 +176,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     if (this.#side.table.hasRemoved) this.#side.snapshots.removed();
   }
 
-  #follow(address: PrimaryAddress): void {
+  #follow(address: PrimaryAddress, promotes: boolean): void {
     const { address: followed } = this.#link;
     if (followed !== null && followed.host === address.host && followed.port === address.port) {
       return;
@@ -189,7 +189,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
       this.#context.isPrimary = false;
       this.#side.wantsAcks = false;
     }
-    this.#link.follow(address, canContinue);
+    this.#link.follow(address, canContinue, promotes);
   }
 
   #promote(): void {

@@ -1,12 +1,11 @@
 // Hot path: per command. Decodes commands from clients: RESP arrays of bulk strings, and inline commands.
 //
-// The rules and error texts are those of Redis 7.0, including what it does not check:
-// - A length line ends at its CR, and a string at its announced length. The next byte or two are skipped, whatever they
-//   are.
+// The rules and error texts are those of Valkey 9.1:
+// - CR and LF must follow each length and each string, so a wrong length is noticed.
 // - A NUL hides the end of a line.
 // - Empty commands get no reply.
 //
-// Some results of Redis depend on how the bytes were split into packets. This decoder gives the result for single bytes.
+// Some results of Valkey depend on how the bytes were split into packets. This decoder gives the result for single bytes.
 //
 // It allocates nothing per command: arguments are ranges of the chunk, and the state is in fields.
 
@@ -167,7 +166,7 @@ export class CommandDecoder implements Arguments {
     if (bytes[at] !== STAR) return this.readInline();
     // Most commands have one to nine arguments.
     const digit = bytes[at + 1] - ZERO;
-    const isShort = at + 3 < end && bytes[at + 2] === CR && digit > 0 && digit < 10;
+    const isShort = at + 3 < end && endsLine(bytes, at + 2) && digit > 0 && digit < 10;
     const isPlain = isShort && digit <= this.limits.argumentsMax;
     if (isPlain) input.at = at + 4;
     const count = isPlain ? digit : this.readCount();
@@ -196,7 +195,7 @@ export class CommandDecoder implements Arguments {
 
   /**
    * The fast path: reads arguments while they are complete, within all limits, and have the usual length line. That line is `$`, a number
-   * without leading zeros, CR and one more byte.
+   * without leading zeros, CR and LF.
    */
   private readUsualArguments(): void {
     const { input, starts, ends } = this;
@@ -219,6 +218,7 @@ export class CommandDecoder implements Arguments {
       }
       const stop = (cr + 2 + length) | 0;
       if (byte !== CR || length > lengthMax || ((stop + 2) | 0) > end) break;
+      if (bytes[(cr + 1) | 0] !== LF || !endsLine(bytes, stop)) break;
       starts[count] = cr + 2;
       ends[count] = stop;
       count = (count + 1) | 0;
@@ -237,6 +237,7 @@ export class CommandDecoder implements Arguments {
     const stop = input.at + this.bulkLength;
     if (stop > this.stopMax) this.fail('COMMAND_TOO_LONG', 'too big command');
     if (stop + 2 > input.end) return false;
+    this.checkLineEnd(stop);
     if (count === this.starts.length) this.resizeRanges(2 * count, count);
     this.starts[count] = input.at;
     this.ends[count] = stop;
@@ -256,6 +257,7 @@ export class CommandDecoder implements Arguments {
       this.checkLine(start, 'MULTIBULK_COUNT_TOO_LONG', 'too big mbulk count string');
       return -1;
     }
+    this.checkLineEnd(cr);
     const count = parseInteger(input.bytes, start + 1, cr);
     const most = limits.unauthenticated ? DEFAULT_COMMAND_LIMITS.argumentsMax : limits.argumentsMax;
     if (count === undefined || count > most) {
@@ -283,6 +285,7 @@ export class CommandDecoder implements Arguments {
         bytes[start] === CR || bytes[start] === LF ? ' ' : String.fromCharCode(bytes[start]);
       this.fail('EXPECTED_BULK', `expected '$', got '${got}'`);
     }
+    this.checkLineEnd(cr);
     const length = parseInteger(bytes, start + 1, cr);
     const most = limits.unauthenticated ? DEFAULT_COMMAND_LIMITS.bulkBytesMax : limits.bulkBytesMax;
     if (length === undefined || length < 0 || length > most) {
@@ -345,6 +348,10 @@ export class CommandDecoder implements Arguments {
     if (end - start > inlineBytesMax && !lacksOne) this.fail(code, text);
   }
 
+  private checkLineEnd(at: number): void {
+    if (!endsLine(this.input.bytes, at)) this.fail('INVALID_CRLF', 'invalid CRLF in request');
+  }
+
   private fail(code: ProtocolErrorCode, text: string): never {
     this.failure = new ProtocolError(code, `Protocol error: ${text}`);
     throw this.failure;
@@ -369,4 +376,8 @@ export class CommandDecoder implements Arguments {
     this.starts.set(starts.subarray(0, used));
     this.ends.set(ends.subarray(0, used));
   }
+}
+
+function endsLine(bytes: Uint8Array, at: number): boolean {
+  return bytes[at] === CR && bytes[(at + 1) | 0] === LF;
 }

@@ -1,6 +1,6 @@
-// Inline commands: lines that a person types into a terminal. The quoting rules are those of Redis and its redis.conf. In
+// Inline commands: lines that a person types into a terminal. The quoting rules are those of Valkey 9.1. In
 // double quotes, \n \r \t \b \a \xHH are escapes, and \ before any other byte stands for that byte. In single quotes,
-// only \' is an escape. After a closing quote there must be white space or the end of the line.
+// only \' is an escape. Quoted and unquoted parts without white space between them are one argument.
 
 const SPACE = 0x20;
 const TAB = 0x09;
@@ -36,13 +36,12 @@ export function splitInline(line: Uint8Array): number[] | undefined {
       const byte = line[at];
       if (byte === DOUBLE_QUOTE || byte === SINGLE_QUOTE) {
         const close = byte === DOUBLE_QUOTE ? closeDouble(line, at + 1) : closeSingle(line, at + 1);
-        if (close < 0 || (close + 1 < line.length && !isSpace(line[close + 1]))) return undefined;
+        if (close < 0) return undefined;
         to =
           byte === DOUBLE_QUOTE
             ? unescapeDouble(line, at + 1, close, to)
             : unescapeSingle(line, at + 1, close, to);
         at = close + 1;
-        open = false;
       } else if (byte === SPACE || byte === TAB || byte === LF || byte === CR) {
         open = false;
       } else {

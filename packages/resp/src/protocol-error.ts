@@ -14,6 +14,8 @@ export type ProtocolErrorCode =
   | 'BULK_COUNT_TOO_LONG'
   /** An argument does not begin with `$`. */
   | 'EXPECTED_BULK'
+  /** A length or a string of a command is not followed by CR and LF. */
+  | 'INVALID_CRLF'
   /** An inline command is too long. */
   | 'INLINE_TOO_LONG'
   /** An inline command has unbalanced quotes. */

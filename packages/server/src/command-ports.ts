@@ -51,15 +51,17 @@ export function commandPorts(parts: CommandPortsParts): Ports {
     config: {
       renamedCommands: config.renamedCommands.names,
       entries: () => config.entries(),
-      set: (pairs) => config.set(pairs),
-      rewrite: () => rewriteConfig(options),
+      hiddenValue: (name) => config.hiddenValue(name),
+      set: (pairs, isLocal) => config.set(pairs, isLocal),
+      rewrite: (withDefaults) => rewriteConfig(options, withDefaults),
     },
     server: {
       facts: () => ({ ...facts(parts), runId, startedAtMs }),
       isReady: () => notReadyReason(server) === null,
-      shutdown: (request) => {
+      shutdown: (request, failed) => {
         server.stop(request, (hasEnded) => {
           if (hasEnded) options.onShutdown?.();
+          else failed?.();
         });
         return true;
       },
@@ -79,6 +81,9 @@ export function commandPorts(parts: CommandPortsParts): Ports {
       },
       sleep: (seconds) => host.process.sleep(seconds),
       log: (text) => log.warning(`DEBUG LOG: ${text}`),
+      pauseTimers: (isPaused) => {
+        server.heartbeat.isPaused = isPaused;
+      },
     },
     cluster: null,
     replication: server.replication,
@@ -94,6 +99,7 @@ function facts({
   options,
   upkeep,
   rates,
+  shutdown,
 }: CommandPortsParts): Omit<ReturnType<Ports['server']['facts']>, 'runId' | 'startedAtMs'> {
   const { traffic } = server.clients;
   const { perSecond } = rates();
@@ -113,6 +119,9 @@ function facts({
     writes: traffic.writes,
     replyBufferShrinks: traffic.replyBufferShrinks,
     replyBufferExpands: traffic.replyBufferExpands,
+    inputLimitCloses: traffic.inputLimitCloses,
+    outputLimitCloses: traffic.outputLimitCloses,
+    shutdownInMs: shutdown().waitLeftMs,
     upkeep: upkeep().facts(),
     inputBytesPerSecond: perSecond.inputBytes,
     outputBytesPerSecond: perSecond.outputBytes,
@@ -128,13 +137,16 @@ function resetStats({ server, upkeep, rates }: CommandPortsParts): void {
   rates().reset();
 }
 
-function rewriteConfig(options: ServerOptions): ReturnType<Ports['config']['rewrite']> {
+function rewriteConfig(
+  options: ServerOptions,
+  withDefaults = false,
+): ReturnType<Ports['config']['rewrite']> {
   const { host, config, log } = options;
   const { files } = host;
   const path = options.configFile ?? '';
   if (path === '') return { kind: 'noFile' };
   try {
-    files.replaceNow(path, rewriteConfigFile(files.read(path), config));
+    files.replaceNow(path, rewriteConfigFile(files.read(path), config, withDefaults));
   } catch (error) {
     const reason = errorText(error);
     log.warning(`CONFIG REWRITE failed: ${reason}`);

@@ -12,6 +12,8 @@ const BUSY_INTERVAL_MS = 100;
 const IDLE_AFTER_BEATS = 30;
 
 export class Heartbeat {
+  /** DEBUG PAUSE-CRON: no listener is called. */
+  isPaused = false;
   readonly #time: HostTime;
   readonly #guard: Guard;
   readonly #idleIntervalMs: () => number;
@@ -70,6 +72,7 @@ export class Heartbeat {
     this.#isIdle = this.#beatsWithoutEvent > IDLE_AFTER_BEATS;
     // Scheduled first, so that an error that ends this turn does not stop the clock.
     this.#schedule();
+    if (this.isPaused) return;
     for (const [listener, doing] of this.#listeners) this.#guard.run(doing, listener);
   }
 }

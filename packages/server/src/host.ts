@@ -204,6 +204,8 @@ export interface ByteSource {
    * between. A piece is valid until the next one is asked for. What it throws ends the replacement.
    */
   next(): Uint8Array | null;
+  /** After an empty piece: how long to wait before the next one is asked for. Missing or 0: until the next turn. */
+  readonly pauseMs?: number;
   /** Nothing more will be asked for. */
   close(): void;
 }

@@ -26,9 +26,13 @@ export function newSeed(host: Host): number {
   return words(host, 1)[0];
 }
 
-/** A key for hash functions: clients must not find keys that collide. */
-export function newHashKey(host: Host): { readonly low: number; readonly high: number } {
-  const [low, high] = words(host, 2);
+/** A key for hash functions: clients must not find keys that collide. Servers with the same `hash-seed` get the same key. */
+export function newHashKey(host: Host, seed = ''): { readonly low: number; readonly high: number } {
+  let [low, high] = seed === '' ? words(host, 2) : [0, 0];
+  for (const byte of new TextEncoder().encode(seed)) {
+    const random = seededRandom(low, high, byte, 1);
+    [low, high] = [random.uint32(), random.uint32()];
+  }
   return { low, high };
 }
 

@@ -7,6 +7,7 @@ import type { Clocks } from './clocks.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import type { Config } from './config/config.ts';
 import type { Guard } from './guard.ts';
+import type { Heartbeat } from './heartbeat.ts';
 import type { Host, Log } from './host.ts';
 import type { Instruments } from './instruments.ts';
 import type { SlotExports } from './migration/slot-exports.ts';
@@ -45,6 +46,7 @@ export interface ServerParts {
   readonly keyspace: Keyspace;
   readonly cluster: ClusterNode | null;
   readonly guard: Guard;
+  readonly heartbeat: Heartbeat;
   readonly clocks: Clocks;
   path(directive: string): string;
   stop(request: ShutdownRequest, done: (hasEnded: boolean) => void): void;

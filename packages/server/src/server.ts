@@ -67,6 +67,8 @@ export class Server implements ServerParts {
   readonly #ports: { -readonly [Name in keyof Ports]: Ports[Name] };
   readonly #housekeeping = () => this.#onBeat();
   #cluster: ClusterNode | null = null;
+  /** The callbacks of {@link stop} while a shutdown is being prepared. */
+  readonly #awaitingStop: ((hasEnded: boolean) => void)[] = [];
   #secondAtMs = 0;
 
   constructor(options: ServerOptions) {
@@ -84,7 +86,7 @@ export class Server implements ServerParts {
     this.keyspace = new MemoryKeyspace({
       databases: config.number(isCluster ? 'cluster-databases' : 'databases'),
       bySlot: isCluster,
-      hashKey: newHashKey(host),
+      hashKey: newHashKey(host, config.text('hash-seed')),
     });
     this.persistence = new Persistence({
       host,
@@ -185,6 +187,7 @@ export class Server implements ServerParts {
       keyspace: this.keyspace,
       guard: this.guard,
       expires: () => this.processor.expiresKeys,
+      expired: (tookMs) => this.processor.noteLatency('expire-cycle', tookMs),
       evict: () => this.processor.evictKeys(),
       deleteLeavingKeys: (limit) => this.processor.deleteLeavingKeys(limit),
     });
@@ -430,6 +433,11 @@ export class Server implements ServerParts {
    * shutdown was called off.
    */
   stop(request: ShutdownRequest, done: (hasEnded: boolean) => void): void {
+    // A second request must not cut the first one short, unless it gives the data up.
+    if (this.#awaitingStop.length > 0 && request.save !== 'nosave') {
+      this.#awaitingStop.push(done);
+      return;
+    }
     const wasRunning = this.state === 'running';
     this.#log.warning('User requested shutdown...');
     this.state = 'stopping';
@@ -437,13 +445,17 @@ export class Server implements ServerParts {
       this.#release(true, () => done(true));
       return;
     }
+    this.#awaitingStop.push(done);
+    const report = (hasEnded: boolean): void => {
+      for (const one of this.#awaitingStop.splice(0)) one(hasEnded);
+    };
     const prepared = (mayEnd: boolean): void => {
       if (mayEnd) {
-        this.#release(true, () => done(true));
+        this.#release(true, () => report(true));
         return;
       }
       this.state = 'running';
-      done(false);
+      report(false);
     };
     this.processor.endScript(this.#shutdown.saves(request), () =>
       this.#shutdown.prepare(request, prepared),

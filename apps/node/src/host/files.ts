@@ -3,7 +3,7 @@
 import { closeSync, fstatSync, openSync, read, readFileSync, statSync, write } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import {
   errorCode,
@@ -94,7 +94,7 @@ function unlessMissing<T>(step: 'open' | 'read', path: string, act: () => T): T 
 async function* piecesOf(source: ByteSource): AsyncGenerator<Uint8Array, void> {
   try {
     for (;;) {
-      await nextTurn();
+      await (source.pauseMs ? delay(source.pauseMs) : nextTurn());
       const piece = source.next();
       if (piece === null) return;
       if (piece.length > 0) yield piece;

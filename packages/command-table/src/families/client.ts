@@ -1,7 +1,39 @@
-// CLIENT and its subcommands. Facts as Redis 7.0.15 gives them, words our own.
+// CLIENT and its subcommands. Facts as Valkey 9.1 gives them, words our own.
 
-import { arg, block, oneOf, token } from '../arguments.ts';
+import { type ArgumentSpec, arg, oneOf, token } from '../arguments.ts';
 import type { CommandFacts } from '../facts.ts';
+
+const TYPES = ['normal', 'master', 'primary', 'slave', 'replica', 'pubsub'].map((name) =>
+  token(name, name.toUpperCase()),
+);
+
+/** The filters that have an opposite, with `prefix` before their words. */
+function negatableFilters(prefix: '' | 'NOT-'): ArgumentSpec[] {
+  const named = (word: string, flags = 'optional') => ({ token: prefix + word, flags });
+  return [
+    oneOf('client-type', TYPES, named('TYPE')),
+    arg('client-id', 'integer', named('ID', 'optional multiple')),
+    arg('username', 'string', named('USER')),
+    arg('addr', 'string', named('ADDR')),
+    arg('laddr', 'string', named('LADDR')),
+    arg('name', 'string', named('NAME')),
+    arg('flags', 'string', named('FLAGS')),
+    arg('lib-name', 'string', named('LIB-NAME')),
+    arg('lib-ver', 'string', named('LIB-VER')),
+    arg('db', 'integer', named('DB')),
+    arg('capa', 'string', named('CAPA')),
+    arg('ip', 'string', named('IP')),
+  ];
+}
+
+/** Of CLIENT LIST and CLIENT KILL. */
+const FILTERS: readonly ArgumentSpec[] = [
+  ...negatableFilters(''),
+  oneOf('skipme', [token('yes', 'YES'), token('no', 'NO')], { token: 'SKIPME', flags: 'optional' }),
+  arg('maxage', 'integer', { token: 'MAXAGE', flags: 'optional' }),
+  arg('idle', 'integer', { token: 'IDLE', flags: 'optional' }),
+  ...negatableFilters('NOT-'),
+];
 
 export const CLIENT = [
   {
@@ -15,7 +47,7 @@ export const CLIENT = [
       {
         name: 'caching',
         arity: 3,
-        flags: 'noscript loading stale',
+        flags: 'noscript loading stale allow_busy',
         categories: 'connection',
         since: '6.0.0',
         group: 'connection',
@@ -24,9 +56,20 @@ export const CLIENT = [
         arguments: [oneOf('mode', [token('yes', 'YES'), token('no', 'NO')])],
       },
       {
+        name: 'capa',
+        arity: -3,
+        flags: 'noscript loading stale allow_busy',
+        categories: 'connection',
+        since: '8.0.0',
+        group: 'connection',
+        summary: 'Announces what the client can do, such as following a REDIRECT',
+        complexity: 'O(N), N capabilities',
+        arguments: [arg('capability', 'string', { flags: 'multiple' })],
+      },
+      {
         name: 'getname',
         arity: 2,
-        flags: 'noscript loading stale',
+        flags: 'noscript loading stale allow_busy',
         categories: 'connection',
         since: '2.6.9',
         group: 'connection',
@@ -36,7 +79,7 @@ export const CLIENT = [
       {
         name: 'getredir',
         arity: 2,
-        flags: 'noscript loading stale',
+        flags: 'noscript loading stale allow_busy',
         categories: 'connection',
         since: '6.0.0',
         group: 'connection',
@@ -56,12 +99,23 @@ export const CLIENT = [
       {
         name: 'id',
         arity: 2,
-        flags: 'noscript loading stale',
+        flags: 'noscript loading stale allow_busy',
         categories: 'connection',
         since: '5.0.0',
         group: 'connection',
         summary: 'Tells the number of the connection',
         complexity: 'O(1)',
+      },
+      {
+        name: 'import-source',
+        arity: 3,
+        flags: 'noscript loading stale',
+        categories: 'connection',
+        since: '8.1.0',
+        group: 'connection',
+        summary: 'Marks the connection as the source of an import, which sees expired keys',
+        complexity: 'O(1)',
+        arguments: [oneOf('enabled', [token('on', 'ON'), token('off', 'OFF')])],
       },
       {
         name: 'info',
@@ -86,28 +140,7 @@ export const CLIENT = [
         arguments: [
           oneOf('filter', [
             arg('ip:port', 'string', { deprecatedSince: '2.8.12' }),
-            oneOf(
-              'new-format',
-              [
-                arg('client-id', 'integer', { token: 'ID', since: '2.8.12', flags: 'optional' }),
-                oneOf(
-                  'normal_master_slave_pubsub',
-                  [
-                    token('normal', 'NORMAL'),
-                    token('master', 'MASTER', { since: '3.2.0' }),
-                    token('slave', 'SLAVE'),
-                    token('replica', 'REPLICA', { since: '5.0.0' }),
-                    token('pubsub', 'PUBSUB'),
-                  ],
-                  { token: 'TYPE', since: '2.8.12', flags: 'optional' },
-                ),
-                arg('username', 'string', { token: 'USER', flags: 'optional' }),
-                arg('ip:port', 'string', { token: 'ADDR', flags: 'optional' }),
-                arg('ip:port', 'string', { token: 'LADDR', since: '6.2.0', flags: 'optional' }),
-                arg('yes/no', 'string', { token: 'SKIPME', flags: 'optional' }),
-              ],
-              { flags: 'multiple' },
-            ),
+            oneOf('new-format', FILTERS, { flags: 'multiple' }),
           ]),
         ],
       },
@@ -121,28 +154,12 @@ export const CLIENT = [
         group: 'connection',
         summary: 'Describes the connections that pass filters',
         complexity: 'O(N), N connections',
-        arguments: [
-          oneOf(
-            'normal_master_replica_pubsub',
-            [
-              token('normal', 'NORMAL'),
-              token('master', 'MASTER'),
-              token('replica', 'REPLICA'),
-              token('pubsub', 'PUBSUB'),
-            ],
-            { token: 'TYPE', since: '5.0.0', flags: 'optional' },
-          ),
-          block('id', [arg('client-id', 'integer', { flags: 'multiple' })], {
-            token: 'ID',
-            since: '6.2.0',
-            flags: 'optional',
-          }),
-        ],
+        arguments: FILTERS,
       },
       {
         name: 'no-evict',
         arity: 3,
-        flags: 'admin noscript loading stale',
+        flags: 'admin noscript loading stale allow_busy',
         categories: 'connection',
         since: '7.0.0',
         group: 'connection',
@@ -153,7 +170,7 @@ export const CLIENT = [
       {
         name: 'no-touch',
         arity: 3,
-        flags: 'noscript loading stale',
+        flags: 'noscript loading stale allow_busy',
         categories: 'connection',
         since: '7.2.0',
         group: 'connection',
@@ -181,7 +198,7 @@ export const CLIENT = [
       {
         name: 'reply',
         arity: 3,
-        flags: 'noscript loading stale',
+        flags: 'noscript loading stale no_multi allow_busy',
         categories: 'connection',
         since: '3.2.0',
         group: 'connection',
@@ -194,8 +211,9 @@ export const CLIENT = [
       {
         name: 'setinfo',
         arity: 4,
-        flags: 'noscript loading stale',
+        flags: 'noscript loading stale allow_busy',
         categories: 'connection',
+        tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '7.2.0',
         group: 'connection',
         summary: 'Names the library that the client uses, or its version',
@@ -210,8 +228,9 @@ export const CLIENT = [
       {
         name: 'setname',
         arity: 3,
-        flags: 'noscript loading stale',
+        flags: 'noscript loading stale allow_busy',
         categories: 'connection',
+        tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '2.6.9',
         group: 'connection',
         summary: 'Names the connection',

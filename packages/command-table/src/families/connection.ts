@@ -65,7 +65,7 @@ export const CONNECTION = [
   {
     name: 'select',
     arity: 2,
-    flags: 'loading stale fast',
+    flags: 'loading stale fast allow_busy',
     categories: 'connection',
     since: '1.0.0',
     group: 'connection',

@@ -1,10 +1,68 @@
-// What the server does and did. Facts as Redis 7.0.15 gives them, words our own.
+// What the server does and did. Facts as Valkey 9.1 gives them, words our own.
 
-import { arg, key } from '../arguments.ts';
+import { arg, key, oneOf, token } from '../arguments.ts';
 import type { CommandFacts } from '../facts.ts';
 import { keyAt } from '../key-spec.ts';
 
+const LOG_TYPE = oneOf('type', [
+  token('slow', 'SLOW'),
+  token('large-request', 'LARGE-REQUEST'),
+  token('large-reply', 'LARGE-REPLY'),
+]);
+
 export const MONITORING = [
+  {
+    name: 'commandlog',
+    arity: -2,
+    since: '8.1.0',
+    group: 'server',
+    summary: 'Shows commands that were slow, were large, or had large replies',
+    complexity: 'as the subcommand',
+    subcommands: [
+      {
+        name: 'get',
+        arity: 4,
+        flags: 'admin loading stale',
+        tips: 'request_policy:all_nodes nondeterministic_output',
+        since: '8.1.0',
+        group: 'server',
+        summary: 'Lists entries of one log, the latest first',
+        complexity: 'O(N), N entries asked for',
+        arguments: [arg('count', 'integer'), LOG_TYPE],
+      },
+      {
+        name: 'help',
+        arity: 2,
+        flags: 'loading stale',
+        since: '8.1.0',
+        group: 'server',
+        summary: 'Prints the subcommands',
+        complexity: 'O(1)',
+      },
+      {
+        name: 'len',
+        arity: 3,
+        flags: 'admin loading stale',
+        tips: 'request_policy:all_nodes response_policy:agg_sum nondeterministic_output',
+        since: '8.1.0',
+        group: 'server',
+        summary: 'Counts the entries of one log',
+        complexity: 'O(1)',
+        arguments: [LOG_TYPE],
+      },
+      {
+        name: 'reset',
+        arity: 3,
+        flags: 'admin loading stale',
+        tips: 'request_policy:all_nodes response_policy:all_succeeded',
+        since: '8.1.0',
+        group: 'server',
+        summary: 'Removes every entry of one log',
+        complexity: 'O(N), N entries',
+        arguments: [LOG_TYPE],
+      },
+    ],
+  },
   {
     name: 'slowlog',
     arity: -2,
@@ -129,7 +187,7 @@ export const MONITORING = [
         name: 'reset',
         arity: -2,
         flags: 'admin noscript loading stale',
-        tips: 'request_policy:all_nodes response_policy:all_succeeded',
+        tips: 'request_policy:all_nodes response_policy:agg_sum',
         since: '2.8.13',
         group: 'server',
         summary: 'Removes the samples of some events or of all',
@@ -167,6 +225,7 @@ export const MONITORING = [
       {
         name: 'malloc-stats',
         arity: 2,
+        flags: 'loading',
         tips: 'nondeterministic_output request_policy:all_shards response_policy:special',
         since: '4.0.0',
         group: 'server',
@@ -176,6 +235,7 @@ export const MONITORING = [
       {
         name: 'purge',
         arity: 2,
+        flags: 'loading',
         tips: 'request_policy:all_shards response_policy:all_succeeded',
         since: '4.0.0',
         group: 'server',

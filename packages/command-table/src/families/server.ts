@@ -1,4 +1,4 @@
-// The server: data set, configuration, modules, the command table. Facts as Redis 7.0.15 gives them, words our own.
+// The server: data set, configuration, modules, the command table. Facts as Valkey 9.1 gives them, words our own.
 
 import { arg, block, oneOf, token } from '../arguments.ts';
 import type { CommandFacts } from '../facts.ts';
@@ -51,7 +51,7 @@ export const SERVER = [
       },
       {
         name: 'getkeys',
-        arity: -4,
+        arity: -3,
         flags: 'loading stale',
         categories: 'connection',
         since: '2.8.13',
@@ -61,7 +61,7 @@ export const SERVER = [
       },
       {
         name: 'getkeysandflags',
-        arity: -4,
+        arity: -3,
         flags: 'loading stale',
         categories: 'connection',
         since: '7.0.0',
@@ -146,6 +146,7 @@ export const SERVER = [
         name: 'resetstat',
         arity: 2,
         flags: 'admin noscript loading stale',
+        tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '2.0.0',
         group: 'server',
         summary: 'Puts the counters of INFO back to zero',
@@ -155,6 +156,7 @@ export const SERVER = [
         name: 'rewrite',
         arity: 2,
         flags: 'admin noscript loading stale',
+        tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '2.8.0',
         group: 'server',
         summary: 'Writes the configuration into its file',

@@ -1,4 +1,4 @@
-// Transactions. Facts as Redis 7.0.15 gives them, words our own.
+// Transactions. Facts as Valkey 9.1 gives them, words our own.
 
 import { key } from '../arguments.ts';
 import type { CommandFacts } from '../facts.ts';
@@ -8,7 +8,7 @@ export const TRANSACTIONS = [
   {
     name: 'multi',
     arity: 1,
-    flags: 'noscript loading stale fast allow_busy',
+    flags: 'noscript loading stale fast no_multi allow_busy',
     categories: 'transaction',
     since: '1.2.0',
     group: 'transactions',
@@ -18,7 +18,7 @@ export const TRANSACTIONS = [
   {
     name: 'exec',
     arity: 1,
-    flags: 'noscript loading stale skip_slowlog',
+    flags: 'noscript loading stale skip_commandlog',
     categories: 'transaction',
     since: '1.2.0',
     group: 'transactions',
@@ -38,7 +38,7 @@ export const TRANSACTIONS = [
   {
     name: 'watch',
     arity: -2,
-    flags: 'noscript loading stale fast allow_busy',
+    flags: 'noscript loading stale fast no_multi allow_busy',
     categories: 'transaction',
     keys: [keyRange(1, -1, 'RO')],
     since: '2.2.0',

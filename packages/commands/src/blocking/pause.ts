@@ -4,8 +4,11 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Session } from '../sessions/session.ts';
 
-/** `keys` holds back writes, CLUSTER SETSLOT, and the reads of keys by clients that have not sent READONLY. */
-export type PauseMode = 'write' | 'keys' | 'all';
+/**
+ * `redirects` holds back writes, and the reads that a replica would answer with REDIRECT. `keys` holds back writes, CLUSTER SETSLOT, and
+ * the reads of keys by clients that have not sent READONLY.
+ */
+export type PauseMode = 'write' | 'redirects' | 'keys' | 'all';
 export type PausePurpose = 'client' | 'failover' | 'shutdown' | 'disk';
 
 interface RunningPause {
@@ -16,12 +19,19 @@ interface RunningPause {
 const STRICTNESS: Readonly<Record<PauseMode | 'none', number>> = {
   none: 0,
   write: 1,
-  keys: 2,
-  all: 3,
+  redirects: 2,
+  keys: 3,
+  all: 4,
 };
 
 function stricter(mode: PauseMode, other: PauseMode | null): PauseMode {
   return other !== null && STRICTNESS[other] > STRICTNESS[mode] ? other : mode;
+}
+
+/** Whether a replica outside of a cluster sends commands with these {@link CommandFlag} bits to its primary. */
+export function isRedirected(session: Session, flags: number): boolean {
+  const redirected = CommandFlag.write | (session.readonly ? 0 : CommandFlag.readonly);
+  return session.followsRedirects && (flags & redirected) !== 0;
 }
 
 export class Pause {
@@ -35,6 +45,15 @@ export class Pause {
   /** `onChange` is called when {@link mode} has changed. */
   constructor(onChange: (isWeaker: boolean) => void) {
     this.#onChange = onChange;
+  }
+
+  /** The longest of the pauses that set {@link mode}. Null while nothing is paused. */
+  get decisive(): { readonly purpose: PausePurpose; readonly endMs: number } | null {
+    let longest = null;
+    for (const [purpose, { mode, endMs }] of this.#running) {
+      if (mode === this.mode && endMs > (longest?.endMs ?? -1)) longest = { purpose, endMs };
+    }
+    return longest;
   }
 
   /** A pause that is running becomes stricter or longer, never weaker or shorter. */
@@ -68,6 +87,7 @@ export class Pause {
     const isExec = (command.flags & CommandFlag.exec) !== 0;
     const flags = isExec ? (session.transaction?.flags ?? 0) : command.flags;
     if (this.holdsFlags(flags)) return true;
+    if (this.mode === 'redirects') return isRedirected(session, flags);
     const readsKeys = (flags & CommandFlag.readonly) !== 0 && (isExec || command.keys.length > 0);
     if (this.mode !== 'keys') return false;
     // A replica that has taken over would not learn that the slot is open.

@@ -18,6 +18,7 @@
 //        they began to wait. If nothing is left for a client, it waits on, and keeps its place and its deadline.
 //        So does a client whose command the gate holds back.
 //      - The server has become a replica: clients that wait for replicas or keys get an error and are disconnected.
+//        Outside of a cluster, readers that have sent READONLY wait on, and clients that follow redirects get REDIRECT.
 //   5. The client is ready again. The host is told to go on with it (`SessionTransport.resume`), and does so at the end of the turn:
 //      first the kept commands, then the kept bytes. So the client that has ended the wait runs all its commands first, and
 //      all commands of one waiting client run before those of the next.
@@ -25,13 +26,16 @@
 // A client that disconnects or is killed is forgotten, in whatever state it is: it is never served, and its kept commands
 // never run.
 
+import { CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
+import type { CommandObserver } from '../engine/observer.ts';
 import { applyReplyMode } from '../sessions/reply-mode.ts';
 import type { Session, Wait } from '../sessions/session.ts';
+import { keyName } from '../sessions/sessions-by-name.ts';
 import type { ServerStats } from '../statistics/stats.ts';
 import { type AwaitedKey, AwaitedKeys } from './awaited-keys.ts';
-import { WaitForKeys, WaitForRemainingReplicas, WaitForReplicas } from './waits.ts';
+import { isBlocking, WaitForKeys, WaitForRemainingReplicas, WaitForReplicas } from './waits.ts';
 
 const UNBLOCKED = 'UNBLOCKED client unblocked via CLIENT UNBLOCK';
 const ROLE_CHANGED =
@@ -49,6 +53,7 @@ export interface KeyServer {
 
 export class WaitingClients {
   readonly #stats: ServerStats;
+  readonly #observer: CommandObserver;
   /** In the order in which they began to wait. */
   readonly #sessions = new Set<Session>();
   readonly #awaitedKeys = new AwaitedKeys();
@@ -57,7 +62,8 @@ export class WaitingClients {
   /** The wait of the client whose command runs again. */
   #retried: Wait | null = null;
 
-  constructor(stats: ServerStats) {
+  constructor(stats: ServerStats, observer: CommandObserver) {
+    this.#observer = observer;
     this.#stats = stats;
   }
 
@@ -113,6 +119,10 @@ export class WaitingClients {
 
   /** The reply begins after the first `before` bytes. */
   #end(session: Session, before: number): void {
+    if (session.blockedCall !== null) {
+      const { command, args, tookUs } = session.blockedCall;
+      this.#observer.finished(command, session, args, tookUs, session.reply.length - before);
+    }
     this.cancel(session);
     applyReplyMode(session, before);
     session.transport.wake();
@@ -124,7 +134,9 @@ export class WaitingClients {
     session.transport.resume?.();
   }
 
-  #answerError(session: Session, text: string): void {
+  /** `counts`: those of the statistics that the command is added to. */
+  #answerError(session: Session, text: string, counts = this.#stats.rejected): void {
+    if (session.blockedCall !== null) counts[session.blockedCall.command.id]++;
     this.answer(session, () => {
       session.reply.error(text);
       this.#stats.countError(text);
@@ -165,18 +177,25 @@ export class WaitingClients {
   /** CLIENT UNBLOCK: as if the time of the wait were over, or with an error. False if the client is not blocked. */
   unblock(session: Session, asError: boolean): boolean {
     const { waitsFor } = session;
-    if (waitsFor === null || !canBeEnded(waitsFor)) return false;
+    if (waitsFor === null || !isBlocking(waitsFor)) return false;
     if (asError) this.#answerError(session, UNBLOCKED);
     else this.#giveUp(session, waitsFor);
     return true;
   }
 
-  /** The server has become a replica: only a primary has what these clients wait for. */
-  roleChanged(): void {
+  /** The server has become a replica: only a primary has what these clients wait for. Without a `redirection`, all are disconnected. */
+  roleChanged(redirection: string | null): void {
     for (const session of this.#sessions) {
+      const wait = session.waitsFor;
       // SETSLOT has a reply of its own. It may be the command that changes the role.
-      if (session.waitsFor instanceof WaitForRemainingReplicas) continue;
-      if (session.waitsFor === null || !canBeEnded(session.waitsFor)) continue;
+      if (wait === null || !isBlocking(wait) || wait instanceof WaitForRemainingReplicas) continue;
+      if (redirection !== null && wait instanceof WaitForKeys) {
+        if (session.readonly && (wait.command.flags & CommandFlag.write) === 0) continue;
+        if (session.followsRedirects) {
+          this.#answerError(session, redirection);
+          continue;
+        }
+      }
       session.closeAfterReply = true;
       this.#answerError(session, ROLE_CHANGED);
     }
@@ -193,6 +212,7 @@ export class WaitingClients {
     const wait = session.waitsFor;
     if (wait === null) return;
     session.waitsFor = null;
+    session.blockedCall = null;
     this.#sessions.delete(session);
     if (wait instanceof WaitForKeys) this.#awaitedKeys.remove(session, wait);
     if (wait instanceof WaitForReplicas) wait.end();
@@ -203,6 +223,16 @@ export class WaitingClients {
   /** How many keys clients wait for. */
   get keyCount(): number {
     return this.#awaitedKeys.size;
+  }
+
+  /** How many of them end a wait when they are deleted. */
+  get guardedKeyCount(): number {
+    const names = new Set<string>();
+    for (const { waitsFor } of this.#sessions) {
+      if (!(waitsFor instanceof WaitForKeys) || waitsFor.removalError === null) continue;
+      for (const key of waitsFor.keys) names.add(keyName(waitsFor.database, key));
+    }
+    return names.size;
   }
 
   /** Keys that clients wait for have changed: {@link retry} has to be called when the command is over. */
@@ -245,7 +275,9 @@ export class WaitingClients {
         else if (isReady) {
           this.runAgain(session, wait, () => server.run(session, wait, key));
           kind = server.kindOf(key);
-        } else if (wait.removalError !== null) this.#answerError(session, wait.removalError);
+        } else if (wait.removalError !== null) {
+          this.#answerError(session, wait.removalError, this.#stats.failed);
+        }
       }
     }
   }
@@ -273,9 +305,4 @@ export class WaitingClients {
     session.waitsFor = wait;
     this.#end(session, before);
   }
-}
-
-/** All others end by themselves soon. */
-function canBeEnded({ kind }: Wait): boolean {
-  return kind === 'replicas' || kind === 'keys';
 }

@@ -30,7 +30,7 @@ export const UNTIL_TRANSFERRED: Wait = {
   giveUp: () => undefined,
 };
 
-/** SAVE and DEBUG LOADAOF: the end of their work, which answers the client. */
+/** SAVE, SHUTDOWN and DEBUG LOADAOF: the end of their work, which answers the client. */
 export const UNTIL_SAVED: Wait = { kind: 'save', deadlineMs: FOREVER_MS, giveUp: () => undefined };
 
 /** EVAL, FCALL or EXEC with a script that is paused: the next part of the script. */
@@ -157,4 +157,9 @@ export class WaitForKeys implements Wait {
   giveUp(reply: ReplyWriter): void {
     reply.nullArray();
   }
+}
+
+/** Whether the client has asked for this wait, and CLIENT UNBLOCK can end it. All others end by themselves soon. */
+export function isBlocking({ kind }: Wait): boolean {
+  return kind === 'replicas' || kind === 'keys';
 }

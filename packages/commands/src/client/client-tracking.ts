@@ -110,21 +110,29 @@ function prefixConflictOf(
   before: TrackingState | null,
 ): string | null {
   if (!broadcast) return null;
-  const overlap = (a: string, b: string): boolean => a.startsWith(b) || b.startsWith(a);
-  const rule = 'Prefixes for a single client must not overlap.';
-  for (const [i, prefix] of prefixes.entries()) {
-    for (const old of before?.prefixes ?? []) {
-      if (overlap(prefix, old)) {
-        return `ERR Prefix '${prefix}' overlaps with an existing prefix '${old}'. ${rule}`;
-      }
-    }
-    for (const other of prefixes.slice(i + 1)) {
-      if (overlap(prefix, other)) {
-        return `ERR Prefix '${prefix}' overlaps with another provided prefix '${other}'. ${rule}`;
-      }
-    }
+  const existing = [...(before?.prefixes ?? [])];
+  const overlapping = overlappingPrefixes([...existing, ...prefixes]);
+  const first = prefixes.findIndex((prefix) => overlapping.has(prefix));
+  if (first < 0) return null;
+  const prefix = prefixes[first];
+  const overlaps = (other: string): boolean => other.startsWith(prefix) || prefix.startsWith(other);
+  const old = existing.find(overlaps);
+  const other =
+    old === undefined
+      ? `another provided prefix '${prefixes.slice(first + 1).find(overlaps)}'`
+      : `an existing prefix '${old}'`;
+  return `ERR Prefix '${prefix}' overlaps with ${other}. Prefixes for a single client must not overlap.`;
+}
+
+/** Those that begin another one or begin with another one. In sorted order, a prefix is directly followed by all that begin with it. */
+function overlappingPrefixes(prefixes: string[]): Set<string> {
+  const overlapping = new Set<string>();
+  let shortest: string | null = null;
+  for (const prefix of prefixes.sort()) {
+    if (shortest !== null && prefix.startsWith(shortest)) overlapping.add(shortest).add(prefix);
+    else shortest = prefix;
   }
-  return null;
+  return overlapping;
 }
 
 export function clientCachingCommand(

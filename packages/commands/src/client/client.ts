@@ -105,7 +105,7 @@ function setSwitch(
   context: CommandContext,
   args: Arguments,
   reply: ReplyWriter,
-  name: 'noEvict' | 'noTouch',
+  name: 'noEvict' | 'noTouch' | 'isImportSource',
 ): void {
   const on = isWord(args, 2, 'ON');
   if (!on && !isWord(args, 2, 'OFF')) {
@@ -130,6 +130,28 @@ export function clientNoTouchCommand(
   reply: ReplyWriter,
 ): void {
   setSwitch(context, args, reply, 'noTouch');
+}
+
+export function clientImportSourceCommand(
+  context: CommandContext,
+  args: Arguments,
+  reply: ReplyWriter,
+): void {
+  if (context.server.settings.isImporting || isWord(args, 2, 'OFF')) {
+    setSwitch(context, args, reply, 'isImportSource');
+  } else context.error('ERR Server is not in import mode');
+}
+
+/** Unknown capabilities are ignored, so that newer clients can connect. */
+export function clientCapaCommand(
+  context: CommandContext,
+  args: Arguments,
+  reply: ReplyWriter,
+): void {
+  for (let i = 2; i < args.count; i++) {
+    if (isWord(args, i, 'REDIRECT')) context.session.followsRedirects = true;
+  }
+  reply.simple('OK');
 }
 
 /** Clients that wait for the end of a pause are not woken. */

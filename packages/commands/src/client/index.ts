@@ -1,7 +1,9 @@
 import type { FamilyHandlers } from '../engine/command-handler.ts';
 import {
+  clientCapaCommand,
   clientGetnameCommand,
   clientIdCommand,
+  clientImportSourceCommand,
   clientInfoCommand,
   clientNoEvictCommand,
   clientNoTouchCommand,
@@ -21,9 +23,11 @@ import {
 
 export const CLIENT: FamilyHandlers<'client'> = {
   'client|caching': clientCachingCommand,
+  'client|capa': clientCapaCommand,
   'client|getname': clientGetnameCommand,
   'client|getredir': clientGetredirCommand,
   'client|id': clientIdCommand,
+  'client|import-source': clientImportSourceCommand,
   'client|info': clientInfoCommand,
   'client|kill': clientKillCommand,
   'client|list': clientListCommand,

@@ -42,11 +42,8 @@ export function readwriteCommand(
   setReadonly(context, reply, false);
 }
 
+/** Outside of a cluster it matters to clients that follow a REDIRECT. */
 function setReadonly(context: CommandContext, reply: ReplyWriter, on: boolean): void {
-  if (context.server.ports.cluster === null) {
-    context.error(CLUSTER_DISABLED);
-    return;
-  }
   context.session.readonly = on;
   reply.simple('OK');
 }

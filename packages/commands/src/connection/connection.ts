@@ -61,6 +61,8 @@ export function resetCommand(context: CommandContext, _args: Arguments, reply: R
   session.authenticated = !context.server.access.requiresLogin;
   session.readonly = false;
   session.asking = false;
+  session.noEvict = false;
+  session.noTouch = false;
   // After CLIENT REPLY SKIP this reply is the one to be skipped.
   if (session.replyMode !== 'skip') session.replyMode = 'on';
   reply.protocol = 2;

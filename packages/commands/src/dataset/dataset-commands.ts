@@ -58,6 +58,7 @@ export class DatasetCommands {
   #sink: DatasetCommandSink | null = null;
   /** Entries that the step may still write. */
   #budget = 0;
+  #visitedKeys = 0;
   #writtenKeys = 0;
 
   /** Takes the present state of `databases`, given by their numbers. `collections` are those of their keyspace. */
@@ -87,6 +88,11 @@ export class DatasetCommands {
   /** The number of keys whose commands are complete. */
   get writtenKeys(): number {
     return this.#writtenKeys;
+  }
+
+  /** Keys that have been taken from the snapshots so far. */
+  get visitedKeys(): number {
+    return this.#visitedKeys;
   }
 
   /** Passes the commands for about `entries` keys or elements to `sink`. Returns false when all have been passed. */
@@ -133,6 +139,7 @@ export class DatasetCommands {
 
   /** Also runs inside of commands, before they change an entry. */
   #visit(database: number, entry: SnapshotEntry): void {
+    this.#visitedKeys++;
     const { kind, valueBytes, valueStart } = entry;
     if (kind === ValueKind.string && this.#sink !== null && this.#budget > 0) {
       this.#writeString(database, entry);

@@ -86,7 +86,7 @@ export class Admission {
   #rareRefusal(session: Session, command: Command): string | null {
     const server = this.#server;
     if (session.transaction !== null && (command.flags & CommandFlag.noMulti) !== 0) {
-      return 'ERR Command not allowed inside a transaction';
+      return `ERR Command '${command.fullName}' not allowed inside a transaction`;
     }
     if (server.limitsMemory && this.#isOutOfMemory(session, command)) return OUT_OF_MEMORY;
     if (this.#isTransactionTooLarge(session, command)) return DATABASE_FULL;

@@ -8,6 +8,8 @@ import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/comman
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { ArenaFullError, type ExpiredKeys } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
+import { isBlocking } from '../blocking/waits.ts';
+import { KeptArguments } from '../bytes/kept-arguments.ts';
 import { sinksOf } from '../propagation/propagation.ts';
 import type { Session } from '../sessions/session.ts';
 import { requireRoom } from './capacity.ts';
@@ -63,18 +65,17 @@ export class Calls implements CommandCaller {
     const isTimed = observer.isTimed(command);
     const startUs = isTimed ? ports.clock.startUs() : 0;
     let tookUs = NOT_TIMED;
-    stats.calls[id]++;
-    stats.commandsProcessed++;
+    const before = session.reply.length;
     const context = this.#run(session, command, args, slot);
     if (isTimed) {
       const elapsedUs = ports.clock.monotonicUs() - startUs;
       if (elapsedUs >= LONG_WORK_US && !context.isInner) ports.cluster?.worked?.(elapsedUs / 1000);
       // A script that was paused goes on later.
-      if (!this.#server.isBusy) {
-        tookUs = elapsedUs;
-        observer.took(command, session, args, context.nowMs, tookUs);
-      }
+      if (!this.#server.isBusy) tookUs = elapsedUs;
     }
+    if (session.waitsFor !== null && isBlocking(session.waitsFor)) {
+      session.blockedCall = { command, args: new KeptArguments(args), tookUs };
+    } else observer.finished(command, session, args, tookUs, session.reply.length - before);
     if (slotStats !== null) slotStats.end(context, args, tookUs);
     if (context.failed) stats.failed[id]++;
     if (observer.monitors.size > 0 || session.tracking !== null) {
@@ -82,7 +83,7 @@ export class Calls implements CommandCaller {
     }
   }
 
-  /** Runs the command of a blocked client again. It has been counted and shown to monitors already. */
+  /** Runs the command of a blocked client again. Monitors have seen it already. */
   callAgain(session: Session, command: Command, args: Arguments, changedKey: number): void {
     const { slotStats, stats, ports } = this.#server;
     const startUs = slotStats === null ? 0 : ports.clock.monotonicUs();
@@ -127,7 +128,7 @@ export class Calls implements CommandCaller {
     const changes = keyspace.changeCount - keyspace.expiredCount;
     const { touchOnFind } = database;
     if (session.noTouch) database.touchOnFind = false;
-    if (server.isReplica || session.isPrimaryLink) {
+    if (server.standingExpiry !== 'delete' || session.isPrimaryLink) {
       keyspace.expiredKeys = this.#expiryFor(session, command);
     }
     server.callDepth = depth + 1;
@@ -163,11 +164,14 @@ export class Calls implements CommandCaller {
   /**
    * How a command treats expired keys. The primary's stream sees them as the primary did: it has a DEL for those that the
    * primary found to be expired. Clients of a replica do not see them. If clients may write there, their writes delete them.
+   * In `import-mode`, the source of the import is like a primary, and the other clients are like those of a writable replica.
    */
   #expiryFor(session: Session, command: Command): ExpiredKeys {
     if (session.isPrimaryLink) return 'keep';
     const { isReplica, settings, standingExpiry } = this.#server;
-    const deletes = isReplica && !settings.replicaReadOnly;
+    const isImporting = settings.isImporting && !isReplica;
+    if (isImporting && (session.caller ?? session).isImportSource) return 'keep';
+    const deletes = isReplica ? !settings.replicaReadOnly : isImporting;
     return deletes && (command.flags & CommandFlag.write) !== 0 ? 'delete' : standingExpiry;
   }
 

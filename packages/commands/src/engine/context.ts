@@ -239,7 +239,7 @@ export class CommandContext {
 
   /** Whether an expiry in the past deletes its key at once. */
   get deletesExpired(): boolean {
-    return !this.server.isReplica && !this.isReplayed;
+    return !this.server.isReplica && !this.server.settings.isImporting && !this.isReplayed;
   }
 
   /** Runs `look` while expired keys are treated in another way. If it throws, `call` restores the mode. */

@@ -44,7 +44,7 @@ export class PrimaryStream {
     ) {
       server.replication?.streamTorn?.();
       // Blocked clients would be served from the part that has run.
-      server.waiting.roleChanged();
+      server.waiting.roleChanged(null);
     }
     if (tracking.isActive) tracking.flush();
     session.reply.truncate(0);
@@ -57,6 +57,8 @@ export class PrimaryStream {
     if (!command.accepts(args.count)) {
       const text = `ERR wrong number of arguments for '${fullName}' command`;
       server.streamFailed(session, fullName, text);
+    } else if (session.transaction !== null && fullName === 'multi') {
+      server.streamFailed(session, fullName, 'ERR MULTI calls can not be nested');
     } else if (diskRefusal !== null) {
       server.streamFailed(session, fullName, diskRefusal);
     } else if (session.transaction !== null && (flags & CommandFlag.inTransaction) === 0) {

@@ -40,7 +40,7 @@ import { UnitRunner } from './unit-runner.ts';
 import { isHttp } from './unknown-command.ts';
 
 /** Errors that send a client to another node, or say that no node serves the keys. */
-const REDIRECTION = /^(MOVED|ASK|TRYAGAIN|CROSSSLOT|CLUSTERDOWN) /;
+const REDIRECTION = /^(MOVED|ASK|REDIRECT|TRYAGAIN|CROSSSLOT|CLUSTERDOWN) /;
 
 /** Commands that run others. */
 const UNIT = CommandFlag.script | CommandFlag.exec;
@@ -326,6 +326,11 @@ export class Processor {
     this.#server.pause.begin('keys', untilMs, 'failover');
   }
 
+  /** As {@link pauseWrites} for the end of a FAILOVER. Reads that are about to be redirected wait too. */
+  pauseRedirects(): void {
+    this.#server.pause.begin('redirects', Number.POSITIVE_INFINITY, 'failover');
+  }
+
   /** Whether writes to a slot wait, because its migration is about to end. */
   holdsSlot(slot: number): boolean {
     return this.#server.keysInTransit.holdsSlot(slot);
@@ -487,6 +492,11 @@ export class Processor {
    */
   whenIdle(task: () => void): void {
     this.#server.whenIdle(task);
+  }
+
+  /** Reports work between commands to LATENCY. */
+  noteLatency(event: string, milliseconds: number): void {
+    this.#server.observer.noteLatency(event, milliseconds);
   }
 
   /** All that INFO and CLUSTER INFO show. May be called between any two commands, also while data are loaded or a script is paused. */

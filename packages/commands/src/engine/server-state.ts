@@ -102,6 +102,8 @@ export class ServerState {
   activeExpire = true;
   /** The server replicates, as a replica. */
   isReplica = false;
+  /** It is a replica, and no FAILOVER of its own can make it a primary again. */
+  isDemoted = false;
   /** Data are being loaded. */
   isLoading = false;
   /** The last save has failed, so that later changes could be lost. */
@@ -115,7 +117,7 @@ export class ServerState {
   readonly #idleTasks: (() => void)[] = [];
   /** Something other than memory may forbid commands: the role, loading, a failed save, too few replicas, a long script. */
   isRestricted = false;
-  /** What happens to expired keys that no running command names: a replica and a paused server delete none. */
+  /** What happens to expired keys that no running command names: a replica, a paused and an importing server delete none. */
   standingExpiry: ExpiredKeys = 'delete';
 
   constructor(ports: Ports, table: CommandTable, makeScripts: (server: ServerState) => ScriptHost) {
@@ -134,10 +136,10 @@ export class ServerState {
     this.propagation = new Propagation(this.feed, this.undo);
     this.stats = new ServerStats(table.all.length);
     this.outsideCounters = new OutsideCounters(ports);
-    this.observer = new CommandObserver(this.stats, this.settings, this.pushes);
+    this.observer = new CommandObserver(this.stats, this.settings, this.pushes, ports.clock);
     this.memory = new MemoryMeter(ports, this.clients);
     this.access = new Access(this, table);
-    this.waiting = new WaitingClients(this.stats);
+    this.waiting = new WaitingClients(this.stats, this.observer);
     this.pause = new Pause((isWeaker) => {
       this.#updateExpiry();
       if (isWeaker) this.waiting.release('pause');
@@ -164,6 +166,7 @@ export class ServerState {
     Object.assign(this.keyspace.collections.limits, settings.collections);
     this.limitsMemory = settings.memory.maxMemoryBytes > 0;
     this.tracking.keysMax = settings.trackedKeysMax;
+    this.#updateExpiry();
     this.#updateSlotStats();
     this.#updateRestrictions();
   }
@@ -191,10 +194,13 @@ export class ServerState {
       if (isReplica) {
         // The primary deletes the keys of these slots from now on.
         this.leavingSlots.clear();
-        this.waiting.roleChanged();
         this.stopScript(ENDED_BY_ROLE);
       }
     }
+    // A FAILOVER may still be aborted, so blocked clients wait for its outcome.
+    const isDemoted = isReplica && this.replication?.failover?.state !== 'failover-in-progress';
+    if (isDemoted && !this.isDemoted) this.waiting.roleChanged(this.redirection);
+    this.isDemoted = isDemoted;
     this.#updateRestrictions();
   }
 
@@ -260,8 +266,9 @@ export class ServerState {
   }
 
   #updateExpiry(): void {
+    const deletes = !this.isReplica && !this.settings.isImporting && this.pause.mode === null;
     if (this.replaySession !== null) this.standingExpiry = 'keep';
-    else this.standingExpiry = this.isReplica || this.pause.mode !== null ? 'hide' : 'delete';
+    else this.standingExpiry = deletes ? 'delete' : 'hide';
     this.keyspace.expiredKeys = this.standingExpiry;
   }
 
@@ -269,6 +276,12 @@ export class ServerState {
 
   get replicationFacts(): ReplicationFacts {
     return this.replication?.facts() ?? NO_REPLICATION_FACTS;
+  }
+
+  /** The error that sends a client of this replica to the primary. Null at a primary and in a cluster. */
+  get redirection(): string | null {
+    const link = this.ports.cluster === null ? this.replicationFacts.primaryLink : null;
+    return link && `REDIRECT ${link.host}:${link.port}`;
   }
 
   /** The offset that the cluster's messages carry. */

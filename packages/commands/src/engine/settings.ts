@@ -8,9 +8,13 @@ import {
   VALUE_BYTES_MAX,
 } from '@slotmesh/keyspace';
 import { keyEventClasses } from '../notifications/key-events.ts';
+import type { CommandLogType } from '../statistics/command-log.ts';
 
 /** A command without a loop takes so long only where the whole process stands still. */
 const SLOW_ENOUGH_US = 10_000;
+
+const LARGE_BYTES = 1024 * 1024;
+const LOG_ENTRIES_MAX = 128;
 
 /** A smaller limit would let no client in to correct it. */
 const CLIENT_MEMORY_MIN = 128 * 1024;
@@ -32,10 +36,17 @@ export class Settings {
   keyEventClasses = 0;
   /** `slowlog-log-slower-than`, microseconds; negative = nothing is logged. */
   slowUs = 10_000;
-  /** `slowlog-max-len`. */
-  slowLogMax = 128;
   /** `acllog-max-len`. */
   aclLogMax = 128;
+  /** `commandlog-request-larger-than` and `commandlog-reply-larger-than`. */
+  largeRequestBytes: number = LARGE_BYTES;
+  largeReplyBytes: number = LARGE_BYTES;
+  /** `slowlog-max-len` and the other `commandlog-*-max-len`. */
+  logEntriesMax: Readonly<Record<CommandLogType, number>> = {
+    slow: LOG_ENTRIES_MAX,
+    'large-request': LOG_ENTRIES_MAX,
+    'large-reply': LOG_ENTRIES_MAX,
+  };
   /** `slowlog-entry-max-argc`: of a longer command, this many arguments are kept. */
   slowArgumentsMax = 32;
   /** `slowlog-entry-max-string-len`: of a longer argument, this many bytes are kept. */
@@ -81,6 +92,8 @@ export class Settings {
   /** `lazyfree-lazy-expire` and `lazyfree-lazy-eviction`: by which word replicas hear of a key that goes by itself. */
   unlinksExpired = false;
   unlinksEvicted = false;
+  /** `import-mode`: a primary neither expires nor evicts keys, because the source of the import does. */
+  isImporting = false;
 
   /** Fast commands are timed one by one too: somebody wants to see times that sampling would miss. */
   get timesEveryCall(): boolean {
@@ -100,8 +113,18 @@ export class Settings {
     );
     this.keyEventClasses = keyEventClasses(values.get('notify-keyspace-events') ?? '');
     this.slowUs = number('slowlog-log-slower-than', this.slowUs);
-    this.slowLogMax = number('slowlog-max-len', this.slowLogMax);
     this.aclLogMax = number('acllog-max-len', this.aclLogMax);
+    const largeBytes = (name: string): number => {
+      const bytes = number(name, LARGE_BYTES);
+      return bytes < 0 ? Number.POSITIVE_INFINITY : bytes;
+    };
+    this.largeRequestBytes = largeBytes('commandlog-request-larger-than');
+    this.largeReplyBytes = largeBytes('commandlog-reply-larger-than');
+    this.logEntriesMax = {
+      slow: number('slowlog-max-len', LOG_ENTRIES_MAX),
+      'large-request': number('commandlog-large-request-max-len', LOG_ENTRIES_MAX),
+      'large-reply': number('commandlog-large-reply-max-len', LOG_ENTRIES_MAX),
+    };
     this.slowArgumentsMax = number('slowlog-entry-max-argc', this.slowArgumentsMax);
     this.slowArgumentBytesMax = number('slowlog-entry-max-string-len', this.slowArgumentBytesMax);
     this.busyThresholdMs = number('busy-reply-threshold', this.busyThresholdMs);
@@ -109,10 +132,12 @@ export class Settings {
     this.tracksLatency = (values.get('latency-tracking') ?? 'yes') === 'yes';
     this.trackedKeysMax = number('tracking-table-max-keys', this.trackedKeysMax);
     this.compressesDumps = (values.get('rdbcompression') ?? 'yes') === 'yes';
+    this.isImporting = values.get('import-mode') === 'yes';
     const { memory } = this;
     this.memory = {
       maxMemoryBytes: number('maxmemory', memory.maxMemoryBytes),
       policy: (values.get('maxmemory-policy') ?? memory.policy) as EvictionPolicy,
+      keepsKeys: this.isImporting,
       samples: number('maxmemory-samples', memory.samples),
       lfuLogFactor: number('lfu-log-factor', memory.lfuLogFactor),
       lfuDecayMinutes: number('lfu-decay-time', memory.lfuDecayMinutes),

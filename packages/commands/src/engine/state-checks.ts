@@ -1,6 +1,7 @@
 // What the state of the server forbids: its role, the link to its primary, loading, failed writes to the disk, too few replicas.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
+import { isRedirected } from '../blocking/pause.ts';
 import type { Session } from '../sessions/session.ts';
 import {
   BUSY_FUNCTION,
@@ -28,14 +29,19 @@ function lacks(session: Session, command: Command, flag: number): boolean {
   return isExec && ((session.transaction?.missingFlags ?? 0) & flag) !== 0;
 }
 
-/** Why a command that writes may not run; null if it may. */
+/** Why a command that writes may not run, or where it has to be sent; null if it may. */
 export function writeRefusal(
   server: ServerState,
   session: Session,
   command: Command,
 ): string | null {
   const { settings, replication, isReplica } = server;
-  const writes = (flagsOf(session, command) & CommandFlag.write) !== 0;
+  const flags = flagsOf(session, command);
+  if (isReplica && server.ports.cluster === null && isRedirected(session, flags)) {
+    // During a FAILOVER it is not known yet which server is the primary, and the pause holds the command back.
+    return server.isDemoted ? server.redirection : null;
+  }
+  const writes = (flags & CommandFlag.write) !== 0;
   // PING fails as well, so that monitoring notices.
   const isTold = writes || command.fullName === 'ping';
   if (server.isUnsaved && isTold && settings.stopsWritesUnsaved && !isReplica) return NOT_SAVED;

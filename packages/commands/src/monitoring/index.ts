@@ -1,5 +1,13 @@
 import type { FamilyHandlers } from '../engine/command-handler.ts';
 import {
+  commandlogGetCommand,
+  commandlogLenCommand,
+  commandlogResetCommand,
+  slowlogGetCommand,
+  slowlogLenCommand,
+  slowlogResetCommand,
+} from './commandlog.ts';
+import {
   latencyDoctorCommand,
   latencyGraphCommand,
   latencyHistogramCommand,
@@ -15,9 +23,11 @@ import {
   memoryUsageCommand,
 } from './memory.ts';
 import { monitorCommand } from './monitor.ts';
-import { slowlogGetCommand, slowlogLenCommand, slowlogResetCommand } from './slowlog.ts';
 
 export const MONITORING: FamilyHandlers<'monitoring'> = {
+  'commandlog|get': commandlogGetCommand,
+  'commandlog|len': commandlogLenCommand,
+  'commandlog|reset': commandlogResetCommand,
   'slowlog|get': slowlogGetCommand,
   'slowlog|len': slowlogLenCommand,
   'slowlog|reset': slowlogResetCommand,

@@ -17,13 +17,15 @@ export function latencyLatestCommand(
 ): void {
   const { events } = context.server.observer.latency;
   reply.array(events.size);
-  for (const [name, { samples, maxMs }] of events) {
+  for (const [name, { samples, maxMs, sumMs, count }] of events) {
     const last = samples[samples.length - 1];
-    reply.array(4);
+    reply.array(6);
     reply.text(name);
     reply.integer(last.unixSeconds);
     reply.integer(last.milliseconds);
     reply.integer(maxMs);
+    reply.integer(sumMs);
+    reply.integer(count);
   }
 }
 
@@ -71,7 +73,7 @@ export function latencyGraphCommand(
   const times = samples.map(({ milliseconds }) => milliseconds);
   const high = Math.max(...times);
   const low = Math.min(...times);
-  const rows = [`${name}: ${low} to ${high} ms, all time ${event.maxMs} ms`];
+  const rows = [`${name} - high ${high} ms, low ${low} ms (all time high ${event.maxMs} ms)`];
   for (let row = GRAPH_HEIGHT - 1; row >= 0; row--) rows.push(graphRow(samples, row, low, high));
   reply.verbatim('txt', `${rows.join('\n')}\n`);
 }

@@ -10,6 +10,7 @@ const SECRET_DIRECTIVES = [
   'PRIMARYAUTH',
   'PRIMARYUSER',
   'TLS-KEY-FILE-PASS',
+  'TLS-CLIENT-KEY-FILE-PASS',
 ];
 const ABOUT_USERS = ['acl|setuser', 'acl|getuser', 'acl|deluser'];
 

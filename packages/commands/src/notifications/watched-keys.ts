@@ -16,6 +16,11 @@ export class WatchedKeys {
     return this.#watchers.size;
   }
 
+  /** How many different keys they watch. */
+  get keyCount(): number {
+    return this.#byKey.size;
+  }
+
   add(session: Session, watch: Watch): void {
     const { database, key } = watch;
     if (session.watches.some((other) => other.database === database && other.key === key)) return;

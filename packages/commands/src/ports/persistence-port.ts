@@ -45,4 +45,8 @@ export interface PersistencePort {
   save(done: (outcome: SaveOutcome) => void): void;
   /** BGSAVE. With `schedule`, a save that cannot start because another is running starts after that one. */
   saveInBackground(schedule: boolean): 'started' | 'scheduled' | 'inProgress' | 'failed';
+  /** BGSAVE CANCEL. Returns which save was given up. The old file stays. */
+  cancelBackgroundSave?(): 'running' | 'scheduled' | 'none';
+  /** The whole data file, for DEBUG RELOAD NOSAVE; null if there is none. Throws if it cannot be read. */
+  readFile?(): Uint8Array | null;
 }

@@ -94,15 +94,22 @@ export type ConfigSetOutcome =
 export interface ConfigPort {
   /** `rename-command`: the name for clients by the true name, both in lower case; '' disables a command. Read once. */
   readonly renamedCommands?: ReadonlyMap<string, string>;
+  /** The value of a directive that {@link entries} leaves out, because only its whole name finds it. */
+  hiddenValue?(name: string): string | undefined;
   /** Every directive with its value, aliases included, in a fixed order. */
   entries(): Iterable<readonly [name: string, value: string]>;
   /**
    * Sets all of them or none, in order. Names come as the client wrote them and match in any case. A name that comes
-   * twice fails with `duplicate parameter`, an immutable one with `can't set immutable config`.
+   * twice fails with `duplicate parameter`, an immutable one with `can't set immutable config`. `isLocal`: the client is on this machine.
    */
-  set(pairs: readonly (readonly [name: string, value: string])[]): ConfigSetOutcome;
-  /** Rewrites the configuration file that the server was started with. */
-  rewrite():
+  set(
+    pairs: readonly (readonly [name: string, value: string])[],
+    isLocal?: boolean,
+  ): ConfigSetOutcome;
+  /** Rewrites the configuration file that the server was started with. `withDefaults` also writes directives that have their default. */
+  rewrite(
+    withDefaults?: boolean,
+  ):
     | { readonly kind: 'ok' }
     | { readonly kind: 'noFile' }
     | { readonly kind: 'failed'; readonly reason: string };
@@ -146,6 +153,11 @@ export interface ServerFacts {
   /** How often the buffer for a client's replies became smaller or larger. */
   readonly replyBufferShrinks: number;
   readonly replyBufferExpands: number;
+  /** Clients that were closed for `client-query-buffer-limit`, and for `client-output-buffer-limit`. */
+  readonly inputLimitCloses?: number;
+  readonly outputLimitCloses?: number;
+  /** While a shutdown waits for replicas: how long it will wait at most. */
+  readonly shutdownInMs?: number | undefined;
   readonly upkeep: UpkeepFacts;
   /** Over the last second or so. */
   readonly inputBytesPerSecond: number;
@@ -197,8 +209,8 @@ export interface ServerPort {
   facts(): ServerFacts;
   /** Whether a load balancer should send clients here. Missing: INFO SLOTMESH does not say. */
   isReady?(): boolean;
-  /** Starts a shutdown after this batch; no reply is sent. Returns false if it fails, and logs the reason. */
-  shutdown(request: ShutdownRequest): boolean;
+  /** Starts a shutdown after this batch; no reply is sent. Returns false if it fails at once, and calls `failed` if it fails later or is aborted. */
+  shutdown(request: ShutdownRequest, failed?: () => void): boolean;
   /** Aborts a pending shutdown. Returns false if there was none. */
   abortShutdown(): boolean;
   /** A command has ended with an exception, which is a bug: to be logged. */
@@ -227,4 +239,6 @@ export interface DebugPort {
   sleep(seconds: number): void;
   /** Writes the text to the log as a warning. */
   log(text: string): void;
+  /** Stops or resumes the periodic work: timeouts, expiry, and the timers of replication and of the cluster. */
+  pauseTimers?(isPaused: boolean): void;
 }

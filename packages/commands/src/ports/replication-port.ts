@@ -93,9 +93,34 @@ export interface ReplicationFacts {
   readonly outputBytes: number;
 }
 
+/** How far FAILOVER is, in the words of INFO. */
+export type FailoverState = 'no-failover' | 'waiting-for-sync' | 'failover-in-progress';
+
+/** The options of FAILOVER. */
+export interface FailoverRequest {
+  /** Null: the first replica that catches up. */
+  readonly target: { readonly host: string; readonly port: number } | null;
+  /** How long to wait for the replica to catch up; may be infinite. */
+  readonly timeoutMs: number;
+  /** After the timeout the target takes over although it lacks writes. */
+  readonly isForced: boolean;
+}
+
+/** FAILOVER of a primary outside of a cluster. */
+export interface FailoverPort {
+  /** After a change to or from `failover-in-progress`, `processor.stateChanged()` is called. */
+  readonly state: FailoverState;
+  /** Only at a primary that has replicas and no failover. Returns why the target is unfit, or null. */
+  start(request: FailoverRequest): string | null;
+  /** Only during a failover. The reason is for the log. */
+  abort(reason: string): void;
+}
+
 /** What commands need of replication. */
 export interface ReplicationPort {
   readonly feed: ReplicationFeed;
+  /** Missing: there is no FAILOVER. */
+  readonly failover?: FailoverPort;
 
   // ---- state; after a change of any of these `processor.stateChanged()` is called --------------------------
 

@@ -1,7 +1,7 @@
 import type { FamilyHandlers } from '../engine/command-handler.ts';
+import { failoverCommand } from './failover.ts';
 import { bgrewriteaofCommand, bgsaveCommand, lastsaveCommand, saveCommand } from './persistence.ts';
 import {
-  failoverCommand,
   psyncCommand,
   replconfCommand,
   replicaofCommand,

@@ -57,6 +57,10 @@ export function answerWhenDone(
 
 /** In a transaction the file is written after it. */
 export function bgsaveCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  if (args.count === 2 && isWord(args, 1, 'CANCEL')) {
+    cancelSave(context, reply);
+    return;
+  }
   const schedule = args.count === 2 && isWord(args, 1, 'SCHEDULE');
   if (args.count > 1 && !schedule) {
     context.error(SYNTAX_ERROR);
@@ -73,6 +77,13 @@ export function bgsaveCommand(context: CommandContext, args: Arguments, reply: R
   else if (outcome === 'scheduled' || context.isInner) {
     reply.simple('Background saving scheduled');
   } else reply.simple('Background saving started');
+}
+
+function cancelSave(context: CommandContext, reply: ReplyWriter): void {
+  const cancelled = context.server.ports.persistence?.cancelBackgroundSave?.();
+  if (cancelled === 'running') reply.simple('Background saving cancelled');
+  else if (cancelled === 'scheduled') reply.simple('Scheduled background saving cancelled');
+  else context.error('ERR Background saving is currently not in progress or scheduled');
 }
 
 /** In a transaction the rewrite starts after it. */

@@ -1,15 +1,15 @@
-// Replication as operators see it, in the words of redis-server 7.0.15. What replicas send to attach themselves is for the
+// Replication as operators see it, in the words of Valkey 9.1. What replicas send to attach themselves is for the
 // port to answer.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Of } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
+import { isFailingOver } from './failover.ts';
 
 const PORT_MAX = 65_535;
 const NOT_SUPPORTED = 'ERR this server was started without replication';
 
-// ---- REPLICAOF, FAILOVER, ROLE -------------------------------------------------------------------------------------
+// ---- REPLICAOF, ROLE -----------------------------------------------------------------------------------------------
 
 const PENDING_OUTPUT = 'ERR SYNC and PSYNC are invalid with pending output';
 
@@ -22,6 +22,10 @@ export function replicaofCommand(
   const { replication, ports } = context.server;
   if (ports.cluster !== null) {
     context.error('ERR REPLICAOF not allowed in cluster mode.');
+    return;
+  }
+  if (isFailingOver(context.server)) {
+    context.error('ERR REPLICAOF not allowed while failing over.');
     return;
   }
   if (isWord(args, 1, 'NO') && isWord(args, 2, 'ONE')) {
@@ -49,68 +53,6 @@ export function replicaofCommand(
 
 /** The older name. */
 export const slaveofCommand: typeof replicaofCommand = replicaofCommand;
-
-interface FailoverOptions {
-  abort: boolean;
-}
-
-/** Null: the client has been told what is wrong. */
-function failoverOptions(context: CommandContext, args: Arguments): FailoverOptions | null {
-  const options = { abort: false };
-  let hasTimeout = false;
-  let hasTarget = false;
-  let isForced = false;
-  for (let i = 1; i < args.count; i++) {
-    const more = args.count - 1 - i;
-    if (!hasTimeout && more >= 1 && isWord(args, i, 'TIMEOUT')) {
-      const timeout = integerOf(args, ++i);
-      if (timeout === null || timeout <= 0) {
-        context.error(
-          timeout === null ? NOT_AN_INTEGER : 'ERR FAILOVER timeout must be greater than 0',
-        );
-        return null;
-      }
-      hasTimeout = true;
-    } else if (isWord(args, i, 'ABORT') && args.count === 2) {
-      options.abort = true;
-    } else if (!hasTarget && more >= 2 && isWord(args, i, 'TO')) {
-      if (integerOf(args, i + 2) === null) {
-        context.error(NOT_AN_INTEGER);
-        return null;
-      }
-      hasTarget = true;
-      i += 2;
-    } else if (!isForced && isWord(args, i, 'FORCE')) {
-      isForced = true;
-    } else {
-      context.error(SYNTAX_ERROR);
-      return null;
-    }
-  }
-  return options;
-}
-
-/** Where there are replicas the answer is a clear no: a failover is what cluster mode is for. */
-export function failoverCommand(context: CommandContext, args: Arguments): void {
-  if (context.server.ports.cluster !== null) {
-    context.error(
-      'ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.',
-    );
-    return;
-  }
-  const options = failoverOptions(context, args);
-  if (options === null) return;
-  if (options.abort) context.error('ERR No failover in progress.');
-  else if (context.server.isReplica)
-    context.error('ERR FAILOVER is not valid when server is a replica.');
-  else if ((context.server.replication?.facts().replicas.length ?? 0) === 0) {
-    context.error('ERR FAILOVER requires connected replicas.');
-  } else {
-    context.error(
-      'ERR FAILOVER is not supported by this server outside of cluster mode: use REPLICAOF.',
-    );
-  }
-}
 
 export function roleCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
   const facts = context.server.replicationFacts;
@@ -143,8 +85,14 @@ export function roleCommand(context: CommandContext, _args: Arguments, reply: Re
 export function psyncCommand(context: CommandContext, args: Arguments): void {
   const { session } = context;
   if (session.isReplica || session.isMonitor) return;
-  if (session.reply.length > 0 || session.transport.outputBytes > 0) context.error(PENDING_OUTPUT);
-  else handOver(context, args);
+  if (context.server.ports.cluster !== null && args.count > 3 && isWord(args, 3, 'FAILOVER')) {
+    // The replica would take writes although the cluster has not elected it.
+    context.error('ERR PSYNC FAILOVER not allowed in cluster mode.');
+  } else if (isFailingOver(context.server)) {
+    context.error("NOMASTERLINK Can't SYNC while failing over");
+  } else if (session.reply.length > 0 || session.transport.outputBytes > 0) {
+    context.error(PENDING_OUTPUT);
+  } else handOver(context, args);
 }
 
 export const syncCommand: typeof psyncCommand = psyncCommand;

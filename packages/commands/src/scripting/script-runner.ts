@@ -243,7 +243,7 @@ export class ScriptRunner {
     const tookUs = ports.clock.monotonicUs() - startedUs;
     task.runnable.isSlow = tookUs >= this.#limitUs;
     // The first part was not timed, because the command was not over.
-    if (isBusy) observer.took(context.command, context.session, args, context.nowMs, tookUs);
+    if (isBusy) observer.took(context.command, context.session, args, tookUs);
     this.#end();
   }
 

@@ -5,7 +5,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
-import { SYNTAX_ERROR } from '../engine/errors.ts';
+import { LOADING, SYNTAX_ERROR } from '../engine/errors.ts';
 
 const UTF8 = new TextDecoder();
 
@@ -29,15 +29,19 @@ export function configGetCommand(
       addMatches(found, entries, pattern);
     } else {
       const name = word.toLowerCase();
-      const value = entries.get(name);
+      const value = entries.get(name) ?? context.server.ports.config.hiddenValue?.(name);
       if (value !== undefined && !found.has(name)) found.set(name, [word, value]);
     }
   }
   reply.map(found.size);
-  for (const [shown, value] of found.values()) {
+  for (const [shown, value] of [...found.values()].sort(byName)) {
     reply.text(shown);
     reply.text(value);
   }
+}
+
+function byName([a]: readonly string[], [b]: readonly string[]): number {
+  return a < b ? -1 : 1;
 }
 
 function isGlob(word: string): boolean {
@@ -65,7 +69,12 @@ export function configSetCommand(
   }
   const pairs: [name: string, value: string][] = [];
   for (let i = 2; i < args.count; i += 2) pairs.push([textOf(args, i), textOf(args, i + 1)]);
-  const outcome = context.server.ports.config.set(pairs);
+  // The files that are being loaded must stay where they are.
+  if (context.server.isLoading && pairs.some(([name]) => name.toLowerCase() === 'dir')) {
+    context.error(LOADING);
+    return;
+  }
+  const outcome = context.server.ports.config.set(pairs, context.session.isLocal);
   switch (outcome.kind) {
     case 'ok':
       context.server.readSettings();
@@ -86,7 +95,15 @@ export function configRewriteCommand(
   _args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const outcome = context.server.ports.config.rewrite();
+  rewriteConfig(context, reply, false);
+}
+
+export function rewriteConfig(
+  context: CommandContext,
+  reply: ReplyWriter,
+  withDefaults: boolean,
+): void {
+  const outcome = context.server.ports.config.rewrite(withDefaults);
   switch (outcome.kind) {
     case 'ok':
       reply.simple('OK');

@@ -7,6 +7,7 @@ import { countAt, patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
 import { writeHelp } from '../engine/help.ts';
+import { rewriteConfig } from './config.ts';
 import { debugDigest, debugDigestValue, debugObject, debugPopulate } from './debug-data.ts';
 import { debugProtocol } from './debug-protocol.ts';
 import { debugLoadaof, debugReload } from './debug-reload.ts';
@@ -42,10 +43,14 @@ function changeId(context: CommandContext, _args: Arguments, reply: ReplyWriter)
 const SUBCOMMANDS: readonly DebugRow[] = [
   row('AOF-FLUSH-SLEEP', 1, 1, '<microseconds>', 'Delays each write to the append-only file.', delayWrites),
   row('CHANGE-REPL-ID', 0, 0, '', 'Takes a new replication ID, so that no replica can go on.', changeId),
+  row('CLIENT-ENFORCE-REPLY-LIST', 1, 1, '<0|1>', 'Does nothing: a client has one buffer for replies.', ok),
   row('CLOSE-CLUSTER-LINK-ON-PACKET-DROP', 1, 1, '<0|1>',
     'Closes the link of a cluster packet that the filter drops.', closeOnDrop),
   row('CLUSTERLINK', 3, 3, 'KILL <to|from|all> <node-id>',
     'Closes the cluster bus connections to a node, from it, or both.', killLinks),
+  row('CONFIG-REWRITE-FORCE-ALL', 0, 0, '', 'As CONFIG REWRITE, but also writes the defaults.',
+    (context, _args, reply) => rewriteConfig(context, reply, true)),
+  row('DICT-RESIZING', 1, 1, '<0|1>', 'Does nothing: no table is resized at once.', ok),
   row('DIGEST', 0, 0, '', 'Prints a digest of all data.', (context, _args, reply) =>
     debugDigest(context, reply)),
   row('DIGEST-VALUE', 0, ANY, '<key> [<key> ...]', 'Prints the digests of values.', debugDigestValue),
@@ -61,10 +66,11 @@ const SUBCOMMANDS: readonly DebugRow[] = [
   row('LOADAOF', 0, 0, '', 'Replaces all data by those of the append-only file.', debugLoadaof),
   row('LOG', 1, 1, '<message>', 'Writes a message to the log.', log),
   row('OBJECT', 1, 1, '<key>', 'Tells how a value is stored.', debugObject),
+  row('PAUSE-CRON', 1, 1, '<0|1>', 'Stops or resumes the periodic work, such as timeouts and expiry.', pauseTimers),
   row('POPULATE', 1, 3, '<count> [<prefix>] [<size>]', 'Creates keys.', debugPopulate),
   row('PROTOCOL', 1, 1, '<type>', 'Answers with a value of a type.', debugProtocol),
   row('QUICKLIST-PACKED-THRESHOLD', 1, 1, '<size>', 'Does nothing: lists have nodes of their own sizes.', ok),
-  row('RELOAD', 0, ANY, '[MERGE]', 'Writes all data as an RDB file in memory and loads them from it.',
+  row('RELOAD', 0, ANY, '[NOSAVE] [NOFLUSH] [MERGE]', 'Writes all data as an RDB file in memory and loads it. NOSAVE loads the data file instead.',
     debugReload),
   row('REPLYBUFFER', 2, 2, '<PEAK-RESET-TIME|RESIZING> <value>',
     'Does nothing: reply buffers are sized by what they hold.', replyBuffer),
@@ -133,6 +139,11 @@ function clusterOption(name: 'noReconnection' | 'noRandomPing'): Subcommand {
 
 function setActiveExpire(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   context.server.activeExpire = isOn(args, 2);
+  reply.simple('OK');
+}
+
+function pauseTimers(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  context.server.ports.debug.pauseTimers?.(isOn(args, 2));
   reply.simple('OK');
 }
 

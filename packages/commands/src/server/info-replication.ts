@@ -27,7 +27,7 @@ export function replicationSection({ server }: InfoSource): InfoFields {
     fields.push([`slave${i}`, Object.entries({ ip: address, port, state, offset, lag: lagS })]);
   });
   fields.push(
-    ['master_failover_state', 'no-failover'],
+    ['master_failover_state', replication?.failover?.state ?? 'no-failover'],
     ['master_replid', facts.id],
     ['master_replid2', facts.secondId],
     ['master_repl_offset', replication === null ? server.busOffset : facts.offset],

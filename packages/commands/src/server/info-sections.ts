@@ -1,8 +1,9 @@
-// What each section of INFO says: every field of Redis 7.0, in its order and number format, and a few of our own between
-// them. A field about something that this server does not do (forks, append-only files, threads for I/O) has the value
+// What each section of INFO says: every field of Redis 7.0, in its order and number format, and between them those of
+// Valkey that mean something here and a few of our own. A field about something that this server does not do (forks, append-only files, threads for I/O) has the value
 // that a Redis which does not use it shows. The metrics are made of the same fields, so a number stays a number here.
 
 import type { InfoField } from '@slotmesh/metrics';
+import type { PausePurpose } from '../blocking/pause.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { ServerFacts } from '../ports/ports.ts';
 import { scriptsOf } from '../scripting/scripts.ts';
@@ -36,6 +37,7 @@ export function serverSection({ server, facts, nowMs }: InfoSource): InfoFields 
     ['redis_git_dirty', 0],
     ['redis_build_id', '0000000000000000'],
     ['redis_mode', cluster === null ? 'standalone' : 'cluster'],
+    ['server_mode', cluster === null ? 'standalone' : 'cluster'],
     ['os', facts.operatingSystem],
     ['arch_bits', facts.architectureBits],
     ['monotonic_clock', facts.monotonicClock],
@@ -58,10 +60,13 @@ export function serverSection({ server, facts, nowMs }: InfoSource): InfoFields 
     ['config_file', facts.configFile],
     ['io_threads_active', 0],
     ['availability_zone', (facts.availabilityZone ?? '').replace(/[\r\n]/g, ' ')],
+    ...(facts.shutdownInMs === undefined
+      ? []
+      : [['shutdown_in_milliseconds', facts.shutdownInMs] as const]),
   ];
 }
 
-export function clientsSection({ server, facts }: InfoSource): InfoFields {
+export function clientsSection({ server, facts, nowMs }: InfoSource): InfoFields {
   let pubsub = 0;
   let replicas = 0;
   for (const session of server.clients) {
@@ -79,7 +84,29 @@ export function clientsSection({ server, facts }: InfoSource): InfoFields {
     ['blocked_clients', server.waiting.size],
     ['tracking_clients', server.tracking.clientCount],
     ['pubsub_clients', pubsub],
+    ['watching_clients', server.watchedKeys.size],
     ['clients_in_timeout_table', server.waiting.timedCount],
+    ['total_watched_keys', server.watchedKeys.keyCount],
+    ['total_blocking_keys', server.waiting.keyCount],
+    ['total_blocking_keys_on_nokey', server.waiting.guardedKeyCount],
+    ...pauseFields(server, nowMs),
+  ];
+}
+
+const PAUSE_REASONS: Readonly<Record<PausePurpose, string>> = {
+  client: 'client_pause',
+  failover: 'failover_in_progress',
+  shutdown: 'shutdown_in_progress',
+  disk: 'slow_disk',
+};
+
+function pauseFields({ pause }: ServerState, nowMs: number): InfoFields {
+  const { decisive, mode } = pause;
+  const leftMs = Math.min((decisive?.endMs ?? nowMs) - nowMs, Number.MAX_SAFE_INTEGER);
+  return [
+    ['paused_reason', decisive === null ? 'none' : PAUSE_REASONS[decisive.purpose]],
+    ['paused_actions', mode === null ? 'none' : mode === 'all' ? 'all' : 'write'],
+    ['paused_timeout_milliseconds', Math.max(0, Math.floor(leftMs))],
   ];
 }
 
@@ -215,6 +242,8 @@ export function statsSection({ server, facts, nowMs }: InfoSource): InfoFields {
     ['total_writes_processed', facts.writes],
     ['io_threaded_reads_processed', 0],
     ['io_threaded_writes_processed', 0],
+    ['client_query_buffer_limit_disconnections', facts.inputLimitCloses ?? 0],
+    ['client_output_buffer_limit_disconnections', facts.outputLimitCloses ?? 0],
     ['reply_buffer_shrinks', facts.replyBufferShrinks],
     ['reply_buffer_expands', facts.replyBufferExpands],
   ];

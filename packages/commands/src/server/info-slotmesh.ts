@@ -12,7 +12,7 @@ const ENDED: ReadonlySet<string> = new Set(['success', 'failed', 'cancelled']);
 export function slotmeshSection({ server }: InfoSource): InfoFields {
   const { cluster } = server.ports;
   const isReady = server.ports.server.isReady?.();
-  const { slowLog } = server.observer;
+  const slowLog = server.observer.logs.slow;
   const fields: InfoField[] = [
     ['slowlog_length', slowLog.length],
     ['slowlog_last_id', slowLog.entries(1)[0]?.id ?? 0],

@@ -5,6 +5,8 @@ import { isWord } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
 import { busyText } from '../engine/state-checks.ts';
+import type { ShutdownRequest } from '../ports/ports.ts';
+import { answerWhenDone } from '../replication/persistence.ts';
 
 export function timeCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
   const nowUs = context.server.ports.clock.wallUs();
@@ -43,7 +45,7 @@ function shutdownOptions(args: Arguments): number | null {
   return abortsAndMore || savesAndNot ? null : options;
 }
 
-/** SAFE and FAILOVER are Valkey 9's. No reply where the server ends: the connection just closes. */
+/** SAFE and FAILOVER are Valkey 9's. The client waits, and gets a reply only if the shutdown fails. */
 export function shutdownCommand(
   context: CommandContext,
   args: Arguments,
@@ -73,10 +75,13 @@ export function shutdownCommand(
     context.error(`ERR SHUTDOWN SAFE refused: this node serves ${ownedSlots} hash slots`);
     return;
   }
-  const accepted = server.shutdown({
+  const request: ShutdownRequest = {
     save: (options & SAVE) !== 0 ? 'save' : (options & NOSAVE) !== 0 ? 'nosave' : 'default',
     now: (options & NOW) !== 0,
     force: (options & FORCE) !== 0,
+  };
+  answerWhenDone(context, (done) => {
+    const failed = (): void => done('ERR Errors trying to SHUTDOWN. Check logs.');
+    if (!server.shutdown(request, failed)) failed();
   });
-  if (!accepted) context.error('ERR Errors trying to SHUTDOWN. Check logs.');
 }

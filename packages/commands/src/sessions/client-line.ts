@@ -3,7 +3,7 @@
 import { clientMemory } from './client-memory.ts';
 import type { Session } from './session.ts';
 
-function flagsOf(session: Session): string {
+export function flagsOf(session: Session): string {
   const { tracking } = session;
   const flags =
     (session.isMonitor ? 'O' : session.isReplica ? 'S' : '') +
@@ -20,11 +20,17 @@ function flagsOf(session: Session): string {
     (session.isUnixSocket ? 'U' : '') +
     (session.readonly ? 'r' : '') +
     (session.noEvict ? 'e' : '') +
-    (session.noTouch ? 'T' : '');
+    (session.noTouch ? 'T' : '') +
+    (session.isImportSource ? 'I' : '');
   return flags === '' ? 'N' : flags;
 }
 
-/** One client as CLIENT LIST prints it: the fields of Redis 7.2 in its order, without a line end. */
+/** What CLIENT CAPA has announced, a letter each. */
+export function capabilitiesOf(session: Session): string {
+  return session.followsRedirects ? 'r' : '';
+}
+
+/** One client as CLIENT LIST prints it: the fields of Valkey 9.1 in its order, without a line end. */
 export function clientLine(session: Session, nowMs: number): string {
   const { reply, transport } = session;
   const memory = clientMemory(session);
@@ -37,11 +43,13 @@ export function clientLine(session: Session, nowMs: number): string {
     ['age', wholeSeconds(nowMs - session.createdAtMs)],
     ['idle', wholeSeconds(nowMs - session.lastCommandAtMs)],
     ['flags', flagsOf(session)],
+    ['capa', capabilitiesOf(session)],
     ['db', session.database],
     ['sub', session.channels.size],
     ['psub', session.patterns.size],
     ['ssub', session.shardChannels.size],
     ['multi', session.transaction?.queue.length ?? -1],
+    ['watch', session.watches.length],
     ['qbuf', memory.inputBytes],
     ['qbuf-free', 0],
     ['argv-mem', 0],
@@ -59,10 +67,13 @@ export function clientLine(session: Session, nowMs: number): string {
     ['resp', reply.protocol],
     ['lib-name', session.libraryName],
     ['lib-ver', session.libraryVersion],
+    ['tot-net-in', transport.receivedBytes ?? 0],
+    ['tot-net-out', transport.sentBytes ?? 0],
+    ['tot-cmds', session.commandCount],
   ];
   return fields.map(([name, value]) => `${name}=${value}`).join(' ');
 }
 
-function wholeSeconds(ms: number): number {
+export function wholeSeconds(ms: number): number {
   return Math.max(0, Math.floor(ms / 1000));
 }

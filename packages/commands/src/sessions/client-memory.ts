@@ -6,6 +6,8 @@ import type { Session } from './session.ts';
 const SESSION_BYTES = 6 * 1024;
 /** An entry in a set of names, beside the name. */
 const ENTRY_BYTES = 64;
+/** A prefix of CLIENT TRACKING in the client's own set. Its text is in the table that all clients share. */
+const PREFIX_BYTES = 24;
 
 export interface ClientMemory {
   /** Bytes received and not executed yet. */
@@ -26,7 +28,6 @@ export function clientMemory(session: Session): ClientMemory {
   const { inputBytes, outputBytes } = transport;
   const transactionBytes = (transaction?.bytes ?? 0) + watches.length * ENTRY_BYTES;
   const replyBufferBytes = reply.heldBytes;
-  const entries = session.subscriptionCount + (tracking?.prefixes.size ?? 0);
   let keptBytes = 0;
   for (const { buffer } of session.kept) keptBytes += buffer.length;
   return {
@@ -42,6 +43,7 @@ export function clientMemory(session: Session): ClientMemory {
       transactionBytes +
       replyBufferBytes +
       outputBytes +
-      entries * ENTRY_BYTES,
+      session.subscriptionCount * ENTRY_BYTES +
+      (tracking?.prefixes.size ?? 0) * PREFIX_BYTES,
   };
 }

@@ -2,6 +2,7 @@
 // hands it to the `CommandProcessor` with each command and sends what gathers in `reply`.
 
 import type { User } from '@slotmesh/acl';
+import type { Command } from '@slotmesh/command-table';
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { KeptArguments } from '../bytes/kept-arguments.ts';
 import type { TrackingState } from './tracking-state.ts';
@@ -31,6 +32,9 @@ export interface SessionTransport {
   readonly inputBytes: number;
   /** Bytes of replies taken from the writer and not yet accepted by the socket. */
   readonly outputBytes: number;
+  /** Bytes read from the connection since it was opened, and bytes written to it. */
+  readonly receivedBytes?: number;
+  readonly sentBytes?: number;
   /** The socket's file descriptor, or -1 where the platform does not tell. */
   readonly descriptor: number;
 }
@@ -73,6 +77,14 @@ export interface Wait {
   giveUp(reply: ReplyWriter): void;
 }
 
+/** A command that has blocked its client. The statistics count it when it is answered. */
+export interface BlockedCall {
+  readonly command: Command;
+  readonly args: KeptArguments;
+  /** How long it has run before it blocked; negative if it was not timed. */
+  readonly tookUs: number;
+}
+
 /** One client. Commands change the writable fields; the host only reads them, except where a field says otherwise. */
 export class Session {
   readonly id: number;
@@ -102,6 +114,12 @@ export class Session {
   database = 0;
   /** READONLY was sent: a replica may serve this client's reads. */
   readonly = false;
+  /** CLIENT CAPA REDIRECT: a replica outside of a cluster sends this client to its primary. */
+  followsRedirects = false;
+  /** CLIENT IMPORT-SOURCE: in `import-mode` this client sees expired keys, and decides when they are deleted. */
+  isImportSource = false;
+  /** Commands that have finished, with those of transactions and scripts. */
+  commandCount = 0;
   /** ASKING was sent: holds for the next command. */
   asking = false;
   replyMode: ReplyMode = 'on';
@@ -151,6 +169,8 @@ export class Session {
   isMonitor = false;
   /** Null while the client is ready. Changed by the registry of waiting clients only. */
   waitsFor: Wait | null = null;
+  /** The command that waits for keys or replicas, if any. */
+  blockedCall: BlockedCall | null = null;
   /** The client has stopped waiting, and `CommandProcessor.readBatch` has not gone on with it yet. */
   isUnblocked = false;
   /** Commands that were decoded and have not run, because the client began to wait. They run first when it is ready again. */

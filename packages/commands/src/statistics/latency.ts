@@ -14,6 +14,9 @@ export interface LatencyEvent {
   readonly samples: LatencySample[];
   /** Longest of all times. */
   maxMs: number;
+  /** Of all times, also those that no sample keeps. */
+  sumMs: number;
+  count: number;
 }
 
 export class LatencyMonitor {
@@ -23,10 +26,12 @@ export class LatencyMonitor {
     let event = this.events.get(name);
     if (event === undefined) {
       if (this.events.size === EVENTS_MAX) return;
-      event = { samples: [], maxMs: 0 };
+      event = { samples: [], maxMs: 0, sumMs: 0, count: 0 };
       this.events.set(name, event);
     }
     event.maxMs = Math.max(event.maxMs, milliseconds);
+    event.sumMs += milliseconds;
+    event.count++;
     const unixSeconds = Math.floor(nowMs / 1000);
     const last = event.samples.at(-1);
     if (last?.unixSeconds === unixSeconds) {

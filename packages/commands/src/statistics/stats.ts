@@ -3,7 +3,7 @@
 import type { AclLogEvent } from '@slotmesh/acl';
 import type { Histogram } from './histogram.ts';
 
-/** Different error prefixes that are counted; a client can make up new ones only through errors that echo input. */
+/** Different error prefixes that are counted; scripts can make up any number of them. Further ones share a counter. */
 const ERROR_KINDS_MAX = 128;
 
 /** Counters of executed commands, for INFO. */
@@ -40,10 +40,10 @@ export class ServerStats {
   countError(text: string): void {
     this.errorReplies++;
     const space = text.indexOf(' ');
-    const kind = space < 0 ? text : text.slice(0, space);
-    const count = this.errors.get(kind);
-    if (count !== undefined) this.errors.set(kind, count + 1);
-    else if (this.errors.size < ERROR_KINDS_MAX) this.errors.set(kind, 1);
+    const word = space < 0 ? text : text.slice(0, space);
+    const hasRoom = this.errors.size < ERROR_KINDS_MAX || this.errors.has(word) || word === 'ERR';
+    const kind = hasRoom ? word : 'ERRORSTATS_OVERFLOW';
+    this.errors.set(kind, (this.errors.get(kind) ?? 0) + 1);
   }
 
   countDenial(reason: AclLogEvent['reason']): void {

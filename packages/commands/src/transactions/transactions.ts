@@ -9,10 +9,6 @@ import { findForWrite } from '../engine/lookup.ts';
 import { type QueuedCommand, Transaction } from '../sessions/transaction.ts';
 
 export function multiCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
-  if (context.session.transaction !== null) {
-    context.error('ERR MULTI calls can not be nested');
-    return;
-  }
   context.session.transaction = new Transaction();
   reply.simple('OK');
 }
@@ -93,10 +89,6 @@ function runQueued(context: CommandContext, command: Command, args: Arguments): 
 
 export function watchCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const { session, slot, nowMs } = context;
-  if (session.transaction !== null) {
-    context.error('ERR WATCH inside MULTI is not allowed');
-    return;
-  }
   if (!session.watchBroken) {
     for (let i = 1; i < args.count; i++) {
       const existed = context.withoutTouch(() =>

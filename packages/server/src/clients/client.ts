@@ -48,6 +48,9 @@ export interface Traffic {
   /** How often the reply buffer of a client was found smaller or larger than a second before. */
   replyBufferShrinks: number;
   replyBufferExpands: number;
+  /** Clients that were closed for `client-query-buffer-limit`, and for `client-output-buffer-limit`. */
+  inputLimitCloses: number;
+  outputLimitCloses: number;
 }
 
 /** Both ends of a connection, as CLIENT LIST prints them. */
@@ -115,6 +118,8 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   #isLeaving = false;
   /** Nothing can be sent any more. */
   isClosed = false;
+  receivedBytes = 0;
+  sentBytes = 0;
   /** Size of the reply buffer at the last {@link shrink}. */
   #replyBufferBytes = 0;
   /** Chunks read and written, and what was unsent, at the last {@link idleMs}. */
@@ -152,6 +157,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     const { traffic } = this.#owner;
     traffic.inputBytes += chunk.length;
     traffic.reads++;
+    this.receivedBytes += chunk.length;
     this.#chunks++;
     this.#owner.heard(this.session);
     if (this.#isBehind) {
@@ -238,6 +244,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
       if (!(error instanceof ProtocolError)) throw error;
       this.#reply.protocolError(error);
       processor.stats.countError(`ERR ${error.message}`);
+      if (error.code === 'COMMAND_TOO_LONG') this.#owner.traffic.inputLimitCloses++;
       session.closeAfterReply = true;
     }
     if (session.isWaiting) this.#isBehind = true;
@@ -333,6 +340,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
       const { traffic } = this.#owner;
       traffic.outputBytes += bytes.length;
       traffic.writes++;
+      this.sentBytes += bytes.length;
       this.#chunks++;
       this.connection.write(bytes);
       if (this.connection.unsentBytes > 0) {

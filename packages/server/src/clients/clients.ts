@@ -237,6 +237,7 @@ export class Clients implements ClientOwner {
   }
 
   sentTooMuch(client: Client): void {
+    this.traffic.inputLimitCloses++;
     this.#parts.log.warning(
       `Closing client that reached max query buffer length: ${client.session.address}, ${client.inputBytes} bytes`,
     );
@@ -244,6 +245,7 @@ export class Clients implements ClientOwner {
   }
 
   readTooLittle(client: Client, limit: OutputLimitExceeded, waitingBytes: number): void {
+    this.traffic.outputLimitCloses++;
     this.#parts.log.warning(
       `Client ${client.session.address} closed for overcoming of output buffer limits (${limit}): ` +
         `${waitingBytes} bytes wait`,
@@ -287,6 +289,8 @@ export function noTraffic(): Traffic {
     writes: 0,
     replyBufferShrinks: 0,
     replyBufferExpands: 0,
+    inputLimitCloses: 0,
+    outputLimitCloses: 0,
   };
 }
 

@@ -91,6 +91,12 @@ export class Config {
     }
   }
 
+  /** The value of a hidden directive, by its name or alias. */
+  hiddenValue(name: string): string | undefined {
+    const directive = findDirective(name);
+    return directive?.hidden ? this.text(directive.name) : undefined;
+  }
+
   /** The directives that differ from their default and have no effect. */
   ignored(): string[] {
     const isIgnored = ({ name, used, standard }: Directive) =>
@@ -133,15 +139,18 @@ export class Config {
     this.#values.set(name, value);
   }
 
-  /** CONFIG SET: sets all pairs or none. */
-  set(pairs: readonly (readonly [name: string, value: string])[]): ConfigSetOutcome {
+  /** CONFIG SET: sets all pairs or none. `isLocal`: the client is on this machine. */
+  set(
+    pairs: readonly (readonly [name: string, value: string])[],
+    isLocal = false,
+  ): ConfigSetOutcome {
     const found: Directive[] = [];
     // A name and its alias may come together, the same name twice may not.
     const names: string[] = [];
     for (const [name] of pairs) {
       const directive = findDirective(name);
       if (directive === undefined) return { kind: 'unknown', name };
-      const refusal = this.#refusal(directive);
+      const refusal = this.#refusal(directive, isLocal);
       if (refusal !== null) return { kind: 'failed', name, reason: refusal };
       if (names.includes(name.toLowerCase())) {
         return { kind: 'failed', name, reason: 'duplicate parameter' };
@@ -165,10 +174,11 @@ export class Config {
     return this.#applyAll(found, names, before, restore);
   }
 
-  #refusal(directive: Directive): string | null {
+  #refusal(directive: Directive, isLocal: boolean): string | null {
     if (directive.fixed) return "can't set immutable config";
-    const guarded = directive.guarded && this.text('enable-protected-configs') !== 'yes';
-    return guarded ? "can't set protected config" : null;
+    const allowed = this.text('enable-protected-configs');
+    const isAllowed = allowed === 'yes' || (allowed === 'local' && isLocal);
+    return directive.guarded && !isAllowed ? "can't set protected config" : null;
   }
 
   #parseText(directive: Directive, value: string): string {

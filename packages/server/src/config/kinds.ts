@@ -100,7 +100,7 @@ export function memory(
   most: bigint,
 ): KindAndStandard {
   const parse = (text: string) => {
-    const value = parseMemory(text);
+    const value = parseMemory(text) ?? (least < 0 ? parseWhole(text) : null);
     if (value === null) throw new DirectiveError('argument must be a memory value');
     return String(within(value, BigInt(least), most));
   };

@@ -65,12 +65,16 @@ class Rewriter {
 }
 
 /** Rewrites a file; null where there was none. The result is UTF-8 with LF, which redis-server reads too. */
-export function rewriteConfigFile(old: Uint8Array | null, config: Config): Uint8Array {
-  return encodeText(rewriteConfigText(old === null ? '' : decodeText(old), config));
+export function rewriteConfigFile(
+  old: Uint8Array | null,
+  config: Config,
+  withDefaults = false,
+): Uint8Array {
+  return encodeText(rewriteConfigText(old === null ? '' : decodeText(old), config, withDefaults));
 }
 
-/** Rewrites the text `old`; '' where there was no file. */
-export function rewriteConfigText(old: string, config: Config): string {
+/** Rewrites the text `old`; '' where there was no file. `withDefaults` also writes the directives that have their default. */
+export function rewriteConfigText(old: string, config: Config, withDefaults = false): string {
   const rewriter = new Rewriter(old);
   for (const directive of DIRECTIVES) {
     const value =
@@ -82,7 +86,7 @@ export function rewriteConfigText(old: string, config: Config): string {
     lines.forEach((args, i) => {
       // A directive of several lines writes those that differ, unless it must be whole.
       const differs = lines.length !== standard.length || args !== standard[i];
-      rewriter.put(directive, args, directive.alwaysWritten || differs);
+      rewriter.put(directive, args, withDefaults || directive.alwaysWritten || differs);
     });
   }
   for (const line of config.declaredUsers.lines()) rewriter.put(USER, line, true);

@@ -108,7 +108,7 @@ export function replicaOf(): KindAndStandard {
     if (args.join(' ').toLowerCase() === 'no one') return '';
     const [host, port] = args;
     if (!/^\d{1,5}$/.test(port) || Number(port) > 65_535) {
-      throw new DirectiveError('Invalid master port');
+      throw new DirectiveError('Invalid primary port');
     }
     return `${host} ${Number(port)}`;
   };

@@ -3,6 +3,7 @@
 
 import type { DatasetLoader } from '@slotmesh/commands';
 import type { HostTime, PieceReader } from '../host.ts';
+import type { KeyPace } from './key-pace.ts';
 
 /**
  * Data sets up to this size are loaded in one go, which takes some ten milliseconds. redis-server looks at its clients after each
@@ -17,6 +18,7 @@ export interface FileLoadParts {
   readonly time: HostTime;
   readonly loader: DatasetLoader;
   readonly file: PieceReader;
+  readonly pace: KeyPace;
   readonly onProgress: (loadedBytes: number) => void;
   /** Called once: with null when everything is in the keyspace, else with what is wrong. The keyspace is empty then. */
   readonly done: (error: unknown) => void;
@@ -49,7 +51,7 @@ export class FileLoad {
   }
 
   #load(bytes: Uint8Array, from: number): void {
-    const { time, loader, onProgress } = this.#parts;
+    const { time, loader, onProgress, pace } = this.#parts;
     if (this.#isOver) return;
     this.#untilMs = time.monotonicMs() + SLICE_MS;
     for (let at = from; at < bytes.length; ) {
@@ -62,6 +64,11 @@ export class FileLoad {
       }
       at += piece.length;
       this.#loadedBytes += piece.length;
+      if (pace.pauseMs(loader.loadedCount) > 0) {
+        onProgress(this.#loadedBytes);
+        this.#pause(() => this.#load(bytes, at));
+        return;
+      }
       if (at < bytes.length && time.monotonicMs() >= this.#untilMs) {
         onProgress(this.#loadedBytes);
         time.soon(() => this.#load(bytes, at));
@@ -70,6 +77,13 @@ export class FileLoad {
     }
     onProgress(this.#loadedBytes);
     this.start();
+  }
+
+  #pause(then: () => void): void {
+    const { time, loader, pace } = this.#parts;
+    const pauseMs = this.#isOver ? 0 : pace.pauseMs(loader.loadedCount);
+    if (pauseMs > 0) time.after(pauseMs, () => this.#pause(then));
+    else then();
   }
 
   #finish(): void {

@@ -22,6 +22,7 @@ import type { ByteSource, Host, Log } from '../host.ts';
 import { StartError } from '../start-error.ts';
 
 import { FileLoad, LOADED_AT_ONCE_BYTES } from './file-load.ts';
+import { KeyPace, keyDelayMs } from './key-pace.ts';
 import { SaveRules } from './save-rules.ts';
 import { type AuxField, fieldsOf, historyOf } from './saved-history.ts';
 import { SnapshotSource } from './snapshot-source.ts';
@@ -72,17 +73,28 @@ export interface LoadedData {
 /** A save that is under way. */
 class Save implements ByteSource {
   isCancelled = false;
+  /** No client and no shutdown waits for it. */
+  isInBackground = false;
   readonly writer: DatasetWriter;
   readonly startedMs: number;
   /** Called when nothing of the save is left to do. */
   readonly whenOver: ((isSaved: boolean) => void)[];
   readonly #source: SnapshotSource;
 
-  constructor(writer: DatasetWriter, host: Host, done: (isSaved: boolean) => void) {
+  constructor(
+    writer: DatasetWriter,
+    host: Host,
+    delayMs: () => number,
+    done: (isSaved: boolean) => void,
+  ) {
     this.writer = writer;
     this.startedMs = host.time.monotonicMs();
     this.whenOver = [done];
-    this.#source = new SnapshotSource(writer, host.time);
+    this.#source = new SnapshotSource(writer, host.time, delayMs);
+  }
+
+  get pauseMs(): number {
+    return this.#source.pauseMs;
   }
 
   next(): Uint8Array | null {
@@ -96,6 +108,11 @@ class Save implements ByteSource {
 }
 
 export class Persistence implements PersistencePort {
+  /** The server is shutting down, so `rdb-key-save-delay` does not apply. */
+  isEnding = false;
+  /** For every snapshot: see {@link KeyPace}. */
+  readonly keyDelayMs = (): number =>
+    this.isEnding ? 0 : keyDelayMs(this.#parts.config, 'rdb-key-save-delay');
   readonly #parts: PersistenceParts;
   readonly #rules: SaveRules;
   #loading: { startedAtS: number; totalBytes: number; loadedBytes: number } | null = null;
@@ -157,6 +174,11 @@ export class Persistence implements PersistencePort {
     return databases.some(({ size }) => size > 0) ? new DatasetCheck(databases.length) : null;
   }
 
+  loadPace(): KeyPace {
+    const { host, config } = this.#parts;
+    return new KeyPace(host.time, () => keyDelayMs(config, 'key-load-delay'));
+  }
+
   loaded(bytes: number): void {
     if (this.#loading !== null) this.#loading.loadedBytes = bytes;
   }
@@ -212,13 +234,21 @@ export class Persistence implements PersistencePort {
       }
       this.beginLoading(file.sizeBytes);
       loader = this.openLoader(keepsExpired);
-      if (file.sizeBytes <= LOADED_AT_ONCE_BYTES) {
+      const pace = this.loadPace();
+      if (file.sizeBytes <= LOADED_AT_ONCE_BYTES && !pace.isSlowed) {
         file.close();
         finished(this.#loadWhole(path, loader));
         return;
       }
       const onProgress = (bytes: number): void => this.loaded(bytes);
-      this.#startLoad = new FileLoad({ time: host.time, loader, file, onProgress, done: finished });
+      this.#startLoad = new FileLoad({
+        time: host.time,
+        loader,
+        file,
+        pace,
+        onProgress,
+        done: finished,
+      });
       this.#startLoad.start();
     } catch (error) {
       if (error instanceof StartError) done(error, null);
@@ -323,6 +353,21 @@ export class Persistence implements PersistencePort {
     return 'started';
   }
 
+  cancelBackgroundSave(): 'running' | 'scheduled' | 'none' {
+    const save = this.#save;
+    if (save?.isInBackground && !save.isCancelled) {
+      save.isCancelled = true;
+      return 'running';
+    }
+    if (!this.#isScheduled) return 'none';
+    this.#isScheduled = false;
+    return 'scheduled';
+  }
+
+  readFile(): Uint8Array | null {
+    return this.#parts.host.files.read(this.#parts.path());
+  }
+
   /** To be called at each beat. */
   tick(): void {
     if (this.#save !== null || this.isLoading || this.#parts.isTorn()) return;
@@ -375,7 +420,8 @@ export class Persistence implements PersistencePort {
   #start(where: 'foreground' | 'background', done: (isSaved: boolean) => void): void {
     const { host, keyspace } = this.#parts;
     const changes = keyspace.changeCount;
-    const save = new Save(this.openSnapshot(), host, done);
+    const save = new Save(this.openSnapshot(), host, this.keyDelayMs, done);
+    save.isInBackground = where === 'background';
     this.#save = save;
     host.files.replace(this.#parts.path(), save, (failure) => {
       this.#save = null;

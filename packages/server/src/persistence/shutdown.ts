@@ -29,8 +29,8 @@ export interface ShutdownParts {
 
 export class Shutdown {
   readonly #parts: ShutdownParts;
-  /** The server waits for its replicas. */
-  #isWaiting = false;
+  /** Until when the server waits for its replicas; null while it does not. */
+  #untilMs: number | null = null;
   #isAborted = false;
 
   constructor(parts: ShutdownParts) {
@@ -42,10 +42,17 @@ export class Shutdown {
     return save === 'save' || (save === 'default' && this.#parts.persistence.savesAtEnd);
   }
 
+  /** How long the server will wait for its replicas at most; undefined while it does not wait. */
+  get waitLeftMs(): number | undefined {
+    if (this.#untilMs === null) return undefined;
+    return Math.max(0, Math.ceil(this.#untilMs - this.#parts.time.monotonicMs()));
+  }
+
   /** Calls off a shutdown that waits for replicas; true if there was one. */
   abort(): boolean {
-    this.#isAborted = this.#isWaiting;
-    return this.#isWaiting;
+    this.#isAborted = this.#untilMs !== null;
+    if (this.#isAborted) this.#parts.log.warning('Shutdown manually aborted.');
+    return this.#isAborted;
   }
 
   /**
@@ -53,10 +60,12 @@ export class Shutdown {
    * acknowledged from here on: it would be missing in the file that is written last.
    */
   prepare(request: ShutdownRequest, done: (mayEnd: boolean) => void): void {
-    const { processor, replication } = this.#parts;
+    const { processor, replication, persistence } = this.#parts;
+    persistence.isEnding = true;
     processor.pauseWrites('shutdown');
     const finish = (mayEnd: boolean): void => {
       if (!mayEnd) {
+        persistence.isEnding = false;
         replication.pause(false);
         processor.resumeWrites('shutdown');
       }
@@ -91,22 +100,24 @@ export class Shutdown {
     }
     log.notice('Waiting for replicas before shutting down.');
     replication.requestAcks();
-    this.#isWaiting = true;
     this.#isAborted = false;
     const untilMs = time.monotonicMs() + timeoutS * 1000;
+    this.#untilMs = untilMs;
     const look = (): void => {
       const isUpToDate = replication.isEveryReplicaUpToDate;
       if (!this.#isAborted && !isUpToDate && time.monotonicMs() < untilMs) {
         time.after(POLL_MS, look);
         return;
       }
-      this.#isWaiting = false;
+      this.#untilMs = null;
       if (this.#isAborted) {
-        log.warning('Shutdown manually aborted.');
         done(false);
         return;
       }
       if (!isUpToDate) log.warning('Lagging replicas did not catch up before shutdown-timeout.');
+      const total = replication.facts().replicas.length;
+      const inSync = replication.replicasAt(replication.offset);
+      log.notice(`${inSync} of ${total} replicas are in sync when shutting down.`);
       then();
     };
     look();

@@ -3,6 +3,7 @@
 
 import type { DatasetWriter } from '@slotmesh/commands';
 import type { ByteSource, HostTime, PieceReader, TakePiece } from '../host.ts';
+import { KeyPace } from './key-pace.ts';
 
 const SLICE_MS = 0.5;
 /** Entries between two looks at the clock: half a millisecond of work while the code is not compiled yet, a tenth of it later. */
@@ -12,22 +13,30 @@ const PART_BYTES = 64 * 1024;
 const NOTHING = new Uint8Array(0);
 
 /** Turns a snapshot into bytes, step by step. */
-export type SlicedWriter = Pick<DatasetWriter, 'length' | 'step' | 'take' | 'recycle' | 'close'>;
+export type SlicedWriter = Pick<
+  DatasetWriter,
+  'length' | 'writtenKeys' | 'step' | 'take' | 'recycle' | 'close'
+>;
 
 export class SnapshotSource implements ByteSource {
+  pauseMs = 0;
   readonly #writer: SlicedWriter;
+  readonly #pace: KeyPace;
   readonly #time: HostTime;
   #hasMore = true;
 
   /** Takes an open snapshot over, and closes it at the end. */
-  constructor(writer: SlicedWriter, time: HostTime) {
+  constructor(writer: SlicedWriter, time: HostTime, keyDelayMs: () => number) {
     this.#writer = writer;
+    this.#pace = new KeyPace(time, keyDelayMs);
     this.#time = time;
   }
 
   next(): Uint8Array | null {
     const writer = this.#writer;
     writer.recycle();
+    this.pauseMs = this.#pace.pauseMs(writer.writtenKeys);
+    if (this.pauseMs > 0) return NOTHING;
     if (writer.length < PART_BYTES && this.#hasMore) this.#slice();
     if (writer.length >= PART_BYTES || (!this.#hasMore && writer.length > 0)) return writer.take();
     return this.#hasMore ? NOTHING : null;
@@ -35,7 +44,7 @@ export class SnapshotSource implements ByteSource {
 
   #slice(): void {
     const writer = this.#writer;
-    const untilMs = this.#time.monotonicMs() + SLICE_MS;
+    const untilMs = this.#pace.isSlowed ? 0 : this.#time.monotonicMs() + SLICE_MS;
     do {
       this.#hasMore = writer.step(ENTRIES);
     } while (this.#hasMore && writer.length < PART_BYTES && this.#time.monotonicMs() < untilMs);
@@ -58,7 +67,7 @@ export class SnapshotReader implements PieceReader {
   }
 
   next(take: TakePiece): void {
-    this.#time.soon(() => {
+    const read = (): void => {
       if (this.#isClosed) return;
       let piece: Uint8Array | null;
       try {
@@ -69,7 +78,9 @@ export class SnapshotReader implements PieceReader {
       }
       if (piece?.length === 0) this.next(take);
       else take(piece === null ? null : new Uint8Array(piece), null);
-    });
+    };
+    if (this.#source.pauseMs) this.#time.after(this.#source.pauseMs, read);
+    else this.#time.soon(read);
   }
 
   close(): void {

@@ -21,6 +21,7 @@ import type { Arguments } from '@slotmesh/resp';
 import { hostOf } from '../clients/address.ts';
 import { fileFailureText } from '../error-text.ts';
 import type { Stage } from '../turn.ts';
+import { Failover } from './failover.ts';
 import { printable, wordReplication } from './notices.ts';
 import { PrimaryLink } from './primary-link.ts';
 import { ReplicaConnections } from './replica-connections.ts';
@@ -57,6 +58,7 @@ class Feed implements ReplicationFeed {
 
 export class NodeReplication implements ReplicationPort, Stage {
   readonly feed: Feed;
+  readonly failover: Failover;
   role: 'primary' | 'replica' = 'primary';
   isLinkUp = false;
   isTorn = false;
@@ -86,7 +88,10 @@ export class NodeReplication implements ReplicationPort, Stage {
   /** The cluster may change this node's role while its data are loading. The last such order is carried out by {@link start}. */
   #earlyOrder: (() => void) | null = null;
   #hasStarted = false;
-  readonly #tick = () => this.#input({ kind: 'tick' });
+  readonly #tick = () => {
+    this.#input({ kind: 'tick' });
+    this.failover.check();
+  };
 
   constructor(parts: NodeReplicationParts) {
     this.#parts = parts;
@@ -95,6 +100,12 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.feed = new Feed((database, args) => {
       this.#machine.appendCommand(database, args);
       this.#schedule();
+    });
+    this.failover = new Failover({
+      time: host.time,
+      log,
+      replication: this,
+      processor: () => this.#processor,
     });
     this.#link = new PrimaryLink({
       host,
@@ -109,6 +120,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       input: (input) => this.#input(input),
       wants: (snapshot) => this.#machine.wantsSnapshot(snapshot),
       open: (content) => persistence.openSnapshot(content),
+      keyDelayMs: persistence.keyDelayMs,
       failed: (error) => log.warning(`Snapshot for replicas failed: ${fileFailureText(error)}`),
     });
     this.#receiver = new SnapshotReceiver({
@@ -156,7 +168,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   start(saved: SavedHistory | null, startsAsReplica: boolean): void {
     this.#machine = this.#newMachine(saved, startsAsReplica);
     this.#loadedHistory = saved;
-    this.#refresh();
+    this.refresh();
     this.#parts.heartbeat.add('looking after replication', this.#tick);
     this.#hasStarted = true;
     this.#earlyOrder?.();
@@ -220,7 +232,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       effects.length = 0;
       this.#isCarryingOut = false;
     }
-    this.#refresh();
+    this.refresh();
   }
 
   #carryOutOne(effect: ReplicationEffect): void {
@@ -296,6 +308,9 @@ export class NodeReplication implements ReplicationPort, Stage {
           this.#replicas.name(client),
         );
         log[level](line);
+        // PSYNC FAILOVER promotes a replica without REPLICAOF.
+        if (kind === 'promoted') this.#noteInConfig('');
+        this.failover.noticed(effect.notice);
         break;
       }
       case 'waitDone': // Answers an input that the server never gives.
@@ -316,7 +331,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   }
 
   /** Copies the state that commands look at all the time, and reports a change of it. */
-  #refresh(): void {
+  refresh(): void {
     const machine = this.#machine;
     const role = machine.isPrimary ? 'primary' : 'replica';
     const { isLinkUp, isTorn } = machine;
@@ -339,8 +354,8 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   // ---- orders of the cluster's rules, and of REPLICAOF -------------------------------------------------------------
 
-  /** Becomes, or stays, a replica of the server at that address. */
-  follow(host: string, port: number): 'started' | 'already' {
+  /** Becomes, or stays, a replica of the server at that address. `promotes`: see the input `follow`. */
+  follow(host: string, port: number, promotes = false): 'started' | 'already' {
     if (!this.#hasStarted) {
       this.#earlyOrder = () => this.follow(host, port);
       return 'started';
@@ -349,7 +364,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     const isSame = primaryAddress?.host === host && primaryAddress.port === port;
     if (!isSame) this.#primaryHistoryId = null;
     this.#noteInConfig(`${host} ${port}`);
-    this.#input({ kind: 'follow', address: { host, port } });
+    this.#input({ kind: 'follow', address: { host, port }, promotes });
     this.#reviewWaits();
     return isSame ? 'already' : 'started';
   }
@@ -359,8 +374,8 @@ export class NodeReplication implements ReplicationPort, Stage {
       this.#earlyOrder = () => this.followNobody();
       return;
     }
-    this.#noteInConfig('');
     this.#input({ kind: 'followNobody' });
+    this.#noteInConfig('');
   }
 
   /** Outside of a cluster CONFIG REWRITE keeps what REPLICAOF has said, for the next start. */
@@ -462,6 +477,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     });
     session.isReplica = this.#machine.isReplicaClient(session.id);
     this.#processor.replicasAcknowledged();
+    this.failover.check();
   }
 
   replicaLeft(session: Session): void {

@@ -146,6 +146,7 @@ export class SnapshotReceiver {
       time: host.time,
       loader: this.#replace(receiving, receiving.receivedBytes),
       file: file.read(),
+      pace: persistence.loadPace(),
       onProgress: (bytes) => persistence.loaded(bytes),
       done: (error) => {
         receiving.fileLoad = null;

@@ -18,6 +18,8 @@ export interface SnapshotSenderParts {
   readonly wants: (snapshot: number) => boolean;
   /** Opens a snapshot of the data as they are now, with what the replicas have asked for. */
   readonly open: (content: SnapshotContent) => DatasetWriter;
+  /** See `KeyPace`. */
+  readonly keyDelayMs: () => number;
   /** The data file: a temporary file is kept beside it. */
   readonly dataPath: () => string;
   readonly failed: (error: unknown) => void;
@@ -42,8 +44,8 @@ export class SnapshotSender {
 
   /** Takes the snapshot now, and sends it from then on. */
   start(snapshot: number, framing: 'eof' | 'length', content: SnapshotContent): void {
-    const { host, time, open, input, dataPath } = this.#parts;
-    const pieces = new SnapshotReader(new SnapshotSource(open(content), time), time);
+    const { host, time, open, input, dataPath, keyDelayMs } = this.#parts;
+    const pieces = new SnapshotReader(new SnapshotSource(open(content), time, keyDelayMs), time);
     const sending: Sending = { snapshot, pieces, file: null, isWaiting: false };
     this.#sending = sending;
     input({ kind: 'snapshotStarted', snapshot });

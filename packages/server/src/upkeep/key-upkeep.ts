@@ -20,6 +20,8 @@ export interface KeyUpkeepParts {
   readonly guard: Guard;
   /** Whether expired keys may be deleted now. */
   readonly expires: () => boolean;
+  /** A slice has deleted expired keys. */
+  readonly expired: (tookMs: number) => void;
   /** Evicts some keys if there are too many; true if there is more to do. */
   readonly evict: () => boolean;
   /** Deletes about `limit` keys of slots that another node serves now, and returns how many. */
@@ -63,7 +65,9 @@ export class KeyUpkeep {
     const startedMs = time.monotonicMs();
     const count = keyspace.expireCycle(time.wallMs(), limit);
     if (count === 0) return 0;
-    this.#expiryMs += time.monotonicMs() - startedMs;
+    const tookMs = time.monotonicMs() - startedMs;
+    this.#expiryMs += tookMs;
+    this.#parts.expired(tookMs);
     if (count === limit) this.#expirySlicesCut++;
     return count;
   }

@@ -22,7 +22,12 @@ function upkeepOf(expiredKeys: number, expires: () => boolean = () => true) {
   };
   fill(expiredKeys, hostTime.wallMs() - 1);
   const parts = { time: hostTime, keyspace, guard, expires };
-  const upkeep = new KeyUpkeep({ ...parts, evict: () => false, deleteLeavingKeys: () => 0 });
+  const upkeep = new KeyUpkeep({
+    ...parts,
+    expired: () => undefined,
+    evict: () => false,
+    deleteLeavingKeys: () => 0,
+  });
   return { time, keyspace, database, fill, upkeep };
 }
 

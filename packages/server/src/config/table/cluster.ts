@@ -92,7 +92,7 @@ export const REPLICATION_DIRECTIVES: readonly Directive[] = [
   directive('replica-read-only', bool('yes'), { used, alias: 'slave-read-only' }),
   directive('replica-ignore-maxmemory', bool('yes'), { used, alias: 'slave-ignore-maxmemory' }),
   directive('replica-ignore-disk-write-errors', bool('yes'), { used }),
-  directive('replica-lazy-flush', bool('no'), { alias: 'slave-lazy-flush' }),
+  directive('replica-lazy-flush', bool('yes'), { alias: 'slave-lazy-flush' }),
   directive('replica-priority', integer(100, 0, INT_MAX), { used, alias: 'slave-priority' }),
   directive('replica-announced', bool('yes'), { used }),
   directive('replica-announce-ip', text(), { used, alias: 'slave-announce-ip' }),

@@ -20,11 +20,8 @@ const fixed = true;
 const hidden = true;
 const used = true;
 
-const NO_IMPORT_MODE =
-  'import mode is not supported: keys would expire during the import; use replicaof';
 const BYTE_ORDER = 'strings are compared by their bytes: only the locale C is possible';
 const NO_GROUP = 'the socket gets the group of the process: start the node with that group';
-const RANDOM_SEED = 'each process has a random seed: finish a SCAN on the node where it began';
 
 /** Every PING has the zone. */
 const ZONE_MAX = 255;
@@ -48,10 +45,10 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('cluster-manual-failover-timeout', integer(5_000, 1, INT_MAX), { used }),
   directive('cluster-announce-client-ipv4', text('', ipAddress(4)), { used }),
   directive('cluster-announce-client-ipv6', text('', ipAddress(6)), { used }),
-  directive('commandlog-request-larger-than', integer(1 << 20, -1, LONG_MAX)),
-  directive('commandlog-large-request-max-len', integer(128, 0, LONG_MAX)),
-  directive('commandlog-reply-larger-than', integer(1 << 20, -1, LONG_MAX)),
-  directive('commandlog-large-reply-max-len', integer(128, 0, LONG_MAX)),
+  directive('commandlog-request-larger-than', integer(1 << 20, -1, LONG_MAX), { used }),
+  directive('commandlog-large-request-max-len', integer(128, 0, LONG_MAX), { used }),
+  directive('commandlog-reply-larger-than', integer(1 << 20, -1, LONG_MAX), { used }),
+  directive('commandlog-large-reply-max-len', integer(128, 0, LONG_MAX), { used }),
   directive('active-defrag-cycle-us', integer(500, 0, 100_000)),
   directive('set-max-listpack-entries', integer(128, 0, LONG_MAX)),
   directive('set-max-listpack-value', integer(64, 0, LONG_MAX)),
@@ -59,8 +56,12 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('max-new-tls-connections-per-cycle', integer(1, 1, 1000)),
   directive('prefetch-batch-max-size', integer(16, 0, 128)),
   directive('events-per-io-thread', integer(2, 0, INT_MAX), { hidden }),
+  directive('io-threads-always-active', bool('no'), { hidden }),
+  directive('min-io-threads-avoid-copy-reply', integer(7, 0, INT_MAX), { hidden }),
+  directive('min-string-size-avoid-copy-reply', integer(16_384, 0, INT_MAX), { hidden }),
+  directive('min-string-size-avoid-copy-reply-threaded', integer(65_536, 0, INT_MAX), { hidden }),
   directive('dual-channel-replication-enabled', bool('no')),
-  directive('import-mode', only(bool('no'), NO_IMPORT_MODE)),
+  directive('import-mode', bool('no'), { used }),
   directive('rdb-version-check', choice('strict', ['strict', 'relaxed'])),
   directive('extended-redis-compatibility', bool('no')),
   directive('hide-user-data-from-log', bool('yes')),
@@ -88,7 +89,7 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('cluster-config-save-behavior', choice('sync', ['sync', 'best-effort'])),
   directive('cluster-databases', integer(1, 1, INT_MAX), { fixed, used }),
   directive('cluster-slot-migration-log-max-len', integer(1000, 0, LONG_MAX)),
-  directive('hash-seed', only(textOrEmpty(''), RANDOM_SEED), { fixed }),
+  directive('hash-seed', text(), { fixed, used }),
   directive('mptcp', bool('no'), { fixed }),
   directive('repl-mptcp', bool('no'), { fixed }),
   directive('slot-migration-max-failover-repl-bytes', memory(0, -1, LONG_MAX)),

@@ -30,7 +30,8 @@ export const WITHOUT_EFFECT: readonly Group[] = [
   group(
     'Commands and I/O run in one thread, and nothing forks. The supervisor can set CPU affinity and the OOM score.',
     `io-threads io-threads-do-reads events-per-io-thread server_cpulist bio_cpulist aof_rewrite_cpulist bgsave_cpulist oom-score-adj
-    oom-score-adj-values`,
+    oom-score-adj-values io-threads-always-active min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply
+    min-string-size-avoid-copy-reply-threaded`,
   ),
   group(
     'The log has the classic format, and goes to `logfile` or standard output.',
@@ -42,13 +43,11 @@ export const WITHOUT_EFFECT: readonly Group[] = [
   ),
   group(
     'They serve the debugging and the tests of Redis and Valkey.',
-    `crash-log-enabled crash-memcheck-enabled use-exit-on-panic watchdog-period enable-debug-assert debug-context req-res-logfile
-    rdb-key-save-delay key-load-delay`,
+    `crash-log-enabled crash-memcheck-enabled use-exit-on-panic watchdog-period enable-debug-assert debug-context req-res-logfile`,
   ),
   group(
     'They size statistics that the node does not keep.',
-    `commandlog-request-larger-than commandlog-large-request-max-len commandlog-reply-larger-than
-    commandlog-large-reply-max-len cluster-compatibility-sample-ratio key-memory-histograms cluster-slot-migration-log-max-len`,
+    'cluster-compatibility-sample-ratio key-memory-histograms cluster-slot-migration-log-max-len',
   ),
   group(
     'They belong to features whose commands or functions fail with an error.',

@@ -28,6 +28,10 @@ class CommandBytes implements SlicedWriter {
     return this.#writer.position + this.#writer.unsealedBytes - this.#takenBytes;
   }
 
+  get writtenKeys(): number {
+    return this.#commands.visitedKeys;
+  }
+
   step(entries: number): boolean {
     if (this.#commands.step(entries, this.#writer)) return true;
     this.#seal();
@@ -79,7 +83,11 @@ export class BaseSource implements ByteSource {
     const writer = isRdb
       ? persistence.openBase(fields)
       : new CommandBytes(persistence.openCommands(), host, nextSequence);
-    this.#source = new SnapshotSource(writer, time);
+    this.#source = new SnapshotSource(writer, time, persistence.keyDelayMs);
+  }
+
+  get pauseMs(): number {
+    return this.#source.pauseMs;
   }
 
   next(): Uint8Array | null {

@@ -1,20 +1,23 @@
-// SLOWLOG: commands that took long, the latest first.
+// One log of COMMANDLOG: commands that were slow, were large, or had large replies. SLOWLOG shows the first of these.
 
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 import type { Settings } from '../engine/settings.ts';
 
-export interface SlowEntry {
+export type CommandLogType = 'slow' | 'large-request' | 'large-reply';
+
+export interface CommandLogEntry {
   readonly id: number;
   readonly unixSeconds: number;
-  readonly microseconds: number;
+  /** Microseconds in the slow log, bytes in the others. */
+  readonly value: number;
   readonly args: readonly Uint8Array[];
   readonly address: string;
   readonly name: string;
 }
 
-export class SlowLog {
-  #entries: SlowEntry[] = [];
+export class CommandLog {
+  #entries: CommandLogEntry[] = [];
   #nextId = 0;
 
   get length(): number {
@@ -22,11 +25,12 @@ export class SlowLog {
   }
 
   /** The latest entry first. */
-  entries(count: number): readonly SlowEntry[] {
+  entries(count: number): readonly CommandLogEntry[] {
     return this.#entries.slice(0, count);
   }
 
-  add(entry: Omit<SlowEntry, 'id'>, limit: number): void {
+  add(entry: Omit<CommandLogEntry, 'id'>, limit: number): void {
+    if (limit === 0) return;
     this.#entries.unshift({ id: this.#nextId++, ...entry });
     if (this.#entries.length > limit) this.#entries.length = limit;
   }
