@@ -87,11 +87,13 @@ export type { ClusterEvent, ClusterEvents } from './ports/cluster-port.ts';
 export type { LoadingFacts, SaveOutcome } from './ports/persistence-port.ts';
 export type {
   AclFilePort,
+  CertificateFacts,
   CommandFailure,
   ConfigPort,
   ConfigSetOutcome,
   DebugPort,
   ShutdownRequest,
+  TlsFacts,
   UpkeepFacts,
 } from './ports/ports.ts';
 export type {

@@ -6,6 +6,7 @@ import type {
   ConnectionHandler,
   ConnectionTarget,
   Host,
+  HostCertificates,
   HostNetwork,
   HostProcess,
   ProcessFacts,
@@ -26,7 +27,14 @@ export interface MemoryHostParts {
   readonly random: Random;
 }
 
+/** Connections in memory are marked as TLS, and need no files. */
+const NO_FILES: HostCertificates = {
+  load: () => ({ kind: 'unchanged' }),
+  facts: () => ({}),
+};
+
 class MachineNetwork implements HostNetwork {
+  readonly certificates = NO_FILES;
   readonly #parts: MemoryHostParts;
 
   constructor(parts: MemoryHostParts) {

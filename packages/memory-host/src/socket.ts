@@ -1,7 +1,7 @@
 // Hot path (per write). One end of a connection in memory. What it writes is copied, so the writer's memory is free at once. Messages of the
 // bus are not copied: one message goes to many nodes, and never changes.
 
-import type { Connection, ConnectionHandler, Service } from '@slotmesh/server';
+import type { Connection, ConnectionHandler, Service, TlsPeer } from '@slotmesh/server';
 import type { VirtualProcess } from './virtual-process.ts';
 
 /** What the systems of both sides hold of bytes that the reader has not taken. The writer has to keep the rest. */
@@ -39,6 +39,8 @@ export class VirtualSocket implements Connection {
   readonly localPort: number;
   readonly remoteAddress: string;
   readonly remotePort: number;
+  /** At the end that accepts a TLS connection: what the other end presents. */
+  tls: TlsPeer | undefined = undefined;
   handler: ConnectionHandler | null = null;
   /** The other end. */
   peer!: VirtualSocket;

@@ -1,7 +1,7 @@
 // Hot path (per write). A network in memory, as TCP makes it: order is kept within a connection, and not between two. The conditions on the
 // way decide what arrives when, so a simulation can hold, delay and lose whatever it likes.
 
-import type { ConnectionHandler, ConnectionTarget, Service } from '@slotmesh/server';
+import type { ConnectionHandler, ConnectionTarget, Service, TlsPeer } from '@slotmesh/server';
 import { type SocketItem, type SocketNetwork, VirtualSocket } from './socket.ts';
 import type { VirtualProcess } from './virtual-process.ts';
 import type { Event, VirtualTime } from './virtual-time.ts';
@@ -32,6 +32,15 @@ const FIRST_CLIENT_PORT = 40_000;
 interface OpenService {
   readonly service: Service;
   readonly process: VirtualProcess;
+}
+
+/** There is no cryptography in memory: a connection opens if both ends have certificates, the same secret, or neither. */
+function admits(
+  { tls = false, secrets, allowsPlain }: Service,
+  peer: TlsPeer | undefined,
+): boolean {
+  if (peer === undefined) return !tls && (secrets === undefined || allowsPlain === true);
+  return peer.secret === undefined ? tls : (secrets?.includes(peer.secret) ?? false);
 }
 
 /** Something on its way to one end of a connection. */
@@ -107,6 +116,8 @@ export class VirtualNetwork implements SocketNetwork {
     socket.peer = new VirtualSocket(this, open?.process ?? owner, kind, target, local);
     socket.peer.peer = socket;
     socket.peer.servedAt = servedAt;
+    if (target.secret !== undefined) socket.peer.tls = { uris: [], secret: target.secret };
+    else if (target.tls) socket.peer.tls = { uris: [] };
     this.#sockets.add(socket);
     // Nobody answers for a machine that is down. The process gives up by itself.
     if (this.#downHosts.has(target.host)) return socket;
@@ -241,10 +252,17 @@ export class VirtualNetwork implements SocketNetwork {
     }
     owner.run(() => {
       if (!peer.isOpen) return;
+      // The process may have changed the service while it stood still.
+      const { service } = this.#services.get(servedAt) ?? open;
+      if (!admits(service, socket.tls)) {
+        this.send(peer, { kind: 'closed' });
+        service.onRefused?.(socket.tls === undefined ? 'NOT_TLS' : 'NO_SECRET', peer.localAddress);
+        return;
+      }
       this.#sockets.add(socket);
       // A connection is open before a process accepts it.
       this.send(peer, { kind: 'opened' });
-      socket.handler = open.service.accept(socket);
+      socket.handler = service.accept(socket);
     });
   }
 

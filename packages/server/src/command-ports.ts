@@ -106,6 +106,7 @@ function facts({
   return {
     ...options.host.process.facts(),
     tcpPort: server.port,
+    tls: server.security.facts(),
     configFile: options.configFile ?? '',
     availabilityZone: options.config.text('availability-zone'),
     hz: server.config.number('hz'),

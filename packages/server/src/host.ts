@@ -4,6 +4,8 @@
 // A host calls a server from its event loop only: never while a call of the server is running, also not from inside a method
 // of this interface. Each such call is a turn. What the server has to do when the turn is over it asks for by `soon`.
 
+import type { TlsFacts } from '@slotmesh/commands';
+
 /** The surroundings of one server. */
 export interface Host {
   readonly time: HostTime;
@@ -42,16 +44,35 @@ export interface HostNetwork {
   /** Opens a connection. Bytes that are written before it is open are sent then. */
   connect(target: ConnectionTarget, handler: ConnectionHandler): Connection;
   /**
-   * Listens for these services and for no others; a service that is open already stays open. Null, or a service that cannot be
+   * Listens for these services and for no others; a port that is open already stays open, for its new service. Null, or a service that cannot be
    * opened: the host has logged why, and everything is as it was before.
    */
   listen(services: readonly Service[]): Service | null;
+  /** Missing where there is no TLS: the server then refuses its directives, and the shared secret. */
+  readonly certificates?: HostCertificates;
 }
+
+/** The certificates and keys that the `tls-*` directives name. */
+export interface HostCertificates {
+  /** Reads the directives and their files. New connections use them, and open ones stay. A failure changes nothing. */
+  load(): CertificateLoad;
+  /** What was loaded last. */
+  facts(): Pick<TlsFacts, 'server' | 'client' | 'authority'>;
+}
+
+/** The outcome of {@link HostCertificates.load}. `reason` names the file or directive, and contains no secret. */
+export type CertificateLoad =
+  | { readonly kind: 'loaded' | 'unchanged' }
+  | { readonly kind: 'failed'; readonly reason: string };
 
 /** The address that a connection is opened to. */
 export interface ConnectionTarget {
   readonly host: string;
   readonly port: number;
+  /** TLS with certificates. */
+  readonly tls?: boolean;
+  /** TLS with this pre-shared key: the connection opens only if the service has it too. */
+  readonly secret?: string;
 }
 
 /** A port on which a server is to be reached. */
@@ -60,6 +81,33 @@ export interface Service {
   readonly port: number;
   /** Called for each connection that is accepted; gives its handler. */
   readonly accept: (connection: Connection) => ConnectionHandler;
+  /** TLS with certificates. `accept` is called after the handshake. On the bus the peer always needs a certificate. */
+  readonly tls?: boolean;
+  /** TLS with one of these pre-shared keys. */
+  readonly secrets?: readonly string[];
+  /** With `secrets`: plain connections are accepted too. */
+  readonly allowsPlain?: boolean;
+  /** How many connections of this kind may be in their handshake. One more ends the oldest. */
+  readonly handshakesMax?: () => number;
+  /** A handshake has failed, with a code such as `NOT_TLS`. */
+  readonly onRefused?: (code: string, remoteAddress: string) => void;
+}
+
+/** What the client of a TLS connection has proven in the handshake. */
+export interface TlsPeer {
+  /** The common name of its certificate. */
+  readonly commonName?: string;
+  /** The URIs among the alternative names of its certificate. */
+  readonly uris: readonly string[];
+  /** The pre-shared key that it has used in place of a certificate. */
+  readonly secret?: string;
+}
+
+/** Why a connection is closed. */
+export interface CloseReason {
+  readonly kind: string;
+  /** Of a failure, such as `ECONNREFUSED` or `CERT_HAS_EXPIRED`. */
+  readonly code?: string;
 }
 
 /** One connection, as a stream of bytes in both directions. */
@@ -69,6 +117,8 @@ export interface Connection {
   readonly remotePort: number;
   readonly localAddress: string;
   readonly localPort: number;
+  /** The client of an accepted TLS connection. */
+  readonly tls?: TlsPeer | undefined;
   /** Bytes written that the system has not taken yet. While this is 0, the memory of everything written is free again. */
   readonly unsentBytes: number;
   /** Hands bytes to the system. They must not change while {@link unsentBytes} is above 0. */
@@ -95,7 +145,7 @@ export interface ConnectionHandler {
   /** {@link Connection.unsentBytes} was above 0 and is 0 again. */
   onDrained?(): void;
   /** The connection is closed, whichever side closed it. Called once, and nothing after it. */
-  onClosed(): void;
+  onClosed(reason?: CloseReason): void;
 }
 
 // ---- files -----------------------------------------------------------------------------------------------------------
@@ -114,8 +164,11 @@ export interface FileFailure {
 export interface HostFiles {
   /** The absolute form of a path, seen from a directory. */
   resolve(directory: string, path: string): string;
-  /** The whole content; null if there is no such file. Holds the server up, so it is meant for small files. */
-  read(path: string): Uint8Array | null;
+  /**
+   * The whole content; null if there is no such file. Holds the server up, so it is meant for small files. A host may fail with
+   * `EFBIG` beyond `bytesMax`.
+   */
+  read(path: string, bytesMax?: number): Uint8Array | null;
   /** Opens a file for reading piece by piece; null if there is no such file. */
   open(path: string): FileReader | null;
   /**

@@ -35,6 +35,8 @@ export { endsProcess, Guard } from './guard.ts';
 export type {
   AppendFile,
   ByteSource,
+  CertificateLoad,
+  CloseReason,
   Connection,
   ConnectionHandler,
   ConnectionTarget,
@@ -44,6 +46,7 @@ export type {
   FileReader,
   FolderEntry,
   Host,
+  HostCertificates,
   HostFiles,
   HostFolders,
   HostNetwork,
@@ -58,6 +61,7 @@ export type {
   TakePiece,
   TemporaryFile,
   Timer,
+  TlsPeer,
 } from './host.ts';
 export type {
   ClusterWatcher,

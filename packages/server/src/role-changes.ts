@@ -3,8 +3,10 @@
 import type { RoleEffect } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { unreachable } from '@slotmesh/machine';
+import type { NodeAddress } from '@slotmesh/topology';
 import type { Log } from './host.ts';
 import type { DataWatcher } from './instruments.ts';
+import { replicationPort } from './security/node-ports.ts';
 import type { ServerParts } from './server-parts.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
 
@@ -17,9 +19,20 @@ export interface RoleChangesParts {
 
 export class RoleChanges {
   readonly #parts: RoleChangesParts;
+  #primary: NodeAddress | null = null;
 
   constructor(parts: RoleChangesParts) {
     this.#parts = parts;
+    parts.server.config.onChange(['tls-replication'], () => {
+      if (this.#primary !== null) this.#follow(this.#primary);
+      return null;
+    });
+  }
+
+  #follow(primary: NodeAddress): void {
+    const { replication, config } = this.#parts.server;
+    this.#primary = primary;
+    replication.follow(primary.host, replicationPort(config, primary));
   }
 
   slotsLost(slots: readonly number[], deleteKeys: boolean): void {
@@ -43,9 +56,10 @@ export class RoleChanges {
     const { replication, processor, clocks, config } = this.#parts.server;
     switch (effect.kind) {
       case 'follow':
-        replication.follow(effect.address.host, effect.address.port);
+        this.#follow(effect.address);
         break;
       case 'promote':
+        this.#primary = null;
         replication.followNobody();
         break;
       case 'pauseWrites': {

@@ -13,6 +13,7 @@ import type { Instruments } from './instruments.ts';
 import type { SlotExports } from './migration/slot-exports.ts';
 import type { Persistence } from './persistence/persistence.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
+import type { LinkSecurity } from './security/link-security.ts';
 import type { StartError } from './start-error.ts';
 
 /** What a server needs to start. */
@@ -45,6 +46,7 @@ export interface ServerParts {
   readonly exports: SlotExports;
   readonly keyspace: Keyspace;
   readonly cluster: ClusterNode | null;
+  readonly security: LinkSecurity;
   readonly guard: Guard;
   readonly heartbeat: Heartbeat;
   readonly clocks: Clocks;

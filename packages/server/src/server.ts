@@ -28,6 +28,8 @@ import { Shutdown } from './persistence/shutdown.ts';
 import { newHashKey, newId, newRandom } from './random.ts';
 import { NodeReplication } from './replication/node-replication.ts';
 import { RoleChanges } from './role-changes.ts';
+import { LinkSecurity } from './security/link-security.ts';
+import { ownPorts, repeatedPort } from './security/node-ports.ts';
 import type { ServerOptions, ServerParts, ServerState, Started } from './server-parts.ts';
 import { StartError } from './start-error.ts';
 import { Turn } from './turn.ts';
@@ -48,6 +50,8 @@ export class Server implements ServerParts {
   /** Atomic migrations of slots to other nodes. */
   readonly exports: SlotExports;
   readonly keyspace: Keyspace;
+  /** TLS and the shared secret. */
+  readonly security: LinkSecurity;
   readonly guard: Guard;
   readonly heartbeat: Heartbeat;
   readonly clocks: Clocks;
@@ -82,6 +86,13 @@ export class Server implements ServerParts {
     this.clocks = new Clocks(host.time);
     this.turn = new Turn(host.time, this.guard);
     this.heartbeat = new Heartbeat(host.time, this.guard, () => this.#idleIntervalMs());
+    this.security = new LinkSecurity({
+      ...{ host, config, log },
+      secretsChanged: () => {
+        host.network.listen(this.#services());
+        this.clients.closeRefusedNodes();
+      },
+    });
     const isCluster = config.isOn('cluster-enabled');
     this.keyspace = new MemoryKeyspace({
       databases: config.number(isCluster ? 'cluster-databases' : 'databases'),
@@ -130,7 +141,7 @@ export class Server implements ServerParts {
       file: this.#appendOnly.feed,
     });
     this.replication = new NodeReplication({
-      host,
+      host: this.security.hostFor('tls-replication'),
       config,
       log,
       turn: this.turn,
@@ -152,9 +163,10 @@ export class Server implements ServerParts {
       watcher: instruments.data ?? null,
       snapshotTime: instruments.snapshotTime ?? host.time,
     });
-    this.#transfers = new KeyTransfers(host);
+    this.#transfers = new KeyTransfers(this.security.hostFor('tls-cluster'));
     this.exports = new SlotExports({
-      ...{ host, config, log, heartbeat: this.heartbeat },
+      ...{ config, log, heartbeat: this.heartbeat },
+      host: this.security.hostFor('tls-replication'),
       cluster: () => this.#cluster as ClusterNode,
       readSlots: (slots) => this.processor.readSlots(slots),
     });
@@ -200,6 +212,7 @@ export class Server implements ServerParts {
       turn: this.turn,
       replicas: this.replication,
       barrier: this.#barrier,
+      security: this.security,
       clusterConnections: () => this.#cluster?.connectionCount ?? null,
       heartbeat: this.heartbeat,
       log,
@@ -213,9 +226,9 @@ export class Server implements ServerParts {
     }));
   }
 
-  /** The port for clients. */
+  /** The port for clients: `port`, or `tls-port` if that is the only one. */
   get port(): number {
-    return this.config.number('port');
+    return this.config.number('port') || this.config.number('tls-port');
   }
 
   get busPort(): number {
@@ -270,6 +283,7 @@ export class Server implements ServerParts {
     };
     try {
       this.#aclFile?.loadAtStart();
+      this.security.start();
       if (this.config.isOn('cluster-enabled')) this.#startCluster();
       this.#listen();
       loading?.();
@@ -291,20 +305,21 @@ export class Server implements ServerParts {
   }
 
   #startCluster(): void {
-    const { port, busPort } = this;
+    const { busPort } = this;
     if (busPort > PORT_MAX) {
       throw new StartError(
         `The cluster bus cannot listen on port ${busPort}: use a port below ${PORT_MAX - BUS_PORT_OFFSET + 1}, or cluster-port.`,
       );
     }
     const host = this.#host;
-    const file = openTableFile(host, this.path('cluster-config-file'), newRandom(host));
+    const path = this.path('cluster-config-file');
+    const file = openTableFile(host, path, newRandom(host), this.config.isOn('tls-cluster'));
     try {
       const topology = firstTable(
         host,
         file,
         this.clocks.clusterNow(),
-        { port, busPort },
+        { ...ownPorts(this.config), busPort },
         this.#log,
       );
       const { instruments = {} } = this.#options;
@@ -321,7 +336,7 @@ export class Server implements ServerParts {
       const isUnfit = (): boolean =>
         lacksBase() || (feed.failure !== null && this.replication.role === 'replica');
       const parts: ClusterNodeParts = {
-        host,
+        host: this.security.hostFor('tls-cluster'),
         runId: this.#runId,
         config: this.config,
         log: this.#log,
@@ -362,27 +377,28 @@ export class Server implements ServerParts {
   }
 
   #listen(): void {
-    const failed = this.#host.network.listen(this.#services());
+    const services = this.#services();
+    const failed = repeatedPort(services) ?? this.#host.network.listen(services);
     if (failed !== null) {
-      const what = failed.kind === 'clients' ? 'TCP' : 'cluster';
+      const what = failed.kind === 'bus' ? 'cluster' : failed.tls ? 'TLS' : 'TCP';
       throw new StartError(`Failed listening on port ${failed.port} (${what}), aborting.`);
     }
-    const listenAgain = (reason: string) => () =>
-      this.#host.network.listen(this.#services()) === null ? null : reason;
+    const listenAgain = (reason: string) => () => {
+      const wanted = this.#services();
+      return (repeatedPort(wanted) ?? this.#host.network.listen(wanted)) === null ? null : reason;
+    };
     this.config.onChange(
-      ['port'],
+      ['port', 'tls-port'],
       listenAgain('Unable to listen on this port. Check server logs.'),
     );
     this.config.onChange(['bind'], listenAgain('Failed to bind to specified addresses.'));
   }
 
   #services(): Service[] {
-    const services: Service[] = [];
-    const { port, busPort } = this;
-    if (port !== 0) services.push({ kind: 'clients', port, accept: this.clients.accept });
+    const { security, clients, busPort } = this;
     const bus = this.#cluster?.bus;
-    if (bus !== undefined) services.push({ kind: 'bus', port: busPort, accept: bus.accept });
-    return services;
+    const services = security.clientServices(clients);
+    return bus === undefined ? services : [...services, security.busService(busPort, bus)];
   }
 
   #saveFirst(cluster: ClusterNode, done: Started): void {
@@ -472,6 +488,7 @@ export class Server implements ServerParts {
     const hasStarted = this.heartbeat.has(this.#housekeeping);
     this.heartbeat.remove(this.#housekeeping);
     this.#upkeep.stop();
+    this.security.close();
     this.#appendOnly.close();
     this.replication.close();
     this.#transfers.close();

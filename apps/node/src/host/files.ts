@@ -9,6 +9,7 @@ import {
   errorCode,
   FileError,
   FileLock,
+  readSmallFile,
   removeLeftovers,
   replaceFile,
   replaceFileSync,
@@ -39,8 +40,10 @@ export class NodeFiles implements HostFiles {
     return resolve(directory, path);
   }
 
-  read(path: string): Uint8Array | null {
-    return unlessMissing('read', path, () => readFileSync(path));
+  read(path: string, bytesMax?: number): Uint8Array | null {
+    return unlessMissing('read', path, () =>
+      bytesMax === undefined ? readFileSync(path) : readSmallFile(path, bytesMax),
+    );
   }
 
   open(path: string): FileReader | null {

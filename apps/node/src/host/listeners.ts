@@ -39,19 +39,19 @@ interface OpenPlace<Service> {
   readonly listener: Listener;
 }
 
-/** Opens one socket of a service. Throws a {@link ListenError}. */
-type Open<Service> = (options: TcpListenOptions, service: Service) => Listener;
+/** Opens one socket. Throws a {@link ListenError}. */
+type Open = (options: TcpListenOptions) => Listener;
 
 export class Listeners<Service extends { readonly port: number }> {
   readonly #config: Config;
   readonly #log: Log;
-  readonly #openSocket: Open<Service>;
+  readonly #openSocket: Open;
   /** By host and port. */
   readonly #open = new Map<string, OpenPlace<Service>>();
   /** Addresses of the host names in `bind`, found at the start: CONFIG SET cannot wait for a name server. */
   readonly #hosts = new Map([['localhost', '127.0.0.1']]);
 
-  constructor(config: Config, log: Log, open: Open<Service>) {
+  constructor(config: Config, log: Log, open: Open) {
     this.#config = config;
     this.#log = log;
     this.#openSocket = open;
@@ -108,7 +108,7 @@ export class Listeners<Service extends { readonly port: number }> {
     const { port } = service;
     const backlog = this.#config.number('tcp-backlog');
     try {
-      this.#open.set(key, { place, listener: this.#openSocket({ host, port, backlog }, service) });
+      this.#open.set(key, { place, listener: this.#openSocket({ host, port, backlog }) });
       return 'opened';
     } catch (error) {
       if (!(error instanceof ListenError)) throw error;

@@ -258,7 +258,7 @@ describe('a start that fails', () => {
 
   it('refuses what it could only pretend to do', async () => {
     for (const [args, why] of [
-      [['--tls-port', '6380'], 'TLS is not supported'],
+      [['--rdma-port', '6380'], 'RDMA is not supported'],
       [['--aclfile', 'users.acl'], 'ACL files are not supported'],
       [['--loadmodule', 'x.so'], 'modules are not supported'],
       [['--import-mode', 'yes'], 'import mode is not supported'],

@@ -14,6 +14,7 @@ import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, OUT_OF_MEMORY, SYNTAX_ERROR } from '../engine/errors.ts';
 import type { SlotImport } from '../migration/slot-imports.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
+import { refuseAsNode } from '../sessions/node-commands.ts';
 import { order } from './cluster.ts';
 import { inCluster } from './cluster-views.ts';
 import { followSyncSlots } from './follow-sync-slots.ts';
@@ -65,7 +66,7 @@ const STEPS: ReadonlyMap<string, Step> = new Map([
 export const clusterSyncslotsCommand: CommandHandler = (context, args, reply) => {
   if (context.session.isPrimaryLink)
     answeringRefusals(context, () => followSyncSlots(context, args));
-  else fromSource(context, args, reply);
+  else if (!refuseAsNode(context)) fromSource(context, args, reply);
 };
 
 const fromSource: CommandHandler = inCluster((cluster, context, args, reply) => {

@@ -12,6 +12,7 @@ import { deleteKey, findForRead, findForWrite } from '../engine/lookup.ts';
 import { payloadErrorOf } from '../engine/payload-errors.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { refuseAsNode } from '../sessions/node-commands.ts';
 import { CollectionWriter } from './collections/collection-writer.ts';
 import { type DataFormat, rdbVersionOf } from './data-format.ts';
 import { DATASET_LIMITS } from './limits.ts';
@@ -76,6 +77,7 @@ export function restoreAskingCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
+  if (refuseAsNode(context)) return;
   restoreCommand(context, args, reply);
   context.server.filePositions?.awaitSync(context.session);
 }

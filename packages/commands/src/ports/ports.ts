@@ -115,6 +115,26 @@ export interface ConfigPort {
     | { readonly kind: 'failed'; readonly reason: string };
 }
 
+/** One certificate, for INFO TLS. */
+export interface CertificateFacts {
+  /** Hex digits. */
+  readonly serial: string;
+  /** Unix time. */
+  readonly expiresAtMs: number;
+}
+
+/** What INFO TLS prints. */
+export interface TlsFacts {
+  readonly server?: CertificateFacts;
+  readonly client?: CertificateFacts;
+  /** The one that expires first. */
+  readonly authority?: CertificateFacts;
+  /** The secret is `accepted` from other nodes, also `used` for this node's own links, or `required` of all links. */
+  readonly secretMode: 'off' | 'accepted' | 'used' | 'required';
+  /** How many secrets are valid. */
+  readonly secrets: number;
+}
+
 /** The facts of the process that INFO and HELLO print. Sizes in bytes. */
 export interface ServerFacts {
   /** Own version, e.g. `0.1.0`; `redis_version` is the version that it is compatible with. */
@@ -128,6 +148,7 @@ export interface ServerFacts {
   readonly architectureBits: number;
   readonly startedAtMs: number;
   readonly tcpPort: number;
+  readonly tls?: TlsFacts;
   readonly executable: string;
   /** Empty where the server was started without one. */
   readonly configFile: string;

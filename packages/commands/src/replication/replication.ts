@@ -4,6 +4,7 @@
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Of } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
+import { refuseAsNode } from '../sessions/node-commands.ts';
 import { isFailingOver } from './failover.ts';
 
 const PORT_MAX = 65_535;
@@ -84,7 +85,7 @@ export function roleCommand(context: CommandContext, _args: Arguments, reply: Re
 /** SYNC and PSYNC. Ignored on connections that are already replicas or monitors. */
 export function psyncCommand(context: CommandContext, args: Arguments): void {
   const { session } = context;
-  if (session.isReplica || session.isMonitor) return;
+  if (session.isReplica || session.isMonitor || refuseAsNode(context)) return;
   if (context.server.ports.cluster !== null && args.count > 3 && isWord(args, 3, 'FAILOVER')) {
     // The replica would take writes although the cluster has not elected it.
     context.error('ERR PSYNC FAILOVER not allowed in cluster mode.');

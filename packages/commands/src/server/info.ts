@@ -22,6 +22,7 @@ import {
   statsSection,
 } from './info-sections.ts';
 import { slotmeshSection } from './info-slotmesh.ts';
+import { tlsSection } from './info-tls.ts';
 
 interface Section {
   readonly title: string;
@@ -45,6 +46,7 @@ const SECTIONS: readonly Section[] = [
   { title: 'Latencystats', group: 'all', fields: latencyStatsSection },
   { title: 'Cluster', group: 'default', fields: clusterSection },
   { title: 'Keyspace', group: 'default', fields: keyspaceSection },
+  { title: 'TLS', group: null, fields: tlsSection },
   { title: 'Slotmesh', group: null, fields: slotmeshSection },
 ];
 

@@ -26,6 +26,8 @@ export interface SessionTransport {
    * Without this method, the processor executes them itself, at its next `execute` or `tick`.
    */
   resume?(): void;
+  /** The client acts as a replica, or as the source of a migration. Returns the error to answer if this connection may not. */
+  actAsNode?(): string | null;
   /** @deprecated Never called: the host goes on reading from a client that waits. Implement `resume`. */
   setReading?(on: boolean): void;
   /** Bytes received and not yet executed. */

@@ -1,10 +1,18 @@
 // The side of TLS that opens a connection: what it presents, and what it demands of the server.
 
+import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import type { Target } from '../connection.ts';
 import { TlsError } from '../errors.ts';
-import { configuring, contextOptions, nodeTls, type TlsCiphers } from './context.ts';
+import {
+  configuring,
+  contextOptions,
+  hasPeerName,
+  nodeTls,
+  type TlsCiphers,
+  WRONG_NAME,
+} from './context.ts';
 import type { TlsMaterial } from './material.ts';
 import { SHARED_KEY_CONTEXT, sharedKeyOf } from './shared-key.ts';
 
@@ -18,6 +26,8 @@ export interface TlsClientOptions extends TlsCiphers {
   readonly verify: 'name' | 'chain' | 'none';
   /** The name that is sent (SNI) and checked, in place of the host. */
   readonly servername?: string;
+  /** With `chain`: the certificate must be for one of these host names. */
+  readonly peerNames?: readonly string[];
 }
 
 /** Settings for any number of outgoing connections: see {@link Target.tls}. */
@@ -34,12 +44,16 @@ export class TlsClient {
     if (verify === 'chain' && material.ca === undefined) {
       throw new TlsError('an authority (CA certificate) is needed to check the server');
     }
+    const checkServerIdentity: ConnectionOptions['checkServerIdentity'] = (_host, { raw }) =>
+      hasPeerName(new X509Certificate(raw), options.peerNames)
+        ? undefined
+        : Object.assign(new Error('the certificate is for another name'), { code: WRONG_NAME });
     return new TlsClient({
       secureContext: configuring(() =>
         nodeTls().createSecureContext(contextOptions(material, options)),
       ),
       rejectUnauthorized: verify !== 'none',
-      ...(verify === 'name' ? {} : { checkServerIdentity: () => undefined }),
+      ...(verify === 'name' ? {} : { checkServerIdentity }),
       ...(servername === '' || isIP(servername) !== 0 ? {} : { servername }),
     });
   }

@@ -1,6 +1,6 @@
 // The options of OpenSSL that both sides of a connection share, from settings in the terms of redis.conf.
 
-import { constants } from 'node:crypto';
+import { constants, type X509Certificate } from 'node:crypto';
 import type { SecureContextOptions, SecureVersion } from 'node:tls';
 import { TlsError } from '../errors.ts';
 import type { TlsMaterial } from './material.ts';
@@ -14,6 +14,9 @@ export interface TlsCiphers {
   /** The suites of TLS 1.3, with colons between them. */
   readonly ciphersuites?: string;
 }
+
+/** The code with which Node.js refuses a certificate for another name. */
+export const WRONG_NAME = 'ERR_TLS_CERT_ALTNAME_INVALID';
 
 const VERSIONS: readonly SecureVersion[] = ['TLSv1.2', 'TLSv1.3'];
 
@@ -56,6 +59,13 @@ function cipherList({ ciphers = '', ciphersuites = '' }: TlsCiphers): string {
   if (wrong !== undefined) throw new TlsError(`'${wrong}' is not a cipher suite of TLS 1.3`);
   const older = ciphers === '' ? defaults.filter((name) => !isSuite(name)) : [ciphers];
   return [...suites, ...older].join(':');
+}
+
+/** Whether a certificate is for one of these host names, by its alternative names or else its common name. No names: any passes. */
+export function hasPeerName(certificate: X509Certificate, names: readonly string[] = []): boolean {
+  const isNamed = (name: string) =>
+    !name.includes('\0') && certificate.checkHost(name, { partialWildcards: false }) !== undefined;
+  return names.length === 0 || names.some(isNamed);
 }
 
 /** Runs a step of OpenSSL's setup. Its messages contain no key and no passphrase. */

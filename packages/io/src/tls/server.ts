@@ -5,7 +5,14 @@ import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 import type { TlsPeer } from '../connection.ts';
 import { errorCode, TlsError } from '../errors.ts';
-import { configuring, contextOptions, nodeTls, type TlsCiphers } from './context.ts';
+import {
+  configuring,
+  contextOptions,
+  hasPeerName,
+  nodeTls,
+  type TlsCiphers,
+  WRONG_NAME,
+} from './context.ts';
 import type { TlsMaterial } from './material.ts';
 import { SHARED_KEY_CONTEXT, sharedKeyOf } from './shared-key.ts';
 
@@ -13,6 +20,8 @@ import { SHARED_KEY_CONTEXT, sharedKeyOf } from './shared-key.ts';
 export interface TlsServerOptions extends TlsCiphers {
   /** With `optional` a client may have no certificate, but one that it presents must be valid. */
   readonly clientCertificates: 'required' | 'optional' | 'none';
+  /** A client's certificate must be for one of these host names. */
+  readonly peerNames?: readonly string[];
   /** Default: false, the client's order counts. */
   readonly prefersOwnCiphers?: boolean;
   /** How long a client may resume its session; 0 = never. Default: 300. */
@@ -79,7 +88,8 @@ export class TlsServer {
       if (certificate === undefined) {
         return clientCertificates === 'required' ? 'NO_CERTIFICATE' : { uris: [] };
       }
-      return socket.authorized ? namesOf(certificate) : String(socket.authorizationError);
+      if (!socket.authorized) return String(socket.authorizationError);
+      return hasPeerName(certificate, options.peerNames) ? namesOf(certificate) : WRONG_NAME;
     });
   }
 

@@ -74,6 +74,8 @@ export interface ClientOwner {
   readonly asksForPassword: boolean;
   commandLimits(trusted: boolean): CommandLimits;
   outputLimits(session: Session): OutputLimits;
+  /** Why this connection may not be a link of replication or migration; null if it may. */
+  nodeRefusal(connection: Connection): string | null;
   /** The client has sent something. */
   heard(session: Session): void;
   /** Everything written to a replica has left. */
@@ -120,6 +122,8 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   isClosed = false;
   receivedBytes = 0;
   sentBytes = 0;
+  /** It has asked for a replication stream, or has sent keys of a migration. */
+  isNode = false;
   /** Size of the reply buffer at the last {@link shrink}. */
   #replyBufferBytes = 0;
   /** Chunks read and written, and what was unsent, at the last {@link idleMs}. */
@@ -141,7 +145,8 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     this.session = new Session({
       id,
       ...addresses,
-      isTls: false,
+      // A connection with the secret has come by the plain port, so redirections name plain ports.
+      isTls: connection.tls !== undefined && connection.tls.secret === undefined,
       nowMs: owner.clocks.wallMs(),
       authenticated: this.#isTrusted,
       reply: this.#reply,
@@ -413,6 +418,12 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     this.isClosed = true;
     this.connection.destroy();
     this.#owner.left(this);
+  }
+
+  actAsNode(): string | null {
+    const refusal = this.#owner.nodeRefusal(this.connection);
+    this.isNode ||= refusal === null;
+    return refusal;
   }
 
   get inputBytes(): number {

@@ -12,6 +12,8 @@ import type { Config } from '../config/config.ts';
 import type { ReplyBarrier } from '../durability/reply-barrier.ts';
 import type { Heartbeat } from '../heartbeat.ts';
 import type { Connection, ConnectionHandler, HostTime, Log } from '../host.ts';
+import { userNamesOf } from '../security/certificate-user.ts';
+import type { LinkSecurity } from '../security/link-security.ts';
 import type { Output, Turn } from '../turn.ts';
 import { addressText, isLoopback } from './address.ts';
 import {
@@ -28,6 +30,9 @@ import { NO_OUTPUT_LIMITS, type OutputLimits } from './output-meter.ts';
 const UNAUTHENTICATED_OUTPUT: OutputLimits = { hardBytes: 1024, softBytes: 0, softMs: 0 };
 /** How long a client may leave its last replies unread. */
 const LAST_REPLIES_UNREAD_MS = 5000;
+
+/** A full server still finishes a few handshakes, to tell those clients that it is full. */
+const HANDSHAKES_MIN = 4;
 
 const MAX_CLIENTS_REPLY = '-ERR max number of clients reached\r\n';
 const MAX_CONNECTIONS_REPLY = '-ERR max number of clients + cluster connections reached\r\n';
@@ -54,6 +59,7 @@ export interface ClientsParts {
   readonly turn: Turn;
   readonly replicas: ReplicaListener;
   readonly barrier: ReplyBarrier;
+  readonly security: LinkSecurity;
   /** Connections that the cluster bus has or needs; null without a cluster. */
   readonly clusterConnections: () => number | null;
   readonly heartbeat: Heartbeat;
@@ -130,6 +136,17 @@ export class Clients implements ClientOwner {
     return !this.#parts.config.isOn('protected-mode') || this.asksForPassword || isLoopback(host);
   }
 
+  nodeRefusal(connection: Connection): string | null {
+    return this.#parts.security.nodeRefusal(connection);
+  }
+
+  /** Closes the links of other nodes that were opened with a secret that is not valid any more, or without one. */
+  closeRefusedNodes(): void {
+    for (const client of [...this.#clients]) {
+      if (client.isNode && this.nodeRefusal(client.connection) !== null) client.close();
+    }
+  }
+
   commandLimits(trusted: boolean): CommandLimits {
     return trusted ? this.#trustedLimits : UNAUTHENTICATED_COMMAND_LIMITS;
   }
@@ -171,7 +188,7 @@ export class Clients implements ClientOwner {
     const host = connection.remoteAddress;
     // The address of a client that has reset the connection already is unknown, so its commands are not trusted.
     if (host === '') return this.#refuse(connection, null);
-    if (!this.#hasRoom) return this.#refuse(connection, this.#fullReply);
+    if (this.#room <= 0) return this.#refuse(connection, this.#fullReply);
     if (!this.admits(host)) return this.#refuse(connection, DENIED);
     return this.#admit(connection, {
       address: addressText(host, connection.remotePort),
@@ -183,7 +200,7 @@ export class Clients implements ClientOwner {
 
   /** Takes a client that came by the unix socket. */
   readonly acceptUnix = (connection: Connection): ConnectionHandler => {
-    if (!this.#hasRoom) return this.#refuse(connection, this.#fullReply);
+    if (this.#room <= 0) return this.#refuse(connection, this.#fullReply);
     const address = `${this.#parts.config.text('unixsocket')}:0`;
     return this.#admit(connection, {
       address,
@@ -200,6 +217,8 @@ export class Clients implements ClientOwner {
     this.#clients.add(client);
     if (this.#isDeferring) connection.pause();
     this.processor.connect(client.session);
+    const names = connection.tls ? userNamesOf(connection.tls, this.#parts.config) : [];
+    if (names.length > 0) this.processor.logInByCertificate(client.session, names[0]);
     this.#parts.log.verbose(`Accepted ${client.session.address}`);
     return client;
   }
@@ -219,10 +238,13 @@ export class Clients implements ClientOwner {
   }
 
   /** Connections of the cluster bus count as well, because all of them take descriptors. */
-  get #hasRoom(): boolean {
+  get #room(): number {
     const others = this.#parts.clusterConnections() ?? 0;
-    return this.#clients.size + others < this.#parts.config.number('maxclients');
+    return this.#parts.config.number('maxclients') - this.#clients.size - others;
   }
+
+  /** A connection in its TLS handshake takes a descriptor too. */
+  readonly handshakesMax = (): number => Math.max(HANDSHAKES_MIN, this.#room);
 
   get #fullReply(): string {
     return this.#parts.clusterConnections() === null ? MAX_CLIENTS_REPLY : MAX_CONNECTIONS_REPLY;

@@ -100,6 +100,8 @@ export class ClusterBus implements LinkListener {
     return link;
   };
 
+  readonly handshakesMax = (): number => this.#parts.strangersMax();
+
   #newLink(id: LinkId): BusLink {
     const { codec, nowMs } = this.#parts;
     return new BusLink(this, id, nowMs(), codec.decoder());

@@ -331,7 +331,7 @@ export class ClusterNode implements ClusterPort, Stage {
   }
 
   get tlsCluster(): boolean {
-    return false;
+    return this.#parts.file.tlsCluster;
   }
 
   /** Connections that the bus has, or will have when every member is connected: one in each direction. */

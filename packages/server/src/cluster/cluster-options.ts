@@ -2,6 +2,7 @@
 
 import type { ClusterOptions, ElectionStrategy } from '@slotmesh/cluster-core';
 import type { Config } from '../config/config.ts';
+import { announcedPorts, ownPorts } from '../security/node-ports.ts';
 
 /** Directives whose change changes {@link clusterOptions}. */
 export const CLUSTER_OPTION_NAMES: readonly string[] = [
@@ -24,6 +25,7 @@ export const CLUSTER_OPTION_NAMES: readonly string[] = [
   'slotmesh-rejoin-delay-max-ms',
   'slotmesh-recovery-silence',
   'port',
+  'tls-port',
   'cluster-announce-ip',
   'cluster-announce-port',
   'cluster-announce-tls-port',
@@ -43,7 +45,7 @@ export const CLUSTER_OPTION_NAMES: readonly string[] = [
 export const BUS_PORT_OFFSET = 10_000;
 
 export function busPortOf(config: Config): number {
-  return config.number('cluster-port') || config.number('port') + BUS_PORT_OFFSET;
+  return config.number('cluster-port') || ownPorts(config).port + BUS_PORT_OFFSET;
 }
 
 /** What the cluster's rules are told of the configuration. */
@@ -71,8 +73,7 @@ export function clusterOptions(config: Config): ClusterOptions {
     gossipPercent: config.number('cluster-message-gossip-perc'),
     announce: {
       host: config.text('cluster-announce-ip'),
-      port: config.number('cluster-announce-port') || config.number('port'),
-      altPort: config.number('cluster-announce-tls-port'),
+      ...announcedPorts(config),
       busPort: config.number('cluster-announce-bus-port') || busPortOf(config),
       hostname: config.text('cluster-announce-hostname'),
       nodename: config.text('cluster-announce-human-nodename'),

@@ -8,7 +8,7 @@ import {
   parseEditedNodesConf,
   toTopology,
 } from '@slotmesh/nodes-conf';
-import { EPOCH_MAX, Topology } from '@slotmesh/topology';
+import { EPOCH_MAX, type NodeAddress, Topology } from '@slotmesh/topology';
 import { errorText, fileFailureText } from '../error-text.ts';
 import type { FileFailure, Host, Log } from '../host.ts';
 import { newId } from '../random.ts';
@@ -19,9 +19,14 @@ import { TableFile } from './table-file.ts';
 const EPOCHS_LEFT_MIN = 2 ** 32;
 
 /** Locks nodes.conf. Throws a {@link StartError}. */
-export function openTableFile(host: Host, path: string, random: Random): TableFile {
+export function openTableFile(
+  host: Host,
+  path: string,
+  random: Random,
+  tlsCluster: boolean,
+): TableFile {
   try {
-    return new TableFile(host, path, random);
+    return new TableFile(host, path, random, tlsCluster);
   } catch (error) {
     const { code, holderPid } = error as Partial<FileFailure>;
     if (code === undefined) throw error;
@@ -38,14 +43,14 @@ export function firstTable(
   host: Host,
   file: TableFile,
   nowMs: number,
-  ports: { readonly port: number; readonly busPort: number },
+  ports: Omit<NodeAddress, 'host'>,
   log: Log,
 ): Topology {
   const conf = read(host, file, log);
   if (conf !== null) {
-    const saved = toTopology(conf, { nowMs });
+    const saved = toTopology(conf, { nowMs, tlsCluster: file.tlsCluster });
     const { self } = saved;
-    saved.setAddress(self, { host: saved.addressOf(self).host, altPort: 0, ...ports });
+    saved.setAddress(self, { host: saved.addressOf(self).host, ...ports });
     log.notice(`Node configuration loaded, I'm ${saved.idOf(self)}`);
     if (EPOCH_MAX - saved.currentEpoch < EPOCHS_LEFT_MIN) warnOfEpochs(saved.currentEpoch, log);
     return saved;
@@ -54,7 +59,7 @@ export function firstTable(
   log.notice(`No cluster configuration found, I'm ${id}`);
   const topology = new Topology({
     id,
-    address: { host: '', altPort: 0, ...ports },
+    address: { host: '', ...ports },
     createdMs: nowMs,
     shardId: newId(host),
   });

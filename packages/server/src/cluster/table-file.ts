@@ -18,13 +18,16 @@ export interface TableFileListener extends Omit<FileOwner, 'content'> {
 export class TableFile extends ReplacedFile {
   /** Has the content before the last save. */
   readonly previousPath: string;
+  /** The first port of each address in the table is the TLS port. */
+  readonly tlsCluster: boolean;
   readonly #lock: FileLock;
 
   /** Locks the file, and deletes what a crash has left beside it. Throws a FileFailure. */
-  constructor(host: Host, path: string, random: Random) {
+  constructor(host: Host, path: string, random: Random, tlsCluster = false) {
     const previousPath = `${path}.bak`;
     super(host, path, random, { previousPath, isUrgent: true });
     this.previousPath = previousPath;
+    this.tlsCluster = tlsCluster;
     this.#lock = host.files.lock(path);
     try {
       host.files.removeLeftovers(path);
@@ -39,7 +42,8 @@ export class TableFile extends ReplacedFile {
     this.attach({
       content: () => {
         listener.saving();
-        return new TextEncoder().encode(formatNodesConf(fromTopology(topology)));
+        const conf = fromTopology(topology, { tlsCluster: this.tlsCluster });
+        return new TextEncoder().encode(formatNodesConf(conf));
       },
       saved: (position) => listener.saved(position),
       failed: (failure) => listener.failed(failure),

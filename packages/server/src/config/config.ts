@@ -199,7 +199,7 @@ export class Config {
       return { kind: 'failed', name, reason };
     };
     for (const [i, directive] of directives.entries()) {
-      if (this.text(directive.name) === before[i]) continue;
+      if (this.text(directive.name) === before[i] && !directive.reloads) continue;
       for (const apply of this.#appliers.get(directive.name) ?? []) {
         if (done.has(apply)) continue;
         done.add(apply);

@@ -48,10 +48,12 @@ export interface Directive {
   readonly used: boolean;
   /** It must stand in a rewritten file even at its standard value, if it has one. */
   readonly alwaysWritten: boolean;
+  /** It names a file, which CONFIG SET reads again also if the name stays the same. */
+  readonly reloads?: boolean;
 }
 
 export type DirectiveOptions = Partial<
-  Pick<Directive, 'alias' | 'fixed' | 'guarded' | 'hidden' | 'used' | 'alwaysWritten'>
+  Pick<Directive, 'alias' | 'fixed' | 'guarded' | 'hidden' | 'used' | 'alwaysWritten' | 'reloads'>
 >;
 
 export function directive(
@@ -70,5 +72,6 @@ export function directive(
     hidden: options.hidden ?? false,
     used: options.used ?? false,
     alwaysWritten: options.alwaysWritten ?? false,
+    reloads: options.reloads ?? false,
   };
 }

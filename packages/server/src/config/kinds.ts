@@ -139,8 +139,8 @@ export function octal(standard: number, most: bigint): KindAndStandard {
 
 export function choice(standard: string, names: readonly string[]): KindAndStandard {
   const kind = single((text) => {
-    const value = text.toLowerCase();
-    if (names.includes(value)) return value;
+    const value = names.find((name) => name.toLowerCase() === text.toLowerCase());
+    if (value !== undefined) return value;
     throw new DirectiveError(`argument(s) must be one of the following: ${names.join(', ')}`);
   });
   return [kind, standard];

@@ -8,6 +8,7 @@ import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { Config } from '../config/config.ts';
 import type { Connection, ConnectionHandler, Host, Timer } from '../host.ts';
+import { replicationPort } from '../security/node-ports.ts';
 
 const RECONNECT_MS = 500;
 /** A target that answers nothing for so long has to be connected again. */
@@ -176,7 +177,7 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
   #hasMoved(): boolean {
     const target = this.#target;
     if (target === NO_NODE) return false;
-    const { host, port } = this.#parts.cluster().topology.addressOf(target);
+    const { host, port } = this.#addressOf(target);
     return host !== this.#address.host || port !== this.#address.port;
   }
 
@@ -209,10 +210,14 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
     const target = this.#target;
     // A target that has left the cluster ends the migration: see `watch`.
     if (target === NO_NODE) return;
-    const { host, port } = this.#parts.cluster().topology.addressOf(target);
     this.#connectedAtMs = this.#nowMs();
-    this.#address = { host, port };
+    this.#address = this.#addressOf(target);
     this.#connection = this.#parts.host.network.connect(this.#address, this);
+  }
+
+  #addressOf(node: NodeIndex): { host: string; port: number } {
+    const address = this.#parts.cluster().topology.addressOf(node);
+    return { host: address.host, port: replicationPort(this.#parts.config, address) };
   }
 
   /** Sends one batch, and goes on in a later turn, so that clients are served in between. */

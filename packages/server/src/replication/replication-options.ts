@@ -2,6 +2,7 @@
 
 import type { ReplicationOptions } from '@slotmesh/replication';
 import type { Config } from '../config/config.ts';
+import { replicaPort } from '../security/node-ports.ts';
 
 /** Between two attempts to reach the primary. */
 const RECONNECT_MS = 1000;
@@ -23,6 +24,8 @@ export const REPLICATION_OPTION_NAMES: readonly string[] = [
   'masteruser',
   'masterauth',
   'replica-announce-port',
+  'tls-port',
+  'tls-replication',
   'replica-announce-ip',
 ];
 
@@ -62,7 +65,7 @@ export function replicationOptions(
     reconnectMs: RECONNECT_MS,
     user: config.text('masteruser') || null,
     password: config.text('masterauth') || null,
-    announcePort: config.number('replica-announce-port') || config.number('port'),
+    announcePort: replicaPort(config),
     announceHost: config.text('replica-announce-ip') || null,
     get announceNodeId() {
       return nodeId();

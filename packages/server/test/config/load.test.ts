@@ -38,13 +38,13 @@ it.each([
 
 describe('a value that cannot be honoured', () => {
   it('is refused with its line, unless a later line overrides it', () => {
-    const file = { name: 'file', text: 'port 1\ntls-port 6380\n' };
+    const file = { name: 'file', text: 'port 1\nrdma-port 6380\n' };
     expect(() => loadConfigSources(new Config(), [file], () => [])).toThrow(
       expect.objectContaining({ source: 'file', lineNumber: 2 }),
     );
     const config = new Config();
-    loadConfigSources(config, [file, { name: 'flags', text: 'tls-port 0' }], () => []);
-    expect(config.text('tls-port')).toBe('0');
+    loadConfigSources(config, [file, { name: 'flags', text: 'rdma-port 0' }], () => []);
+    expect(config.text('rdma-port')).toBe('0');
   });
 
   it.each([

@@ -1,4 +1,4 @@
-// The cluster, replication and TLS.
+// The cluster and replication.
 
 import { type Directive, directive } from '../directive.ts';
 import {
@@ -9,7 +9,6 @@ import {
   integer,
   LONG_MAX,
   memory,
-  only,
   text,
   textOrEmpty,
   ULONG_MAX,
@@ -124,31 +123,4 @@ export const REPLICATION_DIRECTIVES: readonly Directive[] = [
     choice('ignore', ['ignore', 'panic', 'panic-on-replicas']),
     { used },
   ),
-];
-
-const NO_TLS = 'TLS is not supported: use a private network, or a tunnel';
-
-export const TLS_DIRECTIVES: readonly Directive[] = [
-  directive('tls-port', only(integer(0, 0, PORT_MAX), NO_TLS), { fixed }),
-  directive('tls-cluster', only(bool('no'), NO_TLS), { fixed }),
-  directive('tls-replication', only(bool('no'), NO_TLS), { fixed }),
-  directive('tls-auth-clients', choice('yes', ['no', 'yes', 'optional'])),
-  directive('tls-prefer-server-ciphers', bool('no')),
-  directive('tls-session-caching', bool('yes')),
-  directive('tls-session-cache-size', integer(20_480, 0, INT_MAX)),
-  directive('tls-session-cache-timeout', integer(300, 0, INT_MAX)),
-  ...[
-    'tls-cert-file',
-    'tls-key-file',
-    'tls-key-file-pass',
-    'tls-client-cert-file',
-    'tls-client-key-file',
-    'tls-client-key-file-pass',
-    'tls-dh-params-file',
-    'tls-ca-cert-file',
-    'tls-ca-cert-dir',
-    'tls-protocols',
-    'tls-ciphers',
-    'tls-ciphersuites',
-  ].map((name) => directive(name, text())),
 ];

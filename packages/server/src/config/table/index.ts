@@ -1,10 +1,11 @@
 // Every directive that is known, in the order in which CONFIG GET lists them.
 
 import type { Directive } from '../directive.ts';
-import { CLUSTER_DIRECTIVES, REPLICATION_DIRECTIVES, TLS_DIRECTIVES } from './cluster.ts';
+import { CLUSTER_DIRECTIVES, REPLICATION_DIRECTIVES } from './cluster.ts';
 import { DATA_DIRECTIVES } from './data.ts';
 import { NEWER_REDIS_DIRECTIVES } from './newer-redis.ts';
 import { SERVER_DIRECTIVES } from './server.ts';
+import { TLS_DIRECTIVES } from './tls.ts';
 import { VALKEY_DIRECTIVES } from './valkey.ts';
 
 export const DIRECTIVES: readonly Directive[] = [

@@ -53,7 +53,7 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('set-max-listpack-entries', integer(128, 0, LONG_MAX)),
   directive('set-max-listpack-value', integer(64, 0, LONG_MAX)),
   directive('max-new-connections-per-cycle', integer(10, 1, 1000)),
-  directive('max-new-tls-connections-per-cycle', integer(1, 1, 1000)),
+  directive('max-new-tls-connections-per-cycle', integer(1, 1, 1000), { used }),
   directive('prefetch-batch-max-size', integer(16, 0, 128)),
   directive('events-per-io-thread', integer(2, 0, INT_MAX), { hidden }),
   directive('io-threads-always-active', bool('no'), { hidden }),
@@ -93,7 +93,7 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('mptcp', bool('no'), { fixed }),
   directive('repl-mptcp', bool('no'), { fixed }),
   directive('slot-migration-max-failover-repl-bytes', memory(0, -1, LONG_MAX)),
-  directive('tls-auth-clients-user', choice('off', ['CN', 'URI', 'off'])),
-  directive('tls-auto-reload-interval', integer(0, 0, INT_MAX)),
+  directive('tls-auth-clients-user', choice('off', ['CN', 'URI', 'off']), { used }),
+  directive('tls-auto-reload-interval', integer(0, 0, INT_MAX), { used }),
   directive('rdma-completion-vector', integer(-1, -1, 1024), { fixed }),
 ];

@@ -55,12 +55,10 @@ export const WITHOUT_EFFECT: readonly Group[] = [
     stream-idmp-duration stream-idmp-maxsize vset-force-single-threaded-execution`,
   ),
   group(
-    'They configure TLS and RDMA, which cannot be turned on.',
-    `tls-auth-clients tls-auth-clients-user tls-prefer-server-ciphers tls-session-caching tls-session-cache-size
-    tls-session-cache-timeout tls-cert-file tls-key-file tls-key-file-pass tls-client-cert-file tls-client-key-file
-    tls-client-key-file-pass tls-dh-params-file tls-ca-cert-file tls-ca-cert-dir tls-protocols tls-ciphers tls-ciphersuites
-    tls-auto-reload-interval max-new-tls-connections-per-cycle rdma-bind rdma-rx-size rdma-completion-vector`,
+    'They configure RDMA, which cannot be turned on.',
+    'rdma-bind rdma-rx-size rdma-completion-vector',
   ),
+  group('TLS sessions are resumed by tickets, which need no cache.', 'tls-session-cache-size'),
   group(
     'Connections use plain TCP, and a full synchronization uses one of them. Peers fall back to that.',
     'mptcp repl-mptcp dual-channel-replication-enabled replica-full-sync-buffer-limit',
