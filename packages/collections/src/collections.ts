@@ -16,7 +16,7 @@ import { Streams } from './streams/streams.ts';
  */
 export class Collections implements CollectionParts {
   readonly blocks: Blocks;
-  readonly limits: CollectionLimits = { ...DEFAULT_COLLECTION_LIMITS };
+  readonly limits: Required<CollectionLimits> = { ...DEFAULT_COLLECTION_LIMITS };
   readonly probe: KeyProbe;
 
   list!: List;

@@ -6,6 +6,8 @@ export interface CollectionLimits {
   hashMaxListpackEntries: number;
   hashMaxListpackValue: number;
   setMaxIntsetEntries: number;
+  setMaxListpackEntries?: number;
+  setMaxListpackValue?: number;
   zsetMaxListpackEntries: number;
   zsetMaxListpackValue: number;
   /** Elements per leaf of a list; negative: -1 to -5 mean 4 to 64 KiB. */
@@ -16,11 +18,13 @@ export interface CollectionLimits {
   hllSparseMaxBytes: number;
 }
 
-/** The defaults of Redis 7.0. */
-export const DEFAULT_COLLECTION_LIMITS: Readonly<CollectionLimits> = {
+/** The defaults of Valkey 9. */
+export const DEFAULT_COLLECTION_LIMITS: Readonly<Required<CollectionLimits>> = {
   hashMaxListpackEntries: 512,
   hashMaxListpackValue: 64,
   setMaxIntsetEntries: 512,
+  setMaxListpackEntries: 128,
+  setMaxListpackValue: 64,
   zsetMaxListpackEntries: 128,
   zsetMaxListpackValue: 64,
   listMaxListpackSize: -2,

@@ -21,6 +21,7 @@ export type Form = (typeof Form)[keyof typeof Form];
 
 /**
  * Set in the first byte if OBJECT ENCODING names the encoding of large collections, although the elements are still in a listpack.
+ * A list has it whenever it is called a quicklist.
  */
 export const LARGE_ENCODING = 0x80;
 const FORM_MASK = 0x7f;

@@ -102,7 +102,7 @@ describe('a set', () => {
     });
   }
 
-  test('has the encoding that Redis would give it', () => {
+  test('has the encoding that Valkey would give it', () => {
     const twin = new Twin();
     const isHashTable = (): boolean => isLarge(twin.cell.bytes, twin.cell.start);
     for (let i = 0; i < 512; i++) twin.add(String(i));
@@ -112,7 +112,9 @@ describe('a set', () => {
     const other = new Twin();
     other.add('1');
     other.add('a');
-    other.remove('a');
+    expect(isLarge(other.cell.bytes, other.cell.start)).toBe(false);
+    other.add('x'.repeat(65));
+    other.remove('x'.repeat(65));
     expect(isLarge(other.cell.bytes, other.cell.start)).toBe(true);
   });
 

@@ -1,5 +1,6 @@
-// What one client's command does to another, held against redis-server: tracking, notifications, watched keys.
+// What one client's command does to another, held against Valkey: tracking, notifications, watched keys.
 
+import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { describeScenes } from './support/scenes.ts';
 
 const SCENES: Readonly<Record<string, string>> = {
@@ -192,4 +193,4 @@ const SCENES: Readonly<Record<string, string>> = {
   `,
 };
 
-describeScenes('several clients', SCENES);
+describeScenes('several clients', SCENES, VALKEY_9);

@@ -3,9 +3,9 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
-  startRedis,
+  startReference,
 } from '../../../scripts/testing/real-redis.ts';
 import { compareWithRedis } from './support/compare-with-redis.ts';
 import type { TestCommand } from './support/transcript.ts';
@@ -54,10 +54,10 @@ const ELEMENTS: Readonly<Record<string, (i: number) => string>> = {
   'longer texts': (i) => `${i}${'x'.repeat(60)}`,
 };
 
-describeWithRedis('collections of every size', () => {
+describeWithReference('collections of every size', () => {
   let server: RedisServer;
   beforeAll(async () => {
-    server = await startRedis();
+    server = await startReference();
   });
   afterAll(() => server.stop());
 

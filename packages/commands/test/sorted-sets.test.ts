@@ -1,11 +1,11 @@
-// Commands on sorted sets and positions against the real redis-server, reply by reply: hand-written lines, and random commands on
+// Commands on sorted sets and positions against Valkey, reply by reply: fixed lines, and random commands on
 // small sets, on large ones, and on sets that become large.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
-  startRedis,
+  startReference,
 } from '../../../scripts/testing/real-redis.ts';
 import { lines } from './support/corpus.ts';
 import { geoCommands, sortedSetCommands, type TextCommand } from './support/sorted-set-commands.ts';
@@ -13,10 +13,10 @@ import { GEO_LINES, SORTED_SET_LINES } from './support/sorted-set-lines.ts';
 import { TestNode } from './support/test-node.ts';
 import { differences, ourReplies, realReplies, type TestCommand } from './support/transcript.ts';
 
-describeWithRedis('sorted sets answer as redis-server does', () => {
+describeWithReference('sorted sets answer as Valkey does', () => {
   let server: RedisServer;
   beforeAll(async () => {
-    server = await startRedis();
+    server = await startReference();
   });
   afterAll(() => server.stop());
 

@@ -3,9 +3,9 @@
 import type { DetachedValue } from '@slotmesh/keyspace';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
-  startRedis,
+  startReference,
 } from '../../../scripts/testing/real-redis.ts';
 import { lines } from './support/corpus.ts';
 import { type TestClient, TestNode } from './support/test-node.ts';
@@ -65,10 +65,10 @@ function commandsOn(key: string, text: string): TestCommand[] {
   return lines(text.replaceAll(/\bK\b/g, key).replaceAll(/; |;$/gm, '\n'));
 }
 
-describeWithRedis('commands on keys that hold no string', () => {
+describeWithReference('commands on keys that hold no string', () => {
   let server: RedisServer;
   beforeAll(async () => {
-    server = await startRedis();
+    server = await startReference();
   });
   afterAll(() => server.stop());
 

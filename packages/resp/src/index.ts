@@ -38,7 +38,7 @@
  *
  * **RESP2.** With `protocol` 2 the writer uses the forms in which Redis sends newer types to older clients: a map is a flat
  * array, sets and pushes are arrays, booleans are 1 and 0, null is `$-1`, and doubles, big numbers and verbatim texts are
- * strings. Doubles have the format of Redis 7.0, C's `%.17g`.
+ * strings. Doubles have their shortest form, as in Valkey 9.
  *
  * ## Tests against Redis
  *

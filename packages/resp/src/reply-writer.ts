@@ -294,7 +294,7 @@ export class ReplyWriter {
     this.header(BAR, size);
   }
 
-  /** A double, in the format of Redis 7.0: `%.17g`, `inf`, `-inf` or `nan`. */
+  /** A double in its shortest form, `inf`, `-inf` or `nan`. */
   double(value: number): void {
     if (typeof value !== 'number') throw wrongType('a double', 'a number', value);
     if (value >= 0 && value === (value | 0) && !Object.is(value, -0)) {

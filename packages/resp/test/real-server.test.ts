@@ -5,13 +5,16 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   describeWithRedis,
+  describeWithReference,
   type RedisServer,
   startRedis,
+  startReference,
 } from '../../../scripts/testing/real-redis.ts';
 import {
   type CommandLimits,
   DEFAULT_COMMAND_LIMITS,
   encodeCommands,
+  formatDouble,
   ReplyWriter,
   UNAUTHENTICATED_COMMAND_LIMITS,
 } from '../src/index.ts';
@@ -243,33 +246,47 @@ describeWithRedis('a real server', () => {
       const all = await ask([[...HELLO[protocol]], ['DEBUG', 'PROTOCOL', type]]);
       expect(all.endsWith(`\r\n${wanted}`)).toBe(true);
     });
+  });
+});
 
-    it('doubles', async () => {
-      const numbers = [0, 1, -1, 0.1, 1 / 3, 1e15, 1e16, 1e17, 1e21, 1e-4, 1e-5, 5e-324, 123456.789]
-        .concat([1 + 2 ** -17, 3 + 2 ** -16, -1 - 2 ** -17, 0.5 + 2 ** -18, 1.7976931348623157e308])
-        .concat([Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY])
-        .concat(fc.sample(fc.double({ noNaN: true }), { seed: 7, numRuns: 300 }))
-        .map((number) => (number === 0 ? 0 : number));
-      const score = (number: number) =>
-        Number.isFinite(number) ? String(number) : number > 0 ? 'inf' : '-inf';
-      const writer = new ReplyWriter(protocol);
-      for (const number of numbers) {
-        writer.integer(0);
-        writer.double(number);
-      }
-      const all = await ask([
-        [...HELLO[protocol]],
-        ['DEL', 'z'],
-        ['ZADD', 'z', '5', 'member'],
-        ['ECHO', 'start'],
-        ...numbers.flatMap((number) => [
-          ['ZADD', 'z', score(number), 'member'],
-          ['ZSCORE', 'z', 'member'],
-        ]),
-      ]);
-      expect(all.slice(all.indexOf('$5\r\nstart\r\n') + 11).split('\r\n')).toEqual(
-        fromLatin1(writer.take()).split('\r\n'),
-      );
-    });
+describeWithReference('doubles', () => {
+  it('have the digits of the reference server, or fewer that mean the same', async () => {
+    const chosen = [
+      0,
+      1,
+      -1,
+      0.1,
+      1 / 3,
+      1e15,
+      1e17,
+      2 ** 62,
+      1e19,
+      1e21,
+      15e18,
+      2 ** 70,
+      1e-3,
+      1e-4,
+      1e-6,
+    ]
+      .concat([1e-7, 15e-7, 5e-324, 123456.789, 12345.1234567, 1234.1234567, 1234567890123456e7])
+      .concat([1.7976931348623157e308, Number.POSITIVE_INFINITY])
+      .flatMap((number) => (number === 0 ? [0] : [number, -number]));
+    const numbers = chosen.concat(fc.sample(fc.double({ min: 5e-324 }), { seed: 7, numRuns: 300 }));
+    const server = await startReference();
+    const client = await Client.open(server.port);
+    const scores = numbers.filter((number) => !Number.isNaN(number));
+    const commands = scores.map((score, i) => ['ZINCRBY', 'z', String(score), String(i)]);
+    client.send(encodeCommands([...commands, ['QUIT']]));
+    await until(server, () => client.received.endsWith('+OK\r\n'));
+    client.end();
+    const texts = client.received.split('\r\n').filter((_, i) => i % 2 === 1);
+    const others = scores.filter((score, i) => formatDouble(score) !== texts[i]);
+    for (const score of others) {
+      const theirs = texts[scores.indexOf(score)];
+      expect(chosen).not.toContain(score);
+      expect(Number(theirs)).toBe(score);
+      expect(formatDouble(score).length).toBeLessThanOrEqual(theirs.length);
+    }
+    expect(others.length).toBeLessThan(scores.length / 20);
   });
 });

@@ -35,7 +35,7 @@ describe('the forms in both protocols', () => {
     ['map', (w) => w.map(3), '*6\r\n', '%3\r\n'],
     ['set', (w) => w.set(3), '*3\r\n', '~3\r\n'],
     ['push', (w) => w.push(3), '*3\r\n', '>3\r\n'],
-    ['double', (w) => w.double(0.1), '$19\r\n0.10000000000000001\r\n', ',0.10000000000000001\r\n'],
+    ['double', (w) => w.double(0.1), '$3\r\n0.1\r\n', ',0.1\r\n'],
     [
       'large whole double',
       (w) => w.double(2 ** 53 - 1),

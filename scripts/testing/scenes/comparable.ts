@@ -26,13 +26,15 @@ export function comparable(received: string): string {
     }
     const content = received.slice(from, from + Number(size[1]));
     const same = comparableText(content);
-    text += same === content ? `${line}\r\n${content}` : same;
+    text += same ?? `${line}\r\n${content}`;
     from += Number(size[1]);
   }
-  return text;
+  // Valkey lists its engine for scripts as a module.
+  return text.replace(/modules\r\n\*1\r\n.*?args\r\n\*0/gs, 'modules\r\n*0');
 }
 
-function comparableText(content: string): string {
+/** Null for a text that is compared as it is. */
+function comparableText(content: string): string | null {
   if (/^(txt:)?# \w+\r\n/.test(content)) {
     const lines = content.split('\r\n').filter((line) => INFO_FIELDS.test(line));
     return `INFO ${lines.join(' ')}`;
@@ -49,5 +51,6 @@ function comparableText(content: string): string {
       )
       .join('\n');
   }
-  return /^7\.\d+\.\d+$/.test(content) ? 'version' : content;
+  if (content === 'valkey' || content === 'redis') return 'server';
+  return /^[79]\.\d+\.\d+$/.test(content) ? 'version' : null;
 }

@@ -3,7 +3,7 @@
 
 import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { fill, LARGE, SMALL } from '../../../../packages/rdb/test/support/corpus.ts';
+import { DIGESTIBLE, fill } from '../../../../packages/rdb/test/support/corpus.ts';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
 import { describeWithRedis, runRedisCli } from '../../../../scripts/testing/real-redis.ts';
 import { PlainServers } from '../support/plain-servers.ts';
@@ -69,10 +69,7 @@ describeWithRedis('slots move between two of our nodes and a real one', () => {
   it.each([redisServer, ours])('import takes all types of data from $name', async (kind) => {
     const source = await plain.start(kind);
     const client = await RedisClient.open(source.port);
-    await fill(
-      client,
-      [...SMALL, ...LARGE].filter(([name]) => name !== 'FUNCTION'),
-    );
+    await fill(client, DIGESTIBLE);
     client.close();
     const names = (await source.call('KEYS', '*')) as string[];
     const moving = names.sort().map((name, i) => keyForSlot(i % IMPORTED_SLOTS, `${name}:`));

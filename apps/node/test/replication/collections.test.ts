@@ -3,7 +3,7 @@
 
 import { dirname } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { fill, LARGE, SMALL } from '../../../../packages/rdb/test/support/corpus.ts';
+import { DIGESTIBLE, fill } from '../../../../packages/rdb/test/support/corpus.ts';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import {
@@ -30,10 +30,7 @@ const PAIRS: readonly (readonly [string, ServerKind, ServerKind])[] = [
 
 async function fillAll(server: ServerProcess): Promise<void> {
   const client = await RedisClient.open(server.port);
-  await fill(
-    client,
-    [...SMALL, ...LARGE].filter(([name]) => name !== 'FUNCTION'),
-  );
+  await fill(client, DIGESTIBLE);
   client.close();
 }
 

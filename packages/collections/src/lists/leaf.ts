@@ -23,6 +23,13 @@ const SPACE_BYTES_MIN = 48;
 const SHRINKING_BYTES_MIN = 512;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
+/** Bytes of the elements of a leaf. */
+export function leafBytes(blocks: Blocks, ref: number): number {
+  const words = blocks.words(ref);
+  const first = blocks.first(ref);
+  return words[first + END_WORD] - words[first + START_WORD];
+}
+
 export class Leaf {
   /** The block; 0 for a listpack. */
   ref = 0;

@@ -25,12 +25,14 @@ import {
   beginTreeChange,
   Form,
   formOf,
+  LARGE_ENCODING,
   openTree,
   saveTree,
   treeValueBytes,
   type ValueCell,
   writeTreeHead,
 } from '../value.ts';
+import { ListEncoding } from './encoding.ts';
 import { LEAF_HEADER_BYTES, Leaf } from './leaf.ts';
 
 /** Where the listpack begins in the value of a small list. */
@@ -57,6 +59,7 @@ export class List {
   readonly #blocks: Blocks;
   readonly #limits: CollectionLimits;
   readonly #tree: Tree;
+  readonly #encoding: ListEncoding;
   #cell!: ValueCell;
   #isCompact = true;
   /** The list has been created, and not opened again since. */
@@ -68,7 +71,7 @@ export class List {
   readonly #leaf: Leaf;
   readonly #other: Leaf;
   /** The limit of a leaf, as `list-max-listpack-size` says: its value, and the elements that it allows. */
-  #size = 0;
+  #size = Number.NaN;
   #countMax = 0;
   /** The cursor, as an offset in the leaf and as a position in the list. */
   #at = 0;
@@ -83,6 +86,7 @@ export class List {
     this.#blocks = blocks;
     this.#limits = limits;
     this.#tree = new Tree(blocks, 0, () => false);
+    this.#encoding = new ListEncoding(blocks, this.#tree);
     this.#leaf = new Leaf(blocks);
     this.#other = new Leaf(blocks);
   }
@@ -239,7 +243,10 @@ export class List {
    */
   push(atFront: boolean, texts: ByteRanges, first: number, end: number): void {
     const { buffer, starts, ends } = texts;
-    if (this.#isCompact && this.#pushTogether(atFront, texts, first, end)) return;
+    let textBytes = 0;
+    for (let i = first; i < end; i++) textBytes += ends[i] - starts[i];
+    this.#encoding.grow(this.#cell, textBytes, this.length + end - first);
+    if (this.#isCompact && this.#pushTogether(atFront, texts, first, end, textBytes)) return;
     for (let i = first; i < end; i++) {
       this.element.encode(buffer, starts[i], ends[i]);
       this.#insert(atFront ? 0 : this.length);
@@ -260,15 +267,19 @@ export class List {
   }
 
   /** Adds texts to a small list in one step. Returns false if the list might become too large for a listpack. */
-  #pushTogether(atFront: boolean, texts: ByteRanges, first: number, end: number): boolean {
+  #pushTogether(
+    atFront: boolean,
+    texts: ByteRanges,
+    first: number,
+    end: number,
+    textBytes: number,
+  ): boolean {
     const { buffer, starts, ends } = texts;
     const { element } = this;
     const together = this.#together;
     const count = end - first;
-    let bytes = count * OVERHEAD_BYTES_MAX;
-    for (let i = first; i < end; i++) bytes += ends[i] - starts[i];
     this.#showListpack();
-    if (!this.#hasRoom(bytes, count)) return false;
+    if (!this.#hasRoom(textBytes + count * OVERHEAD_BYTES_MAX, count)) return false;
     let length = 0;
     for (let i = 0; i < count; i++) {
       const text = atFront ? end - 1 - i : first + i;
@@ -284,6 +295,7 @@ export class List {
   /** Inserts an element in front of the one that was passed last, or behind it. */
   insert(isBehind: boolean, bytes: Uint8Array, start: number, end: number): void {
     this.element.encode(bytes, start, end);
+    this.#encoding.grow(this.#cell, end - start, this.length + 1);
     this.#insert(this.#passedIndex + (isBehind ? 1 : 0));
   }
 
@@ -291,10 +303,14 @@ export class List {
   replace(bytes: Uint8Array, start: number, end: number): void {
     const { element } = this;
     const index = this.#passedIndex;
+    this.#encoding.grow(this.#cell, end - start, this.length + 1);
+    this.seek(index);
+    this.#pass(true);
     element.encode(bytes, start, end);
     const to = nextElement(this.#leaf.bytes, this.#passedAt);
     if (this.#hasRoom(element.encodedLength - (to - this.#passedAt), 0)) {
       this.#splice(this.#passedAt, to, element.encodedLength, 0);
+      this.#encoding.shrink(this.#cell, this.length);
       return;
     }
     this.#insert(index);
@@ -309,7 +325,9 @@ export class List {
     const before = this.#passedAt - leaf.start;
     const index = this.#passedIndex;
     this.#splice(this.#passedAt, nextElement(leaf.bytes, this.#passedAt), 0, -1);
-    if (!this.#isCompact && this.#tidy()) {
+    const isRebuilt = !this.#isCompact && this.#tidy();
+    this.#encoding.shrink(this.#cell, this.length);
+    if (isRebuilt) {
       this.seek(index);
       return;
     }
@@ -334,6 +352,7 @@ export class List {
     tree.resize(-1);
     if (leaf.count === 0) tree.remove();
     this.#end();
+    this.#encoding.shrink(this.#cell, this.length);
   }
 
   /**
@@ -341,6 +360,11 @@ export class List {
    * how many they are.
    */
   removeEnd(atFront: boolean, count: number): void {
+    this.#removeEnd(atFront, count);
+    this.#encoding.shrink(this.#cell, this.length);
+  }
+
+  #removeEnd(atFront: boolean, count: number): void {
     const leaf = this.#leaf;
     const tree = this.#tree;
     const first = atFront ? 0 : this.length - count;
@@ -443,10 +467,13 @@ export class List {
 
   #readLimits(): void {
     const { listMaxListpackSize: size } = this.#limits;
-    const bytes = size < 0 ? (LEAF_BYTES[-1 - size] ?? LEAF_BYTES_DEFAULT) : LEAF_BYTES_DEFAULT;
+    const bytes =
+      size < 0 ? LEAF_BYTES[Math.min(-size, LEAF_BYTES.length) - 1] : LEAF_BYTES_DEFAULT;
     this.#leaf.bytesMax = bytes - LEAF_HEADER_BYTES;
     this.#other.bytesMax = bytes - LEAF_HEADER_BYTES;
-    this.#countMax = size < 0 ? Number.MAX_SAFE_INTEGER : size;
+    this.#countMax = size < 0 ? Number.MAX_SAFE_INTEGER : Math.max(1, size);
+    this.#encoding.bytesMax = bytes;
+    this.#encoding.countMax = this.#countMax;
     this.#size = size;
   }
 
@@ -457,8 +484,10 @@ export class List {
     const before = this.#blocks.ownedBytes;
     this.#other.create(bytes, start, end, this.length);
     this.#tree.open(this.#other.ref, 0, this.length);
+    const name = cell.bytes[cell.start] & LARGE_ENCODING;
     cell.resize(treeValueBytes(1));
     writeTreeHead(cell.bytes, cell.start, 1);
+    cell.bytes[cell.start] |= name;
     addTreeMemory(cell.bytes, cell.start, this.#blocks.ownedBytes - before);
     this.#isCompact = false;
   }

@@ -1,13 +1,14 @@
 // Hot path: reads and changes sets; bench in bench/collections.bench.ts.
 //
-// A set of integers is an intset, as in Redis. Other small sets are listpacks; OBJECT ENCODING calls them hash tables, because Redis
-// has no listpacks for sets before 7.2. Above the limits the members are in a tree, ordered by their hash.
+// A set of integers is an intset, and another small set is a listpack in the order of insertion, as in Valkey. Above the limits the
+// members are in a tree, ordered by their hash. A few long members stay in a listpack, because that takes less memory; only OBJECT ENCODING
+// calls it a hash table.
 //
 // `create` or `open` selects the set that all other methods read and change.
 
 import { type KeyProbe, parseInteger } from '@slotmesh/arena';
 import type { Blocks } from '../blocks.ts';
-import type { CollectionLimits } from '../limits.ts';
+import { type CollectionLimits, DEFAULT_COLLECTION_LIMITS } from '../limits.ts';
 import {
   EMPTY_LISTPACK,
   isListpackEnd,
@@ -49,9 +50,9 @@ import {
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** The elements begin behind the form. */
 const BODY = 1;
-/** Limits of listpacks. To find a member in a larger one would take longer than in a tree. */
-const LISTPACK_MEMBERS_MAX = 32;
-const LISTPACK_BYTES_MAX = 2048;
+/** Limits of a listpack in place of a hash table. To find a member in a larger one would take longer than in a tree. */
+const LARGE_LISTPACK_MEMBERS_MAX = 32;
+const LARGE_LISTPACK_BYTES_MAX = 2048;
 
 /** Reads and changes sets: one object serves all sets of a server, and one set is current at a time. */
 export class Sets {
@@ -118,11 +119,11 @@ export class Sets {
     if (this.#form === Form.intset) {
       const value = parseInteger(bytes, start, end);
       if (value !== null) return this.#addInteger(value);
-      this.#leaveIntset();
+      this.#leaveIntset(this.count >= this.#listpackMembersMax);
     }
     if (this.#form === Form.listpack) {
       if (this.#findInListpack(bytes, start, end) >= 0) return false;
-      if (this.#addToListpack()) return true;
+      if (this.#addToListpack(end - start)) return true;
       this.#moveToTree();
     }
     if (this.#findInTree(bytes, start, end)) return false;
@@ -130,6 +131,19 @@ export class Sets {
     this.#tree.insert(this.#element.setName(bytes, start, end));
     this.#afterTreeChange(ownedBytes);
     return true;
+  }
+
+  /** Chooses the encoding for `count` members that are about to be added. `areIntegers`: whether they may be integers. */
+  expect(count: number, areIntegers: boolean): void {
+    const isLarge = count > this.#listpackMembersMax;
+    if (this.#form === Form.intset) {
+      if (areIntegers && count <= this.#limits.setMaxIntsetEntries) return;
+      this.#leaveIntset(isLarge || this.count > 0);
+    } else if (this.#form === Form.listpack && isLarge) {
+      const cell = this.#cell;
+      cell.resize(cell.end - cell.start);
+      cell.bytes[cell.start] |= LARGE_ENCODING;
+    }
   }
 
   /** Returns false if it is no member. */
@@ -226,7 +240,7 @@ export class Sets {
     const place = searchIntset(cell.bytes, cell.start + BODY, value);
     if (place >= 0) return false;
     insertInteger(cell, BODY, -1 - place, value);
-    if (this.count > this.#limits.setMaxIntsetEntries) this.#leaveIntset();
+    if (this.count > this.#limits.setMaxIntsetEntries) this.#leaveIntset(true);
     return true;
   }
 
@@ -239,23 +253,37 @@ export class Sets {
     return at < 0 ? -1 : at - cell.start;
   }
 
-  /** Appends the encoded member. Returns false if the listpack is full. */
-  #addToListpack(): boolean {
+  get #listpackMembersMax(): number {
+    return this.#limits.setMaxListpackEntries ?? DEFAULT_COLLECTION_LIMITS.setMaxListpackEntries;
+  }
+
+  get #memberBytesMax(): number {
+    return this.#limits.setMaxListpackValue ?? DEFAULT_COLLECTION_LIMITS.setMaxListpackValue;
+  }
+
+  /** Appends the encoded member, whose text has `length` bytes. Returns false if the listpack is full. */
+  #addToListpack(length: number): boolean {
     const cell = this.#cell;
+    const { count } = this;
     const { encoded, encodedLength } = this.#listpack;
     const size = listpackBytes(cell.bytes, cell.start + BODY);
-    if (size + encodedLength > LISTPACK_BYTES_MAX || this.count >= LISTPACK_MEMBERS_MAX) {
-      return false;
-    }
+    const isLarge =
+      cell.bytes[cell.start] >= LARGE_ENCODING ||
+      count >= this.#listpackMembersMax ||
+      length > this.#memberBytesMax;
+    const isLong =
+      count >= LARGE_LISTPACK_MEMBERS_MAX || size + encodedLength > LARGE_LISTPACK_BYTES_MAX;
+    if (isLarge && isLong) return false;
     const end = BODY + size - 1;
     spliceListpack(cell, BODY, end, end, encoded, encodedLength, 1);
+    if (isLarge) cell.bytes[cell.start] |= LARGE_ENCODING;
     return true;
   }
 
-  /** Moves the integers of an intset to a listpack, or to a tree if there are too many. */
-  #leaveIntset(): void {
+  /** Moves the integers of an intset to a listpack or a tree. `isLarge`: the set is called a hash table from now on. */
+  #leaveIntset(isLarge: boolean): void {
     const { count } = this;
-    if (count >= LISTPACK_MEMBERS_MAX) {
+    if (isLarge && count >= LARGE_LISTPACK_MEMBERS_MAX) {
       this.#moveToTree();
       return;
     }
@@ -273,7 +301,7 @@ export class Sets {
     elements[length++] = LISTPACK_END;
     writeListpackHeader(elements, 0, length, count);
     cell.resize(BODY + length);
-    cell.bytes[cell.start] = Form.listpack | LARGE_ENCODING;
+    cell.bytes[cell.start] = isLarge ? Form.listpack | LARGE_ENCODING : Form.listpack;
     cell.bytes.set(elements.subarray(0, length), cell.start + BODY);
     this.#form = Form.listpack;
   }

@@ -1,11 +1,11 @@
 // Hot path: scores as elements of listpacks; bench in bench/collections.bench.ts.
 //
-// Redis stores the text of a score, with 17 digits. A listpack stores the text of an integer as an integer.
+// Redis stores the text of a score. A listpack stores the text of an integer as an integer.
 
 import { formatDouble } from '@slotmesh/resp';
 import { integerElement, type Listpack } from '../listpack/listpack.ts';
 
-/** `%.17g` of a double has at most 24 characters. */
+/** The text of a double has at most 25 characters. */
 const text: Uint8Array = new Uint8Array(32);
 
 /** Encodes a score as an element. Like Redis it stores 0 for -0, unless `keepsNegativeZero`. */

@@ -186,6 +186,7 @@ export const HASHES = [
       arg('cursor', 'integer'),
       arg('pattern', 'pattern', { token: 'MATCH', flags: 'optional' }),
       arg('count', 'integer', { token: 'COUNT', flags: 'optional' }),
+      token('novalues', 'NOVALUES', { flags: 'optional' }),
     ],
   },
   {

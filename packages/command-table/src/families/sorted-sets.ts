@@ -510,6 +510,7 @@ export const SORTED_SETS = [
       arg('cursor', 'integer'),
       arg('pattern', 'pattern', { token: 'MATCH', flags: 'optional' }),
       arg('count', 'integer', { token: 'COUNT', flags: 'optional' }),
+      token('noscores', 'NOSCORES', { flags: 'optional' }),
     ],
   },
   {

@@ -74,37 +74,39 @@ function numberAt(context: CommandContext, args: Arguments, i: number): number |
   return null;
 }
 
+/** `[start [end [BYTE|BIT]]]` as the client gave it. */
+interface GivenRange {
+  readonly first: number;
+  readonly last: number;
+  readonly isBits: boolean;
+}
+
+/** Reads a range from argument `i` on. Null: the client has got the error. */
+function rangeAt(context: CommandContext, args: Arguments, i: number): GivenRange | null {
+  if (args.count > i + 3) {
+    context.error(SYNTAX_ERROR);
+    return null;
+  }
+  const first = args.count > i ? numberAt(context, args, i) : 0;
+  if (first === null) return null;
+  const isBits = countsBits(context, args, i + 2);
+  if (isBits === null) return null;
+  const last = args.count > i + 1 ? numberAt(context, args, i + 1) : -1;
+  return last === null ? null : { first, last, isBits };
+}
+
 export function bitcountCommand(
   context: CommandContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const { database } = context;
+  const given = rangeAt(context, args, 2);
+  if (given === null) return;
   const found = findStringForRead(context, args, 1);
   if (found === null) return;
-  if (!found) {
-    reply.integer(0);
-    return;
-  }
-  const { foundBytes, foundStart } = database;
-  const bits = (database.foundEnd - foundStart) * 8;
-  let range = byteRange(0, -1, bits);
-  if (args.count === 4 || args.count === 5) {
-    const first = numberAt(context, args, 2);
-    const last = first === null ? null : numberAt(context, args, 3);
-    if (first === null || last === null) return;
-    if (first < 0 && last < 0 && first > last) {
-      // redis-server does not look at the unit then, even if it is wrong.
-      reply.integer(0);
-      return;
-    }
-    const isBits = countsBits(context, args, 4);
-    if (isBits === null) return;
-    range = bitRange(first, last, bits, isBits);
-  } else if (args.count !== 2) {
-    context.error(SYNTAX_ERROR);
-    return;
-  }
+  const { foundBytes, foundStart, foundEnd } = context.database;
+  const { first, last, isBits } = given;
+  const range = found ? bitRange(first, last, (foundEnd - foundStart) * 8, isBits) : null;
   reply.integer(
     range === null ? 0 : countBitRange(foundBytes, foundStart, range.start, range.end - 1),
   );
@@ -129,6 +131,8 @@ export function bitposCommand(context: CommandContext, args: Arguments, reply: R
     context.error('ERR The bit argument must be 1 or 0.');
     return;
   }
+  const given = rangeAt(context, args, 3);
+  if (given === null) return;
   const { database } = context;
   const isThere = findStringForRead(context, args, 1);
   if (isThere === null) return;
@@ -139,16 +143,7 @@ export function bitposCommand(context: CommandContext, args: Arguments, reply: R
   }
   const { foundBytes, foundStart } = database;
   const bits = (database.foundEnd - foundStart) * 8;
-  if (args.count > 6) {
-    context.error(SYNTAX_ERROR);
-    return;
-  }
-  const first = args.count > 3 ? numberAt(context, args, 3) : 0;
-  if (first === null) return;
-  const isBits = countsBits(context, args, 5);
-  if (isBits === null) return;
-  const last = args.count > 4 ? numberAt(context, args, 4) : -1;
-  if (last === null) return;
+  const { first, last, isBits } = given;
   // Places before the string are its first one, even where the end stands before the start: unlike BITCOUNT.
   const before = -(isBits ? bits : bits / 8);
   const range = bitRange(Math.max(first, before), Math.max(last, before), bits, isBits);

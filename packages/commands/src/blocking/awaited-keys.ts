@@ -15,28 +15,28 @@ export class AwaitedKeys {
   /** By {@link keyName}, the key that changed first comes first. */
   readonly #changed = new Map<string, AwaitedKey>();
 
-  /** Waits that end with an error if a key is removed. */
-  #removalErrors = 0;
+  /** Waits whose commands run again if a key is removed. */
+  #removalWatchers = 0;
 
   get size(): number {
     return this.#clients.size;
   }
 
-  get hasRemovalErrors(): boolean {
-    return this.#removalErrors > 0;
+  get watchesRemovals(): boolean {
+    return this.#removalWatchers > 0;
   }
 
   get hasChanged(): boolean {
     return this.#changed.size > 0;
   }
 
-  add(session: Session, { database, keys, removalError }: WaitForKeys): void {
-    if (removalError !== null) this.#removalErrors++;
+  add(session: Session, { database, keys, wakesOnRemoval }: WaitForKeys): void {
+    if (wakesOnRemoval) this.#removalWatchers++;
     for (const key of keys) this.#clients.add(keyName(database, key), session);
   }
 
-  remove(session: Session, { database, keys, removalError }: WaitForKeys): void {
-    if (removalError !== null) this.#removalErrors--;
+  remove(session: Session, { database, keys, wakesOnRemoval }: WaitForKeys): void {
+    if (wakesOnRemoval) this.#removalWatchers--;
     for (const key of keys) this.#clients.remove(keyName(database, key), session);
   }
 

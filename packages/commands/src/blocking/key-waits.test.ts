@@ -1,10 +1,8 @@
 // Clients that wait for keys. The order in which clients are served is compared with redis-server in apps/node/test/scenes/blocking.txt.
 
-import { ValueKind } from '@slotmesh/keyspace';
 import { describe, expect, test } from 'vitest';
 import { type TestCluster, testCluster } from '../../test/support/cluster-node.ts';
 import { replicating } from '../../test/support/replicating.ts';
-import { withCommands } from '../../test/support/test-commands.ts';
 import { type TestClient, TestNode } from '../../test/support/test-node.ts';
 
 function clientsOf(node: TestNode, count: number): TestClient[] {
@@ -55,7 +53,7 @@ describe('clients that wait for a key', () => {
     ]);
     expect(streamOf('BLMOVE k l LEFT RIGHT 0', 'LPUSH', 'k', 'a')).toEqual([
       '0 LPUSH k a',
-      '0 LMOVE k l left right',
+      '0 LMOVE k l LEFT RIGHT',
     ]);
     expect(streamOf('BRPOPLPUSH k l 0', 'LPUSH', 'k', 'a')).toEqual([
       '0 LPUSH k a',
@@ -79,24 +77,15 @@ describe('clients that wait for a key', () => {
   });
 });
 
-test('a wait can end with an error when its key is removed', () => {
-  const commands = withCommands({
-    await: {
-      arity: 2,
-      keys: [{ kind: 'range', first: 1, last: 1, step: 1, flags: 'RW access' }],
-      run: (context, args) => {
-        context.blockOnKeys(args, 1, 1, ValueKind.string, Number.POSITIVE_INFINITY, 'GONE it is');
-      },
-    },
-  });
-  const changes = ['DEL k', 'RENAME k other', 'FLUSHDB', 'FLUSHALL', 'SWAPDB 0 1'];
-  for (const change of changes) {
-    const [waiting, other] = clientsOf(new TestNode({ commands }), 2);
-    other.run('SET', 'k', '1');
-    waiting.run('AWAIT', 'k');
-    other.run('APPEND', 'k', '2');
+test('XREADGROUP fails when its key is removed', () => {
+  for (const change of ['DEL k', 'RENAME k other', 'FLUSHDB', 'FLUSHALL', 'SWAPDB 0 1']) {
+    const [waiting, other] = clientsOf(new TestNode(), 2);
+    other.run('XGROUP', 'CREATE', 'k', 'g', '$', 'MKSTREAM');
+    waiting.run('XREADGROUP', 'GROUP', 'g', 'c', 'BLOCK', '0', 'STREAMS', 'k', '>');
+    other.run('EXPIRE', 'k', '100');
     expect(waiting.take()).toBe(WAITS);
+    expect(other.run('INFO', 'clients')).toContain('total_blocking_keys_on_nokey:1\r\n');
     other.run(...change.split(' '));
-    expect(waiting.take(), change).toBe('-GONE it is\r\n');
+    expect(waiting.take(), change).toMatch(/^-NOGROUP No such key 'k'/);
   }
 });

@@ -13,7 +13,7 @@
 //   4. The wait ends.
 //      - The pause is over or has become weaker, or the key has arrived: the command is tried again.
 //      - What the client waits for has happened, its time is over, or CLIENT UNBLOCK ends the wait: the reply is written.
-//      - One of its keys has changed: its command runs again, after the command, transaction or script that changed the key.
+//      - One of its keys has changed: its whole command runs again, after the command, transaction or script that changed the key.
 //        Keys are looked at in the order in which they changed. Clients that wait for one key are served in the order in which
 //        they began to wait. If nothing is left for a client, it waits on, and keeps its place and its deadline.
 //        So does a client whose command the gate holds back.
@@ -48,7 +48,7 @@ export interface KeyServer {
   /** What stops the client's command: an error, or what it has to wait for. Null: it may run. */
   verdictOf(session: Session, wait: WaitForKeys, key: AwaitedKey): string | Wait | null;
   /** Runs the client's command again, which may change further keys. */
-  run(session: Session, wait: WaitForKeys, key: AwaitedKey): void;
+  run(session: Session, wait: WaitForKeys): void;
 }
 
 export class WaitingClients {
@@ -225,11 +225,11 @@ export class WaitingClients {
     return this.#awaitedKeys.size;
   }
 
-  /** How many of them end a wait when they are deleted. */
-  get guardedKeyCount(): number {
+  /** How many of them wake a client if they are removed. */
+  get removalKeyCount(): number {
     const names = new Set<string>();
     for (const { waitsFor } of this.#sessions) {
-      if (!(waitsFor instanceof WaitForKeys) || waitsFor.removalError === null) continue;
+      if (!(waitsFor instanceof WaitForKeys && waitsFor.wakesOnRemoval)) continue;
       for (const key of waitsFor.keys) names.add(keyName(waitsFor.database, key));
     }
     return names.size;
@@ -264,19 +264,17 @@ export class WaitingClients {
       let kind = server.kindOf(key);
       for (const session of awaited.clientsOf(key)) {
         // Thousands may wait for a key whose only element the first one has got.
-        if (kind === 0 && !awaited.hasRemovalErrors) break;
+        if (kind === 0 && !awaited.watchesRemovals) break;
         const wait = session.waitsFor;
         if (!(wait instanceof WaitForKeys)) continue;
         const isReady = wait.valueKind === kind;
-        if (!isReady && kind >= 0 && wait.removalError === null) continue;
+        if (!isReady && kind >= 0 && !wait.wakesOnRemoval) continue;
         const verdict = server.verdictOf(session, wait, key);
         if (typeof verdict === 'string') this.#answerError(session, verdict);
         else if (verdict !== null) this.#postponed.add(key);
-        else if (isReady) {
-          this.runAgain(session, wait, () => server.run(session, wait, key));
+        else if (isReady || wait.wakesOnRemoval) {
+          this.runAgain(session, wait, () => server.run(session, wait));
           kind = server.kindOf(key);
-        } else if (wait.removalError !== null) {
-          this.#answerError(session, wait.removalError, this.#stats.failed);
         }
       }
     }

@@ -131,12 +131,11 @@ export class WaitForKeys implements Wait {
   readonly kind = 'keys';
   readonly deadlineMs: number;
   readonly database: number;
-  /** The keys as latin1, which are arguments `firstKey` and following of the command. */
+  /** The keys as latin1. */
   readonly keys: readonly string[];
-  readonly firstKey: number;
   readonly valueKind: ValueKind;
-  /** If a key holds no value of that kind any more, the wait ends with this error. Null: the client waits on. */
-  readonly removalError: string | null;
+  /** If a key holds no value of that kind any more, the command runs again too, and fails. */
+  readonly wakesOnRemoval: boolean;
   /** What runs again when a key has changed. */
   readonly command: Command;
   readonly args: KeptArguments;
@@ -147,9 +146,8 @@ export class WaitForKeys implements Wait {
     this.deadlineMs = facts.deadlineMs;
     this.database = facts.database;
     this.keys = facts.keys;
-    this.firstKey = facts.firstKey;
     this.valueKind = facts.valueKind;
-    this.removalError = facts.removalError;
+    this.wakesOnRemoval = facts.wakesOnRemoval;
     this.command = facts.command;
     this.args = facts.args;
   }

@@ -54,22 +54,13 @@ export function integerOf(args: Arguments, i: number): number | bigint | null {
   return parseInteger(args.buffer, args.starts[i], args.ends[i]);
 }
 
-/** What the C library's `strtoul` makes of the whole argument: 64 bits, a sign allowed, nothing is 0; else null. */
+/** The cursor of a scan: a decimal integer of 64 bits without a sign. Null for everything else. */
 export function unsignedOf(args: Arguments, i: number): bigint | null {
-  const bytes = args.buffer;
-  const end = args.ends[i];
-  let at = args.starts[i];
-  if (at === end) return 0n;
-  const negative = bytes[at] === 0x2d;
-  if (negative || bytes[at] === 0x2b) at++;
-  if (at === end) return null;
-  while (at < end - 1 && bytes[at] === 0x30) at++;
-  let value = 0n;
-  for (; at < end; at++) {
-    const digit = bytes[at] - 0x30;
-    if (digit < 0 || digit > 9) return null;
-    value = value * 10n + BigInt(digit);
-    if (value > 0xffff_ffff_ffff_ffffn) return null;
-  }
-  return negative ? BigInt.asUintN(64, -value) : value;
+  const integer = integerOf(args, i);
+  if (integer !== null) return integer < 0 ? null : BigInt(integer);
+  // Other spellings are read by the C library's `strtoull`.
+  const parts = /^[ \t-\r]*([+-]?)0*(\d{1,20})$/.exec(printedOf(args, i));
+  if (parts === null) return null;
+  const value = BigInt(parts[2]);
+  return value >> 64n > 0n ? null : BigInt.asUintN(64, parts[1] === '-' ? -value : value);
 }

@@ -8,7 +8,7 @@ import { integerOf, isWord } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { exactTime } from '../engine/expiry-time.ts';
-import { deleteKey, findForRead, findForWrite } from '../engine/lookup.ts';
+import { deleteKey, findForRead, findForWrite, propagateDeletion } from '../engine/lookup.ts';
 import { payloadErrorOf } from '../engine/payload-errors.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
@@ -104,7 +104,7 @@ export function restoreCommand(context: CommandContext, args: Arguments, reply: 
     if (value === null) context.server.collectionLoader.discard();
     if (wasThere) {
       context.changed(args, 1, KeyEventClass.generic, 'del');
-      if (context.isPropagated) context.propagateAs('DEL').argument(args, 1);
+      propagateDeletion(context, args);
     }
     reply.simple('OK');
     return;

@@ -10,6 +10,8 @@ import { NOT_AN_INTEGER } from './errors.ts';
 
 const INT32_MAX = 0x7fff_ffff;
 const INT64_MAX = 9_223_372_036_854_775_807n;
+const NEGATIVE_TIMEOUT = 'ERR timeout is negative';
+const LONG_TIMEOUT = 'ERR timeout is out of range';
 
 export const NO_SUCH_DATABASE = 'ERR DB index is out of range';
 
@@ -54,24 +56,26 @@ export function databaseNumberAt(
 
 /** The milliseconds of argument `i`, counted from now. The time when they are over fits in 64 bits. */
 export function timeoutAt(context: CommandContext, args: Arguments, i: number): number | null {
-  const timeoutMs = anyTimeoutAt(context, args, i);
-  if (timeoutMs === null || timeoutMs <= INT64_MAX - BigInt(context.nowMs)) {
-    return timeoutMs === null ? null : Number(timeoutMs);
-  }
-  context.error('ERR timeout is out of range');
+  const timeoutMs = integerOf(args, i);
+  if (timeoutMs !== null) return checkedTimeout(context, timeoutMs);
+  context.error('ERR timeout is not an integer or out of range');
   return null;
 }
 
-/** The milliseconds of argument `i`, also if the time when they are over does not fit in 64 bits. */
-export function anyTimeoutAt(
-  context: CommandContext,
-  args: Arguments,
-  i: number,
-): number | bigint | null {
-  const timeoutMs = integerOf(args, i);
-  if (timeoutMs !== null && timeoutMs >= 0) return timeoutMs;
-  const isNumber = timeoutMs !== null;
-  context.error(`ERR timeout is ${isNumber ? 'negative' : 'not an integer or out of range'}`);
+function checkedTimeout(context: CommandContext, timeoutMs: number | bigint): number | null {
+  if (timeoutMs < 0) context.error(NEGATIVE_TIMEOUT);
+  else if (timeoutMs > INT64_MAX - BigInt(context.nowMs)) context.error(LONG_TIMEOUT);
+  else return Number(timeoutMs);
+  return null;
+}
+
+/** The integer of argument `i`, whose sign gives a direction. So its opposite must fit in 64 bits too. Above 2^53 it is rounded. */
+export function signedCountAt(context: CommandContext, args: Arguments, i: number): number | null {
+  const count = integerOf(args, i);
+  if (count === null) context.error(NOT_AN_INTEGER);
+  else if (typeof count === 'bigint' && count < -INT64_MAX && !context.session.isPrimaryLink) {
+    context.error(`ERR value is out of range, value must between -${INT64_MAX} and ${INT64_MAX}`);
+  } else return Number(count);
   return null;
 }
 
@@ -97,10 +101,11 @@ export function deadlineAt(context: CommandContext, args: Arguments, i: number):
     return null;
   }
   const milliseconds = seconds.ceilingOfProduct(1000n);
-  // For redis-server a number that does not fit in 64 bits is negative.
-  if (milliseconds === null || milliseconds < 0n || milliseconds > INT64_MAX) {
-    context.error('ERR timeout is negative');
+  if (milliseconds === null) {
+    context.error(latin1Of(args, i).startsWith('-') ? NEGATIVE_TIMEOUT : LONG_TIMEOUT);
     return null;
   }
-  return milliseconds === 0n ? Number.POSITIVE_INFINITY : context.nowMs + Number(milliseconds);
+  const timeoutMs = checkedTimeout(context, milliseconds);
+  if (timeoutMs === null) return null;
+  return timeoutMs === 0 ? Number.POSITIVE_INFINITY : context.nowMs + timeoutMs;
 }

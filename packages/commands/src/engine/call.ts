@@ -37,7 +37,6 @@ export class Calls implements CommandCaller {
   readonly #keys = new FoundKeys();
   /** For the next call. */
   #isRepeated = false;
-  #changedKey = 0;
   /** What the keyspace had counted when the outermost command began. */
   #outerChanges = 0;
 
@@ -84,11 +83,10 @@ export class Calls implements CommandCaller {
   }
 
   /** Runs the command of a blocked client again. Monitors have seen it already. */
-  callAgain(session: Session, command: Command, args: Arguments, changedKey: number): void {
+  callAgain(session: Session, command: Command, args: Arguments): void {
     const { slotStats, stats, ports } = this.#server;
     const startUs = slotStats === null ? 0 : ports.clock.monotonicUs();
     this.#isRepeated = true;
-    this.#changedKey = changedKey;
     const context = this.#run(session, command, args, -1);
     if (slotStats !== null) slotStats.end(context, args, ports.clock.monotonicUs() - startUs);
     if (context.failed) stats.failed[command.id]++;
@@ -120,9 +118,7 @@ export class Calls implements CommandCaller {
     context.failed = false;
     context.isReplaced = false;
     context.isRepeated = this.#isRepeated;
-    context.changedKey = this.#changedKey;
     this.#isRepeated = false;
-    this.#changedKey = 0;
     const { reply } = session;
     const before = reply.length;
     const changes = keyspace.changeCount - keyspace.expiredCount;

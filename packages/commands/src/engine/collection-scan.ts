@@ -1,4 +1,4 @@
-// HSCAN and SSCAN. A cursor is a position in the order of hashes, so an element that exists during the whole scan is returned, whatever
+// HSCAN, SSCAN and ZSCAN. A cursor is a position in the order of hashes, so an element that exists during the whole scan is returned, whatever
 // is added and removed meanwhile. Small collections are returned at once.
 
 import type { GlobPattern } from '@slotmesh/keyspace';
@@ -7,7 +7,6 @@ import { unsignedOf } from '../bytes/bytes.ts';
 import { scanOptions } from '../keys/scan.ts';
 import type { CommandHandler } from './command-handler.ts';
 import type { CommandContext } from './context.ts';
-import { SYNTAX_ERROR } from './errors.ts';
 
 const POSITION_MAX = 2 ** 32 - 1;
 const NO_POSITION = -1;
@@ -22,9 +21,10 @@ export interface ScanParts<Collection extends Scannable> {
   /** Opens the collection of argument 1. False if the key does not exist, null if the client has got an error. */
   readonly open: (context: CommandContext, args: Arguments) => Collection | false | null;
   readonly matches: (collection: Collection, pattern: GlobPattern) => boolean;
-  /** Writes the current element: `repliesPerElement` bulk strings. */
-  readonly write: (collection: Collection, reply: ReplyWriter) => void;
-  readonly repliesPerElement: number;
+  /** Writes the current field or member. */
+  readonly writeName: (collection: Collection, reply: ReplyWriter) => void;
+  /** Writes its value or score. */
+  readonly writeValue?: (collection: Collection, reply: ReplyWriter) => void;
 }
 
 export function collectionScanCommand<Collection extends Scannable>(
@@ -44,11 +44,8 @@ export function collectionScanCommand<Collection extends Scannable>(
     if (collection !== false) {
       const options = scanOptions(context, args, 3);
       if (options === null) return;
-      const { pattern, type, count: limit } = options;
-      if (type !== null) {
-        context.error(SYNTAX_ERROR);
-        return;
-      }
+      const { pattern, isNamesOnly, count: limit } = options;
+      const writeValue = isNamesOnly ? undefined : parts.writeValue;
       let more = collection.seekScanPosition(Math.min(Number(cursor), POSITION_MAX));
       let last = NO_POSITION;
       for (let visited = 0; more; visited++, more = collection.next()) {
@@ -60,13 +57,14 @@ export function collectionScanCommand<Collection extends Scannable>(
         }
         last = position;
         if (pattern !== null && !parts.matches(collection, pattern)) continue;
-        parts.write(collection, elements);
-        count++;
+        parts.writeName(collection, elements);
+        writeValue?.(collection, elements);
+        count += writeValue === undefined ? 1 : 2;
       }
     }
     reply.array(2);
     reply.text(String(next));
-    reply.array(count * parts.repliesPerElement);
+    reply.array(count);
     appendReplies(elements, reply);
   };
 }

@@ -39,8 +39,8 @@ export interface CommandCaller {
    * known yet.
    */
   call(session: Session, command: Command, args: Arguments, slot?: number): void;
-  /** Runs the command of a blocked client again. `changedKey`: see {@link CommandContext.changedKey}. */
-  callAgain(session: Session, command: Command, args: Arguments, changedKey: number): void;
+  /** Runs the command of a blocked client again. */
+  callAgain(session: Session, command: Command, args: Arguments): void;
 }
 
 export class CommandContext {
@@ -64,8 +64,6 @@ export class CommandContext {
   failed = false;
   /** The command runs again, because what its client waited for has happened. */
   isRepeated = false;
-  /** The command runs again because the key of this argument has changed. The client is served from that key only. Otherwise 0. */
-  changedKey = 0;
   /** Replicas get {@link replacement} instead of the command. */
   isReplaced = false;
   readonly replacement: CommandBuffer = new CommandBuffer();
@@ -165,8 +163,8 @@ export class CommandContext {
 
   /**
    * Blocks the client until one of the keys of arguments `first` to `last` holds a value of a kind. Then `args`, which are
-   * those of the command or have been completed by it, run again, with {@link changedKey}. The handler writes nothing. It may not
-   * call this inside another command. `removalError` ends the wait if a key that had such a value loses it.
+   * those of the command or have been completed by it, run again. The handler writes nothing. It may not
+   * call this inside another command. With `wakesOnRemoval` they also run again if a key loses such a value.
    */
   blockOnKeys(
     args: Arguments,
@@ -174,13 +172,13 @@ export class CommandContext {
     last: number,
     valueKind: ValueKind,
     deadlineMs: number,
-    removalError: string | null = null,
+    wakesOnRemoval = false,
   ): void {
     const { session, command, server } = this;
     const keys: string[] = [];
     for (let i = first; i <= last; i++) keys.push(latin1Of(args, i));
     const wait = new WaitForKeys({
-      ...{ deadlineMs, keys, firstKey: first, valueKind, removalError, command },
+      ...{ deadlineMs, keys, valueKind, wakesOnRemoval, command },
       ...{ database: session.database, args: new KeptArguments(args) },
     });
     server.waiting.block(session, wait);
@@ -194,7 +192,7 @@ export class CommandContext {
 
   /** Runs a command inside this one again, because what it waited for has happened. */
   callAgain(session: Session, command: Command, args: Arguments): void {
-    this.#caller.callAgain(session, command, args, 0);
+    this.#caller.callAgain(session, command, args);
   }
 
   /**
@@ -216,7 +214,7 @@ export class CommandContext {
       answer: (reply) => {
         const error = wait.isOver ? (obstacle?.() ?? null) : refusal;
         if (error === null) {
-          this.#caller.callAgain(session, command, kept, 0);
+          this.#caller.callAgain(session, command, kept);
           return;
         }
         stats.countError(error);

@@ -158,7 +158,7 @@ export class Gate {
     if (cluster === null) return null;
     const request = this.#requestOf(session, wait);
     if (cluster.serves(request.slot, request.write)) return null;
-    // The client is served from the changed key, and does not touch the other keys that it waits for.
+    // The other keys that the client waits for may be missing: its command does not create them.
     const others = wait.keys.filter((other) => other !== key);
     request.settledKeys = new Set(others.map((other) => keyName(session.database, other)));
     const route = cluster.route(request);

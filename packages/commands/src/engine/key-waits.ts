@@ -48,12 +48,11 @@ export class KeyWaits implements KeyServer {
     return this.#calls.gate.woken(session, wait, key);
   }
 
-  run(session: Session, wait: WaitForKeys, { key }: AwaitedKey): void {
-    const { command, args, keys, firstKey } = wait;
+  run(session: Session, { command, args }: WaitForKeys): void {
     const { pushes, tracking } = this.#server;
     pushes.begin(session);
     try {
-      this.#calls.callAgain(session, command, args, firstKey + keys.indexOf(key));
+      this.#calls.callAgain(session, command, args);
       if (tracking.isActive) tracking.flush();
     } finally {
       pushes.end();

@@ -72,8 +72,16 @@ export function deleteKey(context: CommandContext, args: Arguments, i: number): 
 /** Deletes argument 1, which was given an expiry that is over already. Not on a replica: its primary says when keys go. */
 export function deleteOutdated(context: CommandContext, args: Arguments): void {
   deleteKey(context, args, 1);
-  context.changed(args, 1, KeyEventClass.generic, 'del');
+  context.changed(args, 1, KeyEventClass.expired, 'expired');
+  context.server.stats.outdatedKeys++;
   if (!context.isPropagated) return;
   const { unlinksExpired } = context.server.settings;
   context.propagateAs(unlinksExpired ? 'UNLINK' : 'DEL').argument(args, 1);
+}
+
+/** Replicas get the deletion of argument 1 in place of a command that has deleted it as a side effect. */
+export function propagateDeletion(context: CommandContext, args: Arguments): void {
+  if (!context.isPropagated) return;
+  const { unlinksImplicitly } = context.server.settings;
+  context.propagateAs(unlinksImplicitly ? 'UNLINK' : 'DEL').argument(args, 1);
 }

@@ -1,12 +1,10 @@
 // The replies of SRANDMEMBER and HRANDFIELD. Every choice of elements has the same probability.
 
-import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { integerOf } from '../bytes/bytes.ts';
+import type { ReplyWriter } from '@slotmesh/resp';
 import type { CommandContext } from './context.ts';
-import { NOT_AN_INTEGER, OUT_OF_RANGE } from './errors.ts';
+import { OUT_OF_RANGE } from './errors.ts';
 import { randomBelow, randomPositions } from './random-choice.ts';
 
-const INT64_MAX = 9_223_372_036_854_775_807n;
 /** Number of elements that an array of a reply can have. */
 const REPLIES_MAX = 2 ** 31 - 1;
 
@@ -16,17 +14,7 @@ interface Seekable {
   next(): boolean;
 }
 
-/** The count of argument `i`. Negative: elements may repeat. Null: the client has got the error. */
-export function randomCountAt(context: CommandContext, args: Arguments, i: number): number | null {
-  const count = integerOf(args, i);
-  if (count === null) context.error(NOT_AN_INTEGER);
-  else if (count < -INT64_MAX) {
-    context.error(`ERR value is out of range, value must between -${INT64_MAX} and ${INT64_MAX}`);
-  } else return Number(count);
-  return null;
-}
-
-/** Writes an array of random elements of the open collection, or an empty one if there is no collection. */
+/** Writes an array of random elements of the open collection, or an empty one if there is no collection. With a negative count, elements may repeat. */
 export function writeRandomElements<Collection extends Seekable>(
   context: CommandContext,
   reply: ReplyWriter,

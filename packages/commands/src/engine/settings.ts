@@ -69,7 +69,7 @@ export class Settings {
   memory: MemoryLimit = DEFAULT_MEMORY_LIMIT;
 
   /** `hash-max-listpack-entries` and the other directives about collections. */
-  collections: Readonly<CollectionLimits> = DEFAULT_COLLECTION_LIMITS;
+  collections: Readonly<Required<CollectionLimits>> = DEFAULT_COLLECTION_LIMITS;
 
   /** `maxmemory-clients` in bytes, 0 = no limit. */
   clientMemoryMax = 0;
@@ -92,6 +92,8 @@ export class Settings {
   /** `lazyfree-lazy-expire` and `lazyfree-lazy-eviction`: by which word replicas hear of a key that goes by itself. */
   unlinksExpired = false;
   unlinksEvicted = false;
+  /** `lazyfree-lazy-server-del`: the same for a key that a command deletes as a side effect. */
+  unlinksImplicitly = false;
   /** `import-mode`: a primary neither expires nor evicts keys, because the source of the import does. */
   isImporting = false;
 
@@ -150,6 +152,8 @@ export class Settings {
       ),
       hashMaxListpackValue: number('hash-max-listpack-value', collections.hashMaxListpackValue),
       setMaxIntsetEntries: number('set-max-intset-entries', collections.setMaxIntsetEntries),
+      setMaxListpackEntries: number('set-max-listpack-entries', collections.setMaxListpackEntries),
+      setMaxListpackValue: number('set-max-listpack-value', collections.setMaxListpackValue),
       zsetMaxListpackEntries: number(
         'zset-max-listpack-entries',
         collections.zsetMaxListpackEntries,
@@ -176,6 +180,7 @@ export class Settings {
     this.stopsWritesUnsaved = isOn('stop-writes-on-bgsave-error', true);
     this.replicaIgnoresUnsaved = isOn('replica-ignore-disk-write-errors', true);
     this.unlinksExpired = isOn('lazyfree-lazy-expire', false);
+    this.unlinksImplicitly = isOn('lazyfree-lazy-server-del', false);
     this.unlinksEvicted = isOn('lazyfree-lazy-eviction', false);
     this.countsBySlot = isOn('cluster-slot-stats-enabled', false);
     const percentiles = values.get('latency-tracking-info-percentiles');

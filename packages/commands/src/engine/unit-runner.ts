@@ -181,7 +181,7 @@ export class UnitRunner {
     pushes.begin(session);
     try {
       waiting.runAgain(session, UNTIL_SCRIPT_GOES_ON, () => {
-        this.#calls.callAgain(session, command, args, 0);
+        this.#calls.callAgain(session, command, args);
         this.#endPart(session, args, before);
       });
       if (tracking.isActive) tracking.flush();

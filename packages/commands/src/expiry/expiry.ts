@@ -53,8 +53,10 @@ function expire(
 ): void {
   const conditions = conditionsOf(context, args);
   if (conditions < 0) return;
-  const expireAtMs = expiryOf(context, args, 2, unit, false);
-  if (expireAtMs === null) return;
+  const givenMs = expiryOf(context, args, 2, unit, false);
+  if (givenMs === null) return;
+  // biome-ignore lint/complexity/useMathMinMax: the time may be a bigint
+  const expireAtMs = givenMs > 0 ? givenMs : 0;
   const { database, slot, nowMs } = context;
   const { buffer, starts, ends } = args;
   if (

@@ -38,7 +38,12 @@ export function numberAt(
   i: number,
   problem: string = NOT_A_FLOAT,
 ): number | null {
-  const value = parseDouble(args.buffer, args.starts[i], args.ends[i]);
+  const value = parseDouble(
+    args.buffer,
+    args.starts[i],
+    args.ends[i],
+    context.session.isPrimaryLink,
+  );
   if (value === null) context.error(problem);
   return value;
 }

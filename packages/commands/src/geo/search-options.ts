@@ -151,7 +151,9 @@ export class SearchOptions {
     this.#centerKind = 'member';
     if (this.#sets === false) return true;
     this.center = positionOfMember(this.#sets, this.#args, i);
-    return this.center !== null || this.#fail('ERR could not decode requested zset member');
+    return (
+      this.center !== null || this.#fail(`ERR member ${printedOf(this.#args, i)} does not exist`)
+    );
   }
 
   #readRadius(i: number): boolean {
@@ -200,7 +202,7 @@ export class SearchOptions {
       this.#centerKind === null
         ? 'FROMMEMBER or FROMLONLAT'
         : this.shape === null
-          ? 'BYRADIUS and BYBOX'
+          ? 'BYRADIUS, BYBOX and BYPOLYGON'
           : null;
     if (center === null && missing !== null && this.shape !== 'polygon') {
       return `ERR exactly one of ${missing} can be specified for ${printedOf(this.#args, 0)}`;

@@ -3,12 +3,13 @@
 import type { Hashes } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../bytes/bytes.ts';
+import { signedCountAt } from '../engine/argument-readers.ts';
 import { collectionScanCommand } from '../engine/collection-scan.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { OUT_OF_RANGE, SYNTAX_ERROR } from '../engine/errors.ts';
 import { randomBelow } from '../engine/random-choice.ts';
-import { randomCountAt, writeRandomElements } from '../engine/random-elements.ts';
+import { writeRandomElements } from '../engine/random-elements.ts';
 import { openHashForRead } from './open-hash.ts';
 
 const INT64_MAX = 2 ** 63;
@@ -57,8 +58,8 @@ export const hscanCommand: CommandHandler = collectionScanCommand({
   open: openHashForRead,
   matches: (hashes: Hashes, pattern) =>
     pattern.matches(hashes.fieldBytes, hashes.fieldStart, hashes.fieldEnd),
-  write: writeBoth,
-  repliesPerElement: 2,
+  writeName: writeField,
+  writeValue,
 });
 
 export function hrandfieldCommand(
@@ -66,7 +67,7 @@ export function hrandfieldCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const count = args.count > 2 ? randomCountAt(context, args, 2) : 1;
+  const count = args.count > 2 ? signedCountAt(context, args, 2) : 1;
   if (count === null) return;
   const withValues = args.count === 4 && isWord(args, 3, 'WITHVALUES');
   if (args.count > 3 && !withValues) {

@@ -30,9 +30,10 @@ export function deleteExpiredFields(
   database.scheduleFields(slot, key, 0, length, 0, hashes.nextExpiryMs);
   if (isEmpty) database.delete(slot, key, 0, length, nowMs);
   if (count === 0) return 0;
+  server.stats.expiredFields += count;
   const number = server.databases.indexOf(database);
   if (feed.isActive) propagation.without(number, removal, callDepth === 0);
-  keyEvents.publish(number, key, 0, length, KeyEventClass.hash, 'hexpired');
+  keyEvents.publish(number, key, 0, length, KeyEventClass.expired, 'hexpired');
   if (isEmpty) keyEvents.publish(number, key, 0, length, KeyEventClass.generic, 'del');
   keyEvents.touched(number, key, 0, length, null);
   return count;

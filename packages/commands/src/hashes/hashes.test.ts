@@ -1,10 +1,10 @@
-// Commands on hashes against redis-server, what replicas get, and scans of large hashes.
+// Commands on hashes against Valkey, what replicas get, and scans of large hashes.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
-  startRedis,
+  startReference,
 } from '../../../../scripts/testing/real-redis.ts';
 import { compareWithRedis, grownFrom } from '../../test/support/compare-with-redis.ts';
 import { FRACTIONS, lines, NUMBERS } from '../../test/support/corpus.ts';
@@ -142,10 +142,10 @@ const POOLS: Readonly<Record<string, readonly string[]>> = {
   R: FRACTIONS,
 };
 
-describeWithRedis('commands on hashes answer as those of redis-server', () => {
+describeWithReference('commands on hashes answer as those of Valkey', () => {
   let server: RedisServer;
   beforeAll(async () => {
-    server = await startRedis();
+    server = await startReference();
   });
   afterAll(() => server.stop());
 

@@ -1,10 +1,10 @@
-// HyperLogLogs against redis-server: every reply, and the strings byte by byte.
+// HyperLogLogs against Valkey: every reply, and the strings byte by byte.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
-  startRedis,
+  startReference,
 } from '../../../../scripts/testing/real-redis.ts';
 import { lines, numbersFrom } from '../../test/support/corpus.ts';
 import { TestNode } from '../../test/support/test-node.ts';
@@ -80,10 +80,10 @@ const LINES = `
   PFSELFTEST x
 `;
 
-describeWithRedis('HyperLogLogs', () => {
+describeWithReference('HyperLogLogs', () => {
   let server: RedisServer;
   beforeAll(async () => {
-    server = await startRedis();
+    server = await startReference();
   });
   afterAll(() => server.stop());
 
@@ -93,11 +93,11 @@ describeWithRedis('HyperLogLogs', () => {
     return differences(all, ourReplies(new TestNode(), all), theirs).join('\n');
   }
 
-  test('answer as redis-server does', async () => {
+  test('answer as Valkey does', async () => {
     expect(await compare(lines(LINES))).toBe('');
   });
 
-  test('have the same bytes as those of redis-server while they grow', async () => {
+  test('have the same bytes as those of Valkey while they grow', async () => {
     const below = numbersFrom(5);
     const commands: TestCommand[] = [];
     for (let i = 0; i < 1500; i++) {

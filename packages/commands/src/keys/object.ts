@@ -1,35 +1,48 @@
 // OBJECT: how a value is stored and when it was used.
 
-import { isLarge } from '@slotmesh/collections';
-import { ValueKind } from '@slotmesh/keyspace';
+import { Form, formOf, isLarge, LARGE_ENCODING } from '@slotmesh/collections';
+import { NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { parseInteger } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { peekForRead } from '../engine/lookup.ts';
 
-/** Longest string that Redis keeps beside its header. */
-const EMBEDDED_BYTES_MAX = 44;
-/** Integers below are one object that all keys share. */
-const SHARED_INTEGERS = 10_000;
-const SHARED_REFERENCES = 0x7fff_ffff;
+/** Valkey keeps a string beside its key if both fit in this many bytes, with their headers and the expiry. */
+const EMBEDDED_BYTES_MAX = 128;
+const HEADER_BYTES = 15;
+/** A longer key has a header of two more bytes. */
+const SHORT_KEY_BYTES_MAX = 31;
+const EXPIRY_BYTES = 8;
 const ADJUSTMENT = 'LRU and LFU data will take some time to adjust.';
 
-/** What Redis calls the encodings of small and of large collections. */
+/** What Valkey calls the encodings of small and of large collections. */
 const ENCODINGS: ReadonlyMap<ValueKind, readonly [small: string, large: string]> = new Map([
-  [ValueKind.list, ['quicklist', 'quicklist']],
-  [ValueKind.set, ['intset', 'hashtable']],
+  [ValueKind.list, ['listpack', 'quicklist']],
+  [ValueKind.set, ['listpack', 'hashtable']],
   [ValueKind.zset, ['listpack', 'skiplist']],
   [ValueKind.hash, ['listpack', 'hashtable']],
   [ValueKind.stream, ['stream', 'stream']],
 ]);
 
-/** What Redis would call the encoding of the value that `find` has found. */
-export function encodingOf(context: CommandContext): string {
-  const { foundKind, foundBytes, foundStart, foundEnd } = context.database;
+/** What Valkey would call the encoding of the value that `find` has found. */
+export function encodingOf(context: CommandContext, keyBytes: number): string {
+  const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = context.database;
   const names = ENCODINGS.get(foundKind);
-  if (names !== undefined) return names[isLarge(foundBytes, foundStart) ? 1 : 0];
+  if (names !== undefined) {
+    if (formOf(foundBytes, foundStart) === Form.intset) return 'intset';
+    // A list may be a tree here while it is a listpack in Valkey.
+    const isList = foundKind === ValueKind.list;
+    const large = isList
+      ? foundBytes[foundStart] >= LARGE_ENCODING
+      : isLarge(foundBytes, foundStart);
+    return names[large ? 1 : 0];
+  }
   if (parseInteger(foundBytes, foundStart, foundEnd) !== null) return 'int';
-  return foundEnd - foundStart <= EMBEDDED_BYTES_MAX ? 'embstr' : 'raw';
+  const headerBytes =
+    HEADER_BYTES +
+    (keyBytes > SHORT_KEY_BYTES_MAX ? 2 : 0) +
+    (foundExpireAtMs === NO_EXPIRY ? 0 : EXPIRY_BYTES);
+  return headerBytes + keyBytes + foundEnd - foundStart <= EMBEDDED_BYTES_MAX ? 'embstr' : 'raw';
 }
 
 export function objectEncodingCommand(
@@ -37,7 +50,7 @@ export function objectEncodingCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  if (peekForRead(context, args, 2)) reply.text(encodingOf(context));
+  if (peekForRead(context, args, 2)) reply.text(encodingOf(context, args.ends[2] - args.starts[2]));
   else reply.null();
 }
 
@@ -46,15 +59,8 @@ export function objectRefcountCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  if (!peekForRead(context, args, 2)) {
-    reply.null();
-    return;
-  }
-  const { foundKind, foundBytes, foundStart, foundEnd } = context.database;
-  const isString = foundKind === ValueKind.string;
-  const value = isString ? parseInteger(foundBytes, foundStart, foundEnd) : null;
-  const isShared = value !== null && value >= 0 && value < SHARED_INTEGERS;
-  reply.integer(isShared ? SHARED_REFERENCES : 1);
+  if (peekForRead(context, args, 2)) reply.integer(1);
+  else reply.null();
 }
 
 const isLfu = (context: CommandContext): boolean =>

@@ -2,12 +2,17 @@
 
 import type { GlobPattern } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { integerOf, isWord, latin1Of, unsignedOf } from '../bytes/bytes.ts';
+import { integerOf, isWord, printedOf, unsignedOf } from '../bytes/bytes.ts';
 import { patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 
 const DEFAULT_COUNT = 10;
+const TYPES: ReadonlySet<string> = new Set(['string', 'list', 'set', 'zset', 'hash', 'stream']);
+const NAMES_ONLY = [
+  { word: 'NOVALUES', command: 'HSCAN' },
+  { word: 'NOSCORES', command: 'ZSCAN' },
+] as const;
 
 export function keysCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const pattern = patternAt(context, args, 1);
@@ -27,41 +32,49 @@ export interface ScanOptions {
   readonly pattern: GlobPattern | null;
   /** Lower case, or null for every type. */
   readonly type: string | null;
+  /** NOVALUES or NOSCORES. */
+  readonly isNamesOnly: boolean;
 }
 
-/** Reads MATCH, COUNT and TYPE from argument `from` on; null: the client has been told what is wrong. */
+/** Reads the options of a scan from argument `from` on; null: the client has got the error. */
 export function scanOptions(
   context: CommandContext,
   args: Arguments,
   from: number,
 ): ScanOptions | null {
+  const command = context.command.fullName.toUpperCase();
+  const fail = (error: string): null => {
+    context.error(error);
+    return null;
+  };
   let count = DEFAULT_COUNT;
   let pattern: GlobPattern | null = null;
   let type: string | null = null;
-  for (let i = from; i < args.count; i += 2) {
+  let isNamesOnly = false;
+  for (let i = from; i < args.count; i++) {
     const hasValue = i + 1 < args.count;
     if (hasValue && isWord(args, i, 'COUNT')) {
-      const value = integerOf(args, i + 1);
-      if (value === null) {
-        context.error(NOT_AN_INTEGER);
-        return null;
-      }
-      if (value < 1) {
-        context.error(SYNTAX_ERROR);
-        return null;
-      }
+      const value = integerOf(args, ++i);
+      if (value === null) return fail(NOT_AN_INTEGER);
+      if (value < 1) return fail(SYNTAX_ERROR);
       count = Number(value);
     } else if (hasValue && isWord(args, i, 'MATCH')) {
-      pattern = patternAt(context, args, i + 1);
+      pattern = patternAt(context, args, ++i);
       if (pattern === null) return null;
-    } else if (hasValue && isWord(args, i, 'TYPE')) {
-      type = latin1Of(args, i + 1).toLowerCase();
+    } else if (hasValue && isWord(args, i, 'TYPE') && context.command.keys.length === 0) {
+      const name = printedOf(args, ++i);
+      type = name.toLowerCase();
+      if (!TYPES.has(type)) return fail(`ERR unknown type name '${name}'`);
     } else {
-      context.error(SYNTAX_ERROR);
-      return null;
+      const option = NAMES_ONLY.find(({ word }) => isWord(args, i, word));
+      if (option === undefined) return fail(SYNTAX_ERROR);
+      if (option.command !== command) {
+        return fail(`ERR ${option.word} option can only be used in ${option.command}`);
+      }
+      isNamesOnly = true;
     }
   }
-  return { count, pattern, type };
+  return { count, pattern, type, isNamesOnly };
 }
 
 export function scanCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {

@@ -1,11 +1,11 @@
-// SORT and SORT_RO against redis-server.
+// SORT and SORT_RO against Valkey.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
-  startRedis,
+  startReference,
 } from '../../../../scripts/testing/real-redis.ts';
 import { testCluster } from '../../test/support/cluster-node.ts';
 import { lines, numbersFrom } from '../../test/support/corpus.ts';
@@ -142,10 +142,10 @@ function manyNumbers(): TestCommand[] {
   return commands;
 }
 
-describeWithRedis('SORT against redis-server', () => {
+describeWithReference('SORT against Valkey', () => {
   let server: RedisServer;
   beforeAll(async () => {
-    server = await startRedis();
+    server = await startReference();
   });
   afterAll(() => server.stop());
 

@@ -42,7 +42,13 @@ export function sortCommand(context: CommandContext, args: Arguments, reply: Rep
     elements = readElements(collections, kind, 0, total, false);
     const by = isForced ? null : options.by > 0 ? new KeyPattern(context, args, options.by) : null;
     const isAlphabetic = options.isAlphabetic || isForced;
-    const sorted = sortedOrder(elements, by, isAlphabetic, isDescending);
+    const sorted = sortedOrder(
+      elements,
+      by,
+      isAlphabetic,
+      isDescending,
+      context.session.isPrimaryLink,
+    );
     if (sorted === null) {
       context.error(NOT_NUMBERS);
       return;
@@ -67,9 +73,10 @@ function sortedOrder(
   by: KeyPattern | null,
   isAlphabetic: boolean,
   isDescending: boolean,
+  isLenient: boolean,
 ): Int32Array | null {
   const order = Int32Array.from({ length: elements.count }, (_, i) => i);
-  const compare = isAlphabetic ? byText(elements, by) : byNumber(elements, by);
+  const compare = isAlphabetic ? byText(elements, by) : byNumber(elements, by, isLenient);
   if (compare === null) return null;
   return order.sort(isDescending ? (i, j) => compare(j, i) : compare);
 }
@@ -91,13 +98,14 @@ function byText(elements: TextList, by: KeyPattern | null): Compare {
   return (i, j) => isMissing[j] - isMissing[i] || weights.compare(i, j);
 }
 
-function byNumber(elements: TextList, by: KeyPattern | null): Compare | null {
+function byNumber(elements: TextList, by: KeyPattern | null, isLenient: boolean): Compare | null {
   const { buffer, starts, ends, count } = elements;
   const weights = new Float64Array(count);
   for (let i = 0; i < count; i++) {
     let weight: number | null = 0;
-    if (by === null) weight = numberOf(buffer, starts[i], ends[i]);
-    else if (by.find(buffer, starts[i], ends[i])) weight = numberOf(by.bytes, by.start, by.end);
+    if (by === null) weight = numberOf(buffer, starts[i], ends[i], isLenient);
+    else if (by.find(buffer, starts[i], ends[i]))
+      weight = numberOf(by.bytes, by.start, by.end, isLenient);
     if (weight === null) return null;
     weights[i] = weight;
   }
@@ -107,12 +115,18 @@ function byNumber(elements: TextList, by: KeyPattern | null): Compare | null {
   };
 }
 
-/** An empty text is 0, and blanks may stand before a number. */
-function numberOf(bytes: Uint8Array, start: number, end: number): number | null {
+/** For a Redis primary an empty text is 0, and blanks may stand before a number. */
+function numberOf(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  isLenient: boolean,
+): number | null {
+  if (!isLenient) return parseDouble(bytes, start, end, false);
   if (start === end) return 0;
   let from = start;
   while (from < end && isSpace(bytes[from])) from++;
-  return parseDouble(bytes, from, end);
+  return parseDouble(bytes, from, end, true);
 }
 
 function writeResult(

@@ -2,7 +2,7 @@
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../bytes/bytes.ts';
-import { countAt } from '../engine/argument-readers.ts';
+import { countAt, signedCountAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { replyWithRun } from '../engine/listpack-replies.ts';
@@ -236,9 +236,9 @@ function searchOf(context: CommandContext, args: Arguments): Search | null {
 }
 
 function rankAt(context: CommandContext, args: Arguments, i: number): number | null {
-  const rank = integerOf(args, i);
-  if (rank !== null && rank !== 0) return Number(rank);
-  context.error(rank === null ? NOT_AN_INTEGER : RANK_IS_ZERO);
+  const rank = signedCountAt(context, args, i);
+  if (rank !== 0) return rank;
+  context.error(RANK_IS_ZERO);
   return null;
 }
 
@@ -263,18 +263,15 @@ export function lsetCommand(context: CommandContext, args: Arguments, reply: Rep
 }
 
 export function lremCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const wanted = integerOf(args, 2);
-  if (wanted === null) {
-    context.error(NOT_AN_INTEGER);
-    return;
-  }
+  const wanted = signedCountAt(context, args, 2);
+  if (wanted === null) return;
   const found = openForWrite(context, args, 1);
   if (found === null) return;
   let removed = 0;
   if (found) {
     const list = listOf(context);
     const isForward = wanted >= 0;
-    const most = wanted === 0 ? list.length : Math.abs(Number(wanted));
+    const most = wanted === 0 ? list.length : Math.abs(wanted);
     list.searchFor(args.buffer, args.starts[3], args.ends[3]);
     list.seek(isForward ? 0 : list.length);
     for (; removed < most && list.find(isForward, list.length); removed++) list.remove();

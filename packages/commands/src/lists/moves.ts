@@ -38,10 +38,8 @@ export function blmoveCommand(context: CommandContext, args: Arguments, reply: R
   const move = moveAt(context, args);
   if (move === null || !moveOrBlock(context, args, reply, move, 5)) return;
   if (!context.isPropagated) return;
-  const command = context.propagateAs('LMOVE').argument(args, 1).argument(args, 2);
-  // redis-server writes the ends as the client did, or in lower case if the client has waited.
-  if (context.changedKey === 0) command.argument(args, 3).argument(args, 4);
-  else command.word(endName(move.fromFront)).word(endName(move.toFront));
+  const command = context.propagateAs('LMOVE');
+  for (let i = 1; i <= 4; i++) command.argument(args, i);
 }
 
 export function brpoplpushCommand(
@@ -51,10 +49,6 @@ export function brpoplpushCommand(
 ): void {
   if (!moveOrBlock(context, args, reply, RIGHT_TO_LEFT, 3) || !context.isPropagated) return;
   context.propagateAs('RPOPLPUSH').argument(args, 1).argument(args, 2);
-}
-
-function endName(isFront: boolean): string {
-  return isFront ? 'left' : 'right';
 }
 
 /** Reads arguments 3 and 4, which are `LEFT` or `RIGHT`. Null: the client has got an error. */

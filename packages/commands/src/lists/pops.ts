@@ -88,10 +88,7 @@ function popFirst(
   reply: ReplyWriter,
   { firstKey, lastKey, atFront, count }: Pop,
 ): boolean {
-  // A client that has waited gets elements of the key that has changed, also if others have some now.
-  const first = context.changedKey || firstKey;
-  const last = context.changedKey || lastKey;
-  for (let i = first; i <= last; i++) {
+  for (let i = firstKey; i <= lastKey; i++) {
     const found = openForWrite(context, args, i);
     if (found === null) return true;
     if (!found) continue;

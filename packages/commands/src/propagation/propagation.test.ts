@@ -3,9 +3,9 @@
 import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
-  startRedis,
+  startReference,
 } from '../../../../scripts/testing/real-redis.ts';
 import { grownCommands, grownTransactions, lines, numbersFrom } from '../../test/support/corpus.ts';
 import { LIST_TEMPLATES } from '../../test/support/list-lines.ts';
@@ -76,6 +76,16 @@ function withTimesOf(ours: StreamCommand, theirs: StreamCommand | undefined): St
   const isNear =
     Math.abs(Number(our) - Number(their)) <= Math.max(TOLERANCE_MS, Number(our) / 2 ** 52);
   return isNear ? { ...ours, words: ours.words.map((word, i) => (i === at ? their : word)) } : ours;
+}
+
+/** Valkey keeps more of the client's words. Redis 7.0 has no MSETEX, so our replicas get SET. */
+function plain({ database, words }: StreamCommand): StreamCommand {
+  const name = words[0].toUpperCase();
+  const rest = words.slice(name === 'MSETEX' ? 2 : 1);
+  const timeAt = rest.findLastIndex((word, i) => i > 1 && /^pxat$/i.test(word));
+  const isExpiring = /^(SET|MSETEX)$/.test(name) && timeAt > 0;
+  if (!isExpiring) return { database, words: [name, ...rest] };
+  return { database, words: ['SET', rest[0], rest[1], 'PXAT', rest[timeAt + 1]] };
 }
 
 function line({ database, words }: StreamCommand): string {
@@ -165,14 +175,15 @@ const SCRIPTS: readonly TestCommand[] = [
   ['FUNCTION', 'FLUSH'],
 ];
 
-describeWithRedis('the replication stream', () => {
+describeWithReference('the replication stream', () => {
   let server: RedisServer;
   let stream: RealStream;
   beforeAll(async () => {
-    server = await startRedis([
+    server = await startReference([
       ...['--enable-debug-command', 'yes', '--repl-diskless-sync', 'no'],
       // The replica of the test acknowledges nothing, and would be dropped after a minute.
       ...['--repl-timeout', '3600'],
+      ...['expire', 'eviction', 'server-del'].flatMap((what) => [`--lazyfree-lazy-${what}`, 'no']),
       ...['--repl-ping-replica-period', '3600'],
     ]);
     stream = await RealStream.attach(server.port);
@@ -187,10 +198,12 @@ describeWithRedis('the replication stream', () => {
   async function compare(steps: readonly StreamStep[]): Promise<void> {
     const all: StreamStep[] = [{ client: 0, commands: [['FLUSHALL']] }, ...steps];
     const real = await stream.of(CLIENTS, all);
-    const theirs = real.map(line);
+    const theirs = real.map(plain).map(line);
     const [digest] = await realReplies(server.port, [['DEBUG', 'DIGEST']]);
     const primary = ourPrimary(all);
-    const ours = primary.stream.map((command, i) => line(withTimesOf(command, real[i])));
+    const ours = primary.stream.map((command, i) =>
+      line(withTimesOf(plain(command), real[i] && plain(real[i]))),
+    );
     const at = ours.findIndex((text, i) => text !== theirs[i]);
     const from = Math.max(0, (at < 0 ? Math.min(ours.length, theirs.length) : at) - 3);
     expect(ours.slice(from, from + 8)).toEqual(theirs.slice(from, from + 8));
@@ -207,7 +220,7 @@ describeWithRedis('the replication stream', () => {
 
   test('keys that expire or are evicted outside of a command go one by one', async () => {
     const names = Array.from({ length: 30 }, (_, i) => `soon:${i}`);
-    const sets: TestCommand[] = names.map((name) => ['SET', name, 'x', 'PXAT', '1']);
+    const sets: TestCommand[] = names.map((name) => ['MSETEX', '1', name, 'x', 'PXAT', '1']);
     const deleted = (stream: readonly StreamCommand[]): string[] => stream.map(line).sort();
     const expected = names.map((name) => `0 ${JSON.stringify(['DEL', name])}`).sort();
 

@@ -231,7 +231,7 @@ export class FileReplay implements Replay {
 
   #continueScript({ command, args }: PausedScript): ReplayOutcome {
     this.#paused = null;
-    this.#calls.callAgain(this.#session, command, args, 0);
+    this.#calls.callAgain(this.#session, command, args);
     if (!this.#server.isBusy) this.#server.runIdleTasks();
     return this.#ended(command, args, false);
   }

@@ -36,7 +36,7 @@ describe('a primary', () => {
   test('tells by UNLINK where it is configured to', () => {
     const { node, replication, client } = replicating();
     set(node, 'lazyfree-lazy-expire', 'yes');
-    client.run('SET', 'a', '1', 'PXAT', '1');
+    client.run('MSETEX', '1', 'a', '1', 'PXAT', '1');
     client.run('SET', 'b', '1');
     client.run('EXPIRE', 'b', '-1');
     client.run('GET', 'a');

@@ -20,7 +20,7 @@ const LATER = new Set(
     .map(({ fullName }) => fullName),
 );
 /** Commands whose arguments differ from those of 7.0.15 by more than added options. Their words are compared with the newer servers. */
-const RESHAPED = ['bitop', 'geosearch', 'geosearchstore'];
+const RESHAPED = ['bitop', 'geosearch', 'geosearchstore', 'hscan', 'zscan'];
 /** Fields that hold sentences. */
 const PROSE = new Set(['summary', 'complexity', 'history', 'notes']);
 
@@ -125,8 +125,8 @@ describeWithRedis('the command table', () => {
 });
 
 describeWithNewerServers('the command table', ({ command }) => {
-  /** Options for reading, and those that we refuse. */
-  const LACKING = ['NOVALUES', 'NOSCORES', 'IDMP', 'IDMPAUTO'];
+  /** Options that we refuse. */
+  const LACKING = ['IDMP', 'IDMPAUTO'];
   const DATA_GROUPS = [
     'string',
     'bitmap',

@@ -110,7 +110,7 @@ export function debugObject(context: CommandContext, args: Arguments, reply: Rep
   const idleS = Math.floor(database.foundIdleMs / 1000);
   const lastUsedS = Math.floor(nowMs / 1000) - idleS;
   reply.simple(
-    `Value at:0x0 refcount:1 encoding:${encodingOf(context)} ` +
+    `Value at:0x0 refcount:1 encoding:${encodingOf(context, key.length)} ` +
       `serializedlength:${serializedLength(context)} ` +
       `lru:${lastUsedS & 0xff_ffff} lru_seconds_idle:${idleS}`,
   );

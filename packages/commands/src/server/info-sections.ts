@@ -88,7 +88,7 @@ export function clientsSection({ server, facts, nowMs }: InfoSource): InfoFields
     ['clients_in_timeout_table', server.waiting.timedCount],
     ['total_watched_keys', server.watchedKeys.keyCount],
     ['total_blocking_keys', server.waiting.keyCount],
-    ['total_blocking_keys_on_nokey', server.waiting.guardedKeyCount],
+    ['total_blocking_keys_on_nokey', server.waiting.removalKeyCount],
     ...pauseFields(server, nowMs),
   ];
 }
@@ -202,7 +202,8 @@ export function statsSection({ server, facts, nowMs }: InfoSource): InfoFields {
     ['sync_full', replication.fullSyncs],
     ['sync_partial_ok', replication.partialSyncs],
     ['sync_partial_err', replication.refusedPartialSyncs],
-    ['expired_keys', ports.keyspace.expiredCount],
+    ['expired_keys', ports.keyspace.expiredCount + stats.outdatedKeys],
+    ['expired_fields', stats.expiredFields],
     ['expired_stale_perc', expiredShare(server, nowMs), 2],
     ['expired_time_cap_reached_count', upkeep.expirySlicesCut],
     ['expire_cycle_cpu_milliseconds', Math.round(upkeep.expiryMs)],

@@ -3,7 +3,7 @@
 import type { Sets } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { isSameArgument } from '../bytes/bytes.ts';
+import { integerOf, isSameArgument } from '../bytes/bytes.ts';
 import {
   elementsRemoved,
   findCollectionForRead,
@@ -58,6 +58,7 @@ function addMembers(
   const { sets, draft } = context.server.keyspace.collections;
   if (found === false) sets.create(draft);
   const { buffer, starts, ends } = args;
+  if (end - from > 1) sets.expect(end - from, found !== false || integerOf(args, from) !== null);
   let added = 0;
   for (let j = from; j < end; j++) if (sets.add(buffer, starts[j], ends[j])) added++;
   if (found === false) storeDraft(context, args, i, ValueKind.set);
@@ -160,6 +161,5 @@ export const sscanCommand: CommandHandler = collectionScanCommand({
   open: (context, args) => openSetForRead(context, args, 1),
   matches: (sets: Sets, pattern) =>
     pattern.matches(sets.memberBytes, sets.memberStart, sets.memberEnd),
-  write: writeMember,
-  repliesPerElement: 1,
+  writeName: writeMember,
 });

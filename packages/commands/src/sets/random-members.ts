@@ -3,11 +3,12 @@
 import type { Sets } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf } from '../bytes/bytes.ts';
+import { signedCountAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
-import { deleteKey } from '../engine/lookup.ts';
+import { deleteKey, propagateDeletion } from '../engine/lookup.ts';
 import { randomBelow } from '../engine/random-choice.ts';
-import { randomCountAt, writeRandomElements } from '../engine/random-elements.ts';
+import { writeRandomElements } from '../engine/random-elements.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import {
   membersRemoved,
@@ -48,7 +49,7 @@ function popAll(context: CommandContext, args: Arguments, sets: Sets, reply: Rep
   deleteKey(context, args, 1);
   context.changed(args, 1, KeyEventClass.set, 'spop');
   context.noted(args, 1, KeyEventClass.generic, 'del');
-  if (context.isPropagated) context.propagateAs('DEL').argument(args, 1);
+  propagateDeletion(context, args);
 }
 
 function popSome(
@@ -80,7 +81,7 @@ export function srandmemberCommand(
     context.error(SYNTAX_ERROR);
     return;
   }
-  const count = args.count === 3 ? randomCountAt(context, args, 2) : 1;
+  const count = args.count === 3 ? signedCountAt(context, args, 2) : 1;
   if (count === null) return;
   const sets = openSetForRead(context, args, 1);
   if (sets === null) return;

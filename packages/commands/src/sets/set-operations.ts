@@ -3,7 +3,7 @@
 import { BufferCell, releaseTrees, type Sets } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
-import { integerOf, isWord } from '../bytes/bytes.ts';
+import { integerOf, isWord, parseInteger } from '../bytes/bytes.ts';
 import { findCollectionForRead, storeDraft } from '../engine/collection-keys.ts';
 import { appendReplies } from '../engine/collection-scan.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
@@ -85,6 +85,15 @@ const unite: Operation = (context, sources, visit) => {
   }
 };
 
+function findsIntegersOnly(context: CommandContext, sources: readonly Source[]): boolean {
+  let isInteger = true;
+  intersect(context, sources, ({ memberBytes, memberStart, memberEnd }) => {
+    isInteger = parseInteger(memberBytes, memberStart, memberEnd) !== null;
+    return isInteger;
+  });
+  return isInteger;
+}
+
 /** Adds what an operation finds to a new set in `Collections.draft`. */
 function buildResult(
   context: CommandContext,
@@ -93,6 +102,8 @@ function buildResult(
 ): Sets {
   const { setResult, draft } = context.server.keyspace.collections;
   setResult.create(draft);
+  // An intersection keeps the order of its smallest set, unless it has integers only.
+  if (operation === intersect && !findsIntegersOnly(context, sources)) setResult.expect(0, false);
   operation(context, sources, ({ memberBytes, memberStart, memberEnd }) => {
     setResult.add(memberBytes, memberStart, memberEnd);
     return true;

@@ -1,10 +1,10 @@
-// Commands on sets against redis-server, what replicas and subscribers get, and scans of large sets.
+// Commands on sets against Valkey, what replicas and subscribers get, and scans of large sets.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
-  startRedis,
+  startReference,
 } from '../../../../scripts/testing/real-redis.ts';
 import { compareWithRedis, grownFrom } from '../../test/support/compare-with-redis.ts';
 import { lines, NUMBERS } from '../../test/support/corpus.ts';
@@ -170,10 +170,10 @@ const POOLS: Readonly<Record<string, readonly string[]>> = {
   I: Array.from({ length: 300 }, (_, i) => String((i - 100) * 7)).concat(NUMBERS),
 };
 
-describeWithRedis('commands on sets answer as those of redis-server', () => {
+describeWithReference('commands on sets answer as those of Valkey', () => {
   let server: RedisServer;
   beforeAll(async () => {
-    server = await startRedis();
+    server = await startReference();
   });
   afterAll(() => server.stop());
 

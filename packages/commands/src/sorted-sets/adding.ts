@@ -50,7 +50,12 @@ function add(
   // All scores are read before the first change.
   const scores: number[] = [];
   for (let i = first; i < args.count; i += 2) {
-    const score = parseDouble(args.buffer, args.starts[i], args.ends[i]);
+    const score = parseDouble(
+      args.buffer,
+      args.starts[i],
+      args.ends[i],
+      context.session.isPrimaryLink,
+    );
     if (score === null) {
       context.error(NOT_A_FLOAT);
       return;

@@ -248,7 +248,7 @@ function readOperands(
   for (let i = end; problem === null && i < args.count; i++) {
     const left = args.count - i - 1;
     if (canWeight && left >= operands.length && isWord(args, i, 'WEIGHTS')) {
-      problem = readWeights(args, i + 1, operands);
+      problem = readWeights(context, args, i + 1, operands);
       i += operands.length;
     } else if (canWeight && left >= 1 && isWord(args, i, 'AGGREGATE')) {
       i++;
@@ -270,9 +270,19 @@ function readOperands(
   return null;
 }
 
-function readWeights(args: Arguments, from: number, operands: readonly Operand[]): string | null {
+function readWeights(
+  context: CommandContext,
+  args: Arguments,
+  from: number,
+  operands: readonly Operand[],
+): string | null {
   for (const [i, operand] of operands.entries()) {
-    const weight = parseDouble(args.buffer, args.starts[from + i], args.ends[from + i]);
+    const weight = parseDouble(
+      args.buffer,
+      args.starts[from + i],
+      args.ends[from + i],
+      context.session.isPrimaryLink,
+    );
     if (weight === null) return 'ERR weight value is not a float';
     operand.weight = weight;
   }

@@ -101,22 +101,23 @@ function scoreRange(
   low: number,
   high: number,
 ): MemberRange | null {
-  const from = scoreBound(args, low);
-  const to = scoreBound(args, high);
+  const from = scoreBound(args, low, context.session.isPrimaryLink);
+  const to = scoreBound(args, high, context.session.isPrimaryLink);
   if (from !== null && to !== null) return new ScoreRange(from, to);
   context.error('ERR min or max is not a float');
   return null;
 }
 
-function scoreBound(args: Arguments, i: number): ScoreBound | null {
+function scoreBound(args: Arguments, i: number, isLenient: boolean): ScoreBound | null {
   const { buffer, ends } = args;
   const isExclusive = buffer[args.starts[i]] === OPEN && ends[i] > args.starts[i];
   const start = args.starts[i] + (isExclusive ? 1 : 0);
-  const simple = parseDouble(buffer, start, ends[i]);
+  const simple = parseDouble(buffer, start, ends[i], isLenient);
   if (simple !== null) return { score: simple, isExclusive };
-  // The C library reads up to a zero byte, passes blanks at the beginning, and takes nothing for 0.
+  // A bound ends at a zero byte, and an empty one is 0. The C library also skips blanks at the beginning.
   const text = printedOf(args, i).slice(isExclusive ? 1 : 0);
-  const score = text === '' ? 0 : doubleOf(text.replace(/^[ \t-\r]+/, ''));
+  const score =
+    text === '' ? 0 : doubleOf(isLenient ? text.replace(/^[ \t-\r]+/, '') : text, isLenient);
   return Number.isNaN(score) ? null : { score, isExclusive };
 }
 

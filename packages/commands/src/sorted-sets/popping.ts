@@ -140,9 +140,7 @@ function openFirst(
   first: number,
   last: number,
 ): number | null {
-  // A client that has waited gets members of the key that has changed, also if others have some now.
-  const { changedKey } = context;
-  for (let i = changedKey || first; i <= (changedKey || last); i++) {
+  for (let i = first; i <= last; i++) {
     const sets = openForWrite(context, args, i);
     if (sets === null) return null;
     if (sets !== false) return i;

@@ -3,12 +3,13 @@
 import type { SortedSets } from '@slotmesh/collections';
 import { type Arguments, formatDouble, type ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../bytes/bytes.ts';
+import { signedCountAt } from '../engine/argument-readers.ts';
 import { collectionScanCommand } from '../engine/collection-scan.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { OUT_OF_RANGE, SYNTAX_ERROR } from '../engine/errors.ts';
 import { randomBelow } from '../engine/random-choice.ts';
-import { randomCountAt, writeRandomElements } from '../engine/random-elements.ts';
+import { writeRandomElements } from '../engine/random-elements.ts';
 import { openForRead } from './lookup.ts';
 
 /** With scores, a reply has two elements per member. */
@@ -33,7 +34,7 @@ export function zrandmemberCommand(
 }
 
 function randomMembers(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const count = randomCountAt(context, args, 2);
+  const count = signedCountAt(context, args, 2);
   if (count === null) return;
   const withScores = args.count === 4 && isWord(args, 3, 'WITHSCORES');
   if (args.count > 3 && !withScores) {
@@ -65,10 +66,7 @@ function writeMember(sets: SortedSets, reply: ReplyWriter): void {
 export const zscanCommand: CommandHandler = collectionScanCommand<SortedSets>({
   open: (context, args) => openForRead(context, args, 1),
   matches: (sets, pattern) => pattern.matches(sets.memberBytes, sets.memberStart, sets.memberEnd),
-  write: (sets, reply) => {
-    writeMember(sets, reply);
-    // A string, unlike the scores of other commands.
-    reply.text(formatDouble(sets.score));
-  },
-  repliesPerElement: 2,
+  writeName: writeMember,
+  // A string, unlike the scores of other commands.
+  writeValue: (sets, reply) => reply.text(formatDouble(sets.score)),
 });

@@ -11,6 +11,10 @@ export class ServerStats {
   commandsProcessed = 0;
   keyspaceHits = 0;
   keyspaceMisses = 0;
+  /** Keys that a command has deleted, because it gave them an expiry in the past. */
+  outdatedKeys = 0;
+  /** Fields of hashes that were deleted because of their expiry. */
+  expiredFields = 0;
   errorReplies = 0;
   clientsEvicted = 0;
   calls: Float64Array;
@@ -64,6 +68,8 @@ export class ServerStats {
     this.commandsProcessed = 0;
     this.keyspaceHits = 0;
     this.keyspaceMisses = 0;
+    this.outdatedKeys = 0;
+    this.expiredFields = 0;
     this.errorReplies = 0;
     this.clientsEvicted = 0;
     this.calls.fill(0);

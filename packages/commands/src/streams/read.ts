@@ -6,7 +6,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { WaitForKeys } from '../blocking/waits.ts';
 import { integerOf, isWord, printedOf } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import { anyTimeoutAt } from '../engine/argument-readers.ts';
+import { timeoutAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { deliveredAgain, useConsumer } from './consumers.ts';
@@ -75,8 +75,6 @@ function read(context: CommandContext, args: Arguments, reply: ReplyWriter): voi
   for (let i = first; i < first + count; i++) if (!checkStream(context, args, i)) return;
   STREAMS.begin(reply);
   for (let i = first; i < first + count; i++) {
-    // A client that has waited is served from the stream that has changed, as in Redis.
-    if (context.changedKey > 0 && context.changedKey !== i && OPTIONS.minIdleMs === null) continue;
     // A single stream is still open, with its group. Redis looks it up again and counts that.
     if (count === 1 && OPTIONS.isOpen) context.server.stats.keyspaceHits++;
     else if (!openForRead(context, args, i)) continue;
@@ -101,9 +99,7 @@ function checkStream(context: CommandContext, args: Arguments, i: number): boole
   if (group > 0 && !(isOpen && findGroup(context, args, group))) {
     const [key, name] = [printedOf(args, i), printedOf(args, group)];
     context.error(
-      context.isRepeated
-        ? 'NOGROUP the consumer group this client was blocked on no longer exists'
-        : `NOGROUP No such key '${key}' or consumer group '${name}' in XREADGROUP with GROUP option`,
+      `NOGROUP No such key '${key}' or consumer group '${name}' in XREADGROUP with GROUP option`,
     );
     return false;
   }
@@ -140,9 +136,8 @@ function wait(context: CommandContext, args: Arguments, deadlineMs: number): voi
     if (i < first + count || !isAtEnd(args, i)) command.argument(args, i);
     else addId(command, openForRead(context, args, i - count) ? streamsOf(context).lastId : ZERO);
   }
-  const removalError = group > 0 ? 'UNBLOCKED the stream key no longer exists' : null;
   const last = first + count - 1;
-  context.blockOnKeys(command, first, last, ValueKind.stream, deadlineMs, removalError);
+  context.blockOnKeys(command, first, last, ValueKind.stream, deadlineMs, group > 0);
   const { waitsFor } = context.session;
   if (OPTIONS.minIdleMs !== null && waitsFor instanceof WaitForKeys)
     waitsFor.retryAtMs = OPTIONS.claimableAtMs;
@@ -283,15 +278,9 @@ function readOptions(context: CommandContext, args: Arguments, isGroup: boolean)
   for (let i = 1; i < args.count && options.first === 0; i++) {
     const more = args.count - 1 - i;
     if (more > 0 && isWord(args, i, 'BLOCK')) {
-      if (context.session.caller !== null) {
-        const name = printedOf(args, 0);
-        context.error(`ERR ${name} command is not allowed with BLOCK option from scripts`);
-        return false;
-      }
-      const timeoutMs = anyTimeoutAt(context, args, ++i);
+      const timeoutMs = timeoutAt(context, args, ++i);
       if (timeoutMs === null) return false;
-      options.deadlineMs =
-        timeoutMs === 0 ? Number.POSITIVE_INFINITY : context.nowMs + Number(timeoutMs);
+      options.deadlineMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : context.nowMs + timeoutMs;
     } else if (more > 0 && isWord(args, i, 'COUNT')) {
       const value = integerOf(args, ++i);
       if (value === null) {

@@ -109,5 +109,5 @@ const CONSUMER_SCENES: Readonly<Record<string, string>> = {
   `,
 };
 
-describeScenes('several clients and streams', SCENES);
+describeScenes('several clients and streams', SCENES, VALKEY_9);
 describeScenes('several clients and consumers', CONSUMER_SCENES, VALKEY_9);

@@ -77,12 +77,6 @@ export function getexCommand(context: CommandContext, args: Arguments, reply: Re
     context.error(SYNTAX_ERROR);
     return;
   }
-  const found = findStringForRead(context, args, 1);
-  if (found === null) return;
-  if (!found) {
-    reply.null();
-    return;
-  }
   const { options, expiryAt } = parsed;
   let expireAtMs: ExpiryTime = NO_EXPIRY;
   if (expiryAt > 0) {
@@ -90,9 +84,9 @@ export function getexCommand(context: CommandContext, args: Arguments, reply: Re
     if (givenMs === null) return;
     expireAtMs = givenMs;
   }
+  if (!replyWithFound(context, args, reply)) return;
   const { database, slot, nowMs } = context;
   const { buffer, starts, ends } = args;
-  reply.bulk(database.foundBytes, database.foundStart, database.foundEnd, database.foundView);
   if (expiryAt > 0 && expireAtMs <= nowMs && context.deletesExpired) {
     deleteOutdated(context, args);
   } else if (expiryAt > 0) {
@@ -126,13 +120,13 @@ export function msetnxCommand(context: CommandContext, args: Arguments, reply: R
 export function msetexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const count = integerOf(args, 1);
   if (count === null || count < 1 || count > INT32_MAX) {
-    context.error('ERR invalid numkeys value');
+    context.error('ERR invalid numkeys value or out of range');
     return;
   }
   const end = 2 + 2 * Number(count);
   const parsed = end > args.count ? null : optionsOf(args, end, OPTIONS_OF_MSETEX);
   if (parsed === null) {
-    context.error(end > args.count ? 'ERR wrong number of key-value pairs' : SYNTAX_ERROR);
+    context.error(SYNTAX_ERROR);
     return;
   }
   const { options, expiryAt } = parsed;

@@ -6,13 +6,13 @@ import { isWord } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../engine/errors.ts';
 import { expiryOf } from '../engine/expiry-time.ts';
-import { findForWrite } from '../engine/lookup.ts';
+import { deleteOutdated, findForWrite } from '../engine/lookup.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import { meetsComparison } from './comparisons.ts';
 import { COMPARISONS, EXPIRY_OPTIONS, expiryUnitOf, optionsOf, SetOption } from './set-options.ts';
 
-const OPTIONS_OF_SET =
-  EXPIRY_OPTIONS | COMPARISONS | SetOption.nx | SetOption.xx | SetOption.get | SetOption.keepTtl;
+const PRESENCE = SetOption.nx | SetOption.xx;
+const OPTIONS_OF_SET = EXPIRY_OPTIONS | COMPARISONS | PRESENCE | SetOption.get | SetOption.keepTtl;
 
 export function getCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   if (!replyWithValue(context, args, 1, reply)) context.error(WRONG_TYPE);
@@ -79,7 +79,9 @@ export function setArgument(
 
 export function setCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const parsed = optionsOf(args, 3, OPTIONS_OF_SET);
-  if (parsed === null) {
+  // Redis takes NX or XX behind a comparison, and sends the command to its replicas like that.
+  const isMixed = parsed !== null && parsed.comparedAt > 0 && (parsed.options & PRESENCE) !== 0;
+  if (parsed === null || (isMixed && !context.session.isPrimaryLink)) {
     context.error(SYNTAX_ERROR);
     return;
   }
@@ -106,6 +108,10 @@ export function setCommand(context: CommandContext, args: Arguments, reply: Repl
     }
     if ((options & SetOption.keepTtl) !== 0 && exists) {
       expireAtMs = context.database.foundExpireAtMs;
+    } else if (expiryAt > 0 && expireAtMs <= context.nowMs && context.deletesExpired) {
+      if (exists) deleteOutdated(context, args);
+      if ((options & SetOption.get) === 0) reply.simple('OK');
+      return;
     }
   }
   setArgument(context, args, 1, 2, expireAtMs);

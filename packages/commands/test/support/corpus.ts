@@ -1,4 +1,4 @@
-// Commands to hold against a real server, right and wrong ones: hand-written lines, and lines grown from templates.
+// Commands to hold against a real server, right and wrong ones: fixed lines, and lines grown from templates.
 
 import { type TestCommand, words } from './transcript.ts';
 

@@ -300,10 +300,10 @@ export const LIST_LINES: Readonly<Record<string, string>> = {
   'blocking commands that do not block': blocking,
 };
 
-/** Templates of the corpus: `Q` is a key, most of the time with a list. */
+/** Templates of the corpus: `Q` is a key, most of the time with a list. Valkey cuts the index of LSET to 32 bits. */
 export const LIST_TEMPLATES: readonly string[] = [
   'LPUSH Q V', 'LPUSH Q V V V V', 'RPUSH Q V', 'RPUSH Q V V V', 'RPUSH Q N N N', 'LPUSHX Q V', 'RPUSHX Q V', 'LLEN Q', 'LPOP Q',
-  'RPOP Q', 'LPOP Q N', 'RPOP Q I', 'LINDEX Q N', 'LINDEX Q I', 'LRANGE Q N N', 'LRANGE Q I I', 'LRANGE Q 0 -1', 'LSET Q N V',
-  'LSET Q I V', 'LINSERT Q D V V', 'LREM Q N V', 'LREM Q I V', 'LTRIM Q N N', 'LTRIM Q I I', 'LPOS Q V', 'LPOS Q V J N',
+  'RPOP Q', 'LPOP Q N', 'RPOP Q I', 'LINDEX Q N', 'LINDEX Q I', 'LRANGE Q N N', 'LRANGE Q I I', 'LRANGE Q 0 -1', 'LSET Q I V',
+  'LINSERT Q D V V', 'LREM Q N V', 'LREM Q I V', 'LTRIM Q N N', 'LTRIM Q I I', 'LPOS Q V', 'LPOS Q V J N',
   'LPOS Q V J I J I', 'RPOPLPUSH Q Q', 'LMOVE Q Q D D', 'LMPOP N Q D', 'LMPOP 2 Q Q D', 'LMPOP 1 Q D J N', 'BLPOP Q Q -1', 'SET text V', 'DEL Q', 'COPY Q Q REPLACE', 'RENAME Q Q', 'EXISTS Q', 'TYPE Q', 'OBJECT ENCODING Q', 'EXPIRE Q 1000',
 ]; // biome-ignore format: a table

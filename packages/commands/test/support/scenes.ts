@@ -1,4 +1,4 @@
-// Scenes with several clients: each is played here and on the real redis-server.
+// Scenes with several clients: each is played here and on a real server.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {

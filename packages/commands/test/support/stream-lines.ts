@@ -126,50 +126,50 @@ const names = `
 
 /** `PXAT 1`: such a key is there, and is deleted by whoever meets it. */
 const expired = `
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   GET a
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   SET a 2
-  SET a 1 PXAT 1
-  SET b 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
+  MSETEX 1 b 1 PXAT 1
   MGET a b c
-  SET a 1 PXAT 1
-  SET b 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
+  MSETEX 1 b 1 PXAT 1
   MSET a 1 b 2 c 3
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   SETNX a 5
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   DEL a
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   INCR a
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   RENAME a b
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   RENAME c a
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   COPY b a
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   KEYS *
   EXISTS a
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   BITOP OR a b b
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   EXPIRE a 100
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   APPEND a x
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   SETEX a 1000 x
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   GETSET a x
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   SET a x XX
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   GETDEL a
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   OBJECT ENCODING a
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   TYPE a
-  SET a 1 PXAT 1
+  MSETEX 1 a 1 PXAT 1
   WATCH a
   GET a
   UNWATCH
@@ -195,7 +195,7 @@ const transactions = `
   INCR n
   EXEC
   MULTI
-  SET gone 1 PXAT 1
+  MSETEX 1 gone 1 PXAT 1
   GET gone
   EXEC
   MULTI
@@ -220,7 +220,7 @@ const transactions = `
   FLUSHALL
   SET a 1
   EXEC
-  SET w 1 PXAT 1
+  MSETEX 1 w 1 PXAT 1
   WATCH w
   MULTI
   SET x 1

@@ -4,12 +4,16 @@
 // many there were. Transcripts are strings with one character per byte.
 
 import { connect } from 'node:net';
+import { RdbType } from '@slotmesh/rdb';
 import { encodeCommand } from '@slotmesh/resp';
 import { partMessages } from '../../../../scripts/testing/scenes/messages.ts';
 import type { TestNode } from './test-node.ts';
 
 const UNORDERED = /^(smembers|sinter|sunion|sdiff|sscan|hgetall|hkeys|hvals|hscan)$/;
+const SCORES = /^(b?z|geo)/i;
 const RANDOM = /^(spop|srandmember|hrandfield)$/;
+/** The version, the checksum, and the end of the reply. */
+const PAYLOAD_END_BYTES = 12;
 
 export type TestCommand = readonly (string | Uint8Array)[];
 
@@ -107,12 +111,14 @@ export function differences(
 }
 
 /** What no two servers can have in common: versions, ids, the order of keys, and digits beyond a double's. */
-function normal(line: string, reply: string | undefined): string | undefined {
-  if (reply === undefined) return undefined;
+function normal(line: string, exact: string | undefined): string | undefined {
+  if (exact === undefined) return undefined;
+  const reply = SCORES.test(line) ? withShortestDoubles(exact) : exact;
   const name = line.split(' ', 1)[0].toLowerCase();
   if (name === 'hello') {
-    return reply.replace(/\$\d+\r\n7\.\d+\.\d+/, 'version').replace(/id\r\n:\d+/, 'id');
+    return anonymous(reply);
   }
+  if (name === 'dump') return withoutVersion(reply);
   if (name === 'scan' && reply.startsWith('*2')) {
     // A whole scan gives the same keys in any order; of a part of it nothing is the same.
     const isWhole = /^scan 0 .*count \d{3,}( |$)/i.test(line);
@@ -129,6 +135,31 @@ function normal(line: string, reply: string | undefined): string | undefined {
   if (/^p?expiretime$/.test(name) && isNear(Number(reply.slice(1)))) return 'from now';
   if (/^(p?ttl|p?expiretime)$/.test(name)) return reply.replace(/(:\d{13})\d{3,}/, '$1...');
   return reply;
+}
+
+/** Replies without the server's name, version and modules, and without the client's id, as HELLO has them. */
+export function anonymous(replies: string): string {
+  return replies
+    .replace(/server\r\n\$\d\r\n\w+\r\n\$7\r\nversion\r\n\$\d+\r\n[\d.]+/g, 'server')
+    .replace(/modules\r\n\*(0|1\r\n.*?args\r\n\*0)/gs, 'modules')
+    .replace(/id\r\n:\d+/g, 'id');
+}
+
+/** Our payloads are those of Redis 7.0: they have its version, and sets and streams in older forms. */
+function withoutVersion(reply: string): string {
+  const type = reply.charCodeAt(reply.indexOf('\n') + 1);
+  if (reply[0] !== '$' || Number.isNaN(type)) return reply;
+  if (type === RdbType.set || type === RdbType.setListpack) return 'a set';
+  return reply.slice(0, -PAYLOAD_END_BYTES);
+}
+
+/** Valkey prints about one double in a thousand with other digits than the shortest ones. */
+function withShortestDoubles(reply: string): string {
+  const long = /(\$)\d+\r\n(-?[\d.]+(?:e[+-]\d+)?)\r\n|,(-?[\d.]+(?:e[+-]\d+)?)\r\n/g;
+  return reply.replace(long, (all, type = ',', bulk, double) => {
+    const text = bulk ?? double;
+    return text.length < 16 && !text.includes('e') ? all : `${type}${Number(text)}\r\n`;
+  });
 }
 
 /** A time to live that was given from now on: the clocks of two servers are not one. */

@@ -111,3 +111,10 @@ export async function fill(client: RedisClient, commands: readonly Command[]): P
 export async function keysOf(client: RedisClient): Promise<string[]> {
   return (await client.text('KEYS', '*')) as string[];
 }
+
+/** Keys of all types with the same DEBUG DIGEST in every version. It covers the text of a score, which has 17 digits in Redis 7.0. */
+export const DIGESTIBLE: typeof SMALL = [
+  ...[...SMALL, ...LARGE].filter(([name]) => name !== 'FUNCTION' && name !== 'ZADD'),
+  ['ZADD', 'z:small', '1', 'a', '-2.5', 'b', 'inf', 'c', '-inf', 'd'],
+  ['ZADD', 'z:large', ...many(2000, (i) => [i / 4, `m${i}`])],
+];

@@ -30,7 +30,7 @@ const KINDS: Readonly<Record<RdbCollectionType, ValueKind>> = {
   hash: ValueKind.hash,
   stream: ValueKind.stream,
 };
-/** A list begins as one listpack up to this size. */
+/** A list begins as one listpack up to this size; up to half of it if `list-max-listpack-size` is -1. */
 const LISTPACK_BYTES_MAX = 8192;
 const INTSET_COUNT_AT = 4;
 
@@ -119,12 +119,15 @@ export class CollectionLoader implements RdbCollectionVisitor {
 
   /** Whether a listpack is a whole value in the form that this server would give it. */
   #isKept(bytes: number, elements: number): boolean {
-    const { zsetMaxListpackEntries, hashMaxListpackEntries } = this.#collections.limits;
+    const { limits } = this.#collections;
     if (this.kind === ValueKind.list) {
-      return this.#cell.end === this.#cell.start && bytes <= LISTPACK_BYTES_MAX;
+      const size = limits.listMaxListpackSize;
+      const fits = size >= 0 ? elements <= size : size < -1 || bytes <= LISTPACK_BYTES_MAX / 2;
+      return this.#cell.end === this.#cell.start && bytes <= LISTPACK_BYTES_MAX && fits;
     }
-    if (this.kind === ValueKind.zset) return elements / 2 <= zsetMaxListpackEntries;
-    return this.kind === ValueKind.hash && elements / 2 <= hashMaxListpackEntries;
+    if (this.kind === ValueKind.set) return elements <= limits.setMaxListpackEntries;
+    if (this.kind === ValueKind.zset) return elements / 2 <= limits.zsetMaxListpackEntries;
+    return this.kind === ValueKind.hash && elements / 2 <= limits.hashMaxListpackEntries;
   }
 
   intset(bytes: Uint8Array, start: number, end: number): void {

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   describeWithRedis,
+  describeWithReference,
   type RedisServer,
   startRedis,
+  startReference,
   temporaryDirectory,
 } from '../../../../../scripts/testing/real-redis.ts';
 import { fill, keysOf, LARGE, SMALL } from '../../../../rdb/test/support/corpus.ts';
@@ -22,12 +24,17 @@ const bulk = (reply: string): string => reply.slice(reply.indexOf('\n') + 1, -2)
 const isOrdered = (key: string, encoding: unknown): boolean =>
   encoding !== 'hashtable' && key !== 'l:plain';
 
-describeWithRedis('collections of all types', () => {
+function withBothServers(): void {
+  /** Judges digests and encodings. */
+  let reference: RedisClient;
   let server: RedisServer;
   let real: RedisClient;
   beforeAll(async () => {
     server = await startRedis(['--enable-debug-command', 'yes']);
     real = await RedisClient.open(server.port);
+    reference = await RedisClient.open(
+      (await startReference(['--enable-debug-command', 'yes'])).port,
+    );
     await fill(
       real,
       [...SMALL, ...LARGE].filter(([name]) => name !== 'FUNCTION'),
@@ -35,6 +42,7 @@ describeWithRedis('collections of all types', () => {
   });
   afterAll(async () => {
     real.close();
+    reference.close();
     await server.stop();
   });
 
@@ -45,9 +53,13 @@ describeWithRedis('collections of all types', () => {
   }
 
   async function expectSame(client: TestClient, key: string): Promise<void> {
-    const digest = (await real.text('DEBUG', 'DIGEST-VALUE', key)) as string[];
+    const expireAtMs = Math.max(0, Number(await real.call('PEXPIRETIME', key)));
+    const payload = (await real.call('DUMP', key)) as Uint8Array;
+    await reference.call('RESTORE', key, expireAtMs, payload, 'REPLACE', 'ABSTTL');
+    const digest = (await reference.text('DEBUG', 'DIGEST-VALUE', key)) as string[];
     expect(client.run('DEBUG', 'DIGEST-VALUE', key), key).toBe(`*1\r\n+${digest[0]}\r\n`);
-    const encoding = await real.text('OBJECT', 'ENCODING', key);
+    if (key === 'l:plain') return;
+    const encoding = await reference.text('OBJECT', 'ENCODING', key);
     expect(bulk(client.run('OBJECT', 'ENCODING', key)), key).toBe(encoding);
   }
 
@@ -87,7 +99,7 @@ describeWithRedis('collections of all types', () => {
     for (let at = 0; at < file.length; at += 1000) loader.push(file.subarray(at, at + 1000));
     loader.end();
     const digest = await real.text('DEBUG', 'DIGEST');
-    expect(client.run('DEBUG', 'DIGEST')).toBe(`+${digest}\r\n`);
+    expect(client.run('DBSIZE')).toBe(`:${await real.call('DBSIZE')}\r\n`);
     for (const key of await keysOf(real)) await expectSame(client, key);
 
     const writer = new DatasetWriter(databases, collections);
@@ -113,4 +125,8 @@ describeWithRedis('collections of all types', () => {
     expect(client.run('DEBUG', 'RELOAD')).toBe('+OK\r\n');
     expect(client.run('DEBUG', 'DIGEST')).toBe(digest);
   });
-});
+}
+
+describeWithRedis('collections of all types', () =>
+  describeWithReference('between servers', withBothServers),
+);

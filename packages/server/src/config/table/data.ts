@@ -90,7 +90,7 @@ export const DATA_DIRECTIVES: readonly Directive[] = [
   directive('lfu-decay-time', integer(1, 0, INT_MAX), { used }),
   directive('lazyfree-lazy-eviction', bool('yes'), { used }),
   directive('lazyfree-lazy-expire', bool('yes'), { used }),
-  directive('lazyfree-lazy-server-del', bool('yes')),
+  directive('lazyfree-lazy-server-del', bool('yes'), { used }),
   directive('lazyfree-lazy-user-del', bool('yes')),
   directive('lazyfree-lazy-user-flush', bool('yes')),
   directive('activerehashing', bool('yes')),

@@ -14,13 +14,10 @@ export const WITHOUT_EFFECT: readonly Group[] = [
     `activedefrag active-defrag-ignore-bytes active-defrag-threshold-lower active-defrag-threshold-upper active-defrag-cycle-min
     active-defrag-cycle-max active-defrag-cycle-us active-defrag-max-scan-fields activerehashing jemalloc-bg-thread disable-thp`,
   ),
-  group(
-    'They choose between encodings of the same value.',
-    'list-compress-depth set-max-listpack-entries set-max-listpack-value',
-  ),
+  group('Lists are not compressed.', 'list-compress-depth'),
   group(
     'Large collections are always freed in slices.',
-    'lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush replica-lazy-flush',
+    'lazyfree-lazy-user-del lazyfree-lazy-user-flush replica-lazy-flush',
   ),
   group(
     'They pace work that the node paces itself.',
