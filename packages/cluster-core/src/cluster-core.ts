@@ -23,6 +23,7 @@ import { ClusterState } from './cluster-state.ts';
 import type {
   ClusterEffect,
   ClusterInput,
+  ClusterNotice,
   ClusterOptions,
   LocalFacts,
   OperatorCommand,
@@ -88,6 +89,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   #strays: SlotSet = SlotSet.EMPTY;
   /** The state was 'fail' at the last check, so it may change with time alone. */
   #isStateCheckDue = true;
+  /** At the last check of the state. */
+  #hasSlots = false;
 
   constructor(parts: ClusterCoreParts) {
     const { topology, options, random, facts, nowMs } = parts;
@@ -186,13 +189,26 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     if (isDirty) this.#lease.invalidate();
     if (isDirty || (this.#isStateCheckDue && this.topology.clusterState === 'fail')) {
       this.#isStateCheckDue = false;
-      const mayServe = this.#gossip.mayServe(nowMs);
-      if (this.#clusterState.update(nowMs, this.topology, this.#options, mayServe)) {
-        const state = this.topology.clusterState;
-        effects.push({ kind: 'notice', notice: { kind: 'stateChanged', state } });
-      }
+      this.#updateState(nowMs, effects);
     }
     this.#gossip.settle(nowMs, effects);
+  }
+
+  #updateState(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {
+    const { topology } = this;
+    const notify = (notice: ClusterNotice): void => void effects.push({ kind: 'notice', notice });
+    const state = this.#clusterState;
+    const formerReason = state.downReason;
+    if (state.update(nowMs, topology, this.#options, this.#gossip.mayServe(nowMs))) {
+      notify({ kind: 'stateChanged', state: topology.clusterState });
+    }
+    const reason = state.downReason;
+    if (reason !== null && reason !== formerReason) notify({ kind: 'clusterDown', reason });
+    const hadSlots = this.#hasSlots;
+    this.#hasSlots = topology.isVoter(topology.self);
+    if (hadSlots && !this.#hasSlots && topology.isPrimary(topology.self)) {
+      notify({ kind: 'lastSlotLost' });
+    }
   }
 
   /**
@@ -282,8 +298,9 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     command: OperatorCommand,
     effects: EffectSink<ClusterEffect>,
   ): OperatorOutcome {
-    // The end of a handover is no change of the operator, and comes only once.
-    if (this.#saveFailure !== null && command.kind !== 'endHandover') {
+    // These change nothing that an operator expects to be saved. The end of a handover comes only once.
+    const isAlwaysTaken = command.kind === 'endHandover' || command.kind === 'seekSuccessor';
+    if (this.#saveFailure !== null && !isAlwaysTaken) {
       const text = `ERR The cluster configuration cannot be changed, because it cannot be saved: ${this.#saveFailure}`;
       return { ok: false, text };
     }
@@ -348,6 +365,11 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   /** Whether this replica is to replace a primary that is alive. It does so when its data are durable. */
   get isTakingOver(): boolean {
     return this.#failover.isTakingOver;
+  }
+
+  /** Whether this primary still waits for a replica to take its place, after the order `seekSuccessor`. */
+  get seeksSuccessor(): boolean {
+    return this.#failover.seeksSuccessor;
   }
 
   /** Messages by type, as CLUSTER INFO prints them. */

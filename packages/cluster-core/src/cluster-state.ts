@@ -17,6 +17,8 @@ export class ClusterState {
   readonly #restartedMs: Millis;
   /** When this node last had no majority. */
   #minorityMs: Millis = Number.NEGATIVE_INFINITY;
+  /** What the table lacked at the last {@link update}; null = nothing. */
+  downReason: 'minority' | 'slotNotServed' | null = null;
 
   /** `topology`: the table with which the node starts. */
   constructor(nowMs: Millis, topology: Topology) {
@@ -33,10 +35,12 @@ export class ClusterState {
     if (isPrimary && topology.clusterState === 'fail' && isRestarting) return false;
     const { voters, majority, reachableVoters, servedSlots } = topology.census;
     const hasMajority = reachableVoters >= majority;
-    const isCovered = servedSlots === SLOT_COUNT;
+    const isCovered = !options.requireFullCoverage || servedSlots === SLOT_COUNT;
     // Without voters no node serves any slot yet: this is a new cluster, not a minority.
-    if (!hasMajority && voters > 0) this.#minorityMs = nowMs;
-    const isOk = mayServe && hasMajority && (!options.requireFullCoverage || isCovered);
+    const isMinority = !hasMajority && voters > 0;
+    if (isMinority) this.#minorityMs = nowMs;
+    this.downReason = isMinority ? 'minority' : isCovered || voters === 0 ? null : 'slotNotServed';
+    const isOk = mayServe && hasMajority && isCovered;
     const state = isOk ? 'ok' : 'fail';
     if (state === topology.clusterState) return false;
     const { nodeTimeoutMs, rejoinDelayMsMin, rejoinDelayMsMax } = options;

@@ -60,6 +60,10 @@ export type ClusterNotice =
     }
   /** This node had keys in slots of other nodes. They are deleted. */
   | { readonly kind: 'keysOfOthers'; readonly slots: readonly number[] }
+  /** This primary has no slots left, and follows no other node. */
+  | { readonly kind: 'lastSlotLost' }
+  /** Why the cluster is down. Reported again when the reason changes. */
+  | { readonly kind: 'clusterDown'; readonly reason: 'minority' | 'slotNotServed' }
   | { readonly kind: 'stateChanged'; readonly state: 'ok' | 'fail' };
 
 /** Operator commands: CLUSTER's subcommands. The caller has checked the range of numbers. */
@@ -94,8 +98,12 @@ export type OperatorCommand =
   | { readonly kind: 'reset'; readonly hard: boolean }
   /** CLUSTER REPLICATE. */
   | { readonly kind: 'replicate'; readonly id: string }
+  /** CLUSTER REPLICATE NO ONE: a replica becomes a primary without slots and data. */
+  | { readonly kind: 'detach' }
   /** CLUSTER FAILOVER. `graceful` is the one without FORCE or TAKEOVER. */
-  | { readonly kind: 'failover'; readonly mode: FailoverMode }
+  | { readonly kind: 'failover'; readonly mode: FailoverMode; readonly isFromPrimary?: boolean }
+  /** SHUTDOWN FAILOVER: this primary asks a replica to take its place. `isWanted` false gives that up. */
+  | { readonly kind: 'seekSuccessor'; readonly isWanted: boolean }
   | { readonly kind: 'bumpEpoch' }
   | { readonly kind: 'setConfigEpoch'; readonly epoch: number }
   | { readonly kind: 'saveConfig' };

@@ -45,6 +45,9 @@ export class FailoverSink implements EffectSink<FailoverEffect> {
       case 'pingPrimary':
         this.#gossip.pingPrimary(this.#nowMs, this.#effects);
         break;
+      case 'pingReplicas':
+        this.#gossip.pingReplicas(this.#nowMs, this.#effects);
+        break;
       case 'announce':
         this.#gossip.announceToShard(this.#nowMs, this.#effects);
         break;
@@ -53,6 +56,11 @@ export class FailoverSink implements EffectSink<FailoverEffect> {
         break;
       case 'promote':
         this.#isPromotion = true;
+        this.#effects.push(effect);
+        break;
+      case 'emptyData':
+        // No keys are left that the promotion would have to check.
+        this.#isPromotion = false;
         this.#effects.push(effect);
         break;
       default:

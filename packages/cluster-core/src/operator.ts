@@ -1,8 +1,8 @@
 // The CLUSTER subcommands that change something. The checks, their order and the replies are those
-// of redis-server 7.0.
+// of Valkey 9.1.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { Failover, FailoverMode } from '@slotmesh/failover';
+import type { Failover } from '@slotmesh/failover';
 import { type Gossip, normalizeIp } from '@slotmesh/gossip';
 import { type EffectSink, type Millis, unreachable } from '@slotmesh/machine';
 import { NO_NODE, type Topology } from '@slotmesh/topology';
@@ -64,8 +64,15 @@ export class Operator {
         return this.#setConfigEpoch(command.epoch);
       case 'replicate':
         return this.#replicate(nowMs, command.id, effects);
+      case 'detach':
+        return this.#detach(nowMs, effects);
       case 'failover':
-        return this.#manualFailover(nowMs, command.mode, effects);
+        return this.#manualFailover(nowMs, command, effects);
+      case 'seekSuccessor': {
+        const sink = this.#failoverSink.at(nowMs, effects);
+        this.#failover.seekSuccessor(nowMs, command.isWanted, sink);
+        return OK;
+      }
       case 'saveConfig':
         this.#gossip.requestSave();
         return OK;
@@ -161,13 +168,26 @@ export class Operator {
     if (topology.isPrimary(self) && isInUse) {
       return refuse('To set a master the node must be empty and without assigned slots.');
     }
+    if (topology.primaryOf(self) === node) return OK;
     this.#failover.replicate(node, this.#failoverSink.at(nowMs, effects));
+    return OK;
+  }
+
+  #detach(nowMs: Millis, effects: EffectSink<ClusterEffect>): OperatorOutcome {
+    const topology = this.#topology;
+    if (topology.isPrimary(topology.self)) return OK;
+    const primary = topology.primaryOf(topology.self);
+    const slots = primary === NO_NODE ? [] : [...topology.slotsOf(primary)];
+    if (slots.length > 0) effects.push({ kind: 'slotsLost', slots, deleteKeys: false });
+    this.#gossip.leaveShard();
+    this.#gossip.noteOwnChange(true);
+    this.#failover.reset(this.#failoverSink.at(nowMs, effects));
     return OK;
   }
 
   #manualFailover(
     nowMs: Millis,
-    mode: FailoverMode,
+    { mode, isFromPrimary }: Extract<OperatorCommand, { readonly kind: 'failover' }>,
     effects: EffectSink<ClusterEffect>,
   ): OperatorOutcome {
     const topology = this.#topology;
@@ -180,7 +200,7 @@ export class Operator {
     if (mode === 'graceful' && isDown) {
       return refuse('Master is down or failed, please use CLUSTER FAILOVER FORCE');
     }
-    this.#failover.failover(nowMs, mode, this.#failoverSink.at(nowMs, effects));
+    this.#failover.failover(nowMs, mode, this.#failoverSink.at(nowMs, effects), isFromPrimary);
     return OK;
   }
 

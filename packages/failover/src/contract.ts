@@ -44,6 +44,8 @@ export type FailoverEffect =
   | { readonly kind: 'askForPause' }
   /** Ask whether it has stopped them: its answer is the input `primaryPaused`. */
   | { readonly kind: 'pingPrimary' }
+  /** Ask the replicas of this primary for their offsets. */
+  | { readonly kind: 'pingReplicas' }
   /** Send a PONG to all nodes of this shard, because they need what this node says about itself. */
   | { readonly kind: 'announce' }
   /**
@@ -122,6 +124,8 @@ export type FailoverNotice =
       readonly kind: 'electionScheduled';
       readonly delayMs: number;
       readonly rank: number;
+      /** Failed primaries whose replicas go first. */
+      readonly shardRank?: number;
       readonly offset: number;
     }
   | { readonly kind: 'electionRankUpdated'; readonly rank: number; readonly addedMs: number }
@@ -133,7 +137,16 @@ export type FailoverNotice =
   /** The vote is refused for now, and the request is kept. */
   | ({ readonly kind: 'voteDeferred'; readonly id: string } & VoteRefusal)
   | { readonly kind: 'voteMemoryRegained'; readonly epoch: number }
-  | { readonly kind: 'manualFailoverAccepted'; readonly mode: FailoverMode }
+  | {
+      readonly kind: 'manualFailoverAccepted';
+      readonly mode: FailoverMode;
+      /** No operator gave the order, but the primary, which shuts down. */
+      readonly isFromPrimary?: boolean;
+    }
+  /** This primary shuts down, and has asked a replica to take its place. */
+  | { readonly kind: 'successorInvited'; readonly id: string }
+  /** No replica has done so in time. */
+  | { readonly kind: 'noSuccessor' }
   /** A replica of this primary asked for the handover. */
   | { readonly kind: 'manualFailoverRequested'; readonly id: string }
   | { readonly kind: 'manualFailoverOffsetReceived'; readonly offset: number }
@@ -149,6 +162,8 @@ export type FailoverNotice =
       readonly kind: 'reconfigured';
       /** The new primary. */
       readonly id: string;
+      /** The primary that this node followed before, if any. */
+      readonly formerId?: string;
       readonly reason: 'slotsTaken' | 'subReplica' | 'migration' | 'shard';
     };
 

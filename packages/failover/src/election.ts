@@ -20,7 +20,7 @@ import type {
   FailoverObstacle,
   FailoverOptions,
 } from './contract.ts';
-import { dataAgeMaxMs, electionRetryMs } from './limits.ts';
+import { dataAgeMaxMs, electionRetryMs, LATE_VOTES_MS } from './limits.ts';
 import type { ManualFailover } from './manual-failover.ts';
 import { electionDelayMs, type Rank, rankDelayMs, rankOf } from './rank.ts';
 
@@ -48,6 +48,8 @@ interface Attempt {
    * vote would be enough.
    */
   majority: number;
+  /** When another primary was first seen with this attempt's epoch, or a later one. Null: none was. */
+  overtakenMs: Millis | null;
 }
 
 export interface ElectionParts {
@@ -239,9 +241,7 @@ export class Election {
   ): Attempt {
     const manualEndMs = this.#manual.canStart ? this.#manual.endMs : 0;
     const former = this.#attempt;
-    const isOver =
-      former === null || nowMs - former.startMs > electionRetryMs(options.nodeTimeoutMs);
-    if (!isOver && former.manualEndMs === manualEndMs) return former;
+    if (former?.manualEndMs === manualEndMs && !this.#isOver(nowMs, options, former)) return former;
     const attempt = this.#plan(nowMs, options, manualEndMs);
     this.#attempt = attempt;
     effects.push({
@@ -250,6 +250,7 @@ export class Election {
         kind: 'electionScheduled',
         delayMs: attempt.startMs - nowMs,
         rank: attempt.rank.own,
+        shardRank: attempt.rank.shard,
         offset: this.#facts.replicationOffset(),
       },
     });
@@ -258,8 +259,31 @@ export class Election {
     return attempt;
   }
 
+  /**
+   * Whether it is time for the next attempt. If several primaries fail at once, their replicas compete
+   * for epochs. A replica that has lost its epoch to another shard gets no more votes in it, so it
+   * waits only for those in flight.
+   */
+  #isOver(nowMs: Millis, { nodeTimeoutMs }: FailoverOptions, attempt: Attempt): boolean {
+    if (nowMs - attempt.startMs > electionRetryMs(nodeTimeoutMs)) return true;
+    if (attempt.epoch === 0) return false;
+    if (attempt.overtakenMs === null && this.#isTaken(attempt.epoch)) attempt.overtakenMs = nowMs;
+    return attempt.overtakenMs !== null && nowMs - attempt.overtakenMs > LATE_VOTES_MS;
+  }
+
+  /** Whether the primary of another shard has this config epoch, or a greater one. */
+  #isTaken(epoch: number): boolean {
+    const topology = this.#topology;
+    const own = topology.primaryOf(topology.self);
+    for (const node of topology.nodes()) {
+      const isOther = node !== own && topology.isVoter(node);
+      if (isOther && topology.configEpochOf(node) >= epoch) return true;
+    }
+    return false;
+  }
+
   #plan(nowMs: Millis, options: FailoverOptions, manualEndMs: Millis): Attempt {
-    const none = { manualEndMs, epoch: 0, voters: new Set<string>(), majority: 0 };
+    const none = { manualEndMs, epoch: 0, voters: new Set<string>(), majority: 0, overtakenMs: null };
     if (manualEndMs !== 0) return { startMs: nowMs, rank: { own: 0, shard: 0 }, ...none };
     const offset = this.#facts.replicationOffset();
     const rank = rankOf(this.#topology, options, offset, nowMs);

@@ -27,6 +27,7 @@ import { Election } from './election.ts';
 import { ManualFailover } from './manual-failover.ts';
 import { ReplicaMigration } from './replica-migration.ts';
 import { ShardReturn } from './shard-return.ts';
+import { SuccessorSearch } from './successor-search.ts';
 import { Voter } from './voter.ts';
 
 /** What the machine is made of. */
@@ -53,6 +54,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
   readonly #election: Election;
   readonly #migration: ReplicaMigration;
   readonly #shardReturn: ShardReturn;
+  readonly #search: SuccessorSearch;
   /** Whether the rest of the node was told that this node is a replica ... */
   #isReplica = false;
   /** ... and of which primary; null while its address is unknown. */
@@ -67,6 +69,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     this.#election = new Election({ topology, facts, random, manual: this.#manual });
     this.#migration = new ReplicaMigration(topology);
     this.#shardReturn = new ShardReturn(topology);
+    this.#search = new SuccessorSearch(topology, facts);
   }
 
   /** Whether this primary takes no writes and its offset is final. Its headers have to say so. */
@@ -77,6 +80,11 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
   /** Whether a replica has asked this primary for a manual failover that is not over. */
   get isBeingReplaced(): boolean {
     return this.#manual.hasSuccessor;
+  }
+
+  /** Whether this primary waits for a replica to take its place: see {@link seekSuccessor}. */
+  get seeksSuccessor(): boolean {
+    return this.#search.isUnderWay;
   }
 
   /** Whether this replica is to replace a primary that is alive: in a manual failover, or because the primary has stepped down. */
@@ -124,11 +132,18 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
         this.#election.onVote(sender, message.header.currentEpoch);
         break;
       case 'manualFailoverStart':
-        this.#manual.onRequest(nowMs, options, sender, effects);
+        if (message.header.replicaOf === null) this.#onInvitation(nowMs, sender, effects);
+        else this.#manual.onRequest(nowMs, options, sender, effects);
         break;
       default:
         unreachable(message.kind);
     }
+  }
+
+  #onInvitation(nowMs: Millis, sender: NodeIndex, effects: EffectSink<FailoverEffect>): void {
+    const topology = this.#topology;
+    if (sender !== topology.primaryOf(topology.self) || this.#manual.isUnderWay) return;
+    this.failover(nowMs, 'graceful', effects, true);
   }
 
   #onReplaced(node: NodeIndex, effects: EffectSink<FailoverEffect>): void {
@@ -154,6 +169,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
   #tick(nowMs: Millis, effects: EffectSink<FailoverEffect>): void {
     this.#voter.regainMemory(effects);
     this.#manual.tick(nowMs, effects);
+    if (!this.#manual.hasSuccessor) this.#search.tick(nowMs, this.options, effects);
     const target = this.#migration.tick(nowMs, this.options);
     if (target !== NO_NODE) this.#follow(target, 'migration', effects);
     const primary = this.#shardReturn.tick(nowMs, this.options.nodeTimeoutMs);
@@ -219,13 +235,15 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     const isInOwnShard = shardId !== '' && shardId === topology.shardIdOf(self);
     const openSlots = [...topology.migratingSlots.keys(), ...topology.importingSlots.keys()];
     for (const slot of isInOwnShard ? [] : openSlots) topology.closeSlot(slot);
+    const former = topology.primaryOf(self);
     topology.setReplicaOf(self, node);
     if (shardId !== '') topology.setShardId(self, shardId);
     this.#election.reset();
     this.#manual.reset(effects);
     if (reason !== null) {
       const notice = { kind: 'reconfigured', id: topology.idOf(node), reason } as const;
-      effects.push({ kind: 'notice', notice });
+      const origin = former !== NO_NODE && { formerId: topology.idOf(former) };
+      effects.push({ kind: 'notice', notice: { ...notice, ...origin } });
     }
     effects.push({ kind: 'changed', durable: true });
   }
@@ -269,9 +287,21 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     this.#follow(node, null, effects);
   }
 
-  /** CLUSTER FAILOVER, after its checks. */
-  failover(nowMs: Millis, mode: FailoverMode, effects: EffectSink<FailoverEffect>): void {
-    effects.push({ kind: 'notice', notice: { kind: 'manualFailoverAccepted', mode } });
+  /** Makes this primary ask a replica to take its place, or gives that up. */
+  seekSuccessor(nowMs: Millis, isWanted: boolean, effects: EffectSink<FailoverEffect>): void {
+    if (isWanted) this.#search.begin(nowMs, effects);
+    else this.#search.end();
+  }
+
+  /** CLUSTER FAILOVER, after its checks. `isFromPrimary`: the primary gave the order. */
+  failover(
+    nowMs: Millis,
+    mode: FailoverMode,
+    effects: EffectSink<FailoverEffect>,
+    isFromPrimary = false,
+  ): void {
+    const notice = { kind: 'manualFailoverAccepted', mode } as const;
+    effects.push({ kind: 'notice', notice: isFromPrimary ? { ...notice, isFromPrimary } : notice });
     if (mode !== 'takeover') {
       this.#manual.begin(nowMs, this.options, mode === 'force', effects);
       return;
@@ -284,7 +314,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     this.#replacePrimary(epochAfter(topology, 1 + sharers) ?? EPOCH_MAX, effects);
   }
 
-  /** After CLUSTER RESET this node is a primary. The keys of a former replica are deleted. */
+  /** After CLUSTER RESET and CLUSTER REPLICATE NO ONE this node is a primary. The keys of a former replica are deleted. */
   reset(effects: EffectSink<FailoverEffect>): void {
     this.#election.reset();
     this.#manual.reset(effects);

@@ -17,6 +17,7 @@
  * | keeps a request that arrives before the news of the failure, or before that time is over, and answers it while the candidate can still use the vote | a refused replica asks again only after four node timeouts; with `valkey9` the best replica asks before all nodes know of the failure | `lease`, or `electionStrategy: 'valkey9'` |
  * | marks answers to a primary after voting against it, while the vote can be used; the marked answers do not extend its lease | the same, from the other side | `lease` |
  * | does not vote after its own election until the primary that it replaced follows it, or enough other voters know of the election | the replaced primary may still vote, and two parts of a cut network could both have a majority | `lease` |
+ * | votes again for the same candidate at any time; the pause of two node timeouts is for other replicas of the primary | one replica cannot win against itself, and a failover may follow another at once | – |
  * | without its vote history, votes only in epochs after the greatest one that a majority knows | a voter must not vote twice in an epoch because a file was lost | – |
  *
  * **Candidates**
@@ -28,6 +29,7 @@
  * | measures the age of a replica's data at the failure of its primary | Redis also counts the time after it, and a shard stays down if no replica could be elected for a while | – |
  * | starts an election only if this node or a voter finds that the primary has failed, not because of a FAIL message alone | one confused node must not start elections everywhere | – |
  * | replaces a primary that has reported itself as failed, because it has no data, at once; the age of the replica's data does not matter, and the primary may vote for its replica | there may be no majority without it | – |
+ * | stands again half a second after another shard has won its epoch, or a later one | Redis waits four node timeouts, although no vote can come | – |
  * | drops an election that was won if the primary has a greater config epoch by then | its slots would have no owner | – |
  * | tells other nodes that it sees its primary as failed, as Valkey 9 does | Valkey's best replica does not have to wait then | – |
  * | `electionStrategy: 'valkey9'` uses the delays of Valkey 9 instead of Redis's | | itself |
@@ -38,6 +40,7 @@
  * |---|---|---|
  * | a manual failover starts a new election at once | Redis waits for the retry of a failed one | – |
  * | a primary announces its final offset one tick after it has paused writes | no write is in progress then | – |
+ * | a primary that shuts down can invite a replica to start a manual failover | Valkey's order in the replication stream can be read late | – |
  * | TAKEOVER leaves room for primaries that share a config epoch and will take new ones | they would get the slots back | – |
  * | a replica whose primary failed without slots, and a primary without slots that was replaced, follow the primary with their shard id | they would wait for an operator | – |
  *

@@ -8,6 +8,9 @@ export const ELECTION_DELAY_MS = 500;
 /** ... and up to this much longer, so that replicas do not ask at the same time. */
 export const ELECTION_JITTER_MS = 500;
 
+/** A candidate that has lost its epoch to another shard waits this long for votes in flight. */
+export const LATE_VOTES_MS = 500;
+
 /** The head start of each replica with more data. */
 export const RANK_DELAY_MS = 1000;
 

@@ -27,6 +27,8 @@ export interface VoteRequest {
   readonly slots: SlotSet;
   /** A manual failover: the primary does not have to be failed. */
   readonly isForced: boolean;
+  /** This voter's last vote about the primary went to the same candidate. */
+  readonly isRepeated?: boolean;
 }
 
 /** The time now, and when the voter started. */
@@ -61,7 +63,8 @@ export function decideVote(
   const { nodeTimeoutMs } = options;
   const sinceVoteMs = times.nowMs - topology.votedMs(primary);
   const pauseMs = nodeTimeoutMs * SAME_PRIMARY_MULTIPLIER;
-  if (sinceVoteMs < pauseMs) {
+  // The pause keeps two replicas from winning the same slots, one after the other.
+  if (sinceVoteMs < pauseMs && !request.isRepeated) {
     return { reason: 'votedRecently', remainingMs: pauseMs - sinceVoteMs };
   }
   const outdated = outdatedSlot(topology, request);

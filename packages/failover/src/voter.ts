@@ -27,6 +27,8 @@ export class Voter {
   readonly #startedMs: Millis;
   /** At most one request per candidate. */
   readonly #pending = new Map<NodeIndex, PendingRequest>();
+  /** The id of the candidate that got the last vote about each primary. */
+  readonly #votedFor = new Map<NodeIndex, string>();
 
   constructor(topology: Topology, nowMs: Millis) {
     this.#topology = topology;
@@ -80,15 +82,18 @@ export class Voter {
   ): VoteRefusal | null {
     const topology = this.#topology;
     const times = { nowMs, startedMs: this.#startedMs };
-    const refusal = decideVote(topology, options, request, times);
-    if (refusal !== null) return refusal;
     const { candidate } = request;
+    const id = topology.idOf(candidate);
+    const primary = topology.primaryOf(candidate);
+    const isRepeated = this.#votedFor.get(primary) === id;
+    const refusal = decideVote(topology, options, { ...request, isRepeated }, times);
+    if (refusal !== null) return refusal;
     const epoch = request.currentEpoch;
     topology.lastVoteEpoch = epoch;
-    topology.setVoted(topology.primaryOf(candidate), nowMs, epoch);
+    topology.setVoted(primary, nowMs, epoch);
+    this.#votedFor.set(primary, id);
     effects.push({ kind: 'persist', durable: true });
     effects.push({ kind: 'tell', to: candidate, message: 'failoverAuthAck', messageFlags: 0 });
-    const id = topology.idOf(candidate);
     effects.push({ kind: 'notice', notice: { kind: 'voteGranted', id, epoch } });
     return null;
   }
@@ -123,5 +128,6 @@ export class Voter {
   /** CLUSTER RESET. */
   reset(): void {
     this.#pending.clear();
+    this.#votedFor.clear();
   }
 }

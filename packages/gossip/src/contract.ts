@@ -93,6 +93,10 @@ export type GossipNotice =
   | { readonly kind: 'failureReported'; readonly id: string; readonly reporter: string }
   | { readonly kind: 'failureReportWithdrawn'; readonly id: string; readonly reporter: string }
   | { readonly kind: 'addressChanged'; readonly id: string; readonly address: NodeAddress }
+  /** Another node answers at the address of this member. */
+  | { readonly kind: 'addressLost'; readonly id: string }
+  /** The candidate asked for votes with an outdated claim, and got an UPDATE about the owner. */
+  | { readonly kind: 'candidateCorrected'; readonly id: string; readonly ownerId: string }
   | { readonly kind: 'ownAddressLearned'; readonly host: string }
   | { readonly kind: 'epochCollision'; readonly id: string; readonly configEpoch: number }
   /**

@@ -242,6 +242,17 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     this.#context.end();
   }
 
+  pingReplicas(nowMs: Millis, effects: EffectSink<GossipEffect>): void {
+    const { topology } = this;
+    this.#context.begin(nowMs, effects);
+    for (const replica of topology.replicasOf(topology.self)) {
+      // A second PING would restart the time in which the replica has to answer.
+      if (topology.pingSentMs(replica) !== 0) continue;
+      sendPing(this.#context, topology.outboundLink(replica), 'ping');
+    }
+    this.#context.end();
+  }
+
   /** Sends a PONG to all nodes of this shard. */
   announceToShard(nowMs: Millis, effects: EffectSink<GossipEffect>): void {
     this.#context.begin(nowMs, effects);
@@ -427,6 +438,17 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     this.#context.dirty.durable = true;
   }
 
+  /** Makes this node the primary of a new shard. */
+  leaveShard(): void {
+    const { topology, random } = this.#context;
+    const { self } = topology;
+    if (topology.isReplica(self)) topology.setPrimary(self);
+    topology.setShardId(self, randomId(random));
+    topology.wasReset = true;
+    for (const slot of [...topology.migratingSlots.keys()]) topology.closeSlot(slot);
+    for (const slot of [...topology.importingSlots.keys()]) topology.closeSlot(slot);
+  }
+
   /**
    * CLUSTER RESET: the node is alone again, without slots. `hard`: it also gets a new id, and its
    * epochs start at zero.
@@ -437,11 +459,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     const { self } = topology;
     context.begin(nowMs, effects);
     const lost = [...topology.slotsOf(self)];
-    if (topology.isReplica(self)) topology.setPrimary(self);
-    topology.setShardId(self, randomId(context.random));
-    topology.wasReset = true;
-    for (const slot of [...topology.migratingSlots.keys()]) topology.closeSlot(slot);
-    for (const slot of [...topology.importingSlots.keys()]) topology.closeSlot(slot);
+    this.leaveShard();
     for (const node of [...topology.nodes()]) if (node !== self) context.removeNode(node);
     topology.unassignSlots(topology.slotsOf(self));
     // Inbound links of nodes that are unknown now would talk to an identity that no longer exists.

@@ -50,6 +50,7 @@
  * | takes a config epoch only from messages whose slots it takes as well | the sender's lost slots would be listed under its new epoch |
  * | ignores role and slots in messages that are older than the sender's known config epoch | a node sends on two links, and messages overtake each other |
  * | takes the config epoch of a primary from its new replica; drops the epoch that a node told as a replica when it becomes a primary | an older message would undo the change, or tables would differ forever |
+ * | gives the slots of a primary that has become a replica to its successor at once (as Valkey does) | they would have no owner until the successor is heard |
  * | BUMPEPOCH leaves room for other primaries with the same config epoch | they take the next epochs, and would win a moved slot back |
  * | follows the epochs of other nodes by at most 2^24 per second | forged epochs could use up all epochs; so it takes 17 years |
  * | answers an outdated vote request with an UPDATE (as Valkey does) | the candidate's primary is dead and cannot tell it |

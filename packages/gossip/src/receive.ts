@@ -37,7 +37,8 @@ import { sendPing } from './messages/ping.ts';
 import { deliver } from './messages/publish.ts';
 import { mergeGossip } from './messages/received-gossip.ts';
 import { resolveCollision } from './slots/config-epoch.ts';
-import { answerStaleClaim, onUpdate, processSlotClaim } from './slots/slot-claim.ts';
+import { passSlotsOn, slotsHandedOver } from './slots/former-primary.ts';
+import { correctCandidate, onUpdate, processSlotClaim } from './slots/slot-claim.ts';
 import { noteAcceptsSlots } from './slots/slot-defence.ts';
 
 /** Handles one message of a link. No message that a peer can send makes it throw. */
@@ -196,9 +197,7 @@ function dispatch(
       deliver(context, message);
       break;
     case 'failoverAuthRequest':
-      // A candidate whose claim is outdated gets no vote. Its primary may be dead, so no other node
-      // would tell it why.
-      answerStaleClaim(context, sender, message.header);
+      correctCandidate(context, sender, message.header);
       context.news.push({ kind: 'message', sender, message });
       break;
     case 'failoverAuthAck':
@@ -398,6 +397,7 @@ function learn(context: GossipContext, sender: NodeIndex, message: PingMessage):
 
 /** Takes over what a member says about itself. */
 function learnConfig(context: GossipContext, sender: NodeIndex, header: BusHeader): void {
+  const handedOver = slotsHandedOver(context, sender, header);
   copyFlags(context, sender, header);
   takeConfigEpoch(context, sender, header);
   if (isStaleConfig(context, sender, header)) {
@@ -405,6 +405,7 @@ function learnConfig(context: GossipContext, sender: NodeIndex, header: BusHeade
     return;
   }
   updateRole(context, sender, header);
+  if (handedOver !== null) passSlotsOn(context, sender, handedOver, header.configEpoch);
   noteAcceptsSlots(context, sender, header);
   processSlotClaim(context, sender, header);
   resolveCollision(context, sender, header);

@@ -182,7 +182,7 @@ describe('a PONG', () => {
     const bench = new Bench();
     const a = bench.member('a');
     const effects = bench.message(a.out, ping('pong', 'z'));
-    expect(effects.map((effect) => effect.kind)).toEqual(['disconnect', 'persist']);
+    expect(effects.map((effect) => effect.kind)).toEqual(['disconnect', 'notice', 'persist']);
     expect(bench.topology.hasStatus(a.node, StatusBit.noAddress)).toBe(true);
     expect(bench.topology.outboundLink(a.node)).toBe(NO_LINK);
     expect(bench.topology.addressOf(a.node).host).toBe('');

@@ -65,7 +65,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
         });
         return true;
       },
-      abortShutdown: () => parts.shutdown().abort(),
+      abortShutdown: () => server.cluster?.departure.abort() || parts.shutdown().abort(),
       commandThrew: (failure) => notices.commandThrew(failure),
       httpRequest: (session) => notices.httpRequest(session),
       resetStats: () => resetStats(parts),

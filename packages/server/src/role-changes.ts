@@ -47,7 +47,10 @@ export class RoleChanges {
     const filled = slots.filter((slot) => countIn(slot) > 0);
     if (filled.length === 0) return;
     const count = filled.reduce((sum, slot) => sum + countIn(slot), 0);
-    log.notice(`Deleting ${count} keys of slots that are served elsewhere now`);
+    const more = filled.length > 1 ? ` and ${filled.length - 1} more` : '';
+    log.notice(
+      `Deleting keys in dirty slot ${filled[0]}${more}: ${count} keys are served elsewhere now`,
+    );
     server.processor.leaveSlots(filled);
     upkeep.run();
   }

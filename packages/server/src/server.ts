@@ -473,9 +473,12 @@ export class Server implements ServerParts {
       this.state = 'running';
       report(false);
     };
-    this.processor.endScript(this.#shutdown.saves(request), () =>
-      this.#shutdown.prepare(request, prepared),
-    );
+    const end = (): void =>
+      this.processor.endScript(this.#shutdown.saves(request), () =>
+        this.#shutdown.prepare(request, prepared),
+      );
+    if (this.#cluster === null) end();
+    else this.#cluster.departure.prepare(request, (mayEnd) => (mayEnd ? end() : prepared(false)));
   }
 
   /** Ends the server as the death of its process would, as far as that is possible: nothing is saved, and connections break. */

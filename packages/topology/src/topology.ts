@@ -45,7 +45,7 @@ export class Topology extends NodeTimes {
    * identity and may have voted under the old one.
    */
   hasVoteMemory = true;
-  /** This node has had neither slots nor a primary since CLUSTER RESET. Its RDB file may still hold keys of its former cluster. */
+  /** This node has had neither slots nor a primary since CLUSTER RESET or REPLICATE NO ONE. Its RDB file may still hold keys of its former shard. */
   wasReset = false;
   /** They are saved, so that a node that restarts asks the target before it serves the slots. */
   handovers: readonly Handover[] = [];

@@ -36,6 +36,14 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
     '`cluster-write-lease`, the other `slotmesh-*`',
     'only in slotmesh: see [failover](failover.md#directives) and [resharding](resharding.md#atomically).',
   ],
+  [
+    '`shutdown-on-sigterm failover`, `safe`',
+    'see [stopping a primary](failover.md#stopping-a-primary).',
+  ],
+  [
+    '`cluster-announce-client-*`, `availability-zone`',
+    'see [addresses for clients](deployment.md#addresses-for-clients).',
+  ],
   ['`cluster-manual-failover-timeout`', 'as in Valkey 9; fixed in Redis.'],
   ['`cluster-slot-stats-enabled`', 'see [slot statistics](monitoring.md#slot-statistics).'],
 ];
@@ -44,7 +52,6 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
 const REFUSED: readonly (readonly [what: string, why: string])[] = [
   ['`user`', 'only a line about `default` that restricts nothing is accepted'],
   ['`loadmodule`', 'modules are not supported'],
-  ['`shutdown-on-sigterm failover`', 'run `slotmesh failover` before the node is stopped'],
 ];
 
 /** The page, as Markdown. */

@@ -334,13 +334,18 @@ export const CLUSTER = [
       },
       {
         name: 'replicate',
-        arity: 3,
+        arity: -3,
         flags: 'admin stale no_async_loading',
         since: '3.0.0',
         group: 'cluster',
-        summary: 'Makes this node a replica',
+        summary: 'Makes this node a replica, or an empty primary',
         complexity: 'O(1)',
-        arguments: [arg('node-id')],
+        arguments: [
+          oneOf('args', [
+            arg('node-id'),
+            block('no-one', [token('no', 'NO'), token('one', 'ONE')], { since: '9.0.0' }),
+          ]),
+        ],
       },
       {
         name: 'reset',

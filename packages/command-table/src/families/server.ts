@@ -211,6 +211,8 @@ export const SERVER = [
       }),
       token('now', 'NOW', { since: '7.0.0', flags: 'optional' }),
       token('force', 'FORCE', { since: '7.0.0', flags: 'optional' }),
+      token('safe', 'SAFE', { since: '9.0.0', flags: 'optional' }),
+      token('failover', 'FAILOVER', { since: '9.0.0', flags: 'optional' }),
       token('abort', 'ABORT', { since: '7.0.0', flags: 'optional' }),
     ],
   },

@@ -263,12 +263,6 @@ describe('CLUSTER', () => {
     );
     expect(client.run('CLUSTER', 'FLUSHSLOT', '1', 'NOW')).toBe('-ERR syntax error\r\n');
   });
-
-  test('SHUTDOWN SAFE is refused as long as slots are served', () => {
-    const { cluster, client } = serving();
-    expect(client.run('SHUTDOWN', 'SAFE')).toMatch(/this node serves 16384 hash slots/);
-    expect(cluster.node.calls).toEqual([]);
-  });
 });
 
 test('DEBUG reaches the links of the bus', () => {

@@ -1,7 +1,8 @@
 // CLUSTER's orders. Arguments are read here; what an order means, and whether it may be carried out, is cluster-core's.
 
-import type { OperatorCommand } from '@slotmesh/cluster-core';
+import type { FailoverMode, OperatorCommand } from '@slotmesh/cluster-core';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { StatusBit } from '@slotmesh/topology';
 import { integerOf, isWord, latin1Of, printedOf } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
@@ -216,19 +217,38 @@ export const clusterResetCommand: CommandHandler = inCluster((cluster, context, 
 
 export const clusterReplicateCommand: CommandHandler = inCluster(
   (cluster, context, args, reply) => {
-    order(cluster, context, reply, { kind: 'replicate', id: printedOf(args, 2) });
+    if (args.count === 3) {
+      order(cluster, context, reply, { kind: 'replicate', id: printedOf(args, 2) });
+    } else if (args.count === 4 && isWord(args, 2, 'NO') && isWord(args, 3, 'ONE')) {
+      order(cluster, context, reply, { kind: 'detach' });
+    } else context.subcommandError(latin1Of(args, 1));
   },
 );
 
+/** REPLICAID is for the replication stream: a Valkey primary that shuts down names its successor there. */
 export const clusterFailoverCommand: CommandHandler = inCluster((cluster, context, args, reply) => {
-  if (args.count > 3) {
-    context.subcommandError(latin1Of(args, 1));
+  const { topology } = cluster;
+  const isFromPrimary = context.session.isPrimaryLink;
+  let mode: FailoverMode = 'graceful';
+  let isForOther = false;
+  for (let i = 2; i < args.count; i++) {
+    if (isWord(args, i, 'TAKEOVER')) mode = 'takeover';
+    else if (isWord(args, i, 'FORCE')) mode = mode === 'takeover' ? mode : 'force';
+    else if (isFromPrimary && isWord(args, i, 'REPLICAID') && i + 1 < args.count) {
+      isForOther = latin1Of(args, ++i) !== topology.idOf(topology.self);
+    } else {
+      context.error(SYNTAX_ERROR);
+      return;
+    }
+  }
+  if (!isFromPrimary) {
+    order(cluster, context, reply, { kind: 'failover', mode });
     return;
   }
-  if (args.count === 2) order(cluster, context, reply, { kind: 'failover', mode: 'graceful' });
-  else if (isWord(args, 2, 'FORCE')) {
-    order(cluster, context, reply, { kind: 'failover', mode: 'force' });
-  } else if (isWord(args, 2, 'TAKEOVER')) {
-    order(cluster, context, reply, { kind: 'failover', mode: 'takeover' });
-  } else context.error(SYNTAX_ERROR);
+  // slotmesh gives no such order, so one in its stream is an old one that it passes on.
+  const isOld = topology.hasStatus(topology.primaryOf(topology.self), StatusBit.leaseAware);
+  // A refusal changes no data, so it must not stall the replica.
+  if (!isForOther && !isOld)
+    context.ordering(() => cluster.execute({ kind: 'failover', mode, isFromPrimary }));
+  reply.simple('OK');
 });

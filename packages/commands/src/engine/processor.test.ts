@@ -235,7 +235,7 @@ test('SHUTDOWN asks the server to end and answers nothing', () => {
   expect(client.run('SHUTDOWN', 'nosave', 'NOW', 'FORCE')).toBe('');
   expect(client.run('SHUTDOWN', 'SAVE')).toBe('');
   expect(client.run('SHUTDOWN', 'SAFE')).toBe('');
-  expect(client.run('SHUTDOWN', 'FAILOVER')).toMatch(/^-ERR SHUTDOWN FAILOVER is not supported/);
+  expect(client.run('SHUTDOWN', 'FAILOVER')).toMatch(/^-ERR SHUTDOWN FAILOVER is only supported/);
   expect(node.calls).toEqual([
     'shutdown default now=false force=false',
     'shutdown nosave now=true force=true',

@@ -81,6 +81,8 @@ export interface ClusterPort {
   readonly linksBufferLimitExceeded: number;
   /** Why nodes.conf cannot be saved; null or missing if it can. */
   readonly saveError?: string | null;
+  /** `run_id` of INFO. Missing: CLUSTERSCAN takes the node id to recognize its own cursors. */
+  readonly runId?: string;
   /** What has happened lately. Missing: CLUSTER EVENTS is refused. */
   readonly events?: ClusterEvents;
 

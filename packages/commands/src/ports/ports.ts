@@ -209,6 +209,10 @@ export interface ShutdownRequest {
   readonly save: 'default' | 'save' | 'nosave';
   readonly now: boolean;
   readonly force: boolean;
+  /** Refuse to end while this node has slots, unless `force`. */
+  readonly safe?: boolean;
+  /** First let a replica take this primary's place. */
+  readonly failover?: boolean;
 }
 
 /** A command has thrown an error that is a bug of this server. */

@@ -62,23 +62,20 @@ export function shutdownCommand(
     else context.error('ERR No shutdown in progress.');
     return;
   }
-  if ((options & FAILOVER) !== 0) {
-    context.error('ERR SHUTDOWN FAILOVER is not supported by this server');
+  if ((options & FAILOVER) !== 0 && cluster === null) {
+    context.error('ERR SHUTDOWN FAILOVER is only supported in cluster mode.');
     return;
   }
   if (context.server.isBusy && (options & NOSAVE) === 0) {
     context.error(busyText(context.server));
     return;
   }
-  const ownedSlots = cluster === null ? 0 : cluster.topology.slotsOf(cluster.topology.self).count;
-  if ((options & SAFE) !== 0 && ownedSlots > 0) {
-    context.error(`ERR SHUTDOWN SAFE refused: this node serves ${ownedSlots} hash slots`);
-    return;
-  }
   const request: ShutdownRequest = {
     save: (options & SAVE) !== 0 ? 'save' : (options & NOSAVE) !== 0 ? 'nosave' : 'default',
     now: (options & NOW) !== 0,
     force: (options & FORCE) !== 0,
+    safe: (options & SAFE) !== 0,
+    failover: (options & FAILOVER) !== 0,
   };
   answerWhenDone(context, (done) => {
     const failed = (): void => done('ERR Errors trying to SHUTDOWN. Check logs.');

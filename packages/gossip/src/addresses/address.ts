@@ -78,6 +78,7 @@ export function loseAddress(context: GossipContext, node: NodeIndex): void {
   topology.setAddress(node, hasName ? { ...topology.addressOf(node), host: '' } : NOWHERE);
   context.dropOutboundLink(node);
   dirty.save = true;
+  context.notice({ kind: 'addressLost', id: topology.idOf(node) });
 }
 
 /**

@@ -226,13 +226,9 @@ function isReplaced(
  *    A.
  *
  * A gets one UPDATE, about the first owner with a greater config epoch. Its next message brings the
- * next one.
+ * next one. Returns that owner, or {@link NO_NODE} if the claim is not outdated.
  */
-export function answerStaleClaim(
-  context: GossipContext,
-  sender: NodeIndex,
-  header: BusHeader,
-): void {
+function answerStaleClaim(context: GossipContext, sender: NodeIndex, header: BusHeader): NodeIndex {
   const { topology } = context;
   const marked = topology.relinquishedSlots;
   let asked: NodeIndex = NO_NODE;
@@ -244,8 +240,22 @@ export function answerStaleClaim(
     // A claim of this node that is not on disk yet must not be told.
     if (owner === topology.self && context.savedClaim.toRepeat !== null) continue;
     sendUpdate(context, sender, owner);
-    return;
+    return owner;
   }
+  return NO_NODE;
+}
+
+/** A candidate whose claim is outdated gets no vote. Its primary may be dead, so no other node would tell it why. */
+export function correctCandidate(
+  context: GossipContext,
+  candidate: NodeIndex,
+  header: BusHeader,
+): void {
+  const { topology } = context;
+  const owner = answerStaleClaim(context, candidate, header);
+  if (owner === NO_NODE) return;
+  const ownerId = topology.idOf(owner);
+  context.notice({ kind: 'candidateCorrected', id: topology.idOf(candidate), ownerId });
 }
 
 function sendUpdate(context: GossipContext, receiver: NodeIndex, owner: NodeIndex): void {

@@ -37,8 +37,9 @@ import { ClusterBus } from './bus.ts';
 import { BUS_CODEC } from './bus-link.ts';
 import type { ByteCounts } from './byte-counts.ts';
 import { CLUSTER_OPTION_NAMES, clusterOptions } from './cluster-options.ts';
+import { Departure } from './departure.ts';
 import { EventFeed } from './event-feed.ts';
-import { wordNotice } from './notices.ts';
+import { namesIn, wordNotice } from './notices.ts';
 import { Outbox, type OutboxActions } from './outbox.ts';
 import type { TableFile } from './table-file.ts';
 
@@ -82,7 +83,9 @@ export interface ClusterNodeParts {
 export class ClusterNode implements ClusterPort, Stage {
   readonly bus: ClusterBus;
   readonly core: ClusterCore;
+  readonly departure: Departure;
   readonly events: EventFeed;
+  readonly runId: string;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;
@@ -96,6 +99,7 @@ export class ClusterNode implements ClusterPort, Stage {
 
   constructor(parts: ClusterNodeParts) {
     this.#parts = parts;
+    this.runId = parts.runId;
     const { host, config, log, clocks, turn, topology, random, facts, instruments } = parts;
     this.#saveFailures = new RepeatFilter(host.time);
     this.events = new EventFeed(parts.runId, host.time);
@@ -123,6 +127,15 @@ export class ClusterNode implements ClusterPort, Stage {
       isMember: (link) => this.core.isLinkOfMember(link),
       strangersMax: () => Math.max(1, Math.floor(config.number('maxclients') * STRANGERS_SHARE)),
     });
+    this.departure = new Departure({
+      core: this.core,
+      log,
+      execute: (command) => this.execute(command),
+      later: (task) =>
+        host.time.soon(() => {
+          if (!this.#isClosed) parts.guard.run('shutting down', task);
+        }),
+    });
     this.#outbox = new Outbox({
       save: () => this.#save(),
       link: (effect) => {
@@ -141,7 +154,7 @@ export class ClusterNode implements ClusterPort, Stage {
         parts.heartbeat.noteEvent();
         instruments.cluster?.noticed(notice);
         this.events.add(notice);
-        const [level, line] = wordNotice(notice);
+        const [level, line] = wordNotice(notice, namesIn(topology));
         log[level](line);
       },
       role: (effect) => {
@@ -318,6 +331,7 @@ export class ClusterNode implements ClusterPort, Stage {
     this.#parts.instruments.cluster?.settled();
     this.#outbox.flush();
     this.#parts.settled?.();
+    this.departure.settled();
   }
 
   // ---- what commands ask -------------------------------------------------------------------------------------------

@@ -1,4 +1,4 @@
-// The cluster's notices as log lines. Where redis-server has a line for the same event that tools read, it is that line.
+// The cluster's notices as log lines. Where Redis and Valkey have a line for the same event that alerts look for, it is that line.
 
 import type {
   ClusterNotice,
@@ -8,43 +8,71 @@ import type {
   VoteRefusal,
 } from '@slotmesh/cluster-core';
 import { unreachable } from '@slotmesh/machine';
-import type { NodeAddress } from '@slotmesh/topology';
+import { NO_NODE, type NodeAddress, type Topology } from '@slotmesh/topology';
 import type { LogLevel } from '../host.ts';
 
+/** Makes the text for a node from its id. */
+type Namer = (id: string) => string;
+
+/** Adds `cluster-announce-human-nodename` to an id, or else the node's address. */
+export function namesIn(topology: Topology): Namer {
+  return (id) => {
+    const node = topology.find(id);
+    if (node === NO_NODE) return id;
+    // The name comes from another machine, and must not start a line of its own.
+    const nodename = topology.labelsOf(node).nodename.replace(/\p{Cc}/gu, '?');
+    const address = topology.addressOf(node);
+    return nodename === '' && address.host === '' ? id : `${id} (${nodename || place(address)})`;
+  };
+}
+
 /** How important a notice is, and its line. */
-export function wordNotice(notice: ClusterNotice): readonly [level: LogLevel, line: string] {
+export function wordNotice(
+  notice: ClusterNotice,
+  name: Namer = (id) => id,
+): readonly [level: LogLevel, line: string] {
   switch (notice.kind) {
     case 'nodeJoined':
       return ['notice', `Node ${notice.id} at ${place(notice.address)} is part of the cluster now`];
     case 'nodeForgotten':
-      return ['notice', `Node ${notice.id} was forgotten`];
+      return ['notice', `Node ${name(notice.id)} was forgotten`];
     case 'handshakeTimedOut':
       return ['verbose', `Handshake with ${place(notice.address)} timed out`];
     case 'nodePfail':
-      return ['debug', `*** NODE ${notice.id} possibly failing`];
+      return ['debug', `*** NODE ${name(notice.id)} possibly failing`];
     case 'nodeFailed':
       return notice.reporter === null
-        ? ['notice', `Marking node ${notice.id} as failing (quorum reached).`]
-        : ['notice', `FAIL message received from ${notice.reporter} about ${notice.id}`];
+        ? ['notice', `Marking node ${name(notice.id)} as failing (quorum reached).`]
+        : ['notice', `FAIL message received from ${name(notice.reporter)} about ${name(notice.id)}`];
     case 'nodeRecovered':
       return [
         'notice',
         notice.wasReplica
-          ? `Clear FAIL state for node ${notice.id}: replica or primary without slots is reachable again.`
-          : `Clear FAIL state for node ${notice.id}: is reachable again and nobody is serving its slots after some time.`,
+          ? `Clear FAIL state for node ${name(notice.id)}: replica or primary without slots is reachable again.`
+          : `Clear FAIL state for node ${name(notice.id)}: is reachable again and nobody is serving its slots after some time.`,
       ];
     case 'failureReported':
-      return ['verbose', `Node ${notice.reporter} reported node ${notice.id} as not reachable.`];
+      return ['verbose', `Node ${name(notice.reporter)} reported node ${name(notice.id)} as not reachable.`];
     case 'failureReportWithdrawn':
-      return ['verbose', `Node ${notice.reporter} reported node ${notice.id} is back online.`];
+      return ['verbose', `Node ${name(notice.reporter)} reported node ${name(notice.id)} is back online.`];
     case 'addressChanged':
-      return ['notice', `Address updated for node ${notice.id}, now ${place(notice.address)}`];
+      return ['notice', `Address updated for node ${name(notice.id)}, now ${place(notice.address)}`];
+    case 'addressLost':
+      return [
+        'notice',
+        `PONG contains mismatching sender ID: another node has the address of ${name(notice.id)}`,
+      ];
+    case 'candidateCorrected':
+      return [
+        'verbose',
+        `Node ${name(notice.id)} has old slots configuration, sending an UPDATE message about ${name(notice.ownerId)}`,
+      ];
     case 'ownAddressLearned':
       return ['notice', `IP address for this node updated to ${notice.host}`];
     case 'epochCollision':
       return [
         'verbose',
-        `WARNING: configEpoch collision with node ${notice.id}. configEpoch set to ${notice.configEpoch}`,
+        `WARNING: configEpoch collision with node ${name(notice.id)}. configEpoch set to ${notice.configEpoch}`,
       ];
     case 'epochRenewed':
       return [
@@ -52,11 +80,11 @@ export function wordNotice(notice: ClusterNotice): readonly [level: LogLevel, li
         `Voters had voted against this node, and nobody has replaced it: configEpoch set to ${notice.configEpoch}`,
       ];
     case 'slotsTaken':
-      return ['notice', `Node ${notice.by} claims ${notice.slots.length} slots of others`];
+      return ['notice', `Node ${name(notice.by)} claims ${notice.slots.length} slots of others`];
     case 'slotsDefended':
       return [
         'warning',
-        `Node ${notice.id} came back and claimed slots of this node, which had replaced it. Keeping them with configEpoch ${notice.configEpoch}`,
+        `Node ${name(notice.id)} came back and claimed slots of this node, which had replaced it. Keeping them with configEpoch ${notice.configEpoch}`,
       ];
     case 'twinFound': {
       const what = notice.standsAside
@@ -69,6 +97,10 @@ export function wordNotice(notice: ClusterNotice): readonly [level: LogLevel, li
       return ['warning', 'The other process with the id of this node does not answer any more'];
     case 'stateChanged':
       return ['warning', `Cluster state changed: ${notice.state}`];
+    case 'clusterDown':
+      return ['warning', `Cluster is currently down: ${DOWN_REASONS[notice.reason]}`];
+    case 'lastSlotLost':
+      return ['notice', 'My last slot is gone. I am now an empty primary.'];
     case 'dataMissing':
       return [
         'warning',
@@ -99,18 +131,18 @@ export function wordNotice(notice: ClusterNotice): readonly [level: LogLevel, li
         `I have keys for ${notice.slots.length} slots that are assigned to other nodes, the first is ${notice.slots[0]}. Deleting them.`,
       ];
     default:
-      return wordFailover(notice);
+      return wordFailover(notice, name);
   }
 }
 
-function wordFailover(notice: FailoverNotice): readonly [level: LogLevel, line: string] {
+function wordFailover(notice: FailoverNotice, name: Namer): readonly [level: LogLevel, line: string] {
   switch (notice.kind) {
     case 'failoverObstacle':
       return ['warning', `Currently unable to failover: ${OBSTACLES[notice.obstacle]}`];
     case 'electionScheduled':
       return [
         'notice',
-        `Start of election delayed for ${notice.delayMs} milliseconds (rank #${notice.rank}, offset ${notice.offset}).`,
+        `Start of election delayed for ${notice.delayMs} milliseconds (rank #${notice.rank}, primary rank #${notice.shardRank ?? 0}, offset ${notice.offset}).`,
       ];
     case 'electionRankUpdated':
       return [
@@ -124,23 +156,29 @@ function wordFailover(notice: FailoverNotice): readonly [level: LogLevel, line: 
     case 'configEpochTaken':
       return ['notice', `configEpoch set to ${notice.configEpoch} after successful failover`];
     case 'voteGranted':
-      return ['notice', `Failover auth granted to ${notice.id} for epoch ${notice.epoch}`];
+      return ['notice', `Failover auth granted to ${name(notice.id)} for epoch ${notice.epoch}`];
     case 'voteRefused':
       return [
         notice.reason === 'votedRecently' ? 'debug' : 'warning',
-        `Failover auth denied to ${notice.id}: ${refusalText(notice)}`,
+        `Failover auth denied to ${name(notice.id)}: ${refusalText(notice)}`,
       ];
     case 'voteDeferred':
-      return ['verbose', `Failover auth deferred for ${notice.id}: ${refusalText(notice)}`];
+      return ['verbose', `Failover auth deferred for ${name(notice.id)}: ${refusalText(notice)}`];
     case 'voteMemoryRegained':
       return [
         'notice',
         `A majority was heard: this node votes again, in epochs after ${notice.epoch}`,
       ];
     case 'manualFailoverAccepted':
-      return ['notice', MANUAL_FAILOVERS[notice.mode]];
+      return notice.isFromPrimary
+        ? ['notice', 'Forced failover primary request accepted: the primary shuts down.']
+        : ['notice', MANUAL_FAILOVERS[notice.mode]];
+    case 'successorInvited':
+      return ['notice', `Perform auto failover to replica ${name(notice.id)} on shutdown.`];
+    case 'noSuccessor':
+      return ['warning', 'Unable to find a replica to perform the auto failover on shutdown.'];
     case 'manualFailoverRequested':
-      return ['notice', `Manual failover requested by replica ${notice.id}.`];
+      return ['notice', `Manual failover requested by replica ${name(notice.id)}.`];
     case 'manualFailoverOffsetReceived':
       return [
         'notice',
@@ -153,7 +191,7 @@ function wordFailover(notice: FailoverNotice): readonly [level: LogLevel, line: 
     case 'circleLeft':
       return [
         'warning',
-        `Node ${notice.id} and this one follow each other. Reconfiguring myself as a master without slots.`,
+        `Node ${name(notice.id)} and this one follow each other. Reconfiguring myself as a master without slots.`,
       ];
     case 'reconfigured':
       return ['notice', reconfigurationText(notice)];
@@ -161,6 +199,11 @@ function wordFailover(notice: FailoverNotice): readonly [level: LogLevel, line: 
       return unreachable(notice);
   }
 }
+
+const DOWN_REASONS = {
+  minority: 'I am part of a minority partition.',
+  slotNotServed: 'At least one hash slot is not served by any available node.',
+} as const;
 
 const OBSTACLES: Readonly<Record<FailoverObstacle, string>> = {
   dataAge:
@@ -197,7 +240,7 @@ function refusalText(refusal: VoteRefusal): string {
     case 'votedRecently':
       return `can't vote about this master before ${refusal.remainingMs} milliseconds`;
     case 'slotEpoch':
-      return `slot ${refusal.slot} epoch (${refusal.slotEpoch}) > reqEpoch (${refusal.requestEpoch})`;
+      return `slot ${refusal.slot} epoch (${refusal.slotEpoch}) > reqConfigEpoch (${refusal.requestEpoch})`;
     case 'leaseOpen':
       return `its master may count on my answer for another ${refusal.remainingMs} milliseconds`;
     case 'justStarted':
@@ -214,14 +257,15 @@ function refusalText(refusal: VoteRefusal): string {
 function reconfigurationText({
   reason,
   id,
+  formerId,
 }: Extract<FailoverNotice, { readonly kind: 'reconfigured' }>): string {
   switch (reason) {
     case 'slotsTaken':
       return `Configuration change detected. Reconfiguring myself as a replica of ${id}`;
     case 'subReplica':
-      return `I'm a sub-replica! Reconfiguring myself as a replica of grandmaster ${id}`;
+      return `I'm a sub-replica! Reconfiguring myself as a replica of ${id} from ${formerId}`;
     case 'migration':
-      return `Migrating to orphaned master ${id}`;
+      return `Migrating to orphaned primary ${id}`;
     case 'shard':
       return `My shard has another master by now. Reconfiguring myself as a replica of ${id}`;
     default:

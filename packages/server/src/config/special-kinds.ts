@@ -1,7 +1,7 @@
 // Directives whose values have a form of their own.
 
 import { quoteArgument, quoteIfNeeded } from '@slotmesh/conf-file';
-import { DirectiveError, type Kind, UnsupportedValueError } from './directive.ts';
+import { DirectiveError, type Kind } from './directive.ts';
 import { formatMemory, type KindAndStandard, parseMemory } from './kinds.ts';
 
 function many(parse: Kind['parse'], lines: Kind['lines']): Kind {
@@ -188,21 +188,14 @@ export function percentiles(standard: string): KindAndStandard {
 
 /** shutdown-on-sigterm and -sigint: one or more of the flags. */
 export function shutdownFlags(): KindAndStandard {
-  const names = ['default', 'save', 'nosave', 'now', 'force', 'failover'];
+  const names = ['default', 'save', 'nosave', 'now', 'force', 'safe', 'failover'];
   const parse: Kind['parse'] = (args) => {
     const flags = args.map((argument) => argument.toLowerCase());
     if (flags.some((flag) => !names.includes(flag)) || flags.length === 0) {
-      throw new DirectiveError(
-        `argument(s) must be one of the following: ${names.slice(0, -1).join(', ')}`,
-      );
+      throw new DirectiveError(`argument(s) must be one of the following: ${names.join(', ')}`);
     }
     if (flags.includes('save') && flags.includes('nosave')) {
       throw new DirectiveError("shutdown options SAVE and NOSAVE can't be used simultaneously");
-    }
-    if (flags.includes('failover')) {
-      throw new UnsupportedValueError(
-        'failover is not supported here: run `slotmesh failover` before the node is stopped',
-      );
     }
     const set = names.filter((name) => name !== 'default' && flags.includes(name));
     return set.length === 0 ? 'default' : set.join(' ');

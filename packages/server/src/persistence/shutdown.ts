@@ -14,7 +14,14 @@ const POLL_MS = 20;
 /** What the words of `shutdown-on-sigterm` and `shutdown-on-sigint` ask for. */
 export function shutdownRequest(words: readonly string[]): ShutdownRequest {
   const save = words.includes('save') ? 'save' : words.includes('nosave') ? 'nosave' : 'default';
-  return { save, now: words.includes('now'), force: words.includes('force') };
+  const has = (word: string): boolean => words.includes(word);
+  return {
+    save,
+    now: has('now'),
+    force: has('force'),
+    safe: has('safe'),
+    failover: has('failover'),
+  };
 }
 
 export interface ShutdownParts {

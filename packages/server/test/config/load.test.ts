@@ -50,7 +50,6 @@ describe('a value that cannot be honoured', () => {
   it.each([
     ['import-mode', 'yes'],
     ['locale-collate', 'de_DE'],
-    ['shutdown-on-sigterm', 'failover'],
   ])('is refused by a file and by CONFIG SET: %s %s', (name, value) => {
     expect(() => loaded(`${name} ${value}`)).toThrow(ConfigFileError);
     expect(new Config().set([[name, value]]).kind).toBe('failed');

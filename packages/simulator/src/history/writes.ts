@@ -186,7 +186,7 @@ export class Writes implements Observer {
   executed(node: SimNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
     if (!ok) return;
     if (command.kind === 'failover') this.#manual.set(node, command.mode);
-    if (command.kind === 'replicate' || command.kind === 'reset') this.#manual.delete(node);
+    if (['replicate', 'detach', 'reset'].includes(command.kind)) this.#manual.delete(node);
     if (command.kind === 'setSlot' && command.mode === 'do') this.#setSlot(node, command);
     this.#take(node, slotsTaken(node, command));
     if (command.kind === 'endHandover' && command.isTargetLost) this.#keep(node, command.slots);

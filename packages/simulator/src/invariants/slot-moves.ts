@@ -64,7 +64,12 @@ function claimOf(message: BusMessage, topology: Topology): Claim | null {
   }
   if (message.kind !== 'ping' && message.kind !== 'pong' && message.kind !== 'meet') return null;
   const { sender: id, configEpoch, currentEpoch, slots, replicaOf } = message.header;
-  return replicaOf !== null || currentEpoch < epochOf(id) ? null : { id, configEpoch, slots };
+  if (currentEpoch < epochOf(id)) return null;
+  if (replicaOf === null) return { id, configEpoch, slots };
+  // A former primary speaks for its successor, about its own slots.
+  const row = topology.find(id);
+  const isOwner = row !== NO_NODE && slots.count > 0 && topology.slotsOf(row).equals(slots);
+  return isOwner ? { id: replicaOf, configEpoch, slots } : null;
 }
 
 /** A row of a table. Slot sets are immutable, so the same object means the same slots. */

@@ -119,8 +119,8 @@ export interface SimNode {
   start(place?: Place): boolean;
   /** Ends the process. No effect if there is none. */
   stop(end: End, dice: Dice): void;
-  /** SIGTERM. */
-  shutDown(dice: Dice): void;
+  /** SIGTERM. `failover`: as with `shutdown-on-sigterm failover`. */
+  shutDown(dice: Dice, failover?: boolean): void;
   pause(): void;
   /** Undoes one {@link pause}. After the last one, timers fire first, then the node handles the input that has waited. */
   resume(): void;

@@ -214,9 +214,10 @@ function replyOf(error: string): ClientReply {
 }
 
 type Subcommands = {
-  readonly [K in Exclude<OperatorCommand['kind'], `${string}Handover` | 'takeSlots' | 'setSlot'>]: (
-    command: Extract<OperatorCommand, { readonly kind: K }>,
-  ) => string[];
+  readonly [K in Exclude<
+    OperatorCommand['kind'],
+    `${string}Handover` | 'takeSlots' | 'setSlot' | 'seekSuccessor'
+  >]: (command: Extract<OperatorCommand, { readonly kind: K }>) => string[];
 };
 
 /** The commands of operators as they are typed, behind CLUSTER. Nodes give some orders themselves, and tools send SETSLOT. */
@@ -228,6 +229,7 @@ const SUBCOMMANDS: Subcommands = {
   flushSlots: () => ['FLUSHSLOTS'],
   reset: ({ hard }) => ['RESET', hard ? 'HARD' : 'SOFT'],
   replicate: ({ id }) => ['REPLICATE', id],
+  detach: () => ['REPLICATE', 'NO', 'ONE'],
   failover: ({ mode }) => ['FAILOVER', ...(mode === 'graceful' ? [] : [mode])],
   bumpEpoch: () => ['BUMPEPOCH'],
   setConfigEpoch: ({ epoch }) => ['SET-CONFIG-EPOCH', `${epoch}`],

@@ -222,11 +222,11 @@ export class SimulatedNode implements SimNode {
     tell('stopped', this, end);
   }
 
-  shutDown(dice: Dice): void {
+  shutDown(dice: Dice, failover = false): void {
     if (!this.isUp || this.isPaused || this.isShuttingDown) return;
     this.isShuttingDown = true;
     const { life } = this;
-    this.server.stop({ save: 'save', now: false, force: false }, (hasEnded) => {
+    this.server.stop({ save: 'save', now: false, force: false, failover }, (hasEnded) => {
       if (this.life !== life) return;
       this.isShuttingDown = false;
       if (hasEnded) this.stop('killed', dice);

@@ -66,6 +66,8 @@ export const OPERATOR_COMMANDS: Commands = {
     return who.flatMap((index) => order(stage, index, { kind: 'replicate', id }));
   }),
 
+  detach: command([NODE], (stage, who) => order(stage, who, { kind: 'detach' })),
+
   failover: command([NODE, optional(oneOf('force', 'takeover'), 'graceful')], (stage, who, mode) =>
     order(stage, who, { kind: 'failover', mode }),
   ),
@@ -74,8 +76,8 @@ export const OPERATOR_COMMANDS: Commands = {
     for (const node of stage.nodes(who)) node.configure({ nodeTimeoutMs: stage.ms(timeout) });
   }),
 
-  shutdown: command([NODE], (stage, who) => {
-    stage.live(who).shutDown(stage.dice);
+  shutdown: command([NODE, flag('failover')], (stage, who, failover) => {
+    stage.live(who).shutDown(stage.dice, failover);
   }),
 
   bgsave: command([NODES], (stage, who) => {
