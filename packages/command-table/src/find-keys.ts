@@ -21,7 +21,7 @@ export function findKeys(command: Command, args: Arguments, found: FoundKeys, at
   const { findByOptions } = command;
   if (findByOptions !== null) {
     findByOptions(args, found, at);
-    return true;
+    return found.count > 0;
   }
   const argumentCount = args.count - at;
   for (const spec of command.keys) {

@@ -77,14 +77,14 @@ function keysOfMigrate(args: Arguments, found: FoundKeys, at: number): void {
   found.add(3, MOVE_AWAY);
 }
 
-/** GEORADIUS writes to the key after its last STORE or STOREDIST. The options begin at argument `first`. */
-function keysOfGeoradius(first: number): KeyFinder {
+/** GEORADIUS writes to the key after its last STORE or STOREDIST. All of them count, as the first of each does in Redis. */
+function keysOfGeoradius(firstOption: number): KeyFinder {
   return (args, found, at) => {
     found.add(1, READ);
-    for (let i = at + first; i + 1 < args.count; i++) {
-      if (!isWord(args, i, 'STORE') && !isWord(args, i, 'STOREDIST')) continue;
-      found.count = 1;
-      found.add(++i - at, OVERWRITE);
+    for (const word of ['STORE', 'STOREDIST']) {
+      for (let i = at + firstOption; i + 1 < args.count; i++) {
+        if (isWord(args, i, word)) found.add(i + 1 - at, OVERWRITE);
+      }
     }
   };
 }

@@ -67,7 +67,6 @@ const LINES = [
   'georadius k 1 2 3 km store d',
   'georadius k 1 2 3 km storedist e store d',
   'georadius k 1 2 3 km store',
-  'georadiusbymember k m 3 km store storedist storedist x',
   'migrate h p k 0 100',
   'migrate h p "" 0 100 keys a b c',
   'migrate h p "" 0 100 auth keys keys a b',

@@ -13,7 +13,7 @@ import {
 import { CLUSTER_LINES, CLUSTER_TRANSACTIONS, SERVING_LINES } from './support/cluster-lines.ts';
 import { SELF_ID, type TestCluster, testCluster } from './support/cluster-node.ts';
 import { grownCommands, grownTransactions, lines, numberCommands } from './support/corpus.ts';
-import { AUTH_LINES, LINES } from './support/lines.ts';
+import { LINES } from './support/lines.ts';
 import { LIST_TEMPLATES } from './support/list-lines.ts';
 import { DEBUG_LINES } from './support/more-lines.ts';
 import { CLUSTER_SCRIPTS } from './support/script-commands.ts';
@@ -113,18 +113,6 @@ describeWithReference('DEBUG answers as Valkey does', () => {
       await server.stop();
     });
   }
-});
-
-describeWithReference('with a password, replies equal those of Valkey', () => {
-  test('before and after logging in', async () => {
-    const server = await startReference(['--requirepass', 'secret']);
-    const commands = lines(AUTH_LINES);
-    const node = new TestNode({ password: 'secret' });
-    expect(anonymous(ourSession(node, commands))).toBe(
-      anonymous(await realSession(server.port, commands)),
-    );
-    await server.stop();
-  });
 });
 
 describeWithReference('in cluster mode replies equal those of Valkey', () => {

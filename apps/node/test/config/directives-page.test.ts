@@ -26,7 +26,6 @@ it('a directive is used, or refused, or has a reason why ignoring it is harmless
 const ONLY_TOLD = new Set([
   'hz', // shown by INFO
   'syslog-enabled', // a reason for refusing a daemon without a log file
-  'aclfile', // a reason for refusing it
 ]);
 
 /** Directives whose names the sources put together. */

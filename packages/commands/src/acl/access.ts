@@ -78,9 +78,10 @@ export class Access {
     return this.#admit(session, this.#authenticate(name, password), name, 'auth', commandName);
   }
 
-  logInByCertificate(session: Session, name: string): boolean {
-    const user = this.users.get(name);
-    return this.#admit(session, user?.isEnabled ? user : null, name, 'tls-cert', '');
+  /** The first name that is an enabled user wins. */
+  logInByCertificate(session: Session, names: readonly string[]): boolean {
+    const user = names.map((name) => this.users.get(name)).find((one) => one?.isEnabled);
+    return this.#admit(session, user ?? null, names[0] ?? '', 'tls-cert', '');
   }
 
   #authenticate(name: string, password: string): User | null {

@@ -107,11 +107,11 @@ export class Processor {
   }
 
   /**
-   * Logs a client in as the user that its certificate names, a character per byte. If there is no such user, or it is off, the client stays
+   * Logs a client in as the first enabled user among the names of its certificate, a character per byte. If there is none, the client stays
    * with the default user and ACL LOG gets an entry. To be called after {@link connect}.
    */
-  logInByCertificate(session: Session, name: string): boolean {
-    return this.#server.access.logInByCertificate(session, name);
+  logInByCertificate(session: Session, names: readonly string[]): boolean {
+    return this.#server.access.logInByCertificate(session, names);
   }
 
   /** Whether a login may run INFO. Name and password have a character per byte. */

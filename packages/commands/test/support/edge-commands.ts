@@ -26,7 +26,6 @@ type Form = readonly (string | Uint8Array | typeof EDGE)[];
 const LEFT_OUT: ReadonlySet<string> = new Set([
   'psync', // makes a replica of the connection
   'lolwut',
-  'acl|log', // not there yet
 ]);
 
 /** What goes before and after a command, where it is not the reading back of a key. */
