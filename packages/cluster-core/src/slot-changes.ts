@@ -118,7 +118,7 @@ export class SlotChanges {
     if (unknown !== null) return unknown;
     if (topology.isReplica(node)) return 'Target node is not a master';
     // redis-server accepts this, and then sends clients from the node to itself.
-    if (state !== 'node' && node === self) return 'The other node of an open slot is this node';
+    if (state !== 'node' && node === self) return 'Target node is myself';
     if (state === 'node' && isOwn && node !== self && facts.keyCountInSlot(slot) > 0) {
       return (
         `Can't assign hashslot ${slot} to a different node while I still hold keys for this ` +

@@ -105,7 +105,11 @@ export type {
   ReplicationFacts,
   ReplicationFeed,
 } from './ports/replication-port.ts';
-export type { SlotExportPort, SlotMigrationFacts } from './ports/slot-export-port.ts';
+export type {
+  SlotExportPort,
+  SlotExportStep,
+  SlotMigrationFacts,
+} from './ports/slot-export-port.ts';
 export type {
   KeyTransferOutcome,
   KeyTransferRequest,

@@ -1,6 +1,8 @@
 // Evicts keys when memory is short, in the way of Redis: draws a few random keys, adds them to a pool of the sixteen best
 // candidates, and evicts the best one. volatile-ttl needs no random keys, because the expiry heap knows the earliest
 // expiry. The random policies need no pool.
+//
+// Keys of hidden slots are not evicted: a migration that brings them would end with keys missing.
 
 import { type HashKey, KeyProbe, sameBytes } from '@slotmesh/arena';
 import { type MemoryLimit, NO_EXPIRY } from './keyspace.ts';
@@ -9,6 +11,8 @@ import type { MemoryDatabase } from './memory-database.ts';
 const POOL_SIZE = 16;
 /** Keys that one call evicts at most: about a millisecond. */
 const EVICTED_PER_CALL = 256;
+/** A database in which so many draws hit hidden keys counts as empty. */
+const HIDDEN_DRAWS_MAX = 256;
 
 interface Candidate {
   readonly database: MemoryDatabase;
@@ -56,7 +60,7 @@ export class Evictor {
       case 'volatile-random':
         return this.#evictRandom(policy === 'volatile-random');
       case 'volatile-ttl':
-        return this.#evictSoonest();
+        return this.#evictSoonest(samples);
       default:
         return this.#evictBest(policy.startsWith('volatile'), policy.endsWith('lfu'), samples);
     }
@@ -74,18 +78,25 @@ export class Evictor {
     return false;
   }
 
-  #evictSoonest(): boolean {
+  #evictSoonest(samples: number): boolean {
     let first: MemoryDatabase | null = null;
+    let firstRef = 0;
     let time = Number.POSITIVE_INFINITY;
     for (const database of this.#databases) {
-      const { heap } = database.store.entries;
-      if (heap.size === 0 || heap.timeAt(0) >= time) continue;
-      first = database;
-      time = heap.timeAt(0);
+      const { entries } = database.store;
+      if (entries.heap.size === 0) continue;
+      const top = entries.heap.refAt(0);
+      const isSampled = isHidden(database, top);
+      for (let i = 0; i < (isSampled ? samples : 1); i++) {
+        const ref = isSampled ? this.#draw(database, true) : top;
+        if (ref === 0 || Number(entries.expireAtMsOf(ref)) >= time) continue;
+        first = database;
+        firstRef = ref;
+        time = Number(entries.expireAtMsOf(ref));
+      }
     }
-    if (first === null) return false;
-    first.evict(first.store.entries.heap.refAt(0));
-    return true;
+    first?.evict(firstRef);
+    return first !== null;
   }
 
   #evictBest(onlyExpiring: boolean, byFrequency: boolean, samples: number): boolean {
@@ -109,7 +120,15 @@ export class Evictor {
     }
   }
 
-  #draw({ store }: MemoryDatabase, onlyExpiring: boolean): number {
+  #draw(database: MemoryDatabase, onlyExpiring: boolean): number {
+    for (let i = 0; i < HIDDEN_DRAWS_MAX; i++) {
+      const ref = this.#drawAny(database, onlyExpiring);
+      if (ref === 0 || !isHidden(database, ref)) return ref;
+    }
+    return 0;
+  }
+
+  #drawAny({ store }: MemoryDatabase, onlyExpiring: boolean): number {
     if (!onlyExpiring) return store.index.drawEntry(this.#random);
     const { heap } = store.entries;
     return heap.size === 0 ? 0 : heap.refAt(this.#random() % heap.size);
@@ -138,8 +157,12 @@ export class Evictor {
     this.#probe.read(key, 0, key.length);
     const ref = index.locate(slot, this.#probe);
     if (ref === 0 || (onlyExpiring && entries.expireAtMsOf(ref) === NO_EXPIRY)) return 0;
-    return ref;
+    return isHidden(database, ref) ? 0 : ref;
   }
+}
+
+function isHidden({ hiddenSlots, store }: MemoryDatabase, ref: number): boolean {
+  return hiddenSlots.count > 0 && hiddenSlots.has(store.entries.slotOf(ref));
 }
 
 function isSame(a: Uint8Array, b: Uint8Array): boolean {

@@ -26,7 +26,7 @@ export interface Database {
   /**
    * Slots whose keys are on their way to this node: `size`, `randomKey`, `forEachKey` and scans of all slots leave them out.
    * Methods that get a slot find their keys. {@link Keyspace.expireCycle} deletes none of them, because the node that they come from decides
-   * when they expire.
+   * when they expire. They are not evicted either.
    */
   hiddenSlots: SlotSet;
   /** Number of keys. Includes expired keys that were not deleted yet. */

@@ -37,6 +37,7 @@ export class MemoryNode {
   readonly address: string;
   /** The port for clients with which servers start. */
   readonly port: number;
+  readonly #edited: Record<string, string> = {};
   readonly #parts: MemoryNodeParts;
   /** What is on the machine's disk. It outlives the servers. */
   readonly disk: MemoryDisk = newDisk();
@@ -68,6 +69,11 @@ export class MemoryNode {
     return this.#process !== null && !this.#process.isPaused;
   }
 
+  /** Changes directives for the next start, as an edit of its configuration file would. */
+  configure(directives: Readonly<Record<string, string>>): void {
+    Object.assign(this.#edited, directives);
+  }
+
   /** Starts a server with what is on the machine's disk. */
   start(done: (error: StartError | null) => void = () => undefined): void {
     if (this.isRunning) throw new Error(`a server runs on ${this.address} already`);
@@ -94,7 +100,7 @@ export class MemoryNode {
 
   #config(): Config {
     const config = new ServerConfig();
-    for (const [name, value] of Object.entries(this.#parts.directives)) {
+    for (const [name, value] of Object.entries({ ...this.#parts.directives, ...this.#edited })) {
       const directive = findDirective(name);
       if (directive === undefined) throw new Error(`there is no directive ${name}`);
       config.load(directive, [value]);

@@ -124,14 +124,14 @@ export {
   type KeyBatchVisitor,
   KeyBatchWriter,
 } from './atomic/key-batch.ts';
-export {
-  type SaveState,
-  SlotExport,
-  type SlotExportCluster,
-  type SlotExportOptions,
-  type SlotExportState,
-  type SlotSource,
-} from './atomic/slot-export.ts';
+export { SlotExport } from './atomic/slot-export.ts';
+export type {
+  SaveState,
+  SlotExportCluster,
+  SlotExportOptions,
+  SlotExportState,
+  SlotSource,
+} from './atomic/slot-export-contract.ts';
 export type { BackupFile, BackupFolder } from './backup/manifest.ts';
 export { MigrationCoordinator } from './coordinator/coordinator.ts';
 export { MigrationError, type MigrationErrorCode } from './coordinator/errors.ts';

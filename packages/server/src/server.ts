@@ -20,6 +20,7 @@ import { Guard } from './guard.ts';
 import { Heartbeat } from './heartbeat.ts';
 import type { Connection, ConnectionHandler, Host, Log, Service } from './host.ts';
 import { KeyTransfers } from './migration/key-transfers.ts';
+import { listConnection } from './migration/listed-connection.ts';
 import { SlotExports } from './migration/slot-exports.ts';
 import { metricsText, notReadyReason } from './monitoring.ts';
 import { AppendOnly } from './persistence/aof/append-only.ts';
@@ -169,6 +170,10 @@ export class Server implements ServerParts {
       host: this.security.hostFor('tls-replication'),
       cluster: () => this.#cluster as ClusterNode,
       readSlots: (slots) => this.processor.readSlots(slots),
+      listConnection: (connection, killed) => {
+        const entry = { id: this.clients.nextId(), nowMs: host.time.wallMs() };
+        return listConnection({ ...entry, processor: this.processor }, connection, killed);
+      },
     });
     this.#aclFile =
       config.text('aclfile') === '' ? null : new AclFile(options, this.path('aclfile'));

@@ -12,7 +12,7 @@ export type ClientFilter = (session: Session) => boolean;
 /** Reads the value at argument `i`, behind the filter's name. Returns the error if the value is wrong. */
 type FilterReader = (args: Arguments, i: number, context: CommandContext) => ClientFilter | string;
 
-type ClientType = 'normal' | 'replica' | 'primary' | 'pubsub';
+type ClientType = 'normal' | 'replica' | 'primary' | 'pubsub' | 'migration';
 
 const TYPES: ReadonlyMap<string, ClientType> = new Map([
   ['normal', 'normal'],
@@ -108,6 +108,8 @@ function byType(args: Arguments, i: number): ClientFilter | string {
 function typeOf(session: Session): ClientType {
   if (session.isPrimaryLink) return 'primary';
   if (session.isReplica) return 'replica';
+  // No filter has this type, so that CLIENT KILL TYPE normal does not end a migration of slots.
+  if (session.migrationLink !== null) return 'migration';
   return session.subscriptionCount > 0 ? 'pubsub' : 'normal';
 }
 

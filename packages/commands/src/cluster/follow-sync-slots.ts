@@ -29,7 +29,9 @@ export function followSyncSlots({ server }: CommandContext, args: Arguments): vo
     shardImports.add({ name: latin1Of(args, valueAt(args, 'NAME')), slots });
   } else if (step === 'FINISH') {
     const isSuccess = isWord(args, valueAt(args, 'STATE'), 'SUCCESS');
-    shardImports.finish(latin1Of(args, valueAt(args, 'NAME')), isSuccess);
+    const messageAt = optionAt(args, 'MESSAGE');
+    const message = messageAt === null ? '' : latin1Of(args, messageAt);
+    shardImports.finish(latin1Of(args, valueAt(args, 'NAME')), isSuccess, message);
   } else if (step === 'CONF') followRedis(shardImports, args);
   else if (!PASSED_ON.has(step)) throw new SlotArgumentError(`unknown step '${step}'`);
 }
@@ -47,7 +49,13 @@ function followRedis(imports: ShardImports, args: Arguments): void {
 }
 
 /** The index of the argument behind a keyword. */
-function valueAt(args: Arguments, keyword: string): number {
+function optionAt(args: Arguments, keyword: string): number | null {
   for (let i = 3; i + 1 < args.count; i += 2) if (isWord(args, i, keyword)) return i + 1;
-  throw new SlotArgumentError(SYNTAX_ERROR);
+  return null;
+}
+
+function valueAt(args: Arguments, keyword: string): number {
+  const i = optionAt(args, keyword);
+  if (i === null) throw new SlotArgumentError(SYNTAX_ERROR);
+  return i;
 }

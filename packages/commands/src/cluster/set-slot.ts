@@ -31,8 +31,9 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
     return;
   }
   if (session.isPrimaryLink) noteInStream(server, change.slot, change.state);
-  else if (opensMovingSlot(context, change)) {
-    context.error(`ERR Slot ${change.slot} is being moved by CLUSTER MIGRATESLOTS`);
+  const refusal = session.isPrimaryLink ? null : atomicObstacle(context, change);
+  if (refusal !== null) {
+    context.error(refusal);
     return;
   }
   const replicas = server.replication?.slotFollowerCount ?? 0;
@@ -62,10 +63,11 @@ function watchImport(cluster: ClusterPort, change: SetSlot): () => string | null
   return () => (endsImport && !isImporting() && !isDone(cluster, change) ? IMPORT_ENDED : null);
 }
 
-/** Two migrations of one slot would each take a part of its keys. */
-function opensMovingSlot({ server }: CommandContext, { slot, state }: SetSlot): boolean {
-  if (state === 'importing') return server.slotImports.slots.has(slot);
-  return state === 'migrating' && (server.ports.exports?.slots.has(slot) ?? false);
+/** Two migrations of one slot would each take a part of its keys. Valkey refuses every SETSLOT then; here a slot can still be closed. */
+function atomicObstacle({ server }: CommandContext, { state }: SetSlot): string | null {
+  if (state !== 'importing' && state !== 'migrating') return null;
+  if (!server.slotImports.isEmpty) return 'ERR Slot import in progress.';
+  return (server.ports.exports?.slots.count ?? 0) > 0 ? 'ERR Slot export in progress.' : null;
 }
 
 function isDone({ topology }: ClusterPort, { slot, state, id }: SetSlot): boolean {
@@ -80,6 +82,10 @@ function changeOf(context: CommandContext, args: Arguments, mode: SetSlot['mode'
     return null;
   }
   const base = { kind: 'setSlot', slot, mode } as const;
+  if (args.count > 4 && isWord(args, args.count - 1, 'TIMEOUT')) {
+    context.error('ERR Missing timeout value');
+    return null;
+  }
   const isTimed = args.count > 5 && isWord(args, args.count - 2, 'TIMEOUT');
   const count = isTimed ? args.count - 2 : args.count;
   if (count === 4 && isWord(args, 3, 'STABLE')) return { ...base, state: 'stable', id: '' };
@@ -96,6 +102,8 @@ function timeoutOf(context: CommandContext, args: Arguments): number | null {
   if (args.count < 6) return REPLICATION_TIMEOUT_MS;
   const timeoutMs = integerOf(args, args.count - 1);
   if (timeoutMs !== null && timeoutMs >= 0) return Number(timeoutMs);
-  context.error('ERR timeout is not an integer or out of range');
+  context.error(
+    `ERR timeout is ${timeoutMs === null ? 'not an integer or out of range' : 'negative'}`,
+  );
   return null;
 }

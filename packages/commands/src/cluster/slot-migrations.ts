@@ -1,15 +1,19 @@
 // Atomic migrations of slots, with the commands and replies of Valkey 9. Theirs are MIGRATESLOTS, GETSLOTMIGRATIONS and
 // CANCELSLOTMIGRATIONS. Ours alone are PAUSESLOTMIGRATIONS and RESUMESLOTMIGRATIONS, and some fields of the replies.
 
-import { SlotSet } from '@slotmesh/crc16-slots';
-import type { Arguments } from '@slotmesh/resp';
+import { type SlotRange, SlotSet } from '@slotmesh/crc16-slots';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { NO_NODE } from '@slotmesh/topology';
 import { integerOf, isWord, printedOf } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
-import type { SlotExportPort, SlotMigrationFacts } from '../ports/slot-export-port.ts';
+import type {
+  SlotExportPort,
+  SlotExportStep,
+  SlotMigrationFacts,
+} from '../ports/slot-export-port.ts';
 import { slotAt } from './cluster-keys.ts';
 import { inCluster } from './cluster-views.ts';
 
@@ -25,6 +29,7 @@ export class SlotArgumentError extends Error {
 /** Reads pairs of slots from argument `first` on. Gives the slots, and the first argument that is no number. */
 export function slotRangesAt(args: Arguments, first: number): { slots: SlotSet; next: number } {
   let slots = SlotSet.EMPTY;
+  const earlier: SlotRange[] = [];
   let next = first;
   for (; next < args.count && integerOf(args, next) !== null; next += 2) {
     const start = slotAt(args, next);
@@ -40,8 +45,12 @@ export function slotRangesAt(args: Arguments, first: number): { slots: SlotSet; 
     }
     const range = SlotSet.fromRanges([{ start, end }]);
     if (range.intersects(slots)) {
-      throw new SlotArgumentError(`Slot range ${start}-${end} overlaps with a previous range.`);
+      const other = earlier.find((one) => one.start <= end && start <= one.end)!;
+      throw new SlotArgumentError(
+        `Slot range ${start}-${end} overlaps with previous range ${other.start}-${other.end}.`,
+      );
     }
+    earlier.push({ start, end });
     slots = slots.union(range);
   }
   if (slots.count === 0) throw new SlotArgumentError('No slot ranges specified');
@@ -82,9 +91,6 @@ export const clusterMigrateslotsCommand: CommandHandler = inCluster(
     answeringRefusals(context, () => {
       const refusal = refusalOfMigrations(cluster);
       if (refusal !== null) throw new SlotArgumentError(refusal);
-      if (context.server.databases.length > 1) {
-        throw new SlotArgumentError('MIGRATESLOTS needs cluster-databases 1');
-      }
       // All or nothing.
       for (const { slots, targetId } of movesOf(cluster, exports, args)) {
         exports.start(slots, targetId);
@@ -161,9 +167,30 @@ export const clusterResumeslotmigrationsCommand: CommandHandler = onExports((exp
   exports.pause(false),
 );
 
+const DEBUG_STEPS: ReadonlyMap<string, SlotExportStep> = new Map([
+  ['PREVENT-PAUSE', 'pause'],
+  ['PREVENT-FAILOVER', 'failover'],
+]);
+
+/** DEBUG SLOTMIGRATION, with the names of Valkey. Both switches act on migrations from this node. */
+export function debugSlotMigration(
+  context: CommandContext,
+  args: Arguments,
+  reply: ReplyWriter,
+): void {
+  const step = DEBUG_STEPS.get(printedOf(args, 2).toUpperCase());
+  if (step === undefined) {
+    context.subcommandError(printedOf(args, 1));
+    return;
+  }
+  context.server.ports.exports?.stopBefore?.(step, (integerOf(args, 3) ?? 0) !== 0);
+  reply.simple('OK');
+}
+
 export const clusterGetslotmigrationsCommand: CommandHandler = inCluster(
   (_cluster, { server, nowMs }, _args, reply) => {
     const all = [...(server.ports.exports?.list() ?? []), ...server.slotImports.list()];
+    all.sort((a, b) => b.createdAtMs - a.createdAtMs);
     reply.array(all.length);
     for (const facts of all) {
       const fields = fieldsOf(facts, nowMs);
@@ -182,12 +209,15 @@ function fieldsOf(facts: SlotMigrationFacts, nowMs: number): [string, string | n
   const ranges = facts.slots.ranges().map(({ start, end }) => `${start}-${end}`);
   const { keysDone, keysLeft, createdAtMs } = facts;
   const leftMs = keysDone === 0 ? 0 : ((nowMs - createdAtMs) * keysLeft) / keysDone;
+  const nodes: [string, string][] = [
+    ['target_node', facts.targetId],
+    ['source_node', facts.sourceId],
+  ];
   return [
     ['name', facts.name],
     ['operation', facts.operation],
     ['slot_ranges', ranges.join(' ')],
-    ['target_node', facts.targetId],
-    ['source_node', facts.sourceId],
+    ...(facts.sourceId === '' ? [] : nodes),
     ['create_time', seconds(createdAtMs)],
     ['last_update_time', seconds(facts.updatedAtMs)],
     ['last_ack_time', seconds(facts.heardAtMs)],

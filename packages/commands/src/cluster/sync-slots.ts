@@ -12,7 +12,8 @@ import { requireRoom } from '../engine/capacity.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, OUT_OF_MEMORY, SYNTAX_ERROR } from '../engine/errors.ts';
-import type { SlotImport } from '../migration/slot-imports.ts';
+import type { KeyPlace } from '../migration/batch-loader.ts';
+import { type SlotImport, SOURCE_LEFT } from '../migration/slot-imports.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import { refuseAsNode } from '../sessions/node-commands.ts';
 import { order } from './cluster.ts';
@@ -26,6 +27,8 @@ import {
 } from './slot-migrations.ts';
 
 const NO_MIGRATION = 'ERR This connection has begun no slot migration, or the migration is over';
+/** The source looks for these words. */
+const IMPORT_ENDED = 'The import has ended';
 const REPLICAS_LAG = 'NOREPLICAS The replicas of the target do not have all keys yet';
 const NOT_STORED = 'The target could not store a key';
 const TOO_LATE = 'ERR The time to take the slots is over';
@@ -37,10 +40,10 @@ const REPLICAS_MS_MAX = 2000;
 /** What an error begins with. */
 const MINUS = 0x2d;
 
-/** A step of a migration that this connection has begun. */
 /** Ends a refusal that also says that this node does not have the slots, and will not take them. The source looks for these words. */
 const NOT_TAKEN = '; the slots are not taken';
 
+/** A step of a migration that this connection has begun. */
 interface Step {
   /** The number of arguments, with CLUSTER and SYNCSLOTS. */
   readonly count: number;
@@ -58,6 +61,7 @@ interface StepCall {
 const STEPS: ReadonlyMap<string, Step> = new Map([
   ['KEYS', { count: 5, run: keys }],
   ['ACK', { count: 3, run: acknowledge }],
+  ['SNAPSHOT-EOF', { count: 3, run: copied }],
   ['PREPARE', { count: 4, run: prepare }],
   ['TAKE', { count: 4, run: take }],
   ['CANCEL', { count: 3, run: cancel }],
@@ -79,7 +83,9 @@ const fromSource: CommandHandler = inCluster((cluster, context, args, reply) => 
   slotImports.endImpossible();
   const migration = slotImports.of(context.session);
   const step = STEPS.get(printedOf(args, 2).toUpperCase());
-  if (migration === null) context.error(NO_MIGRATION);
+  const failure = slotImports.failureOf(context.session);
+  if (migration === null)
+    context.error(failure === null ? NO_MIGRATION : `ERR ${IMPORT_ENDED}: ${failure}`);
   else if (step?.count !== args.count) context.error(SYNTAX_ERROR);
   else step.run({ cluster, context, args, reply, migration });
 });
@@ -93,6 +99,7 @@ function establish(
   let sourceId = '';
   let name = '';
   let format = '';
+  let databaseCount = 1;
   let slots: SlotSet | null = null;
   for (let i = 3; i < args.count; ) {
     if (isWord(args, i, 'SLOTSRANGE')) {
@@ -106,11 +113,12 @@ function establish(
     if (isWord(args, i, 'SOURCE')) sourceId = value;
     else if (isWord(args, i, 'NAME')) name = value;
     else if (isWord(args, i, 'FORMAT')) format = value;
+    else if (isWord(args, i, 'DATABASES') && /^\d+$/.test(value)) databaseCount = Number(value);
     else throw new SlotArgumentError(SYNTAX_ERROR);
     i += 2;
   }
   const { topology } = cluster;
-  const { slotImports } = context.server;
+  const { slotImports, importLog, databases } = context.server;
   const refusal = refusalOfMigrations(cluster);
   if (refusal !== null && topology.isReplica(topology.self)) throw new SlotArgumentError(refusal);
   if (slots === null || name === '') throw new SlotArgumentError(SYNTAX_ERROR);
@@ -122,6 +130,15 @@ function establish(
   // A source that has sent TAKE holds its clients back until it knows the outcome. A slot that was opened since must not delay that.
   if (refusal !== null && !slotImports.isRunning(name)) {
     throw new SlotArgumentError(`${refusal}${NOT_TAKEN}`);
+  }
+  const ended = importLog.find(name);
+  if (ended?.state === 'failed') {
+    throw new SlotArgumentError(`${IMPORT_ENDED}: ${ended.message}${NOT_TAKEN}`);
+  }
+  if (databaseCount > databases.length) {
+    throw new SlotArgumentError(
+      `The slots have keys in database ${databaseCount - 1}, and the target has cluster-databases ${databases.length}`,
+    );
   }
   const source = topology.find(sourceId);
   if (source === NO_NODE) {
@@ -136,6 +153,7 @@ function establish(
 function keys({ context, args, reply, migration }: StepCall): void {
   const { server, nowMs } = context;
   if (server.limitsMemory && !server.keyspace.ensureRoom(nowMs)) {
+    server.slotImports.end(migration, 'failed', 'Ran out of memory (OOM) during slot import');
     context.error(OUT_OF_MEMORY);
     return;
   }
@@ -163,19 +181,25 @@ function keys({ context, args, reply, migration }: StepCall): void {
   }
 }
 
-/** Runs a command of the source: see {@link RepeatCommand}. Silently, because {@link SlotImports} takes other changes for evictions. */
+/** Runs a command of the source: see {@link RepeatCommand}. Silently, because its keys are hidden. */
 function repeat(
   context: CommandContext,
   command: Command,
   args: Arguments,
-  slot: number,
+  { database, slot }: KeyPlace,
 ): string | null {
   const { server, session } = context;
   const { reply } = session;
   const { length } = reply;
-  server.keyEvents.silently(() =>
-    context.withExpired('keep', () => context.call(session, command, args, slot)),
-  );
+  const selected = session.database;
+  session.database = database;
+  try {
+    server.keyEvents.silently(() =>
+      context.withExpired('keep', () => context.call(session, command, args, slot)),
+    );
+  } finally {
+    session.database = selected;
+  }
   const error = reply.read((bytes, start, end) =>
     bytes[start + length] === MINUS ? latin1(bytes, start + length + 1, end - 2) : null,
   );
@@ -189,8 +213,19 @@ function acknowledge({ context, reply, migration }: StepCall): void {
   reply.simple('OK');
 }
 
+/** Every key has come once. Changes follow, until the source holds writes back. */
+function copied({ context, reply, migration }: StepCall): void {
+  advance(context, migration, 'waiting-for-paused');
+  reply.simple('OK');
+}
+
+function advance({ nowMs }: CommandContext, migration: SlotImport, state: string): void {
+  if (state !== migration.state) migration.updatedAtMs = nowMs;
+  migration.state = state;
+}
+
 function cancel({ context, reply, migration }: StepCall): void {
-  context.server.slotImports.end(migration, 'cancelled', 'The source has ended the migration');
+  context.server.slotImports.end(migration, 'failed', `${SOURCE_LEFT}: it has ended the migration`);
   reply.simple('OK');
 }
 
@@ -202,6 +237,7 @@ function prepare({ context, args, migration }: StepCall): void {
     context.error(NOT_AN_INTEGER);
     return;
   }
+  advance(context, migration, 'failover-requested');
   const { replication, waiting, ports } = server;
   const count = replication?.replicasAt(0) ?? 0;
   const wait = new WaitForReplicas(replication, {

@@ -10,6 +10,7 @@ import { latin1 } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { CollectionLoader } from '../dataset/collections/collection-loader.ts';
 import { CollectionWriter } from '../dataset/collections/collection-writer.ts';
+import { ImportLog } from '../migration/import-log.ts';
 import { KeysInTransit } from '../migration/keys-in-transit.ts';
 import { ShardImports } from '../migration/shard-imports.ts';
 import { SlotImports } from '../migration/slot-imports.ts';
@@ -69,6 +70,7 @@ export class ServerState {
   readonly keysInTransit: KeysInTransit = new KeysInTransit();
   /** Slots that are open according to the replication stream: see open-slots.ts. */
   readonly slotsOpenInStream: Set<number> = new Set();
+  readonly importLog: ImportLog = new ImportLog(this.settings);
   readonly slotImports: SlotImports = new SlotImports(this);
   readonly shardImports: ShardImports = new ShardImports(this);
 
@@ -357,6 +359,7 @@ export class ServerState {
 
   /** Closes a client's connection. For all other clients it is gone at once. */
   drop(session: Session): void {
+    this.slotImports.dropped(session);
     this.forget(session);
     session.transport.close();
   }

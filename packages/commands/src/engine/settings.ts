@@ -32,6 +32,10 @@ function clientMemoryMax(value: string, maxMemoryBytes: number): number {
 export class Settings {
   /** `proto-max-bulk-len`: no string may become longer. */
   stringBytesMax: number = 512 * 1024 * 1024;
+  /** `repl-timeout`: for so long the source of an atomic migration may be silent. */
+  replicationTimeoutMs = 60_000;
+  /** `cluster-slot-migration-log-max-len`. */
+  migrationLogMax = 1000;
   /** `notify-keyspace-events` as bits. */
   keyEventClasses = 0;
   /** `slowlog-log-slower-than`, microseconds; negative = nothing is logged. */
@@ -127,6 +131,8 @@ export class Settings {
       'large-request': number('commandlog-large-request-max-len', LOG_ENTRIES_MAX),
       'large-reply': number('commandlog-large-reply-max-len', LOG_ENTRIES_MAX),
     };
+    this.replicationTimeoutMs = number('repl-timeout', 60) * 1000;
+    this.migrationLogMax = number('cluster-slot-migration-log-max-len', this.migrationLogMax);
     this.slowArgumentsMax = number('slowlog-entry-max-argc', this.slowArgumentsMax);
     this.slowArgumentBytesMax = number('slowlog-entry-max-string-len', this.slowArgumentBytesMax);
     this.busyThresholdMs = number('busy-reply-threshold', this.busyThresholdMs);

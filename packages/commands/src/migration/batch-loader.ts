@@ -1,21 +1,28 @@
-// The keys in a batch from the source of an atomic migration: puts them into the database, and tells the replicas.
+// The keys in a batch from the source of an atomic migration: puts them into the databases, and tells the replicas.
 
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
-import { keySlot, keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
+import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { type Database, NO_EXPIRY } from '@slotmesh/keyspace';
 import { KeyBatchError, KeyBatchReader, type KeyBatchVisitor } from '@slotmesh/migration';
 import { RdbError, visitDumpPayload } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
-import { latin1, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
+import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { CollectionLoader } from '../dataset/collections/collection-loader.ts';
 import { DATASET_LIMITS } from '../dataset/limits.ts';
 import type { CommandNames } from '../engine/command-names.ts';
 import type { ChangeFeed } from '../propagation/change-feed.ts';
 import type { Propagation } from '../propagation/propagation.ts';
+import { keyName } from '../sessions/sessions-by-name.ts';
+import { slotOfName } from './followed-keys.ts';
+
+export interface KeyPlace {
+  readonly database: number;
+  readonly slot: number;
+}
 
 /** Runs a command as a replica runs those of its primary. Returns its error, or null. */
-export type RepeatCommand = (command: Command, args: Arguments, slot: number) => string | null;
+export type RepeatCommand = (command: Command, args: Arguments, place: KeyPlace) => string | null;
 
 /** The server's parts that a batch changes. */
 export interface LoadingServer {
@@ -33,7 +40,7 @@ export interface LoadingServer {
 export interface ArrivingKeys {
   slots: SlotSet;
   keysDone: number;
-  /** Keys that the source changes by commands, as latin1. */
+  /** Keys that the source changes by commands, each as its {@link keyName}. */
   readonly followed: Set<string>;
 }
 
@@ -45,6 +52,7 @@ export class BatchLoader implements KeyBatchVisitor {
   #migration!: ArrivingKeys;
   #bytes: Uint8Array = NO_BYTES;
   #repeat!: RepeatCommand;
+  #database = 0;
   readonly #reader = new KeyBatchReader();
   readonly #command = new CommandBuffer();
   readonly #found = new FoundKeys();
@@ -64,24 +72,35 @@ export class BatchLoader implements KeyBatchVisitor {
     this.#migration = migration;
     this.#bytes = bytes;
     this.#repeat = repeat;
+    this.#database = 0;
     this.#reader.read(bytes, start, end, this);
     this.#bytes = NO_BYTES;
+  }
+
+  select(database: number): void {
+    const { length } = this.#server.databases;
+    if (database >= length) {
+      throw new KeyBatchError(
+        `a key is in database ${database}, and the target has cluster-databases ${length}`,
+      );
+    }
+    this.#database = database;
   }
 
   removeSlot(slot: number): void {
     const { slots, followed } = this.#migration;
     if (!slots.has(slot)) return;
     this.#server.deleteSlot(slot);
-    for (const name of followed) if (keySlot(latin1Bytes(name)) === slot) followed.delete(name);
+    for (const name of followed) if (slotOfName(name) === slot) followed.delete(name);
   }
 
   removeKey(start: number, end: number): void {
     const { databases, nowMs } = this.#server;
     const slot = this.#slotOf(start, end);
-    if (slot < 0 || !databases[0].delete(slot, this.#bytes, start, end, nowMs)) return;
+    if (slot < 0 || !databases[this.#database].delete(slot, this.#bytes, start, end, nowMs)) return;
     if (!this.#server.feed.isActive) return;
     this.#server.propagation.add(
-      0,
+      this.#database,
       this.#command.begin('DEL').bytes(this.#bytes, start, end),
       false,
     );
@@ -98,13 +117,13 @@ export class BatchLoader implements KeyBatchVisitor {
     const slot = this.#slotOf(keyStart, keyEnd);
     if (slot < 0) return;
     this.#migration.keysDone++;
-    const [database] = this.#server.databases;
+    const database = this.#server.databases[this.#database];
     database.setString(slot, bytes, keyStart, keyEnd, valueStart, valueEnd, expireAtMs);
     if (!this.#server.feed.isActive) return;
     const command = this.#command.begin('SET').bytes(bytes, keyStart, keyEnd);
     command.bytes(bytes, valueStart, valueEnd);
     if (expireAtMs !== NO_EXPIRY) command.word('PXAT').word(String(expireAtMs));
-    this.#server.propagation.add(0, command, false);
+    this.#server.propagation.add(this.#database, command, false);
   }
 
   addCollection(
@@ -119,7 +138,7 @@ export class BatchLoader implements KeyBatchVisitor {
     if (slot < 0) return;
     this.#load(payloadStart, payloadEnd);
     this.#migration.keysDone++;
-    const [database] = this.#server.databases;
+    const database = this.#server.databases[this.#database];
     const { kind, value } = this.#server.collectionLoader;
     const { bytes: cell, start, end } = value;
     database.setCollection(slot, bytes, keyStart, keyEnd, kind, cell, start, end, expireAtMs);
@@ -128,12 +147,12 @@ export class BatchLoader implements KeyBatchVisitor {
     const command = this.#command.begin('RESTORE').bytes(bytes, keyStart, keyEnd);
     command.word(String(expireAtMs === NO_EXPIRY ? 0 : expireAtMs));
     command.bytes(bytes, payloadStart, payloadEnd).word('ABSTTL').word('REPLACE');
-    this.#server.propagation.add(0, command, false);
+    this.#server.propagation.add(this.#database, command, false);
   }
 
   followKey(start: number, end: number): void {
     if (this.#slotOf(start, end) < 0) return;
-    this.#migration.followed.add(latin1(this.#bytes, start, end));
+    this.#migration.followed.add(keyName(this.#database, latin1(this.#bytes, start, end)));
   }
 
   runCommand(args: Arguments): void {
@@ -151,11 +170,11 @@ export class BatchLoader implements KeyBatchVisitor {
     const { count, positions } = found;
     if (this.#areFollowed(args)) {
       const slot = keySlotOfRange(this.#bytes, starts[positions[0]], ends[positions[0]]);
-      const error = this.#repeat(command, args, slot);
+      const error = this.#repeat(command, args, { database: this.#database, slot });
       if (error !== null) throw new KeyBatchError(`a command has failed: ${error}`);
       return;
     }
-    // One of the keys was evicted, or its slot was emptied. What the command would do to the others is not known, so they go as well.
+    // The slot was emptied at the source after the command. What the command would do is not known, so its keys go.
     for (let i = 0; i < count; i++) this.removeKey(starts[positions[i]], ends[positions[i]]);
   }
 
@@ -163,7 +182,8 @@ export class BatchLoader implements KeyBatchVisitor {
   #areFollowed(args: Arguments): boolean {
     const { count, positions } = this.#found;
     for (let i = 0; i < count; i++) {
-      if (!this.#migration.followed.has(latin1Of(args, positions[i]))) return false;
+      const name = keyName(this.#database, latin1Of(args, positions[i]));
+      if (!this.#migration.followed.has(name)) return false;
     }
     return true;
   }
@@ -185,7 +205,8 @@ export class BatchLoader implements KeyBatchVisitor {
   /** The slot of a key that the source sends as it is now. -1: the key is in none of the slots, and is left out. */
   #slotOf(start: number, end: number): number {
     const { slots, followed } = this.#migration;
-    if (followed.size > 0) followed.delete(latin1(this.#bytes, start, end));
+    if (followed.size > 0)
+      followed.delete(keyName(this.#database, latin1(this.#bytes, start, end)));
     const slot = keySlotOfRange(this.#bytes, start, end);
     return slots.has(slot) ? slot : -1;
   }

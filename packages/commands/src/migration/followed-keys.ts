@@ -4,17 +4,21 @@
 //
 // A command that names several keys can be repeated only if the target has the keys that it reads as they were before it. So if a followed key
 // is changed by a command that reads others, these are followed as well, whatever their size.
+//
+// MOVE and COPY to another database are not repeated: the keys that they change are sent again.
 
 import { BufferCell, releaseTrees, shareTrees } from '@slotmesh/collections';
 import { FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlot } from '@slotmesh/crc16-slots';
-import { copyBytes, type Database } from '@slotmesh/keyspace';
+import { copyBytes } from '@slotmesh/keyspace';
 import { KeyBatchWriter } from '@slotmesh/migration';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 import { CollectionCommands } from '../dataset/collections/collection-commands.ts';
+import { targetDatabase } from '../engine/named-databases.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { ChangeListener } from '../propagation/change-feed.ts';
+import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';
 
 /** Changes that wait to be sent may take so much memory, as the output for a replica in Redis. Above it the collections are sent again. */
 const CHANGES_BYTES_MAX = 256 * 1024 * 1024;
@@ -26,6 +30,7 @@ export const COMMANDS_BYTES: number = 2 * 1024;
 
 /** A collection of which the target does not have all elements. */
 interface Copy {
+  readonly database: number;
   readonly slot: number;
   /** The value of the key when the copy began. Its blocks are shared. */
   readonly value: Uint8Array;
@@ -33,7 +38,7 @@ interface Copy {
 }
 
 export class FollowedKeys implements ChangeListener {
-  /** Keys that are to be followed from the same moment on. All names are latin1. */
+  /** Keys that are to be followed from the same moment on. All names are those of {@link keyName}. */
   readonly waiting: Set<string> = new Set();
   readonly #server: ServerState;
   readonly #dropped: (name: string) => void;
@@ -74,25 +79,26 @@ export class FollowedKeys implements ChangeListener {
 
   // ---- sending -----------------------------------------------------------------------------------------------------
 
-  /** Follows a key that the target has as it is now. */
-  follow(batch: KeyBatchWriter, key: Uint8Array): void {
+  /** Follows a key that the target has as it is now. The batch has selected its database. */
+  follow(batch: KeyBatchWriter, database: number, key: Uint8Array): void {
     if (this.#names.size === 0) this.#server.listen(this, true);
-    this.#names.add(latin1(key));
+    this.#names.add(keyName(database, latin1(key)));
     batch.followKey(key, 0, key.length);
   }
 
-  /** Follows a key that holds a large collection: the one that `database` has found last. */
-  copy(batch: KeyBatchWriter, key: Uint8Array, database: Database): void {
-    const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = database;
+  /** Follows a key that holds a large collection: the one that its database has found last. */
+  copy(batch: KeyBatchWriter, database: number, key: Uint8Array): void {
+    const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } =
+      this.#server.databases[database];
     shareTrees(this.#server.keyspace.collections.blocks, foundBytes, foundStart);
     const value = copyBytes(foundBytes, foundStart, foundEnd);
     const cell = new BufferCell();
     cell.show(value, 0, value.length);
     const commands = this.#commands.commandsFor(foundKind, cell, key, foundExpireAtMs);
-    this.#copies.push({ slot: keySlot(key), value, commands });
+    this.#copies.push({ database, slot: keySlot(key), value, commands });
     this.isUpToDate = false;
     batch.removeKey(key, 0, key.length);
-    this.follow(batch, key);
+    this.follow(batch, database, key);
   }
 
   /** Adds the next part to a batch. Returns false if there is nothing to send. */
@@ -104,7 +110,10 @@ export class FollowedKeys implements ChangeListener {
         this.#copies.shift();
         this.#release(copy);
         this.keysCopied++;
-      } else batch.addCommand(command);
+      } else {
+        batch.select(copy.database);
+        batch.addCommand(command);
+      }
       return true;
     }
     const part = this.#changes.shift();
@@ -124,30 +133,47 @@ export class FollowedKeys implements ChangeListener {
 
   // ---- changes -----------------------------------------------------------------------------------------------------
 
-  commandFed(args: Arguments): void {
-    const command = this.#server.names.forStreams.resolve(args);
+  commandFed(args: Arguments, database: number): void {
+    const { names, databases } = this.#server;
+    const command = names.forStreams.resolve(args);
     if (command === null) return;
     const found = this.#found;
     findKeys(command, args, found);
     const { count, positions, flags } = found;
+    const target = targetDatabase(command, args, database, databases.length);
+    if (target !== database) {
+      this.#movedBetween(args, database, target);
+      return;
+    }
     let isChanged = false;
     let isRepeatable = true;
     for (let i = 0; i < count; i++) {
-      const isFollowed = this.#names.has(latin1Of(args, positions[i]));
+      const isFollowed = this.#names.has(keyName(database, latin1Of(args, positions[i])));
       if (isFollowed) isChanged ||= !flags[i].startsWith('RO');
       else if (flags[i].includes('access')) isRepeatable = false;
     }
     if (!isChanged) return;
     // DEL or UNLINK: the target need not be told of it before the key is sent again.
     const isDeleted = flags[0].startsWith('RM');
+    if (isRepeatable && !isDeleted) this.#latest.select(database);
     for (let i = 0; i < count; i++) {
-      const name = latin1Of(args, positions[i]);
+      const name = keyName(database, latin1Of(args, positions[i]));
       if (isDeleted) {
         if (this.#names.delete(name)) this.#dropped(name);
       } else if (!isRepeatable) this.sendAgain(name);
       else if (!this.#names.has(name)) this.#replace(args, positions[i], name);
     }
     if (isRepeatable && !isDeleted) this.#add(args);
+  }
+
+  /** MOVE changes its one key in both databases. COPY changes its second key in `to`. */
+  #movedBetween(args: Arguments, from: number, to: number): void {
+    const { count, positions } = this.#found;
+    const key = latin1Of(args, positions[count - 1]);
+    for (const database of count === 1 ? [from, to] : [to]) {
+      const name = keyName(database, key);
+      if (this.#names.has(name)) this.sendAgain(name);
+    }
   }
 
   /**
@@ -194,7 +220,7 @@ export class FollowedKeys implements ChangeListener {
   /** All keys of a slot have been deleted. The target ignores the changes that are left when it hears of that. */
   slotEmptied(slot: number): void {
     for (const names of [this.#names, this.waiting]) {
-      for (const name of names) if (keySlot(latin1Bytes(name)) === slot) names.delete(name);
+      for (const name of names) if (slotOfName(name) === slot) names.delete(name);
     }
     for (const copy of this.#copies) if (copy.slot === slot) this.#release(copy);
     this.#copies = this.#copies.filter((copy) => copy.slot !== slot);
@@ -208,4 +234,9 @@ export class FollowedKeys implements ChangeListener {
     this.isUpToDate = true;
     this.#server.listen(this, false);
   }
+}
+
+/** The slot of a key by its {@link keyName}. */
+export function slotOfName(name: string): number {
+  return keySlot(latin1Bytes(splitKeyName(name).key));
 }

@@ -30,6 +30,10 @@ export class KeysInTransit {
     this.#noteSize();
   }
 
+  get holdsSlots(): boolean {
+    return this.#slots.count > 0;
+  }
+
   holdsSlot(slot: number): boolean {
     return this.#slots.has(slot);
   }

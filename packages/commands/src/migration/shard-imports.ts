@@ -9,9 +9,13 @@ import type { Topology } from '@slotmesh/topology';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
 import type { Ports } from '../ports/ports.ts';
+import type { SlotMigrationFacts } from '../ports/slot-export-port.ts';
 import { type ChangeFeed, Sink } from '../propagation/change-feed.ts';
 import { importNote } from '../propagation/import-notes.ts';
 import type { Propagation } from '../propagation/propagation.ts';
+import { type ImportLog, newImportFacts } from './import-log.ts';
+
+const INHERITED = 'A failover occurred during slot import, or the target has restarted';
 
 /** What {@link ShardImports} need of the server. */
 export interface AnnouncingServer {
@@ -22,6 +26,7 @@ export interface AnnouncingServer {
   readonly isReplica: boolean;
   readonly isLoading: boolean;
   readonly callDepth: number;
+  readonly importLog: ImportLog;
   /** Hides the keys of {@link ShardImports.slots} from clients. */
   hideSlots(): void;
 }
@@ -30,7 +35,7 @@ export class ShardImports {
   /** The slots of all these migrations. */
   slots: SlotSet = SlotSet.EMPTY;
   readonly #server: AnnouncingServer;
-  readonly #byName = new Map<string, SlotSet>();
+  readonly #byName = new Map<string, SlotMigrationFacts>();
 
   constructor(server: AnnouncingServer) {
     this.#server = server;
@@ -38,13 +43,18 @@ export class ShardImports {
 
   /** For an RDB file. */
   list(): readonly NamedSlots[] {
-    return [...this.#byName].map(([name, slots]) => ({ name, slots }));
+    return this.facts().map(({ name, slots }) => ({ name, slots }));
+  }
+
+  /** For CLUSTER GETSLOTMIGRATIONS. */
+  facts(): readonly SlotMigrationFacts[] {
+    return [...this.#byName.values()];
   }
 
   /** The data were replaced by those of a file that names these migrations. */
   replace(imports: readonly NamedSlots[]): void {
     this.#byName.clear();
-    for (const { name, slots } of imports) this.#byName.set(name, slots);
+    for (const one of imports) this.#note(one);
     this.#changed();
   }
 
@@ -56,10 +66,15 @@ export class ShardImports {
   }
 
   /** The primary has announced a migration. */
-  add({ name, slots }: NamedSlots): void {
-    this.#byName.set(name, slots);
+  add(announced: NamedSlots): void {
+    this.#note(announced);
     this.#changed();
     this.#noteInFile();
+  }
+
+  #note({ name, slots }: NamedSlots): void {
+    const nowMs = this.#server.ports.clock.wallMs();
+    this.#byName.set(name, newImportFacts(name, slots, 'occurring-on-primary', nowMs));
   }
 
   /** A migration to this primary begins. Replicas that do not know the command would log an error, so none is told if there is one. */
@@ -72,11 +87,17 @@ export class ShardImports {
   }
 
   /** A migration is over. A primary tells its replicas, after it has deleted the keys that do not stay. */
-  finish(name: string, isSuccess: boolean): void {
-    if (!this.#byName.delete(name)) return;
+  finish(name: string, isSuccess: boolean, message: string): void {
+    const facts = this.#byName.get(name);
+    if (facts === undefined) return;
+    const { importLog, ports } = this.#server;
+    const state = isSuccess ? 'success' : 'failed';
+    importLog.add({ ...facts, state, message, updatedAtMs: ports.clock.wallMs() });
+    this.#byName.delete(name);
     this.#changed();
     this.#noteInFile();
-    this.#send(syncSlots('FINISH', 'STATE', isSuccess ? 'SUCCESS' : 'FAILED', 'NAME', name));
+    const reason = message === '' ? [] : ['MESSAGE', message];
+    this.#send(syncSlots('FINISH', 'STATE', state.toUpperCase(), 'NAME', name, ...reason));
   }
 
   /**
@@ -88,16 +109,16 @@ export class ShardImports {
   settle(topology: Topology, isReceived: (name: string) => boolean): void {
     const { isReplica, isLoading, leavingSlots } = this.#server;
     if (isLoading || isReplica) return;
-    for (const [name, slots] of this.#byName) {
+    for (const { name, slots } of this.#byName.values()) {
       if (isReceived(name)) continue;
-      if (topology.slotsOf(topology.self).includes(slots)) this.finish(name, true);
-      else if (!leavingSlots.slots.intersects(slots)) this.finish(name, false);
+      if (topology.slotsOf(topology.self).includes(slots)) this.finish(name, true, '');
+      else if (!leavingSlots.slots.intersects(slots)) this.finish(name, false, INHERITED);
     }
   }
 
   #changed(): void {
     this.slots = SlotSet.EMPTY;
-    for (const slots of this.#byName.values()) this.slots = this.slots.union(slots);
+    for (const { slots } of this.#byName.values()) this.slots = this.slots.union(slots);
     this.#server.hideSlots();
   }
 

@@ -4,7 +4,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { KeyBatchError } from '@slotmesh/migration';
 import { NO_NODE } from '@slotmesh/topology';
-import { latin1 } from '../bytes/bytes.ts';
+import type { Settings } from '../engine/settings.ts';
 import type { KeyEvents, KeyObserver } from '../notifications/key-events.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Ports } from '../ports/ports.ts';
@@ -16,18 +16,19 @@ import {
   type LoadingServer,
   type RepeatCommand,
 } from './batch-loader.ts';
+import { type ImportLog, newImportFacts } from './import-log.ts';
 import type { ShardImports } from './shard-imports.ts';
 
-/** A source that is away for longer has given up, or is gone. */
-const SILENCE_MS_MAX = 60_000;
-/** Migrations that are over and still shown. */
-const HISTORY_MAX = 100;
+/** Messages begin with the words of Valkey 9, which tools look for. These say that the cause is at the source. */
+export const SOURCE_LEFT = 'Connection lost to source';
 
 /** What the server that receives the slots has to offer. */
 export interface ImportingServer extends LoadingServer {
   readonly ports: Ports;
   readonly keyEvents: KeyEvents;
   readonly shardImports: ShardImports;
+  readonly importLog: ImportLog;
+  readonly settings: Settings;
   readonly isReplica: boolean;
   /** Hides the keys of {@link SlotImports.slots} from clients. */
   hideSlots(): void;
@@ -63,7 +64,8 @@ export interface ReceivedBatch {
 export class SlotImports implements KeyObserver {
   readonly #server: ImportingServer;
   readonly #active = new Set<SlotImport>();
-  readonly #history: SlotMigrationFacts[] = [];
+  /** Why the last migration of a connection has failed. */
+  readonly #failures = new WeakMap<Session, string>();
   readonly #loader: BatchLoader;
 
   constructor(server: ImportingServer) {
@@ -71,9 +73,13 @@ export class SlotImports implements KeyObserver {
     this.#loader = new BatchLoader(server);
   }
 
-  /** Newest first. */
+  /** Those that are under way, also at this node's primary, and then those that are over. Newest first. */
   list(): readonly SlotMigrationFacts[] {
-    return [...[...this.#active].reverse(), ...this.#history];
+    const { shardImports, importLog } = this.#server;
+    const atPrimary = shardImports
+      .facts()
+      .filter(({ name }) => !this.isRunning(name) && importLog.find(name) === undefined);
+    return [...[...atPrimary, ...this.#active].reverse(), ...importLog.list()];
   }
 
   get isEmpty(): boolean {
@@ -97,6 +103,11 @@ export class SlotImports implements KeyObserver {
     return null;
   }
 
+  /** Why the migration of this connection has failed; null if it had none. */
+  failureOf(session: Session): string | null {
+    return this.#failures.get(session) ?? null;
+  }
+
   /**
    * A source has come, or has come back: `CONTINUE` if this node still has what it was sent, `OK` if it has nothing. The caller has
    * checked that the source owns the slots.
@@ -105,6 +116,8 @@ export class SlotImports implements KeyObserver {
     const { nowMs } = this.#server;
     for (const one of this.#active) {
       if (one.name === request.name) {
+        this.#detach(one);
+        session.migrationLink = 'import';
         one.session = session;
         one.takeUntilMs = 0;
         one.heardAtMs = nowMs;
@@ -116,13 +129,11 @@ export class SlotImports implements KeyObserver {
     }
     const { topology } = cluster;
     for (const slot of request.slots) this.#server.deleteSlot(slot);
+    session.migrationLink = 'import';
     this.#active.add({
-      ...request,
-      ...{ session, takeUntilMs: 0, operation: 'IMPORT', state: 'receiving-snapshot' },
-      ...{ targetId: topology.idOf(topology.self), message: '' },
-      ...{ createdAtMs: nowMs, updatedAtMs: nowMs, heardAtMs: nowMs },
-      ...{ keysDone: 0, keysLeft: 0, bytesDone: 0, bytesPerSecond: 0, writePauseMs: 0 },
-      ...{ changesBytes: 0, lastBatch: 0, followed: new Set<string>() },
+      ...newImportFacts(request.name, request.slots, 'receiving-snapshot', nowMs),
+      ...{ sourceId: request.sourceId, targetId: topology.idOf(topology.self) },
+      ...{ session, takeUntilMs: 0, lastBatch: 0, followed: new Set<string>() },
     });
     this.#server.shardImports.announce(request, request.sourceId);
     this.#hide();
@@ -148,22 +159,28 @@ export class SlotImports implements KeyObserver {
   }
 
   /** The migration is over. Its keys stay only if this node has taken the slots. */
-  end(migration: SlotImport, state: 'success' | 'cancelled' | 'failed', message: string): void {
+  end(migration: SlotImport, state: 'success' | 'failed', message: string): void {
     if (!this.#active.delete(migration)) return;
     migration.state = state;
     migration.message = message;
     migration.updatedAtMs = this.#server.nowMs;
-    migration.session = null;
+    if (migration.session !== null && state === 'failed')
+      this.#failures.set(migration.session, message);
+    this.#detach(migration);
     migration.followed.clear();
-    this.#history.unshift(migration);
-    this.#history.length = Math.min(this.#history.length, HISTORY_MAX);
+    this.#server.importLog.add(migration);
     // The primary of a replica deletes them, and the replica follows.
     if (state !== 'success' && !this.#server.isReplica) {
       for (const slot of migration.slots) this.#server.deleteSlot(slot);
     }
     if (!this.#server.isReplica)
-      this.#server.shardImports.finish(migration.name, state === 'success');
+      this.#server.shardImports.finish(migration.name, state === 'success', message);
     this.#hide();
+  }
+
+  #detach(migration: SlotImport): void {
+    if (migration.session !== null) migration.session.migrationLink = null;
+    migration.session = null;
   }
 
   #hide(): void {
@@ -171,38 +188,41 @@ export class SlotImports implements KeyObserver {
     this.#server.keyEvents.observe(this, this.#active.size > 0);
   }
 
-  /** A hidden key changes without its source only if it is evicted. The rest of its commands would create a part of it. */
-  keyChanged(bytes: Uint8Array, start: number, end: number): void {
-    for (const { followed } of this.#active) {
-      if (followed.size > 0) followed.delete(latin1(bytes, start, end));
-    }
-  }
+  /** Hidden keys neither expire nor are evicted. */
+  keyChanged(): void {}
 
   slotEmptied(): void {}
 
-  /** FLUSHALL has deleted what the sources have sent. */
+  /** FLUSHDB or FLUSHALL has deleted what the sources have sent. */
   allEmptied(): void {
-    for (const one of this.#active) this.end(one, 'failed', 'The data of the target were deleted');
+    for (const one of this.#active) this.end(one, 'failed', 'Data was flushed');
   }
 
   /** A connection is closed. The source may come back on another one. */
   forget(session: Session): void {
     const migration = this.of(session);
-    if (migration !== null) migration.session = null;
+    if (migration !== null) this.#detach(migration);
+  }
+
+  /** This server closes a connection, as with CLIENT KILL. That is how an operator ends a migration at its target. */
+  dropped(session: Session): void {
+    const migration = this.of(session);
+    if (migration !== null)
+      this.end(migration, 'failed', `${SOURCE_LEFT}: the target has closed it`);
   }
 
   /** Ends migrations whose source is gone, or no longer owns the slots. */
   endImpossible(): void {
-    const { nowMs, isReplica, ports } = this.#server;
+    const { nowMs, isReplica, ports, settings } = this.#server;
     const topology = ports.cluster?.topology;
     if (topology === undefined) return;
     for (const one of this.#active) {
       const source = topology.find(one.sourceId);
-      if (isReplica) this.end(one, 'failed', 'This node has become a replica');
+      if (isReplica) this.end(one, 'failed', 'A failover occurred during slot import');
       else if (source === NO_NODE || !topology.slotsOf(source).includes(one.slots)) {
-        this.end(one, 'failed', 'The slots are no longer owned by the source');
-      } else if (nowMs - one.heardAtMs > SILENCE_MS_MAX) {
-        this.end(one, 'failed', 'The source has not come back');
+        this.end(one, 'failed', 'Slots are no longer owned by source node');
+      } else if (nowMs - one.heardAtMs > settings.replicationTimeoutMs) {
+        this.end(one, 'failed', 'Timed out after too long with no interaction');
       }
     }
     this.#server.shardImports.settle(topology, (name) => this.isRunning(name));

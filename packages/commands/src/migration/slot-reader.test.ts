@@ -174,7 +174,7 @@ describe('the target', () => {
     expectSame();
   });
 
-  test('does not create a part of a key that it has evicted', () => {
+  test('does not evict a key that is arriving', () => {
     client.run('HSET', 'key', ...numbers);
     move();
     move();
@@ -185,7 +185,7 @@ describe('the target', () => {
     target.config.set('maxmemory', '0');
     target.processor.readSettings();
     moveAll();
-    expect(target.keyspace.databases[0].countInSlot(SLOT)).toBe(0);
+    expectSame();
   });
 
   test('publishes no events of hidden keys', () => {

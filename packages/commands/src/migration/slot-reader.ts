@@ -1,4 +1,4 @@
-// The keys of slots that move to another node, as batches. First every key is copied, slot by slot. A key that changes after it was
+// The keys of slots that move to another node, as batches. First every key is copied, slot by slot and database by database. A key that changes after it was
 // copied is noted and sent again, as it is then: many changes of one key are one entry. Large collections come last, in parts, and their
 // changes one by one (followed-keys.ts).
 
@@ -11,6 +11,7 @@ import { isLargeCollection } from '../dataset/collections/slices.ts';
 import { dumpOfCollection, dumpOfFound } from '../dataset/dumps.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { KeyObserver } from '../notifications/key-events.ts';
+import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';
 import { COMMANDS_BYTES, FollowedKeys } from './followed-keys.ts';
 
 /** Keys that are looked up at a time. */
@@ -18,6 +19,8 @@ const KEYS_PER_STEP = 64;
 
 /** Reads the keys of slots that move to another node, and what changes in them meanwhile. */
 export class SlotReader implements SlotSource, KeyObserver {
+  /** FLUSHDB or FLUSHALL has run. The batches do not say so, so the migration has to end. */
+  isFlushed = false;
   readonly #server: ServerState;
   readonly #slots: SlotSet;
   /** In ascending order. Those before {@link #position} are copied. */
@@ -26,14 +29,15 @@ export class SlotReader implements SlotSource, KeyObserver {
   #batch: KeyBatchWriter | null = null;
   /** The collection that is being copied. */
   readonly #value: BufferCell = new BufferCell();
-  /** Where the copy of the current slot goes on; 0 = at its beginning. */
+  /** Where the copy of the current slot goes on. At its beginning both are 0. */
+  #database = 0;
   #cursor = 0n;
   #keysSent = 0;
-  /** Keys that have changed since they were sent, as latin1. */
+  /** Keys that have changed since they were sent, each as its {@link keyName}. */
   readonly #changed = new Set<string>();
   /** Slots that were emptied since then. */
   readonly #emptied = new Set<number>();
-  /** Large collections that were not sent yet, as latin1. */
+  /** Large collections that were not sent yet, by the same names. */
   readonly #large = new Set<string>();
   readonly #followed: FollowedKeys;
 
@@ -72,12 +76,20 @@ export class SlotReader implements SlotSource, KeyObserver {
   }
 
   get keysLeft(): number {
-    const [database] = this.#server.databases;
     let count = this.#changed.size + this.#large.size + this.#followed.keysLeft;
-    for (let i = this.#position; i < this.#order.length; i++) {
-      count += database.countInSlot(this.#order[i]);
+    if (this.#areSlotsRead) return count;
+    const slots = this.#order.slice(this.#position);
+    for (const database of this.#server.databases) {
+      if (database.size > 0) for (const slot of slots) count += database.countInSlot(slot);
     }
     return count;
+  }
+
+  get databaseCount(): number {
+    const last = this.#server.databases.findLastIndex(
+      (database) => database.size > 0 && this.#order.some((slot) => database.countInSlot(slot) > 0),
+    );
+    return Math.max(0, last) + 1;
   }
 
   /** Bytes of changes that wait to be sent. */
@@ -122,15 +134,25 @@ export class SlotReader implements SlotSource, KeyObserver {
   }
 
   #copy(batch: KeyBatchWriter): void {
-    const [database] = this.#server.databases;
+    const { databases } = this.#server;
     const slot = this.#order[this.#position];
+    if (databases[this.#database].countInSlot(slot) > 0) this.#copyPart(batch, slot);
+    else this.#cursor = 0n;
+    if (this.#cursor !== 0n) return;
+    this.#database = (this.#database + 1) % databases.length;
+    if (this.#database === 0) this.#position++;
+  }
+
+  #copyPart(batch: KeyBatchWriter, slot: number): void {
+    const database = this.#server.databases[this.#database];
+    batch.select(this.#database);
     const nowMs = this.#server.ports.clock.wallMs();
     this.#cursor = database.scanSlot(slot, this.#cursor, KEYS_PER_STEP, nowMs, (entry) => {
       const { keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs } = entry;
       if (entry.kind === ValueKind.string) {
         batch.addString(keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs);
       } else if (isLargeCollection(entry.kind, valueBytes, valueStart)) {
-        this.#large.add(latin1(keyBytes, keyStart, keyEnd));
+        this.#large.add(keyName(this.#database, latin1(keyBytes, keyStart, keyEnd)));
         return;
       } else {
         this.#value.show(valueBytes, valueStart, valueEnd);
@@ -139,16 +161,17 @@ export class SlotReader implements SlotSource, KeyObserver {
       }
       this.#keysSent++;
     });
-    if (this.#cursor === 0n) this.#position++;
   }
 
   /** Adds a key as it is now. `isFollowed`: commands change it from now on, whatever its size. */
   #add(batch: KeyBatchWriter, name: string, isFollowed: boolean): void {
     this.#changed.delete(name);
     this.#large.delete(name);
-    const [database] = this.#server.databases;
+    const { database: number, key: text } = splitKeyName(name);
+    const database = this.#server.databases[number];
     const { touchOnFind } = database;
-    const key = latin1Bytes(name);
+    const key = latin1Bytes(text);
+    batch.select(number);
     const { length } = key;
     database.touchOnFind = false;
     const nowMs = this.#server.ports.clock.wallMs();
@@ -156,7 +179,7 @@ export class SlotReader implements SlotSource, KeyObserver {
     database.touchOnFind = touchOnFind;
     const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = database;
     if (isFound && isLargeCollection(foundKind, foundBytes, foundStart)) {
-      this.#followed.copy(batch, key, database);
+      this.#followed.copy(batch, number, key);
       return;
     }
     this.#keysSent++;
@@ -166,11 +189,12 @@ export class SlotReader implements SlotSource, KeyObserver {
     } else {
       batch.addCollection(key, 0, length, dumpOfFound(this.#server, database), foundExpireAtMs);
     }
-    if (isFollowed) this.#followed.follow(batch, key);
+    if (isFollowed) this.#followed.follow(batch, number, key);
   }
 
   startOver(): void {
     this.#position = 0;
+    this.#database = 0;
     this.#cursor = 0n;
     this.#changed.clear();
     this.#emptied.clear();
@@ -184,13 +208,13 @@ export class SlotReader implements SlotSource, KeyObserver {
   #isSent(slot: number): boolean {
     if (!this.#slots.has(slot)) return false;
     const current = this.#order[this.#position] ?? Number.POSITIVE_INFINITY;
-    return slot < current || (slot === current && this.#cursor !== 0n);
+    return slot < current || (slot === current && (this.#database > 0 || this.#cursor !== 0n));
   }
 
-  keyChanged(bytes: Uint8Array, start: number, end: number): void {
+  keyChanged(bytes: Uint8Array, start: number, end: number, database = 0): void {
     const slot = keySlotOfRange(bytes, start, end);
     if (!this.#isSent(slot)) return;
-    const name = latin1(bytes, start, end);
+    const name = keyName(database, latin1(bytes, start, end));
     if (!this.#followed.has(name) && !this.#large.has(name)) this.#changed.add(name);
   }
 
@@ -201,9 +225,8 @@ export class SlotReader implements SlotSource, KeyObserver {
   }
 
   allEmptied(): void {
-    this.#changed.clear();
+    this.isFlushed = true;
     this.#followed.clear();
-    for (const slot of this.#order) this.slotEmptied(slot);
   }
 
   // ---- clients -----------------------------------------------------------------------------------------------------

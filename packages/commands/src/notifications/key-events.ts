@@ -59,9 +59,10 @@ export function keyEventClasses(letters: string): number {
 
 /** Is told of every change, whatever its cause. */
 export interface KeyObserver {
-  keyChanged(bytes: Uint8Array, start: number, end: number): void;
+  keyChanged(bytes: Uint8Array, start: number, end: number, database: number): void;
   /** All keys of a slot have been deleted. */
   slotEmptied(slot: number): void;
+  /** One database has been emptied, or all. */
   allEmptied(): void;
 }
 
@@ -139,7 +140,7 @@ export class KeyEvents {
     by: Session | null,
     hasExpired = false,
   ): void {
-    this.touchedQuietly(bytes, start, end);
+    this.touchedQuietly(database, bytes, start, end);
     if (this.#watched.size === 0 && this.#waiting.keyCount === 0 && !this.#tracking.isActive)
       return;
     if (this.#isArriving(bytes, start, end)) return;
@@ -150,8 +151,8 @@ export class KeyEvents {
   }
 
   /** A key has changed in a way that watching and tracking clients do not notice, as the consumer groups of a stream do. */
-  touchedQuietly(bytes: Uint8Array, start: number, end: number): void {
-    for (const observer of this.#observers) observer.keyChanged(bytes, start, end);
+  touchedQuietly(database: number, bytes: Uint8Array, start: number, end: number): void {
+    for (const observer of this.#observers) observer.keyChanged(bytes, start, end, database);
   }
 
   #notifyLater(database: number, key: string, by: Session | null, hasExpired: boolean): void {

@@ -8,6 +8,7 @@ export interface SlotMigrationFacts {
   readonly name: string;
   readonly operation: 'EXPORT' | 'IMPORT';
   readonly slots: SlotSet;
+  /** Both ids are empty at a replica of the target. */
   readonly targetId: string;
   readonly sourceId: string;
   readonly createdAtMs: number;
@@ -23,13 +24,16 @@ export interface SlotMigrationFacts {
   /** Keys that are to be sent; 0 at the target, which does not know it. */
   readonly keysLeft: number;
   readonly bytesDone: number;
-  /** Changes of large collections that wait to be sent. */
+  /** Changes that were sent and are not confirmed, and those of large collections that wait to be sent. */
   readonly changesBytes: number;
   /** Over the last second or so. */
   readonly bytesPerSecond: number;
   /** How long clients that write to the slots had to wait. */
   readonly writePauseMs: number;
 }
+
+/** The source holds writes back; the target takes the slots. */
+export type SlotExportStep = 'pause' | 'failover';
 
 /** Starts and watches atomic migrations of slots to other nodes. */
 export interface SlotExportPort {
@@ -43,4 +47,6 @@ export interface SlotExportPort {
   cancel(): void;
   /** Pauses or resumes all migrations. */
   pause(isPaused: boolean): void;
+  /** DEBUG SLOTMIGRATION: all migrations, later ones too, wait before a step, or continue. */
+  stopBefore?(step: SlotExportStep, stops: boolean): void;
 }

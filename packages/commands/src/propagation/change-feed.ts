@@ -20,7 +20,7 @@ const NO_SINK: ReplicationFeed = { isActive: false, command: () => undefined };
 /** A listener gets every change as a command that repeats it. */
 export interface ChangeListener {
   /** The arguments are valid during the call. Nothing may be looked up in the keyspace, because a command may be running. */
-  commandFed(args: Arguments): void;
+  commandFed(args: Arguments, database: number): void;
 }
 
 export class ChangeFeed {
@@ -176,7 +176,7 @@ class Listeners implements ReplicationFeed {
     this.isActive = this.#all.size > 0;
   }
 
-  command(_database: number, args: Arguments): void {
-    for (const listener of this.#all) listener.commandFed(args);
+  command(database: number, args: Arguments): void {
+    for (const listener of this.#all) listener.commandFed(args, database);
   }
 }

@@ -3,6 +3,7 @@
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { NO_NODE } from '@slotmesh/topology';
 import { integerOf, isWord, latin1Of, printedOf } from '../bytes/bytes.ts';
+import { debugSlotMigration } from '../cluster/slot-migrations.ts';
 import { countAt, patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
@@ -77,6 +78,8 @@ const SUBCOMMANDS: readonly DebugRow[] = [
   row('SET-ACTIVE-EXPIRE', 1, 1, '<0|1>', 'Stops or starts deleting keys that have expired.',
     setActiveExpire),
   row('SLEEP', 1, 1, '<seconds>', 'Stops the server for a time, which may have decimals.', sleep),
+  row('SLOTMIGRATION', 2, 2, '<PREVENT-PAUSE|PREVENT-FAILOVER> <0|1>',
+    'Stops atomic migrations from this node before they hold writes back, or before the target takes the slots.', debugSlotMigration),
   row('STRINGMATCH-LEN', 2, 2, '<text> <pattern>', 'Tells whether a pattern matches: 1 or 0.', match),
 ]; // biome-ignore format: a table
 

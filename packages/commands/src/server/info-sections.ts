@@ -100,11 +100,14 @@ const PAUSE_REASONS: Readonly<Record<PausePurpose, string>> = {
   disk: 'slow_disk',
 };
 
-function pauseFields({ pause }: ServerState, nowMs: number): InfoFields {
-  const { decisive, mode } = pause;
+function pauseFields({ pause, keysInTransit }: ServerState, nowMs: number): InfoFields {
+  const { decisive } = pause;
+  // Only writes to the slots that move wait.
+  const otherReason = keysInTransit.holdsSlots ? 'slot_migration_in_progress' : 'none';
+  const mode = pause.mode ?? (keysInTransit.holdsSlots ? 'write' : null);
   const leftMs = Math.min((decisive?.endMs ?? nowMs) - nowMs, Number.MAX_SAFE_INTEGER);
   return [
-    ['paused_reason', decisive === null ? 'none' : PAUSE_REASONS[decisive.purpose]],
+    ['paused_reason', decisive === null ? otherReason : PAUSE_REASONS[decisive.purpose]],
     ['paused_actions', mode === null ? 'none' : mode === 'all' ? 'all' : 'write'],
     ['paused_timeout_milliseconds', Math.max(0, Math.floor(leftMs))],
   ];

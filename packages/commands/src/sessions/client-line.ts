@@ -8,6 +8,7 @@ export function flagsOf(session: Session): string {
   const flags =
     (session.isMonitor ? 'O' : session.isReplica ? 'S' : '') +
     (session.isPrimaryLink ? 'M' : '') +
+    (session.migrationLink === 'import' ? 'i' : session.migrationLink === 'export' ? 'E' : '') +
     (session.subscriptionCount > 0 ? 'P' : '') +
     (session.transaction !== null ? 'x' : '') +
     (session.isWaiting ? 'b' : '') +

@@ -161,6 +161,8 @@ export class Session {
   readonly isPrimaryLink: boolean;
   /** The connection of a replica of this node: PSYNC or SYNC was sent. */
   isReplica = false;
+  /** The connection of an atomic migration of slots to this node, or from it. */
+  migrationLink: 'import' | 'export' | null = null;
   /** How far the replication stream went after the last command of this client: what WAIT waits for. */
   replicationOffset = 0;
 

@@ -9,6 +9,12 @@ export function keyName(database: number, key: string): string {
   return `${database} ${key}`;
 }
 
+/** The opposite of {@link keyName}. */
+export function splitKeyName(name: string): { readonly database: number; readonly key: string } {
+  const space = name.indexOf(' ');
+  return { database: Number(name.slice(0, space)), key: name.slice(space + 1) };
+}
+
 export class SessionsByName {
   readonly #sets = new Map<string, Set<Session>>();
 

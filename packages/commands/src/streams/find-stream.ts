@@ -43,7 +43,8 @@ export function saveStream(
   if (!streams.hasChanges) return;
   streams.save();
   const { keyEvents } = context.server;
-  if (keyEvents.isObserved) keyEvents.touchedQuietly(buffer, starts[i], ends[i]);
+  if (keyEvents.isObserved)
+    keyEvents.touchedQuietly(context.session.database, buffer, starts[i], ends[i]);
 }
 
 /** Selects the group that argument `i` names, in the open stream. */

@@ -2,7 +2,8 @@
 // create it at the target, and change it afterwards. Batches are therefore to be executed in their order, and each of them once.
 //
 // An entry begins with its kind (one byte). Numbers are big-endian.
-//   removed slot: the slot (4)
+//   database:     its number (4). The entries that follow are about this database. A batch begins in database 0.
+//   removed slot: the slot (4), in all databases
 //   removed key:  length of the key (4), the key
 //   string:       length of the key (4), the key, expiry in Unix milliseconds or -1 (8), length of the value (4), the value
 //   collection:   the same with a payload of DUMP as the value
@@ -18,6 +19,7 @@ const KIND = {
   collection: 3,
   followedKey: 4,
   command: 5,
+  database: 6,
 } as const;
 const NUMBERS_MAX = 1 + 4 + 8 + 4;
 /** A batch is full when it has its size. Its last entries usually fit as well. */
@@ -35,6 +37,7 @@ export class KeyBatchError extends Error {
 export class KeyBatchWriter {
   #bytes: Uint8Array;
   #view: DataView;
+  #database = 0;
   /** Bytes written. */
   length = 0;
 
@@ -44,11 +47,21 @@ export class KeyBatchWriter {
     this.#view = new DataView(this.#bytes.buffer);
   }
 
+  /** The entries that follow are about this database. A batch for database 0 alone can be read by servers that have no others. */
+  select(database: number): void {
+    if (database !== this.#database) this.#addNumber(KIND.database, database);
+    this.#database = database;
+  }
+
   /** The slot has no keys. */
   removeSlot(slot: number): void {
+    this.#addNumber(KIND.removedSlot, slot);
+  }
+
+  #addNumber(kind: number, number: number): void {
     this.#reserve(0);
-    this.#bytes[this.length] = KIND.removedSlot;
-    this.#view.setUint32(this.length + 1, slot);
+    this.#bytes[this.length] = kind;
+    this.#view.setUint32(this.length + 1, number);
     this.length += 5;
   }
 
@@ -100,14 +113,13 @@ export class KeyBatchWriter {
     let contentBytes = 4 * count;
     for (let i = 0; i < count; i++) contentBytes += ends[i] - starts[i];
     this.#reserve(contentBytes);
-    this.#bytes[this.length] = KIND.command;
-    this.#view.setUint32(this.length + 1, count);
-    this.length += 5;
+    this.#addNumber(KIND.command, count);
     for (let i = 0; i < count; i++) this.#add(buffer, starts[i], ends[i]);
   }
 
-  /** Adds what another writer has written. */
+  /** Adds the batch of another writer. */
   addEntries(entries: Uint8Array): void {
+    this.select(0);
     this.#reserve(entries.length);
     this.#bytes.set(entries, this.length);
     this.length += entries.length;
@@ -156,6 +168,8 @@ export class KeyBatchWriter {
 
   /** The batch, valid until the next one is begun. Null if nothing was written. */
   take(): Uint8Array | null {
+    // So the entries can be followed by others: see `addEntries`.
+    this.select(0);
     const { length } = this;
     this.length = 0;
     return length === 0 ? null : this.#bytes.subarray(0, length);
@@ -164,6 +178,8 @@ export class KeyBatchWriter {
 
 /** What {@link KeyBatchReader} finds. Keys and values are ranges of the batch. */
 export interface KeyBatchVisitor {
+  /** The entries that follow are about this database. Without this method such a batch is refused. */
+  select?(database: number): void;
   removeSlot(slot: number): void;
   removeKey(start: number, end: number): void;
   addString(
@@ -211,6 +227,11 @@ export class KeyBatchReader {
       const first = view.getUint32(take(4));
       if (kind === KIND.removedSlot) {
         visitor.removeSlot(first);
+        continue;
+      }
+      if (kind === KIND.database) {
+        if (visitor.select === undefined) throw new KeyBatchError('only database 0 is known here');
+        visitor.select(first);
         continue;
       }
       if (kind === KIND.command) {

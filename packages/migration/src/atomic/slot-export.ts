@@ -1,7 +1,7 @@
 // The source's side of an atomic slot migration. The slots move as a whole: until the end the source serves them, and from then on
 // the target does.
 //
-//   1. ESTABLISH: the target agrees to receive the slots.
+//   1. ESTABLISH: the target agrees to receive the slots, if it has all databases that they use.
 //   2. KEYS: all keys are copied. What changes afterwards is sent again, as often as needed. Each batch has a number, and is confirmed.
 //   3. When few keys are left, the source holds writes to the slots back, and sends the rest.
 //   4. PREPARE: the target has everything, and so have its replicas.
@@ -16,8 +16,8 @@
 // write is lost. If the cluster counts the target as failed, the source keeps the slots, with a config epoch that the target's late
 // claim cannot beat. A source that restarts with a saved handover continues from this point.
 
-import type { SlotSet } from '@slotmesh/crc16-slots';
 import { type CommandArgument, encodeCommands, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import type { SlotExportOptions, SlotExportState } from './slot-export-contract.ts';
 
 const BATCH_BYTES = 64 * 1024;
 /** Bytes that may be on their way without a confirmation. */
@@ -30,81 +30,23 @@ const RETRY_MS = 1000;
 /** Between two checks whether the handover is saved. */
 const SAVE_POLL_MS = 1;
 /** After so much time without anything to send the target is told that the source is still there. */
-const SILENCE_MS_MAX = 5000;
+const ACK_INTERVAL_MS = 1000;
+/** After TAKE the source waits so long at most for the target's claim. Then it asks the target. */
+const CLAIM_MS_MAX = 5000;
 const ATTEMPTS_MAX = 10;
 /** Ends a refusal of a target that does not have the slots, and will not take them. */
 const NOT_TAKEN = '; the slots are not taken';
 const RESTARTED = 'This node has restarted, and the target has not taken the slots';
-const TARGET_LOST = 'The target node has failed, or is not a primary any more';
+/** Errors of a target that may agree later: it loads its data, has no majority, or runs a long script. */
+const TEMPORARY = /^(LOADING|CLUSTERDOWN|BUSY)\b/;
 
-/** The words of Valkey 9. The last three are final. */
-export type SlotExportState =
-  | 'connecting'
-  | 'snapshotting'
-  | 'replicating'
-  | 'failover-paused'
-  | 'failover-granted'
-  | 'success'
-  | 'cancelled'
-  | 'failed';
+// Messages begin with the words of Valkey 9, which tools look for. These say that the cause is at the target.
+const TARGET_LEFT = 'Connection lost to target';
+const TARGET_LOST = `${TARGET_LEFT}: the target node has failed, or is not a primary any more`;
+const BACKLOG_FULL = `${TARGET_LEFT}: its unconfirmed changes exceed the client-output-buffer-limit of replicas`;
+const NOT_TAKEN_IN_TIME = 'Unpaused before migration completed: the target has not taken the slots';
 
-/** The keys of the slots, and the clients that write them. */
-export interface SlotSource {
-  /** The next batch, of about `bytesMax` bytes, valid until the next call. Null: the target has been sent everything. */
-  next(bytesMax: number): Uint8Array | null;
-  /** A command has been interrupted that may have made a part of its changes. Nothing may be read before it is over. */
-  readonly isBusy: boolean;
-  /** Every key has been sent once. What is left are changes. */
-  readonly isCopied: boolean;
-  readonly keysSent: number;
-  readonly keysLeft: number;
-  /** The target has nothing: everything is to be sent again. */
-  startOver(): void;
-  /** From now on commands that write to the slots wait. */
-  holdWrites(): void;
-  releaseWrites(): void;
-}
-
-/** Whether the configuration of the cluster is on the disk of this node. `pending`: it is being saved. `failing`: it cannot be saved now. */
-export type SaveState = 'saved' | 'pending' | 'failing';
-
-/** The cluster, as the source knows it. */
-export interface SlotExportCluster {
-  /** `source`: this node is a primary and owns all the slots. */
-  owner(): 'source' | 'target' | 'other';
-  /** Whether no other node can take this node's place within this time. */
-  isOwnerFor(ms: number): boolean;
-  /** The target has left the cluster or failed, or a replica has replaced it. */
-  isTargetLost(): boolean;
-  /** Whether the handover and the config epoch of this node are saved. The target takes a greater one, and this node must know its own after a restart. */
-  saveState(): SaveState;
-  /**
-   * Once this is saved, the target may take the slots. Until `endHandover` this node takes no new config epoch, because it would win
-   * the slots back. Returns its present one.
-   */
-  startHandover(): number;
-  /** `isTargetLost`: takes a config epoch that is greater than the one with which the target may have claimed the slots. */
-  endHandover(isTargetLost: boolean): void;
-}
-
-/** Which slots move, and to whom. */
-export interface SlotExportOptions {
-  /** 40 hex digits, for this migration alone. */
-  readonly name: string;
-  /** Id of this node. */
-  readonly sourceId: string;
-  readonly slots: SlotSet;
-  /** Arguments of AUTH; empty: the target needs none. */
-  readonly credentials: readonly string[];
-  /** The target takes the slots within this time after it has answered PREPARE, or not at all. */
-  readonly takeoverMsMax: number;
-  readonly source: SlotSource;
-  readonly cluster: SlotExportCluster;
-  /** This node has restarted during the handover. Writes wait from this time until the outcome is known, and no keys are sent. */
-  readonly resumedAtMs?: number | undefined;
-}
-
-type Question = 'auth' | 'establish' | 'keys' | 'ack' | 'prepare' | 'take';
+type Question = 'auth' | 'establish' | 'keys' | 'ack' | 'copied' | 'prepare' | 'take';
 
 /** The source's side of an atomic slot migration. */
 export class SlotExport {
@@ -115,6 +57,17 @@ export class SlotExport {
   isPaused = false;
   /** Bytes per second; 0 = no limit. Does not hold while writes are held back. */
   rateMax = 0;
+  /** A delay for each key of the first copy, for tests. */
+  keyDelayMs = 0;
+  /** The migration fails if the target answers nothing for so long. */
+  silenceMsMax: number = Number.POSITIVE_INFINITY;
+  /** The migration fails if the target has not taken the slots so long after TAKE. Clients still wait until the target has said so. */
+  grantMsMax: number = Number.POSITIVE_INFINITY;
+  /** The migration fails if {@link backlogBytes} exceeds this; 0 = no limit. */
+  backlogBytesMax = 0;
+  /** For tests: the migration waits before step 3, or before step 6. */
+  stopsBeforePause = false;
+  stopsBeforeTake = false;
   /** Bytes that the target has confirmed. */
   bytesSent = 0;
   /** How long writes were held back, all attempts together. */
@@ -143,6 +96,9 @@ export class SlotExport {
   #heldSinceMs: number | null = null;
   /** The target was asked for PREPARE since writes are held back. */
   #isPreparing = false;
+  #isTakeDue = false;
+  #grantedAtMs = 0;
+  #watchedSinceMs: number | null = null;
   #attempts = 0;
   #sentAtMs = 0;
   /** No keys are sent before. */
@@ -161,6 +117,12 @@ export class SlotExport {
 
   get isOver(): boolean {
     return this.state === 'success' || this.state === 'cancelled' || this.state === 'failed';
+  }
+
+  /** Bytes of changes that the target has not confirmed. The first copy does not count. */
+  get backlogBytes(): number {
+    const changes = this.#batches - this.#copyEnd;
+    return changes === 0 ? 0 : lengthOf(this.#unconfirmed.slice(-changes));
   }
 
   /** When {@link next} may have something again, if it has nothing because of the limit or after a failed attempt. */
@@ -184,9 +146,12 @@ export class SlotExport {
   }
 
   #establish(): void {
-    const { name, sourceId, slots } = this.#options;
+    const { name, sourceId, slots, source } = this.#options;
     const ranges = slots.ranges().flatMap(({ start, end }) => [String(start), String(end)]);
     const words = ['SOURCE', sourceId, 'NAME', name, 'FORMAT', 'KEYS', 'SLOTSRANGE', ...ranges];
+    // Older targets refuse the option. After TAKE the source only asks for the outcome, and must get an answer.
+    const count = this.state === 'failover-granted' ? 1 : (source.databaseCount ?? 1);
+    if (count > 1) words.push('DATABASES', String(count));
     this.#ask('establish', ['CLUSTER', 'SYNCSLOTS', 'ESTABLISH', ...words]);
   }
 
@@ -199,6 +164,7 @@ export class SlotExport {
   closed(nowMs: number): void {
     this.#isOpen = false;
     this.#isEstablished = false;
+    this.#isTakeDue = false;
     this.#toSend = [];
     if (this.isOver || this.state === 'failover-granted') return;
     this.#release(nowMs);
@@ -208,9 +174,12 @@ export class SlotExport {
   /** The next bytes to send; null: none now. */
   next(nowMs: number): Uint8Array | null {
     let bytes = this.#next(nowMs);
-    if (bytes === null && this.#isEstablished && nowMs - this.#sentAtMs > SILENCE_MS_MAX) {
+    const isGranted = this.state === 'failover-granted';
+    const claimMs = isGranted ? Math.min(CLAIM_MS_MAX, this.grantMsMax) : 0;
+    const isDue = nowMs - this.#sentAtMs > Math.max(ACK_INTERVAL_MS, claimMs);
+    if (bytes === null && this.#isEstablished && isDue) {
       // After TAKE this asks whether the target has the slots.
-      if (this.state === 'failover-granted') this.#establish();
+      if (isGranted) this.#establish();
       else this.#ask('ack', ['CLUSTER', 'SYNCSLOTS', 'ACK']);
       bytes = this.#toSend.shift() ?? null;
     }
@@ -219,6 +188,11 @@ export class SlotExport {
   }
 
   #next(nowMs: number): Uint8Array | null {
+    this.#endIfFlushed(nowMs);
+    if (this.#isTakeDue && !this.stopsBeforeTake) {
+      this.#isTakeDue = false;
+      this.#ask('take', ['CLUSTER', 'SYNCSLOTS', 'TAKE', String(this.#handoverEpoch)]);
+    }
     if (this.#isOpen && !this.isOver && !this.#isEstablished && this.#questions.length === 0) {
       if (nowMs < this.#waitsUntilMs) return null;
       this.#establish();
@@ -238,23 +212,23 @@ export class SlotExport {
     }
     const isHeld = this.#heldSinceMs !== null;
     if (!isHeld && (this.isPaused || nowMs < this.#waitsUntilMs)) return null;
-    if (source.isBusy || this.#unconfirmedBytes() >= UNCONFIRMED_BYTES_MAX) return null;
+    if (source.isBusy || lengthOf(this.#unconfirmed) >= UNCONFIRMED_BYTES_MAX) return null;
     if (!isHeld && source.isCopied) {
       if (this.state === 'snapshotting') this.state = 'replicating';
       // The target may need a while for the last large collection. Clients go on until it has it.
       const isStored = this.#batches - this.#unconfirmed.length >= this.#copyEnd;
-      if (isStored && this.#isAlmostOver()) this.#hold(nowMs);
+      if (isStored && !this.stopsBeforePause && this.#isAlmostOver()) this.#hold(nowMs);
+      else if (isStored && this.state === 'replicating' && !this.#questions.includes('copied')) {
+        this.#ask('copied', ['CLUSTER', 'SYNCSLOTS', 'SNAPSHOT-EOF']);
+        return this.#toSend.shift() ?? null;
+      }
     }
     return this.#nextBatch(nowMs);
   }
 
-  #unconfirmedBytes(): number {
-    return this.#unconfirmed.reduce((sum, { length }) => sum + length, 0);
-  }
-
   #nextBatch(nowMs: number): Uint8Array | null {
     const { source } = this.#options;
-    const { isCopied } = source;
+    const { isCopied, keysSent } = source;
     const batch = source.next(BATCH_BYTES);
     if (batch !== null) {
       this.#batches++;
@@ -264,10 +238,9 @@ export class SlotExport {
       this.#unconfirmed.push(command);
       this.#repeated++;
       this.#questions.push('keys');
-      if (this.rateMax > 0) {
-        const tookMs = (1000 * command.length) / this.rateMax;
-        this.#waitsUntilMs = Math.max(nowMs, this.#waitsUntilMs) + tookMs;
-      }
+      let tookMs = this.rateMax > 0 ? (1000 * command.length) / this.rateMax : 0;
+      if (!isCopied) tookMs += this.keyDelayMs * (source.keysSent - keysSent);
+      if (tookMs > 0) this.#waitsUntilMs = Math.max(nowMs, this.#waitsUntilMs) + tookMs;
       return command;
     }
     const isReady = this.#heldSinceMs !== null && this.#unconfirmed.length === 0;
@@ -298,17 +271,23 @@ export class SlotExport {
   #answered(question: Question, error: string | null, text: string, nowMs: number): void {
     switch (question) {
       case 'auth':
-        if (error !== null) this.#refused(`The target has refused AUTH: ${error}`, nowMs);
+        if (error !== null) this.#refused(`Failed to AUTH to target node: ${error}`, nowMs);
         break;
       case 'establish':
         this.#established(error, text, nowMs);
         break;
       case 'keys':
-        if (error !== null) this.#end('failed', `The target has refused keys: ${error}`, nowMs);
+        if (error !== null) this.#end('failed', `${TARGET_LEFT}: ${error}`, nowMs);
         this.#repeated--;
         this.bytesSent += this.#unconfirmed.shift()?.length ?? 0;
         break;
       case 'ack':
+        if (error !== null && !TEMPORARY.test(error))
+          this.#refused(`${TARGET_LEFT}: ${error}`, nowMs);
+        break;
+      case 'copied':
+        // The step only changes what the nodes show, so it does not matter that older targets refuse it.
+        if (this.state === 'replicating') this.state = 'waiting-to-pause';
         break;
       case 'prepare':
         // If writes were let go meanwhile, the target does not have everything any more.
@@ -325,14 +304,11 @@ export class SlotExport {
 
   #established(error: string | null, text: string, nowMs: number): void {
     if (error !== null) {
-      if (this.state === 'failover-granted' && error.endsWith(NOT_TAKEN)) {
-        this.#end('failed', `The target has refused the slots: ${error}`, nowMs);
-        return;
-      }
-      // A target that is loading its data, or has no majority, may agree later.
-      const isTemporary = /^(LOADING|CLUSTERDOWN|BUSY)\b/.test(error);
-      if (isTemporary && this.state !== 'failover-granted') this.#tryLater(error, nowMs);
-      else this.#refused(`The target has refused the slots: ${error}`, nowMs);
+      const reason = this.#refusalText(error);
+      if (this.state === 'failover-granted' && !error.endsWith(NOT_TAKEN))
+        this.#refused(reason, nowMs);
+      else if (TEMPORARY.test(error)) this.#tryLater(error, nowMs);
+      else this.#end('failed', reason, nowMs);
       return;
     }
     if (text === 'TAKEN') {
@@ -344,6 +320,9 @@ export class SlotExport {
     this.#release(nowMs);
     if (this.#isCancelled) this.#end('cancelled', '', nowMs);
     else if (this.#options.resumedAtMs !== undefined) this.#end('failed', RESTARTED, nowMs);
+    else if (wasGranted && nowMs - this.#grantedAtMs > this.grantMsMax) {
+      this.#end('failed', NOT_TAKEN_IN_TIME, nowMs);
+    }
     if (this.isOver) return;
     if (text !== 'CONTINUE') {
       this.#unconfirmed.length = 0;
@@ -356,6 +335,13 @@ export class SlotExport {
     this.message = '';
     this.state = this.#options.source.isCopied ? 'replicating' : 'snapshotting';
     if (wasGranted) this.#tryLater('The target has not taken the slots', nowMs);
+  }
+
+  #refusalText(error: string): string {
+    if (error.startsWith('ERR The import has ended')) return `${TARGET_LEFT}: ${error}`;
+    const isTooOld = error === 'ERR syntax error' && (this.#options.source.databaseCount ?? 1) > 1;
+    const reason = isTooOld ? 'its version has only database 0, and the slots use others' : error;
+    return `The target has refused the slots: ${reason}`;
   }
 
   /** After TAKE the target may have the slots all the same. The cluster will tell, or the target's next answer. */
@@ -393,6 +379,7 @@ export class SlotExport {
   }
 
   #release(nowMs: number): void {
+    this.#isTakeDue = false;
     this.#endHandover(false);
     if (this.#heldSinceMs === null) return;
     this.heldMs += nowMs - this.#heldSinceMs;
@@ -435,18 +422,35 @@ export class SlotExport {
     // A save takes some milliseconds. The target is asked for PREPARE again afterwards, so that its time starts then.
     if (cluster.saveState() !== 'saved') return;
     this.state = 'failover-granted';
-    this.#ask('take', ['CLUSTER', 'SYNCSLOTS', 'TAKE', String(this.#handoverEpoch)]);
+    this.#grantedAtMs = nowMs;
+    this.#isTakeDue = true;
+  }
+
+  /** The target still has the flushed keys, so it must not take the slots. No client can flush while writes are held back. */
+  #endIfFlushed(nowMs: number): void {
+    if (this.#options.source.isFlushed === true) this.fail('Data was flushed', nowMs);
   }
 
   /** To be called several times a second, and when the cluster's table has changed. */
   watch(nowMs: number): void {
+    this.#watchOwners(nowMs);
+    this.#endIfFlushed(nowMs);
+    this.#watchedSinceMs ??= nowMs;
+    if (nowMs - Math.max(this.answeredAtMs, this.#watchedSinceMs) > this.silenceMsMax) {
+      this.fail('Timed out after too long with no interaction', nowMs);
+    } else if (this.backlogBytesMax > 0 && this.backlogBytes > this.backlogBytesMax) {
+      this.fail(BACKLOG_FULL, nowMs);
+    }
+  }
+
+  #watchOwners(nowMs: number): void {
     if (this.isOver) return;
     const { cluster } = this.#options;
     const isGranted = this.state === 'failover-granted';
     const owner = cluster.owner();
     if (owner === 'target' && isGranted) this.#end('success', '', nowMs);
     else if (owner !== 'source') {
-      this.#end('failed', 'The slots are no longer owned by this node', nowMs);
+      this.#end('failed', 'Slots are no longer owned by myself', nowMs);
     } else if (this.#isOutbidding || cluster.isTargetLost()) {
       if (!isGranted || this.#outbid()) this.#end('failed', TARGET_LOST, nowMs);
     } else if (
@@ -476,6 +480,11 @@ export class SlotExport {
     if (!this.isOver && this.state !== 'failover-granted') this.#end('cancelled', '', nowMs);
   }
 
+  /** Ends the migration; the slots stay. Has no effect after TAKE, when only the target knows the outcome. */
+  fail(message: string, nowMs: number): void {
+    if (!this.isOver && this.state !== 'failover-granted') this.#end('failed', message, nowMs);
+  }
+
   #end(state: 'success' | 'cancelled' | 'failed', message: string, nowMs: number): void {
     this.state = state;
     this.message = message;
@@ -483,4 +492,8 @@ export class SlotExport {
     this.#unconfirmed.length = 0;
     if (state !== 'success') this.#toSend = [encodeCommands([['CLUSTER', 'SYNCSLOTS', 'CANCEL']])];
   }
+}
+
+function lengthOf(batches: readonly Uint8Array[]): number {
+  return batches.reduce((sum, { length }) => sum + length, 0);
 }

@@ -49,7 +49,9 @@ export function* moveAtomically(
         if (leader === source && LOGIN_FAILURE.test(job.message)) {
           return `${job.message}. Set masterauth on ${cluster.nameOf(source)}`;
         }
-        throw failureOf(job, cluster.nameOf(leader), ++failures);
+        // The target may be about to fail over. Nothing was copied, so only the time for attempts is limited.
+        if (!job.message.startsWith('Unable to connect')) failures++;
+        throw failureOf(job, cluster.nameOf(leader), failures);
       }
       yield* awaitSpread(cluster, slots, target);
     }

@@ -47,7 +47,7 @@ const RULES: readonly ErrorRule[] = [
   {
     // A node lists a migration as failed up to a tenth of a second before it releases the slots.
     pattern:
-      /^(LOADING|BUSY|TRYAGAIN|NOREPLICAS|UNBLOCKED) |is being moved by CLUSTER MIGRATESLOTS/,
+      /^(LOADING|BUSY|TRYAGAIN|NOREPLICAS|UNBLOCKED) |is being moved by CLUSTER MIGRATESLOTS|Slot (import|export) in progress/,
     code: 'NODE_BUSY',
     advice: 'try again when the node is ready',
   },

@@ -1,6 +1,6 @@
 // One atomic migration of slots from this node: its connection, which is opened again whenever it breaks, and its figures.
 
-import type { SlotMigrationFacts, SlotReader } from '@slotmesh/commands';
+import type { SlotExportStep, SlotMigrationFacts, SlotReader } from '@slotmesh/commands';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { type SaveState, SlotExport, type SlotExportCluster } from '@slotmesh/migration';
 import { ProtocolError } from '@slotmesh/resp';
@@ -16,12 +16,26 @@ const SILENCE_MS_MAX = 10_000;
 const RATE_PERIOD_MS = 1000;
 /** Of the node timeout: a primary in contact with a majority is sure of its slots for longer than that. */
 const TAKEOVER_SHARE = 1 / 8;
+/** Of the words of `client-output-buffer-limit`. */
+const REPLICA_HARD_LIMIT = 5;
+
+/** The directives that {@link OutgoingMigration.readSettings} reads. */
+export const MIGRATION_DIRECTIVES: readonly string[] = [
+  ...['slotmesh-slot-migration-rate', 'rdb-key-save-delay', 'repl-timeout'],
+  ...['cluster-manual-failover-timeout', 'client-output-buffer-limit'],
+];
 
 export interface OutgoingMigrationParts {
   readonly host: Host;
   readonly config: Config;
   readonly cluster: () => ClusterNode;
   readonly readSlots: (slots: SlotSet) => SlotReader;
+  /** Shows a connection in CLIENT LIST, until the returned function is called. */
+  readonly listConnection: (connection: Connection, killed: () => void) => () => void;
+  /** Steps before which DEBUG SLOTMIGRATION stops the migration. */
+  readonly stops: ReadonlySet<SlotExportStep>;
+  /** Asks for a call of {@link OutgoingMigration.watch}. */
+  readonly failed: () => void;
   /** 40 hex digits. */
   readonly name: string;
   readonly slots: SlotSet;
@@ -46,6 +60,9 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
   #connectedAtMs = 0;
   #measured = { atMs: 0, bytes: 0, perSecond: 0 };
   #isSending = false;
+  /** The target has accepted a connection, or has been silent to the attempt. */
+  #mayBeThere = false;
+  #unlist: (() => void) | null = null;
 
   constructor(parts: OutgoingMigrationParts) {
     const { host, config, cluster, name, slots } = parts;
@@ -77,7 +94,15 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
   }
 
   readSettings(): void {
-    this.#rules.rateMax = this.#parts.config.number('slotmesh-slot-migration-rate');
+    const { config, stops } = this.#parts;
+    const rules = this.#rules;
+    rules.rateMax = config.number('slotmesh-slot-migration-rate');
+    rules.keyDelayMs = Math.max(0, config.number('rdb-key-save-delay')) / 1000;
+    rules.silenceMsMax = config.number('repl-timeout') * 1000;
+    rules.grantMsMax = config.number('cluster-manual-failover-timeout');
+    rules.backlogBytesMax = Number(config.words('client-output-buffer-limit')[REPLICA_HARD_LIMIT]);
+    rules.stopsBeforePause = stops.has('pause');
+    rules.stopsBeforeTake = stops.has('failover');
   }
 
   facts(): SlotMigrationFacts {
@@ -94,7 +119,7 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
       keysDone: this.#reader.keysSent,
       keysLeft: this.#rules.isOver ? 0 : this.#reader.keysLeft,
       bytesDone: bytesSent,
-      changesBytes: this.#reader.changesBytes,
+      changesBytes: this.#reader.changesBytes + this.#rules.backlogBytes,
       bytesPerSecond: this.#rules.isOver ? 0 : this.#measured.perSecond,
       writePauseMs: heldMs,
     };
@@ -166,7 +191,10 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
     this.#measure(nowMs);
     const heardAtMs = Math.max(this.#rules.answeredAtMs, this.#connectedAtMs);
     const isSilent = nowMs - heardAtMs > SILENCE_MS_MAX && !this.#rules.isPaused;
-    if (isSilent || this.#hasMoved()) this.#connection?.destroy();
+    if (isSilent || this.#hasMoved()) {
+      this.#mayBeThere = true;
+      this.#connection?.destroy();
+    }
     this.#goOn();
     if (!this.#rules.isOver) return false;
     this.close();
@@ -185,6 +213,7 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
   close(): void {
     this.#timer?.cancel();
     this.#reader.close();
+    this.#unlist?.();
     const connection = this.#connection;
     if (connection === null) return;
     const last = this.#rules.isOver ? this.#rules.next(this.#nowMs()) : null;
@@ -253,9 +282,19 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
     if (this.#rules.state === this.#state) return;
     this.#state = this.#rules.state;
     this.#updatedAtMs = this.#parts.host.time.wallMs();
+    // A tool that sees the failure may start the next migration at once.
+    if (this.#rules.state === 'failed') this.#parts.host.time.soon(this.#parts.failed);
   }
 
   onOpened(): void {
+    this.#mayBeThere = true;
+    const connection = this.#connection;
+    // The migration may have ended while the connection was being opened.
+    if (connection === null || this.#rules.isOver) return;
+    this.#unlist = this.#parts.listConnection(connection, () => {
+      this.#rules.fail('Connection lost to target: CLIENT KILL has closed it', this.#nowMs());
+      if (!this.#rules.isOver) connection.destroy();
+    });
     this.#rules.opened();
     this.#goOn();
   }
@@ -278,7 +317,11 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
 
   onClosed(): void {
     this.#connection = null;
+    this.#unlist?.();
     this.#rules.closed(this.#nowMs());
+    if (!this.#mayBeThere) {
+      this.#rules.fail('Unable to connect to target node: Connection refused', this.#nowMs());
+    }
     if (this.#rules.isOver) return;
     this.#timer?.cancel();
     this.#timer = this.#parts.host.time.after(RECONNECT_MS, () => this.#connect());

@@ -1,19 +1,21 @@
 // Atomic migrations of slots from this node to others. The rules are those of SlotExport (@slotmesh/migration). Here are their
 // connections and their timers.
 
-import type { SlotExportPort, SlotMigrationFacts } from '@slotmesh/commands';
+import type { SlotExportPort, SlotExportStep, SlotMigrationFacts } from '@slotmesh/commands';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Handover } from '@slotmesh/topology';
 import type { Config } from '../config/config.ts';
 import type { Heartbeat } from '../heartbeat.ts';
 import type { Host, Log } from '../host.ts';
 import { newId } from '../random.ts';
-import { OutgoingMigration, type OutgoingMigrationParts } from './outgoing-migration.ts';
+import {
+  MIGRATION_DIRECTIVES,
+  OutgoingMigration,
+  type OutgoingMigrationParts,
+} from './outgoing-migration.ts';
 
-/** Migrations that are over and still shown. */
-const HISTORY_MAX = 100;
-
-export interface SlotExportsParts extends Pick<OutgoingMigrationParts, 'cluster' | 'readSlots'> {
+export interface SlotExportsParts
+  extends Pick<OutgoingMigrationParts, 'cluster' | 'readSlots' | 'listConnection'> {
   readonly host: Host;
   readonly config: Config;
   readonly log: Log;
@@ -23,12 +25,14 @@ export interface SlotExportsParts extends Pick<OutgoingMigrationParts, 'cluster'
 export class SlotExports implements SlotExportPort {
   readonly #parts: SlotExportsParts;
   readonly #active = new Set<OutgoingMigration>();
+  /** Migrations that are over and still shown, newest first. */
   readonly #history: SlotMigrationFacts[] = [];
+  readonly #stops = new Set<SlotExportStep>();
   readonly #watch = (): void => this.#watchAll();
 
   constructor(parts: SlotExportsParts) {
     this.#parts = parts;
-    parts.config.onChange(['slotmesh-slot-migration-rate'], () => {
+    parts.config.onChange(MIGRATION_DIRECTIVES, () => {
       for (const one of this.#active) one.readSettings();
       return null;
     });
@@ -46,7 +50,8 @@ export class SlotExports implements SlotExportPort {
   #add({ slots, targetId }: Handover, isResumed: boolean): void {
     const { host, log, heartbeat } = this.#parts;
     const name = newId(host);
-    const migration = new OutgoingMigration({ ...this.#parts, name, slots, targetId, isResumed });
+    const parts = { ...this.#parts, stops: this.#stops, failed: this.#watch };
+    const migration = new OutgoingMigration({ ...parts, name, slots, targetId, isResumed });
     this.#active.add(migration);
     const note = isResumed ? '. They were being handed over, and wait for the outcome' : '';
     log.notice(`Slot migration ${name}: slots ${slots} to ${targetId}${note}`);
@@ -55,7 +60,12 @@ export class SlotExports implements SlotExportPort {
 
   list(): readonly SlotMigrationFacts[] {
     const active = [...this.#active].reverse().map((migration) => migration.facts());
+    this.#trimHistory();
     return [...active, ...this.#history];
+  }
+
+  #trimHistory(): void {
+    this.#history.splice(this.#parts.config.number('cluster-slot-migration-log-max-len'));
   }
 
   get slots(): SlotSet {
@@ -73,6 +83,12 @@ export class SlotExports implements SlotExportPort {
     for (const one of this.#active) one.pause(isPaused);
   }
 
+  stopBefore(step: SlotExportStep, stops: boolean): void {
+    if (stops) this.#stops.add(step);
+    else this.#stops.delete(step);
+    for (const one of this.#active) one.readSettings();
+  }
+
   /** To be called when slots of this node have been taken. */
   slotsLost(): void {
     this.#watchAll();
@@ -86,7 +102,7 @@ export class SlotExports implements SlotExportPort {
       this.#active.delete(one);
       const facts = one.facts();
       this.#history.unshift(facts);
-      this.#history.length = Math.min(this.#history.length, HISTORY_MAX);
+      this.#trimHistory();
       const reason = facts.message === '' ? '' : `: ${facts.message}`;
       log.notice(`Slot migration ${facts.name}: ${facts.state}${reason}`);
     }

@@ -77,14 +77,6 @@ describe('slots move as a whole', () => {
     expect(moving.sizes()).toEqual([0, 91]);
   });
 
-  it('after FLUSHALL at the source without the old keys', () => {
-    const moving = Moving.slowly();
-    moving.call(SOURCE, 'FLUSHALL');
-    moving.call(SOURCE, 'SET', keyOf(7, 7), 'new');
-    expect(moving.until('success', 'failed').state).toBe('success');
-    expect(moving.sizes()).toEqual([0, 1]);
-  });
-
   it('and the target shows none of their keys before', () => {
     const moving = Moving.slowly();
     expect(moving.latest(TARGET).keys_done).toBeGreaterThan(0);
@@ -114,7 +106,7 @@ describe('an operator', () => {
     expect(moving.call(SOURCE, 'CLUSTER', 'CANCELSLOTMIGRATIONS')).toBe('OK');
     expect(moving.latest(SOURCE).state).toBe('cancelled');
     moving.cluster.advance(100);
-    expect(moving.latest(TARGET).state).toBe('cancelled');
+    expect(moving.latest(TARGET).state).toBe('failed');
     expect(moving.values(SOURCE)).toEqual(VALUES);
     expect(moving.call(TARGET, 'CLUSTER', 'COUNTKEYSINSLOT', '0')).toBe(0);
     expect(moving.call(SOURCE, 'CLUSTER', 'CANCELSLOTMIGRATIONS')).toMatch(/No migrations ongoing/);
@@ -156,7 +148,7 @@ describe('an operator', () => {
 describe('a migration survives', () => {
   it('a broken connection, without starting over', () => {
     const moving = Moving.slowly();
-    moving.call(TARGET, 'CLIENT', 'KILL', 'TYPE', 'normal');
+    moving.breakConnection();
     moving.cluster.advance(1000);
     expect(moving.until('success', 'failed').state).toBe('success');
     // The large value was sent once.
@@ -272,10 +264,46 @@ describe('a migration ends without harm', () => {
     expect(moving.call(TARGET, 'CLUSTER', 'COUNTKEYSINSLOT', '0')).toBe(0);
   });
 
-  it('if the data of the target are deleted', () => {
+  it.each([
+    ['source', SOURCE, TARGET, 0],
+    ['target', TARGET, SOURCE, 100],
+  ])('if the data of the %s are flushed', (name, flushed, other, keysLeft) => {
     const moving = Moving.slowly();
-    moving.call(TARGET, 'FLUSHALL');
+    moving.call(flushed, 'FLUSHALL');
     expect(moving.until('success', 'failed').state).toBe('failed');
+    moving.cluster.advance(100);
+    expect(moving.latest(flushed).message).toBe('Data was flushed');
+    expect(moving.latest(other).message).toMatch(`Connection lost to ${name}`);
+    expect(moving.sizes()).toEqual([keysLeft, 0]);
+    expect(moving.call(TARGET, 'CLUSTER', 'COUNTKEYSINSLOT', '0')).toBe(0);
+  });
+
+  it.each([
+    ['source', SOURCE, 'E'],
+    ['target', TARGET, 'i'],
+  ])('if CLIENT KILL closes its connection at the %s', (_name, node, flag) => {
+    const moving = Moving.slowly();
+    const listed = new RegExp(`^id=(\\d+) .* flags=${flag} `, 'm');
+    const [, id] = listed.exec(String(moving.call(node, 'CLIENT', 'LIST')))!;
+    expect(moving.call(node, 'CLIENT', 'KILL', 'ID', id)).toBe(1);
+    expect(moving.until('success', 'failed').message).toMatch(/^Connection lost to target/);
+    moving.cluster.advance(100);
+    expect(moving.latest(TARGET).message).toMatch(/^Connection lost to source/);
+    expect(moving.call(node, 'CLIENT', 'LIST')).not.toMatch(listed);
+    expect(moving.values(SOURCE)).toEqual(VALUES);
+  });
+
+  it('if the target is silent for repl-timeout', () => {
+    const moving = Moving.slowly();
+    moving.call(SOURCE, 'CONFIG', 'SET', 'repl-timeout', '1');
+    moving.cluster.nodes[TARGET].pause();
+    expect(moving.until('success', 'failed').message).toMatch(/^Timed out/);
+  });
+
+  it('if the target would have to evict the keys that arrive', () => {
+    const moving = Moving.slowly();
+    moving.call(TARGET, 'CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru', 'maxmemory', '1');
+    expect(moving.until('success', 'failed').message).toMatch(/OOM/);
     expect(moving.values(SOURCE)).toEqual(VALUES);
   });
 });

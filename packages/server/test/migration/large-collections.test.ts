@@ -184,7 +184,7 @@ const REPLACEMENTS: readonly (readonly string[])[] = [
   ['SET', HASH, 'a string'],
   ['PEXPIRE', SORTED_SET, '1'],
   ['CLUSTER', 'FLUSHSLOT', '0'],
-  ['FLUSHALL'],
+  ['CLUSTER', 'FLUSHSLOT', '1'],
 ];
 
 const CALL_ALL = `for _, call in ipairs(cjson.decode(ARGV[1])) do redis.pcall(unpack(call)) end`;
@@ -218,7 +218,7 @@ describe('large collections are the same at the target', () => {
     for (let step = 0; step < STEPS; step++) {
       if (random.below(5) === 0) setRate(moving, random.below(2) === 0 ? 50_000 : 1_000_000);
       change(moving, random);
-      if (random.below(15) === 0) moving.call(TARGET, 'CLIENT', 'KILL', 'TYPE', 'normal');
+      if (random.below(15) === 0) moving.breakConnection();
       if (random.below(15) === 0) {
         const replacement = REPLACEMENTS[random.below(REPLACEMENTS.length)];
         const created = KEYS.slice(0, 5).filter(() => random.below(3) === 0);

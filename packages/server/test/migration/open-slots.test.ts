@@ -4,12 +4,9 @@ import { expect, it } from 'vitest';
 import { keyOf, Moving, OTHER, SOURCE, TARGET } from '../support/moving.ts';
 import { Talk } from '../support/talk.ts';
 
-it('an open slot at the target does not hold up a migration whose TAKE has come too late', () => {
+it('a migration whose TAKE has come too late tries again', () => {
   const moving = Moving.slowly();
   const { cluster } = moving;
-  expect(moving.call(TARGET, 'CLUSTER', 'SETSLOT', '16000', 'IMPORTING', moving.id(OTHER))).toBe(
-    'OK',
-  );
   cluster.setDelay(TARGET, 5);
   const isGranted = () =>
     cluster.nodes[SOURCE].server.exports.list()[0].state === 'failover-granted';
@@ -40,12 +37,11 @@ it('a script is taken back in a transaction with INFO, as the proxy sends it', (
 
 it('a slot that moves as a whole cannot be opened', () => {
   const moving = Moving.slowly();
-  const refusal = '-ERR Slot 0 is being moved by CLUSTER MIGRATESLOTS';
   expect(moving.call(TARGET, 'CLUSTER', 'SETSLOT', '0', 'IMPORTING', moving.id(SOURCE))).toBe(
-    refusal,
+    '-ERR Slot import in progress.',
   );
   expect(moving.call(SOURCE, 'CLUSTER', 'SETSLOT', '0', 'MIGRATING', moving.id(TARGET))).toBe(
-    refusal,
+    '-ERR Slot export in progress.',
   );
   expect(moving.until('success', 'failed').state).toBe('success');
 });

@@ -51,6 +51,13 @@ export class Moving {
     return this.call(SOURCE, 'CLUSTER', 'MIGRATESLOTS', ...range, 'NODE', this.id(target));
   }
 
+  /** Closes the connection of the migration at its target, as a fault of the network would. */
+  breakConnection(): void {
+    for (const session of [...this.cluster.nodes[TARGET].server.processor.clients]) {
+      if (session.migrationLink === 'import') session.transport.close();
+    }
+  }
+
   /** The latest migration of a node. */
   latest(node: number): Record<string, unknown> {
     const [fields] = this.call(node, 'CLUSTER', 'GETSLOTMIGRATIONS') as unknown[][];

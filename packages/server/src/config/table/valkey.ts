@@ -88,7 +88,7 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('cluster-announce-client-tls-port', integer(0, 0, 65_535), { used }),
   directive('cluster-config-save-behavior', choice('sync', ['sync', 'best-effort'])),
   directive('cluster-databases', integer(1, 1, INT_MAX), { fixed, used }),
-  directive('cluster-slot-migration-log-max-len', integer(1000, 0, LONG_MAX)),
+  directive('cluster-slot-migration-log-max-len', integer(1000, 0, LONG_MAX), { used }),
   directive('hash-seed', text(), { fixed, used }),
   directive('mptcp', bool('no'), { fixed }),
   directive('repl-mptcp', bool('no'), { fixed }),

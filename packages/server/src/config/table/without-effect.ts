@@ -44,7 +44,7 @@ export const WITHOUT_EFFECT: readonly Group[] = [
   ),
   group(
     'They size statistics that the node does not keep.',
-    'cluster-compatibility-sample-ratio key-memory-histograms cluster-slot-migration-log-max-len',
+    'cluster-compatibility-sample-ratio key-memory-histograms',
   ),
   group(
     'They belong to features whose commands or functions fail with an error.',

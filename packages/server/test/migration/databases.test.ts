@@ -1,0 +1,203 @@
+// Slots that move while their keys are in several databases.
+
+import { seededRandom } from '@slotmesh/machine';
+import { describe, expect, it } from 'vitest';
+import { keyOf, Moving, SOURCE, TARGET } from '../support/moving.ts';
+import { Talk } from '../support/talk.ts';
+
+const SEEDS = Number(process.env.SLOTMESH_SEEDS ?? 4);
+const DATABASES = { 'cluster-databases': '4' };
+const [REPLICA_OF_SOURCE, REPLICA_OF_TARGET] = [3, 4];
+const [A, B] = [keyOf(0, 0), keyOf(0, 1)];
+const TRY_AGAIN = expect.stringMatching(/^-TRYAGAIN /);
+/** A list of these moves in parts, and its changes as commands. */
+const ELEMENTS = Array.from({ length: 3000 }, (_, i) => `element ${i} ${'x'.repeat(20)}`);
+
+function digestOf(moving: Moving, node: number): unknown {
+  return moving.call(node, 'DEBUG', 'DIGEST');
+}
+
+function stopBeforePause(moving: Moving, stops: '0' | '1'): void {
+  moving.call(SOURCE, 'DEBUG', 'SLOTMIGRATION', 'PREVENT-PAUSE', stops);
+}
+
+describe('an atomic migration', () => {
+  it.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
+    'moves all databases, seed %i',
+    (seed) => {
+      const random = seededRandom(seed);
+      const moving = new Moving(1, 0, { ...DATABASES, 'slotmesh-slot-migration-rate': '300000' });
+      const client = new Talk(moving.cluster, SOURCE);
+      const database = () => String(random.below(4));
+      const key = () => keyOf(0, random.below(3));
+      const changes = [
+        () => ['RPUSH', key(), ...ELEMENTS],
+        () => ['RPUSH', key(), database()],
+        () => ['LPOP', key()],
+        () => ['LMOVE', key(), key(), 'LEFT', 'RIGHT'],
+        () => ['MOVE', key(), database()],
+        () => ['COPY', key(), key(), 'DB', database(), 'REPLACE'],
+        () => ['INCR', keyOf(1 + random.below(2), 0)],
+        () => (random.below(10) === 0 ? ['CLUSTER', 'FLUSHSLOT', '0'] : ['DEL', key()]),
+      ];
+      const change = () => [['SELECT', database()], changes[random.below(changes.length)]()];
+      for (let i = 0; i < 5; i++) client.say(['SELECT', database()], changes[0]());
+      stopBeforePause(moving, '1');
+      expect(moving.migrate(2)).toBe('OK');
+      for (let step = 0; step < 80; step++) {
+        client.say(...change(), 'MULTI', ...change(), ...change(), 'EXEC');
+        if (random.below(20) === 0) moving.breakConnection();
+        moving.cluster.advance(random.below(4) === 0 ? 1000 : 10);
+      }
+      const before = digestOf(moving, SOURCE);
+      moving.call(SOURCE, 'CONFIG', 'SET', 'slotmesh-slot-migration-rate', '0');
+      stopBeforePause(moving, '0');
+      expect(moving.until('success', 'failed')).toMatchObject({ state: 'success', message: '' });
+      moving.cluster.advance(1000);
+      const digests = [TARGET, REPLICA_OF_TARGET, SOURCE, REPLICA_OF_SOURCE].map((node) =>
+        digestOf(moving, node),
+      );
+      expect(digests).toEqual([before, before, '0'.repeat(40), '0'.repeat(40)]);
+    },
+  );
+
+  it('shows its steps at both ends, and at the replicas of the target', () => {
+    const moving = new Moving(1, 0, DATABASES);
+    new Talk(moving.cluster, SOURCE).say('SELECT 3', `SET ${A} 3`);
+    stopBeforePause(moving, '1');
+    moving.migrate(0);
+    moving.until('waiting-to-pause');
+    expect(moving.latest(TARGET).state).toBe('waiting-for-paused');
+    expect(moving.latest(REPLICA_OF_TARGET).state).toBe('occurring-on-primary');
+    const looks = ['SELECT 3', 'DBSIZE', 'CLUSTER COUNTKEYSINSLOT 0'];
+    const replica = new Talk(moving.cluster, REPLICA_OF_TARGET);
+    expect(replica.say(...looks)).toEqual(['OK', 0, 1]);
+    moving.call(SOURCE, 'CLUSTER', 'CANCELSLOTMIGRATIONS');
+    moving.cluster.advance(100);
+    const { state, message } = moving.latest(TARGET);
+    expect(moving.latest(REPLICA_OF_TARGET)).toMatchObject({ state, message });
+    expect(replica.say(...looks)).toEqual(['OK', 0, 0]);
+  });
+
+  describe('to a target with fewer databases', () => {
+    function withSmallTarget(): Moving {
+      const moving = new Moving(0, 0, DATABASES);
+      const target = moving.cluster.nodes[TARGET];
+      target.kill();
+      target.configure({ 'cluster-databases': '2' });
+      target.start();
+      moving.cluster.advance(5000);
+      return moving;
+    }
+
+    it('is refused before a key moves', () => {
+      const moving = withSmallTarget();
+      new Talk(moving.cluster, SOURCE).say(`SET ${A} 0`, 'SELECT 2', `SET ${A} 2`);
+      moving.migrate(0);
+      const { message, keys_done } = moving.until('success', 'failed');
+      expect(message).toMatch(/keys in database 2, and the target has cluster-databases 2/);
+      expect(keys_done).toBe(0);
+    });
+
+    it('works if the slots do not use the others, and fails if they begin to', () => {
+      const moving = withSmallTarget();
+      const client = new Talk(moving.cluster, SOURCE);
+      client.say('SELECT 1', `SET ${A} 1`, 'SELECT 3', `SET ${keyOf(1, 0)} 3`);
+      stopBeforePause(moving, '1');
+      moving.migrate(0);
+      moving.until('waiting-to-pause');
+      client.say(`SET ${B} 3`);
+      expect(moving.until('success', 'failed').message).toMatch(/a key is in database 3/);
+      expect(client.say(`GETDEL ${B}`)).toEqual(['3']);
+      stopBeforePause(moving, '0');
+      moving.migrate(0);
+      expect(moving.until('success', 'failed').state).toBe('success');
+    });
+  });
+});
+
+describe('while a slot moves key by key', () => {
+  /** A is in databases 0 and 1, and B in database 1. */
+  function opened(): { moving: Moving; client: Talk } {
+    const moving = new Moving(0, 0, DATABASES);
+    const client = new Talk(moving.cluster, SOURCE);
+    client.say('SELECT 1', `MSET ${A} 1 ${B} 1`, 'SELECT 0', `SET ${A} 0`);
+    moving.call(TARGET, 'CLUSTER', 'SETSLOT', '0', 'IMPORTING', moving.id(SOURCE));
+    moving.call(SOURCE, 'CLUSTER', 'SETSLOT', '0', 'MIGRATING', moving.id(TARGET));
+    return { moving, client };
+  }
+
+  it('no key changes its database', () => {
+    const { client } = opened();
+    const replies = client.say(`MOVE ${A} 2`, `COPY ${A} ${A} REPLACE DB 1`);
+    expect(replies).toEqual([TRY_AGAIN, TRY_AGAIN]);
+  });
+
+  it('the keys of a transaction are looked for in the databases that it selects', () => {
+    const { client } = opened();
+    const exec = (...commands: string[]) => client.say('MULTI', ...commands, 'EXEC').at(-1);
+    expect(exec(`GET ${A}`, 'SELECT 2', `SET ${A} 2`)).toEqual(TRY_AGAIN);
+    expect(exec(`GET ${A}`, 'SELECT 1', `GET ${B}`)).toEqual(['0', 'OK', '1']);
+  });
+
+  it('a script that meets a missing key is taken back in all databases', () => {
+    const { client } = opened();
+    const elsewhere = keyOf(5, 0);
+    const calls = [
+      ['INCR', A],
+      ['MOVE', elsewhere, '3'],
+      ['SELECT', '2'],
+      ['SET', A, 'new'],
+    ];
+    const script = 'for _, call in ipairs(cjson.decode(ARGV[1])) do redis.call(unpack(call)) end';
+    client.say('SELECT 1', `SET ${elsewhere} here`, 'SELECT 0');
+    const replies = client.say(
+      'MULTI',
+      'SELECT 1',
+      ['EVAL', script, '1', A, JSON.stringify(calls)],
+      'EXEC',
+    );
+    expect(replies.at(-1)).toEqual(TRY_AGAIN);
+    const looks = [`GET ${A}`, 'SELECT 1', `GET ${A}`, `GET ${elsewhere}`, 'SELECT 3', 'DBSIZE'];
+    expect(client.say(...looks)).toEqual(['0', 'OK', '1', 'here', 'OK', 0]);
+  });
+
+  it('the source keeps the slot until all databases are empty', () => {
+    const { moving, client } = opened();
+    client.say(`DEL ${A}`);
+    const reply = moving.call(SOURCE, 'CLUSTER', 'SETSLOT', '0', 'NODE', moving.id(TARGET));
+    expect(reply).toMatch(/still hold keys/);
+  });
+
+  it('a client that has cached a missing key is told, although another database has the key', () => {
+    const moving = new Moving(0, 0, DATABASES);
+    const client = new Talk(moving.cluster, SOURCE);
+    client.say('HELLO 3', `SET ${A} 0`, 'CLIENT TRACKING ON', 'SELECT 1', `GET ${A}`);
+    moving.call(SOURCE, 'CLUSTER', 'SETSLOT', '0', 'MIGRATING', moving.id(TARGET));
+    expect(client.hear(100)).toEqual([expect.objectContaining({ kind: 'invalidate' })]);
+  });
+});
+
+it('a slot that is lost is emptied in all databases, also at the replica', () => {
+  const moving = new Moving(1, 0, DATABASES);
+  const pairs = Array.from({ length: 1000 }, (_, i) => [keyOf(0, i), 'value']).flat();
+  new Talk(moving.cluster, SOURCE).say('SELECT 1', ['MSET', ...pairs], 'SELECT 3', [
+    'MSET',
+    ...pairs,
+  ]);
+  const stats = moving.call(SOURCE, 'CLUSTER', 'SLOT-STATS', 'SLOTSRANGE', '0', '0');
+  expect(stats).toEqual([[0, ['key-count', 2000]]]);
+  moving.call(TARGET, 'CLUSTER', 'SETSLOT', '0', 'IMPORTING', moving.id(SOURCE));
+  moving.call(TARGET, 'CLUSTER', 'SETSLOT', '0', 'NODE', moving.id(TARGET));
+  moving.cluster.advance(3000);
+  for (const node of [SOURCE, REPLICA_OF_SOURCE]) {
+    const { databases } = moving.cluster.nodes[node].server.keyspace;
+    expect(databases.map((database) => database.countInSlot(0))).toEqual([0, 0, 0, 0]);
+  }
+});
+
+it('a database takes no memory of the keyspace before it is used', () => {
+  const usedBytes = (count: string) =>
+    new Moving(0, 0, { 'cluster-databases': count }).cluster.nodes[0].server.keyspace.usedBytes;
+  expect(usedBytes('16')).toBe(usedBytes('1'));
+});
