@@ -1,5 +1,6 @@
 export { BASE_FIELDS, beginsWithRdb } from './base.ts';
 export { AofCheck, type AofVerdict, type Flaw, type FlawKind } from './check.ts';
+export { crc32 } from './crc32.ts';
 export { AofError, type AofErrorCode } from './errors.ts';
 export { checkFolder, type FolderReport, type TimeSpan } from './folder/check-folder.ts';
 export type { AofFiles, FileProblem, FileReport } from './folder/file-report.ts';

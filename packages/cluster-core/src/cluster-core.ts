@@ -1,6 +1,7 @@
 // The rules of a cluster node as one machine. It joins gossip and failover over one table, computes
 // the cluster's state once per batch, and decides where a command is served.
 
+import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { Failover } from '@slotmesh/failover';
 import {
@@ -402,6 +403,21 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   isLinkOfMember(link: LinkId): boolean {
     const node = this.#gossip.links.nodeOf(link);
     return node !== NO_NODE && !this.topology.hasStatus(node, StatusBit.handshake);
+  }
+
+  /** Whether this node has an open link to a member that is a node of this project. */
+  reachesOwnKind(node: NodeIndex): boolean {
+    return this.#gossip.reachesOwnKind(node);
+  }
+
+  /** Sends such a member a module's message. Nothing is sent to other servers. */
+  sendModule(
+    nowMs: Millis,
+    node: NodeIndex,
+    content: Pick<ModuleMessage, 'moduleId' | 'type' | 'payload'>,
+    effects: EffectSink<ClusterEffect>,
+  ): void {
+    this.#gossip.sendModule(nowMs, node, content, effects);
   }
 
   /** DEBUG CLUSTERLINK KILL. */

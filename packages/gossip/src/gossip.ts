@@ -29,6 +29,7 @@ import { isInbound, type LinkTable } from './links/link-table.ts';
 import { type MeetOutcome, startHandshake } from './membership/handshake.ts';
 import { buildHeader } from './messages/header.ts';
 import type { IgnoredReason, MessageCounts } from './messages/message-counts.ts';
+import { type ModuleContent, reachesOwnKind, sendModule } from './messages/module.ts';
 import { announceToMembers, announceToShard, greet, sendPing } from './messages/ping.ts';
 import { publish } from './messages/publish.ts';
 import { compareOffsets } from './offset-comparison.ts';
@@ -497,6 +498,24 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     context.begin(nowMs, effects);
     if (direction !== 'from') context.dropOutboundLink(node);
     if (direction !== 'to') context.dropInboundLink(node);
+    context.end();
+  }
+
+  /** Whether this node has an open link to a member that is a node of this project. */
+  reachesOwnKind(node: NodeIndex): boolean {
+    return reachesOwnKind(this.#context, node);
+  }
+
+  /** Sends such a member a module's message. Nothing is sent to other servers. */
+  sendModule(
+    nowMs: Millis,
+    node: NodeIndex,
+    content: ModuleContent,
+    effects: EffectSink<GossipEffect>,
+  ): void {
+    const context = this.#context;
+    context.begin(nowMs, effects);
+    sendModule(context, node, content);
     context.end();
   }
 

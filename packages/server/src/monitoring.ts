@@ -15,6 +15,7 @@ export function notReadyReason(server: ServerParts): string | null {
   const { state, persistence, processor, replication, cluster } = server;
   if (state === 'stopping' || state === 'over') return 'the server is shutting down';
   if (state !== 'running' || persistence.isLoading) return 'the data are being loaded';
+  if (cluster?.definitions?.isComparing) return 'users and functions are being compared';
   if (processor.isBusy) return 'a slow script is running';
   if (cluster?.topology.clusterState === 'fail') return 'the cluster is down';
   if (cluster?.holdsLease === false) return 'this primary has no write lease';

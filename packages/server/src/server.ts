@@ -13,6 +13,7 @@ import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
 import { commandPorts } from './command-ports.ts';
 import { AclFile } from './config/acl-file.ts';
 import type { Config } from './config/config.ts';
+import { openDefinitions } from './definitions/open.ts';
 import { ReplyBarrier } from './durability/reply-barrier.ts';
 import { fileFailureText } from './error-text.ts';
 import { loadFirstData } from './first-data.ts';
@@ -139,6 +140,7 @@ export class Server implements ServerParts {
     this.#barrier = new ReplyBarrier({
       holdUnsaved: (replies, hasChanged) =>
         this.#cluster?.holdUnsaved(replies, hasChanged) ?? false,
+      holdDefinitions: (replies, kinds) => this.#cluster?.definitions?.hold(replies, kinds) ?? 0,
       file: this.#appendOnly.feed,
     });
     this.replication = new NodeReplication({
@@ -290,6 +292,7 @@ export class Server implements ServerParts {
       this.#aclFile?.loadAtStart();
       this.security.start();
       if (this.config.isOn('cluster-enabled')) this.#startCluster();
+      openDefinitions(this, this.#options);
       this.#listen();
       loading?.();
       const parts = {

@@ -5,6 +5,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Of } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
+import { awaitDefinitions } from '../engine/definitions.ts';
 import { replyWithTexts } from './acl.ts';
 
 const NO_FILE =
@@ -49,6 +50,7 @@ export const aclSaveCommand: CommandHandler = (context, _args, reply) => {
 function change(context: CommandContext, apply: () => void, errorEnd = ''): boolean {
   try {
     context.server.access.changeBy(context.session, apply);
+    awaitDefinitions(context, 'users');
     return true;
   } catch (error) {
     if (!(error instanceof AclError)) throw error;

@@ -61,12 +61,13 @@ export const clusterInfoCommand: CommandHandler = inCluster((cluster, _context, 
 
 export function clusterInfo(cluster: ClusterPort): InfoField[] {
   const { topology } = cluster;
-  const fields = clusterInfoFields(topology, {
+  const fields: InfoField[] = clusterInfoFields(topology, {
     messageCounts: cluster.messageCounts(),
     ...(cluster.byteCounts && { byteCounts: cluster.byteCounts }),
     linksBufferLimitExceeded: cluster.linksBufferLimitExceeded,
     refusesWrites: topology.isVoter(topology.self) && cluster.mayWrite?.() === false,
   });
+  fields.push(...(cluster.definitions?.fields() ?? []));
   const { saveError = null } = cluster;
   // A line of our own, there only when an operator has to do something.
   return saveError === null ? fields : [...fields, ['cluster_config_save_error', saveError]];

@@ -12,9 +12,11 @@ import { deleteExpiredFields } from '../hashes/expired-fields.ts';
 import { SlotReader } from '../migration/slot-reader.ts';
 import type { KeyObserver } from '../notifications/key-events.ts';
 import type { PubSub } from '../notifications/subscriptions.ts';
+import type { DefinitionStore } from '../ports/definitions-port.ts';
 import type { Ports } from '../ports/ports.ts';
 import { Sink } from '../propagation/change-feed.ts';
 import { FileReplay, type Replay } from '../propagation/replay.ts';
+import { LibraryStore } from '../scripting/functions/library-store.ts';
 import { Scripts } from '../scripting/scripts.ts';
 import { allStatistics } from '../server/info.ts';
 import type { ClientRegistry } from '../sessions/client-registry.ts';
@@ -353,6 +355,11 @@ export class Processor {
   /** Takes these libraries in place of those that there are. Returns why that is not possible, or null. */
   replaceFunctions(codes: readonly string[]): string | null {
     return this.#server.scripts.replaceLibraries(codes);
+  }
+
+  /** The libraries, for a cluster that keeps them equal on all nodes. */
+  libraryStore(): DefinitionStore {
+    return new LibraryStore(this.#server);
   }
 
   /** The code of the scripts of SCRIPT LOAD, a character per byte. */

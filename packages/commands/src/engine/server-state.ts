@@ -108,6 +108,8 @@ export class ServerState {
   isDemoted = false;
   /** Data are being loaded. */
   isLoading = false;
+  /** The node has started, and has not compared its users and libraries with those of the cluster yet. */
+  isComparing = false;
   /** The last save has failed, so that later changes could be lost. */
   isUnsaved = false;
   /** Why the append-only file cannot be written, or null. */
@@ -184,6 +186,7 @@ export class ServerState {
     const { persistence } = this.ports;
     const isReplica = this.replication?.role === 'replica';
     this.isLoading = persistence?.isLoading ?? false;
+    this.isComparing = this.ports.cluster?.definitions?.isComparing ?? false;
     this.isUnsaved = persistence?.isFailing ?? false;
     this.fileFailure = this.appendOnly?.failure ?? null;
     this.filePositions?.update();
@@ -262,6 +265,7 @@ export class ServerState {
       this.isBusy ||
       this.isReplica ||
       this.isLoading ||
+      this.isComparing ||
       this.isUnsaved ||
       this.fileFailure !== null ||
       (this.replication !== null && this.settings.replicasToWrite > 0);

@@ -68,7 +68,8 @@ export function stateRefusal(
   if (isStale(server) && lacks(session, command, CommandFlag.stale)) {
     return server.replication?.isTorn === true ? TORN_DATA : PRIMARY_DOWN;
   }
-  return server.isLoading && lacks(session, command, CommandFlag.loading) ? LOADING : null;
+  const isStarting = server.isLoading || server.isComparing;
+  return isStarting && lacks(session, command, CommandFlag.loading) ? LOADING : null;
 }
 
 /** While a script is paused, only what can end it may run, and what changes nothing but the client's own state. */

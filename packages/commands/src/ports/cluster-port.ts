@@ -11,6 +11,7 @@ import type {
   NodeIndex,
   Topology,
 } from '@slotmesh/topology';
+import type { DefinitionsPort } from './definitions-port.ts';
 
 /** One entry of CLUSTER EVENTS. A field that does not apply is '' or 0. */
 export interface ClusterEvent {
@@ -65,6 +66,8 @@ export interface ClusterPort {
   execute(command: OperatorCommand): OperatorOutcome;
   /** Publishes over the bus to all nodes, or to this shard. The bytes are copies and never change. */
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void;
+  /** Null or missing: each node has its own users and libraries. */
+  readonly definitions?: DefinitionsPort | null;
   /** This node's own replication offset. */
   readonly replicationOffset: number;
   /** The failure reports about a node that have not expired. */

@@ -121,21 +121,20 @@ export class Scripts implements ScriptHost {
   }
 
   replaceLibraries(codes: readonly string[]): string | null {
-    return this.addLibraries(codes, 'FLUSH');
+    const loaded = this.loadLibraries(codes);
+    if (typeof loaded === 'string') return loaded;
+    this.libraries.clear();
+    return this.libraries.add(loaded, false);
   }
 
-  /**
-   * Loads libraries, all or none of them. APPEND keeps those that there are, REPLACE only those with other names, FLUSH none. Returns why
-   * that is not possible, or null.
-   */
-  addLibraries(codes: readonly string[], policy: 'APPEND' | 'REPLACE' | 'FLUSH'): string | null {
+  /** Runs the code of libraries without adding them. Returns what is wrong with one of them as a string. */
+  loadLibraries(codes: readonly string[]): Library[] | string {
     const loaded = new Libraries();
     for (const code of codes) {
       const library: Library | string = this.engine.loadLibrary(code, loaded, false);
       const refusal = typeof library === 'string' ? library : loaded.add([library], false);
       if (refusal !== null) return refusal;
     }
-    if (policy === 'FLUSH') this.libraries.clear();
-    return this.libraries.add(loaded, policy === 'REPLACE');
+    return [...loaded];
   }
 }

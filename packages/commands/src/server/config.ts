@@ -5,6 +5,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
+import { awaitDefinitions } from '../engine/definitions.ts';
 import { LOADING, SYNTAX_ERROR } from '../engine/errors.ts';
 
 const UTF8 = new TextDecoder();
@@ -78,6 +79,7 @@ export function configSetCommand(
   switch (outcome.kind) {
     case 'ok':
       context.server.readSettings();
+      if (pairs.some(([name]) => /^requirepass$/i.test(name))) awaitDefinitions(context, 'users');
       reply.simple('OK');
       return;
     case 'unknown':

@@ -5,6 +5,7 @@ import type { User } from '@slotmesh/acl';
 import type { Command } from '@slotmesh/command-table';
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { KeptArguments } from '../bytes/kept-arguments.ts';
+import type { DefinitionKind } from '../ports/definitions-port.ts';
 import type { TrackingState } from './tracking-state.ts';
 import type { Transaction, Watch } from './transaction.ts';
 
@@ -146,6 +147,8 @@ export class Session {
    * sends what is in `reply`, whatever `appendfsync` says, and clears this field.
    */
   awaitsSync = false;
+  /** Set by commands that change users or libraries which the cluster keeps equal. The host holds the reply, and clears this field. */
+  awaitedDefinitions: Set<DefinitionKind> | null = null;
   /** Set when the transport was told to close: later input is not executed. */
   closed = false;
 

@@ -21,6 +21,8 @@ export interface NodeReport {
   readonly info: Info;
   /** Null if it does not list them. */
   readonly libraries: Libraries | null;
+  /** The rules of each user by its name, with hashes of passwords. Null or missing if the node does not list them. */
+  readonly users?: ReadonlyMap<string, string> | null;
 }
 
 /** A node as it describes itself, or else as the others do. */
@@ -61,7 +63,7 @@ export function knows(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boole
   return observer.report.view.nodes.some(({ id }) => id === node.id);
 }
 
-const REPORT = [['INFO'], ['CLUSTER', 'INFO'], LIST_LIBRARIES, ['CLIENT', 'INFO']];
+const REPORT = [['INFO'], ['CLUSTER', 'INFO'], LIST_LIBRARIES, ['ACL', 'LIST'], ['CLIENT', 'INFO']];
 
 /** All nodes of the cluster: each primary in the order of the slots, followed by its replicas. */
 export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
@@ -137,9 +139,22 @@ function inShardOrder(nodes: readonly SurveyedNode[]): SurveyedNode[] {
 function reportOf(
   address: NodeAddress,
   view: ClusterView,
-  [info, clusterInfo, libraries]: readonly ClusterReply[],
+  [info, clusterInfo, libraries, users]: readonly ClusterReply[],
 ): NodeReport {
-  return { address, view, info: infoOf(info, clusterInfo), libraries: librariesOf(libraries) };
+  return {
+    address,
+    view,
+    info: infoOf(info, clusterInfo),
+    libraries: librariesOf(libraries),
+    users: usersOf(users),
+  };
+}
+
+/** Reads the lines of ACL LIST: `user NAME RULES`. */
+function usersOf(reply: ClusterReply): ReadonlyMap<string, string> | null {
+  if (!Array.isArray(reply)) return null;
+  const lines = reply.map((line) => textOf(line).split(' '));
+  return new Map(lines.map(([, name, ...rules]) => [name, rules.join(' ')]));
 }
 
 const INSPECTION = [['CLUSTER', 'NODES'], ...REPORT];

@@ -9,6 +9,7 @@ import { groupSteps, planFix } from '../plan/fix.ts';
 import { briefly, count } from '../plan/wording.ts';
 import type { Finding } from './finding.ts';
 import { nodeFindings } from './node-health.ts';
+import { differentUsers } from './user-health.ts';
 
 /** What counts as healthy. */
 export interface HealthOptions {
@@ -30,6 +31,7 @@ export function checkHealth(
     ...differentViews(nodes),
     ...ownersOf(live).flatMap((primary) => missingReplicas(primary, live, options.replicas ?? 1)),
     ...differentLibraries(ownersOf(live)),
+    ...differentUsers(live),
     ...live.flatMap((node) => nodeFindings(node, nodes)),
   ];
   const isFailure = ({ severity }: Finding) => Number(severity === 'failure');

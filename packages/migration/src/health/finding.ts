@@ -17,7 +17,9 @@ export type FindingCode =
   | 'REPLICA_LAGGING'
   /** A primary lacks a function library, or has other code for it. */
   | 'LIBRARIES_DIFFER'
-  /** The RDB file, the append-only file or nodes.conf cannot be written. */
+  /** A node lacks a user, has one that most nodes lack, or has other rules or passwords for it. */
+  | 'USERS_DIFFER'
+  /** The RDB file, the append-only file, nodes.conf, or the file of users or functions cannot be written. */
   | 'SAVE_FAILING'
   | 'MEMORY_NEAR_LIMIT';
 

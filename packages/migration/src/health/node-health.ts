@@ -66,6 +66,10 @@ function saves({ name, report: { info } }: LiveNode): NodeFinding[] {
   );
   const configError = info.get('cluster_config_save_error');
   if (configError) failing.push(`save nodes.conf: ${configError}`);
+  for (const kind of ['users', 'functions']) {
+    const error = info.get(`cluster_${kind}_save_error`);
+    if (error) failing.push(`save the cluster's ${kind}: ${error}`);
+  }
   return failing.map((action) => ({
     code: 'SAVE_FAILING',
     severity: 'failure',

@@ -35,6 +35,26 @@ it('finds open slots, and libraries that differ', () => {
   ]);
 });
 
+it('finds users that differ, on replicas too', () => {
+  const site = Site.formed(2, 1);
+  for (const node of [0, 1, 2, 3])
+    site.call(node, 'ACL', 'SETUSER', 'same', node < 2 ? '>a' : '>b', '>a', '>b');
+  for (const node of [0, 1, 2])
+    site.call(node, 'ACL', 'SETUSER', 'app', node === 0 ? '+get' : '+set');
+  site.call(2, 'ACL', 'SETUSER', 'old');
+  expect(site.findings()).toMatchObject([
+    {
+      code: 'USERS_DIFFER',
+      message: expect.stringMatching(
+        /^The user "app" of \S+ is missing or different on 10.0.0.1:6379, 10.0.0.4:6379.$/,
+      ),
+    },
+    { message: 'The user "old" exists only on 10.0.0.3:6379.', nodes: [site.id(2)] },
+  ]);
+  for (let i = 0; i < 20; i++) site.call(0, 'ACL', 'SETUSER', `user${i}`);
+  expect(site.findings().slice(9)).toMatchObject([{ message: '13 more users differ.' }]);
+});
+
 it('finds a replica that the others cannot reach', () => {
   const site = Site.formed(2, 1);
   for (const other of [0, 1, 2]) site.servers.setCut(3, other, true);

@@ -1,6 +1,7 @@
 // This server as a node of a cluster: the cluster's rules, the links through which they speak, the file in which their table is
 // kept, and the questions that commands ask of them. Everything that happens in one turn is one batch of the rules.
 
+import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import {
   ClusterCore,
   type ClusterInput,
@@ -24,6 +25,7 @@ import type {
 } from '@slotmesh/topology';
 import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
+import type { DefinitionSync } from '../definitions/definition-sync.ts';
 import type { HeldReplies, PositionWaits } from '../durability/position-waits.ts';
 import { fileFailureText } from '../error-text.ts';
 import type { Guard } from '../guard.ts';
@@ -86,6 +88,8 @@ export class ClusterNode implements ClusterPort, Stage {
   readonly departure: Departure;
   readonly events: EventFeed;
   readonly runId: string;
+  /** Set once, before the bus listens. */
+  definitions: DefinitionSync | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;
@@ -193,7 +197,10 @@ export class ClusterNode implements ClusterPort, Stage {
     const { file, heartbeat } = this.#parts;
     const started: HeldReplies = {
       release: () => {
-        if (!this.#isClosed) heartbeat.add("looking after the cluster's rules", this.#tick);
+        if (!this.#isClosed) {
+          heartbeat.add("looking after the cluster's rules", this.#tick);
+          this.definitions?.start();
+        }
         done(null);
       },
       refuse: () => done(file.failure),
@@ -207,7 +214,10 @@ export class ClusterNode implements ClusterPort, Stage {
     this.#parts.heartbeat.remove(this.#tick);
     this.#outbox.dropPromises();
     this.bus.close();
-    this.#parts.file.close(saves, done);
+    // The lock on nodes.conf also protects the files of definitions.
+    const closeTable = (): void => this.#parts.file.close(saves, done);
+    if (this.definitions === null) closeTable();
+    else this.definitions.close(closeTable);
   }
 
   #onBeat(): void {
@@ -311,6 +321,10 @@ export class ClusterNode implements ClusterPort, Stage {
     } catch (error) {
       guard.caught("carrying out the cluster's rules", error);
     }
+    if (input.kind === 'message' && input.message.kind === 'module') {
+      const { link, message } = input;
+      guard.run('comparing users and functions', () => this.definitions?.receive(link, message));
+    }
     // New nodes are connected to at the next beats, and a cluster that is down recovers at one.
     const { linkedCount, size, clusterState } = this.topology;
     if (linkedCount !== size - 1 || clusterState === 'fail') heartbeat.noteEvent();
@@ -330,6 +344,7 @@ export class ClusterNode implements ClusterPort, Stage {
     this.core.settle(this.#parts.clocks.clusterNow(), this.#outbox);
     this.#parts.instruments.cluster?.settled();
     this.#outbox.flush();
+    this.definitions?.clusterChanged();
     this.#parts.settled?.();
     this.departure.settled();
   }
@@ -383,6 +398,11 @@ export class ClusterNode implements ClusterPort, Stage {
 
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
     this.#input({ kind: 'publish', sharded, channel, message });
+  }
+
+  sendModule(node: NodeIndex, content: Omit<ModuleMessage, 'kind' | 'header'>): void {
+    this.core.sendModule(this.#parts.clocks.clusterNow(), node, content, this.#outbox);
+    this.#schedule();
   }
 
   get replicationOffset(): number {

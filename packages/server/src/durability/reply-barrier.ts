@@ -2,7 +2,7 @@
 // in each file: nodes.conf, and the append-only file. Commands note these on their session, so the rule is the same for a single
 // command, a transaction, a script, and a client that was woken.
 
-import type { Session } from '@slotmesh/commands';
+import type { DefinitionKind, Session } from '@slotmesh/commands';
 import { type HeldReplies, PositionWaits } from './position-waits.ts';
 
 /** What the barrier needs of the append-only file. */
@@ -20,6 +20,8 @@ export interface FileProgress {
 export interface ReplyBarrierParts {
   /** Has the replies wait in {@link ReplyBarrier.table} if nodes.conf lacks a change; true if so. */
   readonly holdUnsaved: (replies: HeldReplies, hasChanged: boolean) => boolean;
+  /** Has the replies wait for changes of users or libraries. Returns for how many files. */
+  readonly holdDefinitions?: (replies: HeldReplies, kinds: Iterable<DefinitionKind>) => number;
   readonly file: FileProgress;
 }
 
@@ -44,6 +46,7 @@ export class ReplyBarrier {
 
   /** False: the output of this session may leave. True: {@link hold} decides. */
   mayHold(session: Session): boolean {
+    if (session.awaitedDefinitions !== null) return true;
     return session.awaitsSave !== 'nothing' || session.awaitsSync || this.#awaitsFile(session);
   }
 
@@ -53,6 +56,13 @@ export class ReplyBarrier {
 
   /** Returns for how many files the replies wait. Each of them calls `release` or `refuse` once, later. */
   hold(replies: HeldReplies, session: Session): number {
+    const kinds = session.awaitedDefinitions;
+    session.awaitedDefinitions = null;
+    const count = kinds === null ? 0 : (this.#parts.holdDefinitions?.(replies, kinds) ?? 0);
+    return count + this.#holdForFiles(replies, session);
+  }
+
+  #holdForFiles(replies: HeldReplies, session: Session): number {
     const { awaitsSave, awaitsSync, awaitedPosition } = session;
     session.awaitsSave = 'nothing';
     session.awaitsSync = false;

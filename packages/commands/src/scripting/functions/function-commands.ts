@@ -10,14 +10,10 @@ import { payloadErrorOf } from '../../engine/payload-errors.ts';
 import { SCRIPT_FLAG_NAMES } from '../script-flags.ts';
 import { scriptsOf } from '../scripts.ts';
 import type { Library, LibraryFunction } from './libraries.ts';
+import { addLibraries, deleteLibrary, policyFor } from './library-changes.ts';
 
 export const functionDeleteCommand: CommandHandler = (context, args, reply) => {
-  if (!scriptsOf(context.server).libraries.delete(latin1Of(args, 2))) {
-    context.error('ERR Library not found');
-    return;
-  }
-  context.dirty = true;
-  reply.simple('OK');
+  if (deleteLibrary(context, latin1Of(args, 2))) reply.simple('OK');
 };
 
 export function functionDumpCommand(
@@ -35,11 +31,7 @@ export const functionFlushCommand: CommandHandler = (context, args, reply) => {
     context.subcommandError(printedOf(args, 1, 128));
   } else if (args.count === 3 && !isWord(args, 2, 'ASYNC') && !isWord(args, 2, 'SYNC')) {
     context.error('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
-  } else {
-    scriptsOf(context.server).libraries.clear();
-    context.dirty = true;
-    reply.simple('OK');
-  }
+  } else if (addLibraries(context, [], 'FLUSH')) reply.simple('OK');
 };
 
 export const functionLoadCommand: CommandHandler = (context, args, reply) => {
@@ -54,13 +46,15 @@ export const functionLoadCommand: CommandHandler = (context, args, reply) => {
     return;
   }
   const { libraries, engine } = scriptsOf(context.server);
-  const library = engine.loadLibrary(latin1Of(args, last), libraries, replaces);
-  const refusal = typeof library === 'string' ? library : libraries.add([library], true);
-  if (typeof library === 'string' || refusal !== null) {
-    context.error(`ERR ${refusal}`);
+  const code = latin1Of(args, last);
+  const isRepeated = !replaces && policyFor(context, [code], 'APPEND') === 'REPLACE';
+  const library = engine.loadLibrary(code, libraries, replaces || isRepeated);
+  if (typeof library === 'string') {
+    context.error(`ERR ${library}`);
     return;
   }
-  context.dirty = true;
+  if (!addLibraries(context, [library], 'REPLACE')) return;
+  if (isRepeated) context.propagateStart(args, 2).word('REPLACE').argument(args, last);
   reply.latin1(library.name);
 };
 
@@ -141,12 +135,14 @@ export const functionRestoreCommand: CommandHandler = (context, args, reply) => 
   }
   const codes = codesOf(context, copyOf(args, 2));
   if (codes === null) return;
-  const refusal = scriptsOf(context.server).addLibraries(codes, policy);
-  if (refusal !== null) {
-    context.error(`ERR ${refusal}`);
+  const loaded = scriptsOf(context.server).loadLibraries(codes);
+  if (typeof loaded === 'string') {
+    context.error(`ERR ${loaded}`);
     return;
   }
-  context.dirty = true;
+  const used = policyFor(context, codes, policy);
+  if (!addLibraries(context, loaded, used)) return;
+  if (used !== policy) context.propagateStart(args, 3).word(used);
   reply.simple('OK');
 };
 

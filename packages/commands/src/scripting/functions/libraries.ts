@@ -55,6 +55,20 @@ export class Libraries {
    */
   add(libraries: Iterable<Library>, replaces: boolean): string | null {
     const added = [...libraries];
+    const conflict = this.conflictOf(added, replaces);
+    if (conflict !== null) return conflict;
+    for (const { name } of added) this.delete(name);
+    for (const library of added) {
+      this.#libraries.set(library.name, library);
+      for (const [name, entry] of library.functions) {
+        this.#functions.set(name.toLowerCase(), entry);
+      }
+    }
+    return null;
+  }
+
+  /** Why {@link add} would refuse these libraries; null if it would not. */
+  conflictOf(added: readonly Library[], replaces: boolean): string | null {
     const names = new Set(added.map(({ name }) => name));
     if (!replaces) {
       for (const name of names) {
@@ -65,13 +79,6 @@ export class Libraries {
       for (const name of functions.keys()) {
         const owner = this.#ownerOf(name);
         if (owner !== null && !names.has(owner.name)) return `Function ${name} already exists`;
-      }
-    }
-    for (const library of added) {
-      this.delete(library.name);
-      this.#libraries.set(library.name, library);
-      for (const [name, entry] of library.functions) {
-        this.#functions.set(name.toLowerCase(), entry);
       }
     }
     return null;

@@ -56,6 +56,8 @@ export const CLUSTER_DIRECTIVES: readonly Directive[] = [
     choice('ip', ['ip', 'hostname', 'unknown-endpoint']),
     { used },
   ),
+  directive('cluster-sync-users', bool('no'), { used }),
+  directive('cluster-sync-functions', bool('no'), { used }),
   directive('cluster-require-full-coverage', bool('yes'), { used }),
   directive('cluster-allow-reads-when-down', bool('no'), { used }),
   directive('cluster-allow-pubsubshard-when-down', bool('yes'), { used }),

@@ -1,0 +1,19 @@
+// Commands that change users or libraries of functions, in a cluster that keeps these equal on all nodes.
+
+import type { DefinitionKind, SharedDefinitions } from '../ports/definitions-port.ts';
+import type { CommandContext } from './context.ts';
+
+/** Null if this kind is not kept equal, and for commands of the primary or of a file: those were recorded when they first ran. */
+export function sharedDefinitions(
+  { server, session }: CommandContext,
+  kind: DefinitionKind,
+): SharedDefinitions | null {
+  return session.isPrimaryLink ? null : (server.ports.cluster?.definitions?.shared(kind) ?? null);
+}
+
+/** The reply of this command waits until the changes so far are saved, here and on the nodes that answer. */
+export function awaitDefinitions(context: CommandContext, kind: DefinitionKind): void {
+  if (sharedDefinitions(context, kind) === null) return;
+  context.session.awaitedDefinitions ??= new Set();
+  context.session.awaitedDefinitions.add(kind);
+}

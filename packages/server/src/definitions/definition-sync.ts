@@ -1,0 +1,298 @@
+// Users and libraries of functions that are the same on all nodes: `cluster-sync-users` and `cluster-sync-functions`. This file turns
+// each kind on and off, and connects it to the bus. entries.ts has the rules, exchange.ts the protocol.
+//
+// The messages are those of a module. Only nodes of this project get them.
+
+import type { ModuleMessage } from '@slotmesh/cluster-bus';
+import type { DefinitionKind, DefinitionStore, DefinitionsPort } from '@slotmesh/commands';
+import type { InfoField } from '@slotmesh/metrics';
+import { type LinkId, NO_NODE, StatusBit } from '@slotmesh/topology';
+import type { ClusterNode } from '../cluster/cluster-node.ts';
+import type { Config } from '../config/config.ts';
+import type { HeldReplies } from '../durability/position-waits.ts';
+import { ReplacedFile } from '../durability/replaced-file.ts';
+import { fileFailureText } from '../error-text.ts';
+import type { Guard } from '../guard.ts';
+import type { Heartbeat } from '../heartbeat.ts';
+import type { Host, Log } from '../host.ts';
+import { newRandom } from '../random.ts';
+import { StartError } from '../start-error.ts';
+import type { Entry } from './entries.ts';
+import {
+  type DefinitionMessage,
+  decodeMessage,
+  encodeMessage,
+  formatFile,
+  parseFile,
+} from './formats.ts';
+import { type Membership, SyncedDefinitions } from './synced-definitions.ts';
+
+/** The index of a kind is the type of its messages. */
+const DEFINITION_KINDS: readonly DefinitionKind[] = ['users', 'functions'];
+export const SYNC_DIRECTIVES: readonly string[] = DEFINITION_KINDS.map(
+  (kind) => `cluster-sync-${kind}`,
+);
+
+const MODULE_ID = new TextEncoder().encode('slotmesh');
+/** A node that reaches no majority serves with the definitions that it has after this time, so that an operator can log in. */
+const COMPARE_MS_MAX = 5000;
+
+export interface DefinitionSyncParts {
+  readonly host: Host;
+  readonly config: Config;
+  readonly log: Log;
+  readonly guard: Guard;
+  readonly heartbeat: Heartbeat;
+  readonly cluster: ClusterNode;
+  /** That of nodes.conf. */
+  readonly tablePath: string;
+  readonly stores: Readonly<Record<DefinitionKind, DefinitionStore>>;
+  /** {@link DefinitionSync.isComparing} has changed. */
+  readonly stateChanged: () => void;
+}
+
+export class DefinitionSync implements DefinitionsPort, Membership {
+  isComparing = false;
+  readonly #parts: DefinitionSyncParts;
+  readonly #synced = new Map<DefinitionKind, SyncedDefinitions>();
+  /** A file outlasts the setting, so that it never has two writers. */
+  readonly #files = new Map<DefinitionKind, ReplacedFile>();
+  readonly #onBeat = (): void => this.#update();
+  #compareUntilMs: number = Number.POSITIVE_INFINITY;
+  #isAwake = false;
+  #isClosed = false;
+
+  constructor(parts: DefinitionSyncParts) {
+    this.#parts = parts;
+  }
+
+  // ---- life --------------------------------------------------------------------------------------------------------
+
+  /** Reads the files, and loads their users. To be called before clients can connect. @throws StartError */
+  open(): void {
+    const { config, log } = this.#parts;
+    for (const kind of DEFINITION_KINDS) {
+      if (config.isOn(`cluster-sync-${kind}`)) this.#turnOn(kind, this.#read(kind));
+      else if (this.#isInUse(kind)) {
+        log.warning(`cluster-sync-${kind} is no, so ${this.#pathOf(kind)} is emptied`);
+        this.#turnOff(kind);
+      }
+    }
+    this.isComparing = this.#synced.size > 0 && this.members().length > 0;
+    for (const synced of this.#synced.values()) synced.update();
+    if (this.isComparing) this.#parts.stateChanged();
+    config.onChange(SYNC_DIRECTIVES, () => this.#settingsChanged());
+  }
+
+  /** The data are loaded, and the cluster's rules open links from now on. */
+  start(): void {
+    this.#compareUntilMs = this.#parts.host.time.monotonicMs() + COMPARE_MS_MAX;
+    this.#parts.heartbeat.add('comparing users and functions', this.#onBeat);
+  }
+
+  /** Calls `done` when no file is being written. */
+  close(done: () => void): void {
+    this.#isClosed = true;
+    this.#parts.heartbeat.remove(this.#onBeat);
+    let open = this.#files.size + 1;
+    const closed = (): void => {
+      if (--open === 0) done();
+    };
+    for (const file of this.#files.values()) file.close(false, closed);
+    closed();
+  }
+
+  /** Another directive of the same CONFIG SET may still be refused, so nothing is turned off before the command is over. */
+  #settingsChanged(): null {
+    for (const kind of DEFINITION_KINDS) {
+      const isOn = this.#parts.config.isOn(`cluster-sync-${kind}`);
+      if (isOn && !this.#synced.has(kind)) this.#turnOn(kind, []);
+    }
+    this.#wake();
+    return null;
+  }
+
+  #turnOn(kind: DefinitionKind, entries: readonly Entry[]): void {
+    const { host, log, stores, cluster } = this.#parts;
+    const synced = new SyncedDefinitions({
+      ...{ kind, host, log, entries, store: stores[kind], file: this.#fileOf(kind) },
+      // A write would move the offset by which such a primary compares itself with its replicas.
+      mayApply: () => kind === 'users' || (!this.isComparing && !cluster.core.withholdsData),
+      membership: this,
+      send: (member, message) => this.#send(kind, member, message),
+      wake: () => this.#wake(),
+    });
+    this.#synced.set(kind, synced);
+  }
+
+  /** Changes are not recorded any more. So the entries must go: later they would bring back what is deleted meanwhile. */
+  #turnOff(kind: DefinitionKind): void {
+    const file = this.#fileOf(kind);
+    this.#synced.get(kind)?.end();
+    this.#synced.delete(kind);
+    file.attach({
+      content: () => formatFile([]),
+      saved: () => undefined,
+      failed: (failure) =>
+        this.#parts.log.warning(`Can't empty ${file.path}: ${fileFailureText(failure)}`),
+    });
+    file.save();
+  }
+
+  // ---- files -------------------------------------------------------------------------------------------------------
+
+  #pathOf(kind: DefinitionKind): string {
+    return `${this.#parts.tablePath}.${kind}`;
+  }
+
+  #fileOf(kind: DefinitionKind): ReplacedFile {
+    const { host } = this.#parts;
+    const path = this.#pathOf(kind);
+    const options = { previousPath: `${path}.bak` };
+    const file = this.#files.get(kind) ?? new ReplacedFile(host, path, newRandom(host), options);
+    this.#files.set(kind, file);
+    return file;
+  }
+
+  /** @throws StartError */
+  #bytesOf(kind: DefinitionKind): Uint8Array | null {
+    const { files } = this.#parts.host;
+    const path = this.#pathOf(kind);
+    try {
+      const bytes = files.read(path);
+      if (bytes !== null) files.removeLeftovers(path);
+      return bytes;
+    } catch (error) {
+      throw new StartError(`Can't read ${path}: ${fileFailureText(error)}`);
+    }
+  }
+
+  #isInUse(kind: DefinitionKind): boolean {
+    const bytes = this.#bytesOf(kind);
+    return bytes !== null && bytes.length > formatFile([]).length;
+  }
+
+  #read(kind: DefinitionKind): readonly Entry[] {
+    const bytes = this.#bytesOf(kind);
+    const entries = bytes === null ? [] : parseFile(bytes);
+    if (typeof entries !== 'string') return entries;
+    throw new StartError(
+      `Can't load ${this.#pathOf(kind)}: ${entries}. Without this file the node gets its ${kind} from the other nodes.`,
+    );
+  }
+
+  // ---- the cluster -------------------------------------------------------------------------------------------------
+
+  get isAlone(): boolean {
+    const { topology } = this.#parts.cluster;
+    return topology.size === 1 && !topology.isVoter(topology.self);
+  }
+
+  members(): string[] {
+    const { topology } = this.#parts.cluster;
+    return [...topology.nodes()]
+      .filter((node) => node !== topology.self && !topology.hasStatus(node, StatusBit.handshake))
+      .map((node) => topology.idOf(node));
+  }
+
+  isReachable(member: string): boolean {
+    const { topology } = this.#parts.cluster;
+    const node = topology.find(member);
+    if (node === NO_NODE || topology.isPfail(node) || topology.isFail(node)) return false;
+    return this.#parts.cluster.core.reachesOwnKind(node);
+  }
+
+  /** A batch of the cluster's rules is over. A reset, or a time as a replica, may be shorter than a beat. */
+  clusterChanged(): void {
+    if (this.#synced.size === 0) return;
+    const { topology } = this.#parts.cluster;
+    for (const synced of this.#synced.values()) synced.followMembership();
+    if (topology.isReplica(topology.self)) this.#synced.get('functions')?.distrustStore();
+  }
+
+  /** Takes a message after the cluster's rules have seen it. It counts only on a link that its sender has proven. */
+  receive(link: LinkId, { header, moduleId, type, payload }: ModuleMessage): void {
+    const { topology } = this.#parts.cluster;
+    const synced = type < DEFINITION_KINDS.length ? this.shared(DEFINITION_KINDS[type]) : null;
+    if (synced === null || !MODULE_ID.every((byte, i) => byte === moduleId[i])) return;
+    const member = header?.sender ?? '';
+    const node = topology.find(member);
+    if (node === NO_NODE || topology.inboundLink(node) !== link) return;
+    const message = decodeMessage(payload);
+    if (message === null) this.#parts.log.verbose(`Bad message about definitions from ${member}`);
+    else synced.receive(member, message);
+    if (this.isComparing) this.#wake();
+  }
+
+  #send(kind: DefinitionKind, member: string, message: DefinitionMessage): boolean {
+    const { cluster } = this.#parts;
+    const node = cluster.topology.find(member);
+    if (node === NO_NODE || !cluster.core.reachesOwnKind(node)) return false;
+    const type = DEFINITION_KINDS.indexOf(kind);
+    cluster.sendModule(node, { moduleId: MODULE_ID, type, payload: encodeMessage(message) });
+    return true;
+  }
+
+  // ---- work --------------------------------------------------------------------------------------------------------
+
+  #wake(): void {
+    if (this.#isAwake) return;
+    const { host, guard, heartbeat } = this.#parts;
+    this.#isAwake = true;
+    heartbeat.noteEvent();
+    host.time.soon(() => {
+      this.#isAwake = false;
+      guard.run('comparing users and functions', this.#onBeat);
+    });
+  }
+
+  #update(): void {
+    if (this.#isClosed) return;
+    for (const [kind, synced] of this.#synced) {
+      if (this.#parts.config.isOn(`cluster-sync-${kind}`)) synced.update();
+      else this.#turnOff(kind);
+    }
+    if (this.isComparing) this.#endComparison();
+  }
+
+  #endComparison(): void {
+    const { host, log, stateChanged } = this.#parts;
+    const hasCompared = [...this.#synced.values()].every(({ exchange }) => exchange.hasCompared);
+    if (!hasCompared) {
+      if (host.time.monotonicMs() < this.#compareUntilMs) return;
+      log.warning('No majority has answered about users and functions. This node uses its own.');
+    }
+    this.isComparing = false;
+    for (const synced of this.#synced.values()) synced.update();
+    stateChanged();
+  }
+
+  // ---- what commands ask -------------------------------------------------------------------------------------------
+
+  shared(kind: DefinitionKind): SyncedDefinitions | null {
+    return this.#parts.config.isOn(`cluster-sync-${kind}`)
+      ? (this.#synced.get(kind) ?? null)
+      : null;
+  }
+
+  /** Has replies wait for the last change of these kinds. Returns how often they will be released or refused. */
+  hold(replies: HeldReplies, kinds: Iterable<DefinitionKind>): number {
+    const synced = [...kinds].flatMap((kind) => this.#synced.get(kind) ?? []);
+    for (const one of synced) one.hold(replies);
+    return synced.length;
+  }
+
+  fields(): InfoField[] {
+    return [...this.#synced].flatMap(([kind, synced]): InfoField[] => {
+      const { table, exchange, refusals, saveError } = synced;
+      const { unconfirmed } = exchange;
+      const fields: InfoField[] = [
+        [`cluster_${kind}_digest`, table.digest],
+        [`cluster_${kind}_unconfirmed`, unconfirmed.length],
+        [`cluster_${kind}_unconfirmed_nodes`, unconfirmed.join(',')],
+        [`cluster_${kind}_left_out`, refusals.size],
+      ];
+      return saveError === null ? fields : [...fields, [`cluster_${kind}_save_error`, saveError]];
+    });
+  }
+}

@@ -1,0 +1,168 @@
+// A definition is a user or a library of functions. Each node keeps one entry for each name, and the greater version wins wherever
+// two meet. So the order in which nodes compare their tables does not matter.
+//
+// A version begins with the time at which the definition was created or deleted. A change keeps that time. So a deletion also beats
+// changes that an uninformed node makes later, and only a new creation beats a deletion. A new version is always greater than the
+// one that it replaces, whatever the clock says: clocks only decide between nodes that did not know of each other's change.
+//
+// Definitions that a node had before it began to compare are adopted. They lose against every command. Among themselves the first
+// adoption wins, so a node that joins does not overrule the cluster.
+
+export interface Entry {
+  readonly name: string;
+  /** A character per byte. Null marks a deletion. */
+  readonly text: string | null;
+  /** Unix time of the creation or the deletion; 0 for an adopted definition. */
+  readonly bornMs: number;
+  /** Unix time of the last change. Negative for a definition that has not changed since it was adopted at that time. */
+  readonly changedMs: number;
+  /** A random number of {@link ID_BYTES}. It names the entry, and decides between equal times. */
+  readonly id: number;
+}
+
+/** New texts by name; null deletes. */
+export type Changes = ReadonlyMap<string, string | null>;
+
+export const ID_BYTES = 6;
+
+/** One definition travels in one message, and a PING may have to wait behind it. */
+export const DEFINITION_BYTES_MAX: number = 1024 * 1024;
+/** The file is rewritten for each change. Both limits bind commands, not the union of two sides of a partition. */
+export const TOTAL_BYTES_MAX: number = 16 * 1024 * 1024;
+export const DEFINITIONS_MAX = 10_000;
+/** A node that has missed more deletions than this can bring a definition back. */
+export const DELETIONS_MAX = 10_000;
+
+const ADOPTED = 0;
+/** `changedMs` on a node that is in no cluster yet. The time of the adoption is that of its joining. */
+const UNJOINED = Number.MIN_SAFE_INTEGER;
+
+/** Positive if `a` wins. */
+export function compareEntries(a: Entry, b: Entry): number {
+  return a.bornMs - b.bornMs || a.changedMs - b.changedMs || a.id - b.id;
+}
+
+function sizeOf(name: string, text: string | null | undefined): number {
+  return typeof text === 'string' ? name.length + text.length : 0;
+}
+
+export class EntryTable {
+  /** Counts the changes of the table. */
+  revision = 0;
+  readonly #entries = new Map<string, Entry>();
+  readonly #newId: () => number;
+  #digest = 0n;
+  #bytes = 0;
+  #liveCount = 0;
+
+  constructor(newId: () => number) {
+    this.#newId = newId;
+  }
+
+  /** Equal for equal tables. It is made of the random ids, so it reveals nothing about passwords. */
+  get digest(): string {
+    return this.#digest.toString(16).padStart(2 * ID_BYTES, '0');
+  }
+
+  /** Without deletions. */
+  get liveCount(): number {
+    return this.#liveCount;
+  }
+
+  get(name: string): Entry | undefined {
+    return this.#entries.get(name);
+  }
+
+  all(): Entry[] {
+    return [...this.#entries.values()];
+  }
+
+  /** Names the limit that these changes would exceed, or returns null. A change that adds nothing is always possible. */
+  exceededLimit(changes: Changes): string | null {
+    let bytes = this.#bytes;
+    let count = this.#liveCount;
+    for (const [name, text] of changes) {
+      const old = this.get(name)?.text ?? null;
+      if (sizeOf(name, text) > DEFINITION_BYTES_MAX) return `${DEFINITION_BYTES_MAX} bytes each`;
+      bytes += sizeOf(name, text) - sizeOf(name, old);
+      count += Number(text !== null) - Number(old !== null);
+    }
+    if (count > Math.max(DEFINITIONS_MAX, this.#liveCount)) return `${DEFINITIONS_MAX} names`;
+    return bytes > Math.max(TOTAL_BYTES_MAX, this.#bytes)
+      ? `${TOTAL_BYTES_MAX} bytes in all`
+      : null;
+  }
+
+  /** Records the changes of a command on a member of a cluster. */
+  change(changes: Changes, nowMs: number): void {
+    for (const [name, text] of changes) {
+      const old = this.get(name);
+      const isChange = text !== null && old !== undefined && old.text !== null;
+      if (isChange) this.#create(name, text, old.bornMs, Math.max(nowMs, old.changedMs + 1));
+      else this.#create(name, text, Math.max(nowMs, (old?.bornMs ?? ADOPTED) + 1), 0);
+    }
+    this.#dropOldDeletions();
+  }
+
+  /** Takes definitions with the weakest of all versions, until {@link join}. A deletion leaves no marker. */
+  adopt(changes: Changes): void {
+    for (const [name, text] of changes) {
+      if (text === null) this.#remove(name);
+      else this.#create(name, text, ADOPTED, UNJOINED);
+    }
+  }
+
+  /** The node is a member of a cluster: dates what it has adopted. */
+  join(nowMs: number): void {
+    for (const { name, text, changedMs } of this.all()) {
+      if (changedMs === UNJOINED) this.#create(name, text, ADOPTED, -nowMs);
+    }
+  }
+
+  /** The node is in no cluster. It keeps its definitions, but must not change or delete those of the next cluster that it joins. */
+  leave(): void {
+    const joined = this.all().filter(({ changedMs }) => changedMs !== UNJOINED);
+    this.adopt(new Map(joined.map(({ name, text }) => [name, text])));
+  }
+
+  /** Takes the entries that win against those here. */
+  merge(entries: readonly Entry[]): void {
+    for (const entry of entries) {
+      const old = this.get(entry.name);
+      if (old === undefined || compareEntries(entry, old) > 0) this.#put(entry);
+    }
+    this.#dropOldDeletions();
+  }
+
+  #create(name: string, text: string | null, bornMs: number, changedMs: number): void {
+    this.#put({ name, text, bornMs, changedMs, id: this.#newId() });
+  }
+
+  #put(entry: Entry): void {
+    this.#remove(entry.name);
+    this.#entries.set(entry.name, entry);
+    this.#count(entry, 1);
+  }
+
+  #remove(name: string): void {
+    const entry = this.get(name);
+    if (entry === undefined) return;
+    this.#entries.delete(name);
+    this.#count(entry, -1);
+  }
+
+  #count({ name, text, id }: Entry, sign: 1 | -1): void {
+    this.revision++;
+    this.#digest ^= BigInt(id);
+    this.#bytes += sign * sizeOf(name, text);
+    if (text !== null) this.#liveCount += sign;
+  }
+
+  /** All nodes drop the same ones, so their digests stay equal. */
+  #dropOldDeletions(): void {
+    const excess = this.#entries.size - this.#liveCount - DELETIONS_MAX;
+    if (excess <= 0) return;
+    const deletions = this.all().filter(({ text }) => text === null);
+    for (const { name } of deletions.sort(compareEntries).slice(0, excess)) this.#remove(name);
+  }
+}

@@ -1,0 +1,206 @@
+// How the tables of definitions become equal. A node tells each member the digest of its saved table, and repeats that until the
+// member has answered. Whichever of the two sees another digest than its own fetches the entries that it lacks. Any message may be lost.
+//
+// A node fetches from one member at a time, and in batches. So a change reaches it once, however many members have it.
+
+import { unreachable } from '@slotmesh/machine';
+import type { Entry, EntryTable } from './entries.ts';
+import type { DefinitionMessage } from './formats.ts';
+
+/** A question is repeated after a pause that doubles. The first one on a new link is often lost, because the link is not proven yet. */
+const ASK_PAUSE_MS_MIN = 100;
+const ASK_PAUSE_MS_MAX = 2000;
+/** A member that owes a reply for this long counts as silent. */
+const REPLY_MS_MAX = 2000;
+/** What is known of a member is checked again after this time. In a large cluster it is longer, by the time for each member. */
+const REFRESH_MS = 10_000;
+const REFRESH_MS_PER_MEMBER = 100;
+/** A batch ends with the entry that reaches this size. */
+const BATCH_BYTES: number = 128 * 1024;
+/** What an entry takes in a message beside its name and text. */
+const ENTRY_BYTES = 100;
+
+/** Sends a message to a member. Returns false if there is no link to it, or if it is another kind of server. */
+export type Send = (member: string, message: DefinitionMessage) => boolean;
+
+class Peer {
+  /** That of its saved table; null while it is silent. */
+  digest: string | null = null;
+  /** The digest of this node that it knows. */
+  knows: string | null = null;
+  /** A digest of its table, all of whose entries have been merged here. */
+  merged: string | null = null;
+  /** This node has had all its entries at some time since the start. */
+  isCompared = false;
+  /** When it has answered last, and since when it owes an answer. */
+  answeredMs = Number.NEGATIVE_INFINITY;
+  owesSinceMs: number | null = null;
+  nextAskMs = Number.NEGATIVE_INFINITY;
+  askPauseMs: number = ASK_PAUSE_MS_MIN;
+}
+
+interface Fetch {
+  readonly member: string;
+  /** The member's digest when the first batch was requested. */
+  readonly digest: string;
+  readonly from: string;
+  readonly sentMs: number;
+}
+
+export class Exchange {
+  readonly #table: EntryTable;
+  readonly #send: Send;
+  #peers = new Map<string, Peer>();
+  #fetch: Fetch | null = null;
+  /** The digest of the saved table. */
+  #saved: string;
+
+  /** The table is as it is saved. */
+  constructor(table: EntryTable, send: Send) {
+    this.#table = table;
+    this.#send = send;
+    this.#saved = table.digest;
+  }
+
+  /** The members that have not reported the same table as saved. */
+  get unconfirmed(): string[] {
+    const { digest } = this.#table;
+    return [...this.#peers].filter(([, peer]) => peer.digest !== digest).map(([member]) => member);
+  }
+
+  /** Those of them that answer, and so are about to confirm. */
+  get lagging(): string[] {
+    return this.unconfirmed.filter((member) => this.#peers.get(member)?.digest !== null);
+  }
+
+  /** Whether this node has compared its table with a majority of the members, itself included. */
+  get hasCompared(): boolean {
+    const count = [...this.#peers.values()].filter(({ isCompared }) => isCompared).length;
+    return 2 * (count + 1) > this.#peers.size + 1;
+  }
+
+  /** A table with this digest is on the disk. The next {@link tick} announces it. */
+  saved(digest: string): void {
+    if (digest === this.#saved) return;
+    this.#saved = digest;
+    for (const peer of this.#peers.values()) peer.nextAskMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Sends what is due. `members` are the ids of all other nodes of the cluster. */
+  tick(nowMs: number, members: readonly string[]): void {
+    this.#peers = new Map(members.map((id) => [id, this.#peers.get(id) ?? new Peer()]));
+    const fetch = this.#fetch;
+    if (fetch !== null && nowMs - fetch.sentMs >= REPLY_MS_MAX) this.#abandonFetch(fetch);
+    const refreshMs = Math.max(REFRESH_MS, REFRESH_MS_PER_MEMBER * members.length);
+    for (const [member, peer] of this.#peers) {
+      if (nowMs - peer.answeredMs >= refreshMs) {
+        peer.knows = null;
+        // Old deletions that were dropped at the last merge may have room now.
+        peer.merged = null;
+      }
+      if (peer.knows !== this.#saved) this.#ask(nowMs, member, peer);
+      this.#compare(nowMs, member, peer);
+    }
+  }
+
+  /** Handles a message of a member. It may change the table. */
+  receive(nowMs: number, member: string, message: DefinitionMessage): void {
+    const peer = this.#peers.get(member) ?? new Peer();
+    this.#peers.set(member, peer);
+    switch (message.kind) {
+      case 'ask':
+        peer.digest = message.digest;
+        this.#send(member, { kind: 'answer', digest: this.#saved, asked: message.digest });
+        break;
+      case 'answer':
+        peer.digest = message.digest;
+        peer.knows = message.asked;
+        peer.answeredMs = nowMs;
+        peer.owesSinceMs = null;
+        peer.askPauseMs = ASK_PAUSE_MS_MIN;
+        break;
+      case 'fetch':
+        this.#send(member, this.#batch(message.from, new Set(message.ids)));
+        break;
+      case 'entries':
+        this.#table.merge(message.entries);
+        this.#continueFetch(nowMs, member, peer, message);
+        break;
+      default:
+        unreachable(message);
+    }
+    this.#compare(nowMs, member, peer);
+  }
+
+  #ask(nowMs: number, member: string, peer: Peer): void {
+    peer.owesSinceMs ??= nowMs;
+    if (nowMs - peer.owesSinceMs >= REPLY_MS_MAX) peer.digest = null;
+    if (nowMs < peer.nextAskMs) return;
+    if (this.#send(member, { kind: 'ask', digest: this.#saved })) {
+      peer.nextAskMs = nowMs + peer.askPauseMs;
+      peer.askPauseMs = Math.min(2 * peer.askPauseMs, ASK_PAUSE_MS_MAX);
+    } else {
+      peer.digest = null;
+      peer.askPauseMs = ASK_PAUSE_MS_MIN;
+    }
+  }
+
+  /** Starts a fetch if the member may have entries that this node lacks. */
+  #compare(nowMs: number, member: string, peer: Peer): void {
+    const { digest } = peer;
+    if (digest === null) return;
+    if (digest === this.#table.digest || digest === this.#saved) peer.merged = digest;
+    if (digest === peer.merged) peer.isCompared = true;
+    else if (this.#fetch === null) this.#request({ member, digest, from: '', sentMs: nowMs });
+  }
+
+  #request(fetch: Fetch): void {
+    const { member, from } = fetch;
+    const ids = this.#entriesFrom(from).map(({ id }) => id);
+    this.#fetch = fetch;
+    if (!this.#send(member, { kind: 'fetch', from, ids })) this.#abandonFetch(fetch);
+  }
+
+  #continueFetch(
+    nowMs: number,
+    member: string,
+    peer: Peer,
+    { from, next }: DefinitionMessage & { readonly kind: 'entries' },
+  ): void {
+    const fetch = this.#fetch;
+    if (fetch?.member !== member || fetch.from !== from) return;
+    if (next !== null) {
+      this.#request({ ...fetch, from: next, sentMs: nowMs });
+      return;
+    }
+    this.#fetch = null;
+    peer.merged = fetch.digest;
+    peer.isCompared = true;
+    for (const [other, state] of this.#peers) this.#compare(nowMs, other, state);
+  }
+
+  /** The member has to answer a question before the next fetch. That answer comes after any batch that is still in flight. */
+  #abandonFetch({ member }: Fetch): void {
+    this.#fetch = null;
+    const peer = this.#peers.get(member);
+    if (peer === undefined) return;
+    peer.digest = null;
+    peer.knows = null;
+  }
+
+  #batch(from: string, known: ReadonlySet<number>): DefinitionMessage {
+    const missing = this.#entriesFrom(from).filter(({ id }) => !known.has(id));
+    missing.sort((a, b) => (a.name < b.name ? -1 : 1));
+    let count = 0;
+    for (let bytes = 0; count < missing.length && bytes < BATCH_BYTES; count++) {
+      const { name, text } = missing[count];
+      bytes += ENTRY_BYTES + name.length + (text?.length ?? 0);
+    }
+    const next = missing.at(count)?.name ?? null;
+    return { kind: 'entries', from, entries: missing.slice(0, count), next };
+  }
+
+  #entriesFrom(from: string): Entry[] {
+    return this.#table.all().filter(({ name }) => name >= from);
+  }
+}

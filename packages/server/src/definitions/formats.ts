@@ -1,0 +1,102 @@
+// The messages and the file of definitions. Both are JSON: they are rare, and an operator can read the file.
+//
+// The file's first line has its version and the CRC-32 of the rest. Each further line is an entry.
+
+import { crc32 } from '@slotmesh/aof';
+import { type Entry, ID_BYTES } from './entries.ts';
+
+/** See exchange.ts. Digests are those of saved tables. */
+export type DefinitionMessage =
+  | { readonly kind: 'ask'; readonly digest: string }
+  /** `asked` repeats the digest of the question. */
+  | { readonly kind: 'answer'; readonly digest: string; readonly asked: string }
+  /** Requests the entries from the name `from` on, without those that have one of these ids. */
+  | { readonly kind: 'fetch'; readonly from: string; readonly ids: readonly number[] }
+  /** `next` is the name to continue with, or null at the end. */
+  | {
+      readonly kind: 'entries';
+      readonly from: string;
+      readonly entries: readonly Entry[];
+      readonly next: string | null;
+    };
+
+const FILE_VERSION = 1;
+const FILE_HEAD = /^slotmesh-definitions (\d+) crc32 (\d+)\n/;
+const FILE_HEAD_BYTES_MAX = 64;
+
+export function encodeMessage(message: DefinitionMessage): Uint8Array {
+  return new TextEncoder().encode(JSON.stringify(message));
+}
+
+/** Null for bytes that are no message of this version. */
+export function decodeMessage(bytes: Uint8Array): DefinitionMessage | null {
+  const value = parseJson(new TextDecoder().decode(bytes));
+  return isMessage(value) ? value : null;
+}
+
+export function formatFile(entries: readonly Entry[]): Uint8Array {
+  const encoder = new TextEncoder();
+  const body = encoder.encode(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
+  const head = encoder.encode(`slotmesh-definitions ${FILE_VERSION} crc32 ${crc32(0, body)}\n`);
+  const bytes = new Uint8Array(head.length + body.length);
+  bytes.set(head);
+  bytes.set(body, head.length);
+  return bytes;
+}
+
+/** Returns what is wrong with the file as a string. */
+export function parseFile(bytes: Uint8Array): Entry[] | string {
+  // A copy of the file may have gained a byte order mark or other line ends, or lost its last one.
+  const text = `${new TextDecoder().decode(bytes).replaceAll('\r\n', '\n').trimEnd()}\n`;
+  const head = FILE_HEAD.exec(text.slice(0, FILE_HEAD_BYTES_MAX));
+  if (head === null) return 'it does not begin with "slotmesh-definitions"';
+  const [line, version, checksum] = head;
+  if (Number(version) !== FILE_VERSION) {
+    return `it has version ${version}, and this server reads version ${FILE_VERSION}`;
+  }
+  const body = text.slice(line.length);
+  if (crc32(0, new TextEncoder().encode(body)) !== Number(checksum)) return 'its checksum is wrong';
+  const entries = body.split('\n').slice(0, -1).map(parseJson);
+  return entries.every(isEntry) ? entries : 'one of its lines is no entry';
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+function fieldsOf(value: unknown): Record<string, unknown> {
+  return Object(value);
+}
+
+const isText = (value: unknown): value is string => typeof value === 'string';
+const isDigest = (value: unknown): boolean => isText(value) && /^[0-9a-f]{1,64}$/.test(value);
+const isId = (value: unknown): boolean =>
+  Number.isInteger(value) && (value as number) >= 0 && (value as number) < 2 ** (8 * ID_BYTES);
+
+function isEntry(value: unknown): value is Entry {
+  const { name, text, bornMs, changedMs, id } = fieldsOf(value);
+  const hasVersion = Number.isSafeInteger(bornMs) && Number.isSafeInteger(changedMs) && isId(id);
+  return hasVersion && isText(name) && (text === null || isText(text));
+}
+
+function isMessage(value: unknown): value is DefinitionMessage {
+  const { kind, digest, asked, from, ids, entries, next } = fieldsOf(value);
+  switch (kind) {
+    case 'ask':
+      return isDigest(digest);
+    case 'answer':
+      return isDigest(digest) && isDigest(asked);
+    case 'fetch':
+      return isText(from) && Array.isArray(ids) && ids.every(isId);
+    case 'entries': {
+      const hasRange = isText(from) && (next === null || (isText(next) && next > from));
+      return hasRange && Array.isArray(entries) && entries.every(isEntry);
+    }
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,58 @@
+// The users of this node as the cluster changes them (`cluster-sync-users`). The text of a user is its rules, with hashes of passwords.
+
+import { AclError, DEFAULT_USER, type User, type Users } from '@slotmesh/acl';
+import type { DefinitionStore, SharedDefinitions } from '@slotmesh/commands';
+
+function textOf({ rules }: User): string {
+  return rules.join(' ');
+}
+
+export class UserStore implements DefinitionStore {
+  readonly isWritable = true;
+  readonly #users: Users;
+  #isApplying = false;
+
+  /** Every other change of `users` is recorded in `shared`, which may refuse it. */
+  constructor(users: Users, shared: () => SharedDefinitions | null) {
+    this.#users = users;
+    users.beforeChange((changes) => {
+      const definitions = this.#isApplying ? null : shared();
+      if (definitions === null) return null;
+      return definitions.record(
+        new Map(changes.map(({ name, user }) => [name, user && textOf(user)])),
+      );
+    });
+  }
+
+  list(): ReadonlyMap<string, string> {
+    return new Map(this.#users.list().map((user) => [user.name, textOf(user)]));
+  }
+
+  /** An open default user never replaces one with a password, unless a command has opened it. */
+  isBuiltIn(name: string, text: string): boolean {
+    return name === DEFAULT_USER && text === textOf(this.#users.openDefault);
+  }
+
+  apply(wanted: ReadonlyMap<string, string | null>): ReadonlyMap<string, string> {
+    const refusals = new Map<string, string>();
+    const next = new Map(this.#users.list().map((user) => [user.name, user]));
+    for (const [name, text] of wanted) {
+      const present = next.get(name);
+      if (present !== undefined && textOf(present) === text) continue;
+      try {
+        if (text !== null) next.set(name, this.#users.build(name, text.split(' ')));
+        else if (name !== DEFAULT_USER) next.delete(name);
+      } catch (error) {
+        if (!(error instanceof AclError)) throw error;
+        refusals.set(name, error.reason);
+      }
+    }
+    this.#isApplying = true;
+    try {
+      this.#users.replaceAll([...next.values()]);
+    } finally {
+      this.#isApplying = false;
+    }
+    return refusals;
+  }
+}
