@@ -1,5 +1,5 @@
 // Hot path: per command. Decides where a command with keys is served: the redirection table of
-// Redis Cluster 7.0, with its order of checks, as one pure function.
+// Valkey 9.1, with its order of checks, as one pure function.
 
 import { NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
 import type { ClusterOptions, Route, RouteRequest } from './contract.ts';
@@ -29,10 +29,9 @@ export function decideRoute(
 function redirect(topology: Topology, options: ClusterOptions, request: RouteRequest): Route {
   const { slot } = request;
   if (slot < 0) return SERVE;
-  const owner = topology.ownerOf(slot);
-  // Redis looks up the owner of the first key before it compares the slots of the others.
-  if (owner === NO_NODE) return SLOT_NOT_SERVED;
   if (request.crossSlot) return CROSS_SLOT;
+  const owner = topology.ownerOf(slot);
+  if (owner === NO_NODE) return SLOT_NOT_SERVED;
   if (topology.clusterState === 'fail' && request.hasBegun !== true) {
     const refusal = refuseWhileDown(options, request);
     if (refusal !== null) return refusal;

@@ -58,10 +58,10 @@ const CASES: readonly Case[] = [
   { row: 3, what: 'no owner', owner: 'none', expected: 'clusterDown slotNotServed' },
   {
     row: 3,
-    what: 'no owner comes before two slots (Valkey 9 has it the other way round)',
+    what: 'two slots come before no owner (Redis 7.0 has it the other way round)',
     owner: 'none',
     request: { crossSlot: true },
-    expected: 'clusterDown slotNotServed',
+    expected: 'crossSlot',
   },
   {
     row: 3,

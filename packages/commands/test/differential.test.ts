@@ -35,7 +35,6 @@ const HELLO3: TestCommand = ['HELLO', '3', 'SETNAME', 'x'];
 const PENDING: readonly RegExp[] = [
   /^(READONLY|READWRITE|CLIENT|COMMAND GETKEYS|MODULE LIST|DEBUG PROTOCOL push)/i,
   /^ACL/i,
-  /^(CLUSTER INFO|(MGET|SSUBSCRIBE|DEL) a b\n)/i,
   /^(EVAL|SCRIPT|FCALL|FUNCTION)/i,
 ];
 const settled = (found: readonly string[]): string[] =>

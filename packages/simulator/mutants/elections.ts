@@ -91,7 +91,7 @@ export const ELECTIONS: readonly Mutant[] = [
       },
       {
         file: 'failover/src/vote-decision.ts',
-        find: 'if (sinceVoteMs < pauseMs) {',
+        find: 'if (sinceVoteMs < pauseMs && !request.isRepeated) {',
         replace: 'if (false) {',
       },
     ],

@@ -2,6 +2,7 @@
 
 import { arg, block, oneOf, token } from '../arguments.ts';
 import type { CommandFacts } from '../facts.ts';
+import { keyAt } from '../key-spec.ts';
 
 export const CLUSTER = [
   {
@@ -13,6 +14,25 @@ export const CLUSTER = [
     group: 'cluster',
     summary: 'Lets the next command reach a slot that is being imported',
     complexity: 'O(1)',
+  },
+  {
+    name: 'clusterscan',
+    arity: -2,
+    flags: 'readonly',
+    categories: 'keyspace',
+    keys: [keyAt(1, 'not_key')],
+    tips: 'nondeterministic_output request_policy:special response_policy:special',
+    since: '9.1.0',
+    group: 'cluster',
+    summary: 'Walks over the keys of all nodes step by step',
+    complexity: 'O(N), N keys of a step',
+    arguments: [
+      arg('cursor'),
+      arg('match-pattern', 'pattern', { token: 'MATCH', flags: 'optional' }),
+      arg('count', 'integer', { token: 'COUNT', flags: 'optional' }),
+      arg('type', 'string', { token: 'TYPE', flags: 'optional' }),
+      arg('slot', 'integer', { token: 'SLOT', flags: 'optional' }),
+    ],
   },
   {
     name: 'readonly',

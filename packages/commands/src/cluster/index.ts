@@ -23,6 +23,7 @@ import {
   clusterFlushslotCommand,
   clusterGetkeysinslotCommand,
 } from './cluster-keys.ts';
+import { clusterscanCommand } from './cluster-scan.ts';
 import {
   clusterCountFailureReportsCommand,
   clusterInfoCommand,
@@ -50,6 +51,7 @@ import { clusterSyncslotsCommand } from './sync-slots.ts';
 
 export const CLUSTER: FamilyHandlers<'cluster'> = {
   asking: askingCommand,
+  clusterscan: clusterscanCommand,
   readonly: readonlyCommand,
   readwrite: readwriteCommand,
   'cluster|addslots': clusterAddslotsCommand,

@@ -164,7 +164,8 @@ export class CommandRoute implements RouteRequest, KeyPresence {
   }
 
   #missingOf(command: Command, args: Arguments, number: number): number {
-    if ((command.flags & CommandFlag.shardedPubSub) !== 0) return 0;
+    // Shard channels, and the cursor of CLUSTERSCAN.
+    if (command.keys[0]?.flags === 'not_key') return 0;
     const { buffer, starts, ends } = args;
     const database = this.#databases[number];
     const keys = this.#keys;

@@ -1,8 +1,9 @@
 // KEYS and SCAN.
 
-import type { GlobPattern } from '@slotmesh/keyspace';
+import type { GlobPattern, KeyVisitor } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, printedOf, unsignedOf } from '../bytes/bytes.ts';
+import { slotAt } from '../cluster/cluster-keys.ts';
 import { patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
@@ -30,6 +31,10 @@ export function keysCommand(context: CommandContext, args: Arguments, reply: Rep
 export interface ScanOptions {
   readonly count: number;
   readonly pattern: GlobPattern | null;
+  /** The argument that has the pattern; -1 without one. */
+  readonly patternAt: number;
+  /** SLOT of CLUSTERSCAN; -1 without it. */
+  readonly slot: number;
   /** Lower case, or null for every type. */
   readonly type: string | null;
   /** NOVALUES or NOSCORES. */
@@ -49,6 +54,8 @@ export function scanOptions(
   };
   let count = DEFAULT_COUNT;
   let pattern: GlobPattern | null = null;
+  let matchAt = -1;
+  let slot = -1;
   let type: string | null = null;
   let isNamesOnly = false;
   for (let i = from; i < args.count; i++) {
@@ -59,12 +66,17 @@ export function scanOptions(
       if (value < 1) return fail(SYNTAX_ERROR);
       count = Number(value);
     } else if (hasValue && isWord(args, i, 'MATCH')) {
-      pattern = patternAt(context, args, ++i);
+      matchAt = ++i;
+      pattern = patternAt(context, args, matchAt);
       if (pattern === null) return null;
-    } else if (hasValue && isWord(args, i, 'TYPE') && context.command.keys.length === 0) {
+    } else if (hasValue && isWord(args, i, 'TYPE') && from === 2) {
       const name = printedOf(args, ++i);
       type = name.toLowerCase();
       if (!TYPES.has(type)) return fail(`ERR unknown type name '${name}'`);
+    } else if (hasValue && isWord(args, i, 'SLOT') && command === 'CLUSTERSCAN') {
+      if (slot >= 0) return fail('ERR SLOT option can only be specified once');
+      slot = slotAt(args, ++i);
+      if (slot < 0) return fail('ERR Invalid or out of range slot');
     } else {
       const option = NAMES_ONLY.find(({ word }) => isWord(args, i, word));
       if (option === undefined) return fail(SYNTAX_ERROR);
@@ -74,7 +86,7 @@ export function scanOptions(
       isNamesOnly = true;
     }
   }
-  return { count, pattern, type, isNamesOnly };
+  return { count, pattern, patternAt: matchAt, slot, type, isNamesOnly };
 }
 
 export function scanCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
@@ -86,12 +98,22 @@ export function scanCommand(context: CommandContext, args: Arguments, reply: Rep
   const options = scanOptions(context, args, 2);
   if (options === null) return;
   const keys: Uint8Array[] = [];
-  const next = context.database.scan(cursor, options.count, -1, context.nowMs, (key, type) => {
+  const collect = collectMatches(options, keys);
+  const next = context.database.scan(cursor, options.count, -1, context.nowMs, collect);
+  writeScan(reply, String(next), keys);
+}
+
+/** Adds the keys that MATCH and TYPE allow. */
+export function collectMatches(options: ScanOptions, keys: Uint8Array[]): KeyVisitor {
+  return (key, type) => {
     if (options.pattern !== null && !options.pattern.matches(key)) return;
     if (options.type === null || options.type === type) keys.push(key);
-  });
+  };
+}
+
+export function writeScan(reply: ReplyWriter, cursor: string, keys: readonly Uint8Array[]): void {
   reply.array(2);
-  reply.text(String(next));
+  reply.text(cursor);
   reply.array(keys.length);
   for (const key of keys) reply.bulk(key);
 }

@@ -14,6 +14,7 @@ import { TestNode } from './test-node.ts';
 const OPTIONS: ClusterOptions = { ...clusterDefaults, lease: false };
 
 export const SELF_ID: string = '5107'.repeat(10);
+const NO_BYTES = { sent: 0, received: 0 };
 
 export interface TestCluster {
   readonly node: TestNode;
@@ -95,6 +96,7 @@ export function testCluster(
     failureReportCount: () => 0,
     linkFacts: () => undefined,
     messageCounts: () => [],
+    byteCounts: { all: NO_BYTES, pubsub: NO_BYTES, module: NO_BYTES },
     killLinks: (direction, target) => debugged.push(`kill ${direction} ${topology.idOf(target)}`),
     dropPackets: (type) => debugged.push(`drop ${type}`),
     closeLinkOnPacketDrop: (on) => debugged.push(`close ${on}`),

@@ -129,6 +129,7 @@ function normal(line: string, exact: string | undefined): string | undefined {
   if (RANDOM.test(name)) return reply.replaceAll(/\$\d+\r\n[^\r]*/g, 'an element');
   // A fresh server counts itself until it first looks at the slots.
   if (/^cluster info$/i.test(line)) return reply.replace(/cluster_size:\d+/, 'cluster_size');
+  if (/^cluster shards$/i.test(line)) return reply.replace(/\w{40}\r\n$/, 'a shard id');
   if (/^object idletime /i.test(line)) return reply.replace(/:\d+/, 'some time');
   if (/^s?publish$/.test(name)) return partMessages(reply, false).join('');
   if (name === 'randomkey') return reply.startsWith('$-1') ? reply : 'a key';

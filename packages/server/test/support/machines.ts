@@ -100,6 +100,10 @@ export class Machines {
     this.time.advance(0);
   }
 
+  server(i: number): Server {
+    return this.#machines[i].server as Server;
+  }
+
   /** Saves the data and turns the machine off. Packets to its address get no answer then. */
   stop(i: number): void {
     const { process, address, disk } = this.#machines[i];
@@ -110,12 +114,13 @@ export class Machines {
     this.network.processEnded(process, address, false);
   }
 
-  /** The reply to a command whose words are separated by spaces, or come as a list. */
-  call(i: number, command: string | string[]): unknown {
+  /** The reply to a command whose words are separated by spaces, or come as a list. `first` is sent before it. */
+  call(i: number, command: string | string[], first?: string[]): unknown {
     const target = { host: this.#machines[i].address, port: PORT };
     const client = new MemoryClient((handler) =>
       this.network.connect(this.#clients, '10.9.0.1', target, handler),
     );
+    if (first !== undefined) client.send(first, () => undefined);
     let reply: Reply | undefined;
     client.send(typeof command === 'string' ? command.split(' ') : command, (one) => {
       reply = one;
