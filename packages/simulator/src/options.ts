@@ -65,6 +65,8 @@ export interface SimulationOptions {
   readonly faultyMs: number;
   /** Every message is encoded and decoded on its way. */
   readonly codec: boolean;
+  /** The nodes have a shared secret. Default: only if a fault needs one. */
+  readonly secret?: boolean;
   /** Of every node. Redis's defaults where a run does not say. */
   readonly cluster: Partial<ClusterOptions> &
     Pick<ClusterOptions, 'nodeTimeoutMs' | 'lease' | 'requireFullCoverage' | 'blacklistTtlS'>;

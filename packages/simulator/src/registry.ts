@@ -7,6 +7,7 @@ import { NETWORK_FAULTS } from './faults/network.ts';
 import { PEER_FAULTS } from './faults/peers.ts';
 import { CLOCK_FAULTS, PROCESS_FAULTS } from './faults/processes.ts';
 import { REPLICATION_FAULTS } from './faults/replication.ts';
+import { SECRET_FAULTS } from './faults/secrets.ts';
 import type { RecordedWorld } from './history/history.ts';
 import { CLIENT_RULES } from './invariants/clients.ts';
 import { DATA_RULES } from './invariants/data.ts';
@@ -37,7 +38,7 @@ export interface Registry {
 
 const FAULTS = [
   ...[...NETWORK_FAULTS, ...REPLICATION_FAULTS, ...PEER_FAULTS],
-  ...[...CLOCK_FAULTS, ...PROCESS_FAULTS, ...DISK_FAULTS],
+  ...[...CLOCK_FAULTS, ...PROCESS_FAULTS, ...DISK_FAULTS, ...SECRET_FAULTS],
 ];
 
 /** The faults, actions, clients and invariants of this package. */

@@ -8,6 +8,7 @@ import { DISK_STRIKES } from './durability/strikes.ts';
 import type { ActorSetting, Assumption, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import { REGISTRY, type Registry } from './registry.ts';
+import { SECRET_FAULT_NAMES } from './world/secrets.ts';
 
 /** How long the faulty phase of a run lasts unless told otherwise: with it, a run has about 120 s. */
 export const FAULTY_MS = 60_000;
@@ -56,6 +57,7 @@ export function optionsOf(
     beyond,
     faults: registry.faults
       .filter(({ name, breaks }) => {
+        if (SECRET_FAULT_NAMES.includes(name)) return overrides.secret === true;
         if (!draw(`fault/${name}`).chance(share)) return false;
         return breaks === undefined || beyond.includes(breaks);
       })
@@ -74,7 +76,8 @@ export function optionsOf(
   const size = overrides.nodes ?? small.nodes;
   const voters = Math.min(overrides.voters ?? small.voters, size);
   const replication = { ...small.replication, replicas: mayReplicate ? size - voters : 0 };
-  return { ...small, voters, replication, ...overrides };
+  const ofSecret = drawn.faults.filter(({ name }) => SECRET_FAULT_NAMES.includes(name));
+  return { ...small, voters, replication, faults: [...small.faults, ...ofSecret], ...overrides };
 }
 
 /** How strong a fault or how busy a kind of clients is in the run of that seed, if it is in it. */
@@ -145,7 +148,7 @@ export interface Settings
   extends Partial<
     Pick<
       SimulationOptions,
-      'judge' | 'nodes' | 'voters' | 'faultyMs' | 'start' | 'codec' | 'masked'
+      'judge' | 'nodes' | 'voters' | 'faultyMs' | 'start' | 'codec' | 'secret' | 'masked'
     >
   > {
   readonly nodeTimeoutMs?: number;
@@ -215,7 +218,7 @@ export function optionsWith(
 /** The judge `disk` has its own faults, operator and clients. */
 function withDiskSettings(drawn: SimulationOptions, settings: Settings): SimulationOptions {
   const { faults, voters = drawn.voters } = settings;
-  const others = ['start', 'codec', 'replicas', 'operators', 'workloads'] as const;
+  const others = ['start', 'codec', 'secret', 'replicas', 'operators', 'workloads'] as const;
   const refused = others.find((name) => settings[name] !== undefined);
   if (refused !== undefined)
     throw new SettingsError(`the judge 'disk' has no setting '${refused}'`);

@@ -138,6 +138,12 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
     flag('faulty-ms', 'duration of the faults; 60000', whole(0, undefined, 'MS'), 'faultyMs'),
     flag('start', "nodes 'meet', or know each other from 'files'", START, 'start'),
     flag('codec', "'on': messages are encoded and decoded; or 'off'", SWITCH, 'codec'),
+    flag(
+      'secret',
+      "'on': the nodes have a shared secret, with its faults; or 'off'",
+      SWITCH,
+      'secret',
+    ),
     flag('replicas', "'off': there are none; or 'on': as drawn", SWITCH, 'replicas'),
     flag('faults', "exactly these faults, or 'none'", NAMES, 'faults'),
     flag('operators', "exactly these actions of operators, or 'none'", NAMES, 'operators'),

@@ -10,6 +10,7 @@ import { type Dice, stream } from '../random.ts';
 import { EntryPool, OBJECT_CODEC, WIRE_CODEC } from './bus-codec.ts';
 import type { Observer, Place, SimNode, Tell } from './contract.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
+import { firstSecrets } from './secrets.ts';
 import { SimulatedNode } from './simulated-node.ts';
 
 /** What a world is made of. */
@@ -29,6 +30,8 @@ export class ClusterWorld implements RecordedWorld {
   readonly network: SimulatedNetwork;
   readonly history: History;
   readonly time: VirtualTime = new VirtualTime();
+  /** The generations in the secret file of a new node. */
+  secrets: readonly number[];
   readonly #hash: RunHash;
   readonly #clockDice: Dice;
   readonly #surroundings: NodeSurroundings;
@@ -39,6 +42,7 @@ export class ClusterWorld implements RecordedWorld {
 
   constructor({ options, hash = new RunHash(), keepsLeases = true }: WorldParts) {
     this.options = options;
+    this.secrets = firstSecrets(options, true);
     this.#hash = hash;
     this.#clockDice = this.dice('clock');
     this.history = new History(this);
@@ -112,18 +116,19 @@ export class ClusterWorld implements RecordedWorld {
   }
 
   createNode(): SimulatedNode {
-    return this.#addTo(this.nodes);
+    return this.#addTo(this.nodes, this.secrets);
   }
 
   createStranger(): SimulatedNode {
-    return this.#addTo(this.strangers);
+    return this.#addTo(this.strangers, firstSecrets(this.options, false));
   }
 
-  #addTo(those: SimulatedNode[]): SimulatedNode {
+  #addTo(those: SimulatedNode[], secrets: readonly number[]): SimulatedNode {
     const index = this.nodes.length + this.strangers.length;
     const { clockRate } = this.options;
     const rate = clockRate.min + this.#clockDice.fraction() * (clockRate.max - clockRate.min);
     const node = new SimulatedNode(this.#surroundings, index, { place: this.newPlace(), rate });
+    node.setSecrets(secrets);
     those.push(node);
     return node;
   }

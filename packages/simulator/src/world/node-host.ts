@@ -12,6 +12,7 @@ import { DiskFolders } from '../disk/disk-folders.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
 import type { SectorDisk } from '../disk/sector-disk.ts';
 import { NODES_FILE, type SimNode } from './contract.ts';
+import { SECRET_FILE } from './secrets.ts';
 
 /** Unix time is right when it starts, except for the offset of the machine's clock. From then on it goes at the clock's own rate. */
 export class NodeProcess extends VirtualProcess {
@@ -87,6 +88,8 @@ export interface NodeFilesParts {
   readonly disk: NodeDisk;
   readonly dataDisk: NodeDisk;
   readonly appendDisk: SectorDisk;
+  /** The content of the secret file, which no fault strikes. */
+  readonly secrets?: () => string;
   /** The process that uses the files. */
   readonly time: HostTime;
   /** Called as soon as this is certainly the content of nodes.conf. */
@@ -117,6 +120,7 @@ export class NodeFiles extends MemoryFiles {
   }
 
   override read(path: string): Uint8Array | null {
+    if (path === SECRET_FILE) return new TextEncoder().encode(this.#parts.secrets?.());
     return (this.#diskOf(path) ?? this.#parts.appendDisk).read(path);
   }
 

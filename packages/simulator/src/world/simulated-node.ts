@@ -34,6 +34,7 @@ import { NodeClients } from './node-clients.ts';
 import { DATA_FILE, NodeFiles, NodeProcess, SliceTime } from './node-host.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
 import { watchNode } from './node-watcher.ts';
+import { SECRET_FILE, secretOf } from './secrets.ts';
 
 /** Lines that a server logs when it has caught an exception. */
 export const CAUGHT: RegExp = /^(Error while|BUG:)/;
@@ -59,6 +60,8 @@ export class SimulatedNode implements SimNode {
   isUp = false;
   isShuttingDown = false;
   source: SimNode | null = null;
+  /** The generations in its secret file. */
+  secrets: readonly number[] = [];
   readonly #world: NodeSurroundings;
   /** Has the data file. */
   readonly #dataDisk: NodeDisk;
@@ -156,10 +159,12 @@ export class SimulatedNode implements SimNode {
           return socket;
         },
         listen: (services) => network.sockets.listen(program, place.host, services),
+        certificates: { load: () => ({ kind: 'unchanged' }), facts: () => ({}) },
       },
       files: new NodeFiles({
         ...{ disk: this.disk, dataDisk: this.#dataDisk, time: program },
         appendDisk: this.appendDisk,
+        secrets: () => this.secrets.map(secretOf).join('\n'),
         saved: (bytes) => {
           this.#savedBytes = bytes;
           this.#saved = null;
@@ -172,9 +177,11 @@ export class SimulatedNode implements SimNode {
       tell('logged', this, line);
       if (CAUGHT.test(line)) failed(new Error(`node ${index}: ${line}`));
     };
+    const config = configOf(options, this.#options, place.port);
+    if (this.secrets.length > 0) config.note('slotmesh-secret-file', SECRET_FILE);
     return new Server({
       host,
-      config: configOf(options, this.#options, place.port),
+      config,
       log: { debug: () => undefined, verbose: () => undefined, notice: log, warning: log },
       instruments: {
         ...watchNode(this, this.#world, () => this.#current.clients),
@@ -352,6 +359,12 @@ export class SimulatedNode implements SimNode {
   configure(options: Partial<ClusterOptions>): void {
     this.#options = { ...this.#options, ...options };
     if (this.isUp) this.server.config.set(clusterDirectives(options));
+  }
+
+  /** Replaces the secret file, and has a running server read it. */
+  setSecrets(generations: readonly number[]): void {
+    this.secrets = generations;
+    if (this.isUp) this.server.config.set([['slotmesh-secret-file', SECRET_FILE]]);
   }
 
   saveData(done: () => void = () => undefined): void {
