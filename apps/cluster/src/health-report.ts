@@ -1,6 +1,6 @@
 // What `check` shows: the primaries with their slots and keys, and the findings.
 
-import type { Finding, SurveyedNode } from '@slotmesh/migration';
+import { type Finding, keyCountOf, type SurveyedNode } from '@slotmesh/migration';
 
 export interface PrimaryInfo {
   readonly address: string;
@@ -28,7 +28,7 @@ export function healthReportOf(
     node.primary === id && node.report?.info.get('master_link_status') === 'up';
   const primaries = nodes.flatMap(({ id, name, primary, slots, report }) => {
     if (primary !== null || report === null) return [];
-    const keys = Number(/keys=(\d+)/.exec(report.info.get('db0') ?? '')?.[1] ?? 0);
+    const keys = keyCountOf(report.info);
     const replicas = nodes.filter(isWorkingReplicaOf(id)).length;
     return { address: name, id, slots: slots.count, keys, replicas };
   });

@@ -102,6 +102,21 @@ function lifeOfClusters(): void {
     await expectData(third);
     expect(await third.call('PEXPIRETIME', TEXT)).toBe(expiryMs);
   });
+
+  it('moves all databases between slotmesh and Valkey 9', async ({ expect, onTestFinished }) => {
+    const fleet = new Fleet();
+    onTestFinished(() => fleet.dispose());
+    const servers = await fleet.start([ours, VALKEY_9], [...PATIENT, '--cluster-databases', '4']);
+    const inDatabase3 = (server: ServerProcess, command: string) =>
+      server.call('EVAL', `redis.call('SELECT', 3) return redis.call(${command})`, 1, TEXT);
+    expect((await run('create', ...servers)).code).toBe(0);
+    await inDatabase3(servers[0], "'SET', KEYS[1], 'three'");
+    for (const [from, to] of [servers, servers.toReversed()]) {
+      const { code, stderr } = await run('move', from, '--from', from, '--to', to, '--slots', '0');
+      expect(code, stderr).toBe(0);
+      expect(await inDatabase3(to, "'GET', KEYS[1]")).toBe('three');
+    }
+  });
 }
 
 describeWithRedis('the cluster tool', () => {

@@ -138,6 +138,7 @@ export { MigrationError, type MigrationErrorCode } from './coordinator/errors.ts
 export type { CoordinatorOptions } from './coordinator/limits.ts';
 export type { MigrationProgress } from './coordinator/progress.ts';
 export { openSlotsOf } from './coordinator/repair.ts';
+export { keyCountOf } from './coordinator/replies.ts';
 export type { MigrationResult } from './coordinator/run.ts';
 export type { SlotMove } from './coordinator/slot-mover.ts';
 export {

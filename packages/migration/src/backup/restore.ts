@@ -144,6 +144,10 @@ function* attempt(run: Run, backup: Backup): ClusterTask<boolean> {
   const { cluster, meter } = run;
   const nodes = (yield* survey(cluster)).filter(isLive);
   const primaries = ownersOf(nodes);
+  if (backup.censuses.some(({ databaseMax }) => databaseMax > 0)) {
+    // A failed attempt may have left a connection in another database.
+    for (const { id } of primaries) yield* cluster.command(id, [['SELECT', '0']]);
+  }
   const write = writerOf(cluster, primaries);
   const start = { backup: backup.id, ...stateOf(primaries), shard: 0, keys: 0 };
   const stored = yield* readPosition(cluster, primaries);

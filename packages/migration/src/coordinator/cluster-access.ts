@@ -4,7 +4,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { type CommandArgument, type Reply, ReplyError } from '@slotmesh/resp';
 import { type ClusterView, clusterViewOf, ownEntryOf } from '../plan/cluster-view.ts';
 import { MigrationError } from './errors.ts';
-import { isFailure, textOf } from './replies.ts';
+import { databasesOf, infoOf, isFailure, textOf } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
 import {
   type ClusterAnswer,
@@ -53,6 +53,8 @@ export class ClusterAccess {
   readonly #addresses = new Map<string, NodeAddress>();
   /** The last known primary of every node that is a replica, or was one. */
   readonly #primaryOf = new Map<string, string>();
+  /** By node and slot: see {@link databasesWith}. */
+  readonly #filled = new Map<string, ReadonlyMap<number, readonly number[]>>();
 
   constructor(seeds: readonly NodeAddress[], replyTimeoutMs: number) {
     this.seeds = seeds;
@@ -225,17 +227,63 @@ export class ClusterAccess {
     });
   }
 
-  /** The number of keys that a node has in each of the slots. */
+  /**
+   * The number of keys that a node has in each of the slots, in all databases. Every attempt to move keys begins with this, so it also
+   * returns the connection to database 0, where a failed attempt may not have left it.
+   */
   *countKeys(node: string, slots: SlotSet): ClusterTask<Map<number, number>> {
     const list = [...slots];
-    const counts = new Map<number, number>();
-    for (let i = 0; i < list.length; i += COUNTS_AT_ONCE) {
-      const batch = list.slice(i, i + COUNTS_AT_ONCE);
-      const commands = batch.map((slot) => ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)]);
-      const replies = yield* this.command(node, commands);
-      for (const [k, slot] of batch.entries()) counts.set(slot, Number(replies[k]));
+    const counts = new Map(list.map((slot) => [slot, 0]));
+    const filled = new Map<number, number[]>();
+    this.#filled.set(node, filled);
+    const databases = list.length === 0 ? [] : yield* this.#usedDatabases(node);
+    for (const database of databases) {
+      for (let i = 0; i < list.length; i += COUNTS_AT_ONCE) {
+        const batch = list.slice(i, i + COUNTS_AT_ONCE);
+        const commands = batch.map((slot) => ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)]);
+        const replies = yield* this.commandIn(node, database, commands);
+        for (const [k, slot] of batch.entries()) {
+          if (replies[k] === 0) continue;
+          counts.set(slot, (counts.get(slot) ?? 0) + Number(replies[k]));
+          filled.set(slot, [...(filled.get(slot) ?? []), database]);
+        }
+      }
     }
     return counts;
+  }
+
+  /** The databases in which the last {@link countKeys} of a node has found keys of a slot. */
+  databasesWith(node: string, slot: number): readonly number[] {
+    return this.#filled.get(node)?.get(slot) ?? [];
+  }
+
+  /** Database 0, and the others that have keys. */
+  *#usedDatabases(node: string): ClusterTask<number[]> {
+    const commands = [select(0), KEYSPACE];
+    const replies = yield* this.exchange([{ node, commands }]);
+    const errors = replies.map((reply, i) => errorOf(reply, this.nameOf(node), commands[i]));
+    for (const error of errors) if (error?.isPassing) throw error;
+    if (errors[1] === null) return [...new Set([0, ...databasesOf(infoOf(replies[1])).keys()])];
+    // A user without INFO can still move the keys of a node that has one database. Those of other databases would be lost.
+    if (yield* this.hasDatabase(node, 1)) throw errors[1];
+    return [0];
+  }
+
+  /** @throws MigrationError if the node cannot answer now */
+  *hasDatabase(node: string, database: number): ClusterTask<boolean> {
+    const commands = [select(database), select(0)];
+    const replies = yield* this.exchange([{ node, commands }]);
+    for (const [i, reply] of replies.entries()) {
+      const error = errorOf(reply, this.nameOf(node), commands[i]);
+      if (error?.isPassing) throw error;
+    }
+    return !isFailure(replies[0]);
+  }
+
+  /** As {@link command}, for commands that only read: they would run in database 0 if SELECT failed. */
+  *commandIn(node: string, database: number, commands: readonly Command[]): ClusterTask<Reply[]> {
+    if (database === 0) return yield* this.command(node, commands);
+    return (yield* this.command(node, [select(database), ...commands, select(0)])).slice(1, -1);
   }
 
   *wait(ms: number): ClusterTask<void> {
@@ -259,6 +307,11 @@ export class ClusterAccess {
 }
 
 const NODES: Command = ['CLUSTER', 'NODES'];
+const KEYSPACE: Command = ['INFO', 'keyspace'];
+
+export function select(database: number): Command {
+  return ['SELECT', String(database)];
+}
 
 export function addressText({ host, port }: NodeAddress): string {
   // A unix socket.

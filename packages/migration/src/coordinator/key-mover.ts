@@ -1,4 +1,4 @@
-// Moves the keys of one open slot with CLUSTER GETKEYSINSLOT and MIGRATE.
+// Moves the keys of one open slot with CLUSTER GETKEYSINSLOT and MIGRATE, one database after the other.
 //
 // The source serves a key until it has deleted it, and clients use the target's copy only if the source has none. So if
 // both nodes have a key, one of two things has happened:
@@ -8,7 +8,7 @@
 // - Anything else, such as a failover to a replica that had not deleted the key yet. If the values are the same, the
 //   source's copy replaces the other one. If not, the operator has to decide.
 
-import type { ClusterAccess, Command } from './cluster-access.ts';
+import { type ClusterAccess, type Command, select } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import type { MigrationLimits } from './limits.ts';
 import type { ProgressMeter } from './progress.ts';
@@ -22,6 +22,10 @@ export interface KeyRoute {
   readonly to: string;
 }
 
+interface DatabaseRoute extends KeyRoute {
+  readonly database: number;
+}
+
 /** If keys move more slowly than `keysPerSecond`, this much of the time is made up for. */
 const CATCH_UP_MAX_MS = 1000;
 
@@ -33,7 +37,7 @@ export class KeyMover {
   readonly #limits: MigrationLimits;
   readonly #meter: ProgressMeter;
   /** The keys of the last MIGRATE, if it has ended with IOERR. */
-  #uncertain: (KeyRoute & { readonly keys: readonly Uint8Array[] }) | null = null;
+  #uncertain: (DatabaseRoute & { readonly keys: readonly Uint8Array[] }) | null = null;
   /** When `keysPerSecond` allows the next MIGRATE. Null before the first one. */
   #nextMs: number | null = null;
 
@@ -43,14 +47,24 @@ export class KeyMover {
     this.#meter = meter;
   }
 
-  /** Moves keys until the source has none, or until `isStopped` returns true. */
-  *move(route: KeyRoute, isStopped: () => boolean): ClusterTask<void> {
+  /** Moves keys until the source has none, or until `isStopped` returns true. The source's keys must have been counted just before. */
+  *move({ slot, from, to }: KeyRoute, isStopped: () => boolean): ClusterTask<void> {
+    const cluster = this.#cluster;
+    for (const database of cluster.databasesWith(from, slot)) {
+      yield* this.#moveDatabase({ slot, from, to, database }, isStopped);
+      if (database > 0) yield* cluster.command(from, [select(0)]);
+    }
+  }
+
+  *#moveDatabase(route: DatabaseRoute, isStopped: () => boolean): ClusterTask<void> {
+    // MIGRATE must not run before the database is known to be selected.
+    if (route.database > 0) yield* this.#cluster.command(route.from, [select(route.database)]);
     yield* this.#repeatUncertain(route);
     let keys = yield* this.#list(route);
     while (keys.length > 0 && !isStopped()) {
       // The list after this batch comes with the same request, which saves a round trip.
       const commands = [this.#migrate(route, keys), this.#listCommand(route)];
-      const [moved, rest] = yield* this.#exchange(route.from, commands);
+      const [moved, rest] = yield* this.#exchange(route, commands);
       const count = keys.length;
       if (isBusyKey(moved)) {
         yield* this.#moveOneByOne(route, keys);
@@ -63,47 +77,53 @@ export class KeyMover {
     }
   }
 
-  *#list(route: KeyRoute): ClusterTask<Uint8Array[]> {
-    const [reply] = yield* this.#exchange(route.from, [this.#listCommand(route)]);
+  *#list(route: DatabaseRoute): ClusterTask<Uint8Array[]> {
+    const [reply] = yield* this.#exchange(route, [this.#listCommand(route)]);
     return this.#keysOf(route, reply);
   }
 
   /** The keys in a reply to GETKEYSINSLOT. An error must not look like an empty slot, or its keys would be lost. */
-  #keysOf(route: KeyRoute, reply: ClusterReply): Uint8Array[] {
+  #keysOf(route: DatabaseRoute, reply: ClusterReply): Uint8Array[] {
     const name = this.#cluster.nameOf(route.from);
     const error = errorOf(reply, name, this.#listCommand(route));
     if (error !== null) throw error;
     return reply as Uint8Array[];
   }
 
-  *#repeatUncertain(route: KeyRoute): ClusterTask<void> {
+  *#repeatUncertain(route: DatabaseRoute): ClusterTask<void> {
     const last = this.#uncertain;
+    // The keys of an earlier database may come first.
+    if (last?.slot === route.slot && last.database > route.database) return;
     this.#uncertain = null;
-    if (last === null || last.slot !== route.slot) return;
+    if (last === null || last.slot !== route.slot || last.database !== route.database) return;
     // After a failover, the copy of the new primary may be older than the target's.
     if (last.from !== route.from || last.to !== route.to) return;
-    const [reply] = yield* this.#exchange(route.from, [this.#migrate(route, last.keys, true)]);
+    const [reply] = yield* this.#exchange(route, [this.#migrate(route, last.keys, true)]);
     this.#check(route, last.keys, reply);
   }
 
-  *#moveOneByOne(route: KeyRoute, keys: readonly Uint8Array[]): ClusterTask<void> {
+  *#moveOneByOne(route: DatabaseRoute, keys: readonly Uint8Array[]): ClusterTask<void> {
     for (const key of keys) {
-      let [reply] = yield* this.#exchange(route.from, [this.#migrate(route, [key])]);
+      let [reply] = yield* this.#exchange(route, [this.#migrate(route, [key])]);
       if (isBusyKey(reply)) {
         yield* this.#requireSameValue(route, key);
-        [reply] = yield* this.#exchange(route.from, [this.#migrate(route, [key], true)]);
+        [reply] = yield* this.#exchange(route, [this.#migrate(route, [key], true)]);
       }
       this.#check(route, [key], reply);
     }
   }
 
-  *#requireSameValue({ slot, from, to }: KeyRoute, key: Uint8Array): ClusterTask<void> {
-    const [source] = yield* this.#cluster.command(from, [['DUMP', key]]);
-    const [, target] = yield* this.#cluster.command(to, [['ASKING'], ['DUMP', key]]);
+  *#requireSameValue(route: DatabaseRoute, key: Uint8Array): ClusterTask<void> {
+    const { slot, from, to, database } = route;
+    const [source] = yield* this.#exchange(route, [['DUMP', key]]);
+    const error = errorOf(source, this.#cluster.nameOf(from), ['DUMP']);
+    if (error !== null) throw error;
+    const [, target] = yield* this.#cluster.commandIn(to, database, [['ASKING'], ['DUMP', key]]);
     // One of the copies may have expired.
     if (source === null || target === null) return;
     if (isSamePayload(source as Uint8Array, target as Uint8Array)) return;
-    const name = JSON.stringify(new TextDecoder().decode(key));
+    const place = database === 0 ? '' : ` in database ${database}`;
+    const name = JSON.stringify(new TextDecoder().decode(key)) + place;
     const [here, there] = [from, to].map((id) => this.#cluster.nameOf(id));
     throw new MigrationError(
       'KEY_CONFLICT',
@@ -113,7 +133,7 @@ export class KeyMover {
   }
 
   /** Throws the error of a reply to MIGRATE, or counts the keys. */
-  #check(route: KeyRoute, keys: readonly Uint8Array[], reply: ClusterReply): void {
+  #check(route: DatabaseRoute, keys: readonly Uint8Array[], reply: ClusterReply): void {
     const error = errorOf(reply, this.#cluster.nameOf(route.from), ['MIGRATE']);
     if (error?.code === 'TARGET_UNREACHABLE') this.#uncertain = { ...route, keys };
     if (error !== null) throw error;
@@ -129,19 +149,34 @@ export class KeyMover {
     while (cluster.nowMs < nextMs && !isStopped()) yield* cluster.wait(nextMs - cluster.nowMs);
   }
 
-  #exchange(node: string, commands: readonly Command[]): ClusterTask<readonly ClusterReply[]> {
-    return this.#cluster.exchange([{ node, commands }], this.#limits.migrateTimeoutMs);
+  /** Sends commands to the source. SELECT is repeated, because the connection may be a new one. */
+  *#exchange(
+    { from: node, database }: DatabaseRoute,
+    commands: readonly Command[],
+  ): ClusterTask<readonly ClusterReply[]> {
+    const cluster = this.#cluster;
+    const { migrateTimeoutMs } = this.#limits;
+    if (database === 0) return yield* cluster.exchange([{ node, commands }], migrateTimeoutMs);
+    const order = { node, commands: [select(database), ...commands] };
+    const [selected, ...replies] = yield* cluster.exchange([order], migrateTimeoutMs);
+    const error = errorOf(selected, cluster.nameOf(node), select(database));
+    if (error !== null) throw error;
+    return replies;
   }
 
-  #listCommand({ slot }: KeyRoute): Command {
+  #listCommand({ slot }: DatabaseRoute): Command {
     return ['CLUSTER', 'GETKEYSINSLOT', String(slot), String(this.#limits.keysPerMigrate)];
   }
 
-  #migrate({ from, to }: KeyRoute, keys: readonly Uint8Array[], replace = false): Command {
+  #migrate(
+    { from, to, database }: DatabaseRoute,
+    keys: readonly Uint8Array[],
+    replace = false,
+  ): Command {
     const { migrateTimeoutMs, replaceKeys, credentials } = this.#limits;
     const { host, port } = this.#cluster.addressFor(from, to);
     return [
-      ...['MIGRATE', host, String(port), '', '0', String(migrateTimeoutMs)],
+      ...['MIGRATE', host, String(port), '', String(database), String(migrateTimeoutMs)],
       ...(replace || replaceKeys ? ['REPLACE'] : []),
       ...credentials,
       'KEYS',

@@ -78,7 +78,9 @@ function* moveOne(parts: MigrationParts, { from, to, keys }: CountedMove): Clust
   const [source, target] = yield* retry(parts, function* () {
     const nodes = [from, to].map((id) => cluster.successorOf(id));
     yield* copyLibraries(parts, nodes[0], nodes[1]);
-    return yield* readInfos(cluster, nodes);
+    const infos = yield* readInfos(cluster, nodes);
+    yield* requireDatabases(cluster, nodes, infos[0]);
+    return infos;
   });
   const left = new Map(keys);
   const dialect = commonDialect(serverKindOf(source), serverKindOf(target));
@@ -110,6 +112,18 @@ export function* readInfos(cluster: ClusterAccess, nodes: readonly string[]): Cl
   });
 }
 
+/** Clients of a database that the source uses may write to the slots at any time, so it counts even if the slots have no keys in it. */
+function* requireDatabases(
+  cluster: ClusterAccess,
+  [source, target]: readonly string[],
+  sourceInfo: Info,
+): ClusterTask<void> {
+  const database = Math.max(0, ...databasesOf(sourceInfo).keys());
+  if (database === 0 || (yield* cluster.hasDatabase(target, database))) return;
+  const message = `${cluster.nameOf(source)} has keys in database ${database}, which ${cluster.nameOf(target)} does not have. Give all nodes the same cluster-databases`;
+  throw new MigrationError('INCOMPATIBLE_DATA', message);
+}
+
 /**
  * Refuses a move that could not be finished, before a slot is open. Clients would write to the target meanwhile, and the
  * slot could neither go forward nor back.
@@ -121,11 +135,6 @@ function* requireKeyByKey(
   targetInfo: Info,
 ): ClusterTask<void> {
   const [source, target] = [from, to].map((id) => cluster.successorOf(id));
-  const database = [...databasesOf(sourceInfo).keys()].find((number) => number > 0);
-  if (database !== undefined) {
-    const message = `${cluster.nameOf(source)} has keys in database ${database}, which a move key by key would lose. Only the atomic migration between two nodes of Valkey moves them`;
-    throw new MigrationError('INCOMPATIBLE_DATA', message);
-  }
   const [sender, receiver] = [sourceInfo, targetInfo].map(serverKindOf);
   const isEmpty = [...keys.values()].every((count) => count === 0);
   if (isEmpty || targetInfo.size === 0 || readsKeysOf(receiver, sender)) return;

@@ -45,6 +45,7 @@ export function databasesOf(info: Info): Map<number, number> {
   return databases;
 }
 
+/** The number of keys in all databases, from the fields of INFO. */
 export function keyCountOf(info: Info): number {
   return [...databasesOf(info).values()].reduce((sum, keys) => sum + keys, 0);
 }

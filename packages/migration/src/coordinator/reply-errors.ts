@@ -30,6 +30,11 @@ const TARGET_RULES: readonly ErrorRule[] = [
     code: 'INCOMPATIBLE_DATA',
     advice: 'the target has to run the version of the source or a newer one',
   },
+  {
+    pattern: /DB index is out of range|SELECT is not allowed/,
+    code: 'INCOMPATIBLE_DATA',
+    advice: 'give all nodes the same cluster-databases',
+  },
 ];
 
 /** The first rule that matches decides. Redis says "master" where Valkey says "primary". */

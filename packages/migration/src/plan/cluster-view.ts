@@ -33,7 +33,7 @@ export interface ClusterView {
   /** Slots that it is receiving from another node, with the id of that node. */
   readonly importing: ReadonlyMap<number, string>;
   /**
-   * The number of its keys per slot, as CLUSTER COUNTKEYSINSLOT returns it. The reply to CLUSTER NODES does not have it,
+   * The number of its keys per slot, summed over CLUSTER COUNTKEYSINSLOT of all databases. The reply to CLUSTER NODES does not have it,
    * so add it: `{ ...clusterViewOf(text), keys }`.
    */
   readonly keys?: ReadonlyMap<number, number>;

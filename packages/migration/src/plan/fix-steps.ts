@@ -18,7 +18,8 @@ export interface FixCommand {
 }
 
 /**
- * Moves all keys of a slot: CLUSTER GETKEYSINSLOT and MIGRATE on `from`, until it has no more keys in the slot.
+ * Moves all keys of a slot: CLUSTER GETKEYSINSLOT and MIGRATE on `from`, until it has no more keys in the slot. Do so in each
+ * database that has keys.
  *
  * Use MIGRATE without REPLACE. If both nodes have a key, MIGRATE replies with BUSYKEY, and nothing is lost. Somebody who
  * knows the data then has to decide which value is right. MIGRATE replies with CLUSTERDOWN until the nodes have noticed

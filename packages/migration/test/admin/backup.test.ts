@@ -96,6 +96,20 @@ function backupOf(site: Site): Folder {
   return folder;
 }
 
+it('restores each key into its database, and refuses a cluster with too few', () => {
+  const directives = { 'cluster-databases': '3' };
+  const key = keyForSlot(0, 'key:');
+  const inDatabase2 = (command: string) => `redis.call('SELECT', 2) return redis.call(${command})`;
+  const source = Site.formed(3, 0, directives);
+  source.ask('EVAL', inDatabase2("'SET', KEYS[1], 'two'"), '1', key);
+  const folder = backupOf(source);
+  expect(() => Site.formed(1).operate({ name: 'restore', folder })).toThrow(/keys in database 2/);
+  const target = Site.formed(2, 0, directives);
+  target.operate({ name: 'restore', folder });
+  expect(target.ask('EVAL', inDatabase2("'GET', KEYS[1]"), '1', key)).toBe('two');
+  expect(target.ask('GET', key)).toBeNull();
+});
+
 it('restores every type into another shape, wherever backup and restore are killed', () => {
   const source = Site.formed(3);
   const keys = writeEveryType(source);

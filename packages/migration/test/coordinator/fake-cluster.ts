@@ -165,6 +165,8 @@ export class FakeCluster {
     const wasAsking = node.isAsking;
     node.isAsking = name === 'ASKING';
     if (name === 'ASKING') return OK;
+    if (name === 'SELECT')
+      return args[0] === '0' ? OK : new ReplyError('ERR DB index is out of range');
     if (name === 'MIGRATE') return this.#migrate(node, args);
     if (name === 'DUMP') {
       const value = wasAsking || node.has(keySlot(args[0])) ? node.keys.get(args[0]) : undefined;

@@ -1,6 +1,6 @@
 // The nodes, shards, migrations and loads of the view, from a survey and the latest replies of its nodes.
 
-import type { SurveyedNode } from '@slotmesh/migration';
+import { keyCountOf, type SurveyedNode } from '@slotmesh/migration';
 import { type Info, numberOf } from '../nodes/replies.ts';
 import { rangesOf } from '../view/slot-range.ts';
 import type {
@@ -139,7 +139,7 @@ function loadOf({ id, primary, watcher }: LiveMember, live: readonly LiveMember[
     memoryBytes: field('used_memory'),
     memoryBytesMax: field('maxmemory'),
     connections: field('connected_clients'),
-    keys: numberOf(/keys=(\d+)/.exec(watcher.info.get('db0') ?? '')?.[1]),
+    keys: keyCountOf(watcher.info),
     lagBytes:
       written === undefined ? null : Math.max(0, numberOf(written) - field('slave_repl_offset')),
   };
