@@ -134,11 +134,12 @@ export class KeyWalk {
     const { entries } = store();
     const expired: number[] = [];
     const lastSlot = isOneSlot ? slot : slotCount - 1;
-    const hasMore = store().walk(slot, hash, lastSlot, count, (ref) => {
-      if (!isOneSlot && this.#isHidden(ref)) return;
+    const visitRef = (ref: number): void => {
       if (this.#isExpired(ref, nowMs)) expired.push(ref);
       else visit(this.keyOf(ref), TYPE_NAMES[entries.kindOf(ref)]);
-    });
+    };
+    const skipped = isOneSlot ? SlotSet.EMPTY : this.hiddenSlots;
+    const hasMore = store().walk(slot, hash, lastSlot, count, visitRef, skipped);
     if (shared.expiredKeys === 'delete') for (const ref of expired) expire(ref);
     return hasMore;
   }

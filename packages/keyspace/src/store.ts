@@ -3,7 +3,7 @@
 // To empty a database, its store is replaced by a new one. Open snapshots continue with the old store.
 
 import { Arena, type KeyProbe, noteReleasedMemory } from '@slotmesh/arena';
-import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { Compactor } from './compactor.ts';
 import { Entries } from './entries/entries.ts';
 import { DroppedSlots } from './slot-index/dropped-slots.ts';
@@ -129,7 +129,7 @@ export class Store {
   /**
    * Visits about `count` entries in the order of slots and hashes, from `fromSlot` and `fromHash` up to `lastSlot`.
    * Entries with the same hash are visited together. Returns false at the end; otherwise `nextSlot` and `nextHash` say
-   * where to continue. The visitor must not change the store.
+   * where to continue. The visitor must not change the store. The slots of `skipped` are left out.
    */
   walk(
     fromSlot: number,
@@ -137,13 +137,14 @@ export class Store {
     lastSlot: number,
     count: number,
     visit: (ref: number) => void,
+    skipped: SlotSet = SlotSet.EMPTY,
   ): boolean {
     const { index } = this;
     const view = this.#view;
     let left = count;
     let hash = fromHash;
     for (let slot = fromSlot; slot <= lastSlot; slot++, hash = 0) {
-      if (index.counts[slot] === 0) continue;
+      if (index.counts[slot] === 0 || skipped.has(slot)) continue;
       for (; index.seek(slot, hash, view); hash = view.hashEnd) {
         const { words, first, end } = view;
         let last = -1;

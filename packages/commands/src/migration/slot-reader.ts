@@ -146,8 +146,8 @@ export class SlotReader implements SlotSource, KeyObserver {
   #copyPart(batch: KeyBatchWriter, slot: number): void {
     const database = this.#server.databases[this.#database];
     batch.select(this.#database);
-    const nowMs = this.#server.ports.clock.wallMs();
-    this.#cursor = database.scanSlot(slot, this.#cursor, KEYS_PER_STEP, nowMs, (entry) => {
+    // At time 0 no key has expired. The target gets such keys and then their deletion, as a replica does.
+    this.#cursor = database.scanSlot(slot, this.#cursor, KEYS_PER_STEP, 0, (entry) => {
       const { keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs } = entry;
       if (entry.kind === ValueKind.string) {
         batch.addString(keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs);
