@@ -19,7 +19,42 @@ const NO_INNER_HOLD: Edit = {
   replace: '',
 };
 
+const SLOT_READER = 'commands/src/migration/slot-reader.ts';
+const MOVING_DATABASES = { judge: 'clients', databases: 3 } as const;
+
 export const CLIENTS: readonly Mutant[] = [
+  {
+    name: 'migration-leaves-databases-behind',
+    source: 'rule C2',
+    breaks: 'An atomic migration copies the keys of database 0 alone.',
+    edits: [
+      {
+        file: SLOT_READER,
+        find: 'this.#database = (this.#database + 1) % databases.length;',
+        replace: '',
+      },
+    ],
+    options: MOVING_DATABASES,
+    foundBy: ['C2', 'C1', 'C15'],
+    seedsMean: 2,
+    seedsMax: 15,
+  },
+  {
+    name: 'changes-count-for-database-0',
+    source: 'rule C2',
+    breaks: 'A key that changes during an atomic migration is sent again from database 0.',
+    edits: [
+      {
+        file: SLOT_READER,
+        find: 'const name = keyName(database, latin1(bytes, start, end));',
+        replace: 'const name = keyName(0, latin1(bytes, start, end));',
+      },
+    ],
+    options: MOVING_DATABASES,
+    foundBy: ['C2', 'C1', 'C15'],
+    seedsMean: 12,
+    seedsMax: 65,
+  },
   seenByClients({
     name: 'script-writes-to-held-slot',
     breaks: 'A script is not held back at the end of an atomic migration, and its writes are lost.',

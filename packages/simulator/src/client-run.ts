@@ -64,7 +64,7 @@ export class ClientRun {
       streams.contains(node.position, position);
     const slots = Array.from({ length: setting.slots }, (_, i) => {
       const slot = Math.floor(((i + 0.5) * SLOT_COUNT) / setting.slots);
-      const keys = new SlotKeys(slot, setting.mix.types);
+      const keys = new SlotKeys(slot, setting.mix.types, world.options.databases);
       return new SlotModel({ keys, model, fail, hasReached, doubledKeys });
     });
     const bySlot = new Map(slots.map((one) => [one.keys.slot, one]));

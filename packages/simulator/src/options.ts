@@ -75,6 +75,8 @@ export interface SimulationOptions {
   readonly appendfsync?: 'always' | 'everysec' | 'no';
   /** busy-reply-threshold; default: 5000. */
   readonly busyThresholdMs?: number;
+  /** `cluster-databases`; default: 1. The applications of the judge `clients` have keys of each slot in all of them. */
+  readonly databases?: number;
   /** One way, ms: the least, and the mean of the exponential part. */
   readonly delay: { readonly minMs: number; readonly meanMs: number };
   /** Each node's clock runs at a rate between these. */

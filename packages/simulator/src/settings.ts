@@ -148,7 +148,7 @@ export interface Settings
   extends Partial<
     Pick<
       SimulationOptions,
-      'judge' | 'nodes' | 'voters' | 'faultyMs' | 'start' | 'codec' | 'secret' | 'masked'
+      'judge' | 'nodes' | 'voters' | 'faultyMs' | 'start' | 'codec' | 'secret' | 'masked' | 'databases'
     >
   > {
   readonly nodeTimeoutMs?: number;
@@ -194,6 +194,10 @@ export function optionsWith(
   };
   const drawn = optionsOf(seed, { ...base, ...given, ...cluster }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);
+  checkRange('databases', given.databases, 1, 16);
+  if (given.databases !== undefined && drawn.judge !== 'clients') {
+    throw new SettingsError("only the judge 'clients' uses several databases");
+  }
   if (drawn.judge === 'disk') return withDiskSettings(drawn, settings);
   const those = faults && chosen('fault', registry.faults, faults);
   const broken = those?.flatMap(({ breaks }) => breaks ?? []) ?? [];

@@ -44,7 +44,10 @@ const MOVED_KEY_BY_KEY = [
   ...tasksOf(MIGRATION_SEEDS, {}, RESHARDED_IN_CRASHES),
   ...tasksOf(1, {}, COLLECTIONS_RESHARDED),
 ];
-const JUDGED_BY_CLIENTS = tasksOf(SEEDS, { judge: 'clients' });
+const JUDGED_BY_CLIENTS = [
+  ...tasksOf(SEEDS, { judge: 'clients' }),
+  ...tasksOf(Math.ceil(SEEDS / 4), { judge: 'clients', databases: 3 }),
+];
 const JUDGED_BY_DISKS = tasksOf(SEEDS, { judge: 'disk' });
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 const OPEN = OPEN_FINDINGS.map(({ seed, settings }) => ({ seed, settings, base: {} }));

@@ -72,7 +72,7 @@ export class Application {
     const { surroundings, operations, dice } = this.#parts;
     const count = dice.chance(PIPELINE_CHANCE) ? dice.between(2, PIPELINE_MAX) : 1;
     const drawn = Array.from({ length: count }, () => {
-      return operations.make(dice.pick(surroundings.slots).keys);
+      return operations.make(dice.pick(surroundings.slots).keys.pick(dice));
     });
     // WATCH holds for the next transaction of its connection, whichever that is.
     const watching = drawn.find(({ watched }) => watched.length > 0);

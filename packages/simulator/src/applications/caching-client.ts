@@ -7,7 +7,7 @@ import type { Dice } from '../random.ts';
 import type { Step } from '../workload/operation.ts';
 import { readsOf } from '../workload/whole-reads.ts';
 import type { Place } from '../world/contract.ts';
-import { APPLICATION_PREFIX } from '../world/keys.ts';
+import { APPLICATION_PREFIX, databaseOf, selecting } from '../world/keys.ts';
 import type { Line } from './line.ts';
 import { redirectionIn } from './redirections.ts';
 import type { Surroundings } from './surroundings.ts';
@@ -26,7 +26,7 @@ export class CachingClient {
   readonly #parts: Surroundings;
   readonly #dice: Dice;
   readonly #mode: readonly string[];
-  /** By host. */
+  /** By host and database. */
   readonly #lines = new Map<string, Line>();
   readonly #cache = new Map<string, Entry>();
   readonly #readsReplicas: boolean;
@@ -69,7 +69,7 @@ export class CachingClient {
   }
 
   #read(read: Step, place: Place, isRedirected: boolean, isAsk = false): void {
-    const line = this.#lineTo(place);
+    const line = this.#lineTo(place, databaseOf(read.keys[0]));
     line.send([...(isAsk ? [['ASKING']] : []), read.words], (replies) => {
       const redirection = redirectionIn(replies ?? []);
       const reply = replies?.at(-1);
@@ -81,8 +81,9 @@ export class CachingClient {
     });
   }
 
-  #lineTo(place: Place): Line {
-    const known = this.#lines.get(place.host);
+  #lineTo(place: Place, database: number): Line {
+    const name = `${place.host} ${database}`;
+    const known = this.#lines.get(name);
     if (known?.isOpen) return known;
     const line: Line = this.#parts.connect(place, {
       pushed: (push) => this.#invalidate(line, push),
@@ -90,10 +91,10 @@ export class CachingClient {
     });
     const tracking = ['CLIENT', 'TRACKING', 'ON', ...this.#mode];
     const greeting = [['HELLO', '3'], tracking, ...(this.#readsReplicas ? [['READONLY']] : [])];
-    line.send(greeting, (replies) => {
+    line.send([...greeting, ...selecting(database)], (replies) => {
       if (replies?.some((reply) => reply instanceof ReplyError)) line.leave();
     });
-    this.#lines.set(place.host, line);
+    this.#lines.set(name, line);
     return line;
   }
 

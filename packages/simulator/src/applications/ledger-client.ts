@@ -10,6 +10,7 @@ import { commandNamed } from '../workload/catalog.ts';
 import { bodyOf, type Operation, single } from '../workload/operation.ts';
 import { LOADS } from '../workload/scripts.ts';
 import type { Place } from '../world/contract.ts';
+import { databaseOf, selecting } from '../world/keys.ts';
 import type { Line } from './line.ts';
 import { type Redirection, redirectionIn } from './redirections.ts';
 import type { Surroundings } from './surroundings.ts';
@@ -25,6 +26,8 @@ export interface LedgerClientOptions {
 interface Link {
   readonly line: Line;
   readonly sender: Sender;
+  /** What waits for the reply to SELECT; null = that has come. A busy node refuses SELECT, and may run the next command. */
+  waiting: (() => void)[] | null;
 }
 
 /** Where an operation is sent next. */
@@ -44,7 +47,7 @@ export class LedgerClient {
   readonly #parts: Surroundings;
   readonly #options: LedgerClientOptions;
   readonly #dice: Dice;
-  /** By host. */
+  /** By host and database. */
   readonly #links = new Map<string, Link>();
   /** By slot. */
   readonly #owners = new Map<number, Place>();
@@ -82,8 +85,9 @@ export class LedgerClient {
     return this.#owners.get(slot) ?? this.#dice.pick(this.#parts.world.nodes).place;
   }
 
-  #linkTo(place: Place): Link {
-    const known = this.#links.get(place.host);
+  #linkTo(place: Place, database: number): Link {
+    const name = `${place.host} ${database}`;
+    const known = this.#links.get(name);
     if (known?.line.isOpen) return known;
     const { connect, fail, proxy } = this.#parts;
     const { isProxied, protocol } = this.#options;
@@ -94,19 +98,31 @@ export class LedgerClient {
     if (protocol === 3) line.send([['HELLO', '3']]);
     const origin = isProxied ? proxy.host : line.address;
     const sender = { origin, isProxied, protocol, lastExecuted: new Map(), watch: null };
-    this.#links.set(place.host, { line, sender });
-    return { line, sender };
+    const link: Link = { line, sender, waiting: database === 0 ? null : [] };
+    this.#links.set(name, link);
+    if (database === 0) return link;
+    line.send(selecting(database), (replies) => {
+      if (replies?.[0] !== 'OK') line.leave();
+      const { waiting } = link;
+      link.waiting = null;
+      for (const send of waiting ?? []) send();
+    });
+    return link;
   }
 
   #start(operation: Operation, way: Way, done: Done): void {
-    const link = this.#linkTo(way.place);
+    const link = this.#linkTo(way.place, databaseOf(operation.calls[0].keys[0]));
     const finish = (outcome: Outcome, replies: readonly Reply[]): void => {
       const redirection = outcome === 'refused' ? redirectionIn(replies) : null;
       if (redirection === null || this.#options.isProxied) done(outcome, replies.at(-1));
       else this.#follow(operation, way, redirection, done);
     };
-    if (operation.watched.length === 0) this.#send(link, operation, way, finish);
-    else this.#sendWatched(link, operation, way, finish);
+    const send = (): void => {
+      if (operation.watched.length === 0) this.#send(link, operation, way, finish);
+      else this.#sendWatched(link, operation, way, finish);
+    };
+    if (link.waiting === null) send();
+    else link.waiting.push(send);
   }
 
   #follow(operation: Operation, { hops }: Way, { isAsk, place }: Redirection, done: Done): void {

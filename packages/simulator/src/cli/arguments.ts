@@ -134,6 +134,7 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
     ),
     flag('nodes', 'nodes', NODES, 'nodes'),
     flag('voters', 'nodes that own slots', NODES, 'voters'),
+    flag('databases', 'cluster-databases, for --judge clients; 1', whole(1, 16), 'databases'),
     flag('node-timeout', 'cluster-node-timeout', whole(100, 600_000, 'MS'), 'nodeTimeoutMs'),
     flag('faulty-ms', 'duration of the faults; 60000', whole(0, undefined, 'MS'), 'faultyMs'),
     flag('start', "nodes 'meet', or know each other from 'files'", START, 'start'),

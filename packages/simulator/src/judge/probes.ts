@@ -9,7 +9,7 @@ import { commandNamed } from '../workload/catalog.ts';
 import type { Step } from '../workload/operation.ts';
 import { readsOf } from '../workload/whole-reads.ts';
 import type { SimNode } from '../world/contract.ts';
-import { APPLICATION_PREFIX } from '../world/keys.ts';
+import { APPLICATION_PREFIX, databaseOf, selecting } from '../world/keys.ts';
 import { isRefusal, meaningOf } from './replies.ts';
 import type { SlotModel } from './slot-model.ts';
 
@@ -43,7 +43,10 @@ export function probeReplicas(parts: Surroundings, slot: SlotModel, keys: readon
     const isOwner = topology.ownerOf(slot.keys.slot) === topology.self;
     const mayRead = isOwner && !isOpen(primary, slot.keys.slot);
     const reads = mayRead ? keys.flatMap((key) => readsOf(key, model.typeOf(key))) : [];
-    for (const read of [LIST_KEYS, ...reads]) compare(parts, replica, primary, read);
+    for (const database of slot.keys.byDatabase.keys()) {
+      const own = reads.filter((read) => databaseOf(read.keys[0]) === database);
+      for (const read of [LIST_KEYS, ...own]) compare(parts, [replica, primary], database, read);
+    }
   }
 }
 
@@ -51,10 +54,15 @@ function isLevel({ position: a }: SimNode, { position: b }: SimNode): boolean {
   return a.id === b.id && a.offset === b.offset;
 }
 
-function compare(parts: Surroundings, replica: SimNode, primary: SimNode, read: Step): void {
+function compare(
+  parts: Surroundings,
+  [replica, primary]: readonly [SimNode, SimNode],
+  database: number,
+  read: Step,
+): void {
   const meanings: string[] = [];
   for (const node of [replica, primary]) {
-    askNow(parts, node, [['READONLY'], read.words], (reply) => {
+    askNow(parts, node, [...selecting(database), ['READONLY'], read.words], (reply) => {
       if (isRefusal(reply) || !isLevel(replica, primary)) return;
       const count = meanings.push(meaningOf(read.command, reply));
       if (count < 2 || meanings[0] === meanings[1]) return;

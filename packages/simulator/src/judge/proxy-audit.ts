@@ -22,7 +22,7 @@ const PUBLISHERS = 3;
 export function* auditProxy(parts: Surroundings): Story {
   const keys = parts.slots.map(({ keys }) => keys.named(MARK));
   // No key expires between the question to the proxy and that to the model.
-  yield* writeInEachSlot(parts, ({ all }) => ['DEL', ...all]);
+  yield* writeInEachSlot(parts, ({ byDatabase }) => ['DEL', ...byDatabase[0].all]);
   yield* auditEvents(parts, keys);
   yield* auditKeys(parts, keys);
   yield* auditScan(parts, keys);

@@ -6,6 +6,7 @@
 
 import type { SlotKeys } from '../workload/slot-keys.ts';
 import type { Position, SimNode } from '../world/contract.ts';
+import { databaseOf } from '../world/keys.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { type KeyPlace, type KeyState, liveValue, stateOf } from './key-state.ts';
 import { ARCHIVE, type PlainServer } from './plain-server.ts';
@@ -98,11 +99,16 @@ export class SlotModel {
   prepare(node: SimulatedNode, used: readonly string[], isOpen: boolean, nowMs: number): void {
     const isDisturbed = this.disturbance !== null;
     const suspects = isDisturbed && !isOpen ? this.keys.all : used;
-    const place = { keyspace: node.server.keyspace, database: 0, slot: this.keys.slot };
+    const { keyspace } = node.server;
+    const placeOf = (key: string) => ({
+      keyspace,
+      database: databaseOf(key),
+      slot: this.keys.slot,
+    });
     const states = new Map<string, KeyState>();
     for (const key of suspects) {
       if (isDisturbed || this.#parts.doubledKeys.has(key) || this.#lateMs.has(key)) {
-        states.set(key, stateOf(place, key, nowMs));
+        states.set(key, stateOf(placeOf(key), key, nowMs));
       }
     }
     const differing = [...states].filter(([key, state]) => {
@@ -111,7 +117,7 @@ export class SlotModel {
     });
     if (differing.length > 0) this.#rollBack(node, states, new Map(differing), nowMs);
     for (const [key, state] of states) this.#adoptExpiry(key, state, nowMs);
-    for (const key of used) this.#adoptEmptyHash(place, key, nowMs);
+    for (const key of used) this.#adoptEmptyHash(placeOf(key), key, nowMs);
   }
 
   /** As in Redis, a hash whose fields have all expired exists until the server deletes it, at a moment of its own choice. */

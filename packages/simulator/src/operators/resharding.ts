@@ -6,6 +6,7 @@ import type { Verdict } from '../invariants/invariant.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import { isOpen, isPrimary, ownerOf, ownSlots } from '../tables.ts';
 import type { SimNode, Words } from '../world/contract.ts';
+import { databaseOf, selecting } from '../world/keys.ts';
 import { busySlot, isLive, type OperatorAction } from './operator.ts';
 
 /** Few, so that much happens while a slot moves. */
@@ -60,12 +61,17 @@ function* moveSlot(
   const keysPerMigrate = world.history.busySlots.includes(slot) ? 1 : KEYS_PER_MIGRATE;
   if (!(yield* isSet(target, 'IMPORTING', source))) return;
   if (!(yield* isSet(source, 'MIGRATING', target))) return;
-  while (true) {
+  for (let database = 0; database < (world.options.databases ?? 1); ) {
     const words = ['CLUSTER', 'GETKEYSINSLOT', `${slot}`, `${keysPerMigrate}`];
-    const keys = yield* ask(source, words);
+    const keys = yield* ask(source, words, (answered) => {
+      source.send([...selecting(database), words], answered);
+    });
     // If the source was started again, the connection of the tool is broken.
     if (!Array.isArray(keys) || source.life !== life) return;
-    if (keys.length === 0) break;
+    if (keys.length === 0) {
+      database++;
+      continue;
+    }
     const moved = yield* ask(source, ['MIGRATE'], (answered) => {
       migrate(world, keys as string[], source, target, answered);
     });
@@ -101,7 +107,7 @@ export function setSlot(slot: number, ...state: readonly string[]): Words {
   return ['CLUSTER', 'SETSLOT', `${slot}`, ...state];
 }
 
-/** Sends MIGRATE. Unless it succeeds, keys may be at both nodes afterwards, with equal values. */
+/** Sends MIGRATE for keys of one database. Unless it succeeds, keys may be at both nodes afterwards, with equal values. */
 export function migrate(
   world: RecordedWorld,
   keys: readonly string[],
@@ -109,7 +115,8 @@ export function migrate(
   { place: { host, port } }: SimNode,
   answered: Answered = () => undefined,
 ): void {
-  const target = [host, `${port}`, '', '0', `${MIGRATE_MS_MAX}`];
+  const database = databaseOf(keys[0] ?? '');
+  const target = [host, `${port}`, '', `${database}`, `${MIGRATE_MS_MAX}`];
   let isOver = false;
   const end = (isMoved: boolean): void => {
     isOver = true;
@@ -117,10 +124,13 @@ export function migrate(
     if (!isMoved) for (const key of keys) doubledKeys.add(key);
     for (const key of keys) copies[isMoved ? 'delete' : 'add'](Number.parseInt(key, 10));
   };
-  from.send([['ASKING'], ['MIGRATE', ...target, 'REPLACE', 'KEYS', ...keys]], (reply) => {
-    end(reply === 'OK');
-    answered(reply);
-  });
+  from.send(
+    [...selecting(database), ['ASKING'], ['MIGRATE', ...target, 'REPLACE', 'KEYS', ...keys]],
+    (reply) => {
+      end(reply === 'OK');
+      answered(reply);
+    },
+  );
   // After a timeout the source serves the waiting clients before it answers.
   world.after(MIGRATE_MS_MAX - 1, () => {
     if (!isOver) for (const key of keys) world.history.doubledKeys.add(key);
@@ -146,7 +156,8 @@ export function closeSlots(world: RecordedWorld, trouble: Verdict): boolean {
     const [from, to] = isMoving ? [source, importer] : [importer ?? source, ownerOf(world, slot)];
     // A paused script may have deleted a key that comes back. A tool would get BUSY.
     if (from === undefined || to === undefined || from.isBusy) continue;
-    const keys = from === to ? [] : from.data.keysOf(slot);
+    const left = from === to ? [] : from.data.keysOf(slot);
+    const keys = left.filter((key) => databaseOf(key) === databaseOf(left[0]));
     if (keys.length > 0) migrate(world, keys, from, to);
     else if (!isMoving) from.send([setSlot(slot, 'STABLE')]);
     else {

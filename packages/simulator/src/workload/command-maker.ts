@@ -4,7 +4,7 @@
 import type { ArgumentSpec, Command } from '@slotmesh/command-table';
 import type { Dice } from '../random.ts';
 import { canBlock, type Step } from './operation.ts';
-import type { SlotKeys } from './slot-keys.ts';
+import type { DatabaseKeys } from './slot-keys.ts';
 import type { Values } from './values.ts';
 
 const OPTIONAL_CHANCE = 0.3;
@@ -21,7 +21,7 @@ const DRAWS_MAX = 20;
 /** A command that is being made. */
 interface Draft {
   readonly command: Command;
-  readonly slotKeys: SlotKeys;
+  readonly slotKeys: DatabaseKeys;
   readonly words: string[];
   readonly keys: string[];
   /** How often each argument that may be repeated is there: ids match keys, weights match keys, and `numkeys` is this number. */
@@ -38,7 +38,7 @@ export class CommandMaker {
   }
 
   /** The number of its arguments is right. Their values may cause an error. */
-  make(command: Command, slotKeys: SlotKeys): Step {
+  make(command: Command, slotKeys: DatabaseKeys): Step {
     for (let i = 0; i < DRAWS_MAX; i++) {
       // Which of several keys serves a blocked client depends on the order of the events, which the model does not have.
       const repeats = canBlock(command) ? 1 : this.#dice.pick([1, 1, 2, 2, 3]);

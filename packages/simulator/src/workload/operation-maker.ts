@@ -14,7 +14,7 @@ import {
   type Step,
 } from './operation.ts';
 import { type Declaration, SOURCES, scriptName, scriptWords, workWords } from './scripts.ts';
-import type { SlotKeys } from './slot-keys.ts';
+import type { DatabaseKeys } from './slot-keys.ts';
 import type { Values } from './values.ts';
 
 /** What the applications of a run do, and how often. Shares are probabilities. */
@@ -73,7 +73,7 @@ export class OperationMaker {
     this.#byType = parts.mix.types.map((type) => weighted((group) => group === type));
   }
 
-  make(keys: SlotKeys): Operation {
+  make(keys: DatabaseKeys): Operation {
     const { dice, mix } = this.#parts;
     const isTransaction = dice.chance(mix.transactions);
     const calls = Array.from({ length: isTransaction ? dice.between(1, 3) : 1 }, (): Call => {
@@ -83,7 +83,7 @@ export class OperationMaker {
     return { slot: keys.slot, calls, isTransaction, watched };
   }
 
-  #step(keys: SlotKeys, refusedFlags = 0): Step {
+  #step(keys: DatabaseKeys, refusedFlags = 0): Step {
     const { dice } = this.#parts;
     while (true) {
       const pool = dice.chance(TYPELESS_CHANCE) ? this.#typeless : dice.pick(this.#byType);
@@ -92,7 +92,7 @@ export class OperationMaker {
     }
   }
 
-  #script(slotKeys: SlotKeys): Call {
+  #script(slotKeys: DatabaseKeys): Call {
     const { dice } = this.#parts;
     const ownName = scriptName(++this.#scripts);
     const steps = this.#steps(slotKeys, ownName);
@@ -109,7 +109,7 @@ export class OperationMaker {
     return { command: commandNamed(name), words: scriptWords(script), keys, script };
   }
 
-  #steps(keys: SlotKeys, ownName: string): Step[] {
+  #steps(keys: DatabaseKeys, ownName: string): Step[] {
     const { dice, mix } = this.#parts;
     const steps = Array.from({ length: dice.between(1, 3) }, () => {
       return this.#step(keys, CommandFlag.noScript);

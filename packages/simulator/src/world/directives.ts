@@ -64,7 +64,7 @@ export function clusterDirectives(options: Partial<ClusterOptions>): Directives 
 
 /** The configuration with which a node of this run starts. */
 export function configOf(
-  { replication, busyThresholdMs = 5000 }: SimulationOptions,
+  { replication, busyThresholdMs = 5000, databases = 1 }: SimulationOptions,
   cluster: Partial<ClusterOptions>,
   port: number,
 ): Config {
@@ -72,6 +72,7 @@ export function configOf(
   const directives: Directives = [
     ['port', String(port)],
     ['cluster-enabled', 'yes'],
+    ['cluster-databases', String(databases)],
     ['protected-mode', 'no'],
     ['save', saveEveryMs === 0 ? '' : `${seconds(saveEveryMs)} 1`],
     ['shutdown-timeout', seconds(shutdownTimeoutMs)],

@@ -11,6 +11,18 @@ import { SlotCollection, SPARE } from './slot-collections.ts';
 /** Keys that begin with it are those of `applications/`. The judge of clients checks them, and {@link KeyView} leaves them out. */
 export const APPLICATION_PREFIX = 'app:';
 
+const IN_DATABASE = /^app:(\d+):/;
+
+/** Each key has one database, which its name tells: `app:2:name`. So the model needs only one, and a key in another one is missed. */
+export function databaseOf(key: string): number {
+  return Number(IN_DATABASE.exec(key)?.[1] ?? 0);
+}
+
+/** What a new connection has to send before it uses a database. */
+export function selecting(database: number): string[][] {
+  return database === 0 ? [] : [['SELECT', `${database}`]];
+}
+
 /** Hash tags by slot. */
 const TAGS = new Map<number, string>();
 const COLLECTIONS = new Map<number, SlotCollection>();
@@ -127,7 +139,9 @@ export class KeyView implements NodeData {
   }
 
   #keysIn(slot: number): Uint8Array[] {
-    return this.#keyspace.databases[0].keysInSlot(slot, Number.MAX_SAFE_INTEGER, 0);
+    return this.#keyspace.databases.flatMap((database) =>
+      database.keysInSlot(slot, Number.MAX_SAFE_INTEGER, 0),
+    );
   }
 
   valuesOf(slot: number): ReadonlySet<number> {
@@ -142,7 +156,10 @@ export class KeyView implements NodeData {
   drain(): number {
     for (const database of this.#keyspace.databases) database.clear();
     while (this.#keyspace.reclaim(RECLAIMED_AT_ONCE) > 0);
-    return this.#keyspace.usedBytes - this.#emptyBytes;
+    // Only database 0 has its tables from the start.
+    const others = this.#keyspace.databases.slice(1);
+    const tableBytes = others.reduce((sum, one) => sum + one.indexBytes + one.expiryBytes, 0);
+    return this.#keyspace.usedBytes - tableBytes - this.#emptyBytes;
   }
 
   #refresh(): void {
@@ -155,8 +172,9 @@ export class KeyView implements NodeData {
     for (const slot of database.hiddenSlots) changed.add(slot);
     this.#arriving = database.hiddenSlots;
     for (const slot of this.#usedSlots) {
-      const count = this.#slots.get(slot)?.keyCount ?? 0;
-      if (changed.has(slot) || database.countInSlot(slot) !== count) this.#update(slot);
+      let count = 0;
+      for (const one of databases) count += one.countInSlot(slot);
+      if (changed.has(slot) || count !== (this.#slots.get(slot)?.keyCount ?? 0)) this.#update(slot);
     }
     changed.clear();
   }

@@ -109,7 +109,10 @@ export class NodeClients {
     let number = 0;
     used.send(commands, (reply) => {
       take(reply, number++);
-      if (used.isIdle) this.#idle.push(used);
+      if (!used.isIdle) return;
+      // The next user of a connection expects database 0.
+      if (commands.some(([name]) => name === 'SELECT')) used.destroy();
+      else this.#idle.push(used);
     });
     return used;
   }

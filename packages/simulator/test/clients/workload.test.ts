@@ -8,7 +8,7 @@ import { DATA_COMMANDS, TYPES } from '../../src/workload/catalog.ts';
 import { CommandMaker } from '../../src/workload/command-maker.ts';
 import { bodyOf } from '../../src/workload/operation.ts';
 import { OperationMaker } from '../../src/workload/operation-maker.ts';
-import { SlotKeys } from '../../src/workload/slot-keys.ts';
+import { DatabaseKeys } from '../../src/workload/slot-keys.ts';
 import { Values } from '../../src/workload/values.ts';
 
 const NOW_MS = 1_700_000_000_000;
@@ -16,7 +16,7 @@ const ROUNDS = 80;
 /** The first needs an eviction policy that counts accesses. The server takes the others only from its primary. */
 const ALWAYS_FAILS = ['object|freq', 'xcfgset', 'xidmprecord'];
 
-const keys = new SlotKeys(7, TYPES);
+const keys = new DatabaseKeys(7, TYPES);
 let model: PlainServer;
 beforeAll(() => {
   model = new PlainServer();
