@@ -1,6 +1,7 @@
 // The table against the real server: the facts of COMMAND INFO, and the keys that COMMAND GETKEYSANDFLAGS finds.
 
 import { connect } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
 import {
   CommandDecoder,
   encodeCommand,
@@ -12,8 +13,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWithNewerServers, REDIS_8 } from '../../../scripts/testing/newer-servers.ts';
 import {
   describeWithRedis,
+  describeWithReference,
   type RedisServer,
   startRedis,
+  startReference,
 } from '../../../scripts/testing/real-redis.ts';
 import {
   COMMANDS,
@@ -48,6 +51,8 @@ const OF_REDIS_8 = [
     'waitaof',
   ],
 ];
+/** Their facts are those of Redis, or say what CLUSTER can do here while data are loaded. */
+const OTHER_FACTS = /^(cluster\|.*|msetnx|hp?ttl|h[gs]etex|sinterstore)$/;
 const OF_VALKEY_9 = ['delifeq', 'msetex'];
 const NEWER_LINES = [
   'msetex 2 a 1 b 2 ex 5',
@@ -181,6 +186,32 @@ type WireCommand = [
   WireCommand[],
 ];
 
+/** What COMMAND says of all commands and subcommands, by their full names. */
+async function commandsOf(server: RedisServer): Promise<Map<string, WireCommand>> {
+  const [reply] = await ask(server.port, [['COMMAND']]);
+  const commands = new Map<string, WireCommand>();
+  const note = (command: WireCommand) => {
+    commands.set(command[0], command);
+    command[9].forEach(note);
+  };
+  (plain(reply) as WireCommand[]).forEach(note);
+  return commands;
+}
+
+describeWithReference('the table', () => {
+  test('has the facts of COMMAND INFO', async () => {
+    const server = await startReference();
+    const theirs = await commandsOf(server);
+    await server.stop();
+    const differing = table.all.filter((command) => {
+      const their = theirs.get(command.fullName);
+      return their !== undefined && !isDeepStrictEqual(ourFacts(command), theirFacts(their));
+    });
+    const names = differing.map(({ fullName }) => fullName);
+    expect(names.filter((name) => !OTHER_FACTS.test(name))).toEqual([]);
+  });
+});
+
 describeWithRedis('the table', () => {
   let server: RedisServer;
   beforeAll(async () => {
@@ -188,21 +219,9 @@ describeWithRedis('the table', () => {
   });
   afterAll(() => server.stop());
 
-  test('has every command of the server, with the facts of COMMAND INFO', async () => {
-    const [reply] = await ask(server.port, [['COMMAND']]);
-    const theirs = new Map<string, WireCommand>();
-    const note = (command: WireCommand) => {
-      theirs.set(command[0], command);
-      command[9].forEach(note);
-    };
-    (plain(reply) as WireCommand[]).forEach(note);
+  test('has every command of Redis 7.0', async () => {
     const names = table.all.map(({ fullName }) => fullName).filter((name) => !LATER.has(name));
-    expect(names.sort()).toEqual([...theirs.keys()].sort());
-    for (const command of table.all) {
-      const their = theirs.get(command.fullName);
-      if (their !== undefined && !CHANGED.includes(command.fullName))
-        expect(ourFacts(command), command.fullName).toEqual(theirFacts(their));
-    }
+    expect(names.sort()).toEqual([...(await commandsOf(server)).keys()].sort());
   });
 
   /** What COMMAND GETKEYSANDFLAGS says of each line. */

@@ -33,7 +33,8 @@ const GROWN_PER_SEED = 500;
 const HELLO3: TestCommand = ['HELLO', '3', 'SETNAME', 'x'];
 /** Commands whose replies still differ from Valkey's. */
 const PENDING: readonly RegExp[] = [
-  /^(READONLY|READWRITE|CLIENT|COMMAND GETKEYS|MODULE LIST|DEBUG PROTOCOL push)/i,
+  /^MODULE LIST/i, // Valkey lists its Lua engine.
+  /^CLIENT (SETNAME [^!-~]|GETNAME)/i, // Valkey checks a name only up to its first zero byte.
   /^ACL/i,
   /^(EVAL|SCRIPT|FCALL|FUNCTION)/i,
 ];

@@ -2,7 +2,7 @@
 //
 // The rules and error texts are those of Valkey 9.1:
 // - CR and LF must follow each length and each string, so a wrong length is noticed.
-// - A NUL hides the end of a line.
+// - A NUL hides the end of an inline command.
 // - Empty commands get no reply.
 //
 // Some results of Valkey depend on how the bytes were split into packets. This decoder gives the result for single bytes.
@@ -281,8 +281,7 @@ export class CommandDecoder implements Arguments {
       return -1;
     }
     if (bytes[start] !== DOLLAR) {
-      const got =
-        bytes[start] === CR || bytes[start] === LF ? ' ' : String.fromCharCode(bytes[start]);
+      const got = String.fromCharCode(bytes[start]).replace(/[\r\n]/, ' ');
       this.fail('EXPECTED_BULK', `expected '$', got '${got}'`);
     }
     this.checkLineEnd(cr);
@@ -325,14 +324,14 @@ export class CommandDecoder implements Arguments {
   }
 
   /**
-   * Position of the first `byte` in the line that begins at `start`, or -1 if it has not arrived. Also -1 after a NUL,
-   * where Redis stops to search, and beyond the limit. After a CR, one more byte must have arrived.
+   * Position of the first `byte` in the line that begins at `start`, or -1 if it has not arrived. Also -1 beyond the
+   * limit, and for an LF after a NUL, where Valkey stops to search. After a CR, one more byte must have arrived.
    */
   private findByte(byte: number, start: number): number {
     const { bytes, end } = this.input;
     const stop = Math.min(end, start + this.limits.inlineBytesMax + 1);
     let at = Math.max(start, this.scanned);
-    while (at < stop && bytes[at] !== byte && bytes[at] !== 0) at++;
+    while (at < stop && bytes[at] !== byte && (bytes[at] !== 0 || byte === CR)) at++;
     const found = at < stop && bytes[at] === byte && (byte === LF || at + 1 < end);
     this.scanned = found ? 0 : at;
     return found ? at : -1;

@@ -157,14 +157,19 @@ describe('commands', () => {
     ]);
   });
 
-  it('are accepted with other bytes in place of CR LF after an argument, or of LF after a length', () => {
-    expect(commands('*1\rX$4\rYPINGab*1\r\n$1\r\nz\r\n')).toEqual([['PING'], ['z']]);
-  });
+  it.each(['*1\rX$1\r\nz\r\n', '*1\r\n$1\rYz\r\n', '*1\r\n$1\r\nzz\r\n', '*1\r\n$1\r\nz\r\r'])(
+    'need CR LF after each length and each argument: %j',
+    (text) => {
+      const error = 'Protocol error: invalid CRLF in request';
+      expect(everyWay(text)).toMatchObject({ commands: [], error });
+    },
+  );
 });
 
 describe('inline commands', () => {
   const cases: readonly [string, string[]][] = [
     ['a b  c', ['a', 'b', 'c']],
+    [`"a"b'c' "d""e"`, ['abc', 'de']],
     ['\t a\v \fb', ['a\v', 'b']],
     ['"a b" c', ['a b', 'c']],
     ['"\\x41\\n\\r\\t\\b\\a\\"\\\\\\q"', ['A\n\r\t\b\x07"\\q']],
@@ -182,7 +187,7 @@ describe('inline commands', () => {
     expect(commands(`${line}\n`)).toEqual([expected]);
   });
 
-  it.each(['"a', "'a", '"a"b', "'a'b", '"a\\"', 'x "', '"a""b"'])('%j is unbalanced', (line) => {
+  it.each(['"a', "'a", '"a"b"', '"a\\"', 'x "'])('%j is unbalanced', (line) => {
     const result = everyWay(`PING\r\n${line}\r\nPING\r\n`);
     expect(result).toMatchObject({
       commands: [['PING']],

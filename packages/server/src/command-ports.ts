@@ -68,6 +68,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
       abortShutdown: () => server.cluster?.departure.abort() || parts.shutdown().abort(),
       commandThrew: (failure) => notices.commandThrew(failure),
       httpRequest: (session) => notices.httpRequest(session),
+      replicaReplied: (session) => notices.replicaReplied(session),
       resetStats: () => resetStats(parts),
       purgeMemory: () => host.process.collectGarbage(),
       allocatorReport: () => host.process.heapReport(),

@@ -332,6 +332,8 @@ export interface ProcessFacts {
   readonly cpuSystemSeconds: number;
   readonly cpuUserSecondsMainThread: number;
   readonly cpuSystemSecondsMainThread: number;
+  /** How long the event loop has not been waiting for events. */
+  readonly activeSeconds?: number;
 }
 
 /** Where log lines go. The host adds the time, and leaves out levels that are not wanted. */

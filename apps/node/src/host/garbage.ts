@@ -27,6 +27,6 @@ export function heapReport(): string {
       `${space_name.padEnd(24)} size ${space_size}, used ${space_used_size}, ` +
       `available ${space_available_size}, resident ${physical_space_size}`,
   );
-  rows.push(`buffers outside of them: ${process.memoryUsage().arrayBuffers} bytes`);
+  rows.push(`buffers allocated outside of them: ${process.memoryUsage().arrayBuffers} bytes`);
   return `Heap of V8 ${process.versions.v8}\n${rows.join('\n')}\n`;
 }

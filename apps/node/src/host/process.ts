@@ -41,6 +41,7 @@ export class NodeProcess implements HostProcess {
       cpuSystemSeconds: cpu.system / 1e6,
       cpuUserSecondsMainThread: cpuMain.user / 1e6,
       cpuSystemSecondsMainThread: cpuMain.system / 1e6,
+      activeSeconds: performance.eventLoopUtilization().active / 1000,
     };
   }
 

@@ -18,7 +18,18 @@ import { loadConfigText } from '../../src/config/config-file.ts';
 import { asPairs, TestClient } from '../support/client.ts';
 
 /** Differ for a reason: the page of directives names them. */
-const OUR_OWN = new Set(['port', 'bind', 'tls-port', 'tls-cluster', 'tls-replication']);
+const OUR_OWN = new Set([
+  'port',
+  'bind',
+  'io-threads',
+  'io-threads-do-reads',
+  'tls-port',
+  'tls-cluster',
+  'tls-replication',
+]);
+
+/** They have the default of Valkey. */
+const LAZY = /^lazyfree-|-lazy-flush$/;
 
 /** What we answer, in the words that CONFIG SET sends. */
 function outcomeText(config: Config, pairs: readonly (readonly [string, string])[]): string {
@@ -51,7 +62,7 @@ describeWithRedis('directives, held against redis-server', () => {
     for (const [name, value] of real) {
       expect(ours.has(name), name).toBe(true);
       if (['port', 'bind', 'dir', 'logfile'].includes(name)) continue;
-      expect([name, ours.get(name)]).toEqual([name, value]);
+      expect([name, ours.get(name)]).toEqual([name, LAZY.test(name) ? 'yes' : value]);
     }
     expect(config.text('bind')).toBe('* -::*');
   });
@@ -159,6 +170,7 @@ describeWithRedis('directives, held against redis-server', () => {
         )
       )
         continue;
+      await client.call('config', 'set', name, directive.standard);
       for (const value of values) {
         const theirs = await client.text('config', 'set', name, value);
         const ours = outcomeText(config, [[name, value]]);

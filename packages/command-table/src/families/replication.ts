@@ -137,7 +137,16 @@ export const REPLICATION = [
     group: 'server',
     summary: 'Begins to write all data to the disk',
     complexity: 'O(1)',
-    arguments: [token('schedule', 'SCHEDULE', { since: '3.2.2', flags: 'optional' })],
+    arguments: [
+      oneOf(
+        'operation',
+        [
+          token('schedule', 'SCHEDULE', { since: '3.2.2' }),
+          token('cancel', 'CANCEL', { since: '8.1.0' }),
+        ],
+        { flags: 'optional' },
+      ),
+    ],
   },
   {
     name: 'lastsave',

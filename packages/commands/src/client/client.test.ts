@@ -5,7 +5,7 @@ import { testCluster } from '../../test/support/cluster-node.ts';
 import { TestNode } from '../../test/support/test-node.ts';
 
 describe('CLIENT LIST', () => {
-  test('describes every client in the fields of Redis', () => {
+  test('describes every client in the fields of Valkey', () => {
     const node = new TestNode();
     const first = node.connect();
     const second = node.connect();
@@ -17,16 +17,16 @@ describe('CLIENT LIST', () => {
     node.nowMs += 3500;
     const text = first.run('CLIENT', 'LIST');
     expect(text).toContain(
-      'id=1 addr=127.0.0.1:50001 laddr=127.0.0.1:6379 fd=9 name=one age=3 idle=0 flags=N db=0 sub=0 ' +
-        'psub=0 ssub=0 multi=-1 ',
+      'id=1 addr=127.0.0.1:50001 laddr=127.0.0.1:6379 fd=9 name=one age=3 idle=0 flags=N capa= db=0 ' +
+        'sub=0 psub=0 ssub=0 multi=-1 watch=0 ',
     );
     expect(text).toMatch(
-      /cmd=client\|list user=default redir=-1 resp=2 lib-name=mylib lib-ver=1.2.3\n/,
+      /cmd=client\|list user=default redir=-1 resp=2 lib-name=mylib lib-ver=1.2.3 .* tot-cmds=3\n/,
     );
-    expect(text).toMatch(/id=2 .* age=3 idle=3 flags=P db=0 sub=2 psub=1 .* cmd=psubscribe /);
+    expect(text).toMatch(/id=2 .* age=3 idle=3 flags=P capa= db=0 sub=2 psub=1 .* cmd=psubscribe /);
     expect(first.run('CLIENT', 'LIST', 'TYPE', 'pubsub')).toMatch(/^\$\d+\r\nid=2 /);
     expect(first.run('CLIENT', 'LIST', 'ID', '2', '77', '1')).toMatch(
-      /^\$\d+\r\nid=2 .*\nid=1 .*\n/,
+      /^\$\d+\r\nid=1 .*\nid=2 .*\n/,
     );
     expect(first.run('CLIENT', 'INFO')).toMatch(/^\$\d+\r\nid=1 .*\n\r\n$/);
     first.run('CLIENT', 'NO-EVICT', 'ON');

@@ -100,14 +100,13 @@ export class Admission {
     return needsMemory && this.#server.keyspace.hasRoom?.(transaction.bytes, false) === false;
   }
 
-  /** Evicts keys as the policy says. Queueing a command takes memory as well, so it is refused if there is none. */
+  /** Evicts keys as the policy says. True if the command needs memory, and there is none. */
   #isOutOfMemory(session: Session, command: Command): boolean {
     const server = this.#server;
     if (!server.mayEvict || server.keyspace.ensureRoom(server.nowMs)) return false;
     const { transaction } = session;
     const isExec = (command.flags & CommandFlag.exec) !== 0;
     const flags = isExec ? command.flags | (transaction?.flags ?? 0) : command.flags;
-    if ((flags & CommandFlag.denyOom) !== 0) return true;
-    return transaction !== null && (command.flags & CommandFlag.inTransaction) === 0;
+    return (flags & CommandFlag.denyOom) !== 0;
   }
 }

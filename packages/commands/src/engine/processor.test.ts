@@ -223,19 +223,21 @@ describe('counters', () => {
   test('error words that a client makes up do not grow the table without end', () => {
     const node = new TestNode();
     for (let i = 0; i < 1000; i++) node.processor.stats.countError(`WORD${i} text`);
-    expect(node.processor.stats.errors.size).toBe(128);
+    expect(node.processor.stats.errors.size).toBe(129);
+    expect(node.processor.stats.errors.get('ERRORSTATS_OVERFLOW')).toBe(872);
     expect(node.processor.stats.errorReplies).toBe(1000);
   });
 });
 
 test('SHUTDOWN asks the server to end and answers nothing', () => {
   const node = new TestNode();
-  const client = node.connect();
-  expect(client.run('SHUTDOWN')).toBe('');
-  expect(client.run('SHUTDOWN', 'nosave', 'NOW', 'FORCE')).toBe('');
-  expect(client.run('SHUTDOWN', 'SAVE')).toBe('');
-  expect(client.run('SHUTDOWN', 'SAFE')).toBe('');
-  expect(client.run('SHUTDOWN', 'FAILOVER')).toMatch(/^-ERR SHUTDOWN FAILOVER is only supported/);
+  expect(node.connect().run('SHUTDOWN')).toBe('');
+  expect(node.connect().run('SHUTDOWN', 'nosave', 'NOW', 'FORCE')).toBe('');
+  expect(node.connect().run('SHUTDOWN', 'SAVE')).toBe('');
+  expect(node.connect().run('SHUTDOWN', 'SAFE')).toBe('');
+  expect(node.connect().run('SHUTDOWN', 'FAILOVER')).toMatch(
+    /^-ERR SHUTDOWN FAILOVER is only supported/,
+  );
   expect(node.calls).toEqual([
     'shutdown default now=false force=false',
     'shutdown nosave now=true force=true',

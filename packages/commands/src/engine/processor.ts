@@ -195,13 +195,23 @@ export class Processor {
     server.nowMs = server.isBusy ? (server.scripts.paused?.nowMs ?? nowMs) : nowMs;
     session.lastCommandAtMs = nowMs;
     session.lastCommand = command === null ? 'NULL' : command.fullName;
-    server.pushes.begin(session);
     try {
-      this.#answer(session, args, command, keySlot);
+      if (session.isReplica) this.#answerReplica(session, args, command);
+      else this.#answer(session, args, command, keySlot);
     } finally {
       server.pushes.end();
     }
     if (server.waiting.hasChangedKeys && !server.isBusy) this.#keyWaits.serve();
+  }
+
+  /** A reply would corrupt the stream that a replica reads, so the replica is disconnected instead. */
+  #answerReplica(session: Session, args: Arguments, command: Command | null): void {
+    const before = session.reply.length;
+    this.#answer(session, args, command, -1);
+    // An acknowledgement may release more of the stream.
+    if (command?.fullName === 'replconf' || session.reply.length <= before) return;
+    this.#ports.server.replicaReplied?.(session);
+    this.#server.drop(session);
   }
 
   #answer(session: Session, args: Arguments, named: Command | null, keySlot: number): void {
@@ -209,10 +219,12 @@ export class Processor {
     const isScript = named !== null && (named.flags & CommandFlag.script) !== 0;
     const command = isScript ? server.scripts.declared(named, args) : named;
     const { pause, tracking, keysInTransit } = server;
-    const before = session.reply.length;
     const { asking } = session;
 
     const refusal = this.#admission.refuse(session, command, args, keySlot);
+    // Messages about keys that were evicted to admit the command precede its reply.
+    server.pushes.begin(session);
+    const before = session.reply.length;
     if (command === null && isHttp(args)) {
       this.#ports.server.httpRequest(session);
       server.drop(session);

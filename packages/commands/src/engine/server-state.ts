@@ -169,7 +169,7 @@ export class ServerState {
     this.keyspace.memoryLimit = settings.memory;
     Object.assign(this.keyspace.collections.limits, settings.collections);
     this.limitsMemory = settings.memory.maxMemoryBytes > 0;
-    this.tracking.keysMax = settings.trackedKeysMax;
+    this.tracking.limitKeys(settings.trackedKeysMax);
     this.#updateExpiry();
     this.#updateSlotStats();
     this.#updateRestrictions();

@@ -86,6 +86,8 @@ export class Settings {
   servesStaleData = true;
   /** `replica-ignore-maxmemory`: a replica evicts what its primary evicts, and nothing else. */
   replicaIgnoresLimit = true;
+  /** `repl-diskless-load` is `swapdb`, for INFO. */
+  swapsData = false;
   /** `replica-priority` and `replica-announced`, for INFO. */
   replicaPriority = 100;
   replicaAnnounced = true;
@@ -181,6 +183,7 @@ export class Settings {
     this.replicaReadOnly = isOn('replica-read-only', true);
     this.servesStaleData = isOn('replica-serve-stale-data', true);
     this.replicaIgnoresLimit = isOn('replica-ignore-maxmemory', true);
+    this.swapsData = values.get('repl-diskless-load') === 'swapdb';
     this.replicaPriority = number('replica-priority', 100);
     this.replicaAnnounced = isOn('replica-announced', true);
     this.stopsWritesUnsaved = isOn('stop-writes-on-bgsave-error', true);

@@ -7,6 +7,19 @@ import { latin1, printedOf } from '../bytes/bytes.ts';
 /** Errors echo at most so many bytes of what the client sent. */
 const ECHO_BYTES_MAX = 128;
 
+/** Commands of Redis and Valkey that belong to modules, or to types that this server does not have. */
+const MISSING_FEATURES: readonly (readonly [names: RegExp, feature: string])[] = [
+  [/^json\./i, 'JSON documents'],
+  [/^_?ft\./i, 'search indexes'],
+  [/^ts\./i, 'time series'],
+  [/^(bf|cf|cms|topk|tdigest)\./i, 'probabilistic types'],
+  [/^v(add|card|dim|emb|[gs]etattr|info|ismember|links|randmember|range|rem|sim)$/i, 'vector sets'],
+  [
+    /^ar(count|del|(del|get)range|m?[gs]et|grep|info|insert|lastitems|len|next|op|ring|scan|seek)$/i,
+    'arrays',
+  ],
+];
+
 /**
  * Whether this is a line of an HTTP request: a web page can send one to this machine, and its body would be commands. The
  * name ends at a NUL, as in the servers written in C.
@@ -23,10 +36,13 @@ export function unknownCommandText(table: CommandTable, args: Arguments): string
     const name = printedOf(args, 0).toUpperCase();
     return `ERR unknown subcommand '${printedOf(args, 1, ECHO_BYTES_MAX)}'. Try ${name} HELP.`;
   }
+  const name = printedOf(args, 0, ECHO_BYTES_MAX);
+  const missing = MISSING_FEATURES.find(([names]) => names.test(name));
+  // The text begins as usual, because clients probe for modules by it.
+  if (missing) return `ERR unknown command '${name}': slotmesh does not have ${missing[1]}`;
   let rest = '';
   for (let i = 1; i < args.count && rest.length < ECHO_BYTES_MAX; i++) {
     rest += `'${printedOf(args, i, ECHO_BYTES_MAX - rest.length)}' `;
   }
-  const name = printedOf(args, 0, ECHO_BYTES_MAX);
   return `ERR unknown command '${name}', with args beginning with: ${rest}`;
 }

@@ -19,7 +19,7 @@ export function keysCommand(context: CommandContext, args: Arguments, reply: Rep
   const pattern = patternAt(context, args, 1);
   if (pattern === null) return;
   const keys: Uint8Array[] = [];
-  context.withExpired('hide', () =>
+  context.withExpired(context.isReplayed ? 'keep' : 'hide', () =>
     context.database.forEachKey(context.nowMs, (key) => {
       if (pattern.matches(key)) keys.push(key);
     }),

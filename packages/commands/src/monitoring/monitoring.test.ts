@@ -78,7 +78,7 @@ describe('LATENCY', () => {
     const second = Math.floor(node.nowMs / 1000);
     expect(client.run('LATENCY', 'HISTORY', 'command')).toBe(`*1\r\n*2\r\n:${second}\r\n:30\r\n`);
     expect(client.run('LATENCY', 'LATEST')).toContain(`$12\r\nfast-command\r\n:${second}\r\n:30`);
-    expect(client.run('LATENCY', 'GRAPH', 'command')).toContain('command: 30 to 30 ms');
+    expect(client.run('LATENCY', 'GRAPH', 'command')).toContain('command - high 30 ms, low 30 ms');
     expect(client.run('LATENCY', 'DOCTOR')).toContain('30 ms at most');
     expect(client.run('LATENCY', 'RESET', 'command', 'nothing')).toBe(':1\r\n');
   });
@@ -227,7 +227,8 @@ describe('maxmemory', () => {
     expect(client.run('SET', 'a', '1')).toBe(oom);
     expect(client.run('GET', 'k1')).toMatch(/^\$1000/);
     client.run('MULTI');
-    expect(client.run('GET', 'a')).toBe(oom);
+    expect(client.run('GET', 'a')).toBe('+QUEUED\r\n');
+    expect(client.run('SET', 'a', '1')).toBe(oom);
     expect(client.run('DISCARD')).toBe('+OK\r\n');
     expect(client.run('DEL', 'k1')).toBe(':1\r\n');
     expect(client.run('FLUSHALL')).toBe('+OK\r\n');

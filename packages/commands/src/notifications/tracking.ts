@@ -16,7 +16,7 @@ const CHANNEL = '__redis__:invalidate';
 
 export class Tracking {
   /** How many keys are remembered at most: `tracking-table-max-keys`, 0 = no limit. */
-  keysMax = 1_000_000;
+  #keysMax = 1_000_000;
 
   /** A client tracks keys, or keys that it has read are still remembered. A field, because every command reads it. */
   isActive = false;
@@ -96,7 +96,17 @@ export class Tracking {
       this.#readers.add(key, session);
       this.#bySlot?.add(key);
     }
-    if (this.keysMax > 0) while (this.#readers.size > this.keysMax) this.#dropOldest();
+    this.#keepLimit();
+  }
+
+  /** Keys above a lower limit are invalidated at once. */
+  limitKeys(keysMax: number): void {
+    this.#keysMax = keysMax;
+    this.#keepLimit();
+  }
+
+  #keepLimit(): void {
+    if (this.#keysMax > 0) while (this.#readers.size > this.#keysMax) this.#dropOldest();
   }
 
   /** A command of the client is complete. */

@@ -190,6 +190,8 @@ export interface ServerFacts {
   readonly cpuSystemSeconds: number;
   readonly cpuUserSecondsMainThread: number;
   readonly cpuSystemSecondsMainThread: number;
+  /** How long the event loop has not been waiting for events. */
+  readonly activeSeconds?: number;
 }
 
 /** Statistics of the background work between commands. */
@@ -242,6 +244,8 @@ export interface ServerPort {
   commandThrew(failure: CommandFailure): void;
   /** A client has sent `POST` or `Host:`: a web page is trying to run commands. Its connection is closed. */
   httpRequest(session: Session): void;
+  /** The last command of a replica has a reply, which must not get into its stream. Its connection is closed. */
+  replicaReplied?(session: Session): void;
   /** CONFIG RESETSTAT: resets the server's own counters. */
   resetStats(): void;
   /** MEMORY MALLOC-STATS: the runtime's report on its heap. */

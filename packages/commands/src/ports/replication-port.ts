@@ -85,6 +85,8 @@ export interface ReplicationFacts {
     readonly firstByteOffset: number;
     readonly lengthBytes: number;
   };
+  /** A snapshot for replicas is being made. */
+  readonly isMakingSnapshot?: boolean;
   /** For INFO stats. */
   readonly fullSyncs: number;
   readonly partialSyncs: number;

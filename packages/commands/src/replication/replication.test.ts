@@ -3,9 +3,9 @@
 import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import { describe, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   runRedisCli,
-  startRedis,
+  startReference,
 } from '../../../../scripts/testing/real-redis.ts';
 import { testCluster } from '../../test/support/cluster-node.ts';
 import { lines } from '../../test/support/corpus.ts';
@@ -322,9 +322,6 @@ describe('ROLE and INFO replication', () => {
     const info = client.run('INFO', 'replication');
     expect(info).toContain('slave0:ip=10.0.0.2,port=7001,state=online,offset=8,lag=1\r\n');
     expect(info).toContain('slave1:ip=10.0.0.3,port=7002,state=wait_bgsave,offset=0,lag=0\r\n');
-    expect(client.run('FAILOVER')).toMatch(
-      /^-ERR FAILOVER is not supported by this server outside/,
-    );
   });
 
   test('tell of the link of a replica', () => {
@@ -351,12 +348,13 @@ describe('ROLE and INFO replication', () => {
     expect(client.run('HELLO')).toContain('$4\r\nrole\r\n$7\r\nreplica\r\n');
   });
 
-  describeWithRedis('has the fields of redis-server', () => {
+  describeWithReference('has the fields of Valkey', () => {
     test('as a primary and as a replica', async () => {
-      const server = await startRedis();
+      const server = await startReference();
       const theirs = async (): Promise<string[]> => {
         const [info] = await realReplies(server.port, [['INFO', 'replication']]);
-        return titles(info);
+        // These belong to the synchronization over two connections.
+        return titles(info).filter((name) => !name.startsWith('replicas_repl_buffer'));
       };
       const { client, replication, node } = replicating();
       const ours = (): string[] => titles(client.run('INFO', 'replication'));
@@ -384,10 +382,10 @@ describe('ROLE and INFO replication', () => {
   });
 });
 
-describeWithRedis('answers equal those of redis-server', () => {
+describeWithReference('answers equal those of Valkey', () => {
   for (const cluster of [false, true]) {
     test(cluster ? 'in cluster mode' : 'alone', async () => {
-      const server = await startRedis({ cluster });
+      const server = await startReference({ cluster });
       const commands = lines(cluster ? REPLICATION_LINES.cluster : REPLICATION_LINES.alone);
       const theirs = await realReplies(server.port, commands);
       const replication = new TestReplication();

@@ -9,7 +9,7 @@ import { NOT_AN_INTEGER } from '../engine/errors.ts';
 import type { Session } from '../sessions/session.ts';
 
 const ON_REPLICA =
-  'ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a ' +
+  'ERR WAIT cannot be used with replica instances. Please also note that if a ' +
   'replica is configured to be writable (which is not the default) writes to replicas are just ' +
   'local and are not propagated.';
 const AOF_ON_REPLICA =

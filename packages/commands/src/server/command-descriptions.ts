@@ -171,11 +171,20 @@ function writeArgument(reply: ReplyWriter, spec: ArgumentSpec): void {
   const flags = words(spec.flags);
   // Patterns may name keys as well.
   const keySpec = spec.keySpec ?? (spec.type === 'key' ? 0 : undefined);
-  const optional = [keySpec, spec.token, spec.since, spec.deprecatedSince, spec.arguments];
+  const displayText = spec.arguments === undefined ? spec.name : undefined;
+  const optional = [
+    displayText,
+    keySpec,
+    spec.token,
+    spec.since,
+    spec.deprecatedSince,
+    spec.arguments,
+  ];
   const count = optional.filter((field) => field !== undefined).length;
   reply.map(2 + count + (flags.length > 0 ? 1 : 0));
   writeText(reply, 'name', spec.name);
   writeText(reply, 'type', spec.type);
+  if (displayText !== undefined) writeText(reply, 'display_text', displayText);
   if (keySpec !== undefined) writeNumber(reply, 'key_spec_index', keySpec);
   if (spec.token !== undefined) writeText(reply, 'token', spec.token);
   if (spec.since !== undefined) writeText(reply, 'since', spec.since);

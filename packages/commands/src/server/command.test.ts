@@ -6,11 +6,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import {
   describeWithRedis,
+  describeWithReference,
   type RedisServer,
   startRedis,
+  startReference,
 } from '../../../../scripts/testing/real-redis.ts';
 import { TestNode } from '../../test/support/test-node.ts';
-import { realReplies, type TestCommand } from '../../test/support/transcript.ts';
+import { ourReplies, realReplies, type TestCommand } from '../../test/support/transcript.ts';
 import { SERVED_COMMANDS } from '../served-commands.ts';
 
 /** Later than 7.0.15, so that it does not know them. */
@@ -20,9 +22,22 @@ const LATER = new Set(
     .map(({ fullName }) => fullName),
 );
 /** Commands whose arguments differ from those of 7.0.15 by more than added options. Their words are compared with the newer servers. */
-const RESHAPED = ['bitop', 'geosearch', 'geosearchstore', 'hscan', 'zscan'];
+const RESHAPED = [
+  'cluster',
+  'cluster|replicate',
+  'shutdown',
+  'bitop',
+  'geosearch',
+  'geosearchstore',
+  'hscan',
+  'zscan',
+  'bgsave',
+  'client',
+  'client|kill',
+  'client|list',
+];
 /** Fields that hold sentences. */
-const PROSE = new Set(['summary', 'complexity', 'history', 'notes']);
+const PROSE = new Set(['summary', 'complexity', 'history', 'notes', 'display_text']);
 
 /** A reply as plain data: maps and sets in the order of their text, so that order does not count. */
 function plain(reply: Reply): unknown {
@@ -107,15 +122,6 @@ describeWithRedis('the command table', () => {
     .map(({ fullName }) => fullName)
     .filter((name) => !LATER.has(name));
 
-  test('gives the facts of the real COMMAND INFO', async () => {
-    expect(names.length).toBeGreaterThan(80);
-    // ZRANK and WAIT are compared with Redis 8 in the tests of command-table.
-    for (const name of names.filter((one) => !/^(z(rev)?rank|wait)$/.test(one))) {
-      const command = ['COMMAND', 'INFO', name];
-      expect(plain(ours(command)), name).toEqual(plain(await theirs(command)));
-    }
-  });
-
   test('gives the structure of the real COMMAND DOCS', async () => {
     for (const name of names.filter((one) => !RESHAPED.includes(one))) {
       const command = ['COMMAND', 'DOCS', name];
@@ -124,10 +130,25 @@ describeWithRedis('the command table', () => {
   });
 });
 
+describeWithReference('COMMAND INFO', () => {
+  // The tests of command-table compare the facts of all commands. These have each form of a key specification.
+  test('has the form of Valkey', async () => {
+    const names = 'get mset lmpop xread georadius multi spublish client|kill nothing'.split(' ');
+    const commands = [
+      ['HELLO', '3'],
+      ['COMMAND', 'INFO', ...names],
+    ];
+    const server = await startReference();
+    const [, theirs] = await realReplies(server.port, commands);
+    await server.stop();
+    expect(ourReplies(new TestNode(), commands)[1]).toBe(theirs);
+  });
+});
+
 describeWithNewerServers('the command table', ({ command }) => {
   /** Options that we refuse. */
   const LACKING = ['IDMP', 'IDMPAUTO'];
-  const DATA_GROUPS = [
+  const GROUPS = [
     'string',
     'bitmap',
     'list',
@@ -137,11 +158,14 @@ describeWithNewerServers('the command table', ({ command }) => {
     'stream',
     'geo',
     'hyperloglog',
+    'connection',
+    'pubsub',
+    'transactions',
   ];
   const tokensIn = (docs: string): string[] =>
     [...docs.matchAll(/\ntoken\r\n\$\d+\r\n([^\r]+)/g)].map(([, word]) => word.toUpperCase());
 
-  test('has every command of the classic types, with every option', async () => {
+  test('has every command of the classic types and of connections, with every option', async () => {
     const server = await startRedis({ command });
     const [list] = await realReplies(server.port, [['COMMAND', 'LIST']]);
     const asked = list
@@ -152,7 +176,7 @@ describeWithNewerServers('the command table', ({ command }) => {
     await server.stop();
     const client = new TestNode().connect();
     const missing = asked.flatMap((question, i) => {
-      if (!DATA_GROUPS.includes(/\ngroup\r\n\$\d+\r\n([^\r]+)/.exec(docs[i])?.[1] ?? '')) return [];
+      if (!GROUPS.includes(/\ngroup\r\n\$\d+\r\n([^\r]+)/.exec(docs[i])?.[1] ?? '')) return [];
       const ours = client.run(...question);
       if (ours === '*0\r\n') return [question[2]];
       const known = [...tokensIn(ours), ...LACKING];

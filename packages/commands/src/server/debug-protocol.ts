@@ -49,11 +49,13 @@ function writeAttribute(reply: ReplyWriter): void {
   reply.text('Some real reply following the attribute');
 }
 
-function writePush(reply: ReplyWriter): void {
-  reply.push(2);
-  reply.text('server-cpu-usage');
-  reply.integer(42);
+/** Like every message, it is sent behind the reply of the running command. */
+function writePush(reply: ReplyWriter, { server, session }: CommandContext): void {
   reply.text('Some real reply following the push reply');
+  const message = server.pushes.to(session);
+  message.push(2);
+  message.text('server-cpu-usage');
+  message.integer(42);
 }
 
 export function debugProtocol(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
@@ -61,7 +63,7 @@ export function debugProtocol(context: CommandContext, args: Arguments, reply: R
   const sample = SAMPLES.get(name);
   if (name === 'push' && reply.protocol === 2) {
     context.error('ERR RESP2 is not supported by this command');
-  } else if (sample !== undefined) sample(reply);
+  } else if (sample !== undefined) sample(reply, context);
   else {
     const names = [...SAMPLES.keys()].join('|');
     context.error(`ERR Wrong protocol type name. Please use one of the following: ${names}`);

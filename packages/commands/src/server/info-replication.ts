@@ -27,6 +27,8 @@ export function replicationSection({ server }: InfoSource): InfoFields {
     fields.push([`slave${i}`, Object.entries({ ip: address, port, state, offset, lag: lagS })]);
   });
   fields.push(
+    // These wait in Valkey's synchronization over two connections.
+    ['replicas_waiting_psync', 0],
     ['master_failover_state', replication?.failover?.state ?? 'no-failover'],
     ['master_replid', facts.id],
     ['master_replid2', facts.secondId],
@@ -94,10 +96,14 @@ export function persistenceSection({ server, facts, nowMs }: InfoSource): InfoFi
   const file = server.appendOnly?.facts() ?? NO_APPEND_ONLY_FACTS;
   const isAppending = server.appendOnly?.isOn === true;
   const counts = server.outsideCounters.sinceReset();
+  const { primaryLink, isMakingSnapshot } = server.replicationFacts;
+  // The old data are served while a snapshot arrives.
+  const isSwapping =
+    server.settings.swapsData && primaryLink?.state === 'sync' && saved.loading === null;
   const savedShare = saved.keysToSave === 0 ? 0 : saved.savedKeys / saved.keysToSave;
   return [
     ['loading', saved.loading === null ? 0 : 1],
-    ['async_loading', 0],
+    ['async_loading', isSwapping ? 1 : 0],
     ['current_cow_peak', 0],
     ['current_cow_size', 0],
     ['current_cow_size_age', 0],
@@ -105,7 +111,7 @@ export function persistenceSection({ server, facts, nowMs }: InfoSource): InfoFi
     ['current_save_keys_processed', saved.savedKeys],
     ['current_save_keys_total', saved.keysToSave],
     ['rdb_changes_since_last_save', saved.changesSinceSave],
-    ['rdb_bgsave_in_progress', saved.isSaving ? 1 : 0],
+    ['rdb_bgsave_in_progress', saved.isSaving || isMakingSnapshot ? 1 : 0],
     ['rdb_last_save_time', saved.lastSaveAtS],
     ['rdb_last_bgsave_status', saved.lastSaveOk ? 'ok' : 'err'],
     ['rdb_last_bgsave_time_sec', saved.lastSaveTookS],

@@ -272,6 +272,7 @@ export function cpuSection({ facts }: InfoSource): InfoFields {
     ['used_cpu_user_children', 0, 6],
     ['used_cpu_sys_main_thread', facts.cpuSystemSecondsMainThread, 6],
     ['used_cpu_user_main_thread', facts.cpuUserSecondsMainThread, 6],
+    ['used_active_time_main_thread', facts.activeSeconds ?? 0, 6],
   ];
 }
 

@@ -28,6 +28,7 @@ export function clientMemory(session: Session): ClientMemory {
   const { inputBytes, outputBytes } = transport;
   const transactionBytes = (transaction?.bytes ?? 0) + watches.length * ENTRY_BYTES;
   const replyBufferBytes = reply.heldBytes;
+  const waitingReplyBytes = outputBytes > 0 ? reply.length : 0;
   let keptBytes = 0;
   for (const { buffer } of session.kept) keptBytes += buffer.length;
   return {
@@ -35,13 +36,14 @@ export function clientMemory(session: Session): ClientMemory {
     transactionBytes,
     replyBufferBytes,
     outputBytes,
-    waitingReplyBytes: outputBytes > 0 ? reply.length : 0,
+    waitingReplyBytes,
     totalBytes:
       SESSION_BYTES +
       inputBytes +
       keptBytes +
       transactionBytes +
-      replyBufferBytes +
+      // Long replies are in further buffers.
+      Math.max(replyBufferBytes, waitingReplyBytes) +
       outputBytes +
       session.subscriptionCount * ENTRY_BYTES +
       (tracking?.prefixes.size ?? 0) * PREFIX_BYTES,

@@ -87,6 +87,9 @@ export class TestNode {
     ['slowlog-log-slower-than', '10000'],
     ['slowlog-entry-max-argc', '32'],
     ['slowlog-entry-max-string-len', '128'],
+    ['commandlog-request-larger-than', '1048576'],
+    ['commandlog-reply-larger-than', '1048576'],
+    ['commandlog-large-request-max-len', '128'],
     ['latency-monitor-threshold', '0'],
   ]);
   /** The clock that commands are timed with. */

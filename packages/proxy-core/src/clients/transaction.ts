@@ -116,7 +116,7 @@ export class Transaction {
     if (!command.accepts(args.count)) {
       return `ERR wrong number of arguments for '${fullName}' command`;
     }
-    if (command.flags & CommandFlag.noMulti) return 'ERR Command not allowed inside a transaction';
+    if (command.flags & CommandFlag.noMulti) return notInTransaction(fullName);
     const isKnown = rule === null || PASSED_ON.has(rule.kind) || ALSO_ON_NODES.has(fullName);
     // Valkey would change the database of all clients that share the connection.
     const changesDatabase =
@@ -166,4 +166,8 @@ export class Transaction {
     }
     return replies;
   }
+}
+
+export function notInTransaction(fullName: string): string {
+  return `ERR Command '${fullName}' not allowed inside a transaction`;
 }

@@ -17,7 +17,7 @@ import { callBatch, callSlot } from '../nodes/call-slot.ts';
 import { all, startTask, type Task, waitFor } from '../task.ts';
 import type { SessionHost } from './session-host.ts';
 import { hasRun, type Sender, SlotTransaction } from './slot-transaction.ts';
-import { Transaction } from './transaction.ts';
+import { notInTransaction, Transaction } from './transaction.ts';
 import { Watch } from './watch.ts';
 
 const OK: Uint8Array = utf8Bytes('+OK\r\n');
@@ -81,7 +81,7 @@ export class Transactions {
     const client = this.#client;
     switch (step) {
       case 'multi':
-        if (this.#open !== null) client.fail('ERR MULTI calls can not be nested');
+        if (this.#open !== null) client.fail(this.refuse(null, notInTransaction('multi')));
         else {
           this.#open = new Transaction({
             settings: client.proxy.settings,
@@ -98,7 +98,7 @@ export class Transactions {
         else this.#exec(this.#open, args);
         break;
       case 'watch':
-        if (this.#open !== null) client.fail('ERR WATCH inside MULTI is not allowed');
+        if (this.#open !== null) client.fail(this.refuse(null, notInTransaction('watch')));
         else this.#watchKeys(args);
         break;
       case 'discard':

@@ -171,7 +171,9 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     }
     this.#inBatch(() => {
       this.#decoder.push(chunk);
-      this.#execute();
+      // A command that is too large for `maxmemory-clients` must not run.
+      this.#processor.checkClientMemory(this.session);
+      if (!this.isClosed) this.#execute();
     });
     // The memory of the chunk is the connection's.
     if (this.#isBehind) this.#decoder.keep();

@@ -35,6 +35,12 @@ export class CommandNotices {
     );
   }
 
+  replicaReplied({ lastCommand, address }: Session): void {
+    this.#log.warning(
+      `Replica generated a reply to command '${lastCommand}', disconnecting it: ${address}`,
+    );
+  }
+
   /** A client was disconnected for `maxmemory-clients`. Null: the limit is exceeded, and no client is left to disconnect. */
   clientEvicted(client: string | null): void {
     if (client !== null) this.#log.notice(`Evicting client: ${client}`);

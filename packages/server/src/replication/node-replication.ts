@@ -138,6 +138,7 @@ export class NodeReplication implements ReplicationPort, Stage {
         this.#input({ kind: 'loadFailed', load, reason, isUntouched });
       },
       setReading: (on) => this.#link.setReading(on),
+      loading: () => log.notice('PRIMARY <-> REPLICA sync: Loading DB in memory'),
       empty: () => {
         parts.dataReplaced();
         this.#processor.emptyData();
@@ -258,6 +259,9 @@ export class NodeReplication implements ReplicationPort, Stage {
         this.#sender.cancel(effect.snapshot);
         break;
       case 'connect':
+        this.#parts.log.verbose(
+          `Connecting to PRIMARY ${printable(`${effect.address.host}:${effect.address.port}`)}`,
+        );
         this.#link.connect(effect.link, effect.address);
         break;
       case 'linkSend':
@@ -447,7 +451,8 @@ export class NodeReplication implements ReplicationPort, Stage {
   facts(): ReplicationFacts {
     const { inputBytes, outputBytes } = this;
     const facts = this.#machine.facts(this.#parts.clocks.clusterNow());
-    return { ...portFacts(facts), inputBytes, outputBytes };
+    const isMakingSnapshot = this.#sender.isMaking;
+    return { ...portFacts(facts), inputBytes, outputBytes, isMakingSnapshot };
   }
 
   requestAcks(): void {

@@ -1,4 +1,4 @@
-// What replication reports, as log lines. Where redis-server has a line for the same event, it is that line.
+// What replication reports, as log lines. Where Valkey has a line for the same event, it is that line.
 
 import { unreachable } from '@slotmesh/machine';
 import type {
@@ -61,22 +61,22 @@ export function wordReplication(
     case 'stalled':
       return [
         'warning',
-        `This replica cannot follow its master: ${notice.reason}. It asks for a ` +
+        `This replica cannot follow its primary: ${notice.reason}. It asks for a ` +
           `${notice.needsSnapshot ? 'full' : 'partial'} resynchronization in ${notice.retryInMs} ms.`,
       ];
     case 'primaryRefusedOption':
       return [
         'notice',
-        `(Non critical) Master does not understand REPLCONF ${notice.option}: ${notice.reply}`,
+        `(Non critical) Primary does not understand REPLCONF ${notice.option}: ${notice.reply}`,
       ];
     case 'fullSyncStarted':
-      return ['notice', `Full resync from master: ${notice.id}:${notice.offset}`];
+      return ['notice', `Full resync from primary: ${notice.id}:${notice.offset}`];
     case 'fullSyncFinished':
-      return ['notice', 'MASTER <-> REPLICA sync: Finished with success'];
+      return ['notice', 'PRIMARY <-> REPLICA sync: Finished with success'];
     case 'partialSyncAccepted':
       return [
         'notice',
-        `Successful partial resynchronization with master: ${notice.id}:${notice.offset}`,
+        `Successful partial resynchronization with primary: ${notice.id}:${notice.offset}`,
       ];
     default:
       return unreachable(notice);
@@ -104,23 +104,25 @@ const REPLICA_DROPS: Readonly<Record<ReplicaDrop, string>> = {
 function linkDropText(why: LinkDrop, reply: string): string {
   switch (why) {
     case 'closed':
-      return 'Connection with master lost.';
+      return 'Connection with primary lost.';
     case 'timeout':
-      return 'MASTER timeout: no data nor PING received...';
+      return 'Timeout connecting to the PRIMARY, or waiting for it: nothing has arrived for repl-timeout';
     case 'refused':
-      return `Error reply from the master: ${reply}`;
+      return /^-(WRONGPASS|ERR AUTH|ERR invalid password)/.test(reply)
+        ? `Unable to AUTH to PRIMARY: ${reply}`
+        : `Error reply from the primary: ${reply}`;
     case 'retryLater':
-      return `Master is currently unable to PSYNC but should be in the future: ${reply}`;
+      return `Primary is currently unable to PSYNC but should be in the future: ${reply}`;
     case 'badProtocol':
-      return `Bad protocol from MASTER: ${reply}`;
+      return `Bad protocol from PRIMARY: ${reply}`;
     case 'loadFailed':
-      return 'Failed trying to load the MASTER synchronization DB';
+      return 'Failed trying to load the PRIMARY synchronization DB';
     case 'applyFailed':
-      return 'Connection with master dropped: its stream cannot be applied';
+      return 'Connection with primary dropped: its stream cannot be applied';
     case 'overrun':
-      return 'Connection with master dropped: more of its stream waits here than is allowed';
+      return 'Connection with primary dropped: more of its stream waits here than is allowed';
     case 'newPrimary':
-      return 'Connection with the former master closed';
+      return 'Connection with the former primary closed';
     default:
       return unreachable(why);
   }

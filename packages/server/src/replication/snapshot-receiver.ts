@@ -23,6 +23,8 @@ export interface SnapshotReceiverParts {
   readonly failed: (load: number, error: unknown, isUntouched: boolean) => void;
   /** Stops reading the link while the disk does not keep up. */
   readonly setReading: (on: boolean) => void;
+  /** The old data are about to be replaced. */
+  readonly loading: () => void;
   /** Deletes all keys. */
   readonly empty: () => void;
 }
@@ -73,8 +75,13 @@ export class SnapshotReceiver {
     if (!this.#attempt(receiving, () => receiving.check?.push(bytes))) return;
     receiving.receivedBytes += bytes.length;
     receiving.held.push(bytes);
-    if (receiving.receivedBytes <= LOADED_AT_ONCE_BYTES) return;
-    if (receiving.isDiskless) this.#attempt(receiving, () => this.#loadHeld(receiving));
+    // Only the load of a file can pause.
+    const { isSlowed } = this.#parts.persistence.loadPace();
+    if (receiving.receivedBytes <= LOADED_AT_ONCE_BYTES && !isSlowed && receiving.file === null)
+      return;
+    const isStored = receiving.file !== null || (isSlowed && receiving.loader === null);
+    if (receiving.isDiskless && !isStored)
+      this.#attempt(receiving, () => this.#loadHeld(receiving));
     else this.#store(receiving);
   }
 
@@ -94,7 +101,8 @@ export class SnapshotReceiver {
 
   /** Deletes the old data, and begins to load the new ones. */
   #replace(receiving: Receiving, sizeBytes: number): DatasetLoader {
-    const { persistence, empty } = this.#parts;
+    const { persistence, loading, empty } = this.#parts;
+    loading();
     empty();
     persistence.beginLoading(sizeBytes);
     // A replica keeps expired keys until its primary deletes them.

@@ -42,6 +42,11 @@ export class SnapshotSender {
     this.#parts = parts;
   }
 
+  /** A snapshot of the keyspace is open: it is not complete in a file or sent yet. */
+  get isMaking(): boolean {
+    return this.#sending?.pieces instanceof SnapshotReader;
+  }
+
   /** Takes the snapshot now, and sends it from then on. */
   start(snapshot: number, framing: 'eof' | 'length', content: SnapshotContent): void {
     const { host, time, open, input, dataPath, keyDelayMs } = this.#parts;

@@ -47,13 +47,13 @@ describe('a value that cannot be honoured', () => {
     expect(config.text('rdma-port')).toBe('0');
   });
 
-  it.each([
-    ['import-mode', 'yes'],
-    ['locale-collate', 'de_DE'],
-  ])('is refused by a file and by CONFIG SET: %s %s', (name, value) => {
-    expect(() => loaded(`${name} ${value}`)).toThrow(ConfigFileError);
-    expect(new Config().set([[name, value]]).kind).toBe('failed');
-  });
+  it.each([['locale-collate', 'de_DE']])(
+    'is refused by a file and by CONFIG SET: %s %s',
+    (name, value) => {
+      expect(() => loaded(`${name} ${value}`)).toThrow(ConfigFileError);
+      expect(new Config().set([[name, value]]).kind).toBe('failed');
+    },
+  );
 });
 
 it('lists the directives that were set without an effect', () => {

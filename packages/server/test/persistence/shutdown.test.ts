@@ -36,6 +36,24 @@ describe('a server that is told to end', () => {
     );
   });
 
+  it('answers every SHUTDOWN with an error if the data cannot be saved', () => {
+    const node = LoneServer.running(SAVING);
+    node.files.isHeld = true;
+    const clients = [node.connect(), node.connect()];
+    for (const client of clients) client.write('SHUTDOWN\r\nPING\r\n');
+    node.time.advance(1000);
+    expect(clients.map(({ received, isClosed }) => [received, isClosed])).toEqual([
+      ['', false],
+      ['', false],
+    ]);
+    node.files.failure = DISK_FULL;
+    node.files.release();
+    node.time.advance(1000);
+    for (const { received } of clients) {
+      expect(received).toBe('-ERR Errors trying to SHUTDOWN. Check logs.\r\n+PONG\r\n');
+    }
+  });
+
   it('goes on, and executes what waited, if the data cannot be saved', () => {
     const node = LoneServer.running(SAVING);
     node.files.isHeld = true;

@@ -60,3 +60,9 @@ it('MONITOR puts nothing into the stream of a replica', () => {
   expect(replica.received).toBe(received);
   expect(received).not.toMatch(/\+OK\r\n$/);
 });
+
+it('a replica whose command has a reply is disconnected before the reply gets into its stream', () => {
+  const replica = connect(LoneServer.running({ config: CONFIG }), 'PSYNC ? -1', 'ECHO hello');
+  expect(replica.received).not.toContain('hello');
+  expect(replica.isClosed).toBe(true);
+});

@@ -99,7 +99,7 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('disable-thp', bool('yes'), { fixed }),
   directive('jemalloc-bg-thread', bool('yes')),
   directive('io-threads', integer(1, 1, 256)),
-  directive('io-threads-do-reads', bool('no'), { fixed }),
+  directive('io-threads-do-reads', bool('no')),
   directive('server_cpulist', text(), { fixed, alias: 'server-cpulist' }),
   directive('bio_cpulist', text(), { fixed, alias: 'bio-cpulist' }),
   directive('aof_rewrite_cpulist', text(), { fixed, alias: 'aof-rewrite-cpulist' }),
