@@ -6,7 +6,7 @@ import type { CommandContext } from '../engine/context.ts';
 
 const BIG_NUMBER = 1_234_567_999_999_999_999_999_999_999_999_999_999n;
 
-type Writer = (reply: ReplyWriter) => void;
+type Writer = (reply: ReplyWriter, context: CommandContext) => void;
 
 const SAMPLES: ReadonlyMap<string, Writer> = new Map<string, Writer>([
   ['string', (reply) => reply.text('Hello World')],

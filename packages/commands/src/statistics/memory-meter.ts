@@ -86,7 +86,9 @@ export class MemoryMeter {
       const memory = clientMemory(session);
       if (session.isReplica) replicas += memory.totalBytes;
       // Evicted keys are announced to the clients that track them. Buffers that are empty after this turn must not cause more eviction.
-      else clients += memory.totalBytes - memory.replyBufferBytes + memory.waitingReplyBytes;
+      else
+        clients +=
+          memory.totalBytes - Math.max(0, memory.replyBufferBytes - memory.waitingReplyBytes);
       input = Math.max(input, memory.inputBytes);
       output = Math.max(output, memory.replyBufferBytes + memory.outputBytes);
     }
