@@ -218,7 +218,7 @@ export class Clients implements ClientOwner {
     if (this.#isDeferring) connection.pause();
     this.processor.connect(client.session);
     const names = connection.tls ? userNamesOf(connection.tls, this.#parts.config) : [];
-    if (names.length > 0) this.processor.logInByCertificate(client.session, names[0]);
+    if (names.length > 0) this.processor.logInByCertificate(client.session, names);
     this.#parts.log.verbose(`Accepted ${client.session.address}`);
     return client;
   }
