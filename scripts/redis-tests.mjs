@@ -2,7 +2,7 @@
 // unpacked archive of Redis 7.0, and a UNIT is one like `unit/type/list`; default: all.
 //
 // The tests start `src/redis-server`, so they run in a copy where that is our server. They need tclsh, redis-cli and redis-benchmark. Some
-// fail for known reasons: they use append-only files, ACL users, or subcommands of DEBUG that our server does not have.
+// fail for known reasons: they use append-only files, or subcommands of DEBUG that our server does not have.
 
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -23,12 +23,20 @@ const CHANNELS: ReadonlyMap<string, ChannelArguments> = new Map([
   ['psubscribe', 'patterns'],
 ]);
 
+/**
+ * The key flags of these understate them: XREADGROUP changes its group, and the others return entries. Redis and Valkey follow the flags,
+ * so there a user that may only read can consume messages, and one that may only write can read them.
+ */
+const READ_AND_WRITE: ReadonlySet<string> = new Set(['xreadgroup', 'xclaim', 'xautoclaim']);
+
 /** What a command touches. */
 export interface CommandNeeds {
   /** Shard channels are routed like keys, but are not keys. */
   readonly hasKeys: boolean;
   /** The access to `Command.onlyKey`; -1 where the keys or their access depend on the arguments. */
   readonly onlyKeyAccess: number;
+  /** The access to each key, besides what the key's flags demand. */
+  readonly extraAccess: number;
   readonly channels: ChannelArguments;
   /** It reads or changes the selected database. */
   readonly usesDatabase: boolean;
@@ -87,9 +95,12 @@ export function catalogOf(table: CommandTable): CommandCatalog {
 function needsOf(command: Command, categories: readonly string[]): CommandNeeds {
   const { keys, onlyKey, findByOptions, fullName } = command;
   const hasKeys = keys.some(({ flags }) => !flags.includes('not_key'));
+  const extraAccess = READ_AND_WRITE.has(fullName) ? READ | WRITE : 0;
   return {
     hasKeys,
-    onlyKeyAccess: onlyKey > 0 && findByOptions === null ? accessOf(keys[0].flags) : -1,
+    extraAccess,
+    onlyKeyAccess:
+      onlyKey > 0 && findByOptions === null ? accessOf(keys[0].flags) | extraAccess : -1,
     channels: CHANNELS.get(fullName) ?? 'none',
     usesDatabase: hasKeys || ['keyspace', 'read', 'write'].some((one) => categories.includes(one)),
   };

@@ -1,4 +1,4 @@
-// Hot path: one set of permissions, made ready for checks; bench in commands/bench/acl.bench.ts.
+// Hot path: one set of permissions, made ready for checks; bench in apps/node/bench/users.bench.ts.
 
 import { type Command, CommandFlag, FoundKeys, findKeys, isWord } from '@slotmesh/command-table';
 import { GlobPattern, PATTERN_BYTES_MAX } from '@slotmesh/glob';
@@ -134,7 +134,7 @@ export class Selector {
   #checkKeys(
     patterns: readonly KeyPattern[],
     command: Command,
-    { onlyKeyAccess }: CommandNeeds,
+    { onlyKeyAccess, extraAccess }: CommandNeeds,
     args: Arguments,
     at: number,
   ): Verdict {
@@ -146,7 +146,7 @@ export class Selector {
     findKeys(command, args, found, at);
     for (let i = 0; i < found.count; i++) {
       const position = found.positions[i];
-      if (!allowsKey(patterns, args, at + position, accessOf(found.flags[i])))
+      if (!allowsKey(patterns, args, at + position, accessOf(found.flags[i]) | extraAccess))
         return KEY + position;
     }
     return ALLOWED;
@@ -219,10 +219,13 @@ function allowsKey(
   i: number,
   needed: number,
 ): boolean {
+  const start = args.starts[i];
+  const end = args.ends[i];
   for (let p = 0; p < patterns.length; p++) {
     const { glob, access } = patterns[p];
-    if ((access & needed) === needed && glob.matches(args.buffer, args.starts[i], args.ends[i]))
-      return true;
+    // As in Redis, `%R~*` does not cover the key with the empty name.
+    if ((access & needed) !== needed || (start === end && glob.matchesAll)) continue;
+    if (glob.matches(args.buffer, start, end)) return true;
   }
   return false;
 }

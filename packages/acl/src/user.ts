@@ -1,4 +1,4 @@
-// Hot path: a user, and what it may do; bench in commands/bench/acl.bench.ts.
+// Hot path: a user, and what it may do; bench in apps/node/bench/users.bench.ts.
 
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';

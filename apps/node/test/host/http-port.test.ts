@@ -73,6 +73,10 @@ it('asks for the password at /metrics, and not at /ready', async () => {
   }
   expect(await get('/metrics', 'default:a:ü')).toMatch(/^200 # HELP/);
   await client.call('AUTH', 'a:ü');
+  await client.call('ACL', 'SETUSER', 'scraper', 'on', '>b');
+  expect(await get('/metrics', 'scraper:b')).toMatch(/^401 /);
+  await client.call('ACL', 'SETUSER', 'scraper', '+info');
+  expect(await get('/metrics', 'scraper:b')).toMatch(/^200 /);
   await client.call('CONFIG', 'SET', 'requirepass', '');
   expect(await get('/metrics')).toMatch(/^200 /);
 });

@@ -17,6 +17,7 @@ import { run as pause } from '../../bench/pause.bench.ts';
 import { run as streams } from '../../bench/streams.bench.ts';
 import { REPLICATED } from '../../bench/support/replicated.ts';
 import { run as throughput } from '../../bench/throughput.bench.ts';
+import { run as users } from '../../bench/users.bench.ts';
 
 /** What a bench prints. */
 async function output(bench: (options: { quick: boolean }) => Promise<void>): Promise<string> {
@@ -53,6 +54,10 @@ describeWithRedis('the benches of the node', () => {
   it('evalsha prints a row per script', async () => {
     const lines = await output(evalsha);
     expect(lines.match(/^(bullmq|fib|count).*( +\d+\.\d\d){3}x$/gm)).toHaveLength(5);
+  });
+
+  it('users prints a row per command', async () => {
+    expect((await output(users)).match(/^(GET|SET|MSET|EVAL).*x$/gm)).toHaveLength(4);
   });
 
   it('memory prints what a key and a connection cost', async () => {

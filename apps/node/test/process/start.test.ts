@@ -259,11 +259,10 @@ describe('a start that fails', () => {
   it('refuses what it could only pretend to do', async () => {
     for (const [args, why] of [
       [['--rdma-port', '6380'], 'RDMA is not supported'],
-      [['--aclfile', 'users.acl'], 'ACL files are not supported'],
+      [['--aclfile', 'users.acl'], 'users.acl cannot be read: No such file or directory'],
       [['--loadmodule', 'x.so'], 'modules are not supported'],
       [['--import-mode', 'yes'], 'import mode is not supported'],
-      [['--user', 'alice', 'on', '+get'], 'there is no user but default'],
-      [['--user', 'default', 'on', '-@all'], 'restrictions are not supported'],
+      [['--user', 'alice', 'on', '+json.get'], 'Unknown command or category name'],
       [
         ['--cluster-enabled', 'yes', '--replicaof', '127.0.0.1', '6379'],
         'replicaof directive not allowed in cluster mode',

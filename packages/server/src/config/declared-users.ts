@@ -25,7 +25,10 @@ export const bytesOfText = (text: string): string => latin1(encodeText(text));
 export class DeclaredUsers {
   readonly #config: Config;
   /** The rules of each `user` line, by the name. */
-  readonly #lines = new Map<string, readonly string[]>();
+  readonly #lines = new Map<
+    string,
+    { readonly rules: readonly string[]; readonly source: object }
+  >();
   /** `requirepass` stands after the line of `default`. */
   #isRequirepassLater = false;
   #users: Users | null = null;
@@ -41,7 +44,7 @@ export class DeclaredUsers {
     const users = this.#set;
     if (!this.#isStale) return users;
     this.#isStale = false;
-    users.replaceAll(Array.from(this.#lines, ([name, rules]) => users.build(name, rules)));
+    users.replaceAll(Array.from(this.#lines, ([name, { rules }]) => users.build(name, rules)));
     const applies = this.#isRequirepassLater || users.default.passwordHashes.length === 0;
     if (applies && this.#config.text('requirepass') !== '') this.applyRequirepass();
     return users;
@@ -62,17 +65,20 @@ export class DeclaredUsers {
     return this.#lines.size > 0;
   }
 
-  /** Takes what follows `user` in a line. Throws a {@link DirectiveError}. */
-  add(words: readonly string[]): void {
+  /**
+   * Takes what follows `user` in a line. It overrides a line of another source, because CONFIG REWRITE repeats the users of included files
+   * and of the command line. Throws a {@link DirectiveError}.
+   */
+  add(words: readonly string[], source: object): void {
     const [name, ...rules] = words.map(bytesOfText);
-    if (this.#lines.has(name)) {
+    if (this.#lines.get(name)?.source === source) {
       throw declarationError(
         words[0],
         'Duplicate user found. A user can only be defined once in config files',
       );
     }
     this.#check(name, rules);
-    this.#lines.set(name, rules);
+    this.#lines.set(name, { rules, source });
     if (name === DEFAULT_USER) this.#isRequirepassLater = false;
     this.#isStale = true;
   }
@@ -83,7 +89,7 @@ export class DeclaredUsers {
     if (INPUTS.includes(name)) this.#isStale = true;
     // After `allchannels`, a pattern without `resetchannels` before it is an error.
     if (name === 'acl-pubsub-default')
-      for (const [user, rules] of this.#lines) this.#check(user, rules);
+      for (const [user, { rules }] of this.#lines) this.#check(user, rules);
   }
 
   #check(name: string, rules: readonly string[]): void {

@@ -142,7 +142,7 @@ class Loader {
     } else if (name === 'include' && args.length === 1) {
       this.#include(args[0], depth);
     } else if (name === 'user' && args.length >= 1) {
-      this.#config.declaredUsers.add(args);
+      this.#config.declaredUsers.add(args, source);
     } else if (name === 'rename-command' && args.length === 2) {
       this.#config.renamedCommands.add(args[0], args[1]);
     } else if (!(RETIRED_DIRECTIVES.has(name) && args.length === 1)) {

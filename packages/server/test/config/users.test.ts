@@ -76,6 +76,12 @@ describe('user lines', () => {
     expect(() => configOf(text)).toThrow(error);
   });
 
+  it('override those of an included file', () => {
+    const config = new Config();
+    loadConfigText(config, 'include other\nuser a +set', () => 'user a +get');
+    expect(config.users.get('a')?.permissions[0].commands).toBe('-@all +set');
+  });
+
   it('come back after CONFIG REWRITE as ACL commands have left them', () => {
     const old = `user default on nopass ${ALL}\nuser gone on\nrequirepass one\n`;
     const config = configOf(old);
