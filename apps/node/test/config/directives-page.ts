@@ -30,6 +30,10 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
     '`propagation-error-behavior`, `replica-ignore-disk-write-errors`',
     'a replica [never skips a command](replication.md#when-a-replica-cannot-follow).',
   ],
+  [
+    '`hash-seed`',
+    'nodes with the same seed can continue the scans of one another. Keep it secret: with it a client can make keys collide.',
+  ],
   ['`dir`', 'the process keeps its working directory; all other paths are relative to `dir`.'],
   ['`slotmesh-http-port`', 'opens [`/metrics` and `/ready`](monitoring.md#the-http-port).'],
   [
