@@ -1,16 +1,19 @@
-// Random commands on hashes with fields that expire, here and on Redis 8: replies, and what replicas get. Times are absolute or far
+// Random commands on hashes with fields that expire, here and on newer servers: Valkey's replies, and what replicas get from both. Times are absolute or far
 // apart, so that it does not matter when a command runs.
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   describeWithNewerServers,
   type NewerServer,
-  REDIS_8,
+  VALKEY_9,
 } from '../../../scripts/testing/newer-servers.ts';
 import { type RedisServer, startRedis } from '../../../scripts/testing/real-redis.ts';
 import { compareWithRedis, grownFrom } from './support/compare-with-redis.ts';
+import { lines } from './support/corpus.ts';
+import { FIELD_LINES } from './support/field-lines.ts';
 import { RealStream } from './support/real-stream.ts';
 import { replicating } from './support/replicating.ts';
+import { describeScenes } from './support/scenes.ts';
 import type { TestNode } from './support/test-node.ts';
 
 const TEMPLATES = [
@@ -55,7 +58,7 @@ const POOLS = {
   KEY: ['h1', 'h2', 'h3'],
   FIELD: ['a', 'b', 'c', 'd', 'e', 'f', 'a-field-with-a-long-name'],
   VALUE: ['1', '20', 'text', 'x'.repeat(70)],
-  SECONDS: ['0', '1', '4102444800', '4102448400', '4102531200', '99999999999', 'x'],
+  SECONDS: ['0', '1', '4102444800', '4102448400', '4102531200', '9223372036854775807', 'x'],
   MILLISECONDS: ['1', '4102444800001', '4102448400000', '4102531200999', '-5', ''],
   CONDITION: ['NX', 'XX', 'GT', 'LT', 'gt', 'OTHER'],
   PRESENCE: ['FNX', 'FXX'],
@@ -71,19 +74,14 @@ function contentOf(node: TestNode): string[] {
   ]);
 }
 
-function compareWith({ command }: NewerServer): void {
+function compareWith(newer: NewerServer): void {
+  const { command } = newer;
   let server: RedisServer;
   beforeAll(async () => {
     const args = ['--repl-diskless-sync', 'no', '--repl-ping-replica-period', '3600'];
     server = await startRedis({ command, args });
   });
   afterAll(() => server.stop());
-
-  test.each([2, 3] as const)('replies, RESP%i', async (protocol) => {
-    for (let seed = 1; seed <= 5; seed++) {
-      expect(await compareWithRedis(server.port, grow(seed), protocol), `seed ${seed}`).toBe('');
-    }
-  });
 
   // The words of the two streams differ: ours name only the fields that have changed.
   test('a replica of ours has the same from both streams', async () => {
@@ -103,7 +101,29 @@ function compareWith({ command }: NewerServer): void {
     }
     stream.close();
   });
+
+  if (newer !== VALKEY_9) return;
+
+  test.each([2, 3] as const)('replies, RESP%i', async (protocol) => {
+    expect(await compareWithRedis(server.port, lines(FIELD_LINES), protocol)).toBe('');
+    for (let seed = 1; seed <= 5; seed++) {
+      expect(await compareWithRedis(server.port, grow(seed), protocol), `seed ${seed}`).toBe('');
+    }
+  });
 }
 
-// Valkey has the same commands with other errors. Ours are those of Redis.
-describeWithNewerServers('fields that expire', compareWith, [REDIS_8]);
+describeWithNewerServers('fields that expire', compareWith);
+
+describeScenes(
+  'events of fields that expire',
+  {
+    'a time in the past': `
+    0: CONFIG SET notify-keyspace-events KEAn
+    1: PSUBSCRIBE __keyevent*
+    0: HSETEX h EX 100 FIELDS 4 a 1 b 2 c 3 d 4; HPERSIST h FIELDS 1 a; HEXPIRE h 0 FIELDS 1 a; HGETEX h EXAT 1 FIELDS 1 b
+    0: HSETEX h EXAT 1 FIELDS 1 c 5; HGETDEL h FIELDS 1 d; HSETEX new PX 0 FIELDS 1 a 1
+    0: SET k 1; SET k 2 EXAT 1; SET k 3 EXAT 1; SET k 4; GETEX k PXAT 1; SET k 5; EXPIRE k -1
+  `,
+  },
+  VALKEY_9,
+);

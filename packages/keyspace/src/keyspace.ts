@@ -33,6 +33,8 @@ export interface Database {
   readonly size: number;
   /** Number of keys with an expiry. */
   readonly expiringCount: number;
+  /** Number of hashes with fields that expire. */
+  readonly expiringHashCount?: number;
   /** Number of expired keys that were not deleted yet, counted up to `limit`. */
   countExpired(nowMs: number, limit: number): number;
   /** Bytes of the index: the part of {@link Keyspace.usedBytes} that is neither keys nor values. */

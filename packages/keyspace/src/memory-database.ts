@@ -44,6 +44,7 @@ export class MemoryDatabase implements Database {
   readonly #walk: KeyWalk;
   readonly foundCell: ValueCell = new FoundCell(this);
   readonly #fieldTimers: FieldTimers;
+  readonly #expire = (ref: number): void => this.#remove(ref, 'expired');
   #store: Store;
   /** Stores from before the database was emptied that open snapshots still read. */
   #emptied: Store[] = [];
@@ -60,12 +61,7 @@ export class MemoryDatabase implements Database {
     this.#probe = shared.probe;
     this.#fieldTimers = new FieldTimers(shared.blocks);
     this.#store = this.#newStore();
-    this.#walk = new KeyWalk({
-      slotCount,
-      shared,
-      store: () => this.#store,
-      expire: (ref) => this.#remove(ref, 'expired'),
-    });
+    this.#walk = new KeyWalk({ slotCount, shared, store: () => this.#store, expire: this.#expire });
   }
 
   /** Most databases besides the first are never used. */
@@ -118,8 +114,7 @@ export class MemoryDatabase implements Database {
   }
 
   get expiryBytes(): number {
-    const { heap, expiring } = this.#store.entries;
-    return this.#store.isBlank ? 0 : heap.heldBytes + expiring.byteLength;
+    return this.#store.expiryBytes;
   }
 
   /** Includes keys of dropped slots until their memory is freed. That hardly changes the mean. */
@@ -267,6 +262,10 @@ export class MemoryDatabase implements Database {
     this.scheduleFields(slot, bytes, start, end, 0, timeMs);
   }
 
+  get expiringHashCount(): number {
+    return this.#fieldTimers.count;
+  }
+
   scheduleFields(
     slot: number,
     bytes: Uint8Array,
@@ -381,6 +380,7 @@ export class MemoryDatabase implements Database {
   clear(): number {
     const count = this.#store.index.size;
     this.#shared.changes += count;
+    this.#fieldTimers.clear();
     if (count === 0) return 0;
     if (this.#store.entries.collectionCount > 0) {
       // Their blocks belong to all databases together, so each of them has to be released.
@@ -443,19 +443,8 @@ export class MemoryDatabase implements Database {
 
   /** Deletes at most `limit` expired keys and fields, the earliest expiry first. */
   expireCycle(nowMs: number, limit: number): number {
-    const { entries } = this.#store;
-    const { heap } = entries;
     const { hiddenSlots } = this;
-    let count = 0;
-    for (let i = 0; i < limit && heap.size > 0 && nowMs > heap.timeAt(0); i++) {
-      const ref = heap.refAt(0);
-      if (!this.#store.isThere(ref)) entries.unscheduleDropped(ref);
-      else if (hiddenSlots.has(entries.slotOf(ref))) heap.postponeFirst(nowMs);
-      else {
-        this.#remove(ref, 'expired');
-        count++;
-      }
-    }
+    const count = this.#store.expire(nowMs, limit, hiddenSlots, this.#expire);
     const { onFieldsDue } = this.#shared;
     if (onFieldsDue === null) return count;
     return this.#fieldTimers.run({ nowMs, limit, hiddenSlots }, count, (slot, key, left) =>

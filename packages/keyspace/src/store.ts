@@ -3,15 +3,18 @@
 // To empty a database, its store is replaced by a new one. Open snapshots continue with the old store.
 
 import { Arena, type KeyProbe, noteReleasedMemory } from '@slotmesh/arena';
+import { nextFieldExpiry } from '@slotmesh/collections';
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { Compactor } from './compactor.ts';
 import { Entries } from './entries/entries.ts';
+import type { FieldTimers } from './entries/field-timers.ts';
 import { DroppedSlots } from './slot-index/dropped-slots.ts';
 import { PageView } from './slot-index/index-page.ts';
 import { Prefetcher } from './slot-index/prefetcher.ts';
 import { SlotIndex } from './slot-index/slot-index.ts';
 import { Snapshots } from './snapshots/snapshots.ts';
 import type { StoreParts } from './store-parts.ts';
+import { ValueKind } from './value-kind.ts';
 
 /** What all blank stores have in place of their tables by slot, which take 192 KiB. */
 const ZEROS: ArrayBuffer = new ArrayBuffer(SLOT_COUNT * Uint32Array.BYTES_PER_ELEMENT);
@@ -30,6 +33,7 @@ export class Store {
   nextSlot = 0;
   nextHash = 0;
   readonly #probe: KeyProbe;
+  readonly #fieldTimers: FieldTimers;
   readonly #view: PageView;
 
   constructor(slotCount: number, parts: StoreParts, isBlank = false) {
@@ -46,6 +50,7 @@ export class Store {
     this.snapshots = new Snapshots(arena, index, entries, this.#dropped, prefetcher);
     this.#compactor = new Compactor(this.arena, this.entries, this.index, probe);
     this.#probe = probe;
+    this.#fieldTimers = parts.fieldTimers;
     this.#view = new PageView(this.arena);
   }
 
@@ -67,8 +72,12 @@ export class Store {
 
   get #besideArena(): number {
     if (this.isBlank) return 0;
-    const { largeValues, heap, expiring } = this.entries;
-    return largeValues.bytes + heap.heldBytes + expiring.byteLength + this.index.tableBytes;
+    return this.entries.largeValues.bytes + this.expiryBytes + this.index.tableBytes;
+  }
+
+  get expiryBytes(): number {
+    const { heap, expiring } = this.entries;
+    return this.isBlank ? 0 : heap.heldBytes + expiring.byteLength;
   }
 
   /** Call this before the located entry changes, and before an entry is added where none was located. */
@@ -113,7 +122,38 @@ export class Store {
 
   /** Frees at most about `limit` deleted entries. Returns how many; 0 means that nothing is left to do. */
   release(limit: number): number {
-    return this.#dropped.release(limit);
+    if (this.#dropped.isIdle) return 0;
+    return this.#fieldTimers.whileReleasing(
+      () => this.#dropped.release(limit),
+      (slot, key) => this.#nextFieldExpiry(slot, key),
+    );
+  }
+
+  /** 0 unless the key holds a hash with fields that expire. */
+  #nextFieldExpiry(slot: number, key: Uint8Array): number {
+    const { entries } = this;
+    this.#probe.read(key, 0, key.length);
+    const ref = this.index.locate(slot, this.#probe);
+    if (ref === 0 || entries.kindOf(ref) !== ValueKind.hash) return 0;
+    entries.open(ref);
+    return nextFieldExpiry(entries.bytes, entries.valueStart);
+  }
+
+  /** Looks at `limit` expired entries at most, the earliest first. `expire` deletes those that are not hidden. Returns how many. */
+  expire(nowMs: number, limit: number, hidden: SlotSet, expire: (ref: number) => void): number {
+    const { entries } = this;
+    const { heap } = entries;
+    let count = 0;
+    for (let i = 0; i < limit && heap.size > 0 && nowMs > heap.timeAt(0); i++) {
+      const ref = heap.refAt(0);
+      if (!this.isThere(ref)) entries.unscheduleDropped(ref);
+      else if (hidden.has(entries.slotOf(ref))) heap.postponeFirst(nowMs);
+      else {
+        expire(ref);
+        count++;
+      }
+    }
+    return count;
   }
 
   /** Moves entries and segments, see {@link Compactor}. Invalidates what was located or read before. */

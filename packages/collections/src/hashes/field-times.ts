@@ -174,6 +174,12 @@ export class FieldTimes {
 
   // ---- all fields ------------------------------------------------------------------------------------------------
 
+  get isEmpty(): boolean {
+    if (!this.#isSmall) return this.#byTime.count === 0;
+    const { bytes, start } = this.#cell;
+    return isListpackEnd(bytes, start + this.#timesAt + LISTPACK_HEADER_BYTES);
+  }
+
   /** The earliest time, 0 if no field expires. */
   get earliest(): number {
     if (!this.#isSmall) return this.#byTime.seek(0) ? this.#shownTime : 0;

@@ -81,6 +81,8 @@ export class Hashes {
   #hiddenBeforeMs = 0;
   /** Whether {@link find} has not found a field because it has expired. */
   hasExpired = false;
+  /** Expired fields that {@link put} has replaced since the hash was opened. */
+  overwrittenCount = 0;
 
   constructor({ blocks, limits, probe }: CollectionParts) {
     this.#blocks = blocks;
@@ -132,6 +134,7 @@ export class Hashes {
     if (this.#form === Form.trees) openTree(bytes, start, 0, this.#tree);
     this.#body = PLAIN_BODY;
     this.#hiddenBeforeMs = 0;
+    this.overwrittenCount = 0;
     this.#isTimed = this.#form !== Form.listpack && isTimed(bytes, start);
     if (this.#isTimed) this.#openTimes(nowMs);
   }
@@ -146,10 +149,11 @@ export class Hashes {
   /** Number of fields that are not hidden. */
   get count(): number {
     const hidden = this.#hiddenBeforeMs === 0 ? 0 : this.#times.countBefore(this.#hiddenBeforeMs);
-    return this.#storedCount - hidden;
+    return this.storedCount - hidden;
   }
 
-  get #storedCount(): number {
+  /** Number of fields, with the hidden ones. */
+  get storedCount(): number {
     if (this.#form === Form.trees) return this.#tree.count;
     const { bytes, start } = this.#cell;
     return listpackCount(bytes, start + this.#body) / 2;
@@ -189,6 +193,7 @@ export class Hashes {
   put(bytes: Uint8Array, start: number, end: number, keepsExpiry = false): void {
     this.#store(bytes, start, end);
     if (!this.#isTimed || (keepsExpiry && !this.hasExpired)) return;
+    if (this.hasExpired) this.overwrittenCount++;
     const { nameBytes, nameStart, nameEnd } = this.#element;
     this.#times.remove(nameBytes, nameStart, nameEnd);
   }
@@ -278,6 +283,14 @@ export class Hashes {
     times.set(nameBytes, nameStart, nameEnd, timeMs);
     const { nextExpiryMs } = this;
     if (nextExpiryMs === 0 || timeMs < nextExpiryMs) times.setNextLook(timeMs);
+  }
+
+  /** To be called after a change. Resets {@link nextExpiryMs} if no field expires any more, and returns what it was then. Otherwise 0. */
+  clearUnusedExpiry(): number {
+    if (!this.#isTimed || !this.#times.isEmpty) return 0;
+    const { nextExpiryMs } = this;
+    this.#times.setNextLook(0);
+    return nextExpiryMs;
   }
 
   /** Deletes at most `limit` fields that have expired at a time. `visit` gets their names. Returns how many. */
@@ -385,7 +398,7 @@ export class Hashes {
     const { nameStart, nameEnd } = this.#element;
     const { hashMaxListpackEntries, hashMaxListpackValue } = this.#limits;
     const isNew = this.#current < 0;
-    if (isNew && this.#storedCount >= hashMaxListpackEntries) return false;
+    if (isNew && this.storedCount >= hashMaxListpackEntries) return false;
     const size = listpackBytes(cell.bytes, cell.start + this.#body);
     const longest = Math.max(nameEnd - nameStart, end - start);
     const isLarge = longest > hashMaxListpackValue || cell.bytes[cell.start] >= LARGE_ENCODING;

@@ -72,30 +72,44 @@ function execute(
     const needed = writes.map(({ offset, type }) => Math.floor((offset + type.bits - 1) / 8) + 1);
     length = Math.max(before, ...needed);
     hasGrown = length > before;
-    database.reshape(slot, buffer, starts[1], ends[1], length, nowMs);
+    if (hasGrown) database.reshape(slot, buffer, starts[1], ends[1], length, nowMs);
   }
-  const field = database.foundBytes.subarray(database.foundStart, database.foundStart + length);
+  const view = (): Uint8Array =>
+    database.foundBytes.subarray(database.foundStart, database.foundStart + length);
+  let field = view();
+  let isWritable = hasGrown;
   let changed = false;
   reply.array(operations.length);
-  for (const operation of operations) if (apply(operation, field, hasGrown, reply)) changed = true;
-  if (writes.length > 0 && changed) context.changed(args, 1, KeyEventClass.string, 'setbit');
+  for (const operation of operations) {
+    const value = apply(operation, field, hasGrown, reply);
+    if (value === null) continue;
+    if (!isWritable) {
+      // Snapshots must get the value before it changes.
+      database.reshape(slot, buffer, starts[1], ends[1], length, nowMs);
+      field = view();
+      isWritable = true;
+    }
+    writeField(field, operation.offset, operation.type, value);
+    changed = true;
+  }
+  if (changed) context.changed(args, 1, KeyEventClass.string, 'setbit');
 }
 
 /**
- * Carries out one operation. Returns whether it counts as a change: it has changed the field, or has written to a string that this
- * command has made longer. A longer string alone is no change, as in redis-server.
+ * Answers one operation. Returns the value to write if that counts as a change: it differs from the field, or this command has made the
+ * string longer. A longer string alone is no change, as in Valkey.
  */
 function apply(
   operation: FieldOperation,
   field: Uint8Array,
   hasGrown: boolean,
   reply: ReplyWriter,
-): boolean {
+): bigint | null {
   const { kind, type, offset, operand, overflow } = operation;
   const before = readField(field, offset, type);
   if (kind === 'GET') {
     reply.integer(before);
-    return false;
+    return null;
   }
   // An unsigned field takes what is written to it as an unsigned number of 64 bits.
   const wanted =
@@ -103,11 +117,10 @@ function apply(
   const value = fitted(wanted, type, overflow);
   if (value === null) {
     reply.null();
-    return false;
+    return null;
   }
-  writeField(field, offset, type, value);
   reply.integer(kind === 'SET' ? before : value);
-  return hasGrown || value !== before;
+  return hasGrown || value !== before ? value : null;
 }
 
 /** What is stored of a number that may not fit; null = nothing. */

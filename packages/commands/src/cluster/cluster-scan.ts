@@ -11,6 +11,7 @@ import { latin1Of } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { CLUSTER_DISABLED } from '../engine/errors.ts';
 import { redirectionText } from '../engine/routing.ts';
+import { slotOfPattern } from '../keys/pattern-slot.ts';
 import { collectMatches, type ScanOptions, scanOptions, writeScan } from '../keys/scan.ts';
 
 const END = '0';
@@ -105,14 +106,4 @@ function isServed(topology: Topology, slot: number): boolean {
 
 function cursorOf(slot: number, owner = '0', position = 0n): string {
   return `${owner}-{${keyForSlot(slot)}}-${position}`;
-}
-
-/** The slot of all keys that the pattern in argument `i` can match; -1 if there may be several, or `i` is -1. */
-function slotOfPattern(args: Arguments, i: number): number {
-  if (i < 0) return -1;
-  const pattern = latin1Of(args, i);
-  const wildcard = pattern.search(/[*?[\\]/);
-  const plain = wildcard < 0 ? pattern : pattern.slice(0, wildcard);
-  if (wildcard >= 0 && !/^[^{]*\{[^}]+\}/.test(plain)) return -1;
-  return keySlotOfRange(args.buffer, args.starts[i], args.starts[i] + plain.length);
 }

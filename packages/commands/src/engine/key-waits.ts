@@ -49,7 +49,9 @@ export class KeyWaits implements KeyServer {
   }
 
   run(session: Session, { command, args }: WaitForKeys): void {
-    const { pushes, tracking } = this.#server;
+    const { pushes, tracking, ports } = this.#server;
+    // What has woken the client may have taken long, and the key may have expired meanwhile.
+    this.#server.nowMs = ports.clock.wallMs();
     pushes.begin(session);
     try {
       this.#calls.callAgain(session, command, args);

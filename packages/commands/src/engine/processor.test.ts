@@ -287,7 +287,7 @@ describe('INFO', () => {
       'role:master',
       'cluster_enabled:0',
       'pubsub_channels:1',
-      'db0:keys=2,expires=1,avg_ttl=100000',
+      'db0:keys=2,expires=1,avg_ttl=100000,keys_with_volatile_items=0',
     ]) {
       expect(info).toContain(`\r\n${line}\r\n`);
     }

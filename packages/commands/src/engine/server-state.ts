@@ -102,6 +102,8 @@ export class ServerState {
   limitsMemory = false;
   /** DEBUG SET-ACTIVE-EXPIRE. */
   activeExpire = true;
+  /** DEBUG SET-SKIP-CHECKSUM-VALIDATION. */
+  isChecksumOptional = false;
   /** The server replicates, as a replica. */
   isReplica = false;
   /** It is a replica, and no FAILOVER of its own can make it a primary again. */

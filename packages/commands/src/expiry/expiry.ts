@@ -1,8 +1,7 @@
 // When keys expire: the EXPIRE and TTL families, PERSIST.
 
-import { type ExpiryTime, NO_EXPIRY } from '@slotmesh/keyspace';
+import { NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { isWord, printedOf } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import {
   expiryOf,
@@ -14,11 +13,7 @@ import {
 } from '../engine/expiry-time.ts';
 import { deleteOutdated, findForWrite, peekForRead } from '../engine/lookup.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
-
-const NX = 1;
-const XX = 2;
-const GT = 4;
-const LT = 8;
+import { allows, conditionsOf } from './conditions.ts';
 
 export function expireCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   expire(context, args, reply, SECONDS);
@@ -51,8 +46,11 @@ function expire(
   reply: ReplyWriter,
   unit: TimeUnit,
 ): void {
-  const conditions = conditionsOf(context, args);
-  if (conditions < 0) return;
+  const conditions = conditionsOf(args, 3);
+  if (typeof conditions === 'string') {
+    context.error(conditions);
+    return;
+  }
   const givenMs = expiryOf(context, args, 2, unit, false);
   if (givenMs === null) return;
   // biome-ignore lint/complexity/useMathMinMax: the time may be a bigint
@@ -76,38 +74,6 @@ function expire(
     }
   }
   reply.integer(1);
-}
-
-/** -1: the client has been told what is wrong. */
-function conditionsOf(context: CommandContext, args: Arguments): number {
-  let conditions = 0;
-  for (let i = 3; i < args.count; i++) {
-    if (isWord(args, i, 'NX')) conditions |= NX;
-    else if (isWord(args, i, 'XX')) conditions |= XX;
-    else if (isWord(args, i, 'GT')) conditions |= GT;
-    else if (isWord(args, i, 'LT')) conditions |= LT;
-    else {
-      context.error(`ERR Unsupported option ${printedOf(args, i)}`);
-      return -1;
-    }
-  }
-  if ((conditions & NX) !== 0 && (conditions & (XX | GT | LT)) !== 0) {
-    context.error('ERR NX and XX, GT or LT options at the same time are not compatible');
-    return -1;
-  }
-  if ((conditions & GT) !== 0 && (conditions & LT) !== 0) {
-    context.error('ERR GT and LT options at the same time are not compatible');
-    return -1;
-  }
-  return conditions;
-}
-
-/** A key that does not expire counts as one that expires never: later than every time. */
-function allows(conditions: number, current: ExpiryTime, wanted: ExpiryTime): boolean {
-  if ((conditions & NX) !== 0 && current !== NO_EXPIRY) return false;
-  if ((conditions & XX) !== 0 && current === NO_EXPIRY) return false;
-  if ((conditions & GT) !== 0 && (current === NO_EXPIRY || wanted <= current)) return false;
-  return (conditions & LT) === 0 || current === NO_EXPIRY || wanted < current;
 }
 
 export function ttlCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {

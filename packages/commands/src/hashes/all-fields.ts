@@ -78,8 +78,10 @@ export function hrandfieldCommand(
     context.error(OUT_OF_RANGE);
     return;
   }
-  const hashes = openHashForRead(context, args);
-  if (hashes === null) return;
+  const found = openHashForRead(context, args);
+  if (found === null) return;
+  // All fields may have expired.
+  const hashes = found !== false && found.count > 0 && found;
   if (args.count === 2) {
     if (hashes === false) reply.null();
     else {

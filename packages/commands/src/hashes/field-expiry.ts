@@ -1,10 +1,9 @@
-// Commands on fields that expire, as in Redis 8: HEXPIRE and its kin, HTTL and its kin, HPERSIST, HGETDEL, HGETEX and HSETEX.
+// Commands on fields that expire, as in Valkey 9: HEXPIRE and its kin, HTTL and its kin, HPERSIST, HGETDEL, HGETEX and HSETEX.
 
 import type { Hashes } from '@slotmesh/collections';
-import { ValueKind } from '@slotmesh/keyspace';
+import { NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import { storeDraft } from '../engine/collection-keys.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
@@ -15,43 +14,49 @@ import {
   UNIX_MILLISECONDS,
   UNIX_SECONDS,
 } from '../engine/expiry-time.ts';
+import { allows, conditionsOf } from '../expiry/conditions.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import {
-  type FieldOptions,
-  fieldOptionsOf,
+  EXPIRY_OPTIONS,
+  expiryUnitOf,
+  type GivenOptions,
+  optionsOf,
+  SetOption,
+} from '../strings/set-options.ts';
+import {
+  BAD_COUNT,
+  type FieldArguments,
+  type FieldRange,
+  fieldArgumentsOf,
   fieldTimeAt,
-  type OptionGroup,
   plainFieldsOf,
 } from './field-options.ts';
-import { fieldsRemoved, openHashForRead, openHashForWrite, scheduleFields } from './open-hash.ts';
+import {
+  fieldsRemoved,
+  fieldsWritten,
+  openHashForRead,
+  openHashForWrite,
+  scheduleFields,
+} from './open-hash.ts';
 
 /** Replies for each field. */
 const NO_FIELD = -2;
-const NO_EXPIRY = -1;
+const PERSISTENT = -1;
 const NOT_MET = 0;
 const DONE = 1;
 const DELETED = 2;
 
-const LIFETIMES = ['EX', 'PX', 'EXAT', 'PXAT'];
-const SEVERAL_CONDITIONS = 'ERR Multiple condition flags specified';
-/** As in Valkey, XX goes together with GT or LT. */
-const CONDITIONS: readonly OptionGroup[] = [
-  { words: ['NX', 'XX'], conflict: SEVERAL_CONDITIONS },
-  { words: ['GT', 'LT'], conflict: SEVERAL_CONDITIONS },
-];
-const OPTIONS_OF_HGETEX: OptionGroup = {
-  words: [...LIFETIMES, 'PERSIST'],
-  conflict: 'ERR Only one of EX, PX, EXAT, PXAT or PERSIST arguments can be specified',
-};
-const OPTIONS_OF_HSETEX: readonly OptionGroup[] = [
-  {
-    words: [...LIFETIMES, 'KEEPTTL'],
-    conflict: 'ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified',
-  },
-  { words: ['FNX', 'FXX'], conflict: 'ERR Only one of FXX or FNX arguments can be specified' },
-  { words: ['NX', 'XX'], conflict: SYNTAX_ERROR },
-];
-const BAD_COUNT = 'ERR invalid number of fields';
+const OPTIONS_OF_HGETEX = EXPIRY_OPTIONS | SetOption.persist;
+const OPTIONS_OF_HSETEX =
+  EXPIRY_OPTIONS | SetOption.keepTtl | SetOption.nx | SetOption.xx | SetOption.fnx | SetOption.fxx;
+
+/** The time of EX, PX, EXAT or PXAT; 0 without one. Null: the client has got the error. */
+function givenTime(
+  context: CommandContext,
+  { options: { options, expiryAt }, words }: FieldArguments<GivenOptions>,
+): number | null {
+  return expiryAt === 0 ? 0 : fieldTimeAt(context, words, expiryAt, expiryUnitOf(options));
+}
 
 function find(hashes: Hashes | false, args: Arguments, i: number): hashes is Hashes {
   return hashes !== false && hashes.find(args.buffer, args.starts[i], args.ends[i]);
@@ -59,7 +64,7 @@ function find(hashes: Hashes | false, args: Arguments, i: number): hashes is Has
 
 /** Whether a field is deleted that gets this time. On a replica it waits for the primary's HDEL. */
 function isOver(context: CommandContext, timeMs: number): boolean {
-  return timeMs <= context.nowMs && context.deletesExpired;
+  return timeMs !== 0 && timeMs <= context.nowMs && context.deletesExpired;
 }
 
 // ---- changes of several fields -------------------------------------------------------------------------------------
@@ -72,7 +77,7 @@ function fieldsTimed(
   { changed, timeMs, beforeMs }: { changed: readonly number[]; timeMs: number; beforeMs: number },
 ): void {
   scheduleFields(context, args, hashes, beforeMs);
-  context.changed(args, 1, KeyEventClass.hash, timeMs === 0 ? 'hpersist' : 'hexpire');
+  fieldsWritten(context, args, hashes, timeMs === 0 ? 'hpersist' : 'hexpire');
   if (!context.isPropagated) return;
   const command = context.propagateAs(timeMs === 0 ? 'HPERSIST' : 'HPEXPIREAT').argument(args, 1);
   if (timeMs !== 0) command.integer(timeMs);
@@ -86,9 +91,11 @@ function fieldsDeleted(
   args: Arguments,
   hashes: Hashes,
   removed: readonly number[],
+  event: 'hdel' | 'hexpired',
 ): void {
-  fieldsRemoved(context, args, hashes);
-  if (!context.isPropagated || context.isReplaced) return;
+  if (event === 'hexpired') context.server.stats.expiredFields += removed.length;
+  fieldsRemoved(context, args, hashes, event);
+  if (!context.isPropagated) return;
   const command = context.propagateAs('HDEL').argument(args, 1);
   for (const i of removed) command.argument(args, i);
 }
@@ -97,16 +104,12 @@ function fieldsDeleted(
 
 function expireCommand(unit: TimeUnit): CommandHandler {
   return (context, args, reply) => {
-    const hashes = openHashForWrite(context, args);
-    if (hashes === null) return;
+    const fields = fieldArgumentsOf(context, args, 3, 1, (words) => conditionsOf(words, 0));
+    if (fields === null) return;
     const timeMs = fieldTimeAt(context, args, 2, unit);
     if (timeMs === null) return;
-    const countError = 'ERR Parameter `numFields` should be greater than 0';
-    const options = fieldOptionsOf(context, args, 3, { groups: CONDITIONS, countError });
-    if (options === null) return;
-    const [presence, order] = options.chosen;
-    if (presence === 'NX' && order !== '') context.error(SEVERAL_CONDITIONS);
-    else expireFields(context, args, reply, hashes, { ...options, timeMs });
+    const hashes = openHashForWrite(context, args);
+    if (hashes !== null) expireFields(context, args, reply, hashes, fields, timeMs);
   };
 }
 
@@ -120,7 +123,8 @@ function expireFields(
   args: Arguments,
   reply: ReplyWriter,
   hashes: Hashes | false,
-  { chosen, timeMs, first, end }: FieldOptions,
+  { options: conditions, first, end }: FieldArguments<number>,
+  timeMs: number,
 ): void {
   const isDeleted = isOver(context, timeMs);
   const beforeMs = hashes === false ? 0 : hashes.nextExpiryMs;
@@ -128,8 +132,7 @@ function expireFields(
   reply.array(end - first);
   for (let i = first; i < end; i++) {
     if (!find(hashes, args, i)) reply.integer(NO_FIELD);
-    else if (!chosen.every((condition) => isMet(condition, hashes.expireAtMs, timeMs)))
-      reply.integer(NOT_MET);
+    else if (!allows(conditions, hashes.expireAtMs || NO_EXPIRY, timeMs)) reply.integer(NOT_MET);
     else {
       if (isDeleted) hashes.remove();
       else hashes.expire(timeMs);
@@ -138,33 +141,25 @@ function expireFields(
     }
   }
   if (hashes === false || changed.length === 0) return;
-  if (isDeleted) fieldsDeleted(context, args, hashes, changed);
+  if (isDeleted) fieldsDeleted(context, args, hashes, changed, 'hexpired');
   else fieldsTimed(context, args, hashes, { changed, timeMs, beforeMs });
-}
-
-/** A field without an expiry lives longer than all others. */
-function isMet(condition: string, nowSetMs: number, timeMs: number): boolean {
-  if (condition === 'NX') return nowSetMs === 0;
-  if (condition === 'XX') return nowSetMs !== 0;
-  if (condition === 'GT') return nowSetMs !== 0 && timeMs > nowSetMs;
-  return condition !== 'LT' || nowSetMs === 0 || timeMs < nowSetMs;
 }
 
 // ---- HTTL and its kin ----------------------------------------------------------------------------------------------
 
 function timeCommand(unit: TimeUnit): CommandHandler {
   return (context, args, reply) => {
-    const hashes = openHashForRead(context, args);
-    const fields = hashes === null ? null : plainFieldsOf(context, args);
+    const fields = plainFieldsOf(context, args, SYNTAX_ERROR);
+    const hashes = fields && openHashForRead(context, args);
     if (hashes === null || fields === null) return;
     reply.array(fields.end - fields.first);
     for (let i = fields.first; i < fields.end; i++) {
       const timeMs = find(hashes, args, i) ? hashes.expireAtMs : null;
       if (timeMs === null) reply.integer(NO_FIELD);
-      else if (timeMs === 0) reply.integer(NO_EXPIRY);
+      else if (timeMs === 0) reply.integer(PERSISTENT);
       else {
         const leftMs = unit.isRelative ? timeMs - context.nowMs : timeMs;
-        reply.integer(Math.ceil(leftMs / unit.factorMs));
+        reply.integer(Math.round(Math.max(0, leftMs) / unit.factorMs));
       }
     }
   };
@@ -180,14 +175,14 @@ export function hpersistCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const hashes = openHashForWrite(context, args);
-  const fields = hashes === null ? null : plainFieldsOf(context, args);
+  const fields = plainFieldsOf(context, args, BAD_COUNT);
+  const hashes = fields && openHashForWrite(context, args);
   if (hashes === null || fields === null) return;
   const changed: number[] = [];
   reply.array(fields.end - fields.first);
   for (let i = fields.first; i < fields.end; i++) {
     if (!find(hashes, args, i)) reply.integer(NO_FIELD);
-    else if (hashes.expireAtMs === 0) reply.integer(NO_EXPIRY);
+    else if (hashes.expireAtMs === 0) reply.integer(PERSISTENT);
     else {
       hashes.expire(0);
       reply.integer(DONE);
@@ -214,8 +209,8 @@ function writeValue(
 }
 
 export function hgetdelCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const hashes = openHashForWrite(context, args);
-  const fields = hashes === null ? null : plainFieldsOf(context, args);
+  const fields = plainFieldsOf(context, args, BAD_COUNT);
+  const hashes = fields && openHashForWrite(context, args);
   if (hashes === null || fields === null) return;
   const removed: number[] = [];
   reply.array(fields.end - fields.first);
@@ -224,54 +219,60 @@ export function hgetdelCommand(context: CommandContext, args: Arguments, reply: 
     hashes.remove();
     removed.push(i);
   }
-  if (hashes !== false && removed.length > 0) fieldsDeleted(context, args, hashes, removed);
+  if (hashes !== false && removed.length > 0) fieldsDeleted(context, args, hashes, removed, 'hdel');
 }
 
 export function hgetexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const hashes = openHashForWrite(context, args);
-  if (hashes === null) return;
-  const groups = [OPTIONS_OF_HGETEX];
-  const options = fieldOptionsOf(context, args, 2, { groups, countError: BAD_COUNT });
-  if (options === null) return;
-  const { chosen, timeMs, first, end } = options;
-  const [option] = chosen;
-  const isDeleted = option !== '' && option !== 'PERSIST' && isOver(context, timeMs);
+  const fields = fieldArgumentsOf(
+    context,
+    args,
+    2,
+    1,
+    (words) => optionsOf(words, 0, OPTIONS_OF_HGETEX) ?? SYNTAX_ERROR,
+  );
+  const hashes = fields && openHashForWrite(context, args);
+  if (hashes === null || fields === null) return;
+  const timeMs = givenTime(context, fields);
+  if (timeMs === null) return;
+  const isDeleted = isOver(context, timeMs);
   const beforeMs = hashes === false ? 0 : hashes.nextExpiryMs;
   const changed: number[] = [];
-  reply.array(end - first);
-  for (let i = first; i < end; i++) {
-    if (!writeValue(hashes, args, i, reply) || option === '') continue;
-    if (option === 'PERSIST' && hashes.expireAtMs === 0) continue;
+  reply.array(fields.end - fields.first);
+  for (let i = fields.first; i < fields.end; i++) {
+    if (!writeValue(hashes, args, i, reply) || fields.options.options === 0) continue;
+    if (timeMs === 0 && hashes.expireAtMs === 0) continue;
     if (isDeleted) hashes.remove();
     else hashes.expire(timeMs);
     changed.push(i);
   }
   if (hashes === false || changed.length === 0) return;
-  if (isDeleted) fieldsDeleted(context, args, hashes, changed);
+  if (isDeleted) fieldsDeleted(context, args, hashes, changed, 'hexpired');
   else fieldsTimed(context, args, hashes, { changed, timeMs, beforeMs });
 }
 
 export function hsetexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const found = openHashForWrite(context, args);
-  if (found === null) return;
-  const options = fieldOptionsOf(context, args, 2, {
-    groups: OPTIONS_OF_HSETEX,
-    countError: BAD_COUNT,
-    wordsPerField: 2,
-  });
-  if (options === null) return;
-  const { chosen, first, end } = options;
-  const [, condition, keyCondition] = chosen;
-  if (keyCondition === (found === false ? 'XX' : 'NX')) {
+  const fields = fieldArgumentsOf(
+    context,
+    args,
+    2,
+    2,
+    (words) => optionsOf(words, 0, OPTIONS_OF_HSETEX) ?? SYNTAX_ERROR,
+  );
+  const found = fields && openHashForWrite(context, args);
+  if (found === null || fields === null) return;
+  const has = (option: number): boolean => (fields.options.options & option) !== 0;
+  if (has(found === false ? SetOption.xx : SetOption.nx)) {
     reply.integer(0);
     return;
   }
-  for (let i = first; i < end && condition !== ''; i += 2) {
-    if (find(found, args, i) === (condition === 'FXX')) continue;
+  const timeMs = givenTime(context, fields);
+  if (timeMs === null) return;
+  for (let i = fields.first; i < fields.end && has(SetOption.fnx | SetOption.fxx); i += 2) {
+    if (find(found, args, i) === has(SetOption.fxx)) continue;
     reply.integer(0);
     return;
   }
-  setFields(context, args, found, options);
+  setFields(context, args, found, fields, { timeMs, keepsTime: has(SetOption.keepTtl) });
   reply.integer(1);
 }
 
@@ -279,35 +280,35 @@ function setFields(
   context: CommandContext,
   args: Arguments,
   found: Hashes | false,
-  { chosen: [lifetime], timeMs, first, end }: FieldOptions,
+  { first, end }: FieldRange,
+  { timeMs, keepsTime }: { readonly timeMs: number; readonly keepsTime: boolean },
 ): void {
   const { hashes, draft } = context.server.keyspace.collections;
-  const expires = lifetime !== '' && lifetime !== 'KEEPTTL';
-  const isDeleted = expires && isOver(context, timeMs);
+  const expires = timeMs !== 0;
+  const isDeleted = isOver(context, timeMs);
   if (found === false) hashes.create(draft);
   const beforeMs = hashes.nextExpiryMs;
   const fields: number[] = [];
   for (let i = first; i < end; i += 2) {
     hashes.find(args.buffer, args.starts[i], args.ends[i]);
-    if (hashes.hasExpired && lifetime === 'KEEPTTL') persistAtReplicas(context, args, i);
-    hashes.put(args.buffer, args.starts[i + 1], args.ends[i + 1], lifetime === 'KEEPTTL');
+    if (hashes.hasExpired && keepsTime) persistAtReplicas(context, args, i);
+    hashes.put(args.buffer, args.starts[i + 1], args.ends[i + 1], keepsTime);
     if (expires && !isDeleted) hashes.expire(timeMs);
     fields.push(i);
   }
-  if (found === false) storeDraft(context, args, 1, ValueKind.hash);
-  else scheduleFields(context, args, hashes, beforeMs);
-  context.changed(args, 1, KeyEventClass.hash, 'hset');
+  if (found !== false) scheduleFields(context, args, hashes, beforeMs);
+  fieldsWritten(context, args, found, 'hset');
+  if (expires) context.noted(args, 1, KeyEventClass.hash, 'hexpire');
   if (isDeleted) {
     // The new fields have no expiry, so the hash is still there.
     const stored = openHashForWrite(context, args) as Hashes;
     for (const i of fields) if (find(stored, args, i)) stored.remove();
-    fieldsDeleted(context, args, stored, fields);
+    fieldsDeleted(context, args, stored, fields, 'hexpired');
     return;
   }
-  if (expires) context.noted(args, 1, KeyEventClass.hash, 'hexpire');
   if (!context.isPropagated) return;
   // Without conditions, and in the order that Redis and Valkey both read.
-  const isPlain = !expires && (lifetime === '' || beforeMs === 0);
+  const isPlain = !expires && (!keepsTime || beforeMs === 0);
   const command = context.propagateAs(isPlain ? 'HSET' : 'HSETEX').argument(args, 1);
   if (expires) command.word('PXAT').integer(timeMs);
   else if (!isPlain) command.word('KEEPTTL');

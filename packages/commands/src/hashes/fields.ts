@@ -1,12 +1,9 @@
 // Hot path: commands on single fields; bench in bench/execute.bench.ts.
 
 import type { Hashes } from '@slotmesh/collections';
-import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { storeDraft } from '../engine/collection-keys.ts';
 import type { CommandContext } from '../engine/context.ts';
-import { KeyEventClass } from '../notifications/key-events.ts';
-import { fieldsRemoved, openHashForRead, openHashForWrite } from './open-hash.ts';
+import { fieldsRemoved, fieldsWritten, openHashForRead, openHashForWrite } from './open-hash.ts';
 
 export function hsetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const added = setFields(context, args);
@@ -30,8 +27,7 @@ function setFields(context: CommandContext, args: Arguments): number | null {
     found === false
       ? hashes.createOf(draft, args, 2, args.count)
       : hashes.putAll(args, 2, args.count);
-  if (found === false) storeDraft(context, args, 1, ValueKind.hash);
-  context.changed(args, 1, KeyEventClass.hash, 'hset');
+  fieldsWritten(context, args, found, 'hset');
   return added;
 }
 
@@ -67,8 +63,7 @@ export function setField(
   hashes.find(args.buffer, args.starts[2], args.ends[2]);
   const { hasExpired } = hashes;
   hashes.put(value.bytes, value.start, value.end, true);
-  if (found === false) storeDraft(context, args, 1, ValueKind.hash);
-  context.changed(args, 1, KeyEventClass.hash, value.event);
+  fieldsWritten(context, args, found, value.event);
   // Replicas still have the expired field.
   if (hasExpired && context.isPropagated) {
     const set = context.propagateAs('HSET').argument(args, 1).argument(args, 2);
@@ -109,7 +104,7 @@ export function hdelCommand(context: CommandContext, args: Arguments, reply: Rep
     hashes.remove();
     removed++;
   }
-  if (hashes !== false && removed > 0) fieldsRemoved(context, args, hashes);
+  if (hashes !== false && removed > 0) fieldsRemoved(context, args, hashes, 'hdel');
   reply.integer(removed);
 }
 
@@ -119,9 +114,10 @@ export function hexistsCommand(context: CommandContext, args: Arguments, reply: 
   reply.integer(hashes !== false && hashes.find(args.buffer, args.starts[2], args.ends[2]) ? 1 : 0);
 }
 
+/** As in Valkey, expired fields count until they are deleted. */
 export function hlenCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const hashes = openHashForRead(context, args);
-  if (hashes !== null) reply.integer(hashes === false ? 0 : hashes.count);
+  if (hashes !== null) reply.integer(hashes === false ? 0 : hashes.storedCount);
 }
 
 export function hstrlenCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {

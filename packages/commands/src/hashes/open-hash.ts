@@ -8,12 +8,13 @@ import {
   elementsRemoved,
   findCollectionForRead,
   findCollectionForWrite,
+  storeDraft,
 } from '../engine/collection-keys.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import { deleteExpiredFields } from './expired-fields.ts';
 
-/** Expired fields that a command deletes when it opens a hash. More are hidden, and deleted by the timer. */
+/** Expired fields that a command deletes when it opens a hash. It helps the timer, which deletes the others; they are hidden until then. */
 const DELETED_PER_COMMAND = 100;
 
 /** Opens the hash of argument 1 to read it. False if the key does not exist, null if the client has got an error. */
@@ -36,7 +37,7 @@ function openFoundHash(context: CommandContext, args: Arguments): Hashes | false
   const visibleFromMs = expiredKeys === 'keep' ? 0 : nowMs;
   hashes.open(database.foundCell, visibleFromMs);
   if (!hashes.hidesFields) return hashes;
-  if (expiredKeys === 'delete') {
+  if (expiredKeys === 'delete' && server.activeExpire) {
     const key = copyOf(args, 1);
     const { slot } = context;
     deleteExpiredFields(server, database, { slot, key, nowMs, limit: DELETED_PER_COMMAND });
@@ -58,12 +59,35 @@ export function scheduleFields(
   database.scheduleFields(slot, buffer, starts[1], ends[1], beforeMs, hashes.nextExpiryMs);
 }
 
-/** A command has removed fields. Deletes the key if all that are left have expired. */
-export function fieldsRemoved(context: CommandContext, args: Arguments, hashes: Hashes): void {
-  const isEmpty = hashes.count === 0;
-  // Replicas still have the expired fields, so HDEL would leave the key there.
-  if (isEmpty && hashes.hidesFields && context.isPropagated) {
-    context.propagateAs('DEL').argument(args, 1);
+/** A command has written fields: of the open hash, or of a new one in `Collections.draft` if none was `found`. */
+export function fieldsWritten(
+  context: CommandContext,
+  args: Arguments,
+  found: Hashes | false,
+  event: string,
+): void {
+  if (found === false) storeDraft(context, args, 1, ValueKind.hash);
+  else cancelUnusedTimer(context, args, found);
+  if (found !== false && found.overwrittenCount > 0) {
+    context.server.stats.expiredFields += found.overwrittenCount;
+    context.noted(args, 1, KeyEventClass.hash, 'hexpired');
   }
-  elementsRemoved(context, args, 1, { eventClass: KeyEventClass.hash, event: 'hdel', isEmpty });
+  context.changed(args, 1, KeyEventClass.hash, event);
+}
+
+/** A command has removed fields. Deletes the key if none are left; expired ones keep it until they are deleted. */
+export function fieldsRemoved(
+  context: CommandContext,
+  args: Arguments,
+  hashes: Hashes,
+  event: string,
+): void {
+  const isEmpty = hashes.storedCount === 0;
+  if (!isEmpty) cancelUnusedTimer(context, args, hashes);
+  elementsRemoved(context, args, 1, { eventClass: KeyEventClass.hash, event, isEmpty });
+}
+
+function cancelUnusedTimer(context: CommandContext, args: Arguments, hashes: Hashes): void {
+  const beforeMs = hashes.clearUnusedExpiry();
+  if (beforeMs !== 0) scheduleFields(context, args, hashes, beforeMs);
 }

@@ -7,6 +7,7 @@ import { slotAt } from '../cluster/cluster-keys.ts';
 import { patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
+import { slotOfPattern } from './pattern-slot.ts';
 
 const DEFAULT_COUNT = 10;
 const TYPES: ReadonlySet<string> = new Set(['string', 'list', 'set', 'zset', 'hash', 'stream']);
@@ -19,13 +20,23 @@ export function keysCommand(context: CommandContext, args: Arguments, reply: Rep
   const pattern = patternAt(context, args, 1);
   if (pattern === null) return;
   const keys: Uint8Array[] = [];
-  context.withExpired(context.isReplayed ? 'keep' : 'hide', () =>
-    context.database.forEachKey(context.nowMs, (key) => {
-      if (pattern.matches(key)) keys.push(key);
-    }),
-  );
+  const { database, nowMs } = context;
+  const slot = onlySlotOf(context, args, 1);
+  const collect: KeyVisitor = (key) => {
+    if (pattern.matches(key)) keys.push(key);
+  };
+  context.withExpired(context.isReplayed ? 'keep' : 'hide', () => {
+    if (slot < 0) database.forEachKey(nowMs, collect);
+    else database.scan(0n, Number.POSITIVE_INFINITY, slot, nowMs, collect);
+  });
   reply.array(keys.length);
   for (const key of keys) reply.bulk(key);
+}
+
+/** The one slot that has to be searched for the pattern of argument `i`; -1 = all. A search of all leaves hidden slots out. */
+function onlySlotOf({ server, database }: CommandContext, args: Arguments, i: number): number {
+  const slot = server.ports.cluster === null ? -1 : slotOfPattern(args, i);
+  return slot >= 0 && database.hiddenSlots.has(slot) ? -1 : slot;
 }
 
 export interface ScanOptions {
@@ -99,7 +110,8 @@ export function scanCommand(context: CommandContext, args: Arguments, reply: Rep
   if (options === null) return;
   const keys: Uint8Array[] = [];
   const collect = collectMatches(options, keys);
-  const next = context.database.scan(cursor, options.count, -1, context.nowMs, collect);
+  const slot = onlySlotOf(context, args, options.patternAt);
+  const next = context.database.scan(cursor, options.count, slot, context.nowMs, collect);
   writeScan(reply, String(next), keys);
 }
 

@@ -1,12 +1,15 @@
-// The options of SORT, in the order in which redis-server finds mistakes.
+// The options of SORT, in the order in which Valkey finds mistakes.
 
 import type { Arguments } from '@slotmesh/resp';
-import { integerOf, isWord } from '../bytes/bytes.ts';
+import { integerOf, isWord, latin1Of } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, TRY_AGAIN } from '../engine/errors.ts';
+import { slotOfPattern } from './pattern-slot.ts';
 
 /** The keys that a pattern leads to are not checked one by one. */
 const NOT_PERMITTED = 'option of SORT denied due to insufficient ACL permissions.';
+const OTHER_SLOTS =
+  'option of SORT denied in Cluster mode when keys formed by the pattern may be in different slots.';
 const STAR = 0x2a;
 
 export interface SortOptions {
@@ -31,9 +34,6 @@ export function sortOptions(context: CommandContext, args: Arguments): SortOptio
     ...{ isDescending: false, isAlphabetic: false, keepsOrder: false },
     ...{ first: 0, count: -1, by: 0, store: 0, get: [] },
   };
-  const isCluster = context.server.ports.cluster !== null;
-  const { rights, database } = context.session;
-  const readsAllKeys = rights?.mayReadAllKeys(context.command, args, database) ?? true;
   const mayStore = context.command.fullName === 'sort';
   const refuse = (error: string): null => {
     context.error(error);
@@ -54,15 +54,34 @@ export function sortOptions(context: CommandContext, args: Arguments): SortOptio
     else if (isWord(args, i, 'BY') && following >= 1) {
       options.by = ++i;
       if (starOf(args, i) < 0) options.keepsOrder = true;
-      else if (isCluster) return refuse('ERR BY option of SORT denied in cluster mode.');
-      else if (!readsAllKeys) return refuse(`ERR BY ${NOT_PERMITTED}`);
+      const refusal = starOf(args, i) < 0 ? null : patternRefusal(context, args, i, 'BY');
+      if (refusal !== null) return refuse(refusal);
     } else if (isWord(args, i, 'GET') && following >= 1) {
-      if (isCluster) return refuse('ERR GET option of SORT denied in cluster mode.');
-      if (!readsAllKeys) return refuse(`ERR GET ${NOT_PERMITTED}`);
+      const refusal = patternRefusal(context, args, i + 1, 'GET');
+      if (refusal !== null) return refuse(refusal);
       options.get.push(++i);
     } else return refuse(SYNTAX_ERROR);
   }
   return options;
+}
+
+/** Why the keys that the pattern of argument `i` leads to may not be read. Null if they may. */
+function patternRefusal(
+  context: CommandContext,
+  args: Arguments,
+  i: number,
+  option: string,
+): string | null {
+  const { server, session, command, slot, isReplayed } = context;
+  const { cluster } = server.ports;
+  if (cluster !== null && latin1Of(args, i) !== '#') {
+    if (slotOfPattern(args, i) !== slot) return `ERR ${option} ${OTHER_SLOTS}`;
+    // Some of the keys may be at the other node, and would count as missing.
+    const { migratingSlots, importingSlots } = cluster.topology;
+    if (!isReplayed && (migratingSlots.has(slot) || importingSlots.has(slot))) return TRY_AGAIN;
+  }
+  const mayRead = session.rights?.mayReadAllKeys(command, args, session.database) ?? true;
+  return mayRead ? null : `ERR ${option} ${NOT_PERMITTED}`;
 }
 
 /** Where argument `i` has its first `*`, in the buffer. -1 if it has none. Patterns end at a zero byte. */

@@ -10,6 +10,7 @@ import {
 import { testCluster } from '../../test/support/cluster-node.ts';
 import { lines, numbersFrom } from '../../test/support/corpus.ts';
 import { TestNode } from '../../test/support/test-node.ts';
+import { TestReplication } from '../../test/support/test-replication.ts';
 import {
   differences,
   ourReplies,
@@ -159,18 +160,22 @@ describeWithReference('SORT against Valkey', () => {
   test('many elements', () => sameReplies(manyNumbers()));
 });
 
-test('patterns are refused in a cluster', () => {
-  const { node, topology, settle } = testCluster();
+test('in a cluster, patterns stay in the slot of the key, and replicas get the stored list', () => {
+  const replication = new TestReplication();
+  const { node, topology, settle } = testCluster({ replication });
   topology.assignSlots(SlotSet.ALL, topology.self);
   settle(3000);
   settle(3000);
   const client = node.connect();
-  client.run('SADD', 's', '2', '1');
-  expect(client.run('SORT', 's', 'BY', 'nosort')).toContain('*2');
-  expect(client.run('SORT', 's', 'BY', 'w_*')).toBe(
-    '-ERR BY option of SORT denied in cluster mode.\r\n',
-  );
-  expect(client.run('SORT_RO', 's', 'GET', '#')).toBe(
-    '-ERR GET option of SORT denied in cluster mode.\r\n',
-  );
+  const run = (line: string): string => client.run(...line.split(' '));
+  run('SADD {s} 2 1');
+  run('MSET {s}w1 9 {s}w2 8');
+  for (const options of ['BY w*', 'BY {*}', 'GET {t}w*', 'GET {}{s}*', 'GET *{s}']) {
+    expect(run(`SORT {s} ${options}`)).toMatch(/^-ERR (BY|GET) option of SORT denied in Cluster/);
+  }
+  expect(run('SCAN 0 MATCH {s}w[1]')).toBe('*2\r\n$1\r\n0\r\n*1\r\n$5\r\n{s}w1\r\n');
+  expect(run('KEYS {s}w*')).toMatch(/^\*2/);
+  replication.feed.isActive = true;
+  expect(run('SORT {s} BY {s}w* GET # GET {s}w* STORE {s}to')).toBe(':4\r\n');
+  expect(replication.take().slice(1, 3)).toEqual(['0 DEL {s}to', '0 RPUSH {s}to 2 8 1 9']);
 });

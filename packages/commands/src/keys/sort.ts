@@ -6,12 +6,14 @@ import { parseDouble } from '../bytes/doubles.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { WRONG_TYPE } from '../engine/errors.ts';
 import { deleteKey, findForRead } from '../engine/lookup.ts';
+import { sendReplacement } from '../engine/plain-commands.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import { countElements, readElements, TextList } from './sort-elements.ts';
 import { type SortOptions, sortOptions } from './sort-options.ts';
 import { KeyPattern } from './sort-pattern.ts';
 
 const NOT_NUMBERS = "ERR One or more scores can't be converted into double";
+const ELEMENTS_PER_COMMAND = 1000;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 export function sortCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
@@ -56,7 +58,8 @@ export function sortCommand(context: CommandContext, args: Arguments, reply: Rep
     order = sorted.subarray(first, first + count);
   }
   const patterns = options.get.map((i) => new KeyPattern(context, args, i));
-  if (store > 0) storeResult(context, args, reply, { elements, order, patterns, store });
+  if (store > 0)
+    storeResult(context, args, reply, { elements, order, patterns, store, by: options.by });
   else writeResult(reply, elements, order, patterns);
 }
 
@@ -152,13 +155,14 @@ interface StoredResult {
   readonly patterns: readonly KeyPattern[];
   /** Number of the argument with the key. */
   readonly store: number;
+  readonly by: number;
 }
 
 function storeResult(
   context: CommandContext,
   args: Arguments,
   reply: ReplyWriter,
-  { elements, order, patterns, store }: StoredResult,
+  { elements, order, patterns, store, by }: StoredResult,
 ): void {
   const { buffer, starts, ends } = elements;
   const result = new TextList();
@@ -176,7 +180,23 @@ function storeResult(
   } else if (deleteKey(context, args, store)) {
     context.changed(args, store, KeyEventClass.generic, 'del');
   }
+  // In a cluster, Redis 7.0 refuses patterns.
+  if (context.server.ports.cluster !== null && (by > 0 || patterns.length > 0)) {
+    propagateList(context, args, store, result);
+  }
   reply.integer(result.count);
+}
+
+function propagateList(context: CommandContext, args: Arguments, i: number, texts: TextList): void {
+  if (!context.isPropagated || !context.dirty) return;
+  context.propagateAs('DEL').argument(args, i);
+  sendReplacement(context);
+  for (let from = 0; from < texts.count; from += ELEMENTS_PER_COMMAND) {
+    const push = context.propagateAs('RPUSH').argument(args, i);
+    const end = Math.min(texts.count, from + ELEMENTS_PER_COMMAND);
+    for (let j = from; j < end; j++) push.bytes(texts.buffer, texts.starts[j], texts.ends[j]);
+    sendReplacement(context);
+  }
 }
 
 function storeList(context: CommandContext, args: Arguments, i: number, texts: TextList): void {

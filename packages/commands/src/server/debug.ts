@@ -77,6 +77,8 @@ const SUBCOMMANDS: readonly DebugRow[] = [
     'Does nothing: reply buffers are sized by what they hold.', replyBuffer),
   row('SET-ACTIVE-EXPIRE', 1, 1, '<0|1>', 'Stops or starts deleting keys that have expired.',
     setActiveExpire),
+  row('SET-SKIP-CHECKSUM-VALIDATION', 1, 1, '<0|1>', 'Lets RESTORE take payloads whose checksum is zero.',
+    setChecksumOptional),
   row('SLEEP', 1, 1, '<seconds>', 'Stops the server for a time, which may have decimals.', sleep),
   row('SLOTMIGRATION', 2, 2, '<PREVENT-PAUSE|PREVENT-FAILOVER> <0|1>',
     'Stops atomic migrations from this node before they hold writes back, or before the target takes the slots.', debugSlotMigration),
@@ -147,6 +149,11 @@ function setActiveExpire(context: CommandContext, args: Arguments, reply: ReplyW
 
 function pauseTimers(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   context.server.ports.debug.pauseTimers?.(isOn(args, 2));
+  reply.simple('OK');
+}
+
+function setChecksumOptional(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  context.server.isChecksumOptional = isOn(args, 2);
   reply.simple('OK');
 }
 

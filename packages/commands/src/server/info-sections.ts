@@ -334,6 +334,7 @@ export function keyspaceSection({ server, nowMs }: InfoSource): InfoFields {
         ['keys', database.size],
         ['expires', database.expiringCount],
         ['avg_ttl', database.averageTtlMs(nowMs)],
+        ['keys_with_volatile_items', database.expiringHashCount ?? 0],
       ],
     ]);
   });

@@ -1,4 +1,4 @@
-// Hot path: the options of SET, MSETEX and GETEX; bench in bench/execute.bench.ts.
+// Hot path: the options of SET, MSETEX, GETEX, HSETEX and HGETEX; bench in bench/execute.bench.ts.
 
 import type { Arguments } from '@slotmesh/resp';
 import { isWord } from '../bytes/bytes.ts';
@@ -25,6 +25,8 @@ export const SetOption = {
   ifNotEqual: 1024,
   ifDigestEqual: 2048,
   ifDigestNotEqual: 4096,
+  fnx: 8192,
+  fxx: 16_384,
 } as const;
 
 /** Options with a time behind them. */
@@ -72,6 +74,8 @@ export function optionAt(args: Arguments, i: number): number {
       if (isWord(args, i, 'NX')) return SetOption.nx;
       return isWord(args, i, 'XX') ? SetOption.xx : 0;
     case 3:
+      if (isWord(args, i, 'FNX')) return SetOption.fnx;
+      if (isWord(args, i, 'FXX')) return SetOption.fxx;
       return isWord(args, i, 'GET') ? SetOption.get : 0;
     case 4:
       if (isWord(args, i, 'EXAT')) return SetOption.exAt;
@@ -93,6 +97,8 @@ export function optionAt(args: Arguments, i: number): number {
 function conflictsOf(option: number): number {
   if (option === SetOption.nx) return SetOption.xx;
   if (option === SetOption.xx) return SetOption.nx;
+  if (option === SetOption.fnx) return SetOption.fxx;
+  if (option === SetOption.fxx) return SetOption.fnx;
   if ((option & COMPARISONS) !== 0) return SetOption.nx | SetOption.xx | (COMPARISONS & ~option);
   if (option === SetOption.keepTtl) return LIFETIME_OPTIONS & ~SetOption.keepTtl;
   if (option === SetOption.persist) return LIFETIME_OPTIONS & ~SetOption.persist;

@@ -152,7 +152,6 @@ export function newerEdgeCommands(): TestCommand[] {
       'PXAT #',
     ].map((options) => `INCREX k ${options}`),
     ...[
-      'MSETEX # k v',
       'MSETEX 1 k v EXAT #',
       'XDELEX s IDS # 1',
       'XACKDEL s g IDS # 1',

@@ -8,6 +8,12 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 const SLOT_BYTES = 2;
 const SIGN = 2 ** 31;
 
+interface Timer {
+  readonly timeMs: number;
+  readonly slot: number;
+  readonly key: Uint8Array;
+}
+
 export class FieldTimers {
   readonly #tree: OrderedTree;
   readonly #element: NewElement = new NewElement();
@@ -15,9 +21,15 @@ export class FieldTimers {
   #name: Uint8Array = new Uint8Array(64);
   #nameEnd = 0;
   #isEmpty = true;
+  /** Timers whose removal waits for the end of {@link whileReleasing}. */
+  #released: Timer[] | null = null;
 
   constructor(blocks: Blocks) {
     this.#tree = new OrderedTree(blocks, { keyWords: 2, valueBytes: 0 });
+  }
+
+  get count(): number {
+    return this.#isEmpty ? 0 : this.#tree.count;
   }
 
   add(timeMs: number, slot: number, bytes: Uint8Array, start: number, end: number): void {
@@ -28,7 +40,29 @@ export class FieldTimers {
   }
 
   remove(timeMs: number, slot: number, bytes: Uint8Array, start: number, end: number): void {
-    if (!this.#isEmpty && this.#find(timeMs, slot, bytes, start, end)) this.#removeFound();
+    if (this.#isEmpty || !this.#find(timeMs, slot, bytes, start, end)) return;
+    if (this.#released === null) this.#removeFound();
+    else this.#released.push({ timeMs, slot, key: copyBytes(bytes, start, end) });
+  }
+
+  /**
+   * Runs `release`, which frees hashes of dropped slots. A new hash may have the key and the time of one of them, for example after a full
+   * synchronization. Then the timer belongs to the new hash, and stays. `timeOf` returns the time of the hash that has a key now.
+   */
+  whileReleasing(release: () => number, timeOf: (slot: number, key: Uint8Array) => number): number {
+    const released: Timer[] = [];
+    this.#released = released;
+    const count = release();
+    this.#released = null;
+    for (const { timeMs, slot, key } of released) {
+      if (timeOf(slot, key) !== timeMs) this.remove(timeMs, slot, key, 0, key.length);
+    }
+    return count;
+  }
+
+  clear(): void {
+    if (!this.#isEmpty) this.#tree.drop();
+    this.#isEmpty = true;
   }
 
   /**
@@ -61,9 +95,7 @@ export class FieldTimers {
 
   #removeFound(): void {
     this.#tree.remove();
-    if (this.#tree.count > 0) return;
-    this.#tree.drop();
-    this.#isEmpty = true;
+    if (this.#tree.count === 0) this.clear();
   }
 
   #find(timeMs: number, slot: number, bytes: Uint8Array, start: number, end: number): boolean {

@@ -7,7 +7,7 @@ import { keySlot } from '@slotmesh/crc16-slots';
 import { type Arguments, encodeCommand } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
 import { concatBytes, latin1Bytes, startsWith } from '../bytes.ts';
-import { argumentsOf, listArguments, wordAt } from '../commands/arguments.ts';
+import { argumentsOf, listArguments, textAt, wordAt } from '../commands/arguments.ts';
 import {
   arrayOf,
   elementsOf,
@@ -58,6 +58,7 @@ export function inDatabase(
   const isScan = name === 'scan' || name === 'clusterscan';
   const places = new Set(isScan ? [] : finder.keys.positions.subarray(0, finder.keys.count));
   if (name === 'keys' && list.length === 2) places.add(1);
+  if (name === 'sort' || name === 'sort_ro') for (const i of sortPatternsOf(args)) places.add(i);
   if (isScan && list.length >= 2) {
     // The last MATCH counts.
     list.splice(2, 0, latin1Bytes('MATCH'), latin1Bytes('*'));
@@ -66,6 +67,17 @@ export function inDatabase(
   }
   const prefix = latin1Bytes(PREFIXES[database]);
   return argumentsOf(list.map((one, i) => (places.has(i) ? concatBytes([prefix, one]) : one)));
+}
+
+/** The arguments behind BY and GET that lead to other keys. */
+function sortPatternsOf(args: Arguments): number[] {
+  const places: number[] = [];
+  for (let i = 2; i + 1 < args.count; i++) {
+    const word = wordAt(args, i);
+    if (word === 'store') i++;
+    else if ((word === 'by' || word === 'get') && textAt(args, ++i).includes('*')) places.push(i);
+  }
+  return places;
 }
 
 /** The error for a command whose reply would show the prefix inside that of EXEC, or null. */

@@ -71,3 +71,12 @@ it('SCAN, DBSIZE, FLUSHDB and RESET know the database', () => {
   client.call('FLUSHDB');
   expect([scan(), client.call('GET', '__db1__:a')]).toEqual([[], '1']);
 });
+
+it('the patterns of SORT lead to keys of the same database', () => {
+  const client = new VirtualProxy({ crossSlot: true }, { replicas: 0 }).connect();
+  client.call('SET', '{l}:1', 'of database 0');
+  client.call('SELECT', '1');
+  client.call('SET', '{l}:1', 'of database 1');
+  client.call('RPUSH', '{l}', '1');
+  expect(client.call('SORT', '{l}', 'GET', '#', 'GET', '{l}:*')).toEqual(['1', 'of database 1']);
+});
