@@ -34,10 +34,13 @@ const LATER = new Set(
   table.all.filter(({ facts }) => facts.since > '7.0.15').map(({ fullName }) => fullName),
 );
 /** Since Redis 7.2 they take more arguments, or scripts may call them. */
-const CHANGED = ['zrank', 'zrevrank', 'wait'];
+const CHANGED_IN_REDIS =
+  'zrank zrevrank wait blpop brpop blmove brpoplpush bzpopmin bzpopmax'.split(' ');
+const CHANGED_IN_VALKEY = ['script|debug', 'script|exists', 'script|flush'];
+const CHANGED = [...CHANGED_IN_REDIS, ...CHANGED_IN_VALKEY];
 /** Compared with the newer server that has them. */
 const OF_REDIS_8 = [
-  ...CHANGED,
+  ...CHANGED_IN_REDIS,
   ...[
     'delex',
     'digest',
@@ -53,7 +56,7 @@ const OF_REDIS_8 = [
 ];
 /** Their facts are those of Redis, or say what CLUSTER can do here while data are loaded. */
 const OTHER_FACTS = /^(cluster\|.*|msetnx|hp?ttl|h[gs]etex|sinterstore)$/;
-const OF_VALKEY_9 = ['delifeq', 'msetex'];
+const OF_VALKEY_9 = ['delifeq', 'msetex', 'script|show', ...CHANGED_IN_VALKEY];
 const NEWER_LINES = [
   'msetex 2 a 1 b 2 ex 5',
   'delex k',

@@ -36,7 +36,6 @@ const PENDING: readonly RegExp[] = [
   /^MODULE LIST/i, // Valkey lists its Lua engine.
   /^CLIENT (SETNAME [^!-~]|GETNAME)/i, // Valkey checks a name only up to its first zero byte.
   /^ACL/i,
-  /^(EVAL|SCRIPT|FCALL|FUNCTION)/i,
 ];
 const settled = (found: readonly string[]): string[] =>
   found.filter((text) => !PENDING.some((pending) => pending.test(text)));

@@ -17,8 +17,6 @@ import { ourReplies, realReplies, type TestCommand } from './support/transcript.
 const CLOCKS_APART_MS = 100_000n;
 /** Of a mistake there are dozens. */
 const SHOWN_MAX = 5;
-/** Commands whose replies still differ from Valkey's. */
-const PENDING = /^evalsha/;
 /** Its lines differ between any two servers. client-filters.test.ts compares the rest. */
 const INCOMPARABLE = 'client|list';
 
@@ -33,7 +31,7 @@ describeWithReference('numbers at the edges', () => {
     afterAll(() => server.stop());
 
     for (const [command, commands] of edgeCommands(isCluster)) {
-      if (PENDING.test(command) || command === INCOMPARABLE) continue;
+      if (command === INCOMPARABLE) continue;
       test(`${command}, ${name}`, async () => {
         const theirs = await realReplies(server.port, [['FLUSHALL'], ...commands]);
         const ours = ourReplies(nodeFor(server, isCluster), [['FLUSHALL'], ...commands]);

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { afterAll, beforeAll, test } from 'vitest';
-import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
+import { describeWithReference } from '../../../scripts/testing/real-redis.ts';
 import { type LuaFunction, LuaTable, type LuaValue, NULL_POINTER } from '../src/index.ts';
 import { bitLibrary } from '../src/libraries/bit.ts';
 import { cmsgpackLibrary } from '../src/libraries/cmsgpack/library.ts';
@@ -35,7 +35,7 @@ const numbers = fc.oneof(
   fc.integer({ min: 0, max: 66 }).map((n) => -(2 ** n) - 1),
 );
 
-describeWithRedis('like the libraries of redis-server', () => {
+describeWithReference('like the libraries of Valkey', () => {
   let real: RealLua;
   beforeAll(async () => {
     real = await RealLua.start();

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
+import { describeWithReference } from '../../../scripts/testing/real-redis.ts';
 import { type LuaFunction, LuaTable, type LuaValue, NULL_POINTER } from '../src/index.ts';
 import { cjsonLibrary } from '../src/libraries/cjson/library.ts';
 import { withOddArguments } from './support/odd-arguments.ts';
@@ -257,7 +257,7 @@ test('a table that contains itself is an error', () => {
   );
 });
 
-describeWithRedis('like the cjson of redis-server', () => {
+describeWithReference('like the cjson of Valkey', () => {
   let real: RealLua;
   beforeAll(async () => {
     real = await RealLua.start();

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
+import { describeWithReference } from '../../../scripts/testing/real-redis.ts';
 import { formatNumber, parseInteger, parseNumber } from '../src/strings/numbers.ts';
 import { type Call, RealLua } from './support/real-lua.ts';
 
@@ -140,7 +140,7 @@ test('a number that calculations make of nothing is -nan, as on x86', () => {
   expect(formatNumber(Number.NaN)).toBe('-nan');
 });
 
-describeWithRedis('like the Lua of redis-server', () => {
+describeWithReference('like the Lua of Valkey', () => {
   let real: RealLua;
   beforeAll(async () => {
     real = await RealLua.start();

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
+import { describeWithReference } from '../../../scripts/testing/real-redis.ts';
 import { Lua, LuaError, type LuaFunction, LuaTable, type LuaValue } from '../src/index.ts';
 import { stringLibrary } from '../src/libraries/string.ts';
 import { withOddArguments } from './support/odd-arguments.ts';
@@ -310,7 +310,7 @@ test('strings that would be too long are refused', () => {
   expectTooLong('gsub', 'a'.repeat(2 ** 20), '.+', '%0'.repeat(300));
 });
 
-describeWithRedis('like the string library of redis-server', () => {
+describeWithReference('like the string library of Valkey', () => {
   let real: RealLua;
   beforeAll(async () => {
     real = await RealLua.start();

@@ -19,7 +19,7 @@ export const LISTS = [
   {
     name: 'blmove',
     arity: 6,
-    flags: 'write denyoom noscript blocking',
+    flags: 'write denyoom blocking',
     categories: 'list',
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
     since: '6.2.0',
@@ -49,7 +49,7 @@ export const LISTS = [
   {
     name: 'blpop',
     arity: -3,
-    flags: 'write noscript blocking',
+    flags: 'write blocking',
     categories: 'list',
     keys: [keyRange(1, -2, 'RW access delete')],
     since: '2.0.0',
@@ -61,7 +61,7 @@ export const LISTS = [
   {
     name: 'brpop',
     arity: -3,
-    flags: 'write noscript blocking',
+    flags: 'write blocking',
     categories: 'list',
     keys: [keyRange(1, -2, 'RW access delete')],
     since: '2.0.0',
@@ -73,7 +73,7 @@ export const LISTS = [
   {
     name: 'brpoplpush',
     arity: 4,
-    flags: 'write denyoom noscript blocking',
+    flags: 'write denyoom blocking',
     categories: 'list',
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'RW insert')],
     since: '2.2.0',

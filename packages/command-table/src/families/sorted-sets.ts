@@ -47,7 +47,7 @@ export const SORTED_SETS = [
   {
     name: 'bzpopmax',
     arity: -3,
-    flags: 'write noscript blocking fast',
+    flags: 'write blocking fast',
     categories: 'sortedset',
     keys: [keyRange(1, -2, 'RW access delete')],
     since: '5.0.0',
@@ -60,7 +60,7 @@ export const SORTED_SETS = [
   {
     name: 'bzpopmin',
     arity: -3,
-    flags: 'write noscript blocking fast',
+    flags: 'write blocking fast',
     categories: 'sortedset',
     keys: [keyRange(1, -2, 'RW access delete')],
     since: '5.0.0',

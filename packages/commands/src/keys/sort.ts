@@ -28,8 +28,9 @@ export function sortCommand(context: CommandContext, args: Arguments, reply: Rep
     return;
   }
   const { isDescending, store } = options;
-  // Replicas must store the same list, and sets have no order of their own.
-  const isForced = options.keepsOrder && kind === ValueKind.set && store > 0;
+  // Sets have no order of their own. But replicas must store the same list, and scripts rely on one order.
+  const needsOrder = store > 0 || context.session.caller !== null;
+  const isForced = options.keepsOrder && kind === ValueKind.set && needsOrder;
   const keepsOrder = options.keepsOrder && !isForced;
   const total = exists ? countElements(collections, kind, database.foundCell) : 0;
   const { first, count } = rangeOf(options, total);

@@ -18,6 +18,7 @@ import {
   scriptExistsCommand,
   scriptFlushCommand,
   scriptLoadCommand,
+  scriptShowCommand,
 } from './script-commands.ts';
 
 export const SCRIPTING: FamilyHandlers<'scripting'> = {
@@ -40,4 +41,5 @@ export const SCRIPTING: FamilyHandlers<'scripting'> = {
   'script|flush': scriptFlushCommand,
   'script|kill': scriptKillCommand,
   'script|load': scriptLoadCommand,
+  'script|show': scriptShowCommand,
 };

@@ -7,7 +7,6 @@ import { busyText } from '../engine/state-checks.ts';
 import type { LongScript } from './script-runner.ts';
 import { scriptsOf } from './scripts.ts';
 
-const KILLED = 'ERR Script killed by user with SCRIPT KILL...';
 const NOT_BUSY = 'NOTBUSY No scripts in execution right now.';
 const HAS_WRITTEN =
   'UNKILLABLE Sorry the script already executed write commands against the dataset. You can either ' +
@@ -24,7 +23,7 @@ function kill(context: CommandContext, isEval: boolean): void {
   else if (runner.calls.hasWritten) context.error(HAS_WRITTEN);
   else if (long.task.kind.isEval !== isEval) context.error(busyText(server));
   else {
-    runner.stop(KILLED);
+    runner.stop(`ERR Script killed by user with ${isEval ? 'SCRIPT' : 'FUNCTION'} KILL.`);
     session.reply.simple('OK');
   }
 }

@@ -35,9 +35,7 @@ test('a script that never ends is paused, and SCRIPT KILL ends it', () => {
   expect(client.run('GET', 'a')).toBe('');
   expect(other.run('SCRIPT', 'KILL')).toBe('+OK\r\n');
   runTurns(node);
-  expect(client.take()).toMatch(
-    /^-ERR Script killed by user with SCRIPT KILL\.\.\..*\r\n\$-1\r\n$/,
-  );
+  expect(client.take()).toMatch(/^-ERR Script killed by user with SCRIPT KILL\..*\r\n\$-1\r\n$/);
   expect(other.run('SCRIPT', 'KILL')).toBe('-NOTBUSY No scripts in execution right now.\r\n');
   expect(other.run('GET', 'a')).toBe('$-1\r\n');
 });

@@ -1,5 +1,5 @@
 // The functions and constants of the tables `redis` and `server`, which are one table with two names, and `math.random`. Their errors are
-// worded as by redis-server 7.0.15.
+// worded as by Valkey 9.1.
 
 import {
   formatNumber,
@@ -65,7 +65,7 @@ export function runningFields(server: ServerState, calls: ScriptCalls): Fields {
     pcall: callFunction(calls, false),
     setresp: (...args) => {
       needsScript('redis.setresp');
-      if (args.length !== 1) throw tableError('redis.setresp() requires one argument.');
+      if (args.length !== 1) throw tableError('server.setresp() requires one argument.');
       const version = Math.trunc(toNumber(args[0]));
       if (version !== 2 && version !== 3) throw tableError('RESP version must be 2 or 3.');
       calls.session.reply.protocol = version;
@@ -73,7 +73,7 @@ export function runningFields(server: ServerState, calls: ScriptCalls): Fields {
     },
     set_repl: (...args) => {
       needsScript('redis.set_repl');
-      if (args.length !== 1) throw tableError('redis.set_repl() requires two arguments.');
+      if (args.length !== 1) throw tableError('server.set_repl() requires one argument.');
       const targets = Math.trunc(toNumber(args[0]));
       if ((targets & ~REPL_ALL) !== 0) {
         throw tableError(
@@ -92,7 +92,7 @@ export function runningFields(server: ServerState, calls: ScriptCalls): Fields {
       needsScript('redis.acl_check_cmd');
       const verdict = calls.isPermitted(args);
       if (typeof verdict === 'string') throw new LuaError(tableOf({ err: verdict }));
-      if (verdict === null) throw tableError('Invalid command passed to redis.acl_check_cmd()');
+      if (verdict === null) throw tableError('Invalid command passed to server.acl_check_cmd()');
       return verdict;
     },
     sha1hex: (...args) => {
@@ -132,12 +132,12 @@ function wrongArguments(): LuaTable {
 }
 
 function log(server: ServerState, [level, ...values]: readonly LuaValue[]): LuaValue[] {
-  if (values.length === 0) throw tableError('redis.log() requires two arguments or more.');
+  if (values.length === 0) throw tableError('server.log() requires two arguments or more.');
   const isNumber =
     typeof level === 'number' || (typeof level === 'string' && parseNumber(level) !== undefined);
   if (!isNumber) throw tableError('First argument must be a number (log level).');
   const name = LOG_LEVELS[Math.trunc(toNumber(level))];
-  if (name === undefined) throw tableError('Invalid debug level.');
+  if (name === undefined) throw tableError('Invalid log level.');
   const texts = values.map(toText).filter((text) => text !== null);
   server.ports.server.scriptLogged(name, texts.join(' '));
   return [];

@@ -77,6 +77,12 @@ export class ReplyValues {
         return tableOf('verbatim_string', this.#verbatim());
       case 0x28: // (
         return tableOf('big_number', this.#line());
+      case 0x3e: // >
+        return this.#array();
+      case 0x7c: // |
+        // Scripts do not see attributes.
+        this.#map();
+        return this.#next();
       default:
         throw new RangeError('a reply of a command begins with an unknown type');
     }
@@ -125,7 +131,8 @@ export class ReplyValues {
       if (item === undefined) hasNil = true;
       items.push(item);
     }
-    return hasNil ? tableWithNil(items) : new LuaTable(items);
+    // Valkey makes room for all items first, which decides the border that `#` finds.
+    return hasNil ? new LuaTable().reserve(length, 0).fill(items) : new LuaTable(items);
   }
 
   #map(): LuaTable {
@@ -150,15 +157,6 @@ export class ReplyValues {
     table.set('format', text.slice(0, 3));
     return table;
   }
-}
-
-/** Filled as Redis fills it, so that `#` finds the same border. */
-function tableWithNil(items: readonly LuaValue[]): LuaTable {
-  const table = new LuaTable();
-  items.forEach((item, i) => {
-    table.set(i + 1, item);
-  });
-  return table;
 }
 
 function tableOf(field: string, value: LuaValue): LuaTable {

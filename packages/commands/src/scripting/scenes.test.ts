@@ -1,6 +1,6 @@
-// What other clients see of scripts, against the real redis-server.
+// What other clients see of scripts, against real servers.
 
-import { NEWER_SERVERS } from '../../../../scripts/testing/newer-servers.ts';
+import { NEWER_SERVERS, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeScenes } from '../../test/support/scenes.ts';
 
 const SCENES: Readonly<Record<string, string>> = {
@@ -35,7 +35,7 @@ const SCENES: Readonly<Record<string, string>> = {
     1: PSUBSCRIBE *
     0: EVAL "redis.call('set', 'a', 1) redis.call('publish', 'c', 'm') redis.call('del', 'a') return 1" 0
     0: EVAL "return redis.call('subscribe', 'c')" 0
-    0: HELLO 3; SUBSCRIBE c
+    0: CLIENT REPLY SKIP; HELLO 3; SUBSCRIBE c
     0: EVAL "return redis.call('publish', 'c', 'm')" 0
     0 ours: ":2\\r\\n>3\\r\\n$7\\r\\nmessage\\r\\n$1\\r\\nc\\r\\n$1\\r\\nm\\r\\n"
   `,
@@ -48,7 +48,7 @@ const SCENES: Readonly<Record<string, string>> = {
   `,
 };
 
-describeScenes('several clients and scripts', SCENES);
+describeScenes('several clients and scripts', SCENES, VALKEY_9);
 
 const TRACKING_SCENES = {
   'a client tracks the keys that its script reads, declared or not': `

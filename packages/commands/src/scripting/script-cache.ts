@@ -25,8 +25,8 @@ export interface Script extends CompiledScript {
   readonly code: Uint8Array;
   /** Only EVAL has brought it. */
   isTemporary: boolean;
-  /** It has run since the cache last looked for one to drop. */
-  isUsed: boolean;
+  /** The number of its last run among those of all scripts. */
+  lastRun: number;
   /** See `Runnable`. */
   isSlow: boolean;
   /** The form that can be paused, if it has been needed. */
@@ -41,26 +41,36 @@ const SAMPLES = 32;
 export class ScriptCache {
   readonly #bySha = new Map<number, Script[]>();
   readonly #byCode = new Map<number, Script[]>();
-  /** Those that may be dropped, the oldest first. */
-  #temporary = new Set<Script>();
+  /** Those that may be evicted. */
+  readonly #temporary = new Set<Script>();
   /** The script that was found last by its SHA-1: often it is the next one, too. */
   #last: Script | null = null;
+  #runs = 0;
+  readonly #evicted: () => void;
   size = 0;
   codeBytes = 0;
+
+  /** `evicted` is called for each script that makes room for another. */
+  constructor(evicted: () => void) {
+    this.#evicted = evicted;
+  }
+
+  noteRun(script: Script): void {
+    script.lastRun = ++this.#runs;
+  }
 
   /** The script whose SHA-1 argument `i` is, in any case. */
   findSha({ buffer, starts, ends }: Arguments, i: number): Script | null {
     const start = starts[i];
     if (ends[i] - start !== SHA_DIGITS) return null;
     const last = this.#last;
-    if (last !== null && sameWords(last.shaView, 0, viewOf(buffer), start, SHA_DIGITS))
-      return used(last);
+    if (last !== null && sameWords(last.shaView, 0, viewOf(buffer), start, SHA_DIGITS)) return last;
     const found = this.#bySha.get(firstDigits(buffer, start));
     if (found === undefined) return null;
     for (let i = 0; i < found.length; i++) {
       if (!isSha(found[i].shaBytes, buffer, start)) continue;
       this.#last = found[i];
-      return used(found[i]);
+      return found[i];
     }
     return null;
   }
@@ -70,7 +80,7 @@ export class ScriptCache {
     const found = this.#byCode.get(hashOf(buffer, starts[i], ends[i]));
     if (found === undefined) return null;
     for (const script of found) {
-      if (isCode(script.code, buffer, starts[i], ends[i])) return used(script);
+      if (isCode(script.code, buffer, starts[i], ends[i])) return script;
     }
     return null;
   }
@@ -80,7 +90,7 @@ export class ScriptCache {
     const code = copyOf(args, i);
     const name = sha1Hex(code);
     const shaBytes = latin1Bytes(name);
-    const state = { isTemporary, isUsed: false, isSlow: false, pausable: null };
+    const state = { isTemporary, lastRun: ++this.#runs, isSlow: false, pausable: null };
     const shaView = new DataView(shaBytes.buffer);
     const script: Script = { ...compiled, name, shaBytes, shaView, code, ...state };
     listOf(this.#bySha, shaKey(name)).push(script);
@@ -89,7 +99,7 @@ export class ScriptCache {
     this.codeBytes += code.length;
     if (isTemporary) {
       this.#temporary.add(script);
-      if (this.#temporary.size > TEMPORARY_MAX) this.#dropOne();
+      if (this.#temporary.size > TEMPORARY_MAX) this.#evict();
     }
     return script;
   }
@@ -115,31 +125,17 @@ export class ScriptCache {
     this.codeBytes = 0;
   }
 
-  /** Drops the oldest one that has not run for a while. */
-  #dropOne(): void {
-    for (const script of this.#temporary) {
-      this.#temporary.delete(script);
-      if (!script.isUsed) {
-        this.#remove(script);
-        return;
-      }
-      script.isUsed = false;
-      this.#temporary.add(script);
-    }
-  }
-
-  #remove(script: Script): void {
+  /** Evicts the least recently used one. The search costs far less than compiling the new script. */
+  #evict(): void {
+    const script = [...this.#temporary].reduce((a, b) => (b.lastRun < a.lastRun ? b : a));
+    this.#temporary.delete(script);
+    this.#evicted();
     if (this.#last === script) this.#last = null;
     removeFrom(this.#bySha, shaKey(script.name), script);
     removeFrom(this.#byCode, hashOf(script.code, 0, script.code.length), script);
     this.size--;
     this.codeBytes -= script.code.length;
   }
-}
-
-function used(script: Script): Script {
-  script.isUsed = true;
-  return script;
 }
 
 function listOf(index: Map<number, Script[]>, key: number): Script[] {

@@ -15,6 +15,7 @@ import type { PendingCommand } from '../engine/batch.ts';
 import { type CommandContext, writeError } from '../engine/context.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { ScriptRights } from '../engine/unit.ts';
+import { unknownCommandText } from '../engine/unknown-command.ts';
 import { Sink } from '../propagation/change-feed.ts';
 import { innerSession } from '../sessions/inner-session.ts';
 import type { Session } from '../sessions/session.ts';
@@ -27,12 +28,14 @@ import { ScriptFlag } from './script-flags.ts';
 /** Calls between two looks at the clock: a single one may take a millisecond. */
 const CALLS_PER_LOOK = 100;
 
+const INSPECTIONS: ReadonlySet<string> = new Set(['debug', 'client|list', 'client|info']);
+
 const NOT_RUNNING = 'ERR redis.call/pcall can only be called inside a script invocation';
-const NO_ARGUMENTS = 'ERR Please specify at least one argument for this redis lib call';
-const WRONG_ARGUMENT = 'ERR Lua redis lib command arguments must be strings or integers';
-const UNKNOWN = 'ERR Unknown Redis command called from script';
-const WRONG_ARITY = 'ERR Wrong number of args calling Redis command from script';
-const NOT_ALLOWED = 'ERR This Redis command is not allowed from script';
+const NO_ARGUMENTS = 'ERR Please specify at least one argument for this call';
+const WRONG_ARGUMENT = 'ERR Command arguments must be strings or integers';
+const UNKNOWN = 'ERR Unknown command called from script';
+const WRONG_ARITY = 'ERR Wrong number of args calling command from script';
+const NOT_ALLOWED = 'ERR This Valkey command is not allowed from script';
 const OTHER_WAY =
   'ERR the script was ended: it was slow, began again and took another way than before';
 
@@ -47,6 +50,8 @@ export class ScriptCalls {
   readonly #server: ServerState;
   /** The commands of all scripts run in it, because only one script runs at a time. */
   readonly session: Session = innerSession('lua');
+  /** DEBUG SET-DISABLE-DENY-SCRIPTS. */
+  allowsInspection = false;
   readonly #arguments = new CallArguments();
   /** Stands for all places in programs that compute the name of their command. */
   readonly #anySite = new CallSite(null);
@@ -78,6 +83,7 @@ export class ScriptCalls {
   #replyStart = 0;
   /** What {@link memoryTaken} was before the script, less the bytes of its arguments. */
   #memoryBefore = 0;
+  #timeUs: number | null = null;
 
   constructor(server: ServerState, look: () => void) {
     this.#server = server;
@@ -91,6 +97,12 @@ export class ScriptCalls {
   /** A command that writes has been called, so the script cannot be killed. */
   get hasWritten(): boolean {
     return this.#rights.hasWritten;
+  }
+
+  /** What TIME answers, Unix microseconds. It stands still until the script ends or is paused. */
+  get timeUs(): number {
+    this.#timeUs ??= this.#server.ports.clock.wallUs();
+    return this.#timeUs;
   }
 
   /** Whether the script can begin again in another form. */
@@ -139,6 +151,7 @@ export class ScriptCalls {
   end(): void {
     const { session } = this;
     this.#context = null;
+    this.#timeUs = null;
     this.sinks = Sink.all;
     this.#isReplaying = false;
     this.#log.clear();
@@ -169,6 +182,7 @@ export class ScriptCalls {
   /** A part of the script is over: other commands may run. */
   pause(): void {
     this.#context = null;
+    this.#timeUs = null;
     this.#pausedSinks = this.#server.propagation.sinks;
     this.sinks = Sink.all;
   }
@@ -301,11 +315,20 @@ export class ScriptCalls {
     return isError ? answer(value, raises) : value;
   }
 
+  /** DEBUG SET-DISABLE-DENY-SCRIPTS is for tests that look at the server from a script. Commands that nest or wait stay refused. */
+  #isExempt({ fullName }: Command): boolean {
+    return this.allowsInspection && INSPECTIONS.has(fullName);
+  }
+
   /** Why the script may not call the command now, null if it may. */
   #refuse({ gate }: CommandContext, command: Command | null, args: PendingCommand): string | null {
-    if (command === null) return UNKNOWN;
+    if (command === null) {
+      const text = unknownCommandText(this.#server.table, args);
+      return text.startsWith('ERR unknown subcommand') ? text : UNKNOWN;
+    }
     if (!command.accepts(args.count)) return WRONG_ARITY;
-    if ((command.flags & CommandFlag.noScript) !== 0) return NOT_ALLOWED;
+    if ((command.flags & CommandFlag.noScript) !== 0 && !this.#isExempt(command))
+      return NOT_ALLOWED;
     if (this.#isObeyed) return null;
     const { onlyKey } = command;
     const hasSlot = onlyKey > 0 && this.#server.ports.cluster !== null;

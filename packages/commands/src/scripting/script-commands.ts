@@ -1,14 +1,14 @@
 // Hot path: EVAL, EVALSHA, and their forms that only read. SCRIPT handles the cache of scripts.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { isWord } from '../bytes/bytes.ts';
+import { isWord, printedOf } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import type { Script } from './script-cache.ts';
 import { scriptsOf } from './scripts.ts';
 import { goesOn, keyCountAt, startRefusal } from './start-checks.ts';
 
-const NO_SCRIPT = 'NOSCRIPT No matching script. Please use EVAL.';
+const NO_SCRIPT = 'NOSCRIPT No matching script.';
 const SHA_DIGITS = 40;
 
 export const evalCommand: CommandHandler = (context, args) => evaluate(context, args, false);
@@ -44,7 +44,8 @@ function run(
   keyCount: number,
   isReadOnly: boolean,
 ): void {
-  const { runner, engine } = scriptsOf(context.server);
+  const { runner, engine, cache } = scriptsOf(context.server);
+  cache.noteRun(runnable);
   const refusal = startRefusal(context, runnable.flags, isReadOnly);
   if (refusal !== null) context.error(refusal);
   else runner.run(context, args, { kind: engine.scripts, runnable, keyCount, isReadOnly });
@@ -66,7 +67,12 @@ function scriptOf(
 // ---- SCRIPT --------------------------------------------------------------------------------------------------------------
 
 export const scriptDebugCommand: CommandHandler = (context, args, reply) => {
-  if (isWord(args, 2, 'NO')) reply.simple('OK');
+  if (args.count > 4) context.subcommandError(printedOf(args, 1, 128));
+  else if (args.count === 4 && !isWord(args, 3, 'LUA')) {
+    context.error(
+      `ERR No scripting engine found with name '${printedOf(args, 3)}' to enable debug`,
+    );
+  } else if (isWord(args, 2, 'NO')) reply.simple('OK');
   else if (isWord(args, 2, 'YES') || isWord(args, 2, 'SYNC')) {
     context.error('ERR SCRIPT DEBUG is not supported: this server has no debugger for scripts');
   } else context.error('ERR Use SCRIPT DEBUG YES/SYNC/NO');
@@ -81,6 +87,12 @@ export function scriptExistsCommand(
   const { cache } = scriptsOf(context.server);
   for (let i = 2; i < args.count; i++) reply.integer(cache.findSha(args, i) === null ? 0 : 1);
 }
+
+export const scriptShowCommand: CommandHandler = (context, args, reply) => {
+  const script = scriptsOf(context.server).cache.findSha(args, 2);
+  if (script === null) context.error(NO_SCRIPT);
+  else reply.bulk(script.code);
+};
 
 export const scriptFlushCommand: CommandHandler = (context, args, reply) => {
   const isMode = args.count === 3 && (isWord(args, 2, 'ASYNC') || isWord(args, 2, 'SYNC'));

@@ -1,6 +1,6 @@
 // The Lua states of a server. Scripts and functions have globals of their own, and neither can change them.
 //
-// The code of a library runs twice when it is loaded. First it runs with what redis-server has for it at that time, which is little, so
+// The code of a library runs twice when it is loaded. First it runs with what Valkey has for it at that time, which is little, so
 // that both servers refuse the same libraries. Then it runs with everything that its functions will find, because compiled functions
 // know their globals.
 
@@ -25,7 +25,8 @@ import { errorMessage } from './script-errors.ts';
 import type { ScriptRunner } from './script-runner.ts';
 import { keysOf } from './value-replies.ts';
 
-const LOAD_MS_MAX = 500;
+/** How long the code of a library may run. One from a primary or a file has passed elsewhere, and a busy machine must not fail it. */
+export const LoadTime = { clientMs: 500, trustedMs: 30_000 } as const;
 /** What a program may add to JavaScript's heap, which is some hundreds of megabytes on small machines. */
 const MEMORY_MAX_BYTES: number = 256 * 1024 * 1024;
 
@@ -47,13 +48,13 @@ export class ScriptEngine {
       heapBytes: () => server.ports.server.facts().heapUsed,
     };
     const scripts = new Lua({ onSteps: look, ...limits });
-    provide(scripts, { ...running, ...EVAL_FIELDS });
+    provide(scripts, server, { ...running, ...EVAL_FIELDS });
     this.scripts = new EvalScripts(scripts);
     const functions = new Lua({
       ...limits,
       onSteps: () => (this.#registered.isLoading ? this.#checkLoadTime() : look()),
     });
-    provide(functions, { ...running, register_function: register });
+    provide(functions, server, { ...running, register_function: register });
     functions.protectGlobals();
     this.functions = new LibraryFunctions(functions);
     this.#check = new Lua({ onSteps: () => this.#checkLoadTime(), ...limits });
@@ -66,20 +67,26 @@ export class ScriptEngine {
   }
 
   /** Loads a library without adding it to `others`. Returns what is wrong with it as a string. */
-  loadLibrary(code: string, others: Libraries, replaces: boolean): Library | string {
+  loadLibrary(
+    code: string,
+    others: Libraries,
+    replaces: boolean,
+    limitMs: number,
+  ): Library | string {
     const head = libraryHead(code);
     if (typeof head === 'string') return head;
     const { name } = head;
     if (!replaces && others.get(name) !== undefined) return `Library '${name}' already exists`;
     const body = code.slice(head.length);
-    const refusal = this.#load(this.#check, body) ?? this.#load(this.functions.lua, body);
+    const refusal =
+      this.#load(this.#check, body, limitMs) ?? this.#load(this.functions.lua, body, limitMs);
     if (refusal !== null) return refusal;
     const functions = this.#registered.take();
-    return functions.size === 0 ? 'No functions registered' : { name, code, functions };
+    return typeof functions === 'string' ? functions : { name, code, functions };
   }
 
   /** Runs the code of a library, which registers its functions. Returns what is wrong with it. */
-  #load(lua: Lua, code: string): string | null {
+  #load(lua: Lua, code: string, limitMs: number): string | null {
     let main: LuaFunction;
     try {
       main = lua.compile(code, '@user_function', { isPausable: true });
@@ -87,7 +94,7 @@ export class ScriptEngine {
       if (!(error instanceof LuaError)) throw error;
       return `Error compiling function: ${error.message}`;
     }
-    this.#loadEndUs = this.#server.ports.clock.monotonicUs() + LOAD_MS_MAX * 1000;
+    this.#loadEndUs = this.#server.ports.clock.monotonicUs() + limitMs * 1000;
     this.#registered.begin();
     try {
       lua.call(main);
@@ -107,8 +114,9 @@ export class ScriptEngine {
   }
 }
 
-function provide(lua: Lua, fields: Readonly<Record<string, LuaValue>>): void {
+function provide(lua: Lua, server: ServerState, fields: Readonly<Record<string, LuaValue>>): void {
   const { globals } = lua;
+  globals.set('os', tableOf({ clock: () => server.ports.clock.monotonicUs() / 1e6 }));
   globals.set('pcall', simplePcall(globals.get('pcall') as LuaFunction));
   addApi(lua, tableOf(fields));
 }

@@ -13,9 +13,9 @@ export function errorMessage(value: LuaValue): string {
   return typeof text === 'number' ? formatNumber(text) : UNKNOWN;
 }
 
-/** The reply of a script that has failed. `name` is its SHA-1, or the name of the function. */
-export function failureText(message: string, site: LuaSite | undefined, name: string): string {
-  const place = site === undefined ? '' : ` script: ${name}, on @${site.chunkName}:${site.line}.`;
+/** The reply of a script that has failed. */
+export function failureText(message: string, site: LuaSite | undefined): string {
+  const place = site === undefined ? '' : ` script: on @${site.chunkName}:${site.line}.`;
   return message + place;
 }
 

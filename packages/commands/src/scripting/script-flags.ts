@@ -44,7 +44,6 @@ export function scriptHead(code: string): ScriptHead | string {
   const words = splitLine(code.slice(0, length));
   if (words === null || words.length === 0) return 'Invalid engine in script shebang';
   const [engine, ...options] = words;
-  if (engine !== '#!lua') return `Unexpected engine in script shebang: ${engine}`;
   let flags = 0;
   for (const option of options) {
     if (!option.startsWith('flags=')) return `Unknown lua shebang option: ${option}`;
@@ -55,6 +54,8 @@ export function scriptHead(code: string): ScriptHead | string {
       flags |= flag;
     }
   }
+  if (engine.toLowerCase() !== '#!lua')
+    return `Could not find scripting engine '${engine.slice(2)}'`;
   return { flags, length };
 }
 

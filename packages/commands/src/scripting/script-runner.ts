@@ -139,7 +139,7 @@ export class ScriptRunner {
         this.#beginAgain(context, args, task);
         return;
       }
-      this.#answerFailure(context, error, task);
+      this.#answerFailure(context, error);
     }
     this.#end();
   }
@@ -148,14 +148,14 @@ export class ScriptRunner {
     this.#replies.write(context, value, this.calls.session.reply.protocol === 3);
   }
 
-  #answerFailure(context: CommandContext, error: unknown, { runnable }: ScriptTask): void {
+  #answerFailure(context: CommandContext, error: unknown): void {
     if (error instanceof ScriptWithdrawal) return;
     if (error instanceof ScriptEnd) {
       const site = this.long?.execution.site;
-      answerError(context, failureText(error.message, site, runnable.name), false);
+      answerError(context, failureText(error.message, site), false);
     } else if (error instanceof LuaError) {
       const { value, site } = error;
-      const text = failureText(errorMessage(value), site, runnable.name);
+      const text = failureText(errorMessage(value), site);
       answerError(context, text, isCounted(value));
     } else {
       this.#end();
@@ -183,7 +183,7 @@ export class ScriptRunner {
       this.#beginInParts(args, task);
       this.#pause(context);
     } catch (error) {
-      this.#answerFailure(context, error, task);
+      this.#answerFailure(context, error);
       this.#end();
     }
   }
@@ -219,7 +219,7 @@ export class ScriptRunner {
   }
 
   #runPart(context: CommandContext, limitUs: number): void {
-    const { execution, task, refusal } = this.long as LongScript;
+    const { execution, refusal } = this.long as LongScript;
     const { clock } = this.#server.ports;
     this.#partEndUs = clock.monotonicUs() + limitUs;
     try {
@@ -232,7 +232,7 @@ export class ScriptRunner {
       }
       this.#answer(context, execution.results?.[0]);
     } catch (error) {
-      this.#answerFailure(context, error, task);
+      this.#answerFailure(context, error);
     }
     this.#endLong(context);
   }

@@ -1,10 +1,11 @@
-// Scripts, held against redis-server 7.0.15.
+// Scripts, held against Valkey 9.1.
 
+import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   type RedisServer,
-  startRedis,
+  startReference,
 } from '../../../../scripts/testing/real-redis.ts';
 import { grownCommands } from '../../test/support/corpus.ts';
 import { SCRIPT_COMMANDS, STATES } from '../../test/support/script-commands.ts';
@@ -28,10 +29,10 @@ function isStable(command: TestCommand): boolean {
   );
 }
 
-describeWithRedis('scripts answer as on redis-server', () => {
+describeWithReference('scripts answer as on Valkey', () => {
   let server: RedisServer;
   beforeAll(async () => {
-    server = await startRedis();
+    server = await startReference();
   });
   afterAll(() => server.stop());
 
@@ -67,5 +68,29 @@ describeWithRedis('scripts answer as on redis-server', () => {
     node.config.set('min-replicas-to-write', '0').set('replica-serve-stale-data', 'yes');
     const theirs = await realReplies(server.port, STATES);
     expect(differences(STATES, ourReplies(node, STATES), theirs).join('\n')).toBe('');
+  });
+});
+
+describeWithReference('the cache of scripts', () => {
+  test('evicts the same scripts as Valkey, and shows the others', async () => {
+    const sha = (code: string): string => createHash('sha1').update(code).digest('hex');
+    const codes = Array.from({ length: 520 }, (_, i) => `return ${i}`);
+    const commands: TestCommand[] = [
+      ['SCRIPT', 'LOAD', codes[0]],
+      ...codes.slice(0, 500).map((code) => ['EVAL', code, '0']),
+      ['EVALSHA', sha(codes[1]), '0'],
+      ['SCRIPT', 'EXISTS', sha(codes[2])],
+      ['SCRIPT', 'SHOW', sha(codes[3])],
+      ...codes.slice(500).map((code) => ['EVAL', code, '0']),
+      ['SCRIPT', 'EXISTS', ...codes.map(sha)],
+      ...[sha(codes[1]).toUpperCase(), sha(codes[2]), 'x'].map((name) => ['SCRIPT', 'SHOW', name]),
+      ['EVAL', 'return redis.call("info", "stats"):match("evicted_scripts:%d+")', '0'],
+      ['EVAL', 'return {type(os.clock()), os.clock() <= os.clock(), type(os.exit)}', '0'],
+    ];
+    const server = await startReference();
+    const theirs = await realReplies(server.port, commands);
+    await server.stop();
+    expect(theirs.at(-2)).toContain('evicted_scripts:20');
+    expect(differences(commands, ourReplies(new TestNode(), commands), theirs).join('\n')).toBe('');
   });
 });

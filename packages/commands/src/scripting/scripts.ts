@@ -9,7 +9,7 @@ import type { ServerState } from '../engine/server-state.ts';
 import type { QueuedCommand } from '../sessions/transaction.ts';
 import { Libraries, type Library } from './functions/libraries.ts';
 import { type Script, ScriptCache } from './script-cache.ts';
-import { ScriptEngine } from './script-engine.ts';
+import { LoadTime, ScriptEngine } from './script-engine.ts';
 import { commandFlagsOf, ScriptFlag, scriptHead } from './script-flags.ts';
 import { ScriptRunner } from './script-runner.ts';
 
@@ -21,7 +21,7 @@ export function scriptsOf(server: ServerState): Scripts {
 }
 
 export class Scripts implements ScriptHost {
-  readonly cache: ScriptCache = new ScriptCache();
+  readonly cache: ScriptCache = new ScriptCache(() => this.#server.stats.scriptsEvicted++);
   readonly libraries: Libraries = new Libraries();
   readonly runner: ScriptRunner;
   readonly #server: ServerState;
@@ -121,17 +121,17 @@ export class Scripts implements ScriptHost {
   }
 
   replaceLibraries(codes: readonly string[]): string | null {
-    const loaded = this.loadLibraries(codes);
+    const loaded = this.loadLibraries(codes, LoadTime.trustedMs);
     if (typeof loaded === 'string') return loaded;
     this.libraries.clear();
     return this.libraries.add(loaded, false);
   }
 
   /** Runs the code of libraries without adding them. Returns what is wrong with one of them as a string. */
-  loadLibraries(codes: readonly string[]): Library[] | string {
+  loadLibraries(codes: readonly string[], limitMs: number): Library[] | string {
     const loaded = new Libraries();
     for (const code of codes) {
-      const library: Library | string = this.engine.loadLibrary(code, loaded, false);
+      const library: Library | string = this.engine.loadLibrary(code, loaded, false, limitMs);
       const refusal = typeof library === 'string' ? library : loaded.add([library], false);
       if (refusal !== null) return refusal;
     }

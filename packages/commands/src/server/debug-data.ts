@@ -101,6 +101,8 @@ export function debugObject(context: CommandContext, args: Arguments, reply: Rep
   const key = args.buffer.slice(args.starts[2], args.ends[2]);
   const { touchOnFind } = database;
   database.touchOnFind = false;
+  // Tests use it to see that an expired key is still stored.
+  context.server.keyspace.expiredKeys = 'keep';
   const found = database.find(slotOf(context, key), key, 0, key.length, nowMs);
   database.touchOnFind = touchOnFind;
   if (!found) {

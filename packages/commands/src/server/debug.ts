@@ -8,6 +8,7 @@ import { countAt, patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
 import { writeHelp } from '../engine/help.ts';
+import { scriptsOf } from '../scripting/scripts.ts';
 import { rewriteConfig } from './config.ts';
 import { debugDigest, debugDigestValue, debugObject, debugPopulate } from './debug-data.ts';
 import { debugProtocol } from './debug-protocol.ts';
@@ -37,6 +38,11 @@ function ok(_context: CommandContext, _args: Arguments, reply: ReplyWriter): voi
 
 function changeId(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
   context.server.replication?.changeId();
+  reply.simple('OK');
+}
+
+function allowInspection(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  scriptsOf(context.server).runner.calls.allowsInspection = latin1Of(args, 2) !== '0';
   reply.simple('OK');
 }
 
@@ -77,6 +83,8 @@ const SUBCOMMANDS: readonly DebugRow[] = [
     'Does nothing: reply buffers are sized by what they hold.', replyBuffer),
   row('SET-ACTIVE-EXPIRE', 1, 1, '<0|1>', 'Stops or starts deleting keys that have expired.',
     setActiveExpire),
+  row('SET-DISABLE-DENY-SCRIPTS', 1, 1, '<0|1>', 'Lets scripts call DEBUG, CLIENT LIST and CLIENT INFO.',
+    allowInspection),
   row('SET-SKIP-CHECKSUM-VALIDATION', 1, 1, '<0|1>', 'Lets RESTORE take payloads whose checksum is zero.',
     setChecksumOptional),
   row('SLEEP', 1, 1, '<seconds>', 'Stops the server for a time, which may have decimals.', sleep),

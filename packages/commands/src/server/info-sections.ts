@@ -212,6 +212,7 @@ export function statsSection({ server, facts, nowMs }: InfoSource): InfoFields {
     ['expire_cycle_cpu_milliseconds', Math.round(upkeep.expiryMs)],
     ['evicted_keys', ports.keyspace.evictedCount],
     ['evicted_clients', stats.clientsEvicted],
+    ['evicted_scripts', stats.scriptsEvicted],
     ['total_eviction_exceeded_time', exceeded.totalMs],
     ['current_eviction_exceeded_time', exceeded.currentMs],
     ['keyspace_hits', stats.keyspaceHits],

@@ -7,9 +7,12 @@ import { SYNTAX_ERROR } from '../engine/errors.ts';
 import { busyText } from '../engine/state-checks.ts';
 import type { ShutdownRequest } from '../ports/ports.ts';
 import { answerWhenDone } from '../replication/persistence.ts';
+import { scriptsOf } from '../scripting/scripts.ts';
 
 export function timeCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
-  const nowUs = context.server.ports.clock.wallUs();
+  const { server, session } = context;
+  const nowUs =
+    session.caller === null ? server.ports.clock.wallUs() : scriptsOf(server).runner.calls.timeUs;
   reply.array(2);
   reply.text(String(Math.floor(nowUs / 1_000_000)));
   reply.text(String(nowUs % 1_000_000));

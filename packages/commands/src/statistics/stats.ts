@@ -17,6 +17,7 @@ export class ServerStats {
   expiredFields = 0;
   errorReplies = 0;
   clientsEvicted = 0;
+  scriptsEvicted = 0;
   calls: Float64Array;
   /** Calls whose time was taken, and that time. */
   timedCalls: Float64Array;
@@ -72,6 +73,7 @@ export class ServerStats {
     this.expiredFields = 0;
     this.errorReplies = 0;
     this.clientsEvicted = 0;
+    this.scriptsEvicted = 0;
     this.calls.fill(0);
     this.timedCalls.fill(0);
     this.timedUs.fill(0);

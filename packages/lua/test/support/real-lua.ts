@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import {
   type RedisServer,
   runRedisCli,
-  startRedis,
+  startReference,
 } from '../../../../scripts/testing/real-redis.ts';
 import {
   LuaError,
@@ -81,7 +81,7 @@ export class RealLua {
   }
 
   static async start(): Promise<RealLua> {
-    return new RealLua(await startRedis());
+    return new RealLua(await startReference());
   }
 
   stop(): Promise<void> {

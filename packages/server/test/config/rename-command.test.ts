@@ -17,8 +17,8 @@ it('gives clients, transactions and scripts only the new names', () => {
     expect(one.run(command)).toMatch(/^-ERR unknown command/);
   }
   expect(one.run('MULTI\r\nFLUSHALL\r\nEXEC')).toContain('-EXECABORT');
-  expect(one.run(`EVAL "return redis.call('flushall')" 0`)).toContain('Unknown Redis command');
-  expect(one.run(`EVAL "return redis.call('set', 'a', 2)" 0`)).toContain('Unknown Redis command');
+  expect(one.run(`EVAL "return redis.call('flushall')" 0`)).toContain('Unknown command');
+  expect(one.run(`EVAL "return redis.call('set', 'a', 2)" 0`)).toContain('Unknown command');
   expect(one.run(`EVAL "return redis.call('put', 'a', 3, 'GET')" 0`)).toBe('$1\r\n1\r\n');
 });
 

@@ -7,6 +7,7 @@ import { patternAt } from '../../engine/argument-readers.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { payloadErrorOf } from '../../engine/payload-errors.ts';
+import { LoadTime } from '../script-engine.ts';
 import { SCRIPT_FLAG_NAMES } from '../script-flags.ts';
 import { scriptsOf } from '../scripts.ts';
 import type { Library, LibraryFunction } from './libraries.ts';
@@ -48,7 +49,7 @@ export const functionLoadCommand: CommandHandler = (context, args, reply) => {
   const { libraries, engine } = scriptsOf(context.server);
   const code = latin1Of(args, last);
   const isRepeated = !replaces && policyFor(context, [code], 'APPEND') === 'REPLACE';
-  const library = engine.loadLibrary(code, libraries, replaces || isRepeated);
+  const library = engine.loadLibrary(code, libraries, replaces || isRepeated, loadTimeMs(context));
   if (typeof library === 'string') {
     context.error(`ERR ${library}`);
     return;
@@ -57,6 +58,10 @@ export const functionLoadCommand: CommandHandler = (context, args, reply) => {
   if (isRepeated) context.propagateStart(args, 2).word('REPLACE').argument(args, last);
   reply.latin1(library.name);
 };
+
+function loadTimeMs({ session }: CommandContext): number {
+  return session.isPrimaryLink ? LoadTime.trustedMs : LoadTime.clientMs;
+}
 
 interface ListOptions {
   pattern: number;
@@ -135,7 +140,7 @@ export const functionRestoreCommand: CommandHandler = (context, args, reply) => 
   }
   const codes = codesOf(context, copyOf(args, 2));
   if (codes === null) return;
-  const loaded = scriptsOf(context.server).loadLibraries(codes);
+  const loaded = scriptsOf(context.server).loadLibraries(codes, loadTimeMs(context));
   if (typeof loaded === 'string') {
     context.error(`ERR ${loaded}`);
     return;

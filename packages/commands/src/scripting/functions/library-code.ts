@@ -2,10 +2,6 @@
 
 import { lineLength, splitLine } from '../script-flags.ts';
 
-const NAMES_RULE =
-  'Library names can only contain letters, numbers, or underscores(_) and must be at least one ' +
-  'character long';
-
 export interface LibraryHead {
   readonly name: string;
   /** Length of the first line without its end. */
@@ -26,16 +22,14 @@ export function libraryHead(code: string): LibraryHead | string {
     name = value.slice('name='.length);
   }
   if (name === null) return 'Library name was not given';
-  if (!isName(name)) return NAMES_RULE;
+  const refusal = nameRefusal('Library', name);
+  if (refusal !== null) return refusal;
   if (engine.toLowerCase() !== '#!lua') return `Engine '${engine.slice(2)}' not found`;
   return { name, length };
 }
 
-/** Why a library or function may not have this name; null if it may. Functions get the same text. */
-export function nameRefusal(name: string): string | null {
-  return isName(name) ? null : NAMES_RULE;
-}
-
-function isName(name: string): boolean {
-  return /^\w+$/.test(name);
+/** Why a library or function may not have this name; null if it may. */
+export function nameRefusal(what: 'Library' | 'Function', name: string): string | null {
+  if (/^\w+$/.test(name)) return null;
+  return `${what} names can only contain letters, numbers, or underscores(_) and must be at least one character long`;
 }

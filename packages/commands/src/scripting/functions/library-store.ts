@@ -5,6 +5,7 @@ import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import type { ServerState } from '../../engine/server-state.ts';
 import type { DefinitionStore } from '../../ports/definitions-port.ts';
 import { ANY_DATABASE } from '../../propagation/change-feed.ts';
+import { LoadTime } from '../script-engine.ts';
 import { scriptsOf } from '../scripts.ts';
 import { Libraries, type Library } from './libraries.ts';
 
@@ -51,7 +52,7 @@ export class LibraryStore implements DefinitionStore {
     const scripts = scriptsOf(this.#server);
     const present = scripts.libraries.get(name);
     if (present?.code === code) return present;
-    const library = scripts.engine.loadLibrary(code, scripts.libraries, true);
+    const library = scripts.engine.loadLibrary(code, scripts.libraries, true, LoadTime.trustedMs);
     return typeof library === 'string' || library.name === name ? library : 'It has another name';
   }
 

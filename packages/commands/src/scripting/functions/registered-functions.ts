@@ -1,4 +1,4 @@
-// `redis.register_function`, which the code of a library calls once for each of its functions. The errors are those of redis-server 7.0.15.
+// `redis.register_function`, which the code of a library calls once for each of its functions. The errors are those of Valkey 9.1.
 
 import { type LuaFunction, LuaTable, type LuaValue } from '@slotmesh/lua';
 import { tableError, toText } from '../redis-table.ts';
@@ -8,12 +8,12 @@ import type { LibraryFunction } from './libraries.ts';
 import { nameRefusal } from './library-code.ts';
 
 export class RegisteredFunctions {
-  #functions = new Map<string, LibraryFunction>();
+  #functions: LibraryFunction[] = [];
   /** The code of a library is running. */
   isLoading = false;
 
   begin(): void {
-    this.#functions = new Map();
+    this.#functions = [];
     this.isLoading = true;
   }
 
@@ -21,28 +21,28 @@ export class RegisteredFunctions {
     this.isLoading = false;
   }
 
-  /** The functions of the library that was loaded last. */
-  take(): ReadonlyMap<string, LibraryFunction> {
-    const functions = this.#functions;
-    this.#functions = new Map();
-    return functions;
+  /** The functions of the library that was loaded last. Returns what is wrong with them as a string. */
+  take(): ReadonlyMap<string, LibraryFunction> | string {
+    const functions = this.#functions.splice(0);
+    const names = new Set<string>();
+    for (const { name } of functions) {
+      const refusal = nameRefusal('Function', name);
+      if (refusal !== null) return refusal;
+      if (names.has(name.toLowerCase())) return 'Function already exists in the library';
+      names.add(name.toLowerCase());
+    }
+    if (functions.length === 0) return 'No functions registered';
+    return new Map(functions.map((entry) => [entry.name, entry]));
   }
 
   readonly register: LuaFunction = (...args) => {
     if (!this.isLoading) {
-      throw tableError('redis.register_function can only be called on FUNCTION LOAD command');
+      throw tableError('server.register_function can only be called on FUNCTION LOAD command');
     }
     if (args.length < 1 || args.length > 2) {
-      throw tableError('wrong number of arguments to redis.register_function');
+      throw tableError('wrong number of arguments to server.register_function');
     }
-    const entry = args.length === 1 ? namedArguments(args[0]) : positionalArguments(args);
-    const refusal = nameRefusal(entry.name);
-    if (refusal !== null) throw tableError(refusal);
-    const lower = entry.name.toLowerCase();
-    for (const name of this.#functions.keys()) {
-      if (name.toLowerCase() === lower) throw tableError('Function already exists in the library');
-    }
-    this.#functions.set(entry.name, entry);
+    this.#functions.push(args.length === 1 ? namedArguments(args[0]) : positionalArguments(args));
     return [];
   };
 }
@@ -50,10 +50,10 @@ export class RegisteredFunctions {
 function positionalArguments([first, callback]: readonly LuaValue[]): LibraryFunction {
   const name = toText(first);
   if (name === null) {
-    throw tableError('first argument to redis.register_function must be a string');
+    throw tableError('first argument to server.register_function must be a string');
   }
   if (typeof callback !== 'function') {
-    throw tableError('second argument to redis.register_function must be a function');
+    throw tableError('second argument to server.register_function must be a function');
   }
   return { name, description: null, flags: 0, run: callback, isSlow: false };
 }
@@ -61,7 +61,7 @@ function positionalArguments([first, callback]: readonly LuaValue[]): LibraryFun
 function namedArguments(table: LuaValue): LibraryFunction {
   if (!(table instanceof LuaTable)) {
     throw tableError(
-      'calling redis.register_function with a single argument is only applicable to Lua table ' +
+      'calling server.register_function with a single argument is only applicable to Lua table ' +
         '(representing named arguments).',
     );
   }
@@ -80,7 +80,9 @@ function namedArguments(table: LuaValue): LibraryFunction {
         break;
       case 'callback':
         if (typeof value !== 'function') {
-          throw tableError('callback argument given to redis.register_function must be a function');
+          throw tableError(
+            'callback argument given to server.register_function must be a function',
+          );
         }
         callback = value;
         break;
@@ -88,16 +90,16 @@ function namedArguments(table: LuaValue): LibraryFunction {
         flags = flagsArgument(value);
         break;
       case undefined:
-        throw tableError('named argument key given to redis.register_function is not a string');
+        throw tableError('named argument key given to server.register_function is not a string');
       default:
-        throw tableError('unknown argument given to redis.register_function');
+        throw tableError('unknown argument given to server.register_function');
     }
   }
   if (name === null) {
-    throw tableError('redis.register_function must get a function name argument');
+    throw tableError('server.register_function must get a function name argument');
   }
   if (callback === null) {
-    throw tableError('redis.register_function must get a callback argument');
+    throw tableError('server.register_function must get a callback argument');
   }
   return { name, description, flags, run: callback, isSlow: false };
 }
@@ -105,13 +107,13 @@ function namedArguments(table: LuaValue): LibraryFunction {
 function textArgument(name: string, value: LuaValue): string {
   const text = toText(value);
   if (text !== null) return text;
-  throw tableError(`${name} argument given to redis.register_function must be a string`);
+  throw tableError(`${name} argument given to server.register_function must be a string`);
 }
 
 function flagsArgument(value: LuaValue): number {
   if (!(value instanceof LuaTable)) {
     throw tableError(
-      'flags argument to redis.register_function must be a table representing function flags',
+      'flags argument to server.register_function must be a table representing function flags',
     );
   }
   let flags = 0;
