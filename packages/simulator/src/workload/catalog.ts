@@ -12,7 +12,12 @@ const TABLE = new CommandTable(COMMANDS);
 const BY_NAME: ReadonlyMap<string, Command> = new Map(TABLE.all.map((one) => [one.fullName, one]));
 
 /** Commands with keys that mean something else in a cluster than on a plain server. */
-const OF_OTHER_SERVERS: ReadonlySet<string> = new Set(['move', 'migrate', 'restore-asking']);
+const OF_OTHER_SERVERS: ReadonlySet<string> = new Set([
+  'move',
+  'migrate',
+  'restore-asking',
+  'clusterscan',
+]);
 
 export const DATA_COMMANDS: readonly Command[] = TABLE.all.filter((command) => {
   const { keys, flags, facts, fullName } = command;
