@@ -446,7 +446,7 @@ export class RdbReader {
     const hasChecksum = end > at + 1;
     const isDisabled = hasChecksum && NO_CHECKSUM.every((zero, i) => bytes[at + 1 + i] === zero);
     if (hasChecksum && !isDisabled && !this.#crc.equals(bytes, at + 1)) {
-      this.#fail('CHECKSUM_MISMATCH', 'the checksum does not match the content');
+      this.#fail('CHECKSUM_MISMATCH', 'CRC error: the checksum does not match the content');
     }
     this.#crc.release();
     this.#input.settle(end);

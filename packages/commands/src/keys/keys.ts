@@ -71,6 +71,7 @@ export function flushallCommand(
   if (!isFlushForm(context, args)) return;
   context.server.keyEvents.flushed(-1);
   for (const database of context.server.databases) database.clear();
+  context.server.ports.persistence?.flushed?.();
   context.dirty = true;
   reply.simple('OK');
 }

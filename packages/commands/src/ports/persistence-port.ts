@@ -47,6 +47,8 @@ export interface PersistencePort {
   saveInBackground(schedule: boolean): 'started' | 'scheduled' | 'inProgress' | 'failed';
   /** BGSAVE CANCEL. Returns which save was given up. The old file stays. */
   cancelBackgroundSave?(): 'running' | 'scheduled' | 'none';
+  /** FLUSHALL has run. */
+  flushed?(): void;
   /** The whole data file, for DEBUG RELOAD NOSAVE; null if there is none. Throws if it cannot be read. */
   readFile?(): Uint8Array | null;
 }

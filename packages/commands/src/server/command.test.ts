@@ -23,6 +23,8 @@ const LATER = new Set(
 );
 /** Commands whose arguments differ from those of 7.0.15 by more than added options. Their words are compared with the newer servers. */
 const RESHAPED = [
+  'script',
+  'script|debug',
   'cluster',
   'cluster|replicate',
   'shutdown',

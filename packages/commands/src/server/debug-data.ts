@@ -103,7 +103,10 @@ export function debugObject(context: CommandContext, args: Arguments, reply: Rep
   database.touchOnFind = false;
   // Tests use it to see that an expired key is still stored.
   context.server.keyspace.expiredKeys = 'keep';
-  const found = database.find(slotOf(context, key), key, 0, key.length, nowMs);
+  // Also a key that has expired and is not deleted yet.
+  const found = context.withExpired('keep', () =>
+    database.find(slotOf(context, key), key, 0, key.length, nowMs),
+  );
   database.touchOnFind = touchOnFind;
   if (!found) {
     context.error(NO_SUCH_KEY);

@@ -364,6 +364,13 @@ export class Persistence implements PersistencePort {
     return 'scheduled';
   }
 
+  /** A restart must not bring the deleted keys back: a save of them is given up, and with `save` rules a new one follows. */
+  flushed(): void {
+    if (this.isLoading) return;
+    if (this.#save?.isInBackground) this.#save.isCancelled = true;
+    this.#isScheduled ||= this.#rules.exist;
+  }
+
   readFile(): Uint8Array | null {
     return this.#parts.host.files.read(this.#parts.path());
   }

@@ -30,3 +30,13 @@ it('key-load-delay keeps a server loading', () => {
   node.time.advance(200);
   expect(node.run('DBSIZE')).toBe(':10\r\n');
 });
+
+it('FLUSHALL cancels a save, and with save rules the keys do not come back', () => {
+  const node = LoneServer.running({ config: `${config}\nsave 3600 1000` });
+  node.run('DEBUG POPULATE 10\r\nSAVE\r\nCONFIG SET rdb-key-save-delay 1000000\r\nBGSAVE');
+  node.time.advance(1000);
+  expect(node.run('FLUSHALL')).toBe('+OK\r\n');
+  node.time.advance(1000);
+  expect(node.run('INFO persistence')).toContain('rdb_changes_since_last_save:0');
+  expect(LoneServer.running({ after: node }).run('DBSIZE')).toBe(':0\r\n');
+});
