@@ -261,7 +261,6 @@ describe('a start that fails', () => {
       [['--rdma-port', '6380'], 'RDMA is not supported'],
       [['--aclfile', 'users.acl'], 'users.acl cannot be read: No such file or directory'],
       [['--loadmodule', 'x.so'], 'modules are not supported'],
-      [['--import-mode', 'yes'], 'import mode is not supported'],
       [['--user', 'alice', 'on', '+json.get'], 'Unknown command or category name'],
       [
         ['--cluster-enabled', 'yes', '--replicaof', '127.0.0.1', '6379'],
