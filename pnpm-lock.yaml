@@ -212,6 +212,9 @@ importers:
       '@slotmesh/aof':
         specifier: workspace:^
         version: link:../../packages/aof
+      '@slotmesh/certificates':
+        specifier: workspace:^
+        version: link:../../packages/certificates
       '@slotmesh/cluster':
         specifier: workspace:^
         version: link:../cluster
@@ -382,6 +385,9 @@ importers:
 
   packages/connect:
     dependencies:
+      '@slotmesh/conf-file':
+        specifier: workspace:^
+        version: link:../conf-file
       '@slotmesh/io':
         specifier: workspace:^
         version: link:../io

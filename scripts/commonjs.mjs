@@ -13,8 +13,9 @@
 // several times faster.
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
+import { licences } from './bundle/licences.mjs';
 
 const OUTPUT = 'dist/commonjs';
 
@@ -45,12 +46,16 @@ async function bundle(input, file, withDependencies) {
   const build = await rolldown({
     input,
     platform: 'node',
+    plugins: [licences()],
     external: withDependencies ? [] : dependencies,
     // Our modules do nothing when they are loaded, so those that are not used can be left out.
     treeshake: { moduleSideEffects: false },
   });
   await build.write({
-    file,
+    dir: dirname(file),
+    entryFileNames: basename(file),
+    // What `import()` loads stays a file of its own.
+    chunkFileNames: '[name].js',
     format: 'cjs',
     minify: withDependencies && {
       mangle: false,

@@ -2,6 +2,7 @@
 // from the modules. Programs that import this package get the modules.
 
 import { defineConfig } from 'rolldown';
+import { licences } from '../../scripts/bundle/licences.mjs';
 import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
 
 export default defineConfig({
@@ -12,7 +13,7 @@ export default defineConfig({
     testing: 'dist/testing/index.js',
   },
   platform: 'node',
-  plugins: [plainFields()],
+  plugins: [plainFields(), licences()],
   // Our modules do nothing when they are loaded, so those that are not used can be left out.
   treeshake: { moduleSideEffects: false },
   output: {

@@ -118,7 +118,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     'certificates',
     { imports: [], pure: false, outside: ['@peculiar/asn1-schema', '@peculiar/asn1-x509'] },
   ],
-  ['connect', outside('resp', 'io')],
+  ['connect', outside('resp', 'conf-file', 'io')],
   [
     'apps/node',
     outside('crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io', 'connect', 'conf-file'),
@@ -137,6 +137,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'proxy-core',
       'memory-host',
       'io',
+      'certificates',
       'connect',
       'apps/node',
       'apps/cluster',

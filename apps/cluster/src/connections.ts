@@ -1,7 +1,7 @@
 // Connections to the nodes of a cluster, and what runs a coordinator's tasks over them.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { ConnectionError, ServerConnection } from '@slotmesh/connect';
+import { ConnectionError, ServerConnection, type TlsClient } from '@slotmesh/connect';
 import {
   type ClusterAnswer,
   type ClusterReply,
@@ -19,9 +19,12 @@ type Command = readonly CommandArgument[];
 export class NodeConnections {
   /** AUTH with its arguments. Null if the nodes have no password. */
   readonly #login: Command | null;
+  readonly #tls: TlsClient | undefined;
   readonly #connections = new Map<string, ServerConnection>();
 
-  constructor(login: Command | null) {
+  /** `tls` comes from `createTlsClient` of `@slotmesh/connect`. */
+  constructor(login: Command | null, tls?: TlsClient) {
+    this.#tls = tls;
     this.#login = login;
   }
 
@@ -89,7 +92,7 @@ export class NodeConnections {
     const known = this.#connections.get(name);
     if (known?.isOpen) return known;
     const login = this.#login === null ? [] : [this.#login];
-    const connection = await ServerConnection.open(address, login, timeoutMs);
+    const connection = await ServerConnection.open(address, login, timeoutMs, this.#tls);
     this.#connections.set(name, connection);
     return connection;
   }

@@ -66,7 +66,7 @@ export async function execute(
 
 async function run(options: ToolOptions, output: ToolOutput): Promise<number> {
   const { command, coordinator } = options;
-  const runner = new TaskRunner(loginCommands(coordinator.credentials ?? {}));
+  const runner = new TaskRunner(loginCommands(coordinator.credentials ?? {}), options.tls);
   const admin = new ClusterAdmin({
     ...coordinator,
     onProgress: reporter(output),

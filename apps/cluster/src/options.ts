@@ -3,10 +3,12 @@
 import {
   type Address,
   CONNECTION_FLAGS,
+  createTlsClient,
   type FlagValues,
   formatAddress,
   parseFlags,
   readDestination,
+  type TlsClient,
   withoutPassword,
 } from '@slotmesh/connect';
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
@@ -156,6 +158,7 @@ export interface ToolOptions {
   readonly isDryRun: boolean;
   readonly isConfirmed: boolean;
   readonly isJson: boolean;
+  readonly tls?: TlsClient;
   readonly coordinator: CoordinatorOptions;
 }
 
@@ -179,7 +182,7 @@ export async function parseToolOptions(
   }
   requireOwnFlags(name, values);
   const { addressWords, operands } = splitWords(name, form, words, values);
-  const { addresses, login } = readDestination(values, addressWords, environment);
+  const { addresses, login, tls } = readDestination(values, addressWords, environment);
   if (login.database) throw new UsageError(`${name} concerns whole nodes: leave out the database`);
   const seconds = numberOf(values, 'time-limit');
   return {
@@ -187,6 +190,7 @@ export async function parseToolOptions(
     isDryRun: values['dry-run'] ?? false,
     isConfirmed: (values.yes || form.isUnasked) ?? false,
     isJson: values.json ?? false,
+    ...given('tls', createTlsClient(tls, addresses)),
     coordinator: {
       seeds: form.addresses === 'many' ? addresses : addresses.slice(0, 1),
       replaceKeys: values['replace-keys'] ?? false,

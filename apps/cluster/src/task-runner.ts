@@ -1,6 +1,6 @@
 // Runs the tasks of a `ClusterAdmin`: commands on the shared connections, and each download on one of its own.
 
-import { ConnectionError, ServerConnection } from '@slotmesh/connect';
+import { ConnectionError, ServerConnection, type TlsClient } from '@slotmesh/connect';
 import {
   type AdminTask,
   type ClusterAnswer,
@@ -14,13 +14,15 @@ import { NodeConnections } from './connections.ts';
 
 export class TaskRunner {
   readonly #login: readonly string[][];
+  readonly #tls: TlsClient | undefined;
   readonly #connections: NodeConnections;
   readonly #downloads = new Set<ServerConnection>();
 
   /** `login`: AUTH with its arguments, or nothing. */
-  constructor(login: readonly string[][]) {
+  constructor(login: readonly string[][], tls?: TlsClient) {
+    this.#tls = tls;
     this.#login = login;
-    this.#connections = new NodeConnections(login[0] ?? null);
+    this.#connections = new NodeConnections(login[0] ?? null, tls);
   }
 
   async run<T>(task: AdminTask<T>): Promise<T> {
@@ -45,7 +47,7 @@ export class TaskRunner {
   async #download(download: Download): Promise<ClusterReply> {
     const { address, greeting, command, timeoutMs } = download;
     try {
-      const connection = await ServerConnection.open(address, this.#login, timeoutMs);
+      const connection = await ServerConnection.open(address, this.#login, timeoutMs, this.#tls);
       this.#downloads.add(connection);
       for (const one of greeting) await connection.call(one, timeoutMs);
       connection.send([command]);

@@ -68,7 +68,7 @@ all:
   --yes                      do not ask before the start
   --json                     one JSON object per line
   --time-limit SECONDS       stop after this time, as after Ctrl-C
-connection, also of MIGRATE:
+connection; MIGRATE gets the same login:
 ${CONNECTION_HELP}
 Ctrl-C stops after the current step or batch of keys, and leaves no slot open. A second Ctrl-C ends at once.
 

@@ -4,7 +4,7 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { formatAddress, OptionError } from '@slotmesh/connect';
+import { createTlsClient, formatAddress, OptionError, type TlsSettings } from '@slotmesh/connect';
 import { ListenError } from '@slotmesh/io';
 import type { Observer, ObserverOptions } from '@slotmesh/observer';
 import { Guard, isLoopback } from './guard.ts';
@@ -24,6 +24,8 @@ export interface DashboardOptions extends Omit<ObserverOptions, 'host'> {
   readonly password?: string;
   /** The names by which browsers reach the dashboard, beside `bind`, `localhost` and IP addresses. */
   readonly allowedHosts?: readonly string[];
+  /** For the connections to the nodes. The page itself has no TLS. */
+  readonly tls?: TlsSettings;
   /** Called with an error that is a bug. It ends one request or one poll, and never the process. Prints it by default. */
   readonly onError?: (error: unknown) => void;
 }
@@ -41,7 +43,7 @@ export interface Dashboard {
 
 /**
  * Starts a dashboard. It contacts no node before the first request.
- * @throws ListenError; OptionError if `bind` needs a password
+ * @throws ListenError; OptionError if `bind` needs a password, or a file of `tls` is wrong
  */
 export async function startDashboard(options: DashboardOptions): Promise<Dashboard> {
   const { bind = '127.0.0.1', password = '', allowedHosts = [], onError = console.error } = options;
@@ -54,12 +56,13 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
   if (password === '' && !isLoopback(address)) {
     throw new OptionError(`other machines can reach ${bind}, so the dashboard needs a password`);
   }
+  const tls = createTlsClient(options.tls, options.seeds);
 
   // Every local cluster has a dashboard, and most are never opened. So the observer's code is loaded at the first request.
   let loaded: Promise<Observer> | null = null;
   const observer = (): Promise<Observer> => {
     loaded ??= import('@slotmesh/observer').then(({ createObserver }) =>
-      createObserver({ ...options, host: nodeHost(onError) }),
+      createObserver({ ...options, host: nodeHost(onError, tls) }),
     );
     return loaded;
   };

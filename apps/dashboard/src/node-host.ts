@@ -1,10 +1,10 @@
 // The clocks and sockets of Node.js, for an observer.
 
-import { openSocket } from '@slotmesh/connect';
+import { openSocket, type TlsClient } from '@slotmesh/connect';
 import type { ObserverHost } from '@slotmesh/observer';
 
 /** The dashboard of a local cluster shares the launcher's process, so an exception must not leave a callback. */
-export function nodeHost(onError: (error: unknown) => void): ObserverHost {
+export function nodeHost(onError: (error: unknown) => void, tls?: TlsClient): ObserverHost {
   const guarded =
     <Args extends unknown[]>(callback: (...args: Args) => void) =>
     (...args: Args): void => {
@@ -25,7 +25,7 @@ export function nodeHost(onError: (error: unknown) => void): ObserverHost {
     },
     network: {
       connect: (target, { onData, onClosed }) =>
-        openSocket(target, { onData: guarded(onData), onClosed: guarded(onClosed) }),
+        openSocket(target, { onData: guarded(onData), onClosed: guarded(onClosed) }, tls),
     },
   };
 }

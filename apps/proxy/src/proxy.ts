@@ -11,12 +11,14 @@ import {
 } from '@slotmesh/io';
 import { refuseClient } from '@slotmesh/proxy-core';
 import { resolveBind } from './host/resolve-bind.ts';
+import { loadTls } from './host/tls.ts';
 import { createLog } from './log.ts';
 import {
   changeSettings,
-  DEFAULT_SETTINGS,
+  checkSettings,
+  NO_PORT,
   type ProxySettings,
-  SettingsError,
+  withDefaults,
 } from './settings/settings.ts';
 import { LocalWorker } from './workers/local-worker.ts';
 import type { WorkerGroup } from './workers/worker-group.ts';
@@ -27,16 +29,20 @@ export class RedisProxy {
   settings: ProxySettings;
   readonly log: Logger;
   readonly #workers: WorkerGroup;
-  #listeners: Listener[] = [];
+  readonly #listeners: Listener[] = [];
+  #port: number | null = null;
+  #tlsPort: number | null = null;
   #lastId = 0;
   readonly #status: StatusServer;
   #statusListener: Listener | null = null;
   #isStopping = false;
 
   private constructor(settings: ProxySettings) {
+    checkSettings(settings);
+    const tls = loadTls(settings);
     this.settings = settings;
     this.log = createLog(() => this.settings);
-    const options = { settings, log: this.log, nodeId: randomBytes(20).toString('hex') };
+    const options = { settings, tls, log: this.log, nodeId: randomBytes(20).toString('hex') };
     this.#workers = settings.workers > 1 ? new WorkerProcesses(options) : new LocalWorker(options);
     this.#status = new StatusServer({
       metrics: async () => (await this.#workers.report()).metrics,
@@ -52,8 +58,7 @@ export class RedisProxy {
    * taken, or with a WorkerError.
    */
   static async start(settings: Partial<ProxySettings>): Promise<RedisProxy> {
-    const proxy = new RedisProxy({ ...DEFAULT_SETTINGS, ...settings });
-    if (proxy.settings.cluster.length === 0) throw new SettingsError('cluster has no address');
+    const proxy = new RedisProxy(withDefaults(settings));
     try {
       await proxy.#open();
     } catch (error) {
@@ -63,9 +68,14 @@ export class RedisProxy {
     return proxy;
   }
 
-  /** The port for clients. */
+  /** The port for clients; the TLS port if there is no other. */
   get port(): number {
-    return this.#listeners[0].port;
+    return this.#port ?? this.#tlsPort ?? NO_PORT;
+  }
+
+  /** Null without the setting `tlsPort`. */
+  get tlsPort(): number | null {
+    return this.#tlsPort;
   }
 
   get clientCount(): number {
@@ -73,19 +83,30 @@ export class RedisProxy {
   }
 
   async #open(): Promise<void> {
-    const { bind, metricsPort } = this.settings;
+    const { bind, metricsPort, port, tlsPort } = this.settings;
     const addresses = await resolveBind(bind);
     if (metricsPort !== 0) {
       const place = { host: addresses[0], port: metricsPort };
       this.#statusListener = listenForSockets(place, (socket) => this.#status.accept(socket));
     }
-    for (const host of addresses) {
-      // All addresses have the same port, also if any free one is taken.
-      const port = this.#listeners[0]?.port ?? this.settings.port;
-      this.#listeners.push(listenForSockets({ host, port }, (socket) => this.#accept(socket)));
-    }
+    if (port !== NO_PORT) this.#port = this.#listen(addresses, port, false);
+    if (tlsPort !== undefined) this.#tlsPort = this.#listen(addresses, tlsPort, true);
     await this.#workers.start(this.port);
-    this.log.notice(`Ready to accept connections on port ${this.port}`);
+    const secure = this.#port === null ? ' with TLS' : `, and with TLS on port ${this.#tlsPort}`;
+    this.log.notice(
+      `Ready to accept connections on port ${this.port}${this.#tlsPort === null ? '' : secure}`,
+    );
+  }
+
+  /** Returns the port. All addresses have the same one, also if any free one is taken. */
+  #listen(addresses: readonly string[], wanted: number, isTls: boolean): number {
+    let port = wanted;
+    for (const host of addresses) {
+      const listener = listenForSockets({ host, port }, (socket) => this.#accept(socket, isTls));
+      this.#listeners.push(listener);
+      port = listener.port;
+    }
+    return port;
   }
 
   async #notReadyReason(): Promise<string | null> {
@@ -93,16 +114,24 @@ export class RedisProxy {
     return (await this.#workers.report()).isReady ? null : 'no primary of the cluster is known';
   }
 
-  #accept(socket: Socket): void {
-    if (this.clientCount < this.settings.maxClients) this.#workers.accept(++this.#lastId, socket);
-    else Connection.accepted(socket, refuseClient);
+  #accept(socket: Socket, isTls: boolean): void {
+    if (this.clientCount < this.settings.maxClients) {
+      this.#workers.accept({ id: ++this.#lastId, isTls }, socket);
+    } else if (isTls) {
+      // The error would cost a handshake.
+      socket.destroy();
+    } else Connection.accepted(socket, refuseClient);
   }
 
-  /** Takes over the settings that can change while the proxy runs, and logs which cannot. */
+  /**
+   * Takes over the settings that can change while the proxy runs, and logs which cannot. Reads the certificates again: new connections
+   * use them. Throws a SettingsError, and changes nothing then.
+   */
   reload(wanted: ProxySettings): void {
     const { settings, ignored } = changeSettings(this.settings, wanted);
+    checkSettings(settings);
+    this.#workers.changeSetup({ settings, tls: loadTls(settings) });
     this.settings = settings;
-    this.#workers.changeSettings(settings);
     this.log.notice('The settings were loaded again');
     if (ignored.length > 0) this.log.warning(`Only a restart changes ${ignored.join(', ')}`);
   }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { NODE_HOST } from '../src/host/node-host.ts';
+import { nodeHost } from '../src/host/node-host.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -8,7 +8,7 @@ afterEach(() => void vi.useRealTimers());
 
 it('waits for longer than one timer of Node.js can', () => {
   const task = vi.fn();
-  NODE_HOST.time.after(60 * DAY_MS, task);
+  nodeHost(() => undefined).time.after(60 * DAY_MS, task);
   vi.advanceTimersByTime(60 * DAY_MS - 1);
   expect(task).not.toHaveBeenCalled();
   vi.advanceTimersByTime(1);
@@ -16,7 +16,7 @@ it('waits for longer than one timer of Node.js can', () => {
 });
 
 it('can cancel such a wait at any time', () => {
-  const timer = NODE_HOST.time.after(Number.POSITIVE_INFINITY, () => undefined);
+  const timer = nodeHost(() => undefined).time.after(Number.POSITIVE_INFINITY, () => undefined);
   vi.advanceTimersByTime(60 * DAY_MS);
   expect(vi.getTimerCount()).toBe(1);
   timer.cancel();

@@ -1,5 +1,6 @@
 // What the proxy relies on in Redis and Valkey to run a command once, and to answer for the whole cluster.
 
+import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
@@ -12,7 +13,7 @@ import {
 import { eventually } from '../../node/test/interop/support/wait.ts';
 import type { RedisProxy } from '../src/index.ts';
 import { startProxy } from './support/proxied-cluster.ts';
-import { RawClient } from './support/raw-client.ts';
+import { RawClient, stringsIn } from './support/raw-client.ts';
 
 /** The second of two primaries has the key `a`. */
 const SLOT = 15_495;
@@ -112,6 +113,42 @@ function testNodes(kind: ServerKind): void {
       const command = kind.name.includes('Valkey') ? 'LATENCY LATEST' : 'HOTKEYS GET';
       expect(await client.call(command)).toContain('is meant for a single node');
     });
+
+  if (kind.name.includes('Valkey'))
+    it('answers SCRIPT SHOW, FLUSHSLOT and CLUSTERSCAN for the whole cluster', async () => {
+      const client = await connect();
+      await client.call('EVAL "return 7" 1 a');
+      const sha = createHash('sha1').update('return 7').digest('hex');
+      expect(await client.call(`SCRIPT SHOW ${sha}`)).toBe('$8\r\nreturn 7\r\n');
+      await client.call('MSET {d}s 1 {b}s 1 {c}s 1');
+      expect(await client.call('CLUSTER FLUSHSLOT 3300')).toBe('+OK\r\n');
+      const found: string[] = [];
+      let cursor = '0';
+      do {
+        const [next, ...keys] = stringsIn(
+          await client.call(`CLUSTERSCAN ${cursor} MATCH *s COUNT 1000`),
+        );
+        found.push(...keys);
+        cursor = next;
+      } while (cursor !== '0');
+      expect(found.sort()).toEqual(['{d}s', '{c}s']);
+    });
+
+  it('makes a user on all nodes, and reads its rules to check a split command', async () => {
+    const admin = await connect();
+    const rules = 'on >word ~a +@all -@dangerous "(+mset ~b ~c) +get)"';
+    expect(await admin.call(`ACL SETUSER app ${rules}`)).toBe('+OK\r\n');
+    for (const replica of replicas) expect(await replica.call('ACL', 'USERS')).toHaveLength(2);
+    const client = await connect('app word');
+    expect(await client.call('MSET a 7 b 7')).toContain('-NOPERM');
+    expect(await client.call('GET b')).toBe('$-1\r\n');
+    expect(await client.call('MSET b 1 c) 2')).toBe('+OK\r\n');
+    expect(await client.call('CLIENT LIST')).toContain('-NOPERM');
+    await client.call('GET z');
+    expect(await admin.call('ACL LOG')).toMatch(/\r\nz\r\n.*node\r\n\$\d+\r\n127/s);
+    expect(await admin.call('ACL DELUSER app')).toBe(':1\r\n');
+    await client.closed();
+  });
 
   it('gives a setting to the replicas too', async () => {
     await (await connect()).call('CONFIG SET notify-keyspace-events Ex');

@@ -58,10 +58,7 @@ describe('the command line', () => {
   it.each([
     [[], '--cluster is missing: give the address of a node, such as 127.0.0.1:7000'],
     [['--cluster', 'a'], 'a is not an address: give host:port'],
-    [
-      ['--cluster', 'redis://a/1'],
-      'the proxy uses database 0 of the nodes: leave out the database',
-    ],
+    [['--cluster', 'redis://a/1'], 'the clients of the proxy choose their database: leave it out'],
     [['--cluster', 'a:1', 'redis://:secret@b'], 'unknown argument redis://***@b'],
     [['--node-password-file', '/no/such'], 'the password file /no/such does not exist'],
     [

@@ -68,8 +68,8 @@ describe('the command line', () => {
     ['db:1 --password=', '--password is empty'],
     ['db:1 --password a --password-file b', 'either'],
     ['db:1 --allow-host http://a', 'a host name alone'],
-    ['redis://db/1', 'only database 0'],
-    ['db:1 --tls', 'TLS is not supported'],
+    ['redis://db/1', 'leave out the database'],
+    ['db:1 --insecure', 'needs --tls'],
   ])('refuses %s', (line, message) => {
     expect(() => parse(line)).toThrow(message);
   });

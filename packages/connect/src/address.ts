@@ -15,10 +15,11 @@ export interface Endpoint {
   readonly user?: string;
   readonly password?: string;
   readonly database?: number;
+  /** The scheme is `rediss` or `valkeys`. */
+  readonly tls?: true;
 }
 
 export const DEFAULT_PORT = 6379;
-export const NO_TLS = 'TLS is not supported: use a port without TLS, or a tunnel such as stunnel';
 
 const PORT_MAX = 65_535;
 const SCHEME = /^([a-z][a-z\d+.-]*):\/\//i;
@@ -26,7 +27,7 @@ const HOST_NAME = /^[\p{L}\p{N}_.-]+$/u;
 const URL_FORM = 'redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE]';
 
 /**
- * Parses `host:port`, `[::1]:port`, `/path/of/socket`, or a URL with the scheme `redis`, `valkey` or `unix`.
+ * Parses `host:port`, `[::1]:port`, `/path/of/socket`, or a URL with the scheme `redis`, `rediss`, `valkey`, `valkeys` or `unix`.
  * @throws OptionError
  */
 export function parseEndpoint(text: string): Endpoint {
@@ -86,9 +87,7 @@ function withoutBrackets(host: string): string {
 
 /** No error quotes the URL: in a malformed one, any part may be the password. */
 function parseUrl(scheme: string, rest: string): Endpoint {
-  if (scheme === 'rediss' || scheme === 'valkeys') {
-    throw new OptionError(`${scheme}:// needs TLS. ${NO_TLS}`);
-  }
+  if (scheme === 'rediss' || scheme === 'valkeys') return { ...parseUrl('redis', rest), tls: true };
   if (scheme !== 'redis' && scheme !== 'valkey' && scheme !== 'unix') {
     throw new OptionError(`${scheme}:// is not a scheme for a server: give redis:// or valkey://`);
   }

@@ -13,6 +13,7 @@ import {
 import { OptionError } from './errors.ts';
 import type { FlagValues } from './flags.ts';
 import { readPasswordFile } from './password-file.ts';
+import { TLS_FLAGS, type TlsSettings, tlsOfFlags } from './tls.ts';
 
 type Text<Short = never> = [Short] extends [never]
   ? { readonly type: 'string' }
@@ -31,7 +32,8 @@ export const CONNECTION_FLAGS: {
   readonly 'pass-file': Text;
   readonly c: { readonly type: 'boolean'; readonly short: 'c' };
   readonly 'no-auth-warning': { readonly type: 'boolean' };
-} = {
+} & typeof TLS_FLAGS = {
+  ...TLS_FLAGS,
   host: { type: 'string', short: 'h' },
   port: { type: 'string', short: 'p' },
   socket: { type: 'string', short: 's' },
@@ -50,11 +52,19 @@ export const CONNECTION_FLAGS: {
 export const CONNECTION_HELP: string = `  -h, --host HOST        the server (127.0.0.1)
   -p, --port PORT        its port (6379)
   -s PATH                its unix socket
-  -u URL                 redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE], or valkey://
+  -u URL                 redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS
   --user NAME            user; needs a password
   -a, --pass PASSWORD    password, which ps shows; better in REDISCLI_AUTH or in a file
   --pass-file PATH       file with the password
   -c, --no-auth-warning  accepted as by redis-cli; both are always on
+  --tls                  use TLS, and check the authority and the name of each server's certificate
+  --cacert PATH          the authorities to trust (the public ones); --cacertdir for a folder
+  --cert PATH            own certificate, with --key PATH
+  --sni NAME             the name in the certificates of all nodes
+  --any-name             check only the authority, as redis-cli does
+  --insecure             check nothing
+  --tls-ciphers LIST     for TLS 1.2; --tls-ciphersuites for TLS 1.3
+  --secret-file PATH     the slotmesh-secret-file of the nodes, in place of --tls
 `;
 
 /** The servers that a command line names, and the one login for all of them. */
@@ -62,6 +72,8 @@ export interface Destination {
   /** That of the flags first. Empty if the command line names none. */
   readonly addresses: readonly Address[];
   readonly login: Login;
+  /** For `createTlsClient`. Missing: no TLS. One `rediss://` URL turns it on for all servers. */
+  readonly tls?: TlsSettings;
 }
 
 /**
@@ -89,7 +101,12 @@ export function readDestination(
   if (user !== undefined && password === undefined) throw new OptionError('--user needs --pass');
   const database =
     values.db === undefined ? common(endpoints, 'database') : parseDatabase(values.db);
+  const tls = tlsOfFlags(
+    values,
+    endpoints.some((one) => one.tls),
+  );
   return {
+    ...(tls && { tls }),
     addresses: [...(first === null ? [] : [first]), ...others.map(({ address }) => address)],
     login: { user, password, database },
   };

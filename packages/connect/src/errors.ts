@@ -34,6 +34,27 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
   ['ECONNRESET', 'the server has reset the connection'],
   ['ENOENT', 'the unix socket does not exist; check the path, and that the server runs'],
   ['EACCES', 'permission denied; check the mode of the unix socket'],
+  [
+    'ERR_TLS_CERT_ALTNAME_INVALID',
+    "the server's certificate has another name; give it with --sni, or use --any-name",
+  ],
+  ['CERT_HAS_EXPIRED', "the server's certificate has expired"],
+  ['CERT_NOT_YET_VALID', "the server's certificate is not valid yet; check the clocks"],
+  ['ERR_SSL_WRONG_VERSION_NUMBER', 'this port has no TLS; check the port, or leave out --tls'],
+  ...[
+    ...['SELF_SIGNED_CERT_IN_CHAIN', 'DEPTH_ZERO_SELF_SIGNED_CERT', 'CERT_SIGNATURE_FAILURE'],
+    ...['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY'],
+  ].map(
+    (code) =>
+      [
+        code,
+        "the authority of the server's certificate is unknown; give it with --cacert",
+      ] as const,
+  ),
+  ...['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', 'ERR_SSL_TLSV1_ALERT_UNKNOWN_CA'].map(
+    (code) =>
+      [code, 'the server wants a certificate that it trusts; give --cert and --key'] as const,
+  ),
 ]);
 
 /** The error for a socket that has failed with a code of the OS. */

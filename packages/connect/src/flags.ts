@@ -1,7 +1,6 @@
 // Parses a command line as redis-cli does: the word after a flag is its value, also if it begins with a dash.
 
 import { parseArgs } from 'node:util';
-import { NO_TLS } from './address.ts';
 import { OptionError } from './errors.ts';
 
 /** The options of a program by their long names, as for `parseArgs` of Node.js. */
@@ -20,8 +19,6 @@ export type FlagValues<T extends Flags> = {
       ? string[]
       : string;
 };
-
-const TLS_FLAGS = /^(tls|tls-.*|sni|cacert|cacertdir|cert|key|insecure)$/;
 
 /**
  * Splits `args` into flags and other words. With `endsAtWord` the first other word ends the flags, so that the arguments of a command
@@ -66,7 +63,7 @@ interface FlagToken {
 function checkedValue(token: FlagToken, flags: Flags): string | true {
   const { name, rawName, value, inlineValue } = token;
   if (!Object.hasOwn(flags, name)) {
-    throw new OptionError(TLS_FLAGS.test(name) ? NO_TLS : `Unknown option '${rawName}'`);
+    throw new OptionError(`Unknown option '${rawName}'`);
   }
   if (flags[name].type === 'boolean') {
     if (value === undefined) return true;

@@ -1,6 +1,6 @@
 // A client's connection to one server: opens the socket, logs in, sends commands and reads replies.
 
-import { type CloseReason, Connection, type ConnectionHandler } from '@slotmesh/io';
+import { type CloseReason, Connection, type ConnectionHandler, type TlsClient } from '@slotmesh/io';
 import {
   type CommandArgument,
   encodeCommands,
@@ -19,8 +19,16 @@ const UNREAD_CHUNKS_MAX = 64;
 /** A timer of Node.js with a longer delay fires at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
+const NEEDS_TLS = 'if the port has TLS, give --tls';
+const TLS_REFUSED = 'check that the port has TLS, and accepts this certificate or secret';
+
 /** Opens the socket to a server. Every tool and the proxy connect through this function. */
-export function openSocket({ host, port }: Address, handler: ConnectionHandler): Connection {
+export function openSocket(
+  { host, port }: Address,
+  handler: ConnectionHandler,
+  tls?: TlsClient,
+): Connection {
+  if (tls !== undefined) return Connection.open({ host, port, tls }, handler);
   return Connection.open(port === 0 ? { host: '', port, path: host } : { host, port }, handler);
 }
 
@@ -32,32 +40,38 @@ export class ServerConnection {
   readonly #socket: Connection;
   readonly #decoder = new ReplyDecoder();
   readonly #chunks: Uint8Array[] = [];
+  /** The likely cause if the server says nothing, and closes the connection. Empty once it has answered. */
+  #advice: string;
   #isConnected = false;
   #failure: ConnectionError | null = null;
   #wake: (() => void) | null = null;
 
-  private constructor(address: Address) {
-    this.#socket = openSocket(address, {
+  private constructor(address: Address, tls: TlsClient | undefined) {
+    this.#advice = address.port === 0 ? '' : tls === undefined ? NEEDS_TLS : TLS_REFUSED;
+    const handler: ConnectionHandler = {
       onOpened: () => {
         this.#isConnected = true;
         this.#wake?.();
       },
       onData: (chunk) => {
+        this.#advice = '';
         if (this.#chunks.push(chunk.slice()) === UNREAD_CHUNKS_MAX) this.#socket.pause();
         this.#wake?.();
       },
-      onFinished: () => this.close(),
-      onClosed: (reason) => this.#fail(errorOf(reason)),
-    });
+      onFinished: () => this.#fail(errorOf({ kind: 'ended' }, this.#advice)),
+      onClosed: (reason) => this.#fail(errorOf(reason, this.#advice)),
+    };
+    this.#socket = openSocket(address, handler, tls);
   }
 
-  /** Connects, and sends `login`, which `loginCommands` of `@slotmesh/resp` makes. */
+  /** Connects, and sends `login`, which `loginCommands` of `@slotmesh/resp` makes. `tls` comes from `createTlsClient`. */
   static async open(
     address: Address,
     login: readonly Command[],
     timeoutMs: number,
+    tls?: TlsClient,
   ): Promise<ServerConnection> {
-    const connection = new ServerConnection(address);
+    const connection = new ServerConnection(address, tls);
     while (!connection.#isConnected) await connection.#nextEvent(timeoutMs);
     for (const command of login) {
       const reply = await connection.call(command, timeoutMs);
@@ -111,14 +125,20 @@ export class ServerConnection {
   }
 
   close(): void {
-    this.#fail(errorOf({ kind: 'closed' }));
+    this.#fail(errorOf({ kind: 'closed' }, ''));
   }
 
   async #nextEvent(timeoutMs: number | undefined): Promise<void> {
     if (this.#failure !== null) throw this.#failure;
     const expire = () => {
       const silence = new ConnectionError('TIMEOUT', 'no reply in time');
-      this.#fail(this.#isConnected ? silence : socketError('ETIMEDOUT'));
+      // A plain port takes a handshake for an unfinished command.
+      const noHandshake = new ConnectionError(
+        'TIMEOUT',
+        `no TLS handshake in time; ${TLS_REFUSED}`,
+      );
+      if (this.#isConnected) this.#fail(silence);
+      else this.#fail(this.#socket.remotePort > 0 ? noHandshake : socketError('ETIMEDOUT'));
     };
     const timer =
       timeoutMs === undefined ? undefined : setTimeout(expire, Math.min(timeoutMs, DELAY_MS_MAX));
@@ -136,7 +156,11 @@ export class ServerConnection {
   }
 }
 
-function errorOf(reason: CloseReason): ConnectionError {
-  if (reason.kind === 'failed') return socketError(reason.code);
-  return new ConnectionError('CLOSED', 'the connection was closed');
+function errorOf(reason: CloseReason, advice: string): ConnectionError {
+  const error =
+    reason.kind === 'failed'
+      ? socketError(reason.code)
+      : new ConnectionError('CLOSED', 'the connection was closed');
+  const isUnexplained = advice !== '' && ['CLOSED', 'ECONNRESET'].includes(error.code);
+  return isUnexplained ? new ConnectionError(error.code, `${error.message}; ${advice}`) : error;
 }

@@ -3,6 +3,7 @@
 // start completes an interrupted one, and leaves an existing cluster unchanged, even after failovers.
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { createTlsClient, type TlsSettings } from '@slotmesh/connect';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { RespClient } from './resp-client.ts';
 
@@ -29,6 +30,8 @@ export interface FormOptions {
   readonly replicas?: number;
   /** The password of the default user; empty if the nodes need none. */
   readonly password?: string;
+  /** For nodes whose ports have TLS. */
+  readonly tls?: TlsSettings;
   /** The timeout of the whole operation. */
   readonly timeoutMs: number;
   /** Aborts the operation. */
@@ -53,9 +56,10 @@ export async function formCluster(
   nodes: readonly NodeEndpoint[],
   options: FormOptions,
 ): Promise<FormedNode[]> {
+  const tls = createTlsClient(options.tls, nodes);
   const clients: RespClient[] = [];
   try {
-    for (const node of nodes) clients.push(await RespClient.open(node, options.password));
+    for (const node of nodes) clients.push(await RespClient.open(node, options.password, tls));
     const primaries = nodes.length / (1 + (options.replicas ?? 0));
     for (const [i, client] of clients.entries()) await prepare(client, i, primaries);
     for (const [i, client] of clients.entries()) {

@@ -1,6 +1,6 @@
 // A connection to one node for a few commands. Replies come as text; an error reply rejects.
 
-import { type Address, ServerConnection } from '@slotmesh/connect';
+import { type Address, ServerConnection, type TlsClient } from '@slotmesh/connect';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
 
 const REPLY_TIMEOUT_MS = 10_000;
@@ -12,9 +12,13 @@ export class RespClient {
     this.#connection = connection;
   }
 
-  static async open(address: Address, password: string | undefined): Promise<RespClient> {
+  static async open(
+    address: Address,
+    password: string | undefined,
+    tls?: TlsClient,
+  ): Promise<RespClient> {
     const login = loginCommands({ password });
-    return new RespClient(await ServerConnection.open(address, login, REPLY_TIMEOUT_MS));
+    return new RespClient(await ServerConnection.open(address, login, REPLY_TIMEOUT_MS, tls));
   }
 
   /** Wait for the reply before the next call. */

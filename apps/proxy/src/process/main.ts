@@ -20,6 +20,7 @@ Makes a whole Redis Cluster available on one port, for clients that do not speak
 ${describeSettings()}
 FILE has the same settings, one per line, such as 'port 7777'. The command line overrides it.
 As for redis-cli, -h, -p, -s and -u name a node, and -a, --pass, --pass-file and --user the login there.
+SIGHUP loads the settings and the certificates again.
 `;
 
 /** Runs the program; `args` are those after its name. */

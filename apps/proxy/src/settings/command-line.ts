@@ -4,16 +4,17 @@ import { LineError, settingOf, statementsOf, syntaxAdvice } from '@slotmesh/conf
 import { CONNECTION_FLAGS, parseFlags, readDestination, withoutPassword } from '@slotmesh/connect';
 import {
   asSetting,
-  DEFAULT_SETTINGS,
   type ProxySettings,
   readSetting,
   SettingsError,
   settingsOf,
+  withDefaults,
 } from './settings.ts';
+import { TLS_FLAG_ALIASES } from './tls-settings.ts';
 
 /** The flags of redis-cli, which name a node and the login there. `--port` and `--password` concern the proxy's clients instead. */
 const NODE_FLAG = /^-[hpsuna]|^--(user|pass|pass-file)(=|$)/;
-const NODE_SWITCH = /^(-c|--no-auth-warning|--tls)$/;
+const NODE_SWITCH = /^(-c|--no-auth-warning)$/;
 
 /**
  * Reads `[FILE or URL] [--name value]...`. The command line overrides the file, and both override the passwords of the environment.
@@ -30,13 +31,12 @@ export function parseCommandLine(
   const hasWord = !first.startsWith('-');
   const readWord = () =>
     first.includes('://') ? readSetting('cluster', first) : parseFile(readFile(first));
-  const settings = {
-    ...DEFAULT_SETTINGS,
+  const settings = withDefaults({
     ...settingsOf(readDestination({}, [], environment)),
     password: environment.SLOTMESH_PROXY_PASSWORD ?? '',
     ...(hasWord ? readWord() : {}),
     ...parseOptions(args.slice(hasWord ? 1 : 0)),
-  };
+  });
   if (settings.cluster.length > 0) return settings;
   throw new SettingsError(
     '--cluster is missing: give the address of a node, such as 127.0.0.1:7000',
@@ -55,12 +55,15 @@ function parseOptions(args: readonly string[]): Partial<ProxySettings> {
       if (!hasValue && ++i < args.length) nodeFlags.push(args[i]);
       continue;
     }
-    const [, name, , inline] = /^--([a-z-]+)(=(.*))?$/s.exec(arg) ?? [];
-    if (name === undefined) {
+    const [, flag, , inline] = /^--([a-z-]+)(=(.*))?$/s.exec(arg) ?? [];
+    if (flag === undefined) {
       throw new SettingsError(`unknown argument ${withoutPassword(arg).replace(/=.*/s, '')}`);
     }
-    const value = inline ?? args[++i];
-    if (value === undefined) throw new SettingsError(`--${name} needs a value`);
+    const [name, implied] = TLS_FLAG_ALIASES.get(flag) ?? [flag];
+    if (implied !== undefined && inline !== undefined)
+      throw new SettingsError(`--${flag} takes no value`);
+    const value = implied ?? inline ?? args[++i];
+    if (value === undefined) throw new SettingsError(`--${flag} needs a value`);
     Object.assign(settings, readSetting(name, value));
   }
   const ofFlags = asSetting(() => readNodeFlags(nodeFlags));

@@ -8,10 +8,17 @@ import {
 } from '@slotmesh/connect';
 import type { LogLevel } from '@slotmesh/io';
 import { DEFAULT_PROXY_SETTINGS, type ProxyCoreSettings } from '@slotmesh/proxy-core';
+import { numberOf, oneOf, type Row, SettingsError } from './row.ts';
+import {
+  checkTlsSettings,
+  isChangeableTls,
+  type ProxyTlsSettings,
+  TLS_ROWS,
+} from './tls-settings.ts';
 
 /** All settings of a proxy. */
-export interface ProxySettings extends ProxyCoreSettings {
-  /** Port for clients. 0 takes any free one. */
+export interface ProxySettings extends ProxyCoreSettings, ProxyTlsSettings {
+  /** Port for clients. 0 takes any free one; -1 is none, which is the default with `tlsPort`. */
   readonly port: number;
   /** IP addresses or host names on which clients can connect. */
   readonly bind: readonly string[];
@@ -24,11 +31,7 @@ export interface ProxySettings extends ProxyCoreSettings {
   readonly logLevel: LogLevel;
 }
 
-/** A setting that is wrong. The message is the line to print. */
-export class SettingsError extends Error {
-  override readonly name = 'SettingsError';
-  readonly code = 'SETTINGS';
-}
+export { SettingsError };
 
 export const DEFAULT_SETTINGS: ProxySettings = {
   ...DEFAULT_PROXY_SETTINGS,
@@ -40,10 +43,29 @@ export const DEFAULT_SETTINGS: ProxySettings = {
   logLevel: 'notice',
 };
 
+export const NO_PORT = -1;
+
+/** Adds the defaults. */
+export function withDefaults(given: Partial<ProxySettings>): ProxySettings {
+  return { ...DEFAULT_SETTINGS, ...(given.tlsPort !== undefined && { port: NO_PORT }), ...given };
+}
+
+/** Refuses settings that contradict each other. @throws SettingsError */
+export function checkSettings(settings: ProxySettings): void {
+  if (settings.cluster.length === 0) throw new SettingsError('cluster has no address');
+  if (settings.port === NO_PORT && settings.tlsPort === undefined) {
+    throw new SettingsError('the proxy needs a port or a tls-port');
+  }
+  if (settings.availabilityZone && settings.reads === 'primary') {
+    throw new SettingsError('availability-zone concerns reads from replicas: give --reads too');
+  }
+  checkTlsSettings(settings);
+}
+
 /** Settings that can change while the proxy runs. */
 const CHANGEABLE: readonly (keyof ProxySettings)[] = [
   ...(['password', 'splitWrites', 'maxClients', 'slowLogMs', 'slowLogEntries'] as const),
-  ...(['drainSeconds', 'logLevel'] as const),
+  ...(['nodePassword', 'drainSeconds', 'logLevel'] as const),
 ];
 
 /** The present settings with the changes that are possible, and the names of the others that are different. */
@@ -51,34 +73,26 @@ export function changeSettings(
   present: ProxySettings,
   wanted: ProxySettings,
 ): { readonly settings: ProxySettings; readonly ignored: readonly string[] } {
-  const names = Object.keys(wanted) as (keyof ProxySettings)[];
-  const changes = names
-    .filter((name) => CHANGEABLE.includes(name))
-    .map((name) => [name, wanted[name]]);
+  const names = Object.keys({ ...present, ...wanted }) as (keyof ProxySettings)[];
+  const isChangeable = (name: keyof ProxySettings) =>
+    CHANGEABLE.includes(name) || isChangeableTls(name);
+  const entries = names
+    .map((name) => [name, (isChangeable(name) ? wanted : present)[name]])
+    .filter(([, value]) => value !== undefined);
   const ignored = names.filter(
-    (name) =>
-      !CHANGEABLE.includes(name) && JSON.stringify(present[name]) !== JSON.stringify(wanted[name]),
+    (name) => !isChangeable(name) && JSON.stringify(present[name]) !== JSON.stringify(wanted[name]),
   );
-  return { settings: { ...present, ...Object.fromEntries(changes) }, ignored };
-}
-
-interface Row {
-  readonly name: string;
-  /** What the value looks like. */
-  readonly value: string;
-  readonly help: string;
-  /** @throws SettingsError */
-  readonly read: (text: string, name: string) => Partial<ProxySettings>;
+  return { settings: Object.fromEntries(entries), ignored };
 }
 
 const READ_POLICIES = ['primary', 'preferReplica', 'roundRobin', 'nearest'] as const;
 const LOG_LEVELS = ['debug', 'verbose', 'notice', 'warning'] as const;
 
-const rows: readonly Row[] = [
+const rows: readonly Row<ProxySettings>[] = [
   {
     name: 'cluster',
     value: 'HOST:PORT,...',
-    help: 'nodes of the cluster, also as redis:// URLs; one that answers is enough',
+    help: 'nodes of the cluster, also as redis:// or rediss:// URLs; one that answers is enough',
     read: (text) => clusterOf(text),
   },
   {
@@ -142,6 +156,12 @@ const rows: readonly Row[] = [
     read: (text, name) => ({ reads: oneOf(name, text, READ_POLICIES) }),
   },
   {
+    name: 'availability-zone',
+    value: 'NAME',
+    help: 'zone whose nodes --reads prefers (none)',
+    read: (text) => ({ availabilityZone: text }),
+  },
+  {
     name: 'split-writes',
     value: 'yes|no',
     help: 'whether MSET, DEL and UNLINK may have keys in several slots (yes)',
@@ -150,7 +170,7 @@ const rows: readonly Row[] = [
   {
     name: 'cross-slot',
     value: 'yes|no',
-    help: 'allow MULTI (not atomic), BLPOP and BRPOP over several slots, and SELECT (no)',
+    help: 'allow MULTI (not atomic), BLPOP and BRPOP over several slots; emulate SELECT (no)',
     read: (text, name) => ({ crossSlot: oneOf(name, text, ['yes', 'no']) === 'yes' }),
   },
   {
@@ -213,6 +233,7 @@ const rows: readonly Row[] = [
     help: `${LOG_LEVELS.join(', ')} (notice)`,
     read: (text, name) => ({ logLevel: oneOf(name, text, LOG_LEVELS) }),
   },
+  ...TLS_ROWS,
 ];
 
 /** One line for each setting, for `--help`. */
@@ -239,13 +260,14 @@ export function asSetting<T>(read: () => T): T {
 }
 
 /** The settings for the nodes and the login that flags or URLs name. @throws SettingsError */
-export function settingsOf({ addresses, login }: Destination): Partial<ProxySettings> {
+export function settingsOf({ addresses, login, tls }: Destination): Partial<ProxySettings> {
   const { user, password, database } = login;
   if (database) {
-    throw new SettingsError('the proxy uses database 0 of the nodes: leave out the database');
+    throw new SettingsError('the clients of the proxy choose their database: leave it out');
   }
   return {
     ...(addresses.length > 0 && { cluster: addresses }),
+    ...(tls && { nodeTls: true }),
     ...(user !== undefined && { nodeUser: user }),
     ...(password !== undefined && { nodePassword: password }),
   };
@@ -260,16 +282,4 @@ function clusterOf(text: string): Partial<ProxySettings> {
 /** Commas or spaces separate the entries. */
 function listOf(text: string): string[] {
   return text.match(/[^\s,]+/g) ?? [text];
-}
-
-function numberOf(name: string, text: string, least: number, most: number): number {
-  const value = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN;
-  if (value >= least && value <= most) return value;
-  throw new SettingsError(`${name} must be a number from ${least} to ${most}, not ${text}`);
-}
-
-function oneOf<T extends string>(name: string, text: string, words: readonly T[]): T {
-  const word = words.find((one) => one.toLowerCase() === text.toLowerCase());
-  if (word !== undefined) return word;
-  throw new SettingsError(`${name} must be one of ${words.join(', ')}, not ${text}`);
 }

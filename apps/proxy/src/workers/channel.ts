@@ -2,21 +2,21 @@
 
 import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
-import type { ProxySettings } from '../settings/settings.ts';
+import type { Arrival, Setup } from './worker-group.ts';
 
 /** What the first process tells a worker. */
 export type Order =
   | {
       readonly kind: 'start';
-      readonly settings: ProxySettings;
+      readonly setup: Setup;
       readonly nodeId: string;
       readonly port: number;
     }
   /** Comes with the socket of a client. */
-  | { readonly kind: 'accept'; readonly id: number }
+  | { readonly kind: 'accept'; readonly arrival: Arrival }
   /** Follows it, because a message is lost with its socket if the worker has no file descriptor left. */
   | { readonly kind: 'accepted'; readonly total: number }
-  | { readonly kind: 'changeSettings'; readonly settings: ProxySettings }
+  | { readonly kind: 'changeSetup'; readonly setup: Setup }
   | { readonly kind: 'stop' };
 
 /** What a worker tells the first process. */

@@ -1,26 +1,41 @@
 // The worker of this process: the logic of `@slotmesh/proxy-core` on real sockets.
 
 import type { Socket } from 'node:net';
-import { Connection } from '@slotmesh/io';
+import { Connection, TlsAcceptor, type TlsPeer } from '@slotmesh/io';
 import {
   createProxyCore,
   type Peers,
+  type Connection as ProxyConnection,
   type ProxyCore,
   type ProxyReport,
 } from '@slotmesh/proxy-core';
-import { NODE_HOST } from '../host/node-host.ts';
+import { nodeHost } from '../host/node-host.ts';
+import { type TlsSides, tlsSidesOf, usersOf } from '../host/tls.ts';
 import type { ProxySettings } from '../settings/settings.ts';
-import type { WorkerGroup, WorkerOptions } from './worker-group.ts';
+import type { Arrival, Setup, WorkerGroup, WorkerOptions } from './worker-group.ts';
+
+/** A handshake takes about a millisecond, for which the commands of other clients wait. */
+const HANDSHAKES_PER_TURN = 4;
 
 export class LocalWorker implements WorkerGroup {
   settings: ProxySettings;
   readonly #core: ProxyCore;
+  readonly #handshakes: TlsAcceptor;
+  #tls: TlsSides;
 
   /** Without `peers`, it is the only worker. */
-  constructor({ settings, log, nodeId }: WorkerOptions, peers?: Peers) {
+  constructor({ settings, tls, log, nodeId }: WorkerOptions, peers?: Peers) {
     this.settings = settings;
+    this.#tls = tlsSidesOf(tls, settings);
+    this.#handshakes = new TlsAcceptor({
+      handshakesPerTurn: () => HANDSHAKES_PER_TURN,
+      onFailure(code, address) {
+        log.verbose(`The TLS handshake with ${address} has failed: ${code}`);
+        peers?.clientLeft();
+      },
+    });
     this.#core = createProxyCore({
-      host: NODE_HOST,
+      host: nodeHost(() => this.#tls.client),
       settings,
       log,
       nodeId,
@@ -28,20 +43,27 @@ export class LocalWorker implements WorkerGroup {
     });
   }
 
+  /** Includes those in their handshakes. */
   get clientCount(): number {
-    return this.#core.clientCount;
+    return this.#core.clientCount + this.#handshakes.size;
   }
 
   async start(port: number): Promise<void> {
     this.#core.start(port);
   }
 
-  accept(id: number, socket: Socket): void {
-    Connection.accepted(socket, (connection) => this.#core.accept(connection, id));
+  accept({ id, isTls }: Arrival, socket: Socket): void {
+    const { server } = this.#tls;
+    const serve = (connection: ProxyConnection & { readonly tls: TlsPeer | undefined }) =>
+      this.#core.accept(connection, id, usersOf(connection.tls, this.settings));
+    if (!isTls) Connection.accepted(socket, serve);
+    else if (server === undefined) socket.destroy();
+    else this.#handshakes.accept(socket, { server }, serve);
   }
 
-  changeSettings(settings: ProxySettings): void {
+  changeSetup({ settings, tls }: Setup): void {
     this.settings = settings;
+    this.#tls = tlsSidesOf(tls, settings);
     this.#core.changeSettings(settings);
   }
 
@@ -55,6 +77,7 @@ export class LocalWorker implements WorkerGroup {
   }
 
   stop(): Promise<void> {
+    this.#handshakes.close();
     return new Promise((resolve) => this.#core.stop(resolve));
   }
 }

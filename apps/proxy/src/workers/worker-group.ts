@@ -3,11 +3,24 @@
 import type { Socket } from 'node:net';
 import type { Logger } from '@slotmesh/io';
 import type { ProxyReport } from '@slotmesh/proxy-core';
+import type { TlsMaterials } from '../host/tls.ts';
 import type { ProxySettings } from '../settings/settings.ts';
 
-/** What all workers of a proxy have in common. */
-export interface WorkerOptions {
+/** What SIGHUP loads again. */
+export interface Setup {
   readonly settings: ProxySettings;
+  readonly tls: TlsMaterials;
+}
+
+/** A client that has just connected. */
+export interface Arrival {
+  readonly id: number;
+  /** Whether it has come to the TLS port. Its worker does the handshake. */
+  readonly isTls: boolean;
+}
+
+/** What all workers of a proxy have in common. */
+export interface WorkerOptions extends Setup {
   readonly log: Logger;
   /** The id of the one node that cluster clients see. */
   readonly nodeId: string;
@@ -18,8 +31,8 @@ export interface WorkerGroup {
   /** `port` is where clients connect. Rejects with a {@link WorkerError}. */
   start(port: number): Promise<void>;
   /** Serves a client. Nothing was read from the socket yet. */
-  accept(id: number, socket: Socket): void;
-  changeSettings(settings: ProxySettings): void;
+  accept(arrival: Arrival, socket: Socket): void;
+  changeSetup(setup: Setup): void;
   report(): Promise<ProxyReport>;
   /** Gives the clients `drainSeconds` to leave. Then answers the commands that they have sent, and closes all connections. */
   stop(): Promise<void>;

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { errorCode } from '@slotmesh/io';
 import type { ProxyReport } from '@slotmesh/proxy-core';
 import { Channel, type ChannelHandler, type News, type Order, type Question } from './channel.ts';
+import type { Arrival } from './worker-group.ts';
 
 /** The argument that makes the program a worker. */
 export const WORKER_ARGUMENT = '--worker';
@@ -23,8 +24,8 @@ export class WorkerProcess {
   isStarted = false;
   /** The metrics that it has told last. */
   metrics = '';
-  /** Clients that have not arrived yet, with their ids. */
-  readonly unsent: Map<Socket, number> = new Map();
+  /** Clients that have not reached it yet. */
+  readonly unsent: Map<Socket, Arrival> = new Map();
   readonly #child: ChildProcess;
   readonly #channel: Channel<Order, News>;
   #accepted = 0;
@@ -72,16 +73,16 @@ export class WorkerProcess {
     return this.#told.present + this.#accepted - this.#told.total;
   }
 
-  accept(id: number, socket: Socket): void {
-    this.unsent.set(socket, id);
+  accept(arrival: Arrival, socket: Socket): void {
+    this.unsent.set(socket, arrival);
     const total = ++this.#accepted;
     // Node.js reads from a socket as soon as it arrives. Bytes that come while the worker loads its program would be lost.
-    if (this.isStarted) this.#sendClient(id, socket, total);
-    else void this.started.then(() => this.isStarted && this.#sendClient(id, socket, total));
+    if (this.isStarted) this.#sendClient(arrival, socket, total);
+    else void this.started.then(() => this.isStarted && this.#sendClient(arrival, socket, total));
   }
 
-  #sendClient(id: number, socket: Socket, total: number): void {
-    this.#channel.send({ kind: 'accept', id }, socket);
+  #sendClient(arrival: Arrival, socket: Socket, total: number): void {
+    this.#channel.send({ kind: 'accept', arrival }, socket);
     this.#channel.send({ kind: 'accepted', total }, undefined, () => {
       this.unsent.delete(socket);
       socket.destroy();

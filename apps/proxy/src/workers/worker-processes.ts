@@ -3,9 +3,14 @@
 
 import type { Socket } from 'node:net';
 import { addMetrics, countersOf, type ProxyReport } from '@slotmesh/proxy-core';
-import type { ProxySettings } from '../settings/settings.ts';
 import type { Question } from './channel.ts';
-import { WorkerError, type WorkerGroup, type WorkerOptions } from './worker-group.ts';
+import {
+  type Arrival,
+  type Setup,
+  WorkerError,
+  type WorkerGroup,
+  type WorkerOptions,
+} from './worker-group.ts';
 import { WorkerProcess } from './worker-process.ts';
 
 /** A worker that has ended is replaced after this time. The time doubles when workers end soon after their start. */
@@ -15,7 +20,7 @@ const STABLE_AFTER_MS = 10_000;
 
 export class WorkerProcesses implements WorkerGroup {
   readonly #options: WorkerOptions;
-  #settings: ProxySettings;
+  #setup: Setup;
   #port = 0;
   readonly #workers: Set<WorkerProcess> = new Set();
   /** What the workers that have ended had counted. Without it, the sums would fall. */
@@ -25,7 +30,7 @@ export class WorkerProcesses implements WorkerGroup {
 
   constructor(options: WorkerOptions) {
     this.#options = options;
-    this.#settings = options.settings;
+    this.#setup = { settings: options.settings, tls: options.tls };
   }
 
   get clientCount(): number {
@@ -34,7 +39,7 @@ export class WorkerProcesses implements WorkerGroup {
 
   async start(port: number): Promise<void> {
     this.#port = port;
-    for (let i = 0; i < this.#settings.workers; i++) this.#launch(RESTART_DELAY_MS);
+    for (let i = 0; i < this.#setup.settings.workers; i++) this.#launch(RESTART_DELAY_MS);
     const problems = await Promise.all([...this.#workers].map(({ started }) => started));
     const problem = problems.find((one) => one !== null);
     if (problem !== undefined) throw new WorkerError(`a worker has ended at its start: ${problem}`);
@@ -46,14 +51,14 @@ export class WorkerProcesses implements WorkerGroup {
     const { nodeId, log } = this.#options;
     const startedMs = performance.now();
     const worker: WorkerProcess = new WorkerProcess(
-      { kind: 'start', settings: this.#settings, nodeId, port: this.#port },
+      { kind: 'start', setup: this.#setup, nodeId, port: this.#port },
       (question) => this.#answer(worker, question),
     );
     this.#workers.add(worker);
     void worker.ended.then((reason) => {
       const { clientCount, processId } = worker;
       this.#workers.delete(worker);
-      for (const [socket, id] of worker.unsent) this.accept(id, socket);
+      for (const [socket, arrival] of worker.unsent) this.accept(arrival, socket);
       this.#endedMetrics = countersOf(addMetrics([this.#endedMetrics, worker.metrics]));
       // If it has never started, neither does the proxy.
       if (this.#isStopping || !(worker.isStarted || this.#hasStarted)) return;
@@ -76,7 +81,7 @@ export class WorkerProcesses implements WorkerGroup {
     return replies.filter((reply) => reply !== null);
   }
 
-  accept(id: number, socket: Socket): void {
+  accept(arrival: Arrival, socket: Socket): void {
     const all = [...this.#workers];
     const started = all.filter(({ isStarted }) => isStarted);
     // A worker that is starting keeps clients waiting, but that is better than nothing.
@@ -85,12 +90,12 @@ export class WorkerProcesses implements WorkerGroup {
       (a, b) => a.clientCount - b.clientCount,
     );
     if (worker === undefined) socket.destroy();
-    else worker.accept(id, socket);
+    else worker.accept(arrival, socket);
   }
 
-  changeSettings(settings: ProxySettings): void {
-    this.#settings = settings;
-    for (const worker of this.#workers) worker.send({ kind: 'changeSettings', settings });
+  changeSetup(setup: Setup): void {
+    this.#setup = setup;
+    for (const worker of this.#workers) worker.send({ kind: 'changeSetup', setup });
   }
 
   async report(): Promise<ProxyReport> {

@@ -15,19 +15,19 @@ export function runWorker(): void {
   const channel: Channel<News, Order> = new Channel(process, {
     onMessage(order, socket) {
       if (order.kind === 'start') {
-        const log = createLog(() => worker?.settings ?? order.settings);
-        worker = new LocalWorker({ ...order, log }, peers);
+        const log = createLog(() => worker?.settings ?? order.setup.settings);
+        worker = new LocalWorker({ ...order.setup, nodeId: order.nodeId, log }, peers);
         void worker.start(order.port);
         channel.send({ kind: 'started' });
       } else if (order.kind === 'accept') {
         if (socket === undefined) return;
         total++;
-        worker?.accept(order.id, socket);
+        worker?.accept(order.arrival, socket);
       } else if (order.kind === 'accepted') {
         if (order.total === total) return;
         total = order.total;
         tellClients();
-      } else if (order.kind === 'changeSettings') worker?.changeSettings(order.settings);
+      } else if (order.kind === 'changeSetup') worker?.changeSetup(order.setup);
       else void stop();
     },
     answer: (question) =>

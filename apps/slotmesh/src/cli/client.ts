@@ -1,6 +1,12 @@
 // A client that sends one command at a time, and follows redirections of a cluster.
 
-import { type Address, ConnectionError, formatAddress, ServerConnection } from '@slotmesh/connect';
+import {
+  type Address,
+  ConnectionError,
+  formatAddress,
+  ServerConnection,
+  type TlsClient,
+} from '@slotmesh/connect';
 import {
   type CommandArgument,
   type Login,
@@ -18,10 +24,12 @@ export class CliClient {
   /** Follows AUTH, SELECT and HELLO, so that the next connection has the same state. */
   #login: Login;
   readonly #connectTimeoutMs: number;
+  readonly #tls: TlsClient | undefined;
   #connection: ServerConnection | null = null;
   #isInTransaction = false;
 
-  constructor(address: Address, login: Login, connectTimeoutMs: number) {
+  constructor(address: Address, login: Login, connectTimeoutMs: number, tls?: TlsClient) {
+    this.#tls = tls;
     this.#address = address;
     this.#login = login;
     this.#connectTimeoutMs = connectTimeoutMs;
@@ -89,6 +97,7 @@ export class CliClient {
         this.#address,
         login,
         this.#connectTimeoutMs,
+        this.#tls,
       );
       return this.#connection;
     } catch (error) {

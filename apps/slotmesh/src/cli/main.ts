@@ -38,7 +38,12 @@ class Cli {
 
   constructor(options: CliOptions) {
     this.#options = options;
-    this.#client = new CliClient(options.address, options.login, options.connectTimeoutMs);
+    this.#client = new CliClient(
+      options.address,
+      options.login,
+      options.connectTimeoutMs,
+      options.tls,
+    );
   }
 
   async run(): Promise<void> {

@@ -4,9 +4,11 @@ import {
   type Address,
   CONNECTION_FLAGS,
   CONNECTION_HELP,
+  createTlsClient,
   OptionError,
   parseFlags,
   readDestination,
+  type TlsClient,
 } from '@slotmesh/connect';
 import type { Login } from '@slotmesh/resp';
 import type { Style } from './format.ts';
@@ -85,6 +87,7 @@ export type CliWork =
 export interface CliOptions {
   readonly address: Address;
   readonly login: Login;
+  readonly tls: TlsClient | undefined;
   readonly connectTimeoutMs: number;
   readonly intervalMs: number;
   readonly work: CliWork;
@@ -109,9 +112,11 @@ export function parseCliOptions(
   }
   // A server would quote the URL, with its password, as an unknown command.
   if (/^[a-z]+:\/\//i.test(positionals[0] ?? '')) throw new OptionError('a URL needs -u before it');
-  const { addresses, login } = readDestination(values, [], environment);
+  const { addresses, login, tls } = readDestination(values, [], environment);
+  const address = addresses[0] ?? LOCAL_SERVER;
   return {
-    address: addresses[0] ?? LOCAL_SERVER,
+    address,
+    tls: createTlsClient(tls, [address]),
     login: { ...login, protocol: values[3] ? 3 : 2 },
     connectTimeoutMs: millisecondsOf('-t', values.t ?? CONNECT_SECONDS) || Number.POSITIVE_INFINITY,
     intervalMs: millisecondsOf('-i', values.i ?? '0'),

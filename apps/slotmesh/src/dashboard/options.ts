@@ -54,10 +54,11 @@ export function parseDashboardCommand(
   if (values.help) return null;
   const { port, password, 'password-file': passwordFile, 'node-port': nodePort, ...rest } = values;
   const ofNodes = { ...rest, ...(nodePort !== undefined && { port: nodePort }) };
-  const { addresses, login } = readDestination(ofNodes, positionals, environment);
+  const { addresses, login, tls } = readDestination(ofNodes, positionals, environment);
   if (addresses.length === 0)
     throw new OptionError('give the address of a node, such as 127.0.0.1:7000');
-  if (login.database) throw new OptionError('a cluster has only database 0');
+  if (login.database)
+    throw new OptionError('the dashboard shows whole nodes: leave out the database');
   if (port !== undefined && !(/^\d+$/.test(port) && Number(port) <= PORT_MAX)) {
     throw new OptionError(`--port must be a number from 0 to ${PORT_MAX}, not ${port}`);
   }
@@ -76,6 +77,7 @@ export function parseDashboardCommand(
     port: port === undefined ? null : Number(port),
     options: {
       seeds: addresses,
+      ...(tls && { tls }),
       ...(nodePassword !== undefined && {
         credentials: { ...(user && { user }), password: nodePassword },
       }),

@@ -1,5 +1,5 @@
-// What a local cluster leaves on the disk: one file that says what the cluster is, one folder per node, and the proxy's log.
-// Nothing else is ever deleted.
+// What a local cluster leaves on the disk: one file that says what the cluster is, one folder per node, the proxy's log, and
+// its certificates or its secret. Nothing else is ever deleted.
 
 import {
   accessSync,
@@ -25,6 +25,8 @@ const FILE = 'cluster.json';
 /** {@link FILE} during a reset, which a crash may interrupt. */
 const RESET_FILE = 'cluster.json.reset';
 const PROXY_LOG = 'proxy.log';
+const TLS_FOLDER = 'cluster-tls';
+const SECRET_FILE = 'cluster-secret';
 
 /** What a directory's cluster is. */
 export interface ClusterShape {
@@ -33,6 +35,10 @@ export interface ClusterShape {
   readonly replicas: number;
   /** Of the first node. */
   readonly port: number;
+  readonly tls?: true;
+  readonly secret?: true;
+  /** Missing: 1. */
+  readonly databases?: number;
 }
 
 /** All its nodes. */
@@ -94,8 +100,7 @@ export class DataDirectory {
   }
 
   write(shape: ClusterShape): void {
-    const { primaries, replicas, port } = shape;
-    const text = `${JSON.stringify({ primaries, replicas, port })}\n`;
+    const text = `${JSON.stringify(shape)}\n`;
     try {
       replaceFileSync(join(this.path, FILE), new TextEncoder().encode(text));
     } catch (error) {
@@ -103,7 +108,7 @@ export class DataDirectory {
     }
   }
 
-  /** Deletes the nodes' folders, the file that names them, and the proxy's log. */
+  /** Deletes everything that the cluster has left. */
   reset(): void {
     // From here on the cluster is gone. Half of its nodes could never agree again.
     renameSync(join(this.path, FILE), join(this.path, RESET_FILE));
@@ -117,12 +122,22 @@ export class DataDirectory {
       rmSync(join(this.path, nodeFolder(shape.port + i)), { recursive: true, force: true });
     }
     rmSync(this.proxyLog, { force: true });
+    if (shape.tls) rmSync(this.tlsFolder, { recursive: true, force: true });
+    if (shape.secret) rmSync(this.secretFile, { force: true });
     rmSync(join(this.path, RESET_FILE), { force: true });
   }
 
   /** The path of the proxy's log. */
   get proxyLog(): string {
     return join(this.path, PROXY_LOG);
+  }
+
+  get tlsFolder(): string {
+    return join(this.path, TLS_FOLDER);
+  }
+
+  get secretFile(): string {
+    return join(this.path, SECRET_FILE);
   }
 
   /** Makes a node's folder; gives its path. */
@@ -144,14 +159,15 @@ export class DataDirectory {
 }
 
 function parseShape(text: string): ClusterShape | null {
-  let value: { primaries?: unknown; replicas?: unknown; port?: unknown } | null;
+  let value: Partial<Record<keyof ClusterShape, unknown>> | null;
   try {
     value = JSON.parse(text);
   } catch {
     return null;
   }
   // Clusters without replicas did not always say so.
-  const { primaries, replicas = 0, port } = value ?? {};
-  if (![primaries, replicas, port].every(Number.isInteger)) return null;
-  return { primaries, replicas, port } as ClusterShape;
+  const { primaries, replicas = 0, port, tls, secret, databases } = value ?? {};
+  if (![primaries, replicas, port, databases ?? 1].every(Number.isInteger)) return null;
+  const extras = Object.entries({ tls, secret, databases }).filter(([, one]) => one);
+  return { primaries, replicas, port, ...Object.fromEntries(extras) } as ClusterShape;
 }

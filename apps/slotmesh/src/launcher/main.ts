@@ -22,6 +22,7 @@ import {
   parseLauncherOptions,
   USAGE,
 } from './options.ts';
+import { type Protection, protect } from './protection.ts';
 import type { ProxyOrder } from './proxy-process.ts';
 
 const HOST = '127.0.0.1';
@@ -70,11 +71,15 @@ class Launcher {
     }
     const directory = DataDirectory.open(this.#options.directory);
     try {
-      const formed = await this.#start(directory);
-      const proxyPort = signal.aborted ? null : await this.#startProxy(formed, directory);
-      if (!signal.aborted) await this.#startDashboard(formed);
+      const shape = await this.#prepare(directory);
+      const protection = await protect(shape, directory);
+      const formed = await this.#start(shape, directory, protection);
+      const proxyPort = signal.aborted
+        ? null
+        : await this.#startProxy(formed, directory, protection);
+      if (!signal.aborted) await this.#startDashboard(formed, protection);
       if (!signal.aborted) {
-        this.#print(formed, proxyPort, directory);
+        this.#print(formed, proxyPort, directory, protection);
         await Promise.race([stopped, this.#allEnded()]);
       }
     } catch (error) {
@@ -90,16 +95,30 @@ class Launcher {
     if (signal.aborted) process.stdout.write(`${process.stdout.isTTY ? '\n' : ''}Stopped.\n`);
   }
 
-  async #start(directory: DataDirectory): Promise<FormedNode[]> {
+  /** Decides which cluster starts, and notes it in the directory. */
+  async #prepare(directory: DataDirectory): Promise<ClusterShape> {
     const shape = this.#shape(directory);
-    const nodes = nodeCount(shape);
-    checkNodes(shape.port, nodes);
-    const ports = Array.from({ length: nodes }, (_, i) => shape.port + i);
-    await this.#checkPorts(ports);
+    checkNodes(shape.port, nodeCount(shape));
+    await this.#checkPorts(portsOf(shape));
     directory.write(shape);
-    process.stdout.write(`Starting ${nodes} nodes in ${this.#shown(directory.path)}...\n`);
+    return shape;
+  }
+
+  async #start(
+    shape: ClusterShape,
+    directory: DataDirectory,
+    protection: Protection,
+  ): Promise<FormedNode[]> {
+    const ports = portsOf(shape);
+    process.stdout.write(`Starting ${ports.length} nodes in ${this.#shown(directory.path)}...\n`);
     const program = programOf('@slotmesh/node');
-    this.#nodes = ports.map((port) => new ChildProgram(program, nodeArguments(port, directory)));
+    this.#nodes = ports.map(
+      (port) =>
+        new ChildProgram(program, [
+          ...protection.nodeArguments(port),
+          ...nodeArguments(shape, directory.makeFolder(port)),
+        ]),
+    );
     for (const [i, node] of this.#nodes.entries()) {
       const name = `the node on port ${ports[i]}`;
       await node.ready().catch((error: Error) => {
@@ -110,12 +129,17 @@ class Launcher {
     const endpoints = ports.map((port) => ({ host: HOST, port, busPort: port + BUS_PORT_OFFSET }));
     const { signal } = this.#stop;
     const { replicas } = shape;
-    return formCluster(endpoints, { replicas, timeoutMs: FORM_TIMEOUT_MS, signal });
+    return formCluster(endpoints, {
+      ...protection.ofClient,
+      replicas,
+      timeoutMs: FORM_TIMEOUT_MS,
+      signal,
+    });
   }
 
   /** The cluster to start: the one that is there, or a new one. Throws {@link UsageError} where options contradict it. */
   #shape(directory: DataDirectory): ClusterShape {
-    const { primaries, replicas, port, reset } = this.#options;
+    const { primaries, replicas, port, reset, tls, secret, databases } = this.#options;
     let found = directory.read();
     if (reset && found !== null) {
       directory.reset();
@@ -126,6 +150,9 @@ class Launcher {
         primaries: primaries ?? DEFAULT_PRIMARIES,
         replicas: replicas ?? DEFAULT_REPLICAS,
         port: port ?? DEFAULT_PORT,
+        ...(tls && { tls }),
+        ...(secret && { secret }),
+        ...(databases !== null && { databases }),
       };
     }
     const where = `the cluster in ${this.#shown(directory.path)}`;
@@ -144,7 +171,18 @@ class Launcher {
         `${where} begins at port ${found.port}, not ${port}: give --port ${found.port}, or --reset to start afresh`,
       );
     }
-    return found;
+    const lacking = tls && !found.tls ? '--tls' : secret && !found.secret ? '--secret' : null;
+    if (lacking !== null) {
+      throw new UsageError(
+        `${where} was made without ${lacking}: leave it out, or give --reset to start afresh`,
+      );
+    }
+    if (databases !== null && databases < (found.databases ?? 1)) {
+      throw new UsageError(
+        `${where} has ${found.databases} databases, not ${databases}: give --databases ${found.databases}, or --reset to start afresh`,
+      );
+    }
+    return { ...found, ...(databases !== null && { databases }) };
   }
 
   /** Rejects with a {@link UsageError} if a port that the user has chosen, or that belongs to them, is taken. */
@@ -171,11 +209,13 @@ class Launcher {
   async #startProxy(
     nodes: readonly FormedNode[],
     directory: DataDirectory,
+    { proxySettings }: Protection,
   ): Promise<number | null> {
     const { proxyPort } = this.#options;
     if (proxyPort === 0) return null;
     const order: ProxyOrder = {
       settings: {
+        ...proxySettings,
         cluster: nodes.map(({ port }) => ({ host: HOST, port })),
         logFile: directory.proxyLog,
       },
@@ -198,13 +238,13 @@ class Launcher {
   }
 
   /** As with the proxy, only a port that the user has chosen can stop the launcher. */
-  async #startDashboard(nodes: readonly FormedNode[]): Promise<void> {
+  async #startDashboard(nodes: readonly FormedNode[], { ofClient }: Protection): Promise<void> {
     const { dashboardPort, allowsActions } = this.#options;
     if (dashboardPort === 0) return;
     try {
       const { startOnFreePort } = await import('../dashboard/start.ts');
       const seeds = nodes.map(({ port }) => ({ host: HOST, port }));
-      this.#dashboard = await startOnFreePort({ seeds, allowsActions }, dashboardPort);
+      this.#dashboard = await startOnFreePort({ ...ofClient, seeds, allowsActions }, dashboardPort);
     } catch (error) {
       const message = `the dashboard did not start: ${(error as Error).message}`;
       if (dashboardPort !== null) throw new Error(message);
@@ -228,24 +268,30 @@ class Launcher {
     return relative(this.#from, path) || '.';
   }
 
-  #print(formed: readonly FormedNode[], proxyPort: number | null, directory: DataDirectory): void {
+  #print(
+    formed: readonly FormedNode[],
+    proxyPort: number | null,
+    directory: DataDirectory,
+    protection: Protection,
+  ): void {
+    const { flags, note } = protection.describe((path) => shellWord(this.#shown(path)));
     const rows = formed.map(({ id, port, slots, primaryPort }, i) => [
       String(port),
       String(this.#nodes[i].pid),
       primaryPort === null ? slots : `replica of ${primaryPort}`,
       id,
     ]);
-    const connect = [[`redis-cli -c -p ${formed[0].port}`, 'clients that know clusters']];
+    const connect = [[`redis-cli -c -p ${formed[0].port}${flags}`, 'clients that know clusters']];
     if (proxyPort !== null) {
       rows.push([String(proxyPort), String(this.#proxy?.pid), 'proxy', '']);
       connect.unshift([
-        `redis-cli -p ${proxyPort}`,
+        `redis-cli -p ${proxyPort}${flags}`,
         'every client, also those that know nothing of clusters',
       ]);
     }
     process.stdout.write(
       `${formatRows([['port', 'process', 'serves', 'node id'], ...rows])}\n` +
-        `Connect:\n${formatRows(connect)}\n` +
+        `Connect:\n${formatRows(connect)}\n${note}` +
         (this.#dashboard === null ? '' : `Dashboard: ${this.#dashboard.url}\n`) +
         `Files and logs: ${this.#shown(directory.path)}\n` +
         'The cluster is ready. Ctrl-C stops it.\n',
@@ -257,9 +303,19 @@ function complain(message: string): void {
   process.stderr.write(`slotmesh cluster: ${message}\n`);
 }
 
-function nodeArguments(port: number, directory: DataDirectory): string[] {
+function portsOf(shape: ClusterShape): number[] {
+  return Array.from({ length: nodeCount(shape) }, (_, i) => shape.port + i);
+}
+
+/** A path as a command line can have it. */
+function shellWord(path: string): string {
+  return /^[\w./\\:-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
+}
+
+function nodeArguments({ databases }: ClusterShape, folder: string): string[] {
   return [
-    ...['--port', String(port), '--bind', HOST, '--dir', directory.makeFolder(port)],
+    ...['--bind', HOST, '--dir', folder],
+    ...(databases === undefined ? [] : ['--cluster-databases', String(databases)]),
     ...['--cluster-enabled', 'yes', '--cluster-node-timeout', String(NODE_TIMEOUT_MS)],
     // For the dashboard's heat map.
     ...['--cluster-slot-stats-enabled', 'yes'],

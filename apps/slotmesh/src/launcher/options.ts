@@ -16,6 +16,11 @@ export interface LauncherOptions {
   /** 0 = no dashboard; null = not given: {@link DEFAULT_DASHBOARD_PORT}, or the next free one. */
   readonly dashboardPort: number | null;
   readonly allowsActions: boolean;
+  /** false = not given: as the cluster in the directory has it. */
+  readonly tls: boolean;
+  readonly secret: boolean;
+  /** null = not given: as the cluster in the directory has it, or 1. */
+  readonly databases: number | null;
   /** Absolute. */
   readonly directory: string;
   readonly reset: boolean;
@@ -29,6 +34,7 @@ export const DEFAULT_PROXY_PORT = 7777;
 export const BUS_PORT_OFFSET = 10_000;
 /** More processes than that are no local cluster any more. */
 export const NODES_MAX = 100;
+const DATABASES_MAX = 1024;
 const PORT_MAX = 65_535;
 const NODE_PORT_MAX = PORT_MAX - BUS_PORT_OFFSET;
 
@@ -38,9 +44,10 @@ const WITH_VALUE = [
   '--port',
   '--proxy-port',
   '--dashboard-port',
+  '--databases',
   '--dir',
 ];
-const SWITCHES = ['--allow-actions', '--reset', '--help', '-h'];
+const SWITCHES = ['--allow-actions', '--tls', '--secret', '--reset', '--help', '-h'];
 
 export const USAGE: string = `Usage: slotmesh cluster [options]
 
@@ -53,6 +60,9 @@ Ctrl-C stops them. The next start finds the same cluster again.
   --proxy-port N      port of the proxy (${DEFAULT_PROXY_PORT}, or the next free one); 'no' for no proxy
   --dashboard-port N  port of the dashboard (${DEFAULT_DASHBOARD_PORT}, or the next free one); 'no' for no dashboard
   --allow-actions     lets the dashboard fail over and rebalance
+  --tls               TLS on all ports of the nodes and the proxy, with certificates that are made here
+  --secret            a shared secret, made here, protects the connections between the nodes
+  --databases N       numbered databases (1)
   --dir PATH          where the nodes keep their files (.slotmesh)
   --reset             forgets the cluster in that directory first
 `;
@@ -87,7 +97,15 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
   const allowsActions = flags.has('--allow-actions');
   if (allowsActions && dashboardPort === 0)
     throw new UsageError('--allow-actions needs a dashboard');
+  if (flags.has('--tls') && flags.has('--secret')) {
+    throw new UsageError(
+      'give either --tls or --secret: both protect the connections between the nodes',
+    );
+  }
   return {
+    tls: flags.has('--tls'),
+    secret: flags.has('--secret'),
+    databases: whole('--databases', values.get('--databases'), 1, DATABASES_MAX),
     primaries: whole('--primaries', values.get('--primaries'), 1, NODES_MAX),
     replicas: whole('--replicas', values.get('--replicas'), 0, NODES_MAX - 1),
     port: whole('--port', values.get('--port'), 1, NODE_PORT_MAX),

@@ -13,7 +13,10 @@ export interface ProxyOrder {
 async function start({ settings, ports: [first, last] }: ProxyOrder): Promise<RedisProxy> {
   for (let port = first; ; port++) {
     try {
-      return await RedisProxy.start({ ...settings, port });
+      return await RedisProxy.start({
+        ...settings,
+        [settings.tlsCertFile ? 'tlsPort' : 'port']: port,
+      });
     } catch (error) {
       if (errorCode(error) !== 'EADDRINUSE' || port === last) throw error;
     }

@@ -13,6 +13,8 @@ export interface ServerOptions {
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   /** Keys that exist from the beginning. */
   readonly data?: InitialData;
+  /** Whether the ports speak TLS, with certificates that are made for this start. Default false. */
+  readonly tls?: boolean;
   /** Called with each line that a server logs; those of a cluster begin with the port of the node or proxy. Default: they are dropped. */
   readonly log?: (line: string) => void;
 }
@@ -33,13 +35,19 @@ export type ProxyOptions = Partial<Omit<ProxyCoreSettings, 'cluster' | 'drainSec
 /** A reply as RESP2 has it, with text in place of bytes. */
 export type ReplyValue = string | number | bigint | null | ReplyValue[];
 
+/** What a client needs for the option `tls`, under the names of `tls.connect`. */
+export interface TestTls {
+  /** The authority that has signed the servers' certificate, in PEM. */
+  readonly ca: string;
+}
+
 /** What all servers in a test can do. */
 export interface ServerBase {
   /** `127.0.0.1`. */
   readonly host: string;
   /** The port for clients. It stays the same over kills and restarts. */
   readonly port: number;
-  /** Such as `redis://127.0.0.1:41234`, with the password of `requirepass` if there is one. */
+  /** Such as `redis://127.0.0.1:41234`, or `rediss://` with the option `tls`. It has the password of `requirepass` if there is one. */
   readonly url: string;
   /** `paused`: it stands still. `down`: it was killed, or ended by SHUTDOWN. */
   readonly state: 'running' | 'paused' | 'down';
@@ -62,8 +70,10 @@ export interface ServerBase {
   delay(duration: Duration): void;
 }
 
-/** What can be done with the time of a server or a cluster, and with its end. */
+/** What a server and a cluster have as a whole: their time, their certificates, and their end. */
 export interface Lifetime {
+  /** With the option `tls`: what clients of its ports have to trust. `connect`, `call` and `Connector` need none of it. */
+  readonly tls?: TestTls | undefined;
   /**
    * Lets time pass at once: keys expire, commands time out, failovers happen. Otherwise time passes as it does everywhere. Of a long time only
    * the first and the last seconds pass event by event, so what is due in between happens at the end of it.

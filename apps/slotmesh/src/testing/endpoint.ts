@@ -40,7 +40,7 @@ export class Endpoint {
     this.host = machine.address;
     this.port = machine.port;
     const login = password === '' ? '' : `:${encodeURIComponent(password)}@`;
-    this.url = `redis://${login}${this.host}:${this.port}`;
+    this.url = `${gateway.tls === undefined ? 'redis' : 'rediss'}://${login}${this.host}:${this.port}`;
     // The socket of the client decides whether the process stays alive.
     gateway.leadTo(() => this.#open().unref());
   }

@@ -4,31 +4,54 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import type { TestTls } from './api.ts';
 
 const LOOPBACK = '127.0.0.1';
 
+/** TLS for any number of gateways. It ends there: the servers behind them see plain connections. */
+export interface Security {
+  readonly tls: TestTls;
+  /** Returns a function that takes a socket through its handshake. */
+  handshaker(secured: (socket: Socket) => void): (socket: Socket) => void;
+}
+
+/** Undefined if `isWanted` is false. */
+export async function loadSecurity(isWanted: boolean): Promise<Security | undefined> {
+  return isWanted ? (await import('./secure-listener.ts')).createSecurity() : undefined;
+}
+
 export class Gateway {
   readonly port: number;
+  readonly tls: TestTls | undefined;
   readonly #listener: Server;
   readonly #sockets = new Set<Socket>();
   /** Opens a stream to the server. */
   #open: (() => Duplex) | null = null;
 
-  private constructor(listener: Server) {
+  private constructor(listener: Server, security: Security | undefined) {
     this.#listener = listener;
     this.port = (listener.address() as { port: number }).port;
-    listener.on('connection', (socket) => this.#accept(socket));
+    this.tls = security?.tls;
+    // A TLS socket cannot send a reset.
+    const serve =
+      security?.handshaker((socket) => this.#serve(socket, () => socket.destroy())) ??
+      ((socket: Socket) => this.#serve(socket, () => socket.resetAndDestroy()));
+    listener.on('connection', (socket) => {
+      this.#sockets.add(socket.unref());
+      socket.on('close', () => this.#sockets.delete(socket));
+      serve(socket);
+    });
   }
 
   /** Opens a port that the system chooses. */
-  static async listen(): Promise<Gateway> {
+  static async listen(security?: Security): Promise<Gateway> {
     const listener = createServer({ allowHalfOpen: true, noDelay: true });
     listener.unref();
     listener.listen({ host: LOOPBACK, port: 0, exclusive: true });
     await once(listener, 'listening');
     // Out of file descriptors: the system refuses that one connection, and the port stays open.
     listener.on('error', () => undefined);
-    return new Gateway(listener);
+    return new Gateway(listener, security);
   }
 
   /** Says where connections lead to. Until then they are reset. */
@@ -36,27 +59,22 @@ export class Gateway {
     this.#open = open;
   }
 
-  #accept(socket: Socket): void {
-    socket.unref();
+  #serve(socket: Socket, refuse: () => void): void {
     socket.on('error', () => undefined);
     if (this.#open === null) {
-      socket.resetAndDestroy();
+      refuse();
       return;
     }
     const stream = this.#open();
-    this.#sockets.add(socket);
     let isRefused = false;
     stream.on('error', () => {
       isRefused = true;
     });
     stream.on('close', () => {
-      if (isRefused) socket.resetAndDestroy();
+      if (isRefused) refuse();
       else socket.destroySoon();
     });
-    socket.on('close', () => {
-      this.#sockets.delete(socket);
-      stream.destroy();
-    });
+    socket.on('close', () => stream.destroy());
     socket.pipe(stream).pipe(socket);
   }
 

@@ -10,6 +10,7 @@ export type {
   TestNode,
   TestProxy,
   TestServer,
+  TestTls,
 } from './api.ts';
 export type { CommandArgument } from './argument.ts';
 export type { StreamConnector } from './connector.ts';

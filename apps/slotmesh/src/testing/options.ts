@@ -10,7 +10,7 @@ import { checkProxyOptions } from './proxy-options.ts';
 const NODES_MAX = 100;
 /** Each server needs its own value, the cluster needs this one, or a real machine would be needed. */
 const CHOSEN_HERE: ReadonlySet<string> = new Set([
-  ...['port', 'tls-port', 'cluster-port', 'bind', 'unixsocket', 'dir', 'cluster-enabled'],
+  ...['port', 'cluster-port', 'bind', 'unixsocket', 'dir', 'cluster-enabled'],
   ...['replicaof', 'cluster-announce-ip', 'cluster-announce-port', 'cluster-announce-bus-port'],
 ]);
 
@@ -22,13 +22,14 @@ export interface CheckedOptions {
   /** They create the initial data. */
   readonly commands: readonly CreatingCommand[];
   readonly log: (line: string) => void;
+  readonly tls: boolean;
   readonly primaries: number;
   readonly replicas: number;
   /** Null: no proxy. */
   readonly proxy: ProxyOptions | null;
 }
 
-const SERVER_OPTIONS = ['config', 'data', 'log'] satisfies (keyof ServerOptions)[];
+const SERVER_OPTIONS = ['config', 'data', 'log', 'tls'] satisfies (keyof ServerOptions)[];
 const CLUSTER_OPTIONS = [...SERVER_OPTIONS, 'primaries', 'replicas', 'proxy'];
 
 /** Throws a TypeError. `defaults` are directives that the caller may override. */
@@ -60,7 +61,8 @@ function check(
     if (names.includes(name)) continue;
     throw new TypeError(`there is no option ${name}, only ${names.join(', ')}`);
   }
-  const { config = {}, data = {}, log = () => undefined } = options;
+  const { config = {}, data = {}, log = () => undefined, tls = false } = options;
+  if (typeof tls !== 'boolean') throw new TypeError(`tls must be true or false, not ${shown(tls)}`);
   if (typeof log !== 'function') throw new TypeError(`log must be a function, not ${shown(log)}`);
   checkObject('config', config);
   checkObject('data', data);
@@ -70,6 +72,7 @@ function check(
     config: configOf(directives),
     commands: creatingCommands(data),
     log,
+    tls,
     primaries: whole('primaries', options.primaries ?? 3, 1),
     replicas: whole('replicas', options.replicas ?? 1, 0),
     proxy: checkProxyOptions(options.proxy),
@@ -95,6 +98,9 @@ function checkDirectives(config: NonNullable<ServerOptions['config']>): Record<s
   for (const [name, value] of Object.entries(config)) {
     const directive = findDirective(name);
     if (directive === undefined) throw new TypeError(`config: there is no directive ${name}`);
+    if (directive.name.startsWith('tls-')) {
+      throw new TypeError(`config: ${name} cannot be set: give the option tls`);
+    }
     if (CHOSEN_HERE.has(directive.name)) {
       throw new TypeError(`config: ${name} cannot be set, because it is chosen for each server`);
     }

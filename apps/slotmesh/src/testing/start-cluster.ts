@@ -9,6 +9,7 @@ import type {
   TestCluster,
   TestNode,
   TestProxy,
+  TestTls,
 } from './api.ts';
 import { encoded, isArgument } from './argument.ts';
 import { Clockwork } from './clockwork.ts';
@@ -17,7 +18,7 @@ import { ClusterView } from './cluster-view.ts';
 import { connectorOf, type StreamConnector } from './connector.ts';
 import { type Duration, durationMs, shown } from './duration.ts';
 import { TestingError } from './errors.ts';
-import { Gateway } from './gateway.ts';
+import { Gateway, loadSecurity } from './gateway.ts';
 import { type CheckedOptions, checkClusterOptions } from './options.ts';
 import { beginning } from './real-time.ts';
 import { RunningProxy } from './running-proxy.ts';
@@ -37,7 +38,8 @@ export function startCluster(options?: ClusterOptions): Promise<TestCluster>;
 export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
   const checked = checkClusterOptions(options, DEFAULTS);
   const count = checked.primaries * (1 + checked.replicas) + (checked.proxy === null ? 0 : 1);
-  const gateways = await Promise.all(Array.from({ length: count }, () => Gateway.listen()));
+  const security = await loadSecurity(checked.tls);
+  const gateways = await Promise.all(Array.from({ length: count }, () => Gateway.listen(security)));
   let cluster: RunningCluster;
   try {
     cluster = new RunningCluster(checked, gateways);
@@ -58,6 +60,7 @@ class RunningCluster implements TestCluster {
   readonly nodes: readonly ClusterNode[];
   readonly proxy: RunningProxy | null;
   readonly Connector: StreamConnector;
+  readonly tls: TestTls | undefined;
   readonly #servers: MemoryCluster;
   readonly #clockwork: Clockwork;
   readonly #view: ClusterView<ClusterNode>;
@@ -68,6 +71,7 @@ class RunningCluster implements TestCluster {
   constructor(options: CheckedOptions, allGateways: readonly Gateway[]) {
     const { primaries, replicas, directives, config, log, proxy } = options;
     const gateways = allGateways.slice(0, primaries * (1 + replicas));
+    this.tls = gateways[0].tls;
     const ports = gateways.map(({ port }) => port);
     const password = config.text('requirepass');
     const servers = new MemoryCluster({

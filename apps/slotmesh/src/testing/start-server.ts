@@ -1,11 +1,11 @@
 // A single Redis server inside the process of a test.
 
 import { MemoryServers } from '@slotmesh/memory-host';
-import type { ServerOptions, TestServer } from './api.ts';
+import type { ServerOptions, TestServer, TestTls } from './api.ts';
 import { Clockwork } from './clockwork.ts';
 import { connectorOf, type StreamConnector } from './connector.ts';
 import { type Duration, durationMs } from './duration.ts';
-import { Gateway } from './gateway.ts';
+import { Gateway, loadSecurity } from './gateway.ts';
 import { checkServerOptions } from './options.ts';
 import { beginning } from './real-time.ts';
 import { RunningServer, type RunningServerParts } from './running-server.ts';
@@ -15,8 +15,8 @@ import { RunningServer, type RunningServerParts } from './running-server.ts';
  * if an option is wrong.
  */
 export async function startServer(options: ServerOptions = {}): Promise<TestServer> {
-  const { directives, config, commands, log } = checkServerOptions(options, {});
-  const gateway = await Gateway.listen();
+  const { directives, config, commands, log, tls } = checkServerOptions(options, {});
+  const gateway = await Gateway.listen(await loadSecurity(tls));
   const servers = new MemoryServers(1, {
     directives,
     ports: [gateway.port],
@@ -38,10 +38,12 @@ export async function startServer(options: ServerOptions = {}): Promise<TestServ
 
 class LoneServer extends RunningServer implements TestServer {
   readonly Connector: StreamConnector;
+  readonly tls: TestTls | undefined;
   #stopped: Promise<void> | null = null;
 
   constructor(parts: RunningServerParts) {
     super(parts);
+    this.tls = parts.gateway.tls;
     this.Connector = connectorOf(() => this.connect());
   }
 

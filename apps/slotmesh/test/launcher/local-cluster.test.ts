@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import {
   BUS_PORT_OFFSET,
-  freeClusterPort,
   freePort,
   temporaryDirectory,
 } from '../../../../scripts/testing/ports.ts';
@@ -19,19 +18,10 @@ import {
 } from '../../../node/test/interop/support/cluster-view.ts';
 import { isFree } from '../../src/ports.ts';
 import { ask } from '../support/ask.ts';
+import { freePorts } from '../support/free-ports.ts';
 import { endAll, isAlive, Program } from '../support/program.ts';
 
 const HOST = '127.0.0.1';
-
-/** Ports in a row that are free together with their bus ports. */
-async function freePorts(count: number): Promise<number[]> {
-  for (;;) {
-    const first = await freeClusterPort();
-    const ports = Array.from({ length: count }, (_, i) => first + i);
-    const all = ports.slice(1).flatMap((port) => [port, port + BUS_PORT_OFFSET]);
-    if ((await Promise.all(all.map((port) => isFree(port, HOST)))).every(Boolean)) return ports;
-  }
-}
 
 const node = (port: number) => ({
   text: (...args: readonly (string | number)[]) => ask(port, ...args.map(String)),

@@ -26,6 +26,8 @@ export interface TlsClientOptions extends TlsCiphers {
   readonly verify: 'name' | 'chain' | 'none';
   /** The name that is sent (SNI) and checked, in place of the host. */
   readonly servername?: string;
+  /** With `name`: a certificate also passes if it has one of these names or addresses. */
+  readonly otherNames?: readonly string[];
   /** With `chain`: the certificate must be for one of these host names. */
   readonly peerNames?: readonly string[];
 }
@@ -40,7 +42,7 @@ export class TlsClient {
 
   /** @throws a {@link TlsError} */
   static withCertificates(material: TlsMaterial, options: TlsClientOptions): TlsClient {
-    const { verify, servername = '' } = options;
+    const { verify, servername = '', otherNames = [] } = options;
     if (verify === 'chain' && material.ca === undefined) {
       throw new TlsError('an authority (CA certificate) is needed to check the server');
     }
@@ -48,12 +50,17 @@ export class TlsClient {
       hasPeerName(new X509Certificate(raw), options.peerNames)
         ? undefined
         : Object.assign(new Error('the certificate is for another name'), { code: WRONG_NAME });
+    const checkNames: ConnectionOptions['checkServerIdentity'] = (host, certificate) => {
+      const errorFor = (name: string) => nodeTls().checkServerIdentity(name, certificate);
+      const isOther = otherNames.some((name) => errorFor(name) === undefined);
+      return isOther ? undefined : errorFor(servername || host);
+    };
     return new TlsClient({
       secureContext: configuring(() =>
         nodeTls().createSecureContext(contextOptions(material, options)),
       ),
       rejectUnauthorized: verify !== 'none',
-      ...(verify === 'name' ? {} : { checkServerIdentity }),
+      checkServerIdentity: verify === 'name' ? checkNames : checkServerIdentity,
       ...(servername === '' || isIP(servername) !== 0 ? {} : { servername }),
     });
   }

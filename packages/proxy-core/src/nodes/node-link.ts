@@ -312,13 +312,17 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 
   onFinished(): void {
-    // A node closes the connections of a deleted user. If the node has failed, the next connection shows that.
-    if (this.#isReady && this.#greeting.onRefused !== undefined) this.close();
-    else this.#fail('has closed the connection');
+    this.#ended('has closed the connection');
   }
 
   onClosed(reason?: { readonly code?: string }): void {
-    this.#fail(`cannot be reached${reason?.code === undefined ? '' : ` (${reason.code})`}`);
+    this.#ended(`cannot be reached${reason?.code === undefined ? '' : ` (${reason.code})`}`);
+  }
+
+  /** A node closes the connections of a deleted user. If the node has failed instead, the next connection shows that. */
+  #ended(reason: string): void {
+    if (this.#isReady && this.#greeting.onRefused !== undefined) this.close();
+    else this.#fail(reason);
   }
 
   /**

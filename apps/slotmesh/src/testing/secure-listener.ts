@@ -1,0 +1,19 @@
+// TLS for the ports of a test, with an authority of their own. It is loaded only for the option `tls`.
+
+import type { Socket } from 'node:net';
+import { createServer } from 'node:tls';
+import { CertificateAuthority } from '@slotmesh/certificates';
+import type { Security } from './gateway.ts';
+
+export function createSecurity(): Security {
+  const authority = CertificateAuthority.create('slotmesh test authority');
+  const identity = authority.issue({ name: 'server', hosts: ['127.0.0.1', 'localhost'] });
+  return {
+    tls: { ca: authority.cert },
+    handshaker(secured) {
+      const server = createServer(identity, secured);
+      server.on('tlsClientError', (_error, socket) => socket.destroy());
+      return (socket: Socket) => server.emit('connection', socket);
+    },
+  };
+}

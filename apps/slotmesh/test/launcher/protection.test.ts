@@ -1,0 +1,62 @@
+// A local cluster with TLS or a shared secret, and the tools that connect to it.
+
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, expect, it } from 'vitest';
+import { freePort, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { freePorts } from '../support/free-ports.ts';
+import { endAll, Program } from '../support/program.ts';
+
+const directory = temporaryDirectory('slotmesh-protected-');
+afterEach(endAll);
+afterAll(() => directory.remove());
+
+const run = (line: string) => new Program(directory.path, ...line.split(' ')).ended;
+
+async function launch(line: string): Promise<Program> {
+  const launcher = new Program(directory.path, 'cluster', ...line.split(' '));
+  await launcher.printed('The cluster is ready');
+  return launcher;
+}
+
+it('with --tls serves every tool, and keeps its authority over a restart', async () => {
+  const [[port], proxyPort] = [await freePorts(2), await freePort()];
+  const line = `--dir tls --primaries 2 --replicas 0 --port ${port} --proxy-port ${proxyPort}`;
+  const first = await launch(`${line} --tls --databases 2`);
+  const ca = '--cacert tls/cluster-tls/ca.crt';
+  expect(first.stdout).toContain(`redis-cli -p ${proxyPort} --tls ${ca} `);
+  const node = `rediss://localhost:${port}`;
+
+  // The second node owns the key.
+  expect((await run(`cli -u ${node} ${ca} set a 1`)).stdout).toBe('OK\n');
+  expect((await run(`cli -p ${port} ping`)).stderr).toContain('give --tls');
+  expect(
+    (await run(`move ${node} ${ca} --slots 15495 --to 127.0.0.1:${port} --key-by-key --yes`)).code,
+  ).toBe(0);
+  expect((await run(`backup ${node} copy ${ca}`)).code).toBe(0);
+  const dashboard = /^Dashboard: (.*)$/m.exec(first.stdout)?.[1];
+  expect(
+    (await (await fetch(`${dashboard}metrics`)).text()).match(/^redis_up.* 1$/gm),
+  ).toHaveLength(2);
+  await first.end();
+
+  const authority = readFileSync(join(directory.path, 'tls/cluster-tls/ca.crt'), 'utf8');
+  await launch(`${line} --dashboard-port no`);
+  expect(readFileSync(join(directory.path, 'tls/cluster-tls/ca.crt'), 'utf8')).toBe(authority);
+  expect((await run(`restore ${node} copy ${ca} --replace-keys --yes`)).code).toBe(0);
+  expect((await run(`cli -p ${proxyPort} --tls ${ca} get a`)).stdout).toBe('1\n');
+  expect((await run(`cli -p ${proxyPort} --tls ${ca} -n 1 exists a`)).stdout).toBe('0\n');
+}, 300_000);
+
+it('with --secret gives a backup only to a tool that has it', async () => {
+  const [port] = await freePorts(2);
+  const line = `--dir secret --primaries 1 --port ${port} --proxy-port no --dashboard-port no`;
+  const launcher = await launch(`${line} --secret`);
+  const backup = `backup 127.0.0.1:${port}`;
+  expect((await run(`${backup} without`)).code).toBe(1);
+  expect((await run(`${backup} with --secret-file secret/cluster-secret`)).code).toBe(0);
+  await launcher.end();
+  expect((await run(`cluster ${line} --tls`)).stderr).toContain('was made without --tls');
+  await launch(`${line} --replicas 0 --reset`);
+  expect(existsSync(join(directory.path, 'secret/cluster-secret'))).toBe(false);
+}, 300_000);

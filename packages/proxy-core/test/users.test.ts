@@ -1,0 +1,278 @@
+// Clients that log in as users of the nodes, with a password or by a certificate.
+
+import { seededRandom } from '@slotmesh/machine';
+import { MemoryServers } from '@slotmesh/memory-host';
+import { type Reply, ReplyError } from '@slotmesh/resp';
+import { describe, expect, it, vi } from 'vitest';
+import { DEFAULT_PROXY_SETTINGS, type ProxyCoreSettings } from '../src/index.ts';
+import { VirtualClient, VirtualProxy } from './support/virtual-proxy.ts';
+
+const APP = 'on >word ~app:* &news +@all -@dangerous';
+
+/** The keys `app:1`, `app:2` and `other` are in different slots. */
+class Stage extends VirtualProxy {
+  readonly admin: VirtualClient;
+
+  constructor(settings: Partial<ProxyCoreSettings> = {}, replicas = 0) {
+    super({ passLogin: true, ...settings }, { replicas });
+    this.admin = this.logIn('default');
+    expect(say(this.admin, `ACL SETUSER app ${APP}`)).toBe('OK');
+  }
+
+  logIn(user: string, password = 'word'): VirtualClient {
+    const client = this.connect();
+    expect(client.call('AUTH', user, password)).toBe('OK');
+    return client;
+  }
+
+  withCertificate(...names: string[]): VirtualClient {
+    const { core } = this.proxy;
+    const accept = core.accept.bind(core);
+    const spy = vi.spyOn(core, 'accept').mockImplementation((one) => accept(one, undefined, names));
+    const client = this.connect();
+    this.cluster.time.advanceUntil(() => spy.mock.calls.length > 0, 1000);
+    spy.mockRestore();
+    return client;
+  }
+
+  /** Behind the proxy's back. */
+  onNodes(line: string): void {
+    for (const i of this.cluster.nodes.keys()) this.cluster.call(i, ...line.split(' '));
+  }
+
+  closes(client: VirtualClient): boolean {
+    return this.cluster.time.advanceUntil(() => client.isClosed, 3000);
+  }
+}
+
+function shown(reply: Reply): unknown {
+  if (Array.isArray(reply)) return reply.map(shown);
+  return reply instanceof ReplyError ? `-${reply.message}` : reply;
+}
+
+const say = (client: VirtualClient, line: string) => shown(client.call(...line.split(' ')));
+const NOPERM = expect.stringMatching(/^-NOPERM/);
+
+describe.each([
+  ['a password', (stage: Stage) => stage.logIn('app')],
+  ['a certificate', (stage: Stage) => stage.withCertificate('nobody', 'app')],
+])('a user with %s', (_, enter) => {
+  it('gets the replies of one plain server with the same rules, and leaves the same data', () => {
+    const stage = new Stage({ crossSlot: true });
+    const plain = new MemoryServers(1);
+    plain.nodes[0].start(() => undefined);
+    plain.advance(100);
+    const [plainAdmin, theirs] = [0, 1].map(() => new VirtualClient(plain, plain.nodes[0]));
+    say(plainAdmin, `ACL SETUSER app ${APP}`);
+    say(theirs, 'AUTH app word');
+    const ours = enter(stage);
+    const random = seededRandom(1, 2, 3, 4);
+    const pick = <T>(list: readonly T[]): T => list[random.below(list.length)];
+    const keys = ['a', 'b', 'c', 'd'];
+    const lines = [
+      'GET k',
+      'SET k 1',
+      'INCR k',
+      'MGET k k',
+      'MSET k 2 k 3',
+      'DEL k k',
+      'EXISTS k k k',
+    ];
+    lines.push('MULTI', 'EXEC', 'EXEC', 'PING', 'ECHO x', 'PUBLISH k x');
+    const grants = [
+      '~a',
+      '~b',
+      '%R~c',
+      '%W~d',
+      '~[cd]',
+      '&a',
+      '-mset',
+      '-@write',
+      '-ping',
+      '-echo',
+    ];
+    let refused = 0;
+    for (let round = 0; round < 40; round++) {
+      const some = () => grants.filter(() => random.below(3) === 0);
+      const rules = ['reset', 'on', '>word', '+@all', ...some(), `(+@all ${some().join(' ')})`];
+      for (const admin of [stage.admin, plainAdmin]) {
+        expect(admin.call('ACL', 'SETUSER', 'app', ...rules)).toBe('OK');
+      }
+      for (let i = 0; i <= 15; i++) {
+        const line = i === 15 ? 'EXEC' : pick(lines).replace(/\bk\b/g, () => pick(keys));
+        const reply = say(theirs, line);
+        if (String(reply).startsWith('-NOPERM')) refused++;
+        expect([rules, line, say(ours, line)]).toEqual([rules, line, reply]);
+      }
+      expect(stage.admin.call('MGET', ...keys)).toEqual(plainAdmin.call('MGET', ...keys));
+    }
+    expect(refused).toBeGreaterThan(100);
+  });
+
+  it('needs rights for the commands of the proxy, and for those that it replaces', () => {
+    const stage = new Stage({ crossSlot: true });
+    const client = enter(stage);
+    expect(say(client, 'ACL WHOAMI')).toBe('app');
+    say(stage.admin, 'MSET app:1 1 other 1');
+    say(stage.admin, 'RPUSH app:2 job');
+    for (const line of [
+      ...['CLIENT LIST', 'CLIENT KILL USER default', 'SLOWLOG GET', 'COMMANDLOG GET 1 slow'],
+      ...['PROXY HOTKEYS', 'INFO', 'ACL LOG', 'KEYS *', 'FLUSHDB', 'BLPOP app:2 other 1'],
+      ...['WATCH app:1 other', 'SUBSCRIBE news secrets', 'ACL SETUSER app ~*'],
+    ]) {
+      expect([line, say(client, line)]).toEqual([line, NOPERM]);
+    }
+    expect(say(stage.admin, 'DBSIZE')).toBe(3);
+    // A right that is granted at the nodes works at once.
+    stage.onNodes('ACL SETUSER app +slowlog +client|list');
+    expect(say(client, 'PROXY BIGKEYS 0')).toEqual([]);
+    expect(say(client, 'CLIENT LIST USER app')).toMatch(/^id=.* user=app .*\n$/);
+  });
+
+  it('is disconnected when it loses its channel, or is deleted, but not when it is turned off', () => {
+    const stage = new Stage();
+    const [subscriber, idle] = [enter(stage), enter(stage)];
+    say(subscriber, 'SUBSCRIBE news');
+    say(idle, 'GET app:1');
+    stage.onNodes('ACL SETUSER app resetchannels');
+    expect(stage.closes(subscriber)).toBe(true);
+    expect(say(stage.admin, 'PUBLISH news x')).toBe(0);
+    stage.onNodes('ACL SETUSER app off');
+    stage.cluster.advance(2000);
+    expect(say(idle, 'GET app:1')).toBeNull();
+    stage.onNodes('ACL DELUSER app');
+    expect(stage.closes(idle)).toBe(true);
+    expect(stage.lines.filter((line) => line.startsWith('Node '))).toEqual([]);
+  });
+
+  it('gets nothing from a blocked command or a transaction whose rights have ended', () => {
+    const stage = new Stage();
+    const [blocked, queued] = [enter(stage), enter(stage)];
+    blocked.send('BLPOP', 'app:1', '0');
+    for (const line of ['MULTI', 'SET app:2 1']) say(queued, line);
+    say(stage.admin, 'ACL SETUSER app resetkeys');
+    expect(String(say(queued, 'EXEC'))).toMatch(/EXECABORT|NOPERM/);
+    say(stage.admin, 'RPUSH app:1 job');
+    stage.cluster.advance(2000);
+    expect(say(stage.admin, 'EXISTS app:1 app:2')).toBe(1);
+    expect(String(shown(blocked.received))).not.toContain('job');
+  });
+});
+
+describe('a certificate', () => {
+  it('logs in no unknown or disabled user, and ACL LOG says so', () => {
+    const stage = new Stage();
+    say(stage.admin, 'ACL SETUSER app off');
+    for (const name of ['nobody', 'app']) {
+      expect(say(stage.withCertificate(name), 'GET app:1')).toMatch(/^-NOAUTH/);
+    }
+    expect(String(say(stage.admin, 'ACL LOG 1'))).toMatch(/tls-cert.*username,app.*node,proxy/);
+  });
+
+  it('lets only a user with all rights run what the proxy cannot check', () => {
+    const stage = new Stage();
+    say(stage.admin, 'ACL SETUSER app +sort');
+    const client = stage.withCertificate('app');
+    const script = ['EVAL', "return redis.call('SET', '{app:1}', 1)", '1', 'app:1'];
+    expect(shown(client.call(...script))).toEqual(NOPERM);
+    expect(say(client, 'NOSUCH other')).toEqual(NOPERM);
+    expect(say(client, 'SORT app:1 GET {app:1}*')).toContain('insufficient ACL permissions');
+    say(stage.admin, 'ACL SETUSER app allkeys allchannels +@all');
+    expect(client.call(...script)).toBe('OK');
+    expect([say(client, 'RESET'), say(client, 'PING')]).toEqual([
+      'RESET',
+      expect.stringMatching(/^-NOAUTH/),
+    ]);
+  });
+});
+
+describe('a password', () => {
+  it('is never left out', () => {
+    const client = new Stage().connect();
+    for (const user of ['app', '', 'nobody']) {
+      expect(shown(client.call('AUTH', user, ''))).toMatch(/^-WRONGPASS/);
+      expect(shown(client.call('HELLO', '2', 'AUTH', user, ''))).toMatch(/^-WRONGPASS/);
+    }
+    expect(say(client, 'HELLO 2 SETNAME auth nosuch AUTH app word')).toMatch(/^-ERR/);
+    expect(say(client, 'PING')).toMatch(/^-NOAUTH/);
+  });
+
+  it('that was changed disconnects its clients when they need a new connection, and no others', () => {
+    const stage = new Stage();
+    const old = stage.logIn('app');
+    say(old, 'GET app:1');
+    say(stage.admin, 'ACL SETUSER app resetpass >new');
+    const renewed = stage.logIn('app', 'new');
+    expect(say(old, 'GET app:1')).toBeNull();
+    expect(say(old, 'BLPOP app:1 1')).toMatch(/^-WRONGPASS.*from node/);
+    expect(stage.closes(old)).toBe(true);
+    expect(say(renewed, 'MGET app:1 app:2')).toEqual([null, null]);
+    expect(stage.lines.filter((line) => line.startsWith('Node '))).toEqual([]);
+  });
+
+  it('keeps no connections after its clients have left', () => {
+    const stage = new Stage();
+    const client = stage.logIn('app');
+    say(client, 'GET app:1');
+    client.connection.end();
+    const owner = stage.ownerOf('app:1');
+    const clients = () =>
+      new TextDecoder().decode(stage.cluster.call(owner, 'CLIENT', 'LIST') as Uint8Array);
+    expect(clients()).toContain('user=app');
+    stage.cluster.advance(90_000);
+    expect(clients()).not.toContain('user=app');
+  });
+
+  it('of the proxy can be changed while it runs', () => {
+    const stage = new VirtualProxy(
+      { nodePassword: 'old' },
+      { replicas: 0, directives: { requirepass: 'old' } },
+    );
+    const client = stage.connect();
+    expect(say(client, 'CONFIG SET requirepass new')).toBe('OK');
+    stage.proxy.core.changeSettings({ ...DEFAULT_PROXY_SETTINGS, nodePassword: 'new' });
+    expect(say(client, 'BLPOP list 0.1')).toBeNull();
+    expect(String(say(client, 'SLOWLOG GET'))).not.toContain('new');
+  });
+});
+
+it('refuses commands about other clients while it may not read the rules, and leaves the rest to the nodes', () => {
+  const stage = new Stage();
+  stage.onNodes('ACL SETUSER default -acl|getuser');
+  const client = stage.logIn('app');
+  expect(say(client, 'CLIENT LIST')).toMatch(/^-NOPERM.*needs ACL GETUSER/);
+  expect([say(client, 'SET app:1 1'), say(client, 'SET other 1')]).toEqual(['OK', NOPERM]);
+  expect(say(stage.withCertificate('app'), 'GET app:1')).toMatch(/^-NOAUTH/);
+});
+
+it('deletes no key in a FLUSHDB that it could not finish', () => {
+  const stage = new Stage({ crossSlot: true });
+  say(stage.admin, 'ACL SETUSER app +flushdb ~__db1__:*');
+  say(stage.admin, 'MSET app:1 1 other 1 __db1__:a 1');
+  const client = stage.logIn('app');
+  expect(say(client, 'FLUSHDB')).toEqual(NOPERM);
+  expect([say(client, 'SELECT 1'), say(client, 'FLUSHDB')]).toEqual(['OK', 'OK']);
+  expect(say(stage.admin, 'DBSIZE')).toBe(2);
+});
+
+it('sends changes of users to replicas too, names the nodes that miss one, and merges the logs', () => {
+  const stage = new Stage({}, 1);
+  const { admin, cluster } = stage;
+  for (const i of cluster.nodes.keys()) expect(cluster.call(i, 'ACL', 'USERS')).toHaveLength(2);
+  const client = stage.logIn('app');
+  for (const line of ['GET a', 'GET b', 'MGET app:1 c']) {
+    say(client, line);
+    cluster.advance(10);
+  }
+  const log = say(admin, 'ACL LOG') as string[][];
+  expect(log.map((entry) => entry[entry.indexOf('object') + 1])).toEqual(['c', 'b', 'a']);
+  expect(new Set(log.map((entry) => entry.at(-1))).size).toBe(3);
+  expect([say(admin, 'ACL LOG RESET'), say(admin, 'ACL LOG')]).toEqual(['OK', []]);
+  expect(say(admin, 'ACL SETUSER app nonsense')).toMatch(/^-ERR Error in ACL SETUSER/);
+
+  const replica = cluster.nodes[5];
+  replica.kill();
+  const missed = `on 5 of 6 nodes. It failed on ${replica.address}:${replica.port}`;
+  expect(say(admin, 'ACL DELUSER app')).toContain(missed);
+  expect(say(admin, 'CONFIG SET maxmemory 0 requirepass secret')).toContain(missed);
+});
