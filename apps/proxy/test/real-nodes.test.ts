@@ -131,7 +131,7 @@ function testNodes(kind: ServerKind): void {
         found.push(...keys);
         cursor = next;
       } while (cursor !== '0');
-      expect(found.sort()).toEqual(['{d}s', '{c}s']);
+      expect(found.sort()).toEqual(['{c}s', '{d}s']);
     });
 
   it('makes a user on all nodes, and reads its rules to check a split command', async () => {

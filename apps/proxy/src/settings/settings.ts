@@ -74,8 +74,10 @@ export function changeSettings(
   wanted: ProxySettings,
 ): { readonly settings: ProxySettings; readonly ignored: readonly string[] } {
   const names = Object.keys({ ...present, ...wanted }) as (keyof ProxySettings)[];
+  // A side that keeps its TLS until a restart also keeps its files.
+  const keepsSides = present.tlsPort === wanted.tlsPort && !present.nodeTls === !wanted.nodeTls;
   const isChangeable = (name: keyof ProxySettings) =>
-    CHANGEABLE.includes(name) || isChangeableTls(name);
+    CHANGEABLE.includes(name) || (keepsSides && isChangeableTls(name));
   const entries = names
     .map((name) => [name, (isChangeable(name) ? wanted : present)[name]])
     .filter(([, value]) => value !== undefined);

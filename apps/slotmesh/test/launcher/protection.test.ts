@@ -30,9 +30,8 @@ it('with --tls serves every tool, and keeps its authority over a restart', async
   // The second node owns the key.
   expect((await run(`cli -u ${node} ${ca} set a 1`)).stdout).toBe('OK\n');
   expect((await run(`cli -p ${port} ping`)).stderr).toContain('give --tls');
-  expect(
-    (await run(`move ${node} ${ca} --slots 15495 --to 127.0.0.1:${port} --key-by-key --yes`)).code,
-  ).toBe(0);
+  const move = `--slots 15495 --from 127.0.0.1:${port + 1} --to 127.0.0.1:${port} --key-by-key`;
+  expect(await run(`move ${node} ${ca} ${move} --yes`)).toMatchObject({ code: 0, stderr: '' });
   expect((await run(`backup ${node} copy ${ca}`)).code).toBe(0);
   const dashboard = /^Dashboard: (.*)$/m.exec(first.stdout)?.[1];
   expect(
