@@ -4,7 +4,13 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import type { ServerProcess } from '../test/interop/support/server-process.ts';
+import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
+import {
+  redisServer,
+  type ServerKind,
+  type ServerProcess,
+  slotmeshNode,
+} from '../test/interop/support/server-process.ts';
 import { eventually } from '../test/interop/support/wait.ts';
 import {
   benchmark,
@@ -14,6 +20,7 @@ import {
   type Pair,
   residentBytes,
   withPair,
+  withServers,
 } from './support/pair.ts';
 
 const VALUE_BYTES = 64;
@@ -44,7 +51,10 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     ['--maxclients', '11000'],
   );
   table(rows);
-  await printCollections(quick, settleMs);
+  await printCollections(CONTENTS, redisServer, quick, settleMs);
+  const problem = ensureNewerServers(console.log);
+  if (problem === null) await printCollections(SMALL_CONTENTS, VALKEY_9, quick, settleMs);
+  else console.log(problem);
 }
 
 /** Commands that fill a server with collections, and how many of them. Each has its key as the first argument. */
@@ -93,15 +103,37 @@ const CONTENTS: readonly Content[] = [
   },
 ];
 
+/** Listpacks in Valkey. */
+const SMALL_CONTENTS: readonly Content[] = [
+  ['lists', 'RPUSH'],
+  ['sets', 'SADD'],
+].flatMap(([what, name]) =>
+  [5, 100].map((size): Content => {
+    const elements = Array.from({ length: size }, (_, k) => `element:${k}`);
+    const count = 5_000_000 / size;
+    return {
+      what: `${count.toLocaleString('en')} ${what} of ${size} elements`,
+      count,
+      command: (i) => [name, `small:${i}`, ...elements],
+    };
+  }),
+);
+
 /**
  * Fills each server twice. The first time includes what a process takes once, such as the compiled code of the commands. The second time shows
  * what the elements take.
  */
-async function printCollections(quick: boolean, settleMs: number): Promise<void> {
+async function printCollections(
+  contents: readonly Content[],
+  peer: ServerKind,
+  quick: boolean,
+  settleMs: number,
+): Promise<void> {
   const rows: TableRow[] = [];
-  for (const content of CONTENTS) {
+  for (const content of contents) {
     // Fresh servers for each, as above.
-    await withPair(async (pair) => {
+    await withServers([slotmeshNode, peer], async ([ours, theirs]) => {
+      const pair: Pair = [ours, theirs];
       for (const server of pair) {
         // Under load our process takes memory that does not depend on its data.
         const load = { words: ['GET', 'none'], connections: 50, pipeline: 100, keys: 1 };
@@ -112,7 +144,7 @@ async function printCollections(quick: boolean, settleMs: number): Promise<void>
       const first = await each(pair, fillWith('a'));
       const second = await each(pair, fillWith('b'));
       rows.push({
-        'resident MiB, ours / redis-server': content.what,
+        [`resident MiB, ours / ${peer.name}`]: content.what,
         'in an empty server': comparison(first),
         'the same again': comparison(second),
       });

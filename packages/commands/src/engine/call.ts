@@ -133,6 +133,9 @@ export class Calls implements CommandCaller {
       const isWrite = (command.flags & CommandFlag.write) !== 0;
       if (isWrite) requireRoom(context, args, changes !== this.#outerChanges);
       this.#handlers[command.id]!(context, args, reply);
+      if (isWrite && server.isReplica && !session.isPrimaryLink) {
+        server.localExpiries.written(session.database, context.slot, command, args);
+      }
     } catch (error) {
       this.#answerException(context, error, before, changes);
     } finally {

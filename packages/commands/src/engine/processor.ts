@@ -473,6 +473,7 @@ export class Processor {
       if (server.waiting.hasChangedKeys && !server.isLoading) this.#keyWaits.serve();
       if (server.waiting.keyCount > 0) this.#keyWaits.redirect();
       server.slotImports.endImpossible();
+      if (server.localExpiries.size > 0 && !server.isLoading) server.localExpiries.sweep();
       if (server.tracking.isActive) server.tracking.flush();
     }
     server.memory.tick(nowMs);

@@ -10,6 +10,7 @@ import { latin1 } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { CollectionLoader } from '../dataset/collections/collection-loader.ts';
 import { CollectionWriter } from '../dataset/collections/collection-writer.ts';
+import { LocalExpiries } from '../expiry/local-expiries.ts';
 import { ImportLog } from '../migration/import-log.ts';
 import { KeysInTransit } from '../migration/keys-in-transit.ts';
 import { ShardImports } from '../migration/shard-imports.ts';
@@ -102,6 +103,7 @@ export class ServerState {
   limitsMemory = false;
   /** DEBUG SET-ACTIVE-EXPIRE. */
   activeExpire = true;
+  readonly localExpiries: LocalExpiries = new LocalExpiries(this);
   /** DEBUG SET-SKIP-CHECKSUM-VALIDATION. */
   isChecksumOptional = false;
   /** The server replicates, as a replica. */

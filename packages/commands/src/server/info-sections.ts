@@ -223,7 +223,7 @@ export function statsSection({ server, facts, nowMs }: InfoSource): InfoFields {
     ['latest_fork_usec', 0],
     ['total_forks', 0],
     ['migrate_cached_sockets', 0],
-    ['slave_expires_tracked_keys', 0],
+    ['slave_expires_tracked_keys', server.localExpiries.size],
     // Each entry that compaction moves is a key with its value.
     ['active_defrag_hits', upkeep.compactedEntries],
     ['active_defrag_misses', 0],
