@@ -1,4 +1,4 @@
-// npm run fuzz [-- options]: installs, builds, and plays random scenes on our server and on redis-server.
+// npm run fuzz [-- options]: installs, builds, and plays random scenes on our server and on Valkey.
 
 import { launch } from './lib/run.mjs';
 import { runTypeScript } from './lib/typescript.mjs';

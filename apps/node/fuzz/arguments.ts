@@ -24,7 +24,7 @@ export class UsageError extends Error {
 
 export const HELP = `npm run fuzz [-- options]
 
-Plays random scenes on our server and on redis-server: a few clients send commands, right and wrong ones, and leave, reset,
+Plays random scenes on our server and on Valkey 9.1: a few clients send commands, right and wrong ones, and leave, reset,
 half-close or send half a command at any moment. Replies, figures of INFO and the data must be the same.
 
   --seed N        the number of the first scene (1); each scene depends on its number alone

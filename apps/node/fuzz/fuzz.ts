@@ -132,7 +132,7 @@ async function play(
     return await pair.play(steps, patienceMs);
   } catch (error) {
     if (pair.isRunning) return `the runner has lost its connection: ${error}`;
-    const who = pair.ours.isRunning ? 'redis-server' : 'our server';
+    const who = pair.ours.isRunning ? 'Valkey' : 'our server';
     const log = (pair.ours.isRunning ? pair.theirs : pair.ours).log();
     return `${who} has ended\n${log.slice(-2000)}`;
   }

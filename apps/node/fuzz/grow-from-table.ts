@@ -14,7 +14,15 @@ const LEFT_OUT = new Set(
   (
     'shutdown debug config replicaof slaveof psync sync replconf failover save bgsave lastsave role client monitor wait ' +
     'info command time scan keys randomkey dbsize memory latency slowlog lolwut cluster object function hello auth dump ' +
-    'restore acl module script bgrewriteaof quit reset subscribe psubscribe ssubscribe pubsub'
+    'restore acl commandlog clusterscan module script bgrewriteaof quit reset subscribe psubscribe ssubscribe pubsub'
+  ).split(' '),
+);
+
+/** Commands and options that Valkey does not have. The tests of `commands` compare them with Redis 8. */
+const ONLY_IN_REDIS = new Set(
+  (
+    'delex digest increx xdelex xackdel xnack xcfgset xidmprecord ' +
+    'IFNE IFDEQ IFDNE DIFF DIFF1 ANDOR ONE KEEPREF DELREF ACKED IDMP IDMPAUTO CLAIM'
   ).split(' '),
 );
 
@@ -23,27 +31,29 @@ const VALUES = ['v', '', '1', 'a b', '\r\n', 'x'.repeat(100)];
 
 const COMMANDS: readonly CommandFacts[] = SERVED_COMMANDS.table.index.commands
   .map(({ facts }) => facts)
-  .filter(({ name, since, arguments: args, subcommands }) => {
+  .filter(({ name, arguments: args, subcommands }) => {
     const isUsable = args !== undefined && subcommands === undefined;
-    return isUsable && !LEFT_OUT.has(name) && isOfRedis70(since);
+    return isUsable && !LEFT_OUT.has(name) && !ONLY_IN_REDIS.has(name);
   });
 
-/** The real server does not know newer commands and options. */
-function isOfRedis70(since = '1.0.0'): boolean {
-  const [major, minor] = since.split('.').map(Number);
-  return major < 7 || (major === 7 && minor === 0);
+/** Whether Valkey has this argument. `COUNT` is an ordinary word, except as a way to aggregate. */
+function isInReference(spec: ArgumentSpec): boolean {
+  if (spec.type === 'oneof') return spec.arguments!.some(isInReference);
+  if (spec.type === 'block') return spec.arguments!.every(isInReference);
+  if (spec.token === 'COUNT') return spec.since !== '8.8.0';
+  return !ONLY_IN_REDIS.has(spec.token ?? '');
 }
 
 /** A command whose form is right; what its values mean need not be. Null where its reply would depend on the time. */
 export function growFromTable(below: Below): string[] | null {
   const spec = COMMANDS[below(COMMANDS.length)];
   const words = [spec.name, ...(spec.arguments ?? []).flatMap((one) => grow(one, below))];
-  return dependsOnTime(words) || isHuge(words) || isUnbalancedRead(words) ? null : words;
+  return dependsOnTime(words) || isHuge(words) ? null : words;
 }
 
 function grow(spec: ArgumentSpec, below: Below): string[] {
   const flags = spec.flags ?? '';
-  if (!isOfRedis70(spec.since)) return [];
+  if (!isInReference(spec)) return [];
   if (/\boptional\b/.test(flags) && below(3) > 0) return [];
   const words: string[] = [];
   for (let left = /\bmultiple\b/.test(flags) ? 1 + below(3) : 1; left > 0; left--) {
@@ -61,7 +71,7 @@ function growValue(spec: ArgumentSpec, below: Below): string[] {
     case 'pure-token':
       return [spec.token ?? spec.name];
     case 'oneof': {
-      const choices = spec.arguments!.filter(({ since }) => isOfRedis70(since));
+      const choices = spec.arguments!.filter(isInReference);
       return grow({ ...choices[below(choices.length)], flags: '' }, below);
     }
     case 'block':
@@ -82,12 +92,7 @@ function growValue(spec: ArgumentSpec, below: Below): string[] {
 function dependsOnTime(words: readonly string[]): boolean {
   const text = words.join(' ');
   if (words[0] === 'xadd' && words.includes('*')) return true;
-  return /\b(ex|px|setex|psetex|p?expire)\b/i.test(text) && /\s\d{1,5}(\s|$)/.test(text);
-}
-
-/** The error for more keys than ids, or fewer, has the words of newer servers. */
-function isUnbalancedRead(words: readonly string[]): boolean {
-  return words[0].startsWith('xread') && (words.length - words.indexOf('STREAMS')) % 2 === 0;
+  return /\b(ex|px|setex|psetex|h?p?expire)\b/i.test(text) && /\s\d{1,5}(\s|$)/.test(text);
 }
 
 /** Strings of hundreds of megabytes cost too much. */

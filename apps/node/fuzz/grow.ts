@@ -28,6 +28,13 @@ const STATES: readonly string[] = [
   'SUBSCRIBE __redis__:invalidate', 'INFO clients',
   'DEL k1', 'DEL k2', 'RPUSH k1 a b', 'RPUSH k2 a b c', 'LPUSH k1 x', 'LPUSH k2 y', 'LPOP k1', 'LMOVE k1 k2 LEFT LEFT', 'RENAME k1 k2',
   'BLPOP k1 0', 'BLPOP k2 0', 'BRPOP k2 k1 0', 'BLMOVE k1 k2 LEFT RIGHT 0', 'BRPOPLPUSH k2 k1 0', 'BLMPOP 0 2 k1 k2 RIGHT COUNT 2',
+  'ZADD k1 0.1 a 1e21 b', 'ZINCRBY k1 0.2 a', 'BZPOPMIN k1 k2 0', 'BZMPOP 0 1 k1 MAX', 'SADD k2 b a 3', 'SMEMBERS k2', 'OBJECT ENCODING k2',
+  'XADD k1 1-* f v', 'XGROUP CREATE k1 g 0 MKSTREAM', 'XGROUP DESTROY k1 g', 'XREAD BLOCK 0 STREAMS k1 $', 'XREAD BLOCK 0 STREAMS k1 +',
+  'XREADGROUP GROUP g c BLOCK 0 STREAMS k1 >', 'HSETEX k2 EX 1000 FIELDS 1 f v', 'HTTL k2 FIELDS 1 f', 'HSCAN k2 0 NOVALUES',
+  'SET k1 2 IFEQ 1', 'DELIFEQ k1 1', 'CLIENT CAPA redirect', 'CLIENT LIST NOT-ID ID0 DB 1', 'CLIENT KILL NAME n', 'CLIENT NO-TOUCH ON',
+  "EVAL return(server.call('BLPOP',KEYS[1],0)) 1 k1", "EVAL return(redis.call('INCR',KEYS[1])) 1 k1", "EVAL return(redis.pcall('GET','k2')) 0",
+  'ACL SETUSER u on nopass ~k1 &a +@all', 'ACL SETUSER u on nopass %R~k* +@all -@dangerous', 'ACL SETUSER u resetkeys resetchannels',
+  'ACL SETUSER u (~k2 +@list)', 'ACL SETUSER u -@write', 'HELLO 2 AUTH u p', 'HELLO 3 AUTH u p', 'ACL WHOAMI',
 ]; // biome-ignore format: a table
 
 /** Bytes that are no commands, or commands as people type them. */
@@ -56,7 +63,7 @@ export function growScene(seed: number): Step[] {
 
 /**
  * What follows half a command may be read as a command of its own. SYNC, from FLUSHALL, would begin a replication. COMMAND, and SCARD at
- * the end of DISCARD, show that redis-server has more commands.
+ * the end of DISCARD, show that the servers have different commands.
  */
 function mayRunAnother(steps: readonly Step[]): boolean {
   const hasHalves = steps.some(({ verb }) => verb === 'raw' || verb === 'cut');
@@ -105,7 +112,7 @@ function growCommands(below: Below): Words[] {
 }
 
 /**
- * MIGRATE connects to a closed port of this machine, because redis-server takes whatever answers elsewhere for a confirmation. It has a
+ * MIGRATE connects to a closed port of this machine, because Valkey takes whatever answers elsewhere for a confirmation. It has a
  * second for it: which step a shorter time ends is chance.
  */
 function playableMigrate(command: string[]): string[] {

@@ -37,7 +37,7 @@ const UNSUBSCRIBED = /(unsubscribe\r\n)\$\d+\r\n[^\r]*\r\n/g;
 /** Totals of INFO are compared after the scene, by how much they have grown. */
 const TOTALS = /^(INFO (?:\S+_clients:\d+ )*).*/gm;
 
-/** redis-server writes this null as the client that tracks would read it, not as the one that gets the message. */
+/** Valkey writes this null as the client that tracks would read it, not as the one that gets the message. */
 const ALL_INVALID = /(invalidate\r\n)(?:\$-1|\*-1|_)\r\n/g;
 
 /** The answer to TIME. */

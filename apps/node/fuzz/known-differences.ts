@@ -1,4 +1,4 @@
-// Where our server and redis-server 7.0 differ on purpose, or redis-server fails. Scenes that would meet one of these are
+// Where our server and Valkey 9.1 differ on purpose, or Valkey fails. Scenes that would meet one of these are
 // not played, so each of them is as narrow as it can be. The list is shown in docs/compatibility.md.
 
 import type { Step, Words } from '../../../scripts/testing/scenes/language.ts';
@@ -12,12 +12,7 @@ export interface KnownDifference {
 export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   {
     reason:
-      'redis-server 7.0 ends with an assertion when CLIENT UNBLOCK names a client whose command a pause holds back.',
-    applies: (steps) => sends(steps, /^client pause/) && sends(steps, /^client unblock/),
-  },
-  {
-    reason:
-      'redis-server closes a connection after its last reply. With CLIENT REPLY OFF or SKIP there is none, so that it stays open after QUIT, a protocol error or CLIENT KILL of itself; ours closes it.',
+      'Valkey closes a connection after its last reply. With CLIENT REPLY OFF or SKIP there is none, so that it stays open after QUIT, a protocol error or CLIENT KILL of itself; ours closes it.',
     applies: (steps) =>
       clientsOf(steps).some(
         (own) =>
@@ -28,7 +23,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'redis-server tells clients that track with BCAST of all keys of a turn of its event loop at once, ours of those of each command: a change of the connection in the same turn changes what the message looks like.',
+      'Valkey tells clients that track with BCAST of all keys of a turn of its event loop at once, ours of those of each command: a change of the connection in the same turn changes what the message looks like.',
     applies: (steps) =>
       sends(steps, /^client tracking on .*bcast/) &&
       steps.some((step) => {
@@ -38,7 +33,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'A monitor that sends CLIENT REPLY SKIP twice sees the second one; with redis-server it does not.',
+      'A monitor that sends CLIENT REPLY SKIP twice sees the second one; with Valkey it does not.',
     applies: (steps) =>
       clientsOf(steps).some(
         (own) => sends(own, /^monitor/) && countCommands(own, /^client reply skip/) > 1,
@@ -46,18 +41,12 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'MONITOR never shows what AUTH was given, also within HELLO; redis-server does where AUTH has too many arguments, or too few.',
+      'MONITOR never shows what AUTH was given, also within HELLO; Valkey does where AUTH has too many arguments, or too few.',
     applies: (steps) => sends(steps, /^monitor/) && sends(steps, /^(auth|hello .*auth)/),
   },
   {
     reason:
-      'A monitor sees the commands of its own transaction after the reply of EXEC, as since Redis 7.2. redis-server 7.0 puts them between the replies.',
-    applies: (steps) =>
-      clientsOf(steps).some((own) => sends(own, /^monitor/) && sends(own, /^exec/)),
-  },
-  {
-    reason:
-      'MIGRATE does not stop our server, so it is refused within MULTI. redis-server sends the keys, and all clients wait.',
+      'MIGRATE does not stop our server, so it is refused within MULTI. Valkey sends the keys, and all clients wait.',
     applies: (steps) => sends(steps, /^multi/) && sends(steps, /^migrate/),
   },
   {
@@ -72,21 +61,21 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'redis-server lists the channels of PUBSUB CHANNELS in an order that is another one in each process.',
+      'Valkey lists the channels of PUBSUB CHANNELS in an order that is another one in each process.',
     applies: (steps) =>
       sends(steps, /^pubsub (shard)?channels/) &&
       (sends(steps, /^s?subscribe .* /) || countCommands(steps, /^s?subscribe/) > 1),
   },
   {
     reason:
-      'redis-server lists large hashes, and sets of other members than integers, in an order that is another one in each process.',
+      'Valkey lists large hashes, and sets of other members than integers, in an order that is another one in each process.',
     applies: (steps) =>
       (sends(steps, /^(hgetall|hkeys|hvals|hscan) /) && sends(steps, /^hm?set .*x{65}/s)) ||
       (sends(steps, /^(smembers|sscan|sunion|sinter|sdiff) /) && sends(steps, /^sadd /)),
   },
   {
     reason:
-      'After a pause or CLIENT UNBLOCK, redis-server goes on with all clients in one turn of its event loop. A client that sends QUIT there, or breaks the protocol, still shows to the others for that turn.',
+      'After a pause or CLIENT UNBLOCK, Valkey goes on with all clients in one turn of its event loop. A client that sends QUIT there, or breaks the protocol, still shows to the others for that turn.',
     applies: (steps) =>
       (sends(steps, /^client pause/) ||
         (sends(steps, /^client unblock/) && sends(steps, /^quit/))) &&
@@ -94,12 +83,12 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'BITFIELD with OVERFLOW SAT stores the largest value of a type in place of the smallest in redis-server where it is to SET -9223372036854775808.',
+      'BITFIELD with OVERFLOW SAT stores the largest value of a type in place of the smallest in Valkey where it is to SET -9223372036854775808.',
     applies: (steps) => sends(steps, /^bitfield .*-9223372036854775808/s),
   },
   {
     reason:
-      'Within EXEC, CLIENT REPLY counts for the whole reply of EXEC, and CLIENT KILL of itself lets EXEC finish. With redis-server both cut the array short.',
+      'Within EXEC, CLIENT REPLY counts for the whole reply of EXEC, and CLIENT KILL of itself lets EXEC finish. With Valkey both cut the array short.',
     applies: (steps) => sends(steps, /^exec/) && sends(steps, /^client (reply|kill)/),
   },
 ];

@@ -1,6 +1,7 @@
 // `npm run fuzz`, as a process.
 
 import { readFileSync } from 'node:fs';
+import { ensureNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { parseSceneFile } from '../../../scripts/testing/scenes/language.ts';
 import { HELP, parseArguments, UsageError } from './arguments.ts';
 import { fuzz, playFile } from './fuzz.ts';
@@ -9,8 +10,11 @@ const print = (line: string): void => console.log(line);
 
 try {
   const options = parseArguments(process.argv.slice(2));
+  const missing = options === null ? null : ensureNewerServers(print);
   if (options === null) {
     print(HELP);
+  } else if (missing !== null) {
+    throw new UsageError(missing);
   } else if (options.file !== null) {
     const scenes = parseSceneFile(readFileSync(options.file, 'utf8'));
     process.exitCode = (await playFile(scenes, print)) ? 0 : 1;

@@ -1,12 +1,9 @@
 // Both servers side by side: plays scenes on them and compares.
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import type { Step } from '../../../scripts/testing/scenes/language.ts';
-import {
-  redisServer,
-  type ServerKind,
-  slotmeshNode,
-} from '../test/interop/support/server-process.ts';
+import { type ServerKind, slotmeshNode } from '../test/interop/support/server-process.ts';
 import { CLIENTS } from './grow.ts';
 import { differentFigure, differentReply, distances, figuresOf } from './judge.ts';
 import { Side } from './side.ts';
@@ -27,7 +24,7 @@ export class Pair {
   }
 
   static async start(program: ServerKind = slotmeshNode): Promise<Pair> {
-    const pair = new Pair(await Side.start(program), await Side.start(redisServer));
+    const pair = new Pair(await Side.start(program), await Side.start(VALKEY_9));
     const { ours, theirs } = pair;
     const id = Math.max(ours.lastId, theirs.lastId);
     await Promise.all([ours.skipIdsTo(id), theirs.skipIdsTo(id)]);

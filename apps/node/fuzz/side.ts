@@ -10,6 +10,7 @@ import { countCommands, sends } from './known-differences.ts';
 
 const RESET = bytesOf([['RESET']]);
 const RESET_ANSWER = '+RESET\r\n';
+const RESET_USER = 'ACL SETUSER u reset on nopass ~k1 &a +@all'.split(' ');
 const DIRECTIVES = ['--cluster-enabled', 'no', '--enable-debug-command', 'yes', '--hz', '100'];
 
 /** What the clients have received, by client. */
@@ -170,7 +171,7 @@ export class Side {
       this.#clients[i] = this.#connect();
     }
     if (kept.includes(false)) await this.#control.ask(); // new connections are read a turn later
-    const figures = await this.#control.ask(['FLUSHALL'], ['INFO', 'clients']);
+    const figures = await this.#control.ask(['FLUSHALL'], RESET_USER, ['INFO', 'clients']);
     await new Promise(setImmediate);
     const failed = this.#clients.map(({ isOver, received }, i) => {
       return kept[i] && (isOver || !received.endsWith(RESET_ANSWER));

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
+import { describeWithReference } from '../../../../scripts/testing/real-redis.ts';
 import { parseScene, printStep } from '../../../../scripts/testing/scenes/language.ts';
 import { partMessages } from '../../../../scripts/testing/scenes/messages.ts';
 import { parseArguments, UsageError } from '../../fuzz/arguments.ts';
@@ -12,7 +12,7 @@ import { shrink } from '../../fuzz/shrink.ts';
 
 const SCENES = 200;
 
-describeWithRedis('the fuzzer', () => {
+describeWithReference('the fuzzer', () => {
   it(`finds no difference in ${SCENES} scenes`, async () => {
     const lines: string[] = [];
     const options = { seed: 1, scenes: SCENES, minutes: null, findingsMax: 1, pairs: 2 };
@@ -45,7 +45,7 @@ describe('grown scenes', () => {
       ...UNCERTAIN_FIGURES.values(),
     ];
     for (const reason of reasons) expect(page).toContain(`- ${reason}\n`);
-    const scene = parseScene('0: CLIENT PAUSE 9 WRITE; SET a 1\n1: CLIENT UNBLOCK ID0');
+    const scene = parseScene('0: CLIENT REPLY OFF\n0: QUIT');
     expect(KNOWN_DIFFERENCES[0].applies(scene)).toBe(true);
     expect(KNOWN_DIFFERENCES[0].applies(scene.slice(0, 1))).toBe(false);
   });

@@ -1,13 +1,13 @@
 // Clients that leave, reset, half-close, stop reading or send slowly in the middle of something: each scene is played on
-// our node and on redis-server, and every client must receive the same. To add one, write it into a text file of this folder.
+// our node and on Valkey, and every client must receive the same. To add one, write it into a text file of this folder.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import {
-  describeWithRedis,
+  describeWithReference,
   freePort,
-  startRedis,
+  startReference,
   temporaryDirectory,
 } from '../../../../scripts/testing/real-redis.ts';
 import { parseSceneFile } from '../../../../scripts/testing/scenes/language.ts';
@@ -18,12 +18,12 @@ import { Config, loadConfigText, Node } from '../../src/index.ts';
 const FOLDER = fileURLToPath(new URL('.', import.meta.url));
 
 for (const file of readdirSync(FOLDER).filter((name) => name.endsWith('.txt'))) {
-  describeWithRedis(`scenes: ${file.replace(/\.txt$/, '')}`, () => {
+  describeWithReference(`scenes: ${file.replace(/\.txt$/, '')}`, () => {
     for (const [title, steps] of parseSceneFile(readFileSync(FOLDER + file, 'utf8'))) {
       // Servers of its own: what a scene leaves behind, paused clients for one, is not the next one's.
       test(title, async () => {
         const directory = temporaryDirectory();
-        const [node, server] = await Promise.all([startNode(directory.path), startRedis()]);
+        const [node, server] = await Promise.all([startNode(directory.path), startReference()]);
         try {
           const [ours, theirs] = [new SocketStage(node.port), new SocketStage(server.port)];
           const difference = await playScene(steps, ours, theirs);
