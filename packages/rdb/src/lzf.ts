@@ -59,31 +59,20 @@ export class LzfCompressor {
     this.#stamp = stamp + length;
 
     const lastTriple = end - 3;
-    let out = at + 1; // the control byte of the literals
-    let literals = 0;
+    let out = at;
+    /** Literals are written when their run has ended. Most short strings have no repetition, so nothing is written for them. */
+    let literalsFrom = start;
     let i = start;
+    let triple = length < 3 ? 0 : (from[i] << 8) | from[i + 1];
     while (i <= lastTriple) {
-      const triple = (from[i] << 16) | (from[i + 1] << 8) | from[i + 2];
-      const hash = ((triple >> 8) - triple * 5) & HASH_MASK;
+      triple = ((triple << 8) | from[(i + 2) | 0]) & 0xffffff;
+      const hash = hashOf(triple);
       const entry = seen[hash];
-      seen[hash] = base + i;
-      const there = entry - base;
-      const distance = i - there;
-      if (
-        // The first byte of a string is never repeated.
-        entry <= stamp + 1 ||
-        distance > DISTANCE_MAX ||
-        from[there] !== from[i] ||
-        from[there + 1] !== from[i + 1] ||
-        from[there + 2] !== from[i + 2]
-      ) {
-        if (out >= limit) return 0;
-        to[out++] = from[i++];
-        if (++literals === LITERALS_MAX) {
-          to[out - literals - 1] = literals - 1;
-          literals = 0;
-          out++;
-        }
+      seen[hash] = (base + i) | 0;
+      const there = (entry - base) | 0;
+      // The first byte of a string is never repeated.
+      if (there <= start || i - there > DISTANCE_MAX || tripleAt(from, there) !== triple) {
+        i = (i + 1) | 0;
         continue;
       }
       const wanted = Math.min(end - i - KEPT_BYTES, LENGTH_MAX);
@@ -91,41 +80,59 @@ export class LzfCompressor {
       let same = 3;
       while (same < most && from[there + same] === from[i + same]) same++;
 
-      if (literals > 0) to[out - literals - 1] = literals - 1;
-      else out--;
-      literals = 0;
-      if (out + 4 >= limit) return 0;
-      const high = (distance - 1) >> 8;
-      if (same < 9) to[out++] = ((same - 2) << 5) | high;
-      else {
-        to[out++] = (7 << 5) | high;
-        to[out++] = same - 9;
-      }
-      to[out++] = distance - 1;
-      out++;
-      // Remembers the end of the repetition, so that the next one can refer to it.
+      const literals = i - literalsFrom;
+      if (out + literals + Math.ceil(literals / LITERALS_MAX) + 4 >= limit) return 0;
+      out = writeLiterals(from, literalsFrom, i, to, out);
+      out = writeReference(i - there, same, to, out);
       i += same;
-      if (i <= lastTriple) this.#remember(from, i - 2, base);
-      if (i <= lastTriple) this.#remember(from, i - 1, base);
+      literalsFrom = i;
+      if (i > lastTriple) break;
+      // Remembers the end of the repetition, so that the next one can refer to it.
+      seen[hashOf(tripleAt(from, i - 2))] = base + i - 2;
+      triple = tripleAt(from, i - 1);
+      seen[hashOf(triple)] = base + i - 1;
     }
-    if (out + 3 > limit) return 0;
-    for (; i < end; i++) {
-      to[out++] = from[i];
-      if (++literals === LITERALS_MAX) {
-        to[out - literals - 1] = literals - 1;
-        literals = 0;
-        out++;
-      }
-    }
-    if (literals > 0) to[out - literals - 1] = literals - 1;
-    else out--;
-    return out;
+    const literals = i - literalsFrom;
+    if (out + literals + Math.floor(literals / LITERALS_MAX) + 4 > limit) return 0;
+    return writeLiterals(from, literalsFrom, end, to, out);
   }
+}
 
-  #remember(from: Uint8Array, i: number, base: number): void {
-    const triple = (from[i] << 16) | (from[i + 1] << 8) | from[i + 2];
-    this.#seen[((triple >> 8) - triple * 5) & HASH_MASK] = base + i;
+function tripleAt(bytes: Uint8Array, at: number): number {
+  return (bytes[at] << 16) | (bytes[at + 1] << 8) | bytes[at + 2];
+}
+
+function hashOf(triple: number): number {
+  return ((triple >> 8) - Math.imul(triple, 5)) & HASH_MASK;
+}
+
+/** Writes `from[start, end)` in runs, each with its control byte. Returns the end of the output. */
+function writeLiterals(
+  from: Uint8Array,
+  start: number,
+  end: number,
+  to: Uint8Array,
+  at: number,
+): number {
+  let out = at;
+  for (let i = start; i < end; ) {
+    const stop = Math.min(i + LITERALS_MAX, end);
+    to[out++] = stop - i - 1;
+    for (; i < stop; i = (i + 1) | 0, out = (out + 1) | 0) to[out] = from[i];
   }
+  return out;
+}
+
+function writeReference(distance: number, length: number, to: Uint8Array, at: number): number {
+  let out = at;
+  const high = (distance - 1) >> 8;
+  if (length < 9) to[out++] = ((length - 2) << 5) | high;
+  else {
+    to[out++] = (7 << 5) | high;
+    to[out++] = length - 9;
+  }
+  to[out] = distance - 1;
+  return out + 1;
 }
 
 /**

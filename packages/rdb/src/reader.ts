@@ -400,7 +400,9 @@ export class RdbReader {
       this.#emptySkipped++;
       return null;
     }
-    return { kind: 'entry', ...head, value };
+    // A spread would take a tenth of the time of a load.
+    const { database, expireAtMs, idleS, frequency } = head;
+    return { kind: 'entry', database, keyBytes, keyStart, keyEnd, expireAtMs, idleS, frequency, value };
   }
 
   /** Hands a collection to the visitor. Its parts may still be missing. */

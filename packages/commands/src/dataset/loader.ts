@@ -56,7 +56,9 @@ class FileCollections extends CollectionLoader implements RdbEntryVisitor {
 
   key(head: RdbEntryHead): void {
     const keyBytes = copyBytes(head.keyBytes, head.keyStart, head.keyEnd);
-    this.#head = { ...head, keyBytes, keyStart: 0, keyEnd: keyBytes.length };
+    const { database, expireAtMs, idleS, frequency } = head;
+    const keyEnd = keyBytes.length;
+    this.#head = { database, keyBytes, keyStart: 0, keyEnd, expireAtMs, idleS, frequency };
   }
 
   override end(): boolean {

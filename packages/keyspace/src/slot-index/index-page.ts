@@ -118,7 +118,8 @@ export class PageView {
     let gap = at;
     while (gap < end && words[gap + 1] !== 0) gap += 2;
     if (gap >= end) return false;
-    words.copyWithin(at + 2, at, gap);
+    // Few cells move, so a loop is faster than `copyWithin`.
+    for (let word = gap - 1; word >= at; word--) words[word + 2] = words[word];
     words[at] = hash;
     words[at + 1] = ref;
     this.insertedCell = at;
