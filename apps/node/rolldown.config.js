@@ -5,14 +5,24 @@ import { defineConfig } from 'rolldown';
 import { functionScope } from '../../scripts/bundle/function-scope.mjs';
 import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
 
-export default defineConfig({
-  input: 'dist/process/program.js',
-  platform: 'node',
-  plugins: [plainFields(), functionScope('main')],
-  output: {
-    dir: 'dist/program',
-    cleanDir: true,
-    chunkFileNames: '[name].js',
-    minify: { mangle: false, compress: false, codegen: { removeWhitespace: true } },
+const output = {
+  dir: 'dist/program',
+  chunkFileNames: '[name].js',
+  minify: { mangle: false, compress: false, codegen: { removeWhitespace: true } },
+};
+
+export default defineConfig([
+  {
+    input: 'dist/process/program.js',
+    platform: 'node',
+    plugins: [plainFields(), functionScope('main')],
+    output: { ...output, cleanDir: true },
   },
-});
+  // Apart, so that the program shares no chunk with it.
+  {
+    input: 'dist/host/threads/io-thread.js',
+    platform: 'node',
+    plugins: [plainFields()],
+    output,
+  },
+]);

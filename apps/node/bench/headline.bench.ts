@@ -41,7 +41,11 @@ function row(what: string, rounds: readonly Round[]): TableRow {
     const ratio = median(rounds.map((round) => round[0] / round[peer + 1]));
     return [`against ${name}`, `${ratio.toFixed(2)}x`];
   });
-  return { what, ours: median(rounds.map(([ours]) => ours)).toFixed(2), ...Object.fromEntries(ratios) };
+  return {
+    what,
+    ours: median(rounds.map(([ours]) => ours)).toFixed(2),
+    ...Object.fromEntries(ratios),
+  };
 }
 
 function meanOf(rounds: readonly Round[]): Round {
@@ -61,7 +65,9 @@ async function steadyRows(perSecond: number, quick: boolean): Promise<TableRow[]
     const first = await measure(servers, quick ? 1 : FIRST_SECONDS, cpuUs);
     const later = await measure(servers, quick ? 1 : LATER_SECONDS, cpuUs);
     for (const load of loads) load.close();
-    rows.push(row(`us of CPU per command at ${perSecond}/s, first ${FIRST_SECONDS} s`, [meanOf(first)]));
+    rows.push(
+      row(`us of CPU per command at ${perSecond}/s, first ${FIRST_SECONDS} s`, [meanOf(first)]),
+    );
     rows.push(row(`us of CPU per command at ${perSecond}/s, later`, later));
   });
   return rows;

@@ -12,6 +12,8 @@ export interface FuzzArguments {
   readonly findingsMax: number;
   /** Pairs of servers that play at the same time, because most of the time goes by in waiting for answers. */
   readonly pairs: number;
+  /** `io-threads` of our server. */
+  readonly threads: number;
   /** A file of scenes to play instead of grown ones; null = none. */
   readonly file: string | null;
 }
@@ -32,6 +34,7 @@ half-close or send half a command at any moment. Replies, figures of INFO and th
   --minutes M     end after this time, if the scenes are not done before
   --findings N    end after so many kinds of differences (10)
   --pairs N       how many pairs of servers play at the same time (4)
+  --io-threads N  that directive of our server (1)
   --file PATH     play the scenes of this file instead, as in apps/node/test/scenes
   --help          this text
 
@@ -42,6 +45,7 @@ export function parseArguments(words: readonly string[]): FuzzArguments | null {
   const text = { type: 'string' } as const;
   const options = {
     ...{ seed: text, scenes: text, minutes: text, findings: text, pairs: text, file: text },
+    'io-threads': text,
     help: { type: 'boolean' },
   } as const;
   let values: ReturnType<typeof parseArgs<{ options: typeof options }>>['values'];
@@ -52,7 +56,7 @@ export function parseArguments(words: readonly string[]): FuzzArguments | null {
   }
   if (values.help) return null;
   const number = (
-    name: 'seed' | 'scenes' | 'minutes' | 'findings' | 'pairs',
+    name: 'seed' | 'scenes' | 'minutes' | 'findings' | 'pairs' | 'io-threads',
     missing: number,
   ): number => {
     const given = values[name];
@@ -67,6 +71,7 @@ export function parseArguments(words: readonly string[]): FuzzArguments | null {
     minutes,
     findingsMax: number('findings', 10),
     pairs: Math.max(1, number('pairs', 4)),
+    threads: Math.max(1, number('io-threads', 1)),
     file: values.file ?? null,
   };
 }

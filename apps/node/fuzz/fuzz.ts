@@ -13,7 +13,7 @@ const SHRINK_PATIENCE_MS = 100;
 
 export type FuzzOptions = Pick<
   FuzzArguments,
-  'seed' | 'scenes' | 'minutes' | 'findingsMax' | 'pairs'
+  'seed' | 'scenes' | 'minutes' | 'findingsMax' | 'pairs' | 'threads'
 >;
 
 export interface Finding {
@@ -55,7 +55,7 @@ class Fuzzer {
   }
 
   async #runPair(): Promise<void> {
-    let pair = await Pair.start();
+    let pair = await Pair.start(this.#options.threads);
     try {
       while (this.#goesOn()) {
         const seed = this.#options.seed + this.#scenes++;
@@ -64,7 +64,7 @@ class Fuzzer {
         if (difference === null) continue;
         if (!pair.isRunning) {
           await pair.stop();
-          pair = await Pair.start();
+          pair = await Pair.start(this.#options.threads);
         }
         await this.#examine(pair, seed, steps, difference);
       }
@@ -110,9 +110,10 @@ class Fuzzer {
 /** Plays scenes that are written down; true if none differs. */
 export async function playFile(
   scenes: ReadonlyMap<string, readonly Step[]>,
+  threads: number,
   print: (line: string) => void,
 ): Promise<boolean> {
-  const pair = await Pair.start();
+  const pair = await Pair.start(threads);
   let isSame = true;
   for (const [title, steps] of scenes) {
     const difference = await play(pair, steps);

@@ -17,7 +17,7 @@ try {
     throw new UsageError(missing);
   } else if (options.file !== null) {
     const scenes = parseSceneFile(readFileSync(options.file, 'utf8'));
-    process.exitCode = (await playFile(scenes, print)) ? 0 : 1;
+    process.exitCode = (await playFile(scenes, options.threads, print)) ? 0 : 1;
   } else {
     const { scenes, findings, once } = await fuzz(options, print);
     const again = once.length > 0 ? ` (${once.length} differed once, and not again: ${once})` : '';

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import type { Step } from '../../../scripts/testing/scenes/language.ts';
-import { type ServerKind, slotmeshNode } from '../test/interop/support/server-process.ts';
+import { slotmeshNode } from '../test/interop/support/server-process.ts';
 import { CLIENTS } from './grow.ts';
 import { differentFigure, differentReply, distances, figuresOf } from './judge.ts';
 import { Side } from './side.ts';
@@ -23,8 +23,9 @@ export class Pair {
     this.theirs = theirs;
   }
 
-  static async start(program: ServerKind = slotmeshNode): Promise<Pair> {
-    const pair = new Pair(await Side.start(program), await Side.start(VALKEY_9));
+  static async start(threads: number): Promise<Pair> {
+    const own = await Side.start(slotmeshNode, ['--io-threads', String(threads)]);
+    const pair = new Pair(own, await Side.start(VALKEY_9));
     const { ours, theirs } = pair;
     const id = Math.max(ours.lastId, theirs.lastId);
     await Promise.all([ours.skipIdsTo(id), theirs.skipIdsTo(id)]);

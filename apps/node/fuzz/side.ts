@@ -37,8 +37,8 @@ export class Side {
     this.#control = new SocketClient(server.port);
   }
 
-  static async start(kind: ServerKind): Promise<Side> {
-    const server = await ServerProcess.start(kind, DIRECTIVES);
+  static async start(kind: ServerKind, args: readonly string[] = []): Promise<Side> {
+    const server = await ServerProcess.start(kind, [...DIRECTIVES, ...args]);
     await server.call('CLIENT', 'SETNAME', RUNNER_NAME);
     const side = new Side(server);
     // When the server finds keys that have expired is left to chance otherwise.

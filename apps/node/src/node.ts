@@ -141,6 +141,7 @@ export class Node {
     this.#removeUnfinishedRewrites();
     await this.#host.network.listeners.resolveNames();
     await this.#httpPort.resolveNames();
+    await this.#startThreads();
     if (this.#storedBytes() > SMALL_DATA_BYTES) allowFullSpeed();
     const started = new Promise<void>((resolve, reject) => {
       this.#server.start(
@@ -157,8 +158,22 @@ export class Node {
     await started;
     // Where listeners have to use the public API of Node.js, they open in the next tick. The log must not say "ready" before.
     await new Promise((resolve) => process.nextTick(resolve));
-    this.#server.heartbeat.add('watching the load', watchLoad);
+    const { stats } = this.#server.processor;
+    this.#server.heartbeat.add('watching the load', () => watchLoad(stats.commandsProcessed));
     this.#announceReady();
+  }
+
+  async #startThreads(): Promise<void> {
+    const start = (): Promise<void> => {
+      if (this.config.number('io-threads') > 1) allowFullSpeed();
+      return this.#host.network.threads.start();
+    };
+    this.config.onChange(['io-threads'], () => {
+      // Another directive of the same CONFIG SET may still fail, and undo this one.
+      setImmediate(start);
+      return null;
+    });
+    await start();
   }
 
   /** The size of the files that the start may load. */
@@ -191,9 +206,10 @@ export class Node {
     const mode = Number.parseInt(config.text('unixsocketperm'), 8);
     const backlog = config.number('tcp-backlog');
     try {
-      this.#unixListener = await listenUnix({ path, mode, backlog }, (connection) =>
-        this.#server.acceptUnix(connection),
-      );
+      this.#unixListener = await listenUnix({ path, mode, backlog }, (connection) => {
+        this.#host.network.threads.noteOwnClient();
+        return this.#server.acceptUnix(connection);
+      });
     } catch (error) {
       throw new StartError(`Failed opening Unix socket: bind: ${errorText(error)}: ${path}`);
     }
@@ -233,10 +249,11 @@ export class Node {
 
   // ---- ending ------------------------------------------------------------------------------------------------------
 
-  /** The server closes its own. */
+  /** Also ends the I/O threads. The server closes its own listeners. */
   #closeListeners(): void {
     this.#unixListener?.close();
     this.#httpPort.close();
+    this.#host.network.threads.stop();
   }
 
   #removeFiles(): void {

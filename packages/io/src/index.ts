@@ -66,6 +66,7 @@ export {
 export { Logger, type LoggerOptions, type LogLevel, logWriter, timestamp } from './logger.ts';
 export { endWithParent, reportToParent, type StartReport } from './parent.ts';
 export { readSmallFile } from './small-file.ts';
+export { receiveSockets, SocketSender } from './socket-passing.ts';
 export { StatusServer, type StatusSource } from './status-server.ts';
 export { temporaryPath } from './temporary-files.ts';
 export { TlsAcceptor, type TlsAcceptorOptions, type TlsPort } from './tls/acceptor.ts';

@@ -402,7 +402,17 @@ export class RdbReader {
     }
     // A spread would take a tenth of the time of a load.
     const { database, expireAtMs, idleS, frequency } = head;
-    return { kind: 'entry', database, keyBytes, keyStart, keyEnd, expireAtMs, idleS, frequency, value };
+    return {
+      kind: 'entry',
+      database,
+      keyBytes,
+      keyStart,
+      keyEnd,
+      expireAtMs,
+      idleS,
+      frequency,
+      value,
+    };
   }
 
   /** Hands a collection to the visitor. Its parts may still be missing. */

@@ -109,6 +109,7 @@ function facts({
     tcpPort: server.port,
     tls: server.security.facts(),
     configFile: options.configFile ?? '',
+    hasIoThreads: options.host.network.hasIoThreads ?? false,
     availabilityZone: options.config.text('availability-zone'),
     hz: server.config.number('hz'),
     clientsMax: server.config.number('maxclients'),

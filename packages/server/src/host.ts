@@ -50,6 +50,8 @@ export interface HostNetwork {
   listen(services: readonly Service[]): Service | null;
   /** Missing where there is no TLS: the server then refuses its directives, and the shared secret. */
   readonly certificates?: HostCertificates;
+  /** Other threads read and write for new clients. */
+  readonly hasIoThreads?: boolean;
 }
 
 /** The certificates and keys that the `tls-*` directives name. */
@@ -123,6 +125,11 @@ export interface Connection {
   readonly unsentBytes: number;
   /** Hands bytes to the system. They must not change while {@link unsentBytes} is above 0. */
   write(bytes: Uint8Array): void;
+  /**
+   * What was written so far reaches the system before anything that is written to another client later. Only a host whose
+   * connections are written by several threads needs this.
+   */
+  fence?(): void;
   /** Stops reading, so that the other side has to wait. */
   pause(): void;
   resume(): void;

@@ -66,9 +66,15 @@ export function cpuSeconds(pid: number): number {
  */
 export function cpuMicroseconds(pid: number): number {
   if (process.platform !== 'linux') return Number.NaN;
-  return readdirSync(`/proc/${pid}/task`)
-    .map((thread) => readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'))
-    .reduce((sum, text) => sum + Number(text.split(' ')[0]) / 1000, 0);
+  const threads = readdirSync(`/proc/${pid}/task`).map(Number);
+  return threads.reduce((sum, thread) => sum + threadMicroseconds(pid, thread), 0);
+}
+
+/** The same for one thread. The main thread has the number of its process. */
+export function threadMicroseconds(pid: number, thread: number): number {
+  if (process.platform !== 'linux') return Number.NaN;
+  const text = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1');
+  return Number(text.split(' ')[0]) / 1000;
 }
 
 /** Resident memory of a process, bytes; NaN where the system does not tell. */

@@ -7,10 +7,10 @@ import {
   TlsClient,
   TlsError,
   type TlsMaterial,
-  TlsServer,
   type TlsServerOptions,
 } from '@slotmesh/io';
 import type { CertificateLoad, Config, HostCertificates } from '@slotmesh/server';
+import { type PortSecurity, tlsServerOf } from './socket-acceptor.ts';
 
 type Facts = ReturnType<HostCertificates['facts']>;
 
@@ -31,9 +31,9 @@ interface Settings {
 }
 
 interface Contexts {
-  readonly clients: TlsServer;
+  readonly clients: PortSecurity;
   /** The bus has a context of its own, so that a session of the client port cannot be resumed there. */
-  readonly bus?: TlsServer;
+  readonly bus?: PortSecurity;
   readonly outgoing?: TlsClient;
 }
 
@@ -114,12 +114,12 @@ export class NodeCertificates implements HostCertificates {
 }
 
 function contextsOf({ server, client, options, peerNames, hasNodeLinks }: Settings): Contexts {
-  const clients = TlsServer.withCertificates(server, options);
+  const clients = checkedPort(server, options);
   if (!hasNodeLinks) return { clients };
   const ofNodes = { ...options, peerNames };
   return {
     clients,
-    bus: TlsServer.withCertificates(server, {
+    bus: checkedPort(server, {
       ...ofNodes,
       clientCertificates: 'required',
       sessionTimeoutS: 0,
@@ -127,6 +127,13 @@ function contextsOf({ server, client, options, peerNames, hasNodeLinks }: Settin
     // Nodes are reached by their addresses, which their certificates need not name.
     outgoing: TlsClient.withCertificates(client ?? server, { ...ofNodes, verify: 'chain' }),
   };
+}
+
+/** Builds the context at once, so that wrong settings are refused. */
+function checkedPort(material: TlsMaterial, options: TlsServerOptions): PortSecurity {
+  const security = { kind: 'certificates', material, options } as const;
+  tlsServerOf(security);
+  return security;
 }
 
 function factsOf({ server, client }: Settings): Facts {

@@ -10,6 +10,8 @@ import type { Config, Log } from '@slotmesh/server';
  * limit. Node.js itself has about 20 open; saving takes four, and the log and the link to a primary one each.
  */
 export const DESCRIPTORS_RESERVED = 32;
+/** The event loop of an I/O thread, and the pipe that passes it sockets. */
+const DESCRIPTORS_PER_THREAD = 10;
 
 /** The assumed limit if the OS reports none, as on Windows. */
 const DESCRIPTORS_ASSUMED = process.platform === 'win32' ? Number.POSITIVE_INFINITY : 1024;
@@ -35,10 +37,11 @@ function reportedMax(): number {
   return soft === 'unlimited' ? Number.POSITIVE_INFINITY : soft;
 }
 
-/** The connections of the HTTP port and its listeners need descriptors of their own. */
+/** I/O threads, the connections of the HTTP port and its listeners need descriptors of their own. */
 function reserved(config: Config): number {
-  if (config.number('slotmesh-http-port') === 0) return DESCRIPTORS_RESERVED;
-  return DESCRIPTORS_RESERVED + StatusServer.CONNECTIONS_MAX + config.words('bind').length;
+  const own = DESCRIPTORS_RESERVED + (config.number('io-threads') - 1) * DESCRIPTORS_PER_THREAD;
+  if (config.number('slotmesh-http-port') === 0) return own;
+  return own + StatusServer.CONNECTIONS_MAX + config.words('bind').length;
 }
 
 /** Lowers `maxclients` to fit the limit, and makes CONFIG SET refuse more. Returns false if no client fits. */
@@ -66,7 +69,7 @@ export function limitClients(config: Config, log: Log, openMax: number): boolean
         "If you need higher maxclients increase 'ulimit -n'.",
     );
   }
-  config.onChange(['maxclients', 'slotmesh-http-port'], () => {
+  config.onChange(['maxclients', 'slotmesh-http-port', 'io-threads'], () => {
     if (config.number('maxclients') <= possible()) return null;
     explain();
     return `The operating system is not able to handle the specified number of clients, try with ${possible()}`;

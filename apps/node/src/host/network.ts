@@ -1,7 +1,7 @@
 // The connections of a node: plain, with certificates, or with the shared secret. The server says which.
 
 import type { Socket } from 'node:net';
-import { Connection, listenForSockets, TlsAcceptor, TlsClient, TlsServer } from '@slotmesh/io';
+import { Connection, listenForSockets, TlsClient } from '@slotmesh/io';
 import type {
   Config,
   ConnectionHandler,
@@ -12,15 +12,20 @@ import type {
 } from '@slotmesh/server';
 import { NodeCertificates } from './certificates.ts';
 import { Listeners } from './listeners.ts';
+import { type PortSecurity, SocketAcceptor } from './socket-acceptor.ts';
 import { sourceAddress } from './source-address.ts';
+import { IoThreads } from './threads/io-threads.ts';
+
+const PLAIN: PortSecurity = { kind: 'plain' };
 
 export class NodeNetwork implements HostNetwork {
   readonly listeners: Listeners<Service>;
   readonly certificates: NodeCertificates;
+  readonly threads: IoThreads;
   readonly #config: Config;
   /** One for each kind, so that a flood of clients does not delay the handshakes of the bus. */
-  readonly #acceptors: Readonly<Record<Service['kind'], TlsAcceptor>>;
-  readonly #secretServers = new WeakMap<Service, TlsServer>();
+  readonly #acceptors: Readonly<Record<Service['kind'], SocketAcceptor>>;
+  readonly #secretPorts = new WeakMap<Service, PortSecurity>();
   #secretClient: { readonly secret: string; readonly client: TlsClient } | null = null;
   #services: readonly Service[] = [];
 
@@ -28,6 +33,10 @@ export class NodeNetwork implements HostNetwork {
     this.#config = config;
     this.certificates = new NodeCertificates(config);
     this.#acceptors = { clients: this.#newAcceptor('clients'), bus: this.#newAcceptor('bus') };
+    this.threads = new IoThreads({
+      ...{ config, log },
+      clientService: () => this.#services.find(({ kind }) => kind === 'clients'),
+    });
     this.listeners = new Listeners(config, log, (place) =>
       listenForSockets(place, (socket) => this.#accept(socket, place.port)),
     );
@@ -54,23 +63,32 @@ export class NodeNetwork implements HostNetwork {
     return null;
   }
 
-  #accept(socket: Socket, port: number): void {
-    const service = this.#services.find((one) => one.port === port) as Service;
-    const { kind, tls, secrets, allowsPlain = false, accept } = service;
-    if (tls) {
-      this.#acceptors[kind].accept(socket, { server: this.certificates.context(kind) }, accept);
-    } else if (secrets !== undefined) {
-      const server = this.#secretServers.get(service) ?? TlsServer.withSecrets(secrets);
-      this.#secretServers.set(service, server);
-      this.#acceptors[kind].accept(socket, { server, allowsPlain }, accept);
-    } else {
-      Connection.accepted(socket, accept);
-    }
+  get hasIoThreads(): boolean {
+    return this.threads.isActive;
   }
 
-  #newAcceptor(kind: Service['kind']): TlsAcceptor {
+  #accept(socket: Socket, port: number): void {
+    const service = this.#services.find((one) => one.port === port) as Service;
+    const security = this.#securityOf(service);
+    if (service.kind === 'clients') {
+      if (this.threads.pass(socket, service, security)) return;
+      this.threads.noteOwnClient();
+    }
+    this.#acceptors[service.kind].accept(socket, security, service.accept);
+  }
+
+  #securityOf(service: Service): PortSecurity {
+    const { kind, tls, secrets, allowsPlain = false } = service;
+    if (tls) return this.certificates.context(kind);
+    if (secrets === undefined) return PLAIN;
+    const security = this.#secretPorts.get(service) ?? { kind: 'secrets', secrets, allowsPlain };
+    this.#secretPorts.set(service, security);
+    return security;
+  }
+
+  #newAcceptor(kind: Service['kind']): SocketAcceptor {
     const service = () => this.#services.find((one) => one.kind === kind);
-    return new TlsAcceptor({
+    return new SocketAcceptor({
       handshakesMax: () => service()?.handshakesMax?.() ?? 1,
       handshakesPerTurn: () => this.#config.number('max-new-tls-connections-per-cycle'),
       onFailure: (code, address) => service()?.onRefused?.(code, address),

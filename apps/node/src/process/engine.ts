@@ -11,6 +11,9 @@ import { setFlagsFromString } from 'node:v8';
 const LOAD_MIN = 0.5;
 /** Consecutive samples that must show load. The short burst of forming a cluster must not count. */
 const LOADED_LOOKS = 2;
+/** An application rarely keeps the event loop half busy. So this many commands in one period count as load too. */
+const COMMANDS_MIN = 1000;
+const PERIOD_MS = 5000;
 
 /** The newest V8 that is known to have all flags below. V8 renames and removes flags without notice. */
 const V8_MAJOR_KNOWN = 14;
@@ -52,6 +55,7 @@ let listedFlags: string | null = null;
 let isLean = false;
 let loadedLooks = 0;
 let lastLook: EventLoopUtilization | undefined;
+let period = { startMs: 0, commands: 0 };
 
 /** Saves memory until there is load. To be called before the program is loaded. */
 export function startLean(): void {
@@ -81,9 +85,12 @@ function setFlags(flags: readonly string[]): void {
   }
 }
 
-/** To be called regularly: allows full speed when the process is under load. */
-export function watchLoad(): void {
+/** To be called regularly: allows full speed when the process is under load. `commands` counts those that it has run. */
+export function watchLoad(commands: number): void {
   if (!isLean) return;
+  const nowMs = performance.now();
+  if (commands - period.commands >= COMMANDS_MIN) allowFullSpeed();
+  if (nowMs - period.startMs >= PERIOD_MS) period = { startMs: nowMs, commands };
   // CPU time would mislead: on a busy machine a process under load may get little of it.
   const look = performance.eventLoopUtilization();
   const { utilization } = performance.eventLoopUtilization(look, lastLook);

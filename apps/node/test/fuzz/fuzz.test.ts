@@ -13,9 +13,9 @@ import { shrink } from '../../fuzz/shrink.ts';
 const SCENES = 200;
 
 describeWithReference('the fuzzer', () => {
-  it(`finds no difference in ${SCENES} scenes`, async () => {
+  it.each([1, 2])(`finds no difference in ${SCENES} scenes with io-threads %i`, async (threads) => {
     const lines: string[] = [];
-    const options = { seed: 1, scenes: SCENES, minutes: null, findingsMax: 1, pairs: 2 };
+    const options = { seed: 1, scenes: SCENES, minutes: null, findingsMax: 1, pairs: 2, threads };
     const report = await fuzz(options, (line) => lines.push(line));
     if (report.findings.length > 0) expect.fail(lines.join('\n'));
     expect(report.scenes).toBe(SCENES);
@@ -97,7 +97,7 @@ describe('the command line of the fuzzer', () => {
 
   it('plays a thousand scenes, if nothing is said, and no end of them where the time is', () => {
     expect(parse('')).toEqual({
-      ...{ seed: 1, scenes: 1000, minutes: null, findingsMax: 10, pairs: 4, file: null },
+      ...{ seed: 1, scenes: 1000, minutes: null, findingsMax: 10, pairs: 4, threads: 1, file: null },
     });
     expect(parse('--minutes 10 --seed 7')).toMatchObject({ minutes: 10, seed: 7 });
     expect(parse('--minutes 10')?.scenes).toBeGreaterThan(1e6);

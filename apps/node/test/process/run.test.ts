@@ -275,7 +275,14 @@ describe('what a node announces of itself', () => {
   });
 });
 
-describe('who may talk to a node', () => {
+const IO_THREADS = ['1', '2'];
+
+function startWithThreads(threads: string): typeof start {
+  return (args = [], options) => start(['--io-threads', threads, ...args], options);
+}
+
+describe.each(IO_THREADS)('who may talk to a node, io-threads %s', (threads) => {
+  const start = startWithThreads(threads);
   const outside = Object.values(networkInterfaces())
     .flat()
     .find((address) => address !== undefined && !address.internal && address.family === 'IPv4');
@@ -356,7 +363,8 @@ describe('who may talk to a node', () => {
   });
 });
 
-describe('what a client may cost', () => {
+describe.each(IO_THREADS)('what a client may cost, io-threads %s', (threads) => {
+  const start = startWithThreads(threads);
   it('before it has logged in: few and short arguments', async () => {
     const node = await start(['--requirepass', 'secret']);
     for (const [command, reply] of [

@@ -21,9 +21,9 @@ for (const file of readdirSync(FOLDER).filter((name) => name.endsWith('.txt'))) 
   describeWithReference(`scenes: ${file.replace(/\.txt$/, '')}`, () => {
     for (const [title, steps] of parseSceneFile(readFileSync(FOLDER + file, 'utf8'))) {
       // Servers of its own: what a scene leaves behind, paused clients for one, is not the next one's.
-      test(title, async () => {
+      test.each([1, 2])(`${title.replaceAll('%', '%%')}, io-threads %i`, async (threads) => {
         const directory = temporaryDirectory();
-        const [node, server] = await Promise.all([startNode(directory.path), startReference()]);
+        const [node, server] = await Promise.all([startNode(directory.path, threads), startReference()]);
         try {
           const [ours, theirs] = [new SocketStage(node.port), new SocketStage(server.port)];
           const difference = await playScene(steps, ours, theirs);
@@ -37,9 +37,9 @@ for (const file of readdirSync(FOLDER).filter((name) => name.endsWith('.txt'))) 
   });
 }
 
-async function startNode(dir: string): Promise<Node> {
+async function startNode(dir: string, threads: number): Promise<Node> {
   const config = new Config();
   const port = await freePort();
-  loadConfigText(config, `bind 127.0.0.1\nport ${port}\ndir ${dir}\nsave ""`);
+  loadConfigText(config, `bind 127.0.0.1\nport ${port}\ndir ${dir}\nsave ""\nio-threads ${threads}`);
   return Node.start({ config, writeLog: () => undefined });
 }

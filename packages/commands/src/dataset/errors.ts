@@ -38,7 +38,8 @@ export class DatasetError extends Error {
 
 const KEY_REFUSALS = {
   UNSUPPORTED_VALUE: 'cannot be loaded',
-  NO_SUCH_DATABASE: 'is of a database that is not there: raise databases, or cluster-databases in a cluster',
+  NO_SUCH_DATABASE:
+    'is of a database that is not there: raise databases, or cluster-databases in a cluster',
   DUPLICATE_KEY: 'stands there twice',
 } as const;
 

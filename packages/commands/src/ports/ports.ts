@@ -154,6 +154,7 @@ export interface ServerFacts {
   readonly configFile: string;
   /** `availability-zone`; '' or missing: none. */
   readonly availabilityZone?: string;
+  readonly hasIoThreads?: boolean;
   readonly hz: number;
   readonly clientsMax: number;
   readonly clusterConnections: number;

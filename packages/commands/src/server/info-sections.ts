@@ -58,7 +58,7 @@ export function serverSection({ server, facts, nowMs }: InfoSource): InfoFields 
     ['lru_clock', nowS & LRU_CLOCK_MAX],
     ['executable', facts.executable],
     ['config_file', facts.configFile],
-    ['io_threads_active', 0],
+    ['io_threads_active', facts.hasIoThreads ? 1 : 0],
     ['availability_zone', (facts.availabilityZone ?? '').replace(/[\r\n]/g, ' ')],
     ...(facts.shutdownInMs === undefined
       ? []

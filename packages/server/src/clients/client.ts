@@ -350,6 +350,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
       this.sentBytes += bytes.length;
       this.#chunks++;
       this.connection.write(bytes);
+      if (this.session.isReplica) this.connection.fence?.();
       if (this.connection.unsentBytes > 0) {
         this.checkOutput();
         return;

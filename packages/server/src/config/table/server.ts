@@ -98,7 +98,7 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('ignore-warnings', textOrEmpty('')),
   directive('disable-thp', bool('yes'), { fixed }),
   directive('jemalloc-bg-thread', bool('yes')),
-  directive('io-threads', integer(1, 1, 256)),
+  directive('io-threads', integer(1, 1, 256), { used }),
   directive('io-threads-do-reads', bool('no')),
   directive('server_cpulist', text(), { fixed, alias: 'server-cpulist' }),
   directive('bio_cpulist', text(), { fixed, alias: 'bio-cpulist' }),

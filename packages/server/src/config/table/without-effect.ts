@@ -25,8 +25,8 @@ export const WITHOUT_EFFECT: readonly Group[] = [
     loading-process-events-interval-bytes rdb-save-incremental-fsync aof-rewrite-incremental-fsync repl-disable-tcp-nodelay`,
   ),
   group(
-    'Commands and I/O run in one thread, and nothing forks. The supervisor can set CPU affinity and the OOM score.',
-    `io-threads io-threads-do-reads events-per-io-thread server_cpulist bio_cpulist aof_rewrite_cpulist bgsave_cpulist oom-score-adj
+    'I/O threads always read and write, and nothing forks. The supervisor can set CPU affinity and the OOM score.',
+    `io-threads-do-reads events-per-io-thread server_cpulist bio_cpulist aof_rewrite_cpulist bgsave_cpulist oom-score-adj
     oom-score-adj-values io-threads-always-active min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply
     min-string-size-avoid-copy-reply-threaded`,
   ),
