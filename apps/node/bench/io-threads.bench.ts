@@ -2,7 +2,13 @@
 
 import { median, table } from '../../../scripts/bench-kit.ts';
 import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
-import { benchmark, cpuMicroseconds, fill, threadMicroseconds, withServers } from './support/pair.ts';
+import {
+  benchmark,
+  cpuMicroseconds,
+  fill,
+  threadMicroseconds,
+  withServers,
+} from './support/pair.ts';
 
 const KEYS = 100_000;
 const REQUESTS = 100_000;
@@ -18,7 +24,13 @@ async function sample(server: ServerProcess, requests: number, keys: number): Pr
   const { pid } = server;
   const [mainUs, allUs] = [threadMicroseconds(pid, pid), cpuMicroseconds(pid)];
   const words = ['GET', 'key:__rand_int__'];
-  const { perSecond } = await benchmark(server, { words, requests, keys, connections: 50, pipeline: 1 });
+  const { perSecond } = await benchmark(server, {
+    words,
+    requests,
+    keys,
+    connections: 50,
+    pipeline: 1,
+  });
   return {
     mainUs: (threadMicroseconds(pid, pid) - mainUs) / requests,
     allUs: (cpuMicroseconds(pid) - allUs) / requests,

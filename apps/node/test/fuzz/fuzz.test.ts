@@ -97,7 +97,15 @@ describe('the command line of the fuzzer', () => {
 
   it('plays a thousand scenes, if nothing is said, and no end of them where the time is', () => {
     expect(parse('')).toEqual({
-      ...{ seed: 1, scenes: 1000, minutes: null, findingsMax: 10, pairs: 4, threads: 1, file: null },
+      ...{
+        seed: 1,
+        scenes: 1000,
+        minutes: null,
+        findingsMax: 10,
+        pairs: 4,
+        threads: 1,
+        file: null,
+      },
     });
     expect(parse('--minutes 10 --seed 7')).toMatchObject({ minutes: 10, seed: 7 });
     expect(parse('--minutes 10')?.scenes).toBeGreaterThan(1e6);

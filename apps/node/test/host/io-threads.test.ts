@@ -79,7 +79,8 @@ test('a thread that dies closes its clients and nothing else, and is replaced', 
   expect(await clients[0].next()).toHaveLength(2);
   expect(await observer.text('LLEN', 'list')).toBe('1');
   await eventually('it is replaced', () => expect(workers).toHaveLength(3));
-  for (let i = 0; i < 4; i++) expect(await (await connect(node.port)).text('GET', 'key')).toBe('kept');
+  for (let i = 0; i < 4; i++)
+    expect(await (await connect(node.port)).text('GET', 'key')).toBe('kept');
 });
 
 test('CONFIG SET changes who serves new clients, and the threads end with the node', async () => {
@@ -124,33 +125,41 @@ test('the threads do TLS, with the user of the certificate and reloaded files', 
 test.each([
   ['in other threads', false],
   ['on the main thread', true],
-])('after kill -9 the replica has every write that was acknowledged to clients %s', async (_, isUnix) => {
-  const directory = temporaryDirectory();
-  cleanUps.push(directory.remove);
-  const [path, secret] = [join(directory.path, 'socket'), join(directory.path, 'secret')];
-  writeFileSync(secret, randomBytes(32).toString('hex'));
-  const common = ['--slotmesh-secret-file', secret, '--repl-diskless-sync-delay', '0'];
-  const primary = await startProcess([...common, '--io-threads', '4', '--unixsocket', path]);
-  const replica = await startProcess([...common, '--replicaof', '127.0.0.1', String(primary.port)]);
-  const clients = await Promise.all([0, 1, 2].map(() => connect(isUnix ? path : primary.port)));
-  await clients[0].call('SET', 'count', '0');
-  expect(await clients[0].text('WAIT', '1', '0')).toBe('1');
-  let acknowledged = 0;
-  await Promise.allSettled(
-    clients.map(async (client) => {
-      for (;;) {
-        acknowledged = Math.max(Number(await client.text('INCR', 'count')), acknowledged);
-        if (acknowledged >= 300) primary.child.kill('SIGKILL');
-      }
-    }),
-  );
-  const reader = await connect(replica.port);
-  await eventually('the link is down', async () => {
-    expect(await reader.text('INFO')).toContain('master_link_status:down');
-  });
-  expect(acknowledged).toBeGreaterThanOrEqual(300);
-  expect(Number(await reader.text('GET', 'count'))).toBeGreaterThanOrEqual(acknowledged);
-});
+])(
+  'after kill -9 the replica has every write that was acknowledged to clients %s',
+  async (_, isUnix) => {
+    const directory = temporaryDirectory();
+    cleanUps.push(directory.remove);
+    const [path, secret] = [join(directory.path, 'socket'), join(directory.path, 'secret')];
+    writeFileSync(secret, randomBytes(32).toString('hex'));
+    const common = ['--slotmesh-secret-file', secret, '--repl-diskless-sync-delay', '0'];
+    const primary = await startProcess([...common, '--io-threads', '4', '--unixsocket', path]);
+    const replica = await startProcess([
+      ...common,
+      '--replicaof',
+      '127.0.0.1',
+      String(primary.port),
+    ]);
+    const clients = await Promise.all([0, 1, 2].map(() => connect(isUnix ? path : primary.port)));
+    await clients[0].call('SET', 'count', '0');
+    expect(await clients[0].text('WAIT', '1', '0')).toBe('1');
+    let acknowledged = 0;
+    await Promise.allSettled(
+      clients.map(async (client) => {
+        for (;;) {
+          acknowledged = Math.max(Number(await client.text('INCR', 'count')), acknowledged);
+          if (acknowledged >= 300) primary.child.kill('SIGKILL');
+        }
+      }),
+    );
+    const reader = await connect(replica.port);
+    await eventually('the link is down', async () => {
+      expect(await reader.text('INFO')).toContain('master_link_status:down');
+    });
+    expect(acknowledged).toBeGreaterThanOrEqual(300);
+    expect(Number(await reader.text('GET', 'count'))).toBeGreaterThanOrEqual(acknowledged);
+  },
+);
 
 test('the replies before SHUTDOWN arrive', async () => {
   const node = await startProcess(['--io-threads', '2']);

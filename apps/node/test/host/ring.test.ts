@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import { numbersFrom } from '../../../../packages/commands/test/support/corpus.ts';
-import { createRing, RECORD_BYTES_MAX, RingReader, RingWriter } from '../../src/host/threads/ring.ts';
+import {
+  createRing,
+  RECORD_BYTES_MAX,
+  RingReader,
+  RingWriter,
+} from '../../src/host/threads/ring.ts';
 
 function newRing() {
   const memory = createRing();

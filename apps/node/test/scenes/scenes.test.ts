@@ -23,7 +23,10 @@ for (const file of readdirSync(FOLDER).filter((name) => name.endsWith('.txt'))) 
       // Servers of its own: what a scene leaves behind, paused clients for one, is not the next one's.
       test.each([1, 2])(`${title.replaceAll('%', '%%')}, io-threads %i`, async (threads) => {
         const directory = temporaryDirectory();
-        const [node, server] = await Promise.all([startNode(directory.path, threads), startReference()]);
+        const [node, server] = await Promise.all([
+          startNode(directory.path, threads),
+          startReference(),
+        ]);
         try {
           const [ours, theirs] = [new SocketStage(node.port), new SocketStage(server.port)];
           const difference = await playScene(steps, ours, theirs);
@@ -40,6 +43,9 @@ for (const file of readdirSync(FOLDER).filter((name) => name.endsWith('.txt'))) 
 async function startNode(dir: string, threads: number): Promise<Node> {
   const config = new Config();
   const port = await freePort();
-  loadConfigText(config, `bind 127.0.0.1\nport ${port}\ndir ${dir}\nsave ""\nio-threads ${threads}`);
+  loadConfigText(
+    config,
+    `bind 127.0.0.1\nport ${port}\ndir ${dir}\nsave ""\nio-threads ${threads}`,
+  );
   return Node.start({ config, writeLog: () => undefined });
 }
