@@ -84,6 +84,7 @@ export class Pause {
   /** Whether a command of this client has to wait. */
   holdsBack(session: Session, command: Command): boolean {
     if (session.isReplica) return false;
+    if (command.fullName === 'script|load' && this.#isOnlyForClientWrites) return false;
     const isExec = (command.flags & CommandFlag.exec) !== 0;
     const flags = isExec ? (session.transaction?.flags ?? 0) : command.flags;
     if (this.holdsFlags(flags)) return true;
@@ -98,6 +99,10 @@ export class Pause {
   holdsFlags(flags: number): boolean {
     if (this.mode === null || this.mode === 'all') return this.mode === 'all';
     return (flags & (CommandFlag.write | CommandFlag.mayReplicate)) !== 0;
+  }
+
+  get #isOnlyForClientWrites(): boolean {
+    return this.mode === 'write' && this.#running.size === 1 && this.#running.has('client');
   }
 
   #settle(): void {

@@ -114,6 +114,8 @@ export function scriptLoadCommand(
   const script = scriptOf(context, args, 2, false);
   if (script === null) return;
   scriptsOf(context.server).cache.keep(script);
-  context.dirty = true;
+  // It runs during CLIENT PAUSE WRITE, as in Valkey. The stream has to stand still then.
+  const { server, session, isInner } = context;
+  context.dirty = server.pause.mode === null || isInner || session.isPrimaryLink;
   reply.latin1(script.name);
 }

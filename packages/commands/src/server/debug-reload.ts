@@ -50,8 +50,8 @@ function snapshotOf({ databases, keyspace, scripts }: ServerState): Uint8Array[]
 
 /** Checks the file first, so that the data stay if it is damaged. */
 function loadDataFile(context: CommandContext): string | null {
-  const { ports, databases, keyEvents } = context.server;
-  if (context.isPropagated || context.server.isReplica) {
+  const { ports, databases, keyEvents, isReplica, appendOnly, replication } = context.server;
+  if (isReplica || context.server.replicationFacts.replicas.length > 0 || appendOnly?.isOn) {
     return 'ERR DEBUG RELOAD NOSAVE would leave replicas or the append-only file with other data';
   }
   try {
@@ -60,6 +60,8 @@ function loadDataFile(context: CommandContext): string | null {
     const check = new DatasetCheck(databases.length);
     check.push(file);
     check.end();
+    // A replica that comes back must not continue its stream on other data.
+    replication?.changeId();
     keyEvents.flushed(-1);
     load(context, [file]);
     keyEvents.loaded();
