@@ -2,20 +2,22 @@
 // needs some megabytes more. Programs that import this package get the modules.
 
 import { defineConfig } from 'rolldown';
+import { asciiOnly } from '../../scripts/bundle/ascii-only.mjs';
 import { functionScope } from '../../scripts/bundle/function-scope.mjs';
 import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
 
 const output = {
   dir: 'dist/program',
   chunkFileNames: '[name].js',
-  minify: { mangle: false, compress: false, codegen: { removeWhitespace: true } },
+  // Functions and classes keep their names, for stack traces.
+  minify: { mangle: { keepNames: true }, compress: false, codegen: { removeWhitespace: true } },
 };
 
 export default defineConfig([
   {
     input: 'dist/process/program.js',
     platform: 'node',
-    plugins: [plainFields(), functionScope('main')],
+    plugins: [plainFields(), functionScope('main'), asciiOnly()],
     output: { ...output, cleanDir: true },
   },
   // Apart, so that the program shares no chunk with it.
