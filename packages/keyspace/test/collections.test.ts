@@ -269,7 +269,8 @@ describe('a value that changes its key', () => {
     expect(second.foundEnd - second.foundStart).toBe(1_000_000);
     second.deleteSlot(slotOf('there'));
     while (keyspace.reclaim(100) > 0);
-    expect(keyspace.usedBytes).toBeLessThan(emptyBytes + 200_000);
+    // The second database has tables of its own since its first key.
+    expect(keyspace.usedBytes).toBeLessThan(2 * emptyBytes + 200_000);
   });
 
   test('keeps its spare room, also if it is shorter than a block', () => {

@@ -250,6 +250,16 @@ export class CommandContext {
     return result;
   }
 
+  /** Runs `walk`, which meets keys of any slot. The expired ones have nothing in common, so replicas get no transaction of their deletions. */
+  walkingKeys<T>(walk: () => T): T {
+    this.server.isWalkingKeys = !this.isInner;
+    try {
+      return walk();
+    } finally {
+      this.server.isWalkingKeys = false;
+    }
+  }
+
   /** Runs `look` while keys that are found do not count as accessed. If it throws, `call` restores the mode. */
   withoutTouch<T>(look: () => T): T {
     const { database } = this;

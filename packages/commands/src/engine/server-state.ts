@@ -104,6 +104,8 @@ export class ServerState {
   /** DEBUG SET-ACTIVE-EXPIRE. */
   activeExpire = true;
   readonly localExpiries: LocalExpiries = new LocalExpiries(this);
+  /** See `CommandContext.walkingKeys`. */
+  isWalkingKeys = false;
   /** DEBUG SET-SKIP-CHECKSUM-VALIDATION. */
   isChecksumOptional = false;
   /** The server replicates, as a replica. */
@@ -453,7 +455,7 @@ export class ServerState {
     if (feed.isActive) {
       const { unlinksExpired, unlinksEvicted } = this.settings;
       const word = (cause === 'expired' ? unlinksExpired : unlinksEvicted) ? 'UNLINK' : 'DEL';
-      const isAlone = cause === 'evicted' || this.callDepth === 0;
+      const isAlone = cause === 'evicted' || this.callDepth === 0 || this.isWalkingKeys;
       this.propagation.removed(word, number, bytes, start, end, isAlone);
     }
     keyEvents.publish(number, bytes, start, end, KeyEventClass[cause], cause);

@@ -46,7 +46,9 @@ export function randomkeyCommand(
   _args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const key = context.database.randomKey(context.server.ports.random, context.nowMs);
+  const key = context.walkingKeys(() =>
+    context.database.randomKey(context.server.ports.random, context.nowMs),
+  );
   if (key === null) reply.null();
   else reply.bulk(key);
 }

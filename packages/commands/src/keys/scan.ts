@@ -111,7 +111,9 @@ export function scanCommand(context: CommandContext, args: Arguments, reply: Rep
   const keys: Uint8Array[] = [];
   const collect = collectMatches(options, keys);
   const slot = onlySlotOf(context, args, options.patternAt);
-  const next = context.database.scan(cursor, options.count, slot, context.nowMs, collect);
+  const next = context.walkingKeys(() =>
+    context.database.scan(cursor, options.count, slot, context.nowMs, collect),
+  );
   writeScan(reply, String(next), keys);
 }
 

@@ -33,6 +33,14 @@ describe('a primary', () => {
     expect(replication.take()).toEqual(['MULTI', '0 DEL c', '0 DEL d', 'EXEC']);
   });
 
+  test.each(['SCAN 0', 'RANDOMKEY'])('feeds the expired keys that %s meets one by one', (line) => {
+    const { replication, client } = replicating();
+    client.run('MSETEX', '2', 'a', '1', 'b', '1', 'PXAT', '1');
+    replication.take();
+    client.run(...line.split(' '));
+    expect(replication.take().sort()).toEqual(['0 DEL a', '0 DEL b']);
+  });
+
   test('tells by UNLINK where it is configured to', () => {
     const { node, replication, client } = replicating();
     set(node, 'lazyfree-lazy-expire', 'yes');

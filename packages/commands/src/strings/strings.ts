@@ -127,6 +127,7 @@ function propagateSet(
   options: number,
   expireAtMs: ExpiryTime,
 ): void {
+  if (options === SetOption.pxAt) return;
   if ((options & EXPIRY_OPTIONS) !== 0) {
     propagateExpiring(context, args, 2, expireAtMs);
   } else if ((options & COMPARISONS) !== 0) {
