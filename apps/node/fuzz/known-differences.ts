@@ -87,6 +87,10 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     applies: (steps) => sends(steps, /^bitfield .*-9223372036854775808/s),
   },
   {
+    reason: 'LSET takes its index with 64 bits. Valkey cuts it to 32 in a small list.',
+    applies: (steps) => sends(steps, /^lset [^ ]* -?\d{10}/),
+  },
+  {
     reason:
       'Within EXEC, CLIENT REPLY counts for the whole reply of EXEC, and CLIENT KILL of itself lets EXEC finish. With Valkey both cut the array short.',
     applies: (steps) => sends(steps, /^exec/) && sends(steps, /^client (reply|kill)/),

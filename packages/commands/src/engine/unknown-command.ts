@@ -7,7 +7,7 @@ import { latin1, printedOf } from '../bytes/bytes.ts';
 /** Errors echo at most so many bytes of what the client sent. */
 const ECHO_BYTES_MAX = 128;
 
-/** Commands of Redis and Valkey that belong to modules, or to types that this server does not have. */
+/** Commands of Redis and Valkey that this server does not have. docs/compatibility.md lists them. */
 const MISSING_FEATURES: readonly (readonly [names: RegExp, feature: string])[] = [
   [/^json\./i, 'JSON documents'],
   [/^_?ft\./i, 'search indexes'],
@@ -18,6 +18,8 @@ const MISSING_FEATURES: readonly (readonly [names: RegExp, feature: string])[] =
     /^ar(count|del|(del|get)range|m?[gs]et|grep|info|insert|lastitems|len|next|op|ring|scan|seek)$/i,
     'arrays',
   ],
+  [/^hotkeys$/i, 'hot key tracking in a node: see PROXY HOTKEYS and CLUSTER SLOT-STATS'],
+  [/^(trimslots|cluster migration)$/i, "Redis's atomic migration: see CLUSTER MIGRATESLOTS"],
 ];
 
 /**
@@ -29,17 +31,24 @@ export function isHttp({ buffer, starts, ends }: Arguments): boolean {
   return /^(post|host:)$/i.test(name);
 }
 
+function missingFeature(name: string): string | null {
+  const missing = MISSING_FEATURES.find(([names]) => names.test(name));
+  return missing === undefined ? null : `: slotmesh does not have ${missing[1]}`;
+}
+
 export function unknownCommandText(table: CommandTable, args: Arguments): string {
   const { buffer, starts, ends } = args;
   const container = table.index.find(buffer, starts[0], ends[0]);
   if (container !== null) {
     const name = printedOf(args, 0).toUpperCase();
-    return `ERR unknown subcommand '${printedOf(args, 1, ECHO_BYTES_MAX)}'. Try ${name} HELP.`;
+    const word = printedOf(args, 1, ECHO_BYTES_MAX);
+    const ending = missingFeature(`${name} ${word}`) ?? `. Try ${name} HELP.`;
+    return `ERR unknown subcommand '${word}'${ending}`;
   }
   const name = printedOf(args, 0, ECHO_BYTES_MAX);
-  const missing = MISSING_FEATURES.find(([names]) => names.test(name));
+  const missing = missingFeature(name);
   // The text begins as usual, because clients probe for modules by it.
-  if (missing) return `ERR unknown command '${name}': slotmesh does not have ${missing[1]}`;
+  if (missing !== null) return `ERR unknown command '${name}'${missing}`;
   let rest = '';
   for (let i = 1; i < args.count && rest.length < ECHO_BYTES_MAX; i++) {
     rest += `'${printedOf(args, i, ECHO_BYTES_MAX - rest.length)}' `;
