@@ -188,10 +188,16 @@ export class PrimarySide {
     this.table.remove(client);
   }
 
+  /** A cluster takes a replica with offset 0 for one that is loading, and hides it from clients. */
+  #needsFirstPing(): boolean {
+    if (this.#context.history.offset !== 0) return false;
+    return this.table.attached.some(({ nodeId, state }) => nodeId !== null && state === 'online');
+  }
+
   tick(): void {
     const { nowMs, options, isPrimary } = this.#context;
     this.#dropTimedOut();
-    if (isPrimary && nowMs - this.#pingedMs >= options.pingPeriodMs) {
+    if (isPrimary && (nowMs - this.#pingedMs >= options.pingPeriodMs || this.#needsFirstPing())) {
       this.#pingedMs = nowMs;
       // During a failover the new primary waits for an offset that must not move any more.
       if (this.table.attached.length > 0 && !this.isPaused) {
