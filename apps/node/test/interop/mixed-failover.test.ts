@@ -84,7 +84,9 @@ describeWithRedis('an election in a cluster of both kinds', () => {
       await untilElected(stage, slots);
       expect(replica.log()).toContain("Failover election won: I'm the new master.");
       for (const voter of voters) {
-        expect(voter.log()).toMatch(/Failover auth granted to [0-9a-f]{40} for epoch \d+/);
+        expect(voter.log()).toMatch(
+          /Failover auth granted to [0-9a-f]{40} (\(.*\) )?for epoch \d+/,
+        );
       }
       expect((await myself(replica)).configEpoch).toBeGreaterThan(Math.max(...epochs));
       await primary.start();

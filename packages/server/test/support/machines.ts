@@ -30,6 +30,7 @@ class Machine {
   address = '';
   process: VirtualProcess | null = null;
   server: Server | null = null;
+  lines: string[] = [];
 }
 
 export class Machines {
@@ -94,14 +95,20 @@ export class Machines {
     };
     const config = new Config();
     loadConfigText(config, `${COMMON}\n${this.#configs[i]}`);
-    const server = new Server({ host, config, log: recordedLog().log });
-    Object.assign(machine, { address, process, server });
+    const { log, lines } = recordedLog();
+    const server = new Server({ host, config, log });
+    Object.assign(machine, { address, process, server, lines });
     process.soon(() => server.start(() => undefined));
     this.time.advance(0);
   }
 
   server(i: number): Server {
     return this.#machines[i].server as Server;
+  }
+
+  /** Since the machine's last start. */
+  log(i: number): readonly string[] {
+    return this.#machines[i].lines;
   }
 
   /** Saves the data and turns the machine off. Packets to its address get no answer then. */

@@ -1,0 +1,53 @@
+// What a node shows of its bus, in CLUSTER INFO and in the log, and the switches that tests have for it.
+
+import { expect, it } from 'vitest';
+import { Machines, NODE_TIMEOUT_MS } from '../support/machines.ts';
+
+function counter(machines: Machines, i: number, name: string): number {
+  const info = String(machines.call(i, 'CLUSTER INFO'));
+  return Number(new RegExp(`^cluster_stats_${name}:(\\d+)`, 'm').exec(info)?.[1] ?? 0);
+}
+
+it('counts the bytes of published messages on both sides, until CONFIG RESETSTAT', () => {
+  const machines = new Machines(['', ''], 2);
+  machines.call(0, `PUBLISH channel ${'x'.repeat(10_000)}`);
+  const sent = counter(machines, 0, 'pubsub_bytes_sent');
+  expect(sent).toBeGreaterThan(10_000);
+  expect(counter(machines, 1, 'pubsub_bytes_received')).toBe(sent);
+  expect(counter(machines, 1, 'bytes_received')).toBeGreaterThan(sent);
+  machines.call(0, 'CONFIG RESETSTAT');
+  expect(counter(machines, 0, 'pubsub_bytes_sent')).toBe(0);
+  expect(counter(machines, 0, 'messages_publish_sent')).toBe(0);
+});
+
+it('pings more often with cluster-ping-interval', () => {
+  const machines = new Machines(['cluster-ping-interval 100', ''], 2);
+  const [eager, usual] = [0, 1].map((i) => counter(machines, i, 'messages_ping_sent'));
+  expect(eager).toBeGreaterThan(usual);
+});
+
+it('opens no link while reconnection is disabled', () => {
+  const machines = new Machines(Array(2).fill('enable-debug-command yes'), 2);
+  machines.call(0, 'DEBUG DISABLE-CLUSTER-RECONNECTION 1');
+  machines.call(0, `DEBUG CLUSTERLINK KILL to ${machines.call(1, 'CLUSTER MYID')}`);
+  machines.call(0, 'CONFIG SET cluster-migration-barrier 2');
+  machines.time.advance(1000);
+  expect(machines.call(0, 'CLUSTER LINKS')).toHaveLength(1);
+  machines.call(0, 'DEBUG DISABLE-CLUSTER-RECONNECTION 0');
+  machines.time.advance(1000);
+  expect(machines.call(0, 'CLUSTER LINKS')).toHaveLength(2);
+});
+
+it('logs nodes with their names or addresses, and why the cluster is down', () => {
+  const machines = new Machines(['', '', 'cluster-announce-human-nodename two\u0007'], 3);
+  const [one, two] = [1, 2].map((i) => machines.call(i, 'CLUSTER MYID'));
+  for (const i of [2, 1]) {
+    machines.stop(i);
+    machines.time.advance(3 * NODE_TIMEOUT_MS);
+  }
+  const log = machines.log(0).join('\n');
+  expect(log).toContain(`Node ${one} (10.0.0.1:6379) reported node ${two} (two?) as not reachable`);
+  expect(log).toMatch(
+    /slot is not served[^\n]*\n.*NODE.*possibly failing\n.*minority partition\.$/ms,
+  );
+});
