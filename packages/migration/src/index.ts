@@ -77,7 +77,8 @@
  * | clients write faster than the target takes the changes | writes wait when the changes stop becoming fewer, at most three seconds at a time |
  * | a command writes what it has read from other keys to a large collection, such as SUNIONSTORE | the collection is sent again, and the changes of the other keys as commands from then on. So it happens once for each new key |
  * | more than 256 MiB of changes of large collections wait to be sent | these collections are sent again |
- * | the target evicts a key that commands change | it ignores these commands |
+ * | the target is out of memory | it evicts keys of its own, or the migration fails |
+ * | the target lacks a database that has keys of the slots | the migration fails |
  * | source and target lose each other in the last step | writes to the slots wait until the source hears, from any node, who has them |
  * | the target fails in the last step | the source keeps the slots, with a config epoch that a late claim of the target cannot beat |
  * | the source is replaced by a replica | the target deletes what it has received |

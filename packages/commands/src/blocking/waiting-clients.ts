@@ -120,7 +120,8 @@ export class WaitingClients {
   /** The reply begins after the first `before` bytes. */
   #end(session: Session, before: number): void {
     if (session.blockedCall !== null) {
-      const { command, args, tookUs } = session.blockedCall;
+      const { command, args, tookUs, countInSlot } = session.blockedCall;
+      countInSlot?.();
       this.#observer.finished(command, session, args, tookUs, session.reply.length - before);
     }
     this.cancel(session);

@@ -5,6 +5,8 @@ import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
+import type { ServerState } from '../engine/server-state.ts';
+import { KeyEventClass } from '../notifications/key-events.ts';
 import { inCluster } from './cluster-views.ts';
 
 /** The slot that an argument names, -1 if it names none: nothing is answered then. */
@@ -61,7 +63,18 @@ export const clusterFlushslotCommand: CommandHandler = inCluster(
       context.error('ERR The slot is on its way to this node');
       return;
     }
+    publishDeletions(server, slot);
     server.deleteSlot(slot);
     reply.simple('OK');
   },
 );
+
+/** The keys of a slot that has moved still exist, and cause no event. Those of FLUSHSLOT are gone. */
+function publishDeletions({ databases, keyEvents, nowMs }: ServerState, slot: number): void {
+  if ((keyEvents.classes & KeyEventClass.generic) === 0) return;
+  for (const [number, database] of databases.entries()) {
+    for (const key of database.keysInSlot(slot, Number.MAX_SAFE_INTEGER, nowMs)) {
+      keyEvents.publish(number, key, 0, key.length, KeyEventClass.generic, 'del');
+    }
+  }
+}

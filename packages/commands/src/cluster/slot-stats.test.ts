@@ -266,7 +266,7 @@ describe('what counts', () => {
     expect(costs(client)).toEqual({ [KEY]: [33 + 62, 0] });
   });
 
-  test('a command that blocks: its bytes when it arrives, its reply when it is served', () => {
+  test('a command that blocks: nothing until it is served', () => {
     const commands = withCommands({
       await: {
         arity: 2,
@@ -280,7 +280,7 @@ describe('what counts', () => {
     const { cluster, client } = serving('yes', { commands });
     const waiting = cluster.node.connect();
     waiting.run('AWAIT', 'key');
-    expect(costs(client)).toEqual({ [KEY]: [24, 0] });
+    expect(costs(client)).toEqual({});
     client.run('SET', 'key', 'value');
     expect(waiting.take()).toBe('+OK\r\n');
     expect(costs(client)).toEqual({ [KEY]: [24 + 33, 5 + 5] });

@@ -73,9 +73,12 @@ export class Calls implements CommandCaller {
       if (!this.#server.isBusy) tookUs = elapsedUs;
     }
     if (session.waitsFor !== null && isBlocking(session.waitsFor)) {
-      session.blockedCall = { command, args: new KeptArguments(args), tookUs };
-    } else observer.finished(command, session, args, tookUs, session.reply.length - before);
-    if (slotStats !== null) slotStats.end(context, args, tookUs);
+      const countInSlot = slotStats?.postpone(context, args, tookUs);
+      session.blockedCall = { command, args: new KeptArguments(args), tookUs, countInSlot };
+    } else {
+      observer.finished(command, session, args, tookUs, session.reply.length - before);
+      if (slotStats !== null) slotStats.end(context, args, tookUs);
+    }
     if (context.failed) stats.failed[id]++;
     if (observer.monitors.size > 0 || session.tracking !== null) {
       this.#show(session, command, args);

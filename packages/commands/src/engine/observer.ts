@@ -54,6 +54,11 @@ export class CommandObserver {
     );
   }
 
+  /** The next call of each command is timed, so that none has calls without a time. */
+  restartSampling(): void {
+    this.#untimed.fill(0);
+  }
+
   /** A command has written its reply. `tookUs` is negative if it was not timed. */
   finished(
     command: Command,

@@ -124,6 +124,7 @@ export function configResetstatCommand(
   reply: ReplyWriter,
 ): void {
   context.server.stats.reset();
+  context.server.observer.restartSampling();
   context.server.slotStats?.reset();
   context.server.memory.resetCounts();
   context.server.ports.keyspace.resetCounts();

@@ -86,6 +86,8 @@ export interface BlockedCall {
   readonly args: KeptArguments;
   /** How long it has run before it blocked; negative if it was not timed. */
   readonly tookUs: number;
+  /** Adds the call to the statistics of its slot. */
+  readonly countInSlot: (() => void) | undefined;
 }
 
 /** One client. Commands change the writable fields; the host only reads them, except where a field says otherwise. */

@@ -10,6 +10,8 @@ import type { Session } from '../sessions/session.ts';
 import type { ServerStats } from './stats.ts';
 
 const NO_SLOT = -1;
+/** A script has used keys of several slots, and counts for none. */
+const SEVERAL_SLOTS = -2;
 /** Counters of one slot, side by side, so that a command touches one line of the processor's cache. */
 const CPU_US = 0;
 const BYTES_IN = 1;
@@ -96,10 +98,11 @@ export class SlotStats {
     }
     // EXEC has no keys, but the commands inside it have.
     const slot = hasKeys ? call.slot : this.#innerSlot;
-    if (slot === NO_SLOT) return;
+    if (slot < 0) return;
     const counters = this.#counters;
     const at = slot << SLOT_BITS;
-    counters[at + CPU_US] += this.#timeOf(command.id, tookUs);
+    // Of a command that has blocked only the first run is timed, as in INFO COMMANDSTATS.
+    if (session.blockedCall === null) counters[at + CPU_US] += this.#timeOf(command.id, tookUs);
     if (!call.isRepeated) {
       counters[at + COMMANDS]++;
       counters[at + BYTES_IN] += encodedLength(args);
@@ -110,8 +113,25 @@ export class SlotStats {
     counters[at + BYTES_OUT] += this.#replyBytes(session) + this.#streamBytes();
   }
 
+  /** In place of {@link end} for a command that blocks its client. The returned function counts it, when the wait is over. */
+  postpone(
+    { command, slot }: CountedCall,
+    args: Arguments,
+    tookUs: number,
+  ): (() => void) | undefined {
+    if (!this.#hasKeys(command, args)) return undefined;
+    const at = slot << SLOT_BITS;
+    const [cpuUs, bytes] = [this.#timeOf(command.id, tookUs), encodedLength(args)];
+    return () => {
+      this.#counters[at + CPU_US] += cpuUs;
+      this.#counters[at + COMMANDS]++;
+      this.#counters[at + BYTES_IN] += bytes;
+    };
+  }
+
   #endInner(session: Session, args: Arguments, slot: number): void {
-    this.#innerSlot = slot;
+    const isSame = this.#innerSlot === NO_SLOT || this.#innerSlot === slot;
+    this.#innerSlot = isSame ? slot : SEVERAL_SLOTS;
     // The client has sent the commands of a transaction, but not those of a script.
     if (session.transaction === null) return;
     this.#counters[(slot << SLOT_BITS) + BYTES_IN] += encodedLength(args);

@@ -196,6 +196,15 @@ it('a slot that is lost is emptied in all databases, also at the replica', () =>
   }
 });
 
+it('FLUSHSLOT empties all databases, and publishes the deletions', () => {
+  const moving = new Moving(0, 0, { ...DATABASES, 'notify-keyspace-events': 'Eg' });
+  const [client, listener] = [new Talk(moving.cluster, SOURCE), new Talk(moving.cluster, SOURCE)];
+  client.say('SELECT 2', `SET ${A} 2`, 'SELECT 0');
+  listener.say('SUBSCRIBE __keyevent@2__:del');
+  expect(client.say('CLUSTER FLUSHSLOT 0', 'SELECT 2', 'DBSIZE')).toEqual(['OK', 'OK', 0]);
+  expect(listener.hear(0)).toEqual([['message', '__keyevent@2__:del', A]]);
+});
+
 it('a database takes no memory of the keyspace before it is used', () => {
   const usedBytes = (count: string) =>
     new Moving(0, 0, { 'cluster-databases': count }).cluster.nodes[0].server.keyspace.usedBytes;
