@@ -115,6 +115,20 @@ describe('with certificates', () => {
     expect(server.peers).toEqual(admitted ? [{ uris: [] }] : []);
   });
 
+  test('sends a refusal that is written just before the connection is destroyed', async () => {
+    const acceptor = new TlsAcceptor();
+    const listener = listenForSockets({ host, port: 0 }, (socket) =>
+      acceptor.accept(socket, { server: serverWith('none') }, (connection) => {
+        connection.write(Buffer.from('full'));
+        connection.destroy();
+        return { onData: () => {}, onClosed: () => {} };
+      }),
+    );
+    cleanups.push(() => listener.close());
+    const socket = connectTls({ host, port: listener.port, ca: ours.client.ca });
+    expect(Buffer.concat(await socket.toArray()).toString()).toBe('full');
+  });
+
   test('a client checks the chain and the name, as far as it is told to', async () => {
     const server = echoServer({ server: serverWith('none') });
     const elsewhere = { servername: 'elsewhere.test' };

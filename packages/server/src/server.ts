@@ -31,7 +31,7 @@ import { newHashKey, newId, newRandom } from './random.ts';
 import { NodeReplication } from './replication/node-replication.ts';
 import { RoleChanges } from './role-changes.ts';
 import { LinkSecurity } from './security/link-security.ts';
-import { ownPorts, repeatedPort } from './security/node-ports.ts';
+import { firstPort, repeatedPort } from './security/node-ports.ts';
 import type { ServerOptions, ServerParts, ServerState, Started } from './server-parts.ts';
 import { StartError } from './start-error.ts';
 import { Turn } from './turn.ts';
@@ -327,7 +327,7 @@ export class Server implements ServerParts {
         host,
         file,
         this.clocks.clusterNow(),
-        { ...ownPorts(this.config), busPort },
+        { port: firstPort(this.config), busPort },
         this.#log,
       );
       const { instruments = {} } = this.#options;

@@ -17,6 +17,7 @@ import { run as pause } from '../../bench/pause.bench.ts';
 import { run as streams } from '../../bench/streams.bench.ts';
 import { REPLICATED } from '../../bench/support/replicated.ts';
 import { run as throughput } from '../../bench/throughput.bench.ts';
+import { run as tls } from '../../bench/tls.bench.ts';
 import { run as users } from '../../bench/users.bench.ts';
 
 /** What a bench prints. */
@@ -35,6 +36,12 @@ describeWithNewerServers('the benchmark of the append-only file', () => {
     const lines = await output(appendOnly);
     expect(lines.match(/^(1000 SET|seconds to start|MiB more).*x$/gm)).toHaveLength(6);
     expect(lines).toMatch(/^p99.9 of GET.*x$|needs a C compiler/m);
+  });
+}, [VALKEY_9]);
+
+describeWithNewerServers('the benchmark of TLS', () => {
+  it('prints a row per transport and pipeline', async () => {
+    expect((await output(tls)).match(/^(TLS|plain) +(1|16) .*x$/gm)).toHaveLength(4);
   });
 }, [VALKEY_9]);
 

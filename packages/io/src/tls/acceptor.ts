@@ -2,7 +2,7 @@
 // answers everything else. So a socket waits until its first record has arrived, and then until its turn has come.
 
 import type { Socket } from 'node:net';
-import { Connection } from '../connection.ts';
+import { Connection, type TlsPeer } from '../connection.ts';
 import type { Accept } from '../listener.ts';
 import type { TlsServer } from './server.ts';
 
@@ -125,14 +125,18 @@ export class TlsAcceptor {
     if (pending.socket.destroyed) return;
     pending.socket.allowHalfOpen = true;
     pending.port.server.handshake(pending.socket, {
-      secured: (socket, peer) => {
-        if (this.#forget(pending)) Connection.resumed(socket, { peer }, pending.accept);
-      },
+      // This is a callback of OpenSSL. A reply that is written in it would be lost if the connection were then destroyed.
+      secured: (socket, peer) => setImmediate(() => this.#acceptSecured(pending, socket, peer)),
       // Node.js crashes if the inner socket is destroyed in a callback of the TLS socket. The server closes that one.
       failed: (code) => {
         if (this.#forget(pending)) this.#options.onFailure?.(code, pending.remoteAddress);
       },
     });
+  }
+
+  #acceptSecured(pending: Pending, socket: Socket, peer: TlsPeer): void {
+    if (socket.destroyed || socket.readableEnded) this.#fail(pending, 'CLOSED');
+    else if (this.#forget(pending)) Connection.resumed(socket, { peer }, pending.accept);
   }
 
   #acceptPlain(pending: Pending): void {

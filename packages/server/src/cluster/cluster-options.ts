@@ -2,7 +2,7 @@
 
 import type { ClusterOptions, ElectionStrategy } from '@slotmesh/cluster-core';
 import type { Config } from '../config/config.ts';
-import { announcedPorts, ownPorts } from '../security/node-ports.ts';
+import { announcedPorts, firstPort } from '../security/node-ports.ts';
 
 /** Directives whose change changes {@link clusterOptions}. */
 export const CLUSTER_OPTION_NAMES: readonly string[] = [
@@ -45,7 +45,7 @@ export const CLUSTER_OPTION_NAMES: readonly string[] = [
 export const BUS_PORT_OFFSET = 10_000;
 
 export function busPortOf(config: Config): number {
-  return config.number('cluster-port') || ownPorts(config).port + BUS_PORT_OFFSET;
+  return config.number('cluster-port') || firstPort(config) + BUS_PORT_OFFSET;
 }
 
 /** What the cluster's rules are told of the configuration. */

@@ -8,7 +8,7 @@ import {
   parseEditedNodesConf,
   toTopology,
 } from '@slotmesh/nodes-conf';
-import { EPOCH_MAX, type NodeAddress, Topology } from '@slotmesh/topology';
+import { EPOCH_MAX, Topology } from '@slotmesh/topology';
 import { errorText, fileFailureText } from '../error-text.ts';
 import type { FileFailure, Host, Log } from '../host.ts';
 import { newId } from '../random.ts';
@@ -43,14 +43,14 @@ export function firstTable(
   host: Host,
   file: TableFile,
   nowMs: number,
-  ports: Omit<NodeAddress, 'host'>,
+  ports: { readonly port: number; readonly busPort: number },
   log: Log,
 ): Topology {
   const conf = read(host, file, log);
   if (conf !== null) {
     const saved = toTopology(conf, { nowMs, tlsCluster: file.tlsCluster });
     const { self } = saved;
-    saved.setAddress(self, { host: saved.addressOf(self).host, ...ports });
+    saved.setAddress(self, { host: saved.addressOf(self).host, altPort: 0, ...ports });
     log.notice(`Node configuration loaded, I'm ${saved.idOf(self)}`);
     if (EPOCH_MAX - saved.currentEpoch < EPOCHS_LEFT_MIN) warnOfEpochs(saved.currentEpoch, log);
     return saved;
@@ -59,7 +59,7 @@ export function firstTable(
   log.notice(`No cluster configuration found, I'm ${id}`);
   const topology = new Topology({
     id,
-    address: { host: '', ...ports },
+    address: { host: '', altPort: 0, ...ports },
     createdMs: nowMs,
     shardId: newId(host),
   });

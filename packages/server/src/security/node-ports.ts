@@ -5,25 +5,15 @@ import { clientPort, type NodeAddress } from '@slotmesh/topology';
 import type { Config } from '../config/config.ts';
 import type { Service } from '../host.ts';
 
-/** The ports of this node, in the order of the table. */
-export function ownPorts(config: Config): Pick<NodeAddress, 'port' | 'altPort'> {
-  return inTableOrder(config, config.number('port'), config.number('tls-port'));
+/** The first port of this node, on which it listens. */
+export function firstPort(config: Config): number {
+  return config.number(config.isOn('tls-cluster') ? 'tls-port' : 'port');
 }
 
-/** The same, as other nodes and clients reach them. */
+/** Both ports, as other nodes and clients reach them. */
 export function announcedPorts(config: Config): Pick<NodeAddress, 'port' | 'altPort'> {
-  return inTableOrder(
-    config,
-    config.number('cluster-announce-port') || config.number('port'),
-    config.number('cluster-announce-tls-port') || config.number('tls-port'),
-  );
-}
-
-function inTableOrder(
-  config: Config,
-  plain: number,
-  tls: number,
-): Pick<NodeAddress, 'port' | 'altPort'> {
+  const plain = config.number('cluster-announce-port') || config.number('port');
+  const tls = config.number('cluster-announce-tls-port') || config.number('tls-port');
   return config.isOn('tls-cluster') ? { port: tls, altPort: plain } : { port: plain, altPort: tls };
 }
 
