@@ -10,7 +10,9 @@ import { Subscriptions } from '../../../packages/proxy-core/src/pubsub/subscript
 import { startTask } from '../../../packages/proxy-core/src/task.ts';
 import { Turn } from '../../../packages/proxy-core/src/turn.ts';
 import { eventually } from '../../node/test/interop/support/wait.ts';
-import { NODE_HOST } from '../src/host/node-host.ts';
+import { nodeHost } from '../src/host/node-host.ts';
+
+const NODE_HOST = nodeHost(() => undefined);
 
 const CHANNEL = 'a';
 const BUS_DELAY_MS = 30;

@@ -11,9 +11,11 @@ import { Turn } from '../../../packages/proxy-core/src/turn.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
 import { redisServer } from '../../node/test/interop/support/server-process.ts';
 import { eventually } from '../../node/test/interop/support/wait.ts';
-import { NODE_HOST } from '../src/host/node-host.ts';
+import { nodeHost } from '../src/host/node-host.ts';
 import { useProxiedCluster } from './support/proxied-cluster.ts';
 import type { RawClient } from './support/raw-client.ts';
+
+const NODE_HOST = nodeHost(() => undefined);
 
 /** The strings and numbers of a reply. */
 const wordsOf = (reply: string): string =>

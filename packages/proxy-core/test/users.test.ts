@@ -145,6 +145,23 @@ describe.each([
     expect(stage.lines.filter((line) => line.startsWith('Node '))).toEqual([]);
   });
 
+  it('keeps its rights, and no others, while primaries fail', () => {
+    const stage = new Stage({}, 1);
+    const [client, subscriber] = [enter(stage), enter(stage)];
+    say(client, 'MSET app:1 1 app:2 2');
+    say(subscriber, 'SUBSCRIBE news');
+    // The first is the node that the proxy asks for the rules.
+    for (const primary of [2, 0]) {
+      stage.cluster.advance(5000);
+      stage.cluster.nodes[primary].kill();
+      expect(say(enter(stage), 'MGET app:1 other')).toEqual(NOPERM);
+      expect(say(client, 'MGET app:1 app:2')).toEqual(['1', '2']);
+    }
+    stage.cluster.advance(10_000);
+    say(client, 'PUBLISH news x');
+    expect(subscriber.next()).toEqual(['message', 'news', 'x']);
+  });
+
   it('gets nothing from a blocked command or a transaction whose rights have ended', () => {
     const stage = new Stage();
     const [blocked, queued] = [enter(stage), enter(stage)];
@@ -167,6 +184,12 @@ describe('a certificate', () => {
       expect(say(stage.withCertificate(name), 'GET app:1')).toMatch(/^-NOAUTH/);
     }
     expect(String(say(stage.admin, 'ACL LOG 1'))).toMatch(/tls-cert.*username,app.*node,proxy/);
+  });
+
+  it('whose user no node can confirm is disconnected', () => {
+    const stage = new Stage({ retrySeconds: 1 });
+    for (const node of stage.cluster.nodes) node.kill();
+    expect(stage.closes(stage.withCertificate('app'))).toBe(true);
   });
 
   it('lets only a user with all rights run what the proxy cannot check', () => {

@@ -7,7 +7,7 @@ import { keySlot } from '@slotmesh/crc16-slots';
 import { type Arguments, encodeCommand } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
 import { concatBytes, latin1Bytes, startsWith } from '../bytes.ts';
-import { argumentsOf, listArguments, textAt, wordAt } from '../commands/arguments.ts';
+import { argumentsOf, listArguments, wordAt } from '../commands/arguments.ts';
 import {
   arrayOf,
   elementsOf,
@@ -19,6 +19,7 @@ import {
 } from '../commands/merge-replies.ts';
 import type { NodesCall } from '../commands/rule.ts';
 import { scan } from '../commands/scan.ts';
+import { sortPatternsOf } from '../commands/sort.ts';
 import { all, type Task } from '../task.ts';
 import { LOCK_PREFIX } from './cluster-lock.ts';
 
@@ -57,8 +58,8 @@ export function inDatabase(
   const list = listArguments(args);
   const isScan = name === 'scan' || name === 'clusterscan';
   const places = new Set(isScan ? [] : finder.keys.positions.subarray(0, finder.keys.count));
+  for (const at of sortPatternsOf(name, args)) places.add(at);
   if (name === 'keys' && list.length === 2) places.add(1);
-  if (name === 'sort' || name === 'sort_ro') for (const i of sortPatternsOf(args)) places.add(i);
   if (isScan && list.length >= 2) {
     // The last MATCH counts.
     list.splice(2, 0, latin1Bytes('MATCH'), latin1Bytes('*'));
@@ -67,17 +68,6 @@ export function inDatabase(
   }
   const prefix = latin1Bytes(PREFIXES[database]);
   return argumentsOf(list.map((one, i) => (places.has(i) ? concatBytes([prefix, one]) : one)));
-}
-
-/** The arguments behind BY and GET that lead to other keys. */
-function sortPatternsOf(args: Arguments): number[] {
-  const places: number[] = [];
-  for (let i = 2; i + 1 < args.count; i++) {
-    const word = wordAt(args, i);
-    if (word === 'store') i++;
-    else if ((word === 'by' || word === 'get') && textAt(args, ++i).includes('*')) places.push(i);
-  }
-  return places;
 }
 
 /** The error for a command whose reply would show the prefix inside that of EXEC, or null. */

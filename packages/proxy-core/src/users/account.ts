@@ -3,6 +3,8 @@
 import type { User } from '@slotmesh/acl';
 import type { Login } from '../nodes/greeting.ts';
 
+export const NO_ANSWER = 'no node has answered';
+
 /** A client, as its account sees it. */
 export interface AccountClient {
   /** Null if a certificate has logged it in. */
@@ -19,7 +21,7 @@ export class Account {
   /** Null while the rules are unknown, and after the user was deleted. */
   user: User | null = null;
   /** Why `user` is null. */
-  problem = 'no node has answered';
+  problem: string = NO_ANSWER;
   /** Whether the rules allow everything, also commands that the proxy does not know. */
   mayDoAnything = false;
   /** Whether a node has refused to show the rules. Asking each second would fill its ACL LOG. */

@@ -8,7 +8,7 @@ import type { Cluster } from '../nodes/cluster.ts';
 import type { Login } from '../nodes/greeting.ts';
 import type { Subscription } from '../pubsub/subscription.ts';
 import type { Task } from '../task.ts';
-import type { Account, AccountClient } from './account.ts';
+import { type Account, type AccountClient, NO_ANSWER } from './account.ts';
 import { type Refusal, refusalFor } from './rights.ts';
 
 /** The default of `acllog-max-len`. */
@@ -60,6 +60,11 @@ export class Identity implements AccountClient {
       if (isUser && !this.#isClosed) this.#become(name, null);
       accounts.leave(account, candidate);
       if (isUser) return;
+      if (account.user === null && account.problem === NO_ANSWER) {
+        // The client would get NOAUTH for as long as it stays. Its next connection is tried again.
+        this.dismiss();
+        return;
+      }
     }
     this.#log({ reason: 'tls-cert', object: '' }, 'toplevel', names[0]);
   }

@@ -6,11 +6,12 @@
 //   check: scripts, and commands whose keys it does not know.
 
 import type { Denial } from '@slotmesh/acl';
-import { type Command, CommandFlag } from '@slotmesh/command-table';
+import { CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
 import { latin1Bytes, utf8Text } from '../bytes.ts';
-import { argumentsOf, textAt, wordAt } from '../commands/arguments.ts';
+import { argumentsOf, wordAt } from '../commands/arguments.ts';
+import { sortPatternsOf } from '../commands/sort.ts';
 import type { Account } from './account.ts';
 import { canCheck } from './read-user.ts';
 
@@ -59,8 +60,9 @@ export function refusalFor(subject: Subject, args: Arguments, finder: SlotFinder
   if (hasPassword) return null;
   if (command.flags & CommandFlag.script) return unchecked('a script');
   if (slot === ASK_SERVER) return unchecked('this command');
-  const option = patternOptionOf(command, args);
-  if (option === null || user.mayReadAllKeys(command, args, database)) return null;
+  const [patternAt] = sortPatternsOf(command.fullName, args);
+  if (patternAt === undefined || user.mayReadAllKeys(command, args, database)) return null;
+  const option = wordAt(args, patternAt - 1).toUpperCase();
   return refusal(`ERR ${option} option of SORT denied due to insufficient ACL permissions.`);
 }
 
@@ -72,17 +74,6 @@ function refusalOfProxy(subject: Subject, args: Arguments, finder: SlotFinder): 
     error: `NOPERM User ${subject.account.name} has no permissions to run the 'proxy' command, which needs those of 'slowlog|get'`,
     denial: { reason: 'command', object: 'proxy' },
   };
-}
-
-/** The option with which SORT reads keys that it does not name, or null. */
-function patternOptionOf({ fullName }: Command, args: Arguments): string | null {
-  if (fullName !== 'sort' && fullName !== 'sort_ro') return null;
-  for (let i = 2; i + 1 < args.count; i++) {
-    const word = wordAt(args, i);
-    const isPattern = (word === 'by' || word === 'get') && textAt(args, i + 1).includes('*');
-    if (isPattern) return word.toUpperCase();
-  }
-  return null;
 }
 
 function unchecked(what: string): Refusal {
