@@ -65,7 +65,7 @@ export class CommandMaker {
     }
   }
 
-  /** A cluster has one database, and refuses the patterns of SORT. */
+  /** Leaves out other databases, and the patterns of SORT, which lead to keys that the command does not name. */
   #isWanted({ command }: Draft, { type, token }: ArgumentSpec): boolean {
     if (token === 'DB' || (type === 'pattern' && command.fullName.startsWith('sort'))) return false;
     return this.#dice.chance(LIKELY_TOKENS.has(token) ? LIKELY_CHANCE : OPTIONAL_CHANCE);
