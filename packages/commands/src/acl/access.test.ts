@@ -29,6 +29,7 @@ describe('a client that waits is checked again', () => {
     run(admin, 'RPUSH jobs one');
     expect(client.take()).toBe(NO_KEY);
     expect(next.take()).toContain('one');
+    expect(run(admin, 'INFO commandstats')).toMatch(/blpop:calls=1,.*rejected_calls=1,/);
   });
 
   test('when a pause ends', () => {

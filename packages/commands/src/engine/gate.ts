@@ -150,7 +150,9 @@ export class Gate {
     const { cluster } = ports;
     const refusal = session.rights && access.refusal(session, session.rights, command, args);
     if (refusal !== null) {
+      // The command counts as rejected, and not as called.
       stats.rejected[command.id]++;
+      session.blockedCall = null;
       return refusal;
     }
     if (pause.mode !== null && this.isPaused(session, command)) return UNTIL_PAUSE_ENDS;
