@@ -28,7 +28,7 @@ import { electionDelayMs, type Rank, rankDelayMs, rankOf } from './rank.ts';
 const OBSTACLE_REPEAT_MS = 10_000;
 /**
  * ... and none until the failure is this much older than a node timeout, because most obstacles are
- * gone by then.
+ * gone by then. An attempt that has expired is always reported: the next one may begin before a repetition.
  */
 const OBSTACLE_QUIET_MS = 5000;
 
@@ -349,7 +349,7 @@ export class Election {
     const isQuiet = nowMs - topology.failTimeMs(primary) < nodeTimeoutMs + OBSTACLE_QUIET_MS;
     this.#obstacle = obstacle;
     this.#obstacleReportedMs = nowMs;
-    if (topology.isFail(primary) && isQuiet) return;
+    if (topology.isFail(primary) && isQuiet && obstacle !== 'expired') return;
     effects.push({ kind: 'notice', notice: { kind: 'failoverObstacle', obstacle } });
   }
 }
