@@ -340,6 +340,7 @@ export class ServerState {
   forget(session: Session): void {
     session.closed = true;
     this.clients.remove(session);
+    this.memory.forget(session);
     this.waiting.forget(session);
     this.slotImports.forget(session);
     this.forgetState(session);

@@ -236,6 +236,18 @@ describe('maxmemory', () => {
     expect(client.run('SET', 'a', '1')).toBe('+OK\r\n');
   });
 
+  test('evicts no key for the buffers of a client that has left', () => {
+    const node = new TestNode();
+    const [client, large] = [node.connect(), node.connect()];
+    client.run('SET', 'k', 'v');
+    large.run('MULTI');
+    large.run('ECHO', 'x'.repeat(4 << 20));
+    client.run('INFO', 'memory');
+    node.processor.disconnect(large.session);
+    client.run('CONFIG', 'SET', 'maxmemory', `${2 << 20}`, 'maxmemory-policy', 'allkeys-lru');
+    expect(client.run('DBSIZE')).toBe(':1\r\n');
+  });
+
   test('evicts as the policy says, and says so', () => {
     const node = new TestNode();
     fill(node);

@@ -131,6 +131,8 @@ export class Session {
   noEvict = false;
   /** The client's memory as it was last counted for `maxmemory-clients`. Changed by client-eviction.ts only. */
   countedBytes = 0;
+  /** The same for `maxmemory`. Changed by memory-meter.ts only. */
+  measuredBytes = 0;
   noTouch = false;
   /** Set by QUIT, by CLIENT KILL of the client itself, and by the host: send `reply`, then close; execute nothing more. */
   closeAfterReply = false;

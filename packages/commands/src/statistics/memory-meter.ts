@@ -9,6 +9,7 @@ import type { Ports } from '../ports/ports.ts';
 import { NO_REPLICATION_FACTS } from '../ports/replication-port.ts';
 import { clientMemory } from '../sessions/client-memory.ts';
 import type { ClientRegistry } from '../sessions/client-registry.ts';
+import type { Session } from '../sessions/session.ts';
 
 /** How often clients are looked at without anybody asking. */
 const PERIOD_MS = 1000;
@@ -84,11 +85,11 @@ export class MemoryMeter {
     let output = 0;
     for (const session of this.#clients) {
       const memory = clientMemory(session);
-      if (session.isReplica) replicas += memory.totalBytes;
       // Evicted keys are announced to the clients that track them. Buffers that are empty after this turn must not cause more eviction.
-      else
-        clients +=
-          memory.totalBytes - Math.max(0, memory.replyBufferBytes - memory.waitingReplyBytes);
+      const passingBytes = Math.max(0, memory.replyBufferBytes - memory.waitingReplyBytes);
+      session.measuredBytes = session.isReplica ? 0 : memory.totalBytes - passingBytes;
+      clients += session.measuredBytes;
+      if (session.isReplica) replicas += memory.totalBytes;
       input = Math.max(input, memory.inputBytes);
       output = Math.max(output, memory.replyBufferBytes + memory.outputBytes);
     }
@@ -120,6 +121,12 @@ export class MemoryMeter {
       fileBuffers,
       notCounted,
     };
+  }
+
+  /** The client is gone. Keys must not be evicted for its buffers until the next measurement. */
+  forget(session: Session): void {
+    this.#keyspace.otherBytes -= session.measuredBytes;
+    session.measuredBytes = 0;
   }
 
   #noteBuffers(input: number, output: number): void {
