@@ -3,6 +3,7 @@
 import { APPEND_ONLY } from './append-only.ts';
 import { CLIENTS } from './clients.ts';
 import { COLLECTIONS } from './collections.ts';
+import { DEFINITIONS } from './definitions.ts';
 import { ELECTIONS } from './elections.ts';
 import { EPOCHS } from './epochs.ts';
 import { FAILURES } from './failures.ts';
@@ -31,6 +32,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...COLLECTIONS,
   ...CLIENTS,
   ...APPEND_ONLY,
+  ...DEFINITIONS,
 ];
 
 /** The mutant of that name. Throws {@link MutantError}. */

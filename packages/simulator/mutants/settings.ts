@@ -315,3 +315,12 @@ export const COLLECTIONS_MIGRATED: Options = { ...MIGRATED, workloads: ELEMENTS 
  * and MIGRATE would put it in the place of the newer one, as in Redis.
  */
 export const COLLECTIONS_RESHARDED: Options = { ...RESHARDED, workloads: ELEMENTS };
+
+/** Users and libraries change on both sides of partitions, while primaries fail. */
+export const DEFINED: Options = {
+  ...REPLICATED,
+  faultyMs: 15_000,
+  faults: [CUTS, CRASHES],
+  operators: { ...NO_OPERATORS, actions: ['define'], everyMs: 500 },
+  workloads: [],
+};

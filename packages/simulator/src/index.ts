@@ -113,6 +113,7 @@ export type {
   Connection,
   End,
   Network,
+  NodeDefinitions,
   Observer,
   Place,
   SimNode,

@@ -21,6 +21,7 @@ import { publishArrivesOnce } from './invariants/publishes.ts';
 import { slotsChangeHandsByRule } from './invariants/slot-moves.ts';
 import { TABLE_RULES } from './invariants/tables.ts';
 import { COMMANDS } from './operators/commands.ts';
+import { define } from './operators/definitions.ts';
 import type { OperatorAction } from './operators/operator.ts';
 import { PROCEDURES } from './operators/procedures.ts';
 import { reshard } from './operators/resharding.ts';
@@ -45,7 +46,7 @@ const FAULTS = [
 export const REGISTRY: Registry = {
   // Those that break an assumption come last.
   faults: [...FAULTS.filter(({ breaks }) => !breaks), ...FAULTS.filter(({ breaks }) => breaks)],
-  operators: [...COMMANDS, ...PROCEDURES, reshard],
+  operators: [...COMMANDS, ...PROCEDURES, reshard, define],
   workloads: WORKLOADS,
   invariants: [
     ...[...EPOCH_RULES, slotsChangeHandsByRule, ...TABLE_RULES, ...FAILURE_RULES],

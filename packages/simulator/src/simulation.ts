@@ -20,6 +20,7 @@ import {
   slotMigrationBoundMs,
   slowest,
 } from './liveness/bounds.ts';
+import { definitionsAgree } from './liveness/definitions.ts';
 import {
   edgeSlots,
   electionsMax,
@@ -276,6 +277,7 @@ export class Simulation {
     yield this.#agreement('L1', boundMs + rediscoveryMs(world) + longerRecoveryMs(world));
     this.#convergedMs = world.nowMs - healedMs;
     yield* this.#replicas();
+    yield* definitionsAgree(world);
   }
 
   /** L7: every migration of slots ends. */
@@ -393,6 +395,7 @@ export class Simulation {
     verify();
     yield this.#agreement('Q8', withinMs);
     verify();
+    yield* definitionsAgree(world);
   }
 
   /** Waits until all nodes agree. */

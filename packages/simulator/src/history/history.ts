@@ -5,6 +5,7 @@ import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { countUp } from '../collections.ts';
 import type { Observer, SimNode, World } from '../world/contract.ts';
 import { ContestedSlots } from './contested-slots.ts';
+import { DefinitionRecord } from './definitions.ts';
 import { LeaseRecord } from './lease-record.ts';
 import { ReplicationHistories } from './replication-histories.ts';
 import { type LossCause, Writes } from './writes.ts';
@@ -61,6 +62,7 @@ export class History {
   readonly contestedSlots: ContestedSlots;
   readonly lease: LeaseRecord = new LeaseRecord();
   readonly writes: Writes;
+  readonly definitions: DefinitionRecord = new DefinitionRecord();
   readonly #world: World;
   /** The last known id of each node. */
   readonly #ids = new Map<SimNode, string>();
@@ -76,8 +78,8 @@ export class History {
    * memory for each pair of nodes.
    */
   observers(keepsLeases: boolean): readonly Observer[] {
-    const { streams, writes, lease, contestedSlots } = this;
-    return [this, streams, writes, ...(keepsLeases ? [lease] : []), contestedSlots];
+    const { streams, writes, lease, contestedSlots, definitions } = this;
+    return [this, streams, writes, ...(keepsLeases ? [lease] : []), contestedSlots, definitions];
   }
 
   started(node: SimNode): void {

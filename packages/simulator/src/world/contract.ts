@@ -144,6 +144,8 @@ export interface SimNode {
   readonly data: NodeData;
   /** It has dropped its data and is loading those of its primary. */
   readonly isLoading: boolean;
+  /** Its users and libraries of functions. Missing in a kind of node that has none. */
+  readonly definitions?: NodeDefinitions;
 
   // Operators. The node must be live.
 
@@ -189,6 +191,14 @@ export interface NodeData {
   has(slot: number, value: number): boolean;
   /** Deletes everything without the knowledge of the server, and returns how many bytes stay in use. For a process that is about to end. */
   drain(): number;
+}
+
+/** The users and libraries of functions of a node. */
+export interface NodeDefinitions {
+  /** The rules or the code of each, by its name. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** All members have reported the same ones as saved. */
+  readonly isConfirmed: boolean;
 }
 
 /** A key is set or deleted, or an element is added to the collection of the slot or removed from it. */

@@ -15,6 +15,14 @@ export const COLLECTION_LIMITS: Directives = [
 
 type Directives = readonly (readonly [name: string, value: string])[];
 
+/** The action of operators that changes users and libraries. */
+export const DEFINE = 'define';
+
+/** Whether the nodes of this run keep users and libraries equal. */
+export function syncsDefinitions({ operators }: Pick<SimulationOptions, 'operators'>): boolean {
+  return operators.actions.includes(DEFINE);
+}
+
 const onOff = (value: boolean): string => (value ? 'yes' : 'no');
 /** Directives in seconds have whole ones. */
 const seconds = (ms: number): string => String(Math.ceil(ms / 1000));
@@ -64,7 +72,7 @@ export function clusterDirectives(options: Partial<ClusterOptions>): Directives 
 
 /** The configuration with which a node of this run starts. */
 export function configOf(
-  { replication, busyThresholdMs = 5000, databases = 1 }: SimulationOptions,
+  { replication, operators, busyThresholdMs = 5000, databases = 1 }: SimulationOptions,
   cluster: Partial<ClusterOptions>,
   port: number,
 ): Config {
@@ -77,6 +85,8 @@ export function configOf(
     ['save', saveEveryMs === 0 ? '' : `${seconds(saveEveryMs)} 1`],
     ['shutdown-timeout', seconds(shutdownTimeoutMs)],
     ['busy-reply-threshold', String(busyThresholdMs)],
+    ['cluster-sync-users', onOff(syncsDefinitions({ operators }))],
+    ['cluster-sync-functions', onOff(syncsDefinitions({ operators }))],
     ...COLLECTION_LIMITS,
     ...clusterDirectives(cluster),
     ...written(REPLICATION, machine),

@@ -1,6 +1,7 @@
 // The shared secret in a run. A link opens if both ends have the same one, as in all of `@slotmesh/memory-host`.
 
 import type { SimulationOptions } from '../options.ts';
+import { syncsDefinitions } from './directives.ts';
 
 export const SECRET_FILE = 'secret';
 
@@ -13,7 +14,8 @@ export function secretOf(generation: number): string {
 }
 
 /** The generations in the file of a new member, or of a stranger. Empty: there is no file. */
-export function firstSecrets({ secret, faults }: SimulationOptions, isMember: boolean): number[] {
+export function firstSecrets(options: SimulationOptions, isMember: boolean): number[] {
+  const { secret, faults } = options;
   const hasSecret = secret ?? faults.some(({ name }) => SECRET_FAULT_NAMES.includes(name));
-  return hasSecret ? [isMember ? 1 : 0] : [];
+  return hasSecret || syncsDefinitions(options) ? [isMember ? 1 : 0] : [];
 }

@@ -23,6 +23,7 @@ import {
   NODES_FILE,
   type NodeClock,
   type NodeData,
+  type NodeDefinitions,
   type Place,
   type Position,
   type SimNode,
@@ -330,6 +331,16 @@ export class SimulatedNode implements SimNode {
 
   get data(): NodeData {
     return this.#current.data;
+  }
+
+  get definitions(): NodeDefinitions {
+    const { config, processor, cluster } = this.server;
+    const users = config.users.list().map(({ name, line }) => [name, line] as const);
+    const fields = cluster?.definitions?.fields() ?? [];
+    return {
+      texts: new Map([...users, ...processor.libraryStore().list()]),
+      isConfirmed: fields.every(([name, value]) => !name.endsWith('_unconfirmed') || value === 0),
+    };
   }
 
   get isLoading(): boolean {
