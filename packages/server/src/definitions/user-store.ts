@@ -3,6 +3,9 @@
 import { AclError, DEFAULT_USER, type User, type Users } from '@slotmesh/acl';
 import type { DefinitionStore, SharedDefinitions } from '@slotmesh/commands';
 
+/** For a user whose new rules this node cannot read. They may have withdrawn a password or a right, so the old ones must not stay. */
+const LOCKED = ['off', 'resetchannels', '-@all'];
+
 function textOf({ rules }: User): string {
   return rules.join(' ');
 }
@@ -45,6 +48,7 @@ export class UserStore implements DefinitionStore {
       } catch (error) {
         if (!(error instanceof AclError)) throw error;
         refusals.set(name, error.reason);
+        if (present !== undefined) next.set(name, this.#users.build(name, LOCKED));
       }
     }
     this.#isApplying = true;

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Entry } from '../../src/definitions/entries.ts';
+import { formatFile, parseFile } from '../../src/definitions/formats.ts';
 import { NODE_TIMEOUT_MS, OFF, SETTLE_MS, Site } from './site.ts';
 
 const ALICE = 'ACL SETUSER alice on >secret ~* +@all';
@@ -138,6 +140,27 @@ describe('a node that starts', () => {
     site.advance(SETTLE_MS);
     expect(site.users()).toEqual(site.all('alice default'));
   });
+});
+
+it('a user whose new rules cannot be read is locked until they are corrected', () => {
+  const site = new Site();
+  site.run(0, ALICE);
+  const client = site.connect(1);
+  site.ask(client, 'AUTH alice secret');
+  // Node 0 comes back with an entry as a newer server would have written it.
+  site.nodes[0].kill();
+  const { files } = site.nodes[0].disk;
+  const [entry] = parseFile(files.get('/nodes.conf.users')!) as Entry[];
+  const newer = { ...entry, text: 'on nopass +newer', changedMs: entry.changedMs + 1, id: 1 };
+  files.set('/nodes.conf.users', formatFile([newer]));
+  site.nodes[0].start();
+  site.advance(SETTLE_MS);
+  expect(site.ask(client, 'DBSIZE')).toMatch(/^-NOPERM/);
+  expect(site.run(1, 'AUTH alice secret')).toMatch(/^-WRONGPASS/);
+  expect(site.field(1, 'cluster_users_left_out')).toBe('1');
+  site.run(2, ALICE);
+  expect(site.ask(client, 'DBSIZE')).toBe(0);
+  expect(site.field(1, 'cluster_users_left_out')).toBe('0');
 });
 
 describe('a node that joins', () => {
