@@ -44,7 +44,7 @@ const RAW: readonly string[] = [
   '*x\r\n', '*1\r\n$x\r\n', '*1\r\n$-1\r\n', '*1048577\r\n', '*1\r\n$536870913\r\n', '*2\r\n$3\r\nGET\r\n$2\r\nk1', '*2\r\n$3\r\nGET\r\n$2',
   '*3\r\n$3\r\nSET\r\n$2\r\nk1\r\n$100\r\nabc', '*', '$', 'PING', '*1\r\n$4\r\nPINGxx', '*+1\r\n$4\r\nPING\r\n', '*1\r\n$04\r\nPING\r\n',
   'GET / HTTP/1.1\r\nHost: x\r\n\r\n', 'POST / HTTP/1.1\r\n\r\nSET k1 web\r\n', 'Host: x\r\nSET k1 web\r\n', 'host: x\r\nPING\r\n', 'post\r\nPING\r\n',
-  '\x00\x01\x02\r\n', '\xff\xfe\r\nPING\r\n', 'PING \x00\r\n', '\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03\r\n', 'set k1 a\tb\r\n', '\tPING\t\r\n',
+  '\x00\x01\x02\r\n', '\xfd\xfe\r\nPING\r\n', 'PING \x00\r\n', '\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03\r\n', 'set k1 a\tb\r\n', '\tPING\t\r\n',
 ]; // biome-ignore format: a table
 
 const LEAVING: readonly ConnectionVerb[] = ['close', 'reset', 'half-close'];

@@ -11,7 +11,9 @@ import type { Replies } from './side.ts';
 export function figuresOf(text: string): Map<string, string> {
   const figures = new Map<string, string>();
   const digest = /^\+([0-9a-f]{40})/.exec(text);
-  if (digest !== null) figures.set('digest', digest[1]);
+  // Our digest includes which fields expire, and Valkey's does not.
+  if (digest !== null && !/keys_with_volatile_items=[1-9]/.test(text))
+    figures.set('digest', digest[1]);
   const info = comparable(text.slice(text.indexOf('$')));
   for (const field of info.trim().split(' ').slice(1)) {
     const at = field.indexOf(':');

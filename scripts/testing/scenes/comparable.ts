@@ -16,7 +16,7 @@ export function comparable(received: string): string {
   let from = 0;
   while (from < received.length) {
     const lineEnd = received.indexOf('\r\n', from);
-    if (lineEnd < 0) return text + received.slice(from);
+    if (lineEnd < 0) break;
     const line = received.slice(from, lineEnd);
     const size = /^[$=](\d+)$/.exec(line);
     from = lineEnd + 2;
@@ -29,6 +29,7 @@ export function comparable(received: string): string {
     text += same ?? `${line}\r\n${content}`;
     from += Number(size[1]);
   }
+  text += received.slice(from);
   // Valkey lists its engine for scripts as a module.
   return text.replace(/modules\r\n\*1\r\n.*?args\r\n\*0/gs, 'modules\r\n*0');
 }
@@ -49,7 +50,8 @@ function comparableText(content: string): string | null {
           .filter((field) => CLIENT_FIELDS.test(field))
           .join(' '),
       )
-      .join('\n');
+      .join('\n')
+      .replaceAll(' multi=0 ', ' multi=-1 '); // Valkey shows 0 after a client's first WATCH or MULTI
   }
   if (content === 'valkey' || content === 'redis') return 'server';
   return /^[79]\.\d+\.\d+$/.test(content) ? 'version' : null;

@@ -20,6 +20,8 @@ import type { ServerState } from '../engine/server-state.ts';
 import { clientLine } from '../sessions/client-line.ts';
 import type { Session } from '../sessions/session.ts';
 
+/** INFO counts these errors as NOPERM. */
+export const DENIED_IN_SCRIPT = 'ERR ACL failure in script: ';
 const RULES_CHANGED =
   'NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. ' +
   'This command is no longer allowed for the following reason: ';
@@ -136,7 +138,7 @@ export class Access {
     this.#recordDenial(caller ?? session, rights, denial, caller === null ? 'multi' : 'lua');
     return caller === null
       ? RULES_CHANGED + REASONS_IN_EXEC[denial.reason]
-      : `ERR ACL failure in script: ${denial.message}`;
+      : DENIED_IN_SCRIPT + denial.message;
   }
 
   #recordDenial(

@@ -10,6 +10,7 @@ import {
   memoryTaken,
 } from '@slotmesh/lua';
 import type { Arguments } from '@slotmesh/resp';
+import { DENIED_IN_SCRIPT } from '../acl/access.ts';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import type { PendingCommand } from '../engine/batch.ts';
 import { type CommandContext, writeError } from '../engine/context.ts';
@@ -270,7 +271,7 @@ export class ScriptCalls {
     } else {
       if (!this.#isObeyed && context.gate.unit.withdrawal !== null) throw new ScriptWithdrawal();
       const { stats } = this.#server;
-      stats.countError(refusal);
+      stats.countError(refusal.startsWith(DENIED_IN_SCRIPT) ? 'NOPERM ' : refusal);
       if (command !== null) stats.rejected[command.id]++;
       writeError(reply, refusal);
     }

@@ -10,7 +10,7 @@ import { timeoutAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { deliveredAgain, useConsumer } from './consumers.ts';
-import { findGroup, openForRead, saveStream, streamsOf } from './find-stream.ts';
+import { findGroup, openForRead, openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { findIdleEntries, type IdleEntry } from './idle-entries.ts';
 import { addId, idAt, replyWithId } from './ids.ts';
 import { OpenArray } from './open-array.ts';
@@ -132,9 +132,10 @@ function isAtEnd(args: Arguments, i: number): boolean {
 function wait(context: CommandContext, args: Arguments, deadlineMs: number): void {
   const { first, count, group } = OPTIONS;
   const command = new CommandBuffer();
+  // Unlike `openForRead`, `openForWrite` counts no further hit or miss.
   for (let i = 0; i < args.count; i++) {
     if (i < first + count || !isAtEnd(args, i)) command.argument(args, i);
-    else addId(command, openForRead(context, args, i - count) ? streamsOf(context).lastId : ZERO);
+    else addId(command, openForWrite(context, args, i - count) ? streamsOf(context).lastId : ZERO);
   }
   const last = first + count - 1;
   context.blockOnKeys(command, first, last, ValueKind.stream, deadlineMs, group > 0);
