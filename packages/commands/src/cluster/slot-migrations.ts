@@ -103,7 +103,9 @@ export const clusterMigrateslotsCommand: CommandHandler = inCluster(
 function movesOf(cluster: ClusterPort, exports: SlotExportPort, args: Arguments): Move[] {
   const moves: Move[] = [];
   for (let i = 2; i < args.count; ) {
-    if (!isWord(args, i, 'SLOTSRANGE')) throw new SlotArgumentError(SYNTAX_ERROR);
+    // valkey-cli 9.1 sends the word with the zero byte that ends it in C.
+    if (printedOf(args, i).toUpperCase() !== 'SLOTSRANGE')
+      throw new SlotArgumentError(SYNTAX_ERROR);
     const { slots, next } = slotRangesAt(args, i + 1);
     checkSource(cluster, exports, slots);
     if (moves.some((other) => other.slots.intersects(slots))) {

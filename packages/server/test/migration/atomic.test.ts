@@ -122,6 +122,13 @@ describe('an operator', () => {
     expect(moving.values(TARGET)).toEqual(VALUES);
   });
 
+  it('may use valkey-cli, which sends a zero byte behind SLOTSRANGE', () => {
+    const moving = new Moving();
+    const words = ['SLOTSRANGE\0', '0', '0', 'NODE', moving.id(TARGET)];
+    expect(moving.call(SOURCE, 'CLUSTER', 'MIGRATESLOTS', ...words)).toBe('OK');
+    expect(moving.until('success', 'failed').state).toBe('success');
+  });
+
   it('hears why slots cannot move', () => {
     const moving = new Moving(1);
     const id = moving.id(TARGET);
