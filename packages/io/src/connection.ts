@@ -9,10 +9,17 @@
 // always has more to read gets a limited time per turn.
 
 import { createConnection, Socket } from 'node:net';
-import { DirectWriter } from './direct-writer.ts';
+import { DirectWriter, type WriteListener } from './direct-writer.ts';
 import { errorCode } from './errors.ts';
-import { moveHandle, nodeInternals, type ReadTarget, streamHandleOf } from './node-internals.ts';
+import {
+  moveHandle,
+  nodeInternals,
+  type ReadTarget,
+  setReadTarget,
+  streamHandleOf,
+} from './node-internals.ts';
 import type { TlsClient } from './tls/client.ts';
+import { RECORD_BYTES, TlsWriter } from './tls/writer.ts';
 
 /** Why a connection is closed. */
 export type CloseReason =
@@ -92,6 +99,9 @@ export class Connection {
   readonly #handler: ConnectionHandler;
   #socket: Socket;
   #direct: DirectWriter | null = null;
+  #tlsWriter: TlsWriter | null = null;
+  /** {@link halfClose} waits for the TLS writer. */
+  #owesHalfClose = false;
   /** A write had to wait. The stream also reports the end of writes that did not. */
   #owesDrained = false;
   /** By {@link pause}. */
@@ -132,6 +142,7 @@ export class Connection {
     connection.#peer = peer;
     connection.#attach(peer === undefined ? connection.#rebuild(socket) : socket);
     if (peer === undefined) connection.#startDirectWrites();
+    else connection.#startTls(connection.#newTlsWriter());
     if (received?.length) process.nextTick(() => connection.#receive(received));
     late.connection = connection;
     late.target = handlerOf(connection);
@@ -143,11 +154,10 @@ export class Connection {
     const connection = new Connection(handler);
     const socket = connect(target, { buffer: READ_BUFFER, callback: connection.#onRead });
     connection.#attach(socket);
-    const isTls = target.tls !== undefined;
-    if (isTls) socket.cork();
-    socket.once(isTls ? 'secureConnect' : 'connect', () => {
-      if (isTls) socket.uncork();
-      else connection.#startDirectWrites();
+    const tlsWriter = target.tls === undefined ? null : connection.#newTlsWriter();
+    socket.once(tlsWriter === null ? 'connect' : 'secureConnect', () => {
+      if (tlsWriter === null) connection.#startDirectWrites();
+      else connection.#startTls(tlsWriter);
       if (!connection.#isEnding) handler.onOpened?.();
     });
     return connection;
@@ -179,6 +189,7 @@ export class Connection {
 
   /** Bytes written that the system has not taken yet. While this is 0, the memory of everything written is free again. */
   get unsentBytes(): number {
+    if (this.#tlsWriter !== null) return this.#tlsWriter.waitingBytes;
     return (this.#direct?.waitingBytes ?? 0) + this.#socket.writableLength;
   }
 
@@ -195,6 +206,7 @@ export class Connection {
     const direct = this.#direct;
     const isIdle = direct?.waitingBytes === 0 && socket.writableLength === 0;
     if (isIdle && !socket.destroyed) direct.write(bytes);
+    else if (this.#tlsWriter !== null) this.#tlsWriter.write(bytes);
     else socket.write(bytes, this.#onTaken);
     if (this.unsentBytes > 0) this.#owesDrained = true;
   }
@@ -216,13 +228,19 @@ export class Connection {
     if (this.#isEnding) return;
     this.#isEnding = true;
     this.#reason ??= { kind: 'closed' };
-    if (this.unsentBytes === 0) this.#finish();
+    if (this.#isIdle) this.#finish();
     this.#limitEnding();
   }
 
   /** Sends nothing more and goes on reading. Write nothing after this. */
   halfClose(): void {
-    this.#socket.end();
+    this.#owesHalfClose = this.#tlsWriter?.isIdle === false;
+    if (!this.#owesHalfClose) this.#socket.end();
+  }
+
+  /** No write is in flight. */
+  get #isIdle(): boolean {
+    return this.#tlsWriter?.isIdle ?? this.unsentBytes === 0;
   }
 
   #finish(): void {
@@ -257,8 +275,10 @@ export class Connection {
 
   readonly #onTaken = (): void => {
     if (this.#isFinished || this.unsentBytes > 0) return;
-    if (this.#isEnding) this.#finish();
-    else if (this.#owesDrained) {
+    if (this.#owesHalfClose) this.halfClose();
+    if (this.#isEnding) {
+      if (this.#isIdle) this.#finish();
+    } else if (this.#owesDrained) {
       this.#owesDrained = false;
       this.#handler.onDrained?.();
     }
@@ -270,9 +290,16 @@ export class Connection {
     return true;
   };
 
+  /** OpenSSL decrypts all that it has read, also after a pause. The stream keeps that, and returns false when it has enough. */
+  readonly #onTlsRead = (length: number): boolean => {
+    const socket = this.#socket;
+    if (!socket.isPaused() && socket.readableLength === 0) return this.#onRead(length);
+    return socket.push(READ_BUFFER.slice(0, length));
+  };
+
   #receive(chunk: Uint8Array): void {
     if (this.#isEnding) return;
-    if (chunk.length < READ_BUFFER.length) {
+    if (chunk.length < (this.#tlsWriter === null ? READ_BUFFER.length : RECORD_BYTES)) {
       this.#handler.onData(chunk);
       return;
     }
@@ -303,13 +330,28 @@ export class Connection {
     const handle = streamHandleOf(this.#socket);
     const convention = nodeInternals.writeConvention();
     if (handle === null || convention === null) return;
-    this.#direct = new DirectWriter(handle, convention, {
+    this.#direct = new DirectWriter(handle, convention, this.#writeListener());
+  }
+
+  #newTlsWriter(): TlsWriter {
+    this.#tlsWriter = new TlsWriter(this.#socket, this.#writeListener());
+    return this.#tlsWriter;
+  }
+
+  /** The handshake has finished. */
+  #startTls(writer: TlsWriter): void {
+    setReadTarget(this.#socket, { buffer: READ_BUFFER, callback: this.#onTlsRead });
+    writer.start();
+  }
+
+  #writeListener(): WriteListener {
+    return {
       taken: this.#onTaken,
       failed: (code) => {
         this.#reason ??= { kind: 'failed', code };
         this.destroy();
       },
-    });
+    };
   }
 
   #attach(socket: Socket): void {

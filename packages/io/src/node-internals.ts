@@ -46,12 +46,14 @@ export interface WriteConvention {
 export interface NodeInternals {
   writeConvention(): WriteConvention | null;
   canMoveHandles(): boolean;
+  readTargetKeys(): ReadTargetKeys | null;
   serverHandleFactory(): (() => ServerHandle) | null;
 }
 
 export const nodeInternals: NodeInternals = {
   writeConvention: checkedOnce(checkWrites, null),
   canMoveHandles: checkedOnce(checkMovingHandles, false),
+  readTargetKeys: checkedOnce(checkReadTargets, null),
   serverHandleFactory: checkedOnce(checkServerHandles, null),
 };
 
@@ -94,6 +96,18 @@ export function moveHandle(from: Socket, onread: ReadTarget): Socket {
   const socket = new Socket(options as SocketConstructorOpts);
   from.destroy();
   return socket;
+}
+
+/** The properties under which a socket keeps its `onread` option. */
+type ReadTargetKeys = Readonly<Record<keyof ReadTarget, symbol>>;
+
+/** Gives an open socket the `onread` option, if Node.js allows it. A TLS socket needs this, because its handle cannot move. */
+export function setReadTarget(socket: Socket, { buffer, callback }: ReadTarget): void {
+  const keys = nodeInternals.readTargetKeys();
+  const handle = (socket as HandleOwner)._handle as Partial<RecordingHandle> | null | undefined;
+  if (keys === null || typeof handle?.useUserBuffer !== 'function') return;
+  Object.assign(socket, { [keys.buffer]: buffer, [keys.callback]: callback });
+  handle.useUserBuffer(buffer);
 }
 
 /** Stands in for a handle, and records the calls of Node.js. */
@@ -158,6 +172,23 @@ function checkMovingHandles(): boolean {
   const hasMoved = handle.readBuffer === buffer && handle.isReading && !handle.isClosed;
   socket.destroy();
   return hasMoved && handle.isClosed;
+}
+
+function checkReadTargets(): ReadTargetKeys | null {
+  const handle = new RecordingHandle();
+  const onread = { buffer: new Uint8Array(1), callback: () => true };
+  const socket = new Socket({ handle, onread } as SocketConstructorOpts).on(
+    'error',
+    () => undefined,
+  );
+  const [buffers, callbacks] = [onread.buffer, onread.callback].map((value) =>
+    Object.getOwnPropertySymbols(socket).filter((key) => Reflect.get(socket, key) === value),
+  );
+  socket.destroy();
+  const isKnown = buffers.length === 1 && callbacks.length === 1;
+  return isKnown && handle.readBuffer === onread.buffer
+    ? { buffer: buffers[0], callback: callbacks[0] }
+    : null;
 }
 
 /** `constants.SERVER` of Node's tcp_wrap. */

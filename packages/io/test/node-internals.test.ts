@@ -14,6 +14,7 @@ it('finds all fast paths in this Node.js', async () => {
   const internals = await unchecked();
   expect(internals.writeConvention()).not.toBeNull();
   expect(internals.canMoveHandles()).toBe(true);
+  expect(internals.readTargetKeys()).not.toBeNull();
   expect(internals.serverHandleFactory()).not.toBeNull();
 });
 

@@ -115,6 +115,72 @@ describe('with certificates', () => {
     expect(server.peers).toEqual(admitted ? [{ uris: [] }] : []);
   });
 
+  test('keeps the order through pauses, many writes in one turn, and a half-close', async () => {
+    const acceptor = new TlsAcceptor();
+    const received = [];
+    const listener = listenForSockets({ host, port: 0 }, (socket) =>
+      acceptor.accept(socket, { server: serverWith('none') }, (connection) => {
+        let isPaused = false;
+        return {
+          onData: (chunk) => {
+            received.push(isPaused ? Buffer.from('during a pause') : Buffer.from(chunk));
+            isPaused = true;
+            connection.pause();
+            setImmediate(() => {
+              isPaused = false;
+              connection.resume();
+            });
+          },
+          onFinished: () => {
+            for (const word of ['last', '', ' words']) connection.write(Buffer.from(word));
+            connection.end();
+          },
+          onClosed: () => {},
+        };
+      }),
+    );
+    cleanups.push(() => listener.close());
+    const pieces = Array.from({ length: 300 }, (_, i) => Buffer.alloc(i * 37, `${i},`));
+    const reply = await new Promise((resolve) => {
+      let text = '';
+      const connection = Connection.open(
+        { host, port: listener.port, tls: clientWith() },
+        {
+          onOpened: () => {
+            for (const piece of pieces) connection.write(piece);
+            connection.halfClose();
+          },
+          onData: (chunk) => {
+            text += Buffer.from(chunk);
+          },
+          onClosed: () => resolve(text),
+        },
+      );
+    });
+    expect(reply).toBe('last words');
+    expect(Buffer.concat(received).equals(Buffer.concat(pieces))).toBe(true);
+  });
+
+  test('a writer whose peer has reset the connection learns of it', async () => {
+    const acceptor = new TlsAcceptor();
+    const closed = new Promise((resolve) => {
+      const listener = listenForSockets({ host, port: 0 }, (socket) =>
+        acceptor.accept(socket, { server: serverWith('none') }, (connection) => {
+          const write = () => connection.write(Buffer.alloc(100_000));
+          connection.pause();
+          write();
+          return { onData: () => {}, onDrained: write, onClosed: resolve };
+        }),
+      );
+      cleanups.push(() => listener.close());
+      const socket = plainSocket(listener);
+      connectTls({ socket, host, ca: ours.client.ca })
+        .on('error', () => {})
+        .once('data', () => setImmediate(() => socket.resetAndDestroy()));
+    });
+    expect(await closed).toMatchObject({ kind: 'failed' });
+  });
+
   test('sends a refusal that is written just before the connection is destroyed', async () => {
     const acceptor = new TlsAcceptor();
     const listener = listenForSockets({ host, port: 0 }, (socket) =>

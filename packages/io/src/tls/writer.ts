@@ -1,0 +1,89 @@
+// Hot path (per write). Writes to a TLS socket, past its stream where Node.js allows it.
+//
+// OpenSSL takes one write at a time, copies it at once, and reports its end only in the next turn of the event loop. A short write
+// is not counted as unsent meanwhile, as if the kernel had taken it. So a reply causes no backpressure, as on a plain socket.
+
+import type { Socket } from 'node:net';
+import { getSystemErrorName } from 'node:util';
+import type { WriteListener } from '../direct-writer.ts';
+import { nodeInternals, streamHandleOf } from '../node-internals.ts';
+
+/** One record of TLS. */
+export const RECORD_BYTES: number = 16 * 1024;
+
+export class TlsWriter {
+  readonly #socket: Socket;
+  readonly #listener: WriteListener;
+  /** Null: the stream does the work. Where a handle creates its own requests, it reports some failures by private means only. */
+  readonly #createRequest = nodeInternals.writeConvention()?.createRequest ?? null;
+  #queue: Uint8Array[] = [];
+  #queuedBytes = 0;
+  /** Bytes of the write in flight; 0 = there is none. */
+  #flightBytes = 0;
+  #hasStarted = false;
+
+  constructor(socket: Socket, listener: WriteListener) {
+    this.#socket = socket;
+    this.#listener = listener;
+  }
+
+  /** The peer has passed the handshake. Nothing is sent before. */
+  start(): void {
+    this.#hasStarted = true;
+    this.#sendQueued();
+  }
+
+  /** The socket must not be shut down before this is true. */
+  get isIdle(): boolean {
+    return this.#flightBytes === 0 && this.#queuedBytes === 0;
+  }
+
+  get waitingBytes(): number {
+    return this.#queuedBytes + (this.#flightBytes > RECORD_BYTES ? this.#flightBytes : 0);
+  }
+
+  /** Writes bytes, which must stay unchanged while {@link waitingBytes} is not 0. */
+  write(bytes: Uint8Array): void {
+    // An empty write makes Node.js deliver input from inside this call.
+    if (bytes.length === 0) return;
+    if (this.#hasStarted && this.isIdle) {
+      this.#send(bytes);
+      return;
+    }
+    this.#queue.push(bytes);
+    this.#queuedBytes += bytes.length;
+  }
+
+  #sendQueued(): void {
+    const queue = this.#queue;
+    if (queue.length === 0) return;
+    this.#queue = [];
+    this.#queuedBytes = 0;
+    this.#send(queue.length === 1 ? queue[0] : Buffer.concat(queue));
+  }
+
+  #send(bytes: Uint8Array): void {
+    this.#flightBytes = bytes.length;
+    if (this.#socket.destroyed) return;
+    const handle = streamHandleOf(this.#socket);
+    if (handle === null || this.#createRequest === null) {
+      // The socket reports a failure itself.
+      this.#socket.write(bytes, (error) => error ?? this.#onSent(0));
+      return;
+    }
+    const request = this.#createRequest();
+    request.oncomplete = this.#onSent;
+    const result = handle.writeBuffer(request, bytes);
+    if (result !== 0) this.#onSent(result as number);
+  }
+
+  readonly #onSent = (status: number): void => {
+    if (status < 0) {
+      this.#listener.failed(getSystemErrorName(status));
+      return;
+    }
+    this.#flightBytes = 0;
+    this.#sendQueued();
+    if (this.waitingBytes === 0) this.#listener.taken();
+  };
+}
