@@ -8,7 +8,7 @@ import type { TlsServer } from './server.ts';
 
 /** The limits of a {@link TlsAcceptor}. Functions are asked each time, so that their values can change. */
 export interface TlsAcceptorOptions {
-  /** How long a socket may take from its acceptance to the end of its handshake. Default: 10,000. */
+  /** How long a handshake may take from its first byte. A socket may be silent for twelve times as long. Default: 10,000. */
   readonly handshakeMsMax?: number;
   /** How many sockets may be unfinished. One more ends the oldest. Default: 1024. */
   readonly handshakesMax?: () => number;
@@ -32,13 +32,16 @@ export interface TlsPort {
 const HANDSHAKE_RECORD = 0x16;
 const HEADER_BYTES = 5;
 
+/** Some clients connect, and begin their handshake only with their first command. */
+const SILENCE_FACTOR = 12;
+
 /** A socket that has no handler yet. */
 interface Pending {
   readonly socket: Socket;
   readonly remoteAddress: string;
   readonly port: TlsPort;
   readonly accept: Accept;
-  readonly timer: NodeJS.Timeout;
+  timer?: NodeJS.Timeout;
   readonly onReadable: () => void;
   received: Buffer;
 }
@@ -63,7 +66,7 @@ export class TlsAcceptor {
 
   /** Takes a TCP socket from which nothing was read. `accept` is called after the handshake, and not at all if that fails. */
   accept(socket: Socket, port: TlsPort, accept: Accept): void {
-    const { handshakeMsMax = 10_000, handshakesMax } = this.#options;
+    const { handshakesMax } = this.#options;
     const [oldest] = this.#pending;
     if (oldest !== undefined && this.size >= (handshakesMax?.() ?? 1024)) {
       this.#giveUp(oldest, 'TOO_MANY_HANDSHAKES');
@@ -71,10 +74,10 @@ export class TlsAcceptor {
     const pending: Pending = {
       ...{ socket, port, accept, received: Buffer.alloc(0) },
       remoteAddress: socket.remoteAddress ?? '',
-      timer: setTimeout(() => this.#giveUp(pending, 'TIMEOUT'), handshakeMsMax),
       onReadable: () => this.#read(pending),
     };
     this.#pending.add(pending);
+    this.#limit(pending, port.allowsPlain ? 1 : SILENCE_FACTOR);
     socket.on('error', () => undefined);
     socket.on('close', () => this.#fail(pending, 'CLOSED'));
     socket.on('readable', pending.onReadable);
@@ -88,10 +91,17 @@ export class TlsAcceptor {
     }
   }
 
+  #limit(pending: Pending, factor: number): void {
+    const { handshakeMsMax = 10_000 } = this.#options;
+    clearTimeout(pending.timer);
+    pending.timer = setTimeout(() => this.#giveUp(pending, 'TIMEOUT'), handshakeMsMax * factor);
+  }
+
   #read(pending: Pending): void {
     const { socket } = pending;
     const chunk: Buffer | null = socket.read();
     if (chunk === null) return;
+    if (pending.received.length === 0) this.#limit(pending, 1);
     const received = Buffer.concat([pending.received, chunk]);
     pending.received = received;
     if (received[0] !== HANDSHAKE_RECORD) {
