@@ -8,13 +8,14 @@ type Below = (limit: number) => number;
 
 /**
  * Left out: what ends, blocks or reconfigures the server, what the fuzzer sends in forms of its own (CLIENT, MONITOR,
- * WAIT), and what tells of the server itself, or in an order that no two servers share.
+ * WAIT), and what tells of the server itself, or answers by chance.
  */
 const LEFT_OUT = new Set(
   (
     'shutdown debug config replicaof slaveof psync sync replconf failover save bgsave lastsave role client monitor wait ' +
     'info command time scan keys randomkey dbsize memory latency slowlog lolwut cluster object function hello auth dump ' +
-    'restore acl commandlog clusterscan module script bgrewriteaof quit reset subscribe psubscribe ssubscribe pubsub'
+    'restore acl commandlog clusterscan module script bgrewriteaof quit reset subscribe psubscribe ssubscribe pubsub ' +
+    'spop srandmember hrandfield zrandmember'
   ).split(' '),
 );
 
@@ -80,7 +81,7 @@ function growValue(spec: ArgumentSpec, below: Below): string[] {
     case 'double':
       return below(3) === 0 ? pick(NUMBERS) : [String(below(20))];
     case 'unix-time':
-      return below(3) === 0 ? pick(NUMBERS) : ['99999999999'];
+      return below(3) === 0 ? pick(NUMBERS) : ['9999999999'];
     default:
       return pick(VALUES);
   }

@@ -87,6 +87,22 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     applies: (steps) => sends(steps, /^bitfield .*-9223372036854775808/s),
   },
   {
+    reason:
+      'OBJECT ENCODING of a string follows from its value. Valkey calls a string raw that a command has changed in place, however short it is.',
+    applies: (steps) =>
+      sends(steps, /^object encoding/) &&
+      sends(steps, /^(append|setrange|setbit|bitfield|bitop|pfadd|pfmerge|incrbyfloat) /),
+  },
+  {
+    reason:
+      'A field expires in the year 4199 at the latest, as in Redis. A later time from a Valkey primary is lowered to that.',
+    applies: (steps) => sends(steps, /^h(p?expire(at)?|[gs]etex) .*\d{11}/s),
+  },
+  {
+    reason: 'CLIENT UNBLOCK with too many arguments is an error. Valkey ignores them.',
+    applies: (steps) => sends(steps, /^client unblock [^ ]* [^ ]* /),
+  },
+  {
     reason: 'LSET takes its index with 64 bits. Valkey cuts it to 32 in a small list.',
     applies: (steps) => sends(steps, /^lset [^ ]* -?\d{10}/),
   },

@@ -91,12 +91,13 @@ export class Side {
 
   /** Plays a scene. The clients stay for {@link received}, until {@link renew}. */
   async play(steps: readonly Step[]): Promise<Outcome> {
+    const mayBlock = sends(steps, /^(b[lrz]|xread)/);
     let last = steps[0]?.client;
     for (const step of steps) {
       if (step.client !== last) await this.#control.ask();
       await this.#act(step);
       // A client that this step has released goes on before the next one.
-      last = sends([step], /^client (unblock|unpause)/) ? -1 : step.client;
+      last = mayBlock || sends([step], /^client (unblock|unpause)/) ? -1 : step.client;
     }
     // Commands that a pause has held back run after UNPAUSE, and one of them may pause the clients again.
     for (let pauses = countCommands(steps, /^client pause/); pauses > 0; pauses--) {

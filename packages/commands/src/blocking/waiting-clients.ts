@@ -117,13 +117,17 @@ export class WaitingClients {
     this.#end(session, before);
   }
 
+  /** A command that blocks counts when it ends. */
+  #count(session: Session, replyBytes: number): void {
+    if (session.blockedCall === null) return;
+    const { command, args, tookUs, countInSlot } = session.blockedCall;
+    countInSlot?.();
+    this.#observer.finished(command, session, args, tookUs, replyBytes);
+  }
+
   /** The reply begins after the first `before` bytes. */
   #end(session: Session, before: number): void {
-    if (session.blockedCall !== null) {
-      const { command, args, tookUs, countInSlot } = session.blockedCall;
-      countInSlot?.();
-      this.#observer.finished(command, session, args, tookUs, session.reply.length - before);
-    }
+    this.#count(session, session.reply.length - before);
     this.cancel(session);
     applyReplyMode(session, before);
     session.transport.wake();
@@ -205,6 +209,8 @@ export class WaitingClients {
   /** The client is gone: nothing that it has sent is executed. */
   forget(session: Session): void {
     session.kept = [];
+    // As in Valkey, a WAIT counts even if its client leaves, and a pop does not.
+    if (session.waitsFor instanceof WaitForReplicas) this.#count(session, 0);
     this.cancel(session);
   }
 

@@ -42,6 +42,9 @@ export class Admission {
       return `ERR wrong number of arguments for '${command.fullName}' command`;
     }
     if ((command.flags & CommandFlag.debug) !== 0 && !this.#mayDebug(session)) return DEBUG_REFUSED;
+    if (session.transaction !== null && (command.flags & CommandFlag.noMulti) !== 0) {
+      return `ERR Command '${command.fullName}' not allowed inside a transaction`;
+    }
     if (session.rights !== null) {
       const refusal = server.access.refusal(session, session.rights, command, args);
       if (refusal !== null) return refusal;
@@ -85,9 +88,6 @@ export class Admission {
   /** Of clients in a transaction, and if `maxmemory` is set or the server's state forbids something. */
   #rareRefusal(session: Session, command: Command): string | null {
     const server = this.#server;
-    if (session.transaction !== null && (command.flags & CommandFlag.noMulti) !== 0) {
-      return `ERR Command '${command.fullName}' not allowed inside a transaction`;
-    }
     if (server.limitsMemory && this.#isOutOfMemory(session, command)) return OUT_OF_MEMORY;
     if (this.#isTransactionTooLarge(session, command)) return DATABASE_FULL;
     return server.isRestricted ? writeRefusal(server, session, command) : null;
