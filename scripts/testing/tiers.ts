@@ -26,7 +26,7 @@ const LONG = [
   'apps/node/test/process/{figures,run,start,supervision}.test.ts',
   'apps/node/test/persistence/{persistence,append-only-crash,append-only-peers}.test.ts',
   'apps/node/test/replication/{collections,plain}.test.ts',
-  'apps/node/test/interop/{damaged-nodes-conf,mixed-cluster,newer-cluster-features,newer-servers,replicas,tls}.test.ts',
+  'apps/node/test/interop/{cluster-sync-mixed,damaged-nodes-conf,mixed-cluster,newer-cluster-features,newer-servers,replicas,tls}.test.ts',
   'apps/cluster/test/{moving-slots,peers}.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
   'apps/proxy/test/workers.test.ts',

@@ -1,0 +1,49 @@
+// Our nodes keep users and functions equal in a cluster with Redis 8 or Valkey 9, which must not notice it.
+
+import { afterAll, expect, it } from 'vitest';
+import { testCertificates } from '../../../../scripts/testing/certificates.ts';
+import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
+import { Fleet, untilAgreed } from './support/fleet.ts';
+import { ours } from './support/server-process.ts';
+import { startWithTls, TLS_LINKS } from './support/tls.ts';
+import { eventually } from './support/wait.ts';
+
+const LIBRARY = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
+
+describeWithNewerServers('cluster-sync beside', (theirs) => {
+  const fleet = new Fleet();
+  const certificates = testCertificates();
+  afterAll(() => Promise.all([fleet.dispose(), certificates.remove()]));
+
+  it('it gets no new message, and counts as unconfirmed', async () => {
+    const servers = await startWithTls(fleet, [ours, ours, theirs], certificates, [...TLS_LINKS]);
+    const [first, second, real] = servers;
+    for (const node of [first, second]) {
+      await node.call(
+        'CONFIG',
+        'SET',
+        'cluster-sync-users',
+        'yes',
+        'cluster-sync-functions',
+        'yes',
+      );
+    }
+    await first.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16_383);
+    for (const node of [second, real])
+      await node.call('CLUSTER', 'MEET', '127.0.0.1', first.tlsPort);
+    await untilAgreed(servers);
+    await first.call('ACL', 'SETUSER', 'alice', 'on', '>secret');
+    await first.call('FUNCTION', 'LOAD', LIBRARY);
+    const id = await real.text('CLUSTER', 'MYID');
+    await eventually('our other node has both', async () => {
+      expect(await second.call('ACL', 'USERS')).toEqual(['alice', 'default']);
+      expect(await second.call('FCALL', 'one', 0)).toBe(1);
+      expect(await first.text('CLUSTER', 'INFO')).toContain(
+        `cluster_users_unconfirmed_nodes:${id}\r\n`,
+      );
+    });
+    expect(await second.text('CLUSTER', 'INFO')).toContain('messages_module_received');
+    expect(await real.text('CLUSTER', 'INFO')).not.toContain('messages_module_received');
+    expect(await real.call('ACL', 'USERS')).toEqual(['default']);
+  }, 180_000);
+});
