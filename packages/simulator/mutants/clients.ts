@@ -176,8 +176,8 @@ export const CLIENTS: readonly Mutant[] = [
     edits: [
       {
         file: 'proxy-core/src/nodes/node-link.ts',
-        find: 'this.#host.router.executed(',
-        replace: 'this.#host.router.replied(',
+        find: 'router.executed(nowMs, request, bytes,',
+        replace: 'router.replied(nowMs, request, bytes,',
       },
     ],
     foundBy: ['C12'],

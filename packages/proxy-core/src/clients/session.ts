@@ -187,8 +187,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   dismiss(): void {
     this.leave();
-    this.#commands.blocked.interrupt();
-    this.continueLater();
+    this.onFinished();
   }
 
   forgetState(): void {
