@@ -4,8 +4,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parseDumpPayload } from '../src/index.ts';
-import { cut, plain, randomOf } from './support/bytes.ts';
-import { HANDMADE } from './support/handmade.ts';
+import { concat, cut, plain, randomOf } from './support/bytes.ts';
+import { HANDMADE, payloadOf, plainString } from './support/handmade.ts';
 import { fingerprint, outcome, readFile, singly } from './support/read.ts';
 import { LATER_FILES, PAYLOADS, RDB_FILE } from './support/vectors.ts';
 
@@ -112,4 +112,10 @@ it('a payload that is cut off or has one byte changed is refused', () => {
       expect(() => parseDumpPayload(damaged), `${key}, byte ${at}`).toThrow(/at byte/);
     }
   }
+});
+
+it('a zipmap with a short length in the long form is refused', () => {
+  const zipmap = Uint8Array.of(1, 254, 1, 0, 0, 0, 0x66, 1, 0, 0x76, 255);
+  const payload = payloadOf(concat([9], plainString(zipmap)));
+  expect(() => parseDumpPayload(payload)).toThrow(/short length in the long form/);
 });

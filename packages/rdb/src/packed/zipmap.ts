@@ -27,6 +27,7 @@ export function readZipmap(cursor: Cursor, elements: Uint8Array[]): void {
     need(4);
     const high = (bytes[at + 3] << 24) | (bytes[at + 2] << 16);
     const value = (high | (bytes[at + 1] << 8) | bytes[at]) >>> 0;
+    if (value < LONG_LENGTH) fail('has a short length in the long form');
     at += 4;
     return value;
   };
