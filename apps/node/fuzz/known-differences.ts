@@ -103,6 +103,30 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     applies: (steps) => sends(steps, /^client unblock [^ ]* [^ ]* /),
   },
   {
+    reason:
+      'A protocol error behind a command that a pause holds back is answered when the pause ends. Valkey answers it at the next input.',
+    applies: (steps) =>
+      sends(steps, /^client pause/) && steps.some(({ verb }) => verb === 'raw' || verb === 'cut'),
+  },
+  {
+    reason: 'A client name with a zero byte is refused. Valkey checks the name only up to there.',
+    applies: (steps) => sends(steps, /^(client|hello .*) setname [^ ]*\0/s),
+  },
+  {
+    reason: 'Valkey counts a WAIT twice if CLIENT UNBLOCK ends it with an error.',
+    applies: (steps) => sends(steps, /^wait/) && sends(steps, /^client unblock .* error/),
+  },
+  {
+    reason:
+      'Where Valkey cuts the number of keys to 32 bits, a restricted user can get another error from it.',
+    applies: (steps) =>
+      sends(steps, /^hello . auth u/) &&
+      sends(
+        steps,
+        /^(z(diff|inter|union)\w*|sintercard|b?[lz]mpop|eval\w*|fcall\w*|msetex) .*\d{10}/s,
+      ),
+  },
+  {
     reason: 'LSET takes its index with 64 bits. Valkey cuts it to 32 in a small list.',
     applies: (steps) => sends(steps, /^lset [^ ]* -?\d{10}/),
   },

@@ -230,8 +230,10 @@ export function hgetexCommand(context: CommandContext, args: Arguments, reply: R
     1,
     (words) => optionsOf(words, 0, OPTIONS_OF_HGETEX) ?? SYNTAX_ERROR,
   );
-  const hashes = fields && openHashForWrite(context, args);
-  if (hashes === null || fields === null) return;
+  if (fields === null) return;
+  const hashes = openHashForWrite(context, args);
+  context.server.stats[hashes === false ? 'keyspaceMisses' : 'keyspaceHits']++;
+  if (hashes === null) return;
   const timeMs = givenTime(context, fields);
   if (timeMs === null) return;
   const isDeleted = isOver(context, timeMs);
