@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import { getSystemErrorName } from 'node:util';
 import type { WriteListener } from '../direct-writer.ts';
-import { nodeInternals, streamHandleOf } from '../node-internals.ts';
+import { nodeInternals, type StreamHandle, streamHandleOf } from '../node-internals.ts';
 
 /** One record of TLS. */
 export const RECORD_BYTES: number = 16 * 1024;
@@ -16,6 +16,7 @@ export class TlsWriter {
   readonly #listener: WriteListener;
   /** Null: the stream does the work. Where a handle creates its own requests, it reports some failures by private means only. */
   readonly #createRequest = nodeInternals.writeConvention()?.createRequest ?? null;
+  #handle: StreamHandle | null = null;
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   /** Bytes of the write in flight; 0 = there is none. */
@@ -30,6 +31,7 @@ export class TlsWriter {
   /** The peer has passed the handshake. Nothing is sent before. */
   start(): void {
     this.#hasStarted = true;
+    this.#handle = streamHandleOf(this.#socket);
     this.#sendQueued();
   }
 
@@ -65,7 +67,7 @@ export class TlsWriter {
   #send(bytes: Uint8Array): void {
     this.#flightBytes = bytes.length;
     if (this.#socket.destroyed) return;
-    const handle = streamHandleOf(this.#socket);
+    const handle = this.#handle;
     if (handle === null || this.#createRequest === null) {
       // The socket reports a failure itself.
       this.#socket.write(bytes, (error) => error ?? this.#onSent(0));
