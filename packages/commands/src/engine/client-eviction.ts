@@ -12,6 +12,8 @@ import type { ServerState } from './server-state.ts';
 export class ClientEviction {
   readonly #server: ServerState;
   #totalBytes = 0;
+  /** The limit at the last check. Clients are not counted while there is none. */
+  #bytesMax = 0;
 
   constructor(server: ServerState) {
     this.#server = server;
@@ -20,7 +22,9 @@ export class ClientEviction {
   /** `session`: as {@link CommandProcessor.checkClientMemory} has it. */
   check(session: Session | null): void {
     const { settings } = this.#server;
-    if (session === null) this.#countAll();
+    const isNewLimit = this.#bytesMax !== settings.clientMemoryMax;
+    this.#bytesMax = settings.clientMemoryMax;
+    if (session === null || isNewLimit) this.#countAll();
     else if (!isExempt(session)) this.#count(session);
     if (this.#totalBytes <= settings.clientMemoryMax) return;
     // Clients that were not named may have become smaller, or left.
