@@ -33,7 +33,7 @@ const STALE = 'ERR Can not execute the command on a stale replica';
 const CLUSTER_READ_ONLY =
   'ERR Script attempted to execute a write command while the cluster is down and readonly';
 const CLUSTER_DOWN = 'ERR Script attempted to execute a command while the cluster is down';
-const NOT_LOCAL = 'ERR Script attempted to access a non local key in a cluster node';
+const NOT_LOCAL = 'ERR Attempted to access a non local key in a cluster node';
 const OTHER_SLOT = 'ERR Script attempted to access keys that do not hash to the same slot';
 const IN_TRANSIT = 'ERR Script attempted to access a key that is being moved to another node';
 

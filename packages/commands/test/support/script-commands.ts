@@ -400,7 +400,6 @@ export const CLUSTER_SCRIPTS: readonly TestCommand[] = [
   script('return redis.call("set", KEYS[1], 1)', '1', 'a'),
   script('return redis.call("set", "b", 1)', '1', 'a'),
   script('redis.call("set", "b", 1) return redis.call("set", "c", 1)', '0'),
-  script('return redis.call("mset", "b", 1, "c", 1)', '0'),
   script('return redis.call("mget", "{a}1", "{a}2")', '0'),
   script('#!lua\nreturn redis.call("set", "b", 1)', '1', 'a'),
   script('#!lua\nredis.call("set", "b", 1) return redis.call("set", "c", 1)', '0'),
@@ -415,4 +414,6 @@ export const CLUSTER_SCRIPTS: readonly TestCommand[] = [
   script('return redis.call("set", KEYS[1], 1)', '1', 'a'),
   script('return redis.call("set", KEYS[1], 1)', '1', 'b'),
   ['EXEC'],
+  // Last, because after this refusal Valkey 9.1.0 refuses every command of later scripts as well.
+  script('return redis.call("mset", "b", 1, "c", 1)', '0'),
 ];
