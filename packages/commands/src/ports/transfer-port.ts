@@ -27,6 +27,8 @@ export interface KeyTransferOutcome {
 
 /** Sends keys to another server. */
 export interface TransferPort {
+  /** Connections that are kept open for the next transfer. */
+  readonly idleCount?: number;
   /** Stores keys on another server. Calls `done` once, in a later turn. */
   send(request: KeyTransferRequest, done: (outcome: KeyTransferOutcome) => void): void;
 }

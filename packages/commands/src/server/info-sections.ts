@@ -222,7 +222,7 @@ export function statsSection({ server, facts, nowMs }: InfoSource): InfoFields {
     ['pubsubshard_channels', pubsub.channelCount(true)],
     ['latest_fork_usec', 0],
     ['total_forks', 0],
-    ['migrate_cached_sockets', 0],
+    ['migrate_cached_sockets', server.ports.transfers?.idleCount ?? 0],
     ['slave_expires_tracked_keys', server.localExpiries.size],
     // Each entry that compaction moves is a key with its value.
     ['active_defrag_hits', upkeep.compactedEntries],

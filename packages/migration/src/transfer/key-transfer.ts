@@ -1,6 +1,6 @@
 // The conversation of one MIGRATE with the server that gets the keys: makes the bytes to send, and reads the replies.
 //
-//   1. AUTH and SELECT, where the connection needs them. No key is sent before the target has agreed, so a refusal leaves no key
+//   1. AUTH, and SELECT where the connection needs it. No key is sent before the target has agreed, so a refusal leaves no key
 //      on both servers.
 //   2. One RESTORE for each key, in pieces, as fast as the connection takes them. The target answers each of them.
 
@@ -56,9 +56,8 @@ export class KeyTransfer {
     this.#request = request;
     this.isStored = new Array(keyCount).fill(false);
     this.targetState = { database, credentials: login };
-    if (login !== null && login !== state.credentials) {
-      this.#preamble.push(['AUTH', ...credentials]);
-    }
+    // Also on a connection that has logged in before: the password may have changed.
+    if (login !== null) this.#preamble.push(['AUTH', ...credentials]);
     if (database !== state.database) this.#preamble.push(['SELECT', String(database)]);
     this.#preambleReplies = this.#preamble.length;
   }

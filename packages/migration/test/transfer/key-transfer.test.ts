@@ -43,7 +43,7 @@ describe('KeyTransfer', () => {
     answer(transfer, '+OK\r\n');
     expect(sent(transfer)).toContain('key0');
     const next = new KeyTransfer(request({ credentials, database: 2 }), transfer.targetState);
-    expect(sent(next)).toContain('key0');
+    expect(sent(next)).toBe(bytesOf(['AUTH', 'secret']));
   });
 
   it.each(['-WRONGPASS invalid\r\n+OK\r\n', '+OK\r\n-ERR DB index is out of range\r\n'])(

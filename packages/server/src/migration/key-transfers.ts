@@ -18,6 +18,10 @@ export class KeyTransfers implements TransferPort {
     this.#host = host;
   }
 
+  get idleCount(): number {
+    return this.#idle.size;
+  }
+
   send(request: KeyTransferRequest, done: (outcome: KeyTransferOutcome) => void): void {
     const known = [...this.#idle].find((target) => target.leadsTo(request));
     if (known === undefined) {
