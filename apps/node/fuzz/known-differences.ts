@@ -104,9 +104,10 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'A protocol error behind a command that a pause holds back is answered when the pause ends. Valkey answers it at the next input.',
+      'Input that arrives in pieces behind a paused command is handled when the pause ends. Valkey can leave it until more arrives.',
     applies: (steps) =>
-      sends(steps, /^client pause/) && steps.some(({ verb }) => verb === 'raw' || verb === 'cut'),
+      sends(steps, /^client pause/) &&
+      steps.some(({ verb }) => ['raw', 'cut', 'pieces'].includes(verb)),
   },
   {
     reason: 'A client name with a zero byte is refused. Valkey checks the name only up to there.',
@@ -118,13 +119,20 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'Where Valkey cuts the number of keys to 32 bits, a restricted user can get another error from it.',
+      'A command whose number of keys is wrong fails on both servers. A restricted user can get NOPERM from one, and a syntax error from the other.',
     applies: (steps) =>
       sends(steps, /^hello . auth u/) &&
-      sends(
-        steps,
-        /^(z(diff|inter|union)\w*|sintercard|b?[lz]mpop|eval\w*|fcall\w*|msetex) .*\d{10}/s,
-      ),
+      (hasUnbalancedRead(steps) ||
+        sends(
+          steps,
+          /^(z(diff|inter|union)\w*|sintercard|b?[lz]mpop|eval\w*|fcall\w*|msetex) .*\d{10}/s,
+        )),
+  },
+  {
+    reason:
+      'A client that has killed itself is gone at once. In Valkey it can be killed again in the same turn.',
+    applies: (steps) =>
+      countCommands(steps, /^client kill/) > 1 && sends(steps, /^client kill .*skipme no/),
   },
   {
     reason: 'LSET takes its index with 64 bits. Valkey cuts it to 32 in a small list.',
@@ -145,6 +153,16 @@ export const UNCERTAIN_FIGURES: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
+function hasUnbalancedRead(steps: readonly Step[]): boolean {
+  return commandsOf(steps).some(
+    (words) => words[0].startsWith('xread') && (words.length - words.indexOf('STREAMS')) % 2 === 0,
+  );
+}
+
+function commandsOf(steps: readonly Step[]): Words[] {
+  return steps.flatMap((step) => ('commands' in step ? step.commands : []));
+}
+
 function clientsOf(steps: readonly Step[]): Step[][] {
   return [...new Set(steps.map(({ client }) => client))].map((client) =>
     steps.filter((step) => step.client === client),
@@ -159,6 +177,5 @@ export function sends(steps: readonly Step[], command: RegExp): boolean {
 /** How many commands of the scene match; they are compared in lower case, with blanks between their arguments. */
 export function countCommands(steps: readonly Step[], command: RegExp): number {
   const matches = (words: Words): boolean => command.test(words.join(' ').toLowerCase());
-  const commands = steps.flatMap((step) => ('commands' in step ? step.commands : []));
-  return commands.filter(matches).length;
+  return commandsOf(steps).filter(matches).length;
 }

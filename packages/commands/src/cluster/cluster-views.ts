@@ -83,9 +83,10 @@ export const clusterMyshardidCommand: CommandHandler = inCluster(
   },
 );
 
-export const clusterKeyslotCommand: CommandHandler = inCluster((_cluster, _c, args, reply) => {
+/** Works without cluster mode too, as in Valkey. */
+export const clusterKeyslotCommand: CommandHandler = (_context, args, reply) => {
   reply.integer(keySlotOfRange(args.buffer, args.starts[2], args.ends[2]));
-});
+};
 
 export const clusterSlotsCommand: CommandHandler = inCluster((cluster, context, _args, reply) => {
   const entries = slotsView(cluster.topology, viewOptions(cluster, context));

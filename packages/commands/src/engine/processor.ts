@@ -261,7 +261,7 @@ export class Processor {
   #reject(session: Session, command: Command | null, args: Arguments, refusal: string): void {
     if (command !== null) this.stats.rejected[command.id]++;
     if (command === null || (command.flags & CommandFlag.exec) === 0) {
-      if (session.transaction !== null) session.transaction.isBroken = true;
+      session.transaction?.discardQueue();
       this.#answerError(session, refusal);
       return;
     }

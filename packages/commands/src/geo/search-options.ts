@@ -124,7 +124,7 @@ export class SearchOptions {
   /** Reads the number of vertices at argument `i` and the vertices, like {@link #readOption}. */
   #readPolygon(i: number): number {
     const count = integerOf(this.#args, i);
-    if (count === null || Math.abs(Number(count)) >= 2 ** 31)
+    if (count === null || count < -(2 ** 31) || count >= 2 ** 31)
       return this.#refuse('ERR invalid number of vertices');
     if (count < 3 || i + 2 * Number(count) >= this.#args.count) {
       return this.#refuse('ERR GEOSEARCH BYPOLYGON must have at least 3 vertices');

@@ -44,4 +44,11 @@ export class Transaction {
     this.missingFlags |= ~command.flags;
     this.bytes += kept.buffer.length;
   }
+
+  /** A client's command was refused. None of the others will run, so their memory is freed. */
+  discardQueue(): void {
+    this.isBroken = true;
+    this.queue.length = 0;
+    this.bytes = 0;
+  }
 }
