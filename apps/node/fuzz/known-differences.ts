@@ -104,10 +104,13 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'Input that arrives in pieces behind a paused command is handled when the pause ends. Valkey can leave it until more arrives.',
+      'Input that arrives in pieces behind a blocked or paused command is handled when the wait ends. Valkey can leave it until more arrives.',
     applies: (steps) =>
-      sends(steps, /^client pause/) &&
-      steps.some(({ verb }) => ['raw', 'cut', 'pieces'].includes(verb)),
+      clientsOf(steps).some(
+        (own) =>
+          own.some(({ verb }) => ['raw', 'cut', 'pieces'].includes(verb)) &&
+          (sends(own, /^(b[lrz]|xread|wait)/) || sends(steps, /^client pause/)),
+      ),
   },
   {
     reason: 'A client name with a zero byte is refused. Valkey checks the name only up to there.',
@@ -123,16 +126,26 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     applies: (steps) =>
       sends(steps, /^hello . auth u/) &&
       (hasUnbalancedRead(steps) ||
-        sends(
-          steps,
-          /^(z(diff|inter|union)\w*|sintercard|b?[lz]mpop|eval\w*|fcall\w*|msetex) .*\d{10}/s,
-        )),
+        sends(steps, /^(z(diff|inter|union)\w*|sintercard|b?[lz]mpop|eval\w*|fcall\w*|msetex) /s)),
   },
   {
     reason:
       'A client that has killed itself is gone at once. In Valkey it can be killed again in the same turn.',
     applies: (steps) =>
       countCommands(steps, /^client kill/) > 1 && sends(steps, /^client kill .*skipme no/),
+  },
+  {
+    reason:
+      'CLIENT LIST counts the queue of a transaction whose watched key has changed. Valkey empties it.',
+    applies: (steps) =>
+      sends(steps, /^watch/) && sends(steps, /^multi/) && sends(steps, /^client list/),
+  },
+  {
+    reason:
+      'Every change of a user closes its subscribers of channels that it may not use. Valkey keeps one that subscribed as another user.',
+    applies: (steps) =>
+      sends(steps, /^acl setuser/) &&
+      clientsOf(steps).some((own) => sends(own, /^[ps]?subscribe/) && sends(own, /^hello . auth/)),
   },
   {
     reason: 'LSET takes its index with 64 bits. Valkey cuts it to 32 in a small list.',
