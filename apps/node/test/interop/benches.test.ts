@@ -7,8 +7,10 @@ import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { run as appendOnly } from '../../bench/append-only.bench.ts';
 import { run as evalsha } from '../../bench/evalsha.bench.ts';
 import { run as fullSync } from '../../bench/full-sync.bench.ts';
+import { run as headline } from '../../bench/headline.bench.ts';
 import { run as hundredNodes } from '../../bench/hundred-nodes.bench.ts';
 import { run as idle } from '../../bench/idle.bench.ts';
+import { run as ioThreads } from '../../bench/io-threads.bench.ts';
 import { run as largeCollections } from '../../bench/large-collections.bench.ts';
 import { run as latency } from '../../bench/latency.bench.ts';
 import { run as memory } from '../../bench/memory.bench.ts';
@@ -45,7 +47,18 @@ describeWithNewerServers('the benchmark of TLS', () => {
   });
 }, [VALKEY_9]);
 
+describeWithNewerServers('the headline benchmark', () => {
+  it('prints a row per measurement', async () => {
+    const lines = await output((options) => headline({ ...options, only: ['steady', 'files'] }));
+    expect(lines.match(/^(us of CPU|seconds to|resident bytes).*x$/gm)).toHaveLength(7);
+  });
+}, [VALKEY_9]);
+
 describeWithRedis('the benches of the node', () => {
+  it('io-threads prints the CPU time of the main thread and of all', async () => {
+    expect((await output(ioThreads)).match(/^(us of|GETs per).*x$/gm)).toHaveLength(3);
+  });
+
   it('streams prints a row per command, and the memory', async () => {
     const lines = await output(streams);
     expect(lines).toContain('XREADGROUP COUNT 1 ');
