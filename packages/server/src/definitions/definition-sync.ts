@@ -29,9 +29,7 @@ import { type Membership, SyncedDefinitions } from './synced-definitions.ts';
 
 /** The index of a kind is the type of its messages. */
 const DEFINITION_KINDS: readonly DefinitionKind[] = ['users', 'functions'];
-export const SYNC_DIRECTIVES: readonly string[] = DEFINITION_KINDS.map(
-  (kind) => `cluster-sync-${kind}`,
-);
+export const SYNC_DIRECTIVES: readonly string[] = ['cluster-sync-users', 'cluster-sync-functions'];
 
 const MODULE_ID = new TextEncoder().encode('slotmesh');
 /** A node that reaches no majority serves with the definitions that it has after this time, so that an operator can log in. */
