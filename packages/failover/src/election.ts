@@ -283,7 +283,13 @@ export class Election {
   }
 
   #plan(nowMs: Millis, options: FailoverOptions, manualEndMs: Millis): Attempt {
-    const none = { manualEndMs, epoch: 0, voters: new Set<string>(), majority: 0, overtakenMs: null };
+    const none = {
+      manualEndMs,
+      epoch: 0,
+      voters: new Set<string>(),
+      majority: 0,
+      overtakenMs: null,
+    };
     if (manualEndMs !== 0) return { startMs: nowMs, rank: { own: 0, shard: 0 }, ...none };
     const offset = this.#facts.replicationOffset();
     const rank = rankOf(this.#topology, options, offset, nowMs);

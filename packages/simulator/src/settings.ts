@@ -148,7 +148,15 @@ export interface Settings
   extends Partial<
     Pick<
       SimulationOptions,
-      'judge' | 'nodes' | 'voters' | 'faultyMs' | 'start' | 'codec' | 'secret' | 'masked' | 'databases'
+      | 'judge'
+      | 'nodes'
+      | 'voters'
+      | 'faultyMs'
+      | 'start'
+      | 'codec'
+      | 'secret'
+      | 'masked'
+      | 'databases'
     >
   > {
   readonly nodeTimeoutMs?: number;

@@ -40,7 +40,7 @@ export const EXCEPTIONS: readonly Exception[] = [
   {
     release: 'fbea207',
     scope: 'directives',
-    subjects: ['socket-mark-id', 'import-mode', 'rdma-port'],
+    subjects: ['socket-mark-id', 'rdma-port'],
   },
 
   // Only one release has each of these members, so they are optional.

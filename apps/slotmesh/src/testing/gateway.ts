@@ -5,15 +5,9 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TestTls } from './api.ts';
+import type { Security } from './secure-listener.ts';
 
 const LOOPBACK = '127.0.0.1';
-
-/** TLS for any number of gateways. It ends there: the servers behind them see plain connections. */
-export interface Security {
-  readonly tls: TestTls;
-  /** Returns a function that takes a socket through its handshake. */
-  handshaker(secured: (socket: Socket) => void): (socket: Socket) => void;
-}
 
 /** Undefined if `isWanted` is false. */
 export async function loadSecurity(isWanted: boolean): Promise<Security | undefined> {

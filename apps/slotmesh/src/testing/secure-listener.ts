@@ -3,7 +3,14 @@
 import type { Socket } from 'node:net';
 import { createServer } from 'node:tls';
 import { CertificateAuthority } from '@slotmesh/certificates';
-import type { Security } from './gateway.ts';
+import type { TestTls } from './api.ts';
+
+/** TLS for any number of gateways. It ends there: the servers behind them see plain connections. */
+export interface Security {
+  readonly tls: TestTls;
+  /** Returns a function that takes a socket through its handshake. */
+  handshaker(secured: (socket: Socket) => void): (socket: Socket) => void;
+}
 
 export function createSecurity(): Security {
   const authority = CertificateAuthority.create('slotmesh test authority');

@@ -16,9 +16,12 @@ import type { Command, CommandTable } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import type { ServerState } from '../engine/server-state.ts';
+import type { CommandNames } from '../engine/command-names.ts';
+import type { Settings } from '../engine/settings.ts';
+import type { Ports } from '../ports/ports.ts';
 import { clientLine } from '../sessions/client-line.ts';
 import type { Session } from '../sessions/session.ts';
+import type { ServerStats } from '../statistics/stats.ts';
 
 /** INFO counts these errors as NOPERM. */
 export const DENIED_IN_SCRIPT = 'ERR ACL failure in script: ';
@@ -32,14 +35,25 @@ const REASONS_IN_EXEC: Readonly<Record<Denial['reason'], string>> = {
   database: 'no permission',
 };
 
+/** The server's parts that logins and checks use. */
+interface AccessServer {
+  readonly ports: Ports;
+  readonly names: CommandNames;
+  readonly settings: Settings;
+  readonly stats: ServerStats;
+  readonly databases: { readonly length: number };
+  readonly clients: Iterable<Session>;
+  drop(session: Session): void;
+}
+
 export class Access {
   readonly users: Users;
   readonly log: AclLog = new AclLog();
-  readonly #server: ServerState;
+  readonly #server: AccessServer;
   /** The client whose command is changing users. It gets its reply before it is closed. */
   #changer: Session | null = null;
 
-  constructor(server: ServerState, table: CommandTable) {
+  constructor(server: AccessServer, table: CommandTable) {
     this.#server = server;
     this.users =
       server.ports.auth.users ?? new Users(table, { databaseCount: server.databases.length });

@@ -64,9 +64,9 @@ export function clusterscanCommand(
     context.error(redirectionText({ kind: 'ask', slot, node: target }, cluster, context.session));
     return;
   }
-  const process = (cluster.runId ?? topology.idOf(topology.self)).slice(0, OWNER_LENGTH);
-  const self = isServed(topology, slot) ? process : AT_TARGET + process;
-  const start = { slot, position: owner.endsWith(process) ? BigInt(position) : 0n };
+  const run = (cluster.runId ?? topology.idOf(topology.self)).slice(0, OWNER_LENGTH);
+  const self = isServed(topology, slot) ? run : AT_TARGET + run;
+  const start = { slot, position: owner.endsWith(run) ? BigInt(position) : 0n };
   const keys: Uint8Array[] = [];
   const lastSlot = onlySlot >= 0 ? onlySlot : SLOT_COUNT - 1;
   const end = scanSlots(context, topology, options, start, lastSlot, keys);

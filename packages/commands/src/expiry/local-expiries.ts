@@ -2,22 +2,32 @@
 // know these keys. So the replica deletes them itself.
 
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
-import { type ExpiredKeys, NO_EXPIRY } from '@slotmesh/keyspace';
+import { type Database, type ExpiredKeys, type Keyspace, NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
+import type { Pause } from '../blocking/pause.ts';
 import { latin1Bytes, latin1Of } from '../bytes/bytes.ts';
-import type { ServerState } from '../engine/server-state.ts';
 import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';
 
 /** Keys that one sweep looks at. */
 const SWEPT_MAX = 1000;
 
+/** The server's parts that a sweep uses. */
+interface ExpiringServer {
+  readonly keyspace: Keyspace;
+  readonly databases: readonly Database[];
+  readonly pause: Pause;
+  readonly isReplica: boolean;
+  readonly activeExpire: boolean;
+  readonly nowMs: number;
+}
+
 export class LocalExpiries {
-  readonly #server: ServerState;
+  readonly #server: ExpiringServer;
   /** The slots of the keys, by {@link keyName}. The key that was looked at longest ago comes first. */
   readonly #slots = new Map<string, number>();
   readonly #found = new FoundKeys();
 
-  constructor(server: ServerState) {
+  constructor(server: ExpiringServer) {
     this.#server = server;
   }
 

@@ -13,8 +13,7 @@ import { DATASET_LIMITS } from '../dataset/limits.ts';
 import type { CommandNames } from '../engine/command-names.ts';
 import type { ChangeFeed } from '../propagation/change-feed.ts';
 import type { Propagation } from '../propagation/propagation.ts';
-import { keyName } from '../sessions/sessions-by-name.ts';
-import { slotOfName } from './followed-keys.ts';
+import { keyName, slotOfName } from '../sessions/sessions-by-name.ts';
 
 export interface KeyPlace {
   readonly database: number;

@@ -13,12 +13,12 @@ import { keySlot } from '@slotmesh/crc16-slots';
 import { copyBytes } from '@slotmesh/keyspace';
 import { KeyBatchWriter } from '@slotmesh/migration';
 import type { Arguments } from '@slotmesh/resp';
-import { latin1, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
+import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { CollectionCommands } from '../dataset/collections/collection-commands.ts';
 import { targetDatabase } from '../engine/named-databases.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { ChangeListener } from '../propagation/change-feed.ts';
-import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';
+import { keyName, slotOfName } from '../sessions/sessions-by-name.ts';
 
 /** Changes that wait to be sent may take so much memory, as the output for a replica in Redis. Above it the collections are sent again. */
 const CHANGES_BYTES_MAX = 256 * 1024 * 1024;
@@ -234,9 +234,4 @@ export class FollowedKeys implements ChangeListener {
     this.isUpToDate = true;
     this.#server.listen(this, false);
   }
-}
-
-/** The slot of a key by its {@link keyName}. */
-export function slotOfName(name: string): number {
-  return keySlot(latin1Bytes(splitKeyName(name).key));
 }

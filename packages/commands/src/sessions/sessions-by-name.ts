@@ -1,5 +1,7 @@
 // Sets of clients by a name: the subscribers of a channel, the readers of a key, the clients that wait for it.
 
+import { keySlot } from '@slotmesh/crc16-slots';
+import { latin1Bytes } from '../bytes/bytes.ts';
 import type { Session } from './session.ts';
 
 const NONE: ReadonlySet<Session> = new Set();
@@ -65,4 +67,9 @@ export class SessionsByName {
   clear(): void {
     this.#sets.clear();
   }
+}
+
+/** The slot of a key by its {@link keyName}. */
+export function slotOfName(name: string): number {
+  return keySlot(latin1Bytes(splitKeyName(name).key));
 }

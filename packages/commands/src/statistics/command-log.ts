@@ -2,7 +2,6 @@
 
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
-import type { Settings } from '../engine/settings.ts';
 
 export type CommandLogType = 'slow' | 'large-request' | 'large-reply';
 
@@ -40,10 +39,15 @@ export class CommandLog {
   }
 }
 
+interface ArgumentLimits {
+  readonly slowArgumentsMax: number;
+  readonly slowArgumentBytesMax: number;
+}
+
 /** What is kept of arguments; `isSecret` tells which are left out. */
 export function shortened(
   args: Arguments,
-  { slowArgumentsMax, slowArgumentBytesMax }: Settings,
+  { slowArgumentsMax, slowArgumentBytesMax }: ArgumentLimits,
   isSecret: (i: number) => boolean,
 ): readonly Uint8Array[] {
   const { buffer, starts, ends, count } = args;

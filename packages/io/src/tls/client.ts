@@ -3,7 +3,6 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
-import type { Target } from '../connection.ts';
 import { TlsError } from '../errors.ts';
 import {
   configuring,
@@ -32,7 +31,15 @@ export interface TlsClientOptions extends TlsCiphers {
   readonly peerNames?: readonly string[];
 }
 
-/** Settings for any number of outgoing connections: see {@link Target.tls}. */
+/** The address of a `Target`. */
+interface Destination {
+  readonly host: string;
+  readonly port: number;
+  readonly localAddress?: string;
+  readonly path?: string;
+}
+
+/** Settings for any number of outgoing connections: see `Target.tls`. */
 export class TlsClient {
   readonly #options: ConnectionOptions;
 
@@ -79,7 +86,7 @@ export class TlsClient {
   }
 
   /** A socket of Node.js, which emits `secureConnect` when the server has passed. */
-  connect({ host, port, path, localAddress }: Target): TLSSocket {
+  connect({ host, port, path, localAddress }: Destination): TLSSocket {
     // An address must not be sent as a name.
     const name = host === '' || isIP(host) !== 0 ? {} : { servername: host };
     const options = { host, port, path, localAddress, ...name, ...this.#options };

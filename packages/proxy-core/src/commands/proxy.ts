@@ -1,6 +1,5 @@
 // PROXY: what only the proxy knows. Redis has no command of this name.
 
-import type { CommandFacts } from '@slotmesh/command-table';
 import { type Arguments, latin1, type ReplyWriter } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes.ts';
 import type { KeyFigure } from '../keys/key-traffic.ts';
@@ -18,15 +17,6 @@ const HELP = [
   'HELP',
   '    Print this help.',
 ];
-
-/** For the table of commands. */
-export const PROXY_COMMAND: CommandFacts = {
-  name: 'proxy',
-  arity: -2,
-  flags: 'admin noscript loading stale',
-  since: '',
-  group: 'server',
-};
 
 export const PROXY_RULES: CommandRules = { proxy: { kind: 'proxy', run, merge: mergeTops } };
 

@@ -14,7 +14,7 @@ import {
   SlotTable,
 } from '@slotmesh/router';
 import { Alarm, repeat } from '../alarm.ts';
-import { PROXY_COMMAND } from '../commands/proxy.ts';
+import { PROXY_COMMAND } from '../commands/proxy-command.ts';
 import type { HostNetwork, HostTime, Log, Timer } from '../host.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { Gauges } from '../metrics/prometheus.ts';

@@ -43,7 +43,10 @@ export function wordNotice(
     case 'nodeFailed':
       return notice.reporter === null
         ? ['notice', `Marking node ${name(notice.id)} as failing (quorum reached).`]
-        : ['notice', `FAIL message received from ${name(notice.reporter)} about ${name(notice.id)}`];
+        : [
+            'notice',
+            `FAIL message received from ${name(notice.reporter)} about ${name(notice.id)}`,
+          ];
     case 'nodeRecovered':
       return [
         'notice',
@@ -52,11 +55,20 @@ export function wordNotice(
           : `Clear FAIL state for node ${name(notice.id)}: is reachable again and nobody is serving its slots after some time.`,
       ];
     case 'failureReported':
-      return ['verbose', `Node ${name(notice.reporter)} reported node ${name(notice.id)} as not reachable.`];
+      return [
+        'verbose',
+        `Node ${name(notice.reporter)} reported node ${name(notice.id)} as not reachable.`,
+      ];
     case 'failureReportWithdrawn':
-      return ['verbose', `Node ${name(notice.reporter)} reported node ${name(notice.id)} is back online.`];
+      return [
+        'verbose',
+        `Node ${name(notice.reporter)} reported node ${name(notice.id)} is back online.`,
+      ];
     case 'addressChanged':
-      return ['notice', `Address updated for node ${name(notice.id)}, now ${place(notice.address)}`];
+      return [
+        'notice',
+        `Address updated for node ${name(notice.id)}, now ${place(notice.address)}`,
+      ];
     case 'addressLost':
       return [
         'notice',
@@ -135,7 +147,10 @@ export function wordNotice(
   }
 }
 
-function wordFailover(notice: FailoverNotice, name: Namer): readonly [level: LogLevel, line: string] {
+function wordFailover(
+  notice: FailoverNotice,
+  name: Namer,
+): readonly [level: LogLevel, line: string] {
   switch (notice.kind) {
     case 'failoverObstacle':
       return ['warning', `Currently unable to failover: ${OBSTACLES[notice.obstacle]}`];

@@ -7,7 +7,6 @@ import { AclError, DEFAULT_USER, type User, type Users } from '@slotmesh/acl';
 import { newUsers } from '@slotmesh/commands';
 import { encodeText, quoteIfNeeded } from '@slotmesh/conf-file';
 import { latin1 } from '@slotmesh/resp';
-import type { Config } from './config.ts';
 import { DirectiveError } from './directive.ts';
 
 /** The directives that the declared users depend on. */
@@ -22,8 +21,15 @@ const INPUTS = [
 /** Rules are bytes, and a configuration is UTF-8 text. */
 export const bytesOfText = (text: string): string => latin1(encodeText(text));
 
+/** The values of the other directives. */
+interface ConfigValues {
+  text(name: string): string;
+  number(name: string): number;
+  isOn(name: string): boolean;
+}
+
 export class DeclaredUsers {
-  readonly #config: Config;
+  readonly #config: ConfigValues;
   /** The rules of each `user` line, by the name. */
   readonly #lines = new Map<
     string,
@@ -35,7 +41,7 @@ export class DeclaredUsers {
   /** A line has been loaded since the users were made. */
   #isStale = true;
 
-  constructor(config: Config) {
+  constructor(config: ConfigValues) {
     this.#config = config;
   }
 

@@ -4,10 +4,11 @@
 // The messages are those of a module. Only nodes of this project get them.
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
+import type { ClusterCore } from '@slotmesh/cluster-core';
 import type { DefinitionKind, DefinitionStore, DefinitionsPort } from '@slotmesh/commands';
 import type { InfoField } from '@slotmesh/metrics';
+import type { NodeIndex, Topology } from '@slotmesh/topology';
 import { type LinkId, NO_NODE, StatusBit } from '@slotmesh/topology';
-import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { Config } from '../config/config.ts';
 import type { HeldReplies } from '../durability/position-waits.ts';
 import { ReplacedFile } from '../durability/replaced-file.ts';
@@ -35,13 +36,20 @@ const MODULE_ID = new TextEncoder().encode('slotmesh');
 /** A node that reaches no majority serves with the definitions that it has after this time, so that an operator can log in. */
 const COMPARE_MS_MAX = 5000;
 
+/** What the exchange needs of `ClusterNode`. */
+interface DefinitionCluster {
+  readonly topology: Topology;
+  readonly core: Pick<ClusterCore, 'withholdsData' | 'reachesOwnKind'>;
+  sendModule(node: NodeIndex, message: ModuleMessage): void;
+}
+
 export interface DefinitionSyncParts {
   readonly host: Host;
   readonly config: Config;
   readonly log: Log;
   readonly guard: Guard;
   readonly heartbeat: Heartbeat;
-  readonly cluster: ClusterNode;
+  readonly cluster: DefinitionCluster;
   /** That of nodes.conf. */
   readonly tablePath: string;
   readonly stores: Readonly<Record<DefinitionKind, DefinitionStore>>;

@@ -89,8 +89,8 @@ export class Exchange {
   /** Sends what is due. `members` are the ids of all other nodes of the cluster. */
   tick(nowMs: number, members: readonly string[]): void {
     this.#peers = new Map(members.map((id) => [id, this.#peers.get(id) ?? new Peer()]));
-    const fetch = this.#fetch;
-    if (fetch !== null && nowMs - fetch.sentMs >= REPLY_MS_MAX) this.#abandonFetch(fetch);
+    const running = this.#fetch;
+    if (running !== null && nowMs - running.sentMs >= REPLY_MS_MAX) this.#abandonFetch(running);
     const refreshMs = Math.max(REFRESH_MS, REFRESH_MS_PER_MEMBER * members.length);
     for (const [member, peer] of this.#peers) {
       if (nowMs - peer.answeredMs >= refreshMs) {
@@ -154,11 +154,11 @@ export class Exchange {
     else if (this.#fetch === null) this.#request({ member, digest, from: '', sentMs: nowMs });
   }
 
-  #request(fetch: Fetch): void {
-    const { member, from } = fetch;
+  #request(running: Fetch): void {
+    const { member, from } = running;
     const ids = this.#entriesFrom(from).map(({ id }) => id);
-    this.#fetch = fetch;
-    if (!this.#send(member, { kind: 'fetch', from, ids })) this.#abandonFetch(fetch);
+    this.#fetch = running;
+    if (!this.#send(member, { kind: 'fetch', from, ids })) this.#abandonFetch(running);
   }
 
   #continueFetch(
@@ -167,14 +167,14 @@ export class Exchange {
     peer: Peer,
     { from, next }: DefinitionMessage & { readonly kind: 'entries' },
   ): void {
-    const fetch = this.#fetch;
-    if (fetch?.member !== member || fetch.from !== from) return;
+    const running = this.#fetch;
+    if (running?.member !== member || running.from !== from) return;
     if (next !== null) {
-      this.#request({ ...fetch, from: next, sentMs: nowMs });
+      this.#request({ ...running, from: next, sentMs: nowMs });
       return;
     }
     this.#fetch = null;
-    peer.merged = fetch.digest;
+    peer.merged = running.digest;
     peer.isCompared = true;
     for (const [other, state] of this.#peers) this.#compare(nowMs, other, state);
   }

@@ -12,16 +12,26 @@ import type {
   FailoverRequest,
   FailoverState,
   ReplicaFacts,
+  ReplicationFacts,
 } from '@slotmesh/commands';
 import type { PrimaryAddress, ReplicationNotice } from '@slotmesh/replication';
 import type { HostTime, Log } from '../host.ts';
-import type { NodeReplication } from './node-replication.ts';
 import { printable } from './notices.ts';
+
+/** What a failover asks of `NodeReplication`. */
+interface FailoverReplication {
+  readonly offset: number;
+  facts(): ReplicationFacts;
+  follow(host: string, port: number, promotes: boolean): void;
+  followNobody(): void;
+  pause(isPaused: boolean): void;
+  refresh(): void;
+}
 
 export interface FailoverParts {
   readonly time: HostTime;
   readonly log: Log;
-  readonly replication: NodeReplication;
+  readonly replication: FailoverReplication;
   readonly processor: () => CommandProcessor;
 }
 

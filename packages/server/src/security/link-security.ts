@@ -211,9 +211,10 @@ export class LinkSecurity {
   /** The host for a part of the server that opens links to other nodes: its connections are protected. */
   hostFor(tlsSwitch: TlsSwitch): Host {
     const { host } = this.#parts;
-    const { time, files, process, network } = host;
+    const { time, files, network } = host;
     return {
-      ...{ time, files, process },
+      ...{ time, files },
+      process: host.process,
       randomBytes: (count) => host.randomBytes(count),
       network: {
         connect: (target, handler) =>
