@@ -7,20 +7,19 @@
 
 import { assert, type Millis, unreachable } from '@slotmesh/machine';
 import { encodeCommand, encodeCommands } from '@slotmesh/resp';
+import { Acknowledgements } from './acknowledgements.ts';
 import { type Bulk, parseBulkHeader } from './bulk.ts';
 import type { Context } from './context.ts';
 import type { FileProgress, LinkDrop, PrimaryAddress, SavedHistory } from './contract.ts';
+import { introduction, isAlive, optionOf, parsePsyncReply } from './handshake.ts';
 import { KEEP_ALIVE_MS, LOADING_BYTES_MAX, UNAPPLIED_BYTES_MAX } from './limits.ts';
 import { LineReader } from './line-reader.ts';
 import type { ReplicaTable } from './replica-table.ts';
 import { Stalls } from './stalls.ts';
-import { NOT_SYNCED, SyncedOffset } from './synced-offset.ts';
-import { asciiBytes, parseInteger } from './text.ts';
+import { asciiBytes } from './text.ts';
 import { UnappliedBytes } from './unapplied.ts';
 
 const NEWLINE = asciiBytes('\n');
-/** Valkey writes snapshots that this version of Valkey can read. Other primaries do not know the option. */
-const VALKEY_VERSION = '9.0.0';
 
 /**
  * `none`: this node is a primary. `connect`: waiting for the next attempt. `ping`, `handshake`, `psync`: waiting for a
@@ -68,7 +67,7 @@ export class PrimaryLink {
   readonly #context: Context;
   readonly #table: ReplicaTable;
   readonly #lines = new LineReader();
-  readonly #synced = new SyncedOffset();
+  readonly #acks: Acknowledgements;
   /** Our connection, or 0. */
   #link = 0;
   #linksMade = 0;
@@ -79,10 +78,6 @@ export class PrimaryLink {
   /** The options whose replies are still to come. */
   #asked: string[] = [];
   #sync: FullSync | null = null;
-  /** The stream has a history with an id: it is acknowledged. */
-  #acknowledges = true;
-  #wantsAck = false;
-  #ackMs: Millis = 0;
   #newlineMs: Millis = 0;
   /** Bytes of the stream that arrived while the snapshot was loading. */
   #early: Uint8Array[] = [];
@@ -91,10 +86,10 @@ export class PrimaryLink {
   constructor(context: Context, table: ReplicaTable) {
     this.#context = context;
     this.#table = table;
+    this.#acks = new Acknowledgements(context, (bytes) => this.#send(bytes));
   }
 
-  // ---- orders
-  // ------------------------------------------------------------------------------------------------------------
+  // ---- orders -------------------------------------------------------------------------------------------------------
 
   /** `canContinue`: our writes have been counted, so the new primary may share our history. `promotes`: see the input `follow`. */
   follow(address: PrimaryAddress, canContinue: boolean, promotes = false): void {
@@ -118,8 +113,7 @@ export class PrimaryLink {
     this.stalls.clear();
   }
 
-  // ---- the connection
-  // ------------------------------------------------------------------------------------------------------------
+  // ---- the connection -----------------------------------------------------------------------------------------------
 
   #connect(): void {
     const { nowMs } = this.#context;
@@ -200,27 +194,12 @@ export class PrimaryLink {
   }
 
   #onPingReply(line: string): void {
-    // A server with a password answers an unauthenticated PING with one of these errors.
-    const isAlive = /^(\+|-NOAUTH|-NOPERM|-ERR operation not permitted)/.test(line);
-    if (!isAlive) {
+    if (!isAlive(line)) {
       this.#fail('refused', line);
       return;
     }
-    const { user, password, announcePort, announceHost, announceNodeId } = this.#context.options;
-    const commands: string[][] = [];
-    this.#asked = [];
-    const ask = (option: string, ...args: string[]): void => {
-      this.#asked.push(option);
-      commands.push(args);
-    };
-    if (password !== null) ask('AUTH', 'AUTH', ...(user === null ? [] : [user]), password);
-    ask('listening-port', 'REPLCONF', 'listening-port', String(announcePort));
-    if (announceHost !== null) ask('ip-address', 'REPLCONF', 'ip-address', announceHost);
-    ask('capa', 'REPLCONF', 'capa', 'eof', 'capa', 'psync2');
-    ask('version', 'REPLCONF', 'version', VALKEY_VERSION);
-    if (announceNodeId !== null) {
-      ask('set-cluster-node-id', 'REPLCONF', 'set-cluster-node-id', announceNodeId);
-    }
+    const commands = introduction(this.#context.options);
+    this.#asked = commands.map(optionOf);
     this.state = 'handshake';
     this.#send(encodeCommands(commands));
   }
@@ -260,16 +239,11 @@ export class PrimaryLink {
       return;
     }
     this.#promotionsAsked = null;
-    if (line.startsWith('+FULLRESYNC')) {
-      const [, id, digits] = /^\+FULLRESYNC ([0-9a-fA-F]{40}) (\d+)$/.exec(line) ?? [];
-      const offset = digits === undefined ? undefined : parseInteger(digits);
-      if (offset === undefined || offset > Number.MAX_SAFE_INTEGER) this.#fail('badProtocol', line);
-      else this.#beginFullSync(id.toLowerCase(), offset);
-    } else if (line.startsWith('+CONTINUE')) {
-      this.#continue(line);
-    } else if (line.startsWith('-NOMASTERLINK') || line.startsWith('-LOADING')) {
-      this.#fail('retryLater', line);
-    } else {
+    const reply = parsePsyncReply(line);
+    if (reply.kind === 'full') this.#beginFullSync(reply.id, reply.offset);
+    else if (reply.kind === 'continue') this.#continue(line, reply.id);
+    else if (reply.kind !== 'unknown') this.#fail(reply.kind, line);
+    else {
       this.#context.notice({ kind: 'primaryRefusedOption', option: 'PSYNC', reply: line });
       this.#beginFullSync(null, 0);
       this.#send(asciiBytes('SYNC\r\n'));
@@ -284,15 +258,14 @@ export class PrimaryLink {
     } else this.#fail('refused', line);
   }
 
-  #continue(line: string): void {
+  #continue(line: string, id: string | null): void {
     // `+CONTINUE` is valid only if we asked to continue.
     if (!this.#asksToContinue) {
       this.#fail('badProtocol', line);
       return;
     }
     const { history, options } = this.#context;
-    const id = line.slice('+CONTINUE '.length).toLowerCase();
-    if (/^[0-9a-f]{40}$/.test(id) && id !== history.id) {
+    if (id !== null && id !== history.id) {
       history.rename(id);
       // Our own replicas must learn the new id.
       this.#table.dropAll();
@@ -303,12 +276,11 @@ export class PrimaryLink {
       id: history.id,
       offset: history.offset,
     });
-    this.#acknowledges = true;
+    this.#acks.areExpected = true;
     this.#beginStream();
   }
 
-  // ---- a full synchronization
-  // ------------------------------------------------------------------------------------------------------------
+  // ---- a full synchronization ---------------------------------------------------------------------------------------
 
   #beginFullSync(id: string | null, offset: number): void {
     this.#context.notice({ kind: 'fullSyncStarted', id: id ?? '', offset });
@@ -384,7 +356,7 @@ export class PrimaryLink {
     history.adopt(id, offset, streamDb);
     history.openLog(options.backlogBytes, false);
     this.canContinue = id !== null;
-    this.#acknowledges = id !== null;
+    this.#acks.areExpected = id !== null;
     this.isSynced = true;
     this.isTorn = false;
     this.stalls.pass(nowMs);
@@ -400,7 +372,7 @@ export class PrimaryLink {
     this.#context.push({ kind: 'linkResume', link: this.#link });
     this.#beginStream();
     // After an end mark the primary sends nothing until our first ack.
-    if (bulk?.sizeBytes === null) this.#sendAck();
+    if (bulk?.sizeBytes === null) this.#acks.send();
     for (const bytes of early) this.#stream(bytes);
   }
 
@@ -423,17 +395,14 @@ export class PrimaryLink {
     this.#earlyBytes = 0;
   }
 
-  // ---- the stream
-  // ------------------------------------------------------------------------------------------------------------
+  // ---- the stream ---------------------------------------------------------------------------------------------------
 
   #beginStream(): void {
-    const { nowMs, history } = this.#context;
+    const { history } = this.#context;
     this.state = 'connected';
     this.isSynced = true;
     this.downSinceMs = null;
-    this.#ackMs = nowMs;
-    this.#wantsAck = false;
-    this.#synced.clear();
+    this.#acks.streamBegins();
     this.unapplied.clear();
     this.#context.push({ kind: 'streamBegin', db: Math.max(history.db, 0) });
   }
@@ -468,28 +437,19 @@ export class PrimaryLink {
   }
 
   askAck(): void {
-    this.#wantsAck = true;
+    this.#acks.isDue = true;
   }
 
   fileProgress(file: FileProgress | null): void {
-    if (this.state !== 'connected' || !this.#acknowledges) return;
-    if (this.#synced.update(file, this.#context.history.offset)) this.#wantsAck = true;
+    if (this.state === 'connected') this.#acks.fileProgress(file);
   }
 
   settle(): void {
-    if (this.#wantsAck && this.state === 'connected') this.#sendAck();
-    this.#wantsAck = false;
+    if (this.#acks.isDue && this.state === 'connected') this.#acks.send();
+    this.#acks.isDue = false;
   }
 
-  #sendAck(): void {
-    this.#ackMs = this.#context.nowMs;
-    const { offset } = this.#context.history;
-    const synced = this.#synced.offset === NOT_SYNCED ? [] : ['FACK', String(this.#synced.offset)];
-    this.#send(encodeCommand(['REPLCONF', 'ACK', String(offset), ...synced]));
-  }
-
-  // ---- time
-  // ------------------------------------------------------------------------------------------------------------
+  // ---- time ---------------------------------------------------------------------------------------------------------
 
   tick(): void {
     const { nowMs, options } = this.#context;
@@ -513,19 +473,14 @@ export class PrimaryLink {
       case 'psync':
       case 'transfer':
         if (nowMs - this.lastIoMs > options.timeoutMs) this.#fail('timeout', '');
-        else if (this.state === 'connected' && this.#acknowledges) this.#tickAck();
+        else if (this.state === 'connected') this.#acks.tick();
         break;
       default:
         unreachable(this.state);
     }
   }
 
-  #tickAck(): void {
-    if (this.#context.nowMs - this.#ackMs >= KEEP_ALIVE_MS) this.#sendAck();
-  }
-
-  // ---- endings
-  // ------------------------------------------------------------------------------------------------------------
+  // ---- endings ------------------------------------------------------------------------------------------------------
 
   /** Drops the link and reconnects: at once if a stream broke, before the backlog moves on; otherwise after a delay. */
   #fail(why: LinkDrop, reply: string): void {

@@ -3,16 +3,15 @@
 // simulator. Results come by callbacks.
 
 import { CommandProcessor, type Ports, type ShutdownRequest } from '@slotmesh/commands';
-import { type Database, type Keyspace, MemoryKeyspace } from '@slotmesh/keyspace';
+import { type Keyspace, MemoryKeyspace } from '@slotmesh/keyspace';
 import { Clients } from './clients/clients.ts';
 import { Clocks } from './clocks.ts';
-import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
-import { BUS_PORT_OFFSET, busPortOf } from './cluster/cluster-options.ts';
-import { firstTable, openTableFile } from './cluster/first-table.ts';
-import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
+import type { ClusterNode } from './cluster/cluster-node.ts';
+import { busPortOf } from './cluster/cluster-options.ts';
 import { commandPorts } from './command-ports.ts';
 import { AclFile } from './config/acl-file.ts';
 import type { Config } from './config/config.ts';
+import { sumOver } from './database-sums.ts';
 import { openDefinitions } from './definitions/open.ts';
 import { ReplyBarrier } from './durability/reply-barrier.ts';
 import { fileFailureText } from './error-text.ts';
@@ -24,21 +23,20 @@ import { KeyTransfers } from './migration/key-transfers.ts';
 import { listConnection } from './migration/listed-connection.ts';
 import { SlotExports } from './migration/slot-exports.ts';
 import { metricsText, notReadyReason } from './monitoring.ts';
+import { openCluster } from './open-cluster.ts';
 import { AppendOnly } from './persistence/aof/append-only.ts';
 import { Persistence } from './persistence/persistence.ts';
 import { Shutdown } from './persistence/shutdown.ts';
 import { newHashKey, newId, newRandom } from './random.ts';
 import { NodeReplication } from './replication/node-replication.ts';
-import { RoleChanges } from './role-changes.ts';
 import { LinkSecurity } from './security/link-security.ts';
-import { firstPort, repeatedPort } from './security/node-ports.ts';
+import { repeatedPort } from './security/node-ports.ts';
 import type { ServerOptions, ServerParts, ServerState, Started } from './server-parts.ts';
 import { StartError } from './start-error.ts';
 import { Turn } from './turn.ts';
 import { KeyUpkeep } from './upkeep/key-upkeep.ts';
 import { TrafficRates } from './upkeep/traffic-rates.ts';
 
-const PORT_MAX = 65_535;
 /** Half a second, so that work which is due once a second is done in time. */
 const IDLE_INTERVAL_MS_MAX = 500;
 
@@ -156,7 +154,7 @@ export class Server implements ServerParts {
       appendOnly: this.#appendOnly,
       dataReplaced: () => this.#appendOnly.dataReplaced(),
       dataPath: () => this.path('dbfilename') || host.files.resolve(config.text('dir'), 'dump.rdb'),
-      isEmpty: () => this.#sum((database) => database.size) === 0,
+      isEmpty: () => sumOver(this.keyspace, (database) => database.size) === 0,
       nodeId: () => {
         const topology = this.#cluster?.topology;
         return topology === undefined ? null : topology.idOf(topology.self);
@@ -313,75 +311,19 @@ export class Server implements ServerParts {
   }
 
   #startCluster(): void {
-    const { busPort } = this;
-    if (busPort > PORT_MAX) {
-      throw new StartError(
-        `The cluster bus cannot listen on port ${busPort}: use a port below ${PORT_MAX - BUS_PORT_OFFSET + 1}, or cluster-port.`,
-      );
-    }
-    const host = this.#host;
-    const path = this.path('cluster-config-file');
-    const file = openTableFile(host, path, newRandom(host), this.config.isOn('tls-cluster'));
-    try {
-      const topology = firstTable(
-        host,
-        file,
-        this.clocks.clusterNow(),
-        { port: firstPort(this.config), busPort },
-        this.#log,
-      );
-      const { instruments = {} } = this.#options;
-      const roles = new RoleChanges({
-        server: this,
-        upkeep: this.#upkeep,
-        log: this.#log,
-        watcher: instruments.data,
-      });
-      const { feed } = this.#appendOnly;
-      // If such a replica were elected, a crash would bring it back as a primary with data of any age.
-      const lacksBase = (): boolean => feed.hasOtherData && this.replication.role === 'replica';
-      // A primary that has crashed must not wait for a replica whose file cannot catch up.
-      const isUnfit = (): boolean =>
-        lacksBase() || (feed.failure !== null && this.replication.role === 'replica');
-      const parts: ClusterNodeParts = {
-        host: this.security.hostFor('tls-cluster'),
-        runId: this.#runId,
-        config: this.config,
-        log: this.#log,
-        guard: this.guard,
-        clocks: this.clocks,
-        turn: this.turn,
-        heartbeat: this.heartbeat,
-        random: newRandom(host),
-        topology,
-        file,
-        waits: this.#barrier.table,
-        facts: {
-          keyCountInSlot: (slot) => this.#sum((database) => database.countInSlot(slot)),
-          keyCount: () => this.#sum((database) => database.size),
-          replicationOffset: () => (isUnfit() ? 0 : this.replication.offsetForRank),
-          primaryLinkUp: () => this.replication.isLinkUp,
-          lastPrimaryInteractionMs: () => this.replication.completeUntilMs,
-          isLoading: () => this.persistence.isLoading || this.replication.isTorn || lacksBase(),
-          isDurable: () => feed.isAllSynced,
-        },
-        instruments,
-        deliver: ({ sharded, channel, message }) =>
-          this.processor.deliver(sharded, channel, message),
-        slotsLost: ({ slots, deleteKeys }) => roles.slotsLost(slots, deleteKeys),
-        role: (effect) => roles.carryOut(effect),
-        settled: () => this.processor.clusterChanged(),
-      };
-      const watcher = instruments.cluster;
-      this.#cluster =
-        watcher === undefined ? new ClusterNode(parts) : new WatchedClusterNode(parts, watcher);
-      this.#ports.cluster = this.#cluster;
+    const parts = {
+      server: this,
+      runId: this.#runId,
+      upkeep: this.#upkeep,
+      feed: this.#appendOnly.feed,
+      waits: this.#barrier.table,
+    };
+    openCluster(parts, this.#options, (cluster) => {
+      this.#cluster = cluster;
+      this.#ports.cluster = cluster;
       // Some settings only apply in a cluster.
       this.processor.readSettings();
-    } catch (error) {
-      file.close(false, () => undefined);
-      throw error;
-    }
+    });
   }
 
   #listen(): void {
@@ -443,10 +385,6 @@ export class Server implements ServerParts {
     this.#secondAtMs = nowMs;
     guard.run('looking for idle clients', () => this.clients.sweep());
     guard.run('measuring traffic', () => this.#rates.tick());
-  }
-
-  #sum(of: (database: Database) => number): number {
-    return this.keyspace.databases.reduce((sum, database) => sum + of(database), 0);
   }
 
   // ---- ending ------------------------------------------------------------------------------------------------------

@@ -40,7 +40,7 @@ const COMPARE_MS_MAX = 5000;
 interface DefinitionCluster {
   readonly topology: Topology;
   readonly core: Pick<ClusterCore, 'withholdsData' | 'reachesOwnKind'>;
-  sendModule(node: NodeIndex, message: ModuleMessage): void;
+  sendModule(node: NodeIndex, message: Omit<ModuleMessage, 'kind' | 'header'>): void;
 }
 
 export interface DefinitionSyncParts {

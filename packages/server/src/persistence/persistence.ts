@@ -18,14 +18,14 @@ import type { SavedHistory, SnapshotContent } from '@slotmesh/replication';
 import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
 import { errorText, fileFailureText } from '../error-text.ts';
-import type { ByteSource, Host, Log } from '../host.ts';
+import type { Host, Log } from '../host.ts';
 import { StartError } from '../start-error.ts';
 
 import { FileLoad, LOADED_AT_ONCE_BYTES } from './file-load.ts';
 import { KeyPace, keyDelayMs } from './key-pace.ts';
+import { Save } from './save.ts';
 import { SaveRules } from './save-rules.ts';
 import { type AuxField, fieldsOf, historyOf } from './saved-history.ts';
-import { SnapshotSource } from './snapshot-source.ts';
 
 const EVERYTHING: SnapshotContent = { data: true, functions: true, format: 'redis' };
 
@@ -68,43 +68,6 @@ export interface LoadedData {
   readonly history: SavedHistory | null;
   /** The server may have acknowledged writes that these data lack, and replicas may have them. */
   readonly mayBeBehind?: boolean;
-}
-
-/** A save that is under way. */
-class Save implements ByteSource {
-  isCancelled = false;
-  /** No client and no shutdown waits for it. */
-  isInBackground = false;
-  readonly writer: DatasetWriter;
-  readonly startedMs: number;
-  /** Called when nothing of the save is left to do. */
-  readonly whenOver: ((isSaved: boolean) => void)[];
-  readonly #source: SnapshotSource;
-
-  constructor(
-    writer: DatasetWriter,
-    host: Host,
-    delayMs: () => number,
-    done: (isSaved: boolean) => void,
-  ) {
-    this.writer = writer;
-    this.startedMs = host.time.monotonicMs();
-    this.whenOver = [done];
-    this.#source = new SnapshotSource(writer, host.time, delayMs);
-  }
-
-  get pauseMs(): number {
-    return this.#source.pauseMs;
-  }
-
-  next(): Uint8Array | null {
-    if (this.isCancelled) throw new Error('the save was cancelled');
-    return this.#source.next();
-  }
-
-  close(): void {
-    this.#source.close();
-  }
 }
 
 export class Persistence implements PersistencePort {

@@ -8,12 +8,13 @@ import type {
   ReplicationPort,
   Session,
 } from '@slotmesh/commands';
-import { assert, type Millis, unreachable } from '@slotmesh/machine';
+import type { Millis } from '@slotmesh/machine';
 import {
   type ReplicaDrop,
   Replication,
   type ReplicationEffect,
   type ReplicationInput,
+  type ReplicationNotice,
   type SavedHistory,
   type SnapshotContent,
 } from '@slotmesh/replication';
@@ -22,18 +23,15 @@ import { hostOf } from '../clients/address.ts';
 import { fileFailureText } from '../error-text.ts';
 import type { Stage } from '../turn.ts';
 import { Failover } from './failover.ts';
-import { printable, wordReplication } from './notices.ts';
-import { PrimaryLink } from './primary-link.ts';
+import { wordReplication } from './notices.ts';
 import { ReplicaConnections } from './replica-connections.ts';
 import { portFacts } from './replication-facts.ts';
 import { REPLICATION_OPTION_NAMES, replicationOptions } from './replication-options.ts';
 import type { NodeReplicationParts } from './replication-parts.ts';
-import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
-import { StreamSession } from './stream-session.ts';
+import { Upstream } from './upstream.ts';
 import { historyInRefusal, refusalOfReplicas } from './withheld-data.ts';
 
-const TORN = 'in the middle of a transaction, so the data are not served';
 /** A replica that was dropped for one of these does not read, so output for it would wait for ever. */
 const STUCK: ReadonlySet<ReplicaDrop> = new Set([
   'outputHardLimit',
@@ -63,19 +61,16 @@ export class NodeReplication implements ReplicationPort, Stage {
   isLinkUp = false;
   isTorn = false;
   goodReplicaCount = 0;
-  /** Bytes from the primary, and bytes to replicas. */
-  inputBytes = 0;
+  /** Bytes to replicas. */
   outputBytes = 0;
   /** Something has happened since the last {@link settle}. */
   isPending = false;
   readonly #parts: NodeReplicationParts;
   readonly #replicas = new ReplicaConnections();
-  readonly #link: PrimaryLink;
+  readonly #upstream: Upstream;
   readonly #sender: SnapshotSender;
-  readonly #receiver: SnapshotReceiver;
   #machine: Replication;
   #processor!: CommandProcessor;
-  #stream: StreamSession | null = null;
   /** A snapshot that begins when the script that is paused is over; 0 = none. */
   #awaitedSnapshot = 0;
   /** The history of the data with which this server has started. */
@@ -107,11 +102,11 @@ export class NodeReplication implements ReplicationPort, Stage {
       replication: this,
       processor: () => this.#processor,
     });
-    this.#link = new PrimaryLink({
-      host,
-      turn,
-      listener: this,
-      connectTimeoutMs: () => this.#machine.options.timeoutMs,
+    this.#upstream = new Upstream(parts, {
+      machine: () => this.#machine,
+      processor: () => this.#processor,
+      input: (input) => this.#input(input),
+      schedule: () => this.#schedule(),
     });
     this.#sender = new SnapshotSender({
       host,
@@ -122,28 +117,6 @@ export class NodeReplication implements ReplicationPort, Stage {
       open: (content) => persistence.openSnapshot(content),
       keyDelayMs: persistence.keyDelayMs,
       failed: (error) => log.warning(`Snapshot for replicas failed: ${fileFailureText(error)}`),
-    });
-    this.#receiver = new SnapshotReceiver({
-      host,
-      persistence,
-      dataPath,
-      loaded: (load, streamDb) => {
-        this.#processor.snapshotLoaded();
-        this.#processor.streamBegins();
-        this.#input({ kind: 'loaded', load, streamDb });
-        parts.watcher?.loaded();
-      },
-      failed: (load, error, isUntouched) => {
-        const reason = printable(`the snapshot cannot be loaded: ${fileFailureText(error)}`);
-        this.#input({ kind: 'loadFailed', load, reason, isUntouched });
-      },
-      setReading: (on) => this.#link.setReading(on),
-      loading: () => log.notice('PRIMARY <-> REPLICA sync: Loading DB in memory'),
-      empty: () => {
-        parts.dataReplaced();
-        this.#processor.emptyData();
-        parts.watcher?.emptied();
-      },
     });
     config.onChange(REPLICATION_OPTION_NAMES, () => {
       this.#machine.options = replicationOptions(config, parts);
@@ -179,8 +152,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.#isClosed = true;
     this.#parts.heartbeat.remove(this.#tick);
     this.#sender.close();
-    this.#receiver.close();
-    this.#link.destroy();
+    this.#upstream.close();
   }
 
   // ---- the rules ---------------------------------------------------------------------------------------------------
@@ -258,70 +230,32 @@ export class NodeReplication implements ReplicationPort, Stage {
         this.#awaitedSnapshot = 0;
         this.#sender.cancel(effect.snapshot);
         break;
-      case 'connect':
-        this.#parts.log.verbose(
-          `Connecting to PRIMARY ${printable(`${effect.address.host}:${effect.address.port}`)}`,
-        );
-        this.#link.connect(effect.link, effect.address);
+      case 'notice':
+        this.#noticed(effect.notice);
         break;
-      case 'linkSend':
-        this.#link.send(effect.link, effect.bytes);
-        break;
-      case 'linkClose':
-        this.#link.close(effect.link);
-        break;
-      case 'linkPause':
-        this.#link.setReading(false);
-        break;
-      case 'linkResume':
-        this.#link.setReading(true);
-        break;
-      case 'loadBegin':
-        this.#receiver.begin(effect.load, effect.sizeBytes, effect.replaces === 'now');
-        break;
-      case 'loadChunk':
-        this.#receiver.chunk(effect.load, effect.bytes);
-        break;
-      case 'loadEnd':
-        this.#receiver.end(effect.load);
-        break;
-      case 'loadAbort':
-        this.#receiver.abort(effect.load);
-        break;
-      case 'streamBegin':
-        this.#beginStream(effect.db);
-        break;
-      case 'apply':
-        this.#applyWhenIdle(effect.bytes);
-        break;
-      case 'streamEnd':
-        this.#endStream();
-        break;
-      case 'notice': {
-        const { heartbeat, log, watcher } = this.#parts;
-        heartbeat.noteEvent();
-        watcher?.replicationNoticed(effect.notice);
-        const { kind } = effect.notice;
-        if (kind === 'replicaOnline' || kind === 'partialSyncGranted') {
-          this.#processor.replicaOnline();
-        } else if (kind === 'partialSyncAccepted') this.#processor.streamBegins();
-        if (effect.notice.kind === 'linkDropped' && effect.notice.why === 'retryLater') {
-          this.#primaryHistoryId = historyInRefusal(effect.notice.reply);
-        }
-        const [level, line] = wordReplication(effect.notice, (client) =>
-          this.#replicas.name(client),
-        );
-        log[level](line);
-        // PSYNC FAILOVER promotes a replica without REPLICAOF.
-        if (kind === 'promoted') this.#noteInConfig('');
-        this.failover.noticed(effect.notice);
-        break;
-      }
       case 'waitDone': // Answers an input that the server never gives.
         break;
       default:
-        unreachable(effect);
+        this.#upstream.carryOut(effect);
     }
+  }
+
+  #noticed(notice: ReplicationNotice): void {
+    const { heartbeat, log, watcher } = this.#parts;
+    heartbeat.noteEvent();
+    watcher?.replicationNoticed(notice);
+    const { kind } = notice;
+    if (kind === 'replicaOnline' || kind === 'partialSyncGranted') {
+      this.#processor.replicaOnline();
+    } else if (kind === 'partialSyncAccepted') this.#processor.streamBegins();
+    if (notice.kind === 'linkDropped' && notice.why === 'retryLater') {
+      this.#primaryHistoryId = historyInRefusal(notice.reply);
+    }
+    const [level, line] = wordReplication(notice, (client) => this.#replicas.name(client));
+    log[level](line);
+    // PSYNC FAILOVER promotes a replica without REPLICAOF.
+    if (kind === 'promoted') this.#noteInConfig('');
+    this.failover.noticed(notice);
   }
 
   /** A script that is paused has to be over first. */
@@ -411,6 +345,11 @@ export class NodeReplication implements ReplicationPort, Stage {
   /** The rules of replication, to be read only. */
   get machine(): Replication {
     return this.#machine;
+  }
+
+  /** Bytes from the primary. */
+  get inputBytes(): number {
+    return this.#upstream.inputBytes;
   }
 
   get offset(): number {
@@ -510,22 +449,6 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   // ---- the link to the primary -------------------------------------------------------------------------------------
 
-  linkUp(link: number): void {
-    this.#input({ kind: 'linkUp', link });
-  }
-
-  linkData(link: number, bytes: Uint8Array): void {
-    this.inputBytes += bytes.length;
-    this.#input({ kind: 'linkData', link, bytes });
-  }
-
-  linkDown(link: number): void {
-    const report = () => this.#input({ kind: 'linkDown', link });
-    // The primary may be gone for good, so what has been received of it is executed first.
-    if (this.#stream === null) report();
-    else this.#stream.finish(report);
-  }
-
   /** The primary learns how much of its stream the append-only file has on the disk. */
   fileSynced(): void {
     if (this.isLinkUp) this.#schedule();
@@ -537,65 +460,10 @@ export class NodeReplication implements ReplicationPort, Stage {
   }
 
   streamFailed(command: string | null, error: string): void {
-    this.#stream?.refuse(command === null ? error : `'${command}' has failed: ${error}`);
+    this.#upstream.streamFailed(command, error);
   }
 
   streamTorn(): void {
-    this.#stream?.tear();
-  }
-
-  #beginStream(database: number): void {
-    this.#endStream();
-    const { host, clocks, guard, nextClientId, watcher } = this.#parts;
-    watcher?.streamBegun();
-    const { primaryAddress } = this.#machine;
-    this.#stream = new StreamSession({
-      processor: this.#processor,
-      clocks,
-      time: host.time,
-      guard,
-      clientId: nextClientId(),
-      address: `${primaryAddress?.host ?? ''}:${primaryAddress?.port ?? 0}`,
-      database,
-      setReading: (on) => this.#link.setReading(on),
-      killed: () => this.#link.fail(),
-      failed: (reason, isTorn) => this.#applyFailed(printable(reason), isTorn),
-      applied: (bytes, streamDb) => {
-        this.#machine.applied(bytes, streamDb);
-        this.#schedule();
-        watcher?.applied();
-      },
-    });
-  }
-
-  /** A script that is paused must not see the data change. The primary's link is not read until it is over. */
-  #applyWhenIdle(bytes: Uint8Array): void {
-    if (!this.#processor.isBusy) {
-      this.#apply(bytes);
-      return;
-    }
-    const stream = this.#stream;
-    this.#link.setReading(false);
-    this.#processor.whenIdle(() => {
-      if (this.#stream !== stream) return;
-      this.#link.setReading(true);
-      this.#apply(bytes);
-    });
-  }
-
-  #apply(bytes: Uint8Array): void {
-    this.#parts.watcher?.streamReceived(bytes);
-    this.#stream?.receive(bytes);
-  }
-
-  #applyFailed(cause: string, isTorn: boolean): void {
-    const behavior = this.#parts.config.text('propagation-error-behavior');
-    assert(behavior === 'ignore', `propagation-error-behavior is ${behavior}, and ${cause}`);
-    this.#input({ kind: 'applyFailed', reason: isTorn ? `${cause} (${TORN})` : cause, isTorn });
-  }
-
-  #endStream(): void {
-    this.#stream?.close();
-    this.#stream = null;
+    this.#upstream.streamTorn();
   }
 }

@@ -1,0 +1,98 @@
+// Makes a server a node of a cluster: opens nodes.conf, and connects the cluster's rules to the other parts of the server.
+
+import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
+import { BUS_PORT_OFFSET, busPortOf } from './cluster/cluster-options.ts';
+import { firstTable, openTableFile } from './cluster/first-table.ts';
+import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
+import { sumOver } from './database-sums.ts';
+import type { PositionWaits } from './durability/position-waits.ts';
+import type { AppendOnly } from './persistence/aof/append-only.ts';
+import { newRandom } from './random.ts';
+import { RoleChanges } from './role-changes.ts';
+import { firstPort } from './security/node-ports.ts';
+import type { ServerOptions, ServerParts } from './server-parts.ts';
+import { StartError } from './start-error.ts';
+import type { Turn } from './turn.ts';
+import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
+
+const PORT_MAX = 65_535;
+
+interface ClusterSurroundings {
+  readonly server: ServerParts & { readonly turn: Turn };
+  readonly runId: string;
+  readonly upkeep: KeyUpkeep;
+  readonly feed: AppendOnly['feed'];
+  /** The replies that wait for nodes.conf. */
+  readonly waits: PositionWaits;
+}
+
+/** nodes.conf is closed again if a step fails, also if `opened` throws. @throws StartError */
+export function openCluster(
+  { server, runId, upkeep, feed, waits }: ClusterSurroundings,
+  { host, config, log, instruments = {} }: ServerOptions,
+  opened: (cluster: ClusterNode) => void,
+): void {
+  const busPort = busPortOf(config);
+  if (busPort > PORT_MAX) {
+    throw new StartError(
+      `The cluster bus cannot listen on port ${busPort}: use a port below ${PORT_MAX - BUS_PORT_OFFSET + 1}, or cluster-port.`,
+    );
+  }
+  const path = server.path('cluster-config-file');
+  const file = openTableFile(host, path, newRandom(host), config.isOn('tls-cluster'));
+  try {
+    const topology = firstTable(
+      host,
+      file,
+      server.clocks.clusterNow(),
+      { port: firstPort(config), busPort },
+      log,
+    );
+    const roles = new RoleChanges({
+      server,
+      upkeep,
+      log,
+      watcher: instruments.data,
+    });
+    // If such a replica were elected, a crash would bring it back as a primary with data of any age.
+    const lacksBase = (): boolean => feed.hasOtherData && server.replication.role === 'replica';
+    // A primary that has crashed must not wait for a replica whose file cannot catch up.
+    const isUnfit = (): boolean =>
+      lacksBase() || (feed.failure !== null && server.replication.role === 'replica');
+    const parts: ClusterNodeParts = {
+      host: server.security.hostFor('tls-cluster'),
+      runId,
+      config,
+      log,
+      guard: server.guard,
+      clocks: server.clocks,
+      turn: server.turn,
+      heartbeat: server.heartbeat,
+      random: newRandom(host),
+      topology,
+      file,
+      waits,
+      facts: {
+        keyCountInSlot: (slot) =>
+          sumOver(server.keyspace, (database) => database.countInSlot(slot)),
+        keyCount: () => sumOver(server.keyspace, (database) => database.size),
+        replicationOffset: () => (isUnfit() ? 0 : server.replication.offsetForRank),
+        primaryLinkUp: () => server.replication.isLinkUp,
+        lastPrimaryInteractionMs: () => server.replication.completeUntilMs,
+        isLoading: () => server.persistence.isLoading || server.replication.isTorn || lacksBase(),
+        isDurable: () => feed.isAllSynced,
+      },
+      instruments,
+      deliver: ({ sharded, channel, message }) =>
+        server.processor.deliver(sharded, channel, message),
+      slotsLost: ({ slots, deleteKeys }) => roles.slotsLost(slots, deleteKeys),
+      role: (effect) => roles.carryOut(effect),
+      settled: () => server.processor.clusterChanged(),
+    };
+    const watcher = instruments.cluster;
+    opened(watcher === undefined ? new ClusterNode(parts) : new WatchedClusterNode(parts, watcher));
+  } catch (error) {
+    file.close(false, () => undefined);
+    throw error;
+  }
+}

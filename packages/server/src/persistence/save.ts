@@ -1,0 +1,42 @@
+// One save of the data file: its bytes, and the callers that wait for its end.
+
+import type { DatasetWriter } from '@slotmesh/commands';
+import type { ByteSource, Host } from '../host.ts';
+import { SnapshotSource } from './snapshot-source.ts';
+
+/** A save that is under way. */
+export class Save implements ByteSource {
+  isCancelled = false;
+  /** No client and no shutdown waits for it. */
+  isInBackground = false;
+  readonly writer: DatasetWriter;
+  readonly startedMs: number;
+  /** Called when nothing of the save is left to do. */
+  readonly whenOver: ((isSaved: boolean) => void)[];
+  readonly #source: SnapshotSource;
+
+  constructor(
+    writer: DatasetWriter,
+    host: Host,
+    delayMs: () => number,
+    done: (isSaved: boolean) => void,
+  ) {
+    this.writer = writer;
+    this.startedMs = host.time.monotonicMs();
+    this.whenOver = [done];
+    this.#source = new SnapshotSource(writer, host.time, delayMs);
+  }
+
+  get pauseMs(): number {
+    return this.#source.pauseMs;
+  }
+
+  next(): Uint8Array | null {
+    if (this.isCancelled) throw new Error('the save was cancelled');
+    return this.#source.next();
+  }
+
+  close(): void {
+    this.#source.close();
+  }
+}
