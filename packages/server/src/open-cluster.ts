@@ -12,13 +12,12 @@ import { RoleChanges } from './role-changes.ts';
 import { firstPort } from './security/node-ports.ts';
 import type { ServerOptions, ServerParts } from './server-parts.ts';
 import { StartError } from './start-error.ts';
-import type { Turn } from './turn.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
 
 const PORT_MAX = 65_535;
 
 interface ClusterSurroundings {
-  readonly server: ServerParts & { readonly turn: Turn };
+  readonly server: ServerParts;
   readonly runId: string;
   readonly upkeep: KeyUpkeep;
   readonly feed: AppendOnly['feed'];
@@ -48,12 +47,7 @@ export function openCluster(
       { port: firstPort(config), busPort },
       log,
     );
-    const roles = new RoleChanges({
-      server,
-      upkeep,
-      log,
-      watcher: instruments.data,
-    });
+    const roles = new RoleChanges({ server, upkeep, log, watcher: instruments.data });
     // If such a replica were elected, a crash would bring it back as a primary with data of any age.
     const lacksBase = (): boolean => feed.hasOtherData && server.replication.role === 'replica';
     // A primary that has crashed must not wait for a replica whose file cannot catch up.

@@ -15,6 +15,7 @@ import type { Persistence } from './persistence/persistence.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
 import type { LinkSecurity } from './security/link-security.ts';
 import type { StartError } from './start-error.ts';
+import type { Turn } from './turn.ts';
 
 /** What a server needs to start. */
 export interface ServerOptions {
@@ -50,6 +51,7 @@ export interface ServerParts {
   readonly guard: Guard;
   readonly heartbeat: Heartbeat;
   readonly clocks: Clocks;
+  readonly turn: Turn;
   path(directive: string): string;
   stop(request: ShutdownRequest, done: (hasEnded: boolean) => void): void;
 }

@@ -26,10 +26,9 @@
 // A client that disconnects or is killed is forgotten, in whatever state it is: it is never served, and its kept commands
 // never run.
 
-import { CommandFlag } from '@slotmesh/command-table';
+import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
-import type { CommandObserver } from '../engine/observer.ts';
 import { applyReplyMode } from '../sessions/reply-mode.ts';
 import type { Session, Wait } from '../sessions/session.ts';
 import { keyName } from '../sessions/sessions-by-name.ts';
@@ -51,9 +50,20 @@ export interface KeyServer {
   run(session: Session, wait: WaitForKeys): void;
 }
 
+/** Counts and logs a command when its wait has ended: see `CommandObserver`. */
+interface FinishedCommands {
+  finished(
+    command: Command,
+    session: Session,
+    args: Arguments,
+    tookUs: number,
+    replyBytes: number,
+  ): void;
+}
+
 export class WaitingClients {
   readonly #stats: ServerStats;
-  readonly #observer: CommandObserver;
+  readonly #observer: FinishedCommands;
   /** In the order in which they began to wait. */
   readonly #sessions = new Set<Session>();
   readonly #awaitedKeys = new AwaitedKeys();
@@ -62,7 +72,7 @@ export class WaitingClients {
   /** The wait of the client whose command runs again. */
   #retried: Wait | null = null;
 
-  constructor(stats: ServerStats, observer: CommandObserver) {
+  constructor(stats: ServerStats, observer: FinishedCommands) {
     this.#observer = observer;
     this.#stats = stats;
   }
