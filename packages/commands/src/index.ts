@@ -93,7 +93,6 @@ export type {
 export type { LoadingFacts, SaveOutcome } from './ports/persistence-port.ts';
 export type {
   AclFilePort,
-  CertificateFacts,
   CommandFailure,
   ConfigPort,
   ConfigSetOutcome,

@@ -113,7 +113,6 @@ export type {
   Connection,
   End,
   Network,
-  NodeDefinitions,
   Observer,
   Place,
   SimNode,
