@@ -36,7 +36,10 @@ const LATER = new Set(
 /** Since Redis 7.2 they take more arguments, or scripts may call them. */
 const CHANGED_IN_REDIS =
   'zrank zrevrank wait blpop brpop blmove brpoplpush bzpopmin bzpopmax'.split(' ');
-const CHANGED_IN_VALKEY = ['script|debug', 'script|exists', 'script|flush'];
+const CHANGED_IN_VALKEY = [
+  ...['script|debug', 'script|exists', 'script|flush'],
+  ...['info', 'myid', 'nodes', 'shards', 'slots'].map((name) => `cluster|${name}`),
+];
 const CHANGED = [...CHANGED_IN_REDIS, ...CHANGED_IN_VALKEY];
 /** Compared with the newer server that has them. */
 const OF_REDIS_8 = [
@@ -54,7 +57,7 @@ const OF_REDIS_8 = [
     'waitaof',
   ],
 ];
-/** Their facts are those of Redis, or say what CLUSTER can do here while data are loaded. */
+/** Their facts are those of Redis, or say what CLUSTER does here. */
 const OTHER_FACTS = /^(cluster\|.*|msetnx|hp?ttl|h[gs]etex|sinterstore)$/;
 const OF_VALKEY_9 = ['delifeq', 'msetex', 'script|show', ...CHANGED_IN_VALKEY];
 const NEWER_LINES = [

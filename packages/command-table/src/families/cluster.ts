@@ -243,7 +243,7 @@ export const CLUSTER = [
       {
         name: 'info',
         arity: 2,
-        flags: 'stale',
+        flags: 'loading stale',
         tips: 'nondeterministic_output',
         since: '3.0.0',
         group: 'cluster',
@@ -309,7 +309,7 @@ export const CLUSTER = [
       {
         name: 'myid',
         arity: 2,
-        flags: 'stale',
+        flags: 'loading stale',
         since: '3.0.0',
         group: 'cluster',
         summary: 'Tells the id of this node',
@@ -318,7 +318,7 @@ export const CLUSTER = [
       {
         name: 'myshardid',
         arity: 2,
-        flags: 'stale',
+        flags: 'loading stale',
         since: '7.2.0',
         group: 'cluster',
         summary: 'Tells the id of the shard of this node',
@@ -327,7 +327,7 @@ export const CLUSTER = [
       {
         name: 'nodes',
         arity: 2,
-        flags: 'stale',
+        flags: 'loading stale',
         tips: 'nondeterministic_output',
         since: '3.0.0',
         group: 'cluster',
@@ -430,7 +430,7 @@ export const CLUSTER = [
       {
         name: 'shards',
         arity: 2,
-        flags: 'stale',
+        flags: 'loading stale',
         tips: 'nondeterministic_output',
         since: '7.0.0',
         group: 'cluster',
@@ -486,7 +486,7 @@ export const CLUSTER = [
       {
         name: 'slots',
         arity: 2,
-        flags: 'stale',
+        flags: 'loading stale',
         tips: 'nondeterministic_output',
         since: '3.0.0',
         group: 'cluster',

@@ -259,13 +259,14 @@ export class ClusterAccess {
 
   /** Database 0, and the others that have keys. */
   *#usedDatabases(node: string): ClusterTask<number[]> {
-    const commands = [select(0), KEYSPACE];
+    // A node that is loading answers INFO with a part of its keys, but refuses the count.
+    const commands = [select(0), ['CLUSTER', 'COUNTKEYSINSLOT', '0'], KEYSPACE];
     const replies = yield* this.exchange([{ node, commands }]);
     const errors = replies.map((reply, i) => errorOf(reply, this.nameOf(node), commands[i]));
     for (const error of errors) if (error?.isPassing) throw error;
-    if (errors[1] === null) return [...new Set([0, ...databasesOf(infoOf(replies[1])).keys()])];
+    if (errors[2] === null) return [...new Set([0, ...databasesOf(infoOf(replies[2])).keys()])];
     // A user without INFO can still move the keys of a node that has one database. Those of other databases would be lost.
-    if (yield* this.hasDatabase(node, 1)) throw errors[1];
+    if (yield* this.hasDatabase(node, 1)) throw errors[2];
     return [0];
   }
 
