@@ -40,7 +40,7 @@ export const CLIENTS: readonly Mutant[] = [
     seedsMax: 15,
   },
   {
-    name: 'changes-count-for-database-0',
+    name: 'changes-count-for-first-database',
     source: 'rule C2',
     breaks: 'A key that changes during an atomic migration is sent again from database 0.',
     edits: [
