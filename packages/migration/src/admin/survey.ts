@@ -4,7 +4,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { addressText, type ClusterAccess } from '../coordinator/cluster-access.ts';
 import { LIST_LIBRARIES, type Libraries, librariesOf } from '../coordinator/libraries.ts';
 import { openSlotsOf } from '../coordinator/repair.ts';
-import { type Info, infoOf, textOf } from '../coordinator/replies.ts';
+import { fieldsOf, type Info, infoOf, isFailure, textOf } from '../coordinator/replies.ts';
 import { errorOf } from '../coordinator/reply-errors.ts';
 import type { ClusterReply, ClusterTask, NodeAddress } from '../coordinator/task.ts';
 import { type ClusterView, clusterViewOf, ownEntryOf } from '../plan/cluster-view.ts';
@@ -23,6 +23,8 @@ export interface NodeReport {
   readonly libraries: Libraries | null;
   /** The rules of each user by its name, with hashes of passwords. Null or missing if the node does not list them. */
   readonly users?: ReadonlyMap<string, string> | null;
+  /** `cluster-databases`; 1 if the server has no such directive. Null or missing if the node refuses CONFIG GET. */
+  readonly databases?: number | null;
 }
 
 /** A node as it describes itself, or else as the others do. */
@@ -63,7 +65,14 @@ export function knows(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boole
   return observer.report.view.nodes.some(({ id }) => id === node.id);
 }
 
-const REPORT = [['INFO'], ['CLUSTER', 'INFO'], LIST_LIBRARIES, ['ACL', 'LIST'], ['CLIENT', 'INFO']];
+const REPORT = [
+  ['INFO'],
+  ['CLUSTER', 'INFO'],
+  LIST_LIBRARIES,
+  ['ACL', 'LIST'],
+  ['CONFIG', 'GET', 'cluster-databases'],
+  ['CLIENT', 'INFO'],
+];
 
 /** All nodes of the cluster: each primary in the order of the slots, followed by its replicas. */
 export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
@@ -139,7 +148,7 @@ function inShardOrder(nodes: readonly SurveyedNode[]): SurveyedNode[] {
 function reportOf(
   address: NodeAddress,
   view: ClusterView,
-  [info, clusterInfo, libraries, users]: readonly ClusterReply[],
+  [info, clusterInfo, libraries, users, databases]: readonly ClusterReply[],
 ): NodeReport {
   return {
     address,
@@ -147,6 +156,9 @@ function reportOf(
     info: infoOf(info, clusterInfo),
     libraries: librariesOf(libraries),
     users: usersOf(users),
+    databases: isFailure(databases)
+      ? null
+      : Number(textOf(fieldsOf(databases).get('cluster-databases')) || 1),
   };
 }
 

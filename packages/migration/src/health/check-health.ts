@@ -32,6 +32,7 @@ export function checkHealth(
     ...ownersOf(live).flatMap((primary) => missingReplicas(primary, live, options.replicas ?? 1)),
     ...differentLibraries(ownersOf(live)),
     ...differentUsers(live),
+    ...differentDatabases(live),
     ...live.flatMap((node) => nodeFindings(node, nodes)),
   ];
   const isFailure = ({ severity }: Finding) => Number(severity === 'failure');
@@ -163,4 +164,21 @@ function differentLibraries(primaries: readonly LiveNode[]): Finding[] {
       advice: "Load it everywhere with 'call --only primaries FUNCTION LOAD REPLACE CODE'.",
     };
   });
+}
+
+function differentDatabases(live: readonly LiveNode[]): Finding[] {
+  const most = Math.max(...live.map(({ report }) => report.databases ?? 0));
+  const fewer = live.filter(({ report }) => (report.databases ?? most) < most);
+  if (fewer.length === 0) return [];
+  const model = live.find(({ report }) => report.databases === most) as LiveNode;
+  return [
+    {
+      code: 'DATABASES_DIFFER',
+      severity: 'warning',
+      nodes: fewer.map(({ id }) => id),
+      message: `cluster-databases is ${most} on ${model.name}, but lower on ${listOf(fewer)}.`,
+      advice:
+        'A node cannot take keys of a database that it lacks. Restart it with the same number.',
+    },
+  ];
 }

@@ -19,6 +19,8 @@ export type FindingCode =
   | 'LIBRARIES_DIFFER'
   /** A node lacks a user, has one that most nodes lack, or has other rules or passwords for it. */
   | 'USERS_DIFFER'
+  /** A node has a lower `cluster-databases` than another. */
+  | 'DATABASES_DIFFER'
   /** The RDB file, the append-only file, nodes.conf, or the file of users or functions cannot be written. */
   | 'SAVE_FAILING'
   | 'MEMORY_NEAR_LIMIT';

@@ -56,7 +56,9 @@ it('move refuses a target with too few databases before a slot is open', () => {
   target.start();
   site.servers.advance(5000);
   expect(() => site.operate(move(site), { isKeyByKey: true })).toThrow(/keys in database 3/);
-  expect(site.findings(0)).toEqual([]);
+  expect(site.findings(0)).toMatchObject([
+    { code: 'DATABASES_DIFFER', severity: 'warning', nodes: [site.id(1)] },
+  ]);
   expect(valuesAt(site, 0)).toEqual([null, ...USED]);
 });
 
