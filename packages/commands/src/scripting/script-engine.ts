@@ -41,7 +41,6 @@ export class ScriptEngine {
 
   constructor(server: ServerState, { calls, look }: ScriptRunner) {
     this.#server = server;
-    const { register } = this.#registered;
     const running = runningFields(server, calls);
     const limits = {
       memoryMaxBytes: MEMORY_MAX_BYTES,
@@ -54,13 +53,13 @@ export class ScriptEngine {
       ...limits,
       onSteps: () => (this.#registered.isLoading ? this.#checkLoadTime() : look()),
     });
-    provide(functions, server, { ...running, register_function: register });
+    provide(functions, server, running);
     functions.protectGlobals();
     this.functions = new LibraryFunctions(functions);
     this.#check = new Lua({ onSteps: () => this.#checkLoadTime(), ...limits });
     const { globals } = this.#check;
     for (const name of keysOf(globals)) globals.set(name, undefined);
-    const api = tableOf({ ...commonFields(server), register_function: register });
+    const api = tableOf(commonFields(server));
     api.metatable = missingGlobals();
     addApi(this.#check, api);
     this.#check.protectGlobals();
@@ -95,6 +94,9 @@ export class ScriptEngine {
       return `Error compiling function: ${error.message}`;
     }
     this.#loadEndUs = this.#server.ports.clock.monotonicUs() + limitMs * 1000;
+    // Functions must not find `register_function`. The compiler would take it for a constant, so it is added only here.
+    const api = lua.globals.get('server') as LuaTable;
+    api.set('register_function', this.#registered.register);
     this.#registered.begin();
     try {
       lua.call(main);
@@ -105,6 +107,7 @@ export class ScriptEngine {
       return `Error registering functions: ${errorMessage(error.value)}`;
     } finally {
       this.#registered.end();
+      api.set('register_function', undefined);
     }
   }
 

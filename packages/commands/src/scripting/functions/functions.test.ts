@@ -128,6 +128,10 @@ const LIBRARY = library(
   add('global', function() return KEYS[1] end)
   add('assign', function() x = 1 end)
   add('lower', function() return string.lower('ABC') end)
+  add('nested', function() redis.register_function('inner', function() end) end)
+  add('field', function() return type(server.register_function) end)
+  local register = redis.register_function
+  add('kept', function() register('inner', function() end) end)
   add('fail', function() error('x') end)
   add('unknown', function() redis.call('nosuch') end)
   add('resp', function() redis.setresp(3) return {true, redis.call('get', 'none') == nil} end)
@@ -160,6 +164,7 @@ const CALLS: readonly TestCommand[] = [
   ...['count', 'count', 'global', 'assign', 'lower', 'fail', 'unknown', 'resp', 'alone'].map(
     (name) => ['FCALL', name, '0'],
   ),
+  ...['nested', 'field', 'kept'].map((name) => ['FCALL', name, '0']),
   ['FCALL', 'set', '1', 'k'],
   ['FCALL_RO', 'set', '1', 'k'],
   ['FCALL', 'get', '1', 'k'],
