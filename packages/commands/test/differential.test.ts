@@ -10,7 +10,12 @@ import {
   startRedis,
   startReference,
 } from '../../../scripts/testing/real-redis.ts';
-import { CLUSTER_LINES, CLUSTER_TRANSACTIONS, SERVING_LINES } from './support/cluster-lines.ts';
+import {
+  CLUSTER_LINES,
+  CLUSTER_TRANSACTIONS,
+  DATABASE_LINES,
+  SERVING_LINES,
+} from './support/cluster-lines.ts';
 import { SELF_ID, type TestCluster, testCluster } from './support/cluster-node.ts';
 import { grownCommands, grownTransactions, lines, numberCommands } from './support/corpus.ts';
 import { LINES } from './support/lines.ts';
@@ -31,14 +36,16 @@ import {
 const GROWN_SEEDS = 8;
 const GROWN_PER_SEED = 500;
 const HELLO3: TestCommand = ['HELLO', '3', 'SETNAME', 'x'];
-/** Commands whose replies still differ from Valkey's. */
-const PENDING: readonly RegExp[] = [
-  /^MODULE LIST/i, // Valkey lists its Lua engine.
-  /^CLIENT (SETNAME [^!-~]|GETNAME)/i, // Valkey checks a name only up to its first zero byte.
-  /^ACL/i,
+/** Commands that are left out. docs/compatibility.md names both differences. */
+const DIFFERENT: readonly RegExp[] = [
+  /^MODULE LIST$/i, // Valkey lists its Lua engine.
+  /^CLIENT SETNAME \S*\0\S*$/i, // Valkey checks a name only up to its first zero byte.
 ];
-const settled = (found: readonly string[]): string[] =>
-  found.filter((text) => !PENDING.some((pending) => pending.test(text)));
+
+function isComparable(command: TestCommand): boolean {
+  const line = command.map((word) => Buffer.from(word).toString('latin1')).join(' ');
+  return !DIFFERENT.some((pattern) => pattern.test(line));
+}
 
 describeWithReference('replies equal those of Valkey', () => {
   let server: RedisServer;
@@ -49,12 +56,12 @@ describeWithReference('replies equal those of Valkey', () => {
 
   async function compare(commands: readonly TestCommand[], protocol: 2 | 3): Promise<string[]> {
     const first: TestCommand[] = protocol === 3 ? [HELLO3, ['FLUSHALL']] : [['FLUSHALL']];
-    const all = [...first, ...commands];
+    const all = [...first, ...commands.filter(isComparable)];
     const theirs = await realReplies(server.port, all);
     const node = new TestNode();
     node.nowMs = Date.now();
     const ours = ourReplies(node, all);
-    return settled(differences(all.slice(1), ours.slice(1), theirs.slice(1)));
+    return differences(all.slice(1), ours.slice(1), theirs.slice(1));
   }
 
   for (const protocol of [2, 3] as const) {
@@ -102,13 +109,14 @@ describeWithReference('DEBUG answers as Valkey does', () => {
   for (const protocol of [2, 3] as const) {
     test(`RESP${protocol}`, async () => {
       const server = await startReference(['--enable-debug-command', 'yes']);
-      const commands = [...(protocol === 3 ? [HELLO3] : []), ...lines(DEBUG_LINES)];
+      const commands = [
+        ...(protocol === 3 ? [HELLO3] : []),
+        ...lines(DEBUG_LINES).filter(isComparable),
+      ];
       const node = new TestNode({ debug: 'yes' });
       node.nowMs = Date.now();
       const theirs = await realReplies(server.port, commands);
-      expect(settled(differences(commands, ourReplies(node, commands), theirs)).join('\n')).toBe(
-        '',
-      );
+      expect(differences(commands, ourReplies(node, commands), theirs).join('\n')).toBe('');
       await server.stop();
     });
   }
@@ -134,6 +142,16 @@ describeWithReference('in cluster mode replies equal those of Valkey', () => {
       }
       await server.stop();
     });
+
+    test(`with cluster-databases, RESP${protocol}`, async () => {
+      const server = await startReference({ cluster: true, args: ['--cluster-databases', '4'] });
+      const cluster = testCluster({ port: server.port, databases: 4 });
+      const compare = await comparison(server, cluster, protocol);
+      expect(await compare([['CLUSTER', 'ADDSLOTSRANGE', '0', '16383']])).toBe('');
+      await untilServing(server, cluster);
+      expect(await compare(lines(DATABASE_LINES))).toBe('');
+      await server.stop();
+    });
   }
 });
 
@@ -151,18 +169,18 @@ async function comparison(
   return async (commands) => {
     const as = (id: string): TestCommand[] => [
       ...hello,
-      ...commands.map((command) => command.map((word) => (word === 'SELF' ? id : word))),
+      ...commands
+        .filter(isComparable)
+        .map((command) => command.map((word) => (word === 'SELF' ? id : word))),
     ];
     const theirs = await realReplies(server.port, as(theirId));
     cluster.node.nowMs = Date.now();
     const ours = ourReplies(cluster.node, as(SELF_ID));
     const from = hello.length;
-    return settled(
-      differences(
-        as('SELF').slice(from),
-        ours.slice(from).map((text) => text.replaceAll(SELF_ID, 'SELF')),
-        theirs.slice(from).map((text) => text.replaceAll(theirId, 'SELF')),
-      ),
+    return differences(
+      as('SELF').slice(from),
+      ours.slice(from).map((text) => text.replaceAll(SELF_ID, 'SELF')),
+      theirs.slice(from).map((text) => text.replaceAll(theirId, 'SELF')),
     ).join('\n');
   };
 }

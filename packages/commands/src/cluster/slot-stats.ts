@@ -3,7 +3,7 @@
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { type Topology, topPrimaryOf } from '@slotmesh/topology';
-import { integerOf, isWord, latin1Of } from '../bytes/bytes.ts';
+import { integerOf, isWord, latin1Of, printedOf } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
@@ -28,7 +28,7 @@ export const clusterSlotStatsCommand: CommandHandler = inCluster(
     } else if (args.count >= 4 && isWord(args, 2, 'ORDERBY')) {
       statsInOrder(topology, context, args, reply);
     } else {
-      context.subcommandError('slot-stats');
+      context.subcommandError(printedOf(args, 1, 128));
     }
   },
 );

@@ -6,6 +6,7 @@ import {
   type ClusterOptions,
   clusterDefaults,
 } from '@slotmesh/cluster-core';
+import type { Database } from '@slotmesh/keyspace';
 import { Topology } from '@slotmesh/topology';
 import type { ServedCommands } from '../../src/engine/processor.ts';
 import type { AppendOnlyPort, ClusterPort, ReplicationPort } from '../../src/index.ts';
@@ -32,13 +33,14 @@ export interface TestCluster {
 export function testCluster(
   options: {
     port?: number;
+    databases?: number;
     debug?: 'yes' | 'no';
     replication?: ReplicationPort;
     appendOnly?: AppendOnlyPort;
     commands?: ServedCommands;
   } = {},
 ): TestCluster {
-  const { port = 7000, debug = 'no', replication, appendOnly, commands } = options;
+  const { port = 7000, databases = 1, debug = 'no', replication, appendOnly, commands } = options;
   let nowMs = Date.now();
   const topology = new Topology({
     id: SELF_ID,
@@ -55,13 +57,15 @@ export function testCluster(
   const published: string[] = [];
   const debugged: string[] = [];
   const node: { current: TestNode | null } = { current: null };
+  const sum = (of: (database: Database) => number): number =>
+    node.current!.keyspace.databases.reduce((all, database) => all + of(database), 0);
   const core = new ClusterCore({
     topology,
     options: OPTIONS,
     random: { uint32, below: (limit) => uint32() % limit },
     facts: {
-      keyCountInSlot: (slot) => node.current!.keyspace.databases[0].countInSlot(slot),
-      keyCount: () => node.current!.keyspace.databases[0].size,
+      keyCountInSlot: (slot) => sum((database) => database.countInSlot(slot)),
+      keyCount: () => sum((database) => database.size),
       replicationOffset: () => 0,
       primaryLinkUp: () => false,
       lastPrimaryInteractionMs: () => null,
@@ -103,6 +107,7 @@ export function testCluster(
   };
   node.current = new TestNode({
     cluster,
+    databases,
     debug,
     ...(replication && { replication }),
     ...(appendOnly && { appendOnly }),

@@ -64,6 +64,7 @@ export const FACTS: ServerFacts = {
 
 export interface TestNodeOptions {
   readonly cluster?: ClusterPort | null;
+  readonly databases?: number;
   readonly password?: string;
   readonly debug?: 'yes' | 'no' | 'local';
   readonly replication?: ReplicationPort;
@@ -107,7 +108,7 @@ export class TestNode {
   constructor(options: TestNodeOptions = {}) {
     const { cluster = null, password, debug = 'no' } = options;
     this.keyspace = new MemoryKeyspace({
-      databases: cluster === null ? 16 : 1,
+      databases: options.databases ?? (cluster === null ? 16 : 1),
       bySlot: cluster !== null,
       hashKey: { low: 1, high: 2 },
       segmentsMax: options.segmentsMax ?? Number.POSITIVE_INFINITY,
