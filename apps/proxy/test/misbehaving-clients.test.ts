@@ -111,7 +111,7 @@ describeWithRedis('a proxy', () => {
   it('wants the password first', async () => {
     const [client] = await connectWith({ password: 'secret' });
     expect(await client.call('GET a')).toBe('-NOAUTH Authentication required.\r\n');
-    expect(await client.call('HELLO 3')).toContain('-NOAUTH HELLO must be called');
+    expect(await client.call('HELLO 3')).toMatch(/^-NOAUTH HELLO .* HELLO <proto> AUTH/);
     expect(await client.call('AUTH wrong')).toContain('-WRONGPASS');
     expect(await client.call('AUTH other secret')).toContain('-WRONGPASS');
     expect(await client.call('HELLO 3 AUTH default secret SETNAME app')).toMatch(/^%7\r\n/);

@@ -14,7 +14,7 @@ import type { Client, CommandRules, LocalRule } from './rule.ts';
 const WRONG_PASSWORD = 'WRONGPASS invalid username-password pair or user is disabled.';
 const NO_SUCH_DATABASE = 'ERR DB index is out of range';
 const LOGIN_FIRST =
-  'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> ' +
+  'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> ' +
   'option can be used to authenticate the client and select the RESP protocol version at the same time';
 
 const ok: LocalRule = { kind: 'local', run: (_client, _args, reply) => reply.simple('OK') };
