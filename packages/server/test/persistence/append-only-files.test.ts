@@ -50,6 +50,16 @@ describe('the start', () => {
     expect(appending('', node).run('SELECT 3\r\nGET a')).toBe(`+OK\r\n${bulk('2')}`);
   });
 
+  it('replays commands that the default user may not run', () => {
+    const node = appending();
+    node.run('SET a 1\r\nMULTI\r\nINCR a\r\nSET b 1\r\nEXEC');
+    expect(stop(node)).toBe(true);
+    const restricted = appending('user default on nopass ~a +get +dbsize +debug', node);
+    expect(restricted.run('SET a 3')).toMatch(/^-NOPERM/);
+    expect(restricted.run('GET a\r\nDBSIZE')).toBe(`${bulk('2')}:2\r\n`);
+    expect(restricted.run('DEBUG LOADAOF\r\nDBSIZE')).toBe('+OK\r\n:2\r\n');
+  });
+
   it('makes an RDB file the first base', () => {
     const before = LoneServer.running();
     before.run('SET a 1\r\nSAVE');
