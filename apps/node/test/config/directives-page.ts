@@ -22,6 +22,7 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
     'replicas get the true names, and a new name cannot be the true name of another command. Nodes, the proxy and the tools send true names to each other: do not rename AUTH, CLUSTER, PING, PSYNC, REPLCONF or RESTORE-ASKING.',
   ],
   ['`append*`, `aof-*`, `slotmesh-aof-history-seconds`', 'see [persistence](persistence.md).'],
+  ['`repl-backlog-size`', 'the default is 1 MB, as in Redis 7.0. Valkey has 10 MB.'],
   [
     '`repl-diskless-load swapdb`',
     'as `disabled`: the old data stay until the new are in a file, and are dropped before it is loaded.',
