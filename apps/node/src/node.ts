@@ -33,6 +33,8 @@ export interface NodeOptions {
   readonly writeLog?: (line: string) => void;
   /** Called when the node has ended because a client has sent SHUTDOWN. The argument is deprecated, and always null. */
   readonly onEnd?: (error: null) => void;
+  /** Called when the node has ended for DEBUG RESTART or CRASH-AND-RECOVER: start a new one after this delay. If missing, both fail. */
+  readonly onRestart?: (delayMs: number) => void;
   /** Called when the node accepts connections, before its data are loaded: from here on it can be stopped. */
   readonly onListening?: (node: Node) => void;
   /** Log the logo in place of the line about the port. */
@@ -53,7 +55,7 @@ export class Node {
   #stopping: Promise<boolean> | null = null;
 
   private constructor(options: NodeOptions) {
-    const { config, configFile = '' } = options;
+    const { config, configFile = '', onRestart } = options;
     this.#options = options;
     this.config = config;
     const { writableDelayMs } = options;
@@ -75,6 +77,13 @@ export class Node {
         this.#removeFiles();
         options.onEnd?.(null);
       },
+      ...(onRestart && {
+        onRestart: (delayMs) => {
+          this.#stopping ??= Promise.resolve(true);
+          this.#closeListeners();
+          onRestart(delayMs);
+        },
+      }),
     });
     this.#httpPort = new HttpPort(this.#server, this.log);
   }

@@ -8,7 +8,7 @@ import { errorText } from './error-text.ts';
 import type { KeyTransfers } from './migration/key-transfers.ts';
 import { notReadyReason } from './monitoring.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
-import type { Shutdown } from './persistence/shutdown.ts';
+import { type Shutdown, shutdownRequest } from './persistence/shutdown.ts';
 import { newRandom } from './random.ts';
 import type { ServerOptions, ServerParts } from './server-parts.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
@@ -85,6 +85,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
       pauseTimers: (isPaused) => {
         server.heartbeat.isPaused = isPaused;
       },
+      restart: (isOrderly, delayMs, failed) => restart(parts, isOrderly, delayMs, failed),
     },
     cluster: null,
     replication: server.replication,
@@ -138,6 +139,31 @@ function resetStats({ server, upkeep, rates }: CommandPortsParts): void {
   Object.assign(server.clients.traffic, noTraffic());
   upkeep().resetCounts();
   rates().reset();
+}
+
+function restart(
+  { server, options }: CommandPortsParts,
+  isOrderly: boolean,
+  delayMs: number,
+  failed: () => void,
+): void {
+  const { host, log, onRestart } = options;
+  if (onRestart === undefined) {
+    log.warning("Can't restart: the program that has started this node does not support it.");
+    failed();
+  } else if (server.state !== 'running') {
+    log.warning("Can't restart: the node is starting or stopping.");
+    failed();
+  } else if (!isOrderly) {
+    // The command that asks for the crash has to return first.
+    host.time.soon(() =>
+      server.state === 'running' ? server.kill(() => onRestart(delayMs)) : failed(),
+    );
+  } else if (rewriteConfig(options).kind === 'failed') {
+    failed();
+  } else {
+    server.stop(shutdownRequest([]), (hasEnded) => (hasEnded ? onRestart(delayMs) : failed()));
+  }
 }
 
 function rewriteConfig(

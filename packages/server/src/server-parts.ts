@@ -26,6 +26,8 @@ export interface ServerOptions {
   readonly configFile?: string;
   /** A client has asked for the end (SHUTDOWN), and the server has ended. */
   readonly onShutdown?: () => void;
+  /** The server has ended for DEBUG RESTART or CRASH-AND-RECOVER: start a new one after this delay. If missing, both fail. */
+  readonly onRestart?: (delayMs: number) => void;
   readonly instruments?: Instruments;
 }
 
@@ -54,4 +56,5 @@ export interface ServerParts {
   readonly turn: Turn;
   path(directive: string): string;
   stop(request: ShutdownRequest, done: (hasEnded: boolean) => void): void;
+  kill(done: () => void): void;
 }

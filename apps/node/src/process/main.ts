@@ -81,23 +81,39 @@ async function start(commandLine: Start): Promise<void> {
     logStart(log, commandLine, config);
     catchBugs(log);
     process.once('exit', (code) => code === 0 && supervisor?.stopping());
-    const node = await Node.start({
-      config,
-      configFile: commandLine.configFile,
-      writeLog: write,
-      showsLogo: showsLogo(config),
-      onListening: listenToSignals(write),
-      onEnd: () => process.exit(0),
-    });
+    const onListening = listenToSignals(write);
+    let node: Node;
+    const startNode = async (nodeConfig: Config): Promise<void> => {
+      node = await Node.start({
+        config: nodeConfig,
+        configFile: commandLine.configFile,
+        writeLog: write,
+        showsLogo: showsLogo(nodeConfig),
+        onListening,
+        onEnd: () => process.exit(0),
+        onRestart: (delayMs) => new NodeTime().after(delayMs, restart),
+      });
+    };
+    // Node.js 20 cannot replace its process. So a new node starts in this one, from the same command line.
+    const restart = (): void => {
+      const reread = loadConfig(commandLine, stdin).config;
+      logStart(log, commandLine, reread);
+      startNode(reread).catch((error) => endAfterFailedStart(log, error));
+    };
+    await startNode(config);
     if (!isDaemon()) endWithParent(() => endOrderly(node, 'SIGTERM'));
     supervisor?.ready();
     await reportToParent({ kind: 'ready' });
   } catch (error) {
-    if (!(error instanceof StartError)) endAfterBug(log, error);
-    log.warning(error.message);
-    await reportToParent({ kind: 'failed', reason: error.message });
-    process.exit(1);
+    await endAfterFailedStart(log, error);
   }
+}
+
+async function endAfterFailedStart(log: Logger, error: unknown): Promise<never> {
+  if (!(error instanceof StartError)) endAfterBug(log, error);
+  log.warning(error.message);
+  await reportToParent({ kind: 'failed', reason: error.message });
+  process.exit(1);
 }
 
 async function continueAsDaemon(config: Config, stdin: string): Promise<never> {
@@ -123,12 +139,15 @@ function logStart(log: Logger, { configFile, options, readsStdin }: Start, confi
   if (ignored.length > 0) log.notice(`These directives have no effect: ${ignored.join(', ')}`);
 }
 
-/** Reads the configuration, or exits with redis-server's message about the error. */
-function loadConfig({ configFile, readsStdin, options }: Start): { config: Config; stdin: string } {
+/** Reads the configuration, or exits with redis-server's message about the error. Standard input can be read only once. */
+function loadConfig(
+  { configFile, readsStdin, options }: Start,
+  knownStdin?: string,
+): { config: Config; stdin: string } {
   const config = new Config();
   try {
     const file = configFile === '' ? '' : readConfigFile(configFile, configFile).text;
-    const stdin = readsStdin ? readConfigFile(0, STANDARD_INPUT).text : '';
+    const stdin = knownStdin ?? (readsStdin ? readConfigFile(0, STANDARD_INPUT).text : '');
     // As in redis-server, the numbers of the lines continue on the command line.
     const linesBefore = '\n'.repeat((file + stdin).split('\n').length);
     loadSources(config, [
@@ -225,8 +244,8 @@ function listenToSignals(write: (line: string) => void): (node: Node) => void {
   process.on('SIGINT', () => onSignal('SIGINT'));
   process.on('SIGHUP', () => undefined);
   return (node) => {
+    if (asked > 0 && running === null) endOrderly(node, asking);
     running = node;
-    if (asked > 0) endOrderly(node, asking);
   };
 }
 

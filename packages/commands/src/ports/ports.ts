@@ -271,4 +271,9 @@ export interface DebugPort {
   log(text: string): void;
   /** Stops or resumes the periodic work: timeouts, expiry, and the timers of replication and of the cluster. */
   pauseTimers?(isPaused: boolean): void;
+  /**
+   * Ends the server, and starts it again `delayMs` later. An orderly restart rewrites the configuration file and shuts down; the
+   * other kind saves nothing. Calls `failed`, immediately or later, if the server keeps running.
+   */
+  restart?(isOrderly: boolean, delayMs: number, failed: () => void): void;
 }

@@ -8,6 +8,7 @@ import { countAt, patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
 import { writeHelp } from '../engine/help.ts';
+import { answerWhenDone } from '../replication/persistence.ts';
 import { scriptsOf } from '../scripting/scripts.ts';
 import { rewriteConfig } from './config.ts';
 import { debugDigest, debugDigestValue, debugObject, debugPopulate } from './debug-data.ts';
@@ -57,6 +58,8 @@ const SUBCOMMANDS: readonly DebugRow[] = [
     'Closes the cluster bus connections to a node, from it, or both.', killLinks),
   row('CONFIG-REWRITE-FORCE-ALL', 0, 0, '', 'As CONFIG REWRITE, but also writes the defaults.',
     (context, _args, reply) => rewriteConfig(context, reply, true)),
+  row('CRASH-AND-RECOVER', 0, 1, '[<milliseconds>]', 'Ends the server without saving, and starts it again after a delay.',
+    restart(false)),
   row('DICT-RESIZING', 1, 1, '<0|1>', 'Does nothing: no table is resized at once.', ok),
   row('DIGEST', 0, 0, '', 'Prints a digest of all data.', (context, _args, reply) =>
     debugDigest(context, reply)),
@@ -81,6 +84,8 @@ const SUBCOMMANDS: readonly DebugRow[] = [
     debugReload),
   row('REPLYBUFFER', 2, 2, '<PEAK-RESET-TIME|RESIZING> <value>',
     'Does nothing: reply buffers are sized by what they hold.', replyBuffer),
+  row('RESTART', 0, 1, '[<milliseconds>]', 'Rewrites the configuration file, shuts down, and starts again after a delay.',
+    restart(true)),
   row('SET-ACTIVE-EXPIRE', 1, 1, '<0|1>', 'Stops or starts deleting keys that have expired.',
     setActiveExpire),
   row('SET-DISABLE-DENY-SCRIPTS', 1, 1, '<0|1>', 'Lets scripts call DEBUG, CLIENT LIST and CLIENT INFO.',
@@ -124,6 +129,23 @@ export function debugCommand(context: CommandContext, args: Arguments, reply: Re
 function sleep(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   context.server.ports.debug.sleep(secondsOf(args, 2));
   reply.simple('OK');
+}
+
+/** The client waits, and gets a reply only if the restart fails. */
+function restart(isOrderly: boolean): Subcommand {
+  return (context, args) => {
+    const { debug } = context.server.ports;
+    const delayMs = args.count > 2 ? integerOf(args, 2) : 0;
+    if (delayMs === null) context.error(NOT_AN_INTEGER);
+    else if (context.isInner) context.error('ERR a restart is not allowed inside a transaction');
+    else {
+      answerWhenDone(context, (done) => {
+        const failed = (): void => done('ERR failed to restart the server. Check server logs.');
+        if (debug.restart === undefined) failed();
+        else debug.restart(isOrderly, Math.max(0, Number(delayMs)), failed);
+      });
+    }
+  };
 }
 
 function delayWrites(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
