@@ -170,8 +170,9 @@ export class Side {
       }
       this.#clients[i]?.leave('reset');
       this.#clients[i] = this.#connect();
+      // An I/O thread gets a connection later than the control connection's next command.
+      await this.#clients[i].ask();
     }
-    if (kept.includes(false)) await this.#control.ask(); // new connections are read a turn later
     const figures = await this.#control.ask(['FLUSHALL'], RESET_USER, ['INFO', 'clients']);
     await new Promise(setImmediate);
     const failed = this.#clients.map(({ isOver, received }, i) => {

@@ -5,10 +5,16 @@ import { readFileSync } from 'node:fs';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { needProgram } from '../../../../scripts/testing/installed.ts';
-import { describeWithRedis, runRedisCli, runTool } from '../../../../scripts/testing/real-redis.ts';
+import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
+import {
+  describeWithRedis,
+  describeWithReference,
+  runRedisCli,
+  runTool,
+} from '../../../../scripts/testing/real-redis.ts';
 import { clusterInfo, clusterNodes, fields } from './support/cluster-view.ts';
 import { createByRedisCli, Fleet, untilAgreed } from './support/fleet.ts';
-import { ours, redisServer, type ServerProcess } from './support/server-process.ts';
+import { ours, type ServerProcess } from './support/server-process.ts';
 import { cluster, withoutColours, withoutComplaint } from './support/tools.ts';
 import { eventually } from './support/wait.ts';
 
@@ -169,12 +175,12 @@ describeWithRedis('redis-cli makes a cluster of ten', () => {
   });
 });
 
-describeWithRedis('redis-cli as a shell', () => {
+describeWithReference('redis-cli as a shell', () => {
   const fleet = new Fleet();
   let server: ServerProcess;
   let real: ServerProcess;
   beforeAll(async () => {
-    [server, real] = await fleet.start([ours, redisServer]);
+    [server, real] = await fleet.start([ours, VALKEY_9]);
     for (const one of [server, real]) await one.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16383);
   });
   afterAll(() => fleet.dispose());
