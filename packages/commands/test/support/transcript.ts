@@ -14,6 +14,7 @@ const SCORES = /^(b?z|geo)/i;
 const RANDOM = /^(spop|srandmember|hrandfield)$/;
 /** The version, the checksum, and the end of the reply. */
 const PAYLOAD_END_BYTES = 12;
+const CLOCKS_APART_MAX = 100_000;
 
 export type TestCommand = readonly (string | Uint8Array)[];
 
@@ -105,6 +106,7 @@ export function differences(
   commands.forEach((command, i) => {
     const line = command.map((word) => (typeof word === 'string' ? word : text(word))).join(' ');
     if (normal(line, ours[i]) === normal(line, theirs[i])) return;
+    if (isSameFarTime(line, ours[i], theirs[i])) return;
     found.push(`${line}\n   ours: ${show(ours[i])}\n   real: ${show(theirs[i])}`);
   });
   return found;
@@ -134,7 +136,6 @@ function normal(line: string, exact: string | undefined): string | undefined {
   if (/^s?publish$/.test(name)) return partMessages(reply, false).join('');
   if (name === 'randomkey') return reply.startsWith('$-1') ? reply : 'a key';
   if (/^p?expiretime$/.test(name) && isNear(Number(reply.slice(1)))) return 'from now';
-  if (/^(p?ttl|p?expiretime)$/.test(name)) return reply.replace(/(:\d{13})\d{3,}/, '$1...');
   return reply;
 }
 
@@ -161,6 +162,14 @@ function withShortestDoubles(reply: string): string {
     const text = bulk ?? double;
     return text.length < 16 && !text.includes('e') ? all : `${type}${Number(text)}\r\n`;
   });
+}
+
+/** Times of 16 digits or more may differ by the moment between two clocks. Cutting off digits would fail at a carry. */
+function isSameFarTime(line: string, ours = '', theirs = ''): boolean {
+  if (!/^p?(ttl|expiretime) /i.test(line)) return false;
+  const [our, their] = [ours, theirs].map((reply) => /^:(\d{16,})\r\n$/.exec(reply)?.[1]);
+  if (our === undefined || their === undefined) return false;
+  return Math.abs(Number(our) - Number(their)) < CLOCKS_APART_MAX;
 }
 
 /** A time to live that was given from now on: the clocks of two servers are not one. */
