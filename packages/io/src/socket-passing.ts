@@ -17,14 +17,18 @@ interface PipeHandle {
   writeUtf8String(request: unknown, text: string, handle?: unknown): unknown;
 }
 
-type PipeClass = new (type: number) => PipeHandle;
-
 /** `constants.IPC` of Node's pipe_wrap: a pipe that carries descriptors. */
 const TYPE_IPC = 2;
 const TRIAL = '?';
 
 function handleOf(owner: object): PipeHandle {
   return (owner as { _handle: PipeHandle })._handle;
+}
+
+/** The class of pipes is not exported, but any unix socket has an instance. */
+function newIpcHandle(sample: PipeHandle): PipeHandle {
+  const Pipe = sample.constructor as new (type: number) => PipeHandle;
+  return new Pipe(TYPE_IPC);
 }
 
 function socketOn(handle: unknown, pauseOnCreate: boolean): Socket {
@@ -40,7 +44,7 @@ export class SocketSender {
 
   private constructor(accepted: Socket) {
     const plain = handleOf(accepted.unref());
-    const handle = new (plain.constructor as PipeClass)(TYPE_IPC);
+    const handle = newIpcHandle(plain);
     if (handle.open(plain.fd) !== 0) throw new Error('cannot open a pipe for sockets');
     const write = handle.writeUtf8String.bind(handle);
     handle.writeUtf8String = (request, text) => write(request, text, this.#attached);
@@ -103,9 +107,8 @@ export function receiveSockets(
   path: string,
   take: (socket: Socket, note: string) => void,
 ): Promise<() => void> {
-  // The class of pipes is not exported, but a connecting socket has an instance.
   const sample = new Socket().on('error', () => undefined).connect(`${path}-none`);
-  const handle = new (handleOf(sample).constructor as PipeClass)(TYPE_IPC);
+  const handle = newIpcHandle(handleOf(sample));
   sample.destroy();
   const pipe = socketOn(handle, true).connect(path);
   return new Promise((resolve, reject) => {

@@ -110,8 +110,8 @@ describeWithRedis('beside redis-server', () => {
       for (const { fullName, keys, arity, flags } of learned.all) {
         const name = bytesOf(fullName);
         const command = known.findFullName(name, 0, name.length);
-        // The table has the arity of Redis 7.2 for these, with WITHSCORE.
-        const isLonger = fullName === 'zrank' || fullName === 'zrevrank';
+        // The table has the arity of Redis 7.2 for ZRANK WITHSCORE, and of Valkey for REPLICATE NO ONE.
+        const isLonger = ['zrank', 'zrevrank', 'cluster|replicate'].includes(fullName);
         expect(isLonger ? -arity : arity, fullName).toBe(command?.arity);
         if (keys[0]?.kind === 'unspecified') unknown.push(fullName);
         else expect(keys, fullName).toEqual(command?.keys.map(({ notes, ...spec }) => spec));

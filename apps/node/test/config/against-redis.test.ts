@@ -23,6 +23,8 @@ const OUR_OWN = new Set([
   'bind',
   'io-threads',
   'io-threads-do-reads',
+  'shutdown-on-sigint',
+  'shutdown-on-sigterm',
   'tls-port',
   'tls-cluster',
   'tls-replication',

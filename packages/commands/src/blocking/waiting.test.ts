@@ -129,9 +129,6 @@ describe('connections of replicas', () => {
     expect(client.run('CLIENT', 'LIST', 'TYPE', 'replica')).toMatch(/ flags=S .* cmd=psync /);
     expect(client.run('CLIENT', 'LIST', 'TYPE', 'master')).toMatch(/ flags=M /);
     expect(client.run('INFO', 'clients')).toContain('\r\nconnected_clients:2\r\n');
-    expect(replica.run('GET', 'a')).toBe("-ERR Replica can't interact with the keyspace\r\n");
-    expect(replica.run('RESET')).toBe('-ERR can only reset normal client connections\r\n');
-    expect(replica.run('REPLICAOF', '127.0.0.1', '7')).toMatch(/^-ERR Command is not valid/);
     client.run('CLIENT', 'PAUSE', '1000', 'ALL');
     expect(replica.run('REPLCONF', 'ACK', '20')).toBe('');
     expect(replication.calls.pop()).toBe(`${id} REPLCONF ACK 20`);

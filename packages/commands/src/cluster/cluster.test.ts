@@ -235,10 +235,7 @@ describe('CLUSTER', () => {
       ['FAILOVER', 'You should send CLUSTER FAILOVER to a replica'],
       ['FAILOVER FORCE', 'You should send CLUSTER FAILOVER to a replica'],
       ['FAILOVER NOW', 'syntax error'],
-      [
-        'FAILOVER A B',
-        "unknown subcommand or wrong number of arguments for 'FAILOVER'. Try CLUSTER HELP.",
-      ],
+      ['FAILOVER A B', 'syntax error'],
     ];
     for (const [command, error] of cases) {
       expect(client.run('CLUSTER', ...command.split(' '))).toBe(`-ERR ${error}\r\n`);

@@ -425,7 +425,8 @@ describe('DEBUG RELOAD', () => {
     expect(client.run('DEBUG', 'RELOAD', 'x')).toBe(
       '-ERR DEBUG RELOAD only supports the MERGE, NOFLUSH and NOSAVE options.\r\n',
     );
-    expect(client.run('DEBUG', 'RELOAD', 'NOSAVE')).toMatch(/^-ERR DEBUG RELOAD always saves/);
+    // There is no file.
+    expect(client.run('DEBUG', 'RELOAD', 'NOSAVE')).toMatch(/^-ERR Error trying to load the RDB/);
   });
 });
 
