@@ -111,7 +111,8 @@ describeWithRedis('beside redis-server', () => {
         const name = bytesOf(fullName);
         const command = known.findFullName(name, 0, name.length);
         // The table has the arities of Valkey 9.1, which takes more forms of these.
-        const isChanged = /^(z(rev)?rank|cluster\|replicate|command\|getkeys.*)$/.test(fullName);
+        const isChanged =
+          /^(z(rev)?rank|cluster\|replicate|command\|getkeys.*|script\|debug)$/.test(fullName);
         if (!isChanged) expect(arity, fullName).toBe(command?.arity);
         if (keys[0]?.kind === 'unspecified') unknown.push(fullName);
         else expect(keys, fullName).toEqual(command?.keys.map(({ notes, ...spec }) => spec));
