@@ -65,6 +65,8 @@ export class Election {
   readonly #random: Random;
   readonly #manual: ManualFailover;
   #attempt: Attempt | null = null;
+  /** Until when the data were complete under an earlier primary of this shard. Null: unknown, or of another shard. */
+  #inheritedMs: Millis | null = null;
   #obstacle: FailoverObstacle | null = null;
   #obstacleReportedMs: Millis = Number.NEGATIVE_INFINITY;
 
@@ -77,6 +79,7 @@ export class Election {
 
   /** Drops the attempt, because the role or the primary changed. */
   reset(): void {
+    this.#inheritedMs = null;
     this.#attempt = null;
     this.#obstacle = null;
   }
@@ -91,6 +94,16 @@ export class Election {
     const attempt = this.#attempt;
     if (attempt === null || attempt.epoch === 0 || currentEpoch < attempt.epoch) return;
     if (this.#topology.isVoter(sender)) attempt.voters.add(this.#topology.idOf(sender));
+  }
+
+  /**
+   * Like {@link reset}, when another node of the shard has become the primary. The data keep their age: that primary may fail before
+   * this replica has reached it.
+   */
+  resetWithinShard(): void {
+    const lastMs = this.#facts.lastPrimaryInteractionMs() ?? this.#inheritedMs;
+    this.reset();
+    this.#inheritedMs = lastMs;
   }
 
   /**
@@ -157,7 +170,7 @@ export class Election {
     const lastMs = this.#facts.lastPrimaryInteractionMs();
     if (lastMs === null && !this.#holdsAnyOf(primary)) return 'dataAge';
     if (this.#isBehind(nowMs, primary, options)) return 'dataAge';
-    if (this.#isOutdated(primary, lastMs, options)) return 'dataAge';
+    if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';
     return (
       this.#loadingObstacle() ??
       (this.#isCorroborated(nowMs, primary, options) ? null : 'uncorroborated')

@@ -238,7 +238,8 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     const former = topology.primaryOf(self);
     topology.setReplicaOf(self, node);
     if (shardId !== '') topology.setShardId(self, shardId);
-    this.#election.reset();
+    if (isInOwnShard && former !== NO_NODE) this.#election.resetWithinShard();
+    else this.#election.reset();
     this.#manual.reset(effects);
     if (reason !== null) {
       const notice = { kind: 'reconfigured', id: topology.idOf(node), reason } as const;

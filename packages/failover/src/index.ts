@@ -27,6 +27,7 @@
  * | never elects a replica automatically if it has no key of its primary's slots and was never synchronized, whatever `replicaValidityFactor` is | all other copies would be discarded for an empty one | – |
  * | never elects a replica that is loading data | incomplete data would win | – |
  * | measures the age of a replica's data at the failure of its primary | Redis also counts the time after it, and a shard stays down if no replica could be elected for a while | – |
+ * | keeps the age of its data when it follows another primary of its shard (as Valkey does) | that primary may fail before the replica has reached it | – |
  * | starts an election only if this node or a voter finds that the primary has failed, not because of a FAIL message alone | one confused node must not start elections everywhere | – |
  * | replaces a primary that has reported itself as failed, because it has no data, at once; the age of the replica's data does not matter, and the primary may vote for its replica | there may be no majority without it | – |
  * | stands again half a second after another shard has won its epoch, or a later one | Redis waits four node timeouts, although no vote can come | – |
