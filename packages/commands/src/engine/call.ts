@@ -93,6 +93,8 @@ export class Calls implements CommandCaller {
     const context = this.#run(session, command, args, -1);
     if (slotStats !== null) slotStats.end(context, args, ports.clock.monotonicUs() - startUs);
     if (context.failed) stats.failed[command.id]++;
+    // The change that has woken the client has also ended its tracking of the key.
+    if (session.tracking !== null) this.#track(session, command, args);
   }
 
   /** Runs a command of an append-only file, unseen by statistics and monitors. Returns whether it has failed. */
@@ -205,7 +207,7 @@ export class Calls implements CommandCaller {
 
   /** Shows monitors what has run, and notes for tracking what the client has read. */
   #show(session: Session, command: Command, args: Arguments): void {
-    const { observer, tracking, ports } = this.#server;
+    const { observer, ports } = this.#server;
     const { flags } = command;
     if (
       observer.monitors.size > 0 &&
@@ -213,11 +215,12 @@ export class Calls implements CommandCaller {
     ) {
       observer.monitors.show(session, command.fullName, args, ports.clock.wallUs());
     }
-    const isReading =
-      (flags & (CommandFlag.readonly | CommandFlag.script)) === CommandFlag.readonly;
-    if (session.tracking !== null && isReading) {
-      tracking.read(session, command, args);
-    }
+    if (session.tracking !== null) this.#track(session, command, args);
+  }
+
+  #track(session: Session, command: Command, args: Arguments): void {
+    const kind = command.flags & (CommandFlag.readonly | CommandFlag.script);
+    if (kind === CommandFlag.readonly) this.#server.tracking.read(session, command, args);
   }
 
   /**
