@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Machine, thisMachine } from './install-programs.ts';
 import { describeIfInstalled } from './installed.ts';
+import { stoppingServers } from './stopping-servers.ts';
 
 const FOLDER = fileURLToPath(new URL('../../node_modules/.cache/servers', import.meta.url));
 /** Programs that install packages of conda-forge, with the same options. */
@@ -70,7 +71,7 @@ export function describeWithNewerServers(
       server.name,
       existsSync(server.command),
       `${name}: ${server.name}`,
-      () => fn(server),
+      () => stoppingServers(() => fn(server)),
       'where micromamba or conda is',
     );
   }

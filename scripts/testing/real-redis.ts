@@ -2,16 +2,15 @@
 // peer: it judges files, replication and mixed clusters.
 
 import { existsSync } from 'node:fs';
-import { afterAll, beforeAll } from 'vitest';
 import { describeIfInstalled } from './installed.ts';
 import { VALKEY_9 } from './newer-servers.ts';
 import {
   type RedisOptions,
   type RedisServer,
   redisServerVersion,
-  runningServers,
   startRedis,
 } from './redis-server.ts';
+import { stoppingServers } from './stopping-servers.ts';
 
 export {
   BUS_PORT_OFFSET,
@@ -50,17 +49,4 @@ export function describeWithReference(name: string, fn: () => void): void {
 export function describeWithRedis(name: string, fn: () => void): void {
   const isInstalled = redisServerVersion() !== null;
   describeIfInstalled('redis-server', isInstalled, name, () => stoppingServers(fn));
-}
-
-/** Defines tests, and stops the servers that they leave running. */
-function stoppingServers(defineTests: () => void): void {
-  let before = new Set(runningServers);
-  beforeAll(() => {
-    before = new Set(runningServers);
-  });
-  defineTests();
-  afterAll(async () => {
-    const forgotten = [...runningServers].filter((server) => !before.has(server));
-    await Promise.all(forgotten.map((server) => server.stop('SIGKILL')));
-  });
 }
