@@ -8,8 +8,6 @@ import { ours, redisServer, type ServerProcess } from '../interop/support/server
 import { eventually } from '../interop/support/wait.ts';
 import { fill, infoNumber, PlainServers } from '../support/plain-servers.ts';
 
-/** Fields that redis-server 7.0 does not have. */
-const OWN = new Set(['server_name', 'slotmesh_version', 'runtime', 'pubsub_clients']);
 /** Fields that appear as commands are used. */
 const BY_USE = /^(cmdstat_|errorstat_|latency_percentiles_)/;
 
@@ -17,7 +15,12 @@ async function fieldNames(server: ServerProcess): Promise<string[]> {
   const text = String(await server.call('INFO', 'everything'));
   return [...text.matchAll(/^(# \w+|\w+(?=:))/gm)]
     .map(([name]) => name)
-    .filter((name) => !OWN.has(name) && !BY_USE.test(name));
+    .filter((name) => !BY_USE.test(name));
+}
+
+/** We also have fields of later versions, and some of our own. */
+function expectAllInOrder(mine: readonly string[], real: readonly string[]): void {
+  expect(mine.filter((name) => real.includes(name))).toEqual(real);
 }
 
 describeWithRedis('INFO has each field of redis-server, in its order', () => {
@@ -31,7 +34,7 @@ describeWithRedis('INFO has each field of redis-server, in its order', () => {
         await servers.start(redisServer, ...args),
         await servers.start(ours, ...args),
       ];
-      expect(await fieldNames(mine)).toEqual(await fieldNames(real));
+      expectAllInOrder(await fieldNames(mine), await fieldNames(real));
     },
   );
 
@@ -46,7 +49,7 @@ describeWithRedis('INFO has each field of redis-server, in its order', () => {
       });
       names.push([...(await fieldNames(primary)), ...(await fieldNames(replica))]);
     }
-    expect(names[1]).toEqual(names[0]);
+    expectAllInOrder(names[1], names[0]);
   });
 
   it('and MEMORY STATS as well', async () => {

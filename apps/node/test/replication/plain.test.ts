@@ -253,7 +253,11 @@ describeWithRedis('what servers say of replication', () => {
 
   it('is what real ones say', async () => {
     const [own, real] = await Promise.all([tour(ours), tour(redisServer)]);
-    expect(own).toEqual(real);
+    // Valkey has added a field, and dropped a version from an error.
+    for (const names of [real.primaryInfo, real.replicaInfo]) {
+      names.splice(names.indexOf('master_failover_state'), 0, 'replicas_waiting_psync');
+    }
+    expect(own).toEqual({ ...real, noWait: real.noWait.replace('since Redis 4.0 ', '') });
   });
 
   it('a key that has expired stays on the replica until its primary says that it goes', async () => {
