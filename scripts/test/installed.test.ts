@@ -3,7 +3,8 @@
 
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -18,8 +19,8 @@ import { type PackageRegistry, startPackageRegistry } from '../testing/package-r
 import { freePort, temporaryDirectory } from '../testing/ports.ts';
 
 const run = promisify(execFile);
-/** The only package from outside of this repository that one of ours depends on. */
-const MESSAGEPACK = join(root, 'packages/simulator/node_modules/@msgpack/msgpack');
+/** Our packages that depend on some from outside of this repository. */
+const WITH_LIBRARIES = ['simulator', 'certificates'].map((name) => join(root, 'packages', name));
 /** Packing and installing all packages takes minutes on a busy machine. */
 const SETUP_MS_MAX = 600_000;
 
@@ -30,7 +31,10 @@ let registry: PackageRegistry;
 
 beforeAll(async () => {
   for (const path of [tarballs, project]) mkdirSync(path);
-  await Promise.all([packWorkspace(tarballs), packPackage(MESSAGEPACK, tarballs)]);
+  await Promise.all([
+    packWorkspace(tarballs),
+    ...[...new Set(WITH_LIBRARIES.flatMap(librariesOf))].map((one) => packPackage(one, tarballs)),
+  ]);
   registry = await startPackageRegistry(tarballs);
   writeFileSync(join(project, 'package.json'), '{ "private": true }');
   await inProject('npm', 'install', 'slotmesh');
@@ -40,6 +44,18 @@ afterAll(async () => {
   registry.close();
   await directory.remove();
 });
+
+/** The folders of the outside packages that a package needs, directly or not. */
+function librariesOf(folder: string): string[] {
+  const manifest = join(folder, 'package.json');
+  const { dependencies = {} } = JSON.parse(readFileSync(manifest, 'utf8'));
+  const places = createRequire(manifest).resolve.paths('any') ?? [];
+  return Object.keys(dependencies)
+    .filter((name) => !name.startsWith('@slotmesh/'))
+    .flatMap((name) => places.map((place) => join(place, name)).find(existsSync) ?? [])
+    .map((path) => realpathSync(path))
+    .flatMap((path) => [path, ...librariesOf(path)]);
+}
 
 /** The settings of the user who runs the tests do not matter. */
 function environment(): NodeJS.ProcessEnv {
