@@ -15,8 +15,8 @@ const BENCHMARK = join(VALKEY_9.folder, 'bin', 'valkey-benchmark');
 const CONNECTIONS = 50;
 const KEYS = 10_000;
 const ROUNDS = 5;
-/** Round trips of a round. The handshakes of its connections count too, with about 2 %. */
-const BATCHES = 200_000;
+/** Round trips of a round. The handshakes of its connections count too, with some percent. */
+const BATCHES = 50_000;
 
 interface Load {
   readonly pipeline: number;

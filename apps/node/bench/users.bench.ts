@@ -9,9 +9,9 @@ import {
 } from '../test/interop/support/server-process.ts';
 import { benchmark, cpuMicroseconds, withServers } from './support/pair.ts';
 
-const ROUNDS = 15;
+const ROUNDS = 9;
 const WARM_UP_ROUNDS = 2;
-const REQUESTS = 400_000;
+const REQUESTS = 200_000;
 const PIPELINE = 16;
 
 /** The keys of the loads match the last pattern. */
