@@ -48,9 +48,9 @@ afterAll(async () => {
 /** The folders of the outside packages that a package needs, directly or not. */
 function librariesOf(folder: string): string[] {
   const manifest = join(folder, 'package.json');
-  const { dependencies = {} } = JSON.parse(readFileSync(manifest, 'utf8'));
+  const { dependencies, peerDependencies } = JSON.parse(readFileSync(manifest, 'utf8'));
   const places = createRequire(manifest).resolve.paths('any') ?? [];
-  return Object.keys(dependencies)
+  return Object.keys({ ...dependencies, ...peerDependencies })
     .filter((name) => !name.startsWith('@slotmesh/'))
     .flatMap((name) => places.map((place) => join(place, name)).find(existsSync) ?? [])
     .map((path) => realpathSync(path))

@@ -241,7 +241,7 @@ export const ELECTIONS: readonly Mutant[] = [
     edits: [
       {
         file: 'failover/src/election.ts',
-        find: "if (this.#isOutdated(primary, lastMs, options)) return 'dataAge';",
+        find: "if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';",
         replace: '',
       },
     ],
@@ -259,7 +259,7 @@ export const ELECTIONS: readonly Mutant[] = [
       },
       {
         file: 'failover/src/election.ts',
-        find: "if (this.#isOutdated(primary, lastMs, options)) return 'dataAge';",
+        find: "if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';",
         replace: '',
       },
     ],

@@ -104,7 +104,7 @@ export const RECOVERY: readonly Mutant[] = [
     edits: [
       {
         file: 'failover/src/election.ts',
-        find: "if (this.#isOutdated(primary, lastMs, options)) return 'dataAge';",
+        find: "if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';",
         replace:
           "if (nowMs - lastMs - options.nodeTimeoutMs > dataAgeMaxMs(options)) return 'dataAge';",
       },
