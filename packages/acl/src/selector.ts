@@ -41,6 +41,8 @@ export const positionOf = (verdict: Verdict): number => verdict % POSITIONS;
 
 interface KeyPattern {
   readonly glob: GlobPattern;
+  /** The bytes before the `*` of a pattern such as `cart:*`, which are compared directly. Null for any other pattern. */
+  readonly prefix: Uint8Array | null;
   readonly access: number;
 }
 
@@ -66,7 +68,12 @@ export class Selector {
     this.#commands = new Uint8Array(catalog.needs.length).fill(Number(grants.allCommands));
     for (const rule of grants.commandRules) this.#applyCommandRule(rule, catalog);
     this.#keys =
-      keys && Array.from(keys, ([pattern, access]) => ({ glob: globOf(pattern), access }));
+      keys &&
+      Array.from(keys, ([pattern, access]) => ({
+        glob: globOf(pattern),
+        prefix: prefixOf(pattern),
+        access,
+      }));
     this.#channels = channels && Array.from(channels, globOf);
     this.#databases = grants.databases;
   }
@@ -138,14 +145,17 @@ export class Selector {
     args: Arguments,
     at: number,
   ): Verdict {
+    const { onlyKey } = command;
     if (onlyKeyAccess >= 0) {
-      const { onlyKey } = command;
       return allowsKey(patterns, args, at + onlyKey, onlyKeyAccess) ? ALLOWED : KEY + onlyKey;
     }
+    // Most patterns allow reading and writing. Then the access that the options demand does not matter.
+    if (onlyKey > 0 && allowsKey(patterns, args, at + onlyKey, READ | WRITE)) return ALLOWED;
     // A command whose keys cannot be found fails before it touches any.
     findKeys(command, args, found, at);
     for (let i = 0; i < found.count; i++) {
       const position = found.positions[i];
+      if (allowsKey(patterns, args, at + position, READ | WRITE)) continue;
       if (!allowsKey(patterns, args, at + position, accessOf(found.flags[i]) | extraAccess))
         return KEY + position;
     }
@@ -222,10 +232,24 @@ function allowsKey(
   const start = args.starts[i];
   const end = args.ends[i];
   for (let p = 0; p < patterns.length; p++) {
-    const { glob, access } = patterns[p];
-    // As in Redis, `%R~*` does not cover the key with the empty name.
-    if ((access & needed) !== needed || (start === end && glob.matchesAll)) continue;
-    if (glob.matches(args.buffer, start, end)) return true;
+    const { glob, prefix, access } = patterns[p];
+    if ((access & needed) !== needed) continue;
+    if (prefix !== null) {
+      if (startsWith(args.buffer, start, end, prefix)) return true;
+    } else if (glob.matches(args.buffer, start, end)) {
+      // As in Redis, `%R~*` does not cover the key with the empty name.
+      if (start < end || !glob.matchesAll) return true;
+    }
   }
   return false;
+}
+
+function prefixOf(pattern: string): Uint8Array | null {
+  return /^[^*?[\\]+\*$/.test(pattern) ? bytesOf(pattern.slice(0, -1)) : null;
+}
+
+function startsWith(bytes: Uint8Array, start: number, end: number, prefix: Uint8Array): boolean {
+  if (end - start < prefix.length) return false;
+  for (let i = 0; i < prefix.length; i++) if (bytes[start + i] !== prefix[i]) return false;
+  return true;
 }
