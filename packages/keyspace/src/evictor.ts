@@ -11,7 +11,7 @@ import type { MemoryDatabase } from './memory-database.ts';
 const POOL_SIZE = 16;
 /** Keys that one call evicts at most: about a millisecond. */
 const EVICTED_PER_CALL = 256;
-/** A database in which so many draws hit hidden keys counts as empty. */
+/** A database counts as empty after this many random draws have hit hidden keys. */
 const HIDDEN_DRAWS_MAX = 256;
 
 interface Candidate {

@@ -32,7 +32,7 @@ function clientMemoryMax(value: string, maxMemoryBytes: number): number {
 export class Settings {
   /** `proto-max-bulk-len`: no string may become longer. */
   stringBytesMax: number = 512 * 1024 * 1024;
-  /** `repl-timeout`: for so long the source of an atomic migration may be silent. */
+  /** `repl-timeout`: the target fails an atomic migration whose source is silent for this long. */
   replicationTimeoutMs = 60_000;
   /** `cluster-slot-migration-log-max-len`. */
   migrationLogMax = 1000;

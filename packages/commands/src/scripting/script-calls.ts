@@ -100,7 +100,7 @@ export class ScriptCalls {
     return this.#rights.hasWritten;
   }
 
-  /** What TIME answers, Unix microseconds. It stands still until the script ends or is paused. */
+  /** What TIME answers, Unix microseconds. The value is constant until the script ends or is paused. */
   get timeUs(): number {
     this.#timeUs ??= this.#server.ports.clock.wallUs();
     return this.#timeUs;

@@ -114,7 +114,7 @@ export function scriptLoadCommand(
   const script = scriptOf(context, args, 2, false);
   if (script === null) return;
   scriptsOf(context.server).cache.keep(script);
-  // It runs during CLIENT PAUSE WRITE, as in Valkey. The stream has to stand still then.
+  // It runs during CLIENT PAUSE WRITE, as in Valkey. The replication offset must not advance then.
   const { server, session, isInner } = context;
   context.dirty = server.pause.mode === null || isInner || session.isPrimaryLink;
   reply.latin1(script.name);

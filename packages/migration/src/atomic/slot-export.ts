@@ -31,7 +31,7 @@ const RETRY_MS = 1000;
 const SAVE_POLL_MS = 1;
 /** After so much time without anything to send the target is told that the source is still there. */
 const ACK_INTERVAL_MS = 1000;
-/** After TAKE the source waits so long at most for the target's claim. Then it asks the target. */
+/** Timeout for the target's claim after TAKE. When it expires, the source asks the target. */
 const CLAIM_MS_MAX = 5000;
 const ATTEMPTS_MAX = 10;
 /** Ends a refusal of a target that does not have the slots, and will not take them. */
@@ -59,9 +59,9 @@ export class SlotExport {
   rateMax = 0;
   /** A delay for each key of the first copy, for tests. */
   keyDelayMs = 0;
-  /** The migration fails if the target answers nothing for so long. */
+  /** The migration fails if the target does not reply within this timeout. */
   silenceMsMax: number = Number.POSITIVE_INFINITY;
-  /** The migration fails if the target has not taken the slots so long after TAKE. Clients still wait until the target has said so. */
+  /** The migration fails if the target has not taken the slots within this time after TAKE. Clients still wait until the target has said so. */
   grantMsMax: number = Number.POSITIVE_INFINITY;
   /** The migration fails if {@link backlogBytes} exceeds this; 0 = no limit. */
   backlogBytesMax = 0;

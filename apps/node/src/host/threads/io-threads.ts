@@ -10,7 +10,7 @@ import type { PortSecurity } from '../socket-acceptor.ts';
 import { awaitFence, FENCE_ID, reachFence } from './protocol.ts';
 import { ThreadLink, type ThreadLinkParts } from './thread-link.ts';
 
-/** `io-threads` allows fewer. */
+/** The maximum of `io-threads`. */
 const THREADS_MAX = 256;
 /** Threads that died are replaced this often in all. Each costs a descriptor for ever, and the fault may come back. */
 const REPLACEMENTS_MAX = 8;
