@@ -85,12 +85,14 @@ describeWithNewerServers(
       });
 
       await follow(replica, leaving);
+      // Valkey's order travels in the stream. That can begin a second after the link is up, at the replica's next ACK.
+      await leaving.call('SET', '{b}streamed', 1);
       const id = await leaving.text('CLUSTER', 'MYID');
       await eventually('the voters know the replica, which has everything', async () => {
         for (const one of primaries)
           expect(await one.text('CLUSTER', 'NODES')).toContain(`slave ${id}`);
         expect(await replica.text('CLUSTER', 'INFO')).toContain('cluster_state:ok');
-        expect(await leaving.text('INFO', 'replication')).toContain('state=online');
+        expect(await replica.call('DBSIZE')).toBe(2);
       });
       await leaving.call('SHUTDOWN', 'NOSAVE', 'FAILOVER').catch(() => undefined);
       await eventually('the replica serves the key', async () => {
