@@ -178,8 +178,8 @@ export const CLUSTER = [
       {
         name: 'flushslot',
         arity: -3,
-        flags: 'admin stale no_async_loading',
-        categories: 'keyspace write',
+        flags: 'write admin no_async_loading',
+        categories: 'keyspace',
         since: '9.0.0',
         group: 'cluster',
         summary: 'Removes the keys that this node has in a slot',

@@ -406,7 +406,7 @@ export class Processor {
   /** As {@link emptyData}, but no other data follow, so the append-only file gets FLUSHALL. */
   discardData(): void {
     const { feed, propagation, shardImports, callDepth } = this.#server;
-    shardImports.set([]);
+    shardImports.abandon();
     this.emptyData();
     if (!feed.isActive) return;
     propagation.add(0, new CommandBuffer().begin('FLUSHALL'), false, Sink.file);

@@ -16,6 +16,7 @@ import type { Propagation } from '../propagation/propagation.ts';
 import { type ImportLog, newImportFacts } from './import-log.ts';
 
 const INHERITED = 'A failover occurred during slot import, or the target has restarted';
+const LEFT = 'This node has left the shard of the target';
 
 /** What {@link ShardImports} need of the server. */
 export interface AnnouncingServer {
@@ -63,6 +64,11 @@ export class ShardImports {
     if (imports.length === 0 && this.#byName.size === 0) return;
     this.replace(imports);
     this.#noteInFile();
+  }
+
+  /** This node has left its shard, and its data are discarded. */
+  abandon(): void {
+    for (const name of this.#byName.keys()) this.finish(name, false, LEFT);
   }
 
   /** The primary has announced a migration. */

@@ -122,7 +122,8 @@ describe('the feed', () => {
       client.run('RPUSH', 'l', 'old');
       client.run('PEXPIRE', 'l', '5');
       node.nowMs += 10;
-      node.processor.pauseWrites('disk');
+      // A pause keeps the key from expiring. FLUSHSLOT would wait for its end.
+      if (line === 'DEBUG RELOAD') node.processor.pauseWrites('disk');
       expect(client.run(...words(line))).toBe('+OK\r\n');
       node.processor.resumeWrites('disk');
       client.run('RPUSH', 'l', 'new');

@@ -64,7 +64,6 @@ const ALSO_RUN: ReadonlySet<string> = new Set([
   'pfcount',
   'script|load',
   'script|flush',
-  'cluster|flushslot',
   'cluster|syncslots',
 ]);
 /** Commands that do the same for each of their keys, with the arguments per key. MSETNX is in a file only if it has set its keys. */

@@ -79,6 +79,17 @@ describe('an atomic migration', () => {
     expect(replica.say(...looks)).toEqual(['OK', 0, 0]);
   });
 
+  it('has failed for a replica that leaves the shard of the target', () => {
+    const moving = new Moving(1, 0, DATABASES);
+    moving.call(SOURCE, 'SET', A, '1');
+    stopBeforePause(moving, '1');
+    moving.migrate(0);
+    moving.until('waiting-to-pause');
+    expect(moving.call(REPLICA_OF_TARGET, 'CLUSTER', 'REPLICATE', 'NO', 'ONE')).toBe('OK');
+    expect(moving.latest(REPLICA_OF_TARGET).state).toBe('failed');
+    expect(moving.call(REPLICA_OF_TARGET, 'CLUSTER', 'COUNTKEYSINSLOT', '0')).toBe(0);
+  });
+
   describe('to a target with fewer databases', () => {
     function withSmallTarget(): Moving {
       const moving = new Moving(0, 0, DATABASES);
@@ -194,6 +205,20 @@ it('a slot that is lost is emptied in all databases, also at the replica', () =>
     const { databases } = moving.cluster.nodes[node].server.keyspace;
     expect(databases.map((database) => database.countInSlot(0))).toEqual([0, 0, 0, 0]);
   }
+});
+
+it('FLUSHSLOT is a write: a replica refuses it, and gets its deletions from the primary', () => {
+  const moving = new Moving(1, 0, DATABASES);
+  const count = () => moving.call(REPLICA_OF_SOURCE, 'CLUSTER', 'COUNTKEYSINSLOT', '0');
+  moving.call(SOURCE, 'SET', A, '1');
+  moving.cluster.advance(100);
+  expect(moving.call(REPLICA_OF_SOURCE, 'CLUSTER', 'FLUSHSLOT', '0')).toMatch(/^-READONLY/);
+  expect(count()).toBe(1);
+  expect(moving.call(SOURCE, 'CLUSTER', 'FLUSHSLOT', '0')).toBe('OK');
+  moving.cluster.advance(100);
+  expect(count()).toBe(0);
+  const executed = moving.call(REPLICA_OF_SOURCE, 'INFO', 'commandstats');
+  expect(executed).toContain('cmdstat_cluster|flushslot:calls=0,');
 });
 
 it('FLUSHSLOT empties all databases, and publishes the deletions', () => {
