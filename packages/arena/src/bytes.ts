@@ -61,7 +61,15 @@ export function writeWords(
   const last = end - 4;
   const distance = at - start;
   targetView.setInt32(last + distance, view.getInt32(last, true), true);
-  for (let from = start | 0; from < last; from = (from + 4) | 0) {
+  let from = start | 0;
+  for (; ((from + 12) | 0) < last; from = (from + 16) | 0) {
+    const to = (from + distance) | 0;
+    targetView.setInt32(to, view.getInt32(from, true), true);
+    targetView.setInt32((to + 4) | 0, view.getInt32((from + 4) | 0, true), true);
+    targetView.setInt32((to + 8) | 0, view.getInt32((from + 8) | 0, true), true);
+    targetView.setInt32((to + 12) | 0, view.getInt32((from + 12) | 0, true), true);
+  }
+  for (; from < last; from = (from + 4) | 0) {
     targetView.setInt32((from + distance) | 0, view.getInt32(from, true), true);
   }
 }

@@ -1,5 +1,6 @@
 // Values outside of the keyspace: a collection that is built before it gets a key, or one of several that are read at a time.
 
+import { clearBytes, writeBytes } from '@slotmesh/arena';
 import type { ValueCell } from './value.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -27,14 +28,19 @@ export class BufferCell implements ValueCell {
     this.show(this.#buffer, 0, 0);
   }
 
+  /** Replaces the value by `length` undefined bytes. */
+  reset(length: number): void {
+    if (length > this.#buffer.length) {
+      this.#buffer = new Uint8Array(Math.max(FIRST_BYTES, 2 * length));
+    }
+    this.show(this.#buffer, 0, length);
+  }
+
   resize(length: number): void {
     const { bytes, start } = this;
-    const before = this.end - start;
-    let buffer = this.#buffer;
-    if (length > buffer.length) buffer = new Uint8Array(Math.max(FIRST_BYTES, 2 * length));
-    if (buffer !== bytes) buffer.set(bytes.subarray(start, start + Math.min(before, length)));
-    if (length > before) buffer.fill(0, before, length);
-    this.#buffer = buffer;
-    this.show(buffer, 0, length);
+    const kept = Math.min(this.end - start, length);
+    this.reset(length);
+    if (this.bytes !== bytes) writeBytes(this.bytes, 0, bytes, start, start + kept);
+    clearBytes(this.bytes, kept, length);
   }
 }

@@ -206,6 +206,11 @@ export interface Database {
 
   countInSlot(slot: number): number;
   /**
+   * Announces that about `count` keys will be added to an empty slot next, which makes that faster. A wrong number wastes 8 KiB at most,
+   * until the next call.
+   */
+  presizeSlot?(slot: number, count: number): void;
+  /**
    * Bytes that the keys of some slots use, by slot; 0 for all other slots. This is the sum of {@link foundMemoryBytes} of the
    * slot's keys. In a slot with more than 128 keys it is an estimate: large values are exact, and the other keys are as
    * large as 128 of them are on average.

@@ -403,6 +403,11 @@ export class MemoryDatabase implements Database {
     return this.#store.index.counts[slot];
   }
 
+  presizeSlot(slot: number, count: number): void {
+    this.#leaveBlank();
+    this.#store.index.presize(slot, count);
+  }
+
   memoryBySlot(slots: Iterable<number>): Float64Array {
     return memoryBySlot(this.#store, slots);
   }

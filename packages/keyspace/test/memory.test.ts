@@ -277,3 +277,27 @@ describe('memory by slot', () => {
     expect(bytes / sum).toBeLessThan(1.05);
   });
 });
+
+describe('a presized slot', () => {
+  /** Gives 200 slots 100 keys each, and returns the bytes in use. */
+  function usedBytesWith(announced: number | null): number {
+    const { keyspace } = new Filled(0);
+    const [database] = keyspace.databases;
+    const keys = Array.from({ length: 100 }, (_, i) => bytesOf(`key:${i}`));
+    for (let slot = 0; slot < 200; slot++) {
+      if (announced !== null) database.presizeSlot?.(slot, announced);
+      for (const key of keys) database.setString(slot, key, 0, key.length, 0, 0, NO_EXPIRY);
+    }
+    for (let slot = 0; slot < 200; slot++) {
+      expect(keys.every((key) => database.find(slot, key, 0, key.length, 0))).toBe(true);
+    }
+    return keyspace.usedBytes;
+  }
+
+  test.each([0, 100, 1_000_000])(
+    'takes about the usual memory if %i keys are announced',
+    (count) => {
+      expect(usedBytesWith(count)).toBeLessThan(1.1 * usedBytesWith(null));
+    },
+  );
+});

@@ -70,18 +70,19 @@ export class Crc64 {
       this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     }
     const view = this.#view;
-    let { high, low } = this;
+    let high = this.high | 0;
+    let low = this.low | 0;
     let at = start;
     for (const stop = end - STRIDE; at <= stop; at += STRIDE) {
       const x = low ^ view.getInt32(at, true);
       const y = high ^ view.getInt32(at + 4, true);
-      const a = 0x700 | (x & 0xff);
-      const b = 0x600 | ((x >>> 8) & 0xff);
-      const c = 0x500 | ((x >>> 16) & 0xff);
-      const d = 0x400 | (x >>> 24);
-      const e = 0x300 | (y & 0xff);
-      const f = 0x200 | ((y >>> 8) & 0xff);
-      const g = 0x100 | ((y >>> 16) & 0xff);
+      const a = 0x700 + (x & 0xff);
+      const b = 0x600 + ((x >>> 8) & 0xff);
+      const c = 0x500 + ((x >>> 16) & 0xff);
+      const d = 0x400 + (x >>> 24);
+      const e = 0x300 + (y & 0xff);
+      const f = 0x200 + ((y >>> 8) & 0xff);
+      const g = 0x100 + ((y >>> 16) & 0xff);
       const h = y >>> 24;
       high = HIGH[a] ^ HIGH[b] ^ HIGH[c] ^ HIGH[d] ^ HIGH[e] ^ HIGH[f] ^ HIGH[g] ^ HIGH[h];
       low = LOW[a] ^ LOW[b] ^ LOW[c] ^ LOW[d] ^ LOW[e] ^ LOW[f] ^ LOW[g] ^ LOW[h];

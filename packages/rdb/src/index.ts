@@ -23,7 +23,8 @@
  *
  * **Large collections.** With the option `collections` the reader hands collections to a visitor while their bytes arrive:
  * element by element, or packed (listpacks, intsets) exactly as Redis has them in memory. `visitDumpPayload` does the same for
- * a payload. `RdbWriter.begin` and `DumpWriter` write a value part by part.
+ * a payload. A visitor with the method `string` takes the strings of a file too, which is faster than events.
+ * `RdbWriter.begin` and `DumpWriter` write a value part by part.
  *
  * **Memory** grows with the bytes that have arrived, not with announced lengths. A value is returned as a whole, so all its
  * bytes are kept until the last one arrives. `RdbLimits` limits a string (512 MiB), a value with everything that it unpacks to

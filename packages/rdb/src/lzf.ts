@@ -17,23 +17,32 @@ const KEPT_BYTES = 2;
 /** If more than 16 bytes could be repeated, the first 19 of them may be up to the end of the string. */
 const LONG_REPETITION = 16;
 const UNLIMITED_BYTES = 19;
-const LITERALS_MAX = 32;
+const LITERALS_BITS = 5;
+const LITERALS_MAX: number = 1 << LITERALS_BITS;
+/** From this length on, a reference has three bytes. */
+const LONG_REFERENCE = 9;
 /**
  * The best case is a reference of three bytes to a run of maximum length, so nothing unpacks to more than this factor.
  */
 export const EXPANSION_MAX: number = LENGTH_MAX / 3;
 /** Stamps are 32-bit integers. The table is cleared before they overflow. */
 const STAMP_MAX = 2 ** 30;
+/** Repetitions that are collected before they are written. */
+const PENDING_MAX = 64;
 
-/** Compresses strings one after the other. They share one table. */
+// All compressors share their tables, because V8 reads a constant array without checks. They take no memory before their first use.
+
+/** By hash: the last position of three such bytes, counted over all strings. */
+const SEEN = new Int32Array(1 << HASH_BITS);
+/** Positions up to `stamp` belong to earlier strings. */
+const counted = { stamp: 0 };
+/** Repetitions that are not written yet. Most short strings do not shrink enough, so nothing is ever written for them. */
+const PENDING_STARTS = new Int32Array(PENDING_MAX);
+const PENDING_DISTANCES = new Int32Array(PENDING_MAX);
+const PENDING_LENGTHS = new Int32Array(PENDING_MAX);
+
+/** Compresses strings one after the other. */
 export class LzfCompressor {
-  /**
-   * By hash: the last position of three such bytes, counted over all strings. Positions before `#stamp` belong to earlier
-   * strings.
-   */
-  readonly #seen: Int32Array = new Int32Array(1 << HASH_BITS);
-  #stamp = 0;
-
   /**
    * Compresses `from[start, end)` into `to` at `at`. Returns the end of the result, or 0 if it does not fit before
    * `limit`. Then the bytes written are meaningless.
@@ -46,62 +55,119 @@ export class LzfCompressor {
     at: number,
     limit: number,
   ): number {
-    const seen = this.#seen;
-    const length = end - start;
-    if (length > STAMP_MAX - this.#stamp) {
-      seen.fill(0);
-      this.#stamp = 0;
-      if (length > STAMP_MAX) return 0;
-    }
-    /** Positions of this string are greater than this. Position p is stored as `base + p`. */
-    const stamp = this.#stamp;
-    const base = stamp + 1 - start;
-    this.#stamp = stamp + length;
-
+    if (end - start > STAMP_MAX) return 0;
+    const stamp = takeStamp(end - start);
+    /** Position p is stored as `base + p`. */
+    const base = (stamp + 1 - start) | 0;
     const lastTriple = end - 3;
+    // The input up to `written` is in `to`, up to `out`. The input up to `literalsFrom` will end at `planned`.
+    let written = start;
     let out = at;
-    /** Literals are written when their run has ended. Most short strings have no repetition, so nothing is written for them. */
     let literalsFrom = start;
-    let i = start;
-    let triple = length < 3 ? 0 : (from[i] << 8) | from[i + 1];
-    while (i <= lastTriple) {
-      triple = ((triple << 8) | from[(i + 2) | 0]) & 0xffffff;
-      const hash = hashOf(triple);
-      const entry = seen[hash];
-      seen[hash] = (base + i) | 0;
-      const there = (entry - base) | 0;
+    let planned = at;
+    let pending = 0;
+    for (let i = start; i <= lastTriple; ) {
+      i = nextCandidate(from, i, lastTriple, base, stamp);
+      if (i > lastTriple) break;
+      const triple = tripleAt(from, i);
+      const there = SEEN[hashOf(triple)] - base;
+      SEEN[hashOf(triple)] = base + i;
       // The first byte of a string is never repeated.
-      if (there <= start || i - there > DISTANCE_MAX || tripleAt(from, there) !== triple) {
-        i = (i + 1) | 0;
+      if (there === start || i - there > DISTANCE_MAX || tripleAt(from, there) !== triple) {
+        i++;
         continue;
       }
-      const wanted = Math.min(end - i - KEPT_BYTES, LENGTH_MAX);
-      const most = wanted > LONG_REPETITION ? Math.max(wanted, UNLIMITED_BYTES) : wanted;
-      let same = 3;
-      while (same < most && from[there + same] === from[i + same]) same++;
-
-      const literals = i - literalsFrom;
-      if (out + literals + Math.ceil(literals / LITERALS_MAX) + 4 >= limit) return 0;
-      out = writeLiterals(from, literalsFrom, i, to, out);
-      out = writeReference(i - there, same, to, out);
-      i += same;
+      const length = repeatedLength(from, there, i, end);
+      planned += i - literalsFrom + ((i - literalsFrom + LITERALS_MAX - 1) >> LITERALS_BITS);
+      if (planned + 4 >= limit) return 0;
+      planned += length < LONG_REFERENCE ? 2 : 3;
+      PENDING_STARTS[pending] = i;
+      PENDING_DISTANCES[pending] = i - there;
+      PENDING_LENGTHS[pending++] = length;
+      i += length;
       literalsFrom = i;
+      if (pending === PENDING_MAX) {
+        out = writePending(pending, from, written, to, out);
+        written = i;
+        pending = 0;
+      }
       if (i > lastTriple) break;
       // Remembers the end of the repetition, so that the next one can refer to it.
-      seen[hashOf(tripleAt(from, i - 2))] = base + i - 2;
-      triple = tripleAt(from, i - 1);
-      seen[hashOf(triple)] = base + i - 1;
+      SEEN[hashOf(tripleAt(from, i - 2))] = base + i - 2;
+      SEEN[hashOf(tripleAt(from, i - 1))] = base + i - 1;
     }
-    const literals = i - literalsFrom;
-    if (out + literals + Math.floor(literals / LITERALS_MAX) + 4 > limit) return 0;
+    // As in Redis, the last two bytes are not counted here, unless a repetition includes them.
+    const literals = Math.max(0, lastTriple + 1 - literalsFrom);
+    if (planned + literals + (literals >> LITERALS_BITS) + 4 > limit) return 0;
+    out = writePending(pending, from, written, to, out);
     return writeLiterals(from, literalsFrom, end, to, out);
   }
+}
+
+/** Reserves `length` positions in {@link SEEN}. They are greater than the result. */
+function takeStamp(length: number): number {
+  if (length > STAMP_MAX - counted.stamp) {
+    SEEN.fill(0);
+    counted.stamp = 0;
+  }
+  const { stamp } = counted;
+  counted.stamp = stamp + length;
+  return stamp;
+}
+
+/**
+ * The first position from `start` on whose hash has occurred in this string; `last + 1` if there is none. Remembers the positions before
+ * it. Most of the time is spent here, and in a function of its own all variables fit into registers.
+ */
+function nextCandidate(
+  from: Uint8Array,
+  start: number,
+  last: number,
+  base: number,
+  stamp: number,
+): number {
+  let i = start | 0;
+  let triple = (from[i] << 8) | from[(i + 1) | 0];
+  for (const stop = last | 0, floor = stamp | 0, first = base | 0; i <= stop; i = (i + 1) | 0) {
+    triple = (triple << 8) | from[(i + 2) | 0];
+    const hash = hashOf(triple);
+    if (SEEN[hash] > floor) break;
+    SEEN[hash] = (first + i) | 0;
+  }
+  return i;
+}
+
+/** How many bytes at `at` repeat those at `there`. The first three are known to. */
+function repeatedLength(from: Uint8Array, there: number, at: number, end: number): number {
+  const wanted = Math.min(end - at - KEPT_BYTES, LENGTH_MAX);
+  const most = wanted > LONG_REPETITION ? Math.max(wanted, UNLIMITED_BYTES) : wanted;
+  let same = 3;
+  while (same < most && from[there + same] === from[at + same]) same++;
+  return same;
+}
+
+/** Writes `count` pending repetitions, and the literals before them from `start` on. Returns the end of the output. */
+function writePending(
+  count: number,
+  from: Uint8Array,
+  start: number,
+  to: Uint8Array,
+  at: number,
+): number {
+  let out = at;
+  for (let i = 0, literalsFrom = start; i < count; i++) {
+    out = writeLiterals(from, literalsFrom, PENDING_STARTS[i], to, out);
+    out = writeReference(PENDING_DISTANCES[i], PENDING_LENGTHS[i], to, out);
+    literalsFrom = PENDING_STARTS[i] + PENDING_LENGTHS[i];
+  }
+  return out;
 }
 
 function tripleAt(bytes: Uint8Array, at: number): number {
   return (bytes[at] << 16) | (bytes[at + 1] << 8) | bytes[at + 2];
 }
 
+/** Only the low 24 bits of `triple` count. */
 function hashOf(triple: number): number {
   return ((triple >> 8) - Math.imul(triple, 5)) & HASH_MASK;
 }
@@ -126,10 +192,10 @@ function writeLiterals(
 function writeReference(distance: number, length: number, to: Uint8Array, at: number): number {
   let out = at;
   const high = (distance - 1) >> 8;
-  if (length < 9) to[out++] = ((length - 2) << 5) | high;
+  if (length < LONG_REFERENCE) to[out++] = ((length - 2) << 5) | high;
   else {
     to[out++] = (7 << 5) | high;
-    to[out++] = length - 9;
+    to[out++] = length - LONG_REFERENCE;
   }
   to[out] = distance - 1;
   return out + 1;

@@ -7,7 +7,8 @@
 import { Crc64 } from './crc64.ts';
 import { ChunkedInput } from './decoding/chunked-input.ts';
 import { Cursor } from './decoding/cursor.ts';
-import { moduleName, skipModuleParts } from './decoding/decode-module.ts';
+import { decodeHeader, HEADER_BYTES } from './decoding/decode-header.ts';
+import { decodeModuleAux } from './decoding/decode-module.ts';
 import { decodeValue } from './decoding/decode-value.ts';
 import {
   ITEM_PLANS,
@@ -17,39 +18,18 @@ import {
   REFUSED,
 } from './decoding/item-plans.ts';
 import { ItemScanner } from './decoding/item-scanner.ts';
+import { PlainEntry } from './decoding/plain-entry.ts';
 import { CollectionDecoder, isCollection } from './decoding/visit-value.ts';
 import { RdbError, type RdbErrorCode } from './errors.ts';
 import type { RdbEntry, RdbEvent } from './events.ts';
-import {
-  CHECKSUM_SINCE,
-  isValkeyVersion,
-  NO_EXPIRY,
-  Opcode,
-  typeOfByte,
-  VALKEY_VERSION,
-  VALKEY_VERSION_MAX,
-  VERSION_MAX,
-  VERSION_MIN,
-} from './format.ts';
+import { CHECKSUM_SINCE, NO_EXPIRY, Opcode, Type, typeOfByte } from './format.ts';
 import { DEFAULT_RDB_LIMITS, type RdbLimits } from './limits.ts';
 import type { RdbTime } from './value.ts';
 import type { RdbEntryHead, RdbEntryVisitor } from './visitor.ts';
 
-const HEADER_BYTES = 9;
 const HEADER_PLAN: Plan = [HEADER_BYTES];
-const MAGIC = 'REDIS';
-/** The first bytes of files of Valkey 9, whose versions are unknown to Redis. */
-const VALKEY_MAGIC = 'VALKEY';
-/** The first bytes of files that were compressed as a whole. */
-const COMPRESSED = [
-  ['\x04\x22\x4d\x18', 'LZ4'],
-  ['\x28\xb5\x2f\xfd', 'Zstandard'],
-  ['\x1f\x8b', 'gzip'],
-] as const;
 const NO_PLAN: Plan = [];
 const NO_CHECKSUM = new Uint8Array(8);
-/** The opcode before the number that says when a module's data were stored. It means an unsigned integer. */
-const WHEN_OPCODE = 2;
 /** Number of hash slots of a cluster. */
 const SLOT_COUNT = 16384;
 /** Lower bytes are types of values. */
@@ -81,6 +61,7 @@ export class RdbReader {
   readonly #scanner: ItemScanner;
   readonly #cursor: Cursor;
   readonly #decoder: CollectionDecoder;
+  readonly #plainEntry: PlainEntry;
   readonly #visitor: RdbEntryVisitor | null;
   /** The collection whose parts are being read, the number of parts that are missing, and its key. */
   #parts: PartPlans | null = null;
@@ -105,6 +86,7 @@ export class RdbReader {
     this.#scanner = new ItemScanner(limits);
     this.#cursor = new Cursor(limits, new Uint8Array(SCRATCH_BYTES));
     this.#decoder = new CollectionDecoder(this.#cursor);
+    this.#plainEntry = new PlainEntry(limits);
     this.#visitor = options.collections ?? null;
   }
 
@@ -145,7 +127,9 @@ export class RdbReader {
   next(): RdbEvent | null {
     if (this.#failure !== null) throw this.#failure;
     try {
-      while (!this.#isDone && this.#isItemComplete()) {
+      while (!this.#isDone) {
+        this.#visitPlainEntries();
+        if (!this.#isItemComplete()) break;
         const event = this.#item();
         if (event !== null) return event;
       }
@@ -154,6 +138,23 @@ export class RdbReader {
       if (!(error instanceof RdbError)) throw error;
       this.#failure = this.#withKey(error);
       throw this.#failure;
+    }
+  }
+
+  /** Hands the plain entries that come next in the chunk to the visitor. */
+  #visitPlainEntries(): void {
+    const input = this.#input;
+    const visitor = this.#visitor;
+    const isBetweenEntries = this.#version > 0 && !this.#isBegun && this.#parts === null;
+    if (visitor?.string === undefined || !isBetweenEntries || input.isCarried) return;
+    if (this.#expireAtMs !== NO_EXPIRY || this.#idleS !== null || this.#frequency !== null) return;
+    const entry = this.#plainEntry;
+    const { bytes, end } = input;
+    entry.database = this.#database;
+    entry.keyBytes = bytes;
+    while (entry.read(input.at, end)) {
+      input.at = entry.valueEnd;
+      visitor.string(entry, bytes, entry.valueStart, entry.valueEnd);
     }
   }
 
@@ -261,7 +262,7 @@ export class RdbReader {
     this.#cursor.open(bytes, at, end, input.base);
     let event: RdbEvent | null = null;
     if (this.#parts !== null) this.#part(this.#parts);
-    else event = this.#version === 0 ? this.#header(bytes, at) : this.#decode(this.#cursor);
+    else event = this.#version === 0 ? this.#header(this.#cursor) : this.#decode(this.#cursor);
     if (input.isCarried) this.#sumTo(end);
     input.settle(end);
     return event;
@@ -287,40 +288,9 @@ export class RdbReader {
     this.#partsKey = null;
   }
 
-  #header(bytes: Uint8Array, at: number): RdbEvent {
-    const text = String.fromCharCode(...bytes.subarray(at, at + HEADER_BYTES));
-    if (text.startsWith(VALKEY_MAGIC)) {
-      const digits = text.slice(VALKEY_MAGIC.length);
-      const version = Number(digits);
-      if (!/^\d{3}$/.test(digits) || !isValkeyVersion(version)) {
-        this.#fail(
-          'UNSUPPORTED_VERSION',
-          `version ${digits} of Valkey is not supported, only ${VALKEY_VERSION} to ${VALKEY_VERSION_MAX}`,
-        );
-      }
-      this.#version = version;
-      return { kind: 'header', version };
-    }
-    const compression = COMPRESSED.find(([magic]) => text.startsWith(magic));
-    if (compression !== undefined) {
-      this.#fail(
-        'BAD_MAGIC',
-        `the file is compressed with ${compression[1]}, which is not supported`,
-      );
-    }
-    const digits = text.slice(MAGIC.length);
-    if (!text.startsWith(MAGIC) || !/^\d{4}$/.test(digits)) {
-      this.#fail('BAD_MAGIC', 'the file does not begin with REDIS and four digits');
-    }
-    const version = Number(digits);
-    if (version < VERSION_MIN || version > VERSION_MAX) {
-      this.#fail(
-        'UNSUPPORTED_VERSION',
-        `version ${version} is not supported, only ${VERSION_MIN} to ${VERSION_MAX}`,
-      );
-    }
-    this.#version = version;
-    return { kind: 'header', version };
+  #header(cursor: Cursor): RdbEvent {
+    this.#version = decodeHeader(cursor);
+    return { kind: 'header', version: this.#version };
   }
 
   #decode(cursor: Cursor): RdbEvent | null {
@@ -365,7 +335,7 @@ export class RdbReader {
       case Opcode.function2:
         return { kind: 'functionLibrary', code: cursor.readBytes() };
       case Opcode.moduleAux:
-        return this.#moduleAux(cursor);
+        return decodeModuleAux(cursor);
       default:
         return this.#entry(cursor, first);
     }
@@ -393,6 +363,11 @@ export class RdbReader {
     if (this.#visitor !== null && isCollection(type)) {
       this.#visitor.key(head);
       this.#beginCollection(type, this.#visitor);
+      return null;
+    }
+    if (type === Type.string && this.#visitor?.string !== undefined) {
+      cursor.readString();
+      this.#visitor.string(head, cursor.string, cursor.stringStart, cursor.stringEnd);
       return null;
     }
     const value = decodeValue(cursor, this.#decoder, type);
@@ -439,18 +414,6 @@ export class RdbReader {
       ranges.push({ start, end });
     }
     return { kind: 'slotImport', name, ranges };
-  }
-
-  #moduleAux(cursor: Cursor): RdbEvent {
-    const id = cursor.readUint64();
-    const whenOpcode = cursor.readLength();
-    if (whenOpcode !== WHEN_OPCODE)
-      cursor.fail('BAD_VALUE', 'data of a module do not say when they were stored');
-    const when = cursor.readLength();
-    const { at } = cursor;
-    skipModuleParts(cursor);
-    const bytes = cursor.bytes.subarray(at, cursor.at);
-    return { kind: 'moduleAux', id, ...moduleName(id), when, bytes };
   }
 
   #end(bytes: Uint8Array, at: number, end: number): RdbEvent {

@@ -56,6 +56,11 @@ export interface RdbCollectionVisitor {
 export interface RdbEntryVisitor extends RdbCollectionVisitor {
   /** The next collection belongs to this key. */
   key(head: RdbEntryHead): void;
+  /**
+   * Takes a key with the string `bytes[start, end)`. If the visitor has this method, there are no events for strings, which is faster.
+   * `head` is valid during the call only.
+   */
+  string?(head: RdbEntryHead, bytes: Uint8Array, start: number, end: number): void;
 }
 
 /** A key without its value. */

@@ -6,7 +6,7 @@
 //
 // `create` or `open` selects the set that all other methods read and change.
 
-import { type KeyProbe, parseInteger } from '@slotmesh/arena';
+import { type KeyProbe, parseInteger, writeBytes } from '@slotmesh/arena';
 import type { Blocks } from '../blocks.ts';
 import { type CollectionLimits, DEFAULT_COLLECTION_LIMITS } from '../limits.ts';
 import {
@@ -295,14 +295,14 @@ export class Sets {
     let length = LISTPACK_HEADER_BYTES;
     for (let i = 0; i < count; i++) {
       listpack.encodeInteger(intsetValue(cell.bytes, cell.start + BODY, i));
-      elements.set(listpack.encoded.subarray(0, listpack.encodedLength), length);
+      writeBytes(elements, length, listpack.encoded, 0, listpack.encodedLength);
       length += listpack.encodedLength;
     }
     elements[length++] = LISTPACK_END;
     writeListpackHeader(elements, 0, length, count);
     cell.resize(BODY + length);
     cell.bytes[cell.start] = isLarge ? Form.listpack | LARGE_ENCODING : Form.listpack;
-    cell.bytes.set(elements.subarray(0, length), cell.start + BODY);
+    writeBytes(cell.bytes, cell.start + BODY, elements, 0, length);
     this.#form = Form.listpack;
   }
 

@@ -17,9 +17,10 @@ export class DatasetCheck {
 
   constructor(databaseCount: number) {
     this.#databaseCount = databaseCount;
-    const collections: RdbEntryVisitor = {
+    const entries: RdbEntryVisitor = {
       takesPacked: true,
       key: (head) => this.#checkDatabase(head, 'collection'),
+      string: (head) => this.#checkDatabase(head, 'string'),
       begin: ignore,
       listpack: ignore,
       intset: ignore,
@@ -31,7 +32,7 @@ export class DatasetCheck {
       streamFacts: ignore,
       end: accept,
     };
-    this.#reader = new RdbReader({ limits: DATASET_LIMITS, collections });
+    this.#reader = new RdbReader({ limits: DATASET_LIMITS, collections: entries });
   }
 
   /** @throws RdbError or DatasetError, as the loader would */
@@ -40,10 +41,7 @@ export class DatasetCheck {
     reader.push(chunk);
     for (let event = reader.next(); event !== null; event = reader.next()) {
       if (event.kind === 'moduleAux') throw moduleRefusal(event.name);
-      if (event.kind !== 'entry') continue;
-      const { type } = event.value;
-      if (type !== 'string') throw keyRefusal('UNSUPPORTED_VALUE', event, type);
-      this.#checkDatabase(event, type);
+      if (event.kind === 'entry') throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type);
     }
   }
 

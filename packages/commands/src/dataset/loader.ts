@@ -3,9 +3,10 @@
 // Nothing is ever half loaded: the databases must be empty at the beginning, and whatever goes wrong empties them again.
 // Who wants to keep the old data until the new are complete loads into a fresh keyspace and changes over.
 
+import { writeBytes } from '@slotmesh/arena';
 import type { Collections } from '@slotmesh/collections';
 import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
-import { copyBytes, type Database, NO_EXPIRY, TYPE_NAMES, ValueKind } from '@slotmesh/keyspace';
+import { type Database, NO_EXPIRY, TYPE_NAMES, ValueKind } from '@slotmesh/keyspace';
 import {
   type RdbEntryHead,
   type RdbEntryVisitor,
@@ -41,30 +42,47 @@ export interface DatasetLoaderOptions {
   readonly limits?: Partial<RdbLimits>;
 }
 
-/** Collections arrive in parts, so their keys are copied. */
-class FileCollections extends CollectionLoader implements RdbEntryVisitor {
-  readonly #loaded: (head: RdbEntryHead, collection: CollectionLoader) => void;
-  #head!: RdbEntryHead;
+/** Room for a key at first. */
+const KEY_BYTES = 256;
 
-  constructor(
-    collections: Collections,
-    loaded: (head: RdbEntryHead, collection: CollectionLoader) => void,
-  ) {
+/** Stores the value `bytes[start, end)`. Returns false if it is left out. */
+type Store = (
+  head: RdbEntryHead,
+  kind: ValueKind,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+) => boolean;
+
+/** Takes the entries of a file. Collections arrive in parts, so their keys are copied. */
+class FileEntries extends CollectionLoader implements RdbEntryVisitor {
+  readonly #store: Store;
+  #head!: RdbEntryHead;
+  #keyBytes: Uint8Array = new Uint8Array(KEY_BYTES);
+
+  constructor(collections: Collections, store: Store) {
     super(collections);
-    this.#loaded = loaded;
+    this.#store = store;
+  }
+
+  string(head: RdbEntryHead, bytes: Uint8Array, start: number, end: number): void {
+    this.#store(head, ValueKind.string, bytes, start, end);
   }
 
   key(head: RdbEntryHead): void {
-    const keyBytes = copyBytes(head.keyBytes, head.keyStart, head.keyEnd);
     const { database, expireAtMs, idleS, frequency } = head;
-    const keyEnd = keyBytes.length;
+    const keyEnd = head.keyEnd - head.keyStart;
+    if (keyEnd > this.#keyBytes.length) this.#keyBytes = new Uint8Array(keyEnd);
+    const keyBytes = this.#keyBytes;
+    writeBytes(keyBytes, 0, head.keyBytes, head.keyStart, head.keyEnd);
     this.#head = { database, keyBytes, keyStart: 0, keyEnd, expireAtMs, idleS, frequency };
   }
 
   override end(): boolean {
-    const hasElements = super.end();
-    if (hasElements) this.#loaded(this.#head, this);
-    return hasElements;
+    if (!super.end()) return false;
+    const { bytes, start, end } = this.value;
+    if (!this.#store(this.#head, this.kind, bytes, start, end)) this.discard();
+    return true;
   }
 }
 
@@ -75,10 +93,12 @@ export class DatasetLoader {
   readonly #databases: readonly Database[];
   readonly #options: DatasetLoaderOptions;
   readonly #reader: RdbReader;
-  readonly #collections: FileCollections;
+  readonly #entries: FileEntries;
   readonly #functions: string[] = [];
   readonly #scripts: string[] = [];
   readonly #imports: NamedSlots[] = [];
+  /** The slot of the key that was loaded last. */
+  #latestSlot = 0;
   #loadedCount = 0;
   #expiredCount = 0;
   #failure: unknown = null;
@@ -98,12 +118,11 @@ export class DatasetLoader {
     }
     this.#databases = databases;
     this.#options = options;
-    this.#collections = new FileCollections(collections, (head, loader) => {
-      const { kind, value } = loader;
-      if (!this.#load(head, kind, value.bytes, value.start, value.end)) loader.discard();
-    });
+    this.#entries = new FileEntries(collections, (head, kind, bytes, start, end) =>
+      this.#load(head, kind, bytes, start, end),
+    );
     const limits = { ...DATASET_LIMITS, ...options.limits };
-    this.#reader = new RdbReader({ limits, collections: this.#collections });
+    this.#reader = new RdbReader({ limits, collections: this.#entries });
   }
 
   /** Keys that have been loaded. */
@@ -163,7 +182,7 @@ export class DatasetLoader {
   /** Gives up: the databases are emptied, whatever has been loaded. */
   abort(): void {
     this.#failure ??= new Error('loading was given up');
-    this.#collections.discard();
+    this.#entries.discard();
     for (const database of this.#databases) database.clear();
   }
 
@@ -180,14 +199,8 @@ export class DatasetLoader {
 
   #take(event: RdbEvent): void {
     switch (event.kind) {
-      case 'entry': {
-        const { value } = event;
-        if (value.type !== 'string') {
-          throw keyRefusal('UNSUPPORTED_VALUE', event, value.type);
-        }
-        this.#load(event, ValueKind.string, value.bytes, value.start, value.end);
-        return;
-      }
+      case 'entry':
+        throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type);
       case 'aux':
         this.#takeAux(latin1(event.name), latin1(event.value));
         return;
@@ -244,11 +257,14 @@ export class DatasetLoader {
     const slot = bySlot ? keySlotOfRange(keyBytes, keyStart, keyEnd) : 0;
     // The size of a database leaves out hidden slots.
     const count = database.countInSlot(slot);
+    // Most servers write slot after slot, and slots have similar sizes.
+    if (count === 0) database.presizeSlot?.(slot, database.countInSlot(this.#latestSlot));
+    this.#latestSlot = slot;
     if (kind === ValueKind.string) {
       database.setValue(slot, keyBytes, keyStart, keyEnd, bytes, start, end, expireAtMs);
     } else {
       database.setCollection(slot, keyBytes, keyStart, keyEnd, kind, bytes, start, end, expireAtMs);
-      this.#collections.release();
+      this.#entries.release();
     }
     if (database.countInSlot(slot) === count) {
       throw keyRefusal('DUPLICATE_KEY', head, type);

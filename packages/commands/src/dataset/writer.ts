@@ -15,7 +15,7 @@ import {
   type SnapshotEntry,
   ValueKind,
 } from '@slotmesh/keyspace';
-import { type RdbEncoder, RdbWriter } from '@slotmesh/rdb';
+import { RdbWriter } from '@slotmesh/rdb';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { CollectionWriter, packedTypeOf } from './collections/collection-writer.ts';
 import { isLargeCollection, SLICE_ELEMENTS } from './collections/slices.ts';
@@ -247,15 +247,21 @@ export class DatasetWriter {
   #writeCollection(entry: SnapshotEntry): void {
     const { kind, valueBytes, valueStart, valueEnd } = entry;
     const { keyBytes, keyStart, keyEnd, expireAtMs } = entry;
-    const begin = (type: number): RdbEncoder =>
-      this.#writer.begin(type, keyBytes, keyStart, keyEnd, expireAtMs);
     const packedType = packedTypeOf(kind, valueBytes, valueStart);
-    if (packedType >= 0) {
-      begin(packedType).string(valueBytes, valueStart + 1, valueEnd);
+    if (packedType < 0) {
+      this.#writeElements(entry);
       return;
     }
-    this.#cell.show(valueBytes, valueStart, valueEnd);
-    this.#collectionWriter.write(kind, this.#cell, begin);
+    const encoder = this.#writer.begin(packedType, keyBytes, keyStart, keyEnd, expireAtMs);
+    encoder.string(valueBytes, valueStart + 1, valueEnd);
+  }
+
+  #writeElements(entry: SnapshotEntry): void {
+    const { keyBytes, keyStart, keyEnd, expireAtMs } = entry;
+    this.#cell.show(entry.valueBytes, entry.valueStart, entry.valueEnd);
+    this.#collectionWriter.write(entry.kind, this.#cell, (type) =>
+      this.#writer.begin(type, keyBytes, keyStart, keyEnd, expireAtMs),
+    );
   }
 
   /** Keeps a large collection for later. */

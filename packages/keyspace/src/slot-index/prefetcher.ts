@@ -77,18 +77,16 @@ export class Prefetcher {
     this.seen = seen;
   }
 
-  /** Prefetches the entries of the cells in `cells[from, end)`. */
+  /** Prefetches the entries of the cells in `cells[from, end)`: their first, middle and last word, which are in up to three cache lines. */
   fetchEntries(cells: Int32Array, from: number, end: number): void {
-    const { words } = this.#arena;
+    const arena = this.#arena;
     let seen = 0;
     for (let at = from + 1; at < end; at += 2) {
       const ref = cells[at];
-      seen ^= words[ref >>> UNIT_BITS][(ref & UNIT_MASK) * UNIT_WORDS];
-    }
-    for (let at = from + 1; at < end; at += 2) {
-      const ref = cells[at];
-      const next = (ref & UNIT_MASK) * UNIT_WORDS + LINE_WORDS;
-      seen ^= words[ref >>> UNIT_BITS][next & (SEGMENT_WORDS - 1)];
+      const words = arena.words[ref >>> UNIT_BITS];
+      const first = (ref & UNIT_MASK) * UNIT_WORDS;
+      const span = Math.min(arena.unitsAt(ref) * UNIT_WORDS - 1, 2 * LINE_WORDS);
+      seen ^= words[first] ^ words[first + (span >> 1)] ^ words[first + span];
     }
     this.seen = seen;
   }

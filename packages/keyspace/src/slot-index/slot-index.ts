@@ -61,6 +61,9 @@ export class SlotIndex {
   /** The directory that was used last. */
   #latest: Directory | null = null;
   #latestSlot = NO_SLOT;
+  /** See {@link presize}. */
+  #presizedSlot = NO_SLOT;
+  #presizedCount = 0;
   readonly #view: PageView;
   readonly #target: PageView;
 
@@ -159,6 +162,20 @@ export class SlotIndex {
     this.hash = hash;
     this.page = this.#view.ref;
     this.cell = this.#view.insertedCell;
+  }
+
+  /**
+   * The first page of an empty slot will have room for `count` entries, so that it need not grow step by step. The page of the slot that
+   * was presized before shrinks if it has too much room.
+   */
+  presize(slot: number, count: number): void {
+    const page = this.#presizedSlot === NO_SLOT ? 0 : this.#roots[this.#presizedSlot];
+    this.#presizedSlot = slot;
+    this.#presizedCount = count;
+    if (page === 0 || page === DIRECTORY) return;
+    const view = this.#view;
+    view.open(page);
+    if (view.count * 5 < view.cells * 3 && view.cells > 8) this.#resize(unitsFor(view.count));
   }
 
   /** Removes the located entry. */
@@ -270,7 +287,9 @@ export class SlotIndex {
   #createPage(slot: number, hash: number): void {
     const depth = this.#roots[slot] === DIRECTORY ? this.#directories.get(slot)!.depth : 0;
     const prefix = depth === 0 ? 0 : hash & (-1 << (32 - depth));
-    this.#view.create(slot, depth, prefix, this.newestSnapshot, unitsFor(1));
+    const units = unitsFor(slot === this.#presizedSlot ? this.#presizedCount : 1);
+    this.#presizedCount = 1;
+    this.#view.create(slot, depth, prefix, this.newestSnapshot, units);
     this.#link(this.#view.ref);
   }
 

@@ -1,6 +1,7 @@
 // Values of modules, in their second version. Each part has a type, so the end of a value can be found without the
 // module.
 
+import type { RdbModuleAux } from '../events.ts';
 import { ModulePart } from '../format.ts';
 import type { RdbModule } from '../value.ts';
 import type { Cursor } from './cursor.ts';
@@ -54,4 +55,20 @@ export function moduleName(id: bigint): { name: string; encodingVersion: number 
     name = NAME_CHARACTERS[Number(bits & 63n)] + name;
   }
   return { name, encodingVersion: Number(id & ((1n << VERSION_BITS) - 1n)) };
+}
+
+/** The opcode before the number that says when a module's data were stored. It means an unsigned integer. */
+const WHEN_OPCODE = 2;
+
+/** Decodes data that a module stores beside the keys. */
+export function decodeModuleAux(cursor: Cursor): RdbModuleAux {
+  const id = cursor.readUint64();
+  const whenOpcode = cursor.readLength();
+  if (whenOpcode !== WHEN_OPCODE)
+    cursor.fail('BAD_VALUE', 'data of a module do not say when they were stored');
+  const when = cursor.readLength();
+  const { at } = cursor;
+  skipModuleParts(cursor);
+  const bytes = cursor.bytes.subarray(at, cursor.at);
+  return { kind: 'moduleAux', id, ...moduleName(id), when, bytes };
 }

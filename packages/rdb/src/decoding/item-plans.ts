@@ -93,25 +93,30 @@ export interface PartPlans {
 }
 
 /** By type. Undefined for values that are read as a whole. */
-export const PART_PLANS: readonly (PartPlans | undefined)[] = (() => {
-  const plans: (PartPlans | undefined)[] = [];
-  for (const [type, plan] of VALUES) {
-    const at = plan.findIndex((step) => typeof step !== 'number');
-    const repeat = plan[at];
-    if (typeof repeat !== 'object') continue;
-    const head = [STRING, ...plan.slice(0, at), LENGTH];
-    plans[type] = { head, part: repeat.each, tail: plan.slice(at + 1) };
-  }
-  return plans;
-})();
+export const PART_PLANS: readonly (PartPlans | undefined)[] = byType(
+  VALUES.map(([type, plan]) => [type, partsOf(plan)]),
+);
+
+function partsOf(plan: Plan): PartPlans | undefined {
+  const at = plan.findIndex((step) => typeof step !== 'number');
+  const repeat = plan[at];
+  if (typeof repeat !== 'object') return undefined;
+  const head = [STRING, ...plan.slice(0, at), LENGTH];
+  return { head, part: repeat.each, tail: plan.slice(at + 1) };
+}
 
 /** The plan of an item by its first byte. Undefined for unknown bytes. */
-export const ITEM_PLANS: readonly (Plan | undefined)[] = (() => {
-  const plans: (Plan | undefined)[] = new Array(512).fill(undefined);
-  for (const [type, plan] of VALUES) plans[type] = [STRING, ...plan];
-  for (const [opcode, plan] of OPCODES) plans[opcode] = plan;
-  return plans;
-})();
+export const ITEM_PLANS: readonly (Plan | undefined)[] = byType([
+  ...VALUES.map(([type, plan]) => [type, [STRING, ...plan]] as const),
+  ...OPCODES,
+]);
+
+/** A table by type or opcode. A look-up in a Map would take as long as the rest of a short entry. */
+export function byType<T>(rows: readonly (readonly [number, T])[]): readonly (T | undefined)[] {
+  const table = new Array<T | undefined>(512).fill(undefined);
+  for (const [type, value] of rows) table[type] = value;
+  return table;
+}
 
 const TEMPLATE_HASH = 'a hash with a template of Redis 8.10 is not supported';
 

@@ -29,11 +29,12 @@ export class ItemScanner {
   /** Offset in the whole input of the first byte of the buffer. */
   base = 0;
   readonly #limits: RdbLimits;
-  /** A stack with one level per nested repetition: the plan, the step in it, and how many repetitions are left. */
-  readonly #plans: Plan[] = [];
-  readonly #indexes: number[] = [];
-  readonly #left: number[] = [];
-  #depth = 0;
+  /** The current plan, the step in it, and how many repetitions of it are left. */
+  #plan: Plan = [];
+  #index = 0;
+  #left = 0;
+  /** The same for the plans around it. */
+  readonly #outer: { readonly plan: Plan; readonly index: number; readonly left: number }[] = [];
   #elements = 0;
   /** The result of `#length`. If it is negative, the encoding of a string. */
   #value = 0;
@@ -47,10 +48,9 @@ export class ItemScanner {
     this.begin = begin;
     this.at = begin + known;
     this.#elements = 0;
-    this.#depth = 0;
-    this.#plans[0] = plan;
-    this.#indexes[0] = 0;
-    this.#left[0] = 1;
+    this.#plan = plan;
+    this.#index = 0;
+    this.#left = 1;
   }
 
   /** Adjusts all positions after the input's bytes have moved. */
@@ -64,20 +64,19 @@ export class ItemScanner {
   run(bytes: Uint8Array, end: number): boolean {
     for (;;) {
       if (this.at > end) return false;
-      const depth = this.#depth;
-      const plan = this.#plans[depth];
-      const index = this.#indexes[depth];
+      const plan = this.#plan;
+      const index = this.#index;
       if (index === plan.length) {
-        if (--this.#left[depth] > 0) this.#indexes[depth] = 0;
-        else if (depth === 0) return true;
-        else this.#depth--;
+        if (--this.#left > 0) this.#index = 0;
+        else if (this.#outer.length === 0) return true;
+        else this.#leave();
         continue;
       }
       const step = plan[index];
       if (typeof step === 'number') {
         if (step > 0) this.at += step;
         else if (!this.#step(step, bytes, end)) return false;
-        if (step !== Step.moduleParts) this.#indexes[depth] = index + 1;
+        if (step !== Step.moduleParts) this.#index = index + 1;
         if (this.at - this.begin > this.#limits.valueBytesMax) {
           this.#fail('TOO_LARGE', `an item is longer than ${this.#limits.valueBytesMax} bytes`);
         }
@@ -87,7 +86,7 @@ export class ItemScanner {
       if (next === CUT) return false;
       const count = this.#count();
       this.at = next;
-      this.#indexes[depth] = index + 1;
+      this.#index = index + 1;
       if (count > 0) this.#enter(step.each, count);
     }
   }
@@ -157,7 +156,7 @@ export class ItemScanner {
     }
     this.at = next;
     if (opcode === ModulePart.end) {
-      this.#indexes[this.#depth]++;
+      this.#index++;
       return true;
     }
     if (++this.#elements > this.#limits.elementsMax) this.#tooMany();
@@ -166,10 +165,17 @@ export class ItemScanner {
   }
 
   #enter(plan: Plan, times: number): void {
-    const depth = ++this.#depth;
-    this.#plans[depth] = plan;
-    this.#indexes[depth] = 0;
-    this.#left[depth] = times;
+    this.#outer.push({ plan: this.#plan, index: this.#index, left: this.#left });
+    this.#plan = plan;
+    this.#index = 0;
+    this.#left = times;
+  }
+
+  #leave(): void {
+    const { plan, index, left } = this.#outer.pop()!;
+    this.#plan = plan;
+    this.#index = index;
+    this.#left = left;
   }
 
   #count(): number {

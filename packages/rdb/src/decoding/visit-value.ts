@@ -21,7 +21,7 @@ import { readZipmap } from '../packed/zipmap.ts';
 import type { RdbCollectionType, RdbCollectionVisitor, RdbRange } from '../visitor.ts';
 import type { Cursor } from './cursor.ts';
 import { StreamDecoder } from './decode-stream.ts';
-import type { StreamVersion } from './item-plans.ts';
+import { byType, type StreamVersion } from './item-plans.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 const LISTPACK_HEADER_BYTES = 6;
@@ -44,34 +44,33 @@ class Range implements RdbRange {
 }
 
 /** What a type of values is, and whether it is one packed string. */
-const COLLECTIONS: ReadonlyMap<number, readonly [type: RdbCollectionType, isPacked: boolean]> =
-  new Map([
-    [Type.list, ['list', false]],
-    [Type.listZiplist, ['list', true]],
-    [Type.listQuicklist, ['list', false]],
-    [Type.listQuicklist2, ['list', false]],
-    [Type.set, ['set', false]],
-    [Type.setIntset, ['set', true]],
-    [Type.setListpack, ['set', true]],
-    [Type.zset, ['zset', false]],
-    [Type.zset2, ['zset', false]],
-    [Type.zsetZiplist, ['zset', true]],
-    [Type.zsetListpack, ['zset', true]],
-    [Type.hash, ['hash', false]],
-    [Type.hashZipmap, ['hash', true]],
-    [Type.hashZiplist, ['hash', true]],
-    [Type.hashListpack, ['hash', true]],
-    [Type.hashListpackEx, ['hash', true]],
-    [Type.hashMetadata, ['hash', false]],
-    [Type.valkeyHash, ['hash', false]],
-    [Type.streamListpacks, ['stream', false]],
-    [Type.streamListpacks2, ['stream', false]],
-    [Type.streamListpacks3, ['stream', false]],
-    [Type.streamListpacks4, ['stream', false]],
-    [Type.streamListpacks5, ['stream', false]],
-  ]);
+const COLLECTIONS = byType<readonly [type: RdbCollectionType, isPacked: boolean]>([
+  [Type.list, ['list', false]],
+  [Type.listZiplist, ['list', true]],
+  [Type.listQuicklist, ['list', false]],
+  [Type.listQuicklist2, ['list', false]],
+  [Type.set, ['set', false]],
+  [Type.setIntset, ['set', true]],
+  [Type.setListpack, ['set', true]],
+  [Type.zset, ['zset', false]],
+  [Type.zset2, ['zset', false]],
+  [Type.zsetZiplist, ['zset', true]],
+  [Type.zsetListpack, ['zset', true]],
+  [Type.hash, ['hash', false]],
+  [Type.hashZipmap, ['hash', true]],
+  [Type.hashZiplist, ['hash', true]],
+  [Type.hashListpack, ['hash', true]],
+  [Type.hashListpackEx, ['hash', true]],
+  [Type.hashMetadata, ['hash', false]],
+  [Type.valkeyHash, ['hash', false]],
+  [Type.streamListpacks, ['stream', false]],
+  [Type.streamListpacks2, ['stream', false]],
+  [Type.streamListpacks3, ['stream', false]],
+  [Type.streamListpacks4, ['stream', false]],
+  [Type.streamListpacks5, ['stream', false]],
+]);
 
-const STREAM_VERSIONS: ReadonlyMap<number, StreamVersion> = new Map([
+const STREAM_VERSIONS = byType<StreamVersion>([
   [Type.streamListpacks, 1],
   [Type.streamListpacks2, 2],
   [Type.streamListpacks3, 3],
@@ -80,7 +79,7 @@ const STREAM_VERSIONS: ReadonlyMap<number, StreamVersion> = new Map([
 ]);
 
 export function isCollection(type: number): boolean {
-  return COLLECTIONS.has(type);
+  return COLLECTIONS[type] !== undefined;
 }
 
 /** Decodes one collection at a time from the cursor. */
@@ -111,7 +110,7 @@ export class CollectionDecoder {
   /** Reads what comes before the parts, and returns their number. */
   begin(type: number, visitor: RdbCollectionVisitor): number {
     const cursor = this.#cursor;
-    const [collection, isPacked] = COLLECTIONS.get(type)!;
+    const [collection, isPacked] = COLLECTIONS[type]!;
     this.#type = type;
     this.#visitor = visitor;
     // The other expiries of a packed hash are not stored as differences.
@@ -125,7 +124,7 @@ export class CollectionDecoder {
 
   /** Reads what comes behind the parts. Returns false if the collection has no elements. */
   end(): boolean {
-    const version = STREAM_VERSIONS.get(this.#type);
+    const version = STREAM_VERSIONS[this.#type];
     if (version !== undefined) this.#stream.end(version);
     return this.#visitor.end();
   }
@@ -310,7 +309,7 @@ export class CollectionDecoder {
   /** Hands unpacked elements to the visitor. */
   #elements(elements: readonly Uint8Array[]): void {
     const type = this.#type;
-    const [collection] = COLLECTIONS.get(type)!;
+    const [collection] = COLLECTIONS[type]!;
     if (collection === 'list' || collection === 'set') {
       for (const element of elements) this.#element(this.#first.whole(element));
       return;

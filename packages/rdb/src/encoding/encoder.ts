@@ -17,14 +17,13 @@ const COMPRESSED_FROM = 20;
 const COMPRESSION_WINS = 4;
 /** The longest form of a length. */
 const LENGTH_BYTES_MAX = 9;
-/** Up to this many bytes a loop copies faster than a call does. */
-const LOOPED_BYTES_MAX = 64;
+/** Up to this many bytes a loop copies faster than a call does, above all from shared memory. */
+const LOOPED_BYTES_MAX = 160;
 const UINT32_MAX = 0xffff_ffff;
 const INT64_RANGE = 2 ** 63;
 const INT64_MAX = 2n ** 63n - 1n;
 
-/** For all encoders. Created on first use: its table is larger than most payloads. */
-let compressor: LzfCompressor | null = null;
+const compressor = new LzfCompressor();
 
 /** Writes the parts of values: strings, lengths and numbers in the forms of the format. */
 export class RdbEncoder {
@@ -162,7 +161,6 @@ export class RdbEncoder {
   /** Writes a compressed string. Reserves space for the longest lengths, and moves the result up if they are shorter. */
   #compressed(from: Uint8Array, start: number, end: number): boolean {
     if (!this.#compression) return false;
-    compressor ??= new LzfCompressor();
     const { bytes, at } = this;
     const length = end - start;
     const header = 1 + 2 * lengthSize(length);
@@ -185,15 +183,22 @@ export class RdbEncoder {
 
   /** The buffer must have enough room. */
   #copy(from: Uint8Array, start: number, end: number): void {
-    const { bytes } = this;
-    let { at } = this;
+    const { bytes, at } = this;
+    this.at = at + end - start;
     if (end - start > LOOPED_BYTES_MAX) {
       bytes.set(from.subarray(start, end), at);
-      this.at = at + end - start;
       return;
     }
-    for (let i = start; i < end; i++) bytes[at++] = from[i];
-    this.at = at;
+    // V8 checks both arrays in each round, so a round takes four bytes.
+    let i = start;
+    const distance = at - start;
+    for (; i + 4 <= end; i += 4) {
+      bytes[i + distance] = from[i];
+      bytes[i + distance + 1] = from[i + 1];
+      bytes[i + distance + 2] = from[i + 2];
+      bytes[i + distance + 3] = from[i + 3];
+    }
+    for (; i < end; i++) bytes[i + distance] = from[i];
   }
 }
 

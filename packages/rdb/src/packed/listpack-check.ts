@@ -110,7 +110,8 @@ export class ListpackCheck {
     let size = 16;
     while (size < 2 * names) size *= 2;
     const table = this.#table;
-    table.fill(0, 0, size);
+    // Most tables are small, and `fill` is a slow call.
+    for (let i = 0; i < size; i++) table[i] = 0;
     let at = start + HEADER_BYTES;
     for (let i = 0; i < names; i++) {
       const end = at + elementSize(bytes, at);

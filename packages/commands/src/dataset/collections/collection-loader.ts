@@ -1,6 +1,7 @@
 // Builds collections from an RDB file or from a payload of DUMP, outside of the keyspace. What is packed as this server stores it is copied as it
 // is; everything else is added element by element.
 
+import { writeBytes } from '@slotmesh/arena';
 import {
   BufferCell,
   type Collections,
@@ -256,7 +257,7 @@ function copyPacked(
   start: number,
   end: number,
 ): void {
-  cell.resize(1 + end - start);
-  cell.bytes[cell.start] = form;
-  cell.bytes.set(bytes.subarray(start, end), cell.start + 1);
+  cell.reset(1 + end - start);
+  cell.bytes[0] = form;
+  writeBytes(cell.bytes, 1, bytes, start, end);
 }
