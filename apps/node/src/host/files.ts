@@ -1,9 +1,8 @@
 // The host's file system. Every operation that waits for the disk takes a callback.
 
-import { closeSync, fstatSync, openSync, read, readFileSync, statSync, write } from 'node:fs';
+import { closeSync, openSync, readFileSync, statSync, write } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import {
   errorCode,
@@ -23,13 +22,12 @@ import type {
   HostFiles,
   HostFolders,
   ReplaceOptions,
-  TakePiece,
   TemporaryFile,
 } from '@slotmesh/server';
 import { queued, queuedFileSystem } from './disk-queue.ts';
+import { NodeFileReader } from './file-reader.ts';
 import { NodeFolders } from './folders.ts';
-
-const READ_BYTES = 256 * 1024;
+import { batchesOf } from './write-batches.ts';
 
 const writeSome = promisify(write);
 
@@ -57,10 +55,14 @@ export class NodeFiles implements HostFiles {
     options: ReplaceOptions = {},
   ): void {
     const { isUrgent = false, ...rest } = options;
-    const written = replaceFile(path, content instanceof Uint8Array ? content : piecesOf(content), {
-      fileSystem: isUrgent ? smallFileSystem : queuedFileSystem,
-      ...rest,
-    });
+    const written = replaceFile(
+      path,
+      content instanceof Uint8Array ? content : batchesOf(content),
+      {
+        fileSystem: isUrgent ? smallFileSystem : queuedFileSystem,
+        ...rest,
+      },
+    );
     written.then(() => done(null), done);
   }
 
@@ -90,51 +92,6 @@ function unlessMissing<T>(step: 'open' | 'read', path: string, act: () => T): T 
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return null;
     throw new FileError(step, path, error);
-  }
-}
-
-/** One piece per turn, so that clients are served in between. */
-async function* piecesOf(source: ByteSource): AsyncGenerator<Uint8Array, void> {
-  try {
-    for (;;) {
-      await (source.pauseMs ? delay(source.pauseMs) : nextTurn());
-      const piece = source.next();
-      if (piece === null) return;
-      if (piece.length > 0) yield piece;
-    }
-  } finally {
-    source.close();
-  }
-}
-
-class NodeFileReader implements FileReader {
-  readonly sizeBytes: number;
-  readonly #path: string;
-  readonly #descriptor: number;
-  #isReading = false;
-  #isClosed = false;
-
-  constructor(path: string) {
-    this.#path = path;
-    this.#descriptor = openSync(path, 'r');
-    this.sizeBytes = fstatSync(this.#descriptor).size;
-  }
-
-  next(take: TakePiece): void {
-    this.#isReading = true;
-    const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
-    read(this.#descriptor, buffer, 0, READ_BYTES, null, (error, count) => {
-      this.#isReading = false;
-      if (this.#isClosed) closeSync(this.#descriptor);
-      else if (error !== null) take(null, new FileError('read', this.#path, error));
-      else take(count === 0 ? null : buffer.subarray(0, count), null);
-    });
-  }
-
-  close(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    if (!this.#isReading) closeSync(this.#descriptor);
   }
 }
 
