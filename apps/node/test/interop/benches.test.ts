@@ -16,6 +16,7 @@ import { run as latency } from '../../bench/latency.bench.ts';
 import { run as memory } from '../../bench/memory.bench.ts';
 import { run as migration } from '../../bench/migration.bench.ts';
 import { run as pause } from '../../bench/pause.bench.ts';
+import { run as scaling } from '../../bench/scaling.bench.ts';
 import { run as streams } from '../../bench/streams.bench.ts';
 import { REPLICATED } from '../../bench/support/replicated.ts';
 import { run as throughput } from '../../bench/throughput.bench.ts';
@@ -57,6 +58,11 @@ describeWithNewerServers('the headline benchmark', () => {
 describeWithRedis('the benches of the node', () => {
   it('io-threads prints the CPU time of the main thread and of all', async () => {
     expect((await output(ioThreads)).match(/^(us of|GETs per).*x$/gm)).toHaveLength(3);
+  });
+
+  it('scaling prints a row per cost', async () => {
+    const lines = await output((options) => scaling({ ...options, only: ['keys', 'clients'] }));
+    expect(lines.match(/^(keys|clients): .*x$/gm)).toHaveLength(7);
   });
 
   it('streams prints a row per command, and the memory', async () => {

@@ -1,0 +1,158 @@
+// Time and memory per item with the usual numbers of keys, clients and nodes, and with ten times as many. Each size gets new processes.
+// Time is CPU time of all threads. `--only=keys,clients,nodes` chooses among the three parts.
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { formCluster } from '../src/forming/form-cluster.ts';
+import { Fleet } from '../test/interop/support/fleet.ts';
+import { RespConnection } from '../test/interop/support/resp-connection.ts';
+import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
+import { benchmark, cpuMicroseconds, fill, residentBytes, withServers } from './support/pair.ts';
+
+const FACTOR = 10;
+const VALUE_BYTES = 64;
+const GET = ['GET', 'key:__rand_int__'];
+const GET_ROUNDS = 5;
+/** The default of redis-server and of ours. */
+const NODE_TIMEOUT_MS = 15_000;
+const BUS_PORT_OFFSET = 10_000;
+/** After a cluster is formed: until its nodes have released what that took. */
+const SETTLE_MS = 10_000;
+/** Two rounds of PINGs to every node. */
+const IDLE_MS = NODE_TIMEOUT_MS;
+
+/** Results by the names of their rows. */
+type Costs = Record<string, number>;
+
+interface Part {
+  readonly items: string;
+  readonly usual: number;
+  readonly quick: number;
+  readonly measure: (count: number, quick: boolean) => Promise<Costs>;
+}
+
+const PARTS: readonly Part[] = [
+  { items: 'keys', usual: 1_000_000, quick: 1000, measure: costsOfKeys },
+  { items: 'clients', usual: 50, quick: 2, measure: costsOfClients },
+  { items: 'nodes', usual: 6, quick: 1, measure: costsOfNodes },
+];
+
+export async function run(options: {
+  readonly quick: boolean;
+  readonly only?: readonly string[];
+}): Promise<void> {
+  const { quick, only = [] } = options;
+  const rows: TableRow[] = [];
+  for (const part of PARTS.filter(({ items }) => only.length === 0 || only.includes(items))) {
+    const count = quick ? part.quick : part.usual;
+    const few = await part.measure(count, quick);
+    const many = await part.measure(FACTOR * count, quick);
+    for (const what of Object.keys(few)) {
+      rows.push({
+        items: `${part.items}: ${count}, ${FACTOR * count}`,
+        what,
+        usual: few[what].toFixed(2),
+        'ten times': many[what].toFixed(2),
+        growth: `${(many[what] / few[what]).toFixed(2)}x`,
+      });
+    }
+  }
+  table(rows);
+}
+
+async function costsOfKeys(keys: number, quick: boolean): Promise<Costs> {
+  const costs: Costs = {};
+  await withServers([slotmeshNode], async ([server]) => {
+    // The first commands would pay for the compiler.
+    await fill(server.port, quick ? 100 : 100_000, { valueBytes: VALUE_BYTES });
+    await server.call('FLUSHALL');
+    await server.call('MEMORY', 'PURGE');
+    const emptyBytes = residentBytes(server.pid);
+    const fillUs = await cpuUsOf([server], () =>
+      fill(server.port, keys, { valueBytes: VALUE_BYTES }),
+    );
+    costs['us per SET of a new key'] = fillUs / keys;
+    costs['resident bytes per key'] = (residentBytes(server.pid) - emptyBytes) / keys;
+    const load = { requests: quick ? 1000 : 1_000_000, connections: 50, pipeline: 16, keys };
+    costs['us per GET, pipeline 16'] = await cpuUsPerGet(server, load);
+    costs['us per key of SAVE'] = (await cpuUsOf([server], () => server.call('SAVE'))) / keys;
+    await server.kill();
+    await server.start();
+    costs['us per key of a start'] = cpuMicroseconds(server.pid) / keys;
+  });
+  return costs;
+}
+
+async function costsOfClients(connections: number, quick: boolean): Promise<Costs> {
+  const costs: Costs = {};
+  await withServers([slotmeshNode], async ([server]) => {
+    const keys = quick ? 100 : 100_000;
+    await fill(server.port, keys, { valueBytes: VALUE_BYTES });
+    const load = { requests: quick ? 100 : 100_000, connections, pipeline: 1, keys };
+    costs['us per GET, no pipeline'] = await cpuUsPerGet(server, load);
+    const before = await heapBytes(server);
+    const clients = await Promise.all(
+      Array.from({ length: connections }, () => RespConnection.open(server.port)),
+    );
+    await Promise.all(clients.map((client) => client.call('GET', 'key')));
+    costs['bytes of heap per connection'] = ((await heapBytes(server)) - before) / connections;
+    for (const client of clients) client.close();
+  });
+  return costs;
+}
+
+async function costsOfNodes(count: number, quick: boolean): Promise<Costs> {
+  const fleet = new Fleet();
+  const { servers } = fleet;
+  try {
+    while (servers.length < count) {
+      await fleet.start([slotmeshNode], ['--cluster-node-timeout', String(NODE_TIMEOUT_MS)]);
+    }
+    await formCluster(
+      servers.map(({ port }) => ({ host: '127.0.0.1', port, busPort: port + BUS_PORT_OFFSET })),
+      { replicas: quick ? 0 : 1, timeoutMs: 120_000 },
+    );
+    await delay(quick ? 0 : SETTLE_MS);
+    const idleMs = quick ? 100 : IDLE_MS;
+    const idleUs = await cpuUsOf(servers, () => delay(idleMs));
+    return {
+      'ms per second and idle node': idleUs / idleMs / count,
+      'resident MB per node': sum(servers, residentBytes) / 2 ** 20 / count,
+    };
+  } finally {
+    await fleet.dispose();
+  }
+}
+
+function sum(servers: readonly ServerProcess[], of: (pid: number) => number): number {
+  return servers.reduce((total, { pid }) => total + of(pid), 0);
+}
+
+async function cpuUsOf(
+  servers: readonly ServerProcess[],
+  work: () => Promise<unknown>,
+): Promise<number> {
+  const before = sum(servers, cpuMicroseconds);
+  await work();
+  return sum(servers, cpuMicroseconds) - before;
+}
+
+async function cpuUsPerGet(
+  server: ServerProcess,
+  load: Omit<Parameters<typeof benchmark>[1], 'words'>,
+): Promise<number> {
+  const samples: number[] = [];
+  while (samples.length < GET_ROUNDS) {
+    const us = await cpuUsOf([server], () => benchmark(server, { ...load, words: GET }));
+    samples.push(us / load.requests);
+  }
+  return median(samples);
+}
+
+/** Objects and buffers after a garbage collection. Resident memory varies by more than fifty connections take. */
+async function heapBytes(server: ServerProcess): Promise<number> {
+  await server.call('MEMORY', 'PURGE');
+  const report = await server.text('MEMORY', 'MALLOC-STATS');
+  const sizes = [...report.matchAll(/(?:used|outside of them:) (\d+)/g)];
+  return sizes.reduce((total, [, bytes]) => total + Number(bytes), 0);
+}
