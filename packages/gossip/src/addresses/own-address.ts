@@ -1,7 +1,7 @@
 // The address and the names that this node announces: from the configuration, or else learned from
 // links.
 
-import { NO_LABELS, type NodeAddress } from '@slotmesh/topology';
+import { NO_LABELS, type NodeAddress, StatusBit } from '@slotmesh/topology';
 import type { GossipContext } from '../context.ts';
 import type { GossipOptions } from '../contract.ts';
 import { sameLabels } from '../messages/extensions.ts';
@@ -25,6 +25,7 @@ export class Announcer {
     this.#applied = options;
     const { announce } = options;
     const { self } = topology;
+    topology.setStatus(self, StatusBit.noFailover, options.replicaNoFailover);
     const own = topology.addressOf(self);
     const listening = this.#listening;
     // `cluster-announce-ip` was removed. The host is learned again from the next link that a member

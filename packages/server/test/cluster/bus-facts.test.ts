@@ -51,3 +51,17 @@ it('logs nodes with their names or addresses, and why the cluster is down', () =
     /slot is not served[^\n]*\n.*NODE.*possibly failing\n.*minority partition\.$/ms,
   );
 });
+
+it('shows cluster-replica-no-failover in the line of the node, also its own', () => {
+  const machines = new Machines(['', ''], 2);
+  const flagged = () =>
+    [0, 1].map((i) => String(machines.call(i, 'CLUSTER NODES')).match(/nofailover/g)?.length ?? 0);
+  for (const [value, count] of [
+    ['yes', 1],
+    ['no', 0],
+  ]) {
+    machines.call(0, `CONFIG SET cluster-replica-no-failover ${value}`);
+    machines.time.advance(NODE_TIMEOUT_MS);
+    expect(flagged()).toEqual([count, count]);
+  }
+});
