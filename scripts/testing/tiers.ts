@@ -35,7 +35,7 @@ const LONG = [
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
   'apps/node/test/interop/{crash,mixed-failover,mixed-rules,resharding,tls-mixed}.test.ts',
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
-  'apps/proxy/test/{clients,failover}.test.ts',
+  'apps/proxy/test/{clients,failover,io-threads}.test.ts',
   'apps/proxy/test/applications/{applications,failover}.test.ts',
 ];
 

@@ -216,7 +216,7 @@ export class Node {
     const backlog = config.number('tcp-backlog');
     try {
       this.#unixListener = await listenUnix({ path, mode, backlog }, (connection) => {
-        this.#host.network.threads.noteOwnClient();
+        this.#host.network.threads.countOwnClient(connection);
         return this.#server.acceptUnix(connection);
       });
     } catch (error) {

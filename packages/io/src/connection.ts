@@ -193,6 +193,11 @@ export class Connection {
     return (this.#direct?.waitingBytes ?? 0) + this.#socket.writableLength;
   }
 
+  /** Calls `listener` after {@link ConnectionHandler.onClosed}. */
+  whenClosed(listener: () => void): void {
+    this.#socket.once('close', listener);
+  }
+
   /** TCP keepalive after this much idle time, kept between one second and nine hours; 0 = off. */
   setKeepAlive(idleMs: number): void {
     const possibleMs = Math.min(Math.max(idleMs, KEEP_ALIVE_MS_MIN), KEEP_ALIVE_MS_MAX);
@@ -262,7 +267,7 @@ export class Connection {
         sinceMs = nowMs;
       } else if (nowMs - sinceMs >= (current === 0 ? LINGER_MS : UNREAD_MS)) this.#socket.destroy();
     }, ENDING_CHECK_MS);
-    this.#socket.once('close', () => clearInterval(timer));
+    this.whenClosed(() => clearInterval(timer));
   }
 
   /** Closes the connection now. Output that was not sent is lost. */

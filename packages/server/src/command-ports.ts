@@ -1,7 +1,7 @@
 // What commands ask of the server: its clock, configuration, statistics, and its other parts.
 
 import type { AclFilePort, Ports } from '@slotmesh/commands';
-import { noTraffic } from './clients/clients.ts';
+import { noTraffic } from './clients/traffic.ts';
 import { CommandNotices } from './clients/command-notices.ts';
 import { rewriteConfigFile } from './config/rewrite.ts';
 import { errorText } from './error-text.ts';
@@ -121,6 +121,8 @@ function facts({
     outputBytes: traffic.outputBytes,
     reads: traffic.reads,
     writes: traffic.writes,
+    threadedReads: traffic.threadedReads,
+    threadedWrites: traffic.threadedWrites,
     replyBufferShrinks: traffic.replyBufferShrinks,
     replyBufferExpands: traffic.replyBufferExpands,
     inputLimitCloses: traffic.inputLimitCloses,

@@ -121,6 +121,8 @@ export interface Connection {
   readonly localPort: number;
   /** The client of an accepted TLS connection. */
   readonly tls?: TlsPeer | undefined;
+  /** An I/O thread reads and writes for it. */
+  readonly isThreaded?: boolean;
   /** Bytes written that the system has not taken yet. While this is 0, the memory of everything written is free again. */
   readonly unsentBytes: number;
   /** Hands bytes to the system. They must not change while {@link unsentBytes} is above 0. */

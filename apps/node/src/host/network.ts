@@ -70,11 +70,13 @@ export class NodeNetwork implements HostNetwork {
   #accept(socket: Socket, port: number): void {
     const service = this.#services.find((one) => one.port === port) as Service;
     const security = this.#securityOf(service);
-    if (service.kind === 'clients') {
-      if (this.threads.pass(socket, service, security)) return;
-      this.threads.noteOwnClient();
+    if (service.kind === 'bus') this.#acceptors.bus.accept(socket, security, service.accept);
+    else if (!this.threads.pass(socket, service, security)) {
+      this.#acceptors.clients.accept(socket, security, (connection) => {
+        this.threads.countOwnClient(connection);
+        return service.accept(connection);
+      });
     }
-    this.#acceptors[service.kind].accept(socket, security, service.accept);
   }
 
   #securityOf(service: Service): PortSecurity {

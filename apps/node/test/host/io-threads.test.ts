@@ -96,6 +96,22 @@ test('CONFIG SET changes who serves new clients, and the threads end with the no
   await Promise.all([once(workers[0], 'exit'), node.stop(), second.closed]);
 });
 
+test('INFO counts the reads and writes of the threads, until CONFIG RESETSTAT', async () => {
+  const { node } = await startNode([]);
+  const own = await connect(node.port);
+  const counts = async () => (await own.text('INFO', 'stats')).match(/(?<=io_threaded_\w+:)\d+/g);
+  await own.call('CONFIG', 'SET', 'io-threads', '2');
+  await eventually('the thread runs', async () => {
+    expect(await own.text('INFO')).toContain('io_threads_active:1');
+  });
+  expect(await counts()).toEqual(['0', '0']);
+  const threaded = await connect(node.port);
+  await threaded.call('PING');
+  expect(await counts()).toEqual(['2', '2']);
+  await own.call('CONFIG', 'RESETSTAT');
+  expect(await counts()).toEqual(['0', '0']);
+});
+
 test('the threads do TLS, with the user of the certificate and reloaded files', async () => {
   const [certificates, others] = [testCertificates(), testCertificates()];
   cleanUps.push(certificates.remove, others.remove);

@@ -172,6 +172,9 @@ export interface ServerFacts {
   /** Reads from clients' sockets, and writes to them. */
   readonly reads: number;
   readonly writes: number;
+  /** Those among them that I/O threads have done. */
+  readonly threadedReads?: number;
+  readonly threadedWrites?: number;
   /** How often the buffer for a client's replies became smaller or larger. */
   readonly replyBufferShrinks: number;
   readonly replyBufferExpands: number;

@@ -22,6 +22,7 @@ import type { Connection, ConnectionHandler, HostTime } from '../host.ts';
 import type { Output } from '../turn.ts';
 import { KeptInput } from './kept-input.ts';
 import { type OutputLimits, OutputMeter } from './output-meter.ts';
+import type { Traffic } from './traffic.ts';
 
 /**
  * Replies of one turn that leave before its end. The connection bounds their memory then, and the next ones are written to the same
@@ -35,23 +36,6 @@ const KEPT_BYTES_MAX_DEFAULT = 2 ** 30;
 
 /** How long the commands of one client run in one turn, to the end of the command that is running then. */
 const SLICE_MS = 1;
-
-/** Counts of all clients together, for INFO. */
-export interface Traffic {
-  inputBytes: number;
-  outputBytes: number;
-  connections: number;
-  rejected: number;
-  /** Chunks read from connections, and written to them. */
-  reads: number;
-  writes: number;
-  /** How often the reply buffer of a client was found smaller or larger than a second before. */
-  replyBufferShrinks: number;
-  replyBufferExpands: number;
-  /** Clients that were closed for `client-query-buffer-limit`, and for `client-output-buffer-limit`. */
-  inputLimitCloses: number;
-  outputLimitCloses: number;
-}
 
 /** Both ends of a connection, as CLIENT LIST prints them. */
 export interface ClientAddresses {
@@ -104,6 +88,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   readonly #meter: OutputMeter;
   readonly #kept = new KeptInput();
   readonly #held: HeldOutput;
+  readonly #isThreaded: boolean;
   /** The limits of a client that has logged in are in force. */
   #isTrusted: boolean;
   /** Input is kept because the client waited: newer input has to queue behind it. */
@@ -136,6 +121,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     this.#owner = owner;
     this.#processor = owner.processor;
     this.connection = connection;
+    this.#isThreaded = connection.isThreaded ?? false;
     this.#reply = new ReplyWriter(2);
     this.#meter = new OutputMeter(owner.time);
     this.#held = new HeldOutput(owner.barrier, this);
@@ -162,6 +148,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     const { traffic } = this.#owner;
     traffic.inputBytes += chunk.length;
     traffic.reads++;
+    if (this.#isThreaded) traffic.threadedReads++;
     this.receivedBytes += chunk.length;
     this.#chunks++;
     this.#owner.heard(this.session);
@@ -347,6 +334,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
       const { traffic } = this.#owner;
       traffic.outputBytes += bytes.length;
       traffic.writes++;
+      if (this.#isThreaded) traffic.threadedWrites++;
       this.sentBytes += bytes.length;
       this.#chunks++;
       this.connection.write(bytes);

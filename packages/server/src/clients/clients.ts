@@ -21,10 +21,10 @@ import {
   type ClientAddresses,
   type ClientOwner,
   type OutputLimitExceeded,
-  type Traffic,
 } from './client.ts';
 import { DENIED } from './denied.ts';
 import { NO_OUTPUT_LIMITS, type OutputLimits } from './output-meter.ts';
+import { noTraffic, type Traffic } from './traffic.ts';
 
 /** A client that has not logged in needs no more than a few errors. */
 const UNAUTHENTICATED_OUTPUT: OutputLimits = { hardBytes: 1024, softBytes: 0, softMs: 0 };
@@ -299,21 +299,6 @@ export class Clients implements ClientOwner {
     }
     for (const client of [...this.#leaving]) client.connection.end();
   }
-}
-
-export function noTraffic(): Traffic {
-  return {
-    inputBytes: 0,
-    outputBytes: 0,
-    connections: 0,
-    rejected: 0,
-    reads: 0,
-    writes: 0,
-    replyBufferShrinks: 0,
-    replyBufferExpands: 0,
-    inputLimitCloses: 0,
-    outputLimitCloses: 0,
-  };
 }
 
 /** These clients are silent because they wait for the server, or because a reply is still to be sent. */

@@ -5,6 +5,7 @@
 // it has written to a replica, so that no reply overtakes the write that it acknowledges.
 
 import type { Socket } from 'node:net';
+import type { Connection } from '@slotmesh/io';
 import { type Config, errorText, type Log, type Service } from '@slotmesh/server';
 import type { PortSecurity } from '../socket-acceptor.ts';
 import { awaitFence, FENCE_ID, reachFence } from './protocol.ts';
@@ -37,8 +38,8 @@ export class IoThreads {
   #passed = 0;
   #replacements = 0;
   #isStopped = false;
-  /** The main thread writes to some clients itself, so it has to wait at each fence. */
-  #hasOwnClients = false;
+  /** Clients that the main thread writes to itself. While there are any, it has to wait at each fence. */
+  #ownClients = 0;
 
   constructor(parts: IoThreadsParts) {
     this.#parts = parts;
@@ -85,9 +86,10 @@ export class IoThreads {
     return true;
   }
 
-  /** To be called when the main thread serves a client itself. */
-  noteOwnClient(): void {
-    this.#hasOwnClients = true;
+  /** To be called when the main thread serves a client itself. Counts it until its connection is closed. */
+  countOwnClient(connection: Connection): void {
+    this.#ownClients++;
+    connection.whenClosed(() => this.#ownClients--);
   }
 
   /** Returns when the threads have written all output, so that the process may exit. They end when their connections have. */
@@ -101,10 +103,9 @@ export class IoThreads {
   }
 
   #fence(owner: ThreadLink): void {
-    if (this.#links.length === 1 && !this.#hasOwnClients) return;
     if (!this.#links.includes(owner)) return;
-    if (this.#hasOwnClients) this.#awaitFence(owner, this.#sendFence(owner, [owner]));
-    else this.#sendFence(owner, this.#links);
+    if (this.#ownClients > 0) this.#awaitFence(owner, this.#sendFence(owner, [owner]));
+    else if (this.#links.length > 1) this.#sendFence(owner, this.#links);
   }
 
   #sendFence(owner: ThreadLink, links: readonly ThreadLink[]): number {

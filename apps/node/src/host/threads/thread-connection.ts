@@ -25,6 +25,7 @@ export class ThreadConnection implements Connection {
   readonly localAddress: string;
   readonly localPort: number;
   readonly tls: TlsPeer | undefined;
+  readonly isThreaded = true;
   unsentBytes = 0;
   handler!: ConnectionHandler;
 
