@@ -4,7 +4,13 @@
 import { defineConfig } from 'rolldown';
 import { asciiOnly } from '../../scripts/bundle/ascii-only.mjs';
 import { functionScope } from '../../scripts/bundle/function-scope.mjs';
+import { lazyModules } from '../../scripts/bundle/lazy-modules.mjs';
 import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
+
+const RARELY_USED = {
+  'node:child_process': ['execFile', 'spawn', 'spawnSync'],
+  'node:dns/promises': ['lookup'],
+};
 
 const output = {
   dir: 'dist/program',
@@ -17,7 +23,7 @@ export default defineConfig([
   {
     input: 'dist/process/program.js',
     platform: 'node',
-    plugins: [plainFields(), functionScope('main'), asciiOnly()],
+    plugins: [lazyModules(RARELY_USED), plainFields(), functionScope('main'), asciiOnly()],
     output: { ...output, cleanDir: true },
   },
   // Apart, so that the program shares no chunk with it.

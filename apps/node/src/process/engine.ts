@@ -4,15 +4,11 @@
 // This file is loaded before all others, so it must not import any of them.
 
 import { spawnSync } from 'node:child_process';
-import type { EventLoopUtilization } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 
-/** The event loop utilization that counts as load. */
-const LOAD_MIN = 0.5;
-/** Consecutive samples that must show load. The short burst of forming a cluster must not count. */
-const LOADED_LOOKS = 2;
-/** An application rarely keeps the event loop half busy. So this many commands in one period count as load too. */
+/** Load is this many commands in one period, or this much CPU time for other work. To form a cluster takes less of both. */
 const COMMANDS_MIN = 1000;
+const CPU_MS_MIN = 400;
 const PERIOD_MS = 5000;
 
 /** The newest V8 that is known to have all flags below. V8 renames and removes flags without notice. */
@@ -53,9 +49,7 @@ const COMPILER_FLAGS = [
 /** Null: all flags exist. */
 let listedFlags: string | null = null;
 let isLean = false;
-let loadedLooks = 0;
-let lastLook: EventLoopUtilization | undefined;
-let period = { startMs: 0, commands: 0 };
+let period: { startMs: number; commands: number; cpuMs: number } | undefined;
 
 /** Saves memory until there is load. To be called before the program is loaded. */
 export function startLean(): void {
@@ -88,13 +82,11 @@ function setFlags(flags: readonly string[]): void {
 /** To be called regularly: allows full speed when the process is under load. `commands` counts those that it has run. */
 export function watchLoad(commands: number): void {
   if (!isLean) return;
-  const nowMs = performance.now();
-  if (commands - period.commands >= COMMANDS_MIN) allowFullSpeed();
-  if (nowMs - period.startMs >= PERIOD_MS) period = { startMs: nowMs, commands };
-  // CPU time would mislead: on a busy machine a process under load may get little of it.
-  const look = performance.eventLoopUtilization();
-  const { utilization } = performance.eventLoopUtilization(look, lastLook);
-  lastLook = look;
-  loadedLooks = utilization < LOAD_MIN ? 0 : loadedLooks + 1;
-  if (loadedLooks === LOADED_LOOKS) allowFullSpeed();
+  const { user, system } = process.cpuUsage();
+  const now = { startMs: performance.now(), commands, cpuMs: (user + system) / 1000 };
+  period ??= now;
+  if (commands - period.commands >= COMMANDS_MIN || now.cpuMs - period.cpuMs >= CPU_MS_MIN) {
+    allowFullSpeed();
+  }
+  if (now.startMs - period.startMs >= PERIOD_MS) period = now;
 }
