@@ -4,6 +4,8 @@
 //   uses up its budget for inlining. TypeScript has checked the privacy already.
 // - A field that the constructor assigns loses its declaration. The declaration stores `undefined` first. After that V8 cannot rely on the type of
 //   the field, and checks it at each use.
+// - A field for a point in time (`expireAtMs`) first gets a fraction. V8 would store its initial 0 or -1 as a small integer. The first real time
+//   would then change the layout of the class, and discard all machine code that uses the class.
 //
 // Only bundles are rewritten: the programs and `slotmesh/testing`. The modules of the packages keep their private members.
 
@@ -57,7 +59,7 @@ function* editsIn(node, names) {
     }
     for (const member of members) {
       if (isRedundant(member, members)) yield { node: member, text: '' };
-      else yield* editsIn(member, inner);
+      else yield* [...fractionBefore(member, inner), ...editsIn(member, inner)];
     }
   } else for (const child of Object.values(node)) yield* editsIn(child, names);
 }
@@ -77,4 +79,15 @@ function isRedundant({ type, key, value, computed, static: isStatic }, members) 
     const isSameName = property?.type === key.type && property.name === key.name;
     return object?.type === 'ThisExpression' && isSameName;
   });
+}
+
+/**
+ * Declares a field for a point in time once more, with a fraction. The original declaration follows, and overwrites it.
+ * @param {any} member
+ * @param {ReadonlyMap<string, string>} names
+ */
+function fractionBefore({ type, key, value, computed, static: isStatic, start }, names) {
+  if (type !== 'PropertyDefinition' || value === null || computed || isStatic) return [];
+  const name = key.type === 'PrivateIdentifier' ? names.get(key.name) : key.name;
+  return name?.endsWith('AtMs') ? [{ node: { start, end: start }, text: `${name} = 0.5; ` }] : [];
 }

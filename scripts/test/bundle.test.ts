@@ -47,3 +47,8 @@ test('only fields that the constructor always assigns lose their declarations', 
     `class A { A$a; b; c = 0; d; e; constructor(x) { ${body} } }`,
   );
 });
+
+test('a field for a point in time holds a fraction before its own value', () => {
+  const rewritten = withPlainFields('class A { #dueAtMs = -1; timeoutMs = 0; }');
+  expect(rewritten).toBe('class A { A$dueAtMs = 0.5; A$dueAtMs = -1; timeoutMs = 0; }');
+});

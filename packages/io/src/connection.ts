@@ -78,8 +78,8 @@ interface Prelude {
 
 /** Every connection of the process reads into this buffer, so a chunk is overwritten after its callback. */
 const READ_BUFFER = new Uint8Array(new ArrayBuffer(64 * 1024));
-/** The part of it that was read last: requests that come one by one often have the same length. */
-let lastChunk = READ_BUFFER;
+/** Views of its start, by their length. Most requests are short, and a new view would cost a twentieth of their time. */
+const SHORT_CHUNKS: (Uint8Array | undefined)[] = Array.from({ length: 512 });
 
 /** How long the handler of one connection may take for full chunks before other connections are read. */
 const READING_MS_MAX = 1;
@@ -102,6 +102,8 @@ export class Connection {
   #tlsWriter: TlsWriter | null = null;
   /** {@link halfClose} waits for the TLS writer. */
   #owesHalfClose = false;
+  /** The socket's stream may have bytes. Mostly it has none, and to ask it means to fetch two more objects from memory. */
+  #usesStream = false;
   /** A write had to wait. The stream also reports the end of writes that did not. */
   #owesDrained = false;
   /** By {@link pause}. */
@@ -190,7 +192,8 @@ export class Connection {
   /** Bytes written that the system has not taken yet. While this is 0, the memory of everything written is free again. */
   get unsentBytes(): number {
     if (this.#tlsWriter !== null) return this.#tlsWriter.waitingBytes;
-    return (this.#direct?.waitingBytes ?? 0) + this.#socket.writableLength;
+    const streamBytes = this.#usesStream ? this.#socket.writableLength : 0;
+    return (this.#direct?.waitingBytes ?? 0) + streamBytes;
   }
 
   /** Calls `listener` after {@link ConnectionHandler.onClosed}. */
@@ -207,12 +210,14 @@ export class Connection {
   /** Hands bytes to the system. They must not change while {@link unsentBytes} is above 0. */
   write(bytes: Uint8Array): void {
     if (this.#isEnding) return;
-    const socket = this.#socket;
-    const direct = this.#direct;
-    const isIdle = direct?.waitingBytes === 0 && socket.writableLength === 0;
-    if (isIdle && !socket.destroyed) direct.write(bytes);
-    else if (this.#tlsWriter !== null) this.#tlsWriter.write(bytes);
-    else socket.write(bytes, this.#onTaken);
+    if (this.#tlsWriter !== null) this.#tlsWriter.write(bytes);
+    else if (this.#direct !== null && this.unsentBytes === 0 && !this.#socket.destroyed) {
+      this.#usesStream = false;
+      this.#direct.write(bytes);
+    } else {
+      this.#usesStream = true;
+      this.#socket.write(bytes, this.#onTaken);
+    }
     if (this.unsentBytes > 0) this.#owesDrained = true;
   }
 
@@ -290,8 +295,7 @@ export class Connection {
   };
 
   readonly #onRead = (length: number): boolean => {
-    if (lastChunk.length !== length) lastChunk = READ_BUFFER.subarray(0, length);
-    this.#receive(lastChunk);
+    this.#receive(chunkOf(length));
     return true;
   };
 
@@ -379,6 +383,12 @@ export class Connection {
       this.#handler.onClosed(this.#reason ?? { kind: 'ended' });
     });
   }
+}
+
+function chunkOf(length: number): Uint8Array {
+  if (length >= SHORT_CHUNKS.length) return READ_BUFFER.subarray(0, length);
+  SHORT_CHUNKS[length] ??= READ_BUFFER.subarray(0, length);
+  return SHORT_CHUNKS[length];
 }
 
 /** Node.js throws at a port such as -1 or 65536. The socket reports that like any other failure. */

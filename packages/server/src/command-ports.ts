@@ -1,8 +1,8 @@
 // What commands ask of the server: its clock, configuration, statistics, and its other parts.
 
 import type { AclFilePort, Ports } from '@slotmesh/commands';
-import { noTraffic } from './clients/traffic.ts';
 import { CommandNotices } from './clients/command-notices.ts';
+import { noTraffic } from './clients/traffic.ts';
 import { rewriteConfigFile } from './config/rewrite.ts';
 import { errorText } from './error-text.ts';
 import type { KeyTransfers } from './migration/key-transfers.ts';

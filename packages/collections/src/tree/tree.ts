@@ -37,7 +37,7 @@ export class Tree {
   /** The key to search for, and the key of a leaf that is inserted: signed words, the most significant first. */
   readonly key: Int32Array;
   /** If keys are hashes: about which part of the leaf's elements comes before {@link key}, from 0 to 1. */
-  estimate = 0;
+  estimate = 0.5;
   /** Number of elements in the leaf that {@link seekIndex} has found, and {@link seekKey} if keys are hashes. */
   leafCount = 0;
 
