@@ -17,8 +17,8 @@
 //        Keys are looked at in the order in which they changed. Clients that wait for one key are served in the order in which
 //        they began to wait. If nothing is left for a client, it waits on, and keeps its place and its deadline.
 //        So does a client whose command the gate holds back.
-//      - The server has become a replica: clients that wait for replicas or keys get an error and are disconnected.
-//        Outside of a cluster, readers that have sent READONLY wait on, and clients that follow redirects get REDIRECT.
+//      - The server has become a replica: readers that have sent READONLY wait on. Other clients that wait for keys get MOVED in a
+//        cluster, or REDIRECT if they follow redirects. The rest gets an error and is disconnected.
 //   5. The client is ready again. The host is told to go on with it (`SessionTransport.resume`), and does so at the end of the turn:
 //      first the kept commands, then the kept bytes. So the client that has ended the wait runs all its commands first, and
 //      all commands of one waiting client run before those of the next.
@@ -198,12 +198,16 @@ export class WaitingClients {
     return true;
   }
 
-  /** The server has become a replica: only a primary has what these clients wait for. Without a `redirection`, all are disconnected. */
-  roleChanged(redirection: string | null): void {
+  /**
+   * The server has become a replica: only a primary has what these clients wait for. Without a `redirection`, all are disconnected.
+   * With `isRouted`, those that wait for keys are left to {@link redirect}.
+   */
+  roleChanged(redirection: string | null, isRouted = false): void {
     for (const session of this.#sessions) {
       const wait = session.waitsFor;
       // SETSLOT has a reply of its own. It may be the command that changes the role.
       if (wait === null || !isBlocking(wait) || wait instanceof WaitForRemainingReplicas) continue;
+      if (isRouted && wait instanceof WaitForKeys) continue;
       if (redirection !== null && wait instanceof WaitForKeys) {
         if (session.readonly && (wait.command.flags & CommandFlag.write) === 0) continue;
         if (session.followsRedirects) {

@@ -301,7 +301,9 @@ export class Processor {
    * replica, its clients stop waiting.
    */
   stateChanged(): void {
+    const { isDemoted } = this.#server;
     this.#server.stateChanged();
+    if (this.#server.isDemoted && !isDemoted) this.#keyWaits.redirect();
   }
 
   /** @deprecated Use {@link stateChanged}. */

@@ -210,7 +210,8 @@ export class ServerState {
     }
     // A FAILOVER may still be aborted, so blocked clients wait for its outcome.
     const isDemoted = isReplica && this.replication?.failover?.state !== 'failover-in-progress';
-    if (isDemoted && !this.isDemoted) this.waiting.roleChanged(this.redirection);
+    if (isDemoted && !this.isDemoted)
+      this.waiting.roleChanged(this.redirection, this.ports.cluster !== null);
     this.isDemoted = isDemoted;
     this.#updateRestrictions();
   }
