@@ -36,6 +36,8 @@ export function updateRole(context: GossipContext, sender: NodeIndex, header: Bu
       becomePrimary(context, sender);
       // The epoch that it told as a replica was its primary's.
       topology.setConfigEpoch(sender, header.configEpoch);
+      // After CLUSTER RESET it knows nobody, so it sends no extension with its new shard id.
+      if (header.slots.count === 0) topology.setShardId(sender, '');
     }
     return;
   }

@@ -65,3 +65,11 @@ it('shows cluster-replica-no-failover in the line of the node, also its own', ()
     expect(flagged()).toEqual([count, count]);
   }
 });
+
+it('lists a replica that was reset as a shard of its own', () => {
+  const machines = new Machines(['', '', ''], 2);
+  expect(machines.call(0, 'CLUSTER SHARDS')).toHaveLength(2);
+  machines.call(2, 'CLUSTER RESET');
+  machines.time.advance(NODE_TIMEOUT_MS);
+  for (const i of [0, 1]) expect(machines.call(i, 'CLUSTER SHARDS')).toHaveLength(3);
+});
