@@ -77,16 +77,15 @@ export class Prefetcher {
     this.seen = seen;
   }
 
-  /** Prefetches the entries of the cells in `cells[from, end)`: their first, middle and last word, which are in up to three cache lines. */
+  /** Prefetches the entries of the cells in `cells[from, end)`. */
   fetchEntries(cells: Int32Array, from: number, end: number): void {
-    const arena = this.#arena;
+    const { words } = this.#arena;
     let seen = 0;
     for (let at = from + 1; at < end; at += 2) {
       const ref = cells[at];
-      const words = arena.words[ref >>> UNIT_BITS];
+      const segment = words[ref >>> UNIT_BITS];
       const first = (ref & UNIT_MASK) * UNIT_WORDS;
-      const span = Math.min(arena.unitsAt(ref) * UNIT_WORDS - 1, 2 * LINE_WORDS);
-      seen ^= words[first] ^ words[first + (span >> 1)] ^ words[first + span];
+      seen ^= segment[first] ^ segment[(first + LINE_WORDS) & (SEGMENT_WORDS - 1)];
     }
     this.seen = seen;
   }
