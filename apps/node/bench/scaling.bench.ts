@@ -7,14 +7,17 @@ import { formCluster } from '../src/forming/form-cluster.ts';
 import { Fleet } from '../test/interop/support/fleet.ts';
 import { RespConnection } from '../test/interop/support/resp-connection.ts';
 import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
+import { eventually } from '../test/interop/support/wait.ts';
 import { benchmark, cpuMicroseconds, fill, residentBytes, withServers } from './support/pair.ts';
 
 const FACTOR = 10;
 const VALUE_BYTES = 64;
 const GET = ['GET', 'key:__rand_int__'];
-const GET_ROUNDS = 5;
+const ROUNDS = 5;
 /** The default of redis-server and of ours. */
 const NODE_TIMEOUT_MS = 15_000;
+/** For a start and for forming a cluster. */
+const PATIENCE_MS = 300_000;
 const BUS_PORT_OFFSET = 10_000;
 /** After a cluster is formed: until its nodes have released what that took. */
 const SETTLE_MS = 10_000;
@@ -77,7 +80,14 @@ async function costsOfKeys(keys: number, quick: boolean): Promise<Costs> {
     costs['us per GET, pipeline 16'] = await cpuUsPerGet(server, load);
     costs['us per key of SAVE'] = (await cpuUsOf([server], () => server.call('SAVE'))) / keys;
     await server.kill();
-    await server.start();
+    server.spawn();
+    await eventually(
+      'the keys are loaded',
+      async () => {
+        if ((await server.call('DBSIZE')) !== keys) throw new Error('keys are missing');
+      },
+      { timeoutMs: PATIENCE_MS, intervalMs: 200 },
+    );
     costs['us per key of a start'] = cpuMicroseconds(server.pid) / keys;
   });
   return costs;
@@ -90,13 +100,9 @@ async function costsOfClients(connections: number, quick: boolean): Promise<Cost
     await fill(server.port, keys, { valueBytes: VALUE_BYTES });
     const load = { requests: quick ? 100 : 100_000, connections, pipeline: 1, keys };
     costs['us per GET, no pipeline'] = await cpuUsPerGet(server, load);
-    const before = await heapBytes(server);
-    const clients = await Promise.all(
-      Array.from({ length: connections }, () => RespConnection.open(server.port)),
+    costs['bytes of heap per connection'] = await medianOf(() =>
+      bytesPerConnection(server, connections),
     );
-    await Promise.all(clients.map((client) => client.call('GET', 'key')));
-    costs['bytes of heap per connection'] = ((await heapBytes(server)) - before) / connections;
-    for (const client of clients) client.close();
   });
   return costs;
 }
@@ -110,7 +116,7 @@ async function costsOfNodes(count: number, quick: boolean): Promise<Costs> {
     }
     await formCluster(
       servers.map(({ port }) => ({ host: '127.0.0.1', port, busPort: port + BUS_PORT_OFFSET })),
-      { replicas: quick ? 0 : 1, timeoutMs: 120_000 },
+      { replicas: quick ? 0 : 1, timeoutMs: PATIENCE_MS },
     );
     await delay(quick ? 0 : SETTLE_MS);
     const idleMs = quick ? 100 : IDLE_MS;
@@ -137,21 +143,39 @@ async function cpuUsOf(
   return sum(servers, cpuMicroseconds) - before;
 }
 
+async function medianOf(sample: () => Promise<number>): Promise<number> {
+  const samples: number[] = [];
+  while (samples.length < ROUNDS) samples.push(await sample());
+  return median(samples);
+}
+
 async function cpuUsPerGet(
   server: ServerProcess,
   load: Omit<Parameters<typeof benchmark>[1], 'words'>,
 ): Promise<number> {
-  const samples: number[] = [];
-  while (samples.length < GET_ROUNDS) {
-    const us = await cpuUsOf([server], () => benchmark(server, { ...load, words: GET }));
-    samples.push(us / load.requests);
-  }
-  return median(samples);
+  const work = () => benchmark(server, { ...load, words: GET });
+  return (await medianOf(() => cpuUsOf([server], work))) / load.requests;
+}
+
+async function bytesPerConnection(server: ServerProcess, count: number): Promise<number> {
+  await eventually('earlier clients are gone', async () => {
+    const info = await server.text('INFO', 'clients');
+    if (!/^connected_clients:1\r/m.test(info)) throw new Error(info);
+  });
+  const before = await heapBytes(server);
+  const clients = await Promise.all(
+    Array.from({ length: count }, () => RespConnection.open(server.port)),
+  );
+  await Promise.all(clients.map((client) => client.call('GET', 'key')));
+  const after = await heapBytes(server);
+  for (const client of clients) client.close();
+  return (after - before) / count;
 }
 
 /** Objects and buffers after a garbage collection. Resident memory varies by more than fifty connections take. */
 async function heapBytes(server: ServerProcess): Promise<number> {
-  await server.call('MEMORY', 'PURGE');
+  // Buffers are freed one collection after their objects.
+  for (let i = 0; i < 2; i++) await server.call('MEMORY', 'PURGE');
   const report = await server.text('MEMORY', 'MALLOC-STATS');
   const sizes = [...report.matchAll(/(?:used|outside of them:) (\d+)/g)];
   return sizes.reduce((total, [, bytes]) => total + Number(bytes), 0);
