@@ -404,7 +404,6 @@ export class MemoryDatabase implements Database {
   }
 
   presizeSlot(slot: number, count: number): void {
-    this.#leaveBlank();
     this.#store.index.presize(slot, count);
   }
 
