@@ -16,6 +16,27 @@ it('a replica imports a slot until its primary claims it', () => {
   expect(topology.importingSlots.has(7)).toBe(false);
 });
 
+it('a replica keeps a migrating slot if a message from before the election of its primary comes late', () => {
+  const bench = new Bench();
+  const { topology } = bench;
+  const slots = SlotSet.of(7);
+  const [target, primary] = [bench.member('a'), bench.member('b', slots)];
+  const elected = { currentEpoch: 2, configEpoch: 2, slots };
+  const candidate = {
+    ...elected,
+    configEpoch: 1,
+    replicaOf: topology.idOf(topology.self),
+    flags: 2,
+  };
+  bench.message(primary.out, ping('pong', 'b', elected));
+  topology.setReplicaOf(topology.self, primary.node);
+  topology.setMigrating(7, target.node);
+  bench.message(primary.in, ping('ping', 'b', candidate));
+  bench.message(primary.in, ping('ping', 'b', elected));
+  expect(topology.ownerOf(7)).toBe(primary.node);
+  expect(topology.migratingSlots.get(7)).toBe(target.node);
+});
+
 it('a primary without slots pings all voters for its lease, whatever gossip says of them', () => {
   const bench = new Bench();
   const { topology } = bench;

@@ -145,9 +145,9 @@ export function applyClaim(
   const lostByShard = lost.length > 0 ? lost : ownShardSlots(context, slots);
   topology.assignSlots(slots, claimant, claim);
   replaceInOpenSlots(topology, claimant);
-  // A replica follows the open slots of its primary. The primary has these now.
+  // A replica follows the open slots of its primary. The primary has these now, and may be migrating them.
   if (topology.primaryOf(topology.self) === claimant)
-    for (const slot of taken) topology.closeSlot(slot);
+    for (const slot of taken) if (topology.importingSlots.has(slot)) topology.closeSlot(slot);
   dirty.save = true;
   dirty.durable = true;
   dirty.state = true;
