@@ -46,6 +46,14 @@ const COMPILER_FLAGS = [
   '--no-turbo-loop-peeling',
 ];
 
+/**
+ * Node.js 20 has no mid-tier compiler, so code is slow until it is fully optimized. At the load of an application that takes minutes for
+ * most commands. A quarter of the default budget shortens the wait. Later versions of V8 do not have this flag.
+ */
+const EARLY_OPTIMIZATION_FLAGS = process.versions.v8.startsWith('11.3.')
+  ? ['--interrupt-budget=16000']
+  : [];
+
 /** Null: all flags exist. */
 let listedFlags: string | null = null;
 let isLean = false;
@@ -62,7 +70,7 @@ export function startLean(): void {
 export function allowFullSpeed(): void {
   if (!isLean) return;
   isLean = false;
-  setFlags(FULL_SPEED_FLAGS);
+  setFlags([...FULL_SPEED_FLAGS, ...EARLY_OPTIMIZATION_FLAGS]);
 }
 
 /** The help text of V8, which names each flag at the start of a line. Empty if it is unavailable. */
