@@ -148,6 +148,12 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
       clientsOf(steps).some((own) => sends(own, /^[ps]?subscribe/) && sends(own, /^hello . auth/)),
   },
   {
+    reason:
+      'XREADGROUP, XCLAIM and XAUTOCLAIM change a stream, so they need permission to write its key. Valkey only asks for permission to read.',
+    applies: (steps) =>
+      sends(steps, /^acl setuser .*%r~/) && sends(steps, /^x(readgroup|claim|autoclaim)/),
+  },
+  {
     reason: 'LSET takes its index with 64 bits. Valkey cuts it to 32 in a small list.',
     applies: (steps) => sends(steps, /^lset [^ ]* -?\d{10}/),
   },
