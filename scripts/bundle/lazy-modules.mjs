@@ -1,5 +1,5 @@
-// A plugin for rolldown that loads modules of Node.js when one of their functions is first called. A module that is loaded costs up to a
-// megabyte in each process, also if nothing uses it.
+// A plugin for rolldown that loads modules of Node.js when one of their functions is first called. A module that is loaded costs some hundred
+// kilobytes in each process, also if nothing uses it.
 
 const PREFIX = '\0lazy:';
 
