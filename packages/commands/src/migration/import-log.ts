@@ -29,6 +29,11 @@ export class ImportLog {
     this.#trim();
   }
 
+  remove(name: string): void {
+    const index = this.#entries.findIndex((one) => one.name === name);
+    if (index >= 0) this.#entries.splice(index, 1);
+  }
+
   #trim(): void {
     this.#entries.splice(this.#settings.migrationLogMax);
   }

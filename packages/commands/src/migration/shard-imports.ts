@@ -79,7 +79,10 @@ export class ShardImports {
   }
 
   #note({ name, slots }: NamedSlots): void {
-    const nowMs = this.#server.ports.clock.wallMs();
+    const { importLog, ports, isReplica } = this.#server;
+    // This node is back in the shard.
+    if (isReplica && importLog.find(name)?.message === LEFT) importLog.remove(name);
+    const nowMs = ports.clock.wallMs();
     this.#byName.set(name, newImportFacts(name, slots, 'occurring-on-primary', nowMs));
   }
 

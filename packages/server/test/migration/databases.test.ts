@@ -2,7 +2,7 @@
 
 import { seededRandom } from '@slotmesh/machine';
 import { describe, expect, it } from 'vitest';
-import { keyOf, Moving, SOURCE, TARGET } from '../support/moving.ts';
+import { keyOf, Moving, plain, SOURCE, TARGET } from '../support/moving.ts';
 import { Talk } from '../support/talk.ts';
 
 const SEEDS = Number(process.env.SLOTMESH_SEEDS ?? 4);
@@ -79,7 +79,7 @@ describe('an atomic migration', () => {
     expect(replica.say(...looks)).toEqual(['OK', 0, 0]);
   });
 
-  it('has failed for a replica that leaves the shard of the target', () => {
+  it('has failed for a replica that leaves the shard of the target, until it is back', () => {
     const moving = new Moving(1, 0, DATABASES);
     moving.call(SOURCE, 'SET', A, '1');
     stopBeforePause(moving, '1');
@@ -88,6 +88,11 @@ describe('an atomic migration', () => {
     expect(moving.call(REPLICA_OF_TARGET, 'CLUSTER', 'REPLICATE', 'NO', 'ONE')).toBe('OK');
     expect(moving.latest(REPLICA_OF_TARGET).state).toBe('failed');
     expect(moving.call(REPLICA_OF_TARGET, 'CLUSTER', 'COUNTKEYSINSLOT', '0')).toBe(0);
+    const target = String(plain(moving.call(TARGET, 'CLUSTER', 'MYID')));
+    expect(moving.call(REPLICA_OF_TARGET, 'CLUSTER', 'REPLICATE', target)).toBe('OK');
+    moving.cluster.advance(7000);
+    const listed = plain(moving.call(REPLICA_OF_TARGET, 'CLUSTER', 'GETSLOTMIGRATIONS'));
+    expect(listed).toEqual([expect.arrayContaining(['occurring-on-primary'])]);
   });
 
   describe('to a target with fewer databases', () => {
