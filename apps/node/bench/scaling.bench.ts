@@ -1,5 +1,6 @@
-// Time and memory per item with the usual numbers of keys, clients and nodes, and with ten times as many. Each size gets new processes.
-// Time is CPU time of all threads. `--only=keys,clients,nodes` chooses among the three parts.
+// Time and memory per item with the usual numbers of keys, clients and nodes, and with ten times as many. Each size gets new processes,
+// and the two take turns wherever a measurement can be repeated. Time is CPU time of all threads.
+// `--only=keys,clients,nodes` chooses among the three parts.
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
@@ -21,18 +22,24 @@ const PATIENCE_MS = 300_000;
 const BUS_PORT_OFFSET = 10_000;
 /** After a cluster is formed: until its nodes have released what that took. */
 const SETTLE_MS = 10_000;
-/** Two rounds of PINGs to every node. */
-const IDLE_MS = NODE_TIMEOUT_MS;
+/** One round of PINGs to every node. */
+const IDLE_MS = NODE_TIMEOUT_MS / 2;
 
 /** Results by the names of their rows. */
 type Costs = Record<string, number>;
+
+/** What can be measured repeatedly, by the names of the rows. */
+type Samplers = Record<string, () => Promise<number>>;
 
 interface Part {
   readonly items: string;
   readonly usual: number;
   readonly quick: number;
-  readonly measure: (count: number, quick: boolean) => Promise<Costs>;
+  /** Sets the items up, and lets `compare` sample them. Returns what it has measured once. */
+  readonly measure: (count: number, quick: boolean, compare: Compare) => Promise<Costs>;
 }
+
+type Compare = (samplers: Samplers) => Promise<void>;
 
 const PARTS: readonly Part[] = [
   { items: 'keys', usual: 1_000_000, quick: 1000, measure: costsOfKeys },
@@ -48,8 +55,7 @@ export async function run(options: {
   const rows: TableRow[] = [];
   for (const part of PARTS.filter(({ items }) => only.length === 0 || only.includes(items))) {
     const count = quick ? part.quick : part.usual;
-    const few = await part.measure(count, quick);
-    const many = await part.measure(FACTOR * count, quick);
+    const [few, many] = await measureBoth(part, count, quick);
     for (const what of Object.keys(few)) {
       rows.push({
         items: `${part.items}: ${count}, ${FACTOR * count}`,
@@ -63,7 +69,24 @@ export async function run(options: {
   table(rows);
 }
 
-async function costsOfKeys(keys: number, quick: boolean): Promise<Costs> {
+async function measureBoth(part: Part, count: number, quick: boolean): Promise<Costs[]> {
+  const [few, many]: Costs[] = [{}, {}];
+  const once = await part.measure(count, quick, async (ofFew) => {
+    const onceOfMany = await part.measure(FACTOR * count, quick, async (ofMany) => {
+      for (const what of Object.keys(ofFew)) {
+        const rounds: number[][] = [];
+        while (rounds.length < (quick ? 1 : ROUNDS))
+          rounds.push([await ofFew[what](), await ofMany[what]()]);
+        few[what] = median(rounds.map((round) => round[0]));
+        many[what] = median(rounds.map((round) => round[1]));
+      }
+    });
+    Object.assign(many, onceOfMany);
+  });
+  return [{ ...few, ...once }, many];
+}
+
+async function costsOfKeys(keys: number, quick: boolean, compare: Compare): Promise<Costs> {
   const costs: Costs = {};
   await withServers([slotmeshNode], async ([server]) => {
     // The first commands would pay for the compiler.
@@ -77,7 +100,7 @@ async function costsOfKeys(keys: number, quick: boolean): Promise<Costs> {
     costs['us per SET of a new key'] = fillUs / keys;
     costs['resident bytes per key'] = (residentBytes(server.pid) - emptyBytes) / keys;
     const load = { requests: quick ? 1000 : 1_000_000, connections: 50, pipeline: 16, keys };
-    costs['us per GET, pipeline 16'] = await cpuUsPerGet(server, load);
+    await compare({ 'us per GET, pipeline 16': () => cpuUsPerGet(server, load) });
     costs['us per key of SAVE'] = (await cpuUsOf([server], () => server.call('SAVE'))) / keys;
     await server.kill();
     server.spawn();
@@ -93,21 +116,24 @@ async function costsOfKeys(keys: number, quick: boolean): Promise<Costs> {
   return costs;
 }
 
-async function costsOfClients(connections: number, quick: boolean): Promise<Costs> {
-  const costs: Costs = {};
+async function costsOfClients(
+  connections: number,
+  quick: boolean,
+  compare: Compare,
+): Promise<Costs> {
   await withServers([slotmeshNode], async ([server]) => {
     const keys = quick ? 100 : 100_000;
     await fill(server.port, keys, { valueBytes: VALUE_BYTES });
     const load = { requests: quick ? 100 : 100_000, connections, pipeline: 1, keys };
-    costs['us per GET, no pipeline'] = await cpuUsPerGet(server, load);
-    costs['bytes of heap per connection'] = await medianOf(() =>
-      bytesPerConnection(server, connections),
-    );
+    await compare({
+      'us per GET, no pipeline': () => cpuUsPerGet(server, load),
+      'bytes of heap per connection': () => bytesPerConnection(server, connections),
+    });
   });
-  return costs;
+  return {};
 }
 
-async function costsOfNodes(count: number, quick: boolean): Promise<Costs> {
+async function costsOfNodes(count: number, quick: boolean, compare: Compare): Promise<Costs> {
   const fleet = new Fleet();
   const { servers } = fleet;
   try {
@@ -120,11 +146,11 @@ async function costsOfNodes(count: number, quick: boolean): Promise<Costs> {
     );
     await delay(quick ? 0 : SETTLE_MS);
     const idleMs = quick ? 100 : IDLE_MS;
-    const idleUs = await cpuUsOf(servers, () => delay(idleMs));
-    return {
-      'ms per second and idle node': idleUs / idleMs / count,
-      'resident MB per node': sum(servers, residentBytes) / 2 ** 20 / count,
-    };
+    await compare({
+      'ms per second and idle node': async () =>
+        (await cpuUsOf(servers, () => delay(idleMs))) / idleMs / count,
+    });
+    return { 'resident MB per node': sum(servers, residentBytes) / 2 ** 20 / count };
   } finally {
     await fleet.dispose();
   }
@@ -143,18 +169,12 @@ async function cpuUsOf(
   return sum(servers, cpuMicroseconds) - before;
 }
 
-async function medianOf(sample: () => Promise<number>): Promise<number> {
-  const samples: number[] = [];
-  while (samples.length < ROUNDS) samples.push(await sample());
-  return median(samples);
-}
-
 async function cpuUsPerGet(
   server: ServerProcess,
   load: Omit<Parameters<typeof benchmark>[1], 'words'>,
 ): Promise<number> {
   const work = () => benchmark(server, { ...load, words: GET });
-  return (await medianOf(() => cpuUsOf([server], work))) / load.requests;
+  return (await cpuUsOf([server], work)) / load.requests;
 }
 
 async function bytesPerConnection(server: ServerProcess, count: number): Promise<number> {
