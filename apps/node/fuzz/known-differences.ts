@@ -149,9 +149,14 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'XREADGROUP, XCLAIM and XAUTOCLAIM change a stream, so they need permission to write its key. Valkey only asks for permission to read.',
+      'XREADGROUP, XCLAIM, XAUTOCLAIM and HGETEX can change their key, so they need permission to write it. Valkey only asks for permission to read.',
     applies: (steps) =>
-      sends(steps, /^acl setuser .*%r~/) && sends(steps, /^x(readgroup|claim|autoclaim)/),
+      sends(steps, /^acl setuser .*%r~/) && sends(steps, /^(x(readgroup|claim|autoclaim)|hgetex)/),
+  },
+  {
+    reason:
+      'keyspace_hits: SET with IFEQ and GET counts no hit for a key of another type. Valkey counts one.',
+    applies: (steps) => sends(steps, /^set (?=.* ifeq ).* get\b/s),
   },
   {
     reason: 'LSET takes its index with 64 bits. Valkey cuts it to 32 in a small list.',
