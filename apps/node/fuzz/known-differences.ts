@@ -159,6 +159,11 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     applies: (steps) => sends(steps, /^set (?=.* ifeq ).* get\b/s),
   },
   {
+    reason:
+      'A score of -0 is stored as 0. Valkey keeps the sign in a large sorted set, though not in a small one.',
+    applies: (steps) => sends(steps, /^z(add|incrby) .* -0 /s) && sends(steps, /x{65}/),
+  },
+  {
     reason: 'LSET takes its index with 64 bits. Valkey cuts it to 32 in a small list.',
     applies: (steps) => sends(steps, /^lset [^ ]* -?\d{10}/),
   },
