@@ -160,7 +160,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'A score of -0 is stored as 0. Valkey keeps the sign in a large sorted set, though not in a small one.',
+      'A score of -0 is stored as 0. Valkey keeps the sign in a sorted set that is a `skiplist`.',
     applies: (steps) => sends(steps, /^z(add|incrby) .* -0 /s) && sends(steps, /x{65}/),
   },
   {

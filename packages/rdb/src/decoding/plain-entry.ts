@@ -21,7 +21,7 @@ export class PlainEntry implements RdbEntryHead {
   expireAtMs: RdbTime = NO_EXPIRY;
   readonly idleS = null;
   readonly frequency = null;
-  /** The value lies in `keyBytes` too. The entry ends with it. */
+  /** Offsets of the value in `keyBytes`. `valueEnd` is also the end of the entry. */
   valueStart = 0;
   valueEnd = 0;
   readonly #bytesMax: number;
