@@ -85,10 +85,10 @@ it('keeps the connection of a subscriber whose command is in flight at a check',
   const before = ids();
   expect(before).toHaveLength(1);
   // The first check comes after five seconds.
-  cluster.advance(4800);
+  cluster.advance(2000);
   cluster.nodes[0].pause();
   subscriber.send('SUBSCRIBE', 'second');
-  cluster.advance(400);
+  cluster.advance(3200);
   cluster.nodes[0].resume();
   expect(subscriber.next()).toEqual(['subscribe', 'second', 2]);
   expect(ids()).toEqual(before);

@@ -5,7 +5,7 @@ import os
 import subprocess
 import sys
 
-from celery import Celery, chord
+from celery import Celery, chord, exceptions
 
 URL = os.environ["REDIS_URL"]
 app = Celery("celery_jobs", broker=f"{URL}/0", backend=f"{URL}/2")
@@ -32,6 +32,15 @@ def count(parts):
     return len(parts)
 
 
+def get(name, pending):
+    try:
+        return pending.get(timeout=120)
+    except exceptions.TimeoutError:
+        # SUCCESS means that the task has run, and only the message with its result was missed.
+        state = app.backend.get_state(pending.id)
+        sys.exit(f"No result for {name!r}. Its stored state is {state}.")
+
+
 def main():
     # The worker holds this message without acknowledging it.
     record.apply_async(["never"], countdown=3600)
@@ -48,8 +57,8 @@ def main():
             "chain": (record.s("chained") | record.s())(),
             "chord": chord(record.s(f"part {i}") for i in range(6))(count.s()),
         }
-        result = {name: one.get(timeout=120) for name, one in pending.items()}
-        result["plain"] = len({one.get(timeout=120) for one in plain})
+        result = {name: get(name, one) for name, one in pending.items()}
+        result["plain"] = len({get(f"plain {i}", one) for i, one in enumerate(plain)})
         result["workers"] = len(app.control.ping(timeout=60, limit=1))
     finally:
         worker.terminate()

@@ -35,7 +35,9 @@ describe
 
     beforeAll(async () => {
       folder = mkdtempSync(join(tmpdir(), 'frameworks-'));
-      cluster = await startCluster({ replicas: 0 });
+      // On a busy machine a short timeout would reconnect the cluster bus, which loses published messages.
+      const config = { 'cluster-node-timeout': String(TIMEOUT_MS) };
+      cluster = await startCluster({ replicas: 0, config });
       const settings = { port: 0, crossSlot: true, logLevel: 'warning' } as const;
       proxy = await RedisProxy.start({ cluster: cluster.nodes, ...settings });
     });
@@ -60,11 +62,12 @@ describe
         timeout: TIMEOUT_MS - 10_000,
         killSignal: 'SIGINT',
       } as const;
-      const { stdout } = await promisify(execFile)(interpreter, [file], options);
-      const runs = readFileSync(env.RUNS, { encoding: 'utf8', flag: 'a+' })
-        .split('\n')
-        .slice(0, -1);
-      return { result: JSON.parse(stdout.trim().split('\n').at(-1) ?? ''), runs: runs.sort() };
+      const runs = () =>
+        readFileSync(env.RUNS, { encoding: 'utf8', flag: 'a+' }).split('\n').slice(0, -1);
+      const { stdout } = await promisify(execFile)(interpreter, [file], options).catch((error) => {
+        throw new Error(`${error.message}\nThese jobs have run: ${runs().join(', ')}`);
+      });
+      return { result: JSON.parse(stdout.trim().split('\n').at(-1) ?? ''), runs: runs().sort() };
     }
 
     it('Celery', async ({ expect }) => {

@@ -6,51 +6,28 @@ import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import { ASK_SERVER, crossSlotError, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
 import { copyArguments, encodeArguments, wordAt } from '../commands/arguments.ts';
 import { type Replies, takeAll } from '../commands/merge-replies.ts';
-import type {
-  BlockingRule,
-  Client,
-  CommandRule,
-  LocalRule,
-  ProxyRule,
-  SubscriptionRule,
-} from '../commands/rule.ts';
+import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
 import { problemOfSource } from '../commands/whole-keyspace.ts';
 import { inDatabase, withPlainKeys } from '../cross-slot/databases.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import type { Ticket } from '../cross-slot/slot-locks.ts';
 import { isListPop } from '../cross-slot/split-pop.ts';
-import { changeSubscriptions } from '../pubsub/change-subscriptions.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
-import { type Subscriber, Subscriptions } from '../pubsub/subscriptions.ts';
 import { startTask, type Task, waitFor } from '../task.ts';
-import type { Identity } from '../users/identity.ts';
 import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
+import type { CommandClient } from './command-client.ts';
 import { findSlotByNode } from './find-slot.ts';
-import type { SessionHost } from './session-host.ts';
-import { type TransactionClient, Transactions } from './transactions.ts';
-
-/** The client, as its commands see it. */
-export interface CommandClient extends Client, TransactionClient, Subscriber {
-  readonly proxy: SessionHost;
-  lastCommand: string;
-  readonly identity: Identity;
-  /** Set this while a command is being executed for which all later ones wait. */
-  isBusy: boolean;
-  /** Executes a command again, when all earlier ones are answered. */
-  hold(args: Arguments): void;
-  /** Goes on at the end of the turn. */
-  continueLater(): void;
-  /** Answers a command with what is in the writer of the proxy. */
-  answer(): void;
-}
+import { channelsUsedBy, SubscriptionCommands } from './subscription-commands.ts';
+import { Transactions } from './transactions.ts';
 
 export class CommandRunner {
   readonly blocked: BlockedCommands;
+  /** Whether the current command waits for subscriptions of other clients. Reading pauses, so that later ones cannot prolong that. */
+  awaitsSubscribers = false;
   readonly #client: CommandClient;
   readonly #transactions: Transactions;
-  /** Null before the first subscription. */
-  #subscriptions: Subscriptions | null = null;
+  readonly #subscriptions: SubscriptionCommands;
   /** Where the last PUBLISH went. */
   #hubSlot = -1;
   /** The command for which the nodes have been asked, and their error. Only the same object, which `hold` has kept, may use it. */
@@ -64,18 +41,18 @@ export class CommandRunner {
     this.#client = client;
     this.blocked = new BlockedCommands(client);
     this.#transactions = new Transactions(client);
+    this.#subscriptions = new SubscriptionCommands(client);
   }
 
   /** Whether the client gets nothing but messages. */
   get isSubscribed(): boolean {
-    const subscriptions = this.#subscriptions;
-    return subscriptions !== null && subscriptions.size > 0 && this.#client.protocol === 2;
+    return this.#subscriptions.hasAny && this.#client.protocol === 2;
   }
 
   /** The client has another protocol, user or database. */
   accessChanged(keepsSubscriptions: boolean): void {
     this.#transactions.accessChanged();
-    if (!keepsSubscriptions) this.#subscriptions?.reconnect();
+    if (!keepsSubscriptions) this.#subscriptions.reconnect();
   }
 
   /** After a change of the rules: aborts a transaction that they forbid. Returns whether they allow the subscriptions and the blocked command. */
@@ -84,18 +61,16 @@ export class CommandRunner {
     const isAllowed = (args: Arguments) => identity.refusalOf(args) === null;
     if (!this.#transactions.queued.every(isAllowed)) this.#transactions.abort();
     const { waiting } = this.blocked;
-    const subscriptions = this.#subscriptions?.all ?? [];
     return (
       (waiting === null || isAllowed(waiting)) &&
-      subscriptions.every((one) => identity.mayReceive(one))
+      this.#subscriptions.all.every((one) => identity.mayReceive(one))
     );
   }
 
   /** Forgets an open transaction, watched keys and subscriptions. */
   forgetState(): void {
     this.#transactions.discard();
-    this.#subscriptions?.close();
-    this.#subscriptions = null;
+    this.#subscriptions.close();
   }
 
   /** The client has left. The nodes must not go on waiting for it. */
@@ -119,17 +94,22 @@ export class CommandRunner {
   /** Executes the next command. The arguments may change after the call. */
   execute(args: Arguments): void {
     const client = this.#client;
-    const { cluster, rules, metrics, locks } = client.proxy;
+    const { cluster, rules, metrics, locks, pendingSubscriptions } = client.proxy;
     const { finder } = cluster;
     const slot = finder.find(args);
-    if (locks.isInUse && this.#waitsForLocks(args)) return;
     const { command } = finder;
     const rule = command === null ? null : rules.ruleOf(command);
+    if (this.#subscriptions.isChanging && rule?.kind !== 'subscription') {
+      client.hold(copyArguments(args));
+      return;
+    }
+    if (locks.isInUse && this.#waitsForLocks(args)) return;
     client.lastCommand = command?.fullName ?? '';
     const isPassedOn = slot >= 0 && rule === null && !this.#transactions.isOpen;
     const { identity } = client;
     const needsCheck = identity.account !== null && (!isPassedOn || identity.isCheckedByProxyAlone);
     if (needsCheck && this.#isRefused(args, command)) return;
+    if (pendingSubscriptions.isInUse && this.#waitsForSubscribers(args, command)) return;
     metrics.commandCount++;
     if (client.isLoggedIn) metrics.keys.received(args, finder);
     if (isPassedOn && client.isLoggedIn && !this.isSubscribed) {
@@ -182,6 +162,24 @@ export class CommandRunner {
     return true;
   }
 
+  /** Holds the command back until the subscriptions that it must not overtake are in force. Returns whether it does. */
+  #waitsForSubscribers(args: Arguments, command: Command | null): boolean {
+    const { proxy, prefixDatabase, activeMs, isLoggedIn } = this.#client;
+    if (command === null || !isLoggedIn) return false;
+    const channels = this.#transactions.isOpen
+      ? this.#transactions.channelsUsedBy(command)
+      : channelsUsedBy(command.fullName, args, prefixDatabase);
+    const waiting = proxy.pendingSubscriptions.untilInForce(channels, activeMs);
+    if (waiting !== null) this.#executeAfter(this.#awaitSubscribers(waiting), copyArguments(args));
+    return waiting !== null;
+  }
+
+  *#awaitSubscribers(waiting: Task<unknown>): Task<void> {
+    this.awaitsSubscribers = true;
+    yield* waiting;
+    this.awaitsSubscribers = false;
+  }
+
   /** Holds the command back while a split transaction uses one of its slots. Returns whether it does. */
   #waitsForLocks(args: Arguments): boolean {
     const { locks } = this.#client.proxy;
@@ -224,7 +222,7 @@ export class CommandRunner {
     } else if (rule.kind === 'transaction') {
       this.#transactions.step(rule.step, args);
     } else if (rule.kind === 'subscription') {
-      this.#subscribe(rule, args);
+      this.#subscriptions.execute(rule, args);
     } else if (rule.kind === 'blocking') {
       this.#block(rule, args);
     } else if (rule.kind === 'publish') {
@@ -343,16 +341,6 @@ export class CommandRunner {
     } else if (!isListPop(name)) client.fail(crossSlotError(args, keys));
     else if (client.proxy.settings.crossSlot) runAlone((kept) => this.blocked.runSplit(kept));
     else client.fail(withOptionHint(crossSlotError(args, keys)));
-  }
-
-  #subscribe(rule: SubscriptionRule, args: Arguments): void {
-    this.#subscriptions ??= new Subscriptions(this.#client);
-    const subscriptions = this.#subscriptions;
-    this.#client.runAlone(
-      args,
-      (kept) => changeSubscriptions(subscriptions, rule, kept, this.#client.protocol),
-      () => subscriptions.release(),
-    );
   }
 
   #sendToSlot(slot: number, args: Arguments): void {

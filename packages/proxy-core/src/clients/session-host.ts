@@ -6,6 +6,7 @@ import type { RuleTable } from '../commands/rule-table.ts';
 import type { SlotLocks } from '../cross-slot/slot-locks.ts';
 import type { Log } from '../host.ts';
 import type { Cluster } from '../nodes/cluster.ts';
+import type { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
 import type { Turn } from '../turn.ts';
 import type { Peers } from '../workers/peers.ts';
 
@@ -14,6 +15,7 @@ export interface SessionHost extends ProxyFacts {
   readonly log: Log;
   readonly cluster: Cluster;
   readonly locks: SlotLocks;
+  readonly pendingSubscriptions: PendingSubscriptions;
   readonly rules: RuleTable;
   /** Null if this is the only worker. */
   readonly peers: Peers | null;

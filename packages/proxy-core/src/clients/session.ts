@@ -10,6 +10,7 @@ import {
   ProtocolError,
   UNAUTHENTICATED_COMMAND_LIMITS,
 } from '@slotmesh/resp';
+import type { ReplyPlace } from '@slotmesh/router';
 import { utf8Bytes } from '../bytes.ts';
 import { copyArguments } from '../commands/arguments.ts';
 import { takeAll } from '../commands/merge-replies.ts';
@@ -24,7 +25,8 @@ import { needsLogin } from '../settings/settings.ts';
 import { startTask, type Task } from '../task.ts';
 import type { TurnTask } from '../turn.ts';
 import { Identity, type IdentityClient } from '../users/identity.ts';
-import { type CommandClient, CommandRunner } from './command-runner.ts';
+import type { CommandClient } from './command-client.ts';
+import { CommandRunner } from './command-runner.ts';
 import type { SessionHost } from './session-host.ts';
 
 /** Reading stops when a client has more unanswered commands. The rest of the chunk is still executed. */
@@ -239,6 +241,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     const isFull = this.#commands.blocked.isBlocked
       ? this.#decoder.buffered > BLOCKED_INPUT_BYTES_MAX
       : unanswered > UNANSWERED_MAX ||
+        this.#commands.awaitsSubscribers ||
         this.#unansweredBytes > UNANSWERED_BYTES_MAX ||
         this.connection.unsentBytes > UNREAD_BYTES_MAX ||
         (isWaiting && this.#decoder.buffered > UNANSWERED_BYTES_MAX);
@@ -281,21 +284,21 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
       return;
     }
     this.isBusy = true;
-    const place = this.caller.reserve();
-    startTask(
-      this.proxy.turn,
-      run(kept),
-      (reply) => {
-        this.isBusy = false;
-        place.answer(reply);
-        onAnswered?.();
-      },
-      (error: unknown) => {
-        this.proxy.log.warning(`Bug in a command: ${error instanceof Error ? error.stack : error}`);
-        this.isBusy = false;
-        place.answer(PROXY_ERROR);
-      },
-    );
+    this.answerLater(this.caller.reserve(), run(kept), () => {
+      this.isBusy = false;
+      onAnswered?.();
+    });
+  }
+
+  answerLater(place: ReplyPlace, task: Task<Uint8Array>, onAnswered: () => void): void {
+    const answer = (reply: Uint8Array): void => {
+      place.answer(reply);
+      onAnswered();
+    };
+    startTask(this.proxy.turn, task, answer, (error: unknown) => {
+      this.proxy.log.warning(`Bug in a command: ${error instanceof Error ? error.stack : error}`);
+      answer(PROXY_ERROR);
+    });
   }
 
   // ---- replies -------------------------------------------------------------------------------------------------------

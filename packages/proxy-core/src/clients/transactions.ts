@@ -14,6 +14,7 @@ import type { CommandRule, TransactionRule } from '../commands/rule.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import { SplitTransaction } from '../cross-slot/split-transaction.ts';
 import { callBatch, callSlot } from '../nodes/call-slot.ts';
+import type { UsedChannel } from '../pubsub/pending-subscriptions.ts';
 import { all, startTask, type Task, waitFor } from '../task.ts';
 import type { SessionHost } from './session-host.ts';
 import { hasRun, type Sender, SlotTransaction } from './slot-transaction.ts';
@@ -63,6 +64,14 @@ export class Transactions {
   /** The commands of the open transaction. */
   get queued(): Arguments[] {
     return this.#open?.steps.map(({ bytes }) => decodeArguments(bytes)) ?? [];
+  }
+
+  /** The channels on which a command in the open transaction publishes. Only EXEC does. */
+  channelsUsedBy({ fullName }: Command): UsedChannel[] {
+    const steps = (fullName === 'exec' && this.#open?.steps) || [];
+    return steps.flatMap(({ channel }) =>
+      channel === null ? [] : [{ kind: 'channel', name: channel, isPublished: true }],
+    );
   }
 
   /** The slot that EXEC would use without taking its lock. -1 if there is none. */

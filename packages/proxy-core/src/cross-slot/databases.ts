@@ -43,6 +43,11 @@ const POPS = /^(b[lr]pop|bzpop(min|max)|b?[lz]mpop)$/;
 /** Their reply has a key for each stream. */
 const STREAM_READS = /^xread(group)?$/;
 
+/** What the keys of a database begin with. */
+export function prefixOf(database: number): string {
+  return PREFIXES[database];
+}
+
 /** The command with the prefix on its keys and patterns, or the error if the proxy cannot find them. Uses the finder. */
 export function inDatabase(
   database: number,

@@ -1,6 +1,6 @@
 // Executes SUBSCRIBE, UNSUBSCRIBE and their relatives, and writes the replies: one for each name.
 
-import { type Arguments, ReplyWriter } from '@slotmesh/resp';
+import { ReplyWriter } from '@slotmesh/resp';
 import { takeAll } from '../commands/merge-replies.ts';
 import type { SubscriptionRule } from '../commands/rule.ts';
 import type { Task } from '../task.ts';
@@ -18,13 +18,9 @@ const COUNTED_TOGETHER: Readonly<Record<SubscriptionKind, readonly SubscriptionK
 export function* changeSubscriptions(
   subscriptions: Subscriptions,
   { verb, of: kind }: SubscriptionRule,
-  { buffer, starts, ends, count }: Arguments,
+  named: readonly Subscription[],
   protocol: 2 | 3,
 ): Task<Uint8Array> {
-  const named = Array.from(
-    { length: count - 1 },
-    (_, i): Subscription => ({ kind, name: buffer.slice(starts[i + 1], ends[i + 1]) }),
-  );
   // UNSUBSCRIBE without a name ends all subscriptions of its kind.
   const changes = named.length > 0 ? named : subscriptions.of(kind);
   const counted = new Set(

@@ -2,7 +2,7 @@
 
 import { type Arguments, latin1 } from '@slotmesh/resp';
 import { startsWith } from '../bytes.ts';
-import type { Subscription } from './subscription.ts';
+import { literalStartOf, type Subscription } from './subscription.ts';
 
 const LF = 0x0a;
 const UNDERSCORE = 0x5f;
@@ -24,7 +24,7 @@ export function isEventChannel(bytes: Uint8Array, start = 0): boolean {
 /** Whether a subscription may receive events. A pattern is judged by the text before its first wildcard. */
 export function mayReceiveEvents({ kind, name }: Subscription): boolean {
   if (kind !== 'pattern') return kind === 'channel' && isEventChannel(name);
-  const [literal] = latin1(name).split(/[*?[\\]/, 1);
+  const literal = literalStartOf(name);
   return isEventChannel(name) || PREFIXES.some((prefix) => prefix.startsWith(literal));
 }
 

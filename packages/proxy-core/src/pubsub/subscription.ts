@@ -23,6 +23,11 @@ export function keyOf({ kind, name }: Subscription): string {
   return `${PREFIXES[kind]}:${latin1(name)}`;
 }
 
+/** The text of a pattern before its first wildcard. Every channel that matches begins with it. */
+export function literalStartOf(pattern: Uint8Array): string {
+  return latin1(pattern).split(/[*?[\\]/, 1)[0];
+}
+
 /** The command that begins or ends a subscription. */
 export function encodeChange(
   verb: 'subscribe' | 'unsubscribe',

@@ -22,8 +22,11 @@ import { keyOf, type Subscription, type SubscriptionKind } from './subscription.
 import { SubscriptionLink, type SubscriptionListener } from './subscription-link.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
-/** At a check, a node counts as unreachable if a command has waited for this long. */
-const SILENT_MS_MAX = 1_000;
+/**
+ * At a check, a node counts as unreachable if a command has waited for this long. Closing its connection loses messages, so a change
+ * gets almost as much time as the PING of the previous check.
+ */
+const SILENT_MS_MAX = CHECK_INTERVAL_MS - 1_000;
 const RETRY_DELAY_MS = 100;
 /** How long a subscription that moves stays on the old node too. Earlier messages may still be on their way there, over the cluster bus. */
 const OVERLAP_MS = 100;

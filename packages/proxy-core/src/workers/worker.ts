@@ -15,6 +15,7 @@ import { Metrics } from '../metrics/metrics.ts';
 import { formatMetrics } from '../metrics/prometheus.ts';
 import { Cluster } from '../nodes/cluster.ts';
 import type { ProxyCore, ProxyCoreOptions, ProxyReport } from '../proxy-core.ts';
+import { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
 import { startTask, type Task, waitFor } from '../task.ts';
 import { Turn } from '../turn.ts';
@@ -43,6 +44,7 @@ class Worker implements SessionHost, ProxyCore {
   readonly cluster: Cluster;
   readonly accounts: Accounts;
   readonly locks: SlotLocks;
+  readonly pendingSubscriptions: PendingSubscriptions;
   readonly rules: RuleTable = new RuleTable();
   readonly writer: ReplyWriter = new ReplyWriter();
   readonly log: Log;
@@ -65,6 +67,7 @@ class Worker implements SessionHost, ProxyCore {
     this.turn = turn;
     this.metrics = metrics;
     this.locks = new SlotLocks(host.time, settings.retrySeconds * 1000 + LEASE_MS);
+    this.pendingSubscriptions = new PendingSubscriptions(host.time);
     this.cluster = new Cluster({ settings, turn, network: host.network, random, log, metrics });
     this.accounts = new Accounts(this.cluster, log);
   }
