@@ -76,7 +76,10 @@ export interface ConnectionHandler {
   onFinished?(): void;
   /** {@link Connection.unsentBytes} was above 0 and is 0 again. */
   onDrained?(): void;
-  /** The connection is closed. Called once, and nothing after it. A `code` such as `ECONNREFUSED` goes into the log. */
+  /**
+   * The connection is closed. Called once, and nothing after it. The `kind` is `closed` if this side has closed it. A `code` such as
+   * `ECONNREFUSED` goes into the log.
+   */
   onClosed(reason?: { readonly kind: string; readonly code?: string }): void;
 }
 

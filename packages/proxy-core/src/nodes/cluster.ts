@@ -24,7 +24,10 @@ import type { Turn } from '../turn.ts';
 import { Accesses, OWN_ACCESS } from './accesses.ts';
 import { AskError, askNode } from './ask-node.ts';
 import { type Caller, SharedCaller } from './caller.ts';
+import { ClusterIdentity } from './cluster-identity.ts';
 import type { Login } from './greeting.ts';
+import { MemberNetwork } from './member-network.ts';
+import { addressOf } from './members.ts';
 import type { LinkHost } from './node-link.ts';
 import { NodeProblems } from './node-problems.ts';
 import { Primaries } from './primaries.ts';
@@ -56,7 +59,7 @@ export interface ClusterParts {
 export class Cluster implements LinkHost {
   readonly turn: Turn;
   readonly time: HostTime;
-  readonly network: HostNetwork;
+  readonly network: MemberNetwork;
   readonly table: SlotTable = new SlotTable();
   readonly finder: SlotFinder = new SlotFinder([PROXY_COMMAND]);
   readonly router: RequestRouter;
@@ -86,7 +89,22 @@ export class Cluster implements LinkHost {
     this.#log = log;
     this.#problems = new NodeProblems(log);
     this.time = turn.time;
-    this.network = network;
+    const identity = new ClusterIdentity({
+      turn,
+      network,
+      table: this.table,
+      seeds: settings.cluster,
+      greeting: () => this.accesses.plainGreeting(null),
+      onOutsider: (node, problem) => {
+        this.#problems.report(node, problem);
+        this.network.disconnect(node, problem);
+      },
+      onReplaced: (node) => {
+        log.warning(`No node of the former cluster answers. Following that of ${addressOf(node)}`);
+        this.refresh();
+      },
+    });
+    this.network = new MemberNetwork(network, turn, identity);
     this.#retryAlarm = new Alarm(this.time, () => this.router.wake(this.time.monotonicMs()));
     const retries = new RetryPolicy(random, { patienceMs: settings.retrySeconds * 1000 });
     this.router = new RequestRouter(
@@ -103,11 +121,10 @@ export class Cluster implements LinkHost {
     this.ownCaller = new SharedCaller(this.accesses.get(OWN_ACCESS).links, 0, () => undefined);
     this.#slots = new SlotWatch({
       turn,
-      network,
+      identity,
       table: this.table,
       seeds: settings.cluster,
       random,
-      greeting: () => this.accesses.plainGreeting(null),
       onUpdated: (removed) => this.#updated(removed),
       onAnswered: (node) => this.nodeAnswered(node),
       onFailed: (node, reason) => this.#problems.report(node, reason),

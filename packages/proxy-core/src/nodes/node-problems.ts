@@ -13,6 +13,8 @@ interface Diagnosis {
 
 /** The problem of a node whose reply to CLUSTER SLOTS is empty. */
 export const NO_SLOTS = 'knows no owner of any slot';
+/** The problem of a node that lists none of the known node ids. */
+export const OTHER_CLUSTER = 'belongs to another cluster';
 
 const DIAGNOSES: readonly Diagnosis[] = (
   [
@@ -36,6 +38,7 @@ const DIAGNOSES: readonly Diagnosis[] = (
     ],
     [/WRONG_VERSION_NUMBER/, 'This port has no TLS', true],
     [/\b(ENOTFOUND|EAI_AGAIN)\b/, 'The host name does not resolve', false],
+    [new RegExp(OTHER_CLUSTER), 'It lists no known node id, and gets no commands', false],
     [new RegExp(NO_SLOTS), 'Create the cluster first', false],
   ] as const
 ).map(([pattern, advice, isLasting]) => ({ pattern, advice, isLasting }));

@@ -11,23 +11,18 @@ import {
   type SlotTable,
 } from '@slotmesh/router';
 import { Alarm } from '../alarm.ts';
-import type { HostNetwork } from '../host.ts';
 import { startTask, type Task } from '../task.ts';
 import type { Turn } from '../turn.ts';
-import { AskError, askNode } from './ask-node.ts';
-import type { Greeting } from './greeting.ts';
-import { NO_SLOTS } from './node-problems.ts';
-
-const ANSWER_TIMEOUT_MS = 1_000;
+import { AskError } from './ask-node.ts';
+import { ANSWER_TIMEOUT_MS, type ClusterIdentity } from './cluster-identity.ts';
 
 /** What a {@link SlotWatch} needs. */
 export interface SlotWatchOptions {
   readonly turn: Turn;
-  readonly network: HostNetwork;
+  readonly identity: ClusterIdentity;
   readonly table: SlotTable;
   readonly seeds: readonly NodeAddress[];
   readonly random: Random;
-  readonly greeting: () => Greeting;
   /** The table is up to date. */
   readonly onUpdated: (removed: readonly ClusterNode[]) => void;
   readonly onAnswered: (node: NodeAddress) => void;
@@ -77,9 +72,7 @@ export class SlotWatch {
   *#ask(node: NodeAddress): Task<void> {
     let reply: Reply;
     try {
-      const commands = [['CLUSTER', 'SLOTS']];
-      const { network, greeting } = this.#options;
-      [reply] = yield* askNode(network, node, greeting(), commands, ANSWER_TIMEOUT_MS);
+      reply = yield* this.#options.identity.askSlots(node);
     } catch (error) {
       if (!(error instanceof AskError)) throw error;
       if (!this.#isStopped) this.#options.onFailed(node, error.message);
@@ -87,8 +80,7 @@ export class SlotWatch {
       return;
     }
     if (reply instanceof ReplyError) this.#options.onFailed(node, reply.message);
-    else if (Array.isArray(reply) && reply.length === 0) this.#options.onFailed(node, NO_SLOTS);
-    else this.#options.onAnswered(node);
+    else if (this.#options.identity.refusalOf(node) === null) this.#options.onAnswered(node);
     this.#step({ kind: 'reply', from: node, reply });
   }
 }

@@ -65,6 +65,8 @@ export class SubscriptionLink implements ConnectionHandler {
   readonly #replies: RawReplies = new RawReplies();
   #greetingsMissing: number;
   readonly #requests: Request[] = [];
+  /** What waits for the connection to open. Null after that. */
+  #unsent: Uint8Array[] | null;
 
   constructor(
     { network, time }: { readonly network: HostNetwork; readonly time: HostTime },
@@ -77,7 +79,7 @@ export class SubscriptionLink implements ConnectionHandler {
     this.#listener = listener;
     this.#time = time;
     this.#connection = network.connect({ host: node.host, port: node.port }, this);
-    if (greeting.replyCount > 0) this.#connection.write(greeting.bytes);
+    this.#unsent = greeting.replyCount > 0 ? [greeting.bytes] : [];
   }
 
   /** Whether the node has not answered everything yet. */
@@ -131,8 +133,14 @@ export class SubscriptionLink implements ConnectionHandler {
   #send(commands: Uint8Array, awaited: string | null, finish: Request['finish']): void {
     if (this.isOpen) {
       this.#requests.push({ awaited, error: null, sentMs: this.#time.monotonicMs(), finish });
-      this.#connection.write(commands);
+      if (this.#unsent === null) this.#connection.write(commands);
+      else this.#unsent.push(commands);
     } else finish('LOST the connection is closed');
+  }
+
+  onOpened(): void {
+    for (const bytes of this.#unsent ?? []) this.#connection.write(bytes);
+    this.#unsent = null;
   }
 
   onData(chunk: Uint8Array): void {

@@ -1,0 +1,92 @@
+// Connections that lead only to nodes of the proxy's cluster.
+//
+// A node of another cluster would execute a command, or redirect it into its own cluster. So a connection counts as open only when its
+// address has been checked, and a handler must not write before `onOpened`. A node that does not answer the check passes, unless it was
+// refused before.
+
+import type { NodeAddress } from '@slotmesh/router';
+import type { Connection, ConnectionHandler, HostNetwork } from '../host.ts';
+import { startTask } from '../task.ts';
+import type { Turn } from '../turn.ts';
+import type { ClusterIdentity } from './cluster-identity.ts';
+import { addressOf } from './members.ts';
+
+/** A connection that is not closed. */
+interface Line {
+  readonly address: string;
+  readonly connection: Connection;
+  /** Why the proxy has closed it. */
+  refusal: string | null;
+}
+
+export class MemberNetwork implements HostNetwork {
+  readonly isTls: boolean;
+  readonly #network: HostNetwork;
+  readonly #turn: Turn;
+  readonly #identity: ClusterIdentity;
+  readonly #lines: Set<Line> = new Set();
+  /** What waits for a check, by address. */
+  readonly #waiting: Map<string, (() => void)[]> = new Map();
+
+  constructor(network: HostNetwork, turn: Turn, identity: ClusterIdentity) {
+    this.isTls = network.isTls ?? false;
+    this.#network = network;
+    this.#turn = turn;
+    this.#identity = identity;
+  }
+
+  connect(node: NodeAddress, handler: ConnectionHandler): Connection {
+    const identity = this.#identity;
+    const decide = (): void => {
+      if (!this.#lines.has(line) || line.refusal !== null) return;
+      const refusal = identity.refusalOf(node);
+      if (refusal === null) handler.onOpened?.();
+      else refuse(line, refusal);
+    };
+    const connection = this.#network.connect(node, {
+      onOpened: () => this.#afterCheck(node, decide),
+      onData: handler.onData.bind(handler),
+      onDrained: () => handler.onDrained?.(),
+      onFinished: () => {
+        identity.doubt(node);
+        if (handler.onFinished === undefined) connection.end();
+        else handler.onFinished();
+      },
+      onClosed: (reason) => {
+        this.#lines.delete(line);
+        if (reason?.kind !== 'closed') identity.doubt(node);
+        handler.onClosed(line.refusal === null ? reason : { kind: 'failed', code: line.refusal });
+      },
+    });
+    const line: Line = { address: addressOf(node), connection, refusal: null };
+    this.#lines.add(line);
+    return connection;
+  }
+
+  /** Closes the connections to an outsider. A node can leave the cluster without a restart. */
+  disconnect(node: NodeAddress, problem: string): void {
+    const address = addressOf(node);
+    for (const line of this.#lines) if (line.address === address) refuse(line, problem);
+  }
+
+  /** Connections that open at the same time share one check. */
+  #afterCheck(node: NodeAddress, proceed: () => void): void {
+    const address = addressOf(node);
+    const others = this.#waiting.get(address);
+    if (others !== undefined) others.push(proceed);
+    else if (this.#identity.isChecked(node)) proceed();
+    else {
+      const waiting = [proceed];
+      this.#waiting.set(address, waiting);
+      startTask(this.#turn, this.#identity.check(node), () => {
+        this.#waiting.delete(address);
+        for (const one of waiting) one();
+      });
+    }
+  }
+}
+
+function refuse(line: Line, refusal: string): void {
+  line.refusal = refusal;
+  line.connection.destroy();
+}

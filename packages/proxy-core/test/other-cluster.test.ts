@@ -1,0 +1,152 @@
+// Nodes of another cluster get the addresses of members.
+
+import type { MemoryCluster } from '@slotmesh/memory-host';
+import { describe, expect, it } from 'vitest';
+import { shown } from './support/operator.ts';
+import { VirtualProxy } from './support/virtual-proxy.ts';
+
+/** One key on each primary: that of `b` is node 0, and that of `a` is the hub. */
+const KEYS = ['a', 'b', 'c'];
+
+/** Restarts a node with a new id and no data. */
+function wipe({ nodes }: MemoryCluster, index: number): void {
+  nodes[index].kill();
+  nodes[index].disk.files.clear();
+  nodes[index].start();
+}
+
+/** Makes a new cluster of these machines, whose first node has all slots. The others redirect to it. */
+function rebuild(cluster: MemoryCluster, indexes: number[]): void {
+  for (const index of indexes) wipe(cluster, index);
+  cluster.advance(1);
+  formCluster(cluster, indexes);
+}
+
+function formCluster(cluster: MemoryCluster, [first, ...others]: number[]): void {
+  expect(cluster.call(first, 'CLUSTER', 'ADDSLOTSRANGE', '0', '16383')).toBe('OK');
+  for (const index of others) meet(cluster, index, first);
+}
+
+function meet(cluster: MemoryCluster, index: number, member: number): void {
+  const { address, port } = cluster.nodes[member];
+  expect(cluster.call(index, 'CLUSTER', 'MEET', address, String(port))).toBe('OK');
+}
+
+function start(options: ConstructorParameters<typeof VirtualProxy>[1] = {}) {
+  const scene = new VirtualProxy({}, options);
+  const client = scene.connect();
+  const write = (value: string) => KEYS.map((key) => shown(client.call('SET', key, value)));
+  const logged = (text: string) => scene.lines.filter((line) => line.includes(text));
+  write('old');
+  return { scene, cluster: scene.cluster, client, write, logged };
+}
+
+describe('a node of another cluster', () => {
+  it('gets no write at the address of a dead primary', () => {
+    const { cluster, client, write, logged } = start();
+    rebuild(cluster, [0]);
+    expect(write('new')).toEqual(['OK', 'OK', 'OK']);
+    expect(cluster.call(0, 'DBSIZE')).toBe(0);
+    expect(client.call('MGET', ...KEYS)).toEqual(['new', 'new', 'new']);
+    expect(logged('belongs to another cluster')).toEqual([
+      expect.stringContaining(cluster.nodes[0].address),
+    ]);
+  });
+
+  it.each([
+    ['a restart', (cluster: MemoryCluster) => wipe(cluster, 0)],
+    [
+      'CLUSTER RESET',
+      (cluster: MemoryCluster) => {
+        cluster.call(0, 'FLUSHALL');
+        cluster.call(0, 'CLUSTER', 'RESET', 'HARD');
+      },
+    ],
+  ])('gets no write that has waited while it was in no cluster, after %s', (_name, leave) => {
+    const { cluster, client } = start({ replicas: 0 });
+    cluster.advance(3000);
+    leave(cluster);
+    cluster.advance(1);
+    client.send('SET', 'b', 'new');
+    cluster.advance(5);
+    formCluster(cluster, [0]);
+    expect(shown(client.next())).toMatch(/^-CLUSTERDOWN /);
+    expect(cluster.call(0, 'DBSIZE')).toBe(0);
+  });
+
+  it('gets no subscription at the address of the hub', () => {
+    const { scene, cluster, client } = start();
+    const listener = scene.connect();
+    listener.call('SUBSCRIBE', 'news');
+    rebuild(cluster, [2]);
+    cluster.advance(15_000);
+    const stats = cluster.call(2, 'INFO', 'commandstats') as Uint8Array;
+    expect(new TextDecoder().decode(stats)).not.toContain('subscribe');
+    expect(client.call('PUBLISH', 'news', 'hello')).toBe(1);
+    expect(listener.next()).toEqual(['message', 'news', 'hello']);
+  });
+
+  it('is not followed with most of the addresses, while a known node answers', () => {
+    const { cluster, client, logged } = start({ replicas: 0 });
+    rebuild(cluster, [0, 1]);
+    for (let i = 0; i < 2; i++) {
+      expect(shown(client.call('SET', 'b', 'new'))).toMatch(/^-CLUSTERDOWN /);
+    }
+    expect(cluster.call(0, 'DBSIZE')).toBe(0);
+    expect(logged('Following')).toEqual([]);
+  });
+
+  it.each([
+    ['for long, if it was seen beside the cluster', 5000, 30_000],
+    ['for some seconds', 0, 5000],
+  ])('is not followed when all members stall %s', (_name, besideMs, stallMs) => {
+    const { cluster, client, logged } = start();
+    const members = cluster.nodes.slice(1);
+    rebuild(cluster, [0]);
+    client.send('SET', 'b', 'new');
+    cluster.advance(besideMs);
+    for (const node of members) node.pause();
+    client.send('GET', 'a');
+    cluster.advance(stallMs);
+    for (const node of members) node.resume();
+    expect(client.next()).toBe('OK');
+    expect(cluster.call(0, 'DBSIZE')).toBe(0);
+    expect(logged('Following')).toEqual([]);
+  });
+});
+
+describe('the proxy follows', () => {
+  it.each([
+    ['all its addresses', [0, 1, 2], 0, 5000],
+    ['some of its addresses', [0, 1], 10_000, 15_000],
+  ])('a cluster that is rebuilt at %s', (_name, indexes, minMs, maxMs) => {
+    const { cluster, write, logged } = start({ replicas: 0 });
+    for (const node of cluster.nodes) node.kill();
+    rebuild(cluster, indexes);
+    const startMs = cluster.time.nowMs;
+    expect(write('new')).toEqual(['OK', 'OK', 'OK']);
+    expect(cluster.call(0, 'DBSIZE')).toBe(3);
+    expect(cluster.time.nowMs - startMs).toSatisfy((tookMs) => tookMs >= minMs && tookMs < maxMs);
+    expect(logged('Following')).toHaveLength(1);
+  });
+
+  it('a cluster whose nodes are replaced one by one', () => {
+    const { cluster, client, logged } = start({ primaries: 1 });
+    for (const [index, other] of [
+      [1, 0],
+      [0, 1],
+    ]) {
+      wipe(cluster, index);
+      cluster.advance(1);
+      meet(cluster, index, other);
+      cluster.advance(3000);
+      const id = cluster.call(other, 'CLUSTER', 'MYID') as Uint8Array;
+      expect(cluster.call(index, 'CLUSTER', 'REPLICATE', id)).toBe('OK');
+      cluster.advance(10_000);
+      cluster.call(index, 'CLUSTER', 'FAILOVER', 'TAKEOVER');
+      cluster.advance(3000);
+      expect(client.call('GET', 'a')).toBe('old');
+    }
+    expect([...logged('another cluster'), ...logged('Following')]).toEqual([]);
+  });
+});
