@@ -397,6 +397,15 @@ importers:
 
   packages/crc16-slots: {}
 
+  packages/durability:
+    dependencies:
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
+
   packages/failover:
     dependencies:
       '@slotmesh/cluster-bus':
@@ -640,6 +649,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/durability':
+        specifier: workspace:^
+        version: link:../durability
       '@slotmesh/keyspace':
         specifier: workspace:^
         version: link:../keyspace

@@ -259,6 +259,19 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     return this.#gossip.hasSteppedDown;
   }
 
+  /** Makes this primary step down until a replica has replaced it, however long that takes; or ends that. */
+  standAside(nowMs: Millis, on: boolean, effects: EffectSink<ClusterEffect>): void {
+    if (on) this.#gossip.stepDown(nowMs, Number.POSITIVE_INFINITY, effects);
+    else this.#gossip.endStepDown();
+  }
+
+  /** Makes this primary the owner of slots, with a new config epoch. The caller knows that no other node can have their writes. */
+  claimSlots(slots: SlotSet): void {
+    this.topology.assignSlots(slots, this.topology.self);
+    this.#gossip.bumpEpoch();
+    this.#gossip.noteOwnChange(true);
+  }
+
   /** Makes a primary the owner of slots that have no owner but keys on this node. */
   #adoptSlots(unowned: SlotSet, effects: EffectSink<ClusterEffect>): void {
     const { topology } = this;

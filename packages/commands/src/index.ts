@@ -84,6 +84,7 @@ export type { CommandWatcher } from './engine/command-watcher.ts';
 export type { SlotReader } from './migration/slot-reader.ts';
 export type { AppendOnlyFacts, AppendOnlyPort } from './ports/append-only-port.ts';
 export type { ClusterEvent, ClusterEvents } from './ports/cluster-port.ts';
+export type { DurableOrder, DurablePort } from './ports/durable-port.ts';
 export type {
   DefinitionKind,
   DefinitionStore,

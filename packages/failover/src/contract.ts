@@ -110,6 +110,7 @@ export type VoteRefusal =
 export type FailoverObstacle =
   | 'dataAge'
   | 'loading'
+  | 'notAMember'
   | 'noVoteMemory'
   | 'epochsUsedUp'
   | 'uncorroborated'
@@ -179,6 +180,11 @@ export interface FailoverFacts {
   replicationOffset(): number;
   /** Whether a crash would keep all that this replica has applied. It waits for that before it replaces a primary that is alive. Default: true. */
   isDurable?(): boolean;
+  /**
+   * For a replica in a shard with durable writes: whether it has every acknowledged write. It stands for election if so, however old
+   * its data are, and never otherwise. It does not migrate to another shard. Null or missing: the shard is not in that mode.
+   */
+  isMember?(): boolean | null;
   /** For a replica: whether the link to its primary is up and synchronized. */
   primaryLinkUp(): boolean;
   /**

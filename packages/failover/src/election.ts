@@ -123,7 +123,7 @@ export class Election {
     }
     const isManual = this.#manual.canStart;
     const disqualification = isManual
-      ? this.#loadingObstacle()
+      ? this.#dataObstacle()
       : this.#disqualification(nowMs, primary, options);
     if (disqualification !== null) {
       this.#reportObstacle(nowMs, options, disqualification, effects);
@@ -167,14 +167,24 @@ export class Election {
     options: FailoverOptions,
   ): FailoverObstacle | null {
     if (!this.#topology.hasVoteMemory) return 'noVoteMemory';
+    const isDurable = (this.#facts.isMember?.() ?? null) !== null;
+    return (
+      (isDurable ? null : this.#ageObstacle(nowMs, primary, options)) ??
+      this.#dataObstacle() ??
+      (this.#isCorroborated(nowMs, primary, options) ? null : 'uncorroborated')
+    );
+  }
+
+  #ageObstacle(nowMs: Millis, primary: NodeIndex, options: FailoverOptions): 'dataAge' | null {
     const lastMs = this.#facts.lastPrimaryInteractionMs();
     if (lastMs === null && !this.#holdsAnyOf(primary)) return 'dataAge';
     if (this.#isBehind(nowMs, primary, options)) return 'dataAge';
     if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';
-    return (
-      this.#loadingObstacle() ??
-      (this.#isCorroborated(nowMs, primary, options) ? null : 'uncorroborated')
-    );
+    return null;
+  }
+
+  #dataObstacle(): FailoverObstacle | null {
+    return this.#facts.isMember?.() === false ? 'notAMember' : this.#loadingObstacle();
   }
 
   /**

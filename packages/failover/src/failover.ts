@@ -49,6 +49,7 @@ type Reconfiguration = Extract<FailoverNotice, { readonly kind: 'reconfigured' }
 export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
   options: FailoverOptions;
   readonly #topology: Topology;
+  readonly #facts: FailoverFacts;
   readonly #voter: Voter;
   readonly #manual: ManualFailover;
   readonly #election: Election;
@@ -64,6 +65,7 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     const { topology, options, random, facts, nowMs } = parts;
     this.options = options;
     this.#topology = topology;
+    this.#facts = facts;
     this.#voter = new Voter(topology, nowMs);
     this.#manual = new ManualFailover(topology, facts);
     this.#election = new Election({ topology, facts, random, manual: this.#manual });
@@ -171,7 +173,8 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     this.#manual.tick(nowMs, effects);
     if (!this.#manual.hasSuccessor) this.#search.tick(nowMs, this.options, effects);
     const target = this.#migration.tick(nowMs, this.options);
-    if (target !== NO_NODE) this.#follow(target, 'migration', effects);
+    const mayMigrate = target !== NO_NODE && (this.#facts.isMember?.() ?? null) === null;
+    if (mayMigrate) this.#follow(target, 'migration', effects);
     const primary = this.#shardReturn.tick(nowMs, this.options.nodeTimeoutMs);
     if (primary !== NO_NODE) this.#follow(primary, 'shard', effects);
   }

@@ -38,7 +38,7 @@ import { bumpWithoutConsensus, takeEpoch } from './slots/config-epoch.ts';
 import { hasDisputedSlots } from './slots/disputed-slots.ts';
 import { ReleasedImports } from './slots/released-imports.ts';
 import { noteImport } from './slots/slot-defence.ts';
-import { endStepDownOfReplica, stepDown, tellStepDown } from './step-down.ts';
+import { endStepDown, endStepDownOfReplica, stepDown, tellStepDown } from './step-down.ts';
 import { Ticker } from './tick.ts';
 
 const NO_NEWS: readonly GossipNews[] = [];
@@ -115,6 +115,11 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     this.#context.begin(nowMs, effects);
     stepDown(this.#context, untilMs);
     this.#context.end();
+  }
+
+  /** Ends {@link stepDown} before its time. */
+  endStepDown(): void {
+    endStepDown(this.#context);
   }
 
   /** Makes this primary wait for the offsets of its replicas, and step down if one is ahead: see offset-comparison.ts. */

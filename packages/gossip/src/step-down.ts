@@ -24,6 +24,12 @@ export function stepDown(context: GossipContext, untilMs: number): void {
   dirty.state = true;
 }
 
+/** Ends it at once. */
+export function endStepDown({ topology, dirty }: GossipContext): void {
+  topology.setStatus(topology.self, StatusBit.steppedDown, false);
+  dirty.state = true;
+}
+
 /**
  * Until when a primary with data waits for a replica that is ahead now. After a restart the replica
  * reports offset 0 until it has reached its primary.
@@ -44,14 +50,13 @@ export function tellStepDown(context: GossipContext, link: LinkId): void {
  * is reported again.
  */
 export function watchStepDown(context: GossipContext): void {
-  const { topology, dirty, nowMs } = context;
+  const { topology, nowMs } = context;
   const { self } = topology;
   if (!topology.hasStatus(self, StatusBit.steppedDown)) return;
   if (hasElectableReplica(context)) {
     if (context.loadedOffset > 0) context.steppedDownUntilMs = restartEndMs(context);
   } else if (nowMs >= context.steppedDownUntilMs) {
-    topology.setStatus(self, StatusBit.steppedDown, false);
-    dirty.state = true;
+    endStepDown(context);
     return;
   }
   for (const node of topology.nodes()) {

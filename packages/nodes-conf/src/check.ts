@@ -15,7 +15,14 @@ export function checkConf(conf: NodesConf): void {
   checkNumber(conf.currentEpoch, 'currentEpoch');
   checkNumber(conf.lastVoteEpoch ?? 0, 'lastVoteEpoch');
   for (const handover of conf.handovers ?? []) checkHandover(handover);
+  if (conf.durable !== undefined) checkDurable(conf.durable);
   checkNodes(conf.nodes);
+}
+
+/** A blank or a quote would make other servers refuse the line. */
+export function checkDurable(word: string, line = 0): string {
+  if (/^[0-9a-z,:;/+=-]+$/.test(word)) return word;
+  throw new NodesConfError('BAD_VARS', line, 'the state of durable writes is not one plain word');
 }
 
 /** `lineOf` gives the line of a node of the list, 0 where there are no lines. */

@@ -33,6 +33,7 @@ function formatVars(conf: NodesConf, audience: LabelAudience): string {
   if (conf.lastVoteEpoch !== null) fields.push(VARS.lastVoteEpoch, conf.lastVoteEpoch);
   if (conf.wasReset) fields.push(VARS.wasReset, 1);
   if (conf.handovers?.length) fields.push(VARS.handovers, formatHandovers(conf.handovers));
+  if (conf.durable !== undefined) fields.push(VARS.durable, conf.durable);
   fields.push(VARS.labels, formatVarsLabels(conf.nodes, audience));
   return fields.join(' ');
 }

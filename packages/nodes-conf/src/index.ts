@@ -38,6 +38,8 @@
  * The pair `slotmesh-handovers <target id>,0-99,200;...` (`handovers`) names slots that the target of an atomic migration may
  * have taken. After a start the node serves them only when that is settled.
  *
+ * The pair `slotmesh-durable` (`durable`) has the records of shards with durable writes, and this node's promises as their keeper.
+ *
  * ## What is noticed
  *
  * With the pair `crc64 <16 digits>` at its end, a file is believed only if that is the CRC64 (Jones, as in RDB files) of all

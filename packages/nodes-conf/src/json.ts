@@ -18,13 +18,14 @@ export interface NodesConfJson {
   readonly lastVoteEpoch: number | null;
   readonly wasReset?: boolean;
   readonly handovers?: readonly { readonly targetId: string; readonly slots: string }[];
+  readonly durable?: string;
 }
 
 /** The configuration as a value that JSON can hold. */
 export function nodesConfToJson(conf: NodesConf): NodesConfJson {
   if (!Array.isArray(conf?.nodes)) throw wrongType('a configuration', 'a NodesConf', conf);
   const nodes = conf.nodes.map((node) => ({ ...node, slots: node.slots.toString() }));
-  const { currentEpoch, lastVoteEpoch, wasReset } = conf;
+  const { currentEpoch, lastVoteEpoch, wasReset, durable } = conf;
   const handovers = conf.handovers?.map((one) => ({ ...one, slots: one.slots.toString() }));
   return {
     nodes,
@@ -32,6 +33,7 @@ export function nodesConfToJson(conf: NodesConf): NodesConfJson {
     lastVoteEpoch,
     ...(wasReset && { wasReset }),
     ...(handovers && { handovers }),
+    ...(durable && { durable }),
   };
 }
 
@@ -49,6 +51,7 @@ export function nodesConfFromJson(value: unknown): NodesConf {
     ...(fields.has('handovers') && {
       handovers: list(handover)(fields.get('handovers'), 'handovers'),
     }),
+    ...(fields.has('durable') && { durable: text(fields.get('durable'), 'durable') }),
   };
   for (const name of fields.keys()) if (!Object.hasOwn(conf, name)) throw unknown(name);
   checkConf(conf);

@@ -18,6 +18,8 @@ export interface NodesConf {
   readonly wasReset?: boolean;
   /** Slots that the target of an atomic migration may have taken. Missing: none. */
   readonly handovers?: readonly Handover[];
+  /** What the node stores about shards with durable writes, as one word that the server reads. Missing: nothing. */
+  readonly durable?: string;
 }
 
 /** A slot on its way to or from another node. */

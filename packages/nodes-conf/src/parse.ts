@@ -2,7 +2,7 @@
 // those of Redis and Valkey do not. Format: nodes.conf of Redis 3.0 to 8 and Valkey 7.2 to 9.
 
 import { wrongType } from './argument-types.ts';
-import { checkNodes } from './check.ts';
+import { checkDurable, checkNodes } from './check.ts';
 import { crc64 } from './crc64.ts';
 import { NodesConfError } from './errors.ts';
 import { readHandovers } from './handovers.ts';
@@ -21,6 +21,7 @@ export const VARS = {
   lastVoteEpoch: 'lastVoteEpoch',
   wasReset: 'slotmesh-reset',
   handovers: 'slotmesh-handovers',
+  durable: 'slotmesh-durable',
   labels: 'slotmesh-nodes',
   checksum: 'crc64',
 } as const;
@@ -158,11 +159,13 @@ export function readVars(
   const lastVoteEpoch = readEpoch(vars, VARS.lastVoteEpoch, line);
   const wasReset = vars.get(VARS.wasReset) === '1';
   const handovers = vars.get(VARS.handovers);
+  const durable = vars.get(VARS.durable);
   return {
     currentEpoch,
     lastVoteEpoch,
     ...(wasReset && { wasReset }),
     ...(handovers !== undefined && { handovers: readHandovers(handovers, line) }),
+    ...(durable !== undefined && { durable: checkDurable(durable, line) }),
   };
 }
 

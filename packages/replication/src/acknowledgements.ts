@@ -24,7 +24,8 @@ export class Acknowledgements {
 
   streamBegins(): void {
     this.#sentMs = this.#context.nowMs;
-    this.isDue = false;
+    // The primary may be waiting for this member.
+    this.isDue = this.#context.membership !== null;
     this.#synced.clear();
   }
 
@@ -41,6 +42,8 @@ export class Acknowledgements {
     this.#sentMs = this.#context.nowMs;
     const { offset } = this.#context.history;
     const synced = this.#synced.offset === NOT_SYNCED ? [] : ['FACK', String(this.#synced.offset)];
-    this.#send(encodeCommand(['REPLCONF', 'ACK', String(offset), ...synced]));
+    const claim = this.#context.membership?.claim(offset, this.#synced.offset) ?? null;
+    const member = claim === null ? [] : ['MEMBER', claim];
+    this.#send(encodeCommand(['REPLCONF', 'ACK', String(offset), ...synced, ...member]));
   }
 }

@@ -1,7 +1,7 @@
 // What the two sides of the machine share during a step: the time, where effects go, the configuration, the history.
 
 import type { EffectSink, Millis, Random } from '@slotmesh/machine';
-import type { ReplicationEffect, ReplicationNotice, ReplicationOptions } from './contract.ts';
+import type { Membership, ReplicationEffect, ReplicationNotice, ReplicationOptions } from './contract.ts';
 import { History } from './history.ts';
 import { asciiBytes } from './text.ts';
 
@@ -14,6 +14,8 @@ export class Context {
   nowMs: Millis;
   /** Whether this node writes its own stream; else it passes on that of the primary that it follows. */
   isPrimary = true;
+  /** Null unless the shard has durable writes. */
+  membership: Membership | null = null;
   #effects: EffectSink<ReplicationEffect> = NOWHERE;
 
   constructor(options: ReplicationOptions, random: Random, nowMs: Millis) {

@@ -41,6 +41,16 @@ export interface FileProgress {
   readonly syncedPosition: number;
 }
 
+/** What a node in a shard with durable writes tells its primary. */
+export interface Membership {
+  /** The value of `REPLCONF durable` in the handshake. If the primary refuses it, the replica keeps its data and tries again. */
+  readonly demand: string;
+  /** It tries again at the next tick. */
+  readonly isEager: boolean;
+  /** The value of `MEMBER` in an acknowledgement of these offsets; null for none. `syncedOffset` is -1 if nothing is synced. */
+  claim(offset: number, syncedOffset: number): string | null;
+}
+
 /** The inputs of the machine. */
 export type ReplicationInput =
   /** Every 100 ms. */

@@ -54,6 +54,7 @@ export type {
   FileProgress,
   LinkDrop,
   PartialRefusal,
+  Membership,
   PrimaryAddress,
   ReplicaDrop,
   ReplicationNotice,

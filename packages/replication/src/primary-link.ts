@@ -198,7 +198,9 @@ export class PrimaryLink {
       this.#fail('refused', line);
       return;
     }
-    const commands = introduction(this.#context.options);
+    const { options, membership } = this.#context;
+    const commands = introduction(options);
+    if (membership !== null) commands.push(['REPLCONF', 'durable', membership.demand]);
     this.#asked = commands.map(optionOf);
     this.state = 'handshake';
     this.#send(encodeCommands(commands));
@@ -207,8 +209,8 @@ export class PrimaryLink {
   #onHandshakeReply(line: string): void {
     const option = this.#asked.shift() ?? '';
     if (line.startsWith('-')) {
-      if (option === 'AUTH') {
-        this.#fail('refused', line);
+      if (option === 'AUTH' || option === 'durable') {
+        this.#fail(option === 'AUTH' ? 'refused' : 'retryLater', line);
         return;
       }
       // An older primary may not know the option, which does no harm.
@@ -452,13 +454,13 @@ export class PrimaryLink {
   // ---- time ---------------------------------------------------------------------------------------------------------
 
   tick(): void {
-    const { nowMs, options } = this.#context;
+    const { nowMs, options, membership } = this.#context;
     switch (this.state) {
       case 'none':
         break;
       case 'connect':
         if (nowMs < (this.stalls.current?.retryAtMs ?? nowMs)) break;
-        if (nowMs - this.#attemptMs >= options.reconnectMs) this.#connect();
+        if (nowMs - this.#attemptMs >= options.reconnectMs || membership?.isEager) this.#connect();
         break;
       case 'loading':
         if (this.#link !== 0 && nowMs - this.#newlineMs >= KEEP_ALIVE_MS) {

@@ -38,6 +38,8 @@ export class PrimarySide {
   isPaused = false;
   /** The next batch sends REPLCONF GETACK. */
   wantsAcks = false;
+  /** The end of the last one in this node's own stream. */
+  markOffset = 0;
   readonly #context: Context;
   readonly #parts: PrimarySideParts;
   #pingedMs: number;
@@ -230,7 +232,7 @@ export class PrimarySide {
   #freeBacklog(): void {
     const { nowMs, options, history, isPrimary } = this.#context;
     if (!isPrimary || history.log === null || options.backlogTtlMs === 0) return;
-    if (this.table.attached.length > 0) return;
+    if (this.table.attached.length > 0 || this.#context.membership !== null) return;
     if (nowMs - this.table.emptySinceMs <= options.backlogTtlMs) return;
     history.closeLog();
     this.#context.notice({ kind: 'backlogFreed', id: history.id });
@@ -238,14 +240,25 @@ export class PrimarySide {
 
   /** Does the work that was deferred to the end of the batch. */
   settle(): void {
-    const { history } = this.#context;
-    if (this.wantsAcks && !this.isPaused) {
-      this.wantsAcks = false;
-      if (this.#context.isPrimary && this.table.attached.length > 0) {
-        history.log?.append(GETACK, 0, GETACK.length);
-      }
-    }
+    if (this.wantsAcks && !this.isPaused) this.#mark();
     flushStreams(this.#context, this.table);
+  }
+
+  /** With durable writes, replies wait for a mark behind the last write. It has to be in the stream before the offset is final. */
+  pause(isPaused: boolean): void {
+    const { membership, history } = this.#context;
+    const isUnmarked = this.wantsAcks || this.markOffset < history.offset;
+    if (membership !== null && isPaused && !this.isPaused && isUnmarked) this.#mark();
+    this.isPaused = isPaused;
+  }
+
+  /** A member that is away reads its marks when it is back. */
+  #mark(): void {
+    const { history, isPrimary, membership } = this.#context;
+    this.wantsAcks = false;
+    if (!isPrimary || (this.table.attached.length === 0 && membership === null)) return;
+    history.log?.append(GETACK, 0, GETACK.length);
+    this.markOffset = history.offset;
   }
 
   invariants(): void {

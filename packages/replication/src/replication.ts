@@ -12,6 +12,7 @@ import {
 import type { Arguments } from '@slotmesh/resp';
 import { Context } from './context.ts';
 import type {
+  Membership,
   PrimaryAddress,
   ReplicationEffect,
   ReplicationInput,
@@ -83,6 +84,27 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     log.trim();
   }
 
+  /** Null unless the shard has durable writes. A primary then keeps its backlog, with or without replicas. */
+  get membership(): Membership | null {
+    return this.#context.membership;
+  }
+
+  set membership(membership: Membership | null) {
+    this.#context.membership = membership;
+  }
+
+  /** Makes this primary count its writes from now on, although it has no replica. */
+  startCounting(): void {
+    this.#openLog(true);
+  }
+
+  #openLog(isNewHistory: boolean): void {
+    const { history, options } = this.#context;
+    if (history.log !== null) return;
+    this.#isRestored = false;
+    history.openLog(options.backlogBytes, isNewHistory);
+  }
+
   step(nowMs: Millis, input: ReplicationInput, effects: EffectSink<ReplicationEffect>): void {
     this.#context.begin(nowMs, effects);
     this.#take(input);
@@ -105,7 +127,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
         if (!this.#context.isPrimary) this.#promote();
         break;
       case 'pause':
-        side.isPaused = input.isPaused;
+        side.pause(input.isPaused);
         break;
       case 'command':
         side.command(input);
@@ -188,6 +210,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     if (isPrimary) {
       this.#context.isPrimary = false;
       this.#side.wantsAcks = false;
+      this.#side.markOffset = 0;
     }
     this.#link.follow(address, canContinue, promotes);
   }
@@ -197,6 +220,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     this.#link.followNobody();
     this.#context.isPrimary = true;
     history.promote();
+    if (this.#context.membership !== null) this.#openLog(!this.#link.canContinue);
     const { id, secondId, secondOffset } = history;
     this.#context.notice({ kind: 'promoted', id, secondId, secondOffset });
     // Replicas reconnect, learn the new id, and resynchronize partially.
@@ -304,6 +328,16 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   /** Clients' writes are paused for a manual failover. */
   get isPaused(): boolean {
     return this.#side.isPaused;
+  }
+
+  /** The end of the last REPLCONF GETACK that this primary has appended. */
+  get markOffset(): number {
+    return this.#side.markOffset;
+  }
+
+  /** The cluster node id that a replica has announced; null if it has none, or the client is no replica. */
+  nodeIdOf(client: number): string | null {
+    return this.#side.table.get(client)?.nodeId ?? null;
   }
 
   /** Sends REPLCONF GETACK with the next batch. */

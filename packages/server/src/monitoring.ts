@@ -18,6 +18,7 @@ export function notReadyReason(server: ServerParts): string | null {
   if (cluster?.definitions?.isComparing) return 'users and functions are being compared';
   if (processor.isBusy) return 'a slow script is running';
   if (cluster?.topology.clusterState === 'fail') return 'the cluster is down';
+  if (cluster?.durable?.isDown) return 'the writes of this shard cannot become durable';
   if (cluster?.holdsLease === false) return 'this primary has no write lease';
   const isBehind = replication.role === 'replica' && (!replication.isLinkUp || replication.isTorn);
   return isBehind ? 'this replica is not in sync with its primary' : null;

@@ -5,7 +5,8 @@ import { BUS_PORT_OFFSET, busPortOf } from './cluster/cluster-options.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
 import { sumOver } from './database-sums.ts';
-import type { PositionWaits } from './durability/position-waits.ts';
+import type { ReplyBarrier } from './durability/reply-barrier.ts';
+import { DurableShard } from './durable/durable-shard.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import { newRandom } from './random.ts';
 import { RoleChanges } from './role-changes.ts';
@@ -21,13 +22,12 @@ interface ClusterSurroundings {
   readonly runId: string;
   readonly upkeep: KeyUpkeep;
   readonly feed: AppendOnly['feed'];
-  /** The replies that wait for nodes.conf. */
-  readonly waits: PositionWaits;
+  readonly barrier: ReplyBarrier;
 }
 
 /** nodes.conf is closed again if a step fails, also if `opened` throws. @throws StartError */
 export function openCluster(
-  { server, runId, upkeep, feed, waits }: ClusterSurroundings,
+  { server, runId, upkeep, feed, barrier }: ClusterSurroundings,
   { host, config, log, instruments = {} }: ServerOptions,
   opened: (cluster: ClusterNode) => void,
 ): void {
@@ -65,7 +65,7 @@ export function openCluster(
       random: newRandom(host),
       topology,
       file,
-      waits,
+      waits: barrier.table,
       facts: {
         keyCountInSlot: (slot) =>
           sumOver(server.keyspace, (database) => database.countInSlot(slot)),
@@ -75,6 +75,7 @@ export function openCluster(
         lastPrimaryInteractionMs: () => server.replication.completeUntilMs,
         isLoading: () => server.persistence.isLoading || server.replication.isTorn || lacksBase(),
         isDurable: () => feed.isAllSynced,
+        isMember: () => server.cluster?.durable?.isMember ?? null,
       },
       instruments,
       deliver: ({ sharded, channel, message }) =>
@@ -84,7 +85,11 @@ export function openCluster(
       settled: () => server.processor.clusterChanged(),
     };
     const watcher = instruments.cluster;
-    opened(watcher === undefined ? new ClusterNode(parts) : new WatchedClusterNode(parts, watcher));
+    const cluster =
+      watcher === undefined ? new ClusterNode(parts) : new WatchedClusterNode(parts, watcher);
+    const durableParts = { server, cluster, host, log, barrier, feed };
+    cluster.durable = new DurableShard(durableParts, file.loadedDurable);
+    opened(cluster);
   } catch (error) {
     file.close(false, () => undefined);
     throw error;

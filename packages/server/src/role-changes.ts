@@ -41,10 +41,11 @@ export class RoleChanges {
     server.exports.slotsLost();
     // A deletion during the first load would reach no file. The rules look for the keys of others when it has finished.
     if (!deleteKeys || (server.state === 'starting' && server.persistence.isLoading)) return;
-    watcher?.deleting(slots);
+    const leaving = slots.filter((slot) => !server.cluster?.durable?.keepsSlot(slot));
+    watcher?.deleting(leaving);
     const countIn = (slot: number): number =>
       server.keyspace.databases.reduce((sum, database) => sum + database.countInSlot(slot), 0);
-    const filled = slots.filter((slot) => countIn(slot) > 0);
+    const filled = leaving.filter((slot) => countIn(slot) > 0);
     if (filled.length === 0) return;
     const count = filled.reduce((sum, slot) => sum + countIn(slot), 0);
     const more = filled.length > 1 ? ` and ${filled.length - 1} more` : '';

@@ -152,7 +152,10 @@ export class Server implements ServerParts {
       guard: this.guard,
       persistence: this.persistence,
       appendOnly: this.#appendOnly,
-      dataReplaced: () => this.#appendOnly.dataReplaced(),
+      dataReplaced: () => {
+        this.#cluster?.durable?.dataDiscarded();
+        this.#appendOnly.dataReplaced();
+      },
       dataPath: () => this.path('dbfilename') || host.files.resolve(config.text('dir'), 'dump.rdb'),
       isEmpty: () => sumOver(this.keyspace, (database) => database.size) === 0,
       nodeId: () => {
@@ -316,7 +319,7 @@ export class Server implements ServerParts {
       runId: this.#runId,
       upkeep: this.#upkeep,
       feed: this.#appendOnly.feed,
-      waits: this.#barrier.table,
+      barrier: this.#barrier,
     };
     openCluster(parts, this.#options, (cluster) => {
       this.#cluster = cluster;
@@ -436,6 +439,7 @@ export class Server implements ServerParts {
   #release(gently: boolean, done: () => void): void {
     const hasStarted = this.heartbeat.has(this.#housekeeping);
     this.heartbeat.remove(this.#housekeeping);
+    this.#cluster?.durable?.close(gently && hasStarted);
     this.#upkeep.stop();
     this.security.close();
     this.#appendOnly.close();

@@ -151,6 +151,23 @@ export const CLUSTER = [
         ],
       },
       {
+        name: 'durable',
+        arity: 3,
+        flags: 'admin noscript stale no_multi',
+        since: '9.0.0',
+        group: 'cluster',
+        summary: 'Switches or shows the mode in which no failover loses an acknowledged write',
+        complexity: 'O(N), N nodes',
+        arguments: [
+          oneOf('action', [
+            token('on', 'ON'),
+            token('off', 'OFF'),
+            token('status', 'STATUS'),
+            token('accept-loss', 'ACCEPT-LOSS'),
+          ]),
+        ],
+      },
+      {
         name: 'events',
         arity: -2,
         flags: 'stale loading',

@@ -37,6 +37,7 @@ import {
   clusterSlavesCommand,
   clusterSlotsCommand,
 } from './cluster-views.ts';
+import { clusterDurableCommand } from './durable.ts';
 import { clusterEventsCommand } from './events.ts';
 import { clusterSetslotCommand } from './set-slot.ts';
 import {
@@ -62,6 +63,7 @@ export const CLUSTER: FamilyHandlers<'cluster'> = {
   'cluster|countkeysinslot': clusterCountkeysinslotCommand,
   'cluster|delslots': clusterDelslotsCommand,
   'cluster|delslotsrange': clusterDelslotsrangeCommand,
+  'cluster|durable': clusterDurableCommand,
   'cluster|events': clusterEventsCommand,
   'cluster|failover': clusterFailoverCommand,
   'cluster|flushslot': clusterFlushslotCommand,

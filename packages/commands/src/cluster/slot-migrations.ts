@@ -68,10 +68,12 @@ export function answeringRefusals(context: CommandContext, act: () => void): voi
 }
 
 /** Why slots cannot migrate to or from this node at all; null = they can. */
-export function refusalOfMigrations({ topology }: ClusterPort): string | null {
+export function refusalOfMigrations({ topology, durable }: ClusterPort): string | null {
   if (topology.isReplica(topology.self)) {
     return 'Slot migration can only be used on primary nodes.';
   }
+  const durableRefusal = durable?.moveRefusal(SlotSet.EMPTY) ?? null;
+  if (durableRefusal !== null) return durableRefusal;
   if (topology.importingSlots.size > 0) return 'Slots are being manually imported';
   return topology.migratingSlots.size > 0 ? 'Slots are being manually migrated' : null;
 }

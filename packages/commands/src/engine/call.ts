@@ -200,6 +200,7 @@ export class Calls implements CommandCaller {
       else if (filePositions?.holdsReads) filePositions.noteRead(session, context.command, args);
       // WAIT of this client waits for this offset.
       session.replicationOffset = replication?.offset ?? 0;
+      this.#server.durableReplies?.noteCommand(session, context.command);
     } catch (error) {
       throw new HalfChangedError(context.command.fullName, error);
     }

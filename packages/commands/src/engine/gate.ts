@@ -109,8 +109,10 @@ export class Gate {
 
   /** Whether CLIENT PAUSE, a manual failover or a shutdown holds the command back. */
   isPaused(session: Session, command: Command): boolean {
-    const { pause, nowMs } = this.#server;
+    const { pause, nowMs, durableReplies } = this.#server;
     pause.check(nowMs);
+    // A read would report an expired key as missing without deleting it. A successor with a slower clock would show it again.
+    if (pause.mode !== null && durableReplies?.showsData(command)) return true;
     return pause.holdsBack(session, command);
   }
 

@@ -28,6 +28,7 @@ import {
   type ReplicationPort,
 } from '../ports/replication-port.ts';
 import { ChangeFeed, type ChangeListener, Sink } from '../propagation/change-feed.ts';
+import { DurableReplies } from '../propagation/durable-replies.ts';
 import { FilePositions } from '../propagation/file-positions.ts';
 import { Propagation } from '../propagation/propagation.ts';
 import { ClientRegistry } from '../sessions/client-registry.ts';
@@ -60,6 +61,8 @@ export class ServerState {
   readonly appendOnly: AppendOnlyPort | null;
   /** Null without {@link appendOnly}. */
   readonly filePositions: FilePositions | null;
+  /** Null unless this is a primary with durable writes. */
+  durableReplies: DurableReplies | null = null;
   readonly feed: ChangeFeed;
   readonly propagation: Propagation;
   readonly undo: UndoLog;
@@ -196,6 +199,7 @@ export class ServerState {
     this.isUnsaved = persistence?.isFailing ?? false;
     this.fileFailure = this.appendOnly?.failure ?? null;
     this.filePositions?.update();
+    this.#updateDurableReplies();
     if (this.filePositions?.isActive === false) this.propagation.reset(Sink.file);
     if (isReplica !== this.isReplica) {
       this.isReplica = isReplica;
@@ -214,6 +218,12 @@ export class ServerState {
       this.waiting.roleChanged(this.redirection, this.ports.cluster !== null);
     this.isDemoted = isDemoted;
     this.#updateRestrictions();
+  }
+
+  #updateDurableReplies(): void {
+    const durable = this.ports.cluster?.durable;
+    if (!durable?.holdsReplies || this.replication === null) this.durableReplies = null;
+    else this.durableReplies ??= new DurableReplies(durable, this.replication, this.table);
   }
 
   /** Hides the keys of slots that arrive or leave from clients. To be called when these slots have changed. */
@@ -275,6 +285,7 @@ export class ServerState {
       this.isComparing ||
       this.isUnsaved ||
       this.fileFailure !== null ||
+      this.durableReplies?.isDown === true ||
       (this.replication !== null && this.settings.replicasToWrite > 0);
   }
 

@@ -69,7 +69,8 @@ export function stateRefusal(
     return server.replication?.isTorn === true ? TORN_DATA : PRIMARY_DOWN;
   }
   const isStarting = server.isLoading || server.isComparing;
-  return isStarting && lacks(session, command, CommandFlag.loading) ? LOADING : null;
+  if (isStarting && lacks(session, command, CommandFlag.loading)) return LOADING;
+  return server.durableReplies?.refusal(command) ?? null;
 }
 
 /** While a script is paused, only what can end it may run, and what changes nothing but the client's own state. */

@@ -121,7 +121,9 @@ export class UnitRunner {
     if (!unit.wasPaused && (ports.cluster?.mayWrite?.() ?? true)) return;
     const slots = unit.hasWritten ? unit.writtenSlots : [];
     const isDeposed = unit.hasWritten && isReplica && settings.replicaReadOnly;
-    const standing = isDeposed ? 'lost' : this.#gate.standing(slots);
+    // With durable writes the reply waits for the members, or its connection is closed.
+    const isHeld = this.#server.durableReplies !== null;
+    const standing = isHeld ? 'safe' : isDeposed ? 'lost' : this.#gate.standing(slots);
     if (standing === 'safe' && this.#replyParts.length === 0) return;
     const parts = this.#takeReply(session, before);
     if (standing !== 'unsure') this.#answer(session, parts, standing === 'safe');

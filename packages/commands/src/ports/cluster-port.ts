@@ -12,6 +12,7 @@ import type {
   Topology,
 } from '@slotmesh/topology';
 import type { DefinitionsPort } from './definitions-port.ts';
+import type { DurablePort } from './durable-port.ts';
 
 /** One entry of CLUSTER EVENTS. A field that does not apply is '' or 0. */
 export interface ClusterEvent {
@@ -68,6 +69,8 @@ export interface ClusterPort {
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void;
   /** Null or missing: each node has its own users and libraries. */
   readonly definitions?: DefinitionsPort | null;
+  /** Null or missing: CLUSTER DURABLE is refused. */
+  readonly durable?: DurablePort | null;
   /** This node's own replication offset. */
   readonly replicationOffset: number;
   /** The failure reports about a node that have not expired. */

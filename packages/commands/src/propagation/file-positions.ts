@@ -48,6 +48,11 @@ function readsOf({ flags, keys, fullName }: Command): number {
   return keys.length > 0 ? Reads.namedKeys : Reads.anyKey;
 }
 
+/** Whether the reply of a command can depend on the data. */
+export function readsData(command: Command): boolean {
+  return readsOf(command) !== Reads.nothing;
+}
+
 export class FilePositions implements ReplicationFeed {
   /** {@link noteRead} has to be called after each command. */
   holdsReads = false;

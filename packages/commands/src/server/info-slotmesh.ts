@@ -33,6 +33,8 @@ function clusterFields({ ports, slotImports }: ServerState, cluster: ClusterPort
     ['config_save_failing', saveError === null ? 0 : 1],
   ];
   if (holdsLease !== null) fields.push(['write_lease_held', holdsLease ? 1 : 0]);
+  const durable = cluster.durable?.fields() ?? [];
+  if (durable.length > 1) fields.push(...durable);
   for (const [kind, count] of cluster.events?.counts ?? []) {
     fields.push([`eventstat_${kind}`, [['count', count]]]);
   }

@@ -151,6 +151,8 @@ export class Session {
    * sends what is in `reply`, whatever `appendfsync` says, and clears this field.
    */
   awaitsSync = false;
+  /** With durable writes: the replication offset that the shard's members must have before `reply` is sent. The host clears it to 0. */
+  awaitedOffset = 0;
   /** Set by commands that change users or libraries which the cluster keeps equal. The host holds the reply, and clears this field. */
   awaitedDefinitions: Set<DefinitionKind> | null = null;
   /** Set when the transport was told to close: later input is not executed. */

@@ -34,6 +34,9 @@ const UNCOUNTED_OUTPUT_BYTES = 16 * 1024;
 /** How much a waiting client may send where there is no limit for its commands. */
 const KEPT_BYTES_MAX_DEFAULT = 2 ** 30;
 
+/** While more replies than this wait for the members of a shard, the client's commands do not run and its connection is not read. */
+const HELD_BYTES_MAX = 4 * 1024 * 1024;
+
 /** How long the commands of one client run in one turn, to the end of the command that is running then. */
 const SLICE_MS = 1;
 
@@ -95,6 +98,8 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   #isBehind = false;
   /** The commands have taken their time in this turn. The connection is not read until the rest has run. */
   #isPostponed = false;
+  /** Postponed until fewer replies are held. */
+  #isThrottled = false;
   /** Something else than this client's commands has written output since the last {@link flush}. */
   #wasWoken = false;
   /** The replies are written at the end of this turn. */
@@ -191,7 +196,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   /** Runs what the client has sent and was not executed yet. One of these commands may make it wait, or the time may be over again. */
   readonly #catchUp = (): void => {
     const { session } = this;
-    if (!this.#isBehind || session.isWaiting || session.closed) return;
+    if (!this.#isBehind || session.isWaiting || session.closed || this.#isThrottled) return;
     const wasPostponed = this.#isPostponed;
     this.#isBehind = false;
     this.#isPostponed = false;
@@ -330,6 +335,7 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
       if (this.connection.unsentBytes > 0) return;
       if (this.#outputLength === 0) break;
       const bytes = this.#held.length > 0 ? this.#held.take() : reply.take();
+      if (bytes === null || this.#isThrottled) this.#throttle();
       if (bytes === null) return;
       const { traffic } = this.#owner;
       traffic.outputBytes += bytes.length;
@@ -347,6 +353,14 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
     reply.recycle();
     if (this.session.isReplica) this.#owner.replicaDrained();
     if (this.#isLeaving) this.connection.end();
+  }
+
+  /** Starts or ends the backpressure of held replies. */
+  #throttle(): void {
+    const isFull = this.#held.length > HELD_BYTES_MAX && this.#owner.barrier.members !== null;
+    if (isFull === this.#isThrottled) return;
+    this.#isThrottled = isFull;
+    this.#postpone();
   }
 
   onDrained(): void {

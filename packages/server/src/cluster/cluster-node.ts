@@ -13,6 +13,7 @@ import {
   type RouteRequest,
 } from '@slotmesh/cluster-core';
 import type { ClusterPort } from '@slotmesh/commands';
+import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Random } from '@slotmesh/machine';
 import type { SaveState } from '@slotmesh/migration';
 import type {
@@ -27,6 +28,7 @@ import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
 import type { DefinitionSync } from '../definitions/definition-sync.ts';
 import type { HeldReplies, PositionWaits } from '../durability/position-waits.ts';
+import type { DurableShard } from '../durable/durable-shard.ts';
 import { fileFailureText } from '../error-text.ts';
 import type { Guard } from '../guard.ts';
 import type { Heartbeat } from '../heartbeat.ts';
@@ -90,6 +92,7 @@ export class ClusterNode implements ClusterPort, Stage {
   readonly runId: string;
   /** Set once, before the bus listens. */
   definitions: DefinitionSync | null = null;
+  durable: DurableShard | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;
@@ -141,7 +144,7 @@ export class ClusterNode implements ClusterPort, Stage {
         }),
     });
     this.#outbox = new Outbox({
-      save: () => this.#save(),
+      save: () => this.save(),
       link: (effect) => {
         if (effect.kind === 'send') {
           instruments.cluster?.sending(effect.link, effect.message);
@@ -162,6 +165,7 @@ export class ClusterNode implements ClusterPort, Stage {
         log[level](line);
       },
       role: (effect) => {
+        this.durable?.beforeRole(effect);
         if (this.#earlyRoles === null) parts.role(effect);
         else this.#earlyRoles.push(effect);
       },
@@ -172,7 +176,10 @@ export class ClusterNode implements ClusterPort, Stage {
       return null;
     });
     parts.file.follow(topology, {
-      saving: () => this.core.step(clocks.clusterNow(), { kind: 'saving' }, this.#outbox),
+      saving: () => {
+        this.core.step(clocks.clusterNow(), { kind: 'saving' }, this.#outbox);
+        return this.durable?.beginSave() ?? '';
+      },
       saved: (position) => this.#saved(position),
       failed: (failure) => this.#saveFailed(failure),
     });
@@ -224,6 +231,7 @@ export class ClusterNode implements ClusterPort, Stage {
     if (this.#awaitsAnswer()) this.#parts.heartbeat.noteEvent();
     // Before the tick, which ends a stall of this process.
     this.events.noteLease(this.holdsLease);
+    this.durable?.tick();
     this.#input({ kind: 'tick' });
   }
 
@@ -248,7 +256,8 @@ export class ClusterNode implements ClusterPort, Stage {
 
   // ---- saves -------------------------------------------------------------------------------------------------------
 
-  #save(): number | null {
+  /** Has nodes.conf saved. Returns the position that stands for the present state, or null while saving fails. */
+  save(): number | null {
     const { file, heartbeat } = this.#parts;
     heartbeat.noteEvent();
     const position = file.save();
@@ -261,6 +270,7 @@ export class ClusterNode implements ClusterPort, Stage {
       this.#hasFailedToSave = false;
       log.warning(`Cluster config file ${file.path} can be saved again`);
     }
+    this.durable?.endSave();
     this.#input({ kind: 'saved' });
     this.#outbox.saved(position);
     this.#parts.waits.saved(position);
@@ -324,6 +334,7 @@ export class ClusterNode implements ClusterPort, Stage {
     if (input.kind === 'message' && input.message.kind === 'module') {
       const { link, message } = input;
       guard.run('comparing users and functions', () => this.definitions?.receive(link, message));
+      guard.run('keeping the records of shards', () => this.durable?.receive(link, message));
     }
     // New nodes are connected to at the next beats, and a cluster that is down recovers at one.
     const { linkedCount, size, clusterState } = this.topology;
@@ -344,6 +355,7 @@ export class ClusterNode implements ClusterPort, Stage {
     this.core.settle(this.#parts.clocks.clusterNow(), this.#outbox);
     this.#parts.instruments.cluster?.settled();
     this.#outbox.flush();
+    this.durable?.settle();
     this.definitions?.clusterChanged();
     this.#parts.settled?.();
     this.departure.settled();
@@ -390,14 +402,30 @@ export class ClusterNode implements ClusterPort, Stage {
 
   /** Carries a command of an operator out at once. Its reply waits for the save: see {@link holdUnsaved}. */
   execute(command: OperatorCommand): OperatorOutcome {
-    const outcome = this.core.execute(this.#parts.clocks.clusterNow(), command, this.#outbox);
+    const carryOut = (order: OperatorCommand): OperatorOutcome =>
+      this.core.execute(this.#parts.clocks.clusterNow(), order, this.#outbox);
+    const outcome = this.durable?.execute(command, carryOut) ?? carryOut(command);
     this.#parts.instruments.cluster?.executed(command, outcome);
     this.settle();
     return outcome;
   }
 
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
-    this.#input({ kind: 'publish', sharded, channel, message });
+    const input = { kind: 'publish', sharded, channel, message } as const;
+    if (!this.durable?.holdsReplies) this.#input(input);
+    else this.durable.waits.publish(channel.length + message.length, () => this.#input(input));
+  }
+
+  /** See `ClusterCore`. */
+  standAside(on: boolean): void {
+    this.core.standAside(this.#parts.clocks.clusterNow(), on, this.#outbox);
+    this.#schedule();
+  }
+
+  /** See `ClusterCore`. */
+  claimSlots(slots: SlotSet): void {
+    this.core.claimSlots(slots);
+    this.#schedule();
   }
 
   sendModule(node: NodeIndex, content: Omit<ModuleMessage, 'kind' | 'header'>): void {

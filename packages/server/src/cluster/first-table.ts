@@ -48,6 +48,7 @@ export function firstTable(
 ): Topology {
   const conf = read(host, file, log);
   if (conf !== null) {
+    file.loadedDurable = conf.durable ?? '';
     const saved = toTopology(conf, { nowMs, tlsCluster: file.tlsCluster });
     const { self } = saved;
     saved.setAddress(self, { host: saved.addressOf(self).host, altPort: 0, ...ports });

@@ -229,6 +229,7 @@ const OBSTACLES: Readonly<Record<FailoverObstacle, string>> = {
   noVoteMemory: 'My former votes are not known, and I have not heard a majority yet.',
   epochsUsedUp: 'The cluster has used up its epochs.',
   loading: 'The data of my master is not complete here.',
+  notAMember: 'The shard has durable writes, and this replica may lack some of them.',
   uncorroborated: 'Neither this node nor a reporting master finds that my master is failing.',
 };
 

@@ -11,8 +11,8 @@ import type { FileLock, Host } from '../host.ts';
 
 /** What the file reports. */
 export interface TableFileListener extends Omit<FileOwner, 'content'> {
-  /** The table is being formatted as it is now. */
-  saving(): void;
+  /** The table is being formatted as it is now. Returns the state of durable writes; '' if there is none. */
+  saving(): string;
 }
 
 export class TableFile extends ReplacedFile {
@@ -20,6 +20,8 @@ export class TableFile extends ReplacedFile {
   readonly previousPath: string;
   /** The first port of each address in the table is the TLS port. */
   readonly tlsCluster: boolean;
+  /** The state of durable writes that the start has read; '' if there is none. */
+  loadedDurable = '';
   readonly #lock: FileLock;
 
   /** Locks the file, and deletes what a crash has left beside it. Throws a FileFailure. */
@@ -41,9 +43,9 @@ export class TableFile extends ReplacedFile {
   follow(topology: Topology, listener: TableFileListener): void {
     this.attach({
       content: () => {
-        listener.saving();
+        const durable = listener.saving();
         const conf = fromTopology(topology, { tlsCluster: this.tlsCluster });
-        return new TextEncoder().encode(formatNodesConf(conf));
+        return new TextEncoder().encode(formatNodesConf(durable === '' ? conf : { ...conf, durable }));
       },
       saved: (position) => listener.saved(position),
       failed: (failure) => listener.failed(failure),

@@ -9,6 +9,7 @@ import type { DefinitionKind, DefinitionStore, DefinitionsPort } from '@slotmesh
 import type { InfoField } from '@slotmesh/metrics';
 import type { NodeIndex, Topology } from '@slotmesh/topology';
 import { type LinkId, NO_NODE, StatusBit } from '@slotmesh/topology';
+import { MODULE_ID, senderOf } from '../cluster/module-messages.ts';
 import type { Config } from '../config/config.ts';
 import type { HeldReplies } from '../durability/position-waits.ts';
 import { ReplacedFile } from '../durability/replaced-file.ts';
@@ -32,7 +33,6 @@ import { type Membership, SyncedDefinitions } from './synced-definitions.ts';
 const DEFINITION_KINDS: readonly DefinitionKind[] = ['users', 'functions'];
 export const SYNC_DIRECTIVES: readonly string[] = ['cluster-sync-users', 'cluster-sync-functions'];
 
-const MODULE_ID = new TextEncoder().encode('slotmesh');
 /** A node that reaches no majority serves with the definitions that it has after this time, so that an operator can log in. */
 const COMPARE_MS_MAX = 5000;
 
@@ -217,13 +217,11 @@ export class DefinitionSync implements DefinitionsPort, Membership {
   }
 
   /** Takes a message after the cluster's rules have seen it. It counts only on a link that its sender has proven. */
-  receive(link: LinkId, { header, moduleId, type, payload }: ModuleMessage): void {
-    const { topology } = this.#parts.cluster;
+  receive(link: LinkId, module: ModuleMessage): void {
+    const { type, payload } = module;
     const synced = type < DEFINITION_KINDS.length ? this.shared(DEFINITION_KINDS[type]) : null;
-    if (synced === null || !MODULE_ID.every((byte, i) => byte === moduleId[i])) return;
-    const member = header?.sender ?? '';
-    const node = topology.find(member);
-    if (node === NO_NODE || topology.inboundLink(node) !== link) return;
+    const member = senderOf(this.#parts.cluster.topology, link, module);
+    if (synced === null || member === null) return;
     const message = decodeMessage(payload);
     if (message === null) this.#parts.log.verbose(`Bad message about definitions from ${member}`);
     else synced.receive(member, message);

@@ -18,6 +18,10 @@ interface Held {
 export class PositionWaits {
   #held: Held[] = [];
 
+  get size(): number {
+    return this.#held.length;
+  }
+
   /** Calls `release` or `refuse` of the replies once, later. */
   hold(replies: HeldReplies, position: number, hasChanged: boolean): void {
     this.#held.push({ replies, position, hasChanged });

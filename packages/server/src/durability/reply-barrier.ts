@@ -17,6 +17,14 @@ export interface FileProgress {
   holdUnsynced(replies: HeldReplies, position: number): boolean;
 }
 
+/** What the barrier needs of a primary with durable writes. */
+export interface MemberProgress {
+  /** Has the session's output wait for all writes so far. */
+  notePush(session: Session): void;
+  /** Has the replies wait until the members of the shard have this offset; false if they need not wait. */
+  hold(replies: HeldReplies, offset: number): boolean;
+}
+
 export interface ReplyBarrierParts {
   /** Has the replies wait in {@link ReplyBarrier.table} if nodes.conf lacks a change; true if so. */
   readonly holdUnsaved: (replies: HeldReplies, hasChanged: boolean) => boolean;
@@ -29,6 +37,8 @@ export class ReplyBarrier {
   /** Replies that wait for nodes.conf, and those that wait for the append-only file. */
   readonly table: PositionWaits = new PositionWaits();
   readonly file: PositionWaits = new PositionWaits();
+  /** Null unless this is a primary with durable writes. */
+  members: MemberProgress | null = null;
   readonly #parts: ReplyBarrierParts;
 
   constructor(parts: ReplyBarrierParts) {
@@ -42,11 +52,12 @@ export class ReplyBarrier {
   notePush(session: Session): void {
     const { file } = this.#parts;
     if (file.holdsReads && !session.isReplica) session.awaitedPosition = file.position;
+    this.members?.notePush(session);
   }
 
   /** False: the output of this session may leave. True: {@link hold} decides. */
   mayHold(session: Session): boolean {
-    if (session.awaitedDefinitions !== null) return true;
+    if (session.awaitedDefinitions !== null || session.awaitedOffset > 0) return true;
     return session.awaitsSave !== 'nothing' || session.awaitsSync || this.#awaitsFile(session);
   }
 
@@ -59,7 +70,13 @@ export class ReplyBarrier {
     const kinds = session.awaitedDefinitions;
     session.awaitedDefinitions = null;
     const count = kinds === null ? 0 : (this.#parts.holdDefinitions?.(replies, kinds) ?? 0);
-    return count + this.#holdForFiles(replies, session);
+    return count + this.#holdForFiles(replies, session) + this.#holdForMembers(replies, session);
+  }
+
+  #holdForMembers(replies: HeldReplies, session: Session): number {
+    const { awaitedOffset } = session;
+    session.awaitedOffset = 0;
+    return Number(awaitedOffset > 0 && this.members?.hold(replies, awaitedOffset) === true);
   }
 
   #holdForFiles(replies: HeldReplies, session: Session): number {

@@ -68,6 +68,8 @@ export interface LoadedData {
   readonly history: SavedHistory | null;
   /** The server may have acknowledged writes that these data lack, and replicas may have them. */
   readonly mayBeBehind?: boolean;
+  /** They are those of the append-only file. */
+  readonly isAppended?: boolean;
 }
 
 export class Persistence implements PersistencePort {

@@ -10,6 +10,7 @@ import type {
 } from '@slotmesh/commands';
 import type { Millis } from '@slotmesh/machine';
 import {
+  type Membership,
   type ReplicaDrop,
   Replication,
   type ReplicationEffect,
@@ -39,6 +40,12 @@ const STUCK: ReadonlySet<ReplicaDrop> = new Set([
   'ackTimeout',
   'sendTimeout',
 ]);
+
+/** What durable writes add to replication. */
+interface DurableReplication extends Membership {
+  /** Sees a client's REPLCONF, SYNC or PSYNC first. Returns true if it has answered the command. */
+  intercept(session: Session, args: Arguments): boolean;
+}
 
 /** Where commands append their changes. */
 class Feed implements ReplicationFeed {
@@ -83,6 +90,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   /** The cluster may change this node's role while its data are loading. The last such order is carried out by {@link start}. */
   #earlyOrder: (() => void) | null = null;
   #hasStarted = false;
+  #membership: DurableReplication | null = null;
   readonly #tick = () => {
     this.#input({ kind: 'tick' });
     this.failover.check();
@@ -141,6 +149,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   /** Begins, with the history that the data file has named. */
   start(saved: SavedHistory | null, startsAsReplica: boolean): void {
     this.#machine = this.#newMachine(saved, startsAsReplica);
+    this.#machine.membership = this.#membership;
     this.#loadedHistory = saved;
     this.refresh();
     this.#parts.heartbeat.add('looking after replication', this.#tick);
@@ -322,6 +331,22 @@ export class NodeReplication implements ReplicationPort, Stage {
     if (!config.isOn('cluster-enabled')) config.note('replicaof', replicaof);
   }
 
+  /** Null unless the shard has durable writes. */
+  get membership(): DurableReplication | null {
+    return this.#membership;
+  }
+
+  set membership(membership: DurableReplication | null) {
+    this.#membership = membership;
+    this.#machine.membership = membership;
+  }
+
+  /** Makes this primary count its writes, although it may have no replica. */
+  startCounting(): void {
+    this.#machine.startCounting();
+    this.refresh();
+  }
+
   /** Clients' writes are paused for a failover, so the stream has to stand still as well. */
   pause(isPaused: boolean): void {
     this.#input({ kind: 'pause', isPaused });
@@ -411,6 +436,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       session.reply.error(refusalOfReplicas(this.#loadedHistory?.id ?? null));
       return;
     }
+    if (this.#membership?.intercept(session, args)) return;
     this.#replicas.add(session);
     this.#input({
       kind: 'command',
@@ -422,6 +448,11 @@ export class NodeReplication implements ReplicationPort, Stage {
     session.isReplica = this.#machine.isReplicaClient(session.id);
     this.#processor.replicasAcknowledged();
     this.failover.check();
+  }
+
+  /** Whether the client has sent REPLCONF, SYNC or PSYNC. */
+  isReplicaConnection(session: Session): boolean {
+    return this.#replicas.has(session.id);
   }
 
   replicaLeft(session: Session): void {

@@ -75,6 +75,8 @@ export const CLUSTER_DIRECTIVES: readonly Directive[] = [
   directive('cluster-blacklist-ttl', integer(60, 0, LONG_MAX), { used }),
   // Ours alone, from here on: a primary takes writes only while a majority has answered it within the node timeout.
   directive('cluster-write-lease', bool('yes'), { used }),
+  // With durable writes: a member that is this many milliseconds late is dropped.
+  directive('cluster-durable-timeout', integer(1000, 100, INT_MAX), { used }),
   directive('slotmesh-stall-guard', bool('yes'), { used }),
   directive('slotmesh-election-strategy', choice('redis', ['redis', 'valkey9']), { used }),
   directive('slotmesh-writable-delay-ms', integer(2000, 0, INT_MAX), { used }),

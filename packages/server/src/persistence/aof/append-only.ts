@@ -376,7 +376,7 @@ export class AppendOnly implements AppendOnlyPort {
     const isAlways = config.text('appendfsync') === 'always';
     const mayBeBehind =
       !recovery.wasClosed && (!isAlways || config.isOn('no-appendfsync-on-rewrite'));
-    this.#loaded = { history: recovery.history, mayBeBehind };
+    this.#loaded = { history: recovery.history, mayBeBehind, isAppended: true };
     if (!this.isOn) return;
     const appender = this.feed.attach(yield* recovery.open());
     this.#earlierBytes = recovery.earlierBytes;

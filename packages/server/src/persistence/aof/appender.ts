@@ -153,6 +153,11 @@ export class Appender {
     return present !== null && (present.id !== sealed?.id || present.offset !== sealed.offset);
   }
 
+  /** The replication offset in the last seal; -1 if that has none. */
+  get sealedOffset(): number {
+    return this.#sealedHistory?.offset ?? -1;
+  }
+
   /** Seals the commands so far, even while the disk is busy. */
   sealNow(): void {
     if (this.#writer.hasCommands) this.#seal({});

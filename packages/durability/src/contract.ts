@@ -1,0 +1,108 @@
+// Inputs, effects and facts of the machine. Nodes are named by their ids, and offsets are those of the replication stream.
+
+import type { SlotSet } from '@slotmesh/crc16-slots';
+import type { Member, ShardRecord } from './record.ts';
+
+/** What a node stores about one shard. Immutable. */
+export interface Register {
+  /** The newest record that this node knows to be chosen. */
+  readonly chosen: ShardRecord;
+  /** The newest record that it has been given: `chosen`, or a later proposal. */
+  readonly accepted: ShardRecord;
+  /** It accepts no record of a lower term. */
+  readonly promisedTerm: number;
+  readonly promisedTo: string;
+}
+
+/** Messages may be lost, repeated and reordered. Each carries a chosen record, so any message spreads the news. */
+export type DurabilityMessage =
+  | { readonly kind: 'tell'; readonly chosen: ShardRecord }
+  /** Asks for the register, and for a promise of `term` unless that is 0. */
+  | { readonly kind: 'ask'; readonly chosen: ShardRecord; readonly term: number }
+  | { readonly kind: 'propose'; readonly chosen: ShardRecord; readonly record: ShardRecord }
+  /** The answer to both: the register as it is on the disk. */
+  | ({ readonly kind: 'answer' } & Register);
+
+/** Events for the machine. */
+export type DurabilityInput =
+  /** Every 100 ms while `needsTicks` is true, otherwise at least twice a second. */
+  | { readonly kind: 'tick' }
+  | { readonly kind: 'message'; readonly from: string; readonly message: DurabilityMessage }
+  /** A link to this node has opened, so it may have missed records. */
+  | { readonly kind: 'linked'; readonly node: string }
+  /** A replica that knows `term` as the newest has the stream up to `offset`. */
+  | {
+      readonly kind: 'ack';
+      readonly member: Member;
+      readonly term: number;
+      readonly offset: number;
+    }
+  /** The caller is writing `registers` as they are now. */
+  | { readonly kind: 'saving' }
+  /** The registers of the last `saving` are on the disk. */
+  | { readonly kind: 'saved' };
+
+/** What the caller has to do. */
+export type DurabilityEffect =
+  | { readonly kind: 'send'; readonly to: string; readonly message: DurabilityMessage }
+  /** Save `registers`. */
+  | { readonly kind: 'persist' }
+  /** Append a mark to the stream, which replicas acknowledge at once. */
+  | { readonly kind: 'mark' }
+  /** The replies that wait can no longer become safe: close their connections. */
+  | { readonly kind: 'abandon' }
+  /** This leader has turned the mode off: send the replies that wait. */
+  | { readonly kind: 'release' }
+  /** Another node has claimed these slots of the shard that this node leads: take them back. */
+  | { readonly kind: 'claim'; readonly slots: SlotSet }
+  /** For the log: this leader has had `record` chosen. `previous` is null for the first record of its term. */
+  | {
+      readonly kind: 'chosen';
+      readonly record: ShardRecord;
+      readonly previous: ShardRecord | null;
+    };
+
+/** What the machine asks the rest of the node. Read only. */
+export interface DurabilityFacts {
+  /** This node, with the id of the data that it has now. */
+  self(): Member;
+  /** The slots of this node, or of its primary. */
+  slots(): SlotSet;
+  /** Whether the cluster has made this node a primary. It acknowledges no other node's stream then. */
+  isPrimary(): boolean;
+  /** Whether this primary has reason to believe that it is the only one. It only keeps two primaries from disturbing each other. */
+  mayLead(): boolean;
+  /** Whether this replica may soon be needed. */
+  isPrimaryFailing(): boolean;
+  /** The end of this primary's stream, and that of its last mark. */
+  offset(): number;
+  markOffset(): number;
+  /** The stream ends inside a long transaction, so replicas cannot acknowledge its end. */
+  isStreamHeld(): boolean;
+  replicas(): readonly string[];
+  /** The other nodes that may get this primary's slots: its replicas, and former primaries of its shard. */
+  shardNodes(): readonly string[];
+  /** The other nodes that run this machine and answer, the best keepers first. */
+  reachableNodes(): readonly string[];
+  /** Whether a node has failed, or has left the cluster. */
+  isGone(node: string): boolean;
+}
+
+/** They may be replaced while the node runs. */
+export interface DurabilityOptions {
+  /** A member that is this late is dropped. */
+  readonly memberTimeoutMs: number;
+  /** A primary whose replies have not become safe for this long is down. */
+  readonly downAfterMs: number;
+  /** The least number of replicas among the members. */
+  readonly replicasMin: number;
+}
+
+/** `candidate`: a primary that does not lead yet. `outsider`: the node may lack acknowledged writes. */
+export type DurableRole = 'leader' | 'candidate' | 'member' | 'outsider';
+
+/** Why replies wait, or why a shard is still starting. `nodes` are those that are waited for. */
+export interface Stall {
+  readonly cause: 'member' | 'keepers' | 'lease' | 'min-replicas' | 'not-member' | 'slots' | 'starting';
+  readonly nodes: readonly string[];
+}

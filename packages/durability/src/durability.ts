@@ -1,0 +1,326 @@
+// The machine of one node. It is a keeper for any shard that asks. For its own shard it is a leader, a candidate or a replica.
+
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { type EffectSink, type Millis, type StateMachine, unreachable } from '@slotmesh/machine';
+import { Campaign } from './campaign.ts';
+import type { Context } from './context.ts';
+import type {
+  DurabilityEffect,
+  DurabilityFacts,
+  DurabilityInput,
+  DurabilityMessage,
+  DurabilityOptions,
+  DurableRole,
+  Register,
+  Stall,
+} from './contract.ts';
+import { Keeper } from './keeper.ts';
+import { chooseKeepers } from './keeper-choice.ts';
+import { Lag } from './lag.ts';
+import { Leader } from './leader.ts';
+import { PROBE_MS, RETRY_MS } from './limits.ts';
+import { hasMember, type Member, qualifies, type ShardRecord } from './record.ts';
+import { Registers } from './registers.ts';
+
+/** What the machine is made of. */
+export interface DurabilityParts {
+  readonly facts: DurabilityFacts;
+  readonly options: DurabilityOptions;
+  /** The registers that this node has saved under its present id. */
+  readonly saved: readonly Register[];
+  readonly nowMs: Millis;
+}
+
+/**
+ * The rules of durable writes. A batch is any number of {@link step}s and operator's orders, followed by one {@link settle}. A change
+ * of the role or of the data id has to be settled before the node acts on it.
+ */
+export class Durability implements StateMachine<DurabilityInput, DurabilityEffect> {
+  /** The newest chosen record that this node knows of its own shard; null while the mode is off there. */
+  record: ShardRecord | null = null;
+  /** This node is a primary in the mode, so its replies about data have to wait for {@link safeOffset}. */
+  holdsReplies = false;
+  /** Its replies cannot become safe for now, so it has to refuse commands on data. */
+  isDown = false;
+  readonly #context: Context;
+  readonly #keeper: Keeper;
+  readonly #ownMessages: DurabilityMessage[] = [];
+  #effects: EffectSink<DurabilityEffect> = { push: () => undefined };
+  #campaign: Campaign | null = null;
+  #leader: Leader | null = null;
+  #lag = new Lag(0);
+  #tickedMs: Millis;
+  #claimedMs: Millis = Number.NEGATIVE_INFINITY;
+  #persisted: ReadonlyMap<string, Register>;
+
+  constructor({ facts, options, saved, nowMs }: DurabilityParts) {
+    this.#context = {
+      facts,
+      options,
+      nowMs,
+      registers: new Registers(saved),
+      push: (effect) => void this.#effects.push(effect),
+      send: (to, message) => {
+        if (to === facts.self().node) this.#ownMessages.push(message);
+        else this.#effects.push({ kind: 'send', to, message });
+      },
+    };
+    this.#keeper = new Keeper(this.#context);
+    this.#tickedMs = nowMs;
+    this.#persisted = this.registers;
+  }
+
+  set options(options: DurabilityOptions) {
+    this.#context.options = options;
+  }
+
+  // ---- events ------------------------------------------------------------------------------------------------------
+
+  step(nowMs: Millis, input: DurabilityInput, effects: EffectSink<DurabilityEffect>): void {
+    this.#context.nowMs = nowMs;
+    this.#effects = effects;
+    switch (input.kind) {
+      case 'ack':
+        if (input.term !== this.#leader?.term) break;
+        this.#leader.followers.onAck(input.member, input.offset);
+        break;
+      case 'message':
+        this.#receive(input.from, input.message);
+        break;
+      case 'linked':
+        this.#keeper.tellAll(input.node);
+        break;
+      case 'saving':
+        this.#context.registers.beginSave();
+        break;
+      case 'saved':
+        this.#context.registers.endSave();
+        this.#keeper.answerWaiting();
+        break;
+      case 'tick':
+        this.#tick();
+        break;
+      default:
+        unreachable(input);
+    }
+  }
+
+  #receive(from: string, message: DurabilityMessage): void {
+    this.#keeper.receive(from, message);
+    if (message.kind !== 'answer' || message.chosen.shard !== this.record?.shard) return;
+    this.#campaign?.onAnswer(from, message);
+    this.#leader?.onAnswer(from, message);
+  }
+
+  #tick(): void {
+    const { facts, options, nowMs } = this.#context;
+    // After a pause of this process, acknowledgements may still be waiting to be read.
+    const elapsedMs = Math.min(nowMs - this.#tickedMs, options.memberTimeoutMs / 2);
+    this.#tickedMs = nowMs;
+    this.#keeper.tick();
+    this.#leader?.tick(elapsedMs);
+    if (!this.holdsReplies || facts.isStreamHeld()) return;
+    if (this.#lag.tick(this.safeOffset, facts.markOffset(), elapsedMs)) this.#claimLostSlots();
+  }
+
+  /** A stale node of another shard can win slots by its config epoch. It does not serve them, because it knows the record. */
+  #claimLostSlots(): void {
+    const { facts, nowMs } = this.#context;
+    if (this.record?.phase !== 'on' || nowMs - this.#claimedMs < PROBE_MS) return;
+    if (facts.slots().includes(this.record.slots) || !facts.mayLead()) return;
+    this.#claimedMs = nowMs;
+    this.#context.push({ kind: 'claim', slots: this.record.slots.difference(facts.slots()) });
+  }
+
+  /** Ends a batch. */
+  settle(nowMs: Millis, effects: EffectSink<DurabilityEffect>): void {
+    const context = this.#context;
+    context.nowMs = nowMs;
+    this.#effects = effects;
+    do {
+      const own = this.#ownMessages.splice(0);
+      for (const message of own) this.#receive(context.facts.self().node, message);
+      this.#followShard();
+      if (this.record !== null) this.#advance(this.record);
+      this.#followShard();
+    } while (this.#ownMessages.length > 0);
+    const wasDown = this.isDown;
+    this.isDown = this.holdsReplies && (this.#isBarred || this.#lag.ms >= context.options.downAfterMs);
+    if (this.isDown && !wasDown) context.push({ kind: 'abandon' });
+    if (this.#persisted === this.registers) return;
+    this.#persisted = this.registers;
+    context.push({ kind: 'persist' });
+  }
+
+  /** Finds the record of this node's shard. A member stays with its record whatever gossip says, so that it keeps its data. */
+  #followShard(): void {
+    const { facts, registers } = this.#context;
+    const { live } = registers;
+    const slots = live.length === 0 ? SlotSet.EMPTY : facts.slots();
+    const record =
+      live.find((one) => hasMember(one, facts.self())) ??
+      live.find((one) => one.slots.intersects(slots)) ??
+      null;
+    const holdsReplies = record !== null && slots.count > 0 && facts.isPrimary();
+    const leader = this.#leader;
+    const isSame = record?.shard === this.record?.shard && holdsReplies === this.holdsReplies;
+    if (!isSame) {
+      const isTurnedOff = leader?.record?.phase === 'off';
+      if (this.holdsReplies) this.#context.push({ kind: isTurnedOff ? 'release' : 'abandon' });
+      // A replica that is elected keeps what it has read.
+      if (record?.shard !== this.record?.shard || !holdsReplies) this.#campaign = null;
+      this.#leader = null;
+      this.#lag = new Lag(0);
+    }
+    this.record = record;
+    this.holdsReplies = holdsReplies;
+  }
+
+  #advance(record: ShardRecord): void {
+    const context = this.#context;
+    const { facts, nowMs } = context;
+    const leader = this.#leader;
+    if (leader !== null && this.#isOver(leader, record)) {
+      this.#leader = null;
+      this.#campaign = new Campaign(context, nowMs + RETRY_MS);
+    }
+    if (this.#leader === null && (this.holdsReplies || facts.isPrimaryFailing())) {
+      this.#campaign ??= new Campaign(context, nowMs);
+      const wantsToLead = this.holdsReplies && !this.#hasForeignSlots && facts.mayLead();
+      const first = this.#campaign.advance(record, wantsToLead);
+      if (first !== null) this.#leader = new Leader(context, first);
+    }
+    if (this.#leader !== null || !(this.holdsReplies || facts.isPrimaryFailing())) {
+      this.#campaign = null;
+    }
+    this.#leader?.advance(record);
+  }
+
+  #isOver(leader: Leader, chosen: ShardRecord): boolean {
+    const own = leader.record ?? leader.proposal;
+    const hasData = own !== null && hasMember(own, this.#context.facts.self());
+    return leader.isDeposed || chosen.term > leader.term || !hasData;
+  }
+
+  // ---- orders ------------------------------------------------------------------------------------------------------
+
+  /**
+   * Starts the mode for the slots of this primary. If it is in force already, accepts the loss of all writes that this node lacks:
+   * the new record has this node as its only member, and new keepers. `shard`: random, 16 hex digits.
+   */
+  begin(shard: string): void {
+    const { facts, registers } = this.#context;
+    const self = facts.self();
+    const replicas = facts.replicas().map((node) => ({ node, dataId: '' }));
+    registers.learn({
+      shard,
+      generation: registers.nextGeneration,
+      slots: this.record?.slots ?? facts.slots(),
+      term: 0,
+      version: 0,
+      leader: self.node,
+      phase: this.record?.phase ?? 'starting',
+      members: [self],
+      keepers: chooseKeepers(facts, replicas, []),
+      formerKeepers: [],
+    });
+    this.#keeper.hasNews = true;
+  }
+
+  /** Has this leader turn the mode off. A successor does not know of the order, unless the record was proposed already. */
+  end(): void {
+    if (this.#leader !== null) this.#leader.wantsOff = true;
+  }
+
+  /** A replica knows this term of the shard. A leader with a lower one has to win a new term before that replica follows it. */
+  noteTerm(term: number): void {
+    if (this.#leader !== null && term > this.#leader.term) this.#leader.isDeposed = true;
+  }
+
+  // ---- state -------------------------------------------------------------------------------------------------------
+
+  /** By shard: what has to be saved. */
+  get registers(): ReadonlyMap<string, Register> {
+    return this.#context.registers.all;
+  }
+
+  get savedRegisters(): ReadonlyMap<string, Register> {
+    return this.#context.registers.saved;
+  }
+
+  /** The records of all shards in which the mode is in force, as far as this node knows. */
+  get liveRecords(): readonly ShardRecord[] {
+    return this.#context.registers.live;
+  }
+
+  get isLeading(): boolean {
+    return this.#leader !== null && this.#leader.record !== null;
+  }
+
+  /** Replies that depend on no later offset may leave. -1: none may. */
+  get safeOffset(): number {
+    return this.#leader === null ? -1 : this.#leader.safeOffset;
+  }
+
+  get proposal(): ShardRecord | null {
+    return this.#leader?.proposal ?? null;
+  }
+
+  /** The replicas that this leader waits for. */
+  get awaited(): Member[] {
+    return this.#leader?.followers.awaited ?? [];
+  }
+
+  /** An outsider must not stand for election, and as a primary it has to step down. Null while the mode is off. */
+  get role(): DurableRole | null {
+    const { record } = this;
+    if (record === null) return null;
+    if (this.#leader !== null) return this.isLeading ? 'leader' : 'candidate';
+    const self = this.#context.facts.self();
+    const accepted = this.registers.get(record.shard)?.accepted ?? record;
+    const isMember =
+      this.#campaign?.isMember(record) ?? (qualifies(record, self) || qualifies(accepted, self));
+    if (!isMember) return 'outsider';
+    return this.holdsReplies ? 'candidate' : 'member';
+  }
+
+  /** This node must not take data from a leader with a lower term: it may have writes that were released later. */
+  get termMin(): number {
+    const register = this.registers.get(this.record?.shard ?? '');
+    if (register === undefined) return 0;
+    const { accepted, chosen } = register;
+    return accepted.leader === this.#context.facts.self().node ? accepted.term : chosen.term;
+  }
+
+  /** Why this primary's replies wait, or its shard has not started. */
+  get stall(): Stall | null {
+    const { record } = this;
+    if (record === null || !this.holdsReplies) return null;
+    if (this.#hasForeignSlots) return { cause: 'slots', nodes: [] };
+    if (this.#leader !== null) return this.#leader.stall;
+    if (this.role === 'outsider') {
+      return { cause: 'not-member', nodes: record.members.map(({ node }) => node) };
+    }
+    if (!this.#context.facts.mayLead()) return { cause: 'lease', nodes: [] };
+    return { cause: 'keepers', nodes: this.#campaign?.silentKeepers(record) ?? [] };
+  }
+
+  /** Whether a deadline may be near. */
+  get needsTicks(): boolean {
+    const leader = this.#leader;
+    if (leader === null) return this.#campaign !== null;
+    return leader.proposal !== null || leader.followers.hasNewcomers || leader.stall !== null;
+  }
+
+  get #isBarred(): boolean {
+    return this.#hasForeignSlots || this.role === 'outsider';
+  }
+
+  /** This primary owns slots whose writes were promised by another shard. */
+  get #hasForeignSlots(): boolean {
+    const slots = this.#context.facts.slots();
+    const { record } = this;
+    if (record === null || record.slots.includes(slots)) return false;
+    return this.liveRecords.some((one) => one !== record && one.slots.intersects(slots));
+  }
+}

@@ -1,0 +1,103 @@
+// The replicas of a leader: what each has acknowledged in this term, which are late, and which are joining.
+//
+// A replica joins in three steps. It keeps up with the marks. The leader begins to wait for it. It acknowledges all that was in the
+// stream at that moment. From then on it has every write that was or will be released, so it may be proposed as a member.
+
+import type { Context } from './context.ts';
+import { Lag } from './lag.ts';
+import { isSameMember, type Member } from './record.ts';
+
+interface Follower {
+  readonly member: Member;
+  readonly lag: Lag;
+  /** -1 before its first acknowledgement. */
+  offset: number;
+  /** The end of the stream when the leader began to wait for it; null unless it is joining. */
+  joinOffset: number | null;
+}
+
+export class Followers {
+  readonly #context: Context;
+  #all: Follower[] = [];
+  /** The replicas among the members of the chosen record and of the proposed one. */
+  #members: readonly Follower[] = [];
+  #awaited: readonly Follower[] = [];
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  get awaited(): Member[] {
+    return this.#awaited.map(({ member }) => member);
+  }
+
+  /** Every awaited replica has the stream up to here. */
+  get safeOffset(): number {
+    let offset = Number.POSITIVE_INFINITY;
+    for (const follower of this.#awaited) offset = Math.min(offset, follower.offset);
+    return offset;
+  }
+
+  /** The replicas that may be proposed as members. */
+  get joined(): Member[] {
+    return this.#all
+      .filter(({ offset, joinOffset }) => joinOffset !== null && offset >= joinOffset)
+      .map(({ member }) => member);
+  }
+
+  /** The awaited nodes that have missed a mark for a tick or more. */
+  get lagging(): string[] {
+    return this.#awaited.filter(({ lag }) => lag.ms > 0).map(({ member }) => member.node);
+  }
+
+  /** Some replica is neither a member nor given up yet. */
+  get hasNewcomers(): boolean {
+    return this.#all.length > this.#members.length;
+  }
+
+  onAck(member: Member, offset: number): void {
+    const follower = this.#find(member);
+    follower.offset = Math.max(follower.offset, offset);
+  }
+
+  setMembers(members: readonly Member[]): void {
+    const former = this.#members;
+    this.#members = [...new Set(members.map((member) => this.#find(member)))];
+    for (const follower of this.#members) follower.joinOffset = null;
+    this.#all = this.#all.filter((one) => this.#members.includes(one) || !former.includes(one));
+    this.#updateAwaited();
+  }
+
+  /** A new leader does not wait for a node whose failure is known already, such as its predecessor. */
+  isLate(member: Member): boolean {
+    const { facts, options } = this.#context;
+    const { lag, offset } = this.#find(member);
+    return lag.ms >= options.memberTimeoutMs || (offset < 0 && facts.isGone(member.node));
+  }
+
+  tick(elapsedMs: number): void {
+    const { facts, options } = this.#context;
+    for (const follower of this.#all) {
+      const keepsUp = follower.lag.ms <= options.memberTimeoutMs / 2;
+      const hasReached = follower.lag.tick(follower.offset, facts.markOffset(), elapsedMs);
+      if (!hasReached || !keepsUp || this.#awaited.includes(follower)) continue;
+      if (!facts.replicas().includes(follower.member.node)) continue;
+      follower.joinOffset = facts.offset();
+      this.#context.push({ kind: 'mark' });
+    }
+    this.#all = this.#all.filter((one) => this.#members.includes(one) || !this.isLate(one.member));
+    this.#updateAwaited();
+  }
+
+  #updateAwaited(): void {
+    this.#awaited = [...this.#members, ...this.#all.filter(({ joinOffset }) => joinOffset !== null)];
+  }
+
+  #find(member: Member): Follower {
+    for (const follower of this.#all) if (isSameMember(follower.member, member)) return follower;
+    const lag = new Lag(this.#context.facts.markOffset());
+    const follower = { member, lag, offset: -1, joinOffset: null };
+    this.#all.push(follower);
+    return follower;
+  }
+}

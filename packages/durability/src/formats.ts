@@ -1,0 +1,111 @@
+// Records, registers and messages as text. It has neither blanks nor quotes, so it is one word on the `vars` line of nodes.conf.
+//
+//   record     shard:generation:term:version:leader:phase:range,...:node/dataId,...:keeper,...:formerKeeper,...
+//   register   record+promisedTerm+promisedTo[+record]        the second record only if a later one was accepted
+//   message    tell=record   ask=record+term   propose=record+record   answer=register
+
+import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
+import { unreachable } from '@slotmesh/machine';
+import type { DurabilityMessage, Register } from './contract.ts';
+import { isNewer, type Phase, type ShardRecord } from './record.ts';
+
+const NAME = '[0-9a-z]{1,40}';
+const COUNT = '\\d{1,15}';
+const listOf = (item: string): string => `${item}(?:,${item})*`;
+const RECORD = new RegExp(
+  `^(${NAME}):(${COUNT}):(${COUNT}):(${COUNT}):(${NAME}):(starting|on|off):([0-9,-]+)` +
+    `:(${listOf(`${NAME}/${NAME}`)}):(${listOf(NAME)}):(${listOf(NAME)})?$`,
+);
+const IS_NAME = new RegExp(`^${NAME}$`);
+const IS_COUNT = new RegExp(`^${COUNT}$`);
+/** Room for every second slot, and for hundreds of members. */
+const RECORD_LENGTH_MAX = 128 * 1024;
+
+function formatRecord(record: ShardRecord): string {
+  const { shard, generation, term, version, leader, phase, keepers, formerKeepers } = record;
+  const slots = record.slots.toString().replaceAll(' ', ',');
+  const members = record.members.map(({ node, dataId }) => `${node}/${dataId}`);
+  const lists = [members, keepers, formerKeepers].map((list) => list.join(','));
+  return [shard, generation, term, version, leader, phase, slots, ...lists].join(':');
+}
+
+function parseRecord(text = ''): ShardRecord | null {
+  const found = text.length <= RECORD_LENGTH_MAX ? RECORD.exec(text) : null;
+  if (found === null) return null;
+  const [, shard, generation, term, version, leader, phase, ranges, members, keepers, former] = found;
+  const slots = parseSlots(ranges);
+  if (slots === null) return null;
+  return {
+    shard,
+    generation: Number(generation),
+    slots,
+    term: Number(term),
+    version: Number(version),
+    leader,
+    phase: phase as Phase,
+    members: members.split(',').map((member) => {
+      const [node, dataId] = member.split('/');
+      return { node, dataId };
+    }),
+    keepers: keepers.split(','),
+    formerKeepers: former?.split(',') ?? [],
+  };
+}
+
+function parseSlots(ranges: string): SlotSet | null {
+  try {
+    const slots = SlotSet.parse(ranges.replaceAll(',', ' '));
+    return slots.count === 0 ? null : slots;
+  } catch (error) {
+    if (error instanceof SlotRangeError) return null;
+    throw error;
+  }
+}
+
+/** A register as one word. */
+export function formatRegister({ chosen, accepted, promisedTerm, promisedTo }: Register): string {
+  const later = isNewer(accepted, chosen) ? [formatRecord(accepted)] : [];
+  return [formatRecord(chosen), promisedTerm, promisedTo, ...later].join('+');
+}
+
+/** Null if the text is not that of {@link formatRegister}. */
+export function parseRegister(text: string): Register | null {
+  const [first, term = '', promisedTo = '', later, ...rest] = text.split('+');
+  const chosen = parseRecord(first);
+  const accepted = later === undefined ? chosen : parseRecord(later);
+  if (chosen === null || accepted?.shard !== chosen.shard || rest.length > 0) return null;
+  if (!IS_COUNT.test(term) || !IS_NAME.test(promisedTo)) return null;
+  return { chosen, accepted, promisedTerm: Number(term), promisedTo };
+}
+
+/** A message as ASCII text. */
+export function formatMessage(message: DurabilityMessage): string {
+  switch (message.kind) {
+    case 'tell':
+      return `tell=${formatRecord(message.chosen)}`;
+    case 'ask':
+      return `ask=${formatRecord(message.chosen)}+${message.term}`;
+    case 'propose':
+      return `propose=${formatRecord(message.chosen)}+${formatRecord(message.record)}`;
+    case 'answer':
+      return `answer=${formatRegister(message)}`;
+    default:
+      return unreachable(message);
+  }
+}
+
+/** Null if the text is not that of {@link formatMessage}. */
+export function parseMessage(text: string): DurabilityMessage | null {
+  const [kind, body = ''] = text.split('=', 2);
+  if (kind === 'answer') {
+    const register = parseRegister(body);
+    return register && { kind, ...register };
+  }
+  const [first, second = ''] = body.split('+', 2);
+  const chosen = parseRecord(first);
+  if (chosen === null) return null;
+  if (kind === 'tell') return { kind, chosen };
+  if (kind === 'ask') return IS_COUNT.test(second) ? { kind, chosen, term: Number(second) } : null;
+  const record = kind === 'propose' ? parseRecord(second) : null;
+  return record?.shard === chosen.shard ? { kind: 'propose', chosen, record } : null;
+}

@@ -1,0 +1,78 @@
+// How a node answers about any shard, and how records spread. An answer shows only what is on the disk, so no crash takes it back.
+
+import type { Millis } from '@slotmesh/machine';
+import type { Context } from './context.ts';
+import type { DurabilityMessage } from './contract.ts';
+import { PROBE_MS } from './limits.ts';
+import { isNewer, type ShardRecord } from './record.ts';
+
+export class Keeper {
+  /** This node has created a record, which all others get at the next tick. */
+  hasNews = false;
+  readonly #context: Context;
+  /** By shard: the nodes whose answers wait for a save. */
+  readonly #waiting = new Map<string, Set<string>>();
+  #toldMs: Millis = Number.NEGATIVE_INFINITY;
+  #toldCount = 0;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  receive(from: string, message: DurabilityMessage): void {
+    const { registers } = this.#context;
+    const { chosen } = message;
+    registers.learn(chosen);
+    const news = this.#newerThan(chosen);
+    for (const record of news) this.#context.send(from, { kind: 'tell', chosen: record });
+    if (message.kind === 'tell' || message.kind === 'answer') return;
+    if (!registers.live.some(({ shard }) => shard === chosen.shard)) return;
+    if (message.kind === 'ask') registers.promise(chosen.shard, message.term, from);
+    else registers.accept(message.record);
+    const waiting = this.#waiting.get(chosen.shard) ?? new Set();
+    this.#waiting.set(chosen.shard, waiting.add(from));
+    if (registers.saved.get(chosen.shard) === registers.all.get(chosen.shard)) {
+      this.#answer(chosen.shard);
+    }
+  }
+
+  /** To be called after each save. */
+  answerWaiting(): void {
+    for (const shard of [...this.#waiting.keys()]) this.#answer(shard);
+  }
+
+  /** Tells one node after the other all records, in case it has missed a message. */
+  tick(): void {
+    const { facts, registers, nowMs } = this.#context;
+    if (registers.all.size === 0 || (nowMs - this.#toldMs < PROBE_MS && !this.hasNews)) return;
+    const nodes = facts.reachableNodes();
+    const next = this.#toldCount++ % Math.max(nodes.length, 1);
+    for (const node of this.hasNews ? nodes : nodes.slice(next, next + 1)) this.tellAll(node);
+    this.#toldMs = nowMs;
+    this.hasNews = false;
+  }
+
+  tellAll(node: string): void {
+    for (const { chosen } of this.#context.registers.all.values()) {
+      this.#context.send(node, { kind: 'tell', chosen });
+    }
+  }
+
+  #newerThan(record: ShardRecord): ShardRecord[] {
+    const { registers } = this.#context;
+    const known = registers.all.get(record.shard)?.chosen;
+    const isLive = registers.live.some(({ shard }) => shard === record.shard);
+    const successors = isLive ? [] : registers.successorsOf(record);
+    return known !== undefined && isNewer(known, record) ? [known, ...successors] : successors;
+  }
+
+  /** The nodes go on waiting if the register has changed again since the save began. */
+  #answer(shard: string): void {
+    const { registers } = this.#context;
+    const saved = registers.saved.get(shard);
+    const nodes = this.#waiting.get(shard) ?? [];
+    if (saved === registers.all.get(shard)) this.#waiting.delete(shard);
+    if (saved === undefined) return;
+    for (const node of nodes) this.#context.send(node, { kind: 'answer', ...saved });
+  }
+}

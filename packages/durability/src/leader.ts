@@ -1,0 +1,179 @@
+// A primary that has won a term: it decides which offsets are safe, and changes the record, one change at a time (phase two of Paxos).
+//
+// It always waits for the members of the chosen record and of the proposed one. A successor starts from one of the two, so it has
+// every released write. And a member that has acknowledged a mark had not taken over when the mark was appended, so reads are fresh.
+
+import type { Millis } from '@slotmesh/machine';
+import type { Context } from './context.ts';
+import type { Register, Stall } from './contract.ts';
+import { Followers } from './followers.ts';
+import { chooseKeepers } from './keeper-choice.ts';
+import { PROBE_MS, RETRY_MS } from './limits.ts';
+import { hasQuorum, isNewer, keepersOf, type Member, type ShardRecord } from './record.ts';
+
+export class Leader {
+  readonly term: number;
+  readonly followers: Followers;
+  /** The last record that was chosen in this term; null before the first. */
+  record: ShardRecord | null = null;
+  proposal: ShardRecord | null = null;
+  /** A keeper has promised a later term. */
+  isDeposed = false;
+  wantsOff = false;
+  readonly #context: Context;
+  /** The latest answer of each node in this term. */
+  readonly #answers = new Map<string, Register>();
+  #sentMs: Millis = Number.NEGATIVE_INFINITY;
+  #probedMs: Millis = Number.NEGATIVE_INFINITY;
+
+  constructor(context: Context, first: ShardRecord) {
+    this.#context = context;
+    this.term = first.term;
+    this.followers = new Followers(context);
+    this.#propose(first);
+  }
+
+  /** Replies that depend on no later offset may leave. -1: none may. */
+  get safeOffset(): number {
+    return this.record === null || this.#lacksReplicas(this.record) ? -1 : this.followers.safeOffset;
+  }
+
+  get stall(): Stall | null {
+    const { record, proposal, followers } = this;
+    const { lagging } = followers;
+    if (proposal !== null && (record === null || lagging.length > 0)) {
+      const nodes = keepersOf(proposal).filter((node) => !this.#hasAccepted(node, proposal));
+      return { cause: 'keepers', nodes };
+    }
+    if (record === null) return null;
+    const late = this.#replicasOf(record).filter((member) => followers.isLate(member));
+    if (late.length > 0 && !this.#context.facts.mayLead()) return { cause: 'lease', nodes: [] };
+    if (late.length > 0 || this.#lacksReplicas(record)) {
+      return { cause: 'min-replicas', nodes: late.map(({ node }) => node) };
+    }
+    if (lagging.length > 0) return { cause: 'member', nodes: lagging };
+    return record.phase === 'starting' ? { cause: 'starting', nodes: this.#missing(record) } : null;
+  }
+
+  onAnswer(from: string, answer: Register): void {
+    if (answer.promisedTerm > this.term) this.isDeposed = true;
+    if (answer.accepted.term === this.term) this.#answers.set(from, answer);
+  }
+
+  tick(elapsedMs: number): void {
+    const { facts, nowMs } = this.#context;
+    if (this.record === null || facts.isStreamHeld()) return;
+    this.followers.tick(elapsedMs);
+    if (nowMs - this.#probedMs < PROBE_MS) return;
+    this.#probedMs = nowMs;
+    this.#context.push({ kind: 'mark' });
+  }
+
+  /** Takes the next step. `chosen` is the newest record that this node knows to be chosen. */
+  advance(chosen: ShardRecord): void {
+    if (this.proposal !== null && this.#isChosen(this.proposal)) this.#choose(this.proposal);
+    const { record } = this;
+    if (record?.phase === 'off') return;
+    if (record !== null && this.proposal === null && this.#context.facts.mayLead()) {
+      const change = this.#changeOf(record);
+      if (change !== null) this.#propose({ ...record, ...change, version: record.version + 1 });
+    }
+    this.#send(record ?? chosen);
+  }
+
+  #propose(record: ShardRecord): void {
+    this.proposal = record;
+    this.#sentMs = Number.NEGATIVE_INFINITY;
+    const chosen = this.record === null ? [] : this.#replicasOf(this.record);
+    this.followers.setMembers([...chosen, ...this.#replicasOf(record)]);
+  }
+
+  /** The leader's own disk has to have its term, so that it follows no earlier leader after a restart. */
+  #isChosen(proposal: ShardRecord): boolean {
+    const hasOwnTerm = this.record !== null || this.#answers.has(proposal.leader);
+    return hasOwnTerm && hasQuorum(proposal, (node) => this.#hasAccepted(node, proposal));
+  }
+
+  #hasAccepted(node: string, proposal: ShardRecord): boolean {
+    const answer = this.#answers.get(node);
+    return answer !== undefined && !isNewer(proposal, answer.accepted);
+  }
+
+  #choose(record: ShardRecord): void {
+    const context = this.#context;
+    const previous = this.record;
+    this.record = record;
+    this.proposal = null;
+    this.followers.setMembers(this.#replicasOf(record));
+    context.registers.learn(record);
+    context.push({ kind: 'chosen', record, previous });
+    const { facts } = context;
+    for (const node of new Set([...facts.shardNodes(), ...facts.reachableNodes()])) {
+      context.send(node, { kind: 'tell', chosen: record });
+    }
+  }
+
+  #send(chosen: ShardRecord): void {
+    const context = this.#context;
+    const { proposal } = this;
+    if (context.nowMs - this.#sentMs < RETRY_MS) return;
+    if (proposal !== null) {
+      this.#sentMs = context.nowMs;
+      for (const node of new Set([proposal.leader, ...keepersOf(proposal)])) {
+        if (this.#hasAccepted(node, proposal)) continue;
+        context.send(node, { kind: 'propose', chosen, record: proposal });
+      }
+    } else if (chosen.phase === 'starting') {
+      this.#sentMs = context.nowMs;
+      for (const node of this.#missing(chosen)) context.send(node, { kind: 'ask', chosen, term: 0 });
+    }
+  }
+
+  /** The most urgent change that the record needs. */
+  #changeOf(record: ShardRecord): Partial<ShardRecord> | null {
+    if (this.wantsOff) return { phase: 'off' };
+    const members = this.#wantedMembers(record);
+    if (differ(members, record.members)) return { members, formerKeepers: [] };
+    if (record.formerKeepers.length > 0) return { formerKeepers: [] };
+    const keepers = chooseKeepers(this.#context.facts, members, record.keepers);
+    if (differ(keepers, record.keepers)) return { keepers, formerKeepers: record.keepers };
+    if (record.phase !== 'starting' || this.#missing(record).length > 0) return null;
+    return { phase: 'on' };
+  }
+
+  /** Late members stay as far as the minimum needs them. The shard stalls until they are back, or other replicas have joined. */
+  #wantedMembers(record: ShardRecord): Member[] {
+    const { followers } = this;
+    const { joined } = followers;
+    const replicas = this.#replicasOf(record).filter(
+      (member) => !joined.some(({ node }) => node === member.node),
+    );
+    const kept = [...replicas.filter((member) => !followers.isLate(member)), ...joined];
+    const late = replicas.filter((member) => followers.isLate(member));
+    const needed = Math.max(0, this.#context.options.replicasMin - kept.length);
+    // It is not known which of them comes back first.
+    const waitedFor = needed > 0 ? late : [];
+    return [...record.members.filter(({ node }) => node === record.leader), ...kept, ...waitedFor];
+  }
+
+  /** The nodes that keep a shard from starting. One that does not know the record would serve the slots without asking. */
+  #missing(record: ShardRecord): string[] {
+    const { facts } = this.#context;
+    const isOutside = (node: string): boolean =>
+      facts.replicas().includes(node) && !record.members.some((member) => member.node === node);
+    const knows = (node: string): boolean => this.#answers.get(node)?.chosen.term === this.term;
+    return facts.shardNodes().filter((node) => !knows(node) || isOutside(node));
+  }
+
+  #lacksReplicas({ phase, members }: ShardRecord): boolean {
+    return phase === 'on' && members.length - 1 < this.#context.options.replicasMin;
+  }
+
+  #replicasOf({ members, leader }: ShardRecord): Member[] {
+    return members.filter(({ node }) => node !== leader);
+  }
+}
+
+function differ<Item>(a: readonly Item[], b: readonly Item[]): boolean {
+  return a.length !== b.length || a.some((item) => !b.includes(item));
+}

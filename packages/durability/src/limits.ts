@@ -1,0 +1,6 @@
+/** A majority of three survives one failure. More keepers would only be needed for two failures within a few seconds. */
+export const KEEPER_COUNT = 3;
+/** Requests without an answer are repeated after this time, and a deposed leader waits for as long before it tries again. */
+export const RETRY_MS = 200;
+/** A leader sends a mark this often, so that it notices a dead member before a client does. Records spread at the same pace. */
+export const PROBE_MS = 1000;

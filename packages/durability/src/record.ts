@@ -1,0 +1,61 @@
+// The record of a shard: which nodes have every acknowledged write, and which nodes store that fact.
+
+import type { SlotSet } from '@slotmesh/crc16-slots';
+
+/** One copy of a shard's data. A node that has lost or replaced its data has another data id, so it is another member. */
+export interface Member {
+  readonly node: string;
+  readonly dataId: string;
+}
+
+/** `starting`: not all nodes of the shard know the record yet, so nothing is promised and any primary may lead. */
+export type Phase = 'starting' | 'on' | 'off';
+
+/** A record is chosen when a quorum of its keepers has saved it. Records of one shard are ordered by term, then by version. */
+export interface ShardRecord {
+  /** Random. It names the shard from one operator's command to the next. */
+  readonly shard: string;
+  /** Of two shards that share a slot, the one with the greater generation counts. */
+  readonly generation: number;
+  readonly slots: SlotSet;
+  /** Each term has one leader. */
+  readonly term: number;
+  readonly version: number;
+  readonly leader: string;
+  readonly phase: Phase;
+  /** The leader and the replicas that it waits for. */
+  readonly members: readonly Member[];
+  /** Node ids. */
+  readonly keepers: readonly string[];
+  /** Empty unless the keepers are changing. A quorum then needs a majority of these as well (joint consensus). */
+  readonly formerKeepers: readonly string[];
+}
+
+export function isNewer(record: ShardRecord, than: ShardRecord): boolean {
+  return record.term === than.term ? record.version > than.version : record.term > than.term;
+}
+
+export function isSameMember(a: Member, b: Member): boolean {
+  return a.node === b.node && a.dataId === b.dataId;
+}
+
+export function hasMember({ members }: ShardRecord, member: Member): boolean {
+  return members.some((one) => isSameMember(one, member));
+}
+
+/** Whether the record allows this copy of the data to lead. */
+export function qualifies(record: ShardRecord, member: Member): boolean {
+  return record.phase === 'starting' || hasMember(record, member);
+}
+
+export function keepersOf({ keepers, formerKeepers }: ShardRecord): string[] {
+  return [...new Set([...keepers, ...formerKeepers])];
+}
+
+/** The quorums of two consecutive records always share a node. */
+export function hasQuorum(record: ShardRecord, agrees: (node: string) => boolean): boolean {
+  const hasMajority = (nodes: readonly string[]): boolean =>
+    nodes.filter(agrees).length * 2 > nodes.length;
+  const { keepers, formerKeepers } = record;
+  return hasMajority(keepers) && (formerKeepers.length === 0 || hasMajority(formerKeepers));
+}

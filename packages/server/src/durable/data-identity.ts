@@ -1,0 +1,126 @@
+// The data id of this node: it names data that have everything which the node has acknowledged under that id.
+//
+// A start draws a new id, unless nodes.conf keeps the old one. It does so in two cases:
+//
+// - After a clean stop, with the offset that the data file must have. The start erases it before anything is acknowledged.
+// - Under `appendfsync always`. The node acknowledges only what it has synced for as long as the id is in nodes.conf.
+
+import type { LoadedData } from '../persistence/persistence.ts';
+import { newId } from '../random.ts';
+import type { DurableParts } from './parts.ts';
+import type { KeptId } from './saved-state.ts';
+
+export const SYNC_DIRECTIVES: readonly string[] = [
+  'appendonly',
+  'appendfsync',
+  'no-appendfsync-on-rewrite',
+];
+
+/** What this node may acknowledge. `nothing`: nodes.conf does not match the settings yet. */
+export type Acknowledges = 'applied' | 'synced' | 'nothing';
+
+export class DataIdentity {
+  /** What the next save of nodes.conf writes. */
+  kept: KeptId | null;
+  readonly #parts: DurableParts;
+  /** Drawn when it is first needed, so a node without the mode draws none. */
+  #id: string | null;
+  #saving: KeptId | null;
+  #saved: KeptId | null;
+  /** The id is kept when the append-only file has synced this position, which covers all earlier acknowledgements. */
+  #awaited: { readonly position: number; readonly offset: number } | null = null;
+  /** Nothing beyond this offset was acknowledged. */
+  #usedOffset = 0;
+
+  constructor(parts: DurableParts, saved: KeptId | null) {
+    this.#parts = parts;
+    this.#id = saved?.dataId ?? null;
+    this.kept = saved;
+    this.#saving = saved;
+    this.#saved = saved;
+  }
+
+  get id(): string {
+    this.#id ??= newDataId(this.#parts);
+    return this.#id;
+  }
+
+  get acknowledges(): Acknowledges {
+    const { kept } = this;
+    if (this.#saved !== kept || this.#saving !== kept) return 'nothing';
+    if (this.#syncsAlways) return kept?.historyId === null ? 'synced' : 'nothing';
+    return kept === null ? 'applied' : 'nothing';
+  }
+
+  /** A crash now would leave the id valid, although the settings no longer sync every write. */
+  get isOverstated(): boolean {
+    return this.#saved?.historyId === null && !this.#syncsAlways;
+  }
+
+  get #syncsAlways(): boolean {
+    const { server, feed } = this.#parts;
+    if (!feed.isPromised) return false;
+    const { config } = server;
+    return config.text('appendfsync') === 'always' && !config.isOn('no-appendfsync-on-rewrite');
+  }
+
+  /** The data that the server starts with are loaded. */
+  loaded(data: LoadedData | null): void {
+    const { kept } = this;
+    if (kept === null) return;
+    const isSameHistory =
+      kept.historyId === null ? data?.isAppended === true : kept.historyId === data?.history?.id;
+    if (!isSameHistory || (data?.history?.offset ?? -1) < kept.offset) this.renew();
+    else if (kept.historyId !== null) this.#keep(null);
+  }
+
+  /** The data are about to lose something that may have been acknowledged. */
+  renew(): void {
+    this.#id = null;
+    this.#keep(null);
+  }
+
+  /** Brings nodes.conf in line with the settings. To be called often, and before each acknowledgement. */
+  update(isInMode: boolean): void {
+    const { server, feed } = this.#parts;
+    const { replication, persistence } = server;
+    if (!persistence.isEnding || replication.role === 'primary') {
+      this.#usedOffset = replication.offset;
+    }
+    if (!isInMode || !this.#syncsAlways) this.#keep(null);
+    else if (this.kept === null && feed.syncedPosition >= 0 && feed.appender !== null) {
+      this.#awaited ??= { position: feed.position, offset: feed.appender.sealedOffset };
+      if (feed.syncedPosition < this.#awaited.position) return;
+      this.#keep({ dataId: this.id, offset: this.#awaited.offset, historyId: null });
+    }
+  }
+
+  /** The server has stopped in good order, and is about to save nodes.conf for the last time. */
+  stopped(): void {
+    const { replication } = this.#parts.server;
+    const history = replication.savedHistory();
+    if (this.kept !== null || history === null) return;
+    const offset = replication.role === 'primary' ? history.offset : this.#usedOffset;
+    this.kept = { dataId: this.id, offset, historyId: history.id };
+  }
+
+  beginSave(): void {
+    this.#saving = this.kept;
+  }
+
+  endSave(): void {
+    this.#saved = this.#saving;
+  }
+
+  #keep(kept: KeptId | null): void {
+    this.#awaited = null;
+    if (kept === this.kept) return;
+    this.kept = kept;
+    this.#parts.cluster.save();
+  }
+}
+
+/** 64 random bits. */
+export function newDataId({ host }: DurableParts): string {
+  return newId(host).slice(0, 16);
+}

@@ -1,0 +1,342 @@
+// Durable writes at this server: the rules of the durability package, connected to the bus, nodes.conf, replication and the replies.
+// The rules settle after each batch of the cluster's rules, and before a change of the role takes effect.
+//
+// A node that has never heard of a shard in this mode does nothing here.
+
+import type { ModuleMessage } from '@slotmesh/cluster-bus';
+import type { OperatorCommand, OperatorOutcome, RoleEffect } from '@slotmesh/cluster-core';
+import type { DurableOrder, DurablePort } from '@slotmesh/commands';
+import type { SlotSet } from '@slotmesh/crc16-slots';
+import {
+  Durability,
+  type DurabilityEffect,
+  type DurabilityInput,
+  formatMessage,
+  parseMessage,
+  type Register,
+} from '@slotmesh/durability';
+import { unreachable } from '@slotmesh/machine';
+import type { InfoField } from '@slotmesh/metrics';
+import { type LinkId, NO_NODE } from '@slotmesh/topology';
+import { MODULE_ID, ModuleType, senderOf } from '../cluster/module-messages.ts';
+import type { LoadedData } from '../persistence/persistence.ts';
+import { StartError } from '../start-error.ts';
+import { type Acknowledges, DataIdentity, newDataId, SYNC_DIRECTIVES } from './data-identity.ts';
+import { MemberWaits } from './member-waits.ts';
+import { commandRefusal, leavesShard, moveRefusal, type OrderParts, orderRefusal } from './orders.ts';
+import type { DurableParts } from './parts.ts';
+import { ReplicaProtocol } from './replica-protocol.ts';
+import { formatState, parseState } from './saved-state.ts';
+import { brokenSetting, DURABLE_OPTION_NAMES, durableOptions, REQUIRED_SETTINGS } from './settings.ts';
+import { ShardFacts } from './shard-facts.ts';
+import { membersOnlyIn, stallOf, statusFields, wordChange } from './status.ts';
+
+export class DurableShard implements DurablePort {
+  /** The rules, to be read only. */
+  machine: Durability;
+  readonly waits: MemberWaits;
+  /** As commands were last told. */
+  holdsReplies = false;
+  isDown = false;
+  /** How many members this node has dropped as a leader. */
+  droppedCount = 0;
+  readonly #parts: DurableParts;
+  readonly #identity: DataIdentity;
+  readonly #facts: ShardFacts;
+  readonly #protocol: ReplicaProtocol;
+  readonly #effects: DurabilityEffect[] = [];
+  #standsAside = false;
+  #isSettling = false;
+  #isDue = false;
+  #isClosed = false;
+
+  /** `saved` is the text in nodes.conf. @throws StartError */
+  constructor(parts: DurableParts, saved: string) {
+    const state = parseState(saved);
+    if (state === null) {
+      throw new StartError(
+        `The pair slotmesh-durable in ${parts.server.path('cluster-config-file')} is damaged. Delete the file to start as a new node.`,
+      );
+    }
+    this.#parts = parts;
+    this.#identity = new DataIdentity(parts, state.kept);
+    this.#facts = new ShardFacts(parts, this.#identity);
+    this.machine = this.#newMachine(state.registers);
+    this.waits = new MemberWaits(parts, this);
+    this.#protocol = new ReplicaProtocol(parts, this.#identity, this);
+    this.#watchSettings();
+  }
+
+  #newMachine(saved: readonly Register[]): Durability {
+    const { config, clocks } = this.#parts.server;
+    const options = durableOptions(config);
+    return new Durability({ facts: this.#facts, options, saved, nowMs: clocks.clusterNow() });
+  }
+
+  #watchSettings(): void {
+    const { config, processor } = this.#parts.server;
+    const isInMode = this.machine.liveRecords.some(({ slots }) => slots.intersects(this.#facts.slots()));
+    const broken = isInMode ? brokenSetting(config) : null;
+    if (broken !== null) throw new StartError(`This shard has durable writes, which ${broken}.`);
+    for (const name of REQUIRED_SETTINGS.keys()) {
+      config.onChange([name], () => {
+        const reason = this.machine.record === null ? null : brokenSetting(config, [name]);
+        return reason && `durable writes ${reason}`;
+      });
+    }
+    config.onChange(DURABLE_OPTION_NAMES, () => {
+      this.machine.options = durableOptions(config);
+      return null;
+    });
+    config.onChange(SYNC_DIRECTIVES, () => {
+      // Replies that only wait for the fsync would leave without it, while nodes.conf still vouches for the file.
+      if (!this.holdsReplies || !this.#identity.isOverstated) return null;
+      for (const { transport, isReplica } of [...processor.clients]) {
+        if (!isReplica && transport.outputBytes > 0) transport.close();
+      }
+      return null;
+    });
+  }
+
+  // ---- life --------------------------------------------------------------------------------------------------------
+
+  /** Returns true if the record decides whether this node has the shard's data, so that no offsets have to be compared. */
+  dataLoaded(data: LoadedData | null): boolean {
+    this.#identity.loaded(data);
+    this.#facts.isLoaded = true;
+    this.settle();
+    return this.machine.record?.phase === 'on';
+  }
+
+  /** The server ends. `isClean`: it has saved its data, as far as it was asked to. */
+  close(isClean: boolean): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    if (this.holdsReplies) this.waits.abandon();
+    if (isClean && this.machine.record !== null) this.#identity.stopped();
+  }
+
+  /** The data are about to be replaced or deleted. */
+  dataDiscarded(): void {
+    this.#identity.renew();
+  }
+
+  /** To be called before the effect is carried out. */
+  beforeRole(effect: RoleEffect): void {
+    if (this.machine.record === null) return;
+    const { processor, replication } = this.#parts.server;
+    // A script that is cut off leaves a part of its writes.
+    const isTorn = effect.kind === 'follow' && replication.role === 'primary' && processor.isBusy;
+    if (effect.kind === 'emptyData' || isTorn) this.dataDiscarded();
+    if (effect.kind === 'follow') this.#protocol.hurry();
+    this.settle();
+  }
+
+  // ---- nodes.conf --------------------------------------------------------------------------------------------------
+
+  /** Returns the text for a save that begins now. */
+  beginSave(): string {
+    this.#step({ kind: 'saving' });
+    this.#identity.beginSave();
+    return formatState({ registers: [...this.machine.registers.values()], kept: this.#identity.kept });
+  }
+
+  endSave(): void {
+    this.#step({ kind: 'saved' });
+    this.#identity.endSave();
+  }
+
+  // ---- events ------------------------------------------------------------------------------------------------------
+
+  #step(input: DurabilityInput): void {
+    this.machine.step(this.#parts.server.clocks.clusterNow(), input, this.#effects);
+  }
+
+  tick(): void {
+    if (this.machine.registers.size === 0) return;
+    for (const node of this.#facts.look()) this.#step({ kind: 'linked', node });
+    this.#step({ kind: 'tick' });
+  }
+
+  receive(link: LinkId, module: ModuleMessage): void {
+    if (module.type !== ModuleType.durability) return;
+    const from = senderOf(this.#parts.cluster.topology, link, module);
+    if (from === null) return;
+    const message = parseMessage(new TextDecoder().decode(module.payload));
+    if (message === null) this.#parts.log.verbose(`Bad message about durable writes from ${from}`);
+    else this.#step({ kind: 'message', from, message });
+  }
+
+  /** Hot path in the mode. */
+  acknowledged(input: DurabilityInput): void {
+    this.#step(input);
+    if (this.holdsReplies) this.waits.advance();
+  }
+
+  /** Ends a batch. */
+  settle(): void {
+    const { replication } = this.#parts.server;
+    if (this.#isClosed || (this.machine.registers.size === 0 && replication.membership === null)) {
+      return;
+    }
+    // A reply that is released may end the cluster's batch, which comes back here.
+    this.#isDue = true;
+    if (this.#isSettling) return;
+    this.#isSettling = true;
+    try {
+      while (this.#isDue) this.#settleOnce();
+    } finally {
+      this.#isSettling = false;
+    }
+  }
+
+  #settleOnce(): void {
+    const { machine } = this;
+    const { clocks, heartbeat, replication } = this.#parts.server;
+    this.#isDue = false;
+    if (replication.isTorn && this.isMember) this.dataDiscarded();
+    machine.settle(clocks.clusterNow(), this.#effects);
+    replication.membership = machine.record === null ? null : this.#protocol;
+    for (const effect of this.#effects.splice(0)) this.#carryOut(effect);
+    if (this.#facts.isLoaded) this.#followRules();
+    if (machine.needsTicks || this.waits.size > 0) heartbeat.noteEvent();
+  }
+
+  #carryOut(effect: DurabilityEffect): void {
+    const { cluster, server, log } = this.#parts;
+    switch (effect.kind) {
+      case 'send': {
+        const node = cluster.topology.find(effect.to);
+        if (node === NO_NODE) break;
+        const payload = new TextEncoder().encode(formatMessage(effect.message));
+        cluster.sendModule(node, { moduleId: MODULE_ID, type: ModuleType.durability, payload });
+        break;
+      }
+      case 'persist':
+        cluster.save();
+        break;
+      case 'mark':
+        server.replication.requestAcks();
+        break;
+      case 'abandon':
+        this.waits.abandon();
+        break;
+      case 'release':
+        this.waits.releaseAll();
+        break;
+      case 'claim':
+        log.warning(`Durable writes: taking back the slots ${effect.slots}`);
+        cluster.claimSlots(effect.slots);
+        break;
+      case 'chosen': {
+        const { record, previous } = effect;
+        if (previous !== null) this.droppedCount += membersOnlyIn(previous, record).length;
+        for (const line of wordChange(record, previous)) log.notice(`Durable writes: ${line}`);
+        break;
+      }
+      default:
+        unreachable(effect);
+    }
+  }
+
+  /** Brings the other parts of the server in line with the state of the rules. */
+  #followRules(): void {
+    const { cluster, server, barrier, log } = this.#parts;
+    const { record, holdsReplies, isDown, role } = this.machine;
+    this.#identity.update(record !== null);
+    if (record !== null) this.#protocol.update();
+    if (holdsReplies) this.waits.advance();
+    const wasAside = this.#standsAside;
+    this.#standsAside = holdsReplies && role === 'outsider';
+    const decides = wasAside || record?.phase === 'on';
+    if (decides && this.#standsAside !== cluster.core.hasSteppedDown) {
+      cluster.standAside(this.#standsAside);
+    }
+    if (holdsReplies === this.holdsReplies && isDown === this.isDown) return;
+    if (isDown) log.warning(`Durable writes: this shard is down. ${this.stallReason}`);
+    else if (this.isDown && holdsReplies) log.notice('Durable writes: this shard serves again');
+    if (holdsReplies) server.replication.startCounting();
+    this.holdsReplies = holdsReplies;
+    this.isDown = isDown;
+    barrier.members = holdsReplies ? this.waits : null;
+    server.processor.stateChanged();
+  }
+
+  // ---- questions ---------------------------------------------------------------------------------------------------
+
+  get dataId(): string {
+    return this.#identity.id;
+  }
+
+  get acknowledges(): Acknowledges {
+    return this.#identity.acknowledges;
+  }
+
+  get safeOffset(): number {
+    return this.#identity.acknowledges === 'nothing' ? -1 : this.machine.safeOffset;
+  }
+
+  /** Whether this replica has every acknowledged write. Null while nothing is promised. */
+  get isMember(): boolean | null {
+    return this.machine.record?.phase === 'on' ? this.machine.role !== 'outsider' : null;
+  }
+
+  /** Whether the keys of this slot must stay, whoever claims it. */
+  keepsSlot(slot: number): boolean {
+    const { record } = this.machine;
+    return record?.phase === 'on' && record.slots.has(slot);
+  }
+
+  get stallReason(): string {
+    return stallOf(this, this.#parts.server.config)[1];
+  }
+
+  fields(): InfoField[] {
+    return statusFields(this, this.#parts.server.config);
+  }
+
+  // ---- operators ---------------------------------------------------------------------------------------------------
+
+  get #orderParts(): OrderParts {
+    return { ...this.#parts, machine: this.machine, facts: this.#facts };
+  }
+
+  order(order: DurableOrder): string | null {
+    const { machine } = this;
+    for (const node of this.#facts.look()) this.#step({ kind: 'linked', node });
+    const refusal = orderRefusal(this.#orderParts, order);
+    if (refusal !== null) return refusal;
+    if (order === 'acceptLoss') {
+      this.#parts.log.warning('Durable writes: an operator accepts the loss of what this node lacks');
+    }
+    if (order === 'off') machine.end();
+    else if (order === 'acceptLoss' || machine.record === null) machine.begin(newDataId(this.#parts));
+    this.#step({ kind: 'tick' });
+    this.settle();
+    return null;
+  }
+
+  moveRefusal(slots: SlotSet): string | null {
+    return moveRefusal(this.machine, slots);
+  }
+
+  /** Has `carryOut` execute another order of an operator, if the mode allows it. */
+  execute(
+    command: OperatorCommand,
+    carryOut: (command: OperatorCommand) => OperatorOutcome,
+  ): OperatorOutcome {
+    if (this.machine.registers.size === 0) return carryOut(command);
+    const refusal = commandRefusal(this.#orderParts, command);
+    if (refusal !== null) return { ok: false, text: `ERR ${refusal}` };
+    const isLeaving = leavesShard(this.#orderParts, command);
+    // A keeper that forgets its promises must not come back under the same id.
+    const isHard = command.kind === 'reset' && this.machine.liveRecords.length > 0;
+    const outcome = carryOut(isHard ? { ...command, hard: true } : command);
+    if (outcome.ok && isLeaving) this.dataDiscarded();
+    if (outcome.ok && command.kind === 'reset') {
+      this.#effects.length = 0;
+      this.machine = this.#newMachine([]);
+    }
+    return outcome;
+  }
+}

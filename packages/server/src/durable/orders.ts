@@ -1,0 +1,126 @@
+// What operators may do to a shard with durable writes: CLUSTER DURABLE, and the other orders that would break the promise.
+
+import type { OperatorCommand } from '@slotmesh/cluster-core';
+import type { DurableOrder } from '@slotmesh/commands';
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { type Durability, type DurabilityFacts, KEEPER_COUNT } from '@slotmesh/durability';
+import { NO_NODE } from '@slotmesh/topology';
+import type { DurableParts } from './parts.ts';
+import { brokenSetting } from './settings.ts';
+
+const SLOTS_STAY =
+  'Slots cannot move while their shard has durable writes. Turn them off with CLUSTER DURABLE OFF first';
+
+export interface OrderParts extends DurableParts {
+  readonly machine: Durability;
+  readonly facts: DurabilityFacts;
+}
+
+/** Why this node refuses an order of CLUSTER DURABLE, without an error code; null if it takes it. */
+export function orderRefusal(parts: OrderParts, order: DurableOrder): string | null {
+  const { machine, cluster, server } = parts;
+  if (cluster.saveError !== null) {
+    return `Durable writes need the cluster configuration file, which cannot be saved: ${cluster.saveError}`;
+  }
+  if (order !== 'acceptLoss' && !cluster.topology.isVoter(cluster.topology.self)) {
+    return 'Durable writes are switched at a primary with slots';
+  }
+  if (order === 'on') return machine.record === null ? startRefusal(parts) : null;
+  if (order === 'off') {
+    return machine.record === null || machine.isLeading
+      ? null
+      : 'Durable writes cannot be turned off, because this primary does not lead its shard. See CLUSTER DURABLE STATUS';
+  }
+  if (machine.record === null) return 'Durable writes are off in this shard';
+  // A leader whose keepers are lost can change its record in no other way.
+  const leads = machine.isLeading && !machine.isDown && machine.proposal === null;
+  if (leads || server.replication.isLinkUp) {
+    return 'Durable writes have no loss to accept, because this shard has a leader';
+  }
+  const setting = brokenSetting(server.config);
+  return setting === null ? null : `Durable writes ${setting}`;
+}
+
+function startRefusal({ cluster, server, facts }: OrderParts): string | null {
+  const setting = brokenSetting(server.config);
+  if (setting !== null) return `Durable writes ${setting}`;
+  const { migratingSlots, importingSlots } = cluster.topology;
+  const movingCount = migratingSlots.size + importingSlots.size + server.exports.slots.count;
+  if (movingCount > 0 || server.processor.slotImports.length > 0) {
+    return 'Durable writes cannot start while slots are moving';
+  }
+  const reachable = facts.reachableNodes();
+  const missing = facts.shardNodes().find((node) => !reachable.includes(node));
+  if (missing !== undefined) {
+    return `Durable writes need every node of the shard, but ${missing} is unreachable or does not run slotmesh`;
+  }
+  return reachable.length + 1 >= KEEPER_COUNT
+    ? null
+    : `Durable writes need ${KEEPER_COUNT} reachable nodes that run slotmesh, to keep the shard's record`;
+}
+
+/** Why this node may neither give nor take these slots; null if it may. */
+export function moveRefusal(machine: Durability, slots: SlotSet): string | null {
+  const isBound = machine.liveRecords.some((record) => record.slots.intersects(slots));
+  return isBound || machine.record !== null ? SLOTS_STAY : null;
+}
+
+/** Why the mode forbids another CLUSTER subcommand; null if it does not. */
+export function commandRefusal(parts: OrderParts, command: OperatorCommand): string | null {
+  const { machine } = parts;
+  switch (command.kind) {
+    case 'addSlots':
+    case 'delSlots':
+      return moveRefusal(machine, SlotSet.from(command.slots));
+    case 'flushSlots':
+      return moveRefusal(machine, SlotSet.EMPTY);
+    case 'takeSlots':
+      return moveRefusal(machine, command.slots);
+    case 'setSlot':
+      return command.mode === 'follow' || command.state === 'stable' || isBystander(parts, command)
+        ? null
+        : moveRefusal(machine, SlotSet.of(command.slot));
+    case 'failover':
+      return machine.role === 'outsider' && !machine.holdsReplies
+        ? 'This replica may lack acknowledged writes, and its shard has durable writes. See CLUSTER DURABLE STATUS'
+        : null;
+    case 'forget':
+      return forgetRefusal(parts, command.id);
+    default:
+      return leavesShard(parts, command) ? leaveRefusal(parts) : null;
+  }
+}
+
+/** Tools tell every primary the new owner of a slot that has moved between two other shards. */
+function isBystander(
+  { machine, facts }: OrderParts,
+  { slot, state, id }: Extract<OperatorCommand, { kind: 'setSlot' }>,
+): boolean {
+  const isBound = machine.liveRecords.some((record) => record.slots.has(slot));
+  return state === 'node' && id !== facts.self().node && !isBound;
+}
+
+/** Whether the command takes this node's data out of its shard. */
+export function leavesShard({ machine, cluster }: OrderParts, command: OperatorCommand): boolean {
+  const { record } = machine;
+  const { topology } = cluster;
+  if (record === null) return false;
+  if (command.kind === 'reset') return true;
+  if (command.kind === 'detach') return topology.isReplica(topology.self);
+  if (command.kind !== 'replicate') return false;
+  const primary = topology.find(command.id);
+  return primary !== NO_NODE && !topology.slotsOf(primary).intersects(record.slots);
+}
+
+/** While the link is up, the leader has everything that this replica has. */
+function leaveRefusal({ machine, server }: OrderParts): string | null {
+  if (machine.role === 'outsider' || server.replication.isLinkUp) return null;
+  return 'This node may have the last copy of acknowledged writes. Wait until it follows a primary, or turn durable writes off';
+}
+
+function forgetRefusal({ machine, cluster }: OrderParts, id: string): string | null {
+  const keepers = machine.holdsReplies ? (machine.record?.keepers ?? []) : [];
+  const left = keepers.filter((node) => node !== id && cluster.topology.find(node) !== NO_NODE);
+  if (!keepers.includes(id) || left.length * 2 > keepers.length) return null;
+  return `Node ${id} keeps the record of this shard's durable writes, and no majority would be left without it`;
+}

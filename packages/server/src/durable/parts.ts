@@ -1,0 +1,16 @@
+// What durable writes need of their server.
+
+import type { ClusterNode } from '../cluster/cluster-node.ts';
+import type { ReplyBarrier } from '../durability/reply-barrier.ts';
+import type { Host, Log } from '../host.ts';
+import type { WritePath } from '../persistence/aof/write-path.ts';
+import type { ServerParts } from '../server-parts.ts';
+
+export interface DurableParts {
+  readonly server: ServerParts;
+  readonly cluster: ClusterNode;
+  readonly host: Host;
+  readonly log: Log;
+  readonly barrier: ReplyBarrier;
+  readonly feed: WritePath;
+}

@@ -1,0 +1,130 @@
+// What the mode adds to replication, on both sides:
+//
+//   REPLCONF durable <shard>/<term>                      in the handshake. Only the leader of that shard accepts it, and only with that
+//                                                        term or a later one. So a replica never discards data for older ones.
+//   REPLCONF ACK ... MEMBER <data id>/<term>/<offset>    what the replica acknowledges as a member.
+
+import type { Session } from '@slotmesh/commands';
+import type { Durability, DurabilityInput } from '@slotmesh/durability';
+import type { Membership } from '@slotmesh/replication';
+import { type Arguments, latin1 } from '@slotmesh/resp';
+import type { DataIdentity } from './data-identity.ts';
+import type { DurableParts } from './parts.ts';
+import { brokenSetting } from './settings.ts';
+
+/** Replicas of all servers try again after this code. */
+const NOT_LEADING = 'NOMASTERLINK This node does not lead the shard with durable writes';
+const NOT_A_MEMBER = 'NOMASTERLINK A shard with durable writes only takes replicas that know its record';
+const CLAIM = /^([0-9a-f]{16})\/(\d{1,15})\/(\d{1,16})$/;
+/** For this long after a failover a replica retries at each tick: its new primary refuses it until it leads, and waits for it then. */
+const EAGER_MS = 2000;
+
+function argumentText({ buffer, starts, ends }: Arguments, i: number): string {
+  return latin1(buffer, starts[i], ends[i]);
+}
+
+interface ProtocolOwner {
+  readonly machine: Durability;
+  acknowledged(input: DurabilityInput): void;
+}
+
+export class ReplicaProtocol implements Membership {
+  readonly #parts: DurableParts;
+  readonly #identity: DataIdentity;
+  readonly #owner: ProtocolOwner;
+  /** The connections that have announced a port, as replicas do and tools do not, and whether they were admitted. */
+  readonly #admitted = new WeakMap<Session, boolean>();
+  #eagerUntilMs = 0;
+  /** What the acknowledgements say besides the offset; '' while they count for nothing. */
+  #prefix = '';
+
+  constructor(parts: DurableParts, identity: DataIdentity, owner: ProtocolOwner) {
+    this.#parts = parts;
+    this.#identity = identity;
+    this.#owner = owner;
+  }
+
+  // ---- as a replica ------------------------------------------------------------------------------------------------
+
+  get demand(): string {
+    const { record, termMin } = this.#owner.machine;
+    return `${record?.shard}/${termMin}`;
+  }
+
+  get isEager(): boolean {
+    return this.#parts.server.clocks.clusterNow() < this.#eagerUntilMs;
+  }
+
+  /** The primary or its term has changed. */
+  hurry(): void {
+    this.#eagerUntilMs = this.#parts.server.clocks.clusterNow() + EAGER_MS;
+  }
+
+  /** Sends an acknowledgement at once if it has something new to say. */
+  update(): void {
+    const prefix = this.#presentPrefix();
+    if (prefix === this.#prefix) return;
+    this.#prefix = prefix;
+    const { replication } = this.#parts.server;
+    if (prefix === '' || replication.role === 'primary') return;
+    this.hurry();
+    replication.acknowledge();
+  }
+
+  claim(offset: number, syncedOffset: number): string | null {
+    const identity = this.#identity;
+    identity.update(true);
+    const prefix = this.#presentPrefix();
+    const claimed = identity.acknowledges === 'synced' ? syncedOffset : offset;
+    return prefix === '' || claimed < 0 ? null : `${prefix}/${claimed}`;
+  }
+
+  /** A replica that shuts down acknowledges nothing that its last data file may lack. An id that outlasts a crash needs a term that does. */
+  #presentPrefix(): string {
+    const { config, persistence } = this.#parts.server;
+    const { record, savedRegisters } = this.#owner.machine;
+    const { acknowledges, id } = this.#identity;
+    if (record === null || acknowledges === 'nothing' || persistence.isEnding) return '';
+    if (brokenSetting(config) !== null) return '';
+    const known = acknowledges === 'synced' ? savedRegisters.get(record.shard)?.chosen : record;
+    return `${id}/${known?.term ?? 0}`;
+  }
+
+  // ---- as a primary ------------------------------------------------------------------------------------------------
+
+  /** Sees a client's REPLCONF, SYNC or PSYNC first. Returns true if it has answered the command. */
+  intercept(session: Session, args: Arguments): boolean {
+    if (session.isReplica) {
+      this.#readClaim(session, args);
+      return false;
+    }
+    const isSync = argumentText(args, 0).toLowerCase() !== 'replconf';
+    const option = !isSync && args.count === 3 ? argumentText(args, 1).toLowerCase() : '';
+    if (option === 'listening-port') this.#admitted.set(session, false);
+    if (option === 'durable') this.#admit(session, argumentText(args, 2));
+    else if (isSync && this.#admitted.get(session) === false) session.reply.error(NOT_A_MEMBER);
+    else return false;
+    return true;
+  }
+
+  #admit(session: Session, demand: string): void {
+    const { machine } = this.#owner;
+    const [shard, termText] = demand.split('/');
+    const term = /^\d{1,15}$/.test(termText) ? Number(termText) : Number.NaN;
+    const { record } = machine;
+    if (shard === record?.shard) machine.noteTerm(term);
+    const isAdmitted = shard === record?.shard && machine.isLeading && record.term >= term;
+    this.#admitted.set(session, isAdmitted);
+    if (isAdmitted) session.reply.simple('OK');
+    else session.reply.error(NOT_LEADING);
+  }
+
+  #readClaim(session: Session, args: Arguments): void {
+    if (args.count < 5 || argumentText(args, args.count - 2) !== 'MEMBER') return;
+    const node = this.#parts.server.replication.machine.nodeIdOf(session.id);
+    const found = CLAIM.exec(argumentText(args, args.count - 1));
+    if (node === null || found === null) return;
+    const member = { node, dataId: found[1] };
+    this.#owner.acknowledged({ kind: 'ack', member, term: Number(found[2]), offset: Number(found[3]) });
+  }
+}

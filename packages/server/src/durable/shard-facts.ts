@@ -1,0 +1,111 @@
+// What the rules of durable writes ask, answered from the cluster's table and from replication.
+
+import type { SlotSet } from '@slotmesh/crc16-slots';
+import type { DurabilityFacts, Member } from '@slotmesh/durability';
+import { type LinkId, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
+import type { DataIdentity } from './data-identity.ts';
+import type { DurableParts } from './parts.ts';
+
+export class ShardFacts implements DurabilityFacts {
+  /** Until the data are loaded this node is only a keeper. */
+  isLoaded = false;
+  readonly #parts: DurableParts;
+  readonly #identity: DataIdentity;
+  /** The nodes that were reachable at the last {@link look}, with their links. */
+  #links = new Map<string, LinkId>();
+
+  constructor(parts: DurableParts, identity: DataIdentity) {
+    this.#parts = parts;
+    this.#identity = identity;
+  }
+
+  /** Updates {@link reachableNodes}. Returns the nodes that have a new link. */
+  look(): string[] {
+    const { topology, core } = this.#parts.cluster;
+    const { self } = topology;
+    const hostOf = (node: NodeIndex): string => topology.addressOf(node).host;
+    const ownHosts = new Set([self, ...topology.replicasOf(self)].map(hostOf));
+    const isNear = (node: NodeIndex): number => Number(ownHosts.has(hostOf(node)));
+    const nodes = [...topology.nodes()]
+      .filter((node) => node !== self && core.reachesOwnKind(node) && !this.#isFailing(node))
+      .sort((a, b) => isNear(a) - isNear(b));
+    const former = this.#links;
+    this.#links = new Map(nodes.map((node) => [topology.idOf(node), topology.outboundLink(node)]));
+    return [...this.#links].filter(([id, link]) => former.get(id) !== link).map(([id]) => id);
+  }
+
+  self(): Member {
+    const { topology } = this.#parts.cluster;
+    return { node: topology.idOf(topology.self), dataId: this.#identity.id };
+  }
+
+  slots(): SlotSet {
+    const { topology } = this.#parts.cluster;
+    return topology.slotsOf(this.#primaryOrSelf(topology.self));
+  }
+
+  isPrimary(): boolean {
+    const { cluster, server } = this.#parts;
+    const { topology } = cluster;
+    return this.isLoaded && topology.isPrimary(topology.self) && server.replication.role === 'primary';
+  }
+
+  mayLead(): boolean {
+    const { cluster } = this.#parts;
+    return cluster.holdsLease === true && !cluster.core.withholdsData;
+  }
+
+  isPrimaryFailing(): boolean {
+    const { topology } = this.#parts.cluster;
+    const primary = topology.primaryOf(topology.self);
+    if (!this.isLoaded || primary === NO_NODE) return false;
+    return this.#isFailing(primary) || topology.hasStatus(primary, StatusBit.steppedDown);
+  }
+
+  offset(): number {
+    return this.#parts.server.replication.offset;
+  }
+
+  markOffset(): number {
+    return this.#parts.server.replication.machine.markOffset;
+  }
+
+  isStreamHeld(): boolean {
+    return this.#parts.server.processor.isBusy;
+  }
+
+  replicas(): string[] {
+    const { topology } = this.#parts.cluster;
+    return topology.replicasOf(topology.self).map((node) => topology.idOf(node));
+  }
+
+  shardNodes(): string[] {
+    const { topology } = this.#parts.cluster;
+    const { self } = topology;
+    const isLeftBehind = (node: NodeIndex): boolean =>
+      topology.shardIdOf(node) === topology.shardIdOf(self) &&
+      !topology.isVoter(this.#primaryOrSelf(node));
+    const nodes = [...topology.nodes()].filter((node) => node !== self && isLeftBehind(node));
+    return [...new Set([...this.replicas(), ...nodes.map((node) => topology.idOf(node))])];
+  }
+
+  reachableNodes(): string[] {
+    return [...this.#links.keys()];
+  }
+
+  isGone(id: string): boolean {
+    const { topology } = this.#parts.cluster;
+    const node = topology.find(id);
+    return node === NO_NODE || topology.isFail(node);
+  }
+
+  #primaryOrSelf(node: NodeIndex): NodeIndex {
+    const primary = this.#parts.cluster.topology.primaryOf(node);
+    return primary === NO_NODE ? node : primary;
+  }
+
+  #isFailing(node: NodeIndex): boolean {
+    const { topology } = this.#parts.cluster;
+    return topology.isPfail(node) || topology.isFail(node);
+  }
+}

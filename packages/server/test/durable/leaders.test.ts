@@ -1,0 +1,160 @@
+// Which node of a shard with durable writes may serve, after failures and restarts.
+
+import { describe, expect, it } from 'vitest';
+import { ALWAYS, DurableCluster, P, R1, R2 } from '../support/durable-cluster.ts';
+
+function expectDown(cluster: DurableCluster): void {
+  cluster.advance(40_000);
+  expect(cluster.leader).toBeUndefined();
+}
+
+describe('a shard with durable writes', () => {
+  it.each([1, 2])('fails over with %i replicas, and takes the old primary back', (replicas) => {
+    const cluster = new DurableCluster({ replicas });
+    cluster.ask(P, 'SET b 1');
+    cluster.kill(P);
+    expect(cluster.ask(cluster.settled(replicas), 'INCR b')).toBe(2);
+    cluster.start(P);
+    expect(cluster.ask(cluster.settled(replicas + 1), 'GET b')).toBe('2');
+  });
+
+  it('replaces a primary that restarts from an old file', () => {
+    const cluster = new DurableCluster();
+    cluster.ask(P, 'SET b 1');
+    cluster.ask(P, 'SAVE');
+    cluster.ask(P, 'SET b 2');
+    cluster.kill(P);
+    cluster.start(P);
+    expect(cluster.status(P)).toMatchObject({ role: 'outsider', stall: 'not-member' });
+    expect(cluster.ask(cluster.settled(3), 'GET b')).toBe('2');
+  });
+
+  it('stays down if only a replica that was dropped is left, until the loss is accepted', () => {
+    const cluster = new DurableCluster({ replicas: 1 });
+    cluster.ask(P, 'SET b 1');
+    cluster.setCut(P, R1, true);
+    cluster.ask(P, 'SET b 2');
+    cluster.kill(P);
+    expectDown(cluster);
+    expect(cluster.status(R1)).toMatchObject({ role: 'outsider', stall: 'not-member' });
+    expect(String(cluster.ask(R1, 'CLUSTER FAILOVER TAKEOVER'))).toMatch(/may lack acknowledged/);
+    expect(cluster.ask(R1, 'CLUSTER DURABLE ACCEPT-LOSS')).toBe('OK');
+    expect(cluster.settled(1)).toBe(R1);
+    expect(cluster.status(R1).mode).toBe('on');
+  });
+
+  it('gives the slots back to a member after a takeover by a replica that does not know it was dropped', () => {
+    const cluster = new DurableCluster();
+    cluster.isolate(R2);
+    cluster.ask(P, 'SET b 1');
+    expect(cluster.ask(R2, 'CLUSTER FAILOVER TAKEOVER')).toBe('OK');
+    const stale = cluster.send(R2, 'GET b');
+    cluster.advance(100);
+    cluster.mendCuts();
+    cluster.advance(1000);
+    expect(cluster.ask(cluster.settled(3), 'GET b')).toBe('1');
+    expect(stale).not.toContain(null);
+  });
+
+  it('keeps the data of replicas when an empty node appears at the address of their primary', () => {
+    const cluster = new DurableCluster();
+    cluster.ask(P, 'SET b 1');
+    cluster.kill(P);
+    cluster.nodes[P].disk.files.clear();
+    cluster.start(P);
+    expect(cluster.ask(cluster.settled(2), 'GET b')).toBe('1');
+  });
+
+  it('stays down after all members have crashed, until the loss is accepted', () => {
+    const cluster = new DurableCluster();
+    cluster.ask(P, 'SET b 1');
+    cluster.kill(P, R1, R2);
+    cluster.start(P, R1, R2);
+    expectDown(cluster);
+    expect(String(cluster.ask(P, 'DBSIZE'))).toMatch(/CLUSTERDOWN .*ACCEPT-LOSS/);
+    expect(cluster.ask(P, 'CLUSTER DURABLE ACCEPT-LOSS')).toBe('OK');
+    expect(cluster.settled(3)).toBe(P);
+  });
+
+  it.each([
+    [[P, R1, R2], {}],
+    [[R2, R1, P], {}],
+    [[P, R1, R2], { appendonly: 'yes' }],
+  ])('continues after a clean stop in the order %j with %j', (order, directives) => {
+    const cluster = new DurableCluster({ directives });
+    cluster.ask(P, 'SET b 1');
+    for (const node of order) cluster.stop(node);
+    cluster.start(P, R1, R2);
+    expect(cluster.ask(cluster.settled(3), 'INCR b')).toBe(2);
+    // The ids of a clean stop count once: these files lack the last write.
+    cluster.kill(P, R1, R2);
+    cluster.start(P, R1, R2);
+    expectDown(cluster);
+  });
+
+  it('continues from a replica that was stopped cleanly, if the primary never returns', () => {
+    const cluster = new DurableCluster();
+    cluster.ask(P, 'SET b 1');
+    for (const node of [P, R1, R2]) cluster.stop(node);
+    cluster.start(R1, R2);
+    expect(cluster.ask(cluster.settled(2), 'GET b')).toBe('1');
+  });
+
+  it('does not count a stop that has saved nothing', () => {
+    const cluster = new DurableCluster({ replicas: 0 });
+    cluster.ask(P, 'SAVE');
+    cluster.ask(P, 'SET b 1');
+    cluster.stop(P, 'NOSAVE');
+    cluster.start(P);
+    expectDown(cluster);
+  });
+
+  it('replaces a keeper that has failed, so it outlasts one failure after the other', () => {
+    const cluster = new DurableCluster();
+    const lost = cluster.idOf(R2);
+    cluster.kill(R2);
+    cluster.until(() => !cluster.status(P).keepers.includes(lost));
+    cluster.ask(P, 'SET b 1');
+    cluster.kill(P);
+    expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
+  });
+});
+
+describe('a shard with durable writes and appendfsync always', () => {
+  it.each([[[P, R1, R2]], [[R1, R2]]])('outlasts the crash of all, if %j return', (returning) => {
+    const cluster = new DurableCluster({ directives: ALWAYS });
+    expect(cluster.shard.map((node) => cluster.status(node).survives_crash)).toEqual(['1', '1', '1']);
+    for (let round = 1; round <= 2; round++) {
+      expect(cluster.ask(cluster.leader as number, 'INCR b')).toBe(round);
+      cluster.kill(P, R1, R2);
+      cluster.start(...returning);
+      cluster.settled(returning.length);
+    }
+  });
+
+  it('waits for the fsync of each member', () => {
+    const cluster = new DurableCluster({ directives: ALWAYS });
+    const syncs: (() => void)[] = [];
+    const { disk } = cluster.nodes[R1];
+    disk.intercept = ({ step }, proceed) => (step === 'sync' ? syncs.push(proceed) : proceed());
+    const replies = cluster.send(P, 'SET b 1');
+    cluster.advance(500);
+    expect(replies).toEqual([]);
+    disk.intercept = null;
+    for (const proceed of syncs) proceed();
+    cluster.advance(10);
+    expect(replies).toEqual(['OK']);
+  });
+
+  it('does not count a member that has lost its files, or has stopped syncing', () => {
+    const cluster = new DurableCluster({ replicas: 1, directives: ALWAYS });
+    cluster.ask(R1, 'CONFIG SET appendfsync everysec');
+    cluster.ask(P, 'SET b 1');
+    expect(cluster.status(R1)).toMatchObject({ role: 'member', survives_crash: '0' });
+    cluster.kill(P, R1);
+    const { files } = cluster.nodes[P].disk;
+    for (const path of [...files.keys()]) if (path.includes('appendonly')) files.delete(path);
+    cluster.start(P, R1);
+    expectDown(cluster);
+  });
+});

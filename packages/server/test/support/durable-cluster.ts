@@ -1,0 +1,115 @@
+// A cluster in memory with durable writes. The tests use its first shard, which has the key `b`.
+
+import { MemoryCluster } from '@slotmesh/memory-host';
+import { plain } from './moving.ts';
+
+export const NODE_TIMEOUT_MS = 4000;
+/** The nodes of the first shard. */
+export const [P, R1, R2] = [0, 3, 6];
+export const ALWAYS = { appendonly: 'yes', appendfsync: 'always' };
+/** What a command gets whose connection is closed. */
+export const CLOSED = Symbol('closed');
+
+interface Options {
+  readonly replicas?: number;
+  readonly directives?: Readonly<Record<string, string>>;
+  readonly isOn?: boolean;
+}
+
+export class DurableCluster extends MemoryCluster {
+  readonly shard: readonly number[];
+
+  constructor({ replicas = 2, directives, isOn = true }: Options = {}) {
+    super({
+      replicas,
+      delayMs: 1,
+      directives: { 'cluster-node-timeout': String(NODE_TIMEOUT_MS), ...directives },
+      log: (node, line) => process.env.DURABLE_LOG && console.log(node, line),
+    });
+    this.shard = [P, R1, R2].slice(0, 1 + replicas);
+    if (!isOn) return;
+    for (const node of [0, 1, 2]) this.until(() => this.ask(node, 'CLUSTER DURABLE ON') === 'OK');
+    this.until(() => [0, 1, 2].every((node) => this.status(node).mode === 'on'));
+    this.advance(10);
+  }
+
+  /** The reply to a command whose words are separated by blanks. */
+  ask(node: number, command: string): unknown {
+    return plain(this.call(node, ...command.split(' ')));
+  }
+
+  /** Sends commands on a new connection. The list fills as the replies arrive. */
+  send(node: number, ...commands: string[]): unknown[] {
+    const client = this.connect(node);
+    const replies: unknown[] = [];
+    for (const command of commands) {
+      client.send(command.split(' '), (reply) => {
+        replies.push(reply === undefined ? CLOSED : plain(reply));
+      });
+    }
+    return replies;
+  }
+
+  /** The fields of CLUSTER DURABLE STATUS, without their prefix. */
+  status(node: number): Record<string, string> {
+    const fields = this.nodes[node].server.cluster?.durable?.fields() ?? [];
+    return Object.fromEntries(fields.map(([name, value]) => [name.slice(8), String(value)]));
+  }
+
+  idOf(node: number): string {
+    return this.ask(node, 'CLUSTER MYID') as string;
+  }
+
+  /** Returns how long it took. */
+  until(isDone: () => boolean, limitMs = 60_000): number {
+    const startMs = this.time.nowMs;
+    while (!isDone()) {
+      if (this.time.nowMs - startMs > limitMs) {
+        const states = this.shard.map((node) => this.nodes[node].isRunning && this.status(node));
+        throw new Error(`${isDone} did not come true: ${JSON.stringify(states, null, 1)}`);
+      }
+      this.advance(10);
+    }
+    return this.time.nowMs - startMs;
+  }
+
+  /** The node that serves the first shard, if there is one. */
+  get leader(): number | undefined {
+    return this.shard.find((node) => {
+      const { isAnswering } = this.nodes[node];
+      if (!isAnswering || this.status(node).role !== 'leader') return false;
+      return this.nodes[node].server.notReadyReason === null;
+    });
+  }
+
+  /** Waits for a leader with so many members, and returns it. */
+  settled(memberCount: number): number {
+    this.until(() => {
+      const { leader } = this;
+      return leader !== undefined && this.status(leader).member_count === String(memberCount);
+    });
+    return this.leader as number;
+  }
+
+  /** Cuts these nodes off from all others. */
+  isolate(...nodes: number[]): void {
+    for (const node of nodes) {
+      for (const other of this.nodes.keys()) if (!nodes.includes(other)) this.setCut(node, other, true);
+    }
+  }
+
+  kill(...nodes: number[]): void {
+    for (const node of nodes) this.nodes[node].kill();
+  }
+
+  start(...nodes: number[]): void {
+    for (const node of nodes) this.nodes[node].start();
+    this.advance(10);
+  }
+
+  /** SHUTDOWN with these arguments. */
+  stop(node: number, how = 'SAVE'): void {
+    this.send(node, `SHUTDOWN ${how}`);
+    this.until(() => !this.nodes[node].isRunning);
+  }
+}
