@@ -34,7 +34,7 @@ export function orderRefusal(parts: OrderParts, order: DurableOrder): string | n
   if (machine.record === null) return 'Durable writes are off in this shard';
   // A leader whose keepers are lost can change its record in no other way.
   const leads = machine.isLeading && !machine.isDown && machine.proposal === null;
-  if (leads || server.replication.isLinkUp) {
+  if (leads || followsLeader(parts)) {
     return 'Durable writes have no loss to accept, because this shard has a leader';
   }
   const setting = brokenSetting(server.config);
@@ -112,9 +112,14 @@ export function leavesShard({ machine, cluster }: OrderParts, command: OperatorC
   return primary !== NO_NODE && !topology.slotsOf(primary).intersects(record.slots);
 }
 
-/** While the link is up, the leader has everything that this replica has. */
-function leaveRefusal({ machine, server }: OrderParts): string | null {
-  if (machine.role === 'outsider' || server.replication.isLinkUp) return null;
+/** The link to a primary whose machine is lost stays up until `repl-timeout`. */
+function followsLeader({ server, facts }: OrderParts): boolean {
+  return server.replication.isLinkUp && !facts.isPrimaryFailing();
+}
+
+/** A leader has everything that its replicas have. */
+function leaveRefusal(parts: OrderParts): string | null {
+  if (parts.machine.role === 'outsider' || followsLeader(parts)) return null;
   return 'This node may have the last copy of acknowledged writes. Wait until it follows a primary, or turn durable writes off';
 }
 
