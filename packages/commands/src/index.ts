@@ -84,13 +84,13 @@ export type { CommandWatcher } from './engine/command-watcher.ts';
 export type { SlotReader } from './migration/slot-reader.ts';
 export type { AppendOnlyFacts, AppendOnlyPort } from './ports/append-only-port.ts';
 export type { ClusterEvent, ClusterEvents } from './ports/cluster-port.ts';
-export type { DurableOrder, DurablePort } from './ports/durable-port.ts';
 export type {
   DefinitionKind,
   DefinitionStore,
   DefinitionsPort,
   SharedDefinitions,
 } from './ports/definitions-port.ts';
+export type { DurableOrder, DurablePort } from './ports/durable-port.ts';
 export type { LoadingFacts, SaveOutcome } from './ports/persistence-port.ts';
 export type {
   AclFilePort,

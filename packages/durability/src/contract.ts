@@ -103,6 +103,13 @@ export type DurableRole = 'leader' | 'candidate' | 'member' | 'outsider';
 
 /** Why replies wait, or why a shard is still starting. `nodes` are those that are waited for. */
 export interface Stall {
-  readonly cause: 'member' | 'keepers' | 'lease' | 'min-replicas' | 'not-member' | 'slots' | 'starting';
+  readonly cause:
+    | 'member'
+    | 'keepers'
+    | 'lease'
+    | 'min-replicas'
+    | 'not-member'
+    | 'slots'
+    | 'starting';
   readonly nodes: readonly string[];
 }

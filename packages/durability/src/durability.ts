@@ -1,6 +1,5 @@
 // The machine of one node. It is a keeper for any shard that asks. For its own shard it is a leader, a candidate or a replica.
 
-import { SlotSet } from '@slotmesh/crc16-slots';
 import { type EffectSink, type Millis, type StateMachine, unreachable } from '@slotmesh/machine';
 import { Campaign } from './campaign.ts';
 import type { Context } from './context.ts';
@@ -88,7 +87,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
         this.#receive(input.from, input.message);
         break;
       case 'linked':
-        this.#keeper.tellAll(input.node);
+        this.#keeper.tell(input.node);
         break;
       case 'saving':
         this.#context.registers.beginSave();
@@ -145,7 +144,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       this.#followShard();
     } while (this.#ownMessages.length > 0);
     const wasDown = this.isDown;
-    this.isDown = this.holdsReplies && (this.#isBarred || this.#lag.ms >= context.options.downAfterMs);
+    this.isDown =
+      this.holdsReplies && (this.#isBarred || this.#lag.ms >= context.options.downAfterMs);
     if (this.isDown && !wasDown) context.push({ kind: 'abandon' });
     if (this.#persisted === this.registers) return;
     this.#persisted = this.registers;
@@ -156,9 +156,9 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   #followShard(): void {
     const { facts, registers } = this.#context;
     const { live } = registers;
-    const slots = live.length === 0 ? SlotSet.EMPTY : facts.slots();
+    const [self, slots] = [facts.self(), facts.slots()];
     const record =
-      live.find((one) => hasMember(one, facts.self())) ??
+      live.find((one) => hasMember(one, self)) ??
       live.find((one) => one.slots.intersects(slots)) ??
       null;
     const holdsReplies = record !== null && slots.count > 0 && facts.isPrimary();

@@ -90,7 +90,10 @@ export class Followers {
   }
 
   #updateAwaited(): void {
-    this.#awaited = [...this.#members, ...this.#all.filter(({ joinOffset }) => joinOffset !== null)];
+    this.#awaited = [
+      ...this.#members,
+      ...this.#all.filter(({ joinOffset }) => joinOffset !== null),
+    ];
   }
 
   #find(member: Member): Follower {

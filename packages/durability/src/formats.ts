@@ -32,7 +32,8 @@ function formatRecord(record: ShardRecord): string {
 function parseRecord(text = ''): ShardRecord | null {
   const found = text.length <= RECORD_LENGTH_MAX ? RECORD.exec(text) : null;
   if (found === null) return null;
-  const [, shard, generation, term, version, leader, phase, ranges, members, keepers, former] = found;
+  const [, shard, generation, term, version, leader, phase, ranges, members, keepers, former] =
+    found;
   const slots = parseSlots(ranges);
   if (slots === null) return null;
   return {

@@ -3,7 +3,7 @@
 import type { Millis } from '@slotmesh/machine';
 import type { Context } from './context.ts';
 import type { DurabilityMessage } from './contract.ts';
-import { PROBE_MS } from './limits.ts';
+import { PROBE_MS, TOLD_RECORDS_MAX } from './limits.ts';
 import { isNewer, type ShardRecord } from './record.ts';
 
 export class Keeper {
@@ -41,19 +41,28 @@ export class Keeper {
     for (const shard of [...this.#waiting.keys()]) this.#answer(shard);
   }
 
-  /** Tells one node after the other all records, in case it has missed a message. */
+  /** Tells one node after the other what it knows, in case that node has missed a message. */
   tick(): void {
     const { facts, registers, nowMs } = this.#context;
     if (registers.all.size === 0 || (nowMs - this.#toldMs < PROBE_MS && !this.hasNews)) return;
     const nodes = facts.reachableNodes();
     const next = this.#toldCount++ % Math.max(nodes.length, 1);
-    for (const node of this.hasNews ? nodes : nodes.slice(next, next + 1)) this.tellAll(node);
+    for (const node of this.hasNews ? nodes : nodes.slice(next, next + 1)) this.tell(node);
     this.#toldMs = nowMs;
     this.hasNews = false;
   }
 
-  tellAll(node: string): void {
-    for (const { chosen } of this.#context.registers.all.values()) {
+  /** Sends the records that name this node, and as many of the others as the limit allows, in turn. */
+  tell(node: string): void {
+    const { facts, registers } = this.#context;
+    const self = facts.self().node;
+    const isOwn = ({ keepers, members }: ShardRecord): boolean =>
+      keepers.includes(self) || members.some((member) => member.node === self);
+    const records = [...registers.all.values()].map(({ chosen }) => chosen);
+    const others = records.filter((record) => !isOwn(record));
+    const turn = this.#toldCount % Math.max(others.length, 1);
+    const some = [...others.slice(turn), ...others.slice(0, turn)].slice(0, TOLD_RECORDS_MAX);
+    for (const chosen of [...records.filter(isOwn), ...some]) {
       this.#context.send(node, { kind: 'tell', chosen });
     }
   }

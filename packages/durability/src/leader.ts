@@ -35,7 +35,9 @@ export class Leader {
 
   /** Replies that depend on no later offset may leave. -1: none may. */
   get safeOffset(): number {
-    return this.record === null || this.#lacksReplicas(this.record) ? -1 : this.followers.safeOffset;
+    return this.record === null || this.#lacksReplicas(this.record)
+      ? -1
+      : this.followers.safeOffset;
   }
 
   get stall(): Stall | null {
@@ -125,7 +127,8 @@ export class Leader {
       }
     } else if (chosen.phase === 'starting') {
       this.#sentMs = context.nowMs;
-      for (const node of this.#missing(chosen)) context.send(node, { kind: 'ask', chosen, term: 0 });
+      for (const node of this.#missing(chosen))
+        context.send(node, { kind: 'ask', chosen, term: 0 });
     }
   }
 

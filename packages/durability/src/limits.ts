@@ -4,3 +4,5 @@ export const KEEPER_COUNT = 3;
 export const RETRY_MS = 200;
 /** A leader sends a mark this often, so that it notices a dead member before a client does. Records spread at the same pace. */
 export const PROBE_MS = 1000;
+/** Records of other shards that a node passes on at a time. Without a limit, a large cluster would send a cubic number at its start. */
+export const TOLD_RECORDS_MAX = 8;

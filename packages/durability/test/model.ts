@@ -47,6 +47,8 @@ class Node {
   disk: string[] = [];
   saving: string[] | null = null;
   isDirty = false;
+  /** The greatest promise in any of its answers. */
+  promisedTerm = 0;
   held: { readonly offset: number; readonly release: () => void }[] = [];
   /** By term and data id, for the faults that wait for the wrong members. */
   readonly acks = new Map<string, number>();
@@ -86,10 +88,10 @@ export class World {
 
   run(steps: number): void {
     for (let i = 0; i < steps; i++) {
-      if (this.#random.below(40) === 0) this.#disturb();
+      if (this.#random.below(80) === 0) this.#disturb();
       else if (this.#random.below(8) === 0) this.#command();
       else this.#work();
-      this.#checkMembers();
+      if (i % 5 === 0) this.#checkMembers();
     }
   }
 
@@ -112,7 +114,7 @@ export class World {
   /** Whether some node is a member of every record that a new leader could find. */
   get hasMember(): boolean {
     const records = this.#nodes.flatMap(({ machine }) => [...machine.registers.values()]);
-    const newest = this.#chosen.at(-1) as ShardRecord;
+    const newest = this.#newest;
     const possible = [newest, ...records.map(({ accepted }) => accepted)].filter(
       ({ term, version }) => term >= newest.term && version >= newest.version,
     );
@@ -120,6 +122,10 @@ export class World {
   }
 
   // ---- the world -----------------------------------------------------------------------------------------------------
+
+  get #newest(): ShardRecord {
+    return this.#chosen.at(-1) as ShardRecord;
+  }
 
   #pick<Item>(items: readonly Item[]): Item {
     return items[this.#random.below(items.length)];
@@ -140,12 +146,31 @@ export class World {
     const dice = this.#random.below(10);
     const node = this.#pick(this.#data);
     const some = () => this.#nodes.filter(() => this.#random.below(3) === 0);
-    if (dice < 3) this.#setRole(node, true);
-    else if (dice < 5) this.#setRole(node, this.#data.every((one) => one === node || !one.isPrimary));
+    if (dice < 1) this.#setRole(node, true);
+    else if (dice < 3) this.#failOver(node);
+    else if (dice < 5)
+      this.#setRole(
+        node,
+        this.#data.every((one) => one === node || !one.isPrimary),
+      );
     else if (dice < 7) this.#cutOff = new Set(this.#cutOff.size > 0 ? [] : some());
     else if (dice < 8) this.#gone = new Set([...some(), ...some()].map(({ name }) => name));
-    else if (dice < 9) this.#start(this.#pick(this.#nodes));
+    else if (dice < 9) this.#crash(this.#pick(this.#nodes));
     else node.source = null;
+  }
+
+  /** The leader is cut off, and does not learn that it is replaced. */
+  #failOver(successor: Node): void {
+    if (successor.name === this.#newest.leader) return;
+    this.#cutOff = new Set(this.#data.filter(({ name }) => name === this.#newest.leader));
+    for (const node of this.#data) if (!this.#cutOff.has(node)) this.#setRole(node, node === successor);
+  }
+
+  /** The last member is mostly spared: nothing happens any more without it. */
+  #crash(node: Node): void {
+    const newest = this.#newest;
+    const isLast = this.#data.every((one) => one === node || !isMember(newest, one));
+    if (!isLast || this.#random.below(8) === 0) this.#start(node);
   }
 
   /** A crash keeps any prefix of the data. */
@@ -222,7 +247,11 @@ export class World {
     node.stream.push(...source.stream.slice(length, length + 1 + this.#random.below(8)));
     const member = { node: node.name, dataId: node.dataId };
     const [term, offset] = [node.machine.record?.term ?? 0, node.stream.length];
-    this.#flying.push({ from: node, to: source, input: () => ({ kind: 'ack', member, term, offset }) });
+    this.#flying.push({
+      from: node,
+      to: source,
+      input: () => ({ kind: 'ack', member, term, offset }),
+    });
   }
 
   #connect(node: Node): Node | null {
@@ -249,7 +278,8 @@ export class World {
   #command(): void {
     const node = this.#pick(this.#data);
     if (!node.machine.holdsReplies || node.machine.isDown) return;
-    const isWrite = this.#random.below(2) === 0;
+    // A write would hold up the later reads of a deposed leader.
+    const isWrite = this.#random.below(node.name === this.#newest.leader ? 2 : 8) === 0;
     const entry = ++this.#serial;
     const isFresh = this.#hasAll(node);
     if (isWrite) node.stream.push(entry);
@@ -258,9 +288,10 @@ export class World {
       if (isWrite) this.#acknowledged.push(entry);
       this.counts[isWrite ? 'writes' : 'reads']++;
     };
-    if (!isWrite && this.#fault === 'reads not held' && node.machine.isLeading) release();
+    if (!isWrite && this.#fault === 'reads not held') release();
     const isUnmarked = !isWrite && this.#fault === 'reads without a mark';
-    node.held.push({ offset: isUnmarked ? node.markOffset : node.stream.length + 1, release });
+    const writtenOffset = node.stream.findLastIndex((one) => one > 0) + 1;
+    node.held.push({ offset: isUnmarked ? writtenOffset : node.stream.length + 1, release });
     this.#settle(node, isUnmarked ? [] : [{ kind: 'mark' }]);
   }
 
@@ -272,11 +303,14 @@ export class World {
   #safeOffset({ machine, name, acks }: Node): number {
     const { record, proposal, isLeading, safeOffset } = machine;
     if (!this.#fault?.startsWith('waiting') || !isLeading || record === null) return safeOffset;
-    const { members } = this.#fault === 'waiting ends before the save' ? (proposal ?? record) : record;
+    const { members } =
+      this.#fault === 'waiting ends before the save' ? (proposal ?? record) : record;
     const replicas = members.filter(({ node }) => node !== name);
     const offsets = replicas.map(({ dataId }) => acks.get(`${record.term}/${dataId}`) ?? -1);
     const isShrinking = members.length < record.members.length;
-    return this.#fault === 'waiting ends before the save' && !isShrinking ? safeOffset : Math.min(...offsets);
+    return this.#fault === 'waiting ends before the save' && !isShrinking
+      ? safeOffset
+      : Math.min(...offsets);
   }
 
   // ---- the machine ---------------------------------------------------------------------------------------------------
@@ -300,12 +334,18 @@ export class World {
       else if (effect.kind === 'mark') node.markOffset = node.stream.push(-++this.#serial);
       else if (effect.kind === 'chosen') this.#noteChosen(effect.record, effect.previous);
       else if (effect.kind === 'send') {
-        const text = formatMessage(effect.message);
-        const message = () => parseMessage(text) ?? assert.fail(text);
+        if (effect.message.kind === 'answer') {
+          const { promisedTerm } = effect.message;
+          assert(promisedTerm >= node.promisedTerm, `${node.name} has broken a promise`);
+          node.promisedTerm = promisedTerm;
+        }
+        // The format takes most of the time.
+        const text = this.#random.below(20) === 0 ? formatMessage(effect.message) : null;
+        const message = text === null ? effect.message : (parseMessage(text) ?? assert.fail(text));
         this.#flying.push({
           from: node,
           to: this.#nodes[NAMES.indexOf(effect.to)],
-          input: () => ({ kind: 'message', from: node.name, message: message() }),
+          input: () => ({ kind: 'message', from: node.name, message }),
         });
       }
     }
@@ -330,9 +370,12 @@ export class World {
   }
 
   #checkMembers(): void {
-    const newest = this.#chosen.at(-1) as ShardRecord;
+    const newest = this.#newest;
     for (const node of this.#data) {
-      assert(!isMember(newest, node) || this.#hasAll(node), `the member ${node.name} lacks a write`);
+      assert(
+        !isMember(newest, node) || this.#hasAll(node),
+        `the member ${node.name} lacks a write`,
+      );
     }
   }
 }

@@ -29,7 +29,7 @@ describe('a random walk', () => {
       const search = (): void => {
         for (seed = 1; seed <= 400; seed++) new World(seed, fault).run(STEPS);
       };
-      expect(search).toThrow(/stale data|lacks a write|two leaders|disagree/);
+      expect(search).toThrow(/stale data|lacks a write|two leaders|disagree|broken a promise/);
       console.log(fault, seed);
     },
     600_000,

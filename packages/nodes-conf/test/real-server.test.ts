@@ -78,7 +78,8 @@ function cluster(port: number): NodesConf {
       configEpoch: 8,
     }),
   ];
-  return { nodes, currentEpoch: 9, lastVoteEpoch: 6 };
+  const durable = `f00d:1:2:3:${id('a')}:on:0-99,200:${id('a')}/1:${id('a')},${id('b')}:+2+${id('a')};data=1/-1`;
+  return { nodes, currentEpoch: 9, lastVoteEpoch: 6, durable };
 }
 
 describeWithRedis('nodes.conf beside redis-server', () => {

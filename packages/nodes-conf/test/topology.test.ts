@@ -211,3 +211,17 @@ describe('handovers', () => {
     expect(() => parseNodesConf(`${alone} slotmesh-handovers ${value}\n`)).toThrow(/handover/);
   });
 });
+
+describe('the state of durable writes', () => {
+  const alone = `${id('1')} :1@2 myself,master - 0 0 1 connected 0-16383\nvars currentEpoch 1`;
+  const conf = parseNodesConf(`${alone} slotmesh-durable a:1,2/3+4;b=-1\n`);
+
+  it('passes through text and JSON', () => {
+    const json = JSON.stringify(nodesConfToJson(parseNodesConf(formatNodesConf(conf))));
+    expect(nodesConfFromJson(JSON.parse(json)).durable).toBe('a:1,2/3+4;b=-1');
+  });
+
+  it.each(['', 'a b', 'a"b'])('is not written as %j', (durable) => {
+    expect(() => formatNodesConf({ ...conf, durable })).toThrow(/one plain word/);
+  });
+});

@@ -1,7 +1,12 @@
 // What the two sides of the machine share during a step: the time, where effects go, the configuration, the history.
 
 import type { EffectSink, Millis, Random } from '@slotmesh/machine';
-import type { Membership, ReplicationEffect, ReplicationNotice, ReplicationOptions } from './contract.ts';
+import type {
+  Membership,
+  ReplicationEffect,
+  ReplicationNotice,
+  ReplicationOptions,
+} from './contract.ts';
 import { History } from './history.ts';
 import { asciiBytes } from './text.ts';
 

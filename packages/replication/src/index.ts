@@ -53,8 +53,8 @@
 export type {
   FileProgress,
   LinkDrop,
-  PartialRefusal,
   Membership,
+  PartialRefusal,
   PrimaryAddress,
   ReplicaDrop,
   ReplicationNotice,

@@ -21,13 +21,13 @@ interface ClusterSurroundings {
   readonly server: ServerParts;
   readonly runId: string;
   readonly upkeep: KeyUpkeep;
-  readonly feed: AppendOnly['feed'];
+  readonly appendOnly: AppendOnly;
   readonly barrier: ReplyBarrier;
 }
 
 /** nodes.conf is closed again if a step fails, also if `opened` throws. @throws StartError */
 export function openCluster(
-  { server, runId, upkeep, feed, barrier }: ClusterSurroundings,
+  { server, runId, upkeep, appendOnly, barrier }: ClusterSurroundings,
   { host, config, log, instruments = {} }: ServerOptions,
   opened: (cluster: ClusterNode) => void,
 ): void {
@@ -48,6 +48,7 @@ export function openCluster(
       log,
     );
     const roles = new RoleChanges({ server, upkeep, log, watcher: instruments.data });
+    const { feed } = appendOnly;
     // If such a replica were elected, a crash would bring it back as a primary with data of any age.
     const lacksBase = (): boolean => feed.hasOtherData && server.replication.role === 'replica';
     // A primary that has crashed must not wait for a replica whose file cannot catch up.
@@ -87,7 +88,7 @@ export function openCluster(
     const watcher = instruments.cluster;
     const cluster =
       watcher === undefined ? new ClusterNode(parts) : new WatchedClusterNode(parts, watcher);
-    const durableParts = { server, cluster, host, log, barrier, feed };
+    const durableParts = { server, cluster, host, log, barrier, appendOnly };
     cluster.durable = new DurableShard(durableParts, file.loadedDurable);
     opened(cluster);
   } catch (error) {

@@ -126,7 +126,7 @@ export class Server implements ServerParts {
       waits: () => this.#barrier.file,
       history: () => this.replication.savedHistory(),
       isReplica: () => this.replication.role === 'replica',
-      isTorn: () => this.replication.isTorn,
+      isTorn: () => this.replication.isTorn || this.#cluster?.durable?.isFormerIdSaved === true,
       isTakingOver: () => this.#cluster?.core.isTakingOver ?? false,
       withholdsData: () => this.#cluster?.core.withholdsData ?? false,
       synced: () => {
@@ -318,7 +318,7 @@ export class Server implements ServerParts {
       server: this,
       runId: this.#runId,
       upkeep: this.#upkeep,
-      feed: this.#appendOnly.feed,
+      appendOnly: this.#appendOnly,
       barrier: this.#barrier,
     };
     openCluster(parts, this.#options, (cluster) => {

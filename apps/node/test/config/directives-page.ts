@@ -38,7 +38,7 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
   ['`dir`', 'the process keeps its working directory; all other paths are relative to `dir`.'],
   ['`slotmesh-http-port`', 'opens [`/metrics` and `/ready`](monitoring.md#the-http-port).'],
   [
-    '`cluster-write-lease`, the other `slotmesh-*`',
+    '`cluster-write-lease`, `cluster-durable-timeout`, the other `slotmesh-*`',
     'only in slotmesh: see [failover](failover.md#directives) and [resharding](resharding.md#atomically).',
   ],
   [

@@ -23,7 +23,10 @@ export function clusterDurableCommand(
   const order = ORDERS.get(word);
   if (durable == null) context.error(CLUSTER_DISABLED);
   else if (word === 'STATUS') {
-    writeFields(reply, durable.fields().map(([name, value]) => [name, String(value)]));
+    writeFields(
+      reply,
+      durable.fields().map(([name, value]) => [name, String(value)]),
+    );
   } else if (order === undefined) context.error(SYNTAX_ERROR);
   else {
     const refusal = context.ordering(() => durable.order(order));

@@ -11,7 +11,9 @@ import { readsData } from './file-positions.ts';
 /** DEBUG has to work in a shard that is down. */
 function showsData(command: Command): boolean {
   if (command.fullName === 'debug') return false;
-  return readsData(command) || (command.keys.length > 0 && (command.flags & CommandFlag.pubsub) === 0);
+  return (
+    readsData(command) || (command.keys.length > 0 && (command.flags & CommandFlag.pubsub) === 0)
+  );
 }
 
 export class DurableReplies {

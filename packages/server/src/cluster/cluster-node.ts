@@ -176,10 +176,8 @@ export class ClusterNode implements ClusterPort, Stage {
       return null;
     });
     parts.file.follow(topology, {
-      saving: () => {
-        this.core.step(clocks.clusterNow(), { kind: 'saving' }, this.#outbox);
-        return this.durable?.beginSave() ?? '';
-      },
+      saving: () => this.core.step(clocks.clusterNow(), { kind: 'saving' }, this.#outbox),
+      savingDurable: () => this.durable?.beginSave() ?? '',
       saved: (position) => this.#saved(position),
       failed: (failure) => this.#saveFailed(failure),
     });

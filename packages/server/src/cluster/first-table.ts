@@ -87,9 +87,11 @@ function read(host: Host, file: TableFile, log: Log): NodesConf | null {
     const previous = readPrevious(host, file);
     // `touch` leaves an empty file, and so does a redis-server that is killed during its first start.
     if (error.code === 'EMPTY' && !isInCluster(previous)) return null;
+    // The older file may lack a promise of this node as a keeper.
+    const isUsable = previous !== null && previous.durable === undefined;
     const ways = [
       ...(error.code === 'EMPTY' ? [] : ['correct the file']),
-      ...(previous === null ? [] : [`copy ${file.previousPath} over it (one save older)`]),
+      ...(isUsable ? [`copy ${file.previousPath} over it (one save older)`] : []),
       'delete it to start as a new node',
     ];
     throw new StartError(

@@ -11,8 +11,10 @@ import type { FileLock, Host } from '../host.ts';
 
 /** What the file reports. */
 export interface TableFileListener extends Omit<FileOwner, 'content'> {
-  /** The table is being formatted as it is now. Returns the state of durable writes; '' if there is none. */
-  saving(): string;
+  /** The table is being formatted as it is now. */
+  saving(): void;
+  /** So is the state of durable writes, which this returns; '' if there is none. */
+  savingDurable?(): string;
 }
 
 export class TableFile extends ReplacedFile {
@@ -43,9 +45,12 @@ export class TableFile extends ReplacedFile {
   follow(topology: Topology, listener: TableFileListener): void {
     this.attach({
       content: () => {
-        const durable = listener.saving();
+        listener.saving();
+        const durable = listener.savingDurable?.() ?? '';
         const conf = fromTopology(topology, { tlsCluster: this.tlsCluster });
-        return new TextEncoder().encode(formatNodesConf(durable === '' ? conf : { ...conf, durable }));
+        return new TextEncoder().encode(
+          formatNodesConf(durable === '' ? conf : { ...conf, durable }),
+        );
       },
       saved: (position) => listener.saved(position),
       failed: (failure) => listener.failed(failure),

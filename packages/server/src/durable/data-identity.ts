@@ -57,9 +57,16 @@ export class DataIdentity {
     return this.#saved?.historyId === null && !this.#syncsAlways;
   }
 
+  /** A crash now would bring a former id back. The append-only file has to keep the data of that id. */
+  get isFormerIdSaved(): boolean {
+    return [this.#saved, this.#saving].some(
+      (kept) => kept?.historyId === null && kept.dataId !== this.#id,
+    );
+  }
+
   get #syncsAlways(): boolean {
-    const { server, feed } = this.#parts;
-    if (!feed.isPromised) return false;
+    const { server, appendOnly } = this.#parts;
+    if (!appendOnly.feed.isPromised) return false;
     const { config } = server;
     return config.text('appendfsync') === 'always' && !config.isOn('no-appendfsync-on-rewrite');
   }
@@ -82,8 +89,8 @@ export class DataIdentity {
 
   /** Brings nodes.conf in line with the settings. To be called often, and before each acknowledgement. */
   update(isInMode: boolean): void {
-    const { server, feed } = this.#parts;
-    const { replication, persistence } = server;
+    const { feed } = this.#parts.appendOnly;
+    const { replication, persistence } = this.#parts.server;
     if (!persistence.isEnding || replication.role === 'primary') {
       this.#usedOffset = replication.offset;
     }

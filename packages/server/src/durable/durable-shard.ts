@@ -23,11 +23,22 @@ import type { LoadedData } from '../persistence/persistence.ts';
 import { StartError } from '../start-error.ts';
 import { type Acknowledges, DataIdentity, newDataId, SYNC_DIRECTIVES } from './data-identity.ts';
 import { MemberWaits } from './member-waits.ts';
-import { commandRefusal, leavesShard, moveRefusal, type OrderParts, orderRefusal } from './orders.ts';
+import {
+  commandRefusal,
+  leavesShard,
+  moveRefusal,
+  type OrderParts,
+  orderRefusal,
+} from './orders.ts';
 import type { DurableParts } from './parts.ts';
 import { ReplicaProtocol } from './replica-protocol.ts';
 import { formatState, parseState } from './saved-state.ts';
-import { brokenSetting, DURABLE_OPTION_NAMES, durableOptions, REQUIRED_SETTINGS } from './settings.ts';
+import {
+  brokenSetting,
+  DURABLE_OPTION_NAMES,
+  durableOptions,
+  REQUIRED_SETTINGS,
+} from './settings.ts';
 import { ShardFacts } from './shard-facts.ts';
 import { membersOnlyIn, stallOf, statusFields, wordChange } from './status.ts';
 
@@ -75,7 +86,9 @@ export class DurableShard implements DurablePort {
 
   #watchSettings(): void {
     const { config, processor } = this.#parts.server;
-    const isInMode = this.machine.liveRecords.some(({ slots }) => slots.intersects(this.#facts.slots()));
+    const isInMode = this.machine.liveRecords.some(({ slots }) =>
+      slots.intersects(this.#facts.slots()),
+    );
     const broken = isInMode ? brokenSetting(config) : null;
     if (broken !== null) throw new StartError(`This shard has durable writes, which ${broken}.`);
     for (const name of REQUIRED_SETTINGS.keys()) {
@@ -88,6 +101,11 @@ export class DurableShard implements DurablePort {
       this.machine.options = durableOptions(config);
       return null;
     });
+    config.onChange(['dir'], () =>
+      this.#identity.kept === null
+        ? null
+        : 'durable writes rely on the append-only file in this folder',
+    );
     config.onChange(SYNC_DIRECTIVES, () => {
       // Replies that only wait for the fsync would leave without it, while nodes.conf still vouches for the file.
       if (!this.holdsReplies || !this.#identity.isOverstated) return null;
@@ -119,6 +137,12 @@ export class DurableShard implements DurablePort {
   /** The data are about to be replaced or deleted. */
   dataDiscarded(): void {
     this.#identity.renew();
+    if (this.isFormerIdSaved) this.#parts.appendOnly.dataReplaced();
+  }
+
+  /** The present data must not reach the append-only file yet: see `DataIdentity`. */
+  get isFormerIdSaved(): boolean {
+    return this.#identity.isFormerIdSaved;
   }
 
   /** To be called before the effect is carried out. */
@@ -138,7 +162,10 @@ export class DurableShard implements DurablePort {
   beginSave(): string {
     this.#step({ kind: 'saving' });
     this.#identity.beginSave();
-    return formatState({ registers: [...this.machine.registers.values()], kept: this.#identity.kept });
+    return formatState({
+      registers: [...this.machine.registers.values()],
+      kept: this.#identity.kept,
+    });
   }
 
   endSave(): void {
@@ -307,10 +334,13 @@ export class DurableShard implements DurablePort {
     const refusal = orderRefusal(this.#orderParts, order);
     if (refusal !== null) return refusal;
     if (order === 'acceptLoss') {
-      this.#parts.log.warning('Durable writes: an operator accepts the loss of what this node lacks');
+      this.#parts.log.warning(
+        'Durable writes: an operator accepts the loss of what this node lacks',
+      );
     }
     if (order === 'off') machine.end();
-    else if (order === 'acceptLoss' || machine.record === null) machine.begin(newDataId(this.#parts));
+    else if (order === 'acceptLoss' || machine.record === null)
+      machine.begin(newDataId(this.#parts));
     this.#step({ kind: 'tick' });
     this.settle();
     return null;

@@ -3,9 +3,9 @@
 // A command waits for the first byte of the stream behind it. The next mark covers that byte, so its acknowledgement proves both that
 // the members have the command's writes and that none of them had taken over.
 
+import type { Session } from '@slotmesh/commands';
 import { type HeldReplies, PositionWaits } from '../durability/position-waits.ts';
 import type { MemberProgress } from '../durability/reply-barrier.ts';
-import type { Session } from '@slotmesh/commands';
 import type { DurableParts } from './parts.ts';
 
 /** Published messages beyond this are dropped while they wait. Their delivery is at most once anyway. */

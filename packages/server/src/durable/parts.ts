@@ -3,7 +3,7 @@
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { ReplyBarrier } from '../durability/reply-barrier.ts';
 import type { Host, Log } from '../host.ts';
-import type { WritePath } from '../persistence/aof/write-path.ts';
+import type { AppendOnly } from '../persistence/aof/append-only.ts';
 import type { ServerParts } from '../server-parts.ts';
 
 export interface DurableParts {
@@ -12,5 +12,5 @@ export interface DurableParts {
   readonly host: Host;
   readonly log: Log;
   readonly barrier: ReplyBarrier;
-  readonly feed: WritePath;
+  readonly appendOnly: AppendOnly;
 }

@@ -14,7 +14,8 @@ import { brokenSetting } from './settings.ts';
 
 /** Replicas of all servers try again after this code. */
 const NOT_LEADING = 'NOMASTERLINK This node does not lead the shard with durable writes';
-const NOT_A_MEMBER = 'NOMASTERLINK A shard with durable writes only takes replicas that know its record';
+const NOT_A_MEMBER =
+  'NOMASTERLINK A shard with durable writes only takes replicas that know its record';
 const CLAIM = /^([0-9a-f]{16})\/(\d{1,15})\/(\d{1,16})$/;
 /** For this long after a failover a replica retries at each tick: its new primary refuses it until it leads, and waits for it then. */
 const EAGER_MS = 2000;
@@ -125,6 +126,11 @@ export class ReplicaProtocol implements Membership {
     const found = CLAIM.exec(argumentText(args, args.count - 1));
     if (node === null || found === null) return;
     const member = { node, dataId: found[1] };
-    this.#owner.acknowledged({ kind: 'ack', member, term: Number(found[2]), offset: Number(found[3]) });
+    this.#owner.acknowledged({
+      kind: 'ack',
+      member,
+      term: Number(found[2]),
+      offset: Number(found[3]),
+    });
   }
 }

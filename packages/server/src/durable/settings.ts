@@ -4,12 +4,13 @@ import type { DurabilityOptions } from '@slotmesh/durability';
 import type { Config } from '../config/config.ts';
 
 /** Each with the one value that the mode allows, and what any other would do. */
-export const REQUIRED_SETTINGS: ReadonlyMap<string, readonly [value: string, harm: string]> = new Map([
-  ['maxmemory-policy', ['noeviction', 'eviction deletes acknowledged writes']],
-  ['replica-ignore-maxmemory', ['yes', 'a replica could drop what it has acknowledged']],
-  ['replica-read-only', ['yes', 'clients could change the data of a replica']],
-  ['import-mode', ['no', 'expired keys would be reported as missing without being deleted']],
-] as const);
+export const REQUIRED_SETTINGS: ReadonlyMap<string, readonly [value: string, harm: string]> =
+  new Map([
+    ['maxmemory-policy', ['noeviction', 'eviction deletes acknowledged writes']],
+    ['replica-ignore-maxmemory', ['yes', 'a replica could drop what it has acknowledged']],
+    ['replica-read-only', ['yes', 'clients could change the data of a replica']],
+    ['import-mode', ['no', 'expired keys would be reported as missing without being deleted']],
+  ] as const);
 
 /** Why one of these directives breaks the promise, as a clause; null if none does. */
 export function brokenSetting(

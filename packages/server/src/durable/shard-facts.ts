@@ -47,7 +47,9 @@ export class ShardFacts implements DurabilityFacts {
   isPrimary(): boolean {
     const { cluster, server } = this.#parts;
     const { topology } = cluster;
-    return this.isLoaded && topology.isPrimary(topology.self) && server.replication.role === 'primary';
+    return (
+      this.isLoaded && topology.isPrimary(topology.self) && server.replication.role === 'primary'
+    );
   }
 
   mayLead(): boolean {

@@ -8,7 +8,8 @@ import { brokenSetting } from './settings.ts';
 
 const CAUSES: Readonly<Record<Stall['cause'], (nodes: string) => string>> = {
   member: (nodes) => `Waiting for the acknowledgement of ${nodes}`,
-  keepers: (nodes) => `Waiting for a majority of the keepers${nodes && `, no answer from ${nodes}`}`,
+  keepers: (nodes) =>
+    `Waiting for a majority of the keepers${nodes && `, no answer from ${nodes}`}`,
   lease: () => 'This primary has not heard a majority of the primaries',
   'min-replicas': (nodes) =>
     `Fewer replicas are in sync than min-replicas-to-write${nodes && `, waiting for ${nodes}`}`,

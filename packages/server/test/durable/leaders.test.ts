@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { ALWAYS, DurableCluster, P, R1, R2 } from '../support/durable-cluster.ts';
 
 function expectDown(cluster: DurableCluster): void {
-  cluster.advance(40_000);
+  cluster.advance(15_000);
   expect(cluster.leader).toBeUndefined();
 }
 
@@ -123,7 +123,11 @@ describe('a shard with durable writes', () => {
 describe('a shard with durable writes and appendfsync always', () => {
   it.each([[[P, R1, R2]], [[R1, R2]]])('outlasts the crash of all, if %j return', (returning) => {
     const cluster = new DurableCluster({ directives: ALWAYS });
-    expect(cluster.shard.map((node) => cluster.status(node).survives_crash)).toEqual(['1', '1', '1']);
+    expect(cluster.shard.map((node) => cluster.status(node).survives_crash)).toEqual([
+      '1',
+      '1',
+      '1',
+    ]);
     for (let round = 1; round <= 2; round++) {
       expect(cluster.ask(cluster.leader as number, 'INCR b')).toBe(round);
       cluster.kill(P, R1, R2);
@@ -144,6 +148,19 @@ describe('a shard with durable writes and appendfsync always', () => {
     for (const proceed of syncs) proceed();
     cluster.advance(10);
     expect(replies).toEqual(['OK']);
+  });
+
+  it('keeps the file of a member that is reset, until nodes.conf no longer vouches for it', () => {
+    const cluster = new DurableCluster({ replicas: 1, directives: ALWAYS });
+    cluster.ask(P, 'SET b 1');
+    const { disk } = cluster.nodes[R1];
+    disk.intercept = ({ path }, proceed) => path.includes('nodes.conf') || proceed();
+    cluster.send(R1, 'CLUSTER RESET');
+    cluster.advance(300);
+    cluster.kill(P, R1);
+    disk.intercept = null;
+    cluster.start(R1);
+    expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
   });
 
   it('does not count a member that has lost its files, or has stopped syncing', () => {

@@ -1,7 +1,7 @@
 // Which replies of a primary with durable writes wait, and how their wait ends.
 
 import { describe, expect, it } from 'vitest';
-import { CLOSED, DurableCluster, NODE_TIMEOUT_MS, P, R1, R2 } from '../support/durable-cluster.ts';
+import { CLOSED, DurableCluster, P, R1, R2 } from '../support/durable-cluster.ts';
 import { Talk } from '../support/talk.ts';
 
 describe('a primary with durable writes', () => {
@@ -57,7 +57,7 @@ describe('a primary with durable writes', () => {
     cluster.ask(P, 'SET b old');
     cluster.isolate(P);
     const replies = [cluster.send(P, 'GET b'), cluster.send(P, 'SET b lost', 'PING')];
-    cluster.until(() => replies.flat().length === 3, NODE_TIMEOUT_MS + 1000);
+    cluster.until(() => replies.flat().length === 3, 4000);
     expect(replies).toEqual([[CLOSED], [CLOSED, CLOSED]]);
     expect(String(cluster.ask(P, 'DBSIZE'))).toMatch(/CLUSTERDOWN .*(keepers|majority)/);
     expect(cluster.status(P)).toMatchObject({ down: '1', closed_connections: '2' });
@@ -88,7 +88,9 @@ describe('a primary with durable writes', () => {
       talk.send('GET b');
       cluster.advance(10);
     }
-    const sizes = [...cluster.nodes[P].server.processor.clients].map((one) => one.transport.outputBytes);
+    const sizes = [...cluster.nodes[P].server.processor.clients].map(
+      (one) => one.transport.outputBytes,
+    );
     expect(Math.max(...sizes)).toBeLessThan(6 * 1024 * 1024);
     cluster.nodes[R1].resume();
     expect(talk.hear(100)).toHaveLength(20);
@@ -113,6 +115,7 @@ describe('a primary with durable writes', () => {
       cluster.advance(1);
     }
     expect(cluster.settled(3)).toBe(R1);
+    cluster.advance(10);
     const counted = replies.filter(([reply]) => typeof reply === 'number');
     expect(replies.filter((pair) => pair.length < 2 || pair.includes(CLOSED))).toEqual([]);
     expect(cluster.ask(R1, 'GET b')).toBe(String(counted.length));
@@ -120,7 +123,10 @@ describe('a primary with durable writes', () => {
   });
 
   it('waits for min-replicas-to-write, for reads too', () => {
-    const cluster = new DurableCluster({ replicas: 1, directives: { 'min-replicas-to-write': '1' } });
+    const cluster = new DurableCluster({
+      replicas: 1,
+      directives: { 'min-replicas-to-write': '1' },
+    });
     cluster.kill(R1);
     const replies = cluster.send(P, 'GET b');
     cluster.until(() => replies.length === 1);

@@ -3,7 +3,7 @@
 import { MemoryCluster } from '@slotmesh/memory-host';
 import { plain } from './moving.ts';
 
-export const NODE_TIMEOUT_MS = 4000;
+const NODE_TIMEOUT_MS = 2000;
 /** The nodes of the first shard. */
 export const [P, R1, R2] = [0, 3, 6];
 export const ALWAYS = { appendonly: 'yes', appendfsync: 'always' };
@@ -94,7 +94,8 @@ export class DurableCluster extends MemoryCluster {
   /** Cuts these nodes off from all others. */
   isolate(...nodes: number[]): void {
     for (const node of nodes) {
-      for (const other of this.nodes.keys()) if (!nodes.includes(other)) this.setCut(node, other, true);
+      for (const other of this.nodes.keys())
+        if (!nodes.includes(other)) this.setCut(node, other, true);
     }
   }
 

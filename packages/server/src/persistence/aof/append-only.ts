@@ -26,7 +26,7 @@ export interface AppendOnlyParts extends Omit<WritePathParts, 'time' | 'overflow
   readonly persistence: Persistence;
   /** See `Instruments`. */
   readonly snapshotTime: HostTime;
-  /** The data have a part of a transaction of the primary, so they must not become a base. */
+  /** The data must not become a base: for example, they have a part of a transaction of the primary. */
   readonly isTorn: () => boolean;
   /** Replicas may have more than the data that were loaded after a crash, so the next start must not take them for complete. */
   readonly withholdsData: () => boolean;
