@@ -694,6 +694,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/durability':
+        specifier: workspace:^
+        version: link:../durability
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine

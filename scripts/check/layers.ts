@@ -100,6 +100,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       imports: [
         ...['crc16-slots', 'machine', 'cluster-bus', 'topology', 'nodes-conf'],
         ...['cluster-core', 'resp', 'command-table', 'replication', 'server', 'memory-host'],
+        'durability',
       ],
       pure: true,
       // Recordings are files for other tools as well, so they are in a format that those can read.

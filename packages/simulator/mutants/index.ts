@@ -4,6 +4,7 @@ import { APPEND_ONLY } from './append-only.ts';
 import { CLIENTS } from './clients.ts';
 import { COLLECTIONS } from './collections.ts';
 import { DEFINITIONS } from './definitions.ts';
+import { DURABLE } from './durable.ts';
 import { ELECTIONS } from './elections.ts';
 import { EPOCHS } from './epochs.ts';
 import { FAILURES } from './failures.ts';
@@ -33,6 +34,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...CLIENTS,
   ...APPEND_ONLY,
   ...DEFINITIONS,
+  ...DURABLE,
 ];
 
 /** The mutant of that name. Throws {@link MutantError}. */

@@ -1,11 +1,12 @@
 // The clients of a run that is judged by what they see, with the proxy and the judge: docs/clients.md.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { MemoryProxy, UNIX_START_MS, VirtualProcess } from '@slotmesh/memory-host';
+import { UNIX_START_MS, VirtualProcess } from '@slotmesh/memory-host';
 import { latin1 } from '@slotmesh/resp';
 import { Application } from './applications/application.ts';
 import { CachingClient } from './applications/caching-client.ts';
 import { Line } from './applications/line.ts';
+import { clientConnections, keepAlive, PROXY, startProxy } from './applications/proxy.ts';
 import { Subscriber } from './applications/subscriber.ts';
 import type { Surroundings } from './applications/surroundings.ts';
 import { type ClientSetting, drawClients } from './client-settings.ts';
@@ -33,11 +34,9 @@ import { OperationMaker } from './workload/operation-maker.ts';
 import { SlotKeys } from './workload/slot-keys.ts';
 import { Values } from './workload/values.ts';
 import type { ClusterWorld } from './world/cluster-world.ts';
-import type { Observer, Place, Position, SimNode } from './world/contract.ts';
-import { NodeProcess } from './world/node-host.ts';
+import type { Observer, Position, SimNode } from './world/contract.ts';
 import type { SimulatedNode } from './world/simulated-node.ts';
 
-const PROXY: Place = { host: '10.201.0.1', port: 7777 };
 const APPLICATIONS_HOST = '10.202.0.1';
 const PROBE_EVERY_MS = 150;
 const HURRY_HOPS = 5;
@@ -118,9 +117,9 @@ export class ClientRun {
 
   start(): void {
     const { world, slots } = this.#parts;
-    const { resetEveryMs } = this.#setting;
+    const { resetEveryMs, retrySeconds, proxyConnections } = this.#setting;
     const dice = world.dice('probes');
-    this.#startProxy();
+    startProxy(world, { retrySeconds, connections: proxyConnections });
     this.#startApplications();
     this.#startListeners();
     this.#repeat(PROBE_EVERY_MS, () => {
@@ -142,7 +141,7 @@ export class ClientRun {
   /** To be played once the cluster has healed. */
   *audit(): Story {
     const parts = this.#parts;
-    this.#keepAlive();
+    keepAlive(parts.world);
     yield* auditData(parts, false);
     yield eventually(parts, 'C14', () => unanswered(parts));
     for (const application of this.#applications) application.leave();
@@ -180,27 +179,6 @@ export class ClientRun {
     });
   }
 
-  #startProxy(): void {
-    const { world } = this.#parts;
-    const { retrySeconds, proxyConnections } = this.#setting;
-    const proxy = new MemoryProxy({
-      time: world.time,
-      network: world.network.sockets,
-      random: world.dice('proxy'),
-      machine: 'proxy',
-      address: PROXY.host,
-      port: PROXY.port,
-      settings: {
-        cluster: world.nodes.map(({ place }) => place),
-        connections: proxyConnections,
-        retrySeconds,
-        nodeTimeoutSeconds: Math.ceil(world.options.cluster.nodeTimeoutMs / 1000),
-      },
-      log: (line) => world.note('proxy', line),
-    });
-    proxy.start();
-  }
-
   #startApplications(): void {
     const surroundings = this.#parts;
     const { world, model, wallMs } = surroundings;
@@ -230,27 +208,11 @@ export class ClientRun {
     }
   }
 
-  /** The connections that an application or the proxy has opened. */
-  #connections() {
-    const { sockets } = this.#parts.world.network;
-    return [...sockets.sockets].filter(
-      (end) => end.isOpener && !(end.process instanceof NodeProcess),
-    );
-  }
-
   #resetConnection(): void {
     const { world } = this.#parts;
-    for (const end of world.dice(`reset/${world.nowMs}`).sample(this.#connections(), 2)) {
+    for (const end of world.dice(`reset/${world.nowMs}`).sample(clientConnections(world), 2)) {
       world.note('client-reset', `${end.localAddress}:${end.localPort} to ${end.remoteAddress}`);
       world.network.sockets.break(end, [end, end.peer]);
-    }
-  }
-
-  /** As TCP does after a while: ends the connections to a machine that had no power, also those that never opened. */
-  #keepAlive(): void {
-    for (const end of this.#connections()) {
-      const isDead = end.peer.process.isOver || end.peer.handler === null;
-      if (isDead) this.#parts.world.network.sockets.break(end, [end]);
     }
   }
 }

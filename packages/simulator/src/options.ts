@@ -14,8 +14,9 @@ export type Assumption = 'tcp' | 'disk' | 'bus';
 /**
  * The kinds of runs. `nodes`: every fault, simple clients, and checks of what the nodes do. `clients`: short runs with every command and
  * the proxy, which are also judged by what clients receive. `disk`: short runs with append-only files, judged by what crashes leave.
+ * `durable`: short runs with durable writes, in which everything that clients receive must be linearizable.
  */
-export type Judge = 'nodes' | 'clients' | 'disk';
+export type Judge = 'nodes' | 'clients' | 'disk' | 'durable';
 
 /** A fault or a kind of clients that a run has. */
 export interface ActorSetting {
@@ -71,7 +72,11 @@ export interface SimulationOptions {
   readonly cluster: Partial<ClusterOptions> &
     Pick<ClusterOptions, 'nodeTimeoutMs' | 'lease' | 'requireFullCoverage' | 'blacklistTtlS'>;
   readonly replication: ReplicationSetting;
-  /** For the judge `disk`; default: drawn. */
+  /** Durable writes are turned on before the faults begin. Default: only for the judge `durable`. */
+  readonly durable?: boolean;
+  /** Further directives of every node. */
+  readonly directives?: Readonly<Record<string, string>>;
+  /** Nodes have an append-only file with this policy. The judges `disk` and `durable` draw it. */
   readonly appendfsync?: 'always' | 'everysec' | 'no';
   /** busy-reply-threshold; default: 5000. */
   readonly busyThresholdMs?: number;

@@ -5,6 +5,7 @@
 import { forClients } from './client-settings.ts';
 import { diskFault, forDisk } from './durability/disk-settings.ts';
 import { DISK_STRIKES } from './durability/strikes.ts';
+import { durableFault, forDurable, withDurableRows } from './durable-writes/settings.ts';
 import type { ActorSetting, Assumption, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import { REGISTRY, type Registry } from './registry.ts';
@@ -69,6 +70,7 @@ export function optionsOf(
     masked: [],
   };
   if (overrides.judge === 'disk') return forDisk(drawn, overrides);
+  if (overrides.judge === 'durable') return forDurable(drawn, overrides, registry);
   if (overrides.judge !== 'clients') return { ...drawn, ...overrides };
   const small = forClients(drawn, draw('clients'), (name) => {
     return drawActor(seed, 'fault', chosen('fault', registry.faults, [name])[0]);
@@ -157,6 +159,7 @@ export interface Settings
       | 'secret'
       | 'masked'
       | 'databases'
+      | 'durable'
     >
   > {
   readonly nodeTimeoutMs?: number;
@@ -206,10 +209,16 @@ export function optionsWith(
   if (given.databases !== undefined && drawn.judge !== 'clients') {
     throw new SettingsError("only the judge 'clients' uses several databases");
   }
+  const isDurable = drawn.judge === 'durable';
+  if (given.durable !== undefined && !isDurable) {
+    throw new SettingsError("only the judge 'durable' turns durable writes on or off");
+  }
+  if (drawn.durable) checkRange('with durable writes, nodes', drawn.nodes, 3, NODES_MAX);
   if (drawn.judge === 'disk') return withDiskSettings(drawn, settings);
-  const those = faults && chosen('fault', registry.faults, faults);
+  const tables = isDurable ? withDurableRows(registry) : registry;
+  const those = faults && chosen('fault', tables.faults, faults);
   const broken = those?.flatMap(({ breaks }) => breaks ?? []) ?? [];
-  const orders = operators && chosen("operator's action", registry.operators, operators);
+  const orders = operators && chosen("operator's action", tables.operators, operators);
   const actions = orders?.map(({ name }) => name) ?? drawn.operators.actions;
   const clients = workloads && chosen('workload', registry.workloads, workloads);
   return {
@@ -218,7 +227,9 @@ export function optionsWith(
     // A hostile sender is one on the wire.
     codec: codec === undefined ? drawn.codec : codec || drawn.beyond.includes('bus'),
     beyond: [...new Set([...drawn.beyond, ...broken])],
-    faults: those?.map((fault) => drawActor(seed, 'fault', fault)) ?? drawn.faults,
+    faults:
+      those?.map((one) => (isDurable ? durableFault(seed, one) : drawActor(seed, 'fault', one))) ??
+      drawn.faults,
     operators: {
       ...drawn.operators,
       actions: actions.filter((name) => replicas || !MAKES_REPLICAS.has(name)),

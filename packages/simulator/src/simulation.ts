@@ -4,6 +4,8 @@
 
 import { ClientRun } from './client-run.ts';
 import { Driver } from './driver.ts';
+import { DurableRun } from './durable-writes/durable-run.ts';
+import { withDurableRows } from './durable-writes/settings.ts';
 import { formCluster, makeReplicas } from './forming.ts';
 import type { RecordedWorld } from './history/history.ts';
 import { orphan, replicationGap } from './invariants/data.ts';
@@ -109,21 +111,25 @@ export class Simulation {
   readonly #driver: Driver;
   /** Null unless the run is judged by its clients. */
   readonly #clients: ClientRun | null = null;
+  /** Null unless it is one of durable writes. */
+  readonly #durable: DurableRun | null = null;
   #convergedMs: number | null = null;
   #failure: Failure | null = null;
 
   constructor(options: SimulationOptions, parts: SimulationParts = {}) {
     if (options.judge === 'disk') throw new TypeError("the judge 'disk' needs runSeed");
-    const registry = parts.registry ?? REGISTRY;
+    const tables = parts.registry ?? REGISTRY;
+    const registry = options.judge === 'durable' ? withDurableRows(tables) : tables;
     this.#options = options;
     this.world = registry.createWorld({ options });
     this.#monitor = new Monitor(this.world, registry.invariants);
     this.world.observe(...(parts.observe?.(this.world) ?? []));
     this.world.observe(this.#monitor.observer, { stopped: this.#revive });
     this.#driver = new Driver(this.world, registry);
-    if (options.judge === 'clients') {
+    if (options.judge === 'clients' || options.judge === 'durable') {
       if (!(this.world instanceof ClusterWorld)) throw new TypeError('clients need a ClusterWorld');
-      this.#clients = new ClientRun(this.world);
+      if (options.judge === 'clients') this.#clients = new ClientRun(this.world);
+      else this.#durable = new DurableRun(this.world);
     }
     this.world.after(0, () => this.#proceed(this.#live()));
   }
@@ -147,6 +153,7 @@ export class Simulation {
   result(): RunResult {
     const { world } = this;
     const { commands, lostWrites, writeOverlapMs, writes } = world.history;
+    const clients = this.#clients ?? this.#durable;
     return {
       options: this.#options,
       hash: world.digest(),
@@ -154,9 +161,9 @@ export class Simulation {
       simulatedMs: world.nowMs,
       messages: world.network.delivered,
       strikes: this.#driver.strikes,
-      acknowledgedWrites: writes.acknowledgedCount,
+      acknowledgedWrites: this.#durable?.outcomes.get('acknowledged') ?? writes.acknowledgedCount,
       ...{ commands, lostWrites, writeOverlapMs },
-      ...(this.#clients && { operations: this.#clients.outcomes }),
+      ...(clients && { operations: clients.outcomes }),
       convergedMs: this.#convergedMs,
       failure: this.#failure,
     };
@@ -198,22 +205,30 @@ export class Simulation {
     const ask = (): Verdict => (makeReplicas(world) ? null : 'replicas are not in step');
     yield { rule: 'L6', withinMs: replicationBoundMs(options), ask };
     yield this.#agreement('L6', formationBoundMs(options));
+    if (this.#durable !== null) yield* this.#durable.prepare();
 
     this.#enter('faulty');
     this.#driver.start();
-    this.#clients?.start();
+    (this.#clients ?? this.#durable)?.start();
     yield options.faultyMs;
 
     this.#enter('healing');
     this.#heal();
     // A node that could not save its table is started a second time meanwhile.
-    yield Math.max(LOOK_EVERY_MS, world.history.ordersEndMs - world.nowMs);
+    // Shards with durable writes must serve before the last order has run out, unless nodes have to meet again.
+    const isPatient = this.#durable === null || world.history.severed.size > 0;
+    yield Math.max(LOOK_EVERY_MS, isPatient ? world.history.ordersEndMs - world.nowMs : 0);
     // A server whose disk was full tries to save its table again after a while. Until then it takes no commands of operators.
     const retryMs = slowest(options, SAVE_RETRY_MS);
     yield { rule: 'Q8', withinMs: retryMs, ask: () => unsavedTable(world.nodes, 'cluster') };
     // Forged messages may have damaged the tables for ever.
     if (options.beyond.includes('bus')) yield boundMs;
-    else if (this.#clients !== null) {
+    else if (this.#durable !== null) {
+      repair(world);
+      this.#convergedMs = yield* this.#durable.recover();
+      this.#enter('auditing');
+      yield* this.#durable.audit();
+    } else if (this.#clients !== null) {
       yield* this.#converge();
       this.#enter('auditing');
       yield* this.#clients.audit();
@@ -231,7 +246,7 @@ export class Simulation {
   #heal(): void {
     const { world } = this;
     this.#driver.stop();
-    this.#clients?.stop();
+    (this.#clients ?? this.#durable)?.stop();
     world.network.heal();
     for (const node of world.nodes) {
       node.disk.heal();

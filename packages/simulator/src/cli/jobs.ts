@@ -3,6 +3,10 @@
 import { DiskRun } from '../durability/disk-run.ts';
 import { DISK_RULES } from '../durability/rules.ts';
 import { DISK_STRIKES } from '../durability/strikes.ts';
+import { DURABLE_FAULTS } from '../durable-writes/faults.ts';
+import { DURABLE_INVARIANTS } from '../durable-writes/invariants.ts';
+import { DURABLE_OPERATORS } from '../durable-writes/operators.ts';
+import { DURABLE_RULES } from '../durable-writes/rules.ts';
 import { type LogEvent, logEvents, logLine } from '../event-log.ts';
 import { CLIENT_VIEW_RULES } from '../judge/rules.ts';
 import type { SimulationOptions } from '../options.ts';
@@ -43,6 +47,7 @@ Examples
   ${COMMAND} --seeds 1000                     search
   ${COMMAND} --seeds 1000 --judge clients     only the runs with every command and the proxy
   ${COMMAND} --seeds 1000 --judge disk        only the runs with append-only files
+  ${COMMAND} --seeds 1000 --judge durable     only the runs with durable writes
   ${COMMAND} --minutes 10 --until-failure --shrink
   ${COMMAND} --seed 7 --brief                 one run, without its messages
   ${COMMAND} --seed 7 --quiet --export run.msgpack
@@ -64,6 +69,7 @@ export function helpText(): string {
     'Actions of operators': operators,
     Clients: workloads,
     'Faults of --judge disk': DISK_STRIKES,
+    'Further faults and actions of --judge durable': [...DURABLE_FAULTS, ...DURABLE_OPERATORS],
   };
   const names = Object.entries(actors).flatMap(([title, rows]) => {
     return table(
@@ -78,6 +84,10 @@ export function helpText(): string {
     ),
     ...table('Rules of --judge clients', Object.entries(CLIENT_VIEW_RULES)),
     ...table('Rules of --judge disk', Object.entries(DISK_RULES)),
+    ...table('Rules of --judge durable', [
+      ...Object.entries(DURABLE_RULES),
+      ...DURABLE_INVARIANTS.map(({ id, title }) => [id, title] as const),
+    ]),
   ];
   return [HEAD, ...flags, EXAMPLES, ...names, ...rules].join('\n');
 }
@@ -246,7 +256,9 @@ export async function runSearch(context: Context): Promise<boolean> {
 /** The settings of the runs of each seed. A search without any has all judges. */
 function kindsOfRuns({ given: { settings }, base }: Context): Settings[] {
   const isOpen = Object.keys({ ...settings, ...base }).length === 0;
-  return isOpen ? [settings, { judge: 'clients' }, { judge: 'disk' }] : [settings];
+  return isOpen
+    ? [settings, { judge: 'clients' }, { judge: 'disk' }, { judge: 'durable' }]
+    : [settings];
 }
 
 function progressLine(

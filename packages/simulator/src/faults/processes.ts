@@ -17,7 +17,7 @@ import {
 const STALL_MS_MIN = 10;
 
 /** Stops processes. Returns a function that lets those go on that have not ended since. */
-function pauseAll(nodes: readonly SimNode[]): () => void {
+export function pauseAll(nodes: readonly SimNode[]): () => void {
   const lives = nodes.map(({ life }) => life);
   for (const node of nodes) node.pause();
   return () => {

@@ -6,6 +6,7 @@ import { countUp } from '../collections.ts';
 import type { Observer, SimNode, World } from '../world/contract.ts';
 import { ContestedSlots } from './contested-slots.ts';
 import { DefinitionRecord } from './definitions.ts';
+import { Guarantees } from './guarantees.ts';
 import { LeaseRecord } from './lease-record.ts';
 import { ReplicationHistories } from './replication-histories.ts';
 import { type LossCause, Writes } from './writes.ts';
@@ -63,6 +64,7 @@ export class History {
   readonly lease: LeaseRecord = new LeaseRecord();
   readonly writes: Writes;
   readonly definitions: DefinitionRecord = new DefinitionRecord();
+  readonly guarantees: Guarantees = new Guarantees();
   readonly #world: World;
   /** The last known id of each node. */
   readonly #ids = new Map<SimNode, string>();

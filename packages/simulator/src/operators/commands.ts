@@ -3,6 +3,7 @@
 import type { OperatorCommand } from '@slotmesh/cluster-core';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { NO_NODE } from '@slotmesh/topology';
+import { timeouts } from '../faults/fault.ts';
 import type { Dice } from '../random.ts';
 import { idOfPrimary, isPrimary, ownSlots } from '../tables.ts';
 import { BUS_PORT_OFFSET, type SimNode } from '../world/contract.ts';
@@ -18,13 +19,12 @@ import {
   onNode,
   order,
   resetNode,
+  restartLater,
   severFromAll,
 } from './operator.ts';
 
 /** Most slots of one command. */
 const SLOTS_MAX = 200;
-/** How often a supervisor checks whether the process has ended. */
-const STILL_ENDING_MS = 50;
 
 /** Gives a random node one command; `choose` returns null if there is nothing to do. */
 function command(
@@ -171,14 +171,7 @@ export const COMMANDS: readonly OperatorAction[] = [
       weight: 3,
     },
     function* (node, { world, dice }) {
-      const { life } = node;
-      node.shutDown(dice);
-      const startAgain = (): void => {
-        if (node.life !== life) return;
-        if (node.isUp) world.after(STILL_ENDING_MS, startAgain);
-        else node.start();
-      };
-      world.after(dice.logarithmic(0.01, 5) * world.options.cluster.nodeTimeoutMs, startAgain);
+      restartLater(world, node, dice, timeouts(world, dice, 0.01, 5));
       yield `${node.index}: SIGTERM`;
     },
   ),

@@ -33,6 +33,9 @@ export interface OperatorAction {
 /** Operators add no nodes to a cluster of this size. */
 export const NODES_MAX = 24;
 
+/** How often a supervisor checks whether the process has ended. */
+const STILL_ENDING_MS = 50;
+
 /** An action that begins with a node that answers. */
 export function onNode(
   row: Omit<OperatorAction, 'run'>,
@@ -86,6 +89,28 @@ export function meetable({ world }: OperatorContext): SimNode[] {
   return world.nodes.filter(({ place }) => {
     return !world.strangers.some((one) => one.place.host === place.host);
   });
+}
+
+/** Sends SIGTERM. After `delayMs`, or else when the process has ended, calls `meanwhile` and starts the node again. */
+export function restartLater(
+  world: RecordedWorld,
+  node: SimNode,
+  dice: Dice,
+  delayMs: number,
+  meanwhile?: () => void,
+): void {
+  const { life } = node;
+  node.shutDown(dice);
+  const startAgain = (): void => {
+    if (node.life !== life) return;
+    if (node.isUp) {
+      world.after(STILL_ENDING_MS, startAgain);
+      return;
+    }
+    meanwhile?.();
+    node.start();
+  };
+  world.after(delayMs, startAgain);
 }
 
 /** Creates and starts a node that no other node knows. */

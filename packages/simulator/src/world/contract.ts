@@ -161,7 +161,7 @@ export interface SimNode {
   configure(options: Partial<ClusterOptions>): void;
   /** BGSAVE. Calls `done` when the data are on the disk, or when saving has failed. */
   saveData(done?: () => void): void;
-  /** Deletes the data file. */
+  /** Deletes the data file, and the append-only file. */
   loseDataFile(): void;
 
   // Clients.

@@ -72,10 +72,11 @@ export function clusterDirectives(options: Partial<ClusterOptions>): Directives 
 
 /** The configuration with which a node of this run starts. */
 export function configOf(
-  { replication, operators, busyThresholdMs = 5000, databases = 1 }: SimulationOptions,
+  options: SimulationOptions,
   cluster: Partial<ClusterOptions>,
   port: number,
 ): Config {
+  const { replication, operators, appendfsync, busyThresholdMs = 5000, databases = 1 } = options;
   const { saveEveryMs, shutdownTimeoutMs, machine } = replication;
   const directives: Directives = [
     ['port', String(port)],
@@ -90,6 +91,10 @@ export function configOf(
     ...COLLECTION_LIMITS,
     ...clusterDirectives(cluster),
     ...written(REPLICATION, machine),
+    ...Object.entries({
+      ...(appendfsync && { appendonly: 'yes', appendfsync }),
+      ...options.directives,
+    }),
   ];
   const config = new Config();
   for (const [name, value] of directives) {

@@ -17,6 +17,8 @@ export function watchNode(
   /** Up to where the stream of the primary has arrived. */
   let receivedOffset = 0;
   let writtenOffset = -1;
+  /** At the end of the last batch. */
+  let id = '';
   const commands: Instruments['commands'] = {
     beginning: (call, args) => tell('commandBeginning', node, call, args),
     ended: (call, end) => tell('commandEnded', node, call, end),
@@ -37,7 +39,9 @@ export function watchNode(
         else if (input.kind === 'saveFailed') note(input.kind, input.reason, node);
       },
       settled() {
-        if (isKnown()) tell('settled', node);
+        if (!isKnown()) return;
+        id = node.id;
+        tell('settled', node);
       },
       sending(link, message) {
         hash.message(index, link, message);
@@ -47,7 +51,10 @@ export function watchNode(
         hash.value(index, notice);
         tell('noticed', node, notice);
       },
-      executed(command, outcome) {
+      executed(given, outcome) {
+        // With durable writes every reset is a hard one.
+        const isHard = options.durable && given.kind === 'reset' && node.id !== id;
+        const command = isHard ? { ...given, hard: true } : given;
         clients().executed(outcome);
         hash.value(index, [command, outcome]);
         tell('executed', node, command, outcome);

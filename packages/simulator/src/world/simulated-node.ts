@@ -52,6 +52,8 @@ export class SimulatedNode implements SimNode {
   readonly index: number;
   readonly clock: NodeClock;
   readonly disk: NodeDisk;
+  /** Has the data file. */
+  readonly dataDisk: NodeDisk;
   /** Has the append-only file. */
   readonly appendDisk: SectorDisk;
   place: Place;
@@ -60,12 +62,14 @@ export class SimulatedNode implements SimNode {
   workEndMs = 0;
   isUp = false;
   isShuttingDown = false;
+  /** Its last process has finished its shutdown. */
+  hasStoppedCleanly = false;
+  /** How often it has lost its data files. */
+  fileLossCount = 0;
   source: SimNode | null = null;
   /** The generations in its secret file. */
   secrets: readonly number[] = [];
   readonly #world: NodeSurroundings;
-  /** Has the data file. */
-  readonly #dataDisk: NodeDisk;
   #options: Partial<ClusterOptions>;
   /** The present life, or the last one. */
   #life: Life | null = null;
@@ -91,7 +95,7 @@ export class SimulatedNode implements SimNode {
     this.place = place;
     this.clock = { rate, wallOffsetMs: 0, lateMs: null };
     this.disk = newDisk('disk');
-    this.#dataDisk = newDisk('data disk');
+    this.dataDisk = newDisk('data disk');
     const dice = stream(options.seed, `append disk/${index}`);
     this.appendDisk = new SectorDisk(dice, new RandomDiskFaults(dice, options.disk));
     this.#options = options.cluster;
@@ -113,7 +117,7 @@ export class SimulatedNode implements SimNode {
     // The first life begins with data that have no key yet. Later ones begin with what was saved.
     if (this.life === 0) {
       const id = newNodeId(stream(options.seed, `data/${this.index}`));
-      this.#dataDisk.files.put(DATA_FILE, emptyDataFile(id));
+      this.dataDisk.files.put(DATA_FILE, emptyDataFile(id));
     }
     const server = this.#newServer(program);
     const before = this.#life;
@@ -128,7 +132,7 @@ export class SimulatedNode implements SimNode {
       if (this.isUp && this.#life?.program === program) this.#firstSaveFailed(error.message);
       else refusal = error.message;
     });
-    if (this.life === 0) this.loseDataFile();
+    if (this.life === 0) this.dataDisk.files.put(DATA_FILE, null);
     if (refusal !== null) {
       this.#life = before;
       this.#refuse(program, refusal);
@@ -139,6 +143,7 @@ export class SimulatedNode implements SimNode {
     this.#saved = null;
     this.life++;
     this.isUp = true;
+    this.hasStoppedCleanly = false;
     hash.event(time.nowMs, this.index, this.life);
     tell('started', this);
     return true;
@@ -163,7 +168,7 @@ export class SimulatedNode implements SimNode {
         certificates: { load: () => ({ kind: 'unchanged' }), facts: () => ({}) },
       },
       files: new NodeFiles({
-        ...{ disk: this.disk, dataDisk: this.#dataDisk, time: program },
+        ...{ disk: this.disk, dataDisk: this.dataDisk, time: program },
         appendDisk: this.appendDisk,
         secrets: () => this.secrets.map(secretOf).join('\n'),
         saved: (bytes) => {
@@ -187,6 +192,10 @@ export class SimulatedNode implements SimNode {
       instruments: {
         ...watchNode(this, this.#world, () => this.#current.clients),
         snapshotTime: new SliceTime(program),
+        // An append-only file is loaded after the start, and its offset is known a moment later.
+        loaded: () => {
+          if (options.appendfsync) program.soon(() => tell('dataReplaced', this, this.position));
+        },
         busCodec: codec,
         shareEntry: (entry) => entries.share(entry),
       },
@@ -204,13 +213,13 @@ export class SimulatedNode implements SimNode {
   #firstSaveFailed(reason: string): void {
     this.#world.note('firstSaveFailed', reason, this);
     this.#end('diskFailed');
-    for (const disk of [this.disk, this.#dataDisk]) disk.processEnded();
+    for (const disk of [this.disk, this.dataDisk]) disk.processEnded();
   }
 
   stop(end: End, dice: Dice): void {
     if (!this.isUp) return;
     this.#end(end);
-    for (const disk of [this.disk, this.#dataDisk]) {
+    for (const disk of [this.disk, this.dataDisk]) {
       if (end === 'powerLost') disk.powerLost(dice);
       else disk.processEnded();
     }
@@ -237,6 +246,7 @@ export class SimulatedNode implements SimNode {
     this.server.stop({ save: 'save', now: false, force: false, failover }, (hasEnded) => {
       if (this.life !== life) return;
       this.isShuttingDown = false;
+      this.hasStoppedCleanly = hasEnded;
       if (hasEnded) this.stop('killed', dice);
     });
   }
@@ -384,7 +394,9 @@ export class SimulatedNode implements SimNode {
   }
 
   loseDataFile(): void {
-    this.#dataDisk.files.put(DATA_FILE, null);
+    this.fileLossCount++;
+    for (const path of this.appendDisk.image().keys()) this.appendDisk.put(path, null);
+    this.dataDisk.files.put(DATA_FILE, null);
   }
 
   // ---- clients -----------------------------------------------------------------------------------------------------

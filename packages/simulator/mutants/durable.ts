@@ -1,0 +1,238 @@
+// Mutants of durable writes: docs/durable.md. The first nine break a rule, the others a joint between the rules and the server.
+
+import type { SimulationOptions } from '../src/options.ts';
+import type { Edit, Mutant } from './mutant.ts';
+
+const RULES = 'durability/src';
+const SERVER = 'server/src/durable';
+const REPLIES = 'commands/src/propagation/durable-replies.ts';
+
+/** Runs with these faults alone, each about every two seconds. The first shard has two replicas. */
+function runs(...names: string[]): Partial<SimulationOptions> {
+  const faults = names.map((name) => ({ name, everyMs: 2000, options: {} }));
+  const operators = { actions: [], everyMs: 1000, stepMs: 1, interruption: 0 };
+  return { judge: 'durable', nodes: 5, voters: 3, beyond: [], faults, operators };
+}
+
+interface Row {
+  readonly name: string;
+  readonly breaks: string;
+  readonly edits: readonly Edit[];
+  readonly options: Partial<SimulationOptions>;
+  readonly foundBy: readonly string[];
+  readonly seedsMean: number;
+}
+
+const ROWS: readonly Row[] = [
+  {
+    name: 'no-data-id',
+    breaks: 'A node that has restarted without its data still counts as a member.',
+    edits: [
+      {
+        file: `${SERVER}/data-identity.ts`,
+        find: 'this.#id ??= newDataId(this.#parts);',
+        replace: "this.#id ??= '0123456789abcdef';",
+      },
+    ],
+    options: runs('member-crash'),
+    foundBy: ['N1', 'N2'],
+    seedsMean: 2,
+  },
+  {
+    name: 'data-id-survives-full-sync',
+    breaks: 'A member keeps its data id while a full synchronization replaces its data.',
+    edits: [
+      {
+        file: `${SERVER}/durable-shard.ts`,
+        find: 'this.#identity.renew();',
+        replace: '',
+      },
+    ],
+    options: runs('link-cut', 'lost-primary'),
+    foundBy: ['N1', 'N2'],
+    seedsMean: 2,
+  },
+  {
+    name: 'wait-ends-before-save',
+    breaks: 'A leader stops waiting for a member when it proposes to drop it.',
+    edits: [
+      {
+        file: `${RULES}/leader.ts`,
+        find: 'setMembers([...chosen, ...this.#replicasOf(record)])',
+        replace: 'setMembers(this.#replicasOf(record))',
+      },
+    ],
+    options: runs('link-cut', 'keeper-disk'),
+    foundBy: ['N1', 'N2', 'N7'],
+    seedsMean: 2,
+  },
+  {
+    name: 'wait-begins-after-save',
+    breaks: 'A leader waits for a new member only when the record with it is chosen.',
+    edits: [
+      {
+        file: `${RULES}/leader.ts`,
+        find: 'setMembers([...chosen, ...this.#replicasOf(record)])',
+        replace: 'setMembers(chosen)',
+      },
+      {
+        file: `${RULES}/followers.ts`,
+        find: 'this.#all.filter(({ joinOffset }) => joinOffset !== null)',
+        replace: '[]',
+      },
+    ],
+    options: runs('link-cut', 'keeper-disk'),
+    foundBy: ['N1', 'N2', 'N7'],
+    seedsMean: 2,
+  },
+  {
+    name: 'member-before-catching-up',
+    breaks: 'A replica is proposed as a member before it has all released writes.',
+    edits: [
+      {
+        file: `${RULES}/followers.ts`,
+        find: 'joinOffset !== null && offset >= joinOffset',
+        replace: 'joinOffset !== null',
+      },
+    ],
+    options: runs('link-cut', 'member-crash'),
+    foundBy: ['N1', 'N2'],
+    seedsMean: 2,
+  },
+  {
+    name: 'reads-not-held',
+    breaks: 'A read is answered at once, and shows writes that may be lost.',
+    edits: [
+      {
+        file: REPLIES,
+        find: 'if (!this.showsData(command)) return;',
+        replace: 'if (!this.showsData(command) || command.flags & CommandFlag.readonly) return;',
+      },
+    ],
+    options: runs('link-cut', 'lost-primary'),
+    foundBy: ['N1'],
+    seedsMean: 2,
+  },
+  {
+    name: 'reads-without-mark',
+    breaks: 'A read waits for earlier writes, but not for a proof that no member has taken over.',
+    edits: [
+      {
+        file: REPLIES,
+        find: 'session.awaitedOffset = session.replicationOffset + 1;',
+        replace: `if (command.flags & CommandFlag.readonly) {
+          session.awaitedOffset = session.replicationOffset;
+          return;
+        }
+        session.awaitedOffset = session.replicationOffset + 1;`,
+      },
+    ],
+    options: runs('paused-primary'),
+    foundBy: ['N1'],
+    seedsMean: 2,
+  },
+  {
+    name: 'keepers-changed-at-once',
+    breaks: 'New keepers take over without a majority of the former ones.',
+    edits: [
+      {
+        file: `${RULES}/leader.ts`,
+        find: 'formerKeepers: record.keepers',
+        replace: 'formerKeepers: []',
+      },
+    ],
+    options: runs('member-crash', 'lost-primary'),
+    foundBy: ['N1', 'N8', 'N10'],
+    seedsMean: 2,
+  },
+  {
+    name: 'promise-not-stored',
+    breaks: 'A keeper forgets in a restart which term it has promised.',
+    edits: [
+      {
+        file: `${RULES}/registers.ts`,
+        find: '[register.chosen.shard, register]',
+        replace: '[register.chosen.shard, { ...register, promisedTerm: register.accepted.term }]',
+      },
+    ],
+    options: runs('member-crash', 'ambush'),
+    foundBy: ['N1', 'N8', 'N9'],
+    seedsMean: 2,
+  },
+  {
+    name: 'held-replies-sent-at-the-end',
+    breaks: 'A primary that gives up sends the replies that it holds, and closes no connection.',
+    edits: [
+      {
+        file: `${SERVER}/durable-shard.ts`,
+        find: "case 'abandon': this.waits.abandon();",
+        replace: "case 'abandon': this.waits.releaseAll();",
+      },
+    ],
+    options: runs('lost-primary'),
+    foundBy: ['N1', 'N2'],
+    seedsMean: 2,
+  },
+  {
+    name: 'publish-not-held',
+    breaks: 'A published message leaves at once, and announces a write that may be lost.',
+    edits: [
+      {
+        file: 'server/src/cluster/cluster-node.ts',
+        find: 'if (!this.durable?.holdsReplies) this.#input(input);',
+        replace: 'if (true) this.#input(input);',
+      },
+    ],
+    options: runs('link-cut'),
+    foundBy: ['N1', 'N2'],
+    seedsMean: 2,
+  },
+  {
+    name: 'old-file-keeps-data-id',
+    breaks: 'After a clean stop a node stays a member, whichever data file it loads.',
+    edits: [
+      {
+        file: `${SERVER}/data-identity.ts`,
+        find: '!isSameHistory || (data?.history?.offset ?? -1) < kept.offset',
+        replace: 'false',
+      },
+    ],
+    options: runs('old-file'),
+    foundBy: ['N1', 'N2'],
+    seedsMean: 2,
+  },
+  {
+    name: 'member-acknowledges-unsynced',
+    breaks: 'A member whose data id outlasts a crash acknowledges what it has not synced.',
+    edits: [
+      {
+        file: `${SERVER}/replica-protocol.ts`,
+        find: "identity.acknowledges === 'synced' ? syncedOffset : offset",
+        replace: 'offset',
+      },
+    ],
+    options: { ...runs('blackout'), appendfsync: 'always' },
+    foundBy: ['N1', 'N2'],
+    seedsMean: 2,
+  },
+  {
+    name: 'any-primary-is-followed',
+    breaks: 'A member synchronizes with a primary that does not lead, and discards its data.',
+    edits: [
+      {
+        file: `${SERVER}/replica-protocol.ts`,
+        find: 'machine.isLeading && record.term >= term',
+        replace: 'true',
+      },
+    ],
+    options: runs('member-crash'),
+    foundBy: ['N1', 'N6'],
+    seedsMean: 2,
+  },
+];
+
+export const DURABLE: readonly Mutant[] = ROWS.map((row) => ({
+  ...row,
+  source: 'docs/failover.md, durable writes',
+  seedsMax: 8 * row.seedsMean,
+}));

@@ -1,0 +1,298 @@
+// The clients and the last phases of a run with durable writes: docs/durable.md.
+
+import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { keepAlive, PROXY, startProxy } from '../applications/proxy.ts';
+import { countUp } from '../collections.ts';
+import { InvariantError, type Verdict } from '../invariants/invariant.ts';
+import { stateOf } from '../judge/key-state.ts';
+import { convergenceBoundMs, replicationBoundMs, slowest } from '../liveness/bounds.ts';
+import { replacementBoundMs, victims, type Wait } from '../liveness/drill.ts';
+import { disagreement } from '../liveness/quiescence.ts';
+import { isLive } from '../operators/operator.ts';
+import { adopt } from '../operators/repair.ts';
+import { closeSlots } from '../operators/resharding.ts';
+import type { Dice } from '../random.ts';
+import { isPrimary, ownSlots } from '../tables.ts';
+import type { ClusterWorld } from '../world/cluster-world.ts';
+import type { Place, SimNode } from '../world/contract.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import type { Operation } from './data-types.ts';
+import { describe, type KeyHistory } from './key-history.ts';
+import { acceptLoss, turnOn } from './operators.ts';
+import { RecordWatch } from './record-watch.ts';
+import type { DurableRule } from './rules.ts';
+import { chosenRecord, holderOf, lossOf, machineOf, primaryOf, replicasOf } from './shards.ts';
+import { Traffic } from './traffic.ts';
+
+type Story = Generator<Wait, void>;
+
+const PROXY_CHANCE = 0.4;
+const DRILL_CHANCE = 0.25;
+/** The first shard has this many times the traffic and the faults of each other one. */
+const FOCUS = 6;
+const OPERATOR_EVERY_MS = 1000;
+/** Clients are busiest right after a record has changed. */
+const BURST = 3;
+const BURST_MS = 30;
+
+export class DurableRun {
+  readonly #world: ClusterWorld;
+  readonly #dice: Dice;
+  readonly #proxy: Place | null;
+  readonly #traffic: Traffic;
+  readonly #watch: RecordWatch;
+  readonly #slots: readonly number[];
+  /** By slot: the last acknowledged write to a log. */
+  readonly #witnesses = new Map<number, readonly [KeyHistory, string]>();
+  #isFaulty = false;
+
+  /** To be called before the first event of the world. */
+  constructor(world: ClusterWorld) {
+    const { voters, replication } = world.options;
+    const shards = Math.min(voters, Math.max(1, replication.replicas));
+    this.#world = world;
+    this.#dice = world.dice('durable');
+    this.#proxy = this.#dice.chance(PROXY_CHANCE) ? PROXY : null;
+    this.#slots = Array.from({ length: shards }, (_, i) =>
+      Math.floor(((i + 0.5) * SLOT_COUNT) / voters),
+    );
+    world.history.busySlots.push(...Array(FOCUS - 1).fill(this.#slots[0]), ...this.#slots);
+    this.#traffic = new Traffic({
+      world,
+      proxy: this.#proxy,
+      acknowledged: (history, operation) => this.#acknowledged(history, operation),
+    });
+    this.#watch = new RecordWatch(world);
+    world.observe(this.#watch, {
+      noted: (what, _detail, node) => {
+        if (what === 'chosen' && node !== null) this.#recordChanged(node);
+      },
+    });
+  }
+
+  get outcomes(): Map<string, number> {
+    const { terms, records } = this.#watch;
+    return new Map([...this.#traffic.outcomes, ['terms', terms], ['records', records]]);
+  }
+
+  /** Turns the mode on. Without it the run claims the same promise, and shows that the checks notice the difference. */
+  *prepare(): Story {
+    const world = this.#world;
+    const [first] = world.nodes;
+    const spare = world.nodes.filter((node) => isPrimary(node) && ownSlots(node).count === 0);
+    for (const node of spare) node.execute({ kind: 'replicate', id: first.id });
+    const isKnown = (): boolean => first.topology.replicasOf(first.topology.self).length > spare.length;
+    yield this.#eventually('N4', () => (spare.length === 0 || isKnown() ? null : 'a replica is missing'));
+    if (world.options.durable) {
+      yield this.#eventually('N4', () => (turnOn(world) ? null : 'the mode does not start'));
+    } else for (const slot of this.#slots) world.history.guarantees.begin(slot, 0);
+  }
+
+  start(): void {
+    const world = this.#world;
+    const dice = this.#dice;
+    this.#isFaulty = true;
+    if (this.#proxy !== null)
+      startProxy(world, { retrySeconds: 1, connections: dice.between(1, 2) });
+    this.#traffic.subscribe();
+    this.#repeat(dice.logarithmic(20, 80), () =>
+      this.#traffic.act(dice.pick(world.history.busySlots)),
+    );
+    this.#repeat(OPERATOR_EVERY_MS, () => this.#acceptLosses());
+  }
+
+  stop(): void {
+    this.#isFaulty = false;
+    this.#judge();
+  }
+
+  /** To be played once the faults have ended. Returns how long it took until all shards served, ms. */
+  *recover(): Generator<Wait, number> {
+    const world = this.#world;
+    const sinceMs = world.nowMs;
+    yield* this.#served('N4', this.#slots, this.#healingBoundMs, () => {
+      adopt(world, sinceMs);
+      if (world.history.commands.has('setSlot')) closeSlots(world, disagreement(world));
+      this.#acceptLosses();
+      this.#lowerMinimum();
+    });
+    const recoveredMs = world.nowMs - sinceMs;
+    if (world.options.durable && this.#dice.chance(DRILL_CHANCE)) yield* this.#drill(sinceMs);
+    return recoveredMs;
+  }
+
+  /** Reads every key, and judges all that clients have received. */
+  *audit(): Story {
+    const world = this.#world;
+    const traffic = this.#traffic;
+    const unread = new Set(traffic.histories.filter(({ isJudged }) => isJudged));
+    yield this.#eventually('N4', () => {
+      keepAlive(world);
+      for (const history of unread) {
+        const place = primaryOf(world, history.slot)?.place;
+        if (place !== undefined) traffic.read(history, place, () => unread.delete(history));
+      }
+      const [first] = unread;
+      return first === undefined ? null : `no node serves ${first.key}`;
+    });
+    this.#judge();
+    yield this.#eventually('N3', () => {
+      keepAlive(world);
+      const [{ sending } = { sending: null }] = traffic.waiting;
+      return (
+        sending && `there is no reply to ${describe(sending.operation)}, sent ${sending.route}`
+      );
+    });
+    this.#judge();
+  }
+
+  // ---- safety
+
+  #judge(): void {
+    for (const history of this.#traffic.histories) this.#demand('N1', history.verdict());
+  }
+
+  #acknowledged(history: KeyHistory, { trace }: Operation): void {
+    if (trace === undefined || !history.isJudged) return;
+    this.#witnesses.set(history.slot, [history, trace]);
+    this.#checkMembers(history.slot);
+  }
+
+  #recordChanged(leader: SimNode): void {
+    const world = this.#world;
+    const slots = this.#slots.filter((slot) => machineOf(leader).record?.slots.has(slot));
+    for (const slot of slots) {
+      this.#checkMembers(slot);
+      for (let i = 0; i < BURST && this.#isFaulty; i++) {
+        world.after(this.#dice.below(BURST_MS), () => this.#traffic.act(slot));
+      }
+    }
+  }
+
+  /** N2. The stream keeps its order, so a member that has the last write has all. */
+  #checkMembers(slot: number): void {
+    const [history, trace = ''] = this.#witnesses.get(slot) ?? [];
+    if (!history?.isJudged) return;
+    for (const member of chosenRecord(this.#world, slot)?.members ?? []) {
+      const node = holderOf(this.#world, member) as SimulatedNode | undefined;
+      if (node === undefined || node.isLoading) continue;
+      const place = { keyspace: node.server.keyspace, database: 0, slot };
+      const values = stateOf(place, history.key, 0).value.split(/(?<=[ ;])/);
+      if (values.includes(trace)) continue;
+      this.#demand('N2', `the member ${node.index} lacks ${trace} of ${history.key}`);
+    }
+  }
+
+  #demand(rule: DurableRule, verdict: Verdict): void {
+    if (verdict !== null) this.#world.fail(new InvariantError(rule, -1, verdict));
+  }
+
+  // ---- what an operator does about a shard that is down
+
+  #acceptLosses(): void {
+    const world = this.#world;
+    for (const slot of this.#slots) {
+      const record = chosenRecord(world, slot);
+      if (record === null) continue;
+      if (lossOf(world, record) === 'members') this.#demand('N6', this.#watch.needlessLoss(record));
+      const loss = acceptLoss(world, slot, this.#dice);
+      if (loss !== null) countUp(this.#traffic.outcomes, `accepted losses of ${loss}`);
+    }
+  }
+
+  /** Operators may have taken the last replica away. */
+  #lowerMinimum(): void {
+    const world = this.#world;
+    for (const node of world.liveNodes()) {
+      const isAlone = isPrimary(node) && replicasOf(world, node).length === 0;
+      if (isAlone && this.#hasMinimum) node.send([['CONFIG', 'SET', 'min-replicas-to-write', '0']]);
+    }
+  }
+
+  get #hasMinimum(): boolean {
+    return this.#world.options.directives?.['min-replicas-to-write'] === '1';
+  }
+
+  // ---- liveness
+
+  /** N5: one node of the first shard dies in a cluster at rest. */
+  *#drill(healedMs: number): Story {
+    const world = this.#world;
+    const { options } = world;
+    const [slot] = this.#slots;
+    yield Math.max(0, world.history.ordersEndMs - world.nowMs);
+    yield this.#eventually('N4', () => {
+      adopt(world, healedMs);
+      const verdict = disagreement(world);
+      closeSlots(world, verdict);
+      return verdict ?? (turnOn(world) ? this.#outsider() : 'the mode does not start');
+    });
+    const primary = primaryOf(world, slot) as SimNode;
+    const replicas = replicasOf(world, primary);
+    if (replicas.length <= Number(this.#hasMinimum)) return;
+    const isReplaceable = victims(world, this.#dice).length > 0;
+    const victim = this.#dice.pick([...replicas, ...(isReplaceable ? [primary, primary] : [])]);
+    world.note('drill', `${victim.index}`);
+    victim.stop(this.#dice.pick(['killed', 'powerLost']), this.#dice);
+    countUp(this.#traffic.outcomes, 'drills');
+    const timeoutMs = Number(options.directives?.['cluster-durable-timeout']);
+    // Two ticks, and the time until the next probe and its next check.
+    const stallMs = slowest(options, timeoutMs + options.cluster.nodeTimeoutMs / 5 + 400);
+    const electionMs = victim === primary ? replacementBoundMs(options, 1, replicas.length) : 0;
+    yield* this.#served('N5', [slot], electionMs + stallMs);
+    victim.start();
+  }
+
+  /** A replica of a durable shard that is no member, or a record that is still changing. */
+  #outsider(): Verdict {
+    const node = this.#world.nodes.find((one) => {
+      const { role, proposal, record } = machineOf(one);
+      return (
+        role === 'outsider' || role === 'candidate' || proposal || record?.formerKeepers.length
+      );
+    });
+    return node === undefined ? null : `node ${node.index} is ${machineOf(node).role}`;
+  }
+
+  /** Waits until each slot has acknowledged a write. `operate` is called before each attempt. */
+  *#served(
+    rule: DurableRule,
+    slots: readonly number[],
+    withinMs: number,
+    operate?: () => void,
+  ): Story {
+    const world = this.#world;
+    const left = new Set(slots);
+    const ask = (): Verdict => {
+      operate?.();
+      for (const slot of left) {
+        const node = primaryOf(world, slot);
+        if (node && isLive(node)) this.#traffic.probe(slot, node.place, () => left.delete(slot));
+      }
+      const [slot] = left;
+      if (slot === undefined) return null;
+      const node = primaryOf(world, slot);
+      if (node === undefined) return `no node owns slot ${slot}`;
+      const { role, stall } = machineOf(node);
+      return `node ${node.index} (${role}, stall: ${stall?.cause}) takes no write to slot ${slot}`;
+    };
+    yield { rule, withinMs, ask };
+  }
+
+  get #healingBoundMs(): number {
+    const { options } = this.#world;
+    return convergenceBoundMs(options) + replicationBoundMs(options);
+  }
+
+  #eventually(rule: DurableRule, ask: () => Verdict): Wait {
+    return { rule, withinMs: this.#healingBoundMs, ask };
+  }
+
+  #repeat(meanMs: number, act: () => void): void {
+    this.#world.after(this.#dice.exponential(meanMs), () => {
+      if (!this.#isFaulty) return;
+      act();
+      this.#repeat(meanMs, act);
+    });
+  }
+}

@@ -1,0 +1,262 @@
+// Faults that aim at a shard which clients use. Runs with durable writes have them beside those of `faults/`.
+
+import { apart, holdRoutes, type Route } from '../faults/cuts.ts';
+import { type Fault, fault, namesOf, type Strike, startAll, timeouts } from '../faults/fault.ts';
+import { pauseAll } from '../faults/processes.ts';
+import type { RecordedWorld } from '../history/history.ts';
+import { isLive, restartLater } from '../operators/operator.ts';
+import type { Dice } from '../random.ts';
+import type { SimNode } from '../world/contract.ts';
+import { DATA_FILE } from '../world/node-host.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import { machineOf, nodesWithIds, primaryOf, replicasOf } from './shards.ts';
+
+interface Target {
+  readonly world: RecordedWorld;
+  readonly dice: Dice;
+  readonly primary: SimNode;
+  readonly replicas: readonly SimNode[];
+}
+
+function shardFault(name: string, title: string, strike: (target: Target) => Strike | null): Fault {
+  return fault({
+    ...{ name, title, everyMs: { min: 1500, max: 6000 }, draw: () => ({}) },
+    strike(world, _options, dice) {
+      const primary = primaryOf(world, dice.pick(world.history.busySlots));
+      if (primary === undefined) return null;
+      return strike({ world, dice, primary, replicas: replicasOf(world, primary) });
+    },
+  });
+}
+
+/** At least one, unless there is none. */
+function someOf(nodes: readonly SimNode[], dice: Dice): SimNode[] {
+  return dice.sample(nodes, dice.between(1, Math.max(1, nodes.length)));
+}
+
+/** What the nodes have sent and was held back is lost with their power. Returns a function that starts them again. */
+function crash(world: RecordedWorld, nodes: readonly SimNode[], dice: Dice): () => void {
+  const end = dice.chance(0.6) ? 'powerLost' : 'killed';
+  const { network } = world;
+  const dead = network.connections().filter(({ from, to }) => {
+    return end === 'powerLost' && (nodes.includes(from) || nodes.includes(to));
+  });
+  for (const connection of dead) network.reset(connection, 'nobody');
+  for (const node of nodes) node.stop(end, dice);
+  return once(() => {
+    for (const connection of dead) network.mend(connection);
+    startAll(nodes);
+  });
+}
+
+function isolate({ nodes, network }: RecordedWorld, group: readonly SimNode[]): () => void {
+  const others = nodes.filter((node) => !group.includes(node));
+  return once(holdRoutes(network, apart(group, others)));
+}
+
+/** A second call would undo what another strike has done. */
+function once(undo: () => void): () => void {
+  let isDone = false;
+  return () => {
+    if (!isDone) undo();
+    isDone = true;
+  };
+}
+
+/** Calls a function after a while, unless the returned one was called before. */
+function cancellable(world: RecordedWorld, delayMs: number, act: () => void): () => void {
+  let isCancelled = false;
+  world.after(delayMs, () => isCancelled || act());
+  return () => {
+    isCancelled = true;
+  };
+}
+
+const all =
+  (...undos: readonly (() => void)[]) =>
+  (): void => {
+    for (const undo of undos) undo();
+  };
+
+/** What may happen to a node in the middle of a record's change. Each returns what ends it. */
+const MISHAPS: Readonly<
+  Record<string, (world: RecordedWorld, node: SimNode, dice: Dice) => () => void>
+> = {
+  crashes: (world, node, dice) => crash(world, [node], dice),
+  'is cut off': (world, node) => isolate(world, [node]),
+  'is paused': (_world, node) => once(pauseAll([node])),
+};
+
+export const DURABLE_FAULTS: readonly Fault[] = [
+  shardFault(
+    'link-cut',
+    'only the replication link is cut; often the primary crashes meanwhile',
+    ({ world, dice, primary, replicas }) => {
+      const cut = someOf(replicas, dice);
+      const routes = cut.flatMap((replica): Route[] =>
+        dice.sample(apart([primary], [replica]), dice.between(1, 2)),
+      );
+      const release = once(holdRoutes(world.network, routes, 'replication'));
+      const cutMs = timeouts(world, dice, 0.05, 1.5);
+      const what = `${primary.index} and ${namesOf(cut)}`;
+      if (dice.chance(0.4)) return { what, forMs: cutMs, undo: release };
+      let restart = (): void => undefined;
+      const cancel = cancellable(world, cutMs, () => {
+        restart = crash(world, [primary], dice);
+        release();
+      });
+      const forMs = cutMs + timeouts(world, dice, 0.2, 4);
+      return { what: `${what}, then a crash`, forMs, undo: all(cancel, release, () => restart()) };
+    },
+  ),
+
+  shardFault(
+    'lost-primary',
+    'a primary is cut off, alone or with replicas; it may get a greater config epoch there',
+    ({ world, dice, primary, replicas }) => {
+      const group = [primary, ...dice.sample(replicas, dice.below(Math.max(1, replicas.length)))];
+      const forMs = timeouts(world, dice, 1, 5);
+      // BUMPEPOCH does nothing at a node that has the greatest epoch.
+      const cancel = cancellable(world, forMs - 1, () => {
+        if (isLive(primary) && dice.chance(0.5)) primary.execute({ kind: 'bumpEpoch' });
+      });
+      return { what: namesOf(group), forMs, undo: all(cancel, isolate(world, group)) };
+    },
+  ),
+
+  shardFault(
+    'paused-primary',
+    'a primary is paused while commands pile up for it; it may wake up cut off',
+    ({ world, dice, primary }) => {
+      const pausedMs = timeouts(world, dice, 0.5, 4);
+      const resume = once(pauseAll([primary]));
+      const what = `${primary.index} for ${Math.round(pausedMs)} ms`;
+      if (dice.chance(0.4)) return { what, forMs: pausedMs, undo: resume };
+      const undo = all(cancellable(world, pausedMs, resume), resume, isolate(world, [primary]));
+      return { what: `${what}, and cut off`, forMs: pausedMs + dice.logarithmic(10, 1000), undo };
+    },
+  ),
+
+  shardFault(
+    'member-crash',
+    'a node of a shard crashes, and may lose its files; often another one follows',
+    ({ world, dice, primary, replicas }) => {
+      const [first, second] = dice.shuffle([primary, ...replicas]);
+      const undos = [crash(world, [first], dice)];
+      if (dice.chance(0.3)) first.loseDataFile();
+      const forMs = timeouts(world, dice, 0.005, 3);
+      if (second === undefined || dice.chance(0.5))
+        return { what: `${first.index}`, forMs, undo: undos[0] };
+      const laterMs = forMs + timeouts(world, dice, 0.005, 1);
+      undos.push(cancellable(world, forMs, undos[0]));
+      undos.push(cancellable(world, laterMs, () => undos.push(crash(world, [second], dice))));
+      const undo = (): void => all(...undos)();
+      return {
+        what: namesOf([first, second]),
+        forMs: laterMs + timeouts(world, dice, 0.1, 4),
+        undo,
+      };
+    },
+  ),
+
+  shardFault(
+    'old-file',
+    'a node saves its data, or stops cleanly; later it is restarted with a copy of that file',
+    ({ world, dice, primary, replicas }) => {
+      const node = dice.pick([primary, primary, ...replicas]) as SimulatedNode;
+      // An old copy of an append-only file is outside the promise.
+      if (world.options.appendfsync !== undefined || !isLive(node)) return null;
+      const { files } = node.dataDisk;
+      const forMs = timeouts(world, dice, 0.3, 2);
+      let copy: Uint8Array | null = null;
+      if (dice.chance(0.5)) node.saveData();
+      else restartLater(world, node, dice, 1);
+      world.after(forMs / 2, () => {
+        copy = files.image().get(DATA_FILE) ?? null;
+      });
+      const isClean = dice.chance(0.5);
+      const restore = (): void => {
+        node.loseDataFile();
+        files.put(DATA_FILE, copy);
+      };
+      const undo = (): void => {
+        if (isClean) restartLater(world, node, dice, 1, restore);
+        else
+          all(
+            () => node.stop('killed', dice),
+            restore,
+            () => node.start(),
+          )();
+      };
+      return { what: `${node.index}`, forMs, undo };
+    },
+  ),
+
+  shardFault('keeper-disk', 'the disks of keepers are full', ({ world, dice, primary }) => {
+    const keepers = someOf(nodesWithIds(world, machineOf(primary).record?.keepers ?? []), dice);
+    for (const { disk } of keepers) disk.fill(dice.below(2000));
+    const undo = (): void => {
+      for (const { disk } of keepers) disk.files.capacityBytes = Number.POSITIVE_INFINITY;
+    };
+    return { what: namesOf(keepers), forMs: timeouts(world, dice, 0.2, 3), undo };
+  }),
+
+  shardFault(
+    'blackout',
+    'all nodes of a shard, or of the cluster, crash at once',
+    ({ world, dice, primary, replicas }) => {
+      const nodes = dice.chance(0.8) ? [primary, ...replicas] : world.upNodes();
+      const forMs = timeouts(world, dice, 0.01, 2);
+      const restart = crash(world, nodes, dice);
+      for (const node of nodes) world.after(dice.fraction() * forMs, () => node.start());
+      return { what: namesOf(nodes), forMs, undo: restart };
+    },
+  ),
+
+  shardFault(
+    'clean-stop',
+    'all nodes of a shard get SIGTERM, at about the same time',
+    ({ world, dice, primary, replicas }) => {
+      const forMs = dice.logarithmic(1, 500);
+      const cancels = [primary, ...replicas].map((node) =>
+        cancellable(world, dice.fraction() * forMs, () => {
+          restartLater(world, node, dice, timeouts(world, dice, 0.05, 2));
+        }),
+      );
+      return { what: namesOf([primary, ...replicas]), forMs: forMs + 1, undo: all(...cancels) };
+    },
+  ),
+
+  fault({
+    name: 'ambush',
+    title: "at a step of a record's change, the node crashes, is cut off or is paused",
+    everyMs: { min: 700, max: 3000 },
+    draw: () => ({}),
+    strike(world, _options, dice) {
+      const { ambushes } = world.history.guarantees;
+      const [name, mishap] = dice.pick(Object.entries(MISHAPS));
+      let steps = dice.below(10);
+      let undo = (): void => void ambushes.delete(ambush);
+      const ambush = (node: SimNode): void => {
+        if (steps-- > 0) return;
+        ambushes.delete(ambush);
+        // The save that the step has begun may or may not have ended by then.
+        undo = cancellable(
+          world,
+          dice.chance(0.5) ? 0 : dice.exponential(world.options.disk.meanMs),
+          () => {
+            world.note('ambush', `${node.index} ${name}`);
+            const end = mishap(world, node, dice);
+            undo = all(cancellable(world, timeouts(world, dice, 0.01, 3), end), end);
+          },
+        );
+      };
+      ambushes.add(ambush);
+      return {
+        what: `after ${steps} steps`,
+        forMs: timeouts(world, dice, 2, 5),
+        undo: () => undo(),
+      };
+    },
+  }),
+];

@@ -1,0 +1,104 @@
+// What every step of a run with durable writes keeps. These checks find a fault of the rules before it has cost a write.
+
+import { parseMessage, type Register } from '@slotmesh/durability';
+import { latin1 } from '@slotmesh/resp';
+import { getOrAdd } from '../collections.ts';
+import type { Invariant } from '../invariants/invariant.ts';
+import { compareRecords, hasQuorum, machineOf } from './shards.ts';
+
+export const DURABLE_INVARIANTS: readonly Invariant[] = [
+  {
+    id: 'N7',
+    title: 'A leader waits for the members of its chosen record, and of the one that it proposes',
+    source: 'PacificA (Lin and others, 2008), 2.3',
+    watch: () => ({
+      wrote(node) {
+        const { isLeading, record, proposal, awaited } = machineOf(node);
+        if (!isLeading || record?.leader !== node.id) return null;
+        const missing = [...record.members, ...(proposal?.members ?? [])].find((member) => {
+          const isAwaited = awaited.some(
+            (one) => one.node === member.node && one.dataId === member.dataId,
+          );
+          return member.node !== node.id && !isAwaited;
+        });
+        return missing && `does not wait for the member ${missing.node}`;
+      },
+    }),
+  },
+
+  {
+    id: 'N8',
+    title: 'Each term has one leader',
+    source: 'Vertical Paxos (Lamport, Malkhi and Zhou, 2009)',
+    watch() {
+      const leaders = new Map<string, string>();
+      return {
+        wrote(node) {
+          const { isLeading, record } = machineOf(node);
+          if (!isLeading || record?.leader !== node.id) return null;
+          const own = `node ${node.index} in its life ${node.life}`;
+          const first = getOrAdd(leaders, `${record.shard} ${record.term}`, () => own);
+          return first === own ? null : `leads in term ${record.term}, as ${first} did`;
+        },
+      };
+    },
+  },
+
+  {
+    id: 'N9',
+    title: 'What a keeper has answered never goes back, not even by a crash',
+    source: 'Paxos Made Simple (Lamport, 2001), 2.5',
+    assumes: ['disk'],
+    watch() {
+      /** By node id and shard. */
+      const answers = new Map<string, Map<string, Register>>();
+      return {
+        sending(node, _link, message) {
+          const text = message.kind === 'module' ? latin1(message.payload) : '';
+          const sent = text.startsWith('answer') ? parseMessage(text) : null;
+          if (sent?.kind !== 'answer') return;
+          getOrAdd(answers, node.id, () => new Map()).set(sent.chosen.shard, sent);
+        },
+        started(node) {
+          for (const [shard, { promisedTerm, accepted }] of answers.get(node.id) ?? []) {
+            const { registers } = machineOf(node);
+            const own = registers.get(shard);
+            const isReplaced = [...registers.values()].some(({ chosen }) => {
+              return (
+                chosen.generation >= accepted.generation && chosen.slots.intersects(accepted.slots)
+              );
+            });
+            if (
+              own === undefined
+                ? isReplaced
+                : own.promisedTerm >= promisedTerm && compareRecords(own.accepted, accepted) >= 0
+            )
+              continue;
+            return `has forgotten its answer with term ${promisedTerm} and version ${accepted.version}`;
+          }
+          return null;
+        },
+      };
+    },
+  },
+
+  {
+    id: 'N10',
+    title: 'Every quorum of a proposed record shares a keeper with every quorum of the one before',
+    source: 'Raft (Ongaro and Ousterhout, 2014), 6',
+    watch: () => ({
+      sending(node, _link, { kind }) {
+        const { record, proposal, isLeading } = machineOf(node);
+        if (kind !== 'module' || !isLeading || record === null || proposal === null) return null;
+        const ids = [...new Set([...record.keepers, ...record.formerKeepers, ...proposal.keepers])];
+        for (let bits = 0; bits < 2 ** ids.length; bits++) {
+          const isIn = (id: string): boolean => (bits & (1 << ids.indexOf(id))) !== 0;
+          if (hasQuorum(record, isIn) && hasQuorum(proposal, (id) => !isIn(id))) {
+            return `proposes version ${proposal.version}, which a quorum of its record could miss`;
+          }
+        }
+        return null;
+      },
+    }),
+  },
+];

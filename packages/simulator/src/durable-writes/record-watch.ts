@@ -1,0 +1,93 @@
+// Watches the records of a run: logs their changes, notes when the promise begins, springs ambushes, and checks N6.
+
+import type { ShardRecord } from '@slotmesh/durability';
+import { PerNode } from '../collections.ts';
+import type { RecordedWorld } from '../history/history.ts';
+import type { Verdict } from '../invariants/invariant.ts';
+import type { Observer, SimNode } from '../world/contract.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import { dataIdOf, describeRecord, machineOf, nodesWithIds } from './shards.ts';
+
+/** The parts of a machine that are replaced at each step of a record's change. */
+interface Seen {
+  readonly record: ShardRecord | null;
+  readonly proposal: ShardRecord | null;
+  readonly register: object | undefined;
+  readonly saved: object | undefined;
+}
+
+export class RecordWatch implements Observer {
+  /** Terms in which a node has led, and records that were chosen. */
+  terms = 0;
+  records = 0;
+  readonly #world: RecordedWorld;
+  readonly #seen = new PerNode<Seen>();
+  /** Data ids that have to survive a restart, with the number of times that their node had lost its files by then. */
+  readonly #lasting = new Map<string, number>();
+
+  constructor(world: RecordedWorld) {
+    this.#world = world;
+  }
+
+  settled(node: SimNode): void {
+    this.#look(node);
+  }
+
+  sending(node: SimNode, _link: unknown, { kind }: { readonly kind: string }): void {
+    if (kind === 'module') this.#look(node);
+  }
+
+  stopped(node: SimNode): void {
+    const { hasStoppedCleanly, fileLossCount, saveError } = node as SimulatedNode;
+    const isKept = hasStoppedCleanly || this.#world.options.appendfsync === 'always';
+    if (isKept && saveError === null) this.#lasting.set(dataIdOf(node), fileLossCount);
+  }
+
+  /** A node that has lost its slots to an operator's ADDSLOTS has lost their keys. */
+  executed(
+    _node: SimNode,
+    command: Parameters<Required<Observer>['executed']>[1],
+    { ok }: { readonly ok: boolean },
+  ): void {
+    const { busySlots, guarantees } = this.#world.history;
+    if (!ok || command.kind !== 'addSlots') return;
+    for (const slot of busySlots) {
+      if (command.slots.includes(slot)) guarantees.waive(slot, Number.POSITIVE_INFINITY);
+    }
+  }
+
+  /** N6, for a record whose members have all lost their data ids. */
+  needlessLoss({ members }: ShardRecord): Verdict {
+    for (const { node: id, dataId } of members) {
+      const [node] = nodesWithIds(this.#world, [id]) as SimulatedNode[];
+      if (node === undefined || this.#lasting.get(dataId) !== node.fileLossCount) continue;
+      return `the shard is down, because node ${node.index} has lost its data id ${dataId} in a restart`;
+    }
+    return null;
+  }
+
+  #look(node: SimNode): void {
+    const { record, proposal, registers, savedRegisters, isLeading } = machineOf(node);
+    if (this.#lasting.size > 0) this.#lasting.delete(dataIdOf(node));
+    const register = registers.get(record?.shard ?? '');
+    const saved = savedRegisters.get(record?.shard ?? '');
+    const last = this.#seen.get(node);
+    const isSame =
+      last?.record === record && last.proposal === proposal && last.register === register;
+    if (isSame && last.saved === saved) return;
+    this.#seen.set(node, { record, proposal, register, saved });
+    const world = this.#world;
+    const { busySlots, guarantees } = world.history;
+    if (proposal !== null && proposal !== last?.proposal) {
+      world.note('proposes', describeRecord(world, proposal), node);
+    }
+    if (isLeading && record !== null && record !== last?.record) {
+      world.note('chosen', describeRecord(world, record), node);
+      this.records++;
+      if (record.term !== last?.record?.term) this.terms++;
+      const slots = busySlots.filter((slot) => record.phase === 'on' && record.slots.has(slot));
+      for (const slot of slots) guarantees.begin(slot, record.generation);
+    }
+    for (const ambush of [...guarantees.ambushes]) ambush(node);
+  }
+}

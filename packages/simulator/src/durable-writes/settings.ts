@@ -1,0 +1,124 @@
+// What a seed decides in a run with durable writes. Such runs are short, and most of their faults aim at one shard.
+
+import type { Fault } from '../faults/fault.ts';
+import type { ActorSetting, SimulationOptions } from '../options.ts';
+import { type Dice, stream } from '../random.ts';
+import type { Registry } from '../registry.ts';
+import { SECRET_FAULT_NAMES } from '../world/secrets.ts';
+import { DURABLE_FAULTS } from './faults.ts';
+import { DURABLE_INVARIANTS } from './invariants.ts';
+import { DURABLE_OPERATORS } from './operators.ts';
+
+/** The faults last for this many node timeouts. */
+const FAULTY_TIMEOUTS = 5;
+const NODE_TIMEOUT_MS = 2000;
+/**
+ * Voters and replicas. With fewer replicas than voters, all belong to the first shard, and only that shard has durable writes. Most runs
+ * are of that kind, because the cost of a run grows with the square of its nodes.
+ */
+// biome-ignore format: one kind a line
+const SHAPES = [
+  [3, 0], [3, 1], [3, 1], [3, 1], [3, 1], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2],
+  [1, 2], [1, 3], [2, 3], [3, 3], [3, 3], [3, 4], [3, 6],
+] as const;
+const ACTIONS = ['failover', 'failover-forced', 'shutdown', 'off-and-on'];
+
+/** The tables with the faults, actions and invariants of the mode. */
+export function withDurableRows(registry: Registry): Registry {
+  return {
+    ...registry,
+    faults: [...registry.faults, ...DURABLE_FAULTS],
+    operators: [...registry.operators, ...DURABLE_OPERATORS],
+    invariants: [...registry.invariants, ...DURABLE_INVARIANTS],
+  };
+}
+
+/** Any fault strikes a few times in a run. */
+export function durableFault(seed: number, { name, everyMs, draw }: Fault): ActorSetting {
+  const dice = stream(seed, `options/durable fault/${name}`);
+  const meanMs = everyMs === null ? 0 : dice.logarithmic(everyMs.min, Math.min(everyMs.max, 6000));
+  return { name, everyMs: Math.round(Math.min(meanMs, 6000)), options: draw(dice) };
+}
+
+/** Changes the options that a seed has drawn. */
+export function forDurable(
+  drawn: SimulationOptions,
+  given: Partial<SimulationOptions>,
+  { faults, operators }: Registry,
+): SimulationOptions {
+  const { seed, replication } = drawn;
+  const draw = (name: string): Dice => stream(seed, `options/durable/${name}`);
+  const some = <T>(name: string, rows: readonly T[], min: number, max: number): T[] => {
+    const dice = draw(name);
+    return dice.sample(rows, dice.between(min, max));
+  };
+  const dice = draw('cluster');
+  const shape = dice.pick(SHAPES);
+  const nodes = given.nodes ?? shape[0] + shape[1];
+  const voters = Math.min(given.voters ?? shape[0], nodes);
+  // Forged messages of members, and disks that go back in time, are outside the promise.
+  const general = faults.filter(({ name, breaks = 'tcp' }) => {
+    return breaks === 'tcp' && (given.secret === true || !SECRET_FAULT_NAMES.includes(name));
+  });
+  const chosen = [
+    ...some('general faults', general, 0, 3),
+    ...some('faults', DURABLE_FAULTS, 1, 3),
+  ];
+  const others = operators.map(({ name }) => name).filter((name) => !ACTIONS.includes(name));
+  const actions = [
+    ...some('actions', ACTIONS, 0, 2),
+    ...(dice.chance(0.4) ? some('other actions', others, 1, 3) : []),
+  ];
+  const meanMs = dice.logarithmic(0.3, 20);
+  const appendfsync = dice.pick([
+    undefined,
+    undefined,
+    undefined,
+    'always',
+    'always',
+    'everysec',
+  ] as const);
+  return {
+    ...drawn,
+    ...{ nodes, voters, start: 'files', durable: true },
+    ...(appendfsync && { appendfsync }),
+    faultyMs: FAULTY_TIMEOUTS * NODE_TIMEOUT_MS,
+    cluster: {
+      ...drawn.cluster,
+      nodeTimeoutMs: Math.round(dice.logarithmic(0.5, 1) * NODE_TIMEOUT_MS),
+      requireFullCoverage: dice.chance(0.2),
+      replicaValidityFactor: dice.pick([0, 10]),
+      blacklistTtlS: 2,
+      manualFailoverTimeoutMs: 2000,
+    },
+    replication: {
+      ...replication,
+      // The run adds the others.
+      replicas: Math.min(nodes - voters, nodes < 2 * voters ? 1 : nodes),
+      shutdownTimeoutMs: 1000,
+      machine: {
+        ...replication.machine,
+        disklessSyncDelayMs: 0,
+        timeoutMs: 4000,
+        pingPeriodMs: 1000,
+      },
+    },
+    directives: {
+      'cluster-durable-timeout': `${Math.round(dice.logarithmic(200, 1000))}`,
+      'min-replicas-to-write': nodes > voters && dice.chance(0.25) ? '1' : '0',
+      'slotmesh-writable-delay-ms': '0',
+    },
+    delay: { minMs: Math.round(dice.fraction() * meanMs), meanMs },
+    disk: { minMs: drawn.disk.minMs, meanMs: Math.min(drawn.disk.meanMs, 20) },
+    beyond: chosen.flatMap(({ breaks }) => breaks ?? []),
+    faults: chosen.map((fault) => durableFault(seed, fault)),
+    operators: {
+      actions,
+      everyMs: Math.round(dice.logarithmic(1000, 5000)),
+      stepMs: Math.round(dice.logarithmic(5, 300)),
+      interruption: dice.chance(0.8) ? 0 : 0.05,
+    },
+    workloads: [],
+    ...given,
+  };
+}

@@ -1,0 +1,98 @@
+// What the simulator can see of a shard in the mode, and no single node can.
+
+import type { Durability, Member, ShardRecord } from '@slotmesh/durability';
+import type { Server } from '@slotmesh/server';
+import { idOfPrimary } from '../tables.ts';
+import type { SimNode, World } from '../world/contract.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+
+type Nodes = Pick<World, 'nodes'>;
+
+type DurableShard = NonNullable<NonNullable<Server['cluster']>['durable']>;
+
+function durableOf(node: SimNode): DurableShard {
+  return (node as SimulatedNode).server.cluster?.durable as DurableShard;
+}
+
+export function machineOf(node: SimNode): Durability {
+  return durableOf(node).machine;
+}
+
+export function dataIdOf(node: SimNode): string {
+  return durableOf(node).dataId;
+}
+
+/** The running nodes that own a slot by their own table. */
+export function claimants({ nodes }: Nodes, slot: number): SimNode[] {
+  return nodes.filter(({ isUp, topology }) => isUp && topology.ownerOf(slot) === topology.self);
+}
+
+/** The claimant that leads, or else any. */
+export function primaryOf(world: Nodes, slot: number): SimNode | undefined {
+  const those = claimants(world, slot);
+  return those.find((node) => machineOf(node).isLeading) ?? those[0];
+}
+
+export function replicasOf({ nodes }: Nodes, primary: SimNode): SimNode[] {
+  return nodes.filter((node) => idOfPrimary(node) === primary.id);
+}
+
+export function nodesWithIds({ nodes }: Nodes, ids: readonly string[]): SimNode[] {
+  return nodes.filter(({ id }) => ids.includes(id));
+}
+
+/** The running node that has this member's data. */
+export function holderOf({ nodes }: Nodes, member: Member): SimNode | undefined {
+  return nodes.find((one) => one.isUp && one.id === member.node && dataIdOf(one) === member.dataId);
+}
+
+/** Positive if the first record is newer. */
+export function compareRecords(a: ShardRecord, b: ShardRecord): number {
+  return a.generation - b.generation || a.term - b.term || a.version - b.version;
+}
+
+export function hasQuorum(record: ShardRecord, agrees: (id: string) => boolean): boolean {
+  return [record.keepers, record.formerKeepers].every(
+    (ids) => ids.length === 0 || 2 * ids.filter(agrees).length > ids.length,
+  );
+}
+
+/** The newest record of a slot that a quorum has saved, whether or not any node knows that. Null if there has been none. */
+export function chosenRecord({ nodes }: Nodes, slot: number): ShardRecord | null {
+  const hasSaved = (record: ShardRecord) => (id: string) => {
+    const node = nodes.find((one) => one.id === id);
+    const saved = node && machineOf(node).savedRegisters.get(record.shard)?.accepted;
+    return saved !== undefined && compareRecords(saved, record) === 0;
+  };
+  let newest: ShardRecord | null = null;
+  for (const node of nodes) {
+    for (const { chosen, accepted } of machineOf(node).savedRegisters.values()) {
+      if (!chosen.slots.has(slot) || (newest && compareRecords(accepted, newest) <= 0)) continue;
+      const record =
+        accepted !== chosen && hasQuorum(accepted, hasSaved(accepted)) ? accepted : chosen;
+      if (newest === null || compareRecords(record, newest) > 0) newest = record;
+    }
+  }
+  return newest;
+}
+
+/** Why the shard of this record cannot serve until an operator accepts the loss; null if it can, or if that is not known yet. */
+export function lossOf(world: Nodes, record: ShardRecord): 'members' | 'keepers' | null {
+  if (record.phase === 'off') return null;
+  const exists = (id: string): boolean => world.nodes.some((node) => node.id === id);
+  if (!hasQuorum(record, exists)) return 'keepers';
+  const mayHaveData = (member: Member): boolean =>
+    holderOf(world, member) !== undefined ||
+    nodesWithIds(world, [member.node]).some((node) => !node.isUp || node.isLoading);
+  return record.phase === 'starting' || record.members.some(mayHaveData) ? null : 'members';
+}
+
+/** For the log: nodes are given by their indices. */
+export function describeRecord(world: Nodes, record: ShardRecord): string {
+  const { generation, term, version, phase, members, keepers, formerKeepers } = record;
+  const name = (id: string): string => `${nodesWithIds(world, [id])[0]?.index ?? '?'}`;
+  const copies = members.map(({ node, dataId }) => `${name(node)}/${dataId.slice(0, 4)}`);
+  const former = formerKeepers.length === 0 ? '' : ` and ${formerKeepers.map(name)}`;
+  const number = `${generation}.${term}.${version}`;
+  return `${number} ${phase}, members ${copies}, keepers ${keepers.map(name)}${former}`;
+}

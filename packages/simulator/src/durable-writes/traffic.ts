@@ -1,0 +1,226 @@
+// The clients of a run with durable writes. They do not wait for replies, so commands pile up at a primary that is paused or cut off.
+// No partition separates them from a node, and they often ask any node that claims a slot: that is how a stale read would get out.
+
+import { keyForSlot } from '@slotmesh/crc16-slots';
+import { VirtualProcess } from '@slotmesh/memory-host';
+import { type Reply, ReplyError } from '@slotmesh/resp';
+import { Line, type LineEvents } from '../applications/line.ts';
+import { redirectionIn } from '../applications/redirections.ts';
+import { countUp, getOrAdd } from '../collections.ts';
+import { timeouts } from '../faults/fault.ts';
+import { isInDoubt, isRefusal, textOf } from '../judge/replies.ts';
+import type { Dice } from '../random.ts';
+import type { ClusterWorld } from '../world/cluster-world.ts';
+import type { Place } from '../world/contract.ts';
+import { APPLICATION_PREFIX } from '../world/keys.ts';
+import { CHANNEL, type DataType, drawTypes, type Operation } from './data-types.ts';
+import { describe, KeyHistory, type Sending } from './key-history.ts';
+import { claimants } from './shards.ts';
+
+const CLIENTS_HOST = '10.202.0.1';
+const CLIENTS = 4;
+const READ_CHANCE = 0.35;
+const PIPELINE_CHANCE = 0.15;
+/** Probability that a client ignores what it knows, and asks any node that claims the slot. */
+const STRAY_CHANCE = 0.3;
+/** Probability that a client gives up on a reply after a while. */
+const IMPATIENT_CHANCE = 0.1;
+const SUBSCRIBE_AGAIN_MS = 500;
+/** Further errors of a write that was not executed. */
+const REFUSES = /^(NOREPLICAS|MISCONF) /;
+
+export interface TrafficParts {
+  readonly world: ClusterWorld;
+  /** Null if the run has none. */
+  readonly proxy: Place | null;
+  /** A write has got its reply, or a subscriber has learned of it. */
+  readonly acknowledged: (history: KeyHistory, operation: Operation) => void;
+}
+
+/** A command that waits for its reply. */
+interface Waiting {
+  readonly line: Line;
+  readonly sending: Sending;
+}
+
+export class Traffic {
+  /** How many operations have ended in each way. */
+  readonly outcomes: Map<string, number> = new Map();
+  readonly histories: KeyHistory[] = [];
+  readonly waiting: Set<Waiting> = new Set();
+  readonly #parts: TrafficParts;
+  readonly #dice: Dice;
+  readonly #machine: VirtualProcess;
+  /** The keys of each slot that are being written. */
+  readonly #current = new Map<number, KeyHistory[]>();
+  /** By client and address. */
+  readonly #lines = new Map<string, Line>();
+  readonly #owners = new Map<number, Place>();
+  /** The writes of logs, by their values. */
+  readonly #traces = new Map<string, readonly [KeyHistory, Sending]>();
+  #values = 0;
+
+  constructor(parts: TrafficParts) {
+    this.#parts = parts;
+    this.#dice = parts.world.dice('traffic');
+    this.#machine = new VirtualProcess(parts.world.time);
+  }
+
+  /** One client sends an operation, or a few in a pipeline. */
+  act(slot: number): void {
+    const dice = this.#dice;
+    const { proxy } = this.#parts;
+    const client = dice.below(CLIENTS);
+    const place = proxy !== null && client % 2 === 0 ? proxy : this.#placeFor(slot);
+    do {
+      const isRead = dice.chance(READ_CHANCE);
+      const history = isRead ? this.#keyToRead(slot) : this.#keyToWrite(slot, dice.below(2));
+      if (!history.takesReads) return;
+      const operation = isRead ? history.type.read(history.key) : this.#drawFor(history);
+      const waiting = this.#send(this.#lineTo(place, client), place, history, operation);
+      if (!dice.chance(IMPATIENT_CHANCE)) continue;
+      this.#parts.world.after(timeouts(this.#parts.world, dice, 0.01, 3), () => {
+        if (this.waiting.has(waiting)) waiting.line.leave(dice.chance(0.5));
+      });
+    } while (dice.chance(PIPELINE_CHANCE));
+  }
+
+  /** Sends a write on a connection of its own. Calls `served` if it is acknowledged. */
+  probe(slot: number, place: Place, served: () => void): void {
+    const history = this.#keyToWrite(slot, 0);
+    this.#sendAlone(place, history, this.#drawFor(history), served);
+  }
+
+  /** The same for a read of a whole key. */
+  read(history: KeyHistory, place: Place, served: () => void): void {
+    if (history.takesReads) this.#sendAlone(place, history, history.type.read(history.key), served);
+  }
+
+  /** A client listens to what scripts publish, at one node after the other. */
+  subscribe(): void {
+    const { world, acknowledged } = this.#parts;
+    const line = this.#connect(this.#dice.pick(world.nodes).place, {
+      pushed: ({ kind, items }) => {
+        const [history, sending] = this.#traces.get(String(items.at(-1))) ?? [];
+        if (kind !== 'message' || history === undefined || sending === undefined) return;
+        world.exchanged(null, 'announced', () => describe(sending.operation));
+        countUp(this.outcomes, 'announced');
+        history.announced(sending);
+        acknowledged(history, sending.operation);
+      },
+      closed: () => world.after(SUBSCRIBE_AGAIN_MS, () => this.subscribe()),
+    });
+    line.send([['HELLO', '3']]);
+    line.write([['SUBSCRIBE', CHANNEL]]);
+  }
+
+  #placeFor(slot: number): Place {
+    const { world } = this.#parts;
+    const known = this.#owners.get(slot);
+    if (known !== undefined && !this.#dice.chance(STRAY_CHANCE)) return known;
+    const those = claimants(world, slot);
+    return this.#dice.pick(those.length > 0 ? those : world.nodes).place;
+  }
+
+  #drawFor({ type, key }: KeyHistory): Operation {
+    return type.draw(key, `${++this.#values};`, this.#dice);
+  }
+
+  /** A key is replaced when too many of its writes are open, or when the promise has begun or ended. */
+  #keyToWrite(slot: number, index: number): KeyHistory {
+    const keys = getOrAdd(this.#current, slot, () => {
+      return drawTypes(this.#dice).map((type) => this.#newKey(slot, type));
+    });
+    const { isCurrent, takesWrites, type } = keys[index];
+    if (!isCurrent || !takesWrites) keys[index] = this.#newKey(slot, type);
+    return keys[index];
+  }
+
+  /** Mostly one of the newest. */
+  #keyToRead(slot: number): KeyHistory {
+    const keys = this.histories.filter((one) => one.slot === slot && one.isCurrent);
+    if (keys.length === 0) return this.#keyToWrite(slot, 0);
+    return this.#dice.pick(this.#dice.chance(0.5) ? keys : (this.#current.get(slot) ?? keys));
+  }
+
+  #newKey(slot: number, type: DataType): KeyHistory {
+    const key = `${APPLICATION_PREFIX}k${this.histories.length}{${keyForSlot(slot)}}`;
+    const history = new KeyHistory(key, slot, type, this.#parts.world.history.guarantees);
+    this.histories.push(history);
+    return history;
+  }
+
+  #connect(place: Place, events: LineEvents = {}): Line {
+    const { sockets } = this.#parts.world.network;
+    return new Line(
+      (handler) => sockets.connect(this.#machine, CLIENTS_HOST, place, handler),
+      events,
+    );
+  }
+
+  #lineTo(place: Place, client: number): Line {
+    const name = `${client} ${place.host}:${place.port}`;
+    const known = this.#lines.get(name);
+    const line = known?.isOpen ? known : this.#connect(place);
+    this.#lines.set(name, line);
+    return line;
+  }
+
+  #sendAlone(place: Place, history: KeyHistory, operation: Operation, served: () => void): void {
+    const line = this.#connect(place);
+    this.#send(line, place, history, operation, (isServed) => {
+      line.leave();
+      if (isServed) served();
+    });
+  }
+
+  #send(
+    line: Line,
+    place: Place,
+    history: KeyHistory,
+    operation: Operation,
+    done?: (isServed: boolean) => void,
+  ): Waiting {
+    const { world } = this.#parts;
+    const sending = history.sent(operation, `to ${place.host} at ${world.nowMs} ms`);
+    const waiting = { line, sending };
+    this.waiting.add(waiting);
+    if (operation.trace !== undefined) this.#traces.set(operation.trace, [history, sending]);
+    world.exchanged(null, 'sent', () => `to ${place.host}: ${describe(operation)}`);
+    line.send(operation.commands, (replies) => {
+      this.waiting.delete(waiting);
+      const reply = replies?.at(-1);
+      world.exchanged(null, 'received', () => {
+        return `${describe(operation)}, sent ${sending.route}: ${replies?.map(textOf) ?? 'nothing'}`;
+      });
+      const outcome = this.#record(history, sending, reply);
+      countUp(this.outcomes, history.isJudged ? outcome : 'not promised');
+      const isServed = outcome === 'acknowledged' || outcome === 'read';
+      const owner = isServed ? place : redirectionIn(replies ?? [])?.place;
+      if (owner === undefined) this.#owners.delete(history.slot);
+      else if (place !== this.#parts.proxy) this.#owners.set(history.slot, owner);
+      done?.(isServed);
+    });
+    return waiting;
+  }
+
+  #record(history: KeyHistory, sending: Sending, reply: Reply | undefined) {
+    const { operation } = sending;
+    if (reply === undefined || isInDoubt(reply)) {
+      history.abandoned(sending);
+      return 'unknown';
+    }
+    const isAnnounced = Number.isFinite(sending.endedAt);
+    if (
+      !isAnnounced &&
+      (isRefusal(reply) || (reply instanceof ReplyError && REFUSES.test(reply.message)))
+    ) {
+      history.refused(sending);
+      return 'refused';
+    }
+    history.answered(sending, textOf(reply));
+    if (!operation.isWrite) return 'read';
+    if (!(reply instanceof ReplyError)) this.#parts.acknowledged(history, operation);
+    return 'acknowledged';
+  }
+}

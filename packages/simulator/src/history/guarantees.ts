@@ -1,0 +1,29 @@
+// For which slots durable writes are promised. The promise begins when a leader has turned the mode on, and only an operator ends it.
+
+import type { SimNode } from '../world/contract.ts';
+
+export class Guarantees {
+  /** Called when a node takes a step of a record's change. Faults set them. */
+  readonly ambushes: Set<(node: SimNode) => void> = new Set();
+  /** By slot: the generation of the record that promises it. */
+  readonly #periods = new Map<number, number>();
+  /** By slot: only a later generation than this one promises it again. */
+  readonly #waived = new Map<number, number>();
+
+  /** Identifies the present promise for a slot; null if there is none. */
+  periodOf(slot: number): number | null {
+    return this.#periods.get(slot) ?? null;
+  }
+
+  /** A leader serves the slot with a record of this generation. */
+  begin(slot: number, generation: number): void {
+    if (this.#periods.has(slot) || generation <= (this.#waived.get(slot) ?? -1)) return;
+    this.#periods.set(slot, generation);
+  }
+
+  /** An operator has given up the promise of this generation, and of all earlier ones. */
+  waive(slot: number, generation: number): void {
+    if (generation >= (this.#periods.get(slot) ?? -1)) this.#periods.delete(slot);
+    this.#waived.set(slot, Math.max(generation, this.#waived.get(slot) ?? -1));
+  }
+}
