@@ -17,6 +17,10 @@ export interface SoakArguments {
   readonly minutes: number | null;
   readonly kind: ServerKind;
   readonly wait: boolean;
+  /** With durable writes. */
+  readonly durable?: true;
+  /** Of each primary; default 1. */
+  readonly replicas?: number;
   readonly seed: number;
   readonly nodeTimeoutMs: number;
   readonly writers: number;
@@ -49,6 +53,8 @@ primaries fail over by command. Every job must run exactly once.
   --servers KIND      slotmesh, redis, valkey, or the path of a server program (slotmesh)
   --moves KIND        for 'bullmq': atomic (CLUSTER MIGRATESLOTS), keys (SETSLOT and MIGRATE) or both (both)
   --wait              a write counts only when WAIT says that every replica has it: then none may be missing
+  --durable           with durable writes: none may be missing. The same faults then strike Valkey 9.1, for comparison
+  --replicas N        of each primary (1)
   --seed N            decides which primary, which fault, and when (1)
   --node-timeout MS   cluster-node-timeout (2000; 15000 for 'bullmq')
   --writers N         clients that write (20)
@@ -119,11 +125,16 @@ export function parseArguments(
   if (moves === undefined) {
     throw new UsageError(`--moves takes atomic, keys or both, not '${values.get('--moves')}'`);
   }
+  if (values.has('--durable') && (values.get('--servers') ?? 'slotmesh') !== 'slotmesh') {
+    throw new UsageError('only slotmesh has --durable');
+  }
   return {
     kind: serverKind(values.get('--servers') ?? 'slotmesh'),
     directives,
     moves,
     wait: values.has('--wait'),
+    ...(values.has('--durable') && { durable: true }),
+    ...(values.has('--replicas') && { replicas: number('--replicas', 1, 1, 5) }),
     libraries: !values.has('--no-libraries'),
     minutes: values.has('--minutes') ? number('--minutes', 1, 1, 100_000) : null,
     rounds: number('--rounds', values.has('--minutes') ? 1_000_000 : 20, 1, 1_000_000),
@@ -137,5 +148,6 @@ const VALUED = new Set([
   ...['--rounds', '--minutes', '--servers', '--seed', '--node-timeout', '--writers'],
   '--directive',
   '--moves',
+  '--replicas',
 ]);
-const FLAGS = new Set(['--wait', '--no-libraries']);
+const FLAGS = new Set(['--wait', '--durable', '--no-libraries']);

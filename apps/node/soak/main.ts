@@ -4,7 +4,7 @@ import { soakProxy } from '../../proxy/soak/checked-replies.ts';
 import { HELP, parseArguments, type SoakArguments, UsageError } from './arguments.ts';
 import { BULLMQ_DEFAULTS, soakBullmq } from './bullmq/bullmq.ts';
 import { soakMigration } from './migration.ts';
-import { soak } from './soak.ts';
+import { soak, soakBesideValkey } from './soak.ts';
 
 type Soak = (
   options: SoakArguments,
@@ -26,8 +26,11 @@ try {
   const say = (line: string): void => console.log(line);
   if (options === null) {
     say(HELP);
+  } else if (other !== undefined && (options.durable || options.replicas !== undefined)) {
+    throw new UsageError(`--durable and --replicas are no options of '${words[0]}'`);
   } else {
-    const { unexplained } = await (other ?? soak)(options, say);
+    const run = other ?? (options.durable ? soakBesideValkey : soak);
+    const { unexplained } = await run(options, say);
     // A client library that could not say goodbye goes on looking for its nodes, and would keep the process alive.
     process.exit(unexplained.length === 0 ? 0 : 1);
   }

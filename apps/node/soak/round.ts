@@ -23,6 +23,7 @@ export interface SoakState {
   readonly random: Random;
   readonly isolations: Isolation[];
   readonly wait: boolean;
+  readonly durable: boolean;
   readonly writers: number;
   readonly libraries: boolean;
   readonly minorityWindowMs: number;
@@ -49,6 +50,8 @@ export interface RoundReport {
   readonly acknowledged: number;
   readonly refused: number;
   readonly unknown: number;
+  /** Acknowledged writes that are missing, with a permitted cause or without. */
+  readonly lost: number;
   readonly async: number;
   readonly minority: number;
   /** What has no permitted cause, a line each. */
@@ -134,7 +137,7 @@ async function holdBack(cluster: ReplicaCluster, primary: Member, forMs: number)
 async function examine(
   state: SoakState,
   writes: readonly Write[],
-): Promise<Pick<RoundReport, 'async' | 'minority' | 'unexplained'>> {
+): Promise<Pick<RoundReport, 'lost' | 'async' | 'minority' | 'unexplained'>> {
   const { cluster, lineage, isolations, minorityWindowMs } = state;
   const primaries = await cluster.primariesNow();
   const shards = cluster.shards.map((shard, i) => ({ shard, primary: primaries[i] }));
@@ -144,7 +147,7 @@ async function examine(
     shards.map(({ shard, primary }) => ({ shard, primaryPort: primary.server.port })),
   );
   const unexplained = [...wrong, ...(await compareCopies(cluster))];
-  const counts = { async: 0, minority: 0 };
+  const counts = { lost: 0, async: 0, minority: 0 };
   for (const { shard, primary } of shards) {
     const { stream } = await replicationState(primary.server);
     const ports = shard.members.map(({ server }) => server.port);
@@ -157,8 +160,9 @@ async function examine(
         if (doubt !== null) unexplained.push(lineOfWrite(write, 'is there', doubt));
         continue;
       }
+      counts.lost++;
       const verdict = explainLoss(write, facts, {
-        ...{ lineage, isolations, confirmed: state.wait, minorityWindowMs },
+        ...{ lineage, isolations, confirmed: state.wait || state.durable, minorityWindowMs },
       });
       if (verdict.cause !== 'unexplained') counts[verdict.cause]++;
       else unexplained.push(lineOfWrite(write, 'is missing', verdict.reason));

@@ -2,7 +2,8 @@
 // follows from the seed; what the machine makes of it does not, so a finding may need several runs to come again.
 
 import { seededRandom } from '@slotmesh/machine';
-import { median } from '../../../scripts/bench-kit.ts';
+import { formatTable, median } from '../../../scripts/bench-kit.ts';
+import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { redisServer } from '../test/interop/support/server-process.ts';
 import { Lineage } from '../test/support/replicas/oracle/lineage.ts';
 import { ReplicaCluster } from '../test/support/replicas/replica-cluster.ts';
@@ -28,22 +29,33 @@ export async function soak(
   options: SoakArguments,
   say: (line: string) => void,
 ): Promise<SoakReport> {
-  const { kind, nodeTimeoutMs, directives, seed } = options;
+  const { kind, nodeTimeoutMs, directives, seed, durable = false, replicas = 1 } = options;
   const endMs = performance.now() + (options.minutes ?? Number.POSITIVE_INFINITY) * 60_000;
   const cluster = await ReplicaCluster.start({
-    ...{ kind, nodeTimeoutMs, args: directives, cuttable: true },
+    ...{
+      kind,
+      nodeTimeoutMs,
+      args: directives,
+      cuttable: true,
+      durable,
+      replicasPerPrimary: replicas,
+    },
   });
   const rounds: RoundReport[] = [];
   let broken: string | null = null;
   try {
     const state: SoakState = {
       ...{ cluster, lineage: new Lineage(), random: seededRandom(seed), isolations: [] },
-      ...{ wait: options.wait, writers: options.writers, libraries: options.libraries },
+      ...{ wait: options.wait, durable, writers: options.writers, libraries: options.libraries },
       // Ours serves writes only while it holds a lease, which is shorter than a node timeout.
-      minorityWindowMs: kind === redisServer ? Number.POSITIVE_INFINITY : nodeTimeoutMs,
+      minorityWindowMs:
+        kind === redisServer || kind === VALKEY_9 ? Number.POSITIVE_INFINITY : nodeTimeoutMs,
       standing: [],
     };
-    say(`${kind.name}, 3 primaries with a replica each, node timeout ${nodeTimeoutMs} ms`);
+    const each = replicas === 1 ? 'a replica' : `${replicas} replicas`;
+    say(
+      `${kind.name}${durable ? ', durable' : ''}, 3 primaries with ${each} each, node timeout ${nodeTimeoutMs} ms`,
+    );
     for (let round = 1; round <= options.rounds && performance.now() < endMs; round++) {
       let report: RoundReport;
       try {
@@ -67,6 +79,36 @@ export async function soak(
   const report = totals(rounds, broken);
   for (const line of summary(report, options)) say(line);
   return report;
+}
+
+/** The soak with durable writes, then the same faults on Valkey 9.1, and the totals side by side. Returns the first report. */
+export async function soakBesideValkey(
+  options: SoakArguments,
+  say: (line: string) => void,
+): Promise<SoakReport> {
+  const problem = ensureNewerServers(say);
+  const ours = await soak(options, say);
+  if (problem !== null) {
+    say(`There is no comparison with Valkey: ${problem}`);
+    return ours;
+  }
+  const { durable: _, ...same } = options;
+  const rounds = Math.max(1, ours.rounds.length);
+  const peer = await soak({ ...same, kind: VALKEY_9, rounds, minutes: null, directives: [] }, say);
+  say(formatTable([rowOf('slotmesh, durable', ours), rowOf(VALKEY_9.name, peer)]));
+  return ours;
+}
+
+function rowOf(server: string, { rounds, acknowledged }: SoakReport) {
+  return {
+    server,
+    rounds: rounds.length,
+    acknowledged,
+    lost: rounds.reduce((sum, round) => sum + round.lost, 0),
+    'recovered in s (median)': seconds(
+      median(rounds.flatMap(({ recoveredMs }) => recoveredMs ?? [])),
+    ),
+  };
 }
 
 async function empty(state: SoakState): Promise<void> {

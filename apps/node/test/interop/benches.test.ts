@@ -5,6 +5,7 @@ import { expect, it, vi } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { run as appendOnly } from '../../bench/append-only.bench.ts';
+import { run as durable } from '../../bench/durable.bench.ts';
 import { run as evalsha } from '../../bench/evalsha.bench.ts';
 import { run as fullSync } from '../../bench/full-sync.bench.ts';
 import { run as headline } from '../../bench/headline.bench.ts';
@@ -39,6 +40,12 @@ describeWithNewerServers('the benchmark of the append-only file', () => {
     const lines = await output(appendOnly);
     expect(lines.match(/^(1000 SET|seconds to start|MiB more).*x$/gm)).toHaveLength(6);
     expect(lines).toMatch(/^p99.9 of GET.*x$|needs a C compiler/m);
+  });
+}, [VALKEY_9]);
+
+describeWithNewerServers('the benchmark of durable writes', () => {
+  it('prints a row per server', async () => {
+    expect((await output(durable)).match(/ \d+ +\d+\.\d\dx$/gm)).toHaveLength(3);
   });
 }, [VALKEY_9]);
 

@@ -38,6 +38,7 @@ describe('the command line of the soak', () => {
     ['--seed', '--seed needs a value'],
     ['--servers keydb', "--servers takes slotmesh, redis, valkey or a program, not 'keydb'"],
     ['--moves all', "--moves takes atomic, keys or both, not 'all'"],
+    ['--durable --servers redis', 'only slotmesh has --durable'],
     ['--rounds 0', "--rounds takes a whole number from 1 to 1000000, not '0'"],
     ['--rounds x', "--rounds takes a whole number from 1 to 1000000, not 'x'"],
   ])('%s is refused', (line, message) => {

@@ -22,6 +22,8 @@ export interface ReplicaClusterOptions {
   readonly args?: readonly string[];
   /** Nodes reach each other through a network that can be cut; see `network`. */
   readonly cuttable?: boolean;
+  /** With durable writes. A replica then counts as in sync when it is a member. */
+  readonly durable?: boolean;
 }
 
 /** A node and its place. */
@@ -58,6 +60,7 @@ export class ReplicaCluster {
   readonly #args: readonly string[];
   readonly #paused = new Set<Member>();
   readonly #servers: ServerProcess[] = [];
+  #isDurable = false;
 
   private constructor(options: ReplicaClusterOptions) {
     this.kind = options.kind;
@@ -76,6 +79,7 @@ export class ReplicaCluster {
     const cluster = new ReplicaCluster(options);
     try {
       await cluster.#form(options.primaries ?? 3);
+      if (options.durable) await cluster.#makeDurable();
     } catch (error) {
       await cluster.dispose();
       const reason = (error as Error).message;
@@ -217,9 +221,23 @@ export class ReplicaCluster {
         throw new Error(`a replica is at ${state.offset}, its primary at ${primary.offset}`);
       }
     }
+    for (const { server } of this.#isDurable ? shard.members : []) {
+      const info = await server.text('INFO', 'slotmesh');
+      const isMember = /durable_mode:on\s+durable_role:(leader|member)/.test(info);
+      if (isMember && info.includes(`durable_member_count:${shard.members.length}\r`)) continue;
+      throw new Error(`not all nodes are members, says ${server.address}: ${info}`);
+    }
   }
 
   // ---- the beginning ----------------------------------------------------------------------------------------------
+
+  async #makeDurable(): Promise<void> {
+    for (const { server } of await this.primariesNow()) {
+      await eventually('durable writes start', () => server.call('CLUSTER', 'DURABLE', 'ON'));
+    }
+    this.#isDurable = true;
+    await this.untilSettled();
+  }
 
   async #form(primaries: number): Promise<void> {
     const count = primaries * (1 + this.replicasPerPrimary);

@@ -1,0 +1,93 @@
+// What durable writes cost: SETs of 50 clients at a primary with two replicas. Ours with the mode and without it, and Valkey 9.1 with
+// WAIT after each write. redis-benchmark cannot send that, so all three get the same load from this process.
+
+import { median, ratio, table } from '../../../scripts/bench-kit.ts';
+import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
+import { slotmeshNode } from '../test/interop/support/server-process.ts';
+import { ReplicaCluster } from '../test/support/replicas/replica-cluster.ts';
+import { open, SetBatch } from './support/pair.ts';
+import { inTurn } from './support/replicated.ts';
+
+const REPLICAS = 2;
+const CLIENTS = 50;
+const VALUE_BYTES = 64;
+const KEYS = 10_000;
+const FULL = { rounds: 7, roundMs: 3000 };
+const QUICK = { rounds: 1, roundMs: 50 };
+
+const WAIT = `*3\r\n$4\r\nWAIT\r\n$1\r\n${REPLICAS}\r\n$1\r\n0\r\n`;
+const VARIANTS = [
+  { name: 'slotmesh, durable', kind: slotmeshNode, durable: true, suffix: '' },
+  { name: 'slotmesh', kind: slotmeshNode, durable: false, suffix: '' },
+  { name: `${VALKEY_9.name}, WAIT`, kind: VALKEY_9, durable: false, suffix: WAIT },
+];
+
+export async function run({ quick }: { readonly quick: boolean }): Promise<void> {
+  const problem = ensureNewerServers(console.log);
+  if (problem !== null) throw new Error(problem);
+  const { rounds, roundMs } = quick ? QUICK : FULL;
+  const clusters: ReplicaCluster[] = [];
+  const rates: number[][] = VARIANTS.map(() => []);
+  try {
+    for (const { kind, durable } of VARIANTS) {
+      const shape = { primaries: 1, replicasPerPrimary: REPLICAS, nodeTimeoutMs: 15_000 };
+      clusters.push(await ReplicaCluster.start({ kind, durable, ...shape }));
+    }
+    // The first round warms up, and does not count.
+    for (let round = quick ? 0 : -1; round < rounds; round++) {
+      for (const [i, { suffix }] of inTurn([...VARIANTS.entries()], round)) {
+        const rate = await writesPerSecond(clusters[i].members[0].server.port, suffix, roundMs);
+        await clusters[i].untilSettled({ atRest: true });
+        if (round >= 0) rates[i].push(rate);
+      }
+    }
+    const info = await clusters[0].members[0].server.text('INFO', 'slotmesh');
+    if (!quick && !info.includes('durable_members_dropped:0')) {
+      throw new Error('a replica was dropped, so some replies did not wait for it');
+    }
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.dispose()));
+  }
+  console.log(`SET by ${CLIENTS} clients, ${REPLICAS} replicas; medians of ${rounds} rounds`);
+  table(
+    VARIANTS.map(({ name }, i) => ({
+      server: name,
+      'writes/s': Math.round(median(rates[i])),
+      'durable reaches': ratio(1, median(rates[i].map((rate, round) => rates[0][round] / rate))),
+    })),
+  );
+}
+
+/** Each client sends a SET with `suffix` in one packet, and the next one when it has the replies. */
+async function writesPerSecond(port: number, suffix: string, forMs: number): Promise<number> {
+  const batch = new SetBatch(1, VALUE_BYTES);
+  const requests = Array.from({ length: KEYS }, (_, key) => {
+    return Buffer.concat([batch.from(key), Buffer.from(suffix)]);
+  });
+  const expected = suffix === '' ? '+OK\r\n' : `+OK\r\n:${REPLICAS}\r\n`;
+  const sockets = await Promise.all(Array.from({ length: CLIENTS }, () => open(port)));
+  const startMs = performance.now();
+  let count = 0;
+  const clients = sockets.map((socket) => {
+    return new Promise<void>((resolve, reject) => {
+      let received = '';
+      const send = (): void => void socket.write(requests[count++ % KEYS]);
+      socket.setEncoding('latin1').on('data', (text) => {
+        received += text;
+        if (!expected.startsWith(received)) reject(new Error(`a write got ${received}`));
+        if (received !== expected) return;
+        received = '';
+        if (performance.now() - startMs < forMs) send();
+        else resolve();
+      });
+      socket.once('close', () => reject(new Error('the server closed the connection')));
+      send();
+    });
+  });
+  try {
+    await Promise.all(clients);
+    return (1000 * count) / (performance.now() - startMs);
+  } finally {
+    for (const socket of sockets) socket.destroy();
+  }
+}
