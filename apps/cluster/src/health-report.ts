@@ -1,6 +1,12 @@
 // What `check` shows: the primaries with their slots and keys, and the findings.
 
-import { type Finding, keyCountOf, type SurveyedNode } from '@slotmesh/migration';
+import {
+  type DurableState,
+  durableStateOf,
+  type Finding,
+  keyCountOf,
+  type SurveyedNode,
+} from '@slotmesh/migration';
 
 export interface PrimaryInfo {
   readonly address: string;
@@ -9,6 +15,8 @@ export interface PrimaryInfo {
   readonly keys: number;
   /** Those that answer and have a link to the primary. */
   readonly replicas: number;
+  /** Missing without durable writes. */
+  readonly durable?: DurableState;
 }
 
 export interface HealthReport {
@@ -30,7 +38,8 @@ export function healthReportOf(
     if (primary !== null || report === null) return [];
     const keys = keyCountOf(report.info);
     const replicas = nodes.filter(isWorkingReplicaOf(id)).length;
-    return { address: name, id, slots: slots.count, keys, replicas };
+    const durable = durableStateOf(report.info, nodes);
+    return { address: name, id, slots: slots.count, keys, replicas, ...(durable && { durable }) };
   });
   const problems = findings.filter((one) => one.severity === 'failure').map((one) => one.message);
   const status = problems.length > 0 ? 'failure' : findings.length > 0 ? 'warning' : 'ok';
@@ -43,13 +52,22 @@ const VERDICTS = {
   failure: 'The cluster is not in order.',
 };
 
+const DURABLE_COLUMNS = ['durable', 'members', 'waiting'];
+
+function durableCells(state: DurableState | undefined): string[] {
+  if (state === undefined) return ['off', '-', '-'];
+  return [state.isDown ? 'down' : state.mode, `${state.members.length}`, `${state.waitingReplies}`];
+}
+
 /** The lines for people. */
 export function healthLines({ status, primaries, findings }: HealthReport): string[] {
+  const isDurable = primaries.some(({ durable }) => durable !== undefined);
   const rows = [
-    ['primary', 'slots', 'keys', 'replicas', 'node id'],
-    ...primaries.map(({ address, slots, keys, replicas, id }) => [
+    ['primary', 'slots', 'keys', 'replicas', ...(isDurable ? DURABLE_COLUMNS : []), 'node id'],
+    ...primaries.map(({ address, slots, keys, replicas, durable, id }) => [
       address,
       ...[slots, keys, replicas].map(String),
+      ...(isDurable ? durableCells(durable) : []),
       id,
     ]),
   ];

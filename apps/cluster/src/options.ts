@@ -126,6 +126,7 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
     },
   ],
   ['failover', { flags: ['from', 'force', 'takeover'], operandsMax: 1, read: readFailover }],
+  ['durable', { flags: [], operandsMax: 2, read: readDurable }],
   [
     'rebalance',
     {
@@ -266,6 +267,14 @@ async function readFailover({ values, addresses, operands }: CommandLine): Promi
     becomes: from === undefined ? 'primary' : 'replica',
     mode: takeover ? 'takeover' : force ? 'force' : 'safe',
   };
+}
+
+async function readDurable({ operands: [word, node] }: CommandLine): Promise<ToolCommand> {
+  if ((word === 'on' || word === 'off') && node === undefined)
+    return { name: 'durable', mode: word };
+  if (word === 'accept-loss' && node !== undefined)
+    return { name: word, node: await resolveNodeName(node) };
+  throw new UsageError('durable needs ADDRESS and on, off, or accept-loss NODE');
 }
 
 async function readRebalance({ values }: CommandLine): Promise<ToolCommand> {

@@ -7,6 +7,7 @@ export const USAGE: string = `Usage: slotmesh-cluster check ADDRESS [--replicas 
        slotmesh-cluster add-node ADDRESS NEW [--replica | --replica-of NODE]
        slotmesh-cluster remove-node ADDRESS NODE
        slotmesh-cluster failover ADDRESS [NODE | --from NODE] [--force | --takeover]
+       slotmesh-cluster durable ADDRESS on | off | accept-loss NODE
        slotmesh-cluster rebalance ADDRESS [--strategy NAME] [--weight NODE=N]... [--watch]
        slotmesh-cluster move ADDRESS --from NODE --to NODE --slots SLOTS
        slotmesh-cluster fix ADDRESS [--abandon-unreachable]
@@ -23,6 +24,8 @@ one. SLOTS is a list such as '0-99 200'.
   add-node     adds a primary without slots, or a replica
   remove-node  moves the slots and replicas of a node to the others, resets it, and has the cluster forget it
   failover     promotes the replica NODE, or the one at ADDRESS
+  durable      on: no failover loses an acknowledged write. accept-loss: a shard that is down, because no node
+               has all such writes, continues with the data of NODE
   rebalance    moves slots so that every primary has its share
   move         moves slots from one primary to another
   fix          gives every slot one owner, and moves stray keys there

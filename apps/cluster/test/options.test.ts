@@ -46,6 +46,8 @@ it.each([
   ['remove-node h:1 localhost', { node: { hosts: expect.arrayContaining(['127.0.0.1']) } }],
   ['failover [::1]:1', { node: { hosts: ['::1'], port: 1 }, becomes: 'primary', mode: 'safe' }],
   ['failover h:1 --from ab --force', { node: { text: 'ab' }, becomes: 'replica', mode: 'force' }],
+  ['durable h:1 on', { name: 'durable', mode: 'on' }],
+  ['durable h:1 accept-loss ab', { name: 'accept-loss', node: { text: 'ab' } }],
   ['rebalance h:1 --watch --interval 5', { watch: { intervalMs: 5000, startPercent: 10 } }],
   ['call h:1 LRANGE list 0 -1 --json', { words: ['LRANGE', 'list', '0', '-1'], only: null }],
   ['call h:1 --only replicas -- ECHO --json', { words: ['ECHO', '--json'], only: 'replicas' }],

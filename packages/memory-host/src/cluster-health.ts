@@ -50,10 +50,16 @@ function nameOf({ address, port }: { readonly address: string; readonly port: nu
 
 /** A primary has to take writes, a replica needs the data of its primary. */
 function whatItLacks(server: Server): string | null {
+  const cluster = clusterOf(server);
+  const { durable } = cluster;
+  if (durable?.machine.record) {
+    const { record, role, stall } = durable.machine;
+    const isReady = record.phase === 'on' && (role === 'leader' || role === 'member') && !stall;
+    if (!isReady) return `is not ready for durable writes: ${durable.stallReason || role}`;
+  }
   if (server.replication.role === 'replica') {
     return server.replication.isLinkUp ? null : 'does not have the data of its primary yet';
   }
-  const cluster = clusterOf(server);
   const { count, first } = cluster.topology.slotsOf(cluster.topology.self);
   return count === 0 || cluster.serves(first, true) ? null : 'does not take writes yet';
 }

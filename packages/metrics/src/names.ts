@@ -38,6 +38,10 @@ export const UP: MetricFamily = gauge('redis_up', '1 if the server has answered'
 export const START_TIME: MetricFamily = gauge('redis_start_time_seconds', 'Unix time of the start');
 export const SLAVE_INFO: MetricFamily = gauge('redis_slave_info', 'The primary of this replica');
 export const INSTANCE_INFO: MetricFamily = gauge('redis_instance_info', 'Role, version and ids');
+export const DURABLE_INFO: MetricFamily = gauge(
+  'slotmesh_durable_info',
+  'Mode, role and cause of a stall, with durable writes',
+);
 /** The fields that are the labels of {@link INSTANCE_INFO}. */
 export const INSTANCE_LABELS: readonly string[] = [
   ...['role', 'redis_version', 'redis_build_id', 'redis_mode', 'os', 'maxmemory_policy'],
@@ -189,6 +193,13 @@ export const ABOUT_SERVER: readonly Row[] = [
   row('slots_importing', 'slotmesh_slots_importing', 'Slots that move to this node'),
   row('write_lease_held', 'slotmesh_write_lease_held', '1 if this primary has its write lease'),
   row('config_save_failing', 'slotmesh_config_save_failing', '1 while nodes.conf cannot be saved'),
+  row('durable_member_count', 'slotmesh_durable_members', 'Nodes of this shard that have every acknowledged write'),
+  row('durable_waiting_replies', 'slotmesh_durable_waiting_replies', 'Replies that wait for the members'),
+  row('durable_down', 'slotmesh_durable_down', '1 while this primary refuses commands to keep its durable writes'),
+  row('durable_term', 'slotmesh_durable_term', 'Grows with each new leader of the shard'),
+  row('durable_survives_crash', 'slotmesh_durable_survives_crash', '1 if this node stays a member over a crash'),
+  row('durable_members_dropped', 'slotmesh_durable_members_dropped_total', 'Members that this primary has dropped'),
+  row('durable_closed_connections', 'slotmesh_durable_closed_connections_total', 'Connections closed because their replies could not become safe'),
 ];
 
 /** A replica has these, with the address of its primary as labels. */

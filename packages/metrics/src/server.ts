@@ -5,6 +5,7 @@ import {
   ABOUT_PRIMARY,
   ABOUT_SERVER,
   BY_COMMAND,
+  DURABLE_INFO,
   GROUPS,
   INSTANCE_INFO,
   INSTANCE_LABELS,
@@ -52,6 +53,12 @@ export function addServer(
     const primary = { ...labels, ...labelsOf(fields, ['master_host', 'master_port']) };
     page.add(SLAVE_INFO, 1, { ...primary, read_only: textOf(fields, 'slave_read_only') });
     addRows(page, ABOUT_PRIMARY, fields, primary);
+  }
+  if (fields.has('durable_role')) {
+    const [mode, role, stall] = ['mode', 'role', 'stall'].map((name) =>
+      textOf(fields, `durable_${name}`),
+    );
+    page.add(DURABLE_INFO, 1, { ...labels, mode, role, stall });
   }
   addGroups(page, fields, labels);
   addLatencies(page, fields, labels);

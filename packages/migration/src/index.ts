@@ -114,6 +114,7 @@
  */
 
 export { type AdminCommand, type AdminOptions, ClusterAdmin } from './admin/admin.ts';
+export { type DurableState, durableStateOf } from './admin/durable-state.ts';
 export { AdminError, type AdminErrorCode } from './admin/errors.ts';
 export type { NodeName } from './admin/node-names.ts';
 export type { AdminPlan } from './admin/steps.ts';

@@ -72,7 +72,7 @@ export class ScriptedCluster {
     const override = this.overrides.get(`${node} ${command}`);
     if (override !== undefined) return override;
     switch (command) {
-      case 'INFO':
+      case 'INFO default':
         return bulk(`redis_version:7.0.15\r\nrun_id:${node}\r\nmaster_link_status:up\r\n`);
       case 'CLUSTER INFO':
         return bulk(`cluster_state:ok\r\ncluster_current_epoch:${this.#epoch}\r\n`);

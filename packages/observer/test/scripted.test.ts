@@ -27,8 +27,8 @@ describe('a node with a strange reply', () => {
   it.each([
     ['CLUSTER NODES', bulk('nonsense'), 'not a line of CLUSTER NODES'],
     ['CLUSTER INFO', '-LOADING the data\r\n', 'LOADING'],
-    ['INFO', '-NOPERM not for you\r\n', 'NOPERM'],
-    ['INFO', 'HTTP/1.1 400\r\n', 'not a reply of a Redis server'],
+    ['INFO default', '-NOPERM not for you\r\n', 'NOPERM'],
+    ['INFO default', 'HTTP/1.1 400\r\n', 'not a reply of a Redis server'],
   ])('to %s is the only one that fails, and recovers', (command, reply, reason) => {
     const cluster = new ScriptedCluster(4);
     const reasons = () => cluster.view.nodes.flatMap(({ silence }) => silence?.reason ?? []);

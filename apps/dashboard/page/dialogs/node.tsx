@@ -12,6 +12,7 @@ export function NodeDialog({ view, cluster, canAct, open, id }: ViewProps & { id
 
   const samples = view.loads.map(({ nodes }) => nodes.find((load) => load.id === id));
   const load = samples.at(-1);
+  const { durable } = node;
   const facts = Object.entries({
     Role: (
       <>
@@ -22,6 +23,9 @@ export function NodeDialog({ view, cluster, canAct, open, id }: ViewProps & { id
     Slots: formatSlots(shard?.slots ?? [], 12) || 'none',
     'Config epoch': `${node.configEpoch}`,
     Lag: load?.lagBytes != null && formatBytes(load.lagBytes),
+    'Durable writes': durable && `${durable.mode}, ${durable.role}`,
+    Members: durable?.members.map((member) => cluster.nameOf(member)).join(', '),
+    'Waiting replies': node.primary === null && durable && `${durable.waitingReplies}`,
     'Memory limit': load && (load.memoryBytesMax > 0 ? formatBytes(load.memoryBytesMax) : 'none'),
     Server: node.server,
     'Host name': node.hostname,
@@ -37,6 +41,11 @@ export function NodeDialog({ view, cluster, canAct, open, id }: ViewProps & { id
       {node.silence && (
         <p class="note" data-tone="failure">
           Silent for {formatAge(view.atMs - node.silence.sinceMs)}: {node.silence.reason}
+        </p>
+      )}
+      {durable?.stall && (
+        <p class="note" data-tone={durable.isDown ? 'failure' : 'warning'}>
+          {durable.stall}.
         </p>
       )}
       <div class="panel">

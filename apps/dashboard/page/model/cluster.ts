@@ -86,7 +86,10 @@ export function troubleOf(node: NodeView): { tone: Tone; text: string } | null {
   if (node.failure === 'fail') return { tone: 'failure', text: 'Failed' };
   if (node.silence !== null) return { tone: 'failure', text: 'No answer' };
   if (node.failure === 'pfail') return { tone: 'warning', text: 'Suspected' };
+  if (node.durable?.isDown) return { tone: 'failure', text: 'Down' };
   if (node.replication === 'down') return { tone: 'warning', text: 'Link down' };
   if (node.replication === 'syncing') return { tone: 'warning', text: 'Syncing' };
+  if (node.durable?.role === 'outsider') return { tone: 'warning', text: 'No member' };
+  if (node.durable?.stall) return { tone: 'warning', text: 'Stalled' };
   return null;
 }

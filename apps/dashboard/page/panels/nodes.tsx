@@ -137,7 +137,7 @@ function Row({ view, shard, node, load, busiest, canAct, open }: RowProps) {
   }
   return (
     <tr data-silent={silence !== null || undefined}>
-      {leads && <ShardCell shard={shard} />}
+      {leads && <ShardCell shard={shard} durable={node.durable} />}
       <th scope="row" class="node">
         {!leads && <Icon name="replica" />}
         <button type="button" onClick={() => open({ kind: 'node', node: node.id })}>
@@ -167,7 +167,8 @@ function Row({ view, shard, node, load, busiest, canAct, open }: RowProps) {
   );
 }
 
-function ShardCell({ shard: { slots, slotCount, replicas } }: { shard: ShardView }) {
+function ShardCell({ shard, durable }: { shard: ShardView; durable: NodeView['durable'] }) {
+  const { slots, slotCount, replicas } = shard;
   return (
     <th
       class="shard"
@@ -180,6 +181,12 @@ function ShardCell({ shard: { slots, slotCount, replicas } }: { shard: ShardView
       {slots.length > 1 && <span class="muted"> +{slots.length - 1}</span>}
       {slotCount > 0 && replicas.length > 0 && (
         <div class="muted">{formatAmount(slotCount, 'slot')}</div>
+      )}
+      {durable && (
+        <div class="muted">
+          {durable.mode === 'on' ? 'Durable' : 'Starting'},{' '}
+          {formatAmount(durable.members.length, 'member')}
+        </div>
       )}
     </th>
   );

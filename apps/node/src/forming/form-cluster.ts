@@ -28,6 +28,8 @@ export interface FormedNode {
 export interface FormOptions {
   /** Replicas per primary; default 0. The primaries come first among the nodes, then a replica of each, and so on. */
   readonly replicas?: number;
+  /** Turns durable writes on. Default: they stay as they are. */
+  readonly durable?: boolean;
   /** The password of the default user; empty if the nodes need none. */
   readonly password?: string;
   /** For nodes whose ports have TLS. */
@@ -71,6 +73,7 @@ export async function formCluster(
     await until(() => disagreement(clients), options);
     if (primaries < nodes.length) await addReplicas(clients, primaries);
     await until(async () => (await disagreement(clients)) ?? (await unfollowed(clients)), options);
+    if (options.durable) await until(() => makeDurable(clients), options);
     return await describe(clients[0], nodes);
   } finally {
     for (const client of clients) client.close();
@@ -122,6 +125,23 @@ async function unfollowed(clients: readonly RespClient[]): Promise<string | null
     }
   }
   return null;
+}
+
+/** Orders each primary to turn durable writes on. Returns what is missing; null if all nodes are members. */
+async function makeDurable(clients: readonly RespClient[]): Promise<string | null> {
+  let problem: string | null = null;
+  for (const client of clients) {
+    const info = fields(await client.call('INFO', 'slotmesh'));
+    if (!info.has('durable_mode') && info.get('slots_owned') !== '0') {
+      // It refuses until the links to its replicas are proven.
+      problem = await client
+        .call('CLUSTER', 'DURABLE', 'ON')
+        .catch((error: Error) => error.message);
+    } else if (info.get('durable_mode') !== 'on' || info.get('durable_stall') !== 'none') {
+      problem ??= info.get('durable_stall_reason') ?? 'a node does not know of durable writes yet';
+    }
+  }
+  return problem;
 }
 
 /** A node answers LOADING for a moment while it loads data. */

@@ -37,6 +37,8 @@ export interface ClusterShape {
   readonly port: number;
   readonly tls?: true;
   readonly secret?: true;
+  /** Its nodes sync every write. */
+  readonly durable?: true;
   /** Missing: 1. */
   readonly databases?: number;
 }
@@ -166,8 +168,8 @@ function parseShape(text: string): ClusterShape | null {
     return null;
   }
   // Clusters without replicas did not always say so.
-  const { primaries, replicas = 0, port, tls, secret, databases } = value ?? {};
+  const { primaries, replicas = 0, port, tls, secret, durable, databases } = value ?? {};
   if (![primaries, replicas, port, databases ?? 1].every(Number.isInteger)) return null;
-  const extras = Object.entries({ tls, secret, databases }).filter(([, one]) => one);
+  const extras = Object.entries({ tls, secret, durable, databases }).filter(([, one]) => one);
   return { primaries, replicas, port, ...Object.fromEntries(extras) } as ClusterShape;
 }

@@ -30,6 +30,8 @@ const PROXY_PROGRAM = fileURLToPath(new URL('../program/proxy-process.js', impor
 const FORM_TIMEOUT_MS = 60_000;
 /** Short enough to watch a failure, long enough for a busy laptop. */
 const NODE_TIMEOUT_MS = 5_000;
+/** Options that a cluster keeps from its first start. */
+const LASTING = ['tls', 'secret', 'durable'] as const;
 
 /** Runs the program until it is told to stop; sets the exit code. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -98,7 +100,7 @@ class Launcher {
   /** Decides which cluster starts, and notes it in the directory. */
   async #prepare(directory: DataDirectory): Promise<ClusterShape> {
     const shape = this.#shape(directory);
-    checkNodes(shape.port, nodeCount(shape));
+    checkNodes(shape.port, nodeCount(shape), shape.durable);
     await this.#checkPorts(portsOf(shape));
     directory.write(shape);
     return shape;
@@ -132,6 +134,8 @@ class Launcher {
     return formCluster(endpoints, {
       ...protection.ofClient,
       replicas,
+      // Without the option the mode stays as an operator has left it.
+      durable: this.#options.durable,
       timeoutMs: FORM_TIMEOUT_MS,
       signal,
     });
@@ -139,7 +143,7 @@ class Launcher {
 
   /** The cluster to start: the one that is there, or a new one. Throws {@link UsageError} where options contradict it. */
   #shape(directory: DataDirectory): ClusterShape {
-    const { primaries, replicas, port, reset, tls, secret, databases } = this.#options;
+    const { primaries, replicas, port, reset, tls, secret, durable, databases } = this.#options;
     let found = directory.read();
     if (reset && found !== null) {
       directory.reset();
@@ -152,6 +156,7 @@ class Launcher {
         port: port ?? DEFAULT_PORT,
         ...(tls && { tls }),
         ...(secret && { secret }),
+        ...(durable && { durable }),
         ...(databases !== null && { databases }),
       };
     }
@@ -171,10 +176,10 @@ class Launcher {
         `${where} begins at port ${found.port}, not ${port}: give --port ${found.port}, or --reset to start afresh`,
       );
     }
-    const lacking = tls && !found.tls ? '--tls' : secret && !found.secret ? '--secret' : null;
-    if (lacking !== null) {
+    const lacking = LASTING.find((name) => this.#options[name] && !found[name]);
+    if (lacking !== undefined) {
       throw new UsageError(
-        `${where} was made without ${lacking}: leave it out, or give --reset to start afresh`,
+        `${where} was made without --${lacking}: leave it out, or give --reset to start afresh`,
       );
     }
     if (databases !== null && databases < (found.databases ?? 1)) {
@@ -312,10 +317,12 @@ function shellWord(path: string): string {
   return /^[\w./\\:-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
 }
 
-function nodeArguments({ databases }: ClusterShape, folder: string): string[] {
+function nodeArguments({ databases, durable }: ClusterShape, folder: string): string[] {
   return [
     ...['--bind', HOST, '--dir', folder],
     ...(databases === undefined ? [] : ['--cluster-databases', String(databases)]),
+    // All nodes of a shard share this machine, so they lose their power together.
+    ...(durable ? ['--appendonly', 'yes', '--appendfsync', 'always'] : []),
     ...['--cluster-enabled', 'yes', '--cluster-node-timeout', String(NODE_TIMEOUT_MS)],
     // For the dashboard's heat map.
     ...['--cluster-slot-stats-enabled', 'yes'],

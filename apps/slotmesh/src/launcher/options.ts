@@ -19,6 +19,7 @@ export interface LauncherOptions {
   /** false = not given: as the cluster in the directory has it. */
   readonly tls: boolean;
   readonly secret: boolean;
+  readonly durable: boolean;
   /** null = not given: as the cluster in the directory has it, or 1. */
   readonly databases: number | null;
   /** Absolute. */
@@ -34,6 +35,8 @@ export const DEFAULT_PROXY_PORT = 7777;
 export const BUS_PORT_OFFSET = 10_000;
 /** More processes than that are no local cluster any more. */
 export const NODES_MAX = 100;
+/** A majority of three knows which nodes have a shard's data. */
+export const DURABLE_NODES_MIN = 3;
 const DATABASES_MAX = 1024;
 const PORT_MAX = 65_535;
 const NODE_PORT_MAX = PORT_MAX - BUS_PORT_OFFSET;
@@ -47,7 +50,7 @@ const WITH_VALUE = [
   '--databases',
   '--dir',
 ];
-const SWITCHES = ['--allow-actions', '--tls', '--secret', '--reset', '--help', '-h'];
+const SWITCHES = ['--allow-actions', '--tls', '--secret', '--durable', '--reset', '--help', '-h'];
 
 export const USAGE: string = `Usage: slotmesh cluster [options]
 
@@ -62,6 +65,7 @@ Ctrl-C stops them. The next start finds the same cluster again.
   --allow-actions     lets the dashboard fail over and rebalance
   --tls               TLS on all ports of the nodes and the proxy, with certificates that are made here
   --secret            a shared secret, made here, protects the connections between the nodes
+  --durable           no failover or crash loses an acknowledged write; every write is synced
   --databases N       numbered databases (1)
   --dir PATH          where the nodes keep their files (.slotmesh)
   --reset             forgets the cluster in that directory first
@@ -105,6 +109,7 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
   return {
     tls: flags.has('--tls'),
     secret: flags.has('--secret'),
+    durable: flags.has('--durable'),
     databases: whole('--databases', values.get('--databases'), 1, DATABASES_MAX),
     primaries: whole('--primaries', values.get('--primaries'), 1, NODES_MAX),
     replicas: whole('--replicas', values.get('--replicas'), 0, NODES_MAX - 1),
@@ -125,8 +130,13 @@ function whole(name: string, text: string | undefined, least: number, most: numb
   throw new UsageError(`${name} must be a number from ${least} to ${most}, not ${text}`);
 }
 
-/** Throws {@link UsageError} where there are too many nodes, or the last one's ports would be no ports. */
-export function checkNodes(port: number, nodes: number): void {
+/** Throws {@link UsageError} where there are too many nodes or too few, or the last one's ports would be no ports. */
+export function checkNodes(port: number, nodes: number, isDurable = false): void {
+  if (isDurable && nodes < DURABLE_NODES_MIN) {
+    throw new UsageError(
+      `--durable needs ${DURABLE_NODES_MIN} nodes, primaries and replicas, not ${nodes}`,
+    );
+  }
   if (nodes > NODES_MAX) {
     throw new UsageError(
       `${nodes} nodes are too many: ${NODES_MAX} at most, primaries and replicas`,

@@ -17,6 +17,7 @@ const CLUSTER_COMMANDS = [
   'add-node',
   'remove-node',
   'failover',
+  'durable',
   'rebalance',
   'move',
   'fix',

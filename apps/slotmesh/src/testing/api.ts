@@ -25,6 +25,8 @@ export interface ClusterOptions extends ServerOptions {
   readonly primaries?: number;
   /** How many replicas each of them has. Default 1. */
   readonly replicas?: number;
+  /** Whether the cluster has durable writes: no failover loses an acknowledged write. It needs three nodes. Default false. */
+  readonly durable?: boolean;
   /** Whether the cluster has a proxy, for clients that know nothing of clusters; or its settings. Default false. */
   readonly proxy?: boolean | ProxyOptions;
 }

@@ -1,6 +1,7 @@
 // What a caller of startServer and startCluster may ask for. Everything is checked before anything starts.
 
 import { Config, DirectiveError, findDirective } from '@slotmesh/server';
+import { DURABLE_NODES_MIN } from '../launcher/options.ts';
 import type { ClusterOptions, ProxyOptions, ServerOptions } from './api.ts';
 import { shown } from './duration.ts';
 import { type CreatingCommand, creatingCommands } from './initial-data.ts';
@@ -25,12 +26,13 @@ export interface CheckedOptions {
   readonly tls: boolean;
   readonly primaries: number;
   readonly replicas: number;
+  readonly durable: boolean;
   /** Null: no proxy. */
   readonly proxy: ProxyOptions | null;
 }
 
 const SERVER_OPTIONS = ['config', 'data', 'log', 'tls'] satisfies (keyof ServerOptions)[];
-const CLUSTER_OPTIONS = [...SERVER_OPTIONS, 'primaries', 'replicas', 'proxy'];
+const CLUSTER_OPTIONS = [...SERVER_OPTIONS, 'primaries', 'replicas', 'durable', 'proxy'];
 
 /** Throws a TypeError. `defaults` are directives that the caller may override. */
 export function checkServerOptions(
@@ -47,6 +49,11 @@ export function checkClusterOptions(
 ): CheckedOptions {
   const checked = check(options, CLUSTER_OPTIONS, defaults);
   const count = checked.primaries * (1 + checked.replicas);
+  if (checked.durable && count < DURABLE_NODES_MIN) {
+    throw new TypeError(
+      `durable needs ${DURABLE_NODES_MIN} nodes, primaries and replicas, not ${count}`,
+    );
+  }
   if (count <= NODES_MAX) return checked;
   throw new TypeError(`${count} nodes are too many for one process: ${NODES_MAX} at most`);
 }
@@ -61,8 +68,11 @@ function check(
     if (names.includes(name)) continue;
     throw new TypeError(`there is no option ${name}, only ${names.join(', ')}`);
   }
-  const { config = {}, data = {}, log = () => undefined, tls = false } = options;
-  if (typeof tls !== 'boolean') throw new TypeError(`tls must be true or false, not ${shown(tls)}`);
+  const { config = {}, data = {}, log = () => undefined, tls = false, durable = false } = options;
+  for (const [name, value] of Object.entries({ tls, durable })) {
+    if (typeof value === 'boolean') continue;
+    throw new TypeError(`${name} must be true or false, not ${shown(value)}`);
+  }
   if (typeof log !== 'function') throw new TypeError(`log must be a function, not ${shown(log)}`);
   checkObject('config', config);
   checkObject('data', data);
@@ -73,6 +83,7 @@ function check(
     commands: creatingCommands(data),
     log,
     tls,
+    durable,
     primaries: whole('primaries', options.primaries ?? 3, 1),
     replicas: whole('replicas', options.replicas ?? 1, 0),
     proxy: checkProxyOptions(options.proxy),

@@ -49,6 +49,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
   }
   try {
     await cluster.fill(checked.commands);
+    if (checked.durable) await cluster.makeDurable();
     return cluster;
   } catch (error) {
     await cluster.stop();
@@ -118,6 +119,12 @@ class RunningCluster implements TestCluster {
         owner.execute(commands.filter(([, key]) => slots[i].has(this.slotOf(key)))),
       ),
     );
+  }
+
+  /** Rejects with the primary's reason if a setting would break the promise. */
+  async makeDurable(): Promise<void> {
+    for (const primary of this.primaries) await primary.call('CLUSTER', 'DURABLE', 'ON');
+    await this.healed();
   }
 
   get #first(): TestNode {

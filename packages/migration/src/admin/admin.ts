@@ -11,6 +11,7 @@ import { type ClusterReply, type ClusterTask, NoReply } from '../coordinator/tas
 import type { FixOptions } from '../plan/fix.ts';
 import { type AddNodeRequest, addNode } from './add-node.ts';
 import { create } from './create.ts';
+import { acceptLoss, type DurableRequest, switchDurable } from './durable.ts';
 import { type FailoverRequest, failover } from './failover.ts';
 import type { NodeName } from './node-names.ts';
 import { removeNode } from './remove-node.ts';
@@ -24,6 +25,7 @@ export type AdminCommand =
   | AddNodeRequest
   | { readonly name: 'remove-node'; readonly node: NodeName }
   | FailoverRequest
+  | DurableRequest
   | RebalanceRequest
   | MoveRequest
   | ({ readonly name: 'fix' } & FixOptions)
@@ -65,6 +67,10 @@ export class ClusterAdmin {
         return of(yield* removeNode(run, command.node));
       case 'failover':
         return of(yield* failover(run, command));
+      case 'durable':
+        return of(yield* switchDurable(run, command.mode));
+      case 'accept-loss':
+        return of(yield* acceptLoss(run, command.node));
       case 'backup':
         return of(yield* backup(run, command.folder));
       case 'restore':

@@ -3,6 +3,7 @@
 import type { Run } from '../coordinator/run.ts';
 import type { ClusterTask } from '../coordinator/task.ts';
 import { awaitAgreement, awaitSync, isInSync, isServing, mayFollow } from './agreement.ts';
+import { isDurable } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { findNode, listOf, type NodeName } from './node-names.ts';
 import type { Operation, Stages, Step } from './steps.ts';
@@ -38,7 +39,9 @@ export function* failover({ cluster }: Run, request: FailoverRequest): ClusterTa
       return missingSteps(yield* survey(cluster), successor.id, mode);
     },
     remarks: [
-      ...(mode === 'safe' ? [] : ['Warning: writes that the replica has not received are lost.']),
+      ...(mode === 'safe' || isDurable(successor)
+        ? []
+        : ['Warning: writes that the replica has not received are lost.']),
       ...(isStranding ? [`Warning: ${primary.name} cannot read the data of its successor.`] : []),
     ],
     whenDone: `${named.name} is a ${becomes} already${becomes === 'primary' ? hint : ''}`,
@@ -66,6 +69,22 @@ function requireSafe(replica: LiveNode, primary: SurveyedNode): void {
   }
 }
 
+export function promotion(
+  node: LiveNode,
+  nodes: readonly SurveyedNode[],
+  mode: FailoverRequest['mode'],
+): Step {
+  const primary = nodes.find((one) => one.id === node.primary);
+  const command = ['CLUSTER', 'FAILOVER', ...(mode === 'safe' ? [] : [mode.toUpperCase()])];
+  return {
+    kind: 'send',
+    text: `Promote ${node.name} in place of ${primary?.name ?? node.primary}`,
+    calls: [{ address: node.report.address, command }],
+    repeatMs: REPEAT_MS,
+    detail: 'the replica must catch up within 5 s, and needs the votes of most primaries',
+  };
+}
+
 function missingSteps(
   nodes: readonly SurveyedNode[],
   id: string,
@@ -74,21 +93,12 @@ function missingSteps(
   const live = nodes.filter(isLive);
   const node = live.find((one) => one.id === id);
   if (node === undefined) refuse('the replica has stopped answering');
-  const primary = nodes.find((one) => one.id === node.primary);
-  const command = ['CLUSTER', 'FAILOVER', ...(mode === 'safe' ? [] : [mode.toUpperCase()])];
-  const promotion: Step = {
-    kind: 'send',
-    text: `Promote ${node.name} in place of ${primary?.name ?? node.primary}`,
-    calls: [{ address: node.report.address, command }],
-    repeatMs: REPEAT_MS,
-    detail: 'the replica must catch up within 5 s, and needs the votes of most primaries',
-  };
   // The former primary claims its slots until it learns of the promotion.
   const rivals = live.filter((one) => one !== node && one.slots.intersects(node.slots));
   const followers = [...replicasOf(live, node), ...rivals].filter((one) => mayFollow(one, node));
   const isUp = live.some((one) => one !== node && isServing(one));
   return [
-    node.primary === null ? [] : [promotion],
+    node.primary === null ? [] : [promotion(node, nodes, mode)],
     awaitAgreement(nodes, isUp ? [node] : []),
     awaitSync(followers),
   ];

@@ -14,6 +14,7 @@ import { planRebalance } from '../plan/rebalance.ts';
 import { briefly, count } from '../plan/wording.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { replicate } from './create.ts';
+import { requireMovable } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { neediestPrimary } from './layout.ts';
 import { findId, findNode, listOf, type NodeName } from './node-names.ts';
@@ -112,13 +113,13 @@ function* emptyingSteps(
   const receivers = readers.length > 0 ? readers : candidates;
   const primaries = [...receivers, { ...node, weight: 0 }];
   const { steps } = planRebalance({ primaries, loads: yield* readSlotLoads(cluster) });
-  return steps
-    .filter(({ from }) => from === node.id)
-    .map((move) => ({
-      kind: 'work',
-      text: `Move ${count(move.slots.count, 'slot')} from ${node.name} to ${cluster.nameOf(move.to)}: ${briefly(move.slots)}`,
-      run: () => moveAll(run, [move]),
-    }));
+  const moves = steps.filter(({ from }) => from === node.id);
+  requireMovable([node, ...others], [node.id, ...moves.map(({ to }) => to)]);
+  return moves.map((move) => ({
+    kind: 'work',
+    text: `Move ${count(move.slots.count, 'slot')} from ${node.name} to ${cluster.nameOf(move.to)}: ${briefly(move.slots)}`,
+    run: () => moveAll(run, [move]),
+  }));
 }
 
 /** Replicas usually follow the last slot of their primary by themselves. */

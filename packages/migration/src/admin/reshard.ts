@@ -19,6 +19,7 @@ import {
 } from '../plan/rebalance.ts';
 import { RebalanceTrigger } from '../plan/rebalance-trigger.ts';
 import { briefly } from '../plan/wording.ts';
+import { requireMovable } from './durable-state.ts';
 import { AdminError, refuse } from './errors.ts';
 import { findNode, type NodeName } from './node-names.ts';
 import type { AdminPlan } from './steps.ts';
@@ -59,6 +60,7 @@ export function* move(run: Run, request: MoveRequest): ClusterTask<AdminPlan> {
   const isDone = to.slots.includes(request.slots);
   const from = yield* findNode(cluster, nodes, request.from, isDone ? 'node' : 'primary');
   const { slots } = request;
+  if (!isDone) requireMovable(nodes, [from.id, to.id]);
   const line = `Move slots ${briefly(slots)} from ${from.name} to ${to.name}.`;
   return yield* planOfMoves(run, [{ from: from.id, to: to.id, slots }], [line]);
 }
@@ -74,10 +76,15 @@ export function* rebalance(run: Run, request: RebalanceRequest): ClusterTask<Adm
   }
   if (request.watch !== undefined) return planOfWatch(run, request, request.watch, weights);
   const plan = planRebalance(yield* readInput(cluster, nodes, request, weights), request);
+  requireMovable(nodes, endsOf(plan.steps));
   const remarks = nodes
     .filter(({ id, primary }) => primary !== null && weights.has(id))
     .map(({ name }) => `${name} is a replica, and has no slots to give up.`);
   return yield* planOfMoves(run, plan.steps, [...remarks, ...plan.explain()]);
+}
+
+function endsOf(moves: readonly SlotMove[]): string[] {
+  return moves.flatMap(({ from, to }) => [from, to]);
 }
 
 function* readInput(
@@ -146,6 +153,7 @@ function planOfWatch(
     const input = yield* readInput(cluster, nodes, options, ofShards);
     const isDue = trigger.isDue(measureBalance(input, options).deviation, cluster.nowMs);
     const plan = isDue ? planRebalance(input, options) : null;
+    requireMovable(nodes, endsOf(plan?.steps ?? []));
     if (plan?.steps.length) for (const text of plan.explain()) run.note(cluster.readable(text));
     mayFinish = true;
     if (plan?.steps.length || busy.count > 0) yield* moveAll(run, plan?.steps ?? []);

@@ -66,7 +66,8 @@ export function knows(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boole
 }
 
 const REPORT = [
-  ['INFO'],
+  // Other servers ignore the second section.
+  ['INFO', 'default', 'slotmesh'],
   ['CLUSTER', 'INFO'],
   LIST_LIBRARIES,
   ['ACL', 'LIST'],

@@ -62,6 +62,13 @@ const RULES: readonly ErrorRule[] = [
     code: 'TOPOLOGY_CHANGED',
     advice: 'wait until the nodes agree about the cluster, and try again',
   },
+  {
+    // Links are proven a moment after a start, and a new primary leads a moment after its election.
+    pattern:
+      /^ERR Durable writes (need (every node|\d+ reachable)|are switched at|cannot be turned off)/,
+    code: 'NODE_BUSY',
+    advice: "'check' says more",
+  },
   { pattern: /^(NOAUTH|WRONGPASS)/, code: 'ACCESS_DENIED', advice: 'the login has failed' },
   {
     pattern: /^NOPERM/,

@@ -7,6 +7,7 @@ import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from '
 import { compareLibraries } from '../coordinator/libraries.ts';
 import { groupSteps, planFix } from '../plan/fix.ts';
 import { briefly, count } from '../plan/wording.ts';
+import { durableFindings } from './durable-health.ts';
 import type { Finding } from './finding.ts';
 import { nodeFindings } from './node-health.ts';
 import { differentUsers } from './user-health.ts';
@@ -27,6 +28,7 @@ export function checkHealth(
     ...nodes.filter((node) => !isLive(node)).map((node) => silentNode(node, nodes)),
     ...clusterDown(live),
     ...brokenSlots(nodes),
+    ...durableFindings(nodes),
     ...cutOffNodes(live),
     ...differentViews(nodes),
     ...ownersOf(live).flatMap((primary) => missingReplicas(primary, live, options.replicas ?? 1)),

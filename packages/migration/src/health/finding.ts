@@ -15,6 +15,12 @@ export type FindingCode =
   /** A replica has no link to its primary, or is in a full synchronization. */
   | 'REPLICA_NOT_IN_SYNC'
   | 'REPLICA_LAGGING'
+  /** A primary with durable writes holds back replies, or refuses commands. */
+  | 'DURABLE_STALL'
+  /** A replica of a shard with durable writes is no member, so it cannot take over. */
+  | 'DURABLE_REPLICA_OUTSIDE'
+  /** Only some shards have durable writes. */
+  | 'DURABLE_MODES_DIFFER'
   /** A primary lacks a function library, or has other code for it. */
   | 'LIBRARIES_DIFFER'
   /** A node lacks a user, has one that most nodes lack, or has other rules or passwords for it. */

@@ -3,7 +3,7 @@
 // Times named `atMs` or `sinceMs` are Unix times by the observer's clock. Texts come from nodes and their clients, so a page
 // must show them as text.
 
-import type { Finding } from '@slotmesh/migration';
+import type { DurableState, Finding } from '@slotmesh/migration';
 import type { Operation, RebalanceProposal } from './actions.ts';
 import type { SlotRange } from './slot-range.ts';
 
@@ -73,6 +73,8 @@ export interface NodeView {
   readonly replication: 'online' | 'syncing' | 'down' | null;
   /** Null while it answers the observer. */
   readonly silence: { readonly sinceMs: number; readonly reason: string } | null;
+  /** Missing unless it answers, and its shard has durable writes. */
+  readonly durable?: DurableState;
 }
 
 /** A primary, its slots and its replicas. A slot that is in no shard has no owner. */

@@ -107,7 +107,7 @@ export class ClusterWatch {
         problem === null
           ? this.#judge.judge(members, this.#time.monotonicMs())
           : { status: 'unreachable', problem, findings: [] },
-      nodes: members.map(nodeViewOf),
+      nodes: members.map((member) => nodeViewOf(member, members)),
       migrations: migrationsOf(members),
     });
   }

@@ -1,6 +1,6 @@
 // The nodes, shards, migrations and loads of the view, from a survey and the latest replies of its nodes.
 
-import { keyCountOf, type SurveyedNode } from '@slotmesh/migration';
+import { durableStateOf, keyCountOf, type SurveyedNode } from '@slotmesh/migration';
 import { type Info, numberOf } from '../nodes/replies.ts';
 import { rangesOf } from '../view/slot-range.ts';
 import type {
@@ -52,7 +52,8 @@ export function opinionsOf(
   return opinions;
 }
 
-export function nodeViewOf(member: Member): NodeView {
+export function nodeViewOf(member: Member, members: readonly Member[]): NodeView {
+  const durable = isLive(member) && durableStateOf(member.watcher.info, members);
   const { id, name, hostname, primary, configEpoch, failure, watcher, silentSinceMs } = member;
   return {
     id,
@@ -65,6 +66,7 @@ export function nodeViewOf(member: Member): NodeView {
     failure,
     replication: isLive(member) && primary !== null ? linkStateOf(member.watcher.info) : null,
     silence: silentSinceMs === null ? null : { sinceMs: silentSinceMs, reason: member.silence },
+    ...(durable && { durable }),
   };
 }
 

@@ -35,6 +35,8 @@ const LIBRARIES_INTERVAL_MS = 10_000;
 /** A shorter interval gives a rate that jumps. */
 const RATE_INTERVAL_MS_MIN = 500;
 const LATENCY_SAMPLES = 5;
+/** Other servers ignore the second section. */
+const INFO: Command = ['INFO', 'default', 'slotmesh'];
 /** The fields of CLUSTER INFO that do not change in a quiet cluster. */
 const STATE_FIELDS = /^cluster_(?:state|slots_\w+|known_nodes|size|\w+_epoch):.*$/gm;
 
@@ -130,7 +132,7 @@ export class NodeWatcher {
 
   *#readAll(clusterInfo: string): ClusterTask<void> {
     const sentBefore = this.#sentCommands;
-    const [infoText, nodes] = (yield* this.#ask([['INFO'], ['CLUSTER', 'NODES']])).map(required);
+    const [infoText, nodes] = (yield* this.#ask([INFO, ['CLUSTER', 'NODES']])).map(required);
     const info = infoOf(`${infoText}\n${clusterInfo}`);
     const isRestarted = info.get('run_id') !== this.info.get('run_id');
     if (isRestarted) this.#forgetProcess();

@@ -1,0 +1,36 @@
+// A local cluster with durable writes, and the tool that switches them.
+
+import { afterAll, afterEach, expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { ask } from '../support/ask.ts';
+import { freePorts } from '../support/free-ports.ts';
+import { endAll, Program } from '../support/program.ts';
+
+const directory = temporaryDirectory('slotmesh-durable-');
+afterEach(endAll);
+afterAll(() => directory.remove());
+
+const start = (line: string) => new Program(directory.path, ...line.split(' '));
+
+it('with --durable keeps its mode and its writes over a restart', async () => {
+  const [port] = await freePorts(3);
+  const line = `cluster --primaries 3 --replicas 0 --port ${port} --proxy-port no --dashboard-port no`;
+  const first = start(`${line} --durable`);
+  await first.printed('The cluster is ready');
+  expect(await ask(port, 'SET', 'b', 'kept')).toBe('OK');
+  await first.end();
+
+  await start(line).printed('The cluster is ready');
+  expect(await ask(port, 'GET', 'b')).toBe('kept');
+  const check = async () => (await start(`check 127.0.0.1:${port} --replicas 0`).ended).stdout;
+  expect(await check()).toMatch(
+    /replicas +durable +members +waiting.*\n\S+ +5461 +1 +0 +on +1 +0 /,
+  );
+  expect((await start(`durable 127.0.0.1:${port} off --yes`).ended).code).toBe(0);
+  expect(await check()).not.toContain('durable');
+}, 300_000);
+
+it('refuses --durable with too few nodes', async () => {
+  const { stderr } = await start('cluster --dir few --primaries 1 --durable').ended;
+  expect(stderr).toContain('--durable needs 3 nodes');
+});

@@ -1,0 +1,35 @@
+import { afterEach, expect, it } from 'vitest';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+
+let cluster: TestCluster | undefined;
+afterEach(() => cluster?.stop());
+
+it('keeps a write whose primary is cut off right after its reply', async () => {
+  cluster = await startCluster({ durable: true, proxy: true, data: { b: 'first' } });
+  const primary = cluster.nodeOf('b');
+  const [replica] = primary.replicas;
+  replica.delay('200 ms');
+  expect(await primary.call('SET', 'b', 'second', 'GET')).toBe('first');
+  expect(await replica.call('DBSIZE')).toBe(1);
+  cluster.partition([primary]);
+  primary.kill();
+  replica.delay(0);
+  await cluster.healed();
+  expect(await cluster.proxy?.call('GET', 'b')).toBe('second');
+  await expect(cluster.moveSlots(0, cluster.primaries[1])).rejects.toThrow('durable writes');
+});
+
+it('says why a shard whose nodes were all killed stays down', async () => {
+  cluster = await startCluster({ durable: true, primaries: 1, replicas: 2 });
+  for (const node of cluster.nodes) node.kill();
+  for (const node of cluster.nodes) await node.restart();
+  await expect(cluster.healed()).rejects.toThrow('may lack acknowledged writes');
+});
+
+it.each([
+  [{ durable: true, primaries: 1 }, 'durable needs 3 nodes'],
+  [{ durable: 'yes' }, 'durable must be true or false'],
+  [{ durable: true, config: { 'maxmemory-policy': 'allkeys-lru' } }, 'noeviction'],
+])('refuses %j', async (options, message) => {
+  await expect(startCluster(options as never)).rejects.toThrow(message);
+});

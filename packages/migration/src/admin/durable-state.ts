@@ -1,0 +1,54 @@
+// What a node reports about the durable writes of its shard.
+
+import type { Info } from '../coordinator/replies.ts';
+import { refuse } from './errors.ts';
+import { listOf } from './node-names.ts';
+import type { SurveyedNode } from './survey.ts';
+
+/** The durable writes of a shard, as one of its nodes sees them. */
+export interface DurableState {
+  /** `starting`: nothing is promised yet. */
+  readonly mode: 'starting' | 'on';
+  /** `candidate`: a primary that may not answer yet. `outsider`: the node may lack acknowledged writes. */
+  readonly role: 'leader' | 'candidate' | 'member' | 'outsider';
+  /** The ids of the nodes that have every acknowledged write, with the primary. */
+  readonly members: readonly string[];
+  /** Replies that wait for the members. */
+  readonly waitingReplies: number;
+  /** The node refuses commands on data. */
+  readonly isDown: boolean;
+  /** Why replies wait, or why the node is no member: a sentence without a full stop. Null if nothing stalls. */
+  readonly stall: string | null;
+}
+
+/** Reads the fields of INFO SLOTMESH. Null if the mode is off. `stall` calls `nodes` by their names. */
+export function durableStateOf(
+  info: Info | undefined,
+  nodes: readonly Pick<SurveyedNode, 'id' | 'name'>[] = [],
+): DurableState | null {
+  const mode = info?.get('durable_mode');
+  if (info === undefined || (mode !== 'starting' && mode !== 'on')) return null;
+  const nameOf = (id: string): string => nodes.find((node) => node.id === id)?.name ?? id;
+  const reason = info.get('durable_stall_reason') ?? '';
+  return {
+    mode,
+    role: info.get('durable_role') as DurableState['role'],
+    members: info.get('durable_members')?.split(',') ?? [],
+    waitingReplies: Number(info.get('durable_waiting_replies')),
+    isDown: info.get('durable_down') === '1',
+    stall: reason.replace(/[0-9a-f]{40}/g, nameOf).replace(/,(?=\S)/g, ', ') || null,
+  };
+}
+
+export function isDurable({ report }: SurveyedNode): boolean {
+  return durableStateOf(report?.info) !== null;
+}
+
+/** Refuses to move slots from or to the nodes with these ids, if any of them has durable writes. @throws AdminError */
+export function requireMovable(nodes: readonly SurveyedNode[], ids: readonly string[]): void {
+  const bound = nodes.filter((node) => ids.includes(node.id) && isDurable(node));
+  if (bound.length === 0) return;
+  refuse(
+    `slots cannot move while durable writes are on, as they are at ${listOf(bound)}. Run 'durable ADDRESS off' first, and 'durable ADDRESS on' afterwards`,
+  );
+}
