@@ -72,6 +72,8 @@ export interface DurabilityFacts {
   isPrimary(): boolean;
   /** Whether this primary has reason to believe that it is the only one. It only keeps two primaries from disturbing each other. */
   mayLead(): boolean;
+  /** False while this primary's own copy does not count, because a crash could bring its data id back without its writes. */
+  mayAcknowledge(): boolean;
   /** Whether this replica may soon be needed. */
   isPrimaryFailing(): boolean;
   /** The end of this primary's stream, and that of its last mark. */

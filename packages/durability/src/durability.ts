@@ -259,7 +259,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
 
   /** Replies that depend on no later offset may leave. -1: none may. */
   get safeOffset(): number {
-    return this.#leader === null ? -1 : this.#leader.safeOffset;
+    const leader = this.#leader;
+    return leader === null || !this.#context.facts.mayAcknowledge() ? -1 : leader.safeOffset;
   }
 
   get proposal(): ShardRecord | null {

@@ -14,6 +14,7 @@ import {
   parseRegister,
   type ShardRecord,
 } from '../src/index.ts';
+import { hasQuorum, isNewer } from '../src/record.ts';
 
 /** Each breaks one rule, in the world or in what the machine is told. */
 export const FAULTS = [
@@ -91,6 +92,8 @@ export class World {
       if (this.#random.below(80) === 0) this.#disturb();
       else if (this.#random.below(8) === 0) this.#command();
       else this.#work();
+      const promiser = this.#nodes.find(isBetweenPromiseAndRecord);
+      if (promiser !== undefined && this.#random.below(100) === 0) this.#crash(promiser);
       if (i % 5 === 0) this.#checkMembers();
     }
   }
@@ -163,7 +166,8 @@ export class World {
   #failOver(successor: Node): void {
     if (successor.name === this.#newest.leader) return;
     this.#cutOff = new Set(this.#data.filter(({ name }) => name === this.#newest.leader));
-    for (const node of this.#data) if (!this.#cutOff.has(node)) this.#setRole(node, node === successor);
+    for (const node of this.#data)
+      if (!this.#cutOff.has(node)) this.#setRole(node, node === successor);
   }
 
   /** The last member is mostly spared: nothing happens any more without it. */
@@ -188,6 +192,7 @@ export class World {
         slots: () => (this.#data.includes(node) ? SlotSet.ALL : SlotSet.EMPTY),
         isPrimary: () => node.isPrimary,
         mayLead: () => true,
+        mayAcknowledge: () => true,
         isPrimaryFailing: () => false,
         offset: () =>
           this.#fault === 'a replica added before it has caught up' ? 0 : node.stream.length,
@@ -199,6 +204,8 @@ export class World {
         isGone: (name) => this.#gone.has(name),
       },
     });
+    const [kept] = node.machine.registers.values();
+    assert((kept?.promisedTerm ?? 0) >= node.promisedTerm, `${node.name} has broken a promise`);
     if (this.#fault !== 'no data id' || node.dataId === '') node.dataId = `${++this.#serial}`;
     node.stream = node.stream.slice(0, this.#random.below(node.stream.length + 1));
     Object.assign(node, { held: [], saving: null, isDirty: false, markOffset: 0, source: null });
@@ -356,13 +363,18 @@ export class World {
 
   // ---- the promise ---------------------------------------------------------------------------------------------------
 
-  /** The chosen records form one line: each term has one leader, and starts where the earlier ones end. */
+  /** The chosen records form one line: each term has one leader, and starts where the earlier ones end. No quorum can miss a change. */
   #noteChosen(record: ShardRecord, previous: ShardRecord | null): void {
     for (const { term, version } of this.#chosen) {
       assert(previous !== null || term !== record.term, `term ${term} has two leaders`);
       const isAgreed = term < record.term ? version <= record.version : version >= record.version;
       assert(isAgreed || term === record.term, `the terms ${term} and ${record.term} disagree`);
     }
+    const isUnaware = (name: string): boolean =>
+      [...this.#nodes[NAMES.indexOf(name)].machine.savedRegisters.values()].every(({ accepted }) =>
+        isNewer(record, accepted),
+      );
+    assert(previous === null || !hasQuorum(previous, isUnaware), 'the keepers disagree');
     this.#chosen.push(record);
     this.#chosen.sort((a, b) => a.term - b.term || a.version - b.version);
     this.counts[previous === null ? 'leaders' : 'changes']++;
@@ -378,6 +390,11 @@ export class World {
       );
     }
   }
+}
+
+function isBetweenPromiseAndRecord({ machine }: Node): boolean {
+  const [saved] = machine.savedRegisters.values();
+  return saved !== undefined && saved.promisedTerm > saved.accepted.term;
 }
 
 function isMember({ members }: ShardRecord, { name, dataId }: Node): boolean {

@@ -17,7 +17,6 @@ describe('a random walk', () => {
         totals[name] += world.counts[name];
       }
     }
-    console.log(totals);
     // The walk has to get somewhere.
     for (const count of Object.values(totals)) expect(count).toBeGreaterThan(WALKS);
   }, 600_000);
@@ -25,12 +24,10 @@ describe('a random walk', () => {
   it.each(FAULTS)(
     'finds the fault: %s',
     (fault) => {
-      let seed = 0;
       const search = (): void => {
-        for (seed = 1; seed <= 400; seed++) new World(seed, fault).run(STEPS);
+        for (let seed = 1; seed <= 400; seed++) new World(seed, fault).run(STEPS);
       };
       expect(search).toThrow(/stale data|lacks a write|two leaders|disagree|broken a promise/);
-      console.log(fault, seed);
     },
     600_000,
   );

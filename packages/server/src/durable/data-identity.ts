@@ -112,6 +112,8 @@ export class DataIdentity {
   }
 
   beginSave(): void {
+    // A save that has failed may have reached the disk all the same.
+    if (this.#saving !== null && this.#saving !== this.kept) this.#saved = this.#saving;
     this.#saving = this.kept;
   }
 

@@ -275,7 +275,7 @@ export class DurableShard implements DurablePort {
     if (holdsReplies) this.waits.advance();
     const wasAside = this.#standsAside;
     this.#standsAside = holdsReplies && role === 'outsider';
-    const decides = wasAside || record?.phase === 'on';
+    const decides = wasAside || this.#standsAside || record?.phase === 'on';
     if (decides && this.#standsAside !== cluster.core.hasSteppedDown) {
       cluster.standAside(this.#standsAside);
     }
@@ -300,7 +300,7 @@ export class DurableShard implements DurablePort {
   }
 
   get safeOffset(): number {
-    return this.#identity.acknowledges === 'nothing' ? -1 : this.machine.safeOffset;
+    return this.machine.safeOffset;
   }
 
   /** Whether this replica has every acknowledged write. Null while nothing is promised. */

@@ -57,6 +57,10 @@ export class ShardFacts implements DurabilityFacts {
     return cluster.holdsLease === true && !cluster.core.withholdsData;
   }
 
+  mayAcknowledge(): boolean {
+    return this.#identity.acknowledges !== 'nothing';
+  }
+
   isPrimaryFailing(): boolean {
     const { topology } = this.#parts.cluster;
     const primary = topology.primaryOf(topology.self);

@@ -1,7 +1,7 @@
 // Which replies of a primary with durable writes wait, and how their wait ends.
 
 import { describe, expect, it } from 'vitest';
-import { CLOSED, DurableCluster, P, R1, R2 } from '../support/durable-cluster.ts';
+import { ALWAYS, CLOSED, DurableCluster, P, R1, R2 } from '../support/durable-cluster.ts';
 import { Talk } from '../support/talk.ts';
 
 describe('a primary with durable writes', () => {
@@ -120,6 +120,31 @@ describe('a primary with durable writes', () => {
     expect(replies.filter((pair) => pair.length < 2 || pair.includes(CLOSED))).toEqual([]);
     expect(cluster.ask(R1, 'GET b')).toBe(String(counted.length));
     expect(cluster.status(R1).members_dropped).toBe('0');
+  });
+
+  it('gives up its replies if nodes.conf cannot follow a change of appendfsync', () => {
+    const cluster = new DurableCluster({ directives: ALWAYS });
+    const { disk } = cluster.nodes[P];
+    disk.intercept = ({ path }, proceed) => path.includes('nodes.conf') || proceed();
+    cluster.ask(P, 'CONFIG SET appendfsync everysec');
+    const replies = cluster.send(P, 'SET b 1');
+    cluster.until(() => replies.length === 1, 4000);
+    expect([replies, cluster.status(P).stall]).toEqual([[CLOSED], 'disk']);
+  });
+
+  it('holds the reply of a script that was paused, although a mark falls into its transaction', () => {
+    const cluster = new DurableCluster();
+    const slow = "for i = 1, 300 do redis.call('PING') redis.log(redis.LOG_WARNING, 'work') end";
+    const script = `redis.call('INCR', KEYS[1]) ${slow} return redis.call('INCR', KEYS[1])`;
+    const [earlier, talk] = [new Talk(cluster, P), new Talk(cluster, P)];
+    cluster.advance(10);
+    cluster.nodes[R1].pause();
+    earlier.send('SET b 0');
+    talk.send(['EVAL', script, '1', 'b']);
+    expect([earlier.hear(300), talk.hear(0)]).toEqual([[], []]);
+    cluster.nodes[R1].resume();
+    expect([earlier.hear(100), talk.hear(0)]).toEqual([['OK'], [2]]);
+    expect(cluster.status(P).members_dropped).toBe('0');
   });
 
   it('waits for min-replicas-to-write, for reads too', () => {

@@ -24,7 +24,8 @@ export class DurableCluster extends MemoryCluster {
       replicas,
       delayMs: 1,
       directives: { 'cluster-node-timeout': String(NODE_TIMEOUT_MS), ...directives },
-      log: (node, line) => process.env.DURABLE_LOG && console.log(node, line),
+      // A script takes a millisecond by logging this word.
+      log: (node, line) => line.endsWith('work') && this.nodes[node].leap(1),
     });
     this.shard = [P, R1, R2].slice(0, 1 + replicas);
     if (!isOn) return;
