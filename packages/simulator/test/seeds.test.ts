@@ -28,6 +28,7 @@ const SIMULATED_MS = 60_000;
 /** Forming and healing come on top. */
 const SETTINGS: Settings = { faultyMs: SIMULATED_MS };
 const MIGRATION_SEEDS = 2;
+const DURABLE_SEEDS = 12;
 /** Far more than it takes; a run that does not end is found by its events. */
 const TIMEOUT_MS = 900_000;
 
@@ -49,6 +50,8 @@ const JUDGED_BY_CLIENTS = [
   ...tasksOf(Math.ceil(SEEDS / 4), { judge: 'clients', databases: 3 }),
 ];
 const JUDGED_BY_DISKS = tasksOf(SEEDS, { judge: 'disk' });
+const DURABLE = tasksOf(DURABLE_SEEDS, { judge: 'durable' });
+const NOT_DURABLE = tasksOf(3, { judge: 'durable', durable: false, faults: ['link-cut', 'blackout'] });
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 const OPEN = OPEN_FINDINGS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 
@@ -60,6 +63,8 @@ beforeAll(async () => {
     SEARCH,
     JUDGED_BY_CLIENTS,
     JUDGED_BY_DISKS,
+    DURABLE,
+    NOT_DURABLE,
     MOVED_AS_A_WHOLE,
     MOVED_KEY_BY_KEY,
     FAILED_BEFORE,
@@ -133,6 +138,17 @@ describe('the search', () => {
     }
     // A disk that loses nothing would pass too.
     expect(totals.lostWrites.get('unsynced')).toBeGreaterThan(0);
+  });
+
+  test(`${DURABLE_SEEDS} seeds with durable writes find nothing, and without them lost writes`, () => {
+    const totals = new Totals();
+    for (const task of DURABLE) totals.add(results.get(task) as RunResult);
+    expect(failuresOf(DURABLE)).toBe('');
+    // A cluster that refuses everything would be linearizable too, and so would one without failovers.
+    const { operations } = totals;
+    expect(operations.get('acknowledged')).toBeGreaterThan(50 * DURABLE_SEEDS);
+    expect(operations.get('terms')).toBeGreaterThan(2 * DURABLE_SEEDS);
+    expect(failuresOf(NOT_DURABLE)).toMatch(/^N1: /);
   });
 
   test.each([

@@ -5,6 +5,7 @@ import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { Commands } from '../applications/line.ts';
 import { textOf } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
+import { workWords } from '../workload/scripts.ts';
 import type { Transition } from './linearizability.ts';
 
 export interface Operation {
@@ -99,29 +100,45 @@ const QUEUE: DataType = {
   },
 };
 
-const APPEND_AND_PUBLISH = `local lengths = {redis.call('APPEND', KEYS[1], ARGV[1]), redis.call('APPEND', KEYS[2], ARGV[1])}
+/** Further arguments are a command that takes time. The loops around it make the node look at its clock. */
+const APPEND_AND_PUBLISH = `local first = redis.call('APPEND', KEYS[1], ARGV[1])
+if ARGV[2] then
+  for i = 1, 110000 do end
+  redis.call(ARGV[2], ARGV[3])
+  for i = 1, 110000 do end
+end
+local second = redis.call('APPEND', KEYS[2], ARGV[1])
 redis.call('PUBLISH', '${CHANNEL}', ARGV[1])
-return lengths`;
+return {first, second}`;
+
+function appendToBoth(value: string, commands: Commands): Operation {
+  const operation = write(commands, (old) => {
+    const logs = logsOf(old).map((log) => log + value);
+    return [logs.join('|'), logs.map(({ length }) => length)];
+  });
+  return { ...operation, trace: value };
+}
+
+/** A script for {@link LOGS}. It takes `workMs` between its two writes. */
+export function appendByScript(key: string, value: string, workMs = 0): Operation {
+  const work = workMs === 0 ? [] : workWords(workMs).map(String);
+  return appendToBoth(value, [['EVAL', APPEND_AND_PUBLISH, '2', key, `${key}'`, value, ...work]]);
+}
 
 /** Two strings that only grow. Transactions and scripts append to both. */
-const LOGS: DataType = {
+export const LOGS: DataType = {
   read: (key) => read(['MGET', key, `${key}'`], (state) => logsOf(state).map(orNull)),
   draw(key, value, dice) {
-    const both: Step = (old) => {
-      const logs = logsOf(old).map((log) => log + value);
-      return [logs.join('|'), logs.map(({ length }) => length)];
-    };
-    const first: Step = (old) => {
+    const appends = [key, `${key}'`].map((one) => ['APPEND', one, value]);
+    const appendToFirst: Step = (old) => {
       const [log, other] = logsOf(old);
       return [`${log}${value}|${other}`, log.length + value.length];
     };
-    const appends = [key, `${key}'`].map((one) => ['APPEND', one, value]);
-    const operation = dice.pick([
-      () => write([appends[0]], first),
-      () => write([['MULTI'], ...appends, ['EXEC']], both),
-      () => write([['EVAL', APPEND_AND_PUBLISH, '2', key, `${key}'`, value]], both),
+    return dice.pick([
+      () => ({ ...write([appends[0]], appendToFirst), trace: value }),
+      () => appendToBoth(value, [['MULTI'], ...appends, ['EXEC']]),
+      () => appendByScript(key, value),
     ])();
-    return { ...operation, trace: value };
   },
 };
 

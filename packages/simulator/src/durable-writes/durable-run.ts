@@ -5,6 +5,7 @@ import { keepAlive, PROXY, startProxy } from '../applications/proxy.ts';
 import { countUp } from '../collections.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import { stateOf } from '../judge/key-state.ts';
+import { wordsOf } from '../judge/node-calls.ts';
 import { convergenceBoundMs, replicationBoundMs, slowest } from '../liveness/bounds.ts';
 import { replacementBoundMs, victims, type Wait } from '../liveness/drill.ts';
 import { disagreement } from '../liveness/quiescence.ts';
@@ -13,6 +14,7 @@ import { adopt } from '../operators/repair.ts';
 import { closeSlots } from '../operators/resharding.ts';
 import type { Dice } from '../random.ts';
 import { isPrimary, ownSlots } from '../tables.ts';
+import { workMsOf } from '../workload/scripts.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
@@ -67,6 +69,9 @@ export class DurableRun {
       noted: (what, _detail, node) => {
         if (what === 'chosen' && node !== null) this.#recordChanged(node);
       },
+      commandBeginning(node, { command }, args) {
+        if (command.fullName === 'echo') (node as SimulatedNode).work(workMsOf(wordsOf(args)));
+      },
     });
   }
 
@@ -92,6 +97,7 @@ export class DurableRun {
     const world = this.#world;
     const dice = this.#dice;
     this.#isFaulty = true;
+    this.#traffic.hasSlowScripts = world.options.busyThresholdMs !== undefined;
     if (this.#proxy !== null)
       startProxy(world, { retrySeconds: 1, connections: dice.between(1, 2) });
     this.#traffic.subscribe();
@@ -103,6 +109,7 @@ export class DurableRun {
 
   stop(): void {
     this.#isFaulty = false;
+    this.#traffic.hasSlowScripts = false;
     this.#judge();
   }
 

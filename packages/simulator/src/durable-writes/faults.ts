@@ -1,5 +1,6 @@
 // Faults that aim at a shard which clients use. Runs with durable writes have them beside those of `faults/`.
 
+import { SOUND_DISK } from '../disk/node-disk.ts';
 import { apart, holdRoutes, type Route } from '../faults/cuts.ts';
 import { type Fault, fault, namesOf, type Strike, startAll, timeouts } from '../faults/fault.ts';
 import { pauseAll } from '../faults/processes.ts';
@@ -200,6 +201,31 @@ export const DURABLE_FAULTS: readonly Fault[] = [
     };
     return { what: namesOf(keepers), forMs: timeouts(world, dice, 0.2, 3), undo };
   }),
+
+  shardFault(
+    'append-disk',
+    'syncs of append-only files hang or fail, or their disks are full; often a crash follows',
+    ({ world, dice, primary, replicas }) => {
+      if (world.options.appendfsync === undefined) return null;
+      const nodes = someOf([primary, ...replicas], dice) as SimulatedNode[];
+      const trouble = dice.pick(['hangs', 'fails', 'is full']);
+      for (const { appendDisk, appendFaults } of nodes) {
+        const hanging = { stallChance: 0.3, stallMsMax: Math.round(timeouts(world, dice, 0.1, 1)) };
+        const failing = { syncErrorChance: dice.logarithmic(0.05, 1) };
+        if (trouble === 'is full') appendDisk.capacityBytes = appendDisk.usedBytes + dice.below(500);
+        else appendFaults.options = { ...SOUND_DISK, ...(trouble === 'hangs' ? hanging : failing) };
+      }
+      const undo = (): void => {
+        const restart = crash(world, dice.chance(0.5) ? nodes : [], dice);
+        for (const { appendDisk, appendFaults } of nodes) {
+          appendFaults.heal();
+          appendDisk.capacityBytes = Number.POSITIVE_INFINITY;
+        }
+        restart();
+      };
+      return { what: `${namesOf(nodes)} ${trouble}`, forMs: timeouts(world, dice, 0.1, 2), undo };
+    },
+  ),
 
   shardFault(
     'blackout',

@@ -2,7 +2,7 @@
 
 import type { ShardRecord } from '@slotmesh/durability';
 import type { RecordedWorld } from '../history/history.ts';
-import { isLive, type OperatorAction } from '../operators/operator.ts';
+import { isLive, type OperatorAction, onNode } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
 import type { SimNode } from '../world/contract.ts';
 import { chosenRecord, claimants, lossOf, machineOf, primaryOf, replicasOf } from './shards.ts';
@@ -49,7 +49,27 @@ export function acceptLoss(world: RecordedWorld, slot: number, dice: Dice): stri
   return loss;
 }
 
+/** The action that may take from a node what keeps it a member over a restart. */
+export const SET_FSYNC = 'set-fsync';
+
+/** Gives a random node one of some commands. */
+function sending(name: string, title: string, commands: readonly string[]): OperatorAction {
+  return onNode({ name, title, weight: 4 }, function* (node, { dice }) {
+    const command = dice.pick(commands);
+    node.send([command.split(' ')]);
+    yield `${node.index}: ${command}`;
+  });
+}
+
 export const DURABLE_OPERATORS: readonly OperatorAction[] = [
+  sending('upkeep', 'saves or rewrites files, pauses clients, or disconnects replicas', [
+    ...['BGSAVE', 'BGREWRITEAOF', 'CLIENT PAUSE 500 WRITE', 'CLIENT PAUSE 500 ALL'],
+    ...['CLIENT KILL TYPE replica', 'CLIENT KILL TYPE master'],
+  ]),
+  sending(SET_FSYNC, 'changes whether a node syncs every write, until its next start', [
+    ...['always', 'everysec'].map((policy) => `CONFIG SET appendfsync ${policy}`),
+    ...['yes', 'no'].map((word) => `CONFIG SET appendonly ${word}`),
+  ]),
   {
     name: 'off-and-on',
     title: 'turns durable writes off for one shard or all, and on again',

@@ -6,6 +6,7 @@ import type { RecordedWorld } from '../history/history.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import type { Observer, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
+import { SET_FSYNC } from './operators.ts';
 import { dataIdOf, describeRecord, machineOf, nodesWithIds } from './shards.ts';
 
 /** The parts of a machine that are replaced at each step of a record's change. */
@@ -39,8 +40,9 @@ export class RecordWatch implements Observer {
 
   stopped(node: SimNode): void {
     const { hasStoppedCleanly, fileLossCount, saveError } = node as SimulatedNode;
-    const isKept = hasStoppedCleanly || this.#world.options.appendfsync === 'always';
-    if (isKept && saveError === null) this.#lasting.set(dataIdOf(node), fileLossCount);
+    const { appendfsync, operators } = this.#world.options;
+    if (saveError !== null || operators.actions.includes(SET_FSYNC)) return;
+    if (hasStoppedCleanly || appendfsync === 'always') this.#lasting.set(dataIdOf(node), fileLossCount);
   }
 
   /** A node that has lost its slots to an operator's ADDSLOTS has lost their keys. */

@@ -21,7 +21,7 @@ const SHAPES = [
   [3, 0], [3, 1], [3, 1], [3, 1], [3, 1], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2],
   [1, 2], [1, 3], [2, 3], [3, 3], [3, 3], [3, 4], [3, 6],
 ] as const;
-const ACTIONS = ['failover', 'failover-forced', 'shutdown', 'off-and-on'];
+const ACTIONS = ['failover', 'failover-forced', 'shutdown', ...DURABLE_OPERATORS.map(({ name }) => name)];
 
 /** The tables with the faults, actions and invariants of the mode. */
 export function withDurableRows(registry: Registry): Registry {
@@ -66,7 +66,7 @@ export function forDurable(
   ];
   const others = operators.map(({ name }) => name).filter((name) => !ACTIONS.includes(name));
   const actions = [
-    ...some('actions', ACTIONS, 0, 2),
+    ...some('actions', ACTIONS, 0, 3),
     ...(dice.chance(0.4) ? some('other actions', others, 1, 3) : []),
   ];
   const meanMs = dice.logarithmic(0.3, 20);
@@ -82,6 +82,8 @@ export function forDurable(
     ...drawn,
     ...{ nodes, voters, start: 'files', durable: true },
     ...(appendfsync && { appendfsync }),
+    // Runs with this directive have slow scripts.
+    ...(draw('scripts').chance(0.15) && { busyThresholdMs: 100 }),
     faultyMs: FAULTY_TIMEOUTS * NODE_TIMEOUT_MS,
     cluster: {
       ...drawn.cluster,

@@ -13,7 +13,7 @@ import type { Dice } from '../random.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
-import { CHANNEL, type DataType, drawTypes, type Operation } from './data-types.ts';
+import { appendByScript, CHANNEL, type DataType, drawTypes, LOGS, type Operation } from './data-types.ts';
 import { describe, KeyHistory, type Sending } from './key-history.ts';
 import { claimants } from './shards.ts';
 
@@ -25,6 +25,8 @@ const PIPELINE_CHANCE = 0.15;
 const STRAY_CHANCE = 0.3;
 /** Probability that a client gives up on a reply after a while. */
 const IMPATIENT_CHANCE = 0.1;
+/** Probability that a write to a log is a slow script if there are any. */
+const SLOW_CHANCE = 0.05;
 const SUBSCRIBE_AGAIN_MS = 500;
 /** Further errors of a write that was not executed. */
 const REFUSES = /^(NOREPLICAS|MISCONF) /;
@@ -48,6 +50,7 @@ export class Traffic {
   readonly outcomes: Map<string, number> = new Map();
   readonly histories: KeyHistory[] = [];
   readonly waiting: Set<Waiting> = new Set();
+  hasSlowScripts = false;
   readonly #parts: TrafficParts;
   readonly #dice: Dice;
   readonly #machine: VirtualProcess;
@@ -123,7 +126,12 @@ export class Traffic {
   }
 
   #drawFor({ type, key }: KeyHistory): Operation {
-    return type.draw(key, `${++this.#values};`, this.#dice);
+    const { world } = this.#parts;
+    const dice = this.#dice;
+    const value = `${++this.#values};`;
+    const maySlow = this.hasSlowScripts && type === LOGS;
+    if (!maySlow || !dice.chance(SLOW_CHANCE)) return type.draw(key, value, dice);
+    return appendByScript(key, value, Math.round(timeouts(world, dice, 0.05, 1.5)));
   }
 
   /** A key is replaced when too many of its writes are open, or when the promise has begun or ended. */

@@ -151,6 +151,6 @@ function isNext({ attempt, calls }: Running, call: WatchedCall, words: readonly 
   return signatureOf(next.command, next.words) === signatureOf(call.command, words);
 }
 
-function wordsOf({ buffer, starts, ends, count }: Arguments): string[] {
+export function wordsOf({ buffer, starts, ends, count }: Arguments): string[] {
   return Array.from({ length: count }, (_, i) => latin1(buffer, starts[i], ends[i]));
 }

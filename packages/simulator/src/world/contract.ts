@@ -355,7 +355,7 @@ export interface Observer {
 
   /** The node has decided to execute a command, and not to redirect or refuse it. */
   served?(node: SimNode, command: ServedCommand): void;
-  /** Only in runs that are judged by their clients: the handler of any command is about to run, or has run. */
+  /** Only for the judges `clients` and `durable`: the handler of any command is about to run, or has run. */
   commandBeginning?(node: SimNode, call: WatchedCall, args: Arguments): void;
   commandEnded?(node: SimNode, call: WatchedCall, end: CallEnd): void;
   /** A command of the node takes this long. */

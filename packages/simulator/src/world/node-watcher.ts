@@ -24,7 +24,7 @@ export function watchNode(
     ended: (call, end) => tell('commandEnded', node, call, end),
   };
   return {
-    ...(options.judge === 'clients' && { commands }),
+    ...((options.judge === 'clients' || options.judge === 'durable') && { commands }),
     cluster: {
       stepping(input) {
         if (!isKnown()) return;

@@ -56,6 +56,7 @@ export class SimulatedNode implements SimNode {
   readonly dataDisk: NodeDisk;
   /** Has the append-only file. */
   readonly appendDisk: SectorDisk;
+  readonly appendFaults: RandomDiskFaults;
   place: Place;
   life = 0;
   /** When its last long script has ended. */
@@ -97,7 +98,8 @@ export class SimulatedNode implements SimNode {
     this.disk = newDisk('disk');
     this.dataDisk = newDisk('data disk');
     const dice = stream(options.seed, `append disk/${index}`);
-    this.appendDisk = new SectorDisk(dice, new RandomDiskFaults(dice, options.disk));
+    this.appendFaults = new RandomDiskFaults(dice, options.disk);
+    this.appendDisk = new SectorDisk(dice, this.appendFaults);
     this.#options = options.cluster;
   }
 
