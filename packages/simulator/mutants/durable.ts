@@ -48,9 +48,13 @@ const ROWS: readonly Row[] = [
         replace: '',
       },
     ],
-    options: runs('link-cut', 'lost-primary'),
+    options: {
+      ...runs('link-cut', 'lost-primary'),
+      nodes: 4,
+      directives: { 'min-replicas-to-write': '1' },
+    },
     foundBy: ['N1', 'N2'],
-    seedsMean: 2,
+    seedsMean: 3,
   },
   {
     name: 'wait-ends-before-save',
@@ -64,7 +68,7 @@ const ROWS: readonly Row[] = [
     ],
     options: runs('link-cut', 'keeper-disk'),
     foundBy: ['N1', 'N2', 'N7'],
-    seedsMean: 2,
+    seedsMean: 1,
   },
   {
     name: 'wait-begins-after-save',
@@ -83,7 +87,7 @@ const ROWS: readonly Row[] = [
     ],
     options: runs('link-cut', 'keeper-disk'),
     foundBy: ['N1', 'N2', 'N7'],
-    seedsMean: 2,
+    seedsMean: 1,
   },
   {
     name: 'member-before-catching-up',
@@ -95,9 +99,9 @@ const ROWS: readonly Row[] = [
         replace: 'joinOffset !== null',
       },
     ],
-    options: runs('link-cut', 'member-crash'),
+    options: runs('link-flaps'),
     foundBy: ['N1', 'N2'],
-    seedsMean: 2,
+    seedsMean: 12,
   },
   {
     name: 'reads-not-held',
@@ -127,7 +131,7 @@ const ROWS: readonly Row[] = [
         session.awaitedOffset = session.replicationOffset + 1;`,
       },
     ],
-    options: runs('paused-primary'),
+    options: runs('takeover'),
     foundBy: ['N1'],
     seedsMean: 2,
   },
@@ -150,14 +154,15 @@ const ROWS: readonly Row[] = [
     breaks: 'A keeper forgets in a restart which term it has promised.',
     edits: [
       {
-        file: `${RULES}/registers.ts`,
-        find: '[register.chosen.shard, register]',
-        replace: '[register.chosen.shard, { ...register, promisedTerm: register.accepted.term }]',
+        file: `${SERVER}/saved-state.ts`,
+        find: 'registers.map(formatRegister)',
+        replace:
+          'registers.map((one) => formatRegister({ ...one, promisedTerm: one.accepted.term }))',
       },
     ],
-    options: runs('member-crash', 'ambush'),
+    options: runs('member-crash'),
     foundBy: ['N1', 'N8', 'N9'],
-    seedsMean: 2,
+    seedsMean: 1,
   },
   {
     name: 'held-replies-sent-at-the-end',
@@ -185,7 +190,7 @@ const ROWS: readonly Row[] = [
     ],
     options: runs('link-cut'),
     foundBy: ['N1', 'N2'],
-    seedsMean: 2,
+    seedsMean: 1,
   },
   {
     name: 'old-file-keeps-data-id',
@@ -199,7 +204,7 @@ const ROWS: readonly Row[] = [
     ],
     options: runs('old-file'),
     foundBy: ['N1', 'N2'],
-    seedsMean: 2,
+    seedsMean: 4,
   },
   {
     name: 'member-acknowledges-unsynced',
@@ -213,20 +218,20 @@ const ROWS: readonly Row[] = [
     ],
     options: { ...runs('blackout'), appendfsync: 'always' },
     foundBy: ['N1', 'N2'],
-    seedsMean: 2,
+    seedsMean: 4,
   },
   {
-    name: 'any-primary-is-followed',
-    breaks: 'A member synchronizes with a primary that does not lead, and discards its data.',
+    name: 'push-not-held',
+    breaks: "A message for the primary's own subscriber does not wait for the members.",
     edits: [
       {
-        file: `${SERVER}/replica-protocol.ts`,
-        find: 'machine.isLeading && record.term >= term',
-        replace: 'true',
+        file: 'server/src/durability/reply-barrier.ts',
+        find: 'this.members?.notePush(session);',
+        replace: '',
       },
     ],
-    options: runs('member-crash'),
-    foundBy: ['N1', 'N6'],
+    options: runs('link-cut'),
+    foundBy: ['N1', 'N2'],
     seedsMean: 2,
   },
 ];

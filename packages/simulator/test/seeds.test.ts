@@ -51,7 +51,11 @@ const JUDGED_BY_CLIENTS = [
 ];
 const JUDGED_BY_DISKS = tasksOf(SEEDS, { judge: 'disk' });
 const DURABLE = tasksOf(DURABLE_SEEDS, { judge: 'durable' });
-const NOT_DURABLE = tasksOf(3, { judge: 'durable', durable: false, faults: ['link-cut', 'blackout'] });
+const NOT_DURABLE = tasksOf(3, {
+  judge: 'durable',
+  durable: false,
+  faults: ['link-cut', 'blackout'],
+});
 const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 const OPEN = OPEN_FINDINGS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 

@@ -1,7 +1,7 @@
 // A Redis Cluster inside the process of a test.
 
 import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
-import { MemoryCluster } from '@slotmesh/memory-host';
+import { MemoryCluster, type MemoryNode } from '@slotmesh/memory-host';
 import type {
   ClusterOptions,
   ProxyOptions,
@@ -123,6 +123,8 @@ class RunningCluster implements TestCluster {
 
   /** Rejects with the primary's reason if a setting would break the promise. */
   async makeDurable(): Promise<void> {
+    // A primary refuses until it has proven its links to the other nodes.
+    await this.#untilHealed(() => this.#servers.nodes.every(reachesAll));
     for (const primary of this.primaries) await primary.call('CLUSTER', 'DURABLE', 'ON');
     await this.healed();
   }
@@ -239,6 +241,12 @@ class RunningCluster implements TestCluster {
   #checkRunning(): void {
     if (this.#stopped !== null) throw new TestingError('STOPPED', 'the cluster was stopped');
   }
+}
+
+function reachesAll({ server: { cluster } }: MemoryNode): boolean {
+  if (cluster === null) return false;
+  const { topology, core } = cluster;
+  return [...topology.nodes()].every((node) => node === topology.self || core.reachesOwnKind(node));
 }
 
 /** Throws a TypeError. */

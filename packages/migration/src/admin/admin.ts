@@ -8,16 +8,17 @@ import type { CoordinatorOptions } from '../coordinator/limits.ts';
 import { viewsWithAllKeys } from '../coordinator/repair.ts';
 import { Run } from '../coordinator/run.ts';
 import { type ClusterReply, type ClusterTask, NoReply } from '../coordinator/task.ts';
-import type { FixOptions } from '../plan/fix.ts';
+import { type FixOptions, withoutKeys } from '../plan/fix.ts';
 import { type AddNodeRequest, addNode } from './add-node.ts';
 import { create } from './create.ts';
 import { acceptLoss, type DurableRequest, switchDurable } from './durable.ts';
+import { durableStateOf } from './durable-state.ts';
 import { type FailoverRequest, failover } from './failover.ts';
 import type { NodeName } from './node-names.ts';
 import { removeNode } from './remove-node.ts';
 import { fix, type MoveRequest, move, type RebalanceRequest, rebalance } from './reshard.ts';
 import { type AdminPlan, type Operation, planOf } from './steps.ts';
-import { isLive, type SurveyedNode, survey } from './survey.ts';
+import { isLive, ownersOf, type SurveyedNode, survey } from './survey.ts';
 
 /** What to do to a cluster. `create` forms one of the seeds. */
 export type AdminCommand =
@@ -90,7 +91,11 @@ export class ClusterAdmin {
   *survey(): ClusterTask<SurveyedNode[]> {
     const { cluster } = this.#run;
     const nodes = yield* survey(cluster);
-    const counted = yield* viewsWithAllKeys(cluster);
+    // A primary whose durable writes stall answers no question about its keys.
+    const isStalled = ownersOf(nodes).some(({ report }) => durableStateOf(report?.info)?.stall);
+    const counted = isStalled
+      ? withoutKeys([...cluster.views.values()])
+      : yield* viewsWithAllKeys(cluster);
     return nodes.map((node) => {
       const view = counted.find(({ self }) => self === node.id);
       return isLive(node) && view ? { ...node, report: { ...node.report, view } } : node;

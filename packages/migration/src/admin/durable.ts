@@ -1,9 +1,11 @@
 // Turns durable writes on or off in all shards, and has a shard that is down continue without writes that are lost.
 
-import { addressText } from '../coordinator/cluster-access.ts';
+import { SlotSet } from '@slotmesh/crc16-slots';
+import { addressText, type ClusterAccess } from '../coordinator/cluster-access.ts';
 import { errorOf } from '../coordinator/reply-errors.ts';
 import type { Run } from '../coordinator/run.ts';
 import type { ClusterTask } from '../coordinator/task.ts';
+import { briefly } from '../plan/wording.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { durableStateOf, isDurable } from './durable-state.ts';
 import { refuse } from './errors.ts';
@@ -29,13 +31,15 @@ export type DurableRequest =
 const KEEPER_COUNT = 3;
 
 export function* switchDurable({ cluster }: Run, mode: 'on' | 'off'): ClusterTask<Operation> {
-  const nodes = yield* surveyWhole(cluster);
+  // Slots without an owner can only be given to a shard without the mode.
+  const read = mode === 'on' ? surveyWhole : survey;
+  const nodes = yield* read(cluster);
   if (mode === 'on') requireFit(nodes);
   const missingSteps = mode === 'on' ? stepsToOn : stepsToOff;
   return {
     stages: missingSteps(nodes),
     *replan() {
-      return missingSteps(yield* surveyWhole(cluster));
+      return missingSteps(yield* read(cluster));
     },
     remarks:
       mode === 'on' ? priceOf(nodes) : ['Warning: a failover can then lose acknowledged writes.'],
@@ -119,30 +123,21 @@ export function* acceptLoss({ cluster }: Run, name: NodeName): ClusterTask<Opera
   const nodes = yield* survey(cluster);
   const node = yield* findNode(cluster, nodes, name);
   if (!isLive(node)) refuse(`${node.name} does not answer: ${node.silence}`);
+  const owned = node.report.view.nodes.reduce((all, { slots }) => all.union(slots), SlotSet.EMPTY);
+  const ownerless = SlotSet.ALL.difference(owned);
+  if (ownerless.count > 0 && node.slots.count > 0) return abandonment(cluster, node, ownerless);
   if (!isDurable(node)) refuse(`${node.name} has no durable writes`);
   const shard = shardOf(nodes, nodes.find(({ id }) => id === node.primary) ?? node);
-  const whenDone = `the shard of ${node.name} serves`;
-  let isAccepted = shard.some(isLeading);
-  if (!isAccepted) requireBest(node, shard);
-  const acceptance: Step = {
-    kind: 'work',
-    text: `Continue with the data of ${node.name}`,
-    *run() {
-      const { address } = node.report;
-      const command = order('ACCEPT-LOSS');
-      const [reply] = yield* cluster.send([{ address, command }]);
-      const error = errorOf(reply, addressText(address), command);
-      if (error !== null) throw error;
-      isAccepted = true;
-    },
-  };
+  const isServing = shard.some(isLeading);
+  if (!isServing) requireBest(node, shard);
+  const accept = acceptance(cluster, node, `Continue with the data of ${node.name}`);
   const missingSteps = (now: readonly SurveyedNode[]): Stages => [
-    isAccepted ? [] : [acceptance],
+    accept(),
     ...takeoverSteps(now, node.id),
   ];
   const absent = shard.filter((one) => !isLive(one));
   return {
-    stages: isAccepted ? [] : missingSteps(nodes),
+    stages: isServing ? [] : missingSteps(nodes),
     *replan() {
       return missingSteps(yield* survey(cluster));
     },
@@ -150,8 +145,43 @@ export function* acceptLoss({ cluster }: Run, name: NodeName): ClusterTask<Opera
       `Warning: acknowledged writes that ${node.name} lacks are lost for good.`,
       ...(absent.length === 0 ? [] : [`Warning: ${listOf(absent)} may still have them.`]),
     ],
-    whenDone,
+    whenDone: `the shard of ${node.name} serves`,
   };
+}
+
+/** All nodes of a shard have been forgotten. Its record still keeps other shards from taking its slots. */
+function abandonment(cluster: ClusterAccess, node: LiveNode, slots: SlotSet): Operation {
+  const accept = acceptance(
+    cluster,
+    node,
+    `Give up the keys of slots ${briefly(slots)}, which have no owner`,
+  );
+  return {
+    stages: [accept()],
+    *replan() {
+      yield* cluster.wait(0);
+      return [accept()];
+    },
+    remarks: ["Afterwards run 'durable ADDRESS off', 'fix' and 'durable ADDRESS on'."],
+    whenDone: 'no write was promised',
+  };
+}
+
+/** Returns a function that lists the step until it has succeeded once. No field of a node tells whether it has. */
+function acceptance(
+  cluster: ClusterAccess,
+  { report: { address } }: LiveNode,
+  text: string,
+): () => Step[] {
+  let isDone = false;
+  function* run(): ClusterTask<void> {
+    const command = order('ACCEPT-LOSS');
+    const [reply] = yield* cluster.send([{ address, command }]);
+    const error = errorOf(reply, addressText(address), command);
+    if (error !== null) throw error;
+    isDone = true;
+  }
+  return () => (isDone ? [] : [{ kind: 'work', text, run }]);
 }
 
 function isLeading({ report }: SurveyedNode): boolean {

@@ -297,3 +297,9 @@ function explain(steps: readonly FixStep[], problems: readonly FixProblem[]): st
     ),
   ];
 }
+
+/** The views with 0 keys in every slot that a plan needs counted. Such a plan finds no keys on a wrong node. */
+export function withoutKeys(views: readonly ClusterView[]): ClusterView[] {
+  const keys = new Map([...slotsToCount(views)].map((slot) => [slot, 0]));
+  return views.map((view) => ({ ...view, keys }));
+}

@@ -116,3 +116,17 @@ it('has a new node take the slots of a shard that is gone', () => {
   expect(site.operate({ name: 'accept-loss', node: site.name(8) })?.outcome).toBe('done');
   site.fill(20)();
 });
+
+it('gives up the slots of a shard that the cluster has forgotten', () => {
+  const site = durableSite();
+  const dead = [1, 4].map((node) => site.id(node));
+  for (const node of [1, 4]) site.servers.nodes[node].kill();
+  for (const node of [0, 2, 3, 5]) for (const id of dead) site.call(node, 'CLUSTER', 'FORGET', id);
+  site.operate({ name: 'accept-loss', node: site.name(0) });
+  expect(site.lines[0]).toContain('Give up the keys of slots 5461-10921');
+  site.operate(OFF);
+  for (const node of [0, 2]) expect(modeOf(site, node)).toBe('off');
+  expect(site.call(2, 'CLUSTER', 'ADDSLOTSRANGE', '5461', '10921')).toBe('OK');
+  expect(site.operate(ON)?.outcome).toBe('done');
+  site.fill(20)();
+});

@@ -20,7 +20,7 @@ import type { Place, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Operation } from './data-types.ts';
 import { describe, type KeyHistory } from './key-history.ts';
-import { acceptLoss, turnOn } from './operators.ts';
+import { acceptLoss, coverSlots, turnOn } from './operators.ts';
 import { RecordWatch } from './record-watch.ts';
 import type { DurableRule } from './rules.ts';
 import { chosenRecord, holderOf, lossOf, machineOf, primaryOf, replicasOf } from './shards.ts';
@@ -54,7 +54,9 @@ export class DurableRun {
     const shards = Math.min(voters, Math.max(1, replication.replicas));
     this.#world = world;
     this.#dice = world.dice('durable');
-    this.#proxy = this.#dice.chance(PROXY_CHANCE) ? PROXY : null;
+    // Like any client, the proxy would take a node of another cluster for the one whose address it has.
+    const hasStrangers = world.options.faults.some(({ name }) => name === 'strangers');
+    this.#proxy = this.#dice.chance(PROXY_CHANCE) && !hasStrangers ? PROXY : null;
     this.#slots = Array.from({ length: shards }, (_, i) =>
       Math.floor(((i + 0.5) * SLOT_COUNT) / voters),
     );
@@ -68,6 +70,9 @@ export class DurableRun {
     world.observe(this.#watch, {
       noted: (what, _detail, node) => {
         if (what === 'chosen' && node !== null) this.#recordChanged(node);
+      },
+      dataReplaced: (node, position) => {
+        if (position === null) for (const slot of this.#slots) this.#checkMembers(slot, node);
       },
       commandBeginning(node, { command }, args) {
         if (command.fullName === 'echo') (node as SimulatedNode).work(workMsOf(wordsOf(args)));
@@ -86,8 +91,11 @@ export class DurableRun {
     const [first] = world.nodes;
     const spare = world.nodes.filter((node) => isPrimary(node) && ownSlots(node).count === 0);
     for (const node of spare) node.execute({ kind: 'replicate', id: first.id });
-    const isKnown = (): boolean => first.topology.replicasOf(first.topology.self).length > spare.length;
-    yield this.#eventually('N4', () => (spare.length === 0 || isKnown() ? null : 'a replica is missing'));
+    const isKnown = (): boolean =>
+      first.topology.replicasOf(first.topology.self).length > spare.length;
+    yield this.#eventually('N4', () =>
+      spare.length === 0 || isKnown() ? null : 'a replica is missing',
+    );
     if (world.options.durable) {
       yield this.#eventually('N4', () => (turnOn(world) ? null : 'the mode does not start'));
     } else for (const slot of this.#slots) world.history.guarantees.begin(slot, 0);
@@ -122,6 +130,7 @@ export class DurableRun {
       if (world.history.commands.has('setSlot')) closeSlots(world, disagreement(world));
       this.#acceptLosses();
       this.#lowerMinimum();
+      coverSlots(world);
     });
     const recoveredMs = world.nowMs - sinceMs;
     if (world.options.durable && this.#dice.chance(DRILL_CHANCE)) yield* this.#drill(sinceMs);
@@ -176,13 +185,13 @@ export class DurableRun {
     }
   }
 
-  /** N2. The stream keeps its order, so a member that has the last write has all. */
-  #checkMembers(slot: number): void {
+  /** N2. The stream keeps its order, so a member that has the last write has all. Others than `emptied` may still be loading. */
+  #checkMembers(slot: number, emptied?: SimNode): void {
     const [history, trace = ''] = this.#witnesses.get(slot) ?? [];
     if (!history?.isJudged) return;
     for (const member of chosenRecord(this.#world, slot)?.members ?? []) {
       const node = holderOf(this.#world, member) as SimulatedNode | undefined;
-      if (node === undefined || node.isLoading) continue;
+      if (node === undefined || (node.isLoading && node !== emptied)) continue;
       const place = { keyspace: node.server.keyspace, database: 0, slot };
       const values = stateOf(place, history.key, 0).value.split(/(?<=[ ;])/);
       if (values.includes(trace)) continue;

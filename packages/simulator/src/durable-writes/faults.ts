@@ -112,6 +112,48 @@ export const DURABLE_FAULTS: readonly Fault[] = [
   ),
 
   shardFault(
+    'link-flaps',
+    'a replication link comes and goes, so its replica keeps leaving and joining',
+    ({ world, dice, primary, replicas }) => {
+      const routes = apart([primary], dice.sample(replicas, 1));
+      let undo = (): void => undefined;
+      const cut = (): void => {
+        const release = once(holdRoutes(world.network, routes, 'replication'));
+        const open = (): void => {
+          release();
+          undo = cancellable(world, dice.logarithmic(30, 300), cut);
+        };
+        undo = all(cancellable(world, dice.logarithmic(100, 1500), open), release);
+      };
+      cut();
+      return { what: `${primary.index}`, forMs: timeouts(world, dice, 1, 3), undo: () => undo() };
+    },
+  ),
+
+  // Without writes nothing at the former primary is unacknowledged, so only a mark can hold its reads back.
+  shardFault(
+    'takeover',
+    'a primary is cut off from all but readers, and an operator replaces it at once',
+    ({ world, dice, primary, replicas }) => {
+      const [replica] = dice.sample(replicas.filter(isLive), 1);
+      const { readOnlyNodes } = world.history.guarantees;
+      if (replica === undefined || readOnlyNodes.has(primary)) return null;
+      readOnlyNodes.add(primary);
+      let mend = (): void => undefined;
+      const cancel = cancellable(world, dice.logarithmic(20, 200), () => {
+        mend = isolate(world, [primary]);
+        if (isLive(replica)) replica.execute({ kind: 'failover', mode: 'takeover' });
+      });
+      const undo = all(
+        cancel,
+        () => mend(),
+        () => readOnlyNodes.delete(primary),
+      );
+      return { what: namesOf([primary, replica]), forMs: timeouts(world, dice, 0.2, 2), undo };
+    },
+  ),
+
+  shardFault(
     'lost-primary',
     'a primary is cut off, alone or with replicas; it may get a greater config epoch there',
     ({ world, dice, primary, replicas }) => {
@@ -212,7 +254,8 @@ export const DURABLE_FAULTS: readonly Fault[] = [
       for (const { appendDisk, appendFaults } of nodes) {
         const hanging = { stallChance: 0.3, stallMsMax: Math.round(timeouts(world, dice, 0.1, 1)) };
         const failing = { syncErrorChance: dice.logarithmic(0.05, 1) };
-        if (trouble === 'is full') appendDisk.capacityBytes = appendDisk.usedBytes + dice.below(500);
+        if (trouble === 'is full')
+          appendDisk.capacityBytes = appendDisk.usedBytes + dice.below(500);
         else appendFaults.options = { ...SOUND_DISK, ...(trouble === 'hangs' ? hanging : failing) };
       }
       const undo = (): void => {

@@ -1,6 +1,6 @@
 // What every step of a run with durable writes keeps. These checks find a fault of the rules before it has cost a write.
 
-import { parseMessage, type Register } from '@slotmesh/durability';
+import { parseMessage, parseRegister, type Register } from '@slotmesh/durability';
 import { latin1 } from '@slotmesh/resp';
 import { getOrAdd } from '../collections.ts';
 import type { Invariant } from '../invariants/invariant.ts';
@@ -46,7 +46,7 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
 
   {
     id: 'N9',
-    title: 'What a keeper has answered never goes back, not even by a crash',
+    title: 'What a keeper answers is on its disk, and never goes back',
     source: 'Paxos Made Simple (Lamport, 2001), 2.5',
     assumes: ['disk'],
     watch() {
@@ -56,27 +56,21 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
         sending(node, _link, message) {
           const text = message.kind === 'module' ? latin1(message.payload) : '';
           const sent = text.startsWith('answer') ? parseMessage(text) : null;
-          if (sent?.kind !== 'answer') return;
+          if (sent?.kind !== 'answer') return null;
           getOrAdd(answers, node.id, () => new Map()).set(sent.chosen.shard, sent);
+          const saved = (node.saved?.durable ?? '')
+            .split(';')
+            .flatMap((word) => parseRegister(word) ?? []);
+          return covers(saved, sent)
+            ? null
+            : `answers with term ${sent.promisedTerm}, which is not on its disk`;
         },
         started(node) {
-          for (const [shard, { promisedTerm, accepted }] of answers.get(node.id) ?? []) {
-            const { registers } = machineOf(node);
-            const own = registers.get(shard);
-            const isReplaced = [...registers.values()].some(({ chosen }) => {
-              return (
-                chosen.generation >= accepted.generation && chosen.slots.intersects(accepted.slots)
-              );
-            });
-            if (
-              own === undefined
-                ? isReplaced
-                : own.promisedTerm >= promisedTerm && compareRecords(own.accepted, accepted) >= 0
-            )
-              continue;
-            return `has forgotten its answer with term ${promisedTerm} and version ${accepted.version}`;
-          }
-          return null;
+          const loaded = [...machineOf(node).registers.values()];
+          const lost = [...(answers.get(node.id)?.values() ?? [])].find(
+            (sent) => !covers(loaded, sent),
+          );
+          return lost && `has forgotten its answer with term ${lost.promisedTerm}`;
         },
       };
     },
@@ -102,3 +96,13 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
     }),
   },
 ];
+
+/** Whether a keeper with these registers keeps what it has answered. A later generation replaces a register. */
+function covers(registers: readonly Register[], { promisedTerm, accepted }: Register): boolean {
+  return registers.some((one) => {
+    const { shard, generation, slots } = one.accepted;
+    if (shard !== accepted.shard)
+      return generation >= accepted.generation && slots.intersects(accepted.slots);
+    return one.promisedTerm >= promisedTerm && compareRecords(one.accepted, accepted) >= 0;
+  });
+}

@@ -1,11 +1,13 @@
 // What operators do about the mode: turn it off and on, and accept a loss.
 
 import type { ShardRecord } from '@slotmesh/durability';
+import { NO_NODE } from '@slotmesh/topology';
 import type { RecordedWorld } from '../history/history.ts';
-import { isLive, type OperatorAction, onNode } from '../operators/operator.ts';
+import { freeSlots, isLive, type OperatorAction, onNode } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
+import { isPrimary, knows, ownSlots } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
-import { chosenRecord, claimants, lossOf, machineOf, primaryOf, replicasOf } from './shards.ts';
+import { chosenRecord, claimants, lossOf, machineOf, primaryOf } from './shards.ts';
 
 /** A tool asks this often whether its order has had its effect. */
 const POLLS_MAX = 30;
@@ -30,23 +32,45 @@ export function turnOn(world: RecordedWorld): boolean {
   return primaries.every((node) => machineOf(node).record?.phase === 'on');
 }
 
+/** The nodes of a shard. If all have left the cluster, another primary has to end its record. */
+function heirsOf(world: RecordedWorld, { shard, slots }: ShardRecord): SimNode[] {
+  const isOfShard = (node: SimNode): boolean => machineOf(node).record?.shard === shard;
+  if (world.nodes.some(isOfShard)) return world.liveNodes().filter(isOfShard);
+  return world.liveNodes().filter((node) => {
+    const { record, stall } = machineOf(node);
+    const isOwnerless = node.topology.ownerOf(slots.first) === NO_NODE;
+    return isOwnerless && ownSlots(node).count > 0 && (record === null || stall === null);
+  });
+}
+
 /** Accepts the loss at a node of the slot's shard, if that shard cannot serve otherwise. Returns what was lost. */
 export function acceptLoss(world: RecordedWorld, slot: number, dice: Dice): string | null {
   const record = chosenRecord(world, slot);
   const loss = record && lossOf(world, record);
-  const [primary] = claimants(world, slot);
-  if (record === null || loss === null || primary === undefined) return null;
-  const node = dice.pick([primary, primary, ...replicasOf(world, primary)]);
+  if (record === null || loss === null) return null;
+  const [node] = dice.sample(heirsOf(world, record), 1);
   // An earlier order may not be saved yet.
   const isOrdered = world.upNodes().some((one) => {
     return machineOf(one).liveRecords.some(({ slots, generation }) => {
       return slots.has(slot) && generation > record.generation;
     });
   });
-  if (isOrdered || !isLive(node)) return null;
+  if (isOrdered || node === undefined) return null;
   waive(world, record);
   world.note('loss', `of the ${loss}, slot ${slot}; ${order(node, 'ACCEPT-LOSS')}`);
   return loss;
+}
+
+/** Gives the slots of nodes that are gone for good to a primary without durable writes. */
+export function coverSlots(world: RecordedWorld): void {
+  const node = world.liveNodes().find((one) => {
+    return isPrimary(one) && machineOf(one).record === null && knows(one, world.nodes[0]);
+  });
+  if (node === undefined || world.nodes.some((one) => freeSlots(one).length === 0)) return;
+  const records = machineOf(node).liveRecords;
+  const taken = world.nodes.map(ownSlots).concat(records.map(({ slots }) => slots));
+  const slots = freeSlots(node).filter((slot) => !taken.some((those) => those.has(slot)));
+  if (slots.length > 0) node.execute({ kind: 'addSlots', slots });
 }
 
 /** The action that may take from a node what keeps it a member over a restart. */

@@ -42,7 +42,8 @@ export class RecordWatch implements Observer {
     const { hasStoppedCleanly, fileLossCount, saveError } = node as SimulatedNode;
     const { appendfsync, operators } = this.#world.options;
     if (saveError !== null || operators.actions.includes(SET_FSYNC)) return;
-    if (hasStoppedCleanly || appendfsync === 'always') this.#lasting.set(dataIdOf(node), fileLossCount);
+    if (hasStoppedCleanly || appendfsync === 'always')
+      this.#lasting.set(dataIdOf(node), fileLossCount);
   }
 
   /** A node that has lost its slots to an operator's ADDSLOTS has lost their keys. */

@@ -21,7 +21,12 @@ const SHAPES = [
   [3, 0], [3, 1], [3, 1], [3, 1], [3, 1], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2],
   [1, 2], [1, 3], [2, 3], [3, 3], [3, 3], [3, 4], [3, 6],
 ] as const;
-const ACTIONS = ['failover', 'failover-forced', 'shutdown', ...DURABLE_OPERATORS.map(({ name }) => name)];
+const ACTIONS = [
+  'failover',
+  'failover-forced',
+  'shutdown',
+  ...DURABLE_OPERATORS.map(({ name }) => name),
+];
 
 /** The tables with the faults, actions and invariants of the mode. */
 export function withDurableRows(registry: Registry): Registry {
@@ -78,6 +83,11 @@ export function forDurable(
     'always',
     'everysec',
   ] as const);
+  const directives = {
+    'cluster-durable-timeout': `${Math.round(draw('timeout').logarithmic(200, 1000))}`,
+    'min-replicas-to-write': nodes > voters && draw('minimum').chance(0.25) ? '1' : '0',
+    'slotmesh-writable-delay-ms': '0',
+  };
   return {
     ...drawn,
     ...{ nodes, voters, start: 'files', durable: true },
@@ -105,11 +115,6 @@ export function forDurable(
         pingPeriodMs: 1000,
       },
     },
-    directives: {
-      'cluster-durable-timeout': `${Math.round(dice.logarithmic(200, 1000))}`,
-      'min-replicas-to-write': nodes > voters && dice.chance(0.25) ? '1' : '0',
-      'slotmesh-writable-delay-ms': '0',
-    },
     delay: { minMs: Math.round(dice.fraction() * meanMs), meanMs },
     disk: { minMs: drawn.disk.minMs, meanMs: Math.min(drawn.disk.meanMs, 20) },
     beyond: chosen.flatMap(({ breaks }) => breaks ?? []),
@@ -122,5 +127,6 @@ export function forDurable(
     },
     workloads: [],
     ...given,
+    directives: { ...directives, ...given.directives },
   };
 }

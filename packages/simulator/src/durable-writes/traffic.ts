@@ -10,10 +10,18 @@ import { countUp, getOrAdd } from '../collections.ts';
 import { timeouts } from '../faults/fault.ts';
 import { isInDoubt, isRefusal, textOf } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
+import { isSamePlace } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
-import { appendByScript, CHANNEL, type DataType, drawTypes, LOGS, type Operation } from './data-types.ts';
+import {
+  appendByScript,
+  CHANNEL,
+  type DataType,
+  drawTypes,
+  LOGS,
+  type Operation,
+} from './data-types.ts';
 import { describe, KeyHistory, type Sending } from './key-history.ts';
 import { claimants } from './shards.ts';
 
@@ -72,17 +80,22 @@ export class Traffic {
   /** One client sends an operation, or a few in a pipeline. */
   act(slot: number): void {
     const dice = this.#dice;
-    const { proxy } = this.#parts;
+    const { proxy, world } = this.#parts;
     const client = dice.below(CLIENTS);
     const place = proxy !== null && client % 2 === 0 ? proxy : this.#placeFor(slot);
+    // A node of another cluster would answer with its own data.
+    if (world.strangers.some((node) => isSamePlace(node.place, place))) return;
+    const isReadOnly = [...world.history.guarantees.readOnlyNodes].some((node) =>
+      isSamePlace(node.place, place),
+    );
     do {
-      const isRead = dice.chance(READ_CHANCE);
+      const isRead = isReadOnly || dice.chance(READ_CHANCE);
       const history = isRead ? this.#keyToRead(slot) : this.#keyToWrite(slot, dice.below(2));
       if (!history.takesReads) return;
       const operation = isRead ? history.type.read(history.key) : this.#drawFor(history);
       const waiting = this.#send(this.#lineTo(place, client), place, history, operation);
       if (!dice.chance(IMPATIENT_CHANCE)) continue;
-      this.#parts.world.after(timeouts(this.#parts.world, dice, 0.01, 3), () => {
+      world.after(timeouts(world, dice, 0.01, 3), () => {
         if (this.waiting.has(waiting)) waiting.line.leave(dice.chance(0.5));
       });
     } while (dice.chance(PIPELINE_CHANCE));

@@ -5,6 +5,8 @@ import type { SimNode } from '../world/contract.ts';
 export class Guarantees {
   /** Called when a node takes a step of a record's change. Faults set them. */
   readonly ambushes: Set<(node: SimNode) => void> = new Set();
+  /** Nodes that only clients who read can reach. */
+  readonly readOnlyNodes: Set<SimNode> = new Set();
   /** By slot: the generation of the record that promises it. */
   readonly #periods = new Map<number, number>();
   /** By slot: only a later generation than this one promises it again. */

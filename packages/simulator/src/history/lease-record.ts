@@ -18,6 +18,8 @@ interface Life {
   readonly answered: Map<string, number>;
   /** The last tick, or the start; later by the time that commands have taken since, which is no stall. */
   lastTickMs: number;
+  /** The same without that time. */
+  tickedMs: number;
   /** The end of the last stall; -Infinity if there was none. */
   stallEndMs: number;
 }
@@ -56,14 +58,18 @@ export class LeaseRecord implements Observer {
   }
 
   started(node: SimNode): void {
-    const [lastTickMs, stallEndMs] = [node.clockMs, Number.NEGATIVE_INFINITY];
-    this.#lives.set(node, { unanswered: new Map(), answered: new Map(), lastTickMs, stallEndMs });
+    const { clockMs } = node;
+    this.#lives.set(node, {
+      ...{ unanswered: new Map(), answered: new Map() },
+      ...{ lastTickMs: clockMs, tickedMs: clockMs, stallEndMs: Number.NEGATIVE_INFINITY },
+    });
   }
 
   ticking(node: SimNode): void {
     const life = this.of(node);
     if (this.isStalled(node)) life.stallEndMs = node.clockMs;
     life.lastTickMs = node.clockMs;
+    life.tickedMs = node.clockMs;
   }
 
   worked(node: SimNode, forMs: number): void {

@@ -142,8 +142,8 @@ function handshakeFault({ history }: RecordedWorld, node: SimNode, nodeTimeoutMs
   if (topology.size > KNOWN_NODES_MAX) return `knows ${topology.size} nodes`;
   const timeoutMs = Math.max(nodeTimeoutMs, 1000);
   // Handshakes end at ticks, and a stall gives them their whole time again.
-  const { lastTickMs, stallEndMs } = history.lease.of(node);
-  const oldestMs = lastTickMs - timeoutMs;
+  const { tickedMs, stallEndMs } = history.lease.of(node);
+  const oldestMs = tickedMs - timeoutMs;
   const places = new Set<string>();
   for (const row of topology.nodes()) {
     if (!topology.hasStatus(row, StatusBit.handshake)) continue;
