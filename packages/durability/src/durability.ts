@@ -227,6 +227,13 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     this.#keeper.hasNews = true;
   }
 
+  /** Accepts the loss of another shard that has no node left, so that its slots may be assigned again. `shard`: as for {@link begin}. */
+  giveUp(record: ShardRecord, shard: string): void {
+    const { registers } = this.#context;
+    registers.learn({ ...record, shard, generation: registers.nextGeneration, phase: 'off' });
+    this.#keeper.hasNews = true;
+  }
+
   /** Has this leader turn the mode off. A successor does not know of the order, unless the record was proposed already. */
   end(): void {
     if (this.#leader !== null) this.#leader.wantsOff = true;

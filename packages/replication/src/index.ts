@@ -72,3 +72,4 @@ export type { LinkFacts, ReplicaFacts, ReplicationFacts } from './facts.ts';
 export { DEFAULT_REPLICATION_OPTIONS } from './limits.ts';
 export { PrimaryStream } from './primary-stream.ts';
 export type { ReplicationParts } from './replication.ts';
+export { SyncedOffset } from './synced-offset.ts';

@@ -11,7 +11,9 @@ const MARKS_MAX = 1024;
 
 export const NOT_SYNCED = -1;
 
+/** The offset up to which an append-only file has the stream on the disk. */
 export class SyncedOffset {
+  /** -1 while nothing is. */
   offset: number = NOT_SYNCED;
   /** The pairs that are not synced yet, oldest first. */
   #marks: { position: number; offset: number }[] = [];

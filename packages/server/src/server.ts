@@ -132,6 +132,7 @@ export class Server implements ServerParts {
       synced: () => {
         this.processor.fileSynced();
         this.replication.fileSynced();
+        this.#cluster?.durable?.fileSynced();
       },
       snapshotTime: instruments.snapshotTime ?? host.time,
     });

@@ -10,12 +10,6 @@ import { newId } from '../random.ts';
 import type { DurableParts } from './parts.ts';
 import type { KeptId } from './saved-state.ts';
 
-export const SYNC_DIRECTIVES: readonly string[] = [
-  'appendonly',
-  'appendfsync',
-  'no-appendfsync-on-rewrite',
-];
-
 /** What this node may acknowledge. `nothing`: nodes.conf does not match the settings yet. */
 export type Acknowledges = 'applied' | 'synced' | 'nothing';
 
@@ -50,11 +44,6 @@ export class DataIdentity {
     if (this.#saved !== kept || this.#saving !== kept) return 'nothing';
     if (this.#syncsAlways) return kept?.historyId === null ? 'synced' : 'nothing';
     return kept === null ? 'applied' : 'nothing';
-  }
-
-  /** A crash now would leave the id valid, although the settings no longer sync every write. */
-  get isOverstated(): boolean {
-    return this.#saved?.historyId === null && !this.#syncsAlways;
   }
 
   /** A crash now would bring a former id back. The append-only file has to keep the data of that id. */

@@ -21,7 +21,7 @@ import { type LinkId, NO_NODE } from '@slotmesh/topology';
 import { MODULE_ID, ModuleType, senderOf } from '../cluster/module-messages.ts';
 import type { LoadedData } from '../persistence/persistence.ts';
 import { StartError } from '../start-error.ts';
-import { type Acknowledges, DataIdentity, newDataId, SYNC_DIRECTIVES } from './data-identity.ts';
+import { type Acknowledges, DataIdentity, newDataId } from './data-identity.ts';
 import { MemberWaits } from './member-waits.ts';
 import {
   commandRefusal,
@@ -29,6 +29,7 @@ import {
   moveRefusal,
   type OrderParts,
   orderRefusal,
+  orphanedRecords,
 } from './orders.ts';
 import type { DurableParts } from './parts.ts';
 import { ReplicaProtocol } from './replica-protocol.ts';
@@ -85,7 +86,7 @@ export class DurableShard implements DurablePort {
   }
 
   #watchSettings(): void {
-    const { config, processor } = this.#parts.server;
+    const { config } = this.#parts.server;
     const isInMode = this.machine.liveRecords.some(({ slots }) =>
       slots.intersects(this.#facts.slots()),
     );
@@ -106,14 +107,6 @@ export class DurableShard implements DurablePort {
         ? null
         : 'durable writes rely on the append-only file in this folder',
     );
-    config.onChange(SYNC_DIRECTIVES, () => {
-      // Replies that only wait for the fsync would leave without it, while nodes.conf still vouches for the file.
-      if (!this.holdsReplies || !this.#identity.isOverstated) return null;
-      for (const { transport, isReplica } of [...processor.clients]) {
-        if (!isReplica && transport.outputBytes > 0) transport.close();
-      }
-      return null;
-    });
   }
 
   // ---- life --------------------------------------------------------------------------------------------------------
@@ -183,6 +176,10 @@ export class DurableShard implements DurablePort {
     if (this.machine.registers.size === 0) return;
     for (const node of this.#facts.look()) this.#step({ kind: 'linked', node });
     this.#step({ kind: 'tick' });
+    const { machine } = this;
+    if (machine.isLeading && !machine.isDown && this.#facts.mayLead() && this.#facts.isTied()) {
+      this.#parts.cluster.claimSlots(this.#facts.slots());
+    }
   }
 
   receive(link: LinkId, module: ModuleMessage): void {
@@ -192,6 +189,11 @@ export class DurableShard implements DurablePort {
     const message = parseMessage(new TextDecoder().decode(module.payload));
     if (message === null) this.#parts.log.verbose(`Bad message about durable writes from ${from}`);
     else this.#step({ kind: 'message', from, message });
+  }
+
+  /** More of the append-only file is on the disk. */
+  fileSynced(): void {
+    if (this.holdsReplies) this.waits.advance();
   }
 
   /** Hot path in the mode. */
@@ -331,14 +333,16 @@ export class DurableShard implements DurablePort {
   order(order: DurableOrder): string | null {
     const { machine } = this;
     for (const node of this.#facts.look()) this.#step({ kind: 'linked', node });
-    const refusal = orderRefusal(this.#orderParts, order);
+    const orphans = order === 'acceptLoss' ? orphanedRecords(this.#orderParts) : [];
+    const refusal = orphans.length > 0 ? null : orderRefusal(this.#orderParts, order);
     if (refusal !== null) return refusal;
     if (order === 'acceptLoss') {
       this.#parts.log.warning(
         'Durable writes: an operator accepts the loss of what this node lacks',
       );
     }
-    if (order === 'off') machine.end();
+    if (orphans.length > 0) for (const one of orphans) machine.giveUp(one, newDataId(this.#parts));
+    else if (order === 'off') machine.end();
     else if (order === 'acceptLoss' || machine.record === null)
       machine.begin(newDataId(this.#parts));
     this.#step({ kind: 'tick' });

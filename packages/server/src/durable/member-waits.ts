@@ -4,8 +4,10 @@
 // the members have the command's writes and that none of them had taken over.
 
 import type { Session } from '@slotmesh/commands';
+import { SyncedOffset } from '@slotmesh/replication';
 import { type HeldReplies, PositionWaits } from '../durability/position-waits.ts';
 import type { MemberProgress } from '../durability/reply-barrier.ts';
+import type { Acknowledges } from './data-identity.ts';
 import type { DurableParts } from './parts.ts';
 
 /** Published messages beyond this are dropped while they wait. Their delivery is at most once anyway. */
@@ -15,6 +17,7 @@ const PUBLISHED_BYTES_MAX = 64 * 1024 * 1024;
 export interface ShardProgress {
   readonly safeOffset: number;
   readonly isDown: boolean;
+  readonly acknowledges: Acknowledges;
 }
 
 export class MemberWaits implements MemberProgress {
@@ -24,6 +27,7 @@ export class MemberWaits implements MemberProgress {
   readonly #shard: ShardProgress;
   readonly #replies = new PositionWaits();
   readonly #published = new PositionWaits();
+  readonly #synced = new SyncedOffset();
   #publishedBytes = 0;
   /** What was safe once stays so, also while a new term is being won. */
   #releasedOffset = 0;
@@ -48,7 +52,7 @@ export class MemberWaits implements MemberProgress {
   }
 
   hold(replies: HeldReplies, offset: number): boolean {
-    if (offset <= this.#releasedOffset || offset <= this.#shard.safeOffset) return false;
+    if (offset <= this.#releasedOffset || offset <= this.#safeOffset()) return false;
     // A script that was paused has ended after the shard went down.
     if (this.#shard.isDown) this.#parts.host.time.soon(() => replies.refuse());
     else this.#replies.hold(replies, offset, true);
@@ -59,7 +63,7 @@ export class MemberWaits implements MemberProgress {
   publish(sizeBytes: number, send: () => void): void {
     const { replication } = this.#parts.server;
     const offset = replication.offset + 1;
-    if (this.#shard.isDown || (this.#published.size === 0 && offset <= this.#shard.safeOffset)) {
+    if (this.#shard.isDown) {
       send();
       return;
     }
@@ -74,21 +78,34 @@ export class MemberWaits implements MemberProgress {
     };
     this.#published.hold({ release, refuse }, offset, true);
     replication.requestAcks();
+    // A primary that is the only member gets no acknowledgement.
+    if (this.#published.size === 1) this.#parts.host.time.soon(() => this.advance());
   }
 
   /** Sends what has become safe. */
   advance(): void {
-    const { safeOffset } = this.#shard;
+    const safeOffset = this.#safeOffset();
     const { offset } = this.#parts.server.replication;
     this.#releasedOffset = Math.max(this.#releasedOffset, Math.min(safeOffset, offset));
     this.#replies.saved(safeOffset);
     this.#published.saved(safeOffset);
   }
 
+  /** A primary that stays a member over a crash has to have the stream on its own disk, like its replicas. */
+  #safeOffset(): number {
+    const { safeOffset, acknowledges } = this.#shard;
+    if (acknowledges !== 'synced' || safeOffset < 0) return safeOffset;
+    const { server, appendOnly } = this.#parts;
+    // A file that ends inside a transaction has none of it.
+    if (!server.processor.isBusy) this.#synced.update(appendOnly, server.replication.offset);
+    return Math.min(safeOffset, this.#synced.offset);
+  }
+
   /** The mode is off. */
   releaseAll(): void {
     for (const session of this.#parts.server.processor.clients) session.awaitedOffset = 0;
     this.#releasedOffset = 0;
+    this.#synced.clear();
     this.#replies.saved(Number.POSITIVE_INFINITY);
     this.#published.saved(Number.POSITIVE_INFINITY);
   }
@@ -107,6 +124,7 @@ export class MemberWaits implements MemberProgress {
       if (isUnsafe) session.transport.close();
     }
     this.#releasedOffset = 0;
+    this.#synced.clear();
     this.#replies.failed();
     this.#published.failed();
     this.closedCount += clientCount - processor.clients.size;

@@ -3,7 +3,12 @@
 import type { OperatorCommand } from '@slotmesh/cluster-core';
 import type { DurableOrder } from '@slotmesh/commands';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { type Durability, type DurabilityFacts, KEEPER_COUNT } from '@slotmesh/durability';
+import {
+  type Durability,
+  type DurabilityFacts,
+  KEEPER_COUNT,
+  type ShardRecord,
+} from '@slotmesh/durability';
 import { NO_NODE } from '@slotmesh/topology';
 import type { DurableParts } from './parts.ts';
 import { brokenSetting } from './settings.ts';
@@ -39,6 +44,17 @@ export function orderRefusal(parts: OrderParts, order: DurableOrder): string | n
   }
   const setting = brokenSetting(server.config);
   return setting === null ? null : `Durable writes ${setting}`;
+}
+
+/** The records of shards that the cluster has forgotten. A node without slots may not know the cluster yet, so it finds none. */
+export function orphanedRecords({ machine, cluster }: OrderParts): ShardRecord[] {
+  const { topology } = cluster;
+  if (!topology.isVoter(topology.self)) return [];
+  return machine.liveRecords.filter(
+    ({ slots, members }) =>
+      members.every(({ node }) => topology.find(node) === NO_NODE) &&
+      [...slots].every((slot) => topology.ownerOf(slot) === NO_NODE),
+  );
 }
 
 function startRefusal({ cluster, server, facts }: OrderParts): string | null {

@@ -105,6 +105,18 @@ export class ShardFacts implements DurabilityFacts {
     return node === NO_NODE || topology.isFail(node);
   }
 
+  /** Whether a primary that has stepped down has this node's config epoch. It takes no other one, so the two could claim the same slots for ever. */
+  isTied(): boolean {
+    const { topology } = this.#parts.cluster;
+    const epoch = topology.configEpochOf(topology.self);
+    return [...topology.nodes()].some(
+      (node) =>
+        topology.hasStatus(node, StatusBit.steppedDown) &&
+        topology.isPrimary(node) &&
+        topology.configEpochOf(node) === epoch,
+    );
+  }
+
   #primaryOrSelf(node: NodeIndex): NodeIndex {
     const primary = this.#parts.cluster.topology.primaryOf(node);
     return primary === NO_NODE ? node : primary;

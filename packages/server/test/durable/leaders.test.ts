@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { ALWAYS, DurableCluster, P, R1, R2 } from '../support/durable-cluster.ts';
+import { Talk } from '../support/talk.ts';
 
 function expectDown(cluster: DurableCluster): void {
   cluster.advance(15_000);
@@ -136,18 +137,20 @@ describe('a shard with durable writes and appendfsync always', () => {
     }
   });
 
-  it('waits for the fsync of each member', () => {
+  it.each([P, R1])('holds replies and published messages until node %i has synced', (node) => {
     const cluster = new DurableCluster({ directives: ALWAYS });
+    const subscriber = new Talk(cluster, 1);
+    subscriber.send('SUBSCRIBE news');
+    subscriber.hear(10);
     const syncs: (() => void)[] = [];
-    const { disk } = cluster.nodes[R1];
+    const { disk } = cluster.nodes[node];
     disk.intercept = ({ step }, proceed) => (step === 'sync' ? syncs.push(proceed) : proceed());
-    const replies = cluster.send(P, 'SET b 1');
-    cluster.advance(500);
-    expect(replies).toEqual([]);
+    const script = "redis.call('PUBLISH','news','set')redis.call('SET',KEYS[1],1)return(7)";
+    const replies = cluster.send(P, `EVAL ${script} 1 b`);
+    expect([subscriber.hear(500), replies]).toEqual([[], []]);
     disk.intercept = null;
     for (const proceed of syncs) proceed();
-    cluster.advance(10);
-    expect(replies).toEqual(['OK']);
+    expect([subscriber.hear(10), replies]).toEqual([[['message', 'news', 'set']], [7]]);
   });
 
   it('keeps the file of a member that is reset, until nodes.conf no longer vouches for it', () => {

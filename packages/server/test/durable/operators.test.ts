@@ -109,6 +109,19 @@ describe('CLUSTER DURABLE', () => {
     }
   });
 
+  it('frees the slots of a shard that was forgotten, once its loss is accepted', () => {
+    const cluster = new DurableCluster({ replicas: 0 });
+    const lost = cluster.idOf(P);
+    cluster.kill(P);
+    for (const node of [1, 2]) expect(cluster.ask(node, `CLUSTER FORGET ${lost}`)).toBe('OK');
+    expect(cluster.ask(2, 'CLUSTER DURABLE OFF')).toBe('OK');
+    cluster.until(() => cluster.status(2).mode === 'off');
+    expect(String(cluster.ask(2, 'CLUSTER ADDSLOTS 0'))).toMatch(/durable writes/);
+    expect(cluster.ask(1, 'CLUSTER DURABLE ACCEPT-LOSS')).toBe('OK');
+    cluster.until(() => cluster.ask(2, 'CLUSTER ADDSLOTS 0') === 'OK');
+    expect(cluster.status(1)).toMatchObject({ mode: 'on', term: '1' });
+  });
+
   it('moves a replica from one shard to another', () => {
     const cluster = new DurableCluster();
     expect(cluster.ask(R2, `CLUSTER REPLICATE ${cluster.idOf(1)}`)).toBe('OK');
