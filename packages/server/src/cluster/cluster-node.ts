@@ -28,7 +28,6 @@ import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
 import type { DefinitionSync } from '../definitions/definition-sync.ts';
 import type { HeldReplies, PositionWaits } from '../durability/position-waits.ts';
-import type { DurableShard } from '../durable/durable-shard.ts';
 import { fileFailureText } from '../error-text.ts';
 import type { Guard } from '../guard.ts';
 import type { Heartbeat } from '../heartbeat.ts';
@@ -42,6 +41,7 @@ import { BUS_CODEC } from './bus-link.ts';
 import type { ByteCounts } from './byte-counts.ts';
 import { CLUSTER_OPTION_NAMES, clusterOptions } from './cluster-options.ts';
 import { Departure } from './departure.ts';
+import type { DurableHooks } from './durable-hooks.ts';
 import { EventFeed } from './event-feed.ts';
 import { namesIn, wordNotice } from './notices.ts';
 import { Outbox, type OutboxActions } from './outbox.ts';
@@ -92,7 +92,7 @@ export class ClusterNode implements ClusterPort, Stage {
   readonly runId: string;
   /** Set once, before the bus listens. */
   definitions: DefinitionSync | null = null;
-  durable: DurableShard | null = null;
+  durable: DurableHooks | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;
@@ -411,7 +411,7 @@ export class ClusterNode implements ClusterPort, Stage {
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
     const input = { kind: 'publish', sharded, channel, message } as const;
     if (!this.durable?.holdsReplies) this.#input(input);
-    else this.durable.waits.publish(channel.length + message.length, () => this.#input(input));
+    else this.durable.publish(channel.length + message.length, () => this.#input(input));
   }
 
   /** See `ClusterCore`. */

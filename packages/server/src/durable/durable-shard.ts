@@ -5,7 +5,7 @@
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import type { OperatorCommand, OperatorOutcome, RoleEffect } from '@slotmesh/cluster-core';
-import type { DurableOrder, DurablePort } from '@slotmesh/commands';
+import type { DurableOrder } from '@slotmesh/commands';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import {
   Durability,
@@ -18,6 +18,7 @@ import {
 import { unreachable } from '@slotmesh/machine';
 import type { InfoField } from '@slotmesh/metrics';
 import { type LinkId, NO_NODE } from '@slotmesh/topology';
+import type { DurableHooks } from '../cluster/durable-hooks.ts';
 import { MODULE_ID, ModuleType, senderOf } from '../cluster/module-messages.ts';
 import type { LoadedData } from '../persistence/persistence.ts';
 import { StartError } from '../start-error.ts';
@@ -43,8 +44,7 @@ import {
 import { ShardFacts } from './shard-facts.ts';
 import { membersOnlyIn, stallOf, statusFields, wordChange } from './status.ts';
 
-export class DurableShard implements DurablePort {
-  /** The rules, to be read only. */
+export class DurableShard implements DurableHooks {
   machine: Durability;
   readonly waits: MemberWaits;
   /** As commands were last told. */
@@ -111,7 +111,6 @@ export class DurableShard implements DurablePort {
 
   // ---- life --------------------------------------------------------------------------------------------------------
 
-  /** Returns true if the record decides whether this node has the shard's data, so that no offsets have to be compared. */
   dataLoaded(data: LoadedData | null): boolean {
     this.#identity.loaded(data);
     this.#facts.isLoaded = true;
@@ -119,7 +118,6 @@ export class DurableShard implements DurablePort {
     return this.machine.record?.phase === 'on';
   }
 
-  /** The server ends. `isClean`: it has saved its data, as far as it was asked to. */
   close(isClean: boolean): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -127,18 +125,15 @@ export class DurableShard implements DurablePort {
     if (isClean && this.machine.record !== null) this.#identity.stopped();
   }
 
-  /** The data are about to be replaced or deleted. */
   dataDiscarded(): void {
     this.#identity.renew();
     if (this.isFormerIdSaved) this.#parts.appendOnly.dataReplaced();
   }
 
-  /** The present data must not reach the append-only file yet: see `DataIdentity`. */
   get isFormerIdSaved(): boolean {
     return this.#identity.isFormerIdSaved;
   }
 
-  /** To be called before the effect is carried out. */
   beforeRole(effect: RoleEffect): void {
     if (this.machine.record === null) return;
     const { processor, replication } = this.#parts.server;
@@ -151,7 +146,6 @@ export class DurableShard implements DurablePort {
 
   // ---- nodes.conf --------------------------------------------------------------------------------------------------
 
-  /** Returns the text for a save that begins now. */
   beginSave(): string {
     this.#step({ kind: 'saving' });
     this.#identity.beginSave();
@@ -191,9 +185,12 @@ export class DurableShard implements DurablePort {
     else this.#step({ kind: 'message', from, message });
   }
 
-  /** More of the append-only file is on the disk. */
   fileSynced(): void {
     if (this.holdsReplies) this.waits.advance();
+  }
+
+  publish(sizeBytes: number, send: () => void): void {
+    this.waits.publish(sizeBytes, send);
   }
 
   /** Hot path in the mode. */
@@ -202,7 +199,6 @@ export class DurableShard implements DurablePort {
     if (this.holdsReplies) this.waits.advance();
   }
 
-  /** Ends a batch. */
   settle(): void {
     const { replication } = this.#parts.server;
     if (this.#isClosed || (this.machine.registers.size === 0 && replication.membership === null)) {
@@ -305,12 +301,10 @@ export class DurableShard implements DurablePort {
     return this.machine.safeOffset;
   }
 
-  /** Whether this replica has every acknowledged write. Null while nothing is promised. */
   get isMember(): boolean | null {
     return this.machine.record?.phase === 'on' ? this.machine.role !== 'outsider' : null;
   }
 
-  /** Whether the keys of this slot must stay, whoever claims it. */
   keepsSlot(slot: number): boolean {
     const { record } = this.machine;
     return record?.phase === 'on' && record.slots.has(slot);
@@ -354,7 +348,6 @@ export class DurableShard implements DurablePort {
     return moveRefusal(this.machine, slots);
   }
 
-  /** Has `carryOut` execute another order of an operator, if the mode allows it. */
   execute(
     command: OperatorCommand,
     carryOut: (command: OperatorCommand) => OperatorOutcome,

@@ -1,10 +1,18 @@
 // The state of durable writes in words: CLUSTER DURABLE STATUS, INFO SLOTMESH, errors and the log. docs/failover.md explains the fields.
 
-import type { ShardRecord, Stall } from '@slotmesh/durability';
+import type { Durability, ShardRecord, Stall } from '@slotmesh/durability';
 import type { InfoField } from '@slotmesh/metrics';
 import type { Config } from '../config/config.ts';
-import type { DurableShard } from './durable-shard.ts';
+import type { Acknowledges } from './data-identity.ts';
+import type { MemberWaits } from './member-waits.ts';
 import { brokenSetting } from './settings.ts';
+
+interface ShardState {
+  readonly machine: Durability;
+  readonly acknowledges: Acknowledges;
+  readonly waits: MemberWaits;
+  readonly droppedCount: number;
+}
 
 const CAUSES: Readonly<Record<Stall['cause'], (nodes: string) => string>> = {
   member: (nodes) => `Waiting for the acknowledgement of ${nodes}`,
@@ -20,7 +28,7 @@ const CAUSES: Readonly<Record<Stall['cause'], (nodes: string) => string>> = {
 };
 
 /** Why replies wait, or why this replica is no member: one word and a sentence. */
-export function stallOf(shard: DurableShard, config: Config): [cause: string, reason: string] {
+export function stallOf(shard: ShardState, config: Config): [cause: string, reason: string] {
   const { stall, role } = shard.machine;
   if (stall?.cause !== 'not-member' && shard.acknowledges === 'nothing') {
     return ['disk', 'Waiting for the append-only file and the cluster configuration file'];
@@ -33,7 +41,7 @@ export function stallOf(shard: DurableShard, config: Config): [cause: string, re
   return ['not-member', `This replica is not in sync. The members are ${members}`];
 }
 
-export function statusFields(shard: DurableShard, config: Config): InfoField[] {
+export function statusFields(shard: ShardState, config: Config): InfoField[] {
   const { record, role, isDown } = shard.machine;
   if (record === null) return [['durable_mode', 'off']];
   const [cause, reason] = stallOf(shard, config);

@@ -57,6 +57,24 @@ describe('a shard with durable writes', () => {
     expect(stale).not.toContain(null);
   });
 
+  // The order of the node ids decides which of the two would give way.
+  it.each([1, 2])(
+    'outbids a primary that has stepped down with its config epoch, seed %i',
+    (seed) => {
+      const directives = { 'min-replicas-to-write': '1' };
+      const cluster = new DurableCluster({ replicas: 1, directives, seed });
+      cluster.ask(P, 'SET b 1');
+      cluster.isolate(P);
+      expect(cluster.ask(P, 'CLUSTER BUMPEPOCH')).toBe('BUMPED 4');
+      cluster.until(() => cluster.status(R1).role === 'leader');
+      cluster.kill(R1);
+      cluster.start(R1);
+      cluster.mendCuts();
+      cluster.until(() => cluster.status(R1).role === 'member');
+      expect(cluster.ask(cluster.settled(2), 'GET b')).toBe('1');
+    },
+  );
+
   it('keeps the data of replicas when an empty node appears at the address of their primary', () => {
     const cluster = new DurableCluster();
     cluster.ask(P, 'SET b 1');

@@ -14,14 +14,16 @@ interface Options {
   readonly replicas?: number;
   readonly directives?: Readonly<Record<string, string>>;
   readonly isOn?: boolean;
+  readonly seed?: number;
 }
 
 export class DurableCluster extends MemoryCluster {
   readonly shard: readonly number[];
 
-  constructor({ replicas = 2, directives, isOn = true }: Options = {}) {
+  constructor({ replicas = 2, directives, isOn = true, seed = 1 }: Options = {}) {
     super({
       replicas,
+      seed,
       delayMs: 1,
       directives: { 'cluster-node-timeout': String(NODE_TIMEOUT_MS), ...directives },
       // A script takes a millisecond by logging this word.
