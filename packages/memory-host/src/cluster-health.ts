@@ -23,7 +23,8 @@ export function findProblem(
   const ids = new Set(answering.map(({ server }) => ownId(clusterOf(server).topology)));
   const views = new Set<string>();
   for (const node of answering) {
-    const { topology } = clusterOf(node.server);
+    const { topology, durable } = clusterOf(node.server);
+    if (durable?.isDown) return () => `${nameOf(node)} is down: ${durable.stallReason}`;
     if (servedSlots(topology, ids) < SLOT_COUNT) {
       return () => ownerlessSlots(topology, ids, answering, nodes);
     }

@@ -42,6 +42,8 @@ export class RecordWatch implements Observer {
     const { hasStoppedCleanly, fileLossCount, saveError } = node as SimulatedNode;
     const { appendfsync, operators } = this.#world.options;
     if (saveError !== null || operators.actions.includes(SET_FSYNC)) return;
+    // Data without a replication history cannot be recognized at the next start.
+    if (node.replication.savedHistory() === null) return;
     if (hasStoppedCleanly || appendfsync === 'always')
       this.#lasting.set(dataIdOf(node), fileLossCount);
   }

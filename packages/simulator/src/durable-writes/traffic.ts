@@ -133,7 +133,9 @@ export class Traffic {
   #placeFor(slot: number): Place {
     const { world } = this.#parts;
     const known = this.#owners.get(slot);
-    if (known !== undefined && !this.#dice.chance(STRAY_CHANCE)) return known;
+    // After a wrong MEET a redirection may name a port of the bus, where no reply ever comes.
+    const isNode = known !== undefined && world.nodes.some(({ place }) => isSamePlace(place, known));
+    if (isNode && !this.#dice.chance(STRAY_CHANCE)) return known;
     const those = claimants(world, slot);
     return this.#dice.pick(those.length > 0 ? those : world.nodes).place;
   }
