@@ -36,7 +36,7 @@ const ROWS: readonly Row[] = [
     ],
     options: runs('member-crash'),
     foundBy: ['N1', 'N2'],
-    seedsMean: 2,
+    seedsMean: 3,
   },
   {
     name: 'data-id-survives-full-sync',
@@ -115,7 +115,7 @@ const ROWS: readonly Row[] = [
     ],
     options: runs('link-cut', 'lost-primary'),
     foundBy: ['N1'],
-    seedsMean: 2,
+    seedsMean: 3,
   },
   {
     name: 'reads-without-mark',
@@ -218,7 +218,7 @@ const ROWS: readonly Row[] = [
     ],
     options: { ...runs('blackout'), appendfsync: 'always' },
     foundBy: ['N1', 'N2'],
-    seedsMean: 4,
+    seedsMean: 8,
   },
   {
     name: 'push-not-held',

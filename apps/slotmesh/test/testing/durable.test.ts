@@ -20,7 +20,12 @@ it('keeps a write whose primary is cut off right after its reply', async () => {
 });
 
 it('says why a shard whose nodes were all killed stays down', async () => {
-  cluster = await startCluster({ durable: true, primaries: 1, replicas: 2 });
+  cluster = await startCluster({
+    durable: true,
+    primaries: 1,
+    replicas: 2,
+    config: { 'cluster-node-timeout': 500 },
+  });
   for (const node of cluster.nodes) node.kill();
   for (const node of cluster.nodes) await node.restart();
   await expect(cluster.healed()).rejects.toThrow('may lack acknowledged writes');

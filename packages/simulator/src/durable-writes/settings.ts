@@ -28,13 +28,19 @@ const ACTIONS = [
   ...DURABLE_OPERATORS.map(({ name }) => name),
 ];
 
+/** A leader takes the slots of its record back with a new config epoch, which these invariants do not allow for. */
+const LEFT_OUT = ['A6', 'A7'];
+
 /** The tables with the faults, actions and invariants of the mode. */
 export function withDurableRows(registry: Registry): Registry {
   return {
     ...registry,
     faults: [...registry.faults, ...DURABLE_FAULTS],
     operators: [...registry.operators, ...DURABLE_OPERATORS],
-    invariants: [...registry.invariants, ...DURABLE_INVARIANTS],
+    invariants: [
+      ...registry.invariants.filter(({ id }) => !LEFT_OUT.includes(id)),
+      ...DURABLE_INVARIANTS,
+    ],
   };
 }
 

@@ -134,7 +134,8 @@ export class Traffic {
     const { world } = this.#parts;
     const known = this.#owners.get(slot);
     // After a wrong MEET a redirection may name a port of the bus, where no reply ever comes.
-    const isNode = known !== undefined && world.nodes.some(({ place }) => isSamePlace(place, known));
+    const isNode =
+      known !== undefined && world.nodes.some(({ place }) => isSamePlace(place, known));
     if (isNode && !this.#dice.chance(STRAY_CHANCE)) return known;
     const those = claimants(world, slot);
     return this.#dice.pick(those.length > 0 ? those : world.nodes).place;
