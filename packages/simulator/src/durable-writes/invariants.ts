@@ -1,10 +1,12 @@
 // What every step of a run with durable writes keeps. These checks find a fault of the rules before it has cost a write.
 
-import { parseMessage, parseRegister, type Register } from '@slotmesh/durability';
+import { parseRegister, type Register } from '@slotmesh/durability';
 import { latin1 } from '@slotmesh/resp';
 import { getOrAdd } from '../collections.ts';
 import type { Invariant } from '../invariants/invariant.ts';
 import { compareRecords, hasQuorum, machineOf } from './shards.ts';
+
+const ANSWER = 'answer=';
 
 export const DURABLE_INVARIANTS: readonly Invariant[] = [
   {
@@ -52,15 +54,17 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
     watch() {
       /** By node id and shard. */
       const answers = new Map<string, Map<string, Register>>();
+      /** By their text, which most answers and files repeat. */
+      const registers = new Map<string, Register | null>();
+      const parse = (word: string): Register | null =>
+        getOrAdd(registers, word, () => parseRegister(word));
       return {
         sending(node, _link, message) {
           const text = message.kind === 'module' ? latin1(message.payload) : '';
-          const sent = text.startsWith('answer') ? parseMessage(text) : null;
-          if (sent?.kind !== 'answer') return null;
+          const sent = text.startsWith(ANSWER) ? parse(text.slice(ANSWER.length)) : null;
+          if (sent === null) return null;
           getOrAdd(answers, node.id, () => new Map()).set(sent.chosen.shard, sent);
-          const saved = (node.saved?.durable ?? '')
-            .split(';')
-            .flatMap((word) => parseRegister(word) ?? []);
+          const saved = (node.saved?.durable ?? '').split(';').flatMap((word) => parse(word) ?? []);
           return covers(saved, sent)
             ? null
             : `answers with term ${sent.promisedTerm}, which is not on its disk`;

@@ -78,7 +78,10 @@ export function chosenRecord({ nodes }: Nodes, slot: number): ShardRecord | null
 
 /** Why the shard of this record cannot serve until an operator accepts the loss; null if it can, or if that is not known yet. */
 export function lossOf(world: Nodes, record: ShardRecord): 'members' | 'keepers' | null {
-  if (record.phase === 'off') return null;
+  // A proposal to turn the mode off needs a member as its leader until some node knows that it is chosen.
+  const isKnown = (node: SimNode): boolean =>
+    machineOf(node).savedRegisters.get(record.shard)?.chosen.phase === 'off';
+  if (record.phase === 'off' && world.nodes.some(isKnown)) return null;
   const exists = (id: string): boolean => world.nodes.some((node) => node.id === id);
   if (!hasQuorum(record, exists)) return 'keepers';
   const mayHaveData = (member: Member): boolean =>

@@ -20,8 +20,15 @@ interface Life {
   lastTickMs: number;
   /** The same without that time. */
   tickedMs: number;
+  /** The last tick that came late, by a stall or by commands; -Infinity if there was none. */
+  lateTickMs: number;
   /** The end of the last stall; -Infinity if there was none. */
   stallEndMs: number;
+}
+
+/** That of the safety rules: a quarter of the node timeout, and at least half a second. */
+function stallLimitMs({ core }: SimNode): number {
+  return Math.max(core.options.nodeTimeoutMs / 4, 500);
 }
 
 export class LeaseRecord implements Observer {
@@ -48,26 +55,24 @@ export class LeaseRecord implements Observer {
     return `${standing.length} of ${voters.length} voters answered since, itself counted`;
   }
 
-  /**
-   * Whether the process is stalled, or has resumed and has not ticked yet: the last tick is too long ago. The limit is that of the safety
-   * rules, a quarter of the node timeout and at least half a second.
-   */
+  /** Whether the process is stalled, or has resumed and has not ticked yet: the last tick is too long ago. */
   isStalled(node: SimNode): boolean {
-    const limitMs = Math.max(node.core.options.nodeTimeoutMs / 4, 500);
-    return node.clockMs - this.of(node).lastTickMs > limitMs;
+    return node.clockMs - this.of(node).lastTickMs > stallLimitMs(node);
   }
 
   started(node: SimNode): void {
     const { clockMs } = node;
     this.#lives.set(node, {
       ...{ unanswered: new Map(), answered: new Map() },
-      ...{ lastTickMs: clockMs, tickedMs: clockMs, stallEndMs: Number.NEGATIVE_INFINITY },
+      ...{ lastTickMs: clockMs, stallEndMs: Number.NEGATIVE_INFINITY },
+      ...{ tickedMs: clockMs, lateTickMs: Number.NEGATIVE_INFINITY },
     });
   }
 
   ticking(node: SimNode): void {
     const life = this.of(node);
     if (this.isStalled(node)) life.stallEndMs = node.clockMs;
+    if (node.clockMs - life.tickedMs > stallLimitMs(node)) life.lateTickMs = node.clockMs;
     life.lastTickMs = node.clockMs;
     life.tickedMs = node.clockMs;
   }

@@ -141,8 +141,8 @@ function handshakeFault({ history }: RecordedWorld, node: SimNode, nodeTimeoutMs
   const { topology } = node;
   if (topology.size > KNOWN_NODES_MAX) return `knows ${topology.size} nodes`;
   const timeoutMs = Math.max(nodeTimeoutMs, 1000);
-  // Handshakes end at ticks, and a stall gives them their whole time again.
-  const { tickedMs, stallEndMs } = history.lease.of(node);
+  // Handshakes end at ticks, and a late tick gives them their whole time again.
+  const { tickedMs, lateTickMs } = history.lease.of(node);
   const oldestMs = tickedMs - timeoutMs;
   const places = new Set<string>();
   for (const row of topology.nodes()) {
@@ -151,7 +151,7 @@ function handshakeFault({ history }: RecordedWorld, node: SimNode, nodeTimeoutMs
     const place = `${host}:${port}@${busPort}`;
     if (places.has(place)) return `has two handshakes with ${place}`;
     places.add(place);
-    if (Math.max(topology.createdMs(row), stallEndMs) < oldestMs) {
+    if (Math.max(topology.createdMs(row), lateTickMs) < oldestMs) {
       return `has been in handshake with ${place} for longer than ${timeoutMs} ms`;
     }
   }
