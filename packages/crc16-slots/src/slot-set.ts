@@ -368,5 +368,14 @@ function addRange(bitmap: Uint8Array, start: number, end: number): void {
       `the range ${start}-${end} ends before it starts`,
     );
   }
-  for (let slot = start; slot <= end; slot++) bitmap[slot >> 3] |= 1 << (slot & 7);
+  const [first, last] = [start >> 3, end >> 3];
+  const fromStart = 0xff << (start & 7);
+  const upToEnd = 0xff >> (7 - (end & 7));
+  if (first === last) {
+    bitmap[first] |= fromStart & upToEnd;
+    return;
+  }
+  bitmap[first] |= fromStart;
+  bitmap.fill(0xff, first + 1, last);
+  bitmap[last] |= upToEnd;
 }

@@ -109,8 +109,9 @@ function countOwned(topology: Topology): Uint32Array {
 /** Counts the bits, because a SlotSet remembers its count. */
 function slotsIn(bitmap: Uint8Array): number {
   let count = 0;
-  for (const byte of bitmap) {
-    for (let bits = byte; bits !== 0; bits &= bits - 1) count++;
+  for (let i = 0; i < bitmap.length; i++) {
+    if (bitmap[i] === 0xff) count += 8;
+    else for (let bits = bitmap[i]; bits !== 0; bits &= bits - 1) count++;
   }
   return count;
 }

@@ -118,7 +118,6 @@ export class DurableRun {
   stop(): void {
     this.#isFaulty = false;
     this.#traffic.hasSlowScripts = false;
-    this.#judge();
   }
 
   /** To be played once the faults have ended. Returns how long it took until all shards served, ms. */

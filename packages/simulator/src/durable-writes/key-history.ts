@@ -31,6 +31,8 @@ export class KeyHistory {
   readonly #sendings = new Set<Sending>();
   readonly #open = new Set<Sending>();
   #time = 0;
+  /** The time and the number of sendings at the last verdict that found nothing. */
+  #explained = '';
 
   constructor(key: string, slot: number, type: DataType, guarantees: Guarantees) {
     this.key = key;
@@ -92,8 +94,12 @@ export class KeyHistory {
   }
 
   verdict(): Verdict {
-    const violation = findViolation([...this.#sendings]);
-    if (violation === null) return null;
+    const version = `${this.#time} ${this.#sendings.size}`;
+    const violation = version === this.#explained ? null : findViolation([...this.#sendings]);
+    if (violation === null) {
+      this.#explained = version;
+      return null;
+    }
     const { call, states } = violation;
     const shown = states.slice(0, STATES_SHOWN).map((state) => `'${state}'`);
     const outcome = call.reply === null ? 'was announced' : `got ${call.reply}`;

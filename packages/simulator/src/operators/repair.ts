@@ -4,6 +4,7 @@
 import type { OperatorCommand } from '@slotmesh/cluster-core';
 import { NO_NODE } from '@slotmesh/topology';
 import { getOrAdd } from '../collections.ts';
+import { machineOf } from '../durable-writes/shards.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import { idOfPrimary, isPrimary, isSamePlace, knows, ownerOf, ownSlots } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
@@ -99,11 +100,13 @@ function returnSlots(world: RecordedWorld): void {
   }
 }
 
-/** Whether a node has the most of its primary's stream, of all replicas of that primary. */
+/** Whether a node has the most of its primary's stream, of all replicas of that primary that may take over. */
 function hasMost(node: SimNode, nodes: readonly SimNode[]): boolean {
   const { offset } = node.position;
   return nodes.every((one) => {
-    if (one === node || !one.isUp || idOfPrimary(one) !== idOfPrimary(node)) return true;
+    if (!one.isUp || idOfPrimary(one) !== idOfPrimary(node)) return true;
+    if (machineOf(one).role === 'outsider') return one !== node;
+    if (one === node) return true;
     const other = one.position.offset;
     return other < offset || (other === offset && one.index > node.index);
   });

@@ -1,7 +1,6 @@
 // A simulated cluster: the nodes, the network between them, virtual time, and the history.
 
 import { VirtualTime } from '@slotmesh/memory-host';
-import { getOrAdd } from '../collections.ts';
 import { RunHash } from '../hash.ts';
 import { History, type RecordedWorld } from '../history/history.ts';
 import { SimulatedNetwork } from '../network/simulated-network.ts';
@@ -171,10 +170,13 @@ type Handler = (...details: unknown[]) => void;
 /** An observer that throws ends the run, and does not disturb a server: `failed` gets the error. */
 function tellAll(observers: readonly Observer[], failed: (error: unknown) => void): Tell {
   const handlers = new Map<string, Handler[]>();
+  const collect = (event: keyof Observer): Handler[] => {
+    const those = observers.flatMap((one) => (one[event] as Handler | undefined)?.bind(one) ?? []);
+    handlers.set(event, those);
+    return those;
+  };
   return (event, ...details) => {
-    const those = getOrAdd(handlers, event, () => {
-      return observers.flatMap((one) => (one[event] as Handler | undefined)?.bind(one) ?? []);
-    });
+    const those = handlers.get(event) ?? collect(event);
     try {
       for (const handle of those) handle(...details);
     } catch (error) {
