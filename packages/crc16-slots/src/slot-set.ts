@@ -292,7 +292,7 @@ function nextSlot({ bitmap, words }: SlotSet, slot: number, member: boolean): nu
   while (bits === 0) {
     index++;
     // Most words are empty or full, so whole words are skipped.
-    if ((index & 3) === 0) while (words[index >> 2] === flip) index += 4;
+    if ((index & 3) === 0) while (index < BYTES && words[index >> 2] === flip) index += 4;
     if (index === BYTES) return SLOT_COUNT;
     bits = bitmap[index] ^ (flip & 0xff);
   }

@@ -144,8 +144,9 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       this.#followShard();
     } while (this.#ownMessages.length > 0);
     const wasDown = this.isDown;
-    this.isDown =
-      this.holdsReplies && (this.#isBarred || this.#lag.ms >= context.options.downAfterMs);
+    const isStuck = this.#isBarred || this.#lag.ms >= context.options.downAfterMs;
+    // A shard that is down holds nothing back, so a slow script has to end first: it may still publish what it has written.
+    this.isDown = this.holdsReplies && isStuck && (wasDown || !context.facts.isStreamHeld());
     if (this.isDown && !wasDown) context.push({ kind: 'abandon' });
     if (this.#persisted === this.registers) return;
     this.#persisted = this.registers;

@@ -53,9 +53,7 @@ export class MemberWaits implements MemberProgress {
 
   hold(replies: HeldReplies, offset: number): boolean {
     if (offset <= this.#releasedOffset || offset <= this.#safeOffset()) return false;
-    // A script that was paused has ended after the shard went down.
-    if (this.#shard.isDown) this.#parts.host.time.soon(() => replies.refuse());
-    else this.#replies.hold(replies, offset, true);
+    this.#replies.hold(replies, offset, true);
     return true;
   }
 

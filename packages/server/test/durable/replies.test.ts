@@ -147,6 +147,27 @@ describe('a primary with durable writes', () => {
     expect(cluster.status(P).members_dropped).toBe('0');
   });
 
+  it('announces no write of a slow script during which it has turned out to be no member', () => {
+    const cluster = new DurableCluster({ directives: { 'busy-reply-threshold': '10' } });
+    const slow = "for i = 1, 500 do redis.call('PING') redis.log(redis.LOG_WARNING, 'work') end";
+    const script = `redis.call('SET', KEYS[1], 1) ${slow} return redis.call('PUBLISH', 'news', 'set')`;
+    const [local, remote, talk] = [P, 1, P].map((node) => new Talk(cluster, node));
+    for (const subscriber of [local, remote]) {
+      subscriber.send('SUBSCRIBE news');
+      subscriber.hear(10);
+    }
+    // The script and the news of an accepted loss wait for P, in this order.
+    cluster.nodes[P].pause();
+    talk.send(['EVAL', script, '1', 'b']);
+    cluster.advance(10);
+    cluster.nodes[R1].server.cluster.durable.machine.begin('0123456789abcdef');
+    cluster.advance(600);
+    cluster.nodes[P].resume();
+    cluster.until(() => cluster.status(P).role === 'outsider');
+    expect([local.hear(1000), remote.hear(0), talk.hear(0)].flat(2)).not.toContain('set');
+    expect(cluster.ask(cluster.settled(3), 'GET b')).toBe(null);
+  });
+
   it('waits for min-replicas-to-write, for reads too', () => {
     const cluster = new DurableCluster({
       replicas: 1,
