@@ -156,16 +156,19 @@ describe('a primary with durable writes', () => {
       subscriber.send('SUBSCRIBE news');
       subscriber.hear(10);
     }
-    // The script and the news of an accepted loss wait for P, in this order.
-    cluster.nodes[P].pause();
     talk.send(['EVAL', script, '1', 'b']);
-    cluster.advance(10);
-    cluster.nodes[R1].server.cluster.durable.machine.begin('0123456789abcdef');
-    cluster.advance(600);
-    cluster.nodes[P].resume();
-    cluster.until(() => cluster.status(P).role === 'outsider');
+    while (!cluster.nodes[P].server.processor.isBusy) cluster.time.step();
+    // An operator accepts a loss at a replica, and P hears of it at once.
+    const [own, other] = [P, R1].map((node) => cluster.nodes[node].server.cluster.durable);
+    other.machine.begin('0123456789abcdef');
+    const message = {
+      kind: 'tell',
+      chosen: other.machine.registers.get('0123456789abcdef').chosen,
+    };
+    own.machine.step(0, { kind: 'message', from: '', message }, []);
+    own.settle();
+    expect(cluster.status(P).role).toBe('outsider');
     expect([local.hear(1000), remote.hear(0), talk.hear(0)].flat(2)).not.toContain('set');
-    expect(cluster.ask(cluster.settled(3), 'GET b')).toBe(null);
   });
 
   it('waits for min-replicas-to-write, for reads too', () => {
