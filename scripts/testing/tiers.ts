@@ -33,7 +33,7 @@ const LONG = [
   'apps/proxy/test/frameworks/frameworks.test.ts',
   // Real processes that wait for one node timeout after another
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
-  'apps/node/test/interop/{crash,mixed-failover,mixed-rules,resharding,tls-mixed}.test.ts',
+  'apps/node/test/interop/{crash,durable-mixed,mixed-failover,mixed-rules,resharding,tls-mixed}.test.ts',
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
   'apps/proxy/test/{clients,failover,io-threads}.test.ts',
   'apps/proxy/test/applications/{applications,failover}.test.ts',

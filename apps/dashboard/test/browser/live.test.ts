@@ -120,6 +120,24 @@ describeInChromium('the live page', (open) => {
       await page.getByText('4,861 slots').waitFor({ state: 'detached' });
     });
 
+    it('shows the members of a shard with durable writes, and why it stalls', async () => {
+      const { primary, replica } = await cluster.shardOf(0);
+      await cluster.tool('durable', primary.address, 'on');
+      const { page } = await open(cluster.url);
+      await rowOf(page, primary).getByText('Durable, 2 members').waitFor();
+      await primary.call('CONFIG', 'SET', 'min-replicas-to-write', 1);
+      replica.pause();
+      await rowOf(page, primary).getByText('Down', { exact: true }).waitFor();
+      await page.getByRole('button', { name: primary.address, exact: true }).first().click();
+      const dialog = page.getByRole('dialog');
+      await dialog.getByText(`min-replicas-to-write, waiting for ${replica.address}`).waitFor();
+      await dialog.getByText('Waiting replies').waitFor();
+      replica.resume();
+      await primary.call('CONFIG', 'SET', 'min-replicas-to-write', 0);
+      await page.keyboard.press('Escape');
+      await inOrder(page);
+    });
+
     it('survives the restart of its server, and offers only the actions that it allows', async () => {
       const { page, problems } = await open(cluster.url);
       await page.getByRole('button', { name: 'Rebalance' }).waitFor();
