@@ -183,9 +183,11 @@ function ShardCell({ shard, durable }: { shard: ShardView; durable: NodeView['du
         <div class="muted">{formatAmount(slotCount, 'slot')}</div>
       )}
       {durable && (
-        <div class="muted">
-          {durable.mode === 'on' ? 'Durable' : 'Starting'},{' '}
-          {formatAmount(durable.members.length, 'member')}
+        <div
+          class="muted"
+          title={`Durable writes, ${formatAmount(durable.members.length, 'member')}`}
+        >
+          {durable.mode === 'on' ? 'Durable' : 'Starting'} ×{durable.members.length}
         </div>
       )}
     </th>

@@ -124,7 +124,7 @@ describeInChromium('the live page', (open) => {
       const { primary, replica } = await cluster.shardOf(0);
       await cluster.tool('durable', primary.address, 'on');
       const { page } = await open(cluster.url);
-      await rowOf(page, primary).getByText('Durable, 2 members').waitFor();
+      await rowOf(page, primary).getByText('Durable ×2').waitFor();
       await primary.call('CONFIG', 'SET', 'min-replicas-to-write', 1);
       replica.pause();
       await rowOf(page, primary).getByText('Down', { exact: true }).waitFor();

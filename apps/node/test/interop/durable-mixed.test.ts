@@ -14,7 +14,7 @@ const DIRECTIVES = [
   ...['--cluster-allow-replica-migration', 'no'],
 ];
 
-const status = (server: ServerProcess) => server.text('CLUSTER', 'DURABLE', 'STATUS');
+const status = (server: ServerProcess) => server.text('INFO', 'slotmesh');
 
 describeWithNewerServers('durable writes beside', (theirs) => {
   const fleet = new Fleet();

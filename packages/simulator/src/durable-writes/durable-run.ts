@@ -54,9 +54,7 @@ export class DurableRun {
     const shards = Math.min(voters, Math.max(1, replication.replicas));
     this.#world = world;
     this.#dice = world.dice('durable');
-    // Like any client, the proxy would take a node of another cluster for the one whose address it has.
-    const hasStrangers = world.options.faults.some(({ name }) => name === 'strangers');
-    this.#proxy = this.#dice.chance(PROXY_CHANCE) && !hasStrangers ? PROXY : null;
+    this.#proxy = this.#dice.chance(PROXY_CHANCE) ? PROXY : null;
     this.#slots = Array.from({ length: shards }, (_, i) =>
       Math.floor(((i + 0.5) * SLOT_COUNT) / voters),
     );
