@@ -272,6 +272,19 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#gossip.noteOwnChange(true);
   }
 
+  /** Gives slots of this primary to another one, or to `NO_NODE`. Their keys stay. The caller knows that they are not this node's. */
+  yieldSlots(slots: SlotSet, owner: NodeIndex, effects: EffectSink<ClusterEffect>): void {
+    if (owner === NO_NODE) this.topology.unassignSlots(slots);
+    else this.topology.assignSlots(slots, owner);
+    this.#gossip.noteOwnChange(true);
+    effects.push({ kind: 'slotsLost', slots: [...slots], deleteKeys: false });
+  }
+
+  /** Makes this node a replica of a primary, whatever keys it has. The caller knows that this primary leads its shard. */
+  follow(nowMs: Millis, primary: NodeIndex, effects: EffectSink<ClusterEffect>): void {
+    this.#failover.replicate(primary, this.#failoverSink.at(nowMs, effects));
+  }
+
   /** Makes a primary the owner of slots that have no owner but keys on this node. */
   #adoptSlots(unowned: SlotSet, effects: EffectSink<ClusterEffect>): void {
     const { topology } = this;

@@ -90,7 +90,12 @@ export type {
   DefinitionsPort,
   SharedDefinitions,
 } from './ports/definitions-port.ts';
-export type { DurableOrder, DurablePort } from './ports/durable-port.ts';
+export type {
+  DurableMovePort,
+  DurableOrder,
+  DurablePort,
+  IncomingSlots,
+} from './ports/durable-port.ts';
 export type { LoadingFacts, SaveOutcome } from './ports/persistence-port.ts';
 export type {
   AclFilePort,

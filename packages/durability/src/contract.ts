@@ -53,8 +53,10 @@ export type DurabilityEffect =
   | { readonly kind: 'abandon' }
   /** This leader has turned the mode off: send the replies that wait. */
   | { readonly kind: 'release' }
-  /** Another node has claimed these slots of the shard that this node leads: take them back. */
+  /** The record gives these slots to the shard that this node leads, and gossip does not: claim them. */
   | { readonly kind: 'claim'; readonly slots: SlotSet }
+  /** Gossip gives these slots to this leader, and the records do not: give them up. */
+  | { readonly kind: 'yield'; readonly slots: SlotSet }
   /** For the log: this leader has had `record` chosen. `previous` is null for the first record of its term. */
   | {
       readonly kind: 'chosen';
@@ -84,6 +86,8 @@ export interface DurabilityFacts {
   replicas(): readonly string[];
   /** The other nodes that may get this primary's slots: its replicas, and former primaries of its shard. */
   shardNodes(): readonly string[];
+  /** Whether gossip puts a node into the same shard as this one. True for this node itself. */
+  isOfShard(node: string): boolean;
   /** The other nodes that run this machine and answer, the best keepers first. */
   reachableNodes(): readonly string[];
   /** Whether a node has failed, or has left the cluster. */

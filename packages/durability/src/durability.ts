@@ -1,5 +1,6 @@
 // The machine of one node. It is a keeper for any shard that asks. For its own shard it is a leader, a candidate or a replica.
 
+import { SlotSet } from '@slotmesh/crc16-slots';
 import { type EffectSink, type Millis, type StateMachine, unreachable } from '@slotmesh/machine';
 import { Campaign } from './campaign.ts';
 import type { Context } from './context.ts';
@@ -18,8 +19,10 @@ import { chooseKeepers } from './keeper-choice.ts';
 import { Lag } from './lag.ts';
 import { Leader } from './leader.ts';
 import { PROBE_MS, RETRY_MS } from './limits.ts';
+import type { Moves } from './moves.ts';
 import { hasMember, type Member, qualifies, type ShardRecord } from './record.ts';
 import { Registers } from './registers.ts';
+import { SlotGuard } from './slot-guard.ts';
 
 /** What the machine is made of. */
 export interface DurabilityParts {
@@ -47,6 +50,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   #effects: EffectSink<DurabilityEffect> = { push: () => undefined };
   #campaign: Campaign | null = null;
   #leader: Leader | null = null;
+  #guard: SlotGuard | null = null;
   #lag = new Lag(0);
   #tickedMs: Millis;
   #claimedMs: Millis = Number.NEGATIVE_INFINITY;
@@ -126,9 +130,10 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   #claimLostSlots(): void {
     const { facts, nowMs } = this.#context;
     if (this.record?.phase !== 'on' || nowMs - this.#claimedMs < PROBE_MS) return;
-    if (facts.slots().includes(this.record.slots) || !facts.mayLead()) return;
+    const slots = this.slotsOf(this.record).difference(facts.slots()).difference(this.withheld);
+    if (slots.count === 0 || !facts.mayLead()) return;
     this.#claimedMs = nowMs;
-    this.#context.push({ kind: 'claim', slots: this.record.slots.difference(facts.slots()) });
+    this.#context.push({ kind: 'claim', slots });
   }
 
   /** Ends a batch. */
@@ -136,6 +141,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     const context = this.#context;
     context.nowMs = nowMs;
     this.#effects = effects;
+    const slotEpoch = this.#leader?.record?.slotEpoch ?? 0;
     do {
       const own = this.#ownMessages.splice(0);
       for (const message of own) this.#receive(context.facts.self().node, message);
@@ -143,6 +149,13 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       if (this.record !== null) this.#advance(this.record);
       this.#followShard();
     } while (this.#ownMessages.length > 0);
+    if (this.record !== null)
+      this.#guard?.update(this.record, this.isLeading ? this.#leader : null);
+    if ((this.#leader?.record?.slotEpoch ?? 0) > slotEpoch) {
+      // This leader or its predecessor may have taken slots, which no node serves until they are claimed.
+      this.#claimedMs = Number.NEGATIVE_INFINITY;
+      this.#claimLostSlots();
+    }
     const wasDown = this.isDown;
     const isStuck = this.#isBarred || this.#lag.ms >= context.options.downAfterMs;
     // A shard that is down holds nothing back, so a slow script has to end first: it may still publish what it has written.
@@ -156,13 +169,9 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   /** Finds the record of this node's shard. A member stays with its record whatever gossip says, so that it keeps its data. */
   #followShard(): void {
     const { facts, registers } = this.#context;
-    const { live } = registers;
-    const [self, slots] = [facts.self(), facts.slots()];
-    const record =
-      live.find((one) => hasMember(one, self)) ??
-      live.find((one) => one.slots.intersects(slots)) ??
-      null;
-    const holdsReplies = record !== null && slots.count > 0 && facts.isPrimary();
+    const self = facts.self();
+    const record = registers.live.find((one) => hasMember(one, self)) ?? this.#recordByGossip();
+    const holdsReplies = record !== null && facts.isPrimary();
     const leader = this.#leader;
     const isSame = record?.shard === this.record?.shard && holdsReplies === this.holdsReplies;
     if (!isSame) {
@@ -171,10 +180,21 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       // A replica that is elected keeps what it has read.
       if (record?.shard !== this.record?.shard || !holdsReplies) this.#campaign = null;
       this.#leader = null;
+      this.#guard = holdsReplies ? new SlotGuard(this.#context) : null;
       this.#lag = new Lag(0);
     }
     this.record = record;
     this.holdsReplies = holdsReplies;
+  }
+
+  /** While gossip lags behind a move, this node's slots are those of two records, or of none. */
+  #recordByGossip(): ShardRecord | null {
+    const { facts, registers } = this.#context;
+    const slots = facts.slots();
+    const isOwn = ({ leader }: ShardRecord): boolean => facts.isOfShard(leader);
+    if (slots.count === 0) return registers.live.find(isOwn) ?? null;
+    const records = registers.live.filter((one) => registers.slotsOf(one).intersects(slots));
+    return registers.live.find((one) => isOwn(one) && records.length > 0) ?? records[0] ?? null;
   }
 
   #advance(record: ShardRecord): void {
@@ -213,19 +233,38 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     const { facts, registers } = this.#context;
     const self = facts.self();
     const replicas = facts.replicas().map((node) => ({ node, dataId: '' }));
+    const { record } = this;
     registers.learn({
       shard,
+      lineage: (record ?? this.#endedRecord())?.lineage ?? shard,
       generation: registers.nextGeneration,
-      slots: this.record?.slots ?? facts.slots(),
+      slots: record?.slots ?? facts.slots(),
+      slotEpoch: record?.slotEpoch ?? registers.slotEpochMax,
+      move: record?.move ?? null,
       term: 0,
       version: 0,
       leader: self.node,
-      phase: this.record?.phase ?? 'starting',
+      phase: record?.phase ?? 'starting',
       members: [self],
       keepers: chooseKeepers(facts, replicas, []),
       formerKeepers: [],
     });
     this.#keeper.hasNews = true;
+  }
+
+  /**
+   * The record with which this shard has turned the mode off. A new one replaces it, so that the registers do not pile up. Slots may
+   * have moved meanwhile, and two shards must not continue one lineage. So only its last leader may do that with other slots.
+   */
+  #endedRecord(): ShardRecord | undefined {
+    const { facts } = this.#context;
+    const [{ node: self }, own] = [facts.self(), facts.slots()];
+    return [...this.registers.values()]
+      .map(({ chosen }) => chosen)
+      .find(({ phase, slots, members, leader }) => {
+        if (phase !== 'off' || !members.some(({ node }) => node === self)) return false;
+        return slots.equals(own) || (leader === self && slots.intersects(own));
+      });
   }
 
   /** Accepts the loss of another shard that has no node left, so that its slots may be assigned again. `shard`: as for {@link begin}. */
@@ -259,6 +298,21 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   /** The records of all shards in which the mode is in force, as far as this node knows. */
   get liveRecords(): readonly ShardRecord[] {
     return this.#context.registers.live;
+  }
+
+  /** The slots of a live record, without those that another shard has taken since. */
+  slotsOf(record: ShardRecord): SlotSet {
+    return this.#context.registers.slotsOf(record);
+  }
+
+  /** At a primary: commands on these slots have to wait, and so have commands that would delete their keys. */
+  get withheld(): SlotSet {
+    return this.#guard?.withheld ?? SlotSet.EMPTY;
+  }
+
+  /** Null unless this node leads. */
+  get moves(): Moves | null {
+    return this.#leader?.record ? this.#leader.moves : null;
   }
 
   get isLeading(): boolean {
@@ -318,6 +372,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   get needsTicks(): boolean {
     const leader = this.#leader;
     if (leader === null) return this.#campaign !== null;
+    if (!leader.moves.isIdle) return true;
     return leader.proposal !== null || leader.followers.hasNewcomers || leader.stall !== null;
   }
 
@@ -325,11 +380,11 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     return this.#hasForeignSlots || this.role === 'outsider';
   }
 
-  /** This primary owns slots whose writes were promised by another shard. */
+  /** This primary is no member, and owns slots whose writes were promised by another shard. A member withholds them instead. */
   get #hasForeignSlots(): boolean {
     const slots = this.#context.facts.slots();
     const { record } = this;
-    if (record === null || record.slots.includes(slots)) return false;
-    return this.liveRecords.some((one) => one !== record && one.slots.intersects(slots));
+    if (record === null || hasMember(record, this.#context.facts.self())) return false;
+    return this.liveRecords.some((one) => one !== record && this.slotsOf(one).intersects(slots));
   }
 }

@@ -1,32 +1,65 @@
 // Records, registers and messages as text. It has neither blanks nor quotes, so it is one word on the `vars` line of nodes.conf.
 //
-//   record     shard:generation:term:version:leader:phase:range,...:node/dataId,...:keeper,...:formerKeeper,...
+//   record     shard:generation:term:version:leader:phase:range,...:node/dataId,...:keeper,...:formerKeeper,...:lineage:slotEpoch:move
+//   move       id/source/target/range,...                     or nothing. Each party is lineage/generation/slotEpoch
 //   register   record+promisedTerm+promisedTo[+record]        the second record only if a later one was accepted
 //   message    tell=record   ask=record+term   propose=record+record   answer=register
 
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
 import { unreachable } from '@slotmesh/machine';
 import type { DurabilityMessage, Register } from './contract.ts';
-import { isNewer, type Phase, type ShardRecord } from './record.ts';
+import { isNewer, type Move, type Party, type Phase, type ShardRecord } from './record.ts';
 
 const NAME = '[0-9a-z]{1,40}';
 const COUNT = '\\d{1,15}';
 const listOf = (item: string): string => `${item}(?:,${item})*`;
+const PARTY = `${NAME}/${COUNT}/${COUNT}`;
+const MOVE = `${NAME}/${PARTY}/${PARTY}/[0-9,-]+`;
 const RECORD = new RegExp(
-  `^(${NAME}):(${COUNT}):(${COUNT}):(${COUNT}):(${NAME}):(starting|on|off):([0-9,-]+)` +
-    `:(${listOf(`${NAME}/${NAME}`)}):(${listOf(NAME)}):(${listOf(NAME)})?$`,
+  `^(${NAME}):(${COUNT}):(${COUNT}):(${COUNT}):(${NAME}):(starting|on|off):([0-9,-]*)` +
+    `:(${listOf(`${NAME}/${NAME}`)}):(${listOf(NAME)}):(${listOf(NAME)})?` +
+    `:(${NAME}):(${COUNT}):(${MOVE})?$`,
 );
 const IS_NAME = new RegExp(`^${NAME}$`);
+const IS_PARTY = new RegExp(`^${PARTY}$`);
 const IS_COUNT = new RegExp(`^${COUNT}$`);
-/** Room for every second slot, and for hundreds of members. */
+/** Room for every second slot in the record and in its move, and for hundreds of members. */
 const RECORD_LENGTH_MAX = 128 * 1024;
 
 function formatRecord(record: ShardRecord): string {
   const { shard, generation, term, version, leader, phase, keepers, formerKeepers } = record;
-  const slots = record.slots.toString().replaceAll(' ', ',');
+  const slots = formatSlots(record.slots);
   const members = record.members.map(({ node, dataId }) => `${node}/${dataId}`);
   const lists = [members, keepers, formerKeepers].map((list) => list.join(','));
-  return [shard, generation, term, version, leader, phase, slots, ...lists].join(':');
+  const moving = [record.lineage, record.slotEpoch, record.move ? formatMove(record.move) : ''];
+  return [shard, generation, term, version, leader, phase, slots, ...lists, ...moving].join(':');
+}
+
+function formatSlots(slots: SlotSet): string {
+  return slots.toString().replaceAll(' ', ',');
+}
+
+function formatMove({ id, source, target, slots }: Move): string {
+  return [id, formatParty(source), formatParty(target), formatSlots(slots)].join('/');
+}
+
+function parseMove(text: string): Move | null {
+  const [id, ...words] = text.split('/');
+  const [source, target] = [0, 3].map((i) => parseParty(words.slice(i, i + 3).join('/')));
+  const slots = parseSlots(words[6]);
+  return source && target && slots && { id, source, target, slots };
+}
+
+/** A party to a move as one word. */
+export function formatParty({ lineage, generation, slotEpoch }: Party): string {
+  return [lineage, generation, slotEpoch].join('/');
+}
+
+/** Null if the text is not that of {@link formatParty}. */
+export function parseParty(text: string): Party | null {
+  if (!IS_PARTY.test(text)) return null;
+  const [lineage, generation, slotEpoch] = text.split('/');
+  return { lineage, generation: Number(generation), slotEpoch: Number(slotEpoch) };
 }
 
 function parseRecord(text = ''): ShardRecord | null {
@@ -35,11 +68,16 @@ function parseRecord(text = ''): ShardRecord | null {
   const [, shard, generation, term, version, leader, phase, ranges, members, keepers, former] =
     found;
   const slots = parseSlots(ranges);
-  if (slots === null) return null;
+  const [lineage, slotEpoch, moveText] = found.slice(11);
+  const move = moveText === undefined ? null : parseMove(moveText);
+  if (slots === null || (move === null && moveText !== undefined)) return null;
   return {
     shard,
+    lineage,
     generation: Number(generation),
     slots,
+    slotEpoch: Number(slotEpoch),
+    move,
     term: Number(term),
     version: Number(version),
     leader,
@@ -55,8 +93,7 @@ function parseRecord(text = ''): ShardRecord | null {
 
 function parseSlots(ranges: string): SlotSet | null {
   try {
-    const slots = SlotSet.parse(ranges.replaceAll(',', ' '));
-    return slots.count === 0 ? null : slots;
+    return SlotSet.parse(ranges.replaceAll(',', ' '));
   } catch (error) {
     if (error instanceof SlotRangeError) return null;
     throw error;

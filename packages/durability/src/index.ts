@@ -13,6 +13,7 @@
  * 4. **Synchronization.** A replica takes data only from a node that leads its shard with a term of at least `termMin`.
  * 5. **Elections.** A replica whose `role` is `outsider` does not stand, and a primary with that role steps down.
  * 6. **The disk.** Save `registers` together with the node's id. A node that loses them has to take a new id.
+ * 7. **Slots.** Hold back commands on the `withheld` slots. Delete keys only as a leader, and only outside its record and `moves.note`.
  *
  * @module
  */
@@ -28,6 +29,14 @@ export type {
   Stall,
 } from './contract.ts';
 export { Durability, type DurabilityParts } from './durability.ts';
-export { formatMessage, formatRegister, parseMessage, parseRegister } from './formats.ts';
+export {
+  formatMessage,
+  formatParty,
+  formatRegister,
+  parseMessage,
+  parseParty,
+  parseRegister,
+} from './formats.ts';
 export { KEEPER_COUNT } from './limits.ts';
-export type { Member, Phase, ShardRecord } from './record.ts';
+export type { Moves } from './moves.ts';
+export type { Member, Move, Party, Phase, ShardRecord } from './record.ts';

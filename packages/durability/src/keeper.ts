@@ -20,8 +20,14 @@ export class Keeper {
   }
 
   receive(from: string, message: DurabilityMessage): void {
-    const { registers } = this.#context;
+    const { registers, facts } = this.#context;
     const { chosen } = message;
+    // A stale primary would serve slots that no record has, as if nothing were promised. So it first asks who has taken them.
+    const known = registers.ofLineage(chosen.lineage);
+    if (known !== undefined && registers.uncoveredBy(chosen).intersects(facts.slots())) {
+      if (message.kind !== 'tell') this.#context.send(from, { kind: 'tell', chosen: known });
+      return;
+    }
     registers.learn(chosen);
     const news = this.#newerThan(chosen);
     for (const record of news) this.#context.send(from, { kind: 'tell', chosen: record });
@@ -70,9 +76,8 @@ export class Keeper {
   #newerThan(record: ShardRecord): ShardRecord[] {
     const { registers } = this.#context;
     const known = registers.all.get(record.shard)?.chosen;
-    const isLive = registers.live.some(({ shard }) => shard === record.shard);
-    const successors = isLive ? [] : registers.successorsOf(record);
-    return known !== undefined && isNewer(known, record) ? [known, ...successors] : successors;
+    const successors = registers.successorsOf(record);
+    return known !== undefined && isNewer(known, record) ? [...successors, known] : successors;
   }
 
   /** The nodes go on waiting if the register has changed again since the save began. */

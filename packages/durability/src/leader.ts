@@ -9,11 +9,13 @@ import type { Register, Stall } from './contract.ts';
 import { Followers } from './followers.ts';
 import { chooseKeepers } from './keeper-choice.ts';
 import { PROBE_MS, RETRY_MS } from './limits.ts';
+import { Moves } from './moves.ts';
 import { hasQuorum, isNewer, keepersOf, type Member, type ShardRecord } from './record.ts';
 
 export class Leader {
   readonly term: number;
   readonly followers: Followers;
+  readonly moves: Moves;
   /** The last record that was chosen in this term; null before the first. */
   record: ShardRecord | null = null;
   proposal: ShardRecord | null = null;
@@ -30,6 +32,7 @@ export class Leader {
     this.#context = context;
     this.term = first.term;
     this.followers = new Followers(context);
+    this.moves = new Moves(context, this);
     this.#propose(first);
   }
 
@@ -69,6 +72,7 @@ export class Leader {
     if (nowMs - this.#probedMs < PROBE_MS) return;
     this.#probedMs = nowMs;
     this.#context.push({ kind: 'mark' });
+    this.moves.remind(this.record);
   }
 
   /** Takes the next step. `chosen` is the newest record that this node knows to be chosen. */
@@ -134,10 +138,12 @@ export class Leader {
 
   /** The most urgent change that the record needs. */
   #changeOf(record: ShardRecord): Partial<ShardRecord> | null {
-    if (this.wantsOff) return { phase: 'off' };
+    if (this.wantsOff && this.moves.isIdle) return { phase: 'off' };
     const members = this.#wantedMembers(record);
     if (differ(members, record.members)) return { members, formerKeepers: [] };
     if (record.formerKeepers.length > 0) return { formerKeepers: [] };
+    const step = this.moves.takeChange(record);
+    if (step !== null) return step;
     const keepers = chooseKeepers(this.#context.facts, members, record.keepers);
     if (differ(keepers, record.keepers)) return { keepers, formerKeepers: record.keepers };
     if (record.phase !== 'starting' || this.#missing(record).length > 0) return null;

@@ -11,13 +11,33 @@ export interface Member {
 /** `starting`: not all nodes of the shard know the record yet, so nothing is promised and any primary may lead. */
 export type Phase = 'starting' | 'on' | 'off';
 
+/** One of the two shards of a move, as it was when the move was agreed. */
+export interface Party {
+  readonly lineage: string;
+  readonly generation: number;
+  readonly slotEpoch: number;
+}
+
+/** In the target's record: it has the keys, and waits for the source's decision. In the source's: the slots are given. See moves.ts. */
+export interface Move {
+  readonly id: string;
+  readonly slots: SlotSet;
+  readonly source: Party;
+  readonly target: Party;
+}
+
 /** A record is chosen when a quorum of its keepers has saved it. Records of one shard are ordered by term, then by version. */
 export interface ShardRecord {
   /** Random. It names the shard from one operator's command to the next. */
   readonly shard: string;
-  /** Of two shards that share a slot, the one with the greater generation counts. */
+  /** It outlasts those commands. Of two records with one lineage, the greater generation replaces the other. */
+  readonly lineage: string;
   readonly generation: number;
+  /** A slot of several records belongs to the one with the greatest slot epoch, then generation. */
   readonly slots: SlotSet;
+  /** It rises when a move ends. */
+  readonly slotEpoch: number;
+  readonly move: Move | null;
   /** Each term has one leader. */
   readonly term: number;
   readonly version: number;

@@ -11,9 +11,11 @@ export class Registers {
   all: ReadonlyMap<string, Register>;
   /** What a restart would find. */
   saved: ReadonlyMap<string, Register>;
-  /** The chosen records of the shards in which the mode is in force. They share no slot. */
+  /** The chosen records of the shards in which the mode is in force, the highest rank first. */
   live: readonly ShardRecord[] = [];
   #saving: ReadonlyMap<string, Register>;
+  /** By shard: see {@link slotsOf}. */
+  #ownSlots = new Map<string, SlotSet>();
 
   constructor(saved: readonly Register[]) {
     this.all = new Map(saved.map((register) => [register.chosen.shard, register]));
@@ -23,16 +25,40 @@ export class Registers {
   }
 
   get nextGeneration(): number {
-    return 1 + Math.max(0, ...[...this.all.values()].map(({ chosen }) => chosen.generation));
+    return 1 + Math.max(0, ...this.#records.map(({ generation }) => generation));
+  }
+
+  get slotEpochMax(): number {
+    return Math.max(0, ...this.#records.map(({ slotEpoch }) => slotEpoch));
+  }
+
+  get #records(): ShardRecord[] {
+    return [...this.all.values()].map(({ chosen }) => chosen);
+  }
+
+  ofLineage(lineage: string): ShardRecord | undefined {
+    return this.#records.find((record) => record.lineage === lineage);
+  }
+
+  /** The slots of a live shard, without those that a record of a higher rank has. */
+  slotsOf({ shard }: ShardRecord): SlotSet {
+    return this.#ownSlots.get(shard) ?? SlotSet.EMPTY;
   }
 
   /** Stores a chosen record, unless a newer one is known. A promise does not matter: every later term starts from this record. */
   learn(chosen: ShardRecord): void {
     const known = this.all.get(chosen.shard);
-    if (known === undefined ? this.#isSuperseded(chosen) : !isNewer(chosen, known.chosen)) return;
+    if (known === undefined ? this.#isReplaced(chosen) : !isNewer(chosen, known.chosen)) return;
     const first = { chosen, accepted: chosen, promisedTerm: 0, promisedTo: chosen.leader };
     this.#set({ ...withRecord(known ?? first, chosen), chosen });
     this.#findLive();
+  }
+
+  /** Those slots that a shard has given away by this record, and whose new record is not known here. */
+  uncoveredBy(chosen: ShardRecord): SlotSet {
+    const known = this.ofLineage(chosen.lineage);
+    if (known === undefined || chosen.slotEpoch <= known.slotEpoch) return SlotSet.EMPTY;
+    return this.slotsOf(known).difference(chosen.slots);
   }
 
   promise(shard: string, term: number, candidate: string): void {
@@ -47,11 +73,13 @@ export class Registers {
     if (isNewer(record, known.accepted)) this.#set(withRecord(known, record));
   }
 
-  /** The records of later generations that share a slot with this one. */
+  /** The records that replace this one, or outrank it for a slot. */
   successorsOf(record: ShardRecord): ShardRecord[] {
-    return [...this.all.values()]
-      .map(({ chosen }) => chosen)
-      .filter((other) => byGeneration(other, record) < 0 && other.slots.intersects(record.slots));
+    return this.#records.filter((other) =>
+      other.lineage === record.lineage
+        ? byGeneration(other, record) < 0
+        : byRank(other, record) < 0 && other.slots.intersects(record.slots),
+    );
   }
 
   beginSave(): void {
@@ -62,32 +90,51 @@ export class Registers {
     this.saved = this.#saving;
   }
 
-  #isSuperseded(record: ShardRecord): boolean {
-    const left = this.successorsOf(record).reduce(
-      (slots, successor) => slots.difference(successor.slots),
-      record.slots,
-    );
-    return left.count === 0;
+  #isReplaced(record: ShardRecord): boolean {
+    const other = this.ofLineage(record.lineage);
+    return other !== undefined && byGeneration(other, record) < 0;
   }
 
   #set(register: Register): void {
     this.all = new Map(this.all).set(register.chosen.shard, register);
   }
 
-  /** A record is kept while it is the newest one for any slot, also if it is off: it outranks the copies of nodes that were away. */
+  /** The newest record of each lineage is kept, also if it is off: it replaces the copies of nodes that were away. */
   #findLive(): void {
-    const records = [...this.all.values()].map(({ chosen }) => chosen).sort(byGeneration);
+    const newest = new Map<string, ShardRecord>();
     const kept = new Map(this.all);
+    for (const record of this.#records.sort(byGeneration)) {
+      if (newest.has(record.lineage)) kept.delete(record.shard);
+      else newest.set(record.lineage, record);
+    }
+    const ranked = [...newest.values()].sort(byRank);
     const live: ShardRecord[] = [];
     let covered = SlotSet.EMPTY;
-    for (const record of records) {
-      if (covered.includes(record.slots)) kept.delete(record.shard);
-      else if (record.phase !== 'off' && !covered.intersects(record.slots)) live.push(record);
+    this.#ownSlots = new Map();
+    for (const [i, record] of ranked.entries()) {
+      if (record.phase === 'starting' && hasRival(record, ranked.slice(0, i))) continue;
+      const slots = record.slots.difference(covered);
       covered = covered.union(record.slots);
+      const isOutranked = slots.count === 0 && record.slots.count > 0 && record.move === null;
+      if (record.phase === 'off' || isOutranked) continue;
+      live.push(record);
+      this.#ownSlots.set(record.shard, slots);
     }
     this.all = kept;
     this.live = live;
   }
+}
+
+/** Two primaries that did not know of each other have started the mode for a slot. With a greater slot epoch, the slot has moved instead. */
+function hasRival(record: ShardRecord, higher: readonly ShardRecord[]): boolean {
+  return higher.some(
+    ({ slots, slotEpoch, phase }) =>
+      (slotEpoch === record.slotEpoch || phase === 'off') && slots.intersects(record.slots),
+  );
+}
+
+function byRank(a: ShardRecord, b: ShardRecord): number {
+  return b.slotEpoch - a.slotEpoch || byGeneration(a, b);
 }
 
 /** The newest first. Equal generations are those of two primaries that did not know of each other. */

@@ -2,8 +2,9 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { describe, expect, it } from 'vitest';
 import { formatMessage, formatRegister, parseMessage, parseRegister } from '../src/index.ts';
 
-const CHOSEN = 'f00d:2:7:12:a:on:0-99,200:a/1,b/2:a,b,c:';
-const PROPOSED = 'f00d:2:7:13:a:on:0-99,200:a/1,b/2:a,b,d:a,b,c';
+const CHOSEN = 'f00d:2:7:12:a:on:0-99,200:a/1,b/2:a,b,c::cafe:0:';
+const PROPOSED =
+  'f00d:2:7:13:a:on:0-99,200:a/1,b/2:a,b,d:a,b,c:cafe:3:m1/cafe/2/3/beef/1/0/5-9,200';
 const REGISTER = `${CHOSEN}+8+b+${PROPOSED}`;
 
 describe('the text of records', () => {
@@ -19,6 +20,7 @@ describe('the text of records', () => {
         { node: 'b', dataId: '2' },
       ],
       formerKeepers: ['a', 'b', 'c'],
+      move: { id: 'm1', target: { lineage: 'beef', generation: 1, slotEpoch: 0 } },
     });
     expect(register && formatRegister(register)).toBe(REGISTER);
   });

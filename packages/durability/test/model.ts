@@ -200,6 +200,9 @@ export class World {
         isStreamHeld: () => false,
         replicas,
         shardNodes: replicas,
+        isOfShard: (name) =>
+          name === node.name ||
+          [name, node.name].every((one) => this.#data.some((it) => it.name === one)),
         reachableNodes: () => others(this.#nodes).filter((name) => !this.#gone.has(name)),
         isGone: (name) => this.#gone.has(name),
       },

@@ -153,6 +153,9 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     // The same message may have made the node a replica.
     if (!topology.has(node) || topology.isReplica(node) || node === topology.self) return;
     if (topology.primaryOf(topology.self) === node) return;
+    // A shard with durable writes outlasts its last slot: its record may still have slots, or wait for the end of a move.
+    const isOtherShard = topology.shardIdOf(node) !== topology.shardIdOf(topology.self);
+    if (isOtherShard && this.#facts.isMember?.() === true) return;
     this.#follow(node, 'slotsTaken', effects);
   }
 

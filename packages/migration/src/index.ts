@@ -129,6 +129,7 @@ export {
 export { SlotExport } from './atomic/slot-export.ts';
 export type {
   SaveState,
+  SlotCommit,
   SlotExportCluster,
   SlotExportOptions,
   SlotExportState,

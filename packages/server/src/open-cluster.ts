@@ -88,7 +88,7 @@ export function openCluster(
     const watcher = instruments.cluster;
     const cluster =
       watcher === undefined ? new ClusterNode(parts) : new WatchedClusterNode(parts, watcher);
-    const durableParts = { server, cluster, host, log, barrier, appendOnly };
+    const durableParts = { server, cluster, host, log, barrier, appendOnly, roles };
     cluster.durable = new DurableShard(durableParts, file.loadedDurable);
     opened(cluster);
   } catch (error) {

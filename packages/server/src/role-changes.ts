@@ -41,7 +41,7 @@ export class RoleChanges {
     server.exports.slotsLost();
     // A deletion during the first load would reach no file. The rules look for the keys of others when it has finished.
     if (!deleteKeys || (server.state === 'starting' && server.persistence.isLoading)) return;
-    const leaving = slots.filter((slot) => !server.cluster?.durable?.keepsSlot(slot));
+    const leaving = slots.filter((slot) => !server.cluster?.durable?.moves.keepsSlot(slot));
     watcher?.deleting(leaving);
     const countIn = (slot: number): number =>
       server.keyspace.databases.reduce((sum, database) => sum + database.countInSlot(slot), 0);

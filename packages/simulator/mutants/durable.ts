@@ -14,6 +14,12 @@ function runs(...names: string[]): Partial<SimulationOptions> {
   return { judge: 'durable', nodes: 5, voters: 3, beyond: [], faults, operators };
 }
 
+/** The same with three shards of two nodes, and an operator who moves slots. */
+function movingRuns(...names: string[]): Partial<SimulationOptions> {
+  const operators = { actions: ['move-slots'], everyMs: 500, stepMs: 100, interruption: 0 };
+  return { ...runs(...names), nodes: 6, operators };
+}
+
 interface Row {
   readonly name: string;
   readonly breaks: string;
@@ -233,6 +239,48 @@ const ROWS: readonly Row[] = [
     options: runs('link-cut'),
     foundBy: ['N1', 'N2'],
     seedsMean: 2,
+  },
+  {
+    name: 'prepared-before-members',
+    breaks: 'The target of a move says that it is prepared before its members have the keys.',
+    edits: [
+      {
+        file: 'commands/src/cluster/sync-slots.ts',
+        find: 'session.awaitedOffset = (server.replication?.offset ?? 0) + 1;',
+        replace: '',
+      },
+    ],
+    options: movingRuns('link-flaps'),
+    foundBy: ['N1', 'N2'],
+    seedsMean: 4,
+  },
+  {
+    name: 'prepared-keys-deleted',
+    breaks: "The target's successor deletes the keys of a move that the source may still commit.",
+    edits: [
+      {
+        file: `${SERVER}/slot-moves.ts`,
+        find: 'moves === null || record.slots.has(slot) || moves.note?.slots.has(slot) === true',
+        replace: 'record.slots.has(slot)',
+      },
+    ],
+    options: { ...movingRuns('move-ambush'), appendfsync: 'always' },
+    foundBy: ['N1', 'N2'],
+    seedsMean: 5,
+  },
+  {
+    name: 'given-slots-served',
+    breaks: "The source's successor serves slots that its shard has given away.",
+    edits: [
+      {
+        file: `${RULES}/slot-guard.ts`,
+        find: 'owned.intersection(foreign).union(note?.slots ?? SlotSet.EMPTY)',
+        replace: 'owned.intersection(foreign)',
+      },
+    ],
+    options: { ...movingRuns('move-ambush'), appendfsync: 'always' },
+    foundBy: ['N1', 'N2'],
+    seedsMean: 8,
   },
 ];
 

@@ -68,12 +68,10 @@ export function answeringRefusals(context: CommandContext, act: () => void): voi
 }
 
 /** Why slots cannot migrate to or from this node at all; null = they can. */
-export function refusalOfMigrations({ topology, durable }: ClusterPort): string | null {
+export function refusalOfMigrations({ topology }: ClusterPort): string | null {
   if (topology.isReplica(topology.self)) {
     return 'Slot migration can only be used on primary nodes.';
   }
-  const durableRefusal = durable?.moveRefusal(SlotSet.EMPTY) ?? null;
-  if (durableRefusal !== null) return durableRefusal;
   if (topology.importingSlots.size > 0) return 'Slots are being manually imported';
   return topology.migratingSlots.size > 0 ? 'Slots are being manually migrated' : null;
 }
@@ -116,7 +114,10 @@ function movesOf(cluster: ClusterPort, exports: SlotExportPort, args: Arguments)
     if (next + 1 >= args.count || !isWord(args, next, 'NODE')) {
       throw new SlotArgumentError(SYNTAX_ERROR);
     }
-    moves.push({ slots, targetId: targetAt(cluster, args, next + 1) });
+    const targetId = targetAt(cluster, args, next + 1);
+    const refusal = cluster.durable?.moves.exportRefusal(slots, targetId) ?? null;
+    if (refusal !== null) throw new SlotArgumentError(refusal);
+    moves.push({ slots, targetId });
     i = next + 2;
   }
   return moves;

@@ -15,6 +15,7 @@ import { NOT_AN_INTEGER, OUT_OF_MEMORY, SYNTAX_ERROR } from '../engine/errors.ts
 import type { KeyPlace } from '../migration/batch-loader.ts';
 import { type SlotImport, SOURCE_LEFT } from '../migration/slot-imports.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
+import type { DurableMovePort } from '../ports/durable-port.ts';
 import { refuseAsNode } from '../sessions/node-commands.ts';
 import { order } from './cluster.ts';
 import { inCluster } from './cluster-views.ts';
@@ -100,6 +101,7 @@ function establish(
   let name = '';
   let format = '';
   let databaseCount = 1;
+  let isDurable = false;
   let slots: SlotSet | null = null;
   for (let i = 3; i < args.count; ) {
     if (isWord(args, i, 'SLOTSRANGE')) {
@@ -113,6 +115,7 @@ function establish(
     if (isWord(args, i, 'SOURCE')) sourceId = value;
     else if (isWord(args, i, 'NAME')) name = value;
     else if (isWord(args, i, 'FORMAT')) format = value;
+    else if (isWord(args, i, 'DURABLE')) isDurable = isWord(args, i + 1, 'YES');
     else if (isWord(args, i, 'DATABASES') && /^\d+$/.test(value)) databaseCount = Number(value);
     else throw new SlotArgumentError(SYNTAX_ERROR);
     i += 2;
@@ -147,7 +150,12 @@ function establish(
   if (!topology.slotsOf(source).includes(slots)) {
     throw new SlotArgumentError('Target node does not agree about current slot ownership');
   }
-  reply.simple(slotImports.begin(context.session, { name, sourceId, slots }, cluster));
+  const request = { name, sourceId, slots };
+  const error = slotImports.isRunning(name)
+    ? null
+    : context.ordering(() => cluster.durable?.moves.admit(request.slots, isDurable) ?? null);
+  if (error !== null) context.error(error.startsWith('ERR') ? `${error}${NOT_TAKEN}` : error);
+  else reply.simple(slotImports.begin(context.session, request, cluster));
 }
 
 function keys({ context, args, reply, migration }: StepCall): void {
@@ -230,8 +238,13 @@ function cancel({ context, reply, migration }: StepCall): void {
 }
 
 /** Answers when all replicas and the append-only file have the keys. The source says how much time there is then to take the slots. */
-function prepare({ context, args, migration }: StepCall): void {
+function prepare(call: StepCall): void {
+  const { cluster, context, args, migration } = call;
   const { server, session, nowMs } = context;
+  if (cluster.durable?.moves.isInMode) {
+    prepareDurably(cluster.durable.moves, call);
+    return;
+  }
   const takeoverMs = integerOf(args, 3);
   if (takeoverMs === null) {
     context.error(NOT_AN_INTEGER);
@@ -258,6 +271,23 @@ function prepare({ context, args, migration }: StepCall): void {
   }
   waiting.block(session, wait);
   replication?.requestAcks();
+}
+
+/** The answer waits for the members of the shard, like a reply about data. The records of the two shards do the rest. */
+function prepareDurably(
+  moves: DurableMovePort,
+  { context, args, reply, migration }: StepCall,
+): void {
+  const { session, server } = context;
+  const error = context.ordering(() => moves.prepare(migration, printedOf(args, 3)));
+  if (error !== null) {
+    context.error(error);
+    return;
+  }
+  advance(context, migration, 'failover-requested');
+  session.awaitedOffset = (server.replication?.offset ?? 0) + 1;
+  server.replication?.requestAcks();
+  reply.simple('READY');
 }
 
 /** The source says which config epoch it has, and will keep until this is over. */

@@ -391,6 +391,11 @@ export class Processor {
     return this.#server.shardImports.list();
   }
 
+  /** The slots whose keys a source is sending to this node. */
+  get receivedSlots(): SlotSet {
+    return this.#server.slotImports.slots;
+  }
+
   /** The data are those of a file that names these migrations. */
   replaceSlotImports(imports: readonly NamedSlots[]): void {
     this.#server.shardImports.replace(imports);
@@ -431,6 +436,17 @@ export class Processor {
     if (!server.leavingSlots.isActive || server.isBusy || server.replaySession !== null) return 0;
     server.nowMs = this.#ports.clock.wallMs();
     return server.leavingSlots.deleteSome(limit);
+  }
+
+  /** With durable writes: commands on these slots wait from now on, and so do writes that name no key. The others that wait try again. */
+  withholdSlots(slots: SlotSet): void {
+    this.#server.keysInTransit.withhold(slots);
+    this.#server.waiting.release('transit');
+  }
+
+  /** With durable writes: this node has claimed slots of its shard's record. The keys of those that were migrating to it become visible. */
+  slotsTaken(slots: SlotSet): void {
+    this.#server.whenIdle(() => this.#server.slotImports.taken(slots));
   }
 
   /** Reads the keys of slots that move to another node. To be closed. */

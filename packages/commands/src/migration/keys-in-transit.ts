@@ -3,6 +3,7 @@
 //
 //   - MIGRATE sends single keys. All commands on them wait, in any database: SELECT and MOVE reach others than the client's.
 //   - At the end of an atomic migration whole slots are held. Commands that write to them wait.
+//   - With durable writes, slots are withheld while the shards' records decide about them. All commands on them wait.
 
 import { keySlot, keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
@@ -14,6 +15,7 @@ export class KeysInTransit {
   #slots = SlotSet.EMPTY;
   /** Held slots that the target may serve already. */
   #granted = SlotSet.EMPTY;
+  #withheld = SlotSet.EMPTY;
   /** Keys of held slots that were evicted here, as latin1. The target may still have them. */
   readonly #evicted = new Set<string>();
 
@@ -21,7 +23,13 @@ export class KeysInTransit {
   isEmpty = true;
 
   #noteSize(): void {
-    this.isEmpty = this.#names.size === 0 && this.#slots.count === 0;
+    this.isEmpty = this.#names.size === 0 && this.#slots.count === 0 && this.#withheld.count === 0;
+  }
+
+  /** Replaces the withheld slots. */
+  withhold(slots: SlotSet): void {
+    this.#withheld = slots;
+    this.#noteSize();
   }
 
   /** Commands that write to these slots wait. */
@@ -76,6 +84,8 @@ export class KeysInTransit {
     const key = latin1Of(args, i);
     if (this.#names.has(key) || this.#evicted.has(key)) return true;
     const slots = mayChange ? this.#slots : this.#granted;
-    return slots.count > 0 && slots.has(keySlotOfRange(args.buffer, args.starts[i], args.ends[i]));
+    if (slots.count === 0 && this.#withheld.count === 0) return false;
+    const slot = keySlotOfRange(args.buffer, args.starts[i], args.ends[i]);
+    return slots.has(slot) || this.#withheld.has(slot);
   }
 }

@@ -121,8 +121,15 @@ export class ShardImports {
     for (const { name, slots } of this.#byName.values()) {
       if (isReceived(name)) continue;
       if (topology.slotsOf(topology.self).includes(slots)) this.finish(name, true, '');
-      else if (!leavingSlots.slots.intersects(slots)) this.finish(name, false, INHERITED);
+      else if (!leavingSlots.slots.intersects(slots) && !this.isUndecided(slots)) {
+        this.finish(name, false, INHERITED);
+      }
     }
+  }
+
+  /** With durable writes: whether the shard may still get the slots of a migration that has ended here. Their keys stay, hidden. */
+  isUndecided(slots: SlotSet): boolean {
+    return this.#server.ports.cluster?.durable?.moves.keepsSlot(slots.first) === true;
   }
 
   #changed(): void {

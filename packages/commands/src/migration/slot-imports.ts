@@ -169,13 +169,25 @@ export class SlotImports implements KeyObserver {
     this.#detach(migration);
     migration.followed.clear();
     this.#server.importLog.add(migration);
-    // The primary of a replica deletes them, and the replica follows.
+    if (state === 'success' || !this.#server.shardImports.isUndecided(migration.slots)) {
+      this.#finishInShard(migration, state);
+    }
+    this.#hide();
+  }
+
+  #finishInShard({ name, slots, message }: SlotImport, state: 'success' | 'failed'): void {
+    // The primary of a replica deletes the keys, and the replica follows.
     if (state !== 'success' && !this.#server.isReplica) {
-      for (const slot of migration.slots) this.#server.deleteSlot(slot);
+      for (const slot of slots) this.#server.deleteSlot(slot);
     }
     if (!this.#server.isReplica)
-      this.#server.shardImports.finish(migration.name, state === 'success', message);
-    this.#hide();
+      this.#server.shardImports.finish(name, state === 'success', message);
+  }
+
+  /** The record of a shard with durable writes has got these slots, so their migrations have succeeded. */
+  taken(slots: SlotSet): void {
+    for (const one of this.#active) if (slots.includes(one.slots)) this.end(one, 'success', '');
+    this.endImpossible();
   }
 
   #detach(migration: SlotImport): void {

@@ -6,6 +6,26 @@ import type { InfoField } from '@slotmesh/metrics';
 /** CLUSTER DURABLE ON, OFF and ACCEPT-LOSS. */
 export type DurableOrder = 'on' | 'off' | 'acceptLoss';
 
+/** An atomic migration to this node. */
+export interface IncomingSlots {
+  readonly name: string;
+  readonly slots: SlotSet;
+}
+
+/** What atomic migrations need of durable writes. */
+export interface DurableMovePort {
+  /** Whether this node's shard has them. */
+  readonly isInMode: boolean;
+  /** Why this node may not give slots to that primary, without an error code; null if it may. */
+  exportRefusal(slots: SlotSet, targetId: string): string | null;
+  /** The error for a source that begins a migration; null if this node takes it. An empty shard turns the mode on for a durable source. */
+  admit(slots: SlotSet, isSourceDurable: boolean): string | null;
+  /** Has the shard keep the keys until it knows the decision of `source`. Returns an error, or null. */
+  prepare(migration: IncomingSlots, source: string): string | null;
+  /** Whether the keys of this slot must stay, whoever claims it. */
+  keepsSlot(slot: number): boolean;
+}
+
 /** What commands need of a shard whose acknowledged writes survive any failover. */
 export interface DurablePort {
   /** This node is a primary in that mode. The host holds replies until the shard's members have `Session.awaitedOffset`. */
@@ -16,8 +36,7 @@ export interface DurablePort {
   readonly stallReason: string;
   /** Returns why the order is refused, without an error code; null if it is taken. */
   order(order: DurableOrder): string | null;
-  /** Why this node may neither give nor take these slots, without an error code; null if it may. */
-  moveRefusal(slots: SlotSet): string | null;
+  readonly moves: DurableMovePort;
   /** Only `durable_mode` while the mode is off. */
   fields(): InfoField[];
 }

@@ -2,7 +2,6 @@
 
 import type { Info } from '../coordinator/replies.ts';
 import { refuse } from './errors.ts';
-import { listOf } from './node-names.ts';
 import type { SurveyedNode } from './survey.ts';
 
 /** The durable writes of a shard, as one of its nodes sees them. */
@@ -44,11 +43,18 @@ export function isDurable({ report }: SurveyedNode): boolean {
   return durableStateOf(report?.info) !== null;
 }
 
-/** Refuses to move slots from or to the nodes with these ids, if any of them has durable writes. @throws AdminError */
-export function requireMovable(nodes: readonly SurveyedNode[], ids: readonly string[]): void {
-  const bound = nodes.filter((node) => ids.includes(node.id) && isDurable(node));
-  if (bound.length === 0) return;
-  refuse(
-    `slots cannot move while durable writes are on, as they are at ${listOf(bound)}. Run 'durable ADDRESS off' first, and 'durable ADDRESS on' afterwards`,
-  );
+/** Refuses moves between a shard with durable writes and one that has slots without them. An empty target turns them on by itself. @throws AdminError */
+export function requireMovable(
+  nodes: readonly SurveyedNode[],
+  moves: readonly { readonly from: string; readonly to: string }[],
+): void {
+  for (const move of moves) {
+    const [from, to] = [move.from, move.to].map((id) => nodes.find((node) => node.id === id));
+    if (!from?.report || !to?.report || to.slots.count === 0) continue;
+    if (isDurable(from) === isDurable(to)) continue;
+    const [on, off] = isDurable(from) ? [from, to] : [to, from];
+    refuse(
+      `slots cannot move between ${on.name}, which has durable writes, and ${off.name}, which does not. Run 'durable ADDRESS on' or 'durable ADDRESS off' first`,
+    );
+  }
 }

@@ -71,7 +71,7 @@ function requireFit(nodes: readonly SurveyedNode[]): void {
 function priceOf(nodes: readonly SurveyedNode[]): string[] {
   const alone = ownersOf(nodes).filter((primary) => replicasOf(nodes, primary).length === 0);
   return [
-    'Replies then wait for the replicas, and slots cannot move.',
+    'Replies then wait for the replicas.',
     'A shard whose nodes all crash stays down, unless they have appendfsync always.',
     ...(alone.length === 0 ? [] : [`Warning: there is no replica of ${listOf(alone)}.`]),
   ];

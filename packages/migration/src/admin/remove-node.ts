@@ -114,7 +114,7 @@ function* emptyingSteps(
   const primaries = [...receivers, { ...node, weight: 0 }];
   const { steps } = planRebalance({ primaries, loads: yield* readSlotLoads(cluster) });
   const moves = steps.filter(({ from }) => from === node.id);
-  requireMovable([node, ...others], [node.id, ...moves.map(({ to }) => to)]);
+  requireMovable([node, ...others], moves);
   return moves.map((move) => ({
     kind: 'work',
     text: `Move ${count(move.slots.count, 'slot')} from ${node.name} to ${cluster.nameOf(move.to)}: ${briefly(move.slots)}`,

@@ -60,7 +60,7 @@ export function* move(run: Run, request: MoveRequest): ClusterTask<AdminPlan> {
   const isDone = to.slots.includes(request.slots);
   const from = yield* findNode(cluster, nodes, request.from, isDone ? 'node' : 'primary');
   const { slots } = request;
-  if (!isDone) requireMovable(nodes, [from.id, to.id]);
+  if (!isDone) requireMovable(nodes, [{ from: from.id, to: to.id }]);
   const line = `Move slots ${briefly(slots)} from ${from.name} to ${to.name}.`;
   return yield* planOfMoves(run, [{ from: from.id, to: to.id, slots }], [line]);
 }
@@ -76,15 +76,11 @@ export function* rebalance(run: Run, request: RebalanceRequest): ClusterTask<Adm
   }
   if (request.watch !== undefined) return planOfWatch(run, request, request.watch, weights);
   const plan = planRebalance(yield* readInput(cluster, nodes, request, weights), request);
-  requireMovable(nodes, endsOf(plan.steps));
+  requireMovable(nodes, plan.steps);
   const remarks = nodes
     .filter(({ id, primary }) => primary !== null && weights.has(id))
     .map(({ name }) => `${name} is a replica, and has no slots to give up.`);
   return yield* planOfMoves(run, plan.steps, [...remarks, ...plan.explain()]);
-}
-
-function endsOf(moves: readonly SlotMove[]): string[] {
-  return moves.flatMap(({ from, to }) => [from, to]);
 }
 
 function* readInput(
@@ -153,7 +149,7 @@ function planOfWatch(
     const input = yield* readInput(cluster, nodes, options, ofShards);
     const isDue = trigger.isDue(measureBalance(input, options).deviation, cluster.nowMs);
     const plan = isDue ? planRebalance(input, options) : null;
-    requireMovable(nodes, endsOf(plan?.steps ?? []));
+    requireMovable(nodes, plan?.steps ?? []);
     if (plan?.steps.length) for (const text of plan.explain()) run.note(cluster.readable(text));
     mayFinish = true;
     if (plan?.steps.length || busy.count > 0) yield* moveAll(run, plan?.steps ?? []);

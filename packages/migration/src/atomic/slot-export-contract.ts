@@ -32,6 +32,8 @@ export interface SlotSource {
   startOver(): void;
   /** From now on commands that write to the slots wait. */
   holdWrites(): void;
+  /** Commands that read them wait too, until {@link releaseWrites}. Needed for a {@link SlotCommit}. */
+  holdReads?(): void;
   releaseWrites(): void;
 }
 
@@ -57,6 +59,20 @@ export interface SlotExportCluster {
   endHandover(isTargetLost: boolean): void;
 }
 
+/** With durable writes the records of the two shards hand the slots over, in place of steps 5 and 6 of slot-export.ts. */
+export interface SlotCommit {
+  /** Begins an attempt. Returns the argument of PREPARE; null: the shard is not ready for it. */
+  offer(): string | null;
+  /** The target is prepared, and reads and writes are held back: the slots may be given. */
+  confirm(): void;
+  /** Ends the attempt. False if it is too late for that. */
+  withdraw(): boolean;
+  /** After `confirm`. `unknown`: this node has stopped leading its shard, so its successor finishes the move or refuses it. */
+  outcome(): 'open' | 'taken' | 'unknown';
+  /** Why the migration cannot succeed any more; null if it can. */
+  obstacle(): string | null;
+}
+
 /** Which slots move, and to whom. */
 export interface SlotExportOptions {
   /** 40 hex digits, for this migration alone. */
@@ -70,6 +86,8 @@ export interface SlotExportOptions {
   readonly takeoverMsMax: number;
   readonly source: SlotSource;
   readonly cluster: SlotExportCluster;
+  /** Only with durable writes. */
+  readonly commit?: SlotCommit | undefined;
   /** This node has restarted during the handover. Writes wait from this time until the outcome is known, and no keys are sent. */
   readonly resumedAtMs?: number | undefined;
 }

@@ -15,9 +15,11 @@
 // After TAKE the source does not know whether the target has the slots until it hears from it. It holds writes back until then, so no
 // write is lost. If the cluster counts the target as failed, the source keeps the slots, with a config epoch that the target's late
 // claim cannot beat. A source that restarts with a saved handover continues from this point.
+//
+// With durable writes a SlotCommit takes the place of steps 5 and 6. The source sends nothing after the answer to PREPARE.
 
 import { type CommandArgument, encodeCommands, ReplyDecoder, ReplyError } from '@slotmesh/resp';
-import type { SlotExportOptions, SlotExportState } from './slot-export-contract.ts';
+import type { SlotCommit, SlotExportOptions, SlotExportState } from './slot-export-contract.ts';
 
 const BATCH_BYTES = 64 * 1024;
 /** Bytes that may be on their way without a confirmation. */
@@ -44,6 +46,7 @@ const TEMPORARY = /^(LOADING|CLUSTERDOWN|BUSY)\b/;
 const TARGET_LEFT = 'Connection lost to target';
 const TARGET_LOST = `${TARGET_LEFT}: the target node has failed, or is not a primary any more`;
 const BACKLOG_FULL = `${TARGET_LEFT}: its unconfirmed changes exceed the client-output-buffer-limit of replicas`;
+const NOT_LEADING = 'This node has stopped leading its shard, whose record decides about the slots';
 const NOT_TAKEN_IN_TIME = 'Unpaused before migration completed: the target has not taken the slots';
 
 type Question = 'auth' | 'establish' | 'keys' | 'ack' | 'copied' | 'prepare' | 'take';
@@ -96,6 +99,8 @@ export class SlotExport {
   #heldSinceMs: number | null = null;
   /** The target was asked for PREPARE since writes are held back. */
   #isPreparing = false;
+  /** The argument of PREPARE that a commit has given for this attempt. */
+  #offer: string | null = null;
   #isTakeDue = false;
   #grantedAtMs = 0;
   #watchedSinceMs: number | null = null;
@@ -152,6 +157,7 @@ export class SlotExport {
     // Older targets refuse the option. After TAKE the source only asks for the outcome, and must get an answer.
     const count = this.state === 'failover-granted' ? 1 : (source.databaseCount ?? 1);
     if (count > 1) words.push('DATABASES', String(count));
+    if (this.#options.commit !== undefined) words.push('DURABLE', 'YES');
     this.#ask('establish', ['CLUSTER', 'SYNCSLOTS', 'ESTABLISH', ...words]);
   }
 
@@ -173,6 +179,7 @@ export class SlotExport {
 
   /** The next bytes to send; null: none now. */
   next(nowMs: number): Uint8Array | null {
+    if (this.state === 'failover-granted' && this.#options.commit !== undefined) return null;
     let bytes = this.#next(nowMs);
     const isGranted = this.state === 'failover-granted';
     const claimMs = isGranted ? Math.min(CLAIM_MS_MAX, this.grantMsMax) : 0;
@@ -217,7 +224,8 @@ export class SlotExport {
       if (this.state === 'snapshotting') this.state = 'replicating';
       // The target may need a while for the last large collection. Clients go on until it has it.
       const isStored = this.#batches - this.#unconfirmed.length >= this.#copyEnd;
-      if (isStored && !this.stopsBeforePause && this.#isAlmostOver()) this.#hold(nowMs);
+      const isDue = isStored && !this.stopsBeforePause && this.#isAlmostOver();
+      if (isDue && this.#mayHold()) this.#hold(nowMs);
       else if (isStored && this.state === 'replicating' && !this.#questions.includes('copied')) {
         this.#ask('copied', ['CLUSTER', 'SYNCSLOTS', 'SNAPSHOT-EOF']);
         return this.#toSend.shift() ?? null;
@@ -251,7 +259,7 @@ export class SlotExport {
       return null;
     }
     this.#isPreparing = true;
-    this.#ask('prepare', ['CLUSTER', 'SYNCSLOTS', 'PREPARE', String(takeoverMsMax)]);
+    this.#ask('prepare', ['CLUSTER', 'SYNCSLOTS', 'PREPARE', this.#offer ?? String(takeoverMsMax)]);
     return this.#toSend.shift() ?? null;
   }
 
@@ -366,6 +374,16 @@ export class SlotExport {
     return before !== null && keysLeft > before.left / 2;
   }
 
+  /** A shard with durable writes ends one move at a time. */
+  #mayHold(): boolean {
+    const { commit, source } = this.#options;
+    if (commit === undefined) return true;
+    this.#offer = commit.offer();
+    // A later read could see a key expire, and the target would not learn of that.
+    if (this.#offer !== null) source.holdReads?.();
+    return this.#offer !== null;
+  }
+
   #hold(nowMs: number): void {
     this.#heldSinceMs = nowMs;
     this.state = 'failover-paused';
@@ -382,6 +400,7 @@ export class SlotExport {
     this.#isTakeDue = false;
     this.#endHandover(false);
     if (this.#heldSinceMs === null) return;
+    this.#options.commit?.withdraw();
     this.heldMs += nowMs - this.#heldSinceMs;
     this.#heldSinceMs = null;
     this.#isPreparing = false;
@@ -404,7 +423,12 @@ export class SlotExport {
   }
 
   #grant(nowMs: number): void {
-    const { cluster, takeoverMsMax } = this.#options;
+    const { cluster, takeoverMsMax, commit } = this.#options;
+    if (commit !== undefined) {
+      this.state = 'failover-granted';
+      if (!this.stopsBeforeTake) commit.confirm();
+      return;
+    }
     // A target that is back may still count as failed. This node would outbid it as soon as it had the slots.
     if (cluster.isTargetLost()) {
       this.#end('failed', TARGET_LOST, nowMs);
@@ -445,8 +469,9 @@ export class SlotExport {
 
   #watchOwners(nowMs: number): void {
     if (this.isOver) return;
-    const { cluster } = this.#options;
+    const { cluster, commit } = this.#options;
     const isGranted = this.state === 'failover-granted';
+    if (commit !== undefined && this.#watchCommit(commit, nowMs)) return;
     const owner = cluster.owner();
     if (owner === 'target' && isGranted) this.#end('success', '', nowMs);
     else if (owner !== 'source') {
@@ -460,6 +485,25 @@ export class SlotExport {
     ) {
       this.#tryLater('Clients write faster than the target takes the changes', nowMs);
     }
+  }
+
+  /** True if the commit decides alone what happens next. */
+  #watchCommit(commit: SlotCommit, nowMs: number): boolean {
+    if (this.state !== 'failover-granted') {
+      const obstacle = commit.obstacle();
+      if (obstacle !== null) this.#end('failed', obstacle, nowMs);
+      return this.isOver;
+    }
+    const outcome = commit.outcome();
+    const isLate = nowMs - (this.#heldSinceMs ?? nowMs) > HOLD_MS_MAX;
+    if (outcome === 'taken') this.#end('success', '', nowMs);
+    else if (outcome === 'unknown') this.#end('failed', NOT_LEADING, nowMs);
+    else if ((this.#isCancelled || isLate) && commit.withdraw()) {
+      this.state = 'connecting';
+      if (this.#isCancelled) this.#end('cancelled', '', nowMs);
+      else this.#tryLater("The target's shard has not recorded the move in time", nowMs);
+    } else if (!this.stopsBeforeTake) commit.confirm();
+    return true;
   }
 
   /** Takes a config epoch that a late claim of the target cannot beat. True when clients may go on. */

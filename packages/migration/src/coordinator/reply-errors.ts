@@ -63,9 +63,9 @@ const RULES: readonly ErrorRule[] = [
     advice: 'wait until the nodes agree about the cluster, and try again',
   },
   {
-    // Links are proven a moment after a start, and a new primary leads a moment after its election.
+    // Links are proven a moment after a start, and a new primary leads a moment after its election. An emptied shard ends the mode by itself.
     pattern:
-      /^ERR Durable writes (need (every node|\d+ reachable)|are switched at|cannot be turned off)/,
+      /^ERR Durable writes (need (every node|\d+ reachable)|are switched at|cannot be turned off)|may have the last copy/,
     code: 'NODE_BUSY',
     advice: "'check' says more",
   },

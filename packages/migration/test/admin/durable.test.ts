@@ -42,25 +42,33 @@ it('switches no shard if one of them cannot keep the promise', () => {
   expect(() => Site.formed(1, 1).operate(ON)).toThrow('durable writes need 3 nodes');
 });
 
-it('refuses to move slots until the mode is off', () => {
+it('moves slots, removes a shard, and fills an empty one', () => {
+  const site = Site.formed(4, 1);
+  site.operate(ON);
+  const expectKeys = site.fill(40);
+  const [from, to] = [site.name(0), site.name(1)];
+  expect(site.operate({ name: 'move', from, to, slots: SlotSet.of(1) })?.outcome).toBe('done');
+  expect(site.operate({ name: 'remove-node', node: site.name(3) })?.outcome).toBe('done');
+  site.operate({ name: 'add-node', address: site.address(3), replicaOf: null });
+  expect(modeOf(site, 3)).toBe('off');
+  expect(site.operate({ name: 'rebalance', strategy: 'even', weights: [] })?.outcome).toBe('done');
+  expect([0, 1, 2, 3].map((node) => modeOf(site, node))).toEqual(Array(4).fill('on'));
+  expect(site.shards().map((shard) => shard.split(':')[1])).toEqual(Array(4).fill('4096'));
+  expectKeys();
+});
+
+it('refuses to move slots to a shard without the mode', () => {
   const site = durableSite();
-  const move: AdminCommand = {
-    name: 'move',
-    from: site.name(0),
-    to: site.name(1),
-    slots: SlotSet.of(1),
-  };
+  site.call(1, 'CLUSTER', 'DURABLE', 'OFF');
+  site.servers.advance(500);
   const commands: AdminCommand[] = [
-    move,
+    { name: 'move', from: site.name(0), to: site.name(1), slots: SlotSet.of(1) },
     { name: 'rebalance', strategy: 'weighted', weights: [[site.name(0), 2]] },
     { name: 'remove-node', node: site.name(2) },
   ];
   for (const command of commands) {
-    expect(() => site.operate(command)).toThrow(/^slots cannot move .* 'durable ADDRESS off'/);
+    expect(() => site.operate(command)).toThrow(/10.0.0.2:6379, which does not\. Run 'durable/);
   }
-  site.operate(OFF);
-  expect(site.operate(move)?.outcome).toBe('done');
-  expect(site.operate(ON)?.outcome).toBe('done');
 });
 
 it('promotes, removes and adds replicas', () => {

@@ -426,6 +426,18 @@ export class ClusterNode implements ClusterPort, Stage {
     this.#schedule();
   }
 
+  /** See `ClusterCore`. */
+  yieldSlots(slots: SlotSet, owner: NodeIndex): void {
+    this.core.yieldSlots(slots, owner, this.#outbox);
+    this.#schedule();
+  }
+
+  /** See `ClusterCore`. */
+  follow(primary: NodeIndex): void {
+    this.core.follow(this.#parts.clocks.clusterNow(), primary, this.#outbox);
+    this.settle();
+  }
+
   sendModule(node: NodeIndex, content: Omit<ModuleMessage, 'kind' | 'header'>): void {
     this.core.sendModule(this.#parts.clocks.clusterNow(), node, content, this.#outbox);
     this.#schedule();

@@ -3,7 +3,9 @@
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import type { OperatorCommand, OperatorOutcome, RoleEffect } from '@slotmesh/cluster-core';
 import type { DurablePort } from '@slotmesh/commands';
+import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Durability } from '@slotmesh/durability';
+import type { SlotCommit } from '@slotmesh/migration';
 import type { LinkId } from '@slotmesh/topology';
 import type { LoadedData } from '../persistence/persistence.ts';
 
@@ -16,8 +18,8 @@ export interface DurableHooks extends DurablePort {
   readonly isMember: boolean | null;
   /** A crash would bring a former data id back, so the present data must not reach the append-only file yet. */
   readonly isFormerIdSaved: boolean;
-  /** Whether the keys of this slot must stay, whoever claims it. */
-  keepsSlot(slot: number): boolean;
+  /** What hands these slots over; undefined while the mode is off. */
+  commitOf(name: string, slots: SlotSet): SlotCommit | undefined;
 
   /** Returns true if the record decides whether this node has the shard's data, so that no offsets have to be compared. */
   dataLoaded(data: LoadedData | null): boolean;

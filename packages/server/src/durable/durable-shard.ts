@@ -17,22 +17,25 @@ import {
 } from '@slotmesh/durability';
 import { unreachable } from '@slotmesh/machine';
 import type { InfoField } from '@slotmesh/metrics';
+import type { SlotCommit } from '@slotmesh/migration';
 import { type LinkId, NO_NODE } from '@slotmesh/topology';
 import type { DurableHooks } from '../cluster/durable-hooks.ts';
 import { MODULE_ID, ModuleType, senderOf } from '../cluster/module-messages.ts';
 import type { LoadedData } from '../persistence/persistence.ts';
 import { StartError } from '../start-error.ts';
 import { type Acknowledges, DataIdentity, newDataId } from './data-identity.ts';
+import { EmptyShard } from './empty-shard.ts';
 import { MemberWaits } from './member-waits.ts';
 import {
   commandRefusal,
   leavesShard,
-  moveRefusal,
   type OrderParts,
   orderRefusal,
   orphanedRecords,
+  startRefusal,
 } from './orders.ts';
 import type { DurableParts } from './parts.ts';
+import { RecordCommit } from './record-commit.ts';
 import { ReplicaProtocol } from './replica-protocol.ts';
 import { formatState, parseState } from './saved-state.ts';
 import {
@@ -42,11 +45,13 @@ import {
   REQUIRED_SETTINGS,
 } from './settings.ts';
 import { ShardFacts } from './shard-facts.ts';
+import { SlotMoves } from './slot-moves.ts';
 import { membersOnlyIn, stallOf, statusFields, wordChange } from './status.ts';
 
 export class DurableShard implements DurableHooks {
   machine: Durability;
   readonly waits: MemberWaits;
+  readonly moves: SlotMoves;
   /** As commands were last told. */
   holdsReplies = false;
   isDown = false;
@@ -56,6 +61,7 @@ export class DurableShard implements DurableHooks {
   readonly #identity: DataIdentity;
   readonly #facts: ShardFacts;
   readonly #protocol: ReplicaProtocol;
+  readonly #emptyShard: EmptyShard;
   readonly #effects: DurabilityEffect[] = [];
   #standsAside = false;
   #isSettling = false;
@@ -76,6 +82,8 @@ export class DurableShard implements DurableHooks {
     this.machine = this.#newMachine(state.registers);
     this.waits = new MemberWaits(parts, this);
     this.#protocol = new ReplicaProtocol(parts, this.#identity, this);
+    this.#emptyShard = new EmptyShard(parts, this.#facts, this);
+    this.moves = new SlotMoves(parts, this.#emptyShard, this);
     this.#watchSettings();
   }
 
@@ -174,6 +182,7 @@ export class DurableShard implements DurableHooks {
     if (machine.isLeading && !machine.isDown && this.#facts.mayLead() && this.#facts.isTied()) {
       this.#parts.cluster.claimSlots(this.#facts.slots());
     }
+    this.#emptyShard.tick();
   }
 
   receive(link: LinkId, module: ModuleMessage): void {
@@ -250,8 +259,10 @@ export class DurableShard implements DurableHooks {
         this.waits.releaseAll();
         break;
       case 'claim':
-        log.warning(`Durable writes: taking back the slots ${effect.slots}`);
-        cluster.claimSlots(effect.slots);
+        this.moves.claim(effect.slots);
+        break;
+      case 'yield':
+        this.moves.yield(effect.slots);
         break;
       case 'chosen': {
         const { record, previous } = effect;
@@ -270,9 +281,10 @@ export class DurableShard implements DurableHooks {
     const { record, holdsReplies, isDown, role } = this.machine;
     this.#identity.update(record !== null);
     if (record !== null) this.#protocol.update();
+    this.moves.update();
     if (holdsReplies) this.waits.advance();
     const wasAside = this.#standsAside;
-    this.#standsAside = holdsReplies && role === 'outsider';
+    this.#standsAside = holdsReplies && role === 'outsider' && this.#facts.slots().count > 0;
     const decides = wasAside || this.#standsAside || record?.phase === 'on';
     if (decides && this.#standsAside !== cluster.core.hasSteppedDown) {
       cluster.standAside(this.#standsAside);
@@ -305,9 +317,8 @@ export class DurableShard implements DurableHooks {
     return this.machine.record?.phase === 'on' ? this.machine.role !== 'outsider' : null;
   }
 
-  keepsSlot(slot: number): boolean {
-    const { record } = this.machine;
-    return record?.phase === 'on' && record.slots.has(slot);
+  commitOf(name: string, slots: SlotSet): SlotCommit | undefined {
+    return this.machine.record === null ? undefined : new RecordCommit(this, name, slots);
   }
 
   get stallReason(): string {
@@ -322,6 +333,15 @@ export class DurableShard implements DurableHooks {
 
   get #orderParts(): OrderParts {
     return { ...this.#parts, machine: this.machine, facts: this.#facts };
+  }
+
+  /** Turns the mode on in this shard without slots, for a source that has some to give. Returns why it cannot; null if it has. */
+  beginEmpty(): string | null {
+    for (const node of this.#facts.look()) this.#step({ kind: 'linked', node });
+    const refusal = startRefusal(this.#orderParts);
+    if (refusal === null) this.machine.begin(newDataId(this.#parts));
+    this.settle();
+    return refusal;
   }
 
   order(order: DurableOrder): string | null {
@@ -342,10 +362,6 @@ export class DurableShard implements DurableHooks {
     this.#step({ kind: 'tick' });
     this.settle();
     return null;
-  }
-
-  moveRefusal(slots: SlotSet): string | null {
-    return moveRefusal(this.machine, slots);
   }
 
   execute(

@@ -14,7 +14,7 @@ import type { DurableParts } from './parts.ts';
 import { brokenSetting } from './settings.ts';
 
 const SLOTS_STAY =
-  'Slots cannot move while their shard has durable writes. Turn them off with CLUSTER DURABLE OFF first';
+  'With durable writes, slots only change their owner by CLUSTER MIGRATESLOTS. Use that, or CLUSTER DURABLE OFF first';
 
 export interface OrderParts extends DurableParts {
   readonly machine: Durability;
@@ -27,11 +27,14 @@ export function orderRefusal(parts: OrderParts, order: DurableOrder): string | n
   if (cluster.saveError !== null) {
     return `Durable writes need the cluster configuration file, which cannot be saved: ${cluster.saveError}`;
   }
-  if (order !== 'acceptLoss' && !cluster.topology.isVoter(cluster.topology.self)) {
+  const isSwitch = order === 'on' || (order === 'off' && !machine.holdsReplies);
+  if (isSwitch && !cluster.topology.isVoter(cluster.topology.self)) {
     return 'Durable writes are switched at a primary with slots';
   }
   if (order === 'on') return machine.record === null ? startRefusal(parts) : null;
   if (order === 'off') {
+    if (machine.record?.move || machine.moves?.isIdle === false)
+      return 'Durable writes cannot be turned off until a move of slots has ended';
     return machine.record === null || machine.isLeading
       ? null
       : 'Durable writes cannot be turned off, because this primary does not lead its shard. See CLUSTER DURABLE STATUS';
@@ -51,13 +54,15 @@ export function orphanedRecords({ machine, cluster }: OrderParts): ShardRecord[]
   const { topology } = cluster;
   if (!topology.isVoter(topology.self)) return [];
   return machine.liveRecords.filter(
-    ({ slots, members }) =>
-      members.every(({ node }) => topology.find(node) === NO_NODE) &&
-      [...slots].every((slot) => topology.ownerOf(slot) === NO_NODE),
+    (record) =>
+      (record.slots.count > 0 || record.move !== null) &&
+      record.members.every(({ node }) => topology.find(node) === NO_NODE) &&
+      [...machine.slotsOf(record)].every((slot) => topology.ownerOf(slot) === NO_NODE),
   );
 }
 
-function startRefusal({ cluster, server, facts }: OrderParts): string | null {
+/** Why this primary cannot turn the mode on; null if it can. */
+export function startRefusal({ cluster, server, facts }: OrderParts): string | null {
   const setting = brokenSetting(server.config);
   if (setting !== null) return `Durable writes ${setting}`;
   const { migratingSlots, importingSlots } = cluster.topology;
@@ -75,8 +80,8 @@ function startRefusal({ cluster, server, facts }: OrderParts): string | null {
     : `Durable writes need ${KEEPER_COUNT} reachable nodes that run slotmesh, to keep the shard's record`;
 }
 
-/** Why this node may neither give nor take these slots; null if it may. */
-export function moveRefusal(machine: Durability, slots: SlotSet): string | null {
+/** Why an operator may not give or take these slots here; null if that is allowed. */
+function moveRefusal(machine: Durability, slots: SlotSet): string | null {
   const isBound = machine.liveRecords.some((record) => record.slots.intersects(slots));
   return isBound || machine.record !== null ? SLOTS_STAY : null;
 }
@@ -117,7 +122,10 @@ function isBystander(
 }
 
 /** Whether the command takes this node's data out of its shard. */
-export function leavesShard({ machine, cluster }: OrderParts, command: OperatorCommand): boolean {
+export function leavesShard(
+  { machine, cluster, facts }: OrderParts,
+  command: OperatorCommand,
+): boolean {
   const { record } = machine;
   const { topology } = cluster;
   if (record === null) return false;
@@ -125,7 +133,9 @@ export function leavesShard({ machine, cluster }: OrderParts, command: OperatorC
   if (command.kind === 'detach') return topology.isReplica(topology.self);
   if (command.kind !== 'replicate') return false;
   const primary = topology.find(command.id);
-  return primary !== NO_NODE && !topology.slotsOf(primary).intersects(record.slots);
+  if (primary === NO_NODE || (!topology.isVoter(primary) && facts.isOfShard(command.id)))
+    return false;
+  return !topology.slotsOf(primary).intersects(machine.slotsOf(record));
 }
 
 /** The link to a primary whose machine is lost stays up until `repl-timeout`. */

@@ -1,10 +1,19 @@
 // What durable writes need of their server.
 
+import type { Durability } from '@slotmesh/durability';
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { ReplyBarrier } from '../durability/reply-barrier.ts';
 import type { Host, Log } from '../host.ts';
 import type { AppendOnly } from '../persistence/aof/append-only.ts';
+import type { RoleChanges } from '../role-changes.ts';
 import type { ServerParts } from '../server-parts.ts';
+
+/** The owner of the rules. It replaces them at CLUSTER RESET. */
+export interface RuleOwner {
+  readonly machine: Durability;
+  settle(): void;
+  beginEmpty(): string | null;
+}
 
 export interface DurableParts {
   readonly server: ServerParts;
@@ -13,4 +22,5 @@ export interface DurableParts {
   readonly log: Log;
   readonly barrier: ReplyBarrier;
   readonly appendOnly: AppendOnly;
+  readonly roles: RoleChanges;
 }

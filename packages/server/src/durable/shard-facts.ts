@@ -54,7 +54,8 @@ export class ShardFacts implements DurabilityFacts {
 
   mayLead(): boolean {
     const { cluster } = this.#parts;
-    return cluster.holdsLease === true && !cluster.core.withholdsData;
+    const isAlone = cluster.holdsLease ?? this.primaryWithSlots() === NO_NODE;
+    return isAlone && !cluster.core.withholdsData;
   }
 
   mayAcknowledge(): boolean {
@@ -65,6 +66,8 @@ export class ShardFacts implements DurabilityFacts {
     const { topology } = this.#parts.cluster;
     const primary = topology.primaryOf(topology.self);
     if (!this.isLoaded || primary === NO_NODE) return false;
+    // A primary without slots neither steps down nor is replaced by an election: see empty-shard.ts.
+    if (!topology.isVoter(primary) && !this.#parts.server.replication.isLinkUp) return true;
     return this.#isFailing(primary) || topology.hasStatus(primary, StatusBit.steppedDown);
   }
 
@@ -93,6 +96,20 @@ export class ShardFacts implements DurabilityFacts {
       !topology.isVoter(this.#primaryOrSelf(node));
     const nodes = [...topology.nodes()].filter((node) => node !== self && isLeftBehind(node));
     return [...new Set([...this.replicas(), ...nodes.map((node) => topology.idOf(node))])];
+  }
+
+  isOfShard(id: string): boolean {
+    const { topology } = this.#parts.cluster;
+    const node = topology.find(id);
+    return node !== NO_NODE && topology.shardIdOf(node) === topology.shardIdOf(topology.self);
+  }
+
+  /** A primary of this shard that has slots, or NO_NODE. */
+  primaryWithSlots(): NodeIndex {
+    const { topology } = this.#parts.cluster;
+    const isIt = (node: NodeIndex): boolean =>
+      topology.isVoter(node) && this.isOfShard(topology.idOf(node));
+    return [...topology.nodes()].find(isIt) ?? NO_NODE;
   }
 
   reachableNodes(): string[] {

@@ -53,6 +53,7 @@ export function statusFields(shard: ShardState, config: Config): InfoField[] {
     ['durable_members', record.members.map(({ node }) => node).join(',')],
     ['durable_member_count', record.members.length],
     ['durable_keepers', record.keepers.join(',')],
+    ['durable_moving_slots', record.move?.slots.toString().replaceAll(' ', ',') ?? ''],
     ['durable_survives_crash', Number(shard.acknowledges === 'synced')],
     ['durable_waiting_replies', shard.waits.size],
     ['durable_down', Number(isDown)],
@@ -70,6 +71,16 @@ export function membersOnlyIn(record: ShardRecord, other: ShardRecord): string[]
     .map(({ node }) => node);
 }
 
+function wordMove({ move, slots, lineage }: ShardRecord, previous: ShardRecord): string[] {
+  if (move !== null && previous.move === null) {
+    const state = move.source.lineage === lineage ? 'are given to another shard' : 'have arrived';
+    return [`the keys of the slots ${move.slots} ${state}`];
+  }
+  if (move !== null || previous.move === null) return [];
+  const owner = slots.includes(previous.move.slots) ? 'this shard' : 'another shard';
+  return [`the slots ${previous.move.slots} belong to ${owner}`];
+}
+
 /** What a leader logs about a record that it has had chosen. */
 export function wordChange(record: ShardRecord, previous: ShardRecord | null): string[] {
   if (previous === null) return [`this node leads the shard in term ${record.term}`];
@@ -78,6 +89,7 @@ export function wordChange(record: ShardRecord, previous: ShardRecord | null): s
     ...membersOnlyIn(previous, record).map((node) => `${node} is no member any more`),
     ...membersOnlyIn(record, previous).map((node) => `${node} is a member`),
     ...(hasNewKeepers ? [`the keepers are ${record.keepers.join(', ')}`] : []),
+    ...wordMove(record, previous),
     ...(record.phase === previous.phase ? [] : [`the mode is ${record.phase}`]),
   ];
 }

@@ -82,6 +82,7 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
       takeoverMsMax: Math.floor(config.number('cluster-node-timeout') * TAKEOVER_SHARE),
       source: this.#reader,
       cluster: this,
+      commit: cluster().durable?.commitOf(name, slots),
       resumedAtMs: parts.isResumed ? this.#nowMs() : undefined,
     });
     if (parts.isResumed) this.#reader.holdReads();

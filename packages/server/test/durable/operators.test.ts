@@ -47,11 +47,10 @@ describe('CLUSTER DURABLE', () => {
     expect(cluster.ask(P, 'INFO slotmesh')).toContain('durable_member_count:3');
   });
 
-  it('refuses moving slots and harmful settings, until it is turned off', () => {
+  it('refuses to move slots key by key, and harmful settings, until it is turned off', () => {
     const cluster = new DurableCluster();
     const target = cluster.idOf(1);
     const orders: [number, string][] = [
-      [P, `CLUSTER MIGRATESLOTS SLOTSRANGE 0 10 NODE ${target}`],
       [P, `CLUSTER SETSLOT 20 MIGRATING ${target}`],
       [1, `CLUSTER SETSLOT 20 NODE ${target}`],
       [P, 'CLUSTER DELSLOTS 30'],
@@ -68,7 +67,7 @@ describe('CLUSTER DURABLE', () => {
     for (const node of [P, 1]) expect(cluster.ask(node, 'CLUSTER DURABLE OFF')).toBe('OK');
     cluster.advance(100);
     expect(cluster.shard.map((node) => cluster.status(node).mode)).toEqual(['off', 'off', 'off']);
-    expect(cluster.ask(P, orders[0][1])).toBe('OK');
+    expect(cluster.ask(P, `CLUSTER MIGRATESLOTS SLOTSRANGE 0 10 NODE ${target}`)).toBe('OK');
     cluster.advance(3000);
     cluster.nodes[R1].pause();
     const replies = cluster.send(P, 'SET b 1');

@@ -3,8 +3,9 @@
 import { DiskRun } from '../durability/disk-run.ts';
 import { DISK_RULES } from '../durability/rules.ts';
 import { DISK_STRIKES } from '../durability/strikes.ts';
-import { DURABLE_FAULTS } from '../durable-writes/faults.ts';
+import { DURABLE_FAULTS, MOVE_AMBUSH } from '../durable-writes/faults.ts';
 import { DURABLE_INVARIANTS } from '../durable-writes/invariants.ts';
+import { MOVE_SLOTS } from '../durable-writes/moves.ts';
 import { DURABLE_OPERATORS } from '../durable-writes/operators.ts';
 import { DURABLE_RULES } from '../durable-writes/rules.ts';
 import { type LogEvent, logEvents, logLine } from '../event-log.ts';
@@ -69,7 +70,12 @@ export function helpText(): string {
     'Actions of operators': operators,
     Clients: workloads,
     'Faults of --judge disk': DISK_STRIKES,
-    'Further faults and actions of --judge durable': [...DURABLE_FAULTS, ...DURABLE_OPERATORS],
+    'Further faults and actions of --judge durable': [
+      ...DURABLE_FAULTS,
+      MOVE_AMBUSH,
+      ...DURABLE_OPERATORS,
+      MOVE_SLOTS,
+    ],
   };
   const names = Object.entries(actors).flatMap(([title, rows]) => {
     return table(

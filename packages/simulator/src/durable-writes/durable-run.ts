@@ -23,7 +23,15 @@ import { describe, type KeyHistory } from './key-history.ts';
 import { acceptLoss, coverSlots, turnOn } from './operators.ts';
 import { RecordWatch } from './record-watch.ts';
 import type { DurableRule } from './rules.ts';
-import { chosenRecord, holderOf, lossOf, machineOf, primaryOf, replicasOf } from './shards.ts';
+import {
+  chosenRecord,
+  chosenRecords,
+  holderOf,
+  lossOf,
+  machineOf,
+  primaryOf,
+  replicasOf,
+} from './shards.ts';
 import { Traffic } from './traffic.ts';
 
 type Story = Generator<Wait, void>;
@@ -79,8 +87,8 @@ export class DurableRun {
   }
 
   get outcomes(): Map<string, number> {
-    const { terms, records } = this.#watch;
-    return new Map([...this.#traffic.outcomes, ['terms', terms], ['records', records]]);
+    const { terms, records, moves } = this.#watch;
+    return new Map([...this.#traffic.outcomes, ['terms', terms], ['records', records], ...moves]);
   }
 
   /** Turns the mode on. Without it the run claims the same promise, and shows that the checks notice the difference. */
@@ -204,11 +212,13 @@ export class DurableRun {
 
   #acceptLosses(): void {
     const world = this.#world;
-    for (const slot of this.#slots) {
-      const record = chosenRecord(world, slot);
-      if (record === null) continue;
+    const records = chosenRecords(world);
+    for (const record of records) {
+      const higher = records.slice(0, records.indexOf(record));
+      const left = higher.reduce((slots, one) => slots.difference(one.slots), record.slots);
+      if (left.count === 0 && record.slots.count > 0 && record.move === null) continue;
       if (lossOf(world, record) === 'members') this.#demand('N6', this.#watch.needlessLoss(record));
-      const loss = acceptLoss(world, slot, this.#dice);
+      const loss = acceptLoss(world, record, this.#dice);
       if (loss !== null) countUp(this.#traffic.outcomes, `accepted losses of ${loss}`);
     }
   }

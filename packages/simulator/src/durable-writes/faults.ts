@@ -296,18 +296,48 @@ export const DURABLE_FAULTS: readonly Fault[] = [
     },
   ),
 
-  fault({
+  ambushFault({
     name: 'ambush',
     title: "at a step of a record's change, the node crashes, is cut off or is paused",
+    mishaps: MISHAPS,
+    isStep: () => true,
+  }),
+];
+
+/** Only runs that move slots have it. */
+export const MOVE_AMBUSH: Fault = ambushFault({
+  name: 'move-ambush',
+  title: 'the same at a step of a move of slots; its whole shard may crash too',
+  mishaps: {
+    ...MISHAPS,
+    'crashes with its replicas': (world, node, dice) =>
+      crash(world, [node, ...replicasOf(world, node)], dice),
+  },
+  isStep(node) {
+    const { holdsReplies, record, proposal } = machineOf(node);
+    return holdsReplies && Boolean(record?.move ?? proposal?.move);
+  },
+});
+
+interface Ambush {
+  readonly name: string;
+  readonly title: string;
+  readonly mishaps: typeof MISHAPS;
+  readonly isStep: (node: SimNode) => boolean;
+}
+
+function ambushFault({ mishaps, isStep, ...row }: Ambush): Fault {
+  return fault({
+    ...row,
     everyMs: { min: 700, max: 3000 },
     draw: () => ({}),
     strike(world, _options, dice) {
       const { ambushes } = world.history.guarantees;
-      const [name, mishap] = dice.pick(Object.entries(MISHAPS));
+      const [name, mishap] = dice.pick(Object.entries(mishaps));
       let steps = dice.below(10);
       let undo = (): void => void ambushes.delete(ambush);
       const ambush = (node: SimNode): void => {
-        if (steps-- > 0) return;
+        if (!isStep(node) || steps-- > 0) return;
         ambushes.delete(ambush);
         // The save that the step has begun may or may not have ended by then.
         undo = cancellable(
@@ -327,5 +357,5 @@ export const DURABLE_FAULTS: readonly Fault[] = [
         undo: () => undo(),
       };
     },
-  }),
-];
+  });
+}

@@ -104,9 +104,9 @@ export const DURABLE_INVARIANTS: readonly Invariant[] = [
 /** Whether a keeper with these registers keeps what it has answered. A later generation replaces a register. */
 function covers(registers: readonly Register[], { promisedTerm, accepted }: Register): boolean {
   return registers.some((one) => {
-    const { shard, generation, slots } = one.accepted;
+    const { shard, generation, lineage } = one.accepted;
     if (shard !== accepted.shard)
-      return generation >= accepted.generation && slots.intersects(accepted.slots);
+      return generation >= accepted.generation && lineage === accepted.lineage;
     return one.promisedTerm >= promisedTerm && compareRecords(one.accepted, accepted) >= 0;
   });
 }

@@ -7,7 +7,7 @@ import { freeSlots, isLive, type OperatorAction, onNode } from '../operators/ope
 import type { Dice } from '../random.ts';
 import { isPrimary, knows, ownSlots } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
-import { chosenRecord, claimants, lossOf, machineOf, primaryOf } from './shards.ts';
+import { claimants, lossOf, machineOf, primaryOf } from './shards.ts';
 
 /** A tool asks this often whether its order has had its effect. */
 const POLLS_MAX = 30;
@@ -17,9 +17,9 @@ function order(node: SimNode, word: 'ON' | 'OFF' | 'ACCEPT-LOSS'): string {
   return `${node.index}: ${word}`;
 }
 
-function waive({ history }: RecordedWorld, { slots, generation }: ShardRecord): void {
+export function waive({ history }: RecordedWorld, { slots, move, generation }: ShardRecord): void {
   for (const slot of history.busySlots) {
-    if (slots.has(slot)) history.guarantees.waive(slot, generation);
+    if (slots.has(slot) || move?.slots.has(slot)) history.guarantees.waive(slot, generation);
   }
 }
 
@@ -38,26 +38,26 @@ function heirsOf(world: RecordedWorld, { shard, slots }: ShardRecord): SimNode[]
   if (world.nodes.some(isOfShard)) return world.liveNodes().filter(isOfShard);
   return world.liveNodes().filter((node) => {
     const { record, stall } = machineOf(node);
-    const isOwnerless = node.topology.ownerOf(slots.first) === NO_NODE;
+    const isOwnerless = slots.count === 0 || node.topology.ownerOf(slots.first) === NO_NODE;
     return isOwnerless && ownSlots(node).count > 0 && (record === null || stall === null);
   });
 }
 
-/** Accepts the loss at a node of the slot's shard, if that shard cannot serve otherwise. Returns what was lost. */
-export function acceptLoss(world: RecordedWorld, slot: number, dice: Dice): string | null {
-  const record = chosenRecord(world, slot);
-  const loss = record && lossOf(world, record);
-  if (record === null || loss === null) return null;
+/** Accepts the loss at a node of a record's shard, if that shard cannot serve otherwise. Returns what was lost. */
+export function acceptLoss(world: RecordedWorld, record: ShardRecord, dice: Dice): string | null {
+  const loss = lossOf(world, record);
+  if (loss === null) return null;
   const [node] = dice.sample(heirsOf(world, record), 1);
   // An earlier order may not be saved yet.
   const isOrdered = world.upNodes().some((one) => {
-    return machineOf(one).liveRecords.some(({ slots, generation }) => {
-      return slots.has(slot) && generation > record.generation;
+    return machineOf(one).liveRecords.some(({ lineage, generation }) => {
+      return lineage === record.lineage && generation > record.generation;
     });
   });
   if (isOrdered || node === undefined) return null;
-  waive(world, record);
-  world.note('loss', `of the ${loss}, slot ${slot}; ${order(node, 'ACCEPT-LOSS')}`);
+  // The node may not know yet that its shard has given slots away.
+  for (const one of [record, machineOf(node).record ?? record]) waive(world, one);
+  world.note('loss', `of the ${loss}, slots ${record.slots}; ${order(node, 'ACCEPT-LOSS')}`);
   return loss;
 }
 

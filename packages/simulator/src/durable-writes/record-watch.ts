@@ -1,12 +1,13 @@
 // Watches the records of a run: logs their changes, notes when the promise begins, springs ambushes, and checks N6.
 
-import type { ShardRecord } from '@slotmesh/durability';
-import { PerNode } from '../collections.ts';
+import { SlotSet } from '@slotmesh/crc16-slots';
+import type { Move, ShardRecord } from '@slotmesh/durability';
+import { countUp, PerNode } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import type { Observer, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
-import { SET_FSYNC } from './operators.ts';
+import { SET_FSYNC, waive } from './operators.ts';
 import { dataIdOf, describeRecord, machineOf, nodesWithIds } from './shards.ts';
 
 /** The parts of a machine that are replaced at each step of a record's change. */
@@ -21,6 +22,10 @@ export class RecordWatch implements Observer {
   /** Terms in which a node has led, and records that were chosen. */
   terms = 0;
   records = 0;
+  /** How many moves that a target had noted have ended in each way. */
+  readonly moves: Map<string, number> = new Map();
+  /** By lineage: the move that a target has noted. */
+  readonly #notes = new Map<string, Move | null>();
   readonly #world: RecordedWorld;
   readonly #seen = new PerNode<Seen>();
   /** Data ids that have to survive a restart, with the number of times that their node had lost its files by then. */
@@ -71,6 +76,13 @@ export class RecordWatch implements Observer {
     return null;
   }
 
+  #countMove({ lineage, move, slots }: ShardRecord): void {
+    const noted = this.#notes.get(lineage);
+    this.#notes.set(lineage, move?.target.lineage === lineage ? move : null);
+    if (!noted || move !== null) return;
+    countUp(this.moves, slots.includes(noted.slots) ? 'moves finished' : 'moves aborted');
+  }
+
   #look(node: SimNode): void {
     const { record, proposal, registers, savedRegisters, isLeading } = machineOf(node);
     if (this.#lasting.size > 0) this.#lasting.delete(dataIdOf(node));
@@ -85,12 +97,18 @@ export class RecordWatch implements Observer {
     const { busySlots, guarantees } = world.history;
     if (proposal !== null && proposal !== last?.proposal) {
       world.note('proposes', describeRecord(world, proposal), node);
+      // The shard may have got slots since the order was sent.
+      if (proposal.phase === 'off') waive(world, proposal);
     }
     if (isLeading && record !== null && record !== last?.record) {
       world.note('chosen', describeRecord(world, record), node);
       this.records++;
       if (record.term !== last?.record?.term) this.terms++;
-      const slots = busySlots.filter((slot) => record.phase === 'on' && record.slots.has(slot));
+      this.#countMove(record);
+      const served = machineOf(node)
+        .slotsOf(record)
+        .difference(record.move?.slots ?? SlotSet.EMPTY);
+      const slots = busySlots.filter((slot) => record.phase === 'on' && served.has(slot));
       for (const slot of slots) guarantees.begin(slot, record.generation);
     }
     for (const ambush of [...guarantees.ambushes]) ambush(node);

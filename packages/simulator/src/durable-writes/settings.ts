@@ -5,8 +5,9 @@ import type { ActorSetting, SimulationOptions } from '../options.ts';
 import { type Dice, stream } from '../random.ts';
 import type { Registry } from '../registry.ts';
 import { SECRET_FAULT_NAMES } from '../world/secrets.ts';
-import { DURABLE_FAULTS } from './faults.ts';
+import { DURABLE_FAULTS, MOVE_AMBUSH } from './faults.ts';
 import { DURABLE_INVARIANTS } from './invariants.ts';
+import { MOVE_SLOTS } from './moves.ts';
 import { DURABLE_OPERATORS } from './operators.ts';
 
 /** The faults last for this many node timeouts. */
@@ -21,6 +22,8 @@ const SHAPES = [
   [3, 0], [3, 1], [3, 1], [3, 1], [3, 1], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2],
   [1, 2], [1, 3], [2, 3], [3, 3], [3, 3], [3, 4], [3, 6],
 ] as const;
+/** Of the runs in which several shards have the mode. */
+const MOVES_CHANCE = 0.7;
 const ACTIONS = [
   'failover',
   'failover-forced',
@@ -35,8 +38,8 @@ const LEFT_OUT = ['A6', 'A7'];
 export function withDurableRows(registry: Registry): Registry {
   return {
     ...registry,
-    faults: [...registry.faults, ...DURABLE_FAULTS],
-    operators: [...registry.operators, ...DURABLE_OPERATORS],
+    faults: [...registry.faults, ...DURABLE_FAULTS, MOVE_AMBUSH],
+    operators: [...registry.operators, ...DURABLE_OPERATORS, MOVE_SLOTS],
     invariants: [
       ...registry.invariants.filter(({ id }) => !LEFT_OUT.includes(id)),
       ...DURABLE_INVARIANTS,
@@ -71,13 +74,17 @@ export function forDurable(
   const general = faults.filter(({ name, breaks = 'tcp' }) => {
     return breaks === 'tcp' && (given.secret === true || !SECRET_FAULT_NAMES.includes(name));
   });
+  const moves = draw('moves');
+  const hasMoves = voters > 1 && nodes >= 2 * voters && moves.chance(MOVES_CHANCE);
   const chosen = [
     ...some('general faults', general, 0, 3),
     ...some('faults', DURABLE_FAULTS, 1, 3),
+    ...(hasMoves && moves.chance(0.7) ? [MOVE_AMBUSH] : []),
   ];
   const others = operators.map(({ name }) => name).filter((name) => !ACTIONS.includes(name));
   const actions = [
     ...some('actions', ACTIONS, 0, 3),
+    ...(hasMoves ? [MOVE_SLOTS.name] : []),
     ...(dice.chance(0.4) ? some('other actions', others, 1, 3) : []),
   ];
   const meanMs = dice.logarithmic(0.3, 20);
@@ -127,7 +134,7 @@ export function forDurable(
     faults: chosen.map((fault) => durableFault(seed, fault)),
     operators: {
       actions,
-      everyMs: Math.round(dice.logarithmic(1000, 5000)),
+      everyMs: Math.round(dice.logarithmic(1000, 5000) / (hasMoves ? 4 : 1)),
       stepMs: Math.round(dice.logarithmic(5, 300)),
       interruption: dice.chance(0.8) ? 0 : 0.05,
     },

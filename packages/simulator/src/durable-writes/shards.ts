@@ -57,23 +57,29 @@ export function hasQuorum(record: ShardRecord, agrees: (id: string) => boolean):
   );
 }
 
-/** The newest record of a slot that a quorum has saved, whether or not any node knows that. Null if there has been none. */
-export function chosenRecord({ nodes }: Nodes, slot: number): ShardRecord | null {
+/** The newest record of each shard that a quorum has saved, whether or not any node knows that. */
+export function chosenRecords({ nodes }: Nodes): ShardRecord[] {
   const hasSaved = (record: ShardRecord) => (id: string) => {
     const node = nodes.find((one) => one.id === id);
     const saved = node && machineOf(node).savedRegisters.get(record.shard)?.accepted;
     return saved !== undefined && compareRecords(saved, record) === 0;
   };
-  let newest: ShardRecord | null = null;
+  const byLineage = new Map<string, ShardRecord>();
   for (const node of nodes) {
     for (const { chosen, accepted } of machineOf(node).savedRegisters.values()) {
-      if (!chosen.slots.has(slot) || (newest && compareRecords(accepted, newest) <= 0)) continue;
+      const newest = byLineage.get(chosen.lineage);
+      if (newest && compareRecords(accepted, newest) <= 0) continue;
       const record =
         accepted !== chosen && hasQuorum(accepted, hasSaved(accepted)) ? accepted : chosen;
-      if (newest === null || compareRecords(record, newest) > 0) newest = record;
+      if (!newest || compareRecords(record, newest) > 0) byLineage.set(chosen.lineage, record);
     }
   }
-  return newest;
+  return [...byLineage.values()].sort((a, b) => b.slotEpoch - a.slotEpoch || compareRecords(b, a));
+}
+
+/** The one of them that a slot belongs to. Null if there has been none. */
+export function chosenRecord(world: Nodes, slot: number): ShardRecord | null {
+  return chosenRecords(world).find(({ slots }) => slots.has(slot)) ?? null;
 }
 
 /** Why the shard of this record cannot serve until an operator accepts the loss; null if it can, or if that is not known yet. */
@@ -97,5 +103,10 @@ export function describeRecord(world: Nodes, record: ShardRecord): string {
   const copies = members.map(({ node, dataId }) => `${name(node)}/${dataId.slice(0, 4)}`);
   const former = formerKeepers.length === 0 ? '' : ` and ${formerKeepers.map(name)}`;
   const number = `${generation}.${term}.${version}`;
-  return `${number} ${phase}, members ${copies}, keepers ${keepers.map(name)}${former}`;
+  const { slots, slotEpoch, move, lineage } = record;
+  const owned = slotEpoch === 0 ? '' : `, slots ${slots} in epoch ${slotEpoch}`;
+  const moving = move
+    ? `, ${move.source.lineage === lineage ? 'gives' : 'awaits'} ${move.slots}`
+    : '';
+  return `${number} ${phase}, members ${copies}, keepers ${keepers.map(name)}${former}${owned}${moving}`;
 }

@@ -23,6 +23,10 @@ export class ContestedSlots implements Observer {
     return this.#contested[slot] !== 0;
   }
 
+  add(slots: Iterable<number>): void {
+    for (const slot of slots) this.#contested[slot] = 1;
+  }
+
   started(node: SimNode): void {
     for (const slot of ownSlots(node)) this.#given[slot] = 1;
   }

@@ -9,6 +9,8 @@ export class Guarantees {
   readonly readOnlyNodes: Set<SimNode> = new Set();
   /** By slot: the generation of the record that promises it. */
   readonly #periods = new Map<number, number>();
+  /** By slot: the lowest generation of the shards that it has been in since. */
+  readonly #lowest = new Map<number, number>();
   /** By slot: only a later generation than this one promises it again. */
   readonly #waived = new Map<number, number>();
 
@@ -19,13 +21,19 @@ export class Guarantees {
 
   /** A leader serves the slot with a record of this generation. */
   begin(slot: number, generation: number): void {
-    if (this.#periods.has(slot) || generation <= (this.#waived.get(slot) ?? -1)) return;
-    this.#periods.set(slot, generation);
+    if (this.#periods.has(slot)) {
+      this.#lowest.set(slot, Math.min(generation, this.#lowest.get(slot) ?? generation));
+    } else if (generation > (this.#waived.get(slot) ?? -1)) {
+      this.#periods.set(slot, generation);
+      this.#lowest.set(slot, generation);
+    }
   }
 
   /** An operator has given up the promise of this generation, and of all earlier ones. */
   waive(slot: number, generation: number): void {
-    if (generation >= (this.#periods.get(slot) ?? -1)) this.#periods.delete(slot);
-    this.#waived.set(slot, Math.max(generation, this.#waived.get(slot) ?? -1));
+    const period = this.#periods.get(slot) ?? -1;
+    const ends = generation >= (this.#lowest.get(slot) ?? -1);
+    if (ends) this.#periods.delete(slot);
+    this.#waived.set(slot, Math.max(generation, ends ? period : -1, this.#waived.get(slot) ?? -1));
   }
 }
