@@ -196,8 +196,9 @@ function recycleLink(context: GossipContext, node: NodeIndex): void {
   if (link === NO_LINK) return;
   const { nodeTimeoutMs } = options;
   const ageMs = nowMs - links.createdMs(link);
-  const sentMs = links.pingSentMs(link);
-  const isSilent = sentMs !== 0 && nowMs - sentMs > nodeTimeoutMs / 2;
+  // The link does not time a PING that cannot extend the lease.
+  const sentMs = links.pingSentMs(link) || topology.pingSentMs(node);
+  const isSilent = nowMs - sentMs > nodeTimeoutMs / 2;
   const isDead = links.isUp(link) ? isSilent && ageMs > nodeTimeoutMs : ageMs > nodeTimeoutMs / 2;
   if (isDead) context.dropLink(link);
 }

@@ -4,7 +4,7 @@ import type { BusHeader } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { describe, expect, test } from 'vitest';
 import type { GossipEffect } from '../src/index.ts';
-import { Bench, id, ping, sent } from './support.ts';
+import { Bench, id, OPTIONS, ping, sent } from './support.ts';
 
 const OWN = SlotSet.of(1, 2);
 
@@ -26,6 +26,22 @@ function primary() {
   bench.input({ kind: 'saved' });
   const answer = () => headers(bench.message(peer.in, ping('ping', 'a')))[0];
   return { bench, topology, peer, answer };
+}
+
+/** A replica that has replaced its primary, and has not saved that. */
+function winner() {
+  const parts = primary();
+  const { bench, topology, peer } = parts;
+  topology.unassignSlots(OWN);
+  topology.setReplicaOf(topology.self, peer.node);
+  topology.assignSlots(OWN, peer.node);
+  topology.setConfigEpoch(peer.node, 4);
+  bench.input({ kind: 'saving' });
+  bench.input({ kind: 'saved' });
+  topology.setPrimary(topology.self);
+  topology.assignSlots(OWN, topology.self);
+  topology.setConfigEpoch(topology.self, 5);
+  return parts;
 }
 
 describe('while a save is under way', () => {
@@ -65,17 +81,16 @@ describe('while a save is under way', () => {
     expect([...answer().slots]).toEqual([1]);
   });
 
+  test('a replica that has won replaces a link on which its PING is lost', () => {
+    const { bench, peer } = winner();
+    bench.message(peer.out, ping('pong', 'a'));
+    const effects = bench.run(2 * OPTIONS.nodeTimeoutMs);
+    expect(sent(effects)).toContain(`ping ${peer.out}`);
+    expect(effects.map(({ kind }) => kind)).toContain('connect');
+  });
+
   test('a replica that has won still calls itself a replica, and its PINGs extend no lease', () => {
-    const { bench, topology, peer, answer } = primary();
-    topology.unassignSlots(OWN);
-    topology.setReplicaOf(topology.self, peer.node);
-    topology.assignSlots(OWN, peer.node);
-    topology.setConfigEpoch(peer.node, 4);
-    bench.input({ kind: 'saving' });
-    bench.input({ kind: 'saved' });
-    topology.setPrimary(topology.self);
-    topology.assignSlots(OWN, topology.self);
-    topology.setConfigEpoch(topology.self, 5);
+    const { bench, topology, peer, answer } = winner();
     expect(answer()).toMatchObject({ replicaOf: id('a'), configEpoch: 4, slots: OWN });
 
     const answeredMs = () => {
