@@ -154,9 +154,13 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     if (!topology.has(node) || topology.isReplica(node) || node === topology.self) return;
     if (topology.primaryOf(topology.self) === node) return;
     // A shard with durable writes outlasts its last slot: its record may still have slots, or wait for the end of a move.
-    const isOtherShard = topology.shardIdOf(node) !== topology.shardIdOf(topology.self);
-    if (isOtherShard && this.#facts.isMember?.() === true) return;
+    if (this.#isOfOtherShard(node) && (this.#facts.isMember?.() ?? null) !== null) return;
     this.#follow(node, 'slotsTaken', effects);
+  }
+
+  #isOfOtherShard(node: NodeIndex): boolean {
+    const topology = this.#topology;
+    return topology.shardIdOf(node) !== topology.shardIdOf(topology.self);
   }
 
   #leaveCycle(effects: EffectSink<FailoverEffect>): void {
@@ -264,6 +268,8 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     const primary = topology.primaryOf(topology.self);
     if (primary === NO_NODE || topology.isPrimary(primary)) return;
     const head = topPrimaryOf(topology, primary);
+    // A member of a shard with durable writes may have its last copy, so it stays when its primary leaves.
+    if (this.#isOfOtherShard(head) && this.#facts.isMember?.() === true) return;
     if (topology.isPrimary(head)) this.#follow(head, 'subReplica', effects);
   }
 

@@ -101,7 +101,10 @@ export class ShardFacts implements DurabilityFacts {
   isOfShard(id: string): boolean {
     const { topology } = this.#parts.cluster;
     const node = topology.find(id);
-    return node !== NO_NODE && topology.shardIdOf(node) === topology.shardIdOf(topology.self);
+    if (node === NO_NODE) return false;
+    // A new replica of a primary without slots may not have its shard id yet.
+    if (node === topology.primaryOf(topology.self)) return true;
+    return topology.shardIdOf(node) === topology.shardIdOf(topology.self);
   }
 
   /** A primary of this shard that has slots, or NO_NODE. */

@@ -157,6 +157,19 @@ describe('a move of slots with durable writes', () => {
     expect([cluster.status(P).mode, cluster.ask(P, 'GET b')]).toEqual(['on', '1']);
   });
 
+  it("is ended by the source's replica if its primary restarts without data and without slots", () => {
+    const cluster = filled();
+    const { topology } = cluster.nodes[P].server.cluster!;
+    migrate(cluster, P, T, `0 ${topology.slotsOf(topology.self).count - 1}`);
+    untilNoted(cluster, P);
+    cluster.advance(1);
+    cluster.kill(P);
+    cluster.start(P);
+    cluster.until(() => [P, R1].every((node) => cluster.status(node).mode === 'off'));
+    untilServed(cluster, T);
+    expect([cluster.ask(T, 'GET b'), keyCount(cluster, R1)]).toEqual(['1', 0]);
+  });
+
   it('is refused between a shard with the mode and one without it', () => {
     const cluster = filled();
     cluster.ask(T, 'CLUSTER DURABLE OFF');
