@@ -108,6 +108,10 @@ export function commandRefusal(parts: OrderParts, command: OperatorCommand): str
     case 'forget':
       return forgetRefusal(parts, command.id);
     default:
+      // The other shard of the move would wait for a record that no node follows.
+      if (command.kind === 'replicate' && machine.holdsReplies && machine.record?.move) {
+        return 'This primary has to end a move of slots with durable writes first. See CLUSTER DURABLE STATUS';
+      }
       return leavesShard(parts, command) ? leaveRefusal(parts) : null;
   }
 }
