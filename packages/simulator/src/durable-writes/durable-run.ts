@@ -45,6 +45,9 @@ const OPERATOR_EVERY_MS = 1000;
 const BURST = 3;
 const BURST_MS = 30;
 
+/** More than the time between two scripts that were queued. */
+const SCRIPT_GAP_MS = 200;
+
 export class DurableRun {
   readonly #world: ClusterWorld;
   readonly #dice: Dice;
@@ -246,7 +249,7 @@ export class DurableRun {
     yield Math.max(0, world.history.ordersEndMs - world.nowMs);
     yield this.#eventually('N4', () => {
       adopt(world, healedMs);
-      const verdict = disagreement(world);
+      const verdict = disagreement(world) ?? this.#slowScript();
       closeSlots(world, verdict);
       return verdict ?? (turnOn(world) ? this.#outsider() : 'the mode does not start');
     });
@@ -264,6 +267,15 @@ export class DurableRun {
     const electionMs = victim === primary ? replacementBoundMs(options, 1, replicas.length) : 0;
     yield* this.#served('N5', [slot], electionMs + stallMs);
     victim.start();
+  }
+
+  /** Slow scripts of the time of the faults may still be queued. */
+  #slowScript(): Verdict {
+    const { nodes, nowMs } = this.#world;
+    const node = (nodes as SimulatedNode[]).find(
+      ({ server, workEndMs }) => server.processor.isBusy || nowMs - workEndMs < SCRIPT_GAP_MS,
+    );
+    return node === undefined ? null : `node ${node.index} runs slow scripts`;
   }
 
   /** A replica of a durable shard that is no member, or a record that is still changing. */

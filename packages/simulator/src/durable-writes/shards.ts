@@ -61,7 +61,9 @@ export function hasQuorum(record: ShardRecord, agrees: (id: string) => boolean):
 export function chosenRecords({ nodes }: Nodes): ShardRecord[] {
   const hasSaved = (record: ShardRecord) => (id: string) => {
     const node = nodes.find((one) => one.id === id);
-    const saved = node && machineOf(node).savedRegisters.get(record.shard)?.accepted;
+    // The others have to assume that of a keeper that has lost its file.
+    if (node === undefined) return true;
+    const saved = machineOf(node).savedRegisters.get(record.shard)?.accepted;
     return saved !== undefined && compareRecords(saved, record) === 0;
   };
   const byLineage = new Map<string, ShardRecord>();
