@@ -379,10 +379,13 @@ export class AppendOnly implements AppendOnlyPort {
     this.#loaded = { history: recovery.history, mayBeBehind, isAppended: true };
     if (!this.isOn) return;
     const appender = this.feed.attach(yield* recovery.open());
+    // CONFIG SET may have turned the file off meanwhile. Its seals would go on naming the present offset, without the commands.
+    if (!this.isOn) this.feed.invalidate();
     this.#earlierBytes = recovery.earlierBytes;
     this.#baseSizeBytes = this.#sizeBytes;
     // If the first seal cannot be synced, the server starts and refuses writes.
     yield* waitFor((done) => appender.sync(() => done(null)));
+    if (this.feed.appender !== appender) return;
     this.feed.listed(appender);
     if (appender.failure !== null) this.feed.failed(appender.failure);
   }
