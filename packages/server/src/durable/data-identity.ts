@@ -93,8 +93,9 @@ export class DataIdentity {
 
   /** The server has stopped in good order, and is about to save nodes.conf for the last time. */
   stopped(): void {
-    const { replication } = this.#parts.server;
-    const history = replication.savedHistory();
+    const { replication, persistence, config } = this.#parts.server;
+    const inFile = config.isOn('appendonly') ? null : persistence.finalHistory;
+    const history = inFile ?? replication.savedHistory();
     if (this.kept !== null || history === null) return;
     const offset = replication.role === 'primary' ? history.offset : this.#usedOffset;
     this.kept = { dataId: this.id, offset, historyId: history.id };

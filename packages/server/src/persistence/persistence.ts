@@ -75,6 +75,8 @@ export interface LoadedData {
 export class Persistence implements PersistencePort {
   /** The server is shutting down, so `rdb-key-save-delay` does not apply. */
   isEnding = false;
+  /** The history in the last snapshot of that time. A replica can still be promoted afterwards, which gives it a new one. */
+  finalHistory: SavedHistory | null = null;
   /** For every snapshot: see {@link KeyPace}. */
   readonly keyDelayMs = (): number =>
     this.isEnding ? 0 : keyDelayMs(this.#parts.config, 'rdb-key-save-delay');
@@ -258,6 +260,7 @@ export class Persistence implements PersistencePort {
   /** Opens a snapshot of the data as they are now, with all keys and functions or only a part of them. */
   openSnapshot(content: SnapshotContent = EVERYTHING): DatasetWriter {
     const history = this.#parts.savedHistory();
+    this.finalHistory = this.isEnding ? history : null;
     return this.#openRdb(content, this.#parts.config.isOn('rdbchecksum'), [
       ...(history === null ? [] : fieldsOf(history)),
       ['aof-base', '0'],

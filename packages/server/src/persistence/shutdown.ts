@@ -69,6 +69,7 @@ export class Shutdown {
   prepare(request: ShutdownRequest, done: (mayEnd: boolean) => void): void {
     const { processor, replication, persistence } = this.#parts;
     persistence.isEnding = true;
+    persistence.finalHistory = null;
     processor.pauseWrites('shutdown');
     const finish = (mayEnd: boolean): void => {
       if (!mayEnd) {

@@ -119,6 +119,45 @@ describe('a shard with durable writes', () => {
     expect(cluster.ask(cluster.settled(2), 'GET b')).toBe('1');
   });
 
+  it('continues from a replica that was promoted while it saved its data for a stop', () => {
+    const cluster = new DurableCluster({ replicas: 1 });
+    cluster.ask(P, 'SET b 1');
+    cluster.kill(P);
+    const { disk } = cluster.nodes[R1];
+    const waiting: (() => void)[] = [];
+    disk.intercept = ({ path }, proceed) =>
+      path.includes('nodes.conf') ? proceed() : waiting.push(proceed);
+    cluster.send(R1, 'SHUTDOWN SAVE');
+    cluster.until(() => cluster.nodes[R1].server.replication.role === 'primary');
+    disk.intercept = null;
+    for (const proceed of waiting) proceed();
+    cluster.until(() => !cluster.nodes[R1].isRunning);
+    cluster.start(R1);
+    expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
+  });
+
+  it('does not count an append-only file that was turned off while it was being opened', () => {
+    const cluster = new DurableCluster({ replicas: 1, directives: { appendonly: 'yes' } });
+    const { disk } = cluster.nodes[R1];
+    const waiting: (() => void)[] = [];
+    cluster.stop(R1);
+    disk.intercept = ({ step }, proceed) =>
+      step === 'openAppend' ? waiting.push(proceed) : proceed();
+    cluster.start(R1);
+    const replies = cluster.send(R1, 'CONFIG SET appendonly no');
+    cluster.until(() => replies.length === 1);
+    expect([replies, waiting.length]).toEqual([['OK'], 1]);
+    disk.intercept = null;
+    waiting[0]();
+    cluster.until(() => String(cluster.ask(R1, 'ROLE')).includes('connected'));
+    cluster.ask(P, 'SET b 1');
+    cluster.stop(R1);
+    cluster.start(R1);
+    cluster.ask(P, 'SET {b}2 2');
+    cluster.until(() => cluster.ask(R1, 'DBSIZE') === 2);
+    expect(cluster.settled(2)).toBe(P);
+  });
+
   it('does not count a stop that has saved nothing', () => {
     const cluster = new DurableCluster({ replicas: 0 });
     cluster.ask(P, 'SAVE');
