@@ -1,5 +1,5 @@
 // What durable writes cost: SETs of 50 clients at a primary with two replicas. Ours with the mode and without it, and Valkey 9.1 with
-// WAIT after each write. redis-benchmark cannot send that, so all three get the same load from this process.
+// WAIT after each write. redis-benchmark cannot send that, so all get the same load from this process.
 
 import { median, ratio, table } from '../../../scripts/bench-kit.ts';
 import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
@@ -12,20 +12,25 @@ const REPLICAS = 2;
 const CLIENTS = 50;
 const VALUE_BYTES = 64;
 const KEYS = 10_000;
-const FULL = { rounds: 7, roundMs: 3000 };
-const QUICK = { rounds: 1, roundMs: 50 };
+const FULL = { warmUps: 2, rounds: 9, roundMs: 3000 };
+const QUICK = { warmUps: 0, rounds: 1, roundMs: 50 };
 
 const WAIT = `*3\r\n$4\r\nWAIT\r\n$1\r\n${REPLICAS}\r\n$1\r\n0\r\n`;
+/** When a client sends WAIT: never, in the packet of its write, or when it has the reply to that. */
+type Waiting = 'never' | 'pipelined' | 'afterwards';
+
+// biome-ignore format: one variant a line
 const VARIANTS = [
-  { name: 'slotmesh, durable', kind: slotmeshNode, durable: true, suffix: '' },
-  { name: 'slotmesh', kind: slotmeshNode, durable: false, suffix: '' },
-  { name: `${VALKEY_9.name}, WAIT`, kind: VALKEY_9, durable: false, suffix: WAIT },
-];
+  { name: 'slotmesh, durable', kind: slotmeshNode, durable: true, waiting: 'never' },
+  { name: 'slotmesh', kind: slotmeshNode, durable: false, waiting: 'never' },
+  { name: `${VALKEY_9.name}, WAIT after the reply`, kind: VALKEY_9, durable: false, waiting: 'afterwards' },
+  { name: `${VALKEY_9.name}, WAIT pipelined`, kind: VALKEY_9, durable: false, waiting: 'pipelined' },
+] as const;
 
 export async function run({ quick }: { readonly quick: boolean }): Promise<void> {
   const problem = ensureNewerServers(console.log);
   if (problem !== null) throw new Error(problem);
-  const { rounds, roundMs } = quick ? QUICK : FULL;
+  const { warmUps, rounds, roundMs } = quick ? QUICK : FULL;
   const clusters: ReplicaCluster[] = [];
   const rates: number[][] = VARIANTS.map(() => []);
   try {
@@ -33,10 +38,9 @@ export async function run({ quick }: { readonly quick: boolean }): Promise<void>
       const shape = { primaries: 1, replicasPerPrimary: REPLICAS, nodeTimeoutMs: 15_000 };
       clusters.push(await ReplicaCluster.start({ kind, durable, ...shape }));
     }
-    // The first round warms up, and does not count.
-    for (let round = quick ? 0 : -1; round < rounds; round++) {
-      for (const [i, { suffix }] of inTurn([...VARIANTS.entries()], round)) {
-        const rate = await writesPerSecond(clusters[i].members[0].server.port, suffix, roundMs);
+    for (let round = -warmUps; round < rounds; round++) {
+      for (const [i, { waiting }] of inTurn([...VARIANTS.entries()], round)) {
+        const rate = await writesPerSecond(clusters[i].members[0].server.port, waiting, roundMs);
         await clusters[i].untilSettled({ atRest: true });
         if (round >= 0) rates[i].push(rate);
       }
@@ -58,13 +62,13 @@ export async function run({ quick }: { readonly quick: boolean }): Promise<void>
   );
 }
 
-/** Each client sends a SET with `suffix` in one packet, and the next one when it has the replies. */
-async function writesPerSecond(port: number, suffix: string, forMs: number): Promise<number> {
+/** Each client sends its next SET when it has all replies. */
+async function writesPerSecond(port: number, waiting: Waiting, forMs: number): Promise<number> {
   const batch = new SetBatch(1, VALUE_BYTES);
   const requests = Array.from({ length: KEYS }, (_, key) => {
-    return Buffer.concat([batch.from(key), Buffer.from(suffix)]);
+    return Buffer.concat([batch.from(key), Buffer.from(waiting === 'pipelined' ? WAIT : '')]);
   });
-  const expected = suffix === '' ? '+OK\r\n' : `+OK\r\n:${REPLICAS}\r\n`;
+  const expected = waiting === 'never' ? '+OK\r\n' : `+OK\r\n:${REPLICAS}\r\n`;
   const sockets = await Promise.all(Array.from({ length: CLIENTS }, () => open(port)));
   const startMs = performance.now();
   let count = 0;
@@ -75,6 +79,7 @@ async function writesPerSecond(port: number, suffix: string, forMs: number): Pro
       socket.setEncoding('latin1').on('data', (text) => {
         received += text;
         if (!expected.startsWith(received)) reject(new Error(`a write got ${received}`));
+        if (waiting === 'afterwards' && received === '+OK\r\n') socket.write(WAIT);
         if (received !== expected) return;
         received = '';
         if (performance.now() - startMs < forMs) send();
