@@ -340,6 +340,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#side.table.get(client)?.nodeId ?? null;
   }
 
+  /** Whether the next batch sends REPLCONF GETACK. */
+  get wantsAcks(): boolean {
+    return this.#side.wantsAcks && !this.#side.isPaused;
+  }
+
   /** Sends REPLCONF GETACK with the next batch. */
   requestAcks(): void {
     this.#side.wantsAcks = true;

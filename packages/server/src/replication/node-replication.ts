@@ -90,6 +90,8 @@ export class NodeReplication implements ReplicationPort, Stage {
   /** The cluster may change this node's role while its data are loading. The last such order is carried out by {@link start}. */
   #earlyOrder: (() => void) | null = null;
   #hasStarted = false;
+  /** With durable writes: the stream waits for the next turn. */
+  #isGrouping = false;
   #membership: DurableReplication | null = null;
   readonly #tick = () => {
     this.#input({ kind: 'tick' });
@@ -184,6 +186,12 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.isPending = false;
     if (this.#isClosed) return;
     this.#parts.watcher?.wrote();
+    // Group commit: commands that have arrived during this turn share its mark, so every node handles fewer packets.
+    this.#isGrouping = this.#membership !== null && this.#machine.wantsAcks && !this.#isGrouping;
+    if (this.#isGrouping) {
+      this.#parts.host.time.soon(() => this.#schedule());
+      return;
+    }
     for (const [client, bytes] of this.#replicas.takeSent()) {
       this.#input({ kind: 'sent', client, bytes });
     }
