@@ -10,7 +10,7 @@ import { convergenceBoundMs, replicationBoundMs, slowest } from '../liveness/bou
 import { replacementBoundMs, victims, type Wait } from '../liveness/drill.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import { isLive } from '../operators/operator.ts';
-import { adopt } from '../operators/repair.ts';
+import { adopt, joinGroups } from '../operators/repair.ts';
 import { closeSlots } from '../operators/resharding.ts';
 import type { Dice } from '../random.ts';
 import { isPrimary, ownSlots } from '../tables.ts';
@@ -20,7 +20,7 @@ import type { Place, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Operation } from './data-types.ts';
 import { describe, type KeyHistory } from './key-history.ts';
-import { acceptLoss, coverSlots, turnOn } from './operators.ts';
+import { acceptLoss, coverSlots, fixDroppedSlots, turnOn } from './operators.ts';
 import { RecordWatch } from './record-watch.ts';
 import type { DurableRule } from './rules.ts';
 import {
@@ -44,7 +44,8 @@ const OPERATOR_EVERY_MS = 1000;
 /** Clients are busiest right after a record has changed. */
 const BURST = 3;
 const BURST_MS = 30;
-
+/** After this time an operator tries other remedies. */
+const PATIENCE_MS = 20_000;
 /** More than the time between two scripts that were queued. */
 const SCRIPT_GAP_MS = 200;
 
@@ -58,6 +59,7 @@ export class DurableRun {
   /** By slot: the last acknowledged write to a log. */
   readonly #witnesses = new Map<number, readonly [KeyHistory, string]>();
   #isFaulty = false;
+  #hasAcceptedLoss = false;
 
   /** To be called before the first event of the world. */
   constructor(world: ClusterWorld) {
@@ -139,6 +141,7 @@ export class DurableRun {
       this.#acceptLosses();
       this.#lowerMinimum();
       coverSlots(world);
+      this.#insist(sinceMs);
     });
     const recoveredMs = world.nowMs - sinceMs;
     if (world.options.durable && this.#dice.chance(DRILL_CHANCE)) yield* this.#drill(sinceMs);
@@ -222,8 +225,19 @@ export class DurableRun {
       if (left.count === 0 && record.slots.count > 0 && record.move === null) continue;
       if (lossOf(world, record) === 'members') this.#demand('N6', this.#watch.needlessLoss(record));
       const loss = acceptLoss(world, record, this.#dice);
-      if (loss !== null) countUp(this.#traffic.outcomes, `accepted losses of ${loss}`);
+      if (loss === null) continue;
+      countUp(this.#traffic.outcomes, `accepted losses of ${loss}`);
+      this.#hasAcceptedLoss = true;
     }
+  }
+
+  /** What is left to do when the cluster has not healed for a long time. */
+  #insist(healedMs: number): void {
+    const world = this.#world;
+    if (world.nowMs - healedMs < PATIENCE_MS) return;
+    // A node that has just started may have refused the first MEET.
+    joinGroups(world);
+    if (this.#hasAcceptedLoss) fixDroppedSlots(world);
   }
 
   /** Operators may have taken the last replica away. */
@@ -249,6 +263,7 @@ export class DurableRun {
     yield Math.max(0, world.history.ordersEndMs - world.nowMs);
     yield this.#eventually('N4', () => {
       adopt(world, healedMs);
+      this.#insist(healedMs);
       const verdict = disagreement(world) ?? this.#slowScript();
       closeSlots(world, verdict);
       return verdict ?? (turnOn(world) ? this.#outsider() : 'the mode does not start');

@@ -1,13 +1,15 @@
 // What operators do about the mode: turn it off and on, and accept a loss.
 
+import { SlotSet } from '@slotmesh/crc16-slots';
 import type { ShardRecord } from '@slotmesh/durability';
 import { NO_NODE } from '@slotmesh/topology';
 import type { RecordedWorld } from '../history/history.ts';
 import { freeSlots, isLive, type OperatorAction, onNode } from '../operators/operator.ts';
+import { returnSlots } from '../operators/repair.ts';
 import type { Dice } from '../random.ts';
 import { isPrimary, knows, ownSlots } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
-import { claimants, lossOf, machineOf, primaryOf } from './shards.ts';
+import { chosenRecords, claimants, lossOf, machineOf, primaryOf } from './shards.ts';
 
 /** A tool asks this often whether its order has had its effect. */
 const POLLS_MAX = 30;
@@ -71,6 +73,24 @@ export function coverSlots(world: RecordedWorld): void {
   const taken = world.nodes.map(ownSlots).concat(records.map(({ slots }) => slots));
   const slots = freeSlots(node).filter((slot) => !taken.some((those) => those.has(slot)));
   if (slots.length > 0) node.execute({ kind: 'addSlots', slots });
+}
+
+/** A node that accepts a loss may not know all slots of its shard. The operator then turns the mode off, and assigns them again. */
+export function fixDroppedSlots(world: RecordedWorld): void {
+  const recorded = chosenRecords(world).flatMap(({ phase, slots }) =>
+    phase === 'off' ? [] : [slots],
+  );
+  const taken = [...world.nodes.map(ownSlots), ...recorded];
+  const dropped = taken.reduce((rest, slots) => rest.difference(slots), SlotSet.ALL);
+  if (dropped.count === 0) return;
+  const leaders = world.liveNodes().filter((node) => machineOf(node).isLeading);
+  for (const node of leaders) {
+    waive(world, machineOf(node).record as ShardRecord);
+    world.note('repair', order(node, 'OFF'));
+  }
+  if (leaders.length > 0) return;
+  for (const slot of dropped) world.history.releasedSlots.add(slot);
+  returnSlots(world);
 }
 
 /** The action that may take from a node what keeps it a member over a restart. */

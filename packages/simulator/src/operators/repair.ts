@@ -40,10 +40,7 @@ export function repair(world: RecordedWorld): void {
     const [a, b] = pair.split('>').map((index) => nodes.find((one) => `${one.index}` === index));
     if (a !== undefined && b !== undefined && !knows(a, b)) mend(world, a, meetCommand(b));
   }
-  // Nodes that have moved find each other through nodes that know an address of both. If the cluster has fallen into groups without
-  // such a node, the operator lets them meet.
-  const [first, ...others] = groups(nodes);
-  for (const [node] of others) mend(world, node, meetCommand(first[0]));
+  joinGroups(world);
   // While two processes had one id, nodes may have exchanged messages in the name of others.
   for (const node of history.rewound.size > 0 ? nodes : []) {
     for (const other of nodes) if (!knows(node, other)) mend(world, node, meetCommand(other));
@@ -52,6 +49,15 @@ export function repair(world: RecordedWorld): void {
   history.abandonedIds.clear();
   history.severed.clear();
   history.releasedSlots.clear();
+}
+
+/**
+ * Nodes that have moved find each other through nodes that know an address of both. If the cluster has fallen into groups without
+ * such a node, the operator lets them meet.
+ */
+export function joinGroups(world: RecordedWorld): void {
+  const [first, ...others] = groups(world.nodes);
+  for (const [node] of others) mend(world, node, meetCommand(first[0]));
 }
 
 /**
@@ -78,7 +84,7 @@ export function bringForward(world: RecordedWorld): void {
  * A slot that no node claims goes to the node that another node takes for its owner, in the way in which redis-cli fixes
  * uncovered slots. If no table has an owner, it goes to the primary that has its keys, which would take it after a restart.
  */
-function returnSlots(world: RecordedWorld): void {
+export function returnSlots(world: RecordedWorld): void {
   const { history, nodes } = world;
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const returned = new Map<SimNode, number[]>();
