@@ -170,6 +170,19 @@ describe('a move of slots with durable writes', () => {
     expect([cluster.ask(T, 'GET b'), keyCount(cluster, R1)]).toEqual(['1', 0]);
   });
 
+  it('keeps a source that has given all its slots from following another shard until it has ended', () => {
+    const cluster = filled();
+    const { topology } = cluster.nodes[P].server.cluster!;
+    const other = cluster.idOf(E);
+    migrate(cluster, P, T, `0 ${topology.slotsOf(topology.self).count - 1}`);
+    untilNoted(cluster, P);
+    for (const node of [T, T1]) cluster.nodes[node].pause();
+    expect(String(cluster.ask(P, `CLUSTER REPLICATE ${other}`))).toContain('has to end a move');
+    for (const node of [T, T1]) cluster.nodes[node].resume();
+    untilServed(cluster, T);
+    expect(cluster.ask(T, 'GET b')).toBe('1');
+  });
+
   it('is refused between a shard with the mode and one without it', () => {
     const cluster = filled();
     cluster.ask(T, 'CLUSTER DURABLE OFF');
