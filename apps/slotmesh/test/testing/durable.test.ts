@@ -16,7 +16,12 @@ it('keeps a write whose primary is cut off right after its reply', async () => {
   replica.delay(0);
   await cluster.healed();
   expect(await cluster.proxy?.call('GET', 'b')).toBe('second');
-  await expect(cluster.moveSlots(0, cluster.primaries[1])).rejects.toThrow('durable writes');
+  const target = cluster.nodeOf('a');
+  await cluster.moveSlots({ start: 3300, end: 3300 }, target);
+  expect([await target.call('GET', 'b'), await cluster.proxy?.call('GET', 'b')]).toEqual([
+    'second',
+    'second',
+  ]);
 });
 
 it('says why a shard whose nodes were all killed stays down', async () => {
