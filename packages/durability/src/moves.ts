@@ -130,6 +130,9 @@ export class Moves {
   #obey(record: ShardRecord, move: Move): Partial<ShardRecord> | null {
     const source = this.#recordOf(move.source);
     if (source === undefined) return null;
+    // After an accepted loss the keys may be gone here, and the source still has them.
+    if (record.generation !== move.target.generation)
+      return { ...this.#nextEpoch(record), move: null };
     const isGiven = source.move?.id === move.id;
     if (!isGiven && !hasPassed(source, move.source)) return null;
     const next = this.#nextEpoch(record);

@@ -183,6 +183,18 @@ describe('a move of slots with durable writes', () => {
     expect(cluster.ask(T, 'GET b')).toBe('1');
   });
 
+  it('leaves given slots with the source if the target loses their keys before it takes them', () => {
+    const cluster = filled();
+    migrate(cluster, P, T);
+    while (machineOf(cluster, P).proposal?.move == null) cluster.time.step();
+    cluster.kill(T, T1);
+    untilNoted(cluster, P);
+    cluster.start(T, T1);
+    cluster.until(() => cluster.ask(T, 'CLUSTER DURABLE ACCEPT-LOSS') === 'OK');
+    untilServed(cluster, P);
+    expect(cluster.ask(P, 'GET b')).toBe('1');
+  });
+
   it('is refused between a shard with the mode and one without it', () => {
     const cluster = filled();
     cluster.ask(T, 'CLUSTER DURABLE OFF');
