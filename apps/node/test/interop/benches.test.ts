@@ -45,7 +45,7 @@ describeWithNewerServers('the benchmark of the append-only file', () => {
 
 describeWithNewerServers('the benchmark of durable writes', () => {
   it('prints a row per server', async () => {
-    expect((await output(durable)).match(/ \d+ +\d+\.\d\dx$/gm)).toHaveLength(3);
+    expect((await output(durable)).match(/ \d+ +\d+\.\d\dx$/gm)).toHaveLength(4);
   });
 }, [VALKEY_9]);
 

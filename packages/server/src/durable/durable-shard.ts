@@ -372,9 +372,8 @@ export class DurableShard implements DurableHooks {
     const refusal = commandRefusal(this.#orderParts, command);
     if (refusal !== null) return { ok: false, text: `ERR ${refusal}` };
     const isLeaving = leavesShard(this.#orderParts, command);
-    // A keeper that forgets its promises must not come back under the same id.
-    const isHard = command.kind === 'reset' && this.machine.liveRecords.length > 0;
-    const outcome = carryOut(isHard ? { ...command, hard: true } : command);
+    // A keeper that forgets its promises must not come back under the same id. A node that was away may not know that the mode is off.
+    const outcome = carryOut(command.kind === 'reset' ? { ...command, hard: true } : command);
     if (outcome.ok && isLeaving) this.dataDiscarded();
     if (outcome.ok && command.kind === 'reset') {
       this.#effects.length = 0;

@@ -121,6 +121,15 @@ describe('CLUSTER DURABLE', () => {
     expect(cluster.status(1)).toMatchObject({ mode: 'on', term: '1' });
   });
 
+  it('gives a keeper a new id at a soft reset, also when the mode is off again', () => {
+    const cluster = new DurableCluster();
+    for (const node of [0, 1, 2]) cluster.ask(node, 'CLUSTER DURABLE OFF');
+    cluster.until(() => cluster.nodes[R1].server.cluster.durable.machine.liveRecords.length === 0);
+    const id = cluster.idOf(R1);
+    expect(cluster.ask(R1, 'CLUSTER RESET SOFT')).toBe('OK');
+    expect(cluster.idOf(R1)).not.toBe(id);
+  });
+
   it('moves a replica from one shard to another', () => {
     const cluster = new DurableCluster();
     expect(cluster.ask(R2, `CLUSTER REPLICATE ${cluster.idOf(1)}`)).toBe('OK');
