@@ -3,6 +3,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { NodeIndex } from '@slotmesh/topology';
 import { getOrAdd, PerNode } from '../collections.ts';
+import { machineOf } from '../durable-writes/shards.ts';
 import type { Write } from '../history/writes.ts';
 import {
   hasHappened,
@@ -126,6 +127,8 @@ export const CLIENT_RULES: readonly Invariant[] = [
         },
         served(node, { slot, write }) {
           if (!write || slot < 0 || isOpen(node, slot)) return null;
+          // A candidate of durable writes executes commands, and acknowledges none until it leads.
+          if (world.options.durable && machineOf(node).role === 'candidate') return null;
           const { nowMs, history } = world;
           const lastMs = getOrAdd(slots, slot, () => new Map<SimNode, number>());
           const formerMs = lastMs.get(node) ?? nowMs;
