@@ -22,7 +22,7 @@ export interface DurableMovePort {
   admit(slots: SlotSet, isSourceDurable: boolean): string | null;
   /** Has the shard keep the keys until it knows the decision of `source`. Returns an error, or null. */
   prepare(migration: IncomingSlots, source: string): string | null;
-  /** Whether the keys of this slot must stay, whoever claims it. */
+  /** Whether the keys of this slot must be kept, even if another node claims the slot. */
   keepsSlot(slot: number): boolean;
 }
 

@@ -27,7 +27,7 @@ export type DurableRequest =
   /** The data of this node count from then on. */
   | { readonly name: 'accept-loss'; readonly node: NodeName };
 
-/** So many nodes store the record of each shard. */
+/** The number of nodes that store the record of each shard. */
 const KEEPER_COUNT = 3;
 
 export function* switchDurable({ cluster }: Run, mode: 'on' | 'off'): ClusterTask<Operation> {

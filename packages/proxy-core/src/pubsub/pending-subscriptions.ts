@@ -1,6 +1,6 @@
 // Subscriptions that the proxy has received, and that are not in force yet. Commands of other clients must not overtake them.
 //
-// One server executes SUBSCRIBE when it arrives, so many clients do not wait for the reply. Celery waits for a result like this:
+// A single server executes SUBSCRIBE on arrival, and clients often do not wait for the reply. Celery waits for a result like this:
 //
 // 1. It sends SUBSCRIBE on one connection, and at once GET for the key of the same name on another.
 // 2. If the key is missing, it waits for the message. The worker sends SET and PUBLISH in one transaction.

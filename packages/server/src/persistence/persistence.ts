@@ -68,14 +68,14 @@ export interface LoadedData {
   readonly history: SavedHistory | null;
   /** The server may have acknowledged writes that these data lack, and replicas may have them. */
   readonly mayBeBehind?: boolean;
-  /** They are those of the append-only file. */
+  /** The data were loaded from the append-only file. */
   readonly isAppended?: boolean;
 }
 
 export class Persistence implements PersistencePort {
   /** The server is shutting down, so `rdb-key-save-delay` does not apply. */
   isEnding = false;
-  /** The history in the last snapshot of that time. A replica can still be promoted afterwards, which gives it a new one. */
+  /** The replication history in the last snapshot of a shutdown. A replica can still be promoted afterwards, which gives it a new one. */
   finalHistory: SavedHistory | null = null;
   /** For every snapshot: see {@link KeyPace}. */
   readonly keyDelayMs = (): number =>

@@ -158,7 +158,7 @@ describe('a primary with durable writes', () => {
     }
     talk.send(['EVAL', script, '1', 'b']);
     while (!cluster.nodes[P].server.processor.isBusy) cluster.time.step();
-    // An operator accepts a loss at a replica, and P hears of it at once.
+    // An operator accepts a loss at a replica, and the primary receives the new record at once.
     const [own, other] = [P, R1].map((node) => cluster.nodes[node].server.cluster.durable);
     other.machine.begin('0123456789abcdef');
     const message = {

@@ -85,7 +85,7 @@ export class DurableCluster extends MemoryCluster {
     });
   }
 
-  /** Waits for a leader with so many members, and returns it. */
+  /** Waits for a leader with `memberCount` members, and returns it. */
   settled(memberCount: number): number {
     this.until(() => {
       const { leader } = this;

@@ -379,7 +379,7 @@ export class AppendOnly implements AppendOnlyPort {
     this.#loaded = { history: recovery.history, mayBeBehind, isAppended: true };
     if (!this.isOn) return;
     const appender = this.feed.attach(yield* recovery.open());
-    // CONFIG SET may have turned the file off meanwhile. Its seals would go on naming the present offset, without the commands.
+    // CONFIG SET may have turned the file off meanwhile. Its seals would keep recording the current offset, without the commands.
     if (!this.isOn) this.feed.invalidate();
     this.#earlierBytes = recovery.earlierBytes;
     this.#baseSizeBytes = this.#sizeBytes;
