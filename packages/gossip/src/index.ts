@@ -65,6 +65,7 @@
  * | sends Valkey's extensions (addresses for clients, the zone) only to Valkey and slotmesh | Redis 8 has another extension with the same number |
  * | keeps the address of a member that answers there; looks for it elsewhere only if it has not answered for a quarter of the node timeout | one forged PING would lead all nodes to a stranger |
  * | marks a node as failing after a node timeout if another node has its address; gossip may tell the new one | it would stay unknown forever |
+ * | takes the address of a node that it cannot reach also from gossip that calls the node failed, if the node still answers the sender | primaries that have stepped down and moved would never find each other |
  * | after a start, takes its own host from the first PING of a member, unless it is configured | the files may be on another machine now |
  * | sends no time of a PONG for a node that it has not heard since its start; the receiver then takes no address from the entry | the node's file may have an old address |
  *

@@ -42,12 +42,22 @@ function mergeEntry(
   const { topology } = context;
   const isFailing = (entry.flags & FAILING) !== 0;
   noteHealth(context, node, sender, isFailing);
-  if (isFailing) return;
+  if (isFailing && !stillAnswersSender(context, node, entry)) return;
   if (topology.pingSentMs(node) === 0) mergePongTime(context, node, entry);
   if (mayHaveMoved(context, node, entry) && hasAddress(entry)) {
     const { host, port, altPort, busPort } = entry;
     moveNode(context, node, { host, port, altPort, busPort });
   }
+}
+
+/**
+ * Whether a node that the sender reports as failed answers the sender, and not this node. A primary
+ * that has stepped down counts as failed until it is replaced. If such primaries have lost each
+ * other's addresses, they cannot agree on their successors.
+ */
+function stillAnswersSender(context: GossipContext, node: NodeIndex, entry: GossipEntry): boolean {
+  const pingSentMs = context.topology.pingSentMs(node);
+  return entry.pingSentS === 0 && pingSentMs !== 0 && entry.pongReceivedS * 1000 > pingSentMs;
 }
 
 /**
