@@ -17,6 +17,11 @@ export function isAlive(line: string): boolean {
   return /^(\+|-NOAUTH|-NOPERM|-ERR operation not permitted)/.test(line);
 }
 
+/** Whether a refusal only means that the primary is not ready yet. */
+export function isTemporary(line: string): boolean {
+  return line.startsWith('-NOMASTERLINK') || line.startsWith('-LOADING');
+}
+
 /** The commands between PING and PSYNC. */
 export function introduction(options: ReplicationOptions): string[][] {
   const { user, password, announcePort, announceHost, announceNodeId } = options;
@@ -46,6 +51,5 @@ export function parsePsyncReply(line: string): PsyncReply {
     const id = line.slice('+CONTINUE '.length).toLowerCase();
     return { kind: 'continue', id: /^[0-9a-f]{40}$/.test(id) ? id : null };
   }
-  const isTemporary = line.startsWith('-NOMASTERLINK') || line.startsWith('-LOADING');
-  return { kind: isTemporary ? 'retryLater' : 'unknown' };
+  return { kind: isTemporary(line) ? 'retryLater' : 'unknown' };
 }

@@ -11,7 +11,7 @@ import { Acknowledgements } from './acknowledgements.ts';
 import { type Bulk, parseBulkHeader } from './bulk.ts';
 import type { Context } from './context.ts';
 import type { FileProgress, LinkDrop, PrimaryAddress, SavedHistory } from './contract.ts';
-import { introduction, isAlive, optionOf, parsePsyncReply } from './handshake.ts';
+import { introduction, isAlive, isTemporary, optionOf, parsePsyncReply } from './handshake.ts';
 import { KEEP_ALIVE_MS, LOADING_BYTES_MAX, UNAPPLIED_BYTES_MAX } from './limits.ts';
 import { LineReader } from './line-reader.ts';
 import type { ReplicaTable } from './replica-table.ts';
@@ -209,7 +209,8 @@ export class PrimaryLink {
   #onHandshakeReply(line: string): void {
     const option = this.#asked.shift() ?? '';
     if (line.startsWith('-')) {
-      if (option === 'AUTH' || option === 'durable') {
+      // A primary that is not ready may be so at PSYNC, and would then have a replica without a port or an id.
+      if (option === 'AUTH' || option === 'durable' || isTemporary(line)) {
         this.#fail(option === 'AUTH' ? 'refused' : 'retryLater', line);
         return;
       }

@@ -46,6 +46,7 @@ describe('the handshake', () => {
   it.each([
     ['+PONG\r\n', '-ERR no\r\n', 'refused'],
     ['-LOADING wait\r\n', '', 'refused'],
+    ['+PONG\r\n', '+OK\r\n-LOADING wait\r\n', 'retryLater'],
     ['x'.repeat(2000), '', 'badProtocol'],
   ])('ends with %j, %j', (first, second, why) => {
     const solo = new Solo({ password: 's' });
