@@ -74,6 +74,32 @@ describe('a node of another cluster', () => {
     expect(cluster.call(0, 'DBSIZE')).toBe(0);
   });
 
+  it('is not taken for a member that returns to the address while it is checked', () => {
+    const { cluster, client } = start({ replicas: 0, delayMs: 5 });
+    const [node] = cluster.nodes;
+    const restartWith = (files: Map<string, Uint8Array>) => {
+      node.kill();
+      node.disk.files.clear();
+      for (const [path, bytes] of files) node.disk.files.set(path, bytes);
+      node.start();
+    };
+    const member = new Map(node.disk.files);
+    rebuild(cluster, [0]);
+    cluster.advance(3000);
+    const stranger = new Map(node.disk.files);
+    for (let ms = 0; ms < 150; ms += 3) {
+      client.send('GET', 'b');
+      cluster.advance(ms);
+      restartWith(member);
+      client.next();
+      restartWith(stranger);
+      cluster.advance(10);
+    }
+    cluster.advance(3000);
+    expect(shown(client.call('SET', 'b', 'new'))).toMatch(/^-CLUSTERDOWN /);
+    expect(cluster.call(0, 'DBSIZE')).toBe(0);
+  });
+
   it('gets no subscription at the address of the hub', () => {
     const { scene, cluster, client } = start();
     const listener = scene.connect();
@@ -94,6 +120,21 @@ describe('a node of another cluster', () => {
     }
     expect(cluster.call(0, 'DBSIZE')).toBe(0);
     expect(logged('Following')).toEqual([]);
+  });
+
+  it('is not followed at the address of a primary whose failed replica has left the table', () => {
+    const { scene, cluster, client, logged } = start({ primaries: 1 });
+    // With a subscriber the proxy refreshes its table regularly.
+    scene.connect().call('SUBSCRIBE', 'news');
+    cluster.advance(15_000);
+    cluster.nodes[1].kill();
+    cluster.advance(15_000);
+    expect(cluster.call(0, 'CLUSTER', 'SLOTS')).toEqual([[0, 16383, expect.anything()]]);
+    rebuild(cluster, [0]);
+    client.send('SET', 'b', 'new');
+    cluster.advance(5000);
+    expect(logged('Following')).toEqual([]);
+    expect(cluster.call(0, 'DBSIZE')).toBe(0);
   });
 
   it.each([

@@ -6,7 +6,7 @@
 // When a node of another cluster answers, all known nodes and the seeds are asked. If none belongs to the proxy's cluster, that has been
 // rebuilt or cannot be reached. The proxy takes the other cluster for its successor in two cases:
 //
-// - It answers at the addresses of all known nodes.
+// - It answers at the addresses of all known nodes. The slot table lacks failed replicas, so nodes count for a while after they have left it.
 // - It answers at a seed after some seconds of silence, and was never seen while the proxy's cluster answered.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
@@ -27,7 +27,7 @@ const REFUSAL_VALID_MS = 100;
 const CENSUS_INTERVAL_MS = 1_000;
 /** A shorter silence may be a stall or a restart. Commands wait for 20 seconds by default. */
 const SILENCE_MS_MIN = 10_000;
-/** An id that the cluster has not listed for this long is forgotten. */
+/** An id or an address that the cluster has not listed for this long is forgotten. */
 const MEMORY_MS = 600_000;
 
 /** What a {@link ClusterIdentity} needs. */
@@ -56,6 +56,8 @@ export class ClusterIdentity {
   readonly #options: ClusterIdentityOptions;
   /** When each id was last listed. */
   readonly #ids: Map<string, number> = new Map();
+  /** The nodes of the slot table by address, and when each was last in it. */
+  readonly #members: Map<string, { readonly node: NodeAddress; readonly atMs: number }> = new Map();
   /** Ids of other clusters that have existed beside this one. */
   readonly #neighbours: Set<string> = new Set();
   /** Why an address gets no commands. */
@@ -111,7 +113,9 @@ export class ClusterIdentity {
     // CLUSTER SLOTS omits failed nodes and those without slots, so in a small cluster it may have only new ids.
     if (isForeign) {
       const members = idsInNodes(yield* orNull(this.#ask(node, 'NODES')));
-      isForeign = !this.#knowsAny([...ids, ...members]);
+      // Another process may have got the address between the two questions.
+      const isSameCluster = members.some((id) => ids.includes(id));
+      isForeign = !this.#knowsAny(isSameCluster ? [...ids, ...members] : ids);
     }
     const answer = { node, reply, ids, isForeign };
     this.#judge(answer);
@@ -149,6 +153,10 @@ export class ClusterIdentity {
     const nowMs = this.#nowMs;
     this.#silentSinceMs = null;
     for (const id of ids) this.#ids.set(id, nowMs);
+    for (const node of this.#options.table.nodes)
+      this.#members.set(addressOf(node), { node, atMs: nowMs });
+    for (const [address, { atMs }] of this.#members)
+      if (nowMs - atMs > MEMORY_MS) this.#members.delete(address);
     for (const times of [this.#ids, this.#askedMs]) {
       for (const [key, atMs] of times) if (nowMs - atMs > MEMORY_MS) times.delete(key);
     }
@@ -157,7 +165,7 @@ export class ClusterIdentity {
   /** Asks all nodes whether the cluster still exists, and follows its successor if not. */
   *#census(): Task<void> {
     const { table, seeds } = this.#options;
-    const known = [...table.nodes];
+    const known = [...table.nodes, ...[...this.#members.values()].map(({ node }) => node)];
     const asked = new Map([...seeds, ...known].map((node) => [addressOf(node), node]));
     this.#nextCensusMs = Number.POSITIVE_INFINITY;
     this.#silentSinceMs ??= this.#nowMs;
@@ -183,6 +191,7 @@ export class ClusterIdentity {
     for (const memory of [this.#ids, this.#neighbours, this.#refusals, this.#askedMs])
       memory.clear();
     this.#learn(ids);
+    this.#members.clear();
     this.#options.onReplaced(node);
   }
 }
