@@ -40,12 +40,21 @@ export class SlotGuard {
       const slots = owned.intersection(foreign);
       if (slots.count > 0) context.push({ kind: 'yield', slots });
     }
-    this.withheld = owned.intersection(foreign).union(note?.slots ?? SlotSet.EMPTY);
+    const barred = foreign.union(this.#slotsInDoubt(record));
+    this.withheld = owned.intersection(barred).union(note?.slots ?? SlotSet.EMPTY);
     this.#served = this.#served.union(owned.difference(this.withheld));
     this.#owned = owned;
     this.#live = live;
     this.#note = note;
     this.#leader = leader;
+  }
+
+  /** A node that has accepted a loss may not know that its shard had given these slots. Their target may still take them. */
+  #slotsInDoubt({ lineage, generation }: ShardRecord): SlotSet {
+    return this.#context.registers.live.reduce((all, { move }) => {
+      const isEarlier = move?.source.lineage === lineage && move.source.generation < generation;
+      return isEarlier ? all.union(move.slots) : all;
+    }, SlotSet.EMPTY);
   }
 
   /** Once slots have moved, this node may know that its shard has given some away before it knows their new record. */

@@ -195,6 +195,20 @@ describe('a move of slots with durable writes', () => {
     expect(cluster.ask(P, 'GET b')).toBe('1');
   });
 
+  it('holds the slots after a loss at the source, until the target has decided', () => {
+    const cluster = prepared();
+    cluster.advance(100);
+    for (const node of [T, T1]) cluster.nodes[node].pause();
+    cluster.kill(P, R1);
+    cluster.start(P, R1);
+    cluster.until(() => cluster.ask(P, 'CLUSTER DURABLE ACCEPT-LOSS') === 'OK');
+    cluster.until(() => machineOf(cluster, P).isLeading);
+    expect(machineOf(cluster, P).withheld.has(SLOT)).toBe(true);
+    for (const node of [T, T1]) cluster.nodes[node].resume();
+    untilServed(cluster, P);
+    expect(cluster.ask(P, 'SET b 2')).toBe('OK');
+  });
+
   it('is refused between a shard with the mode and one without it', () => {
     const cluster = filled();
     cluster.ask(T, 'CLUSTER DURABLE OFF');
