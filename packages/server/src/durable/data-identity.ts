@@ -94,7 +94,7 @@ export class DataIdentity {
   /** The server has stopped in good order, and is about to save nodes.conf for the last time. */
   stopped(): void {
     const { replication, persistence, config } = this.#parts.server;
-    const inFile = config.isOn('appendonly') ? null : persistence.finalHistory;
+    const inFile = (config.isOn('appendonly') ? this.#parts.appendOnly : persistence).finalHistory;
     const history = inFile ?? replication.savedHistory();
     if (this.kept !== null || history === null) return;
     const offset = replication.role === 'primary' ? history.offset : this.#usedOffset;

@@ -136,6 +136,27 @@ describe('a shard with durable writes', () => {
     expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
   });
 
+  it.each([0, 1, 2, 3, 4])(
+    'continues from a replica that was promoted at step %i of closing its append-only file',
+    (steps) => {
+      const cluster = new DurableCluster({ replicas: 1, directives: { appendonly: 'yes' } });
+      cluster.ask(P, 'SET b 1');
+      cluster.kill(P);
+      const { disk } = cluster.nodes[R1];
+      const waiting: (() => void)[] = [];
+      let left = steps;
+      disk.intercept = ({ path }, proceed) =>
+        path.includes('.incr.aof') && left-- <= 0 ? waiting.push(proceed) : proceed();
+      cluster.send(R1, 'SHUTDOWN');
+      cluster.until(() => cluster.nodes[R1].server.replication.role === 'primary');
+      disk.intercept = null;
+      for (const proceed of waiting) proceed();
+      cluster.until(() => !cluster.nodes[R1].isRunning);
+      cluster.start(R1);
+      expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
+    },
+  );
+
   it('does not count an append-only file that was turned off while it was being opened', () => {
     const cluster = new DurableCluster({ replicas: 1, directives: { appendonly: 'yes' } });
     const { disk } = cluster.nodes[R1];

@@ -1,6 +1,7 @@
 // The append-only file of a server. `write-path.ts` takes the commands. Everything else that touches the folder is a job, and one job
 // runs at a time: the start, a rewrite, DEBUG LOADAOF, closing a file, deleting history, and the end.
 
+import type { AofHistory } from '@slotmesh/aof';
 import type { AppendOnlyFacts, AppendOnlyPort } from '@slotmesh/commands';
 import type { Config } from '../../config/config.ts';
 import { errorText, fileFailureText } from '../../error-text.ts';
@@ -36,6 +37,8 @@ type Loaded = (error: StartError | null, loaded: LoadedData | null) => void;
 
 export class AppendOnly implements AppendOnlyPort {
   readonly feed: WritePath;
+  /** The replication history with which {@link finish} has closed the file. A promotion may still follow. */
+  finalHistory: AofHistory | null = null;
   readonly #parts: AppendOnlyParts;
   readonly #runner = new Runner();
   readonly #rules: RewriteRules;
@@ -459,6 +462,7 @@ export class AppendOnly implements AppendOnlyPort {
   *#finishSteps(): Steps {
     if (this.#lacksBase && this.#hasSoundData) yield* this.#rewriteSteps();
     yield* this.#syncAll();
+    this.finalHistory = this.#parts.history();
     this.feed.retire();
     yield* this.#closeRetired(this.#parts.withholdsData() ? undefined : 'close');
   }
