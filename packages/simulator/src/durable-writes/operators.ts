@@ -69,7 +69,8 @@ export function coverSlots(world: RecordedWorld): void {
     return isPrimary(one) && machineOf(one).record === null && knows(one, world.nodes[0]);
   });
   if (node === undefined || world.nodes.some((one) => freeSlots(one).length === 0)) return;
-  const records = machineOf(node).liveRecords;
+  // A node that has just joined may not know the records yet.
+  const records = world.nodes.flatMap((one) => machineOf(one).liveRecords);
   const taken = world.nodes.map(ownSlots).concat(records.map(({ slots }) => slots));
   const slots = freeSlots(node).filter((slot) => !taken.some((those) => those.has(slot)));
   if (slots.length > 0) node.execute({ kind: 'addSlots', slots });

@@ -44,9 +44,11 @@ export class RecordWatch implements Observer {
   }
 
   stopped(node: SimNode): void {
-    const { hasStoppedCleanly, fileLossCount, saveError } = node as SimulatedNode;
+    const { hasStoppedCleanly, fileLossCount, saveError, appendDisk } = node as SimulatedNode;
     const { appendfsync, operators } = this.#world.options;
     if (saveError !== null || operators.actions.includes(SET_FSYNC)) return;
+    // On a full disk the append-only file may lack its last offset.
+    if (Number.isFinite(appendDisk.capacityBytes)) return;
     // Data without a replication history cannot be recognized at the next start.
     if (node.replication.savedHistory() === null) return;
     if (hasStoppedCleanly || appendfsync === 'always')

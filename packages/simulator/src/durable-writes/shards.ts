@@ -57,6 +57,20 @@ export function hasQuorum(record: ShardRecord, agrees: (id: string) => boolean):
   );
 }
 
+/** A new leader proposes the record that it has recovered again, with its own term. */
+function isSameProposal(a: ShardRecord, b: ShardRecord): boolean {
+  const contentOf = (record: ShardRecord): string =>
+    JSON.stringify([
+      record.phase,
+      record.members,
+      record.keepers,
+      record.slotEpoch,
+      record.move?.id,
+    ]);
+  if (a.generation !== b.generation || a.version !== b.version) return false;
+  return a.term === b.term || contentOf(a) === contentOf(b);
+}
+
 /** The newest record of each shard that a quorum has saved, whether or not any node knows that. */
 export function chosenRecords({ nodes }: Nodes): ShardRecord[] {
   const hasSaved = (record: ShardRecord) => (id: string) => {
@@ -64,7 +78,7 @@ export function chosenRecords({ nodes }: Nodes): ShardRecord[] {
     // The others have to assume that of a keeper that has lost its file.
     if (node === undefined) return true;
     const saved = machineOf(node).savedRegisters.get(record.shard)?.accepted;
-    return saved !== undefined && compareRecords(saved, record) === 0;
+    return saved !== undefined && isSameProposal(saved, record);
   };
   const byLineage = new Map<string, ShardRecord>();
   for (const node of nodes) {

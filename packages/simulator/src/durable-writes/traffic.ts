@@ -83,8 +83,11 @@ export class Traffic {
     const { proxy, world } = this.#parts;
     const client = dice.below(CLIENTS);
     const place = proxy !== null && client % 2 === 0 ? proxy : this.#placeFor(slot);
-    // A node of another cluster would answer with its own data.
-    if (world.strangers.some((node) => isSamePlace(node.place, place))) return;
+    // A node of another cluster would answer with its own data. So would one that has lost its nodes.conf, and starts a cluster of its own.
+    const alone = world.nodes.filter(
+      ({ isUp, topology }) => isUp && topology.size === 1 && world.nodes.length > 1,
+    );
+    if ([...world.strangers, ...alone].some((node) => isSamePlace(node.place, place))) return;
     const isReadOnly = [...world.history.guarantees.readOnlyNodes].some((node) =>
       isSamePlace(node.place, place),
     );

@@ -3,7 +3,6 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { NodeIndex } from '@slotmesh/topology';
 import { getOrAdd, PerNode } from '../collections.ts';
-import { machineOf } from '../durable-writes/shards.ts';
 import type { Write } from '../history/writes.ts';
 import {
   hasHappened,
@@ -89,6 +88,8 @@ export const CLIENT_RULES: readonly Invariant[] = [
   // node that is elected, or takes the slots at the end of a migration, starts a new turn. While a slot moves key by key, its keys are at
   // two nodes, and M1 is checked instead.
   //
+  // With durable writes a write that is executed is not acknowledged yet, so N1 checks the replies instead.
+  //
   // The lease guarantees the rule if all primaries and voters use it, if their clocks differ by no more than a percent, and if no operator
   // promotes a replica without an election (FORCE, TAKEOVER). In all other runs the length of the overlap is recorded in
   // `writeOverlapMs` of the history, and fails nothing.
@@ -127,8 +128,7 @@ export const CLIENT_RULES: readonly Invariant[] = [
         },
         served(node, { slot, write }) {
           if (!write || slot < 0 || isOpen(node, slot)) return null;
-          // A candidate of durable writes executes commands, and acknowledges none until it leads.
-          if (world.options.durable && machineOf(node).role === 'candidate') return null;
+          if (node.holdsReplies || !world.nodes.includes(node)) return null;
           const { nowMs, history } = world;
           const lastMs = getOrAdd(slots, slot, () => new Map<SimNode, number>());
           const formerMs = lastMs.get(node) ?? nowMs;

@@ -144,6 +144,8 @@ export interface SimNode {
   readonly data: NodeData;
   /** It has dropped its data and is loading those of its primary. */
   readonly isLoading: boolean;
+  /** It is a primary with durable writes: its replies wait for the members of its shard. */
+  readonly holdsReplies?: boolean;
   /** Its users and libraries of functions. Missing in a kind of node that has none. */
   readonly definitions?: NodeDefinitions;
 

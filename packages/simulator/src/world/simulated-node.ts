@@ -324,6 +324,10 @@ export class SimulatedNode implements SimNode {
     return this.#saved;
   }
 
+  get holdsReplies(): boolean {
+    return this.#cluster.durable?.holdsReplies === true;
+  }
+
   get saveError(): string | null {
     return this.#cluster.saveError;
   }
