@@ -274,8 +274,8 @@ const ROWS: readonly Row[] = [
     edits: [
       {
         file: `${RULES}/slot-guard.ts`,
-        find: 'owned.intersection(foreign).union(note?.slots ?? SlotSet.EMPTY)',
-        replace: 'owned.intersection(foreign)',
+        find: 'owned.intersection(barred).union(note?.slots ?? SlotSet.EMPTY)',
+        replace: 'owned.intersection(barred)',
       },
     ],
     options: { ...movingRuns('move-ambush'), appendfsync: 'always' },
