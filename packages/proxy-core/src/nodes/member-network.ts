@@ -15,6 +15,8 @@ import { addressOf } from './members.ts';
 interface Line {
   readonly address: string;
   readonly connection: Connection;
+  /** It has passed the check. */
+  isAdmitted: boolean;
   /** Why the proxy has closed it. */
   refusal: string | null;
 }
@@ -40,6 +42,7 @@ export class MemberNetwork implements HostNetwork {
     const decide = (): void => {
       if (!this.#lines.has(line) || line.refusal !== null) return;
       const refusal = identity.refusalOf(node);
+      line.isAdmitted = refusal === null;
       if (refusal === null) handler.onOpened?.();
       else refuse(line, refusal);
     };
@@ -58,7 +61,7 @@ export class MemberNetwork implements HostNetwork {
         handler.onClosed(line.refusal === null ? reason : { kind: 'failed', code: line.refusal });
       },
     });
-    const line: Line = { address: addressOf(node), connection, refusal: null };
+    const line: Line = { address: addressOf(node), connection, isAdmitted: false, refusal: null };
     this.#lines.add(line);
     return connection;
   }
@@ -69,12 +72,21 @@ export class MemberNetwork implements HostNetwork {
     for (const line of this.#lines) if (line.address === address) refuse(line, problem);
   }
 
+  /** Only an open connection would show that the member has ended since its check. */
+  #isStillChecked(node: NodeAddress): boolean {
+    if (!this.#identity.isChecked(node)) return false;
+    if (this.#identity.refusalOf(node) !== null) return true;
+    const address = addressOf(node);
+    for (const line of this.#lines) if (line.isAdmitted && line.address === address) return true;
+    return false;
+  }
+
   /** Connections that open at the same time share one check. */
   #afterCheck(node: NodeAddress, proceed: () => void): void {
     const address = addressOf(node);
     const others = this.#waiting.get(address);
     if (others !== undefined) others.push(proceed);
-    else if (this.#identity.isChecked(node)) proceed();
+    else if (this.#isStillChecked(node)) proceed();
     else {
       const waiting = [proceed];
       this.#waiting.set(address, waiting);
