@@ -20,7 +20,7 @@ import type { Place, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Operation } from './data-types.ts';
 import { describe, type KeyHistory } from './key-history.ts';
-import { acceptLoss, coverSlots, fixDroppedSlots, turnOn } from './operators.ts';
+import { acceptLoss, coverSlots, fixDroppedSlots, takeOverAfterLoss, turnOn } from './operators.ts';
 import { RecordWatch } from './record-watch.ts';
 import type { DurableRule } from './rules.ts';
 import {
@@ -237,7 +237,9 @@ export class DurableRun {
     if (world.nowMs - healedMs < PATIENCE_MS) return;
     // A node that has just started may have refused the first MEET.
     joinGroups(world);
-    if (this.#hasAcceptedLoss) fixDroppedSlots(world);
+    if (!this.#hasAcceptedLoss) return;
+    takeOverAfterLoss(world);
+    fixDroppedSlots(world);
   }
 
   /** Operators may have taken the last replica away. */

@@ -76,6 +76,16 @@ export function coverSlots(world: RecordedWorld): void {
   if (slots.length > 0) node.execute({ kind: 'addSlots', slots });
 }
 
+/** A replica that has accepted a loss finds no majority if the others count a primary that has given away its last slot. */
+export function takeOverAfterLoss(world: RecordedWorld): void {
+  for (const node of world.liveNodes()) {
+    const { record } = machineOf(node);
+    if (isPrimary(node) || record?.term !== 0 || record.leader !== node.id) continue;
+    node.execute({ kind: 'failover', mode: 'takeover' });
+    world.note('repair', `${node.index}: TAKEOVER`);
+  }
+}
+
 /** A node that accepts a loss may not know all slots of its shard. The operator then turns the mode off, and assigns them again. */
 export function fixDroppedSlots(world: RecordedWorld): void {
   const recorded = chosenRecords(world).flatMap(({ phase, slots }) =>
