@@ -209,7 +209,7 @@ export class PrimaryLink {
   #onHandshakeReply(line: string): void {
     const option = this.#asked.shift() ?? '';
     if (line.startsWith('-')) {
-      // A primary that is not ready may be so at PSYNC, and would then have a replica without a port or an id.
+      // The primary may finish loading before PSYNC. It would then accept this replica without knowing its port and id.
       if (option === 'AUTH' || option === 'durable' || isTemporary(line)) {
         this.#fail(option === 'AUTH' ? 'refused' : 'retryLater', line);
         return;
