@@ -9,7 +9,14 @@ import type { Millis } from '@slotmesh/machine';
 import type { Context } from './context.ts';
 import type { Register } from './contract.ts';
 import { RETRY_MS } from './limits.ts';
-import { hasQuorum, isNewer, keepersOf, qualifies, type ShardRecord } from './record.ts';
+import {
+  hasQuorum,
+  isNewer,
+  keepersOf,
+  meetsEveryQuorum,
+  qualifies,
+  type ShardRecord,
+} from './record.ts';
 
 export class Campaign {
   readonly #context: Context;
@@ -102,7 +109,7 @@ export class Campaign {
 }
 
 /**
- * The records that a new term may start from, the newest first: those for which a quorum knows nothing newer. There can be several.
+ * The records that a new term may start from, the newest first: a quorum has answered, and no newer record can have been chosen. There can be several.
  * A primary that dies while it drops a replica leaves a proposal on its own disk alone, and that must not keep the replica from leading.
  */
 function recoverable(chosen: ShardRecord, answers: ReadonlyMap<string, Register>): ShardRecord[] {
@@ -110,7 +117,8 @@ function recoverable(chosen: ShardRecord, answers: ReadonlyMap<string, Register>
     .map(({ accepted }) => accepted)
     .filter((record) => isNewer(record, chosen));
   const isUnsurpassed = (record: ShardRecord): boolean =>
-    hasQuorum(record, (node) => {
+    hasQuorum(record, (node) => answers.has(node)) &&
+    meetsEveryQuorum(record, (node) => {
       const answer = answers.get(node);
       return answer !== undefined && !isNewer(answer.accepted, record);
     });

@@ -72,6 +72,13 @@ export function keepersOf({ keepers, formerKeepers }: ShardRecord): string[] {
   return [...new Set([...keepers, ...formerKeepers])];
 }
 
+/** Whether every quorum of the record has one of these nodes. Of an even number of keepers, half are enough. */
+export function meetsEveryQuorum(record: ShardRecord, isOne: (node: string) => boolean): boolean {
+  const hasHalf = (nodes: readonly string[]): boolean =>
+    nodes.filter(isOne).length * 2 >= nodes.length;
+  return hasHalf(record.keepers) && hasHalf(record.formerKeepers);
+}
+
 /** The quorums of two consecutive records always share a node. */
 export function hasQuorum(record: ShardRecord, agrees: (node: string) => boolean): boolean {
   const hasMajority = (nodes: readonly string[]): boolean =>

@@ -44,6 +44,25 @@ describe('a shard with durable writes', () => {
     expect(cluster.status(R1).mode).toBe('on');
   });
 
+  it('continues from the other of two keepers, if the primary crashes while it tries to drop it', () => {
+    const cluster = new DurableCluster({ primaries: 1 });
+    const [primary, replica] = cluster.shard;
+    cluster.kill(...cluster.shard);
+    cluster.start(primary, replica);
+    expectDown(cluster);
+    expect(cluster.ask(primary, 'CLUSTER DURABLE ACCEPT-LOSS')).toBe('OK');
+    expect(cluster.status(cluster.settled(2)).keepers.split(',')).toHaveLength(2);
+    cluster.ask(primary, 'SET b 1');
+    cluster.stop(replica);
+    const waiting = cluster.send(primary, 'SET b 2');
+    cluster.until(() => cluster.status(primary).stall === 'keepers');
+    expect(waiting).toEqual([]);
+    cluster.kill(primary);
+    cluster.start(primary, replica);
+    expect(cluster.settled(2)).toBe(replica);
+    expect(cluster.ask(replica, 'GET b')).toBe('1');
+  });
+
   it('gives the slots back to a member after a takeover by a replica that does not know it was dropped', () => {
     const cluster = new DurableCluster();
     cluster.isolate(R2);

@@ -11,6 +11,8 @@ export const ALWAYS = { appendonly: 'yes', appendfsync: 'always' };
 export const CLOSED = Symbol('closed');
 
 interface Options {
+  /** With 1, the nodes of the shard are 0, 1 and so on. */
+  readonly primaries?: number;
   readonly replicas?: number;
   readonly directives?: Readonly<Record<string, string>>;
   readonly isOn?: boolean;
@@ -20,8 +22,9 @@ interface Options {
 export class DurableCluster extends MemoryCluster {
   readonly shard: readonly number[];
 
-  constructor({ replicas = 2, directives, isOn = true, seed = 1 }: Options = {}) {
+  constructor({ primaries = 3, replicas = 2, directives, isOn = true, seed = 1 }: Options = {}) {
     super({
+      primaries,
       replicas,
       seed,
       delayMs: 1,
@@ -29,10 +32,11 @@ export class DurableCluster extends MemoryCluster {
       // A script takes a millisecond by logging this word.
       log: (node, line) => line.endsWith('work') && this.nodes[node].leap(1),
     });
-    this.shard = [P, R1, R2].slice(0, 1 + replicas);
+    this.shard = Array.from({ length: 1 + replicas }, (_, index) => index * primaries);
     if (!isOn) return;
-    for (const node of [0, 1, 2]) this.until(() => this.ask(node, 'CLUSTER DURABLE ON') === 'OK');
-    this.until(() => [0, 1, 2].every((node) => this.status(node).mode === 'on'));
+    const leaders = [...Array(primaries).keys()];
+    for (const node of leaders) this.until(() => this.ask(node, 'CLUSTER DURABLE ON') === 'OK');
+    this.until(() => leaders.every((node) => this.status(node).mode === 'on'));
     this.advance(10);
   }
 
