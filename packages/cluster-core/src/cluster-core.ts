@@ -267,6 +267,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
 
   /** Makes this primary the owner of slots, with a new config epoch. The caller knows that no other node can have their writes. */
   claimSlots(slots: SlotSet): void {
+    // A message of the same batch may have made this node a replica.
+    if (this.topology.isReplica(this.topology.self)) return;
     this.topology.assignSlots(slots, this.topology.self);
     this.#gossip.bumpEpoch();
     this.#gossip.noteOwnChange(true);

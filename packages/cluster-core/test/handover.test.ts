@@ -41,6 +41,16 @@ it('a handover ends also while nodes.conf cannot be saved', () => {
   expect(node.execute({ kind: 'bumpEpoch' }).text).toBe('BUMPED 7');
 });
 
+it('a claim that was decided before the node became a replica changes nothing', () => {
+  const node = twoPrimaries();
+  const { topology } = node;
+  topology.unassignSlots(SlotSet.parse('0-99'));
+  expect(node.execute({ kind: 'replicate', id: id('o') }).text).toBe('OK');
+  node.core.claimSlots(SLOTS);
+  expect(topology.slotsOf(topology.self).count).toBe(0);
+  expect(topology.configEpochOf(topology.self)).toBe(5);
+});
+
 it('the source beats any claim of a target that is lost', () => {
   const node = twoPrimaries();
   node.execute({ kind: 'startHandover', slots: SLOTS });
