@@ -64,8 +64,8 @@ export class World {
   readonly counts = { writes: 0, reads: 0, leaders: 0, changes: 0, keeperChanges: 0 };
   readonly #random: Random;
   readonly #fault: Fault | null;
-  readonly #nodes = NAMES.map((name) => new Node(name));
-  readonly #data = this.#nodes.slice(0, DATA_NODES);
+  readonly #nodes: Node[];
+  readonly #data: Node[];
   readonly #flying: { from: Node; to: Node; input: () => DurabilityInput }[] = [];
   readonly #acknowledged: Entry[] = [];
   readonly #chosen: ShardRecord[] = [];
@@ -74,7 +74,9 @@ export class World {
   #nowMs = 0;
   #serial = 0;
 
-  constructor(seed: number, fault: Fault | null = null) {
+  constructor(seed: number, fault: Fault | null = null, nodeCount = NAMES.length) {
+    this.#nodes = NAMES.slice(0, nodeCount).map((name) => new Node(name));
+    this.#data = this.#nodes.slice(0, DATA_NODES);
     this.#random = seededRandom(seed);
     this.#fault = fault;
     for (const node of this.#nodes) this.#start(node);
@@ -106,7 +108,7 @@ export class World {
     for (let i = 0; this.counts.writes === writes; i++) {
       if (i === 20_000) return false;
       // A primary that is no member steps down.
-      const primary = this.#data[Math.floor(i / 1500) % DATA_NODES];
+      const primary = this.#data[Math.floor(i / 1500) % this.#data.length];
       if (i % 1500 === 0) for (const node of this.#data) this.#setRole(node, node === primary);
       if (i % 50 === 0) this.#command();
       this.#work();

@@ -21,6 +21,17 @@ describe('a random walk', () => {
     for (const count of Object.values(totals)) expect(count).toBeGreaterThan(WALKS);
   }, 600_000);
 
+  it('keeps the promise with two keepers, of which one may have a proposal alone', () => {
+    let leaders = 0;
+    for (let seed = 1; seed <= WALKS; seed++) {
+      const world = new World(seed, null, 2);
+      expect(() => world.run(STEPS), `seed ${seed}`).not.toThrow();
+      if (world.hasMember) expect(world.heal() || !world.hasMember, `seed ${seed}`).toBe(true);
+      leaders += world.counts.leaders;
+    }
+    expect(leaders).toBeGreaterThan(WALKS);
+  }, 600_000);
+
   it.each(FAULTS)(
     'finds the fault: %s',
     (fault) => {

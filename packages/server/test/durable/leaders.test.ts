@@ -9,6 +9,23 @@ function expectDown(cluster: DurableCluster): void {
   expect(cluster.leader).toBeUndefined();
 }
 
+/** Stops the only replica of a dead primary, and holds the disk operations that `isHeld` picks until it is promoted. Then starts it again. */
+function promoteWhileStopping(
+  cluster: DurableCluster,
+  command: string,
+  isHeld: (path: string) => boolean,
+): void {
+  const { disk, server } = cluster.nodes[R1];
+  const waiting: (() => void)[] = [];
+  disk.intercept = ({ path }, proceed) => (isHeld(path) ? waiting.push(proceed) : proceed());
+  cluster.send(R1, command);
+  cluster.until(() => server.replication.role === 'primary');
+  disk.intercept = null;
+  for (const proceed of waiting) proceed();
+  cluster.until(() => !cluster.nodes[R1].isRunning);
+  cluster.start(R1);
+}
+
 describe('a shard with durable writes', () => {
   it.each([1, 2])('fails over with %i replicas, and takes the old primary back', (replicas) => {
     const cluster = new DurableCluster({ replicas });
@@ -142,16 +159,7 @@ describe('a shard with durable writes', () => {
     const cluster = new DurableCluster({ replicas: 1 });
     cluster.ask(P, 'SET b 1');
     cluster.kill(P);
-    const { disk } = cluster.nodes[R1];
-    const waiting: (() => void)[] = [];
-    disk.intercept = ({ path }, proceed) =>
-      path.includes('nodes.conf') ? proceed() : waiting.push(proceed);
-    cluster.send(R1, 'SHUTDOWN SAVE');
-    cluster.until(() => cluster.nodes[R1].server.replication.role === 'primary');
-    disk.intercept = null;
-    for (const proceed of waiting) proceed();
-    cluster.until(() => !cluster.nodes[R1].isRunning);
-    cluster.start(R1);
+    promoteWhileStopping(cluster, 'SHUTDOWN SAVE', (path) => !path.includes('nodes.conf'));
     expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
   });
 
@@ -161,17 +169,12 @@ describe('a shard with durable writes', () => {
       const cluster = new DurableCluster({ replicas: 1, directives: { appendonly: 'yes' } });
       cluster.ask(P, 'SET b 1');
       cluster.kill(P);
-      const { disk } = cluster.nodes[R1];
-      const waiting: (() => void)[] = [];
       let left = steps;
-      disk.intercept = ({ path }, proceed) =>
-        path.includes('.incr.aof') && left-- <= 0 ? waiting.push(proceed) : proceed();
-      cluster.send(R1, 'SHUTDOWN');
-      cluster.until(() => cluster.nodes[R1].server.replication.role === 'primary');
-      disk.intercept = null;
-      for (const proceed of waiting) proceed();
-      cluster.until(() => !cluster.nodes[R1].isRunning);
-      cluster.start(R1);
+      promoteWhileStopping(
+        cluster,
+        'SHUTDOWN',
+        (path) => path.includes('.incr.aof') && left-- <= 0,
+      );
       expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
     },
   );

@@ -204,9 +204,17 @@ describe('a move of slots with durable writes', () => {
     cluster.until(() => cluster.ask(P, 'CLUSTER DURABLE ACCEPT-LOSS') === 'OK');
     cluster.until(() => machineOf(cluster, P).isLeading);
     expect(machineOf(cluster, P).withheld.has(SLOT)).toBe(true);
+    const clients = [
+      cluster.send(P, 'BLPOP {b}queue 0'),
+      cluster.send(P, "EVAL return(redis.call('INCR',KEYS[1])) 1 {b}count"),
+      cluster.send(P, 'MULTI', 'RPUSH {b}queue job', 'EXEC'),
+    ];
+    cluster.advance(100);
+    expect([keyCount(cluster, P), clients[0], clients[1]]).toEqual([0, [], []]);
     for (const node of [T, T1]) cluster.nodes[node].resume();
     untilServed(cluster, P);
     expect(cluster.ask(P, 'SET b 2')).toBe('OK');
+    expect(clients).toEqual([[['{b}queue', 'job']], [1], ['OK', 'QUEUED', [1]]]);
   });
 
   it('is refused between a shard with the mode and one without it', () => {
