@@ -73,6 +73,8 @@ export class Server implements ServerParts {
   #cluster: ClusterNode | null = null;
   /** The callbacks of {@link stop} while a shutdown is being prepared. */
   readonly #awaitingStop: ((hasEnded: boolean) => void)[] = [];
+  /** Set during the first save of nodes.conf: the stops that wait for it. */
+  #earlyStops: (() => void)[] | null = null;
   #secondAtMs = 0;
 
   constructor(options: ServerOptions) {
@@ -356,14 +358,17 @@ export class Server implements ServerParts {
   }
 
   #saveFirst(cluster: ClusterNode, done: Started): void {
+    const stops: (() => void)[] = [];
+    this.#earlyStops = stops;
     cluster.start((failure) => {
-      if (failure === null) {
-        done(null);
-        return;
+      this.#earlyStops = null;
+      if (failure === null) done(null);
+      else {
+        const path = this.path('cluster-config-file');
+        const reason = fileFailureText(failure);
+        done(new StartError(`Can't write the cluster configuration file ${path}: ${reason}`));
       }
-      const path = this.path('cluster-config-file');
-      const reason = fileFailureText(failure);
-      done(new StartError(`Can't write the cluster configuration file ${path}: ${reason}`));
+      for (const stop of stops) stop();
     });
   }
 
@@ -399,6 +404,11 @@ export class Server implements ServerParts {
    * shutdown was called off.
    */
   stop(request: ShutdownRequest, done: (hasEnded: boolean) => void): void {
+    // That save erases the data id of the last clean stop, and only the stop of a running server writes one again.
+    if (this.#earlyStops !== null && this.state === 'starting' && request.save !== 'nosave') {
+      this.#earlyStops.push(() => this.stop(request, done));
+      return;
+    }
     // A second request must not cut the first one short, unless it gives the data up.
     if (this.#awaitingStop.length > 0 && request.save !== 'nosave') {
       this.#awaitingStop.push(done);

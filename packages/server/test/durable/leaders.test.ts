@@ -201,6 +201,25 @@ describe('a shard with durable writes', () => {
     expect(cluster.settled(2)).toBe(P);
   });
 
+  it('continues from a member that is stopped again while it first saves nodes.conf', () => {
+    const cluster = new DurableCluster({ replicas: 1 });
+    cluster.ask(P, 'SET b 1');
+    cluster.kill(R1);
+    cluster.stop(P);
+    const node = cluster.nodes[P];
+    const waiting: (() => void)[] = [];
+    node.disk.intercept = ({ path }, proceed) =>
+      path.includes('nodes.conf') ? waiting.push(proceed) : proceed();
+    cluster.start(P);
+    expect([node.server.state, waiting.length]).toEqual(['starting', 1]);
+    node.server.stop({ save: 'save', now: true, force: false }, () => node.kill());
+    node.disk.intercept = null;
+    for (const proceed of waiting) proceed();
+    cluster.until(() => !node.isRunning);
+    cluster.start(P);
+    expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
+  });
+
   it('does not count a stop that has saved nothing', () => {
     const cluster = new DurableCluster({ replicas: 0 });
     cluster.ask(P, 'SAVE');
