@@ -14,7 +14,6 @@ import type { Config } from './config/config.ts';
 import { sumOver } from './database-sums.ts';
 import { openDefinitions } from './definitions/open.ts';
 import { ReplyBarrier } from './durability/reply-barrier.ts';
-import { fileFailureText } from './error-text.ts';
 import { loadFirstData } from './first-data.ts';
 import { Guard } from './guard.ts';
 import { Heartbeat } from './heartbeat.ts';
@@ -32,7 +31,7 @@ import { NodeReplication } from './replication/node-replication.ts';
 import { LinkSecurity } from './security/link-security.ts';
 import { repeatedPort } from './security/node-ports.ts';
 import type { ServerOptions, ServerParts, ServerState, Started } from './server-parts.ts';
-import { StartError } from './start-error.ts';
+import { StartError, unsavedTable } from './start-error.ts';
 import { Turn } from './turn.ts';
 import { KeyUpkeep } from './upkeep/key-upkeep.ts';
 import { TrafficRates } from './upkeep/traffic-rates.ts';
@@ -131,6 +130,11 @@ export class Server implements ServerParts {
       isTorn: () => this.replication.isTorn || this.#cluster?.durable?.isFormerIdSaved === true,
       isTakingOver: () => this.#cluster?.core.isTakingOver ?? false,
       withholdsData: () => this.#cluster?.core.withholdsData ?? false,
+      missing: (done) => {
+        const durable = this.#cluster?.durable;
+        if (durable) durable.appendFileMissing(done);
+        else done(null);
+      },
       synced: () => {
         this.processor.fileSynced();
         this.replication.fileSynced();
@@ -362,12 +366,7 @@ export class Server implements ServerParts {
     this.#earlyStops = stops;
     cluster.start((failure) => {
       this.#earlyStops = null;
-      if (failure === null) done(null);
-      else {
-        const path = this.path('cluster-config-file');
-        const reason = fileFailureText(failure);
-        done(new StartError(`Can't write the cluster configuration file ${path}: ${reason}`));
-      }
+      done(failure && unsavedTable(this.path('cluster-config-file'), failure));
       for (const stop of stops) stop();
     });
   }

@@ -199,18 +199,19 @@ export class ClusterNode implements ClusterPort, Stage {
 
   /** Saves the table for the first time in this life, then starts the ticks. `done` is told why the table cannot be saved. */
   start(done: (failure: FileFailure | null) => void): void {
-    const { file, heartbeat } = this.#parts;
-    const started: HeldReplies = {
-      release: () => {
-        if (!this.#isClosed) {
-          heartbeat.add("looking after the cluster's rules", this.#tick);
-          this.definitions?.start();
-        }
-        done(null);
-      },
-      refuse: () => done(file.failure),
-    };
-    this.#parts.waits.hold(started, file.save(), true);
+    this.saveThen((failure) => {
+      if (failure === null && !this.#isClosed) {
+        this.#parts.heartbeat.add("looking after the cluster's rules", this.#tick);
+        this.definitions?.start();
+      }
+      done(failure);
+    });
+  }
+
+  /** Saves the table. `done` gets null when it is on the disk, or why it cannot be saved. */
+  saveThen(done: (failure: FileFailure | null) => void): void {
+    const { file, waits } = this.#parts;
+    waits.hold({ release: () => done(null), refuse: () => done(file.failure) }, file.save(), true);
   }
 
   /** Ends the node. With `saves`, the table is written once more. */

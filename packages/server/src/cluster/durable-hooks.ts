@@ -23,6 +23,8 @@ export interface DurableHooks extends DurablePort {
 
   /** Returns true if the record decides whether this node has the shard's data, so that no offsets have to be compared. */
   dataLoaded(data: LoadedData | null): boolean;
+  /** The start has found no append-only file. Calls `done` when it may create one, or with why it must not. */
+  appendFileMissing(done: (error: Error | null) => void): void;
   /** The data are about to be replaced or deleted. */
   dataDiscarded(): void;
   /** More of the append-only file is on the disk. */

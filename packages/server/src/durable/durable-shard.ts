@@ -22,7 +22,7 @@ import { type LinkId, NO_NODE } from '@slotmesh/topology';
 import type { DurableHooks } from '../cluster/durable-hooks.ts';
 import { MODULE_ID, ModuleType, senderOf } from '../cluster/module-messages.ts';
 import type { LoadedData } from '../persistence/persistence.ts';
-import { StartError } from '../start-error.ts';
+import { StartError, unsavedTable } from '../start-error.ts';
 import { type Acknowledges, DataIdentity, newDataId } from './data-identity.ts';
 import { EmptyShard } from './empty-shard.ts';
 import { MemberWaits } from './member-waits.ts';
@@ -124,6 +124,19 @@ export class DurableShard implements DurableHooks {
     this.#facts.isLoaded = true;
     this.settle();
     return this.machine.record?.phase === 'on';
+  }
+
+  /** After a crash the new file would pass for the one that nodes.conf vouches for, so the data id has to go first. */
+  appendFileMissing(done: (error: Error | null) => void): void {
+    if (this.#identity.kept?.historyId !== null) {
+      done(null);
+      return;
+    }
+    const { cluster, server } = this.#parts;
+    this.#identity.renew();
+    cluster.saveThen((failure) =>
+      done(failure && unsavedTable(server.path('cluster-config-file'), failure)),
+    );
   }
 
   close(isClean: boolean): void {

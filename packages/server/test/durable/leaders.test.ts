@@ -285,6 +285,25 @@ describe('a shard with durable writes and appendfsync always', () => {
     expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
   });
 
+  it('does not take a new append-only file for the lost one, after a crash during the start', () => {
+    const cluster = new DurableCluster({ replicas: 1, directives: ALWAYS });
+    cluster.ask(P, 'SAVE');
+    cluster.ask(P, 'SET b 1');
+    cluster.kill(P);
+    cluster.nodes[R1].pause();
+    const { disk } = cluster.nodes[P];
+    for (const path of [...disk.files.keys()])
+      if (path.includes('appendonly')) disk.files.delete(path);
+    disk.intercept = ({ path }, proceed) => path.includes('nodes.conf') || proceed();
+    cluster.start(P);
+    cluster.kill(P);
+    disk.intercept = null;
+    cluster.start(P);
+    expect(cluster.status(P).role).toBe('outsider');
+    cluster.nodes[R1].resume();
+    expect(cluster.ask(cluster.settled(2), 'GET b')).toBe('1');
+  });
+
   it('does not count a member that has lost its files, or has stopped syncing', () => {
     const cluster = new DurableCluster({ replicas: 1, directives: ALWAYS });
     cluster.ask(R1, 'CONFIG SET appendfsync everysec');

@@ -31,6 +31,8 @@ export interface AppendOnlyParts extends Omit<WritePathParts, 'time' | 'overflow
   readonly isTorn: () => boolean;
   /** Replicas may have more than the data that were loaded after a crash, so the next start must not take them for complete. */
   readonly withholdsData: () => boolean;
+  /** The start has found no file. It creates one when `done` is called with null. */
+  readonly missing: (done: (error: Error | null) => void) => void;
 }
 
 type Loaded = (error: StartError | null, loaded: LoadedData | null) => void;
@@ -345,6 +347,7 @@ export class AppendOnly implements AppendOnlyPort {
       yield* this.#load(recovery, files);
       return;
     }
+    yield* waitFor(this.#parts.missing);
     yield* recovery.setUnlistedAside();
     yield* waitFor((done) =>
       loadRdb((error, loaded) => {
