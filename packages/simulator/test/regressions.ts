@@ -1,4 +1,4 @@
-// Runs that once failed: each showed a bug of a package, which has been fixed.
+// Runs that once failed: each showed a bug of a package or of the simulator, which has been fixed.
 // Options and draws change with the simulator, so the run of an old seed is no longer the run that
 // failed. So only two kinds are kept: runs that were made small, whose options are mostly set by hand, and those whose bug
 // has no script, mutant or test of its own.
@@ -67,5 +67,30 @@ export const REGRESSIONS: readonly Regression[] = [
     seed: 920_361,
     settings: { judge: 'disk' },
     what: 'P9: a primary ended its step-down while the replica that was ahead restarted',
+  },
+  {
+    seed: 383,
+    settings: { judge: 'durable' },
+    what: 'A11: the check counted the time of a slow script by another clock than the node',
+  },
+  {
+    seed: 1331,
+    settings: { judge: 'durable' },
+    what: 'A15: the check forgot that a reporter was a voter earlier in the same batch',
+  },
+  {
+    seed: 1981,
+    settings: { judge: 'durable' },
+    what: 'N4: the operator ranked two records of one generation in another order than the nodes',
+  },
+  {
+    seed: 5894,
+    settings: { judge: 'durable' },
+    what: 'N2: an accepted loss did not end the promise of a record that no file had any more',
+  },
+  {
+    seed: 9098,
+    settings: { judge: 'durable' },
+    what: 'N4: the operator did not assign slots again that were deleted while the mode was off',
   },
 ];

@@ -237,9 +237,8 @@ export class DurableRun {
     if (world.nowMs - healedMs < PATIENCE_MS) return;
     // A node that has just started may have refused the first MEET.
     joinGroups(world);
-    if (!this.#hasAcceptedLoss) return;
-    takeOverAfterLoss(world);
-    fixDroppedSlots(world);
+    if (this.#hasAcceptedLoss) takeOverAfterLoss(world);
+    if (this.#hasAcceptedLoss || world.history.commands.has('delSlots')) fixDroppedSlots(world);
   }
 
   /** Operators may have taken the last replica away. */

@@ -9,7 +9,7 @@ import { returnSlots } from '../operators/repair.ts';
 import type { Dice } from '../random.ts';
 import { isPrimary, knows, ownSlots } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
-import { chosenRecords, claimants, lossOf, machineOf, primaryOf } from './shards.ts';
+import { chosenRecord, chosenRecords, claimants, lossOf, machineOf, primaryOf } from './shards.ts';
 
 /** A tool asks this often whether its order has had its effect. */
 const POLLS_MAX = 30;
@@ -22,6 +22,15 @@ function order(node: SimNode, word: 'ON' | 'OFF' | 'ACCEPT-LOSS'): string {
 export function waive({ history }: RecordedWorld, { slots, move, generation }: ShardRecord): void {
   for (const slot of history.busySlots) {
     if (slots.has(slot) || move?.slots.has(slot)) history.guarantees.waive(slot, generation);
+  }
+}
+
+/** The record that made the present promise may be gone with the files of all who knew it, so that `record` is the newest again. */
+function waiveVanished(world: RecordedWorld, record: ShardRecord): void {
+  const { busySlots, guarantees } = world.history;
+  for (const slot of busySlots) {
+    const period = guarantees.periodOf(slot);
+    if (period !== null && chosenRecord(world, slot) === record) guarantees.waive(slot, period);
   }
 }
 
@@ -59,6 +68,7 @@ export function acceptLoss(world: RecordedWorld, record: ShardRecord, dice: Dice
   if (isOrdered || node === undefined) return null;
   // The node may not know yet that its shard has given slots away.
   for (const one of [record, machineOf(node).record ?? record]) waive(world, one);
+  waiveVanished(world, record);
   world.note('loss', `of the ${loss}, slots ${record.slots}; ${order(node, 'ACCEPT-LOSS')}`);
   return loss;
 }
@@ -86,7 +96,10 @@ export function takeOverAfterLoss(world: RecordedWorld): void {
   }
 }
 
-/** A node that accepts a loss may not know all slots of its shard. The operator then turns the mode off, and assigns them again. */
+/**
+ * A node that accepts a loss may not know all slots of its shard, and one that starts the mode may have deleted some. The operator
+ * then turns the mode off, and assigns them again.
+ */
 export function fixDroppedSlots(world: RecordedWorld): void {
   const recorded = chosenRecords(world).flatMap(({ phase, slots }) =>
     phase === 'off' ? [] : [slots],

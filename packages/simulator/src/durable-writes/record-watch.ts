@@ -1,10 +1,12 @@
 // Watches the records of a run: logs their changes, notes when the promise begins, springs ambushes, and checks N6.
 
+import type { OperatorCommand } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Move, ShardRecord } from '@slotmesh/durability';
 import { countUp, PerNode } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import type { Verdict } from '../invariants/invariant.ts';
+import { ownSlots } from '../tables.ts';
 import type { Observer, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { SET_FSYNC, waive } from './operators.ts';
@@ -55,17 +57,21 @@ export class RecordWatch implements Observer {
       this.#lasting.set(dataIdOf(node), fileLossCount);
   }
 
-  /** A node that has lost its slots to an operator's ADDSLOTS has lost their keys. */
-  executed(
-    _node: SimNode,
-    command: Parameters<Required<Observer>['executed']>[1],
-    { ok }: { readonly ok: boolean },
-  ): void {
+  /** An operator can force slots on a node that knows no record of them. It serves them without their keys. */
+  executed(node: SimNode, command: OperatorCommand, { ok }: { readonly ok: boolean }): void {
     const { busySlots, guarantees } = this.#world.history;
-    if (!ok || command.kind !== 'addSlots') return;
+    if (!ok) return;
+    const slots = this.#forcedSlots(node, command);
     for (const slot of busySlots) {
-      if (command.slots.includes(slot)) guarantees.waive(slot, Number.POSITIVE_INFINITY);
+      if (slots.has(slot)) guarantees.waive(slot, Number.POSITIVE_INFINITY);
     }
+  }
+
+  #forcedSlots(node: SimNode, command: OperatorCommand): SlotSet {
+    if (command.kind === 'addSlots') return SlotSet.from(command.slots);
+    const isTakeover = command.kind === 'failover' && command.mode === 'takeover';
+    const isUnaware = this.#world.options.durable && machineOf(node).registers.size === 0;
+    return isTakeover && isUnaware ? ownSlots(node) : SlotSet.EMPTY;
   }
 
   /** N6, for a record whose members have all lost their data ids. */

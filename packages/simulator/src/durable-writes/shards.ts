@@ -46,9 +46,10 @@ export function holderOf({ nodes }: Nodes, member: Member): SimNode | undefined 
   return nodes.find((one) => one.isUp && one.id === member.node && dataIdOf(one) === member.dataId);
 }
 
-/** Positive if the first record is newer. */
+/** Positive if the first record is newer. Of two that were started without knowing of each other, nodes keep the greater name. */
 export function compareRecords(a: ShardRecord, b: ShardRecord): number {
-  return a.generation - b.generation || a.term - b.term || a.version - b.version;
+  const byName = Number(a.shard > b.shard) - Number(a.shard < b.shard);
+  return a.generation - b.generation || byName || a.term - b.term || a.version - b.version;
 }
 
 export function hasQuorum(record: ShardRecord, agrees: (id: string) => boolean): boolean {

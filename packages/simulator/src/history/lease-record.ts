@@ -78,7 +78,7 @@ export class LeaseRecord implements Observer {
   }
 
   worked(node: SimNode, forMs: number): void {
-    this.of(node).lastTickMs += forMs;
+    this.of(node).lastTickMs += forMs * node.clock.rate;
   }
 
   sending(node: SimNode, link: LinkId, { kind }: BusMessage): void {

@@ -180,11 +180,12 @@ class Reports {
   }
 
   #add(id: string, reporter: string): void {
-    const report = {
-      ...{ atMs: this.#node.clockMs, wasVoter: this.#isVoter(reporter) },
-      withdrawnMs: Number.POSITIVE_INFINITY,
-    };
-    getOrAdd(this.#reports, id, () => new Map()).set(reporter, report);
+    const atMs = this.#node.clockMs;
+    const reports = getOrAdd(this.#reports, id, () => new Map());
+    const former = reports.get(reporter);
+    // A reporter may lose its slots between two of its reports in one batch.
+    const wasVoter = this.#isVoter(reporter) || (former?.atMs === atMs && former.wasVoter);
+    reports.set(reporter, { atMs, wasVoter, withdrawnMs: Number.POSITIVE_INFINITY });
   }
 
   #withdraw(id: string, reporter: string): void {
