@@ -93,4 +93,9 @@ export const REGRESSIONS: readonly Regression[] = [
     settings: { judge: 'durable' },
     what: 'N4: the operator did not assign slots again that were deleted while the mode was off',
   },
+  {
+    seed: 15_946,
+    settings: { judge: 'durable' },
+    what: 'N4: the operator waited for a shard to turn the mode off, which waited for its former slots to get an owner',
+  },
 ];

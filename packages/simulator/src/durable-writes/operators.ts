@@ -5,7 +5,7 @@ import type { ShardRecord } from '@slotmesh/durability';
 import { NO_NODE } from '@slotmesh/topology';
 import type { RecordedWorld } from '../history/history.ts';
 import { freeSlots, isLive, type OperatorAction, onNode } from '../operators/operator.ts';
-import { returnSlots } from '../operators/repair.ts';
+import { giveSlots, returnSlots } from '../operators/repair.ts';
 import type { Dice } from '../random.ts';
 import { isPrimary, knows, ownSlots } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
@@ -112,9 +112,14 @@ export function fixDroppedSlots(world: RecordedWorld): void {
     waive(world, machineOf(node).record as ShardRecord);
     world.note('repair', order(node, 'OFF'));
   }
-  if (leaders.length > 0) return;
-  for (const slot of dropped) world.history.releasedSlots.add(slot);
-  returnSlots(world);
+  if (leaders.length === 0) {
+    for (const slot of dropped) world.history.releasedSlots.add(slot);
+    returnSlots(world);
+  } else if (leaders.every((node) => machineOf(node).stall?.cause === 'keepers')) {
+    // Replicas of the shard that gave the slots may take no record until they know a new owner.
+    const heir = world.liveNodes().find((one) => isPrimary(one) && machineOf(one).record === null);
+    if (heir !== undefined) giveSlots(world, heir, [...dropped]);
+  }
 }
 
 /** The action that may take from a node what keeps it a member over a restart. */

@@ -98,12 +98,15 @@ export function returnSlots(world: RecordedWorld): void {
     const owner = named ?? nodes.find(hasKeys);
     if (owner !== undefined) getOrAdd(returned, owner, () => []).push(slot);
   }
-  for (const [owner, slots] of returned) {
-    const taken = slots.filter((slot) => owner.topology.ownerOf(slot) !== NO_NODE);
-    if (taken.length > 0) owner.execute({ kind: 'delSlots', slots: taken });
-    mend(world, owner, { kind: 'addSlots', slots });
-    mend(world, owner, { kind: 'bumpEpoch' });
-  }
+  for (const [owner, slots] of returned) giveSlots(world, owner, slots);
+}
+
+/** Makes a primary the owner of slots that no node claims. */
+export function giveSlots(world: RecordedWorld, owner: SimNode, slots: number[]): void {
+  const taken = slots.filter((slot) => owner.topology.ownerOf(slot) !== NO_NODE);
+  if (taken.length > 0) owner.execute({ kind: 'delSlots', slots: taken });
+  mend(world, owner, { kind: 'addSlots', slots });
+  mend(world, owner, { kind: 'bumpEpoch' });
 }
 
 /** Whether a node has the most of its primary's stream, of all replicas of that primary that may take over. */
