@@ -172,7 +172,7 @@ const ROWS: readonly Row[] = [
     breaks: 'A seal reports unsynced bytes as synced, so a loss of power looks like damage.',
     edit: {
       file: `${AOF}/appender.ts`,
-      find: 'syncedBytes: this.#syncedBytes,',
+      find: 'syncedBytes: this.#reportedBytes,',
       replace: 'syncedBytes: at,',
     },
     options: runs(1, 'everysec', 'power-loss'),

@@ -19,6 +19,7 @@ interface Piece {
   readonly bytes: Uint8Array;
   /** Where they belong in the file. */
   readonly at: number;
+  readonly endsBatch: boolean;
   /** What the file has once they are in it: commands up to this position. */
   readonly position: number;
   /** When their first command was added; infinite without commands. */
@@ -68,6 +69,8 @@ export class Appender {
   #isRetired = false;
   #isDestroyed = false;
   #syncedBytes: number;
+  /** What seals report as synced: whole batches only. A crash may still tear the rest of a batch, which must not look like damage. */
+  #reportedBytes: number;
   #syncStartedMs: number;
   /** After a failure: when to begin again. Null while the disk is being used. */
   #retryAtMs: number | null = null;
@@ -89,6 +92,7 @@ export class Appender {
     this.syncedPosition = position;
     this.#syncStartedMs = owner.time.monotonicMs();
     this.#syncedBytes = tail.reduce((at, { length }) => at - length, writer.position);
+    this.#reportedBytes = this.#syncedBytes;
     this.#queue(tail, this.#syncedBytes, position, Number.POSITIVE_INFINITY);
     if (writer.position === 0) writer.timestamp(owner.time.wallMs());
     this.#seal({ mark: 'open', previousBytes });
@@ -205,7 +209,7 @@ export class Appender {
     const { position: at, sealedCount } = writer;
     const pieces = writer.seal({
       timeMs: time.wallMs(),
-      syncedBytes: this.#syncedBytes,
+      syncedBytes: this.#reportedBytes,
       mark: facts.mark,
       previousBytes: facts.previousBytes,
       history,
@@ -223,8 +227,9 @@ export class Appender {
   #queue(batch: readonly Uint8Array[], start: number, reached: number, sinceMs: number): void {
     let at = start;
     for (let i = 0; i < batch.length; i++) {
-      const position = i === batch.length - 1 ? reached : 0;
-      this.#pieces.push({ bytes: batch[i], at, position, sinceMs });
+      const endsBatch = i === batch.length - 1;
+      const position = endsBatch ? reached : 0;
+      this.#pieces.push({ bytes: batch[i], at, endsBatch, position, sinceMs });
       at += batch[i].length;
     }
   }
@@ -270,8 +275,9 @@ export class Appender {
   }
 
   #synced(count: number): void {
-    for (const { at, bytes, position } of this.#pieces.splice(0, count)) {
+    for (const { at, bytes, endsBatch, position } of this.#pieces.splice(0, count)) {
       this.#syncedBytes = at + bytes.length;
+      if (endsBatch) this.#reportedBytes = this.#syncedBytes;
       this.syncedPosition = Math.max(this.syncedPosition, position);
     }
     this.#writtenCount -= count;
