@@ -260,6 +260,19 @@ test('a client that waits with CLAIM gets an entry when it has been pending long
   expect(waiter.take()).toMatch(/1-0.*:2\r\n$/s);
 });
 
+test('a pause does not grow when the clock is set back', () => {
+  const { node, client } = start('primary');
+  const writer = node.connect();
+  const pass = (ms: number): string => {
+    node.nowMs += ms;
+    node.processor.tick();
+    return writer.take();
+  };
+  client.run('CLIENT', 'PAUSE', '500', 'WRITE');
+  expect(writer.run('SET', 'a', '1')).toBe('');
+  expect([pass(-3_600_000), pass(499), pass(1)]).toEqual(['', '', '+OK\r\n']);
+});
+
 test('clients cannot use idempotent producers', () => {
   const { client } = start('primary');
   for (const command of lines(

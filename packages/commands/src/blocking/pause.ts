@@ -13,7 +13,8 @@ export type PausePurpose = 'client' | 'failover' | 'shutdown' | 'disk';
 
 interface RunningPause {
   readonly mode: PauseMode;
-  readonly endMs: number;
+  endMs: number;
+  readonly lengthMs: number;
 }
 
 const STRICTNESS: Readonly<Record<PauseMode | 'none', number>> = {
@@ -57,11 +58,13 @@ export class Pause {
   }
 
   /** A pause that is running becomes stricter or longer, never weaker or shorter. */
-  begin(mode: PauseMode, endMs: number, purpose: PausePurpose = 'client'): void {
+  begin(mode: PauseMode, nowMs: number, untilMs: number, purpose: PausePurpose = 'client'): void {
     const before = this.#running.get(purpose);
+    const endMs = Math.max(before?.endMs ?? 0, untilMs);
     this.#running.set(purpose, {
       mode: stricter(mode, before?.mode ?? null),
-      endMs: Math.max(before?.endMs ?? 0, endMs),
+      endMs,
+      lengthMs: endMs - nowMs,
     });
     this.#settle();
   }
@@ -70,6 +73,14 @@ export class Pause {
   check(nowMs: number): void {
     if (this.mode === null) return;
     for (const [purpose, { endMs }] of this.#running) if (nowMs >= endMs) this.end(purpose);
+  }
+
+  /** As {@link check}, with a time that has just been read. No pause has more left than its length, even if the clock was set back. */
+  tick(nowMs: number): void {
+    for (const pause of this.#running.values()) {
+      pause.endMs = Math.min(pause.endMs, nowMs + pause.lengthMs);
+    }
+    this.check(nowMs);
   }
 
   /** Calls a task once, when the pause is over or has become weaker. There is one such task at most: that of a script. */

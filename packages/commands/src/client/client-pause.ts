@@ -21,7 +21,8 @@ export function clientPauseCommand(
   }
   const timeoutMs = timeoutAt(context, args, 2);
   if (timeoutMs === null) return;
-  context.server.pause.begin(onlyWrites ? 'write' : 'all', context.nowMs + timeoutMs);
+  const { server, nowMs } = context;
+  server.pause.begin(onlyWrites ? 'write' : 'all', nowMs, nowMs + timeoutMs);
   reply.simple('OK');
 }
 

@@ -5,6 +5,7 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
 import type { InfoField } from '@slotmesh/metrics';
 import type { Arguments, CommandDecoder } from '@slotmesh/resp';
+import type { PauseMode } from '../blocking/pause.ts';
 import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS } from '../blocking/waits.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
@@ -334,17 +335,21 @@ export class Processor {
 
   /** Holds back commands that write, until then or {@link resumeWrites} for the same purpose. */
   pauseWrites(purpose: WritePause, untilMs: number = Number.POSITIVE_INFINITY): void {
-    this.#server.pause.begin('write', untilMs, purpose);
+    this.#pause('write', untilMs, purpose);
   }
 
   /** As {@link pauseWrites} for a manual failover, but reads of keys wait too: the replica may have taken over, and changed them. */
   pauseKeys(untilMs: number): void {
-    this.#server.pause.begin('keys', untilMs, 'failover');
+    this.#pause('keys', untilMs, 'failover');
   }
 
   /** As {@link pauseWrites} for the end of a FAILOVER. Reads that are about to be redirected wait too. */
   pauseRedirects(): void {
-    this.#server.pause.begin('redirects', Number.POSITIVE_INFINITY, 'failover');
+    this.#pause('redirects', Number.POSITIVE_INFINITY, 'failover');
+  }
+
+  #pause(mode: PauseMode, untilMs: number, purpose: WritePause): void {
+    this.#server.pause.begin(mode, this.#ports.clock.wallMs(), untilMs, purpose);
   }
 
   /** Whether writes to a slot wait, because its migration is about to end. */
@@ -483,7 +488,7 @@ export class Processor {
     const server = this.#server;
     const nowMs = this.#ports.clock.wallMs();
     server.nowMs = nowMs;
-    server.pause.check(nowMs);
+    server.pause.tick(nowMs);
     this.#units.confirm();
     if (!server.isBusy) {
       server.waiting.expire(nowMs);
