@@ -194,7 +194,9 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     const isOwn = ({ leader }: ShardRecord): boolean => facts.isOfShard(leader);
     if (slots.count === 0) return registers.live.find(isOwn) ?? null;
     const records = registers.live.filter((one) => registers.slotsOf(one).intersects(slots));
-    return registers.live.find((one) => isOwn(one) && records.length > 0) ?? records[0] ?? null;
+    if (records.length === 0) return null;
+    // The last leader of another shard may have become a replica here.
+    return records.find(isOwn) ?? registers.live.find(isOwn) ?? records[0];
   }
 
   #advance(record: ShardRecord): void {

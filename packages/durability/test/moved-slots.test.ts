@@ -9,7 +9,7 @@ const SOURCE_AFTER = 's:1:2:5:b:on::b/1:a,b,c::s:2:';
 const SOURCE_OFF = 's:1:2:6:b:off::b/1:a,b,c::s:2:';
 const TARGET_AFTER = 't:2:1:3:c:on:0-19:c/1:a,b,c::t:1:';
 
-/** The primary `a`, which was away and owns these slots by its own table. */
+/** The primary `a`, which was away and owns these slots by its own table. `r` is its replica. */
 function afterHearing(slots: string, ...records: string[]): Durability {
   const machine = new Durability({
     nowMs: 0,
@@ -27,7 +27,7 @@ function afterHearing(slots: string, ...records: string[]): Durability {
       isStreamHeld: () => false,
       replicas: () => [],
       shardNodes: () => [],
-      isOfShard: (node) => node === 'a',
+      isOfShard: (node) => node === 'a' || node === 'r',
       reachableNodes: () => [],
       isGone: () => false,
     },
@@ -55,4 +55,10 @@ it('leaves a stale record the slots that have not moved', () => {
   expect(machine.record?.shard).toBe('s');
   expect(machine.slotsOf(machine.record!).toString()).toBe('50');
   expect(machine.withheld.toString()).toBe('0-9');
+});
+
+it('stays with the record of its slots when the last leader of another shard becomes its replica', () => {
+  const withoutItsData = SOURCE_BEFORE.replace('a/1', 'a/0');
+  const machine = afterHearing('0-9', withoutItsData, 'u:2:1:0:r:on:20-29:r/1:r,b,c::u:0:');
+  expect([machine.liveRecords.length, machine.record?.shard]).toEqual([2, 's']);
 });
