@@ -3,6 +3,7 @@
 // does not depend on the size of the batches in which it is executed.
 
 import { ClientRun } from './client-run.ts';
+import { countUp } from './collections.ts';
 import { Driver } from './driver.ts';
 import { DurableRun } from './durable-writes/durable-run.ts';
 import { withDurableRows } from './durable-writes/settings.ts';
@@ -44,6 +45,8 @@ import { type End, NODES_FILE, type Observer, type SimNode } from './world/contr
 
 /** Virtual time between two checks whether the cluster agrees. */
 const LOOK_EVERY_MS = 200;
+/** A node that still fails to start after so many attempts has damaged files. */
+const REVIVALS_MAX = 100;
 
 /** The phase of a run. */
 export type Phase =
@@ -272,9 +275,16 @@ export class Simulation {
     node.start();
   }
 
+  readonly #revivals = new Map<SimNode, number>();
+
   /** Once all is healed, a process that could not save its table before is started again. */
   readonly #revive = (node: SimNode, end: End): void => {
-    if (end === 'diskFailed' && this.phase === 'healing') this.world.after(0, () => node.start());
+    if (end !== 'diskFailed' || this.phase !== 'healing') return;
+    countUp(this.#revivals, node);
+    if ((this.#revivals.get(node) ?? 0) > REVIVALS_MAX) {
+      throw new InvariantError('Q8', node.index, 'does not start on a sound disk');
+    }
+    this.world.after(0, () => node.start());
   };
 
   *#converge(): Generator<Wait, void> {

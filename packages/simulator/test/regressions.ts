@@ -98,4 +98,14 @@ export const REGRESSIONS: readonly Regression[] = [
     settings: { judge: 'durable' },
     what: 'N4: the operator waited for a shard to turn the mode off, which waited for its former slots to get an owner',
   },
+  {
+    seed: 17_259,
+    settings: { judge: 'durable' },
+    what: 'N4: the operator looked at one slot only to see whether a lost shard had an owner',
+  },
+  {
+    seed: 18_811,
+    settings: { judge: 'durable' },
+    what: 'A15: a report that was sent after the loss of the last slot hid the earlier one of a voter',
+  },
 ];

@@ -2,7 +2,6 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { ShardRecord } from '@slotmesh/durability';
-import { NO_NODE } from '@slotmesh/topology';
 import type { RecordedWorld } from '../history/history.ts';
 import { freeSlots, isLive, type OperatorAction, onNode } from '../operators/operator.ts';
 import { giveSlots, returnSlots } from '../operators/repair.ts';
@@ -49,7 +48,7 @@ function heirsOf(world: RecordedWorld, { shard, slots }: ShardRecord): SimNode[]
   if (world.nodes.some(isOfShard)) return world.liveNodes().filter(isOfShard);
   return world.liveNodes().filter((node) => {
     const { record, stall } = machineOf(node);
-    const isOwnerless = slots.count === 0 || node.topology.ownerOf(slots.first) === NO_NODE;
+    const isOwnerless = slots.count === 0 || freeSlots(node).some((slot) => slots.has(slot));
     return isOwnerless && ownSlots(node).count > 0 && (record === null || stall === null);
   });
 }

@@ -90,7 +90,8 @@ export const FAILURE_RULES: readonly Invariant[] = [
 interface Report {
   /** By the clock of the receiver. */
   readonly atMs: number;
-  readonly wasVoter: boolean;
+  /** The time of the last report that the reporter made as a voter; -Infinity if there was none. */
+  readonly asVoterMs: number;
   /** Virtual time of its withdrawal; Infinity = it is valid. */
   withdrawnMs: number;
 }
@@ -182,10 +183,9 @@ class Reports {
   #add(id: string, reporter: string): void {
     const atMs = this.#node.clockMs;
     const reports = getOrAdd(this.#reports, id, () => new Map());
-    const former = reports.get(reporter);
-    // A reporter may lose its slots between two of its reports in one batch.
-    const wasVoter = this.#isVoter(reporter) || (former?.atMs === atMs && former.wasVoter);
-    reports.set(reporter, { atMs, wasVoter, withdrawnMs: Number.POSITIVE_INFINITY });
+    const formerMs = reports.get(reporter)?.asVoterMs ?? Number.NEGATIVE_INFINITY;
+    const asVoterMs = this.#isVoter(reporter) ? atMs : formerMs;
+    reports.set(reporter, { atMs, asVoterMs, withdrawnMs: Number.POSITIVE_INFINITY });
   }
 
   #withdraw(id: string, reporter: string): void {
@@ -243,7 +243,7 @@ class Reports {
     const oldestMs = clockMs - VALID_NODE_TIMEOUTS * core.options.nodeTimeoutMs;
     const counted = [...(this.#reports.get(id) ?? [])].filter(([reporter, report]) => {
       if (report.atMs < oldestMs || report.withdrawnMs < nowMs) return false;
-      return this.#isVoter(reporter) || (isBatch && report.wasVoter);
+      return this.#isVoter(reporter) || (isBatch && report.asVoterMs >= oldestMs);
     });
     const isOwn = topology.isVoter(topology.self) || (isBatch && this.#wasVoter);
     const said = counted.length + (isOwn ? 1 : 0);
