@@ -50,8 +50,8 @@ const ROWS: readonly Row[] = [
     edits: [
       {
         file: `${SERVER}/durable-shard.ts`,
-        find: 'this.#identity.renew();',
-        replace: '',
+        find: 'this.#identity.renew(); if (this.isFormerIdSaved)',
+        replace: 'if (this.isFormerIdSaved)',
       },
     ],
     options: {
