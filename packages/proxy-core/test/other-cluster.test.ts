@@ -191,3 +191,19 @@ describe('the proxy follows', () => {
     expect([...logged('another cluster'), ...logged('Following')]).toEqual([]);
   });
 });
+
+it('connects again when the name of one member has led to another', () => {
+  const scene = new VirtualProxy({ retrySeconds: 1 }, { replicas: 0 });
+  const { network, nodes } = scene.cluster;
+  const client = scene.connect();
+  expect(client.call('SET', 'a', '1')).toBe('OK');
+  const connect = network.connect.bind(network);
+  const misled = (arg) =>
+    arg?.host === nodes[0].address ? { ...arg, host: nodes[1].address } : arg;
+  network.connect = (...args) => connect(...args.map(misled));
+  client.send('SET', 'b', '1');
+  scene.cluster.advance(50);
+  network.connect = connect;
+  expect(shown(client.next())).toMatch(/redirected too often/);
+  expect(client.call('SET', 'b', '2')).toBe('OK');
+});

@@ -115,6 +115,7 @@ export class Cluster implements LinkHost {
         refresh: () => this.refresh(),
         wake: (atMs) => this.#retryAlarm.set(atMs),
         obstacle: (node) => this.obstacleOf(node),
+        misconnected: (node) => this.network.disconnect(node, 'another node has answered'),
       },
     );
     this.accesses = new Accesses(this, settings);

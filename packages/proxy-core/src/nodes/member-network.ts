@@ -66,7 +66,7 @@ export class MemberNetwork implements HostNetwork {
     return connection;
   }
 
-  /** Closes the connections to an outsider. A node can leave the cluster without a restart. */
+  /** Closes the connections to an address. A node can leave the cluster without a restart, and a name can lead to the wrong node. */
   disconnect(node: NodeAddress, problem: string): void {
     const address = addressOf(node);
     for (const line of this.#lines) if (line.address === address) refuse(line, problem);

@@ -84,6 +84,8 @@ export interface RouterEffects {
   readonly wake: (atMs: number) => void;
   /** Why a node cannot be reached; with null, why a slot has no known node. The client's error then names the cause. */
   readonly obstacle?: (node: ClusterNode | null) => Obstacle | null;
+  /** A request has failed because this node redirects to itself. Its name may have led to another node, so connect again. */
+  readonly misconnected?: (node: ClusterNode) => void;
 }
 
 /** Why requests cannot be sent. */
@@ -330,17 +332,17 @@ export class RequestRouter {
     end: number,
   ): void {
     const { lane } = request;
+    const { node } = lane;
     const redirection = readRedirection(bytes, start, end);
-    if (redirection !== null && lane.node !== null) {
-      const target = this.#table.follow(redirection, lane.node);
-      if (refusal === 'ask') request.askNode = target;
-    }
+    const target = redirection && node && this.#table.follow(redirection, node);
+    if (target !== null && refusal === 'ask') request.askNode = target;
     if (refusal !== 'ask' && refusal !== 'tryAgain') this.#effects.refresh();
     forgetAttemptsIfBlocked(nowMs, request);
     if (this.#postpone(nowMs, request, refusal)) return;
     // Clients that know nothing of the cluster must not see MOVED or ASK.
     if (redirection === null) this.#answer(request, bytes, start, end);
     else this.#fail(request, `CLUSTERDOWN slot ${lane.slot} was redirected too often`);
+    if (node !== null && target === node) this.#effects.misconnected?.(node);
   }
 
   /** Interrupts the lane until the request can be sent again. Returns false if it should not be. */
