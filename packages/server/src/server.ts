@@ -403,7 +403,7 @@ export class Server implements ServerParts {
    * shutdown was called off.
    */
   stop(request: ShutdownRequest, done: (hasEnded: boolean) => void): void {
-    // That save erases the data id of the last clean stop, and only the stop of a running server writes one again.
+    // The first save of nodes.conf erases the data id of the last clean stop, and only the stop of a running server writes one again.
     if (this.#earlyStops !== null && this.state === 'starting' && request.save !== 'nosave') {
       this.#earlyStops.push(() => this.stop(request, done));
       return;

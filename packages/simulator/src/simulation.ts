@@ -45,7 +45,7 @@ import { type End, NODES_FILE, type Observer, type SimNode } from './world/contr
 
 /** Virtual time between two checks whether the cluster agrees. */
 const LOOK_EVERY_MS = 200;
-/** A node that still fails to start after so many attempts has damaged files. */
+/** How often a node may fail to start after the faults have ended. One more failure fails the run. */
 const REVIVALS_MAX = 100;
 
 /** The phase of a run. */
