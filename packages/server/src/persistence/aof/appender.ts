@@ -44,6 +44,8 @@ export interface AppenderStart {
   readonly writer: AofWriter;
   /** The end of the file as it was loaded, which may not be on the disk. It is written again. */
   readonly tail?: readonly Uint8Array[];
+  /** What the file's seals report as synced. A long tail is cut at any byte, so it begins later. */
+  readonly reportedBytes?: number | undefined;
   /** The size of the file that this one continues. */
   readonly previousBytes?: number | undefined;
 }
@@ -83,7 +85,7 @@ export class Appender {
   #whenClosed: (() => void) | null = null;
 
   constructor(owner: AppenderOwner, position: number, start: AppenderStart) {
-    const { file, writer, tail = [], previousBytes } = start;
+    const { file, writer, tail = [], reportedBytes, previousBytes } = start;
     this.#owner = owner;
     this.#file = file;
     this.#writer = writer;
@@ -92,7 +94,7 @@ export class Appender {
     this.syncedPosition = position;
     this.#syncStartedMs = owner.time.monotonicMs();
     this.#syncedBytes = tail.reduce((at, { length }) => at - length, writer.position);
-    this.#reportedBytes = this.#syncedBytes;
+    this.#reportedBytes = reportedBytes ?? this.#syncedBytes;
     this.#queue(tail, this.#syncedBytes, position, Number.POSITIVE_INFINITY);
     if (writer.position === 0) writer.timestamp(owner.time.wallMs());
     this.#seal({ mark: 'open', previousBytes });

@@ -123,7 +123,8 @@ export class Recovery {
         file.close();
         throw error;
       }
-      return { file, writer: new AofWriter({ seed, position: goodBytes }), tail };
+      const reportedBytes = tail.length > 0 ? verdict?.syncedBytes : undefined;
+      return { file, writer: new AofWriter({ seed, position: goodBytes }), tail, reportedBytes };
     }
     const next = folder.nextIncremental();
     const file = yield* folder.openAppend(folder.pathOf(next.name), 0);
