@@ -192,7 +192,12 @@ describe('the proxy follows', () => {
   });
 });
 
-it('connects again when the name of one member has led to another', () => {
+it.each([
+  ['a command', [['SET', 'b', '2']], 'OK'],
+  ['a script', [['EVAL', 'return redis.call("INCR", KEYS[1])', '1', 'b']], 1],
+  ['a transaction', [['MULTI'], ['INCR', 'b'], ['EXEC']], [1]],
+  ['a blocking command', [['BLPOP', 'b', '0.1']], null],
+])('connects again when the name of one member has led %s to another', (_, commands, reply) => {
   const scene = new VirtualProxy({ retrySeconds: 1 }, { replicas: 0 });
   const { network, nodes } = scene.cluster;
   const client = scene.connect();
@@ -201,9 +206,9 @@ it('connects again when the name of one member has led to another', () => {
   const misled = (arg) =>
     arg?.host === nodes[0].address ? { ...arg, host: nodes[1].address } : arg;
   network.connect = (...args) => connect(...args.map(misled));
-  client.send('SET', 'b', '1');
+  for (const command of commands) client.send(...command);
   scene.cluster.advance(50);
   network.connect = connect;
-  expect(shown(client.next())).toMatch(/redirected too often/);
-  expect(client.call('SET', 'b', '2')).toBe('OK');
+  expect(commands.map(() => shown(client.next())).at(-1)).toMatch(/redirected too often/);
+  expect(commands.map((command) => client.call(...command)).at(-1)).toEqual(reply);
 });
