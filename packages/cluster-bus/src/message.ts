@@ -41,6 +41,8 @@ export const MessageFlag = {
   linkProofs: 0x800,
   /** The sender is a primary that started without its data: it takes no writes, and wants a replica to take its place. */
   steppedDown: 0x1000,
+  /** The sender is a primary with durable writes. */
+  durableWrites: 0x2000,
 } as const;
 
 /** What every message but the light ones says of its sender. */

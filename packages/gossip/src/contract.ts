@@ -137,6 +137,8 @@ export type GossipNews =
 export interface GossipFacts {
   keyCountInSlot(slot: number): number;
   replicationOffset(): number;
+  /** Whether this node is a primary with durable writes. Default: false. */
+  hasDurableWrites?(): boolean;
 }
 
 /**

@@ -77,6 +77,7 @@ export function openCluster(
         isLoading: () => server.persistence.isLoading || server.replication.isTorn || lacksBase(),
         isDurable: () => feed.isAllSynced,
         isMember: () => server.cluster?.durable?.isMember ?? null,
+        hasDurableWrites: () => server.cluster?.durable?.holdsReplies ?? false,
       },
       instruments,
       deliver: ({ sharded, channel, message }) =>

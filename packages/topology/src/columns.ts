@@ -46,10 +46,12 @@ export const StatusBit = {
   acceptsSlots: 8192,
   /** The node gives the ping extensions above type 3 the meaning that Valkey gives them. */
   valkeyExtensions: 16384,
+  /** In its last message the node was a primary with durable writes. */
+  durableWrites: 32768,
 } as const;
 
 /** Every status is below this number. */
-export const STATUS_LIMIT = 32768;
+export const STATUS_LIMIT = 65536;
 
 /**
  * The numbers of a row that every packet and every tick reads. They lie side by side, so that a row

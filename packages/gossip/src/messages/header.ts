@@ -42,6 +42,7 @@ export function buildHeader(context: GossipContext, moreFlags = 0): BusHeader {
       MessageFlag.linkProofs |
       (options.lease ? MessageFlag.leaseAware : 0) |
       (context.hasSteppedDown ? MessageFlag.steppedDown : 0) |
+      (facts.hasDurableWrites?.() ? MessageFlag.durableWrites : 0) |
       (context.isPaused ? MessageFlag.paused : 0),
   };
 }
@@ -90,6 +91,8 @@ export function observeHeader(context: GossipContext, sender: NodeIndex, header:
   topology.setStatus(sender, StatusBit.valkeyExtensions, isLikeValkey);
   topology.setStatus(sender, StatusBit.leaseAware, (messageFlags & MessageFlag.leaseAware) !== 0);
   topology.setStatus(sender, StatusBit.steppedDown, (messageFlags & MessageFlag.steppedDown) !== 0);
+  const hasDurableWrites = (messageFlags & MessageFlag.durableWrites) !== 0;
+  topology.setStatus(sender, StatusBit.durableWrites, hasDurableWrites);
 }
 
 /**

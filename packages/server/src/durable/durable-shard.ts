@@ -381,7 +381,7 @@ export class DurableShard implements DurableHooks {
     command: OperatorCommand,
     carryOut: (command: OperatorCommand) => OperatorOutcome,
   ): OperatorOutcome {
-    if (this.machine.registers.size === 0) return carryOut(command);
+    if (this.machine.registers.size === 0 && command.kind !== 'failover') return carryOut(command);
     const refusal = commandRefusal(this.#orderParts, command);
     if (refusal !== null) return { ok: false, text: `ERR ${refusal}` };
     const isLeaving = leavesShard(this.#orderParts, command);

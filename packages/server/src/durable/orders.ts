@@ -9,7 +9,7 @@ import {
   KEEPER_COUNT,
   type ShardRecord,
 } from '@slotmesh/durability';
-import { NO_NODE } from '@slotmesh/topology';
+import { NO_NODE, StatusBit } from '@slotmesh/topology';
 import type { DurableParts } from './parts.ts';
 import { brokenSetting } from './settings.ts';
 
@@ -102,6 +102,9 @@ export function commandRefusal(parts: OrderParts, command: OperatorCommand): str
         ? null
         : moveRefusal(machine, SlotSet.of(command.slot));
     case 'failover':
+      if (awaitsRecord(parts)) {
+        return 'The primary has durable writes, and this replica has not received the record of its shard yet. Fail over to another replica';
+      }
       return machine.role === 'outsider' && !machine.holdsReplies
         ? 'This replica may lack acknowledged writes, and its shard has durable writes. See CLUSTER DURABLE STATUS'
         : null;
@@ -114,6 +117,15 @@ export function commandRefusal(parts: OrderParts, command: OperatorCommand): str
       }
       return leavesShard(parts, command) ? leaveRefusal(parts) : null;
   }
+}
+
+/** A new node learns of the mode from its primary's first answer. It gets the record only when the others have connected to it. */
+function awaitsRecord({ machine, facts, cluster: { topology } }: OrderParts): boolean {
+  const primary = topology.primaryOf(topology.self);
+  if (primary === NO_NODE || !topology.hasStatus(primary, StatusBit.durableWrites)) return false;
+  // A record that has ended counts too, because the primary may have died before its next message.
+  const records = [...machine.registers.values()].map(({ chosen }) => chosen);
+  return machine.record === null && !records.some(({ slots }) => slots.intersects(facts.slots()));
 }
 
 /** Tools tell every primary the new owner of a slot that has moved between two other shards. */

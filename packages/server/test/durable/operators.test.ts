@@ -108,6 +108,32 @@ describe('CLUSTER DURABLE', () => {
     }
   });
 
+  it('refuses a failover at a new replica that has not received the record', () => {
+    const cluster = new DurableCluster();
+    const [primary, former] = [cluster.idOf(P), cluster.idOf(R2)];
+    cluster.ask(P, 'SET b 1');
+    cluster.ask(R2, 'CLUSTER RESET HARD');
+    cluster.until(() => !cluster.status(P).keepers.includes(former));
+    for (const node of cluster.nodes.keys()) if (node !== P) cluster.setCut(R2, node, true);
+    cluster.ask(R2, `CLUSTER MEET ${cluster.places[P].host} ${cluster.places[P].port}`);
+    cluster.until(() => cluster.ask(R2, `CLUSTER REPLICATE ${primary}`) === 'OK');
+    cluster.kill(P);
+    expect(cluster.status(R2).mode).toBe('off');
+    for (const mode of ['FORCE', 'TAKEOVER']) {
+      const reply = cluster.ask(R2, `CLUSTER FAILOVER ${mode}`);
+      expect(String(reply)).toMatch(/has not received the record/);
+    }
+    expect(cluster.ask(cluster.settled(1), 'GET b')).toBe('1');
+  });
+
+  it('allows a takeover after the primary has turned the mode off and died', () => {
+    const cluster = new DurableCluster();
+    cluster.send(P, 'CLUSTER DURABLE OFF');
+    cluster.until(() => cluster.status(R1).mode === 'off');
+    cluster.kill(P);
+    expect(cluster.ask(R1, 'CLUSTER FAILOVER TAKEOVER')).toBe('OK');
+  });
+
   it('frees the slots of a shard that was forgotten, once its loss is accepted', () => {
     const cluster = new DurableCluster({ replicas: 0 });
     const lost = cluster.idOf(P);

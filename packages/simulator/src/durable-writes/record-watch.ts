@@ -6,7 +6,6 @@ import type { Move, ShardRecord } from '@slotmesh/durability';
 import { countUp, PerNode } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import type { Verdict } from '../invariants/invariant.ts';
-import { ownSlots } from '../tables.ts';
 import type { Observer, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { SET_FSYNC, waive } from './operators.ts';
@@ -57,21 +56,13 @@ export class RecordWatch implements Observer {
       this.#lasting.set(dataIdOf(node), fileLossCount);
   }
 
-  /** An operator can force slots on a node that knows no record of them. It serves them without their keys. */
-  executed(node: SimNode, command: OperatorCommand, { ok }: { readonly ok: boolean }): void {
+  /** An operator can add slots to a node that knows no record of them. It serves them without their keys. */
+  executed(_node: SimNode, command: OperatorCommand, { ok }: { readonly ok: boolean }): void {
     const { busySlots, guarantees } = this.#world.history;
-    if (!ok) return;
-    const slots = this.#forcedSlots(node, command);
+    if (!ok || command.kind !== 'addSlots') return;
     for (const slot of busySlots) {
-      if (slots.has(slot)) guarantees.waive(slot, Number.POSITIVE_INFINITY);
+      if (command.slots.includes(slot)) guarantees.waive(slot, Number.POSITIVE_INFINITY);
     }
-  }
-
-  #forcedSlots(node: SimNode, command: OperatorCommand): SlotSet {
-    if (command.kind === 'addSlots') return SlotSet.from(command.slots);
-    const isTakeover = command.kind === 'failover' && command.mode === 'takeover';
-    const isUnaware = this.#world.options.durable && machineOf(node).registers.size === 0;
-    return isTakeover && isUnaware ? ownSlots(node) : SlotSet.EMPTY;
   }
 
   /** N6, for a record whose members have all lost their data ids. */
