@@ -14,7 +14,8 @@ export async function resolveNodeName(text: string): Promise<NodeName> {
   // `::1:7000` is a valid IPv6 address too, but was always read as one with a port.
   const hasPort = /[:/]/.test(text) && bare === text;
   const { host, port } = hasPort ? parseEndpoint(text).address : { host: bare, port: null };
-  const isId = port === null && /^[0-9a-f]+$/i.test(host);
+  // Short names such as `db2` are hexadecimal too. The resolver would read a number as an IP address.
+  const isId = port === null && /^(\d+|[0-9a-f]{8,})$/i.test(host);
   const needsLookup = !isId && port !== 0 && isIP(host) === 0;
   // A name that only the nodes can resolve may still be one that they announce.
   const found = needsLookup ? await lookup(host, { all: true }).catch(() => []) : [];

@@ -23,12 +23,16 @@ export function* findId(
   cluster: ClusterAccess,
   nodes: readonly SurveyedNode[],
   { text, hosts, port }: NodeName,
+  candidates: readonly SurveyedNode[] = nodes,
 ): ClusterTask<string | null> {
   const isAt = (node: SurveyedNode, host: string): boolean =>
     (port ?? node.port) === node.port &&
     [node.host, node.hostname].some((one) => one?.toLowerCase() === host.toLowerCase());
-  const matches = nodes.filter(
-    (node) => node.id.startsWith(text.toLowerCase()) || hosts.some((host) => isAt(node, host)),
+  const atHost = nodes.filter((node) => hosts.some((host) => isAt(node, host)));
+  // A host name such as `db2` can be the beginning of an id by chance, also after its node has left.
+  const isHost = atHost.length > 0 || hosts.length > 1;
+  const matches = candidates.filter((node) =>
+    isHost ? atHost.includes(node) : node.id.startsWith(text.toLowerCase()),
   );
   if (matches.length > 1) {
     const message = `${text} fits several nodes: ${listOf(matches, ({ id, name }) => `${name} (${id})`)}`;
@@ -49,7 +53,7 @@ export function* findNode(
   role: 'node' | 'primary' = 'node',
 ): ClusterTask<SurveyedNode> {
   const candidates = nodes.filter(({ primary }) => role === 'node' || primary === null);
-  const id = yield* findId(cluster, candidates, name);
+  const id = yield* findId(cluster, nodes, name, candidates);
   const node = candidates.find((one) => one.id === id);
   if (node !== undefined) return node;
   const all = `The ${role === 'node' ? 'nodes' : 'primaries'} are ${listOf(candidates)}`;

@@ -117,6 +117,15 @@ describe('remove-node', () => {
     expect(site.shards()).toEqual(['0+2:8192', '1+3:8192']);
   });
 
+  it('takes a host name for a host, although the id of another node begins with it', () => {
+    const site = Site.formed(2, 1);
+    const text = site.id(2).slice(0, 3);
+    const node = { text, hosts: [text, site.address(3).host], port: null };
+    site.operate({ name: 'remove-node', node });
+    expect(site.shards()).toEqual(['0+2:8192', '1:8192']);
+    expect(() => site.operate({ name: 'remove-node', node })).toThrow(`no node is ${text}`);
+  });
+
   it('removes a dead node only if it has no slots', () => {
     const site = Site.formed(2, 1);
     for (const node of [1, 2]) site.servers.nodes[node].kill();
