@@ -116,3 +116,47 @@ describe('PUBLISH', () => {
     expect(heard()).toEqual(KEYS.map((key) => `news ${key}`));
   });
 });
+
+describe('a subscription that moves to a new hub', () => {
+  /** Lets time pass until the former replica of the hub has the subscription too. */
+  function beginMove() {
+    const { scene, heard } = listen('', 'SUBSCRIBE', 'news');
+    const { cluster } = scene;
+    const former = scene.ownerOf('a');
+    const hasSubscriber = (node: number) =>
+      (cluster.call(node, 'PUBSUB', 'NUMSUB', 'news') as unknown[])[1] === 1;
+    failOver(scene, 'a');
+    const next = scene.ownerOf('a');
+    for (let i = 0; i < 2000 && !hasSubscriber(next); i++) cluster.advance(10);
+    expect([hasSubscriber(former), hasSubscriber(next)]).toEqual([true, true]);
+    const publish = (text: string) => cluster.call(scene.ownerOf('b'), 'PUBLISH', 'news', text);
+    return { cluster, nodes: { former, next }, publish, heard };
+  }
+
+  it('delivers a message once if the next hub stalls', () => {
+    const { cluster, nodes, publish, heard } = beginMove();
+    cluster.advance(20);
+    cluster.nodes[nodes.next].pause();
+    publish('hello');
+    cluster.advance(1200);
+    cluster.nodes[nodes.next].resume();
+    expect(heard()).toEqual(['news hello']);
+  });
+
+  it.each(['former', 'next'] as const)('delivers a message once if the %s hub is slow', (name) => {
+    const { cluster, nodes, publish, heard } = beginMove();
+    cluster.advance(20);
+    cluster.setDelay(nodes[name], 600);
+    publish('hello');
+    expect(heard()).toEqual(['news hello']);
+  });
+
+  it('delivers equal messages as often as they are published', () => {
+    const { cluster, publish, heard } = beginMove();
+    for (let i = 0; i < 40; i++) {
+      publish('tick');
+      cluster.advance(30);
+    }
+    expect(heard()).toHaveLength(40);
+  });
+});

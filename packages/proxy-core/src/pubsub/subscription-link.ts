@@ -109,9 +109,9 @@ export class SubscriptionLink implements ConnectionHandler {
     });
   }
 
-  /** Any reply shows that the node is alive, also BUSY. */
-  ping(): void {
-    this.#send(PING, null, () => undefined);
+  /** Any reply shows that the node is alive, also BUSY. `done` is called after it, or when the connection is closed. */
+  ping(done: () => void = () => undefined): void {
+    this.#send(PING, null, done);
   }
 
   /** `onFailed` is called before anything else can happen. */

@@ -17,7 +17,7 @@ import type { NodeAccess } from '../nodes/node-access.ts';
 import type { PrimariesWatcher } from '../nodes/primaries.ts';
 import { all, delay, startTask, type Task, waitFor } from '../task.ts';
 import { kindOfMessage, mayReceiveEvents } from './key-events.ts';
-import { REPEATED_WITHIN_MS, RepeatedMessages } from './repeated-messages.ts';
+import { RepeatedMessages } from './repeated-messages.ts';
 import { keyOf, type Subscription, type SubscriptionKind } from './subscription.ts';
 import { SubscriptionLink, type SubscriptionListener } from './subscription-link.ts';
 
@@ -61,9 +61,7 @@ export class Subscriptions implements PrimariesWatcher {
   readonly #links: Map<string, SubscriptionLink> = new Map();
   /** Messages wait while a command is being executed, because its reply comes first. */
   #delayed: Uint8Array[] | null = null;
-  /** Not null while a subscription moves. */
-  #repeated: RepeatedMessages | null = null;
-  #moveEnd: Timer | undefined;
+  readonly #repeated: RepeatedMessages;
   /** The callbacks of the adjustments that are asked for. The first one is running: there is only one at a time. */
   readonly #adjustments: ((error: string | null) => void)[] = [];
   #checks: Timer | undefined;
@@ -71,6 +69,7 @@ export class Subscriptions implements PrimariesWatcher {
 
   constructor(subscriber: Subscriber) {
     this.#subscriber = subscriber;
+    this.#repeated = new RepeatedMessages(subscriber.proxy.cluster.time);
     subscriber.proxy.cluster.primaries.watchers.add(this);
   }
 
@@ -126,7 +125,6 @@ export class Subscriptions implements PrimariesWatcher {
     this.#isClosed = true;
     this.#subscriber.proxy.cluster.primaries.watchers.delete(this);
     this.#checks?.cancel();
-    this.#moveEnd?.cancel();
     this.reconnect();
   }
 
@@ -187,7 +185,6 @@ export class Subscriptions implements PrimariesWatcher {
 
   /** Gives each connection exactly the subscriptions that it should have. Returns errors, and nulls. */
   *#carryOut(plan: readonly Duty[]): Task<(string | null)[]> {
-    const { time } = this.#subscriber.proxy.cluster;
     const surplus = plan.map(({ link, wanted }) =>
       [...link.subscriptions].filter(([key]) => !wanted.has(key)),
     );
@@ -201,11 +198,7 @@ export class Subscriptions implements PrimariesWatcher {
       link.passesMessages ||= passesMessages;
       link.passesEvents ||= passesEvents;
     }
-    if (isMove) {
-      this.#moveEnd?.cancel();
-      this.#moveEnd = undefined;
-      this.#repeated ??= new RepeatedMessages(time);
-    }
+    if (isMove) this.#repeated.beginMove();
     const begun = yield* all(
       plan.flatMap(({ link, wanted }) =>
         [...wanted].flatMap(([key, one]) =>
@@ -213,7 +206,10 @@ export class Subscriptions implements PrimariesWatcher {
         ),
       ),
     );
-    if (begun.some((error) => error !== null)) return begun;
+    if (begun.some((error) => error !== null)) {
+      this.#repeated.moveFailed();
+      return begun;
+    }
     if (isMove) yield* delay(OVERLAP_MS);
     const ended = yield* all(
       plan.flatMap(({ link }, i) => surplus[i].map(([, one]) => link.unsubscribe(one))),
@@ -222,11 +218,8 @@ export class Subscriptions implements PrimariesWatcher {
       link.passesMessages = passesMessages;
       link.passesEvents = passesEvents;
     }
-    if (this.#repeated !== null && !this.#isClosed) {
-      this.#moveEnd ??= time.after(REPEATED_WITHIN_MS, () => {
-        this.#repeated = null;
-      });
-    }
+    const used = plan.filter(({ wanted }) => wanted.size > 0).map(({ link }) => link);
+    startTask(this.#subscriber.proxy.cluster.turn, this.#repeated.endMove(used));
     return ended;
   }
 
@@ -290,7 +283,7 @@ export class Subscriptions implements PrimariesWatcher {
         if (kind === 'event' ? !link.passesEvents : kind === 'message' && !link.passesMessages)
           return;
       }
-      if (this.#repeated?.isRepeated(link, bytes, start, end)) return;
+      if (this.#repeated.isRepeated(link, bytes, start, end)) return;
       if (this.#delayed === null) this.#subscriber.push(bytes, start, end);
       else this.#delayed.push(bytes.slice(start, end));
     },
