@@ -15,6 +15,8 @@ import { ourReplies, realReplies, type TestCommand } from './support/transcript.
 
 /** Between the moments at which two servers read their clocks. */
 const CLOCKS_APART_MS = 100_000n;
+/** Idle times are whole seconds of a clock with 24 bits. */
+const IDLE_CLOCK_BITS = 24;
 /** Of a mistake there are dozens. */
 const SHOWN_MAX = 5;
 /** Its lines differ between any two servers. client-filters.test.ts compares the rest. */
@@ -42,6 +44,7 @@ describeWithReference('numbers at the edges', () => {
           if (line[0] !== line[0].toString().toUpperCase()) tried = shown;
           const [our, their] = [ours, theirs].map((replies) => comparable(shown, replies[i + 1]));
           if (our === their || isSameMoment(tried, shown, our, their)) continue;
+          if (isSameIdleTime(shown, our, their)) continue;
           found.push(`${tried}, then ${shown}\n   ours: ${our}\n   real: ${their}`);
         }
         expect(found.slice(0, SHOWN_MAX).join('\n')).toBe('');
@@ -82,10 +85,25 @@ function comparable(line: string, reply = 'nothing'): string {
 function isSameMoment(tried: string, line: string, ours: string, theirs: string): boolean {
   const isCounted = /^P?TTL /.test(line) || !/(EX|PX|expire)AT /i.test(tried);
   if (!isCounted || !/TTL|EXPIRETIME/.test(line)) return false;
-  const [our, their] = [ours, theirs].map((reply) => /^:(\d+)\r\n$/.exec(reply)?.[1]);
-  if (our === undefined || their === undefined) return false;
-  const apart = BigInt(our) - BigInt(their);
-  return apart < CLOCKS_APART_MS && -apart < CLOCKS_APART_MS;
+  const apart = difference(ours, theirs);
+  return apart !== null && isMoment(apart);
+}
+
+/** The clock of the real server goes on between two commands, and that of our node stands still. */
+function isSameIdleTime(line: string, ours: string, theirs: string): boolean {
+  if (!line.startsWith('OBJECT IDLETIME ')) return false;
+  const apart = difference(theirs, ours);
+  return apart !== null && isMoment(BigInt.asIntN(IDLE_CLOCK_BITS, apart) * 1000n);
+}
+
+/** Null unless both replies are numbers that are not negative. */
+function difference(reply: string, other: string): bigint | null {
+  const [a, b] = [reply, other].map((one) => /^:(\d+)\r\n$/.exec(one)?.[1]);
+  return a === undefined || b === undefined ? null : BigInt(a) - BigInt(b);
+}
+
+function isMoment(ms: bigint): boolean {
+  return ms < CLOCKS_APART_MS && -ms < CLOCKS_APART_MS;
 }
 
 test('no string becomes longer than a value can be, whatever the configuration allows', () => {
