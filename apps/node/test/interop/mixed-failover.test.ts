@@ -82,11 +82,9 @@ describeWithRedis('an election in a cluster of both kinds', () => {
       const epochs = (await clusterNodes(replica)).map((node) => node.configEpoch);
       await primary.kill();
       await untilElected(stage, slots);
-      expect(replica.log()).toContain("Failover election won: I'm the new master.");
+      await replica.logged("Failover election won: I'm the new master.");
       for (const voter of voters) {
-        expect(voter.log()).toMatch(
-          /Failover auth granted to [0-9a-f]{40} (\(.*\) )?for epoch \d+/,
-        );
+        await voter.logged(/Failover auth granted to [0-9a-f]{40} (\(.*\) )?for epoch \d+/);
       }
       expect((await myself(replica)).configEpoch).toBeGreaterThan(Math.max(...epochs));
       await primary.start();
@@ -106,8 +104,8 @@ describeWithRedis('an election in a cluster of both kinds', () => {
     const { slots } = await myself(primary);
     expect(await replica.call('CLUSTER', 'FAILOVER')).toBe('OK');
     await untilElected(stage, slots);
-    expect(primary.log()).toMatch(/Manual failover requested by replica [0-9a-f]{40}/);
-    expect(replica.log()).toContain('All master replication stream processed');
+    await primary.logged(/Manual failover requested by replica [0-9a-f]{40}/);
+    await replica.logged('All master replication stream processed');
     await untilAgreed([primary, replica, ...voters], { timeoutMs: 20 * NODE_TIMEOUT_MS });
     expect((await myself(primary)).primaryId).toBe(await replica.text('CLUSTER', 'MYID'));
   });

@@ -118,12 +118,8 @@ describe('a cluster with certificates', () => {
       socket.on('error', () => {}).write('RCmb');
       await new Promise((resolve) => socket.resume().on('close', resolve));
     }
-    await eventually('the log names the causes', () => {
-      expect(servers[0].log()).toMatch(
-        /refused a link from 127.0.0.1: ERR_TLS_CERT_ALTNAME_INVALID/,
-      );
-      expect(servers[0].log()).toMatch(/refused a link from 127.0.0.1: NOT_TLS/);
-    });
+    await servers[0].logged('refused a link from 127.0.0.1: ERR_TLS_CERT_ALTNAME_INVALID');
+    await servers[0].logged('refused a link from 127.0.0.1: NOT_TLS');
   });
 
   it('takes new certificates without a restart, and keeps the old ones if they are wrong', async () => {

@@ -135,9 +135,7 @@ async function expectPartialSynchronizations(kind: ServerKind): Promise<void> {
   const replica = await servers.startReplica(slotmeshNode, primary, '--appendonly', 'yes');
   const load = await WriteLoad.start(primary);
   // A replica resumes only from a base that has the data of its full synchronization.
-  await eventually('the replica has written its base', async () => {
-    expect(replica.log()).toMatch(/Finished with success.*AOF rewrite finished/s);
-  });
+  await replica.logged(/Finished with success.*AOF rewrite finished/s);
   for (const [i, signal] of (['SIGTERM', 'SIGKILL', 'SIGKILL'] as const).entries()) {
     if (i === 2) await replica.call('BGREWRITEAOF');
     await replica.kill(signal);

@@ -163,7 +163,7 @@ describeWithRedis('the data file', () => {
     await server.call('SET', 'a', 1);
     await server.call('CONFIG', 'SET', 'save', '1 1');
     await eventually('it is there', () => expect(existsSync(dumpPath(server))).toBe(true));
-    expect(server.log()).toContain('1 changes in 1 seconds. Saving...');
+    await server.logged('1 changes in 1 seconds. Saving...');
     await server.kill('SIGKILL');
     await server.start();
     expect(await server.call('GET', 'a')).toBe('1');
@@ -275,9 +275,7 @@ describeWithRedis('the data file', () => {
       await server.call('SET', 'a', 1);
       mkdirSync(dumpPath(server));
       process.kill(server.pid, 'SIGTERM');
-      await eventually('it says so', () => {
-        expect(server.log()).toContain("Error trying to save the DB, can't exit.");
-      });
+      await server.logged("Error trying to save the DB, can't exit.");
       expect(await server.call('SET', 'a', 2)).toBe('OK');
       server.call('SHUTDOWN', 'NOSAVE').catch(() => undefined);
       expect(await server.exited()).toEqual({ code: 0, signal: null });

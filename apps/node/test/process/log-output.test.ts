@@ -58,5 +58,5 @@ it('tells that the data file has reached the limit for files', async ({ skip }) 
   await client.text('config', 'set', 'rdbcompression', 'no');
   expect(await client.text('save')).toBe('ERR');
   expect(await client.text('ping')).toBe('PONG');
-  expect(node.log).toContain('# Failed saving the DB: write: ');
+  await node.logged('# Failed saving the DB: write: ');
 });

@@ -135,9 +135,7 @@ describeWithRedis('a replica', () => {
     await primary.call('CONFIG', 'SET', 'requirepass', 'secret');
     await primary.call('SET', 'a', 1);
     const replica = await servers.startReplica(ours, primary, '--masterauth', 'wrong');
-    await eventually('it is refused', () => {
-      expect(replica.log()).toMatch(/WRONGPASS|invalid password/);
-    });
+    await replica.logged(/WRONGPASS|invalid password/);
     expect((await replicationState(replica)).linkUp).toBe(false);
     await replica.call('CONFIG', 'SET', 'masterauth', 'secret');
     await untilEqual(primary, [replica]);
@@ -169,11 +167,9 @@ describeWithRedis('a replica', () => {
     await fill(primary, 3000, 20);
     await primary.call('COPY', 'filled:0', 'the-key', 'DB', 16);
     const replica = await servers.startReplica(ours, primary);
-    await eventually('it says so', () => {
-      expect(replica.log()).toMatch(
-        /the string at key "the-key" in database 16 is of a database that is not there/,
-      );
-    });
+    await replica.logged(
+      'the string at key "the-key" in database 16 is of a database that is not there',
+    );
     await eventually('nothing is left', async () => {
       expect(await replica.call('DBSIZE')).toBe(0);
     });
@@ -200,7 +196,7 @@ describeWithRedis('a replica', () => {
     } finally {
       replica.resume();
     }
-    expect(primary.log()).toMatch(/client-output-buffer-limit/);
+    await primary.logged('client-output-buffer-limit');
     await untilEqual(primary, [replica]);
   });
 });

@@ -98,7 +98,7 @@ export class NodeProcess {
     return this.child.pid ?? 0;
   }
 
-  /** Standard output so far. */
+  /** Standard output so far. A line can arrive later than the reply that followed it: see `logged`. */
   get log(): string {
     return this.#stdout;
   }

@@ -14,6 +14,7 @@ import {
 } from '../../../../../scripts/testing/ports.ts';
 import { Guard } from './guard.ts';
 import { type Reply, RespConnection } from './resp-connection.ts';
+import { eventually } from './wait.ts';
 
 /** A program that takes redis-server's command line. */
 export interface ServerKind {
@@ -147,9 +148,17 @@ export class ServerProcess {
     return this.#child?.pid ?? -1;
   }
 
-  /** What the current process has logged so far. */
+  /** What has arrived of the current process's log. A line can arrive later than the reply that followed it: see `logged`. */
   log(): string {
     return this.#log;
+  }
+
+  /** Resolves when the log has this text. */
+  async logged(text: string | RegExp): Promise<void> {
+    await eventually(`${this.address} logs ${text}`, () => {
+      const isThere = typeof text === 'string' ? this.#log.includes(text) : text.test(this.#log);
+      if (!isThere) throw new Error(this.#log);
+    });
   }
 
   /** Starts the process, again if it has ended; resolves when it answers PING, rejects with the log when it ends. */
