@@ -381,14 +381,14 @@ export class DurableShard implements DurableHooks {
     command: OperatorCommand,
     carryOut: (command: OperatorCommand) => OperatorOutcome,
   ): OperatorOutcome {
-    if (this.machine.registers.size === 0 && command.kind !== 'failover') return carryOut(command);
     const refusal = commandRefusal(this.#orderParts, command);
     if (refusal !== null) return { ok: false, text: `ERR ${refusal}` };
     const isLeaving = leavesShard(this.#orderParts, command);
     // A keeper that forgets its promises must not come back under the same id. A node that was away may not know that the mode is off.
-    const outcome = carryOut(command.kind === 'reset' ? { ...command, hard: true } : command);
+    const dropsRecords = command.kind === 'reset' && this.machine.registers.size > 0;
+    const outcome = carryOut(dropsRecords ? { ...command, hard: true } : command);
     if (outcome.ok && isLeaving) this.dataDiscarded();
-    if (outcome.ok && command.kind === 'reset') {
+    if (outcome.ok && dropsRecords) {
       this.#effects.length = 0;
       this.machine = this.#newMachine([]);
     }
