@@ -22,6 +22,8 @@ const resolve = {
 const shared = {
   testTimeout: 120_000,
   hookTimeout: 120_000,
+  // The default of one second is a timing assertion on a busy machine.
+  expect: { poll: { timeout: 30_000 } },
   // Test files share the processes of the workers, and with them the modules and their compiled code: loading both anew
   // takes longer than the tests of most files.
   isolate: false,
