@@ -55,7 +55,7 @@ export class Gate {
 
   constructor(server: ServerState) {
     this.#server = server;
-    this.#route = new CommandRoute(server.databases);
+    this.#route = new CommandRoute(server.databases, server.keysInTransit);
   }
 
   // ---- commands of clients ---------------------------------------------------------------------------------------

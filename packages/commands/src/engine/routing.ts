@@ -9,6 +9,7 @@ import type { Database } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { clientAddress, clientPort, preferredEndpoint, type ViewOptions } from '@slotmesh/topology';
 import { latin1Of } from '../bytes/bytes.ts';
+import type { KeysInTransit } from '../migration/keys-in-transit.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Session } from '../sessions/session.ts';
 import { keyName } from '../sessions/sessions-by-name.ts';
@@ -44,12 +45,14 @@ export class CommandRoute implements RouteRequest, KeyPresence {
   /** Of EXEC, whose keys are those of all queued commands; null: of one command. */
   #queue: readonly QueuedCommand[] | null = null;
   readonly #databases: readonly Database[];
+  readonly #keysInTransit: KeysInTransit;
   /** The number of the database in which the command or the transaction begins. */
   #database = 0;
   #nowMs = 0;
 
-  constructor(databases: readonly Database[]) {
+  constructor(databases: readonly Database[], keysInTransit: KeysInTransit) {
     this.#databases = databases;
+    this.#keysInTransit = keysInTransit;
   }
 
   get presence(): KeyPresence {
@@ -174,7 +177,9 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     for (let i = 0; i < keys.count; i++) {
       const key = keys.positions[i];
       if (this.settledKeys?.has(keyName(number, latin1Of(args, key)))) continue;
-      if (!database.find(this.slot, buffer, starts[key], ends[key], this.#nowMs)) missing++;
+      if (database.find(this.slot, buffer, starts[key], ends[key], this.#nowMs)) continue;
+      // A key can expire or be evicted while its copy is in flight. That copy could replace what a client writes after ASK.
+      if (!this.#keysInTransit.isInFlight(args, key)) missing++;
     }
     return missing;
   }

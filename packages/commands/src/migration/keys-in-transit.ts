@@ -79,6 +79,11 @@ export class KeysInTransit {
     this.#noteSize();
   }
 
+  /** Whether MIGRATE is sending the key of argument `i`. */
+  isInFlight(args: Arguments, i: number): boolean {
+    return this.#names.size > 0 && this.#names.has(latin1Of(args, i));
+  }
+
   /** Whether a command has to wait that uses the key of argument `i`. */
   holds(args: Arguments, i: number, mayChange: boolean): boolean {
     const key = latin1Of(args, i);

@@ -164,6 +164,36 @@ describe('while MIGRATE carries a key', () => {
     expect(watcher.say(`GET ${QUEUE}`)).toEqual([null, '2']);
   });
 
+  // A client that got ASK could create the key at the target, where the copy that is in flight would replace it.
+  describe.each([
+    ['expires', [`PEXPIRE ${JOB} 100`], []],
+    [
+      'loses its last field',
+      ['MULTI', `DEL ${JOB}`, `HSETEX ${JOB} PX 100 FIELDS 1 a 1`, 'EXEC'],
+      [],
+    ],
+    [
+      'is evicted',
+      [],
+      ['CONFIG SET maxmemory-policy allkeys-random maxmemory 1', 'CONFIG SET maxmemory 0'],
+    ],
+  ])('and the key %s', (_name, before, meanwhile) => {
+    it.each<[string, (string | string[])[], unknown[]]>([
+      ['a command', [`SET ${JOB} new`], []],
+      ['a transaction', ['MULTI', `SET ${JOB} new`, 'EXEC'], ['OK', 'QUEUED']],
+      ['a script', [countBoth(JOB, JOB)], []],
+    ])('%s is sent to the target only afterwards', (_form, commands, atOnce) => {
+      const scene = new Scene().open();
+      scene.talk().say(...before);
+      scene.moveSlowly(JOB, 'REPLACE');
+      scene.talk().say(...meanwhile);
+      scene.cluster.advance(300);
+      const client = scene.talk();
+      expect(client.say(...commands)).toEqual(atOnce);
+      expect(client.hear(1000)).toEqual([expect.stringMatching(/^-ASK 0 /)]);
+    });
+  });
+
   it('a woken BLMOVE does not push to it', () => {
     const scene = new Scene();
     const client = scene.talk();
