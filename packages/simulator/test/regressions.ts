@@ -108,4 +108,9 @@ export const REGRESSIONS: readonly Regression[] = [
     settings: { judge: 'durable' },
     what: 'A15: a report that was sent after the loss of the last slot hid the earlier one of a voter',
   },
+  {
+    seed: 1231,
+    settings: { judge: 'clients' },
+    what: 'C5: a source that took its slots back from a lost target did not start a new turn',
+  },
 ];

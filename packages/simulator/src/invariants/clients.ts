@@ -85,8 +85,8 @@ export const CLIENT_RULES: readonly Invariant[] = [
   // Two nodes do not acknowledge writes to one slot in turns: each would overwrite or lose the writes of the other.
   //
   // Slots that operators have given to a second node are not checked, because nothing is promised for them until the tables agree. A
-  // node that is elected, or takes the slots at the end of a migration, starts a new turn. While a slot moves key by key, its keys are at
-  // two nodes, and M1 is checked instead.
+  // node that is elected, takes the slots at the end of a migration, or takes them back from a lost target, starts a new turn. While a
+  // slot moves key by key, its keys are at two nodes, and M1 is checked instead.
   //
   // With durable writes a write that is executed is not acknowledged yet, so N1 checks the replies instead.
   //
@@ -120,6 +120,8 @@ export const CLIENT_RULES: readonly Invariant[] = [
         executed(node, command, { ok }) {
           if (!ok) return;
           startTurn(node, slotsTaken(node, command));
+          if (command.kind === 'endHandover' && command.isTargetLost)
+            startTurn(node, command.slots);
           if (command.kind === 'failover' && command.mode !== 'graceful') isPromised = false;
         },
         noticed(node, notice) {
