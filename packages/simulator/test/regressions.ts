@@ -113,4 +113,9 @@ export const REGRESSIONS: readonly Regression[] = [
     settings: { judge: 'clients' },
     what: 'C5: a source that took its slots back from a lost target did not start a new turn',
   },
+  {
+    seed: 2761,
+    settings: { judge: 'clients' },
+    what: 'C1: the model ran the slow script of a replaced primary on the data of its successor',
+  },
 ];

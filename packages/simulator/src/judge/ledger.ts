@@ -46,6 +46,8 @@ export interface Running {
   readonly isWoken: boolean;
   /** Those of its calls that have begun. */
   readonly calls: RunningCall[];
+  /** The version of the slot in which it has begun, if its node holds the slot. */
+  version?: number;
 }
 
 /** Beside the delays of the network: how long a node may take to learn that the client of the proxy has left. */
@@ -148,7 +150,9 @@ export class Ledger {
   }
 
   /** A node is about to execute the first call of an attempt. */
-  begin({ attempt, node, calls: [{ nowMs }] }: Running): void {
+  begin(running: Running): void {
+    const { attempt, node, calls } = running;
+    const [{ nowMs }] = calls;
     const { slots, disturbances } = this.#parts;
     const { operation } = attempt;
     if (!isHolder(node, operation.slot) || node.server.processor.isBusy) return;
@@ -160,6 +164,7 @@ export class Ledger {
       const keys = keysOf(operation);
       slot.prepare(node, isSplit ? keys.filter(isHere) : keys, isSplit, nowMs);
     }
+    running.version = slot.version;
     disturbances.agrees(node, slot);
     if (this.#unresolved.has(attempt)) this.#noteLastId(attempt, nowMs);
     this.#checkWatch(attempt, slot, nowMs);
@@ -195,6 +200,10 @@ export class Ledger {
     const { attempt, node, calls } = running;
     const { operation, executions } = attempt;
     const slot = slots.get(operation.slot) as SlotModel;
+    if (running.version !== undefined) {
+      const isSplit = isOpen(node, operation.slot);
+      slot.returnTo(running.version, keysOf(operation), isSplit, calls[0].nowMs);
+    }
     const hadEffect = attempt.hasEffect;
     const { changes } = model;
     const results = calls.map((call, i) => {

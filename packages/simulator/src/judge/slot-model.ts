@@ -120,6 +120,29 @@ export class SlotModel {
     for (const key of used) this.#adoptEmptyHash(placeOf(key), key, nowMs);
   }
 
+  /** The number of the present state, for {@link returnTo}. */
+  get version(): number {
+    return this.#versions.length - 1;
+  }
+
+  /** A slow script ends that began in this version. If its node was replaced meanwhile, it has not seen the writes of the successor. */
+  returnTo(version: number, used: readonly string[], isOpen: boolean, nowMs: number): void {
+    if (this.disturbance === null) return;
+    const [{ copies: then }, { copies: now }] = [version, this.version].map(
+      (i) => this.#versions[i],
+    );
+    const changed = (isOpen ? used : this.keys.all).filter((key) => then.get(key) !== now.get(key));
+    if (changed.length === 0) return;
+    for (const key of changed) this.#restore(key, version, nowMs);
+    this.record(changed, nowMs, null);
+    this.corrections++;
+  }
+
+  #restore(key: string, version: number, nowMs: number): void {
+    const { name, atMs } = this.#versions[version].copies.get(key) ?? NEVER_WRITTEN;
+    this.#parts.model.restore(key, name, atMs || nowMs);
+  }
+
   /** As in Redis, a hash whose fields have all expired exists until the server deletes it, at a moment of its own choice. */
   #adoptEmptyHash(place: KeyPlace, key: string, nowMs: number): void {
     const { model } = this.#parts;
@@ -173,7 +196,7 @@ export class SlotModel {
     differing: ReadonlyMap<string, KeyState>,
     nowMs: number,
   ): void {
-    const { model, fail, hasReached, doubledKeys } = this.#parts;
+    const { fail, hasReached, doubledKeys } = this.#parts;
     const isWhole =
       this.disturbance !== null &&
       !this.isSplit &&
@@ -192,8 +215,7 @@ export class SlotModel {
       if (isWhole && this.#versions.slice(number + 1).some(isHeld)) {
         fail('C1', `${cause} lacks a write that the node had: ${found}, ${before}`, node.index);
       }
-      const { name, atMs } = this.#versions[number].copies.get(key) ?? NEVER_WRITTEN;
-      model.restore(key, name, atMs || nowMs);
+      this.#restore(key, number, nowMs);
     }
     for (const [key, state] of differing) this.#adoptExpiry(key, state, nowMs);
     this.record([...differing.keys()], nowMs, null);
