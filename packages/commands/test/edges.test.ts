@@ -89,7 +89,7 @@ function isSameMoment(tried: string, line: string, ours: string, theirs: string)
   return apart !== null && isMoment(apart);
 }
 
-/** The clock of the real server goes on between two commands, and that of our node stands still. */
+/** Valkey's LRU clock can tick between two commands. The test node has a fake clock, which does not advance. */
 function isSameIdleTime(line: string, ours: string, theirs: string): boolean {
   if (!line.startsWith('OBJECT IDLETIME ')) return false;
   const apart = difference(theirs, ours);

@@ -128,9 +128,8 @@ export class SlotModel {
   /** A slow script ends that began in this version. If its node was replaced meanwhile, it has not seen the writes of the successor. */
   returnTo(version: number, used: readonly string[], isOpen: boolean, nowMs: number): void {
     if (this.disturbance === null) return;
-    const [{ copies: then }, { copies: now }] = [version, this.version].map(
-      (i) => this.#versions[i],
-    );
+    const then = this.#versions[version].copies;
+    const now = this.#versions[this.version].copies;
     const changed = (isOpen ? used : this.keys.all).filter((key) => then.get(key) !== now.get(key));
     if (changed.length === 0) return;
     for (const key of changed) this.#restore(key, version, nowMs);
