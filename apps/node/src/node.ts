@@ -1,7 +1,7 @@
 // One node: a server with the sockets and files of this machine. Many of them fit in one process, because a node neither reads the command
 // line nor ends the process.
 
-import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { type Listener, Logger, type LogLevel, listenUnix, logWriter } from '@slotmesh/io';
@@ -12,11 +12,7 @@ import { descriptorsMax, limitClients } from './host/descriptors.ts';
 import { HttpPort } from './host/http-port.ts';
 import { NodeHost } from './host/node-host.ts';
 import { banner } from './process/banner.ts';
-import { allowFullSpeed, watchLoad } from './process/engine.ts';
 import { VERSION } from './process/version.ts';
-
-/** An RDB file up to this size loads quickly even without the optimizing compiler. */
-const SMALL_DATA_BYTES = 1_000_000;
 
 /** The options of a shutdown. */
 export type StopRequest = Parameters<Server['stop']>[0];
@@ -151,7 +147,6 @@ export class Node {
     await this.#host.network.listeners.resolveNames();
     await this.#httpPort.resolveNames();
     await this.#startThreads();
-    if (this.#storedBytes() > SMALL_DATA_BYTES) allowFullSpeed();
     const started = new Promise<void>((resolve, reject) => {
       this.#server.start(
         (error) => (error === null ? resolve() : reject(error)),
@@ -167,31 +162,17 @@ export class Node {
     await started;
     // Where listeners have to use the public API of Node.js, they open in the next tick. The log must not say "ready" before.
     await new Promise((resolve) => process.nextTick(resolve));
-    const { stats } = this.#server.processor;
-    this.#server.heartbeat.add('watching the load', () => watchLoad(stats.commandsProcessed));
     this.#announceReady();
   }
 
   async #startThreads(): Promise<void> {
-    const start = (): Promise<void> => {
-      if (this.config.number('io-threads') > 1) allowFullSpeed();
-      return this.#host.network.threads.start();
-    };
+    const start = (): Promise<void> => this.#host.network.threads.start();
     this.config.onChange(['io-threads'], () => {
       // Another directive of the same CONFIG SET may still fail, and undo this one.
       setImmediate(start);
       return null;
     });
     await start();
-  }
-
-  /** The size of the files that the start may load. */
-  #storedBytes(): number {
-    const paths = [this.#path('dbfilename')];
-    if (this.config.isOn('appendonly')) {
-      paths.push(this.#path('appendfilename'), ...pathsIn(this.#path('appenddirname')));
-    }
-    return paths.reduce((sum, path) => sum + fileBytes(path), 0);
   }
 
   /** A crash during CONFIG REWRITE leaves a temporary file, which may contain passwords. */
@@ -288,22 +269,5 @@ export class Node {
   #path(directive: string): string {
     const path = this.config.text(directive);
     return path === '' ? '' : resolve(this.config.text('dir'), path);
-  }
-}
-
-/** 0 if the file cannot be examined. The server reports why when it opens the file. */
-function fileBytes(path: string): number {
-  try {
-    return statSync(path).size;
-  } catch {
-    return 0;
-  }
-}
-
-function pathsIn(folder: string): string[] {
-  try {
-    return readdirSync(folder).map((name) => resolve(folder, name));
-  } catch {
-    return [];
   }
 }

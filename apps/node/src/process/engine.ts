@@ -1,25 +1,15 @@
-// Tunes V8. By default it grows the young generation to 16 MB while the program loads, and optimizes every hot function.
-// Both pay off only under load. So a process starts without them, which saves 12 MB, and enables them when load arrives.
+// Tunes V8 for a server with a small heap, short pauses and a wide mix of commands.
 //
 // This file is loaded before all others, so it must not import any of them.
 
 import { spawnSync } from 'node:child_process';
 import { setFlagsFromString } from 'node:v8';
 
-/** Load is this many commands in one period, or this much CPU time for other work. To form a cluster takes less of both. */
-const COMMANDS_MIN = 1000;
-const CPU_MS_MIN = 400;
-const PERIOD_MS = 5000;
-
 /** The newest V8 that is known to have all flags below. V8 renames and removes flags without notice. */
 const V8_MAJOR_KNOWN = 14;
 
 /** Flags of V8 that take effect in a running process. */
-const LEAN_FLAGS = ['--semi-space-growth-factor=1', '--optimize-for-size', '--no-opt'];
-const FULL_SPEED_FLAGS = [
-  '--semi-space-growth-factor=2',
-  '--no-optimize-for-size',
-  '--opt',
+const COLLECTOR_FLAGS = [
   // By default, garbage collections flush the bytecode of idle functions, and optimized code for classes without instances.
   // The next commands would wait some milliseconds for recompilation.
   '--no-flush-bytecode',
@@ -54,47 +44,17 @@ const EARLY_OPTIMIZATION_FLAGS = process.versions.v8.startsWith('11.3.')
   ? ['--interrupt-budget=16000']
   : [];
 
-/** Null: all flags exist. */
-let listedFlags: string | null = null;
-let isLean = false;
-let period: { startMs: number; commands: number; cpuMs: number } | undefined;
-
-/** Saves memory until there is load. To be called before the program is loaded. */
-export function startLean(): void {
-  isLean = true;
-  if (Number.parseInt(process.versions.v8, 10) > V8_MAJOR_KNOWN) listedFlags = listFlags();
-  setFlags([...LEAN_FLAGS, ...COMPILER_FLAGS]);
-}
-
-/** Permanently lets V8 use more memory for speed. */
-export function allowFullSpeed(): void {
-  if (!isLean) return;
-  isLean = false;
-  setFlags([...FULL_SPEED_FLAGS, ...EARLY_OPTIMIZATION_FLAGS]);
+/** To be called before the program is loaded. Skips flags that this V8 does not have: the server is correct with the defaults too. */
+export function tuneEngine(): void {
+  const listed = Number.parseInt(process.versions.v8, 10) > V8_MAJOR_KNOWN ? listFlags() : null;
+  for (const flag of [...COLLECTOR_FLAGS, ...COMPILER_FLAGS, ...EARLY_OPTIMIZATION_FLAGS]) {
+    const name = flag.replace(/^--(no-)?|=.*/g, '');
+    if (listed === null || listed.includes(`\n  --${name} `)) setFlagsFromString(flag);
+  }
 }
 
 /** The help text of V8, which names each flag at the start of a line. Empty if it is unavailable. */
 function listFlags(): string {
   const options = { encoding: 'utf8', env: { ...process.env, NODE_OPTIONS: '' } } as const;
   return spawnSync(process.execPath, ['--v8-options'], options).stdout ?? '';
-}
-
-/** Skips flags that this V8 does not have: the server is correct with the defaults too. */
-function setFlags(flags: readonly string[]): void {
-  for (const flag of flags) {
-    const name = flag.replace(/^--(no-)?|=.*/g, '');
-    if (listedFlags === null || listedFlags.includes(`\n  --${name} `)) setFlagsFromString(flag);
-  }
-}
-
-/** To be called regularly: allows full speed when the process is under load. `commands` counts those that it has run. */
-export function watchLoad(commands: number): void {
-  if (!isLean) return;
-  const { user, system } = process.cpuUsage();
-  const now = { startMs: performance.now(), commands, cpuMs: (user + system) / 1000 };
-  period ??= now;
-  if (commands - period.commands >= COMMANDS_MIN || now.cpuMs - period.cpuMs >= CPU_MS_MIN) {
-    allowFullSpeed();
-  }
-  if (now.startMs - period.startMs >= PERIOD_MS) period = now;
 }

@@ -1,7 +1,7 @@
 // The entry point of `slotmesh-node`. V8's flags are set first, because they affect how the rest is loaded.
 
-import { startLean } from './engine.ts';
+import { tuneEngine } from './engine.ts';
 
-startLean();
+tuneEngine();
 const { main } = await import('./main.ts');
 await main(process.argv.slice(2));
