@@ -365,6 +365,9 @@ importers:
       '@slotmesh/lua':
         specifier: workspace:^
         version: link:../lua
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics

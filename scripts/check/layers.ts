@@ -66,7 +66,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'topology',
         'cluster-core',
       ],
-      ...['migration', 'lua', 'metrics', 'acl'],
+      ...['migration', 'lua', 'metrics', 'acl', 'machine'],
     ),
   ],
   [

@@ -9,6 +9,7 @@
  * | `Logger`, `logWriter` | a log in the format of redis-server, to a file that may be moved away, or to standard output |
  * | `reportToParent`, `endWithParent` | for a process that another program has started: it reports its start, and ends with that program |
  * | `StatusServer` | `/metrics` and `/ready` over HTTP, with limits on connections, headers and time. Needs Node.js 20.16 |
+ * | `memoryBudgetBytes` | the working memory that the process can afford, from the limits of its heap and its container |
  * | `FileLock` | a lock for the life of the process, free at once after kill -9 or a power cut |
  *
  * @packageDocumentation
@@ -64,6 +65,7 @@ export {
   type UnixListenOptions,
 } from './listener.ts';
 export { Logger, type LoggerOptions, type LogLevel, logWriter, timestamp } from './logger.ts';
+export { memoryBudgetBytes } from './memory-limits.ts';
 export { endWithParent, reportToParent, type StartReport } from './parent.ts';
 export { readSmallFile } from './small-file.ts';
 export { receiveSockets, SocketSender } from './socket-passing.ts';

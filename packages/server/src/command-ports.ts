@@ -38,6 +38,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
     clock: server.clocks,
     random: () => random.uint32(),
     keyspace: server.keyspace,
+    memoryBudgetBytes: host.process.memoryBudgetBytes,
     auth: {
       get required() {
         return users.requiresLogin;

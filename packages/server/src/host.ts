@@ -311,6 +311,8 @@ export interface FileLock {
 
 /** Facts about the process, and its memory. */
 export interface HostProcess {
+  /** The working memory that clients may use beside the data. Default: 1 GiB. */
+  readonly memoryBudgetBytes?: number | undefined;
   /** Read when INFO asks: may cost a system call or two. */
   facts(): ProcessFacts;
   /** Has the engine free memory that nothing refers to any more. */

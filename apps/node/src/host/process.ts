@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { arch, machine, release, totalmem, type } from 'node:os';
+import { memoryBudgetBytes } from '@slotmesh/io';
 import type { HostProcess, ProcessFacts } from '@slotmesh/server';
 import { VERSION } from '../process/version.ts';
 import { collectGarbage, heapReport } from './garbage.ts';
@@ -21,6 +22,8 @@ interface CpuTime {
 }
 
 export class NodeProcess implements HostProcess {
+  readonly memoryBudgetBytes: number = memoryBudgetBytes();
+
   facts(): ProcessFacts {
     const cpu = process.cpuUsage();
     const cpuMain = mainThreadCpu() ?? cpu;

@@ -7,6 +7,7 @@
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { ArenaFullError, type ExpiredKeys } from '@slotmesh/keyspace';
+import { OverBudgetError } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
 import { isBlocking } from '../blocking/waits.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
@@ -240,10 +241,10 @@ export class Calls implements CommandCaller {
     if (thrown instanceof HalfChangedError) throw thrown;
     const { session, command } = context;
     const server = this.#server;
-    const isFull = thrown instanceof ArenaFullError;
+    const refusal = refusalOf(thrown);
     const { keyspace } = server;
     const hasChanged = keyspace.changeCount - keyspace.expiredCount !== changes;
-    if (!isFull || hasChanged || (session.isPrimaryLink && context.isInner)) {
+    if (refusal === null || hasChanged || (session.isPrimaryLink && context.isInner)) {
       const isOrder = thrown instanceof FailedOrderError;
       const error = isOrder ? thrown.cause : thrown;
       // A transaction of the primary cannot be repeated from its start.
@@ -259,9 +260,15 @@ export class Calls implements CommandCaller {
     server.waiting.cancel(session);
     session.reply.truncate(before);
     // A command of the primary must not be left out: the link breaks, and the stream begins again with that command.
-    const text = isFull ? DATABASE_FULL : COMMAND_FAILED;
+    const text = refusal ?? COMMAND_FAILED;
     if (session.isPrimaryLink && session !== server.replaySession) {
       server.replication?.streamFailed(null, text);
     } else context.error(text);
   }
+}
+
+/** The reply for an exception that reports a limit. Null for any other, which is a bug. */
+function refusalOf(thrown: unknown): string | null {
+  if (thrown instanceof OverBudgetError) return thrown.message;
+  return thrown instanceof ArenaFullError ? DATABASE_FULL : null;
 }

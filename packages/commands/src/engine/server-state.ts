@@ -3,6 +3,7 @@
 import type { CommandTable } from '@slotmesh/command-table';
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import type { Database, ExpiredKeys, Keyspace, RemovalCause } from '@slotmesh/keyspace';
+import { MemoryBudget } from '@slotmesh/machine';
 import { Access } from '../acl/access.ts';
 import { Pause } from '../blocking/pause.ts';
 import { WaitingClients } from '../blocking/waiting-clients.ts';
@@ -54,6 +55,7 @@ export class ServerState {
   readonly table: CommandTable;
   readonly names: CommandNames;
   readonly keyspace: Keyspace;
+  readonly budget: MemoryBudget;
   /** By their numbers: SWAPDB swaps those. */
   readonly databases: Database[];
   readonly settings: Settings = new Settings();
@@ -135,6 +137,7 @@ export class ServerState {
 
   constructor(ports: Ports, table: CommandTable, makeScripts: (server: ServerState) => ScriptHost) {
     this.ports = ports;
+    this.budget = new MemoryBudget(ports.memoryBudgetBytes);
     this.names = new CommandNames(table, ports.config.renamedCommands);
     this.table = this.names.forClients;
     this.keyspace = ports.keyspace;

@@ -30,6 +30,8 @@ export interface Ports {
   /** A random uint32, for RANDOMKEY and the like. */
   readonly random: () => number;
   readonly keyspace: Keyspace;
+  /** The limit of the server's `MemoryBudget`. Default: 1 GiB. */
+  readonly memoryBudgetBytes?: number | undefined;
   readonly auth: AuthPort;
   readonly config: ConfigPort;
   readonly server: ServerPort;

@@ -16,6 +16,9 @@ export function slotmeshSection({ server }: InfoSource): InfoFields {
   const fields: InfoField[] = [
     ['slowlog_length', slowLog.length],
     ['slowlog_last_id', slowLog.entries(1)[0]?.id ?? 0],
+    ['memory_budget', server.budget.limitBytes],
+    ['memory_budget_used', server.budget.usedBytes],
+    ['memory_budget_refusals', server.budget.refusals],
   ];
   if (isReady !== undefined) fields.push(['ready', isReady ? 1 : 0]);
   return cluster === null ? fields : [...fields, ...clusterFields(server, cluster)];

@@ -1,0 +1,39 @@
+// How much working memory this process can afford, from the limits of V8's heap and of its container.
+
+import { totalmem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
+
+const MIB = 1024 * 1024;
+/** The other half is for the program, for garbage, and for estimates that are too low. */
+const HEAP_SHARE = 1 / 2;
+/** The rest is for the data. */
+const CONTAINER_SHARE = 1 / 4;
+/** V8 reports one limit for both generations. By default the old one has at least this share of it. */
+const OLD_GENERATION_SHARE = 3 / 4;
+
+/** The limits that a budget follows from. */
+export interface MemoryLimits {
+  /** V8's limit for the whole heap. */
+  readonly heapBytes: number;
+  /** The memory of the container, or else of the machine. */
+  readonly containerBytes: number;
+  /** The options of Node.js. A later one wins. */
+  readonly options: string;
+}
+
+/** The limit for a `MemoryBudget`: half of the heap's old generation, and at most a quarter of the container's memory. */
+export function memoryBudgetBytes(): number {
+  return budgetWithin({
+    heapBytes: getHeapStatistics().heap_size_limit,
+    // Without a limit, Node.js reports 0, nothing, or a huge number.
+    containerBytes: Math.min(process.constrainedMemory() || totalmem(), totalmem()),
+    options: [process.env.NODE_OPTIONS ?? '', ...process.execArgv].join(' '),
+  });
+}
+
+export function budgetWithin({ heapBytes, containerBytes, options }: MemoryLimits): number {
+  const chosen = [...options.matchAll(/--max[-_]old[-_]space[-_]size="?(\d+)/g)].at(-1);
+  const oldBytes = Number(chosen?.[1] ?? 0) * MIB || heapBytes * OLD_GENERATION_SHARE;
+  const ofHeap = Math.min(oldBytes, heapBytes) * HEAP_SHARE;
+  return Math.floor(Math.min(ofHeap, containerBytes * CONTAINER_SHARE));
+}
