@@ -109,11 +109,13 @@ export class ChunkedInput {
 
   /**
    * Makes room for `size` bytes. Makes room for `wanted` bytes only if enough bytes have arrived to trust that number.
+   * The carry grows by half at least, because an item with many small parts announces only a few bytes at a time.
    */
   #reserve(size: number, wanted: number): void {
     if (this.#carry.length >= size) return;
     const credible = Math.max(TRUSTED_BYTES, 2 * size);
-    const grown = new Uint8Array(Math.max(size, Math.min(wanted, credible), BLOCK_BYTES));
+    const least = Math.max(size, Math.ceil(1.5 * this.#carry.length), BLOCK_BYTES);
+    const grown = new Uint8Array(Math.max(least, Math.min(wanted, credible)));
     if (this.isCarried) grown.set(this.bytes.subarray(0, this.end));
     this.#carry = grown;
     if (this.isCarried) this.bytes = grown;
