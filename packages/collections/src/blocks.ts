@@ -27,6 +27,10 @@ export class Blocks implements BlockReader {
    * is what one collection grew by.
    */
   ownedBytes = 0;
+  /** The memory of all values that refer to blocks. Shared blocks count for each value. */
+  valueBytes = 0;
+  /** The part of {@link valueBytes} whose values belong to keys. The keyspace keeps this count. */
+  keyedBytes = 0;
   /** Blocks without owners whose references have not been released yet. */
   readonly #abandoned: number[] = [];
   readonly #references: number[] = [];
@@ -152,6 +156,16 @@ export class Blocks implements BlockReader {
   discard(ref: number): void {
     this.ownedBytes -= this.bytesAt(ref);
     this.arena.free(ref);
+  }
+
+  /** Whether released trees wait for {@link reclaim}. */
+  get isReclaiming(): boolean {
+    return this.#abandoned.length > 0;
+  }
+
+  /** Whether there are values without a key: those of snapshots, for example. */
+  get hasUnkeyedValues(): boolean {
+    return this.valueBytes !== this.keyedBytes;
   }
 
   /** Frees about `limit` blocks of released trees. Returns how many; 0 means that nothing is left to do. */

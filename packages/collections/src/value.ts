@@ -44,6 +44,8 @@ export interface ValueCell {
    * new ones at the end are zero.
    */
   resize(length: number): void;
+  /** Called after a change: the blocks of the value have grown by this many bytes. Negative if they have shrunk. */
+  treesGrew?(bytes: number): void;
 }
 
 /** The state of one tree, as `OrderedTree` and `Tree` have it. */
@@ -112,11 +114,20 @@ export function treeMemory(bytes: Uint8Array, start: number): number {
 
 /**
  * To be called before the trees of a value change, so that open snapshots see them. Returns `Blocks.ownedBytes`: its difference over the
- * change is for {@link addTreeMemory}.
+ * change is for {@link endTreeChange}.
  */
 export function beginTreeChange(cell: ValueCell, blocks: Blocks): number {
   cell.resize(cell.end - cell.start);
   return blocks.ownedBytes;
+}
+
+/** To be called when the trees of a value have changed. `ownedBytes` is what `Blocks.ownedBytes` was before. */
+export function endTreeChange(cell: ValueCell, blocks: Blocks, ownedBytes: number): void {
+  const difference = blocks.ownedBytes - ownedBytes;
+  if (difference === 0) return;
+  addTreeMemory(cell.bytes, cell.start, difference);
+  blocks.valueBytes += difference;
+  cell.treesGrew?.(difference);
 }
 
 /** The blocks of a value have grown by so many bytes: the difference of `Blocks.ownedBytes` over the change. */
@@ -128,11 +139,13 @@ export function addTreeMemory(bytes: Uint8Array, start: number, difference: numb
 
 /** A copy of the value will exist. Takes constant time. */
 export function shareTrees(blocks: Blocks, bytes: Uint8Array, start: number): void {
+  blocks.valueBytes += treeMemory(bytes, start);
   forEachRoot(bytes, start, (root) => blocks.share(root));
 }
 
 /** The value will not exist any more. `Blocks.reclaim` frees the memory later. */
 export function releaseTrees(blocks: Blocks, bytes: Uint8Array, start: number): void {
+  blocks.valueBytes -= treeMemory(bytes, start);
   forEachRoot(bytes, start, (root) => blocks.release(root));
 }
 

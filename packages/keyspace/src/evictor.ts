@@ -11,6 +11,8 @@ import type { MemoryDatabase } from './memory-database.ts';
 const POOL_SIZE = 16;
 /** Keys that one call evicts at most: about a millisecond. */
 const EVICTED_PER_CALL = 256;
+/** The same while the call has not yet made up for the last write. Otherwise large values would outgrow the eviction of small ones. */
+const EVICTED_PER_LARGE_WRITE = 2048;
 /** A database counts as empty after this many random draws have hit hidden keys. */
 const HIDDEN_DRAWS_MAX = 256;
 
@@ -37,11 +39,12 @@ export class Evictor {
   }
 
   /**
-   * Evicts until `isEnough` returns true or the limit of one call is reached. Returns false if no key could be evicted.
+   * Evicts until `excessBytes` returns 0 or less, or the limit of one call is reached. `oldExcessBytes` is what the call before
+   * has left. Returns false if no key could be evicted.
    */
-  run(limit: MemoryLimit, isEnough: () => boolean): boolean {
-    for (let count = 0; count < EVICTED_PER_CALL; count++) {
-      if (isEnough()) return true;
+  run(limit: MemoryLimit, excessBytes: () => number, oldExcessBytes: number): boolean {
+    for (let count = 0; count < EVICTED_PER_LARGE_WRITE; count++) {
+      if (excessBytes() <= (count < EVICTED_PER_CALL ? 0 : oldExcessBytes)) return true;
       if (!this.#evictOne(limit)) return false;
     }
     return true;

@@ -85,4 +85,5 @@ export {
   VALUE_BYTES_MAX,
 } from './keyspace.ts';
 export type { KeyspaceOptions } from './memory-keyspace.ts';
+export type { SnapshotMemory } from './snapshot-memory.ts';
 export { TYPE_NAMES, ValueKind } from './value-kind.ts';

@@ -7,6 +7,7 @@
 
 import type { Collections, ValueCell } from '@slotmesh/collections';
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import type { SnapshotMemory } from './snapshot-memory.ts';
 import type { ValueKind } from './value-kind.ts';
 
 /** The value of an expiry that means "does not expire". */
@@ -396,7 +397,7 @@ export interface Keyspace {
   compact(limit: number): number;
   /**
    * Frees the memory of deleted slots and collections, at most about `limit` entries and blocks. Returns how many; 0 means
-   * that nothing is left to do. Until then this memory counts as used. Call it from a timer: an entry takes about a
+   * that nothing is left to do. Until then this memory is part of {@link usedBytes}. Call it from a timer: an entry takes about a
    * microsecond.
    */
   reclaim(limit: number): number;
@@ -410,13 +411,20 @@ export interface Keyspace {
   memoryLimit: MemoryLimit;
   /** Bytes used by data: entries, index, large values and tables, with the rounding of the allocator. */
   readonly usedBytes: number;
-  /** Bytes that the caller uses for other things, such as client buffers. The memory limit applies to the sum of both. */
+  /**
+   * Bytes of the data that keys refer to, which eviction can free. Unlike {@link usedBytes}, it leaves out deleted collections and what only
+   * snapshots hold, and counts each copy of a collection in full.
+   */
+  readonly countedBytes?: number;
+  /** What only snapshots hold. */
+  readonly snapshotMemory?: SnapshotMemory;
+  /** Bytes that the caller uses for other things, such as client buffers. The memory limit applies to these and {@link countedBytes}. */
   otherBytes: number;
   /** Bytes that the keyspace holds from the system: {@link usedBytes} and free memory between the data. */
   readonly heldBytes: number;
   /**
    * Makes room by eviction. Call it before each command that may need memory (flag `denyoom`). First frees deleted data,
-   * then evicts keys by the policy until data and {@link otherBytes} are within the limit. Returns false if they still
+   * then evicts keys by the policy until {@link countedBytes} and {@link otherBytes} are within the limit. Returns false if they still
    * exceed it and no key can be evicted: then refuse the command with the error OOM.
    * One call evicts a limited number of keys. If more must go, it returns true, and the following calls continue.
    */

@@ -42,12 +42,10 @@ export class MemoryDatabase implements Database {
   readonly #clock: AccessClock;
   readonly #probe: KeyProbe;
   readonly #walk: KeyWalk;
-  readonly foundCell: ValueCell = new FoundCell(this);
+  readonly foundCell: ValueCell;
   readonly #fieldTimers: FieldTimers;
   readonly #expire = (ref: number): void => this.#remove(ref, 'expired');
   #store: Store;
-  /** Stores from before the database was emptied that open snapshots still read. */
-  #emptied: Store[] = [];
   #found = 0;
   #foundAccess = 0;
   /** The found value was there before. One that is being written gets no spare room, because it may never grow again. */
@@ -59,6 +57,7 @@ export class MemoryDatabase implements Database {
     this.#shared = shared;
     this.#clock = shared.clock;
     this.#probe = shared.probe;
+    this.foundCell = new FoundCell(this, shared.blocks);
     this.#fieldTimers = new FieldTimers(shared.blocks);
     this.#store = this.#newStore();
     this.#walk = new KeyWalk({ slotCount, shared, store: () => this.#store, expire: this.#expire });
@@ -93,15 +92,11 @@ export class MemoryDatabase implements Database {
   }
 
   get usedBytes(): number {
-    let bytes = this.#store.usedBytes;
-    for (const store of this.#emptied) if (!store.snapshots.isIdle) bytes += store.usedBytes;
-    return bytes;
+    return this.#store.usedBytes;
   }
 
   get heldBytes(): number {
-    let bytes = this.#store.heldBytes;
-    for (const store of this.#emptied) if (!store.snapshots.isIdle) bytes += store.heldBytes;
-    return bytes;
+    return this.#store.heldBytes;
   }
 
   countExpired(nowMs: number, limit: number): number {
@@ -201,7 +196,7 @@ export class MemoryDatabase implements Database {
   ): void {
     const old = this.#replacing(slot, keyBytes, keyStart, keyEnd);
     const length = valueEnd - valueStart;
-    if (kind !== ValueKind.string) this.#store.entries.collectionCount++;
+    this.#store.entries.countValue(kind, valueBytes, valueStart);
     const timeMs = kind === ValueKind.hash ? nextFieldExpiry(valueBytes, valueStart) : 0;
     this.#write(old, kind, slot, valueBytes, valueStart, valueEnd, length, expireAtMs);
     this.scheduleFields(slot, keyBytes, keyStart, keyEnd, 0, timeMs);
@@ -256,7 +251,7 @@ export class MemoryDatabase implements Database {
   attach(slot: number, bytes: Uint8Array, start: number, end: number, value: DetachedValue): void {
     const old = this.#replacing(slot, bytes, start, end);
     const { entries } = this.#store;
-    if (value.kind !== ValueKind.string) entries.collectionCount++;
+    entries.countValue(value.kind, value.bytes, 0);
     const timeMs = value.kind === ValueKind.hash ? nextFieldExpiry(value.bytes, 0) : 0;
     this.#place(old, slot, entries.attach(old, slot, this.#probe, value));
     this.scheduleFields(slot, bytes, start, end, 0, timeMs);
@@ -387,16 +382,9 @@ export class MemoryDatabase implements Database {
       for (let slot = 0; slot < this.#slotCount; slot++) this.#store.dropSlot(slot);
       return count;
     }
-    this.#emptied.push(this.#store);
-    this.#dropEmptied();
+    this.#shared.emptied.add(this.#store);
     this.#store = this.#newStore();
     return count;
-  }
-
-  /** Releases emptied stores that no snapshot reads any more. */
-  #dropEmptied(): void {
-    for (const store of this.#emptied) if (store.snapshots.isIdle) store.drop();
-    this.#emptied = this.#emptied.filter(({ snapshots }) => !snapshots.isIdle);
   }
 
   countInSlot(slot: number): number {
@@ -457,7 +445,6 @@ export class MemoryDatabase implements Database {
   }
 
   reclaim(limit: number): number {
-    this.#dropEmptied();
     return this.#store.release(limit);
   }
 

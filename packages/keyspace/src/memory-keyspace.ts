@@ -9,6 +9,7 @@ import {
 } from '@slotmesh/arena';
 import { Collections } from '@slotmesh/collections';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { EmptiedStores } from './emptied-stores.ts';
 import { AccessClock, Xorshift } from './entries/access-clock.ts';
 import { Evictor } from './evictor.ts';
 import { hasHeadroom, isFarFromLimit } from './headroom.ts';
@@ -23,8 +24,9 @@ import {
 } from './keyspace.ts';
 import { MemoryDatabase } from './memory-database.ts';
 import type { Shared } from './shared.ts';
+import { SnapshotMemory } from './snapshot-memory.ts';
 
-/** Entries of deleted slots that one call frees before it evicts keys: about a millisecond. */
+/** Entries of deleted slots, and blocks of deleted collections, that one call frees before it evicts keys: about a millisecond. */
 const RECLAIMED_PER_CALL = 512;
 
 /** How keys are stored, for the life of the keyspace. */
@@ -43,6 +45,12 @@ export interface KeyspaceOptions {
 export class MemoryKeyspace implements Keyspace {
   readonly databases: readonly Database[];
   readonly collections: Collections;
+  readonly snapshotMemory: SnapshotMemory = new SnapshotMemory({
+    retainedBytes: () => this.#retainedBytes,
+    maxMemoryBytes: () => this.#memoryLimit.maxMemoryBytes,
+    roomBytes: () =>
+      Math.max(0, this.#memoryLimit.maxMemoryBytes - this.otherBytes - this.countedBytes),
+  });
   readonly #databases: readonly MemoryDatabase[];
   readonly #shared: Shared;
   readonly #evictor: Evictor;
@@ -50,6 +58,10 @@ export class MemoryKeyspace implements Keyspace {
   otherBytes = 0;
   /** The database that comes first in the next cycle. */
   #turn = 0;
+  /** {@link countedBytes} at the end of the last {@link ensureRoom}. */
+  #countedLast = 0;
+  /** Bytes of the blocks that no key referred to when nothing waited to be freed. */
+  #unkeyedLast = 0;
 
   constructor(options: KeyspaceOptions) {
     const slotCount = options.bySlot ? SLOT_COUNT : 1;
@@ -62,6 +74,7 @@ export class MemoryKeyspace implements Keyspace {
       capacity,
       blocks: this.collections.blocks,
       clock: new AccessClock(random),
+      emptied: new EmptiedStores(),
       probe: new KeyProbe(options.hashKey),
       expired: 0,
       evicted: 0,
@@ -99,15 +112,38 @@ export class MemoryKeyspace implements Keyspace {
   }
 
   get usedBytes(): number {
-    let bytes = this.collections.blocks.arena.usedBytes;
+    let bytes = this.collections.blocks.arena.usedBytes + this.#shared.emptied.usedBytes;
     for (const database of this.#databases) bytes += database.usedBytes;
     return bytes;
   }
 
   get heldBytes(): number {
-    let bytes = this.collections.blocks.arena.heldBytes;
+    let bytes = this.collections.blocks.arena.heldBytes + this.#shared.emptied.heldBytes;
     for (const database of this.#databases) bytes += database.heldBytes;
     return bytes;
+  }
+
+  get countedBytes(): number {
+    let bytes = this.collections.blocks.keyedBytes;
+    for (const { store } of this.#databases) bytes += store.usedBytes + store.fieldTimers.bytes;
+    return bytes;
+  }
+
+  /** Blocks that wait to be freed cannot be told from those of snapshots. While there are any, the last exact figure is the maximum. */
+  get #retainedBytes(): number {
+    const { blocks, emptied } = this.#shared;
+    const unkeyed = this.#unkeyedBytes;
+    return (
+      emptied.usedBytes + (blocks.isReclaiming ? Math.min(unkeyed, this.#unkeyedLast) : unkeyed)
+    );
+  }
+
+  get #unkeyedBytes(): number {
+    const { blocks } = this.#shared;
+    if (!blocks.hasUnkeyedValues) return 0;
+    let bytes = blocks.arena.usedBytes - blocks.keyedBytes;
+    for (const { store } of this.#databases) bytes -= store.fieldTimers.bytes;
+    return Math.max(0, bytes);
   }
 
   get onRemoval(): RemovalListener | null {
@@ -145,6 +181,7 @@ export class MemoryKeyspace implements Keyspace {
     clock.decayMinutes = limit.lfuDecayMinutes;
     if (limit.policy !== this.#memoryLimit.policy) this.#evictor.reset();
     this.#memoryLimit = limit;
+    this.#countedLast = this.countedBytes;
   }
 
   hasRoom(bytes: number, hasBegun: boolean): boolean {
@@ -162,13 +199,25 @@ export class MemoryKeyspace implements Keyspace {
     this.#shared.clock.set(nowMs);
     const { maxMemoryBytes } = this.#memoryLimit;
     if (maxMemoryBytes === 0) return true;
-    const dataBytesMax = maxMemoryBytes - this.otherBytes;
-    if (this.usedBytes <= dataBytesMax) return true;
-    // Do not evict while deleted data remain to be freed. The evictor also relies on it: it never meets a dropped slot.
-    const hasMore = this.reclaim(RECLAIMED_PER_CALL) >= RECLAIMED_PER_CALL;
-    if (hasMore || this.usedBytes <= dataBytesMax) return true;
+    const bytesMax = maxMemoryBytes - this.otherBytes;
+    const { blocks } = this.#shared;
+    // Writes free what they have deleted, so that it cannot pile up between two slices of upkeep.
+    if (blocks.isReclaiming && this.usedBytes > bytesMax) this.#reclaimBlocks(RECLAIMED_PER_CALL);
+    const countedBefore = this.#countedLast;
+    this.#countedLast = this.countedBytes;
+    if (this.#countedLast <= bytesMax) return true;
+    // Entries of dropped slots count until they are freed, so no key is evicted before. The evictor relies on that too.
+    if (this.#releaseSlots(RECLAIMED_PER_CALL) >= RECLAIMED_PER_CALL) return true;
+    const excessBytes = (): number => this.countedBytes - bytesMax;
+    if (excessBytes() <= 0) return true;
     if (this.#memoryLimit.keepsKeys) return false;
-    return this.#evictor.run(this.#memoryLimit, () => this.usedBytes <= dataBytesMax);
+    const hasRoom = this.#evictor.run(
+      this.#memoryLimit,
+      excessBytes,
+      Math.max(0, countedBefore - bytesMax),
+    );
+    this.#countedLast = this.countedBytes;
+    return hasRoom;
   }
 
   /** The databases take turns to come first, so that each gets its share of a small limit. */
@@ -188,8 +237,20 @@ export class MemoryKeyspace implements Keyspace {
   }
 
   reclaim(limit: number): number {
-    const count = this.#inTurns(limit, (database, left) => database.reclaim(left));
-    return count < limit ? count + this.collections.blocks.reclaim(limit - count) : count;
+    this.#shared.emptied.dropIdle();
+    const count = this.#releaseSlots(limit);
+    return count < limit ? count + this.#reclaimBlocks(limit - count) : count;
+  }
+
+  #releaseSlots(limit: number): number {
+    return this.#inTurns(limit, (database, left) => database.reclaim(left));
+  }
+
+  #reclaimBlocks(limit: number): number {
+    const { blocks } = this.#shared;
+    const count = blocks.reclaim(limit);
+    if (!blocks.isReclaiming) this.#unkeyedLast = this.#unkeyedBytes;
+    return count;
   }
 
   #inTurns(limit: number, step: (database: MemoryDatabase, left: number) => number): number {

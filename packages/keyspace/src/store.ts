@@ -27,13 +27,13 @@ export class Store {
   readonly index: SlotIndex;
   readonly snapshots: Snapshots;
   readonly prefetcher: Prefetcher;
+  readonly fieldTimers: FieldTimers;
   readonly #dropped: DroppedSlots;
   readonly #compactor: Compactor;
   /** Where the last {@link walk} stopped. */
   nextSlot = 0;
   nextHash = 0;
   readonly #probe: KeyProbe;
-  readonly #fieldTimers: FieldTimers;
   readonly #view: PageView;
 
   constructor(slotCount: number, parts: StoreParts, isBlank = false) {
@@ -50,7 +50,7 @@ export class Store {
     this.snapshots = new Snapshots(arena, index, entries, this.#dropped, prefetcher);
     this.#compactor = new Compactor(this.arena, this.entries, this.index, probe);
     this.#probe = probe;
-    this.#fieldTimers = parts.fieldTimers;
+    this.fieldTimers = parts.fieldTimers;
     this.#view = new PageView(this.arena);
   }
 
@@ -123,7 +123,7 @@ export class Store {
   /** Frees at most about `limit` deleted entries. Returns how many; 0 means that nothing is left to do. */
   release(limit: number): number {
     if (this.#dropped.isIdle) return 0;
-    return this.#fieldTimers.whileReleasing(
+    return this.fieldTimers.whileReleasing(
       () => this.#dropped.release(limit),
       (slot, key) => this.#nextFieldExpiry(slot, key),
     );

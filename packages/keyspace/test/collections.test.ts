@@ -134,7 +134,7 @@ describe('the memory of a large collection', () => {
     expect(find('key')).toBe(true);
     openFound();
     for (let i = 1; i < MEMBERS; i++) addMember(`m${i}`);
-    expect(keyspace.ensureRoom(0)).toBe(false);
+    expect(keyspace.ensureRoom(0)).toBe(true);
     expect([find('key'), find('other')]).toEqual([false, true]);
     // The memory of evicted values is freed before another key is evicted.
     while (keyspace.usedBytes > maxMemoryBytes) expect(keyspace.ensureRoom(0)).toBe(true);

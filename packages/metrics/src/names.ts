@@ -97,6 +97,8 @@ export const ABOUT_SERVER: readonly Row[] = [
   row('mem_aof_buffer', 'redis_mem_aof_buffer_bytes', 'Buffers of the append-only file'),
   row('mem_replication_backlog', 'redis_mem_replication_backlog_bytes', 'Memory of the replication backlog'),
   row('mem_total_replication_buffers', 'redis_mem_total_replication_buffers_bytes', 'All buffers of replication'),
+  row('mem_snapshots', 'slotmesh_mem_snapshots_bytes', 'Memory that only snapshots hold'),
+  row('mem_snapshots_limit', 'slotmesh_mem_snapshots_limit_bytes', 'Its bound, 0 if there is none'),
   row('mem_not_counted_for_evict', 'redis_mem_not_counted_for_eviction_bytes', 'Memory that causes no eviction'),
   row('active_defrag_running', 'redis_active_defrag_running', 'Not 0 while memory is compacted'),
   row('lazyfree_pending_objects', 'redis_lazyfree_pending_objects', 'Values that wait to be freed'),

@@ -22,8 +22,8 @@ import { OrderedTree } from '../ordered/ordered-tree.ts';
 import { HASH_MIN } from '../ordered/scan-position.ts';
 import type { CollectionParts } from '../parts.ts';
 import {
-  addTreeMemory,
   beginTreeChange,
+  endTreeChange,
   Form,
   formOf,
   LARGE_ENCODING,
@@ -293,6 +293,6 @@ export class FieldTimes {
     const { bytes, start } = this.#cell;
     saveTree(bytes, start, 1, this.#byField);
     saveTree(bytes, start, 2, this.#byTime);
-    addTreeMemory(bytes, start, this.#blocks.ownedBytes - ownedBytes);
+    endTreeChange(this.#cell, this.#blocks, ownedBytes);
   }
 }

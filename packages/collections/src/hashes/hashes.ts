@@ -30,8 +30,8 @@ import { OrderedTree } from '../ordered/ordered-tree.ts';
 import { HASH_MIN } from '../ordered/scan-position.ts';
 import type { CollectionParts } from '../parts.ts';
 import {
-  addTreeMemory,
   beginTreeChange,
+  endTreeChange,
   Form,
   formOf,
   LARGE_ENCODING,
@@ -485,6 +485,6 @@ export class Hashes {
   #afterTreeChange(ownedBytes: number): void {
     const { bytes, start } = this.#cell;
     saveTree(bytes, start, 0, this.#tree);
-    addTreeMemory(bytes, start, this.#blocks.ownedBytes - ownedBytes);
+    endTreeChange(this.#cell, this.#blocks, ownedBytes);
   }
 }

@@ -21,8 +21,8 @@ import {
 import { spliceListpack } from '../listpack/splice.ts';
 import { Tree } from '../tree/tree.ts';
 import {
-  addTreeMemory,
   beginTreeChange,
+  endTreeChange,
   Form,
   formOf,
   LARGE_ENCODING,
@@ -442,7 +442,7 @@ export class List {
   /** To be called when a tree has been changed. */
   #end(): void {
     const { bytes, start } = this.#cell;
-    addTreeMemory(bytes, start, this.#blocks.ownedBytes - this.#ownedBytes);
+    endTreeChange(this.#cell, this.#blocks, this.#ownedBytes);
     saveTree(bytes, start, 0, this.#tree);
     this.length = this.#tree.count;
   }
@@ -488,7 +488,7 @@ export class List {
     cell.resize(treeValueBytes(1));
     writeTreeHead(cell.bytes, cell.start, 1);
     cell.bytes[cell.start] |= name;
-    addTreeMemory(cell.bytes, cell.start, this.#blocks.ownedBytes - before);
+    endTreeChange(cell, this.#blocks, before);
     this.#isCompact = false;
   }
 

@@ -26,8 +26,8 @@ import { OrderedTree } from '../ordered/ordered-tree.ts';
 import { HASH_MIN } from '../ordered/scan-position.ts';
 import type { CollectionParts } from '../parts.ts';
 import {
-  addTreeMemory,
   beginTreeChange,
+  endTreeChange,
   Form,
   formOf,
   LARGE_ENCODING,
@@ -342,6 +342,6 @@ export class Sets {
   #afterTreeChange(ownedBytes: number): void {
     const { bytes, start } = this.#cell;
     saveTree(bytes, start, 0, this.#tree);
-    addTreeMemory(bytes, start, this.#blocks.ownedBytes - ownedBytes);
+    endTreeChange(this.#cell, this.#blocks, ownedBytes);
   }
 }

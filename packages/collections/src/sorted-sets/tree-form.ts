@@ -11,8 +11,8 @@ import { OrderedTree } from '../ordered/ordered-tree.ts';
 import { HASH_MIN } from '../ordered/scan-position.ts';
 import type { CollectionParts } from '../parts.ts';
 import {
-  addTreeMemory,
   beginTreeChange,
+  endTreeChange,
   openTree,
   saveTree,
   treeValueBytes,
@@ -262,6 +262,6 @@ export class TreeForm implements SortedSetForm {
     const { bytes, start } = this.#cell;
     saveTree(bytes, start, BY_MEMBER, this.#byMember);
     saveTree(bytes, start, BY_SCORE, this.#byScore);
-    addTreeMemory(bytes, start, this.#blocks.ownedBytes - before);
+    endTreeChange(this.#cell, this.#blocks, before);
   }
 }

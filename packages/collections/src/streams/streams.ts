@@ -9,8 +9,8 @@ import type { ByteRanges } from '../byte-ranges.ts';
 import type { CollectionLimits } from '../limits.ts';
 import { Tree } from '../tree/tree.ts';
 import {
-  addTreeMemory,
   beginTreeChange,
+  endTreeChange,
   openTree,
   saveTree,
   type TreeState,
@@ -189,7 +189,7 @@ export class Streams {
     record.count = tree.count;
     const { bytes, start } = this.#cell;
     saveTree(bytes, start, 0, record);
-    addTreeMemory(bytes, start, this.#blocks.ownedBytes - this.#ownedBytesBefore);
+    endTreeChange(this.#cell, this.#blocks, this.#ownedBytesBefore);
   }
 
   // ---- reading ---------------------------------------------------------------------------------------------------

@@ -177,6 +177,8 @@ export function memorySection({ server, facts }: InfoSource): InfoFields {
     ['mem_clients_normal', memory.clients],
     ['mem_cluster_links', memory.clusterLinks],
     ['mem_aof_buffer', memory.fileBuffers],
+    ['mem_snapshots', memory.snapshots?.bytes ?? 0],
+    ['mem_snapshots_limit', memory.snapshots?.limitBytes ?? 0],
     ['mem_allocator', 'v8'],
     ['active_defrag_running', upkeep.isCompacting ? 1 : 0],
     ['lazyfree_pending_objects', 0],

@@ -34,7 +34,9 @@ export interface MemoryReport {
   readonly clusterLinks: number;
   /** The buffers of the append-only file. */
   readonly fileBuffers: number;
-  /** The part of {@link used} that `maxmemory` leaves out: to evict keys would only make it grow. */
+  /** What only snapshots hold, and its bound: 0 if there is none. */
+  readonly snapshots?: { readonly bytes: number; readonly limitBytes: number };
+  /** The part of {@link used} that `maxmemory` leaves out: eviction cannot free it. */
   readonly notCounted: number;
 }
 
@@ -96,14 +98,17 @@ export class MemoryMeter {
     this.#noteBuffers(input, output);
     const clusterLinks = this.#ports.cluster?.linkBytes ?? 0;
     const fileBuffers = this.#ports.appendOnly?.facts().bufferBytes ?? 0;
-    const used =
-      keyspace.usedBytes + clients + replicas + backlog.lengthBytes + clusterLinks + fileBuffers;
+    const { snapshotMemory, usedBytes, countedBytes = usedBytes } = keyspace;
+    const writers = snapshotMemory?.holderBytes ?? 0;
+    const buffers = clients + replicas + backlog.lengthBytes + clusterLinks + fileBuffers + writers;
+    // Copies of a collection share blocks, but each counts in full.
+    const used = Math.max(usedBytes, countedBytes) + buffers;
     const behindBacklog = Math.max(0, backlog.lengthBytes - backlog.sizeBytes);
-    const notCounted = replicas + behindBacklog + fileBuffers;
-    keyspace.otherBytes = used - keyspace.usedBytes - notCounted;
+    keyspace.otherBytes = buffers - replicas - behindBacklog - fileBuffers - writers;
+    const notCounted = used - countedBytes - keyspace.otherBytes;
     this.#peakBytes = Math.max(this.#peakBytes, used);
     // An empty database has its tables already: they are what was used at the start.
-    let overhead = used - keyspace.usedBytes;
+    let overhead = buffers;
     for (const { indexBytes, expiryBytes } of keyspace.databases) {
       overhead += indexBytes + expiryBytes;
     }
@@ -119,6 +124,7 @@ export class MemoryMeter {
       clients,
       clusterLinks,
       fileBuffers,
+      snapshots: { bytes: snapshotMemory?.bytes ?? 0, limitBytes: snapshotMemory?.limitBytes ?? 0 },
       notCounted,
     };
   }
@@ -141,9 +147,9 @@ export class MemoryMeter {
   // ---- the limit -------------------------------------------------------------------------------------------------
 
   #noteLimit(nowMs: number): void {
-    const { usedBytes, otherBytes, memoryLimit } = this.#keyspace;
+    const { usedBytes, countedBytes = usedBytes, otherBytes, memoryLimit } = this.#keyspace;
     const { maxMemoryBytes } = memoryLimit;
-    const isExceeded = maxMemoryBytes > 0 && usedBytes + otherBytes > maxMemoryBytes;
+    const isExceeded = maxMemoryBytes > 0 && countedBytes + otherBytes > maxMemoryBytes;
     if (isExceeded === this.#exceededSinceMs > 0) return;
     if (!isExceeded) this.#exceededMs += nowMs - this.#exceededSinceMs;
     this.#exceededSinceMs = isExceeded ? nowMs : 0;

@@ -42,17 +42,15 @@ import {
   WIDE,
 } from './entry-layout.ts';
 import { roomyUnits, spareUnitsMax, unitsOf } from './entry-size.ts';
+import { timeAt, timedWord, UNPLACED, writeTime } from './entry-time.ts';
 import { ExpiryHeap, HEAP_ENTRY_BYTES } from './expiry-heap.ts';
 import type { FieldTimers } from './field-timers.ts';
 import { LargeValues } from './large-values.ts';
 
 const WORD_BYTES = 4;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
-const UNPLACED = -1;
 /** Up to this many words a loop copies faster than a call does. */
 const LOOP_WORDS_MAX = 40;
-/** If the high word of an expiry is at least this, a number cannot hold the expiry exactly: 2^53 / 2^32. */
-const INEXACT_HIGH_WORD: number = 2 ** 21;
 /** Masks for the last word of a key, by the number of its bytes in that word. */
 const TAIL_MASKS: Int32Array = Int32Array.of(0, 0xff, 0xffff, 0xffffff);
 
@@ -402,6 +400,7 @@ export class Entries {
     this.open(ref);
     const { kind, expireAtMs, access, bytes, valueStart, valueEnd } = this;
     const length = valueEnd - valueStart;
+    if (kind !== ValueKind.string) this.#blocks.keyedBytes -= treeMemory(bytes, valueStart);
     if (this.isLarge(ref)) {
       if (kind === ValueKind.hash) this.#stopFieldTimer(ref);
       const { value } = this.largeValues.detach(this.#largeNumber(ref));
@@ -429,12 +428,20 @@ export class Entries {
     return ref;
   }
 
+  /** Counts a value that an entry is about to get. {@link releaseValue} takes that back. */
+  countValue(kind: ValueKind, bytes: Uint8Array, start: number): void {
+    if (kind === ValueKind.string) return;
+    this.collectionCount++;
+    this.#blocks.keyedBytes += treeMemory(bytes, start);
+  }
+
   /** Gives up the value of an entry that is about to be deleted, or to get another value. */
   releaseValue(ref: number): void {
     if (this.kindOf(ref) === ValueKind.string) return;
     this.collectionCount--;
     this.open(ref);
     if (this.kind === ValueKind.hash) this.#stopFieldTimer(ref);
+    this.#blocks.keyedBytes -= treeMemory(this.bytes, this.valueStart);
     releaseTrees(this.#blocks, this.bytes, this.valueStart);
   }
 
@@ -558,28 +565,4 @@ function touchPages(buffer: Uint8Array, from: number): void {
 
 function accessWord(ref: number): number {
   return (ref & UNIT_MASK) * UNIT_WORDS + 1;
-}
-
-/** The offset of the expiry within an entry, in words. */
-function timedWord(head: number): number {
-  return (head & WIDE) !== 0 ? 3 : 2;
-}
-
-function timeAt(words: Int32Array, timed: number): ExpiryTime {
-  if (words[timed + 2] === UNPLACED) return NO_EXPIRY;
-  const low = words[timed] >>> 0;
-  const high = words[timed + 1];
-  if (high < INEXACT_HIGH_WORD && high >= -INEXACT_HIGH_WORD) return high * 2 ** 32 + low;
-  return (BigInt(high) << 32n) | BigInt(low);
-}
-
-function writeTime(words: Int32Array, timed: number, time: ExpiryTime): void {
-  if (typeof time === 'number') {
-    // The assignment keeps the low 32 bits.
-    words[timed] = time;
-    words[timed + 1] = Math.floor(time / 2 ** 32);
-  } else {
-    words[timed] = Number(BigInt.asIntN(32, time));
-    words[timed + 1] = Number(BigInt.asIntN(32, time >> 32n));
-  }
 }

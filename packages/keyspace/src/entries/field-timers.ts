@@ -15,6 +15,9 @@ interface Timer {
 }
 
 export class FieldTimers {
+  /** Bytes of the blocks that hold the timers. */
+  bytes = 0;
+  readonly #blocks: Blocks;
   readonly #tree: OrderedTree;
   readonly #element: NewElement = new NewElement();
   /** The slot, then the key. */
@@ -25,6 +28,7 @@ export class FieldTimers {
   #released: Timer[] | null = null;
 
   constructor(blocks: Blocks) {
+    this.#blocks = blocks;
     this.#tree = new OrderedTree(blocks, { keyWords: 2, valueBytes: 0 });
   }
 
@@ -33,10 +37,12 @@ export class FieldTimers {
   }
 
   add(timeMs: number, slot: number, bytes: Uint8Array, start: number, end: number): void {
+    const { ownedBytes } = this.#blocks;
     if (this.#isEmpty) this.#tree.create();
     this.#isEmpty = false;
     if (this.#find(timeMs, slot, bytes, start, end)) return;
     this.#tree.insert(this.#element.setName(this.#name, 0, this.#nameEnd));
+    this.bytes += this.#blocks.ownedBytes - ownedBytes;
   }
 
   remove(timeMs: number, slot: number, bytes: Uint8Array, start: number, end: number): void {
@@ -63,6 +69,7 @@ export class FieldTimers {
   clear(): void {
     if (!this.#isEmpty) this.#tree.drop();
     this.#isEmpty = true;
+    this.bytes = 0;
   }
 
   /**
@@ -94,7 +101,9 @@ export class FieldTimers {
   }
 
   #removeFound(): void {
+    const { ownedBytes } = this.#blocks;
     this.#tree.remove();
+    this.bytes += this.#blocks.ownedBytes - ownedBytes;
     if (this.#tree.count === 0) this.clear();
   }
 
