@@ -28,6 +28,7 @@ export { List } from './lists/list.ts';
 export { NewElement } from './ordered/new-element.ts';
 export { OrderedTree } from './ordered/ordered-tree.ts';
 export type { Element, PageForm } from './ordered/page.ts';
+export { scanPositionOf } from './ordered/scan-position.ts';
 export type { CollectionParts } from './parts.ts';
 export { Sets } from './sets/sets.ts';
 export { SortedSets } from './sorted-sets/sorted-sets.ts';

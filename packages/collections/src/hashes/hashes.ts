@@ -1,7 +1,7 @@
 // Hot path: reads and changes hashes; bench in bench/collections.bench.ts.
 //
 // A small hash is a listpack, as in Redis: each field is followed by its value. Redis turns a hash into a hash table as soon as one
-// value is long. Here such a hash stays a listpack while that takes less memory, and only OBJECT ENCODING calls it a hash table.
+// value is long. Here such a hash stays a listpack while that takes less memory, but commands treat it as a hash table.
 // Above the limits the fields are in a tree, ordered by their hash.
 //
 // Fields can expire (field-times.ts). Expired fields are hidden until `removeExpired` deletes them. A hash without expiring fields does
@@ -79,6 +79,8 @@ export class Hashes {
   #isTimed = false;
   /** Fields that expire before this time are hidden. 0: none has expired. */
   #hiddenBeforeMs = 0;
+  /** While fields are hidden: where the others are stored. Null until {@link seek} needs it, and after a change. */
+  #shownPositions: Int32Array | null = null;
   /** Whether {@link find} has not found a field because it has expired. */
   hasExpired = false;
   /** Expired fields that {@link put} has replaced since the hash was opened. */
@@ -140,6 +142,7 @@ export class Hashes {
   }
 
   #openTimes(nowMs: number): void {
+    this.#shownPositions = null;
     this.#times.open(this.#cell);
     if (this.#form === Form.timed) this.#body = TIMED_BODY;
     const { nextExpiryMs } = this;
@@ -192,7 +195,9 @@ export class Hashes {
    */
   put(bytes: Uint8Array, start: number, end: number, keepsExpiry = false): void {
     this.#store(bytes, start, end);
-    if (!this.#isTimed || (keepsExpiry && !this.hasExpired)) return;
+    if (!this.#isTimed) return;
+    this.#shownPositions = null;
+    if (keepsExpiry && !this.hasExpired) return;
     if (this.hasExpired) this.overwrittenCount++;
     const { nameBytes, nameStart, nameEnd } = this.#element;
     this.#times.remove(nameBytes, nameStart, nameEnd);
@@ -201,10 +206,7 @@ export class Hashes {
   #store(bytes: Uint8Array, start: number, end: number): void {
     if (this.#form !== Form.trees) {
       if (this.#putInListpack(bytes, start, end)) return;
-      const { nameBytes, nameStart, nameEnd } = this.#element;
-      this.#moveToTree();
-      this.#element.setName(nameBytes, nameStart, nameEnd);
-      this.#findInTree();
+      this.#moveToTreeAndFind();
     }
     const tree = this.#tree;
     const ownedBytes = beginTreeChange(this.#cell, this.#blocks);
@@ -228,6 +230,7 @@ export class Hashes {
   remove(): void {
     this.#removeStored();
     if (!this.#isTimed) return;
+    this.#shownPositions = null;
     const { nameBytes, nameStart, nameEnd } = this.#element;
     this.#times.remove(nameBytes, nameStart, nameEnd);
   }
@@ -267,11 +270,16 @@ export class Hashes {
   expire(timeMs: number): void {
     const { nameBytes, nameStart, nameEnd } = this.#element;
     const times = this.#times;
+    this.#shownPositions = null;
     if (timeMs === 0) {
       if (this.#isTimed) times.remove(nameBytes, nameStart, nameEnd);
       return;
     }
     if (!this.#isTimed) {
+      // A hash with times counts as a hash table, so the limit for a listpack in place of one applies.
+      const { start, end } = this.#cell;
+      if (this.#form !== Form.trees && end - start > LARGE_LISTPACK_BYTES_MAX)
+        this.#moveToTreeAndFind();
       times.create(this.#cell);
       this.#isTimed = true;
       if (this.#form !== Form.trees) {
@@ -317,9 +325,18 @@ export class Hashes {
   /** Shows the field at a position from 0 on. Returns false if there are not so many. */
   seek(index: number): boolean {
     if (this.#hiddenBeforeMs === 0) return this.#seekStored(index);
-    let more = this.#skipHidden(this.#seekStored(0));
-    for (let i = index; i > 0 && more; i--) more = this.next();
-    return more;
+    if (index === 0) return this.#skipHidden(this.#seekStored(0));
+    this.#shownPositions ??= this.#findShown();
+    return index < this.#shownPositions.length && this.#seekStored(this.#shownPositions[index]);
+  }
+
+  #findShown(): Int32Array {
+    const positions = new Int32Array(this.storedCount);
+    let count = 0;
+    for (let at = 0, more = this.#seekStored(0); more; at++, more = this.#nextStored()) {
+      if (!this.#isHidden(this.fieldBytes, this.fieldStart, this.fieldEnd)) positions[count++] = at;
+    }
+    return positions.subarray(0, count);
   }
 
   /** Shows the next field. Returns false if there is none. */
@@ -431,6 +448,14 @@ export class Hashes {
   }
 
   // ---- trees -----------------------------------------------------------------------------------------------------
+
+  /** Afterwards the field that was searched for last is the current one of the tree. */
+  #moveToTreeAndFind(): void {
+    const { nameBytes, nameStart, nameEnd } = this.#element;
+    this.#moveToTree();
+    this.#element.setName(nameBytes, nameStart, nameEnd);
+    this.#findInTree();
+  }
 
   #moveToTree(): void {
     const tree = this.#tree;

@@ -1,8 +1,8 @@
 // Hot path: reads and changes sets; bench in bench/collections.bench.ts.
 //
 // A set of integers is an intset, and another small set is a listpack in the order of insertion, as in Valkey. Above the limits the
-// members are in a tree, ordered by their hash. A few long members stay in a listpack, because that takes less memory; only OBJECT ENCODING
-// calls it a hash table.
+// members are in a tree, ordered by their hash. A few long members stay in a listpack, because that takes less memory; commands treat
+// it as a hash table.
 //
 // `create` or `open` selects the set that all other methods read and change.
 

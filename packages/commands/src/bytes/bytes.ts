@@ -35,12 +35,11 @@ export function latin1Bytes(text: string): Uint8Array {
   return bytes;
 }
 
+/** An error quotes no more of an argument, because its text is copied on the JavaScript heap. */
+const PRINTED_BYTES_MAX = 64 * 1024;
+
 /** Argument `i` as the C library's `%s` prints it: what stands before the first zero byte, at most `max` bytes. */
-export function printedOf(
-  args: Arguments,
-  i: number,
-  max: number = Number.POSITIVE_INFINITY,
-): string {
+export function printedOf(args: Arguments, i: number, max: number = PRINTED_BYTES_MAX): string {
   const text = latin1(args.buffer, args.starts[i], Math.min(args.ends[i], args.starts[i] + max));
   const zero = text.indexOf('\0');
   return zero < 0 ? text : text.slice(0, zero);

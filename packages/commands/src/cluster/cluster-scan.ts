@@ -13,6 +13,7 @@ import { CLUSTER_DISABLED } from '../engine/errors.ts';
 import { redirectionText } from '../engine/routing.ts';
 import { slotOfPattern } from '../keys/pattern-slot.ts';
 import { collectMatches, type ScanOptions, scanOptions, writeScan } from '../keys/scan.ts';
+import { CollectedReplies } from '../results/collected-replies.ts';
 
 const END = '0';
 const AT_TARGET = 't';
@@ -41,7 +42,7 @@ export function clusterscanCommand(
   const isHopeless = matchSlot >= 0 && matchSlot !== onlySlot;
   const cursor = latin1Of(args, 1);
   if (cursor === END) {
-    writeScan(reply, isHopeless ? END : cursorOf(Math.max(onlySlot, 0)), []);
+    writeScan(reply, isHopeless ? END : cursorOf(Math.max(onlySlot, 0)));
     return;
   }
   const [, owner, position] = CURSOR.exec(cursor) ?? [];
@@ -55,7 +56,7 @@ export function clusterscanCommand(
     return;
   }
   if (matchSlot >= 0 && slot !== matchSlot) {
-    writeScan(reply, isHopeless || matchSlot < slot ? END : cursorOf(matchSlot), []);
+    writeScan(reply, isHopeless || matchSlot < slot ? END : cursorOf(matchSlot));
     return;
   }
   const { topology } = cluster;
@@ -67,7 +68,7 @@ export function clusterscanCommand(
   const run = (cluster.runId ?? topology.idOf(topology.self)).slice(0, OWNER_LENGTH);
   const self = isServed(topology, slot) ? run : AT_TARGET + run;
   const start = { slot, position: owner.endsWith(run) ? BigInt(position) : 0n };
-  const keys: Uint8Array[] = [];
+  const keys = new CollectedReplies(reply);
   const lastSlot = onlySlot >= 0 ? onlySlot : SLOT_COUNT - 1;
   const end = scanSlots(context, topology, options, start, lastSlot, keys);
   let next = end.slot === lastSlot ? END : cursorOf(end.slot + 1);
@@ -83,7 +84,7 @@ function scanSlots(
   options: ScanOptions,
   start: Place,
   lastSlot: number,
-  keys: Uint8Array[],
+  keys: CollectedReplies,
 ): Place {
   const collect = collectMatches(options, keys);
   let left = options.count;

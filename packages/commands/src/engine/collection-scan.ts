@@ -1,15 +1,18 @@
 // HSCAN, SSCAN and ZSCAN. A cursor is a position in the order of hashes, so an element that exists during the whole scan is returned, whatever
-// is added and removed meanwhile. Small collections are returned at once.
+// is added and removed meanwhile. Collections that OBJECT ENCODING calls small are returned at once.
 
-import type { GlobPattern } from '@slotmesh/keyspace';
-import { type Arguments, ReplyWriter } from '@slotmesh/resp';
+import { Form, formOf, isLarge, scanPositionOf } from '@slotmesh/collections';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { unsignedOf } from '../bytes/bytes.ts';
-import { scanOptions } from '../keys/scan.ts';
+import { scanOptions, writeScan } from '../keys/scan.ts';
+import { CollectedReplies } from '../results/collected-replies.ts';
 import type { CommandHandler } from './command-handler.ts';
 import type { CommandContext } from './context.ts';
 
 const POSITION_MAX = 2 ** 32 - 1;
 const NO_POSITION = -1;
+
+type NameUser<Result> = (bytes: Uint8Array, start: number, end: number) => Result;
 
 interface Scannable {
   seekScanPosition(position: number): boolean;
@@ -20,9 +23,8 @@ interface Scannable {
 export interface ScanParts<Collection extends Scannable> {
   /** Opens the collection of argument 1. False if the key does not exist, null if the client has got an error. */
   readonly open: (context: CommandContext, args: Arguments) => Collection | false | null;
-  readonly matches: (collection: Collection, pattern: GlobPattern) => boolean;
-  /** Writes the current field or member. */
-  readonly writeName: (collection: Collection, reply: ReplyWriter) => void;
+  /** Calls `use` with the current field or member. */
+  readonly withName: <Result>(collection: Collection, use: NameUser<Result>) => Result;
   /** Writes its value or score. */
   readonly writeValue?: (collection: Collection, reply: ReplyWriter) => void;
 }
@@ -38,38 +40,73 @@ export function collectionScanCommand<Collection extends Scannable>(
     }
     const collection = parts.open(context, args);
     if (collection === null) return;
-    const elements = new ReplyWriter(reply.protocol);
-    let count = 0;
-    let next = 0;
-    if (collection !== false) {
-      const options = scanOptions(context, args, 3);
-      if (options === null) return;
-      const { pattern, isNamesOnly, count: limit } = options;
-      const writeValue = isNamesOnly ? undefined : parts.writeValue;
-      let more = collection.seekScanPosition(Math.min(Number(cursor), POSITION_MAX));
-      let last = NO_POSITION;
-      for (let visited = 0; more; visited++, more = collection.next()) {
-        const position = collection.scanPosition;
-        // Elements with the same position are returned together: the next scan could not tell them apart.
-        if (visited >= limit && position !== last) {
-          next = position;
-          break;
-        }
-        last = position;
-        if (pattern !== null && !parts.matches(collection, pattern)) continue;
-        parts.writeName(collection, elements);
-        writeValue?.(collection, elements);
-        count += writeValue === undefined ? 1 : 2;
-      }
+    if (collection === false) {
+      writeScan(reply, '0');
+      return;
     }
-    reply.array(2);
-    reply.text(String(next));
-    reply.array(count);
-    appendReplies(elements, reply);
+    const options = scanOptions(context, args, 3);
+    if (options === null) return;
+    const { pattern, isNamesOnly, count } = options;
+    const writeValue = isNamesOnly ? undefined : parts.writeValue;
+    const elements = new CollectedReplies(reply);
+    const addMatch: NameUser<void> = (bytes, start, end) => {
+      if (pattern !== null && !pattern.matches(bytes, start, end)) return;
+      elements.writer.bulk(bytes, start, end);
+      writeValue?.(collection, elements.writer);
+      elements.count += writeValue === undefined ? 1 : 2;
+    };
+    const step: Step = {
+      from: Math.min(Number(cursor), POSITION_MAX),
+      count,
+      visit: () => parts.withName(collection, addMatch),
+    };
+    const { bytes, start } = context.database.foundCell;
+    const { probe } = context.server.keyspace.collections;
+    const positionOf: NameUser<number> = (name, from, to) => scanPositionOf(probe, name, from, to);
+    const isUnordered = isLarge(bytes, start) && formOf(bytes, start) !== Form.trees;
+    const next = isUnordered
+      ? stepUnordered(collection, step, () => parts.withName(collection, positionOf))
+      : stepInOrder(collection, step);
+    writeScan(reply, String(next), elements);
   };
 }
 
-/** Appends replies that were written elsewhere because their number had to be known first. */
-export function appendReplies(from: ReplyWriter, to: ReplyWriter): void {
-  while (from.length > 0) to.shared(from.take());
+/** Visits `count` elements from a position on. Elements with the same position come together: the next step could not tell them apart. */
+interface Step {
+  readonly from: number;
+  readonly count: number;
+  readonly visit: () => void;
+}
+
+/** Returns the next cursor. */
+function stepInOrder(collection: Scannable, { from, count, visit }: Step): number {
+  let last = NO_POSITION;
+  let more = collection.seekScanPosition(from);
+  for (let visited = 0; more; visited++, more = collection.next()) {
+    const position = collection.scanPosition;
+    if (visited >= count && position !== last) return position;
+    last = position;
+    visit();
+  }
+  return 0;
+}
+
+/**
+ * For a listpack of a few kilobytes that stands in for a hash table. Its elements get the positions that they would have in a tree, so
+ * a cursor stays valid if the collection becomes one. Returns the next cursor.
+ */
+function stepUnordered(
+  collection: Scannable,
+  { from, count, visit }: Step,
+  positionOfCurrent: () => number,
+): number {
+  const positions: number[] = [];
+  for (let more = collection.seekScanPosition(0); more; more = collection.next())
+    positions.push(positionOfCurrent());
+  const ahead = Uint32Array.from(positions.filter((position) => position >= from)).sort();
+  const last = count < ahead.length ? ahead[count - 1] : POSITION_MAX;
+  for (let i = 0, more = collection.seekScanPosition(0); more; i++, more = collection.next()) {
+    if (positions[i] >= from && positions[i] <= last) visit();
+  }
+  return ahead.find((position) => position > last) ?? 0;
 }

@@ -3,10 +3,14 @@
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { CommandContext } from './context.ts';
 import { OUT_OF_RANGE } from './errors.ts';
-import { randomBelow, randomPositions } from './random-choice.ts';
+import { forEachRandomPosition, randomBelow } from './random-choice.ts';
 
 /** Number of elements that an array of a reply can have. */
 const REPLIES_MAX = 2 ** 31 - 1;
+/** The reply for an empty string. */
+const REPLY_BYTES_MIN = 6;
+/** A shorter reply is never refused. */
+const FREE_REPLY_BYTES = 64 * 1024;
 
 interface Seekable {
   readonly count: number;
@@ -36,17 +40,38 @@ export function writeRandomElements<Collection extends Seekable>(
     for (let more = collection.seek(0); more; more = collection.next()) write(collection, reply);
   } else if (count > 0) {
     reply.array(count * repliesPerElement);
-    for (const position of randomPositions(random, collection.count, count)) {
+    forEachRandomPosition(random, { limit: collection.count, count }, (position) => {
       collection.seek(position);
       write(collection, reply);
-    }
+    });
   } else if (-count * repliesPerElement > REPLIES_MAX) context.error(OUT_OF_RANGE);
   else {
-    reply.array(-count * repliesPerElement);
-    // A client may ask for more than it will read.
-    for (let i = count; i < 0 && !reply.isOverLimit; i++) {
+    writeRepeated(context, reply, -count, repliesPerElement, () => {
       collection.seek(randomBelow(random, collection.count));
       write(collection, reply);
-    }
+    });
   }
+}
+
+/** Such a reply can be much larger than the data, so it has to fit into the budget. A lower limit for the client's output applies first. */
+function writeRepeated(
+  context: CommandContext,
+  reply: ReplyWriter,
+  count: number,
+  repliesPerElement: number,
+  writeOne: () => void,
+): void {
+  const { budget } = context.server;
+  const bytesMax = Math.max(budget.leftBytes, FREE_REPLY_BYTES);
+  const before = reply.length;
+  const replies = count * repliesPerElement;
+  let fits = replies * REPLY_BYTES_MIN <= bytesMax || reply.lengthMax < bytesMax;
+  reply.array(replies);
+  for (let i = 0; i < count && fits && !reply.isOverLimit; i++) {
+    fits = reply.length - before <= bytesMax;
+    if (fits) writeOne();
+  }
+  if (fits) return;
+  reply.truncate(before);
+  context.error(budget.refuse('this reply').message);
 }

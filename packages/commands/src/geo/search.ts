@@ -1,10 +1,11 @@
 // GEOSEARCH, GEOSEARCHSTORE, and the commands that they have replaced.
 
 import type { SortedSets } from '@slotmesh/collections';
-import { copyBytes } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
+import { indexes, sortedIndexes } from '../results/index-order.ts';
+import { NumberList } from '../results/number-list.ts';
 import { openForRead } from '../sorted-sets/lookup.ts';
 import { beginResult, propagateResult, storeNothing, storeResult } from '../sorted-sets/results.ts';
 import { writeDistance, writePosition } from './arguments.ts';
@@ -13,12 +14,18 @@ import { type Cell, type Position, positionOf, scoreOf, scoresPerCell } from './
 import { cellsOf, distanceWithin, type SearchArea } from './search-area.ts';
 import { type SearchForm, SearchOptions } from './search-options.ts';
 
-interface FoundMember {
-  readonly member: Uint8Array;
-  readonly score: number;
-  readonly position: Position;
+/** The members in an area, in the order in which they were found. */
+interface Matches {
+  /** Their positions in the sorted set. */
+  readonly ranks: NumberList;
   /** Meters from the center. */
-  readonly distance: number;
+  readonly distances: NumberList;
+}
+
+interface Found extends Matches {
+  readonly sets: SortedSets;
+  /** Which of the matches are wanted, in their order. */
+  readonly order: Int32Array;
 }
 
 export function searchCommand(form: SearchForm): CommandHandler {
@@ -29,14 +36,15 @@ export function searchCommand(form: SearchForm): CommandHandler {
     if (!options.read()) return;
     const { center, destination } = options;
     const found = sets === false || center === null ? null : search(sets, center, options);
-    if (destination === 0) replyWith(reply, found ?? [], options);
+    if (found === null && destination === 0) reply.array(0);
     else if (found === null) storeNothing(context, args, destination, reply);
+    else if (destination === 0) replyWith(reply, found, options);
     else store(context, args, reply, found, options);
     if (options.shape === 'polygon') propagateResult(context, args, destination);
   };
 }
 
-function search(sets: SortedSets, center: Position, options: SearchOptions): FoundMember[] {
+function search(sets: SortedSets, center: Position, options: SearchOptions): Found {
   const { limit, unit, shape, isAny } = options;
   const area: SearchArea = {
     center,
@@ -46,20 +54,24 @@ function search(sets: SortedSets, center: Position, options: SearchOptions): Fou
     vertices: options.vertices,
   };
   const enough = isAny ? limit : Number.POSITIVE_INFINITY;
-  const found: FoundMember[] = [];
+  const found: Matches = { ranks: new NumberList(), distances: new NumberList() };
   let previous: Cell | null = null;
   for (const [i, cell] of cellsOf(area).entries()) {
     // A large area may have the same cell on both sides of the center.
     if (previous !== null && previous.x === cell.x && previous.y === cell.y) continue;
-    if (found.length >= enough) break;
+    if (found.ranks.length >= enough) break;
     searchCell(sets, area, cell, enough, found);
     if (i > 0) previous = cell;
   }
   // The nearest members are wanted if there is a limit.
-  const order = options.order ?? (limit > 0 && !isAny ? 'nearest' : null);
-  if (order === 'nearest') found.sort((a, b) => a.distance - b.distance);
-  else if (order === 'farthest') found.sort((a, b) => b.distance - a.distance);
-  return limit > 0 ? found.slice(0, limit) : found;
+  const wanted = options.order ?? (limit > 0 && !isAny ? 'nearest' : null);
+  const { distances } = found;
+  const sign = wanted === 'nearest' ? 1 : -1;
+  const order =
+    wanted === null
+      ? indexes(distances.length)
+      : sortedIndexes(distances.length, (i, j) => sign * (distances.at(i) - distances.at(j)));
+  return { ...found, sets, order: limit > 0 ? order.subarray(0, limit) : order };
 }
 
 /** Appends the members of a cell that are in the area, until there are `enough`. */
@@ -68,35 +80,36 @@ function searchCell(
   area: SearchArea,
   cell: Cell,
   enough: number,
-  found: FoundMember[],
+  found: Matches,
 ): void {
   const first = scoreOf(cell);
   const end = first + scoresPerCell(cell.steps);
-  for (let more = sets.seek(sets.countBelow(first, false)); more; more = sets.next()) {
+  let rank = sets.countBelow(first, false);
+  for (let more = sets.seek(rank); more; rank++, more = sets.next()) {
     const { score } = sets;
     if (score >= end) return;
-    const position = positionOf(score);
-    const distance = distanceWithin(area, position);
+    const distance = distanceWithin(area, positionOf(score));
     if (distance === null) continue;
-    const member = copyBytes(sets.memberBytes, sets.memberStart, sets.memberEnd);
-    found.push({ member, score, position, distance });
-    if (found.length >= enough) return;
+    found.ranks.push(rank);
+    found.distances.push(distance);
+    if (found.ranks.length >= enough) return;
   }
 }
 
 function replyWith(
   reply: ReplyWriter,
-  found: readonly FoundMember[],
+  { sets, order, ranks, distances }: Found,
   { withDistance, withHash, withPosition, unit }: SearchOptions,
 ): void {
   const details = [withDistance, withHash, withPosition].filter(Boolean).length;
-  reply.array(found.length);
-  for (const { member, score, position, distance } of found) {
+  reply.array(order.length);
+  for (const i of order) {
+    sets.seek(ranks.at(i));
     if (details > 0) reply.array(1 + details);
-    reply.bulk(member);
-    if (withDistance) writeDistance(reply, distance / unit);
-    if (withHash) reply.integer(hashOf(score));
-    if (withPosition) writePosition(reply, position);
+    reply.bulk(sets.memberBytes, sets.memberStart, sets.memberEnd);
+    if (withDistance) writeDistance(reply, distances.at(i) / unit);
+    if (withHash) reply.integer(hashOf(sets.score));
+    if (withPosition) writePosition(reply, positionOf(sets.score));
   }
 }
 
@@ -104,14 +117,16 @@ function store(
   context: CommandContext,
   args: Arguments,
   reply: ReplyWriter,
-  found: readonly FoundMember[],
+  { sets, order, ranks }: Found,
   { destination, storesDistance, unit, center }: SearchOptions,
 ): void {
   const result = beginResult(context);
-  for (const { member, score, position } of found) {
-    result.find(member, 0, member.length);
+  for (const i of order) {
+    sets.seek(ranks.at(i));
+    const { score } = sets;
+    result.find(sets.memberBytes, sets.memberStart, sets.memberEnd);
     const isDistance = storesDistance && center !== null;
-    result.set(isDistance ? exactDistanceBetween(center, position) / unit : score);
+    result.set(isDistance ? exactDistanceBetween(center, positionOf(score)) / unit : score);
   }
   const event = destination === 1 ? 'geosearchstore' : 'georadiusstore';
   storeResult(context, args, destination, event, reply);

@@ -56,9 +56,7 @@ export const hvalsCommand: CommandHandler = listCommand(writeValue);
 
 export const hscanCommand: CommandHandler = collectionScanCommand({
   open: openHashForRead,
-  matches: (hashes: Hashes, pattern) =>
-    pattern.matches(hashes.fieldBytes, hashes.fieldStart, hashes.fieldEnd),
-  writeName: writeField,
+  withName: (hashes: Hashes, use) => use(hashes.fieldBytes, hashes.fieldStart, hashes.fieldEnd),
   writeValue,
 });
 

@@ -16,6 +16,7 @@ import {
 } from '../engine/expiry-time.ts';
 import { allows, conditionsOf } from '../expiry/conditions.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { NumberList } from '../results/number-list.ts';
 import {
   EXPIRY_OPTIONS,
   expiryUnitOf,
@@ -74,7 +75,7 @@ function fieldsTimed(
   context: CommandContext,
   args: Arguments,
   hashes: Hashes,
-  { changed, timeMs, beforeMs }: { changed: readonly number[]; timeMs: number; beforeMs: number },
+  { changed, timeMs, beforeMs }: { changed: NumberList; timeMs: number; beforeMs: number },
 ): void {
   scheduleFields(context, args, hashes, beforeMs);
   fieldsWritten(context, args, hashes, timeMs === 0 ? 'hpersist' : 'hexpire');
@@ -90,7 +91,7 @@ function fieldsDeleted(
   context: CommandContext,
   args: Arguments,
   hashes: Hashes,
-  removed: readonly number[],
+  removed: NumberList,
   event: 'hdel' | 'hexpired',
 ): void {
   if (event === 'hexpired') context.server.stats.expiredFields += removed.length;
@@ -128,7 +129,7 @@ function expireFields(
 ): void {
   const isDeleted = isOver(context, timeMs);
   const beforeMs = hashes === false ? 0 : hashes.nextExpiryMs;
-  const changed: number[] = [];
+  const changed = new NumberList();
   reply.array(end - first);
   for (let i = first; i < end; i++) {
     if (!find(hashes, args, i)) reply.integer(NO_FIELD);
@@ -178,7 +179,7 @@ export function hpersistCommand(
   const fields = plainFieldsOf(context, args, BAD_COUNT);
   const hashes = fields && openHashForWrite(context, args);
   if (hashes === null || fields === null) return;
-  const changed: number[] = [];
+  const changed = new NumberList();
   reply.array(fields.end - fields.first);
   for (let i = fields.first; i < fields.end; i++) {
     if (!find(hashes, args, i)) reply.integer(NO_FIELD);
@@ -212,7 +213,7 @@ export function hgetdelCommand(context: CommandContext, args: Arguments, reply: 
   const fields = plainFieldsOf(context, args, BAD_COUNT);
   const hashes = fields && openHashForWrite(context, args);
   if (hashes === null || fields === null) return;
-  const removed: number[] = [];
+  const removed = new NumberList();
   reply.array(fields.end - fields.first);
   for (let i = fields.first; i < fields.end; i++) {
     if (!writeValue(hashes, args, i, reply)) continue;
@@ -238,7 +239,7 @@ export function hgetexCommand(context: CommandContext, args: Arguments, reply: R
   if (timeMs === null) return;
   const isDeleted = isOver(context, timeMs);
   const beforeMs = hashes === false ? 0 : hashes.nextExpiryMs;
-  const changed: number[] = [];
+  const changed = new NumberList();
   reply.array(fields.end - fields.first);
   for (let i = fields.first; i < fields.end; i++) {
     if (!writeValue(hashes, args, i, reply) || fields.options.options === 0) continue;
@@ -290,7 +291,7 @@ function setFields(
   const isDeleted = isOver(context, timeMs);
   if (found === false) hashes.create(draft);
   const beforeMs = hashes.nextExpiryMs;
-  const fields: number[] = [];
+  const fields = new NumberList();
   for (let i = first; i < end; i += 2) {
     hashes.find(args.buffer, args.starts[i], args.ends[i]);
     if (hashes.hasExpired && keepsTime) persistAtReplicas(context, args, i);

@@ -7,6 +7,7 @@ import { slotAt } from '../cluster/cluster-keys.ts';
 import { patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
+import { CollectedReplies } from '../results/collected-replies.ts';
 import { slotOfPattern } from './pattern-slot.ts';
 
 const DEFAULT_COUNT = 10;
@@ -19,18 +20,22 @@ const NAMES_ONLY = [
 export function keysCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const pattern = patternAt(context, args, 1);
   if (pattern === null) return;
-  const keys: Uint8Array[] = [];
+  const keys = new CollectedReplies(reply);
   const { database, nowMs } = context;
   const slot = onlySlotOf(context, args, 1);
   const collect: KeyVisitor = (key) => {
-    if (pattern.matches(key)) keys.push(key);
+    if (pattern.matches(key)) addKey(keys, key);
   };
   context.withExpired(context.isReplayed ? 'keep' : 'hide', () => {
     if (slot < 0) database.forEachKey(nowMs, collect);
     else database.scan(0n, Number.POSITIVE_INFINITY, slot, nowMs, collect);
   });
-  reply.array(keys.length);
-  for (const key of keys) reply.bulk(key);
+  keys.end();
+}
+
+function addKey(keys: CollectedReplies, key: Uint8Array): void {
+  keys.writer.bulk(key);
+  keys.count++;
 }
 
 /** The one slot that has to be searched for the pattern of argument `i`; -1 = all. A search of all leaves hidden slots out. */
@@ -108,7 +113,7 @@ export function scanCommand(context: CommandContext, args: Arguments, reply: Rep
   }
   const options = scanOptions(context, args, 2);
   if (options === null) return;
-  const keys: Uint8Array[] = [];
+  const keys = new CollectedReplies(reply);
   const collect = collectMatches(options, keys);
   const slot = onlySlotOf(context, args, options.patternAt);
   const next = context.walkingKeys(() =>
@@ -118,16 +123,17 @@ export function scanCommand(context: CommandContext, args: Arguments, reply: Rep
 }
 
 /** Adds the keys that MATCH and TYPE allow. */
-export function collectMatches(options: ScanOptions, keys: Uint8Array[]): KeyVisitor {
+export function collectMatches(options: ScanOptions, keys: CollectedReplies): KeyVisitor {
   return (key, type) => {
     if (options.pattern !== null && !options.pattern.matches(key)) return;
-    if (options.type === null || options.type === type) keys.push(key);
+    if (options.type === null || options.type === type) addKey(keys, key);
   };
 }
 
-export function writeScan(reply: ReplyWriter, cursor: string, keys: readonly Uint8Array[]): void {
+/** The reply of a step of any scan. Without `elements` it has none. */
+export function writeScan(reply: ReplyWriter, cursor: string, elements?: CollectedReplies): void {
   reply.array(2);
   reply.text(cursor);
-  reply.array(keys.length);
-  for (const key of keys) reply.bulk(key);
+  if (elements === undefined) reply.array(0);
+  else elements.end();
 }

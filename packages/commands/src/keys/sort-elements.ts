@@ -3,9 +3,12 @@
 import { compareBytes } from '@slotmesh/arena';
 import type { Collections, ValueCell } from '@slotmesh/collections';
 import { ValueKind, writeBytes } from '@slotmesh/keyspace';
+import { OverBudgetError } from '@slotmesh/machine';
 
 const FIRST_BYTES = 1024;
 const FIRST_COUNT = 64;
+/** Offsets have 31 bits. */
+const BYTES_MAX = 2 ** 31 - 1;
 
 /** Texts in one buffer: number `i` is `buffer[starts[i], ends[i])`. */
 export class TextList {
@@ -19,7 +22,8 @@ export class TextList {
     const at = count === 0 ? 0 : this.ends[count - 1];
     const length = at + end - start;
     if (length > this.buffer.length) {
-      const larger = new Uint8Array(2 * length);
+      if (length > BYTES_MAX) throw new OverBudgetError('the elements of SORT', BYTES_MAX);
+      const larger = new Uint8Array(Math.min(2 * length, BYTES_MAX));
       larger.set(this.buffer.subarray(0, at));
       this.buffer = larger;
     }

@@ -8,17 +8,22 @@ import { WRONG_TYPE } from '../engine/errors.ts';
 import { deleteKey, findForRead } from '../engine/lookup.ts';
 import { sendReplacement } from '../engine/plain-commands.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { type Compare, indexes, sortedIndexes } from '../results/index-order.ts';
+import { requireWorkingMemory } from '../results/working-memory.ts';
 import { countElements, readElements, TextList } from './sort-elements.ts';
 import { type SortOptions, sortOptions } from './sort-options.ts';
 import { KeyPattern } from './sort-pattern.ts';
 
 const NOT_NUMBERS = "ERR One or more scores can't be converted into double";
 const ELEMENTS_PER_COMMAND = 1000;
+/** What a {@link KeyPattern} takes on the JavaScript heap. */
+const PATTERN_BYTES = 800;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 export function sortCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const options = sortOptions(context, args);
   if (options === null) return;
+  requireWorkingMemory(context, options.get.length * PATTERN_BYTES);
   const { database, server } = context;
   const { collections } = server.keyspace;
   const exists = findForRead(context, args, 1);
@@ -40,7 +45,7 @@ export function sortCommand(context: CommandContext, args: Arguments, reply: Rep
     const isBackward = isDescending && kind !== ValueKind.set;
     const from = isBackward ? total - 1 - first : first;
     elements = readElements(collections, kind, from, count, isBackward);
-    order = Array.from({ length: count }, (_, i) => i);
+    order = indexes(count);
   } else if (exists) {
     elements = readElements(collections, kind, 0, total, false);
     const by = isForced ? null : options.by > 0 ? new KeyPattern(context, args, options.by) : null;
@@ -79,13 +84,10 @@ function sortedOrder(
   isDescending: boolean,
   isLenient: boolean,
 ): Int32Array | null {
-  const order = Int32Array.from({ length: elements.count }, (_, i) => i);
   const compare = isAlphabetic ? byText(elements, by) : byNumber(elements, by, isLenient);
   if (compare === null) return null;
-  return order.sort(isDescending ? (i, j) => compare(j, i) : compare);
+  return sortedIndexes(elements.count, isDescending ? (i, j) => compare(j, i) : compare);
 }
-
-type Compare = (i: number, j: number) => number;
 
 function byText(elements: TextList, by: KeyPattern | null): Compare {
   if (by === null) return (i, j) => elements.compare(i, j);

@@ -8,6 +8,7 @@ import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { replyWithRun } from '../engine/listpack-replies.ts';
 import { deleteKey } from '../engine/lookup.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { NumberList } from '../results/number-list.ts';
 import { createList, listOf, openForRead, openForWrite } from './open-list.ts';
 
 const RANK_IS_ZERO =
@@ -183,10 +184,10 @@ export function lposCommand(context: CommandContext, args: Arguments, reply: Rep
   const { count } = search;
   const found = openForRead(context, args, 1);
   if (found === null) return;
-  const positions = found ? positionsOf(context, args, search) : [];
+  const positions = found ? positionsOf(context, args, search) : new NumberList();
   if (count === null) {
     if (positions.length === 0) reply.null();
-    else reply.integer(positions[0]);
+    else reply.integer(positions.at(0));
     return;
   }
   reply.array(positions.length);
@@ -197,12 +198,12 @@ function positionsOf(
   context: CommandContext,
   args: Arguments,
   { rank, count, maxlen }: Search,
-): number[] {
+): NumberList {
   const list = listOf(context);
   const isForward = rank > 0;
   const most = count === null ? 1 : count || list.length;
   const limit = maxlen || list.length;
-  const positions: number[] = [];
+  const positions = new NumberList();
   let skipped = Math.abs(rank) - 1;
   let passed = 0;
   list.searchFor(args.buffer, args.starts[2], args.ends[2]);

@@ -24,6 +24,8 @@ const TYPE_NUMBERS: Readonly<Record<ValueKind, number>> = {
 const PAYLOAD_EXTRA_BYTES = 11;
 const EXPIRES: Uint8Array = latin1Bytes('!!expire!!');
 const POPULATE_KEYS_MAX = 0x7fff_ffff;
+/** DIGEST holds this many keys at a time. */
+const KEYS_PER_STEP = 1000;
 
 /** Mixes in the value of a key, if it is there. */
 function mixValue(
@@ -59,18 +61,20 @@ export function debugDigest(context: CommandContext, reply: ReplyWriter): void {
     const name = new Uint8Array(4);
     new DataView(name.buffer).setUint32(0, number);
     mix(total, name);
-    const keys: Uint8Array[] = [];
+
     // With those whose time is over and that nobody has deleted, as the real server does it.
     context.withExpired('keep', () => {
-      database.forEachKey(context.nowMs, (key) => {
-        keys.push(key.slice());
-      });
-      for (const key of keys) {
-        const digest = new Uint8Array(DIGEST_BYTES);
-        mix(digest, key);
-        mixValue(digest, context, database, key);
-        xor(total, digest);
-      }
+      let cursor = 0n;
+      do {
+        const keys: Uint8Array[] = [];
+        cursor = database.scan(cursor, KEYS_PER_STEP, -1, context.nowMs, (key) => keys.push(key));
+        for (const key of keys) {
+          const digest = new Uint8Array(DIGEST_BYTES);
+          mix(digest, key);
+          mixValue(digest, context, database, key);
+          xor(total, digest);
+        }
+      } while (cursor !== 0n);
     });
   }
   reply.simple(hex(total));

@@ -72,16 +72,12 @@ function mixSortedSet(digest: Uint8Array, { sortedSets }: Collections, cell: Val
 function mixHash(digest: Uint8Array, { hashes }: Collections, cell: ValueCell): void {
   hashes.open(cell);
   const expires = hashes.nextExpiryMs !== 0;
-  const fields: Uint8Array[] = [];
-  for (let more = hashes.seek(0); more; more = hashes.next()) {
-    const field = hashes.fieldBytes.subarray(hashes.fieldStart, hashes.fieldEnd);
-    if (expires) fields.push(field.slice());
-    else mixPair(digest, field, hashes.valueBytes.subarray(hashes.valueStart, hashes.valueEnd));
-  }
-  for (const field of fields) {
-    hashes.find(field, 0, field.length);
-    const value = hashes.valueBytes.slice(hashes.valueStart, hashes.valueEnd);
-    mixPair(digest, field, value, hashes.expireAtMs !== 0);
+  for (let i = 0, more = hashes.seek(0); more; i++, more = hashes.next()) {
+    const field = hashes.fieldBytes.slice(hashes.fieldStart, hashes.fieldEnd);
+    const hasTime = expires && hashes.find(field, 0, field.length) && hashes.expireAtMs !== 0;
+    // The search has left the walk.
+    if (expires) hashes.seek(i);
+    mixPair(digest, field, hashes.valueBytes.subarray(hashes.valueStart, hashes.valueEnd), hasTime);
   }
 }
 

@@ -159,7 +159,5 @@ export function smoveCommand(context: CommandContext, args: Arguments, reply: Re
 
 export const sscanCommand: CommandHandler = collectionScanCommand({
   open: (context, args) => openSetForRead(context, args, 1),
-  matches: (sets: Sets, pattern) =>
-    pattern.matches(sets.memberBytes, sets.memberStart, sets.memberEnd),
-  writeName: writeMember,
+  withName: (sets: Sets, use) => use(sets.memberBytes, sets.memberStart, sets.memberEnd),
 });

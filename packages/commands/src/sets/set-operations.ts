@@ -1,16 +1,19 @@
 // SINTER, SUNION, SDIFF, and the commands that store or count what they find.
 
-import { BufferCell, releaseTrees, type Sets } from '@slotmesh/collections';
+import { BufferCell, type Sets } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
-import { type Arguments, ReplyWriter } from '@slotmesh/resp';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, parseInteger } from '../bytes/bytes.ts';
 import { findCollectionForRead, storeDraft } from '../engine/collection-keys.ts';
-import { appendReplies } from '../engine/collection-scan.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
 import { deleteKey } from '../engine/lookup.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { CollectedReplies } from '../results/collected-replies.ts';
+import { subtractsByRemoval } from '../results/difference.ts';
+import { requireWorkingMemory } from '../results/working-memory.ts';
+import { dropResult } from '../sorted-sets/results.ts';
 import { writeMember, writeMembers } from './members.ts';
 
 /** Gets the members of a result one after the other, as the current one of a set. Returns whether it wants more. */
@@ -21,7 +24,15 @@ type Operation = (
   sources: readonly Source[],
   visit: MemberVisitor,
 ) => void;
-type Source = BufferCell | null;
+type Source = SourceCell | null;
+
+class SourceCell extends BufferCell {
+  /** Number of members. */
+  count = 0;
+}
+
+/** What a source takes on the JavaScript heap, with its places in arrays. */
+const SOURCE_BYTES = 104;
 
 /** The values of arguments `from` up to `end`. Null: one of them is no set, and the client has got the error. */
 function sourcesOf(
@@ -31,14 +42,19 @@ function sourcesOf(
   end: number,
 ): Source[] | null {
   const { database } = context;
+  const { sets } = context.server.keyspace.collections;
+  requireWorkingMemory(context, (end - from) * SOURCE_BYTES);
   const sources: Source[] = [];
   for (let i = from; i < end; i++) {
     const exists = findCollectionForRead(context, args, i, ValueKind.set);
     if (exists === null) return null;
-    const source = exists ? new BufferCell() : null;
-    // Nothing is written before the last member has been read, so the values stay where they are.
-    source?.show(database.foundBytes, database.foundStart, database.foundEnd);
+    const source = exists ? new SourceCell() : null;
     sources.push(source);
+    if (source === null) continue;
+    // Nothing is written before the last member has been read, so the values stay where they are.
+    source.show(database.foundBytes, database.foundStart, database.foundEnd);
+    sets.open(source);
+    source.count = sets.count;
   }
   return sources;
 }
@@ -46,34 +62,40 @@ function sourcesOf(
 /** Looks the members of the smallest set up in all others. */
 const intersect: Operation = (context, sources, visit) => {
   const { sets, otherSets } = context.server.keyspace.collections;
-  const bySize: { readonly cell: BufferCell; readonly count: number }[] = [];
-  for (const cell of sources) {
-    if (cell === null) return;
-    sets.open(cell);
-    bySize.push({ cell, count: sets.count });
-  }
-  const [smallest, ...others] = bySize.sort((a, b) => a.count - b.count);
-  sets.open(smallest.cell);
+  if (sources.includes(null)) return;
+  const others = (sources as readonly SourceCell[]).slice().sort((a, b) => a.count - b.count);
+  sets.open(others.shift() as SourceCell);
   const isInAll = (): boolean =>
-    others.every(({ cell }) => {
+    others.every((cell) => {
       otherSets.open(cell);
       return otherSets.has(sets.memberBytes, sets.memberStart, sets.memberEnd);
     });
   for (let more = sets.seek(0); more; more = sets.next()) if (isInAll() && !visit(sets)) return;
 };
 
-const subtract: Operation = (context, [first, ...others], visit) => {
+const subtract: Operation = (context, sources, visit) => {
+  const [first] = sources;
   if (first === null) return;
+  const others = subtrahendsOf(sources);
   const { sets, otherSets } = context.server.keyspace.collections;
   sets.open(first);
   const isInAny = (): boolean =>
     others.some((cell) => {
-      if (cell === null) return false;
       otherSets.open(cell);
       return otherSets.has(sets.memberBytes, sets.memberStart, sets.memberEnd);
     });
   for (let more = sets.seek(0); more; more = sets.next()) if (!isInAny() && !visit(sets)) return;
 };
+
+function subtrahendsOf(sources: readonly Source[]): SourceCell[] {
+  return sources.filter((cell, i): cell is SourceCell => i > 0 && cell !== null);
+}
+
+function needsRemoval(operation: Operation, sources: readonly Source[]): boolean {
+  return (
+    operation === subtract && subtractsByRemoval(sources[0]?.count ?? 0, subtrahendsOf(sources))
+  );
+}
 
 /** Visits members of several sets several times. */
 const unite: Operation = (context, sources, visit) => {
@@ -104,10 +126,17 @@ function buildResult(
   setResult.create(draft);
   // An intersection keeps the order of its smallest set, unless it has integers only.
   if (operation === intersect && !findsIntegersOnly(context, sources)) setResult.expect(0, false);
-  operation(context, sources, ({ memberBytes, memberStart, memberEnd }) => {
+  const add: MemberVisitor = ({ memberBytes, memberStart, memberEnd }) => {
     setResult.add(memberBytes, memberStart, memberEnd);
     return true;
-  });
+  };
+  if (needsRemoval(operation, sources)) {
+    unite(context, [sources[0]], add);
+    unite(context, subtrahendsOf(sources), ({ memberBytes, memberStart, memberEnd }) => {
+      setResult.remove(memberBytes, memberStart, memberEnd);
+      return setResult.count > 0;
+    });
+  } else operation(context, sources, add);
   return setResult;
 }
 
@@ -115,31 +144,26 @@ function replyCommand(operation: Operation): CommandHandler {
   return (context, args, reply) => {
     const sources = sourcesOf(context, args, 1, args.count);
     if (sources === null) return;
-    const members = new ReplyWriter(reply.protocol);
-    let count = 0;
+    if (operation === unite || needsRemoval(operation, sources)) {
+      const result = buildResult(context, operation, sources);
+      reply.set(result.count);
+      writeMembers(result, reply);
+      dropResult(context);
+      return;
+    }
+    const members = new CollectedReplies(reply);
     operation(context, sources, (sets) => {
-      writeMember(sets, members);
-      count++;
+      writeMember(sets, members.writer);
+      members.count++;
       return true;
     });
-    reply.set(count);
-    appendReplies(members, reply);
+    members.end('set');
   };
 }
 
 export const sinterCommand: CommandHandler = replyCommand(intersect);
+export const sunionCommand: CommandHandler = replyCommand(unite);
 export const sdiffCommand: CommandHandler = replyCommand(subtract);
-
-export function sunionCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const sources = sourcesOf(context, args, 1, args.count);
-  if (sources === null) return;
-  const result = buildResult(context, unite, sources);
-  reply.set(result.count);
-  writeMembers(result, reply);
-  const { blocks, draft } = context.server.keyspace.collections;
-  releaseTrees(blocks, draft.bytes, draft.start);
-  draft.clear();
-}
 
 function storeCommand(operation: Operation, event: string): CommandHandler {
   return (context, args, reply) => {
@@ -149,8 +173,9 @@ function storeCommand(operation: Operation, event: string): CommandHandler {
     if (count > 0) {
       storeDraft(context, args, 1, ValueKind.set);
       context.changed(args, 1, KeyEventClass.set, event);
-    } else if (deleteKey(context, args, 1)) {
-      context.changed(args, 1, KeyEventClass.generic, 'del');
+    } else {
+      dropResult(context);
+      if (deleteKey(context, args, 1)) context.changed(args, 1, KeyEventClass.generic, 'del');
     }
     reply.integer(count);
   };

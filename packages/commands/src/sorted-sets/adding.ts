@@ -9,6 +9,7 @@ import { storeDraft } from '../engine/collection-keys.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_A_FLOAT, SYNTAX_ERROR } from '../engine/errors.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { NumberList } from '../results/number-list.ts';
 import { openForWrite } from './lookup.ts';
 
 const Option = { nx: 1, xx: 2, gt: 4, lt: 8, ch: 16, incr: 32 } as const;
@@ -21,6 +22,8 @@ const WORDS: readonly (readonly [string, number])[] = [
   ['INCR', Option.incr],
 ];
 const LETTERS_FROM = 0x41;
+/** One list serves all commands. */
+const SCORES = new NumberList();
 
 export function zaddCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   add(context, args, reply, 0);
@@ -48,7 +51,8 @@ function add(
     return;
   }
   // All scores are read before the first change.
-  const scores: number[] = [];
+  const scores = SCORES;
+  scores.clear();
   for (let i = first; i < args.count; i += 2) {
     const score = parseDouble(
       args.buffer,
@@ -76,7 +80,7 @@ function add(
     sortedSets.create(draft);
     sets = sortedSets;
   }
-  if (isIncrement) increment(context, sets, args, reply, options, first + 1, scores[0]);
+  if (isIncrement) increment(context, sets, args, reply, options, first + 1, scores.at(0));
   else addAll(context, sets, args, reply, options, first + 1, scores);
 }
 
@@ -88,13 +92,13 @@ function addAll(
   reply: ReplyWriter,
   options: number,
   first: number,
-  scores: readonly number[],
+  scores: NumberList,
 ): void {
   const { buffer, starts, ends } = args;
   let added = 0;
   let updated = 0;
   for (let i = 0, at = first; i < scores.length; i++, at += 2) {
-    const score = scores[i];
+    const score = scores.at(i);
     if (!sets.find(buffer, starts[at], ends[at])) {
       if ((options & Option.xx) !== 0) continue;
       sets.set(score);

@@ -9,20 +9,24 @@ import type { CommandHandler } from '../engine/command-handler.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../engine/errors.ts';
 import { findForRead } from '../engine/lookup.ts';
+import { subtractsByRemoval } from '../results/difference.ts';
+import { requireWorkingMemory } from '../results/working-memory.ts';
 import { beginResult, dropResult, propagateResult, storeResult, writeMembers } from './results.ts';
 
 type Operation = 'union' | 'inter' | 'diff';
 
 /** One of the sets. */
-interface Operand {
-  readonly isSorted: boolean;
-  /** Null if the key does not exist. */
-  readonly cell: BufferCell | null;
-  readonly count: number;
-  weight: number;
+class Operand extends BufferCell {
+  isSorted = true;
+  /** 0 if the key does not exist. */
+  count = 0;
+  weight = 1;
   /** False with AGGREGATE COUNT: each member has the score 1, as in a plain set. */
-  hasScores: boolean;
+  hasScores = true;
 }
+
+/** What an operand takes on the JavaScript heap, with its places in arrays. */
+const OPERAND_BYTES = 128;
 
 /** Reads the members of both types. */
 interface MemberSource {
@@ -151,17 +155,23 @@ function unite(
   }
 }
 
-function subtract(
-  context: CommandContext,
-  [first, ...others]: readonly Operand[],
-  result: SortedSets,
-): void {
+function subtract(context: CommandContext, operands: readonly Operand[], result: SortedSets): void {
+  const [first] = operands;
+  const others = operands.filter(({ count }, i) => i > 0 && count > 0);
+  const removes = subtractsByRemoval(first.count, others);
   forEachMember(context, first, (source, score) => {
-    if (others.some((other) => scoreIn(context, other, source) !== null)) return true;
+    if (!removes && others.some((other) => scoreIn(context, other, source) !== null)) return true;
     result.find(source.memberBytes, source.memberStart, source.memberEnd);
     result.set(score);
     return true;
   });
+  if (!removes) return;
+  for (const other of others) {
+    forEachMember(context, other, ({ memberBytes, memberStart, memberEnd }) => {
+      if (result.find(memberBytes, memberStart, memberEnd)) result.remove();
+      return result.count > 0;
+    });
+  }
 }
 
 /** Visits the members that all sets have, with their joined scores, until `visit` returns false. */
@@ -171,7 +181,8 @@ function forEachCommon(
   aggregate: CombineOptions['aggregate'],
   visit: MemberVisitor,
 ): void {
-  const [smallest, ...others] = bySize(operands);
+  const others = bySize(operands);
+  const smallest = others.shift() as Operand;
   forEachMember(context, smallest, (source, ownScore) => {
     let score = weighted(ownScore, smallest.weight);
     for (const other of others) {
@@ -184,20 +195,17 @@ function forEachCommon(
 }
 
 /** Visits the members of a set until `visit` returns false. */
-function forEachMember(
-  context: CommandContext,
-  { cell, isSorted, hasScores }: Operand,
-  visit: MemberVisitor,
-): void {
-  if (cell === null) return;
+function forEachMember(context: CommandContext, operand: Operand, visit: MemberVisitor): void {
+  const { count, isSorted, hasScores } = operand;
+  if (count === 0) return;
   const { otherSortedSets, otherSets } = context.server.keyspace.collections;
   if (isSorted) {
-    otherSortedSets.open(cell);
+    otherSortedSets.open(operand);
     let more = otherSortedSets.seek(0);
     while (more && visit(otherSortedSets, hasScores ? otherSortedSets.score : 1))
       more = otherSortedSets.next();
   } else {
-    otherSets.open(cell);
+    otherSets.open(operand);
     let more = otherSets.seek(0);
     while (more && visit(otherSets, 1)) more = otherSets.next();
   }
@@ -206,16 +214,17 @@ function forEachMember(
 /** The score that a set has for the current member of another one. Null if it does not have the member. */
 function scoreIn(
   context: CommandContext,
-  { cell, isSorted, hasScores }: Operand,
+  operand: Operand,
   { memberBytes, memberStart, memberEnd }: MemberSource,
 ): number | null {
-  if (cell === null) return null;
+  const { count, isSorted, hasScores } = operand;
+  if (count === 0) return null;
   const { sortedSets, sets } = context.server.keyspace.collections;
   if (!isSorted) {
-    sets.open(cell);
+    sets.open(operand);
     return sets.has(memberBytes, memberStart, memberEnd) ? 1 : null;
   }
-  sortedSets.open(cell);
+  sortedSets.open(operand);
   if (!sortedSets.find(memberBytes, memberStart, memberEnd)) return null;
   return hasScores ? sortedSets.score : 1;
 }
@@ -236,6 +245,7 @@ function readOperands(
   else if (count < 1) {
     problem = `ERR at least 1 input key is needed for '${context.command.fullName}' command`;
   } else if (count > args.count - countAt - 1) problem = SYNTAX_ERROR;
+  if (problem === null) requireWorkingMemory(context, Number(count) * OPERAND_BYTES);
   const operands: Operand[] = [];
   const end = countAt + 1 + Number(count);
   for (let i = countAt + 1; problem === null && i < end; i++) {
@@ -244,6 +254,7 @@ function readOperands(
     else operands.push(operand);
   }
   const options = { aggregate: sum, namesCount: false, withScores: false, limit: 0 };
+  let hasScores = true;
   const canWeight = operation !== 'diff' && wanted !== 'count';
   for (let i = end; problem === null && i < args.count; i++) {
     const left = args.count - i - 1;
@@ -257,7 +268,7 @@ function readOperands(
       else options.aggregate = found[1];
       const isCount = isWord(args, i, 'COUNT');
       options.namesCount ||= isCount;
-      for (const operand of operands) operand.hasScores = !isCount;
+      hasScores = !isCount;
     } else if (wanted === 'members' && isWord(args, i, 'WITHSCORES')) options.withScores = true;
     else if (wanted === 'count' && left >= 1 && isWord(args, i, 'LIMIT')) {
       const limit = integerOf(args, ++i);
@@ -265,6 +276,7 @@ function readOperands(
       else options.limit = Number(limit);
     } else problem = SYNTAX_ERROR;
   }
+  for (const operand of operands) operand.hasScores = hasScores;
   if (problem === null) return { operands, options };
   context.error(problem);
   return null;
@@ -292,16 +304,18 @@ function readWeights(
 /** Null if the key holds another type. */
 function operandAt(context: CommandContext, args: Arguments, i: number): Operand | null {
   const { database } = context;
-  if (!findForRead(context, args, i))
-    return { isSorted: true, cell: null, count: 0, weight: 1, hasScores: true };
+  const operand = new Operand();
+  if (!findForRead(context, args, i)) return operand;
   const { foundKind, foundBytes, foundStart, foundEnd } = database;
   const isSorted = foundKind === ValueKind.zset;
   if (!isSorted && foundKind !== ValueKind.set) return null;
-  const cell = new BufferCell();
+
   // No key changes before the result is complete, so the value stays where it is.
-  cell.show(foundBytes, foundStart, foundEnd);
+  operand.show(foundBytes, foundStart, foundEnd);
   const { sortedSets, sets } = context.server.keyspace.collections;
   const opened = isSorted ? sortedSets : sets;
-  opened.open(cell);
-  return { isSorted, cell, count: opened.count, weight: 1, hasScores: true };
+  opened.open(operand);
+  operand.isSorted = isSorted;
+  operand.count = opened.count;
+  return operand;
 }

@@ -20,7 +20,7 @@ export function beginResult(context: CommandContext, isStored = true): SortedSet
   return sortedSetResult;
 }
 
-/** Frees the sorted set that the command has built. */
+/** Frees the set or sorted set that the command has built. */
 export function dropResult(context: CommandContext): void {
   const { blocks, draft } = context.server.keyspace.collections;
   releaseTrees(blocks, draft.bytes, draft.start);

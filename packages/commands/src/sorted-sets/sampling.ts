@@ -65,8 +65,7 @@ function writeMember(sets: SortedSets, reply: ReplyWriter): void {
 
 export const zscanCommand: CommandHandler = collectionScanCommand<SortedSets>({
   open: (context, args) => openForRead(context, args, 1),
-  matches: (sets, pattern) => pattern.matches(sets.memberBytes, sets.memberStart, sets.memberEnd),
-  writeName: writeMember,
+  withName: (sets, use) => use(sets.memberBytes, sets.memberStart, sets.memberEnd),
   // A string, unlike the scores of other commands.
   writeValue: (sets, reply) => reply.text(formatDouble(sets.score)),
 });

@@ -2,29 +2,60 @@
 //
 // Pending entries are ordered by id only, so each search visits all of them.
 
-import { type Int64, StreamId, type Streams } from '@slotmesh/collections';
+import { StreamId, type Streams } from '@slotmesh/collections';
+import { sortedIndexes } from '../results/index-order.ts';
+import { NumberList } from '../results/number-list.ts';
 
-export interface IdleEntry {
-  readonly id: StreamId;
-  readonly deliveredAtMs: number;
-  readonly deliveryCount: Int64;
+const ID_WORDS = 4;
+const WORDS = new Int32Array(ID_WORDS);
+
+/** Ids of pending entries with the times of their last delivery, outside of the JavaScript heap. */
+export class IdleEntries {
+  readonly #times = new NumberList();
+  readonly #idWords = new NumberList();
+
+  get length(): number {
+    return this.#times.length;
+  }
+
+  add(id: StreamId, deliveredAtMs: number): void {
+    id.writeWords(WORDS, 0);
+    for (const word of WORDS) this.#idWords.push(word);
+    this.#times.push(deliveredAtMs);
+  }
+
+  /** Sets `id` to that of entry `i`, and returns when the entry was delivered. */
+  read(i: number, id: StreamId): number {
+    for (let k = 0; k < ID_WORDS; k++) WORDS[k] = this.#idWords.at(i * ID_WORDS + k);
+    id.readWords(WORDS, 0);
+    return this.#times.at(i);
+  }
+
+  /** The `count` (0 = all) entries that have been idle for longest, in that order. */
+  oldest(count: number): IdleEntries {
+    const times = this.#times;
+    const order = sortedIndexes(times.length, (i, j) => times.at(i) - times.at(j));
+    const oldest = new IdleEntries();
+    const id = new StreamId();
+    for (const i of count > 0 ? order.subarray(0, count) : order) {
+      const deliveredAtMs = this.read(i, id);
+      oldest.add(id, deliveredAtMs);
+    }
+    return oldest;
+  }
 }
 
-export interface IdleEntries {
+export interface IdleSearch {
   /** The longest idle first. */
-  readonly entries: readonly IdleEntry[];
+  readonly entries: IdleEntries;
   /** The earliest delivery among the pending entries that are not idle yet; infinite if there are none. */
   readonly nextDeliveredAtMs: number;
 }
 
 /** Up to `count` (0 = all) pending entries of the current group that were delivered at `latestMs` or before, and are still in the stream. */
-export function findIdleEntries(streams: Streams, latestMs: number, count: number): IdleEntries {
+export function findIdleEntries(streams: Streams, latestMs: number, count: number): IdleSearch {
   const { groups } = streams;
-  const entries: IdleEntry[] = [];
-  const keepOldest = (): void => {
-    entries.sort((a, b) => a.deliveredAtMs - b.deliveredAtMs);
-    if (count > 0 && entries.length > count) entries.length = count;
-  };
+  let entries = new IdleEntries();
   let nextDeliveredAtMs = Number.POSITIVE_INFINITY;
   /** Entries that were delivered from this time on cannot be among the oldest. */
   let cutoffMs = Number.POSITIVE_INFINITY;
@@ -32,13 +63,11 @@ export function findIdleEntries(streams: Streams, latestMs: number, count: numbe
     const deliveredAtMs = Number(groups.deliveredAtMs);
     if (deliveredAtMs > latestMs) nextDeliveredAtMs = Math.min(nextDeliveredAtMs, deliveredAtMs);
     else if (deliveredAtMs < cutoffMs && streams.has(groups.pendingId)) {
-      const id = new StreamId().copy(groups.pendingId);
-      if (entries.push({ id, deliveredAtMs, deliveryCount: groups.deliveryCount }) !== 2 * count)
-        continue;
-      keepOldest();
-      cutoffMs = entries[count - 1].deliveredAtMs;
+      entries.add(groups.pendingId, deliveredAtMs);
+      if (entries.length !== 2 * count) continue;
+      entries = entries.oldest(count);
+      cutoffMs = entries.read(count - 1, new StreamId());
     }
   }
-  keepOldest();
-  return { entries, nextDeliveredAtMs };
+  return { entries: entries.oldest(count), nextDeliveredAtMs };
 }

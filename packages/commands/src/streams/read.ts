@@ -11,7 +11,7 @@ import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { deliveredAgain, useConsumer } from './consumers.ts';
 import { findGroup, openForRead, openForWrite, saveStream, streamsOf } from './find-stream.ts';
-import { findIdleEntries, type IdleEntry } from './idle-entries.ts';
+import { findIdleEntries, IdleEntries } from './idle-entries.ts';
 import { addId, idAt, replyWithId } from './ids.ts';
 import { OpenArray } from './open-array.ts';
 import { type GroupArguments, propagateClaim, propagateLastId } from './propagate-group.ts';
@@ -53,7 +53,7 @@ const OPTIONS = new ReadOptions();
 const FIRST = new StreamId();
 const LAST = new StreamId().toMax();
 const ZERO = new StreamId();
-const NO_ENTRIES: readonly IdleEntry[] = [];
+const NO_ENTRIES = new IdleEntries();
 /** The streams that have something for the client, and the entries of one stream. */
 const STREAMS = new OpenArray();
 const ENTRIES = new OpenArray();
@@ -195,7 +195,7 @@ function readAsGroup(context: CommandContext, args: Arguments, reply: ReplyWrite
 }
 
 /** The pending entries that CLAIM takes. */
-function idleEntries({ nowMs }: CommandContext, streams: Streams): readonly IdleEntry[] {
+function idleEntries({ nowMs }: CommandContext, streams: Streams): IdleEntries {
   const { minIdleMs } = OPTIONS;
   if (minIdleMs === null) return NO_ENTRIES;
   const { entries, nextDeliveredAtMs } = findIdleEntries(
@@ -212,9 +212,13 @@ function idleEntries({ nowMs }: CommandContext, streams: Streams): readonly Idle
 }
 
 /** Gives idle entries to the current consumer and answers with them. Then goes back to the entry {@link FIRST}. */
-function claim(context: CommandContext, streams: Streams, idle: readonly IdleEntry[]): void {
+function claim(context: CommandContext, streams: Streams, idle: IdleEntries): void {
   const { groups } = streams;
-  for (const { id, deliveredAtMs, deliveryCount } of idle) {
+  const id = new StreamId();
+  for (let i = 0; i < idle.length; i++) {
+    const deliveredAtMs = idle.read(i, id);
+    groups.findPending(id);
+    const { deliveryCount } = groups;
     streams.seek(id);
     addClaimedEntry(ENTRIES, streams, context.nowMs - deliveredAtMs, deliveryCount);
     groups.setPending(id, groups.consumer, context.nowMs, deliveredAgain(deliveryCount));

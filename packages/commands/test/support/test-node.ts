@@ -72,6 +72,7 @@ export interface TestNodeOptions {
   readonly appendOnly?: AppendOnlyPort;
   /** The capacity of the keyspace. */
   readonly segmentsMax?: number;
+  readonly memoryBudgetBytes?: number;
   /** In place of those of the package. */
   readonly commands?: ServedCommands;
 }
@@ -122,6 +123,7 @@ export class TestNode {
       },
       random: () => this.#random(),
       keyspace: this.keyspace,
+      memoryBudgetBytes: options.memoryBudgetBytes,
       auth: {
         required: password !== undefined,
         verify: (user, given) => text(user) === 'default' && text(given) === password,
