@@ -21,12 +21,15 @@ export interface MemoryLimits {
   readonly options: string;
 }
 
-/** The limit for a `MemoryBudget`: half of the heap's old generation, and at most a quarter of the container's memory. */
-export function memoryBudgetBytes(): number {
+/**
+ * The limit for a `MemoryBudget`: half of the heap's old generation, and at most a quarter of the container's memory. `processCount`
+ * processes share the container equally.
+ */
+export function memoryBudgetBytes(processCount = 1): number {
   return budgetWithin({
     heapBytes: getHeapStatistics().heap_size_limit,
     // Without a limit, Node.js reports 0, nothing, or a huge number.
-    containerBytes: Math.min(process.constrainedMemory() || totalmem(), totalmem()),
+    containerBytes: Math.min(process.constrainedMemory() || totalmem(), totalmem()) / processCount,
     options: [process.env.NODE_OPTIONS ?? '', ...process.execArgv].join(' '),
   });
 }

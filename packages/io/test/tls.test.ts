@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect as connectPlain } from 'node:net';
 import { dirname, join } from 'node:path';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, TLSSocket } from 'node:tls';
 import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { testCertificates } from '../../../scripts/testing/certificates.ts';
 import {
@@ -94,6 +94,17 @@ describe('with certificates', () => {
     const bytes = Buffer.alloc(12_000_000, 'not a power of two');
     expect(await exchange(server, client, bytes)).toBe('echoed');
     expect(server.peers).toEqual([{ commonName: 'alice', uris }]);
+  });
+
+  test('names the client without the call of Node.js that leaks its chain', async () => {
+    const leaking = vi.spyOn(TLSSocket.prototype, 'getPeerX509Certificate');
+    cleanups.push(() => leaking.mockRestore());
+    const server = echoServer({ server: serverWith('required') });
+    const { cert, key } = ours.issue({ name: 'alice' });
+    const client = clientWith({ cert: `${cert}${ours.client.ca}`, key });
+    expect(await exchange(server, client)).toBe('echoed');
+    expect(server.peers).toEqual([{ commonName: 'alice', uris: [] }]);
+    expect(leaking).not.toHaveBeenCalled();
   });
 
   test.each([

@@ -1,6 +1,6 @@
 // The side of TLS that accepts a connection: what it presents, and what it demands of the client.
 
-import { constants, type X509Certificate } from 'node:crypto';
+import { constants, X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 import type { TlsPeer } from '../connection.ts';
@@ -84,7 +84,7 @@ export class TlsServer {
     };
     return new TlsServer(settings, (socket) => {
       // Node.js 20 calls a resumed session without any certificate authorized.
-      const certificate = socket.getPeerX509Certificate();
+      const certificate = peerCertificateOf(socket);
       if (certificate === undefined) {
         return clientCertificates === 'required' ? 'NO_CERTIFICATE' : { uris: [] };
       }
@@ -123,6 +123,12 @@ export class TlsServer {
     });
     this.#server.emit('connection', socket);
   }
+}
+
+/** `getPeerX509Certificate` is avoided: it takes the rest of the peer's chain off OpenSSL's list, and never frees it. */
+function peerCertificateOf(socket: TLSSocket): X509Certificate | undefined {
+  const raw: Buffer | undefined = socket.getPeerCertificate()?.raw;
+  return raw === undefined ? undefined : new X509Certificate(raw);
 }
 
 function addressesOf(socket: Socket): string {

@@ -2,6 +2,9 @@
 //
 // OpenSSL takes one write at a time, copies it at once, and reports its end only in the next turn of the event loop. A short write
 // is not counted as unsent meanwhile, as if the kernel had taken it. So a reply causes no backpressure, as on a plain socket.
+//
+// A long write is sent in pieces. So it is encrypted over many turns, and `waitingBytes` falls while the peer reads: timeouts take that
+// as activity.
 
 import type { Socket } from 'node:net';
 import { getSystemErrorName } from 'node:util';
@@ -10,6 +13,8 @@ import { nodeInternals, type StreamHandle, streamHandleOf } from '../node-intern
 
 /** One record of TLS. */
 export const RECORD_BYTES: number = 16 * 1024;
+/** The most that OpenSSL gets at once. It encrypts this in a fraction of a millisecond. */
+export const PIECE_BYTES: number = 16 * RECORD_BYTES;
 
 export class TlsWriter {
   readonly #socket: Socket;
@@ -18,6 +23,8 @@ export class TlsWriter {
   readonly #createRequest = nodeInternals.writeConvention()?.createRequest ?? null;
   #handle: StreamHandle | null = null;
   #queue: Uint8Array[] = [];
+  /** The entries of the queue before this index have been sent. */
+  #next = 0;
   #queuedBytes = 0;
   /** Bytes of the write in flight; 0 = there is none. */
   #flightBytes = 0;
@@ -48,20 +55,35 @@ export class TlsWriter {
   write(bytes: Uint8Array): void {
     // An empty write makes Node.js deliver input from inside this call.
     if (bytes.length === 0) return;
-    if (this.#hasStarted && this.isIdle) {
+    const canSend = this.#hasStarted && this.isIdle;
+    if (canSend && bytes.length <= PIECE_BYTES) {
       this.#send(bytes);
       return;
     }
     this.#queue.push(bytes);
     this.#queuedBytes += bytes.length;
+    if (canSend) this.#sendQueued();
   }
 
+  /** Sends the next piece of the queue. */
   #sendQueued(): void {
+    if (this.#queuedBytes === 0) return;
     const queue = this.#queue;
-    if (queue.length === 0) return;
-    this.#queue = [];
-    this.#queuedBytes = 0;
-    this.#send(queue.length === 1 ? queue[0] : Buffer.concat(queue));
+    const size = Math.min(this.#queuedBytes, PIECE_BYTES);
+    const parts: Uint8Array[] = [];
+    for (let missing = size; missing > 0; ) {
+      const bytes = queue[this.#next];
+      parts.push(bytes.length > missing ? bytes.subarray(0, missing) : bytes);
+      if (bytes.length > missing) queue[this.#next] = bytes.subarray(missing);
+      else this.#next++;
+      missing -= bytes.length;
+    }
+    this.#queuedBytes -= size;
+    if (2 * this.#next >= queue.length) {
+      this.#queue = queue.slice(this.#next);
+      this.#next = 0;
+    }
+    this.#send(parts.length === 1 ? parts[0] : Buffer.concat(parts));
   }
 
   #send(bytes: Uint8Array): void {
