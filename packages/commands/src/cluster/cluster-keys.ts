@@ -1,6 +1,7 @@
 // CLUSTER's commands on the keys of slots. Counts and lists are those of the client's database. FLUSHSLOT empties all databases.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import type { Database } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
@@ -8,6 +9,9 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
 import { inCluster } from './cluster-views.ts';
+
+/** Keys that are looked up at a time. */
+const KEYS_PER_STEP = 1024;
 
 /** The slot that an argument names, -1 if it names none: nothing is answered then. */
 export function slotAt(args: Arguments, i: number): number {
@@ -36,11 +40,33 @@ export const clusterGetkeysinslotCommand: CommandHandler = inCluster(
       context.error('ERR Invalid slot or number of keys');
       return;
     }
-    const keys = context.database.keysInSlot(slot, Number(limit), context.nowMs);
-    reply.array(keys.length);
-    for (const key of keys) reply.bulk(key);
+    // The keys are counted first, so that no list of them is needed.
+    const { database, nowMs } = context;
+    const count = visitKeys(database, { slot, limit: Number(limit), nowMs }, () => undefined);
+    reply.array(count);
+    visitKeys(database, { slot, limit: count, nowMs }, (key) => reply.bulk(key));
   },
 );
+
+/** Visits the first `limit` keys of a slot, and returns how many there were. */
+function visitKeys(
+  database: Database,
+  { slot, limit, nowMs }: { readonly slot: number; readonly limit: number; readonly nowMs: number },
+  visit: (key: Uint8Array) => void,
+): number {
+  let count = 0;
+  let cursor = 0n;
+  while (count < limit) {
+    cursor = database.scan(cursor, Math.min(KEYS_PER_STEP, limit - count), slot, nowMs, (key) => {
+      // Keys with the same hash are visited together, so there may be too many.
+      if (count === limit) return;
+      count++;
+      visit(key);
+    });
+    if (cursor === 0n) break;
+  }
+  return count;
+}
 
 /** Valkey 9's: removes the keys, not the ownership. */
 export const clusterFlushslotCommand: CommandHandler = inCluster(
@@ -73,8 +99,8 @@ export const clusterFlushslotCommand: CommandHandler = inCluster(
 function publishDeletions({ databases, keyEvents, nowMs }: ServerState, slot: number): void {
   if ((keyEvents.classes & KeyEventClass.generic) === 0) return;
   for (const [number, database] of databases.entries()) {
-    for (const key of database.keysInSlot(slot, Number.MAX_SAFE_INTEGER, nowMs)) {
-      keyEvents.publish(number, key, 0, key.length, KeyEventClass.generic, 'del');
-    }
+    visitKeys(database, { slot, limit: Number.POSITIVE_INFINITY, nowMs }, (key) =>
+      keyEvents.publish(number, key, 0, key.length, KeyEventClass.generic, 'del'),
+    );
   }
 }

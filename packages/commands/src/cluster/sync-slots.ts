@@ -3,6 +3,7 @@
 
 import type { Command } from '@slotmesh/command-table';
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import { ArenaFullError } from '@slotmesh/keyspace';
 import { KeyBatchError } from '@slotmesh/migration';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { NO_NODE } from '@slotmesh/topology';
@@ -31,6 +32,8 @@ const NO_MIGRATION = 'ERR This connection has begun no slot migration, or the mi
 /** The source looks for these words. */
 const IMPORT_ENDED = 'The import has ended';
 const REPLICAS_LAG = 'NOREPLICAS The replicas of the target do not have all keys yet';
+/** The source looks for the first words, and asks again. */
+const STILL_DELETING = 'BUSY The target is deleting old keys of the slots';
 const NOT_STORED = 'The target could not store a key';
 const TOO_LATE = 'ERR The time to take the slots is over';
 const NO_MAJORITY = 'CLUSTERDOWN The target has not heard from a majority of the primaries lately';
@@ -38,6 +41,8 @@ const NO_MAJORITY = 'CLUSTERDOWN The target has not heard from a majority of the
 const OTHER_FORMAT =
   'The target takes atomic migrations only from slotmesh nodes. Move the slots with CLUSTER SETSLOT and MIGRATE';
 const REPLICAS_MS_MAX = 2000;
+/** Positions in a batch have 31 bits. */
+const BATCH_BYTES_MAX = 2 ** 31 - 1;
 /** What an error begins with. */
 const MINUS = 0x2d;
 
@@ -61,6 +66,9 @@ interface StepCall {
 
 const STEPS: ReadonlyMap<string, Step> = new Map([
   ['KEYS', { count: 5, run: keys }],
+  ['PART', { count: 6, run: keys }],
+  // Asks whether this node knows PART.
+  ['PARTS', { count: 3, run: acknowledge }],
   ['ACK', { count: 3, run: acknowledge }],
   ['SNAPSHOT-EOF', { count: 3, run: copied }],
   ['PREPARE', { count: 4, run: prepare }],
@@ -150,6 +158,10 @@ function establish(
   if (!topology.slotsOf(source).includes(slots)) {
     throw new SlotArgumentError('Target node does not agree about current slot ownership');
   }
+  if (!slotImports.isRunning(name) && slotImports.isDeleting(slots)) {
+    context.error(STILL_DELETING);
+    return;
+  }
   const request = { name, sourceId, slots };
   const error = slotImports.isRunning(name)
     ? null
@@ -158,6 +170,7 @@ function establish(
   else reply.simple(slotImports.begin(context.session, request, cluster));
 }
 
+/** `KEYS number batch`, or `PART number length part` for a batch of that length. */
 function keys({ context, args, reply, migration }: StepCall): void {
   const { server, nowMs } = context;
   if (server.limitsMemory && !server.keyspace.ensureRoom(nowMs)) {
@@ -167,16 +180,22 @@ function keys({ context, args, reply, migration }: StepCall): void {
   }
   requireRoom(context, args, false);
   const number = integerOf(args, 3);
-  if (number === null) {
+  const last = args.count - 1;
+  const wholeBytes = last === 4 ? undefined : Number(integerOf(args, 4) ?? -1);
+  if (number === null || (wholeBytes ?? 0) < 0 || (wholeBytes ?? 0) > BATCH_BYTES_MAX) {
     context.error(NOT_AN_INTEGER);
     return;
+  }
+  if (wholeBytes !== undefined && server.keyspace.hasRoom?.(wholeBytes, false) === false) {
+    throw new ArenaFullError();
   }
   try {
     const batch = {
       number: Number(number),
       bytes: args.buffer,
-      start: args.starts[4],
-      end: args.ends[4],
+      start: args.starts[last],
+      end: args.ends[last],
+      wholeBytes,
     };
     server.slotImports.receive(migration, batch, (...call) => repeat(context, ...call));
     reply.simple('OK');

@@ -132,7 +132,9 @@ export class CommandContext {
 
   /** The longest string that the command may create. The primary has checked its commands against its own limit. */
   get stringBytesMax(): number {
-    return this.session.isPrimaryLink ? VALUE_BYTES_MAX : this.server.settings.stringBytesMax;
+    const { isPrimaryLink, migrationLink } = this.session;
+    const isFromNode = isPrimaryLink || migrationLink === 'import';
+    return isFromNode ? VALUE_BYTES_MAX : this.server.settings.stringBytesMax;
   }
 
   // ---- what replicas are told ------------------------------------------------------------------------------------

@@ -8,6 +8,7 @@ import { deadlineAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR } from '../engine/errors.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { Sink } from '../propagation/change-feed.ts';
 import { createList, listOf, openForWrite, removeEnd } from './open-list.ts';
 import { isFrontAt } from './pops.ts';
 
@@ -20,6 +21,7 @@ interface Move {
 const RIGHT_TO_LEFT: Move = { fromFront: false, toFront: true };
 /** The element that is moved. */
 const moved = new CommandBuffer();
+const half = new CommandBuffer();
 
 export function lmoveCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const move = moveAt(context, args);
@@ -109,6 +111,17 @@ function moveElement(
     openForWrite(context, args, 1);
     removeEnd(context, args, 1, fromFront, 1);
   }
+  if (context.server.feed.hasListeners) feedHalves(context, args, { fromFront, toFront });
   reply.bulk(moved.buffer, moved.starts[0], moved.ends[0]);
   return true;
+}
+
+/** A migration gets the move as a push and a pop, because its target may have only one of the two lists. */
+function feedHalves({ server, session }: CommandContext, args: Arguments, move: Move): void {
+  const feed = (): void => server.propagation.add(session.database, half, false, Sink.migration);
+  half.begin(move.toFront ? 'LPUSH' : 'RPUSH');
+  half.argument(args, 2).argument(moved, 0);
+  feed();
+  half.begin(move.fromFront ? 'LPOP' : 'RPOP').argument(args, 1);
+  feed();
 }

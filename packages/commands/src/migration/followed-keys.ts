@@ -1,40 +1,46 @@
-// Large collections on their way to another node. Such a key is followed: the target gets the collection as it is at one moment, in commands
-// with a few elements each, and then every command that has changed it since, as a replica does. So no step takes longer for a larger
-// collection, and a change costs what its command costs.
+// Large values on their way to another node. Such a key is followed: the target gets the value as it is at one moment, in commands with a
+// few elements or a piece of a string each, and then every command that has changed it since, as a replica does. So no step takes longer
+// for a larger value, and a change costs what its command costs.
 //
 // A command that names several keys can be repeated only if the target has the keys that it reads as they were before it. So if a followed key
-// is changed by a command that reads others, these are followed as well, whatever their size.
+// is changed by a command that reads others, these are followed as well, whatever their size. LMOVE and SMOVE do not need that:
+// they are repeated as a removal and an addition.
 //
-// MOVE and COPY to another database are not repeated: the keys that they change are sent again.
+// Commands that overwrite their keys, and MOVE and COPY to another database, are not repeated: the keys that they change are sent again.
 
 import { BufferCell, releaseTrees, shareTrees } from '@slotmesh/collections';
-import { FoundKeys, findKeys } from '@slotmesh/command-table';
+import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlot } from '@slotmesh/crc16-slots';
-import { copyBytes } from '@slotmesh/keyspace';
+import { copyBytes, ValueKind } from '@slotmesh/keyspace';
 import { KeyBatchWriter } from '@slotmesh/migration';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { CollectionCommands } from '../dataset/collections/collection-commands.ts';
 import { targetDatabase } from '../engine/named-databases.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { ChangeListener } from '../propagation/change-feed.ts';
 import { keyName, slotOfName } from '../sessions/sessions-by-name.ts';
+import { BLIND_WRITES, stringCommands } from './large-strings.ts';
 
-/** Changes that wait to be sent may take so much memory, as the output for a replica in Redis. Above it the collections are sent again. */
-const CHANGES_BYTES_MAX = 256 * 1024 * 1024;
+/** Changes that wait to be sent may take this much memory, as during a pause. Above it the values are sent again. */
+const CHANGES_BYTES_MAX = 128 * 1024 * 1024;
 /**
  * Commands of so many bytes are sent together. The target needs up to half a millisecond for them, and serves its clients before the next
  * ones.
  */
 export const COMMANDS_BYTES: number = 2 * 1024;
 
-/** A collection of which the target does not have all elements. */
+/** A value of which the target does not have all parts. */
 interface Copy {
+  readonly name: string;
   readonly database: number;
   readonly slot: number;
-  /** The value of the key when the copy began. Its blocks are shared. */
-  readonly value: Uint8Array;
+  /** A collection as it was when the copy began. Its blocks are shared. Null for a string. */
+  readonly value: Uint8Array | null;
   readonly commands: Generator<Arguments>;
+  /** No write has caused this copy. */
+  readonly isFirst: boolean;
 }
 
 export class FollowedKeys implements ChangeListener {
@@ -45,11 +51,14 @@ export class FollowedKeys implements ChangeListener {
   readonly #names = new Set<string>();
   readonly #commands: CollectionCommands;
   #copies: Copy[] = [];
+  /** The copies of strings, by name. One that is missing here has been given up. */
+  readonly #strings = new Map<string, Copy>();
   /** What has happened to the keys since they are followed, the oldest part first. Sent when no copy is left. */
   #changes: Uint8Array[] = [];
   #changesBytes = 0;
   readonly #latest = new KeyBatchWriter(COMMANDS_BYTES);
   readonly #found = new FoundKeys();
+  readonly #half = new CommandBuffer();
   /** The target has had everything since the last copy began. */
   isUpToDate = true;
   /** Copies that the target has been sent completely. */
@@ -77,6 +86,11 @@ export class FollowedKeys implements ChangeListener {
     return this.#changesBytes + this.#latest.length;
   }
 
+  /** Whether {@link next} continues a copy that no write has caused. */
+  get isInFirstCopy(): boolean {
+    return this.#copies[0]?.isFirst === true;
+  }
+
   // ---- sending -----------------------------------------------------------------------------------------------------
 
   /** Follows a key that the target has as it is now. The batch has selected its database. */
@@ -86,16 +100,24 @@ export class FollowedKeys implements ChangeListener {
     batch.followKey(key, 0, key.length);
   }
 
-  /** Follows a key that holds a large collection: the one that its database has found last. */
-  copy(batch: KeyBatchWriter, database: number, key: Uint8Array): void {
-    const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } =
-      this.#server.databases[database];
-    shareTrees(this.#server.keyspace.collections.blocks, foundBytes, foundStart);
-    const value = copyBytes(foundBytes, foundStart, foundEnd);
-    const cell = new BufferCell();
-    cell.show(value, 0, value.length);
-    const commands = this.#commands.commandsFor(foundKind, cell, key, foundExpireAtMs);
-    this.#copies.push({ database, slot: keySlot(key), value, commands });
+  /** Follows a key that holds a large value: the one that its database has found last. */
+  copy(batch: KeyBatchWriter, database: number, key: Uint8Array, isFirst: boolean): void {
+    const data = this.#server.databases[database];
+    const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = data;
+    const place = { name: keyName(database, latin1(key)), database, slot: keySlot(key), isFirst };
+    if (foundKind === ValueKind.string) {
+      const commands = stringCommands(data, key, foundEnd - foundStart, foundExpireAtMs);
+      const copy = { ...place, value: null, commands };
+      this.#copies.push(copy);
+      this.#strings.set(place.name, copy);
+    } else {
+      shareTrees(this.#server.keyspace.collections.blocks, foundBytes, foundStart);
+      const value = copyBytes(foundBytes, foundStart, foundEnd);
+      const cell = new BufferCell();
+      cell.show(value, 0, value.length);
+      const commands = this.#commands.commandsFor(foundKind, cell, key, foundExpireAtMs);
+      this.#copies.push({ ...place, value, commands });
+    }
     this.isUpToDate = false;
     batch.removeKey(key, 0, key.length);
     this.follow(batch, database, key);
@@ -105,14 +127,15 @@ export class FollowedKeys implements ChangeListener {
   next(batch: KeyBatchWriter): boolean {
     const [copy] = this.#copies;
     if (copy !== undefined) {
-      const { done, value: command } = copy.commands.next();
-      if (done) {
+      const isGivenUp = copy.value === null && this.#strings.get(copy.name) !== copy;
+      const step = isGivenUp ? null : copy.commands.next();
+      if (step === null || step.done) {
         this.#copies.shift();
         this.#release(copy);
-        this.keysCopied++;
+        if (!isGivenUp) this.keysCopied++;
       } else {
         batch.select(copy.database);
-        batch.addCommand(command);
+        batch.addCommand(step.value);
       }
       return true;
     }
@@ -128,15 +151,27 @@ export class FollowedKeys implements ChangeListener {
   }
 
   #release(copy: Copy): void {
-    releaseTrees(this.#server.keyspace.collections.blocks, copy.value, 0);
+    if (copy.value !== null) releaseTrees(this.#server.keyspace.collections.blocks, copy.value, 0);
+    else if (this.#strings.get(copy.name) === copy) this.#strings.delete(copy.name);
   }
 
   // ---- changes -----------------------------------------------------------------------------------------------------
 
   commandFed(args: Arguments, database: number): void {
-    const { names, databases } = this.#server;
-    const command = names.forStreams.resolve(args);
-    if (command === null) return;
+    const command = this.#server.names.forStreams.resolve(args);
+    // The handler of these two has fed their halves.
+    if (command === null || command.fullName === 'lmove' || command.fullName === 'rpoplpush')
+      return;
+    if (command.fullName !== 'smove') {
+      this.#changedBy(command, args, database);
+      return;
+    }
+    this.commandFed(this.#half.begin('SREM').argument(args, 1).argument(args, 3), database);
+    this.commandFed(this.#half.begin('SADD').argument(args, 2).argument(args, 3), database);
+  }
+
+  #changedBy(command: Command, args: Arguments, database: number): void {
+    const { databases } = this.#server;
     const found = this.#found;
     findKeys(command, args, found);
     const { count, positions, flags } = found;
@@ -147,23 +182,31 @@ export class FollowedKeys implements ChangeListener {
     }
     let isChanged = false;
     let isRepeatable = true;
-    for (let i = 0; i < count; i++) {
-      const isFollowed = this.#names.has(keyName(database, latin1Of(args, positions[i])));
-      if (isFollowed) isChanged ||= !flags[i].startsWith('RO');
-      else if (flags[i].includes('access')) isRepeatable = false;
-    }
-    if (!isChanged) return;
-    // DEL or UNLINK: the target need not be told of it before the key is sent again.
-    const isDeleted = flags[0].startsWith('RM');
-    if (isRepeatable && !isDeleted) this.#latest.select(database);
+    // The command deletes or overwrites all its keys. The target need not be told of it before they are sent again.
+    let isReplacing = true;
     for (let i = 0; i < count; i++) {
       const name = keyName(database, latin1Of(args, positions[i]));
-      if (isDeleted) {
-        if (this.#names.delete(name)) this.#dropped(name);
+      if (this.#names.has(name)) isChanged ||= !flags[i].startsWith('RO');
+      else if (flags[i].includes('access')) isRepeatable = false;
+      if (this.#strings.has(name) && !BLIND_WRITES.has(command.fullName)) isRepeatable = false;
+      isReplacing &&= flags[i].startsWith('RM') || flags[i].startsWith('OW');
+    }
+    if (!isChanged) return;
+    if (isRepeatable && !isReplacing) this.#latest.select(database);
+    for (let i = 0; i < count; i++) {
+      const name = keyName(database, latin1Of(args, positions[i]));
+      if (isReplacing) {
+        if (this.#unfollow(name)) this.#dropped(name);
       } else if (!isRepeatable) this.sendAgain(name);
       else if (!this.#names.has(name)) this.#replace(args, positions[i], name);
     }
-    if (isRepeatable && !isDeleted) this.#add(args);
+    if (isRepeatable && !isReplacing) this.#add(args);
+  }
+
+  /** Returns false if the key was not followed. The copy of a collection continues, because commands that wait may read it. */
+  #unfollow(name: string): boolean {
+    this.#strings.delete(name);
+    return this.#names.delete(name);
   }
 
   /** MOVE changes its one key in both databases. COPY changes its second key in `to`. */
@@ -198,7 +241,7 @@ export class FollowedKeys implements ChangeListener {
 
   /** The target cannot be told what has happened to a key, so the key is sent again. */
   sendAgain(name: string): void {
-    this.#names.delete(name);
+    this.#unfollow(name);
     this.waiting.add(name);
   }
 

@@ -116,13 +116,13 @@ export class ShardImports {
    * A replica waits for the end in its stream. Its table may be behind, and say that the shard still owns slots that are coming back.
    */
   settle(topology: Topology, isReceived: (name: string) => boolean): void {
-    const { isReplica, isLoading, leavingSlots } = this.#server;
+    const { isReplica, isLoading, leavingSlots, importLog } = this.#server;
     if (isLoading || isReplica) return;
     for (const { name, slots } of this.#byName.values()) {
       if (isReceived(name)) continue;
       if (topology.slotsOf(topology.self).includes(slots)) this.finish(name, true, '');
       else if (!leavingSlots.slots.intersects(slots) && !this.isUndecided(slots)) {
-        this.finish(name, false, INHERITED);
+        this.finish(name, false, importLog.find(name)?.message || INHERITED);
       }
     }
   }

@@ -4,6 +4,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { KeyBatchError } from '@slotmesh/migration';
 import { NO_NODE } from '@slotmesh/topology';
+import type { LeavingSlots } from '../engine/leaving-slots.ts';
 import type { Settings } from '../engine/settings.ts';
 import type { KeyEvents, KeyObserver } from '../notifications/key-events.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
@@ -22,12 +23,16 @@ import type { ShardImports } from './shard-imports.ts';
 /** Messages begin with the words of Valkey 9, which tools look for. These say that the cause is at the source. */
 export const SOURCE_LEFT = 'Connection lost to source';
 
+/** Replicas and the file get a DEL for each key. More keys than this are deleted in slices. */
+const DELETED_AT_ONCE_MAX = 5000;
+
 /** What the server that receives the slots has to offer. */
 export interface ImportingServer extends LoadingServer {
   readonly ports: Ports;
   readonly keyEvents: KeyEvents;
   readonly shardImports: ShardImports;
   readonly importLog: ImportLog;
+  readonly leavingSlots: LeavingSlots;
   readonly settings: Settings;
   readonly isReplica: boolean;
   /** Hides the keys of {@link SlotImports.slots} from clients. */
@@ -44,6 +49,8 @@ export interface SlotImport extends Writable<SlotMigrationFacts>, ArrivingKeys {
   takeUntilMs: number;
   /** Number of the last batch that was received. */
   lastBatch: number;
+  /** A batch that arrives in parts, and how many of its bytes are here. */
+  joined: { readonly bytes: Uint8Array; length: number } | null;
 }
 
 export interface ImportRequest {
@@ -59,6 +66,8 @@ export interface ReceivedBatch {
   readonly bytes: Uint8Array;
   readonly start: number;
   readonly end: number;
+  /** Only for a part of a batch: the length of the whole. */
+  readonly wholeBytes?: number | undefined;
 }
 
 export class SlotImports implements KeyObserver {
@@ -97,6 +106,21 @@ export class SlotImports implements KeyObserver {
     return [...this.#active].some((one) => one.name === name);
   }
 
+  /** Whether many keys of these slots are still being deleted in slices. {@link begin} would delete them in one step. */
+  isDeleting(slots: SlotSet): boolean {
+    return this.#areSlowToDelete(this.#server.leavingSlots.slots.intersection(slots));
+  }
+
+  #areSlowToDelete(slots: SlotSet): boolean {
+    const { databases, feed } = this.#server;
+    if (!feed.isActive) return false;
+    let count = 0;
+    for (const database of databases) {
+      for (const slot of slots) count += database.countInSlot(slot);
+    }
+    return count > DELETED_AT_ONCE_MAX;
+  }
+
   /** The migration whose source sends on this connection. */
   of(session: Session): SlotImport | null {
     for (const one of this.#active) if (one.session === session) return one;
@@ -133,7 +157,7 @@ export class SlotImports implements KeyObserver {
     this.#active.add({
       ...newImportFacts(request.name, request.slots, 'receiving-snapshot', nowMs),
       ...{ sourceId: request.sourceId, targetId: topology.idOf(topology.self) },
-      ...{ session, takeUntilMs: 0, lastBatch: 0, followed: new Set<string>() },
+      ...{ session, takeUntilMs: 0, lastBatch: 0, joined: null, followed: new Set<string>() },
     });
     this.#server.shardImports.announce(request, request.sourceId);
     this.#hide();
@@ -147,7 +171,7 @@ export class SlotImports implements KeyObserver {
    */
   receive(
     migration: SlotImport,
-    { number, bytes, start, end }: ReceivedBatch,
+    { number, bytes, start, end, wholeBytes }: ReceivedBatch,
     repeat: RepeatCommand,
   ): void {
     migration.heardAtMs = this.#server.nowMs;
@@ -155,7 +179,21 @@ export class SlotImports implements KeyObserver {
     if (number !== migration.lastBatch + 1) throw new KeyBatchError('a batch is missing');
     migration.lastBatch = number;
     migration.bytesDone += end - start;
-    this.#loader.load(migration, bytes, start, end, repeat);
+    if (wholeBytes === undefined) {
+      if (migration.joined !== null) throw new KeyBatchError('a part of a batch is missing');
+      this.#loader.load(migration, bytes, start, end, repeat);
+      return;
+    }
+    migration.joined ??= { bytes: new Uint8Array(wholeBytes), length: 0 };
+    const { joined } = migration;
+    if (wholeBytes !== joined.bytes.length || joined.length + end - start > wholeBytes) {
+      throw new KeyBatchError('a part does not fit into its batch');
+    }
+    joined.bytes.set(bytes.subarray(start, end), joined.length);
+    joined.length += end - start;
+    if (joined.length < wholeBytes) return;
+    migration.joined = null;
+    this.#loader.load(migration, joined.bytes, 0, wholeBytes, repeat);
   }
 
   /** The migration is over. Its keys stay only if this node has taken the slots. */
@@ -168,6 +206,7 @@ export class SlotImports implements KeyObserver {
       this.#failures.set(migration.session, message);
     this.#detach(migration);
     migration.followed.clear();
+    migration.joined = null;
     this.#server.importLog.add(migration);
     if (state === 'success' || !this.#server.shardImports.isUndecided(migration.slots)) {
       this.#finishInShard(migration, state);
@@ -178,6 +217,11 @@ export class SlotImports implements KeyObserver {
   #finishInShard({ name, slots, message }: SlotImport, state: 'success' | 'failed'): void {
     // The primary of a replica deletes the keys, and the replica follows.
     if (state !== 'success' && !this.#server.isReplica) {
+      if (this.#areSlowToDelete(slots)) {
+        // The replicas hide the keys until all are gone: see `ShardImports.settle`.
+        this.#server.leavingSlots.add(slots);
+        return;
+      }
       for (const slot of slots) this.#server.deleteSlot(slot);
     }
     if (!this.#server.isReplica)

@@ -1,44 +1,58 @@
 // The keys of slots that move to another node, as batches. First every key is copied, slot by slot and database by database. A key that changes after it was
-// copied is noted and sent again, as it is then: many changes of one key are one entry. Large collections come last, in parts, and their
+// copied is noted and sent again, as it is then: many changes of one key are one entry. Large values come last, in parts, and their
 // changes one by one (followed-keys.ts).
 
-import { BufferCell } from '@slotmesh/collections';
-import { keySlot, keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
+import { BufferCell, treeMemory } from '@slotmesh/collections';
+import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { ValueKind } from '@slotmesh/keyspace';
 import { KeyBatchWriter, type SlotSource } from '@slotmesh/migration';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
-import { isLargeCollection } from '../dataset/collections/slices.ts';
 import { dumpOfCollection, dumpOfFound } from '../dataset/dumps.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { KeyObserver } from '../notifications/key-events.ts';
 import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';
+import { ChangedKeys } from './changed-keys.ts';
 import { COMMANDS_BYTES, FollowedKeys } from './followed-keys.ts';
+import { findQuietly, isLargeValue } from './large-strings.ts';
 
 /** Keys that are looked up at a time. */
 const KEYS_PER_STEP = 64;
+/** The length of an entry that selects a database. */
+const SELECT_BYTES = 5;
 
 /** Reads the keys of slots that move to another node, and what changes in them meanwhile. */
 export class SlotReader implements SlotSource, KeyObserver {
   /** FLUSHDB or FLUSHALL has run. The batches do not say so, so the migration has to end. */
   isFlushed = false;
+  /** Bytes of the last batch that are sent because of writes. */
+  causedBytes = 0;
   readonly #server: ServerState;
   readonly #slots: SlotSet;
   /** In ascending order. Those before {@link #position} are copied. */
   readonly #order: readonly number[];
   #position = 0;
   #batch: KeyBatchWriter | null = null;
+  /** The memory of the values in the batch, and its limit. Compression can hide much work in a short batch. */
+  #readBytes = 0;
+  #readBytesMax = 0;
   /** The collection that is being copied. */
   readonly #value: BufferCell = new BufferCell();
   /** Where the copy of the current slot goes on. At its beginning both are 0. */
   #database = 0;
   #cursor = 0n;
   #keysSent = 0;
-  /** Keys that have changed since they were sent, each as its {@link keyName}. */
-  readonly #changed = new Set<string>();
+  /** How many of the keys that the slots had at the start are not copied yet; null before the start. Further keys are due to writes. */
+  #originalKeysLeft: number | null = null;
+  /** Keys that the copy has passed when their batch was full, each as its {@link keyName}. */
+  #postponed: string[] = [];
+  /** Keys that have changed since they were sent, by the same names. */
+  readonly #changed = new ChangedKeys();
   /** Slots that were emptied since then. */
   readonly #emptied = new Set<number>();
-  /** Large collections that were not sent yet, by the same names. */
+  /** Large values that were not sent yet, by the same names. */
   readonly #large = new Set<string>();
+  /** Kept between calls, because a new iterator would pass all deleted entries again. */
+  #nextLarge: Iterator<string, undefined> | null = null;
   readonly #followed: FollowedKeys;
 
   constructor(server: ServerState, slots: SlotSet) {
@@ -53,6 +67,7 @@ export class SlotReader implements SlotSource, KeyObserver {
   close(): void {
     this.#server.keyEvents.observe(this, false);
     this.#followed.clear();
+    this.#changed.clear();
     this.releaseWrites();
   }
 
@@ -68,7 +83,7 @@ export class SlotReader implements SlotSource, KeyObserver {
   }
 
   get #areSlotsRead(): boolean {
-    return this.#position === this.#order.length;
+    return this.#position === this.#order.length && this.#postponed.length === 0;
   }
 
   get keysSent(): number {
@@ -78,6 +93,7 @@ export class SlotReader implements SlotSource, KeyObserver {
   get keysLeft(): number {
     let count = this.#changed.size + this.#large.size + this.#followed.keysLeft;
     if (this.#areSlotsRead) return count;
+    count += this.#postponed.length;
     const slots = this.#order.slice(this.#position);
     for (const database of this.#server.databases) {
       if (database.size > 0) for (const slot of slots) count += database.countInSlot(slot);
@@ -94,7 +110,7 @@ export class SlotReader implements SlotSource, KeyObserver {
 
   /** Bytes of changes that wait to be sent. */
   get changesBytes(): number {
-    return this.#followed.changesBytes;
+    return this.#followed.changesBytes + this.#changed.spilledBytes;
   }
 
   next(bytesMax: number): Uint8Array | null {
@@ -102,35 +118,59 @@ export class SlotReader implements SlotSource, KeyObserver {
     const batch = this.#batch;
     for (const slot of this.#emptied) batch.removeSlot(slot);
     this.#emptied.clear();
+    this.#originalKeysLeft ??= this.keysLeft;
+    this.#readBytes = 0;
+    this.#readBytesMax = bytesMax;
+    this.causedBytes = 0;
     const commandsMax = Math.min(bytesMax, COMMANDS_BYTES);
-    while (batch.length < (this.#followed.keysLeft > 0 ? commandsMax : bytesMax)) {
-      if (!this.#addNext(batch)) break;
+    while (!this.#isFull(batch) && (batch.length < commandsMax || this.#followed.keysLeft === 0)) {
+      const { length } = batch;
+      const added = this.#addNext(batch);
+      if (added === null) break;
+      if (added === 'change') this.causedBytes += batch.length - length;
     }
-    return batch.take();
+    const bytes = batch.take();
+    // The entry that returns to database 0 belongs to the entries before it.
+    if (bytes !== null && bytes.length - this.causedBytes <= SELECT_BYTES) {
+      this.causedBytes = bytes.length;
+    }
+    return bytes;
   }
 
-  /** Returns false if the target has been sent everything. */
-  #addNext(batch: KeyBatchWriter): boolean {
+  #isFull(batch: KeyBatchWriter): boolean {
+    return Math.max(batch.length, this.#readBytes) >= this.#readBytesMax;
+  }
+
+  /** Returns why the next entries are sent, or null if the target has been sent everything. */
+  #addNext(batch: KeyBatchWriter): 'firstCopy' | 'change' | null {
+    const followed = this.#followed;
+    const { isInFirstCopy } = followed;
     // Commands that wait were executed before the other keys became what they are now.
-    if (this.#followed.next(batch)) return true;
-    if (!this.#areSlotsRead) {
-      this.#copy(batch);
-      return true;
+    if (followed.next(batch)) return isInFirstCopy ? 'firstCopy' : 'change';
+    // Many changed keys do not wait for the end of the copy, so that their names do not pile up.
+    if (!this.#areSlotsRead && this.#changed.spilledBytes === 0) {
+      const name = this.#postponed.pop();
+      if (name === undefined) this.#copy(batch);
+      else this.#add(batch, name, 'firstCopy');
+      return (this.#originalKeysLeft ?? 0) >= 0 ? 'firstCopy' : 'change';
     }
-    const { waiting } = this.#followed;
-    if (waiting.size > 0) {
-      const names = [...waiting];
-      waiting.clear();
-      for (const name of names) this.#add(batch, name, true);
-      return true;
-    }
-    for (const names of [this.#large, this.#changed]) {
-      for (const name of names) {
-        this.#add(batch, name, false);
-        return true;
+    if (followed.waiting.size > 0) {
+      for (const name of followed.waiting) {
+        followed.waiting.delete(name);
+        this.#add(batch, name, 'follow');
+        if (this.#isFull(batch)) break;
       }
+      return 'change';
     }
-    return false;
+    if (this.#large.size > 0 && this.#changed.spilledBytes === 0) {
+      this.#nextLarge ??= this.#large.values();
+      this.#add(batch, this.#nextLarge.next().value as string, 'firstCopy');
+      return 'firstCopy';
+    }
+    const name = this.#changed.shift();
+    if (name === null) return null;
+    if (!followed.has(name) && !this.#large.has(name)) this.#add(batch, name, 'change');
+    return 'change';
   }
 
   #copy(batch: KeyBatchWriter): void {
@@ -149,12 +189,18 @@ export class SlotReader implements SlotSource, KeyObserver {
     // At time 0 no key has expired. The target gets such keys and then their deletion, as a replica does.
     this.#cursor = database.scanSlot(slot, this.#cursor, KEYS_PER_STEP, 0, (entry) => {
       const { keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs } = entry;
+      this.#originalKeysLeft!--;
+      const isLarge = isLargeValue(entry.kind, valueBytes, valueStart, valueEnd);
+      if (isLarge || this.#isFull(batch)) {
+        const name = keyName(this.#database, latin1(keyBytes, keyStart, keyEnd));
+        if (isLarge) this.#large.add(name);
+        else this.#postponed.push(name);
+        return;
+      }
       if (entry.kind === ValueKind.string) {
         batch.addString(keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs);
-      } else if (isLargeCollection(entry.kind, valueBytes, valueStart)) {
-        this.#large.add(keyName(this.#database, latin1(keyBytes, keyStart, keyEnd)));
-        return;
       } else {
+        this.#readBytes += valueEnd - valueStart + treeMemory(valueBytes, valueStart);
         this.#value.show(valueBytes, valueStart, valueEnd);
         const payload = dumpOfCollection(this.#server, entry.kind, this.#value);
         batch.addCollection(keyBytes, keyStart, keyEnd, payload, expireAtMs);
@@ -163,23 +209,21 @@ export class SlotReader implements SlotSource, KeyObserver {
     });
   }
 
-  /** Adds a key as it is now. `isFollowed`: commands change it from now on, whatever its size. */
-  #add(batch: KeyBatchWriter, name: string, isFollowed: boolean): void {
+  /** Adds a key as it is now. After `follow`, commands change it whatever its size. */
+  #add(batch: KeyBatchWriter, name: string, purpose: 'firstCopy' | 'change' | 'follow'): void {
     this.#changed.delete(name);
     this.#large.delete(name);
     const { database: number, key: text } = splitKeyName(name);
     const database = this.#server.databases[number];
-    const { touchOnFind } = database;
     const key = latin1Bytes(text);
     batch.select(number);
     const { length } = key;
-    database.touchOnFind = false;
-    const nowMs = this.#server.ports.clock.wallMs();
-    const isFound = database.find(keySlot(key), key, 0, length, nowMs);
-    database.touchOnFind = touchOnFind;
+    const isFound = findQuietly(database, key, this.#server.ports.clock.wallMs());
     const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = database;
-    if (isFound && isLargeCollection(foundKind, foundBytes, foundStart)) {
-      this.#followed.copy(batch, number, key);
+    if (isFound && isLargeValue(foundKind, foundBytes, foundStart, foundEnd)) {
+      // No key is followed while the slots are read. The copy could pass it later, and end that at the target.
+      if (this.#areSlotsRead) this.#followed.copy(batch, number, key, purpose === 'firstCopy');
+      else this.#large.add(name);
       return;
     }
     this.#keysSent++;
@@ -187,15 +231,18 @@ export class SlotReader implements SlotSource, KeyObserver {
     else if (foundKind === ValueKind.string) {
       batch.addString(key, 0, length, foundBytes, foundStart, foundEnd, foundExpireAtMs);
     } else {
+      this.#readBytes += foundEnd - foundStart + treeMemory(foundBytes, foundStart);
       batch.addCollection(key, 0, length, dumpOfFound(this.#server, database), foundExpireAtMs);
     }
-    if (isFollowed) this.#followed.follow(batch, number, key);
+    if (purpose === 'follow') this.#followed.follow(batch, number, key);
   }
 
   startOver(): void {
     this.#position = 0;
     this.#database = 0;
     this.#cursor = 0n;
+    this.#originalKeysLeft = null;
+    this.#postponed = [];
     this.#changed.clear();
     this.#emptied.clear();
     this.#large.clear();

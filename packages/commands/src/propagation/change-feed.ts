@@ -45,6 +45,11 @@ export class ChangeFeed {
     return (this.#activeSinks !== 0 || this.#isFraming) && !this.isSuspended;
   }
 
+  /** Whether a migration repeats the changes of large values. */
+  get hasListeners(): boolean {
+    return this.#listeners.isActive && !this.isSuspended;
+  }
+
   get #activeSinks(): number {
     return (
       (this.#replicas.sink.isActive ? Sink.replicas : 0) |

@@ -24,6 +24,8 @@ const KIND = {
 const NUMBERS_MAX = 1 + 4 + 8 + 4;
 /** A batch is full when it has its size. Its last entries usually fit as well. */
 const HEADROOM_BYTES = 16 * 1024;
+/** A buffer that has grown by more than this is given up with its batch. */
+const KEPT_GROWTH_BYTES_MAX = 1024 * 1024;
 const WORD = 2 ** 32;
 /** Up to this many bytes a loop copies faster than a call does. */
 const LOOPED_BYTES_MAX = 128;
@@ -35,6 +37,7 @@ export class KeyBatchError extends Error {
 
 /** Writes keys into a batch for another server. */
 export class KeyBatchWriter {
+  readonly #capacity: number;
   #bytes: Uint8Array;
   #view: DataView;
   #database = 0;
@@ -43,7 +46,8 @@ export class KeyBatchWriter {
 
   /** `sizeBytes` is the expected length. A batch may become longer. */
   constructor(sizeBytes: number) {
-    this.#bytes = new Uint8Array(sizeBytes + HEADROOM_BYTES);
+    this.#capacity = sizeBytes + HEADROOM_BYTES;
+    this.#bytes = new Uint8Array(this.#capacity);
     this.#view = new DataView(this.#bytes.buffer);
   }
 
@@ -160,7 +164,7 @@ export class KeyBatchWriter {
   #reserve(contentBytes: number): void {
     const needed = this.length + NUMBERS_MAX + contentBytes;
     if (needed <= this.#bytes.length) return;
-    const larger = new Uint8Array(Math.max(needed, 2 * this.#bytes.length));
+    const larger = new Uint8Array(Math.max(needed + HEADROOM_BYTES, 2 * this.#bytes.length));
     larger.set(this.#bytes.subarray(0, this.length));
     this.#bytes = larger;
     this.#view = new DataView(larger.buffer);
@@ -172,7 +176,13 @@ export class KeyBatchWriter {
     this.select(0);
     const { length } = this;
     this.length = 0;
-    return length === 0 ? null : this.#bytes.subarray(0, length);
+    if (length === 0) return null;
+    const batch = this.#bytes.subarray(0, length);
+    if (this.#bytes.length > this.#capacity + KEPT_GROWTH_BYTES_MAX) {
+      this.#bytes = new Uint8Array(this.#capacity);
+      this.#view = new DataView(this.#bytes.buffer);
+    }
+    return batch;
   }
 }
 

@@ -24,6 +24,10 @@ export interface SlotSource {
   readonly isCopied: boolean;
   readonly keysSent: number;
   readonly keysLeft: number;
+  /** Bytes of changes that wait to be sent. */
+  readonly changesBytes?: number;
+  /** Bytes of the last batch that are sent because of writes since the migration began. Writers that cause too many have to wait. */
+  readonly causedBytes?: number;
   /** How many databases the target needs: one more than the highest number with keys of the slots. The default is 1. */
   readonly databaseCount?: number;
   /** FLUSHDB or FLUSHALL has run. That ends the migration, as in Valkey. */

@@ -3,6 +3,7 @@
 //
 //   1. ESTABLISH: the target agrees to receive the slots, if it has all databases that they use.
 //   2. KEYS: all keys are copied. What changes afterwards is sent again, as often as needed. Each batch has a number, and is confirmed.
+//      Writers that outrun the link are slowed down (write-throttle.ts).
 //   3. When few keys are left, the source holds writes to the slots back, and sends the rest.
 //   4. PREPARE: the target has everything, and so have its replicas.
 //   5. The source saves that it hands the slots over.
@@ -19,11 +20,13 @@
 // With durable writes a SlotCommit takes the place of steps 5 and 6. The source sends nothing after the answer to PREPARE.
 
 import { type CommandArgument, encodeCommands, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import { BatchWindow } from './batch-window.ts';
 import type { SlotCommit, SlotExportOptions, SlotExportState } from './slot-export-contract.ts';
+import { WriteThrottle } from './write-throttle.ts';
 
 const BATCH_BYTES = 64 * 1024;
-/** Bytes that may be on their way without a confirmation. */
-const UNCONFIRMED_BYTES_MAX = 1024 * 1024;
+/** Changes pile up only while nothing can be sent. The migration fails when they take this much memory. */
+const CHANGES_BYTES_MAX = 256 * 1024 * 1024;
 /** With so few keys left, writes are held back until these are sent too. It takes some milliseconds. */
 const FEW_KEYS = 1000;
 /** Writes are held back for this long at most before TAKE. Then clients go on, and the next attempt has less to send. */
@@ -41,15 +44,18 @@ const NOT_TAKEN = '; the slots are not taken';
 const RESTARTED = 'This node has restarted, and the target has not taken the slots';
 /** Errors of a target that may agree later: it loads its data, has no majority, or runs a long script. */
 const TEMPORARY = /^(LOADING|CLUSTERDOWN|BUSY)\b/;
+/** The target is deleting old keys of the slots. That ends by itself, so it does not count as an attempt. */
+const DELETING = 'BUSY The target is deleting';
 
 // Messages begin with the words of Valkey 9, which tools look for. These say that the cause is at the target.
 const TARGET_LEFT = 'Connection lost to target';
 const TARGET_LOST = `${TARGET_LEFT}: the target node has failed, or is not a primary any more`;
 const BACKLOG_FULL = `${TARGET_LEFT}: its unconfirmed changes exceed the client-output-buffer-limit of replicas`;
+const TOO_MANY_CHANGES = 'The changes that wait to be sent take more than 256 MB';
 const NOT_LEADING = 'This node has stopped leading its shard, whose record decides about the slots';
 const NOT_TAKEN_IN_TIME = 'Unpaused before migration completed: the target has not taken the slots';
 
-type Question = 'auth' | 'establish' | 'keys' | 'ack' | 'copied' | 'prepare' | 'take';
+type Question = 'auth' | 'establish' | 'keys' | 'parts' | 'ack' | 'copied' | 'prepare' | 'take';
 
 /** The source's side of an atomic slot migration. */
 export class SlotExport {
@@ -82,13 +88,8 @@ export class SlotExport {
   /** What the target has not answered yet, in order. */
   #questions: Question[] = [];
   #toSend: Uint8Array[] = [];
-  /** Batches without a confirmation, oldest first. The first {@link #repeated} of them were sent on this connection. */
-  readonly #unconfirmed: Uint8Array[] = [];
-  #repeated = 0;
-  /** Number of the last batch. */
-  #batches = 0;
-  /** Number of the last batch with keys that had not been sent before. */
-  #copyEnd = 0;
+  #window = new BatchWindow();
+  readonly #throttle: WriteThrottle;
   #isOpen = false;
   #isEstablished = false;
   #isCancelled = false;
@@ -108,11 +109,14 @@ export class SlotExport {
   #sentAtMs = 0;
   /** No keys are sent before. */
   #waitsUntilMs = 0;
+  /** The end of the pause after a failed attempt. */
+  #retryAtMs = 0;
   /** The last look at whether the changes become fewer. */
   #look: { readonly sent: number; readonly left: number } | null = null;
 
   constructor(options: SlotExportOptions) {
     this.#options = options;
+    this.#throttle = new WriteThrottle(options.source);
     if (options.resumedAtMs === undefined) return;
     this.#hold(options.resumedAtMs);
     this.state = 'failover-granted';
@@ -126,8 +130,7 @@ export class SlotExport {
 
   /** Bytes of changes that the target has not confirmed. The first copy does not count. */
   get backlogBytes(): number {
-    const changes = this.#batches - this.#copyEnd;
-    return changes === 0 ? 0 : lengthOf(this.#unconfirmed.slice(-changes));
+    return this.#window.changesBytes;
   }
 
   /** When {@link next} may have something again, if it has nothing because of the limit or after a failed attempt. */
@@ -143,7 +146,7 @@ export class SlotExport {
     this.#decoder = new ReplyDecoder();
     this.#questions = [];
     this.#toSend = [];
-    this.#repeated = 0;
+    this.#window.rewind();
     this.#isOpen = true;
     this.#isEstablished = false;
     if (credentials.length > 0) this.#ask('auth', ['AUTH', ...credentials]);
@@ -207,9 +210,10 @@ export class SlotExport {
     const first = this.#toSend.shift();
     if (first !== undefined) return first;
     if (this.isOver || !this.#isEstablished || this.state === 'failover-granted') return null;
-    if (this.#repeated < this.#unconfirmed.length) {
+    const repeated = this.#window.repeat();
+    if (repeated !== null) {
       this.#questions.push('keys');
-      return this.#unconfirmed[this.#repeated++];
+      return repeated;
     }
     const { source } = this.#options;
     // A key has become large meanwhile. It is copied while clients go on.
@@ -218,15 +222,21 @@ export class SlotExport {
       this.state = 'replicating';
     }
     const isHeld = this.#heldSinceMs !== null;
-    if (!isHeld && (this.isPaused || nowMs < this.#waitsUntilMs)) return null;
-    if (source.isBusy || lengthOf(this.#unconfirmed) >= UNCONFIRMED_BYTES_MAX) return null;
+    this.#updateThrottle(nowMs);
+    const isUrgent = isHeld || this.#throttle.isHolding;
+    if (!isUrgent && (this.isPaused || nowMs < this.#waitsUntilMs)) return null;
+    if (source.isBusy || this.#window.isFull) return null;
     if (!isHeld && source.isCopied) {
       if (this.state === 'snapshotting') this.state = 'replicating';
       // The target may need a while for the last large collection. Clients go on until it has it.
-      const isStored = this.#batches - this.#unconfirmed.length >= this.#copyEnd;
+      const isStored = this.#window.isCopyStored;
       const isDue = isStored && !this.stopsBeforePause && this.#isAlmostOver();
       if (isDue && this.#mayHold()) this.#hold(nowMs);
-      else if (isStored && this.state === 'replicating' && !this.#questions.includes('copied')) {
+      else if (isStored && source.keysLeft === 0 && this.#throttle.isHolding) {
+        // The last step has to wait for something else than the writers.
+        this.#throttle.forgive();
+        this.#updateThrottle(nowMs);
+      } else if (isStored && this.state === 'replicating' && !this.#questions.includes('copied')) {
         this.#ask('copied', ['CLUSTER', 'SYNCSLOTS', 'SNAPSHOT-EOF']);
         return this.#toSend.shift() ?? null;
       }
@@ -234,24 +244,40 @@ export class SlotExport {
     return this.#nextBatch(nowMs);
   }
 
+  /** Writers wait only while that helps: not for a target that is away or silent, and not during a pause. */
+  #updateThrottle(nowMs: number): void {
+    if (this.#heldSinceMs !== null) return;
+    const isAnswering = this.#isEstablished && nowMs - this.answeredAtMs <= HOLD_MS_MAX;
+    const isSending = isAnswering && !this.isOver && !this.isPaused && nowMs >= this.#retryAtMs;
+    this.heldMs += this.#throttle.update(isSending, nowMs);
+  }
+
   #nextBatch(nowMs: number): Uint8Array | null {
     const { source } = this.#options;
     const { isCopied, keysSent } = source;
-    const batch = source.next(BATCH_BYTES);
+    const window = this.#window;
+    const batch = window.hasOpenBatch ? null : source.next(BATCH_BYTES);
     if (batch !== null) {
-      this.#batches++;
-      if (!isCopied) this.#copyEnd = this.#batches;
-      const words = ['CLUSTER', 'SYNCSLOTS', 'KEYS', String(this.#batches)];
-      const command = encodeCommands([[...words, batch]]);
-      this.#unconfirmed.push(command);
-      this.#repeated++;
+      window.add(batch, !isCopied);
+      this.#throttle.sent(batch.length, source.causedBytes ?? 0);
+    }
+    if (window.mustAskForParts) {
+      if (!this.#questions.includes('parts')) this.#ask('parts', ['CLUSTER', 'SYNCSLOTS', 'PARTS']);
+      return this.#toSend.shift() ?? null;
+    }
+    const command = window.next();
+    if (command !== null) {
       this.#questions.push('keys');
       let tookMs = this.rateMax > 0 ? (1000 * command.length) / this.rateMax : 0;
       if (!isCopied) tookMs += this.keyDelayMs * (source.keysSent - keysSent);
-      if (tookMs > 0) this.#waitsUntilMs = Math.max(nowMs, this.#waitsUntilMs) + tookMs;
+      if (tookMs > 0) {
+        // The limit does not apply while writers wait, so it builds up no debt then.
+        const fromMs = this.#throttle.isHolding ? nowMs : Math.max(nowMs, this.#waitsUntilMs);
+        this.#waitsUntilMs = fromMs + tookMs;
+      }
       return command;
     }
-    const isReady = this.#heldSinceMs !== null && this.#unconfirmed.length === 0;
+    const isReady = this.#heldSinceMs !== null && window.isEmpty;
     if (!isReady || this.#questions.length > 0) return null;
     const { takeoverMsMax, cluster } = this.#options;
     if (this.#handoverEpoch !== null && cluster.saveState() === 'pending') {
@@ -285,9 +311,13 @@ export class SlotExport {
         this.#established(error, text, nowMs);
         break;
       case 'keys':
+        this.bytesSent += this.#window.confirm();
         if (error !== null) this.#end('failed', `${TARGET_LEFT}: ${error}`, nowMs);
-        this.#repeated--;
-        this.bytesSent += this.#unconfirmed.shift()?.length ?? 0;
+        break;
+      case 'parts':
+        if (error === null || error === 'ERR syntax error')
+          this.#window.takesParts = error === null;
+        else this.#end('failed', `${TARGET_LEFT}: ${error}`, nowMs);
         break;
       case 'ack':
         if (error !== null && !TEMPORARY.test(error))
@@ -333,12 +363,11 @@ export class SlotExport {
     }
     if (this.isOver) return;
     if (text !== 'CONTINUE') {
-      this.#unconfirmed.length = 0;
-      this.#batches = 0;
-      this.#copyEnd = 0;
+      this.#window = new BatchWindow();
+      this.#throttle.forgive();
       this.#options.source.startOver();
     }
-    this.#repeated = 0;
+    this.#window.rewind();
     this.#isEstablished = true;
     this.message = '';
     this.state = this.#options.source.isCopied ? 'replicating' : 'snapshotting';
@@ -367,6 +396,8 @@ export class SlotExport {
   /** Whether writes are to be held back now: few keys are left, or sending changes does not make them fewer. */
   #isAlmostOver(): boolean {
     const { keysLeft, keysSent } = this.#options.source;
+    // Writers wait already, and without the time limit of the last step.
+    if (this.#throttle.isHolding) return keysLeft === 0;
     if (keysLeft <= FEW_KEYS) return true;
     const before = this.#look;
     if (before !== null && keysSent - before.sent < before.left) return false;
@@ -385,6 +416,7 @@ export class SlotExport {
   }
 
   #hold(nowMs: number): void {
+    this.heldMs += this.#throttle.handOver(nowMs);
     this.#heldSinceMs = nowMs;
     this.state = 'failover-paused';
     this.#options.source.holdWrites();
@@ -399,6 +431,7 @@ export class SlotExport {
   #release(nowMs: number): void {
     this.#isTakeDue = false;
     this.#endHandover(false);
+    this.heldMs += this.#throttle.update(false, nowMs);
     if (this.#heldSinceMs === null) return;
     this.#options.commit?.withdraw();
     this.heldMs += nowMs - this.#heldSinceMs;
@@ -410,7 +443,7 @@ export class SlotExport {
 
   #tryLater(reason: string, nowMs: number): void {
     this.#release(nowMs);
-    this.#attempts++;
+    if (!reason.startsWith(DELETING)) this.#attempts++;
     if (this.#attempts >= ATTEMPTS_MAX) {
       this.#end('failed', reason, nowMs);
       return;
@@ -419,6 +452,7 @@ export class SlotExport {
     // Two nodes that give slots to each other at the same time both have to try again, but not at the same time.
     const jitter = Number.parseInt(this.#options.name.slice(0, 4), 16) / 0x10000;
     this.#waitsUntilMs = nowMs + RETRY_MS * (1 + jitter);
+    this.#retryAtMs = this.#waitsUntilMs;
     if (this.#isEstablished) this.state = 'replicating';
   }
 
@@ -464,7 +498,10 @@ export class SlotExport {
       this.fail('Timed out after too long with no interaction', nowMs);
     } else if (this.backlogBytesMax > 0 && this.backlogBytes > this.backlogBytesMax) {
       this.fail(BACKLOG_FULL, nowMs);
+    } else if ((this.#options.source.changesBytes ?? 0) > CHANGES_BYTES_MAX) {
+      this.fail(TOO_MANY_CHANGES, nowMs);
     }
+    this.#updateThrottle(nowMs);
   }
 
   #watchOwners(nowMs: number): void {
@@ -483,6 +520,8 @@ export class SlotExport {
       this.#heldSinceMs !== null &&
       nowMs - this.#heldSinceMs > HOLD_MS_MAX
     ) {
+      // The next attempt sends the backlog while writers wait, however long that takes.
+      if (!this.#window.isEmpty) this.#throttle.exhaust();
       this.#tryLater('Clients write faster than the target takes the changes', nowMs);
     }
   }
@@ -533,11 +572,7 @@ export class SlotExport {
     this.state = state;
     this.message = message;
     this.#release(nowMs);
-    this.#unconfirmed.length = 0;
+    this.#window = new BatchWindow();
     if (state !== 'success') this.#toSend = [encodeCommands([['CLUSTER', 'SYNCSLOTS', 'CANCEL']])];
   }
-}
-
-function lengthOf(batches: readonly Uint8Array[]): number {
-  return batches.reduce((sum, { length }) => sum + length, 0);
 }
