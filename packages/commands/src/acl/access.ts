@@ -207,9 +207,12 @@ function contextOf(session: Session): AclLogEvent['context'] {
   return session.transaction === null ? 'toplevel' : 'multi';
 }
 
-function keepsSubscriptions({ channels, shardChannels, patterns }: Session, user: User): boolean {
-  return (
-    [...channels, ...shardChannels].every((channel) => user.maySubscribe(channel, false)) &&
-    [...patterns].every((pattern) => user.maySubscribe(pattern, true))
-  );
+function keepsSubscriptions({ names, rights }: Session, user: User): boolean {
+  if (rights === null) return true;
+  for (const own of [names.channels, names.shardChannels, names.patterns]) {
+    for (const name of own.texts()) {
+      if (!user.maySubscribe(name, own === names.patterns)) return false;
+    }
+  }
+  return true;
 }

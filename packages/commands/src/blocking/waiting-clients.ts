@@ -28,10 +28,11 @@
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { latin1Bytes } from '../bytes/bytes.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
+import type { NameMemory } from '../names/clients-by-name.ts';
 import { applyReplyMode } from '../sessions/reply-mode.ts';
 import type { Session, Wait } from '../sessions/session.ts';
-import { keyName } from '../sessions/sessions-by-name.ts';
 import type { ServerStats } from '../statistics/stats.ts';
 import { type AwaitedKey, AwaitedKeys } from './awaited-keys.ts';
 import { isBlocking, WaitForKeys, WaitForRemainingReplicas, WaitForReplicas } from './waits.ts';
@@ -62,17 +63,17 @@ interface FinishedCommands {
 }
 
 export class WaitingClients {
+  /** Only this class adds and removes clients. */
+  readonly awaitedKeys: AwaitedKeys;
   readonly #stats: ServerStats;
   readonly #observer: FinishedCommands;
   /** In the order in which they began to wait. */
   readonly #sessions = new Set<Session>();
-  readonly #awaitedKeys = new AwaitedKeys();
-  /** Changed keys with clients that could not be served yet, because their commands are held back. */
-  readonly #postponed = new Set<AwaitedKey>();
   /** The wait of the client whose command runs again. */
   #retried: Wait | null = null;
 
-  constructor(stats: ServerStats, observer: FinishedCommands) {
+  constructor(stats: ServerStats, observer: FinishedCommands, memory: NameMemory) {
+    this.awaitedKeys = new AwaitedKeys(memory);
     this.#observer = observer;
     this.#stats = stats;
   }
@@ -103,7 +104,7 @@ export class WaitingClients {
       session.waitsFor = this.#retried;
       return;
     }
-    if (wait instanceof WaitForKeys) this.#awaitedKeys.add(session, wait);
+    if (wait instanceof WaitForKeys) this.awaitedKeys.add(session, wait);
     this.#begin(session, wait);
   }
 
@@ -160,8 +161,7 @@ export class WaitingClients {
 
   /** The reason to hold commands back is gone or has become weaker. Commands that it still concerns are held back again. */
   release(kind: 'pause' | 'transit'): void {
-    for (const { database, key } of this.#postponed) this.keyChanged(database, key);
-    this.#postponed.clear();
+    this.awaitedKeys.resumePostponed();
     for (const session of this.#sessions) {
       if (session.waitsFor?.kind !== kind) continue;
       this.cancel(session);
@@ -235,7 +235,7 @@ export class WaitingClients {
     session.waitsFor = null;
     session.blockedCall = null;
     this.#sessions.delete(session);
-    if (wait instanceof WaitForKeys) this.#awaitedKeys.remove(session, wait);
+    if (wait instanceof WaitForKeys) this.awaitedKeys.remove(session, wait);
     if (wait instanceof WaitForReplicas) wait.end();
   }
 
@@ -243,62 +243,65 @@ export class WaitingClients {
 
   /** How many keys clients wait for. */
   get keyCount(): number {
-    return this.#awaitedKeys.size;
+    return this.awaitedKeys.table.size;
   }
 
   /** How many of them wake a client if they are removed. */
   get removalKeyCount(): number {
-    const names = new Set<string>();
-    for (const { waitsFor } of this.#sessions) {
-      if (!(waitsFor instanceof WaitForKeys && waitsFor.wakesOnRemoval)) continue;
-      for (const key of waitsFor.keys) names.add(keyName(waitsFor.database, key));
-    }
-    return names.size;
+    return this.awaitedKeys.removalKeyCount;
   }
 
   /** Keys that clients wait for have changed: {@link retry} has to be called when the command is over. */
   get hasChangedKeys(): boolean {
-    return this.#awaitedKeys.hasChanged;
+    return this.awaitedKeys.hasChanged;
   }
 
+  /** `key` has a character per byte. */
   keyChanged(database: number, key: string): void {
-    this.#awaitedKeys.changed(database, key);
+    this.awaitedKeys.changed(database, latin1Bytes(key), 0, key.length);
   }
 
   /** Counts a key as changed if a client that waits for it wants to try again by now. */
   markDue(nowMs: number): void {
     for (const { waitsFor } of this.#sessions) {
-      if (waitsFor instanceof WaitForKeys && nowMs >= waitsFor.retryAtMs)
-        this.keyChanged(waitsFor.database, waitsFor.keys[0]);
+      if (!(waitsFor instanceof WaitForKeys && nowMs >= waitsFor.retryAtMs)) continue;
+      const { database, args, firstKey } = waitsFor;
+      this.awaitedKeys.changed(database, args.buffer, args.starts[firstKey], args.ends[firstKey]);
     }
   }
 
   /** A database has been emptied, or replaced by another one. -1: all databases. */
   databaseChanged(database: number): void {
-    this.#awaitedKeys.databaseChanged(database);
+    this.awaitedKeys.databaseChanged(database);
   }
 
   /** Serves the clients whose keys have changed. */
   retry(server: KeyServer): void {
-    const awaited = this.#awaitedKeys;
+    const awaited = this.awaitedKeys;
     for (let key = awaited.takeChanged(); key !== null; key = awaited.takeChanged()) {
-      let kind = server.kindOf(key);
-      for (const session of awaited.clientsOf(key)) {
-        // Thousands may wait for a key whose only element the first one has got.
-        if (kind === 0 && !awaited.watchesRemovals) break;
-        const wait = session.waitsFor;
-        if (!(wait instanceof WaitForKeys)) continue;
-        const isReady = wait.valueKind === kind;
-        if (!isReady && kind >= 0 && !wait.wakesOnRemoval) continue;
-        const verdict = server.verdictOf(session, wait, key);
-        if (typeof verdict === 'string') this.#answerError(session, verdict);
-        else if (verdict !== null) this.#postponed.add(key);
-        else if (isReady || wait.wakesOnRemoval) {
-          this.runAgain(session, wait, () => server.run(session, wait));
-          kind = server.kindOf(key);
-        }
-      }
+      this.#serve(server, key);
     }
+  }
+
+  #serve(server: KeyServer, key: AwaitedKey): void {
+    const awaited = this.awaitedKeys;
+    let kind = server.kindOf(key);
+    awaited.visitClients(key, (session) => {
+      // Thousands may wait for a key whose only element the first one has got.
+      if (kind === 0 && !awaited.watchesRemovals) return false;
+      const wait = session.waitsFor;
+      if (!(wait instanceof WaitForKeys)) return true;
+      const isReady = wait.valueKind === kind;
+      if (!isReady && kind >= 0 && !wait.wakesOnRemoval) return true;
+      const verdict = server.verdictOf(session, wait, key);
+      if (typeof verdict === 'string') this.#answerError(session, verdict);
+      else if (verdict !== null) awaited.postpone(key);
+      else if (isReady || wait.wakesOnRemoval) {
+        this.runAgain(session, wait, () => server.run(session, wait));
+        kind = server.kindOf(key);
+      }
+      return true;
+    });
   }
 
   /** Answers clients that wait for keys with the error that `redirectionOf` returns; null: the client waits on. */

@@ -131,8 +131,10 @@ export class WaitForKeys implements Wait {
   readonly kind = 'keys';
   readonly deadlineMs: number;
   readonly database: number;
-  /** The keys as latin1. */
-  readonly keys: readonly string[];
+  readonly slot: number;
+  /** The keys are these {@link args}, and those between them. */
+  readonly firstKey: number;
+  readonly lastKey: number;
   readonly valueKind: ValueKind;
   /** If a key holds no value of that kind any more, the command runs again too, and fails. */
   readonly wakesOnRemoval: boolean;
@@ -145,7 +147,9 @@ export class WaitForKeys implements Wait {
   constructor(facts: Omit<WaitForKeys, 'kind' | 'giveUp' | 'retryAtMs'>) {
     this.deadlineMs = facts.deadlineMs;
     this.database = facts.database;
-    this.keys = facts.keys;
+    this.slot = facts.slot;
+    this.firstKey = facts.firstKey;
+    this.lastKey = facts.lastKey;
     this.valueKind = facts.valueKind;
     this.wakesOnRemoval = facts.wakesOnRemoval;
     this.command = facts.command;

@@ -1,5 +1,6 @@
-// Commands that run later, such as those between MULTI and EXEC, keep copies of their bytes: the input is gone by then.
+// A command that runs later, such as that of a blocked client, keeps a copy of its bytes: the input is gone by then.
 
+import { writeBytes } from '@slotmesh/arena';
 import type { Arguments } from '@slotmesh/resp';
 
 /** The arguments of one command, in memory of their own. */
@@ -22,7 +23,7 @@ export class KeptArguments implements Arguments {
     }
     this.buffer = new Uint8Array(length);
     for (let i = 0; i < count; i++) {
-      this.buffer.set(args.buffer.subarray(args.starts[i], args.ends[i]), this.starts[i]);
+      writeBytes(this.buffer, this.starts[i], args.buffer, args.starts[i], args.ends[i]);
     }
   }
 }

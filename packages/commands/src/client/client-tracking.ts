@@ -1,9 +1,10 @@
 // CLIENT TRACKING and what belongs to it: whose reads are remembered, and who is told of changes.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { integerOf, isWord, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
+import { integerOf, isWord, latin1Of } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
+import { prefixBytes } from '../sessions/prefixes.ts';
 import type { TrackingOptions, TrackingState } from '../sessions/tracking-state.ts';
 
 const OTHER_MODE =
@@ -18,10 +19,15 @@ export function clientTrackingCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
+  const { session } = context;
+  const { tracking, keyEvents, clientBudget } = context.server;
+  const refusal = clientBudget.refusal(session, bytesOfPrefixes(args), 'these prefixes');
+  if (refusal !== null) {
+    context.error(refusal);
+    return;
+  }
   const request = requestOf(context, args);
   if (request === null) return;
-  const { session } = context;
-  const { tracking, keyEvents } = context.server;
   if (isWord(args, 2, 'ON')) {
     const problem =
       conflictOf(request, session.tracking) ?? prefixConflictOf(request, session.tracking);
@@ -37,8 +43,17 @@ export function clientTrackingCommand(
     context.error(SYNTAX_ERROR);
     return;
   }
+  clientBudget.count(session);
   keyEvents.update();
   reply.simple('OK');
+}
+
+function bytesOfPrefixes(args: Arguments): number {
+  let bytes = 0;
+  for (let i = 3; i + 1 < args.count; i++) {
+    if (isWord(args, i, 'PREFIX')) bytes += prefixBytes(args.ends[++i] - args.starts[i]);
+  }
+  return bytes;
 }
 
 /** Null: the client has been told what is wrong. */
@@ -110,13 +125,14 @@ function prefixConflictOf(
   before: TrackingState | null,
 ): string | null {
   if (!broadcast) return null;
-  const existing = [...(before?.prefixes ?? [])];
-  const overlapping = overlappingPrefixes([...existing, ...prefixes]);
-  const first = prefixes.findIndex((prefix) => overlapping.has(prefix));
+  const overlapping = overlappingPrefixes([...prefixes]);
+  const first = prefixes.findIndex(
+    (prefix) => overlapping.has(prefix) || before?.prefixes.overlapping(prefix) !== undefined,
+  );
   if (first < 0) return null;
   const prefix = prefixes[first];
   const overlaps = (other: string): boolean => other.startsWith(prefix) || prefix.startsWith(other);
-  const old = existing.find(overlaps);
+  const old = before?.prefixes.overlapping(prefix);
   const other =
     old === undefined
       ? `another provided prefix '${prefixes.slice(first + 1).find(overlaps)}'`
@@ -189,7 +205,7 @@ export function clientTrackinginfoCommand(
   reply.integer(tracking?.options.redirectId ?? -1);
   reply.text('prefixes');
   reply.array(prefixes.size);
-  for (const prefix of prefixes) reply.bulk(latin1Bytes(prefix));
+  for (const prefix of prefixes) reply.latin1(prefix);
 }
 
 function flagsOf({ options, caching, redirectBroken }: TrackingState): string[] {

@@ -1,5 +1,7 @@
 // The processor, for hosts that lack newer members of the ports and of `SessionTransport`, and with its older methods.
 
+import { KeyProbe } from '@slotmesh/arena';
+import { MemoryBudget } from '@slotmesh/machine';
 import { type Arguments, CommandDecoder } from '@slotmesh/resp';
 import { CommandProcessor } from '../command-processor.ts';
 import { Pushes } from '../notifications/pushes.ts';
@@ -95,6 +97,7 @@ export class PublicPubSub extends PubSub {
   }
 
   constructor(pushes: Pushes = new Pushes()) {
-    super(pushes);
+    // Without a server there is no secret key for the hash function.
+    super(pushes, { probe: new KeyProbe({ low: 0, high: 0 }), budget: new MemoryBudget() });
   }
 }

@@ -8,6 +8,7 @@ import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import type { Ports } from '../ports/ports.ts';
 import type { Session } from '../sessions/session.ts';
+import type { Transaction } from '../sessions/transaction.ts';
 import { DATABASE_FULL, DEBUG_REFUSED, NO_AUTH, OUT_OF_MEMORY } from './errors.ts';
 import type { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
@@ -73,6 +74,17 @@ export class Admission {
       return "ERR Replica can't interact with the keyspace";
     }
     return null;
+  }
+
+  /** Why a command that has passed {@link refuse} may not join the client's transaction; null if it may. */
+  refuseQueueing(session: Session, transaction: Transaction, args: Arguments): string | null {
+    const { settings, clientBudget } = this.#server;
+    // Arguments are stored in their order, so this bound needs no loop.
+    const bytes = args.ends[args.count - 1] - args.starts[0];
+    if (transaction.bytes + bytes <= settings.queuedBytesMax) {
+      return clientBudget.refusal(session, bytes, 'this transaction');
+    }
+    return `ERR this transaction exceeds client-query-buffer-limit, which is ${settings.queuedBytesMax} bytes`;
   }
 
   #needsLogin(command: Command | null): boolean {

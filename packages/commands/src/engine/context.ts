@@ -10,7 +10,7 @@ import {
 } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { UNTIL_SCRIPT_GOES_ON, WaitForKeys, WaitForRemainingReplicas } from '../blocking/waits.ts';
-import { latin1Bytes, latin1Of } from '../bytes/bytes.ts';
+import { latin1Bytes } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
@@ -177,11 +177,26 @@ export class CommandContext {
     wakesOnRemoval = false,
   ): void {
     const { session, command, server } = this;
-    const keys: string[] = [];
-    for (let i = first; i <= last; i++) keys.push(latin1Of(args, i));
+    const { database } = session;
+    const bytes = server.waiting.awaitedKeys.table.growthBytes(
+      session,
+      database,
+      args,
+      first,
+      last,
+    );
+    const refusal = server.clientBudget.refusal(
+      session,
+      bytes,
+      'the keys of this blocking command',
+    );
+    if (refusal !== null) {
+      this.error(refusal);
+      return;
+    }
     const wait = new WaitForKeys({
-      ...{ deadlineMs, keys, valueKind, wakesOnRemoval, command },
-      ...{ database: session.database, args: new KeptArguments(args) },
+      ...{ deadlineMs, valueKind, wakesOnRemoval, command, database, slot: this.slot },
+      ...{ args: new KeptArguments(args), firstKey: first, lastKey: last },
     });
     server.waiting.block(session, wait);
     server.keyEvents.update();

@@ -17,10 +17,11 @@ import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/comman
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
 import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS, type WaitForKeys } from '../blocking/waits.ts';
-import { latin1Of } from '../bytes/bytes.ts';
+import { sameBytes } from '../bytes/bytes.ts';
+import { NONE } from '../names/columns.ts';
+import { NameTable } from '../names/name-table.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Session, Wait } from '../sessions/session.ts';
-import { keyName } from '../sessions/sessions-by-name.ts';
 import { OUT_OF_MEMORY, READ_ONLY_REPLICA, TRY_AGAIN } from './errors.ts';
 import { databaseAfter, targetDatabase } from './named-databases.ts';
 import { CommandRoute, redirectionText } from './routing.ts';
@@ -121,10 +122,9 @@ export class Gate {
     if ((command.flags & CommandFlag.exec) === 0) return this.#isHeld(command, args);
     const { transaction } = session;
     if (transaction === null) return false;
-    const { queue, flags } = transaction;
-    const hasScript = (flags & CommandFlag.script) !== 0;
-    return queue.some(
-      (one) => this.#isHeld(one.command, one.args) || (hasScript && !canBeUndone(one.command)),
+    const hasScript = (transaction.flags & CommandFlag.script) !== 0;
+    return transaction.some(
+      (queued, itsArgs) => this.#isHeld(queued, itsArgs) || (hasScript && !canBeUndone(queued)),
     );
   }
 
@@ -146,9 +146,9 @@ export class Gate {
   // ---- clients that wait for keys --------------------------------------------------------------------------------
 
   /** What stops the command of a blocked client now that `key` has changed: an error, or what it has to wait for. Null: it may run. */
-  woken(session: Session, wait: WaitForKeys, key: string): string | Wait | null {
+  woken(session: Session, wait: WaitForKeys, key: Uint8Array): string | Wait | null {
     const { command, args } = wait;
-    const { access, keysInTransit, pause, ports, stats } = this.#server;
+    const { access, keysInTransit, pause, ports, stats, waiting, nowMs } = this.#server;
     const { cluster } = ports;
     const refusal = session.rights && access.refusal(session, session.rights, command, args);
     if (refusal !== null) {
@@ -160,11 +160,17 @@ export class Gate {
     if (pause.mode !== null && this.isPaused(session, command)) return UNTIL_PAUSE_ENDS;
     if (!keysInTransit.isEmpty && this.#isHeld(command, args)) return UNTIL_KEYS_ARRIVE;
     if (cluster === null) return null;
-    const request = this.#requestOf(session, wait);
-    if (cluster.serves(request.slot, request.write)) return null;
+    if (cluster.serves(wait.slot, (command.flags & CommandFlag.write) !== 0)) return null;
+    const request = this.#route;
+    request.prepare(command, args, session, nowMs);
+    request.asking = hasAsked(cluster, wait);
     // The other keys that the client waits for may be missing: its command does not create them.
-    const others = wait.keys.filter((other) => other !== key);
-    request.settledKeys = new Set(others.map((other) => keyName(session.database, other)));
+    const { table } = waiting.awaitedKeys;
+    request.settledKeys = {
+      includes: (database, bytes, start, end) =>
+        !(end - start === key.length && sameBytes(key, 0, bytes, start, end)) &&
+        table.pairOf(session, table.names.find(database, bytes, start, end)) !== NONE,
+    };
     const route = cluster.route(request);
     return route.kind === 'serve' ? null : redirectionText(route, cluster, session);
   }
@@ -173,19 +179,12 @@ export class Gate {
   lostKeys(session: Session, wait: WaitForKeys): string | null {
     const { cluster } = this.#server.ports;
     if (cluster === null) return null;
-    const route = cluster.route(this.#requestOf(session, wait));
+    const request = this.#route.prepareSlot(wait.slot, wait.command, session, this.#server.nowMs);
+    request.asking = hasAsked(cluster, wait);
+    const route = cluster.route(request);
     // While a slot migrates its missing keys are asked for elsewhere, but a client that waits here is still served.
     const isLost = route.kind === 'moved' || route.kind === 'clusterDown';
     return isLost ? redirectionText(route, cluster, session) : null;
-  }
-
-  #requestOf(session: Session, { command, args }: WaitForKeys): CommandRoute {
-    const { nowMs, ports } = this.#server;
-    const request = this.#route;
-    request.prepare(command, args, session, nowMs);
-    // Only ASKING can have led the client to a slot that is being imported.
-    request.asking = ports.cluster?.topology.importingSlots.has(request.slot) ?? false;
-    return request;
   }
 
   // ---- scripts and transactions ----------------------------------------------------------------------------------
@@ -193,7 +192,7 @@ export class Gate {
   /** To be called before a script or an EXEC runs that has just passed {@link redirection}. */
   beginUnit(session: Session, command: Command, args: Arguments): void {
     const { unit } = this;
-    const { ports, keysInTransit, undo, databases } = this.#server;
+    const { ports, keysInTransit, undo, databases, probe } = this.#server;
     const { cluster } = ports;
     unit.begin(session.asking);
     if (cluster === null) return;
@@ -203,25 +202,31 @@ export class Gate {
     unit.beganWritable = unit.beganReadable && (cluster.mayWrite?.() ?? true);
     if (keysInTransit.isEmpty && migratingSlots.size === 0 && importingSlots.size === 0) return;
     const isExec = (command.flags & CommandFlag.exec) !== 0;
-    const queue = isExec ? (session.transaction?.queue ?? []) : [{ command, args }];
+    const transaction = isExec ? session.transaction : null;
     // All keys of a transaction without scripts have been checked.
-    if (!queue.some((one) => (one.command.flags & CommandFlag.script) !== 0)) return;
-    unit.settledKeys = new Set();
+    if (((transaction ?? command).flags & CommandFlag.script) === 0) return;
+    const settledKeys = new NameTable(probe);
+    unit.settledKeys = settledKeys;
     let { database } = session;
-    for (const one of queue) {
-      const keys = this.#keysOf(one.command, one.args);
-      for (const key of keys) unit.settledKeys.add(keyName(database, key));
-      database = databaseAfter(one.command, one.args, database, databases.length);
-    }
+    const settle = (one: Command, itsArgs: Arguments): boolean => {
+      const { buffer, starts, ends } = itsArgs;
+      for (const i of this.#keysOf(one, itsArgs)) {
+        settledKeys.add(database, buffer, starts[i], ends[i]);
+      }
+      database = databaseAfter(one, itsArgs, database, databases.length);
+      return false;
+    };
+    if (transaction === null) settle(command, args);
+    else transaction.some(settle);
     undo.open();
   }
 
-  /** As latin1. Shard channels are not keys. */
-  #keysOf(command: Command, args: Arguments): string[] {
-    if ((command.flags & CommandFlag.shardedPubSub) !== 0) return [];
+  /** The arguments that are keys; valid until the next call. Shard channels are not keys. */
+  #keysOf(command: Command, args: Arguments): Int32Array {
     const found = this.#found;
     findKeys(command, args, found);
-    return Array.from({ length: found.count }, (_, i) => latin1Of(args, found.positions[i]));
+    const isChannel = (command.flags & CommandFlag.shardedPubSub) !== 0;
+    return found.positions.subarray(0, isChannel ? 0 : found.count);
   }
 
   /**
@@ -357,7 +362,7 @@ export class Gate {
     { database }: Session,
     command: Command,
     args: Arguments,
-    settledKeys: Set<string>,
+    settledKeys: NameTable,
     script: ScriptRights | null,
   ): string | null {
     const { keysInTransit, leavingSlots, undo, nowMs, databases } = this.#server;
@@ -370,11 +375,12 @@ export class Gate {
     if (keys.length > 0) leavingSlots.arrive(this.slot);
     const { slot } = this;
     const target = targetDatabase(command, args, database, databases.length);
-    for (const key of keys) {
-      settledKeys.add(keyName(database, key));
+    for (const i of keys) {
+      const key = { slot, bytes: args.buffer, start: args.starts[i], end: args.ends[i] };
+      settledKeys.add(database, key.bytes, key.start, key.end);
       if (!undo.isOpen) continue;
-      undo.save({ database, slot, key }, (flags & CHANGES) !== 0, nowMs);
-      if (target !== database) undo.save({ database: target, slot, key }, true, nowMs);
+      undo.save(database, key, (flags & CHANGES) !== 0, nowMs);
+      if (target !== database) undo.save(target, key, true, nowMs);
     }
     // The commands without keys that scripts may call change nothing, unless they write.
     const isFinal = !canBeUndone(command) && (script === null || (flags & CommandFlag.write) !== 0);
@@ -406,6 +412,11 @@ export class Gate {
     }
     return (cluster.mayWrite?.() ?? true) ? 'safe' : 'unsure';
   }
+}
+
+/** Only ASKING can have led a blocked client to a slot that is being imported. */
+function hasAsked({ topology }: ClusterPort, { slot }: WaitForKeys): boolean {
+  return topology.importingSlots.has(slot);
 }
 
 /** Whether the undo log covers all that a command does. */

@@ -5,7 +5,6 @@ import { keySlot } from '@slotmesh/crc16-slots';
 import type { AwaitedKey } from '../blocking/awaited-keys.ts';
 import type { KeyServer } from '../blocking/waiting-clients.ts';
 import type { WaitForKeys } from '../blocking/waits.ts';
-import { latin1Bytes } from '../bytes/bytes.ts';
 import type { Session, Wait } from '../sessions/session.ts';
 import type { Calls } from './call.ts';
 import type { ServerState } from './server-state.ts';
@@ -26,10 +25,9 @@ export class KeyWaits implements KeyServer {
   }
 
   /** Changes nothing: an expired key is not deleted. */
-  kindOf({ database: number, key }: AwaitedKey): number {
+  kindOf({ database: number, key: bytes }: AwaitedKey): number {
     const { databases, keyspace, ports, nowMs } = this.#server;
     const database = databases[number];
-    const bytes = latin1Bytes(key);
     const slot = ports.cluster === null ? 0 : keySlot(bytes);
     const { expiredKeys } = keyspace;
     keyspace.expiredKeys = 'hide';

@@ -114,6 +114,9 @@ export class PrimaryStream {
 
 /** Whether a write has run before the command that failed. The keyspace does not count all of them: FUNCTION LOAD, for one. */
 function hasWritten(transaction: Transaction | null): boolean {
-  const done = transaction?.queue.slice(0, transaction.doneCount) ?? [];
-  return done.some(({ command }) => (command.flags & CommandFlag.write) !== 0);
+  if (transaction === null) return false;
+  let count = 0;
+  return transaction.some(
+    ({ flags }) => count++ < transaction.doneCount && (flags & CommandFlag.write) !== 0,
+  );
 }

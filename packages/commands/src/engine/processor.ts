@@ -253,7 +253,15 @@ export class Processor {
   /** Nothing is kept if EXEC cannot run: a command was refused, or a watched key has changed. */
   #queue(session: Session, command: Command, args: Arguments): void {
     const transaction = session.transaction!;
-    if (!transaction.isBroken && !session.watchBroken) transaction.add(command, args);
+    if (!transaction.isBroken && !session.watchBroken) {
+      const refusal = this.#admission.refuseQueueing(session, transaction, args);
+      if (refusal !== null) {
+        this.#reject(session, command, args, refusal);
+        return;
+      }
+      transaction.add(command, args);
+      this.#server.clientBudget.count(session);
+    }
     const database = transaction.selected ?? session.database;
     transaction.selected = databaseAfter(command, args, database, this.#server.databases.length);
     session.reply.simple('QUEUED');
@@ -263,6 +271,7 @@ export class Processor {
     if (command !== null) this.stats.rejected[command.id]++;
     if (command === null || (command.flags & CommandFlag.exec) === 0) {
       session.transaction?.discardQueue();
+      this.#server.clientBudget.count(session);
       this.#answerError(session, refusal);
       return;
     }
@@ -498,6 +507,7 @@ export class Processor {
       server.slotImports.endImpossible();
       if (server.localExpiries.size > 0 && !server.isLoading) server.localExpiries.sweep();
       if (server.tracking.isActive) server.tracking.flush();
+      if (server.callDepth === 0) server.shrinkNames();
     }
     server.memory.tick(nowMs);
     this.checkClientMemory(null);

@@ -8,12 +8,11 @@ import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { clientAddress, clientPort, preferredEndpoint, type ViewOptions } from '@slotmesh/topology';
-import { latin1Of } from '../bytes/bytes.ts';
 import type { KeysInTransit } from '../migration/keys-in-transit.ts';
+import type { NameSet } from '../names/name-table.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Session } from '../sessions/session.ts';
-import { keyName } from '../sessions/sessions-by-name.ts';
-import type { QueuedCommand, Transaction } from '../sessions/transaction.ts';
+import { Transaction } from '../sessions/transaction.ts';
 import { CROSS_SLOT, TRY_AGAIN } from './errors.ts';
 import { databaseAfter, targetDatabase } from './named-databases.ts';
 
@@ -22,6 +21,8 @@ const CLOSE = 0x7d; // }
 
 /** EVAL_RO and the like have both flags, EVAL and the like only the first. */
 const READING_SCRIPT = CommandFlag.script | CommandFlag.readonly;
+
+const NO_COMMANDS = new Transaction();
 
 /** The question to cluster-core, and the answers to what it asks back. Filled in anew for each command. */
 export class CommandRoute implements RouteRequest, KeyPresence {
@@ -36,14 +37,14 @@ export class CommandRoute implements RouteRequest, KeyPresence {
   /** The command is only queued, so no key counts as missing. */
   isQueueing = false;
   keyCount = 0;
-  /** Keys that do not count as missing, each as its {@link keyName}. */
-  settledKeys: ReadonlySet<string> | null = null;
+  /** Keys that do not count as missing, tagged with their databases. */
+  settledKeys: NameSet | null = null;
 
   readonly #keys = new FoundKeys();
   #command!: Command;
   #args!: Arguments;
   /** Of EXEC, whose keys are those of all queued commands; null: of one command. */
-  #queue: readonly QueuedCommand[] | null = null;
+  #queue: Transaction | null = null;
   readonly #databases: readonly Database[];
   readonly #keysInTransit: KeysInTransit;
   /** The number of the database in which the command or the transaction begins. */
@@ -83,7 +84,8 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     this.keyCount = 0;
     let hasScript = false;
     let channelCount = 0;
-    for (const { command, args } of transaction.queue) {
+    for (const queued = transaction.read(); queued.next(); ) {
+      const { command, args } = queued;
       const before = this.keyCount;
       this.#addKeys(command, args);
       if ((command.flags & CommandFlag.shardedPubSub) !== 0) channelCount += this.keyCount - before;
@@ -91,7 +93,7 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     }
     if (this.keyCount === 0) return false;
     this.isMigrate = false;
-    this.#queue = transaction.queue;
+    this.#queue = transaction;
     this.isQueueing = false;
     this.#ask(transaction.flags, session, nowMs);
     // Shard channels have their own rules only if there is no key beside them.
@@ -113,7 +115,15 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     this.asking = false;
     this.hasBegun = false;
     this.isQueueing = true;
-    this.#queue = [];
+    this.#queue = NO_COMMANDS;
+    return this;
+  }
+
+  /** Asks whether this node still serves the slot of a blocked client. No key is read, and none counts as missing. */
+  prepareSlot(slot: number, command: Command, session: Session, nowMs: number): this {
+    this.prepareWrite(slot);
+    this.keyCount = 1;
+    this.#ask(command.flags, session, nowMs);
     return this;
   }
 
@@ -159,7 +169,8 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     let database = this.#database;
     if (this.#queue === null) return of(this.#command, this.#args, database);
     let sum = 0;
-    for (const { command, args } of this.#queue) {
+    for (const queued = this.#queue.read(); queued.next(); ) {
+      const { command, args } = queued;
       sum += of(command, args, database);
       database = databaseAfter(command, args, database, this.#databases.length);
     }
@@ -176,7 +187,7 @@ export class CommandRoute implements RouteRequest, KeyPresence {
     let missing = 0;
     for (let i = 0; i < keys.count; i++) {
       const key = keys.positions[i];
-      if (this.settledKeys?.has(keyName(number, latin1Of(args, key)))) continue;
+      if (this.settledKeys?.includes(number, buffer, starts[key], ends[key])) continue;
       if (database.find(this.slot, buffer, starts[key], ends[key], this.#nowMs)) continue;
       // A key can expire or be evicted while its copy is in flight. That copy could replace what a client writes after ASK.
       if (!this.#keysInTransit.isInFlight(args, key)) missing++;

@@ -2,7 +2,7 @@
 
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
-import type { QueuedCommand } from '../sessions/transaction.ts';
+import type { QueuedCommands } from '../sessions/transaction.ts';
 
 /** A script or a function that runs for long, in parts. */
 export interface PausedScript {
@@ -32,6 +32,6 @@ export interface ScriptHost {
   addScripts(codes: readonly string[]): void;
 
   /** EXEC waits for a script: keeps that command and those after it. */
-  keepRest(queue: readonly QueuedCommand[]): void;
-  takeRest(): readonly QueuedCommand[];
+  keepRest(queued: QueuedCommands): void;
+  takeRest(): QueuedCommands | null;
 }

@@ -6,7 +6,6 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { NO_NODE, type Topology } from '@slotmesh/topology';
-import { latin1Bytes } from '../bytes/bytes.ts';
 import type { KeyWaits } from './key-waits.ts';
 import type { ServerState } from './server-state.ts';
 
@@ -41,25 +40,20 @@ export class ServedSlots {
   }
 
   #notify(lost: SlotSet, opened: SlotSet): void {
-    const { pubsub, tracking, watchedKeys, waiting } = this.#server;
-    watchedKeys.touchWhere(({ slot, existed }) => lost.has(slot) || (opened.has(slot) && !existed));
+    const { pubsub, tracking, watchedKeys, waiting, databases, nowMs } = this.#server;
+    watchedKeys.touchSlots(lost, 'all');
+    watchedKeys.touchSlots(opened, 'missing');
+    // Tracking does not know in which database a client has read the key.
     for (const slot of opened) {
-      for (const key of tracking.keysOf(slot)) {
-        if (!this.#exists(slot, key)) tracking.invalidateReaders(key, null);
-      }
+      tracking.invalidateIn(slot, (bytes, start, end) =>
+        databases.some((database) => !database.find(slot, bytes, start, end, nowMs)),
+      );
     }
     if (lost.count === 0) return;
     pubsub.dropSlots(lost);
     tracking.invalidateSlots(lost);
     tracking.flush();
     if (waiting.keyCount > 0) this.#keyWaits.redirect();
-  }
-
-  /** Tracking does not know in which database a client has read the key. */
-  #exists(slot: number, key: string): boolean {
-    const { databases, nowMs } = this.#server;
-    const bytes = latin1Bytes(key);
-    return databases.every((database) => database.find(slot, bytes, 0, bytes.length, nowMs));
   }
 }
 

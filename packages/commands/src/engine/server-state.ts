@@ -1,13 +1,15 @@
 // What all commands of a server share: its parts, and its state. The state of one command is in context.ts.
 
+import type { KeyProbe } from '@slotmesh/arena';
 import type { CommandTable } from '@slotmesh/command-table';
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import type { Database, ExpiredKeys, Keyspace, RemovalCause } from '@slotmesh/keyspace';
 import { MemoryBudget } from '@slotmesh/machine';
+import type { Arguments } from '@slotmesh/resp';
 import { Access } from '../acl/access.ts';
 import { Pause } from '../blocking/pause.ts';
 import { WaitingClients } from '../blocking/waiting-clients.ts';
-import { latin1 } from '../bytes/bytes.ts';
+import { copyOf } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { CollectionLoader } from '../dataset/collections/collection-loader.ts';
 import { CollectionWriter } from '../dataset/collections/collection-writer.ts';
@@ -16,6 +18,7 @@ import { ImportLog } from '../migration/import-log.ts';
 import { KeysInTransit } from '../migration/keys-in-transit.ts';
 import { ShardImports } from '../migration/shard-imports.ts';
 import { SlotImports } from '../migration/slot-imports.ts';
+import { probeForNames } from '../names/probe.ts';
 import { KeyEventClass, KeyEvents } from '../notifications/key-events.ts';
 import { Pushes } from '../notifications/pushes.ts';
 import { PubSub } from '../notifications/subscriptions.ts';
@@ -32,6 +35,7 @@ import { ChangeFeed, type ChangeListener, Sink } from '../propagation/change-fee
 import { DurableReplies } from '../propagation/durable-replies.ts';
 import { FilePositions } from '../propagation/file-positions.ts';
 import { Propagation } from '../propagation/propagation.ts';
+import { ClientBudget } from '../sessions/client-budget.ts';
 import { ClientRegistry } from '../sessions/client-registry.ts';
 import type { Session } from '../sessions/session.ts';
 import { MemoryMeter } from '../statistics/memory-meter.ts';
@@ -56,6 +60,9 @@ export class ServerState {
   readonly names: CommandNames;
   readonly keyspace: Keyspace;
   readonly budget: MemoryBudget;
+  readonly clientBudget: ClientBudget;
+  /** Hashes the names of the tables in `names/`. */
+  readonly probe: KeyProbe;
   /** By their numbers: SWAPDB swaps those. */
   readonly databases: Database[];
   readonly settings: Settings = new Settings();
@@ -84,7 +91,7 @@ export class ServerState {
 
   readonly pushes: Pushes = new Pushes();
   readonly pubsub: PubSub;
-  readonly watchedKeys: WatchedKeys = new WatchedKeys();
+  readonly watchedKeys: WatchedKeys;
   readonly tracking: Tracking;
   readonly keyEvents: KeyEvents;
   readonly leavingSlots: LeavingSlots = new LeavingSlots(this, () => this.hideSlots());
@@ -138,6 +145,8 @@ export class ServerState {
   constructor(ports: Ports, table: CommandTable, makeScripts: (server: ServerState) => ScriptHost) {
     this.ports = ports;
     this.budget = new MemoryBudget(ports.memoryBudgetBytes);
+    this.clientBudget = new ClientBudget(this.budget);
+    this.probe = probeForNames(ports.keyspace);
     this.names = new CommandNames(table, ports.config.renamedCommands);
     this.table = this.names.forClients;
     this.keyspace = ports.keyspace;
@@ -148,20 +157,21 @@ export class ServerState {
     this.appendOnly = ports.appendOnly ?? null;
     this.filePositions = this.appendOnly && new FilePositions(this.appendOnly, table);
     this.feed = new ChangeFeed(this.replication?.feed, this.filePositions ?? undefined);
-    this.undo = new UndoLog(this.keyspace);
+    this.undo = new UndoLog(this.keyspace, this.probe);
     this.propagation = new Propagation(this.feed, this.undo);
     this.stats = new ServerStats(table.all.length);
     this.outsideCounters = new OutsideCounters(ports);
     this.observer = new CommandObserver(this.stats, this.settings, this.pushes, ports.clock);
     this.memory = new MemoryMeter(ports, this.clients);
     this.access = new Access(this, table);
-    this.waiting = new WaitingClients(this.stats, this.observer);
+    this.waiting = new WaitingClients(this.stats, this.observer, this);
     this.pause = new Pause((isWeaker) => {
       this.#updateExpiry();
       if (isWeaker) this.waiting.release('pause');
     });
-    this.pubsub = new PubSub(this.pushes);
-    this.tracking = new Tracking(this.clients, this.pushes);
+    this.pubsub = new PubSub(this.pushes, this);
+    this.watchedKeys = new WatchedKeys(this, ports.cluster !== null);
+    this.tracking = new Tracking(this.clients, this.pushes, this);
     this.keyEvents = new KeyEvents(this);
     this.keyspace.onRemoval = (cause, database, _slot, bytes, start, end) =>
       this.#keyRemoved(cause, this.keyspace.databases[database], bytes, start, end);
@@ -341,13 +351,19 @@ export class ServerState {
   /** A client publishes a message: to the subscribers here, and to the other nodes of a cluster. Returns the number of the first. */
   publishToCluster(sharded: boolean, channel: Uint8Array, message: Uint8Array): number {
     if (this.undo.isOpen) {
-      this.undo.defer(() => this.publishToCluster(sharded, channel, message));
+      const args = new CommandBuffer().bytes(channel, 0, channel.length);
+      args.bytes(message, 0, message.length);
+      this.undo.defer(this.#publishDeferred, args, Number(sharded));
       return this.pubsub.receiverCount(sharded, channel);
     }
     const receivers = this.publish(sharded, channel, message);
     this.ports.cluster?.publish(sharded, channel, message);
     return receivers;
   }
+
+  readonly #publishDeferred = (args: Arguments, sharded: number): void => {
+    this.publishToCluster(sharded === 1, copyOf(args, 0), copyOf(args, 1));
+  };
 
   // ---- clients ---------------------------------------------------------------------------------------------------
 
@@ -358,6 +374,7 @@ export class ServerState {
     this.memory.forget(session);
     this.waiting.forget(session);
     this.slotImports.forget(session);
+    this.tracking.forget(session);
     this.forgetState(session);
   }
 
@@ -373,14 +390,24 @@ export class ServerState {
   /** Nothing is queued or watched any more. */
   endTransaction(session: Session): void {
     session.transaction = null;
+    this.clientBudget.count(session);
     this.unwatch(session);
   }
 
   unwatch(session: Session): void {
     session.watchBroken = false;
-    if (session.watches.length === 0) return;
+    if (session.names.watched.count === 0) return;
     this.watchedKeys.forget(session);
     this.keyEvents.update();
+  }
+
+  /** Frees the memory that the tables of names no longer need. To be called between commands. */
+  shrinkNames(): void {
+    this.pubsub.shrink();
+    this.tracking.shrink();
+    this.watchedKeys.table.shrink();
+    this.waiting.awaitedKeys.table.shrink();
+    this.probe.forgetKey();
   }
 
   /** Closes a client's connection. For all other clients it is gone at once. */
@@ -461,7 +488,7 @@ export class ServerState {
     end: number,
   ): void {
     const { keyEvents, feed, undo } = this;
-    if (undo.isOpen && !undo.has(this.databases.indexOf(database), latin1(bytes, start, end))) {
+    if (undo.isOpen && !undo.has(this.databases.indexOf(database), bytes, start, end)) {
       undo.bypass(() => this.#keyRemoved(cause, database, bytes, start, end));
       return;
     }

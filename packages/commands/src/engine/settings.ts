@@ -32,6 +32,8 @@ function clientMemoryMax(value: string, maxMemoryBytes: number): number {
 export class Settings {
   /** `proto-max-bulk-len`: no string may become longer. */
   stringBytesMax: number = 512 * 1024 * 1024;
+  /** `client-query-buffer-limit`: also the most that a client may queue after MULTI. */
+  queuedBytesMax: number = 2 ** 30;
   /** `repl-timeout`: the target fails an atomic migration whose source is silent for this long. */
   replicationTimeoutMs = 60_000;
   /** `cluster-slot-migration-log-max-len`. */
@@ -119,6 +121,7 @@ export class Settings {
       number('proto-max-bulk-len', this.stringBytesMax),
       VALUE_BYTES_MAX,
     );
+    this.queuedBytesMax = number('client-query-buffer-limit', this.queuedBytesMax);
     this.keyEventClasses = keyEventClasses(values.get('notify-keyspace-events') ?? '');
     this.slowUs = number('slowlog-log-slower-than', this.slowUs);
     this.aclLogMax = number('acllog-max-len', this.aclLogMax);

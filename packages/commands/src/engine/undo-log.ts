@@ -3,45 +3,51 @@
 //
 //   - Each key is saved before its first change. That takes constant time for a large collection, whose blocks are shared.
 //   - What others would see of the changes is deferred: the replication stream, notifications, invalidations and published messages.
+//
+// A script may change millions of keys, so both are stored off the JavaScript heap.
 
+import type { KeyProbe } from '@slotmesh/arena';
 import { releaseTrees, shareTrees } from '@slotmesh/collections';
-import { type ExpiryTime, type Keyspace, ValueKind } from '@slotmesh/keyspace';
-import { latin1Bytes } from '../bytes/bytes.ts';
-import { keyName } from '../sessions/sessions-by-name.ts';
+import { type Keyspace, ValueKind } from '@slotmesh/keyspace';
+import type { Arguments } from '@slotmesh/resp';
+import { ArgumentQueue } from '../bytes/argument-queue.ts';
+import { integerOf } from '../bytes/bytes.ts';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
+import { NameTable } from '../names/name-table.ts';
 
 /** Blocks that are freed for each saved collection, so that replaced blocks do not pile up under load. */
 const RECLAIMED_PER_KEY = 8;
 
-interface SavedValue {
-  readonly kind: ValueKind;
-  readonly bytes: Uint8Array;
-  readonly expireAtMs: ExpiryTime;
-}
+/** In place of the kind of a value: the key did not exist. */
+const MISSING = 0;
 
 interface KeyPlace {
-  /** Only nodes of a cluster use the log, so SWAPDB has not changed the numbers. */
-  readonly database: number;
   readonly slot: number;
-  /** As latin1. */
-  readonly key: string;
+  readonly bytes: Uint8Array;
+  readonly start: number;
+  readonly end: number;
 }
 
-interface SavedKey {
-  readonly place: KeyPlace;
-  /** Null: the key did not exist. */
-  readonly value: SavedValue | null;
-}
+/** Gets back what was passed to `UndoLog.defer`. The arguments are valid during the call. */
+export type DeferredEffect = (args: Arguments, number: number) => void;
 
 export class UndoLog {
   /** Changes can be taken back, and their effects have to go through {@link defer}. */
   isOpen = false;
   readonly #keyspace: Keyspace;
-  /** By {@link keyName}. */
-  readonly #saved = new Map<string, SavedKey>();
-  #deferred: (() => void)[] = [];
+  /** The saved keys, tagged with their databases. Only nodes of a cluster use the log, so SWAPDB has not changed the numbers. */
+  readonly #keys: NameTable;
+  /** For each saved key, in the order of the ids: its value, with its kind and the slot. And its expiry, as digits. */
+  #values = new ArgumentQueue();
+  #expiries = new ArgumentQueue();
+  readonly #digits = new CommandBuffer();
+  /** The kind of a record is an index of `#effects`. */
+  #deferred = new ArgumentQueue();
+  #effects: DeferredEffect[] = [];
 
-  constructor(keyspace: Keyspace) {
+  constructor(keyspace: Keyspace, probe: KeyProbe) {
     this.#keyspace = keyspace;
+    this.#keys = new NameTable(probe);
   }
 
   open(): void {
@@ -49,38 +55,37 @@ export class UndoLog {
   }
 
   /** To be called before a command uses a key. A command that only reads may still delete the expired fields of a hash. */
-  save(place: KeyPlace, mayChange: boolean, nowMs: number): void {
-    const { slot, key } = place;
-    const savedAs = keyName(place.database, key);
-    if (this.#saved.has(savedAs)) return;
+  save(number: number, key: KeyPlace, mayChange: boolean, nowMs: number): void {
+    const { slot, bytes, start, end } = key;
+    if (this.has(number, bytes, start, end)) return;
     const keyspace = this.#keyspace;
-    const database = keyspace.databases[place.database];
-    const name = latin1Bytes(key);
+    const database = keyspace.databases[number];
     const { touchOnFind } = database;
     database.touchOnFind = false;
-    const exists = database.find(slot, name, 0, name.length, nowMs);
+    const exists = database.find(slot, bytes, start, end, nowMs);
     database.touchOnFind = touchOnFind;
-    const { foundKind: kind, foundExpireAtMs: expireAtMs } = database;
+    const { foundKind: kind } = database;
     if (!mayChange && !(exists && kind === ValueKind.hash)) return;
+    this.#keys.add(number, bytes, start, end);
     if (!exists) {
-      this.#saved.set(savedAs, { place, value: null });
+      this.#values.addRange(bytes, 0, 0, MISSING, slot);
       return;
     }
-    const bytes = new Uint8Array(
-      database.foundBytes.subarray(database.foundStart, database.foundEnd),
-    );
-    if (kind !== ValueKind.string) shareTrees(keyspace.collections.blocks, bytes, 0);
-    this.#saved.set(savedAs, { place, value: { kind, bytes, expireAtMs } });
+    const { foundBytes, foundStart, foundEnd } = database;
+    this.#values.addRange(foundBytes, foundStart, foundEnd, kind, slot);
+    this.#expiries.add(this.#digits.clear().integer(database.foundExpireAtMs));
+    if (kind !== ValueKind.string) shareTrees(keyspace.collections.blocks, foundBytes, foundStart);
   }
 
   /** Whether {@link rollBack} restores the key. */
-  has(database: number, key: string): boolean {
-    return this.#saved.has(keyName(database, key));
+  has(database: number, bytes: Uint8Array, start: number, end: number): boolean {
+    return this.#keys.includes(database, bytes, start, end);
   }
 
-  /** Runs `effect` at {@link commit}, or never. */
-  defer(effect: () => void): void {
-    this.#deferred.push(effect);
+  /** Runs `effect` at {@link commit}, or never. Pass the same function each time. `number` must not be negative. */
+  defer(effect: DeferredEffect, args: Arguments, number: number): void {
+    const known = this.#effects.indexOf(effect);
+    this.#deferred.add(args, known < 0 ? this.#effects.push(effect) - 1 : known, number);
   }
 
   /** Runs a change that stays in any case, such as the expiry of a key that was not saved. Its effects are not deferred. */
@@ -96,13 +101,16 @@ export class UndoLog {
 
   /** The changes stay. */
   commit(): void {
-    const keyspace = this.#keyspace;
-    for (const { value } of this.#saved.values()) {
-      if (value === null || value.kind === ValueKind.string) continue;
-      releaseTrees(keyspace.collections.blocks, value.bytes, 0);
-      keyspace.collections.blocks.reclaim(RECLAIMED_PER_KEY);
+    const { blocks } = this.#keyspace.collections;
+    for (const value = this.#values.read(); value.next(); ) {
+      if (value.kind === MISSING || value.kind === ValueKind.string) continue;
+      releaseTrees(blocks, value.buffer, value.starts[0]);
+      blocks.reclaim(RECLAIMED_PER_KEY);
     }
-    for (const effect of this.#close()) effect();
+    const deferred = this.#deferred.read();
+    const effects = this.#effects;
+    this.#close();
+    while (deferred.next()) effects[deferred.kind](deferred, deferred.number);
   }
 
   /** Restores the saved keys. Nothing happens if the log is not open. */
@@ -110,30 +118,32 @@ export class UndoLog {
     const keyspace = this.#keyspace;
     const { databases, expiredKeys } = keyspace;
     keyspace.expiredKeys = 'keep';
-    for (const { place, value } of this.#saved.values()) {
-      const { slot, key } = place;
-      const database = databases[place.database];
-      const name = latin1Bytes(key);
-      const end = name.length;
-      if (value === null) {
-        database.delete(slot, name, 0, end, nowMs);
+    const keys = this.#keys;
+    const value = this.#values.read();
+    const expiry = this.#expiries.read();
+    for (let id = 0; value.next(); id++) {
+      const database = databases[keys.tagOf(id)];
+      const key = [value.number, keys.buffer, keys.startOf(id), keys.endOf(id)] as const;
+      if (value.kind === MISSING) {
+        database.delete(...key, nowMs);
         continue;
       }
-      const { kind, bytes, expireAtMs } = value;
-      if (kind === ValueKind.string) {
-        database.setValue(slot, name, 0, end, bytes, 0, bytes.length, expireAtMs);
-      } else database.setCollection(slot, name, 0, end, kind, bytes, 0, bytes.length, expireAtMs);
+      expiry.next();
+      const kind = value.kind as ValueKind;
+      const rest = [value.buffer, value.starts[0], value.ends[0], integerOf(expiry, 0)!] as const;
+      if (kind === ValueKind.string) database.setValue(...key, ...rest);
+      else database.setCollection(...key, kind, ...rest);
     }
     keyspace.expiredKeys = expiredKeys;
     this.#close();
   }
 
-  /** Returns the deferred effects. */
-  #close(): (() => void)[] {
-    const deferred = this.#deferred;
+  #close(): void {
     this.isOpen = false;
-    this.#saved.clear();
-    this.#deferred = [];
-    return deferred;
+    this.#keys.clear();
+    this.#values = new ArgumentQueue();
+    this.#expiries = new ArgumentQueue();
+    this.#deferred = new ArgumentQueue();
+    this.#effects = [];
   }
 }

@@ -7,9 +7,10 @@
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { UNTIL_SCRIPT_GOES_ON } from '../blocking/waits.ts';
+import type { ArgumentQueue } from '../bytes/argument-queue.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
 import type { Session } from '../sessions/session.ts';
-import type { Transaction, Watch } from '../sessions/transaction.ts';
+import type { Transaction } from '../sessions/transaction.ts';
 import type { Calls } from './call.ts';
 import { writeError } from './context.ts';
 import type { Gate } from './gate.ts';
@@ -38,7 +39,7 @@ export class UnitRunner {
   /** What the client had before EXEC. It gets them back if it has to wait. */
   #database = 0;
   #transaction: Transaction | null = null;
-  #watches: readonly Watch[] = [];
+  #watches: ArgumentQueue | null = null;
   /** What EXEC has answered before its script was paused. */
   #replyParts: Uint8Array[] = [];
   #unconfirmed: UnconfirmedReply[] = [];
@@ -56,9 +57,11 @@ export class UnitRunner {
     const before = session.reply.length;
     const flags = command.flags | (session.transaction?.flags ?? 0);
     this.#transaction = session.transaction;
-    this.#watches = session.watches;
     this.#database = session.database;
     gate.beginUnit(session, command, args);
+    // Only a unit that runs while keys move can be made to wait.
+    const mayWait = session.transaction !== null && gate.unit.settledKeys !== null;
+    this.#watches = mayWait ? this.#server.watchedKeys.save(session) : null;
     this.#calls.call(session, command, args, gate.slot);
     const hasRun = this.#endPart(session, args, before);
     if (this.#server.isBusy) this.#goOnLater(session, command, new KeptArguments(args), flags);
@@ -77,6 +80,8 @@ export class UnitRunner {
     if (unit.withdrawal !== null) hasRun = this.#withdraw(session, args, before);
     else if (unit.hasWritten || unit.wasPaused) this.#acknowledge(session, before);
     this.#transaction = null;
+    this.#watches = null;
+    unit.settledKeys = null;
     return hasRun;
   }
 
@@ -94,7 +99,7 @@ export class UnitRunner {
   }
 
   #withdraw(session: Session, args: Arguments, before: number): boolean {
-    const { waiting, watchedKeys, keyEvents } = this.#server;
+    const { waiting, watchedKeys, keyEvents, clientBudget } = this.#server;
     const { withdrawal, asking } = this.#gate.unit;
     this.#takeReply(session, before);
     session.database = this.#database;
@@ -102,7 +107,8 @@ export class UnitRunner {
     if (withdrawal === null || typeof withdrawal === 'string' || session.closed) return true;
     session.asking = asking;
     session.transaction = this.#transaction;
-    for (const watch of this.#watches) watchedKeys.add(session, watch);
+    clientBudget.count(session);
+    if (this.#watches !== null) watchedKeys.restore(session, this.#watches);
     keyEvents.update();
     waiting.holdBack(session, args, withdrawal);
     return false;

@@ -1,5 +1,6 @@
 // What the gate remembers of a script or a transaction while it runs. The objects are used again: only one unit runs at a time.
 
+import type { NameTable } from '../names/name-table.ts';
 import type { Wait } from '../sessions/session.ts';
 
 /** A script or an EXEC of a client, with all commands inside it. */
@@ -18,9 +19,9 @@ export class Unit {
   hasEffects = false;
   /**
    * Null unless keys are moving. Keys that belong to this node even if they do not exist: the client was routed by them, or the unit has
-   * found them here. Each as its `keyName`.
+   * found them here. Tags are databases.
    */
-  settledKeys: Set<string> | null = null;
+  settledKeys: NameTable | null = null;
   /** The unit was taken back. Its client gets this error, or waits and runs it again. */
   withdrawal: string | Wait | null = null;
   /** Slots that scripts have written to, besides {@link slot}. */

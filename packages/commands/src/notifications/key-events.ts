@@ -3,8 +3,10 @@
 // costs one branch.
 
 import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
+import { type Arguments, writeLatin1 } from '@slotmesh/resp';
 import type { WaitingClients } from '../blocking/waiting-clients.ts';
-import { latin1, latin1Bytes } from '../bytes/bytes.ts';
+import { copyOf, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { UndoLog } from '../engine/undo-log.ts';
 import type { Session } from '../sessions/session.ts';
 import type { PubSub } from './subscriptions.ts';
@@ -57,6 +59,11 @@ export function keyEventClasses(letters: string): number {
   return (classes & (KeyEventClass.byKey | KeyEventClass.byEvent)) === 0 ? 0 : classes;
 }
 
+/** Bits of the number of a deferred change. The database is above them. */
+const BY_CLIENT = 1;
+const HAS_EXPIRED = 2;
+const DATABASE_SHIFT = 2;
+
 /** Is told of every change, whatever its cause. */
 export interface KeyObserver {
   keyChanged(bytes: Uint8Array, start: number, end: number, database: number): void;
@@ -91,6 +98,10 @@ export class KeyEvents {
   readonly #waiting: WaitingClients;
   readonly #undo: UndoLog;
   readonly #observers = new Set<KeyObserver>();
+  /** For the arguments of deferred effects. */
+  readonly #scratch = new CommandBuffer();
+  /** The client whose script or transaction the undo log covers. */
+  #deferredBy: Session | null = null;
 
   constructor({ pubsub, watchedKeys, tracking, waiting, undo }: KeyEventParts) {
     this.#pubsub = pubsub;
@@ -144,10 +155,15 @@ export class KeyEvents {
     if (this.#watched.size === 0 && this.#waiting.keyCount === 0 && !this.#tracking.isActive)
       return;
     if (this.#isArriving(bytes, start, end)) return;
-    const key = latin1(bytes, start, end);
     const client = by?.caller ?? by;
-    if (this.#undo.isOpen) this.#notifyLater(database, key, client, hasExpired);
-    else this.#notify(database, key, client, hasExpired);
+    if (!this.#undo.isOpen) {
+      this.#notify(database, bytes, start, end, client, hasExpired);
+      return;
+    }
+    if (client !== null) this.#deferredBy = client;
+    const bits = (client === null ? 0 : BY_CLIENT) | (hasExpired ? HAS_EXPIRED : 0);
+    const key = this.#scratch.clear().bytes(bytes, start, end);
+    this.#undo.defer(this.#notifyDeferred, key, database * 2 ** DATABASE_SHIFT + bits);
   }
 
   /** A key has changed in a way that watching and tracking clients do not notice, as the consumer groups of a stream do. */
@@ -155,14 +171,23 @@ export class KeyEvents {
     for (const observer of this.#observers) observer.keyChanged(bytes, start, end, database);
   }
 
-  #notifyLater(database: number, key: string, by: Session | null, hasExpired: boolean): void {
-    this.#undo.defer(() => this.#notify(database, key, by, hasExpired));
-  }
+  readonly #notifyDeferred = ({ buffer, starts, ends }: Arguments, number: number): void => {
+    const by = (number & BY_CLIENT) === 0 ? null : this.#deferredBy;
+    const hasExpired = (number & HAS_EXPIRED) !== 0;
+    this.#notify(number >>> DATABASE_SHIFT, buffer, starts[0], ends[0], by, hasExpired);
+  };
 
-  #notify(database: number, key: string, by: Session | null, hasExpired: boolean): void {
-    if (this.#watched.size > 0 && !hasExpired) this.#watched.touch(database, key);
-    if (this.#waiting.keyCount > 0) this.#waiting.keyChanged(database, key);
-    if (this.#tracking.isActive) this.#tracking.invalidate(key, by);
+  #notify(
+    database: number,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    by: Session | null,
+    hasExpired: boolean,
+  ): void {
+    if (this.#watched.size > 0 && !hasExpired) this.#watched.touch(database, bytes, start, end);
+    if (this.#waiting.keyCount > 0) this.#waiting.awaitedKeys.changed(database, bytes, start, end);
+    if (this.#tracking.isActive) this.#tracking.invalidate(bytes, start, end, by);
   }
 
   /**
@@ -173,8 +198,8 @@ export class KeyEvents {
     const arrived = this.#arrivingSlots.difference(slots);
     this.#arrivingSlots = slots;
     if (arrived.count === 0) return;
-    this.#watched.touchWhere(({ slot }) => arrived.has(slot));
-    if (this.#waiting.keyCount > 0) this.#waiting.databaseChanged(-1);
+    this.#watched.touchSlots(arrived, 'all');
+    this.#waiting.awaitedKeys.slotsChanged(arrived);
     this.#tracking.invalidateSlots(arrived);
   }
 
@@ -190,14 +215,14 @@ export class KeyEvents {
 
   /** As {@link slotEmptied}, for the clients: the keys were not hidden from them. */
   servedSlotEmptied(slot: number): void {
-    this.#watched.touchWhere((watch) => watch.existed && watch.slot === slot);
-    this.#waiting.databaseChanged(-1);
+    this.#watched.touchSlots([slot], 'existing');
+    this.#waiting.awaitedKeys.slotsChanged([slot]);
     this.#tracking.invalidateSlots([slot]);
   }
 
   /** The data of a primary have been loaded. Keys may exist that did not. */
   loaded(): void {
-    this.#watched.touchWhere(() => true);
+    this.#watched.touchEvery();
     this.#waiting.databaseChanged(-1);
   }
 
@@ -218,21 +243,26 @@ export class KeyEvents {
     event: string,
   ): void {
     if ((this.classes & kind) === 0 || this.#isArriving(bytes, start, end)) return;
-    this.#publish(database, bytes.slice(start, end), event);
+    if (!this.#undo.isOpen) this.#publish(database, bytes.subarray(start, end), event);
+    else {
+      const args = this.#scratch.begin(event).bytes(bytes, start, end);
+      this.#undo.defer(this.#publishDeferred, args, database);
+    }
   }
 
+  readonly #publishDeferred = (args: Arguments, database: number): void => {
+    this.#publish(database, copyOf(args, 1), latin1Of(args, 0));
+  };
+
   #publish(database: number, key: Uint8Array, event: string): void {
-    if (this.#undo.isOpen) {
-      // A slice of a Buffer is a view.
-      const kept = new Uint8Array(key);
-      this.#undo.defer(() => this.#publish(database, kept, event));
-      return;
-    }
     const { classes } = this;
-    const name = latin1Bytes(event);
+    if (!this.#pubsub.hasReceivers) return;
     if ((classes & KeyEventClass.byKey) !== 0) {
-      const channel = latin1Bytes(`__keyspace@${database}__:${latin1(key)}`);
-      this.#pubsub.publish(false, channel, name);
+      const prefix = `__keyspace@${database}__:`;
+      const channel = new Uint8Array(prefix.length + key.length);
+      writeLatin1(channel, 0, prefix);
+      channel.set(key, prefix.length);
+      this.#pubsub.publish(false, channel, latin1Bytes(event));
     }
     if ((classes & KeyEventClass.byEvent) !== 0) {
       this.#pubsub.publish(false, latin1Bytes(`__keyevent@${database}__:${event}`), key);

@@ -1,188 +1,227 @@
 // Subscribers of channels, patterns and shard channels. Messages are written into the subscribers' reply buffers, and their
-// connections are woken to send them. Names are bytes; as keys of a Map they are latin1 strings.
+// connections are woken to send them. Names are bytes; a name that is passed as a string has a character per byte.
 
-import { keySlot, type SlotSet } from '@slotmesh/crc16-slots';
-import { GlobPattern } from '@slotmesh/keyspace';
+import type { SlotSet } from '@slotmesh/crc16-slots';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
+import { ClientsByName, type NameMemory } from '../names/clients-by-name.ts';
+import { NONE } from '../names/columns.ts';
 import type { Session } from '../sessions/session.ts';
-import { SessionsByName } from '../sessions/sessions-by-name.ts';
+import { PatternMatcher } from './pattern-matcher.ts';
 import type { Pushes } from './pushes.ts';
 
-interface PatternSubscription {
-  readonly bytes: Uint8Array;
-  readonly glob: GlobPattern;
-  readonly sessions: Set<Session>;
-}
+export type SubscriptionKind = 'channels' | 'shardChannels' | 'patterns';
+
+const WORDS = {
+  channels: { begins: 'subscribe', ends: 'unsubscribe' },
+  shardChannels: { begins: 'ssubscribe', ends: 'sunsubscribe' },
+  patterns: { begins: 'psubscribe', ends: 'punsubscribe' },
+} as const;
 
 /** Channels, patterns and shard channels, with their subscribers. */
 export class PubSub {
+  /** All tags are 0. Only this class changes the tables. */
+  readonly tables: Readonly<Record<SubscriptionKind, ClientsByName>>;
   readonly #pushes: Pushes;
-  readonly #channels = new SessionsByName();
-  readonly #shardChannels = new SessionsByName();
-  readonly #patterns = new Map<string, PatternSubscription>();
+  readonly #matcher: PatternMatcher;
 
-  constructor(pushes: Pushes) {
+  constructor(pushes: Pushes, memory: NameMemory) {
     this.#pushes = pushes;
+    this.tables = {
+      channels: new ClientsByName('channels', memory),
+      shardChannels: new ClientsByName('shardChannels', memory),
+      patterns: new ClientsByName('patterns', memory),
+    };
+    this.#matcher = new PatternMatcher(this.tables.patterns.names);
   }
 
   /** Number of different patterns. */
   get patternCount(): number {
-    return this.#patterns.size;
+    return this.tables.patterns.size;
+  }
+
+  /** Whether a client has a channel or a pattern. Shard channels do not count. */
+  get hasReceivers(): boolean {
+    return this.tables.channels.size > 0 || this.tables.patterns.size > 0;
   }
 
   channelCount(sharded: boolean): number {
-    return this.#registry(sharded).size;
+    return this.tables[kindOf(sharded)].size;
   }
 
   /** Names of the channels with subscribers. */
-  channelNames(sharded: boolean): Iterable<string> {
-    return this.#registry(sharded).names();
+  *channelNames(sharded: boolean): Iterable<string> {
+    const { names } = this.tables[kindOf(sharded)];
+    for (let id = 0; id < names.end; id++) if (names.has(id)) yield latin1(names.bytesOf(id));
   }
 
   subscriberCount(sharded: boolean, channel: string): number {
-    return this.#registry(sharded).of(channel).size;
+    const table = this.tables[kindOf(sharded)];
+    return table.countOf(table.names.find(0, latin1Bytes(channel), 0, channel.length));
   }
+
+  // ---- subscriptions ---------------------------------------------------------------------------------------------
 
   /** Subscribes, unless the client is subscribed already, and confirms it in the reply buffer. */
-  subscribe(session: Session, sharded: boolean, channel: string): void {
-    const own = sharded ? session.shardChannels : session.channels;
-    if (!own.has(channel)) {
-      own.add(channel);
-      session.subscriptionCount++;
-      this.#registry(sharded).add(channel, session);
-    }
-    this.#confirm(session, sharded ? 'ssubscribe' : 'subscribe', channel, sharded);
-  }
-
-  subscribePattern(session: Session, pattern: string): void {
-    if (!session.patterns.has(pattern)) {
-      session.patterns.add(pattern);
-      session.subscriptionCount++;
-      const subscription = this.#patterns.get(pattern);
-      if (subscription !== undefined) subscription.sessions.add(session);
-      else {
-        const bytes = latin1Bytes(pattern);
-        const glob = new GlobPattern(bytes);
-        this.#patterns.set(pattern, { bytes, glob, sessions: new Set([session]) });
-      }
-    }
-    this.#confirm(session, 'psubscribe', pattern, false);
+  add(
+    session: Session,
+    kind: SubscriptionKind,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): void {
+    if (this.tables[kind].add(session, 0, bytes, start, end)) session.subscriptionCount++;
+    this.#confirm(session, kind, WORDS[kind].begins, bytes, start, end);
   }
 
   /** Ends a subscription, if there is one, and confirms it either way. */
+  remove(
+    session: Session,
+    kind: SubscriptionKind,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+  ): void {
+    const table = this.tables[kind];
+    const pair = table.pairOf(session, table.names.find(0, bytes, start, end));
+    if (pair !== NONE) this.#drop(session, kind, pair);
+    this.#confirm(session, kind, WORDS[kind].ends, bytes, start, end);
+  }
+
+  /** As {@link add}. */
+  subscribe(session: Session, sharded: boolean, channel: string): void {
+    this.add(session, kindOf(sharded), latin1Bytes(channel), 0, channel.length);
+  }
+
+  subscribePattern(session: Session, pattern: string): void {
+    this.add(session, 'patterns', latin1Bytes(pattern), 0, pattern.length);
+  }
+
+  /** As {@link remove}. */
   unsubscribe(session: Session, sharded: boolean, channel: string): void {
-    this.#dropChannel(session, sharded, channel);
-    this.#confirm(session, sharded ? 'sunsubscribe' : 'unsubscribe', channel, sharded);
+    this.remove(session, kindOf(sharded), latin1Bytes(channel), 0, channel.length);
   }
 
   unsubscribePattern(session: Session, pattern: string): void {
-    this.#dropPattern(session, pattern);
-    this.#confirm(session, 'punsubscribe', pattern, false);
+    this.remove(session, 'patterns', latin1Bytes(pattern), 0, pattern.length);
   }
 
   /** Ends all of a kind, confirming each; without any, one confirmation names no channel. */
-  unsubscribeAll(session: Session, kind: 'channels' | 'shardChannels' | 'patterns'): void {
-    const names = [...session[kind]];
-    for (const name of names) {
-      if (kind === 'patterns') this.unsubscribePattern(session, name);
-      else this.unsubscribe(session, kind === 'shardChannels', name);
-    }
-    if (names.length > 0) return;
-    const sharded = kind === 'shardChannels';
-    const word = {
-      channels: 'unsubscribe',
-      shardChannels: 'sunsubscribe',
-      patterns: 'punsubscribe',
-    };
-    this.#confirm(session, word[kind], null, sharded);
+  unsubscribeAll(session: Session, kind: SubscriptionKind): void {
+    const own = session.names[kind];
+    if (own.count === 0) this.#confirm(session, kind, WORDS[kind].ends, null, 0, 0);
+    while (own.count > 0) this.#end(session, kind, own.firstPair);
   }
 
   /** Ends all subscriptions without a confirmation, because the client is gone or was reset. */
   forget(session: Session): void {
-    for (const channel of [...session.channels]) this.#dropChannel(session, false, channel);
-    for (const channel of [...session.shardChannels]) this.#dropChannel(session, true, channel);
-    for (const pattern of [...session.patterns]) this.#dropPattern(session, pattern);
+    if (session.subscriptionCount === 0) return;
+    if (session.names.patterns.count > 0) this.#matcher.forgetAll();
+    for (const table of Object.values(this.tables)) table.forget(session);
+    session.subscriptionCount = 0;
   }
+
+  /** The node no longer serves these slots: subscribers of their shard channels are notified and unsubscribed. */
+  dropSlots(slots: SlotSet): void {
+    const table = this.tables.shardChannels;
+    if (table.size === 0) return;
+    const end = (session: Session, pair: number): void => {
+      this.#end(session, 'shardChannels', pair);
+      session.transport.wake();
+    };
+    for (const slot of slots) for (const channel of table.namesIn(slot)) table.visit(channel, end);
+  }
+
+  /** Frees memory that ended subscriptions have left behind. To be called between commands. */
+  shrink(): void {
+    this.tables.channels.shrink();
+    this.tables.shardChannels.shrink();
+    if (this.tables.patterns.shrink()) this.#matcher.forgetAll();
+  }
+
+  #end(session: Session, kind: SubscriptionKind, pair: number): void {
+    const table = this.tables[kind];
+    const name = table.nameOf(pair);
+    const { buffer } = table.names;
+    const start = table.names.startOf(name);
+    const end = table.names.endOf(name);
+    this.#drop(session, kind, pair);
+    this.#confirm(session, kind, WORDS[kind].ends, buffer, start, end);
+  }
+
+  #drop(session: Session, kind: SubscriptionKind, pair: number): void {
+    const table = this.tables[kind];
+    if (kind === 'patterns') this.#matcher.forget(table.nameOf(pair));
+    table.remove(session, pair);
+    session.subscriptionCount--;
+  }
+
+  /** The count covers sharded subscriptions alone, or channels and patterns together. */
+  #confirm(
+    session: Session,
+    kind: SubscriptionKind,
+    word: string,
+    name: Uint8Array | null,
+    start: number,
+    end: number,
+  ): void {
+    const reply = this.#pushes.answerTo(session);
+    const { channels, patterns, shardChannels } = session.names;
+    reply.push(3);
+    reply.text(word);
+    if (name === null) reply.null();
+    else reply.bulk(name, start, end);
+    reply.integer(kind === 'shardChannels' ? shardChannels.count : channels.count + patterns.count);
+  }
+
+  // ---- messages --------------------------------------------------------------------------------------------------
 
   /** Delivers to the subscribers here; returns how many deliveries there were. */
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): number {
-    const sessions = this.#registry(sharded).of(latin1(channel));
-    for (const session of sessions) {
+    const table = this.tables[kindOf(sharded)];
+    let count = 0;
+    table.visit(table.names.find(0, channel, 0, channel.length), (session) => {
       const reply = this.#pushes.to(session);
       reply.push(3);
       reply.text(sharded ? 'smessage' : 'message');
       reply.bulk(channel);
       reply.bulk(message);
-    }
-    return sharded ? sessions.size : sessions.size + this.#publishToPatterns(channel, message);
+      count++;
+    });
+    return sharded ? count : count + this.#publishToPatterns(channel, message);
   }
 
   /** How many deliveries {@link publish} would make. */
   receiverCount(sharded: boolean, channel: Uint8Array): number {
-    let count = this.subscriberCount(sharded, latin1(channel));
+    const table = this.tables[kindOf(sharded)];
+    let count = table.countOf(table.names.find(0, channel, 0, channel.length));
     if (sharded) return count;
-    for (const { glob, sessions } of this.#patterns.values()) {
-      if (glob.matches(channel)) count += sessions.size;
+    const matcher = this.#matcher;
+    for (let id = matcher.next(0, channel); id !== NONE; id = matcher.next(id + 1, channel)) {
+      count += this.tables.patterns.countOf(id);
     }
     return count;
-  }
-
-  /** The node no longer serves these slots: subscribers of their shard channels are notified and unsubscribed. */
-  dropSlots(slots: SlotSet): void {
-    for (const channel of [...this.#shardChannels.names()]) {
-      if (!slots.has(keySlot(latin1Bytes(channel)))) continue;
-      for (const session of [...this.#shardChannels.of(channel)]) {
-        this.unsubscribe(session, true, channel);
-        session.transport.wake();
-      }
-    }
   }
 
   #publishToPatterns(channel: Uint8Array, message: Uint8Array): number {
+    const { patterns } = this.tables;
+    const matcher = this.#matcher;
     let count = 0;
-    for (const { bytes, glob, sessions } of this.#patterns.values()) {
-      if (!glob.matches(channel)) continue;
-      for (const session of sessions) {
+    for (let id = matcher.next(0, channel); id !== NONE; id = matcher.next(id + 1, channel)) {
+      const pattern = patterns.names.bytesOf(id);
+      patterns.visit(id, (session) => {
         const reply = this.#pushes.to(session);
         reply.push(4);
         reply.text('pmessage');
-        reply.bulk(bytes);
+        reply.bulk(pattern);
         reply.bulk(channel);
         reply.bulk(message);
-      }
-      count += sessions.size;
+        count++;
+      });
     }
     return count;
   }
+}
 
-  #registry(sharded: boolean): SessionsByName {
-    return sharded ? this.#shardChannels : this.#channels;
-  }
-
-  #dropChannel(session: Session, sharded: boolean, channel: string): void {
-    if (!(sharded ? session.shardChannels : session.channels).delete(channel)) return;
-    session.subscriptionCount--;
-    this.#registry(sharded).remove(channel, session);
-  }
-
-  #dropPattern(session: Session, pattern: string): void {
-    if (!session.patterns.delete(pattern)) return;
-    session.subscriptionCount--;
-    const subscription = this.#patterns.get(pattern);
-    if (subscription?.sessions.delete(session) && subscription.sessions.size === 0) {
-      this.#patterns.delete(pattern);
-    }
-  }
-
-  /** The count covers sharded subscriptions alone, or channels and patterns together. */
-  #confirm(session: Session, word: string, name: string | null, sharded: boolean): void {
-    const reply = this.#pushes.answerTo(session);
-    reply.push(3);
-    reply.text(word);
-    if (name === null) reply.null();
-    else reply.bulk(latin1Bytes(name));
-    reply.integer(
-      sharded ? session.shardChannels.size : session.channels.size + session.patterns.size,
-    );
-  }
+export function kindOf(sharded: boolean): SubscriptionKind {
+  return sharded ? 'shardChannels' : 'channels';
 }

@@ -1,18 +1,29 @@
 // CLIENT TRACKING: a client that caches what it has read gets a message when a key changes. Without BCAST the server
 // remembers which keys the client has read and sends one message for each. With BCAST it sends a message for every key with
 // one of the client's prefixes.
+//
+// A read is never refused for its memory. The server invalidates older keys instead, as it does at `tracking-table-max-keys`.
 
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
-import type { Arguments } from '@slotmesh/resp';
+import type { MemoryBudget } from '@slotmesh/machine';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
+import { ClientsByName, type NameMemory } from '../names/clients-by-name.ts';
+import { Doubles, Integers, NONE } from '../names/columns.ts';
+import { NameTable } from '../names/name-table.ts';
 import type { ClientRegistry } from '../sessions/client-registry.ts';
 import type { Session } from '../sessions/session.ts';
-import { SessionsByName } from '../sessions/sessions-by-name.ts';
 import { type TrackingOptions, TrackingState } from '../sessions/tracking-state.ts';
-import { KeysBySlot } from './keys-by-slot.ts';
 import type { Pushes } from './pushes.ts';
 
 const CHANNEL = '__redis__:invalidate';
+/** Tracked keys leave this share of the budget free, unless they take less than the second share themselves. */
+const FREE_SHARE: number = 1 / 4;
+const GRANTED_SHARE: number = 1 / 16;
+/** BCAST: the keys and the prefixes that are gathered for one client before its messages are written. */
+const GATHERED_KEYS_MAX = 1024 * 1024;
+const GATHERED_PREFIXES_MAX = 32 * 1024;
+const NO_CLIENT = -1;
 
 export class Tracking {
   /** How many keys are remembered at most: `tracking-table-max-keys`, 0 = no limit. */
@@ -23,23 +34,33 @@ export class Tracking {
 
   readonly #clients: ClientRegistry;
   readonly #pushes: Pushes;
-  /** Clients with tracking on. */
+  readonly #budget: MemoryBudget;
+  /** Clients with tracking on, and those of them with BCAST. */
   readonly #sessions = new Set<Session>();
-  /** Clients that may hold a copy of a key, by the key. */
-  readonly #readers = new SessionsByName();
-  /** The same keys. Null until a slot moves. */
-  #bySlot: KeysBySlot | null = null;
+  readonly #broadcasting = new Set<Session>();
+  /** Clients that may hold a copy of a key, by the key. All tags are 0. */
+  readonly #readers: ClientsByName;
+  /** The id of the key that is dropped next. A new key gets the id that was freed last, so it is the last to be reached. */
+  #nextDropped = 0;
   readonly #keys = new FoundKeys();
-  /** BCAST: keys that have changed since the last messages, each with the client that changed it. */
-  #changed = new Map<string, Session | null>();
+  /** BCAST: all prefixes, and how many clients have each. */
+  readonly #prefixes: NameTable;
+  readonly #prefixClients = new Integers();
+  /** BCAST: keys that have changed since the last messages, and the id of the client that changed each. */
+  readonly #changed: NameTable;
+  readonly #changedBy = new Doubles();
   /** All keys have changed since the last messages. */
   #isFlushed = false;
   /** BCAST: all keys of a slot have, including those that do not exist and cannot be named. */
   #isSlotFlushed = false;
 
-  constructor(clients: ClientRegistry, pushes: Pushes) {
+  constructor(clients: ClientRegistry, pushes: Pushes, memory: NameMemory) {
     this.#clients = clients;
     this.#pushes = pushes;
+    this.#budget = memory.budget;
+    this.#readers = new ClientsByName('tracked', memory);
+    this.#prefixes = new NameTable(memory.probe);
+    this.#changed = new NameTable(memory.probe);
   }
 
   get clientCount(): number {
@@ -53,60 +74,51 @@ export class Tracking {
     return this.#readers.pairCount;
   }
   get prefixCount(): number {
-    const prefixes = new Set<string>();
-    for (const { tracking } of this.#sessions) {
-      for (const prefix of tracking?.prefixes ?? []) prefixes.add(prefix);
-    }
-    return prefixes.size;
+    return this.#prefixes.size;
   }
 
+  // ---- clients ---------------------------------------------------------------------------------------------------
+
   turnOn(session: Session, options: TrackingOptions, prefixes: readonly string[]): void {
+    if (session.closed) return;
     if (session.tracking === null) session.tracking = new TrackingState(options);
     else session.tracking.options = options;
-    for (const prefix of prefixes) session.tracking.prefixes.add(prefix);
-    if (options.broadcast && prefixes.length === 0) {
-      session.tracking.prefixes.add('');
+    for (const prefix of options.broadcast && prefixes.length === 0 ? [''] : prefixes) {
+      if (session.tracking.prefixes.add(prefix)) this.#countPrefix(prefix, 1);
     }
     session.tracking.redirectBroken = false;
     this.#sessions.add(session);
+    if (options.broadcast) this.#broadcasting.add(session);
     this.isActive = true;
   }
 
+  /** The keys that the client has read stay, because it may turn tracking on again. */
   turnOff(session: Session): void {
+    for (const prefix of session.tracking?.prefixes ?? []) this.#countPrefix(prefix, -1);
     session.tracking = null;
     this.#sessions.delete(session);
+    this.#broadcasting.delete(session);
     this.#update();
   }
 
+  /** The client is gone. */
+  forget(session: Session): void {
+    this.#readers.forget(session);
+    this.turnOff(session);
+  }
+
+  #countPrefix(prefix: string, change: 1 | -1): void {
+    const prefixes = this.#prefixes;
+    const { size } = prefixes;
+    const id = prefixes.add(0, latin1Bytes(prefix), 0, prefix.length);
+    const count = (prefixes.size > size ? 0 : this.#prefixClients.at(id)) + change;
+    this.#prefixClients.set(id, count);
+    if (count === 0) prefixes.remove(id);
+    if (prefixes.size === 0) this.#prefixClients.clear();
+  }
+
   #update(): void {
-    this.isActive = this.#sessions.size > 0 || this.#readers.size > 0;
-  }
-
-  /** A command of this tracking client has read its keys. */
-  read(session: Session, command: Command, args: Arguments): void {
-    const { options, caching } = session.tracking!;
-    if (options.broadcast) return;
-    if (options.optIn && caching !== 'yes') return;
-    if (options.optOut && caching === 'no') return;
-    const keys = this.#keys;
-    findKeys(command, args, keys);
-    for (let i = 0; i < keys.count; i++) {
-      const at = keys.positions[i];
-      const key = latin1(args.buffer, args.starts[at], args.ends[at]);
-      this.#readers.add(key, session);
-      this.#bySlot?.add(key);
-    }
-    this.#keepLimit();
-  }
-
-  /** Keys above a lower limit are invalidated at once. */
-  limitKeys(keysMax: number): void {
-    this.#keysMax = keysMax;
-    this.#keepLimit();
-  }
-
-  #keepLimit(): void {
-    if (this.#keysMax > 0) while (this.#readers.size > this.#keysMax) this.#dropOldest();
+    this.isActive = this.#sessions.size > 0 || this.#readers.size > 0 || this.#changed.size > 0;
   }
 
   /** A command of the client is complete. */
@@ -118,100 +130,191 @@ export class Tracking {
     this.flush();
   }
 
-  /** A key has changed. `by` is the client whose command or script did it. */
-  invalidate(key: string, by: Session | null): void {
-    if (this.#sessions.size > 0) this.#changed.set(key, by);
-    this.invalidateReaders(key, by);
+  // ---- keys that were read ---------------------------------------------------------------------------------------
+
+  /** A command of this tracking client has read its keys. */
+  read(session: Session, command: Command, args: Arguments): void {
+    const { options, caching } = session.tracking!;
+    if (options.broadcast) return;
+    if (options.optIn && caching !== 'yes') return;
+    if (options.optOut && caching === 'no') return;
+    const keys = this.#keys;
+    findKeys(command, args, keys);
+    for (let i = 0; i < keys.count; i++) {
+      const at = keys.positions[i];
+      if (this.#readers.add(session, 0, args.buffer, args.starts[at], args.ends[at])) {
+        this.#keepLimits();
+      }
+    }
   }
 
-  /** As {@link invalidate}, without the clients with BCAST. */
-  invalidateReaders(key: string, by: Session | null): void {
-    if (!this.#readers.has(key)) return;
-    this.#bySlot?.remove(key);
-    for (const reader of this.#readers.take(key)) {
-      const { tracking } = reader;
-      if (tracking === null || reader.closed || tracking.options.broadcast) continue;
-      if (reader === by && tracking.options.noLoop) continue;
-      this.#notify(reader, [key]);
+  /** Keys above a lower limit are invalidated at once. */
+  limitKeys(keysMax: number): void {
+    this.#keysMax = keysMax;
+    while (this.#hasTooManyKeys) this.#dropOne();
+  }
+
+  /** Frees memory that invalidated keys have left behind. To be called between commands. */
+  shrink(): void {
+    if (this.#readers.shrink()) this.#nextDropped = 0;
+  }
+
+  get #hasTooManyKeys(): boolean {
+    return this.#keysMax > 0 && this.#readers.size > this.#keysMax;
+  }
+
+  #keepLimits(): void {
+    while (this.#hasTooManyKeys || this.#isShortOfMemory) this.#dropOne();
+  }
+
+  get #isShortOfMemory(): boolean {
+    const { leftBytes, limitBytes } = this.#budget;
+    return (
+      leftBytes < limitBytes * FREE_SHARE && this.#readers.heldBytes > limitBytes * GRANTED_SHARE
+    );
+  }
+
+  #dropOne(): void {
+    const { names } = this.#readers;
+    let key = this.#nextDropped;
+    while (!names.has(key)) key = key < names.end ? key + 1 : 0;
+    this.#nextDropped = key + 1;
+    this.#invalidateReaders(key, null);
+  }
+
+  // ---- changes ---------------------------------------------------------------------------------------------------
+
+  /** A key has changed. `by` is the client whose command or script did it. */
+  invalidate(bytes: Uint8Array, start: number, end: number, by: Session | null): void {
+    if (this.#broadcasting.size > 0) {
+      this.#changedBy.set(this.#changed.add(0, bytes, start, end), by?.id ?? NO_CLIENT);
     }
+    this.#invalidateReaders(this.#readers.names.find(0, bytes, start, end), by);
+  }
+
+  #invalidateReaders(key: number, by: Session | null): void {
+    const readers = this.#readers;
+    if (key === NONE || !readers.names.has(key)) return;
+    const { buffer } = readers.names;
+    const start = readers.names.startOf(key);
+    const end = readers.names.endOf(key);
+    readers.visit(key, (reader, pair) => {
+      readers.remove(reader, pair);
+      const { tracking } = reader;
+      if (tracking === null || tracking.options.broadcast) return;
+      if (reader === by && tracking.options.noLoop) return;
+      const reply = this.#beginMessage(reader);
+      reply?.array(1);
+      reply?.bulk(buffer, start, end);
+    });
     this.#update();
   }
 
-  /** The keys of a slot that clients may hold a copy of. */
-  keysOf(slot: number): string[] {
-    if (this.#readers.size === 0) return [];
-    this.#bySlot ??= new KeysBySlot(this.#readers.names());
-    return this.#bySlot.of(slot);
+  /** Invalidates the keys of a slot that `isConcerned` selects, without a message to the clients with BCAST. */
+  invalidateIn(
+    slot: number,
+    isConcerned: (bytes: Uint8Array, start: number, end: number) => boolean,
+  ): void {
+    const { names } = this.#readers;
+    for (const key of this.#readers.namesIn(slot)) {
+      if (names.has(key) && isConcerned(names.buffer, names.startOf(key), names.endOf(key))) {
+        this.#invalidateReaders(key, null);
+      }
+    }
   }
 
   /** All keys of these slots have changed, or may change without this node. */
   invalidateSlots(slots: Iterable<number>): void {
     if (!this.isActive) return;
-    for (const slot of slots)
-      for (const key of this.keysOf(slot)) this.invalidateReaders(key, null);
+    for (const slot of slots) this.invalidateIn(slot, () => true);
     if (this.#sessions.size > 0) this.#isSlotFlushed = true;
   }
 
   /** All keys have changed: the message has a null in place of keys. */
   invalidateAll(): void {
     this.#readers.clear();
-    this.#bySlot = null;
+    this.#nextDropped = 0;
     if (this.#sessions.size > 0) this.#isFlushed = true;
     this.#update();
   }
 
   /** One tracking client has to drop all its copies. */
   invalidateAllFor(session: Session): void {
-    this.#notify(session, null);
+    this.#beginMessage(session)?.null();
   }
 
   /** The command is complete: clients with BCAST get one message for all that it has changed. */
   flush(): void {
     if (this.#isFlushed || this.#isSlotFlushed) {
-      for (const session of this.#sessions) {
-        if (this.#isFlushed || session.tracking!.options.broadcast) this.#notify(session, null);
-      }
+      const sessions = this.#isFlushed ? this.#sessions : this.#broadcasting;
+      for (const session of sessions) this.invalidateAllFor(session);
       this.#isFlushed = false;
       this.#isSlotFlushed = false;
     }
     if (this.#changed.size === 0) return;
-    const changed = this.#changed;
-    this.#changed = new Map();
-    for (const session of this.#sessions) this.#broadcast(session, changed);
+    for (const session of this.#broadcasting) this.#broadcast(session);
+    this.#changed.clear();
+    this.#changedBy.clear();
+    this.#update();
   }
 
-  #broadcast(session: Session, changed: ReadonlyMap<string, Session | null>): void {
+  /** One message for each prefix, unless very many keys have changed. */
+  #broadcast(session: Session): void {
     const { options, prefixes } = session.tracking!;
-    if (!options.broadcast) return;
-    for (const prefix of prefixes) {
-      const keys: string[] = [];
-      for (const [key, by] of changed) {
-        if (options.noLoop && by === session) continue;
-        if (key.startsWith(prefix)) keys.push(key);
+    const changed = this.#changed;
+    const hasOthers = prefixes.size > Number(prefixes.hasEmpty);
+    const keysByPrefix = new Map<string, number[]>();
+    const gather = (prefix: string | undefined, key: number): void => {
+      if (prefix === undefined) return;
+      const keys = keysByPrefix.get(prefix);
+      if (keys === undefined) keysByPrefix.set(prefix, [key]);
+      else keys.push(key);
+    };
+    for (let key = 0; key < changed.end; key++) {
+      if (keysByPrefix.size >= GATHERED_PREFIXES_MAX || key % GATHERED_KEYS_MAX === 0) {
+        this.#sendGathered(session, keysByPrefix);
       }
-      if (keys.length > 0) this.#notify(session, keys);
+      if (options.noLoop && this.#changedBy.at(key) === session.id) continue;
+      if (prefixes.hasEmpty) gather('', key);
+      if (!hasOthers) continue;
+      gather(prefixes.of(latin1(changed.buffer, changed.startOf(key), changed.endOf(key))), key);
     }
+    this.#sendGathered(session, keysByPrefix);
   }
 
-  #dropOldest(): void {
-    for (const key of this.#readers.names()) {
-      this.invalidate(key, null);
-      return;
+  #sendGathered(session: Session, keysByPrefix: Map<string, number[]>): void {
+    if (keysByPrefix.size === 0) return;
+    const changed = this.#changed;
+    for (const prefix of [...keysByPrefix.keys()].sort()) {
+      const keys = keysByPrefix.get(prefix)!;
+      const reply = this.#beginMessage(session);
+      if (reply === null) continue;
+      reply.array(keys.length);
+      for (const key of keys) reply.bulk(changed.buffer, changed.startOf(key), changed.endOf(key));
     }
+    keysByPrefix.clear();
   }
 
-  /** Sends a message to a tracking client, or to the client that it redirects to; null: all keys. */
-  #notify(session: Session, keys: readonly string[] | null): void {
-    const { redirectId } = session.tracking!.options;
+  // ---- messages --------------------------------------------------------------------------------------------------
+
+  /**
+   * Begins a message to a tracking client, or to the client that it redirects to. The caller completes it with an array of keys, or
+   * with a null for all keys. Null: no message can be sent.
+   */
+  #beginMessage(session: Session): ReplyWriter | null {
+    const { tracking } = session;
+    // An earlier message may have closed its connection.
+    if (tracking === null) return null;
+    const { redirectId } = tracking.options;
     const receiver = redirectId === 0 ? session : this.#clients.get(redirectId);
     if (receiver === undefined || receiver.closed) {
-      session.tracking!.redirectBroken = true;
-      this.#notifyBrokenRedirect(session);
-      return;
+      tracking.redirectBroken = true;
+      this.#notifyBrokenRedirect(session, redirectId);
+      return null;
     }
     const isPush = receiver.reply.protocol === 3;
     // A RESP2 client gets messages only while it is subscribed, to any channel. redis-server does the same.
-    if (!isPush && (redirectId === 0 || receiver.subscriptionCount === 0)) return;
+    if (!isPush && (redirectId === 0 || receiver.subscriptionCount === 0)) return null;
     const reply = this.#pushes.to(receiver);
     if (isPush) {
       reply.push(2);
@@ -221,19 +324,14 @@ export class Tracking {
       reply.text('message');
       reply.text(CHANNEL);
     }
-    if (keys === null) reply.null();
-    else {
-      reply.array(keys.length);
-      for (const key of keys) reply.bulk(latin1Bytes(key));
-    }
+    return reply;
   }
 
-  #notifyBrokenRedirect(session: Session): void {
-    const { tracking } = session;
-    if (session.reply.protocol !== 3 || tracking === null) return;
+  #notifyBrokenRedirect(session: Session, redirectId: number): void {
+    if (session.reply.protocol !== 3) return;
     const reply = this.#pushes.to(session);
     reply.push(2);
     reply.text('tracking-redir-broken');
-    reply.integer(tracking.options.redirectId);
+    reply.integer(redirectId);
   }
 }

@@ -7,9 +7,11 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import { KeptArguments } from '../bytes/kept-arguments.ts';
 import type { UndoLog } from '../engine/undo-log.ts';
 import { ANY_DATABASE, type ChangeFeed, Sink } from './change-feed.ts';
+
+/** The number of different masks of sinks. */
+const MASKS = Sink.all + 1;
 
 /** A message is no change of the data, so only replicas get it. */
 export function sinksOf({ flags }: Command): number {
@@ -66,13 +68,13 @@ export class Propagation {
   }
 
   #addToUnit(sinks: number, database: number, command: Arguments, isLast: boolean): void {
-    if (this.#undo.isOpen) this.#defer(sinks, database, new KeptArguments(command));
-    else this.#feed.add(sinks, database, command, isLast);
+    if (!this.#undo.isOpen) this.#feed.add(sinks, database, command, isLast);
+    else this.#undo.defer(this.#addDeferred, command, (database - ANY_DATABASE) * MASKS + sinks);
   }
 
-  #defer(sinks: number, database: number, command: Arguments): void {
-    this.#undo.defer(() => this.#feed.add(sinks, database, command, false));
-  }
+  readonly #addDeferred = (command: Arguments, number: number): void => {
+    this.#feed.add(number % MASKS, Math.floor(number / MASKS) + ANY_DATABASE, command, false);
+  };
 
   /** The unit is complete, or its script is paused. Returns whether it is complete and has written to the file. */
   end(): boolean {

@@ -5,9 +5,9 @@
 
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { ArgumentQueue, type QueueReader } from '../bytes/argument-queue.ts';
 import { latin1 } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import { KeptArguments } from '../bytes/kept-arguments.ts';
 import { CommandBatch } from '../engine/batch.ts';
 import type { Calls } from '../engine/call.ts';
 import { COMMAND_FAILED, CROSS_SLOT, DATABASE_FULL } from '../engine/errors.ts';
@@ -96,9 +96,9 @@ export class FileReplay implements Replay {
   readonly #found = new FoundKeys();
   /** How many commands of the batch have begun. */
   #begunCount = 0;
-  #queue: KeptArguments[] | null = null;
-  /** What is left of the transaction whose EXEC was the last command, in reverse order. */
-  #committed: KeptArguments[] = [];
+  #queue: ArgumentQueue | null = null;
+  /** What is left of the transaction whose EXEC was the last command. */
+  #committed: QueueReader | null = null;
   #paused: PausedScript | null = null;
 
   constructor(server: ServerState, calls: Calls, lookAhead: LookAhead) {
@@ -125,8 +125,8 @@ export class FileReplay implements Replay {
   /** Runs the next command, or the next part of a script. Null if there is none. */
   #step(source: ReplaySource): ReplayOutcome | null {
     if (this.#paused !== null) return this.#continueScript(this.#paused);
-    const queued = this.#committed.pop();
-    if (queued !== undefined) return this.#applyEach([queued]);
+    if (this.#committed?.next()) return this.#applyEach([this.#committed]);
+    this.#committed = null;
     if (this.#begunCount === this.#batch.size && !this.#readBatch(source)) return null;
     const pending = this.#batch.commands[this.#begunCount++];
     return this.#apply(pending.command, pending, pending.slot);
@@ -164,7 +164,7 @@ export class FileReplay implements Replay {
       return this.#frame(command);
     }
     if (this.#queue !== null) {
-      this.#queue.push(new KeptArguments(args));
+      this.#queue.add(args);
       return 'ok';
     }
     if (command === null) return this.#applyEach(slotFlushesOf(args) ?? []);
@@ -206,11 +206,11 @@ export class FileReplay implements Replay {
     const queue = this.#queue;
     if (fullName === 'multi') {
       if (queue !== null) return this.#fail(fullName, 'ERR MULTI calls can not be nested');
-      this.#queue = [];
+      this.#queue = new ArgumentQueue();
     } else if (fullName === 'exec') {
       if (queue === null) return this.#fail(fullName, 'ERR EXEC without MULTI');
       this.#queue = null;
-      this.#committed = queue.reverse();
+      this.#committed = queue.read();
     } else if (fullName === 'discard') this.#queue = null;
     return 'ok';
   }

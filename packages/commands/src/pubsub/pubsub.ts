@@ -1,51 +1,58 @@
 // SUBSCRIBE and its kin, PUBLISH, and PUBSUB.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { copyOf, latin1Bytes, latin1Of } from '../bytes/bytes.ts';
+import { copyOf, latin1Of } from '../bytes/bytes.ts';
 import { isPattern, patternAt } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
+import { kindOf, type SubscriptionKind } from '../notifications/subscriptions.ts';
 
 export function subscribeCommand(context: CommandContext, args: Arguments): void {
-  for (let i = 1; i < args.count; i++) {
-    context.server.pubsub.subscribe(context.session, false, latin1Of(args, i));
-  }
+  subscribe(context, args, 'channels');
 }
 
 export function ssubscribeCommand(context: CommandContext, args: Arguments): void {
-  if (context.isInner) {
-    context.error("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
-    return;
-  }
-  for (let i = 1; i < args.count; i++) {
-    context.server.pubsub.subscribe(context.session, true, latin1Of(args, i));
-  }
+  if (context.isInner) context.error("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
+  else subscribe(context, args, 'shardChannels');
 }
 
 export function psubscribeCommand(context: CommandContext, args: Arguments): void {
   for (let i = 1; i < args.count; i++) if (!isPattern(context, args, i)) return;
+  subscribe(context, args, 'patterns');
+}
+
+/** Subscribes to all names, or to none. */
+function subscribe(context: CommandContext, args: Arguments, kind: SubscriptionKind): void {
+  const { session } = context;
+  const { pubsub, clientBudget } = context.server;
+  const bytes = pubsub.tables[kind].growthBytes(session, 0, args, 1, args.count - 1);
+  const refusal = clientBudget.refusal(session, bytes, 'these subscriptions');
+  if (refusal !== null) {
+    context.error(refusal);
+    return;
+  }
   for (let i = 1; i < args.count; i++) {
-    context.server.pubsub.subscribePattern(context.session, latin1Of(args, i));
+    pubsub.add(session, kind, args.buffer, args.starts[i], args.ends[i]);
   }
 }
 
 export function unsubscribeCommand(context: CommandContext, args: Arguments): void {
-  if (args.count === 1) context.server.pubsub.unsubscribeAll(context.session, 'channels');
-  for (let i = 1; i < args.count; i++) {
-    context.server.pubsub.unsubscribe(context.session, false, latin1Of(args, i));
-  }
+  unsubscribe(context, args, 'channels');
 }
 
 export function sunsubscribeCommand(context: CommandContext, args: Arguments): void {
-  if (args.count === 1) context.server.pubsub.unsubscribeAll(context.session, 'shardChannels');
-  for (let i = 1; i < args.count; i++) {
-    context.server.pubsub.unsubscribe(context.session, true, latin1Of(args, i));
-  }
+  unsubscribe(context, args, 'shardChannels');
 }
 
 export function punsubscribeCommand(context: CommandContext, args: Arguments): void {
-  if (args.count === 1) context.server.pubsub.unsubscribeAll(context.session, 'patterns');
+  unsubscribe(context, args, 'patterns');
+}
+
+function unsubscribe(context: CommandContext, args: Arguments, kind: SubscriptionKind): void {
+  const { session } = context;
+  const { pubsub } = context.server;
+  if (args.count === 1) pubsub.unsubscribeAll(session, kind);
   for (let i = 1; i < args.count; i++) {
-    context.server.pubsub.unsubscribePattern(context.session, latin1Of(args, i));
+    pubsub.remove(session, kind, args.buffer, args.starts[i], args.ends[i]);
   }
 }
 
@@ -104,13 +111,19 @@ function replyWithChannels(
   }
   const pattern = args.count === 3 ? patternAt(context, args, 2) : null;
   if (context.failed) return;
-  const names: Uint8Array[] = [];
-  for (const name of context.server.pubsub.channelNames(sharded)) {
-    const bytes = latin1Bytes(name);
-    if (pattern === null || pattern.matches(bytes)) names.push(bytes);
+  const { names } = context.server.pubsub.tables[kindOf(sharded)];
+  const listed = new Int32Array(names.size);
+  let count = 0;
+  for (let id = 0; id < names.end; id++) {
+    if (!names.has(id)) continue;
+    if (pattern?.matches(names.buffer, names.startOf(id), names.endOf(id)) ?? true) {
+      listed[count++] = id;
+    }
   }
-  reply.array(names.length);
-  for (const name of names) reply.bulk(name);
+  reply.array(count);
+  for (const id of listed.subarray(0, count)) {
+    reply.bulk(names.buffer, names.startOf(id), names.endOf(id));
+  }
 }
 
 export function pubsubNumsubCommand(
@@ -136,10 +149,11 @@ function replyWithCounts(
   reply: ReplyWriter,
   sharded: boolean,
 ): void {
+  const table = context.server.pubsub.tables[kindOf(sharded)];
   reply.array((args.count - 2) * 2);
   for (let i = 2; i < args.count; i++) {
     reply.bulk(args.buffer, args.starts[i], args.ends[i]);
-    reply.integer(context.server.pubsub.subscriberCount(sharded, latin1Of(args, i)));
+    reply.integer(table.countOf(table.names.find(0, args.buffer, args.starts[i], args.ends[i])));
   }
 }
 

@@ -6,7 +6,7 @@ import { latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { PausedScript, ScriptHost } from '../engine/script-host.ts';
 import type { ServerState } from '../engine/server-state.ts';
-import type { QueuedCommand } from '../sessions/transaction.ts';
+import type { QueuedCommands } from '../sessions/transaction.ts';
 import { Libraries, type Library } from './functions/libraries.ts';
 import { type Script, ScriptCache } from './script-cache.ts';
 import { LoadTime, ScriptEngine } from './script-engine.ts';
@@ -29,7 +29,7 @@ export class Scripts implements ScriptHost {
   /** The script that the checks before EVALSHA have found, and the arguments that name it. */
   #found: Script | null = null;
   #foundBy: Arguments | null = null;
-  #rest: readonly QueuedCommand[] = [];
+  #rest: QueuedCommands | null = null;
   /** Commands with the flags of a script, by both. */
   readonly #declared = new Map<number, Command>();
 
@@ -52,13 +52,13 @@ export class Scripts implements ScriptHost {
     this.runner.stop(refusal);
   }
 
-  keepRest(queue: readonly QueuedCommand[]): void {
-    this.#rest = queue;
+  keepRest(queued: QueuedCommands): void {
+    this.#rest = queued;
   }
 
-  takeRest(): readonly QueuedCommand[] {
+  takeRest(): QueuedCommands | null {
     const rest = this.#rest;
-    this.#rest = [];
+    this.#rest = null;
     return rest;
   }
 

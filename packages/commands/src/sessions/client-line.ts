@@ -33,7 +33,7 @@ export function capabilitiesOf(session: Session): string {
 
 /** One client as CLIENT LIST prints it: the fields of Valkey 9.1 in its order, without a line end. */
 export function clientLine(session: Session, nowMs: number): string {
-  const { reply, transport } = session;
+  const { reply, transport, names } = session;
   const memory = clientMemory(session);
   const fields: readonly (readonly [name: string, value: string | number])[] = [
     ['id', session.id],
@@ -46,11 +46,11 @@ export function clientLine(session: Session, nowMs: number): string {
     ['flags', flagsOf(session)],
     ['capa', capabilitiesOf(session)],
     ['db', session.database],
-    ['sub', session.channels.size],
-    ['psub', session.patterns.size],
-    ['ssub', session.shardChannels.size],
-    ['multi', session.transaction?.queue.length ?? -1],
-    ['watch', session.watches.length],
+    ['sub', names.channels.count],
+    ['psub', names.patterns.count],
+    ['ssub', names.shardChannels.count],
+    ['multi', session.transaction?.length ?? -1],
+    ['watch', names.watched.count],
     ['qbuf', memory.inputBytes],
     ['qbuf-free', 0],
     ['argv-mem', 0],

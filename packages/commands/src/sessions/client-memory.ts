@@ -1,13 +1,10 @@
 // What one client costs in memory: for CLIENT LIST, for the figures of INFO, and for `maxmemory-clients`.
 
+import { NAME_COPIES, tableBytes } from './client-budget.ts';
 import type { Session } from './session.ts';
 
 /** Objects of a connection at rest, measured as growth of the heap with a thousand of them. */
 const SESSION_BYTES = 6 * 1024;
-/** An entry in a set of names, beside the name. */
-const ENTRY_BYTES = 64;
-/** A prefix of CLIENT TRACKING in the client's own set. Its text is in the table that all clients share. */
-const PREFIX_BYTES = 24;
 
 export interface ClientMemory {
   /** Bytes received and not executed yet. */
@@ -24,9 +21,9 @@ export interface ClientMemory {
 }
 
 export function clientMemory(session: Session): ClientMemory {
-  const { transport, reply, transaction, watches, tracking } = session;
+  const { transport, reply, transaction, names, tracking, blockedCall } = session;
   const { inputBytes, outputBytes } = transport;
-  const transactionBytes = (transaction?.bytes ?? 0) + watches.length * ENTRY_BYTES;
+  const transactionBytes = (transaction?.bytes ?? 0) + names.watched.bytes;
   const replyBufferBytes = reply.heldBytes;
   const waitingReplyBytes = outputBytes > 0 ? reply.length : 0;
   let keptBytes = 0;
@@ -41,11 +38,14 @@ export function clientMemory(session: Session): ClientMemory {
       SESSION_BYTES +
       inputBytes +
       keptBytes +
-      transactionBytes +
+      (transaction?.heldBytes ?? 0) +
+      (blockedCall?.args.buffer.length ?? 0) +
       // Long replies are in further buffers.
       Math.max(replyBufferBytes, waitingReplyBytes) +
       outputBytes +
-      session.subscriptionCount * ENTRY_BYTES +
-      (tracking?.prefixes.size ?? 0) * PREFIX_BYTES,
+      tableBytes(session) +
+      (tracking?.prefixes.heldBytes ?? 0) +
+      NAME_COPIES *
+        (session.name.length + session.libraryName.length + session.libraryVersion.length),
   };
 }

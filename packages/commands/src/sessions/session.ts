@@ -5,6 +5,7 @@ import type { User } from '@slotmesh/acl';
 import type { Command } from '@slotmesh/command-table';
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { KeptArguments } from '../bytes/kept-arguments.ts';
+import { type NameKind, noNames, type OwnNames } from '../names/own-names.ts';
 import type { DefinitionKind } from '../ports/definitions-port.ts';
 import type { TrackingState } from './tracking-state.ts';
 import type { Transaction, Watch } from './transaction.ts';
@@ -90,6 +91,12 @@ export interface BlockedCall {
   readonly countInSlot: (() => void) | undefined;
 }
 
+/** Reads and replaces the keys that a client watches. */
+interface WatchList {
+  listOf(session: Session): Watch[];
+  replace(session: Session, watches: readonly Watch[]): void;
+}
+
 /** One client. Commands change the writable fields; the host only reads them, except where a field says otherwise. */
 export class Session {
   readonly id: number;
@@ -133,6 +140,8 @@ export class Session {
   countedBytes = 0;
   /** The same for `maxmemory`. Changed by memory-meter.ts only. */
   measuredBytes = 0;
+  /** What the client holds of the memory budget, beside its {@link names}. Changed by client-budget.ts only. */
+  heldBytes = 0;
   noTouch = false;
   /** Set by QUIT, by CLIENT KILL of the client itself, and by the host: send `reply`, then close; execute nothing more. */
   closeAfterReply = false;
@@ -160,8 +169,8 @@ export class Session {
 
   /** Between MULTI and EXEC; else null. */
   transaction: Transaction | null = null;
-  /** Keys that WATCH named. Changed by the registry of watched keys only. */
-  watches: Watch[] = [];
+  /** Set by the registry of watched keys, for {@link watches}. */
+  watchList: WatchList | null = null;
   /** A watched key has changed: EXEC will do nothing. */
   watchBroken = false;
   /** CLIENT TRACKING is on. Changed by the registry of tracking clients only. */
@@ -189,11 +198,9 @@ export class Session {
   /** Commands that were decoded and have not run, because the client began to wait. They run first when it is ready again. */
   kept: KeptArguments[] = [];
 
-  /** Subscriptions, names as latin1 strings of their bytes. Changed by the PubSub registry only. */
-  readonly channels: Set<string> = new Set();
-  readonly patterns: Set<string> = new Set();
-  readonly shardChannels: Set<string> = new Set();
-  /** Of all three kinds together. */
+  /** Its subscriptions, and the keys that it watches, tracks or waits for. */
+  readonly names: Readonly<Record<NameKind, OwnNames>> = noNames();
+  /** Channels, patterns and shard channels together. Changed by the PubSub registry only. */
   subscriptionCount = 0;
 
   constructor(options: SessionOptions) {
@@ -214,5 +221,27 @@ export class Session {
   /** The client is paused or blocked: nothing that it sends is executed yet. */
   get isWaiting(): boolean {
     return this.waitsFor !== null;
+  }
+
+  /** A copy of its subscriptions, a character per byte. So are {@link patterns} and {@link shardChannels}. */
+  get channels(): Set<string> {
+    return new Set(this.names.channels.texts());
+  }
+
+  get patterns(): Set<string> {
+    return new Set(this.names.patterns.texts());
+  }
+
+  get shardChannels(): Set<string> {
+    return new Set(this.names.shardChannels.texts());
+  }
+
+  /** A copy of the keys that WATCH named. */
+  get watches(): Watch[] {
+    return this.watchList?.listOf(this) ?? [];
+  }
+
+  set watches(watches: Watch[]) {
+    this.watchList?.replace(this, watches);
   }
 }

@@ -1,5 +1,7 @@
 // What the server knows of one client that tracks keys.
 
+import { Prefixes } from './prefixes.ts';
+
 export interface TrackingOptions {
   readonly broadcast: boolean;
   readonly optIn: boolean;
@@ -13,7 +15,7 @@ export interface TrackingOptions {
 export class TrackingState {
   options: TrackingOptions;
   /** Of a client with BCAST; the empty prefix is that of every key. */
-  readonly prefixes: Set<string> = new Set();
+  readonly prefixes: Prefixes = new Prefixes();
   /** CLIENT CACHING was sent: how the commands that follow are treated, until one has run. */
   caching: 'yes' | 'no' | null = null;
   /** The client that got the messages is gone. */

@@ -2,11 +2,10 @@
 
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { latin1Of } from '../bytes/bytes.ts';
 import { type CommandContext, writeError } from '../engine/context.ts';
 import { EXEC_ABORT } from '../engine/errors.ts';
 import { findForWrite } from '../engine/lookup.ts';
-import { type QueuedCommand, Transaction } from '../sessions/transaction.ts';
+import { type QueuedCommands, Transaction } from '../sessions/transaction.ts';
 
 export function multiCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
   context.session.transaction = new Transaction();
@@ -30,7 +29,8 @@ export function discardCommand(
 export function execCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
   const { session, server } = context;
   if (context.isRepeated) {
-    runQueue(context, server.scripts.takeRest());
+    const rest = server.scripts.takeRest();
+    if (rest !== null) runQueue(context, rest);
     return;
   }
   const { transaction } = session;
@@ -48,19 +48,22 @@ export function execCommand(context: CommandContext, _args: Arguments, reply: Re
     if (transaction.isBroken) context.error(`${EXEC_ABORT} previous errors.`);
     else if (isStale) reply.nullArray();
     else {
-      reply.array(transaction.queue.length);
-      runQueue(context, transaction.queue);
+      reply.array(transaction.length);
+      const queued = transaction.read();
+      if (queued.next()) runQueue(context, queued);
     }
   } finally {
     session.transaction = null;
+    server.clientBudget.count(session);
   }
 }
 
-/** Runs queued commands. If one of them is a script that is paused, the rest follows when it goes on. */
-function runQueue(context: CommandContext, queue: readonly QueuedCommand[]): void {
+/** Runs queued commands, from the current one on. If one of them is a script that is paused, the rest follows when it goes on. */
+function runQueue(context: CommandContext, queued: QueuedCommands): void {
   const { session, server, gate } = context;
   const isObeyed = session.isPrimaryLink;
-  for (const [i, { command, args }] of queue.entries()) {
+  for (let i = 0; i === 0 || queued.next(); i++) {
+    const { command, args } = queued;
     if (i === 0 && context.isRepeated) context.callAgain(session, command, args);
     else if (isObeyed) context.call(session, command, args);
     else runQueued(context, command, args);
@@ -71,7 +74,7 @@ function runQueue(context: CommandContext, queue: readonly QueuedCommand[]): voi
     if (isObeyed) continue;
     if (gate.unit.withdrawal !== null) return;
     if (!server.isBusy) continue;
-    server.scripts.keepRest(queue.slice(i));
+    server.scripts.keepRest(queued);
     context.waitForScript();
     return;
   }
@@ -88,17 +91,26 @@ function runQueued(context: CommandContext, command: Command, args: Arguments): 
 }
 
 export function watchCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  const { session, slot, nowMs } = context;
+  const { session, server, nowMs } = context;
   if (!session.watchBroken) {
+    const { watchedKeys, clientBudget } = server;
+    const { database } = session;
+    const bytes = watchedKeys.table.growthBytes(session, database, args, 1, args.count - 1);
+    const refusal = clientBudget.refusal(session, bytes, 'these watched keys');
+    if (refusal !== null) {
+      // The client may have sent its transaction already, which must not run unprotected.
+      session.watchBroken = true;
+      context.error(refusal);
+      return;
+    }
     for (let i = 1; i < args.count; i++) {
-      const existed = context.withoutTouch(() =>
+      const exists = context.withoutTouch(() =>
         context.withExpired('hide', () => findForWrite(context, args, i)),
       );
-      const { database } = session;
-      const key = latin1Of(args, i);
-      context.server.watchedKeys.add(session, { database, key, slot, existed, sinceMs: nowMs });
+      const sinceMs = exists ? nowMs : null;
+      watchedKeys.add(session, database, args.buffer, args.starts[i], args.ends[i], sinceMs);
     }
-    context.server.keyEvents.update();
+    server.keyEvents.update();
   }
   reply.simple('OK');
 }

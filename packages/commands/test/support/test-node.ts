@@ -70,6 +70,7 @@ export interface TestNodeOptions {
   readonly replication?: ReplicationPort;
   readonly persistence?: PersistencePort;
   readonly appendOnly?: AppendOnlyPort;
+  readonly memoryBudgetBytes?: number;
   /** The capacity of the keyspace. */
   readonly segmentsMax?: number;
   readonly memoryBudgetBytes?: number;
@@ -122,6 +123,7 @@ export class TestNode {
         startUs: () => this.monotonicUs(),
       },
       random: () => this.#random(),
+      memoryBudgetBytes: options.memoryBudgetBytes,
       keyspace: this.keyspace,
       memoryBudgetBytes: options.memoryBudgetBytes,
       auth: {
