@@ -6,7 +6,6 @@
 // A block is referred to by a number of 32 bits: the segment in the high bits, the block's first unit in the low bits. 0
 // means none.
 
-import { noteReleasedMemory } from './released-memory.ts';
 import { NO_SEGMENT, SegmentRegions } from './segment-regions.ts';
 import { SharedSegments } from './shared-segments.ts';
 import {
@@ -23,6 +22,7 @@ import {
   UNIT_MASK,
   UNIT_WORDS,
 } from './size-classes.ts';
+import { Slabs } from './slabs.ts';
 
 const NO_UNIT = -1;
 /** The class of a segment that consists of one large block. */
@@ -53,6 +53,8 @@ export interface ArenaCapacity {
   readonly segmentsMax: number;
   /** Written by the arenas: the most segments that any of them has had. */
   segmentsPeak: number;
+  /** Memory returns to the OS in regions. This limits the size of new ones; without it they are very large. */
+  regionBytesMax?: number | undefined;
 }
 
 /** Allocates blocks of memory outside of the JavaScript heap. A block is a number; {@link Arena.words} and the other views reach its content. */
@@ -63,14 +65,18 @@ export class Arena {
   readonly views: DataView[] = [];
   /** Bytes of all blocks in use, with their rounding. */
   usedBytes = 0;
+  /** The memory of blocks that have a segment of their own. Several arenas may share it. */
+  readonly slabs: Slabs;
 
   /** Bytes of the blocks that have a segment of their own. */
   #singleBytes = 0;
   #singleCount = 0;
   readonly #limit: ArenaCapacity;
   #retired = NO_SEGMENT;
+  /** All retired segments, {@link retired} among them. */
+  readonly #retiredSet: Set<number> = new Set();
   readonly #shared: SharedSegments = new SharedSegments();
-  readonly #regions: SegmentRegions = new SegmentRegions();
+  readonly #regions: SegmentRegions;
   readonly #freeNumbers: number[] = [];
   /**
    * By segment: class, blocks in use, first free block, first unit that was never used, and links of the list of segments
@@ -87,8 +93,13 @@ export class Arena {
   readonly #segmentsOf: Int32Array = new Int32Array(CLASS_COUNT);
   readonly #usedOf: Float64Array = new Float64Array(CLASS_COUNT);
 
-  constructor(capacity: ArenaCapacity = { segmentsMax: SEGMENTS_MAX, segmentsPeak: 0 }) {
+  constructor(
+    capacity: ArenaCapacity = { segmentsMax: SEGMENTS_MAX, segmentsPeak: 0 },
+    slabs: Slabs = new Slabs(),
+  ) {
     this.#limit = capacity;
+    this.#regions = new SegmentRegions(capacity);
+    this.slabs = slabs;
   }
 
   /** Segments that contain blocks in use. */
@@ -110,7 +121,9 @@ export class Arena {
   drop(): void {
     this.#shared.drop();
     this.#regions.drop();
-    noteReleasedMemory(this.#singleBytes, true);
+    for (let segment = 0; this.#singleCount > 0; segment++) {
+      if (this.#class[segment] === SINGLE_BLOCK && this.isOpen(segment)) this.#freeSingle(segment);
+    }
   }
 
   /** Allocates a block of at least `units`, which may be at most {@link BLOCK_UNITS_MAX}. Its content is undefined. */
@@ -160,7 +173,7 @@ export class Arena {
     this.#usedOf[sizeClass]--;
     this.usedBytes -= CLASS_UNITS[sizeClass] * UNIT_BYTES;
     const used = this.#used[segment]--;
-    if (segment !== this.#retired && used === this.#capacity(segment)) this.#link(segment);
+    if (used === this.#capacity(segment) && !this.isRetired(segment)) this.#link(segment);
     if (used === 1) this.#close(segment);
   }
 
@@ -218,10 +231,67 @@ export class Arena {
     return this.#retired;
   }
 
-  /** Stops allocation from a segment. Only one segment can be retired at a time. */
+  /** Stops allocation from a segment. Call it for one segment at a time. */
   retire(segment: number): void {
-    if (this.#used[segment] < this.#capacity(segment)) this.#unlink(segment);
+    this.#retire(segment);
     this.#retired = segment;
+  }
+
+  #retire(segment: number): void {
+    if (this.#used[segment] < this.#capacity(segment)) this.#unlink(segment);
+    this.#retiredSet.add(segment);
+  }
+
+  isRetired(segment: number): boolean {
+    return this.#retiredSet.has(segment);
+  }
+
+  /** Retired segments that still have blocks. */
+  get retiredCount(): number {
+    return this.#retiredSet.size;
+  }
+
+  /** Segments that would be empty if the blocks of each class were stored without gaps. */
+  get surplusSegments(): number {
+    let count = 0;
+    for (let sizeClass = 0; sizeClass < CLASS_COUNT; sizeClass++) count += this.#surplus(sizeClass);
+    return count;
+  }
+
+  /** The share of {@link surplusSegments} among the segments of a segment's class. */
+  surplusShare(segment: number): number {
+    const sizeClass = this.#class[segment];
+    return this.#surplus(sizeClass) / this.#segmentsOf[sizeClass];
+  }
+
+  #surplus(sizeClass: number): number {
+    const needed = Math.ceil(this.#usedOf[sizeClass] / CLASS_CAPACITY[sizeClass]);
+    return this.#segmentsOf[sizeClass] - needed;
+  }
+
+  /** Retires {@link surplusSegments} segments: in each class those with the fewest blocks. None may be retired before. */
+  retireSparse(): void {
+    const left = Int32Array.from(CLASS_UNITS, (_, sizeClass) => this.#surplus(sizeClass));
+    const order = new Uint32Array(this.words.length);
+    let count = 0;
+    for (let segment = 0; segment < order.length; segment++) {
+      if (!this.isOpen(segment) || this.#class[segment] === SINGLE_BLOCK) continue;
+      if (this.#used[segment] === this.#capacity(segment)) continue;
+      order[count++] = this.#used[segment] * SEGMENTS_MAX + segment;
+    }
+    for (const key of order.subarray(0, count).sort()) {
+      const segment = key % SEGMENTS_MAX;
+      if (left[this.#class[segment]]-- > 0) this.#retire(segment);
+    }
+  }
+
+  /** Allows allocation from all retired segments again. */
+  reopenRetired(): void {
+    for (const segment of this.#retiredSet) {
+      if (this.#used[segment] < this.#capacity(segment)) this.#link(segment);
+    }
+    this.#retiredSet.clear();
+    this.#retired = NO_SEGMENT;
   }
 
   /**
@@ -264,11 +334,19 @@ export class Arena {
       this.#freeNumbers.push(0);
     }
     this.#class[segment] = SINGLE_BLOCK;
-    this.#setMemory(segment, new Int32Array(units * UNIT_WORDS));
+    this.#setSingle(segment, this.slabs.allocate(units * UNIT_BYTES));
     this.usedBytes += units * UNIT_BYTES;
     this.#singleBytes += units * UNIT_BYTES;
     this.#singleCount++;
     return segment << UNIT_BITS;
+  }
+
+  #setSingle(segment: number, { buffer, byteOffset, length }: Uint8Array): void {
+    this.#setMemory(segment, new Int32Array(buffer, byteOffset, length >>> 2));
+    this.slabs.add(this.bytes[segment], (copy) => {
+      this.slabs.remove(this.bytes[segment]);
+      this.#setSingle(segment, copy);
+    });
   }
 
   #freeSingle(segment: number): void {
@@ -276,7 +354,7 @@ export class Arena {
     this.usedBytes -= byteLength;
     this.#singleBytes -= byteLength;
     this.#singleCount--;
-    noteReleasedMemory(byteLength, true);
+    this.slabs.remove(this.bytes[segment]);
     this.#forget(segment);
   }
 
@@ -289,7 +367,7 @@ export class Arena {
 
   #close(segment: number): void {
     if (segment === this.#retired) this.#retired = NO_SEGMENT;
-    else this.#unlink(segment);
+    if (!this.#retiredSet.delete(segment)) this.#unlink(segment);
     const sizeClass = this.#class[segment];
     this.#segmentsOf[sizeClass]--;
     (isSharedClass(sizeClass) ? this.#shared : this.#regions).give(this.words[segment]);

@@ -8,8 +8,9 @@
  * - Segments of blocks up to 168 bytes are SharedArrayBuffers: V8 does not count them, so their growth causes no garbage
  *   collections. V8 copies longer ranges several times as fast in ordinary memory, so the other segments lie there, in a few
  *   large buffers.
- * - `retire` and `moveSegment` help a caller who can move its blocks to close gaps. The memory of empty segments returns to the
- *   system.
+ * - `retire`, `retireSparse` and `moveSegment` help a caller that can move its blocks to close gaps. The memory of empty segments
+ *   returns to the OS.
+ * - `Slabs` holds values above 85 KiB side by side, in buffers that return to the OS as a whole.
  *
  * @packageDocumentation
  */
@@ -26,6 +27,7 @@ export {
 } from './bytes.ts';
 export { integerLength, parseInteger, writeInteger } from './integers.ts';
 export { type HashKey, KeyProbe, PROBE_WORDS } from './key-probe.ts';
+export { mappedSharedBuffer } from './mapped-buffers.ts';
 export {
   announceReleasedMemory,
   noteReleasedMemory,
@@ -39,4 +41,5 @@ export {
   UNIT_MASK,
   UNIT_WORDS,
 } from './size-classes.ts';
+export { Slabs } from './slabs.ts';
 export { viewOf } from './views.ts';

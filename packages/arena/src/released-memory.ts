@@ -20,6 +20,8 @@ const IDLE_MS = 1000;
 let uncountedBytes = 0;
 /** Bytes of all released buffers since the last announcement of an idle keyspace. */
 let uncollectedBytes = 0;
+/** Bytes of all released buffers since the last announcement. */
+let recentBytes = 0;
 let hasReleased = false;
 let releasedMs = 0;
 let announcedMs = 0;
@@ -28,23 +30,30 @@ let announcedMs = 0;
 export function noteReleasedMemory(bytes: number, isCounted: boolean): void {
   if (!isCounted) uncountedBytes += bytes;
   uncollectedBytes += bytes;
+  recentBytes += bytes;
   hasReleased = true;
 }
 
 /**
- * Makes V8 notice released buffers: at once if there are many that it does not count, the others when the keyspace is idle. To be called
- * several times a second. Returns the bytes announced. `forget` is called before: it ends the last references to these buffers.
+ * Makes V8 notice released buffers: at once if there are many that it does not count or `urgentBytes` of any kind, the others when the
+ * keyspace is idle. To be called several times a second. Returns the bytes announced. `forget` is called before: it ends the last references to these buffers.
  */
-export function announceReleasedMemory(nowMs: number, forget: () => void): number {
+export function announceReleasedMemory(
+  nowMs: number,
+  forget: () => void,
+  urgentBytes: number = Number.POSITIVE_INFINITY,
+): number {
   if (hasReleased) {
     hasReleased = false;
     releasedMs = nowMs;
   }
-  const isUrgent = uncountedBytes >= NOTICED_BYTES && hasPassed(INTERVAL_MS, announcedMs, nowMs);
+  const isMuch = uncountedBytes >= NOTICED_BYTES || recentBytes >= urgentBytes;
+  const isUrgent = isMuch && hasPassed(INTERVAL_MS, announcedMs, nowMs);
   const isIdle = hasPassed(IDLE_MS, releasedMs, nowMs) && hasPassed(IDLE_MS, announcedMs, nowMs);
   if (!isUrgent && !(isIdle && uncollectedBytes >= COLLECTED_BYTES_MIN)) return 0;
   announcedMs = nowMs;
   uncountedBytes = 0;
+  recentBytes = 0;
   if (isIdle) uncollectedBytes = 0;
   forget();
   return new ArrayBuffer(NOTICED_BYTES).byteLength;

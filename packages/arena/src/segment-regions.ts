@@ -7,8 +7,10 @@
 //
 // Memory goes back to the system only by whole regions. So when many segments are free, `segmentToMove` chooses a region to
 // empty, and the arena moves its segments to other regions. A region of which more than half is in use stays if the others
-// have no room for its segments: to empty it would need as much memory again for a moment.
+// have no room for its segments: to empty it would need as much memory again for a moment. So under a memory limit the regions
+// are small: the extra collections end when the data stop growing.
 
+import { mappedBuffer } from './mapped-buffers.ts';
 import { noteReleasedMemory } from './released-memory.ts';
 import { SEGMENT_BYTES } from './size-classes.ts';
 
@@ -23,6 +25,8 @@ const LARGE_REGION_SEGMENTS_MAX = 4096;
 const FREE_SEGMENTS_MIN = 4;
 /** A smaller share of free segments stays as well: to move segments for it would cost more than it saves. */
 const FREE_SHARE_MIN = 1 / 16;
+/** The same if regions are small, so that few segments have to move. */
+const SMALL_FREE_SHARE_MIN = 1 / 64;
 
 interface Region {
   readonly buffer: ArrayBuffer;
@@ -40,6 +44,12 @@ export class SegmentRegions {
   readonly #regions: Region[] = [];
   /** The region that is being emptied: no segment is taken from it. */
   #leaving: Region | null = null;
+  readonly #options: { readonly regionBytesMax?: number | undefined };
+
+  /** `options` may change at any time. */
+  constructor(options: { readonly regionBytesMax?: number | undefined } = {}) {
+    this.#options = options;
+  }
 
   /** Memory for a segment. Its content is undefined. */
   take(segment: number): Int32Array {
@@ -97,8 +107,11 @@ export class SegmentRegions {
   /** Adds a region. `others` are those that stay. */
   #reserve(others: readonly Region[]): Region {
     const reserved = others.reduce((sum, { segments }) => sum + segments.length, 0);
-    const buffer = newBuffer(regionSize(reserved));
-    const segments = new Int32Array(buffer.byteLength / SEGMENT_BYTES).fill(NO_SEGMENT);
+    const sizeMax = (this.#options.regionBytesMax ?? Number.POSITIVE_INFINITY) / SEGMENT_BYTES;
+    const size = Math.min(regionSize(reserved), Math.ceil(sizeMax));
+    const buffer = newBuffer(size);
+    const places = Math.min(size, buffer.byteLength / SEGMENT_BYTES);
+    const segments = new Int32Array(places).fill(NO_SEGMENT);
     const region = { buffer, segments, used: 0, touched: 0 };
     this.#regions.push(region);
     return region;
@@ -108,7 +121,9 @@ export class SegmentRegions {
   #regionToEmpty(): Region | null {
     const touched = this.heldBytes / SEGMENT_BYTES;
     const free = this.#regions.reduce((left, { used }) => left - used, touched);
-    if (free < Math.max(FREE_SEGMENTS_MIN, touched * FREE_SHARE_MIN)) return null;
+    const share =
+      this.#options.regionBytesMax === undefined ? FREE_SHARE_MIN : SMALL_FREE_SHARE_MIN;
+    if (free < Math.max(FREE_SEGMENTS_MIN, touched * share)) return null;
     let best: Region | null = null;
     let mostReleased = 0;
     for (const region of this.#regions) {
@@ -141,7 +156,8 @@ function regionSize(reserved: number): number {
 function newBuffer(segments: number): ArrayBuffer {
   for (let size = segments; ; size >>= 1) {
     try {
-      return new ArrayBuffer(size * SEGMENT_BYTES);
+      const bytes = size * SEGMENT_BYTES;
+      return size < DOUBLING_SEGMENTS_MAX ? new ArrayBuffer(bytes) : mappedBuffer(bytes);
     } catch (error) {
       if (size === 1) throw error;
     }

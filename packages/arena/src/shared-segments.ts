@@ -4,6 +4,7 @@
 // SharedArrayBuffers, so a growing database causes no collections. Reading and writing elements is as fast as in ordinary
 // buffers. Only copies by a call (`set`) are slow, and small blocks hold nothing that is copied that way.
 
+import { mappedSharedBuffer } from './mapped-buffers.ts';
 import { noteReleasedMemory } from './released-memory.ts';
 import { SEGMENT_BYTES } from './size-classes.ts';
 
@@ -19,7 +20,11 @@ export class SharedSegments {
   take(): Int32Array {
     const spare = this.#spares.pop();
     if (spare !== undefined) return spare;
-    const words = new Int32Array(newBuffer(), 0, SEGMENT_BYTES / Int32Array.BYTES_PER_ELEMENT);
+    const words = new Int32Array(
+      mappedSharedBuffer(SEGMENT_BYTES),
+      0,
+      SEGMENT_BYTES / Int32Array.BYTES_PER_ELEMENT,
+    );
     this.heldBytes += SEGMENT_BYTES;
     return words;
   }
@@ -40,17 +45,4 @@ export class SharedSegments {
     this.#spares.length = 0;
     this.heldBytes = 0;
   }
-}
-
-interface GrowableBuffers {
-  new (length: number, options: { readonly maxByteLength: number }): SharedArrayBuffer;
-}
-
-function newBuffer(): SharedArrayBuffer | ArrayBuffer {
-  // A web page has no SharedArrayBuffer unless it is isolated from other origins.
-  if (typeof SharedArrayBuffer !== 'function') return new ArrayBuffer(SEGMENT_BYTES);
-  // A buffer that could grow gets memory pages of its own, which go back to the system with it. Other buffers come from the
-  // heap of the C library, which may keep their memory.
-  const options = { maxByteLength: SEGMENT_BYTES };
-  return new (SharedArrayBuffer as unknown as GrowableBuffers)(SEGMENT_BYTES, options);
 }

@@ -5,6 +5,7 @@
  *   few elements takes no longer than a hash table, and takes a fraction of the memory.
  * - **Large values** refer to trees of blocks. A block counts its owners. A copy or a snapshot is one more owner of the root.
  *   Before a block changes that has other owners, it is copied, so a change copies one path at most.
+ * - **Compaction.** `TreeMover` walks down from a root and moves blocks out of sparse segments, a few per call.
  * - **Elements of hashes and sets** are stored in pages of up to 4 KiB, ordered by a keyed hash. The order never changes, so scans
  *   miss nothing. The tree counts its elements, so the one at a random position is found as fast as any other.
  * - **Fields that expire** have a second part, which other hashes do not have. Expired fields are hidden until `removeExpired`
@@ -37,6 +38,7 @@ export type { NodeReader } from './streams/node-reader.ts';
 export { type StreamGroups, UNKNOWN_READ } from './streams/stream-groups.ts';
 export { StreamId } from './streams/stream-id.ts';
 export { Streams, type TrimRule } from './streams/streams.ts';
+export { TreeMover } from './tree-mover.ts';
 export {
   addTreeMemory,
   Form,

@@ -149,8 +149,17 @@ export function releaseTrees(blocks: Blocks, bytes: Uint8Array, start: number): 
   forEachRoot(bytes, start, (root) => blocks.release(root));
 }
 
+/** The root of tree `i` of a value. */
+export function rootOf(bytes: Uint8Array, start: number, i: number): number {
+  return readUint32(bytes, start + TREES_AT + i * TREE_BYTES) | 0;
+}
+
+/** The root of tree `i` has moved to another block. */
+export function replaceRoot(bytes: Uint8Array, start: number, i: number, root: number): void {
+  writeUint32(bytes, start + TREES_AT + i * TREE_BYTES, root);
+}
+
 function forEachRoot(bytes: Uint8Array, start: number, visit: (root: number) => void): void {
   if (formOf(bytes, start) !== Form.trees) return;
-  const end = start + TREES_AT + bytes[start + TREE_COUNT_AT] * TREE_BYTES;
-  for (let at = start + TREES_AT; at < end; at += TREE_BYTES) visit(readUint32(bytes, at) | 0);
+  for (let i = 0; i < treesIn(bytes, start); i++) visit(rootOf(bytes, start, i));
 }

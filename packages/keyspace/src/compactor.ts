@@ -17,8 +17,10 @@ import type { SlotIndex } from './slot-index/slot-index.ts';
 
 /** A segment is sparse if less than this share of its blocks is in use. */
 const SPARSE_SHARE = 0.8;
+/** A segment below the average of its class is emptied too, while this share of their class's segments could be released. */
+const SURPLUS_SHARE = 1 / 32;
 /** Segments examined in one search for a sparse one. */
-const SEARCHED_MAX = 256;
+const SEARCHED_MAX = 2048;
 const NO_SEGMENT = -1;
 /** A block counts once, and again for each 4 KiB: to copy 4 KiB takes about as long as to find an entry. */
 const COUNTED_UNITS_BITS = 9;
@@ -74,7 +76,11 @@ export class Compactor {
       const segment = this.#search++ % arena.segmentCount;
       if (!arena.isOpen(segment)) continue;
       const used = arena.usedIn(segment);
-      if (used > arena.capacityOf(segment) * SPARSE_SHARE) continue;
+      const capacity = arena.capacityOf(segment);
+      const share = arena.surplusShare(segment);
+      const usedShareMax =
+        share >= SURPLUS_SHARE ? Math.max(1 - share, SPARSE_SHARE) : SPARSE_SHARE;
+      if (used > capacity * usedShareMax) continue;
       if (arena.freeBeside(segment) < used) continue;
       arena.retire(segment);
       this.#segment = segment;

@@ -390,7 +390,7 @@ export interface Keyspace {
    */
   expireCycle(nowMs: number, limit: number): number;
   /**
-   * Moves entries to close the gaps that deletions have left, and releases the freed memory. Moves at most about `limit`
+   * Moves entries, blocks of collections and large values to close the gaps that deletions have left, and releases the freed memory. Moves at most about `limit`
    * entries and returns how many; large entries count as several. A result below `limit` means that nothing is left to
    * do. Invalidates the `found*` fields. Call it from a timer: an entry takes about a microsecond.
    */

@@ -9,6 +9,7 @@ import {
 } from '@slotmesh/arena';
 import { Collections } from '@slotmesh/collections';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { BlockCompactor } from './block-compactor.ts';
 import { EmptiedStores } from './emptied-stores.ts';
 import { AccessClock, Xorshift } from './entries/access-clock.ts';
 import { Evictor } from './evictor.ts';
@@ -28,6 +29,12 @@ import { SnapshotMemory } from './snapshot-memory.ts';
 
 /** Entries of deleted slots, and blocks of deleted collections, that one call frees before it evicts keys: about a millisecond. */
 const RECLAIMED_PER_CALL = 512;
+/** Compaction copies about this many bytes in the time that it needs for one entry. */
+const BYTES_PER_ENTRY = 2048;
+/** Under a memory limit, memory returns to the OS in pieces of this share of the limit. */
+const PIECE_SHARE = 1 / 32;
+const PIECE_BYTES_MIN: number = 8 * 1024 * 1024;
+const PIECE_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /** How keys are stored, for the life of the keyspace. */
 export interface KeyspaceOptions {
@@ -54,6 +61,7 @@ export class MemoryKeyspace implements Keyspace {
   readonly #databases: readonly MemoryDatabase[];
   readonly #shared: Shared;
   readonly #evictor: Evictor;
+  readonly #blockCompactor: BlockCompactor;
   #memoryLimit: MemoryLimit = DEFAULT_MEMORY_LIMIT;
   otherBytes = 0;
   /** The database that comes first in the next cycle. */
@@ -88,6 +96,7 @@ export class MemoryKeyspace implements Keyspace {
     );
     this.databases = this.#databases;
     this.#evictor = new Evictor(this.#databases, random, options.hashKey);
+    this.#blockCompactor = new BlockCompactor(this.collections.blocks, this.#databases);
   }
 
   protected createDatabase(number: number, slotCount: number, shared: Shared): MemoryDatabase {
@@ -118,7 +127,8 @@ export class MemoryKeyspace implements Keyspace {
   }
 
   get heldBytes(): number {
-    let bytes = this.collections.blocks.arena.heldBytes + this.#shared.emptied.heldBytes;
+    const { arena } = this.collections.blocks;
+    let bytes = arena.heldBytes + arena.slabs.gapBytes + this.#shared.emptied.heldBytes;
     for (const database of this.#databases) bytes += database.heldBytes;
     return bytes;
   }
@@ -181,6 +191,10 @@ export class MemoryKeyspace implements Keyspace {
     clock.decayMinutes = limit.lfuDecayMinutes;
     if (limit.policy !== this.#memoryLimit.policy) this.#evictor.reset();
     this.#memoryLimit = limit;
+    const { capacity, blocks } = this.#shared;
+    const pieceBytes = Math.max(PIECE_BYTES_MIN, limit.maxMemoryBytes * PIECE_SHARE);
+    capacity.regionBytesMax = limit.maxMemoryBytes === 0 ? undefined : pieceBytes;
+    blocks.arena.slabs.fillBytes = capacity.regionBytesMax ?? PIECE_BYTES_MAX;
     this.#countedLast = this.countedBytes;
   }
 
@@ -228,13 +242,42 @@ export class MemoryKeyspace implements Keyspace {
   }
 
   compact(limit: number): number {
-    const count = this.#inTurns(limit, (database, left) => database.compact(left));
-    return count < limit && this.collections.blocks.arena.moveSegment() ? limit : count;
+    const { arena } = this.collections.blocks;
+    // Each kind of memory gets work in every call, so that changes in one cannot hold up the others.
+    const share = Math.ceil(limit / 3);
+    const counts = [
+      this.#blockCompactor.step(share, this.usedBytes),
+      arena.moveSegment() ? share : 0,
+      this.#compactSlabs(share),
+    ];
+    const count = counts.reduce((sum, one) => sum + one);
+    const left = Math.max(share, limit - count);
+    const entries = this.#inTurns(left, (database, rest) => database.compact(rest));
+    const hasMore = entries >= left || counts.some((one) => one >= share);
+    return hasMore ? limit : Math.min(limit - 1, count + entries);
+  }
+
+  #compactSlabs(limit: number): number {
+    const { slabs } = this.collections.blocks.arena;
+    let count = 0;
+    while (count < limit) {
+      const bytes = slabs.compact();
+      if (bytes === 0) break;
+      count += Math.ceil(bytes / BYTES_PER_ENTRY);
+    }
+    return count;
   }
 
   returnMemory(nowMs: number): void {
-    announceReleasedMemory(nowMs, () => this.collections.forgetMemory());
+    const pieceBytes = this.#shared.capacity.regionBytesMax ?? this.usedBytes / 4;
+    const urgentBytes = Math.min(Math.max(pieceBytes, PIECE_BYTES_MIN), PIECE_BYTES_MAX);
+    announceReleasedMemory(nowMs, this.#forgetMemory, urgentBytes);
   }
+
+  readonly #forgetMemory = (): void => {
+    this.collections.forgetMemory();
+    for (const { store } of this.#databases) store.fieldTimers.forgetMemory();
+  };
 
   reclaim(limit: number): number {
     this.#shared.emptied.dropIdle();

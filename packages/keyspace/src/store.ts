@@ -41,7 +41,7 @@ export class Store {
     const newTable = () =>
       isBlank ? new Uint32Array(ZEROS, 0, slotCount) : new Uint32Array(slotCount);
     this.isBlank = isBlank;
-    this.arena = new Arena(parts.capacity);
+    this.arena = new Arena(parts.capacity, parts.blocks.arena.slabs);
     this.entries = new Entries(newTable(), this.arena, parts);
     this.index = new SlotIndex(newTable, this.arena, this.entries);
     this.prefetcher = new Prefetcher(this.arena, this.index);
@@ -57,7 +57,8 @@ export class Store {
   /** Releases all memory. The store must not be used afterwards. */
   drop(): void {
     this.arena.drop();
-    noteReleasedMemory(this.entries.largeValues.bytes, true);
+    this.entries.largeValues.dropAll();
+    noteReleasedMemory(this.entries.heap.heldBytes, false);
   }
 
   /** Bytes used by data: entries, index, large values, the expiry heap, tables. */

@@ -30,17 +30,37 @@ export const KEY_WORDS_SHIFT = 1;
 
 /** Appends the large elements of a page. */
 export function pageReferences(blocks: BlockReader, ref: number, references: number[]): void {
+  forEachLarge(blocks, ref, (place) => references.push(readReference(blocks, ref, place)));
+}
+
+/** A large element of a page has moved. */
+export function replacePageReference(
+  blocks: BlockReader,
+  ref: number,
+  from: number,
+  to: number,
+): void {
+  forEachLarge(blocks, ref, (place) => {
+    if (readReference(blocks, ref, place) !== from) return;
+    blocks.view(ref).setInt32(referenceAt(blocks, ref, place), to, true);
+  });
+}
+
+function forEachLarge(blocks: BlockReader, ref: number, visit: (place: number) => void): void {
   const words = blocks.words(ref);
   const keyWords = blocks.detailOf(ref) >>> KEY_WORDS_SHIFT;
   const count = blocks.countOf(ref);
   let at = blocks.first(ref) + CELLS_WORD + keyWords;
   for (let i = 0; i < count; i++, at += keyWords + 1) {
-    if (words[at] >>> NAME_SHIFT === LARGE) references.push(readReference(blocks, ref, words[at]));
+    if (words[at] >>> NAME_SHIFT === LARGE) visit(words[at]);
   }
 }
 
 /** The reference of a large element, by its place. */
 export function readReference(blocks: BlockReader, page: number, place: number): number {
-  const at = blocks.byteOffset(page) + blocks.bytesAt(page) - (place & DISTANCE_MASK);
-  return blocks.view(page).getInt32(at, true);
+  return blocks.view(page).getInt32(referenceAt(blocks, page, place), true);
+}
+
+function referenceAt(blocks: BlockReader, page: number, place: number): number {
+  return blocks.byteOffset(page) + blocks.bytesAt(page) - (place & DISTANCE_MASK);
 }

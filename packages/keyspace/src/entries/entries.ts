@@ -75,7 +75,7 @@ export class Entries {
   readonly expiring: Uint32Array;
   droppedExpiring = 0;
   /** Large values and long keys. */
-  readonly largeValues: LargeValues = new LargeValues();
+  readonly largeValues: LargeValues;
   /** Number of entries whose value is not a string. */
   collectionCount = 0;
   readonly #arena: Arena;
@@ -88,6 +88,7 @@ export class Entries {
   constructor(expiring: Uint32Array, arena: Arena, { blocks, fieldTimers, clock }: StoreParts) {
     this.#arena = arena;
     this.#blocks = blocks;
+    this.largeValues = new LargeValues(arena.slabs);
     this.#fieldTimers = fieldTimers;
     this.#clock = clock;
     this.expiring = expiring;
@@ -253,9 +254,8 @@ export class Entries {
     const header = HEADER_WORDS[shape >> SHAPE_SHIFT];
     const units = unitsOf(header * WORD_BYTES + keyLength + valueLength);
     if (units > BLOCK_UNITS_MAX || keyLength > KEY_LENGTH_MAX) {
-      const buffer = new Uint8Array(valueLength);
+      const buffer = this.largeValues.allocate(valueLength, valueLength);
       writeBytes(buffer, 0, value, valueStart, valueEnd);
-      touchPages(buffer, valueEnd - valueStart);
       return this.writeLarge(old, kind, slot, probe, buffer, valueLength, expireAtMs);
     }
     const keepsAccess = old !== 0 && this.#clock.countsAccesses;
@@ -386,9 +386,8 @@ export class Entries {
     if (value.length > 4 * length) return false;
     const oldLength = words[at + 2];
     if (length > value.length) {
-      const larger = new Uint8Array(length + Math.min(length >> 1, SLACK_MAX));
+      const larger = this.largeValues.allocate(length + Math.min(length >> 1, SLACK_MAX), length);
       larger.set(value.subarray(0, oldLength));
-      touchPages(larger.subarray(0, length), oldLength);
       this.largeValues.replaceValue(large, larger);
     } else if (length > oldLength) value.fill(0, oldLength, length);
     words[at + 2] = length;
@@ -552,16 +551,6 @@ export class Entries {
  * of it.
  */
 const SLACK_MAX: number = 16 * 1024 * 1024;
-
-const PAGE_BYTES = 4096;
-
-/**
- * Makes the system provide the memory of a new buffer from an offset on. Otherwise the system would provide it page by
- * page when the value is first read, which takes seconds for half a gigabyte.
- */
-function touchPages(buffer: Uint8Array, from: number): void {
-  for (let at = from; at < buffer.length; at += PAGE_BYTES) buffer[at] = 0;
-}
 
 function accessWord(ref: number): number {
   return (ref & UNIT_MASK) * UNIT_WORDS + 1;

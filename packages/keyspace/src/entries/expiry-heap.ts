@@ -3,11 +3,14 @@
 // A heap with four children per node, in chunks of typed arrays, so that it grows without a pause. Each entry stores its
 // place in the heap, so that it can be removed.
 
+import { mappedSharedBuffer, noteReleasedMemory } from '@slotmesh/arena';
+
 const CHUNK_BITS = 12;
 const CHUNK: number = 1 << CHUNK_BITS;
 const CHUNK_MASK: number = CHUNK - 1;
 /** Bytes per entry in the heap. */
 export const HEAP_ENTRY_BYTES = 12;
+const CHUNK_BYTES: number = CHUNK * HEAP_ENTRY_BYTES;
 
 /** See {@link ExpiryHeap.postponeFirst}. */
 const POSTPONED_MS = 1000;
@@ -29,7 +32,7 @@ export class ExpiryHeap {
 
   /** Bytes that the heap holds. */
   get heldBytes(): number {
-    return this.#times.length * CHUNK * HEAP_ENTRY_BYTES;
+    return this.#times.length * CHUNK_BYTES;
   }
 
   timeAt(place: number): number {
@@ -59,8 +62,9 @@ export class ExpiryHeap {
   add(ref: number, expireAtMs: number): void {
     const place = this.size++;
     if (place >>> CHUNK_BITS === this.#times.length) {
-      this.#times.push(new Float64Array(CHUNK));
-      this.#refs.push(new Int32Array(CHUNK));
+      const buffer = place === 0 ? new ArrayBuffer(CHUNK_BYTES) : mappedSharedBuffer(CHUNK_BYTES);
+      this.#times.push(new Float64Array(buffer, 0, CHUNK));
+      this.#refs.push(new Int32Array(buffer, CHUNK * Float64Array.BYTES_PER_ELEMENT, CHUNK));
     }
     this.totalMs += expireAtMs;
     this.#rise(ref, expireAtMs, place);
@@ -75,6 +79,7 @@ export class ExpiryHeap {
     if (this.#times.length > (last >>> CHUNK_BITS) + 2) {
       this.#times.pop();
       this.#refs.pop();
+      noteReleasedMemory(CHUNK_BYTES, false);
     }
   }
 

@@ -2,11 +2,12 @@
 // itself (nextFieldExpiry of @slotmesh/collections), so its timer is found when the hash is deleted.
 
 import { copyBytes } from '@slotmesh/arena';
-import { type Blocks, NewElement, OrderedTree } from '@slotmesh/collections';
+import { type Blocks, NewElement, OrderedTree, type TreeMover } from '@slotmesh/collections';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 
 const SLOT_BYTES = 2;
 const SIGN = 2 ** 31;
+const FORM = { keyWords: 2, valueBytes: 0 };
 
 interface Timer {
   readonly timeMs: number;
@@ -18,7 +19,7 @@ export class FieldTimers {
   /** Bytes of the blocks that hold the timers. */
   bytes = 0;
   readonly #blocks: Blocks;
-  readonly #tree: OrderedTree;
+  #tree: OrderedTree;
   readonly #element: NewElement = new NewElement();
   /** The slot, then the key. */
   #name: Uint8Array = new Uint8Array(64);
@@ -29,7 +30,7 @@ export class FieldTimers {
 
   constructor(blocks: Blocks) {
     this.#blocks = blocks;
-    this.#tree = new OrderedTree(blocks, { keyWords: 2, valueBytes: 0 });
+    this.#tree = new OrderedTree(blocks, FORM);
   }
 
   get count(): number {
@@ -64,6 +65,23 @@ export class FieldTimers {
       if (timeOf(slot, key) !== timeMs) this.remove(timeMs, slot, key, 0, key.length);
     }
     return count;
+  }
+
+  /** Moves blocks of the timers, see {@link TreeMover}. */
+  move(mover: TreeMover): void {
+    if (this.#isEmpty) {
+      mover.restart();
+      return;
+    }
+    const { root, depth, count } = this.#tree;
+    this.#tree.open(mover.moveTree(root), depth, count);
+  }
+
+  /** Drops the references to the blocks read last, so that their memory can be freed. */
+  forgetMemory(): void {
+    const { root, depth, count } = this.#tree;
+    this.#tree = new OrderedTree(this.#blocks, FORM);
+    this.#tree.open(root, depth, count);
   }
 
   clear(): void {

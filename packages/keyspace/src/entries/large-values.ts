@@ -1,8 +1,10 @@
 // What does not fit into an entry's block: large values and long keys. Entries refer to them by number.
 
-import { noteReleasedMemory } from '@slotmesh/arena';
+import { noteReleasedMemory, type Slabs } from '@slotmesh/arena';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
+const PAGE_BYTES = 4096;
+
 /** The value of one LARGE entry, and its key if that is long. */
 export class LargeValue {
   readonly slot: number;
@@ -28,11 +30,25 @@ export class LargeValues {
   readonly #byNumber: LargeValue[] = [];
   readonly #freeNumbers: number[] = [];
   readonly #nothing: LargeValue = new LargeValue(0, NO_BYTES, NO_BYTES);
+  readonly #slabs: Slabs;
+
+  constructor(slabs: Slabs) {
+    this.#slabs = slabs;
+  }
+
+  /** Zeros for a value. The first `length` of them will be written or read soon. */
+  allocate(capacity: number, length: number): Uint8Array {
+    const buffer = this.#slabs.allocate(capacity);
+    // Otherwise the OS would provide the memory page by page when the value is first read, which takes seconds for half a gigabyte.
+    for (let at = 0; at < length; at += PAGE_BYTES) buffer[at] = 0;
+    return buffer;
+  }
 
   /** Takes over a value and returns its number. An empty `key` means that the key lies in the block. */
   add(slot: number, value: Uint8Array, key: Uint8Array): number {
     const large = new LargeValue(slot, value, key);
     this.bytes += large.heldBytes;
+    this.#track(large);
     const number = this.#freeNumbers.pop() ?? this.#byNumber.length;
     this.#byNumber[number] = large;
     return number;
@@ -50,24 +66,32 @@ export class LargeValues {
   /** Replaces the buffer of a value. */
   replaceValue(large: LargeValue, value: Uint8Array): void {
     this.bytes += value.length - large.value.length;
+    this.#slabs.remove(large.value);
     large.value = value;
+    this.#track(large);
+  }
+
+  #track(large: LargeValue): void {
+    this.#slabs.add(large.value, (copy) => this.replaceValue(large, copy));
   }
 
   /** Removes a value whose ownership moves to the caller. The entry keeps the number until {@link drop}. */
   detach(number: number): LargeValue {
     const large = this.#byNumber[number];
     this.bytes -= large.heldBytes;
+    this.#slabs.remove(large.value);
     this.#byNumber[number] = this.#nothing;
     return large;
   }
 
   /** Frees a number and what it refers to, because the entry is deleted. */
   drop(number: number): void {
-    const large = this.#byNumber[number];
-    const { heldBytes } = large;
-    this.bytes -= heldBytes;
-    noteReleasedMemory(heldBytes, true);
-    this.#byNumber[number] = this.#nothing;
+    const large = this.detach(number);
+    noteReleasedMemory(large.key.length, true);
     this.#freeNumbers.push(number);
+  }
+
+  dropAll(): void {
+    for (let number = 0; number < this.#byNumber.length; number++) this.drop(number);
   }
 }

@@ -13,6 +13,9 @@ const KEYS_PER_SLICE = 400;
 const RECLAIMED_PER_KEY = 4;
 /** Between two slices, so that upkeep takes a quarter of the time at most. */
 const PAUSE_MS = 2;
+/** A busy node is late for its next slice. Compaction makes up for that with more slices in a row, for at most this long. */
+const CATCH_UP_MS = 4;
+const CATCH_UP_SLICES_MAX = 16;
 
 export interface KeyUpkeepParts {
   readonly time: HostTime;
@@ -36,6 +39,7 @@ export class KeyUpkeep {
   #compactionMs = 0;
   #compactedEntries = 0;
   #isCompacting = false;
+  #compactedAtMs = 0;
 
   constructor(parts: KeyUpkeepParts) {
     this.#parts = parts;
@@ -54,10 +58,12 @@ export class KeyUpkeep {
     if (expires()) left -= this.#expire(left);
     if (left > 0) left -= deleteLeavingKeys(left);
     const isEvicting = left > 0 && evict();
-    if (left > 0) left -= this.#reclaim(left);
-    if (left > 0) left -= this.#compact(left);
+    // These two run in every slice: keys may expire without end.
+    left -= this.#reclaim(Math.max(left, KEYS_PER_SLICE / 4));
+    this.#compact();
     keyspace.returnMemory(time.monotonicMs());
-    if (left <= 0 || isEvicting) this.#timer = time.after(PAUSE_MS, () => this.run());
+    if (left <= 0 || isEvicting || this.#isCompacting)
+      this.#timer = time.after(PAUSE_MS, () => this.run());
   }
 
   #expire(limit: number): number {
@@ -76,15 +82,21 @@ export class KeyUpkeep {
     return Math.ceil(this.#parts.keyspace.reclaim(limit * RECLAIMED_PER_KEY) / RECLAIMED_PER_KEY);
   }
 
-  #compact(limit: number): number {
+  #compact(): void {
     const { time, keyspace } = this.#parts;
     const startedMs = time.monotonicMs();
-    const count = keyspace.compact(limit);
-    this.#isCompacting = count === limit;
-    if (count === 0) return 0;
-    this.#compactionMs += time.monotonicMs() - startedMs;
-    this.#compactedEntries += count;
-    return count;
+    const missed = this.#isCompacting ? (startedMs - this.#compactedAtMs) / PAUSE_MS : 0;
+    let slices = Math.min(Math.floor(missed), CATCH_UP_SLICES_MAX);
+    let total = 0;
+    do {
+      const count = keyspace.compact(KEYS_PER_SLICE);
+      total += count;
+      this.#isCompacting = count === KEYS_PER_SLICE;
+      this.#compactedAtMs = time.monotonicMs();
+    } while (this.#isCompacting && --slices > 0 && this.#compactedAtMs - startedMs < CATCH_UP_MS);
+    if (total === 0) return;
+    this.#compactionMs += this.#compactedAtMs - startedMs;
+    this.#compactedEntries += total;
   }
 
   facts(): UpkeepFacts {

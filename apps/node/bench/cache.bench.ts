@@ -1,0 +1,179 @@
+// A cache at its limit for 20 minutes, beside Valkey. Types and sizes of values keep changing, while the server saves, rewrites its
+// append-only file, and synchronizes a replica again and again. Fails if resident memory or the hit rate misses its target.
+// CACHE_MINUTES=2 runs each phase once, and faster. Linux only.
+
+import { readFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type TableRow, table } from '../../../scripts/bench-kit.ts';
+import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
+import { Fleet } from '../test/interop/support/fleet.ts';
+import { type Reply, RespConnection } from '../test/interop/support/resp-connection.ts';
+import { type ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
+import { CacheWorkload, type Item, KINDS, kindOf } from './support/cache-workload.ts';
+import { cpuSeconds, residentBytes } from './support/pair.ts';
+
+const MIB: number = 2 ** 20;
+/** The targets: resident memory above an idle node's as a multiple of `maxmemory`, and percentage points below Valkey's hit rate. */
+const RESIDENT_RATIO_MAX = 1.3;
+const HIT_POINTS_MAX = 3;
+/** Bytes of the items that are read in one pipeline. */
+const BATCH_BYTES: number = 512 * 1024;
+const SETTLE_MS = 2000;
+
+export async function run({ quick }: { quick: boolean }): Promise<void> {
+  const problem = process.platform === 'linux' ? ensureNewerServers(console.log) : 'needs Linux';
+  if (problem !== null) throw new Error(problem);
+  const minutes = quick ? 0 : Number(process.env.CACHE_MINUTES ?? 20);
+  if (!(minutes >= 0)) throw new Error('CACHE_MINUTES must be a number of minutes');
+  const cacheBytes = (quick ? 4 : 256) * MIB;
+  const phases = Math.max(KINDS.length, Math.round(minutes));
+  const fleet = new Fleet();
+  const caches: Cache[] = [];
+  try {
+    const common = ['--cluster-enabled', 'no', '--repl-diskless-sync-delay', '0'];
+    const limit = ['--maxmemory', String(cacheBytes), '--maxmemory-policy', 'allkeys-lru'];
+    const file = ['--appendonly', 'yes', '--auto-aof-rewrite-percentage', '0'];
+    const primaries = await fleet.start([slotmeshNode, VALKEY_9], [...common, ...limit, ...file]);
+    const replicas = await fleet.start([slotmeshNode, VALKEY_9], common);
+    for (const [i, primary] of primaries.entries()) {
+      caches.push(new Cache(primary, replicas[i], await RespConnection.open(primary.port)));
+    }
+    await delay(quick ? 0 : SETTLE_MS);
+    const idleBytes = residentBytes(primaries[0].pid);
+    const workload = new CacheWorkload(cacheBytes);
+    const rows: TableRow[] = [];
+    for (let phase = 0; phase < phases; phase++) {
+      rows.push(await runPhase(caches, workload, phase, (minutes * 60_000) / phases));
+    }
+    table(rows);
+    const misses = await report(caches, cacheBytes, idleBytes);
+    if (!quick && misses.length > 0) throw new Error(misses.join('; '));
+  } finally {
+    for (const { connection } of caches) connection.close();
+    await fleet.dispose();
+  }
+}
+
+/** A server, its replica, and the application that reads through it. */
+class Cache {
+  readonly server: ServerProcess;
+  readonly connection: RespConnection;
+  reads = 0;
+  hits = 0;
+  readonly #replica: ServerProcess;
+
+  constructor(server: ServerProcess, replica: ServerProcess, connection: RespConnection) {
+    this.server = server;
+    this.#replica = replica;
+    this.connection = connection;
+  }
+
+  /** Reads items, and stores those that are missing. */
+  async readThrough(items: readonly Item[], workload: CacheWorkload): Promise<void> {
+    const replies = await this.#callAll(items.map(({ kind, key }) => kind.read(key)));
+    const missing = items.filter((_, i) => !isHit(replies[i]));
+    this.reads += items.length;
+    this.hits += items.length - missing.length;
+    await this.#callAll(missing.flatMap((item) => workload.commandsOf(item)));
+  }
+
+  async #callAll(commands: readonly (readonly (string | number)[])[]): Promise<Reply[]> {
+    return (await this.connection.callAll(commands)).map((reply) => {
+      if (reply instanceof Error) throw new Error(`${this.server.kind.name}: ${reply.message}`);
+      return reply;
+    });
+  }
+
+  /** Begins a save, a rewrite or a full synchronization, in turn. One that is still running is left alone. */
+  async beginSnapshot(turn: number): Promise<void> {
+    if (turn % 3 === 2) {
+      // A promoted replica has a history of its own, so it cannot continue the primary's.
+      await this.#replica.call('REPLICAOF', 'NO', 'ONE');
+      await this.#replica.call('REPLICAOF', '127.0.0.1', this.server.port);
+      return;
+    }
+    const command = turn % 3 === 0 ? ['BGSAVE', 'SCHEDULE'] : ['BGREWRITEAOF'];
+    await this.server.call(...command).catch((error: Error) => {
+      if (!/already in progress/.test(error.message)) throw error;
+    });
+  }
+
+  async info(field: string): Promise<number> {
+    const text = await this.server.text('INFO', 'everything');
+    return Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(text)?.[1]);
+  }
+}
+
+function isHit(reply: Reply): boolean {
+  return Array.isArray(reply) ? reply.length > 0 && !reply.includes(null) : reply !== null;
+}
+
+/** Each phase has all three kinds of snapshots. It takes longer than `durationMs` if the servers cannot keep pace. */
+async function runPhase(
+  caches: readonly Cache[],
+  workload: CacheWorkload,
+  phase: number,
+  durationMs: number,
+): Promise<TableRow> {
+  const startedMs = performance.now();
+  const before = caches.map(({ reads, hits }) => ({ reads, hits }));
+  const batches = Math.ceil(workload.phaseBytes / BATCH_BYTES);
+  const peaks = caches.map(() => 0);
+  let snapshots = 0;
+  for (let batch = 0; batch < batches; batch++) {
+    if (batch >= (batches * snapshots) / 3) {
+      await Promise.all(caches.map((cache) => cache.beginSnapshot(phase + snapshots)));
+      snapshots++;
+    }
+    const items = workload.nextItems(phase, BATCH_BYTES);
+    await Promise.all(caches.map((cache) => cache.readThrough(items, workload)));
+    for (const [i, { server }] of caches.entries()) {
+      peaks[i] = Math.max(peaks[i], residentBytes(server.pid));
+    }
+    const aheadMs = startedMs + (durationMs * (batch + 1)) / batches - performance.now();
+    if (aheadMs >= 1) await delay(aheadMs);
+  }
+  const rates = caches.map(({ reads, hits }, i) =>
+    percent(hits - before[i].hits, reads - before[i].reads),
+  );
+  return {
+    phase: kindOf(phase).name,
+    seconds: Math.round((performance.now() - startedMs) / 1000),
+    'resident MiB': Math.round(peaks[0] / MIB),
+    "Valkey's, without forks": Math.round(peaks[1] / MIB),
+    'hits, %': rates[0].toFixed(1),
+    "Valkey's": rates[1].toFixed(1),
+  };
+}
+
+/** Prints the results, and returns the targets that were missed. */
+async function report(
+  [ours, theirs]: readonly Cache[],
+  cacheBytes: number,
+  idleBytes: number,
+): Promise<string[]> {
+  const status = readFileSync(`/proc/${ours.server.pid}/status`, 'latin1');
+  const peakBytes = Number(/^VmHWM:\s+(\d+) kB/m.exec(status)?.[1]) * 1024;
+  const ratio = (peakBytes - idleBytes) / cacheBytes;
+  const [rate, theirRate] = [ours, theirs].map(({ hits, reads }) => percent(hits, reads));
+  const memory =
+    `peak of resident memory: ${Math.round(peakBytes / MIB)} MiB = ${ratio.toFixed(2)} times maxmemory ` +
+    `plus ${Math.round(idleBytes / MIB)} MiB of an idle node (target: ${RESIDENT_RATIO_MAX} times)`;
+  const hits = `hit rate: ${rate.toFixed(1)} %, Valkey ${theirRate.toFixed(1)} % (target: at most ${HIT_POINTS_MAX} points lower)`;
+  console.log(`\n${memory}\n${hits}`);
+  for (const cache of [ours, theirs]) {
+    const { kind, pid } = cache.server;
+    console.log(
+      `${kind.name}: ${await cache.info('rdb_saves')} saves, ${await cache.info('aof_rewrites')} rewrites, ` +
+        `${await cache.info('sync_full')} full synchronizations, ${Math.round(cpuSeconds(pid))} s of CPU`,
+    );
+  }
+  return [
+    ...(ratio < RESIDENT_RATIO_MAX ? [] : [memory]),
+    ...(rate >= theirRate - HIT_POINTS_MAX ? [] : [hits]),
+  ];
+}
+
+function percent(part: number, whole: number): number {
+  return (100 * part) / Math.max(1, whole);
+}
