@@ -110,7 +110,8 @@ export class AofCheck {
         this.#whole.position = reader.entryEnd;
         this.#whole.commandCount = this.#commandCount;
       }
-      this.#sumUpTo(reader.entryEnd);
+      // A long command is summed while it arrives. Half a comment may be a seal, which is not summed.
+      this.#sumUpTo(reader.isInCommand ? this.#sizeBytes + chunk.length : reader.entryEnd);
     } catch (error) {
       if (!(error instanceof AofError)) throw error;
       const kind = isZeros(reader.bytes(error.position)) ? 'cutOff' : 'format';

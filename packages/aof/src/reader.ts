@@ -16,6 +16,8 @@ const COMMENT_BYTES_MAX = 1024;
 /** Ranges are 32-bit integers, and the buffer holds a chunk beside the command. */
 const COMMAND_BYTES_MAX: number = 2 ** 31 - 2 ** 26;
 const INCOMPLETE = -1;
+/** When this much of a command has arrived, the buffer grows to the announced end of its argument. Doubling would copy it again and again. */
+const TRUSTED_BYTES: number = 1024 * 1024;
 
 /**
  * Reads an append-only file in chunks of any size. Push a chunk, then handle entries until `next()` returns null. The reader
@@ -35,6 +37,8 @@ export class AofReader implements Arguments {
   #at = 0;
   /** Arguments of the next command that are still to be read. */
   #missing = 0;
+  /** The length of the next command as far as it is announced. */
+  #announcedBytes = 0;
 
   /** `position` is that of the first byte in the file: not 0 where commands follow an RDB part. */
   constructor(position = 0) {
@@ -51,6 +55,11 @@ export class AofReader implements Arguments {
     return this.#base + this.#begin;
   }
 
+  /** The bytes behind the last entry are the beginning of a command. */
+  get isInCommand(): boolean {
+    return this.#missing > 0;
+  }
+
   /** Bytes of the file by their positions: of entries since the last `push`, or behind them. Valid until the next `push`. */
   bytes(from: number, to: number = this.#base + this.#filled): Uint8Array {
     return this.buffer.subarray(from - this.#base, to - this.#base);
@@ -61,7 +70,9 @@ export class AofReader implements Arguments {
     const begin = this.#begin;
     const kept = this.#filled - begin;
     if (kept + chunk.length > this.buffer.length) {
-      const larger = new Uint8Array(Math.min(2 * kept, COMMAND_BYTES_MAX) + chunk.length);
+      const announced = kept >= TRUSTED_BYTES ? this.#announcedBytes + TRUSTED_BYTES : 0;
+      const size = Math.min(Math.max(2 * kept, announced), COMMAND_BYTES_MAX);
+      const larger = new Uint8Array(size + chunk.length);
       larger.set(this.buffer.subarray(begin, this.#filled));
       this.buffer = larger;
     } else if (begin > 0) this.buffer.copyWithin(0, begin, this.#filled);
@@ -99,6 +110,7 @@ export class AofReader implements Arguments {
   #endEntry(): void {
     this.#previous = this.#begin;
     this.#begin = this.#at;
+    this.#announcedBytes = 0;
   }
 
   #readComment(): 'comment' | null {
@@ -123,6 +135,7 @@ export class AofReader implements Arguments {
     if (end - this.#begin > COMMAND_BYTES_MAX) this.#fail(lineStart, 'a command above 2 GB');
     if (!this.#hasLineEnd(end)) {
       this.#at = lineStart;
+      this.#announcedBytes = end - this.#begin;
       return false;
     }
     if (this.count === this.starts.length) this.#growRanges();

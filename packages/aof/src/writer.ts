@@ -13,6 +13,19 @@ const STAR = 0x2a;
 /** A type byte, ten digits, and the line ends of a length and of its argument. */
 const FRAMING_BYTES_MAX = 15;
 const ANY_DATABASE = -1;
+/** About a millisecond of summing. */
+const STEP_BYTES: number = 1024 * 1024;
+
+/** A batch whose seal has no checksum yet. */
+interface UnsummedBatch {
+  /** The pieces that the checksum lacks, and where the first of them is in the file. */
+  readonly pieces: Uint8Array[];
+  position: number;
+  checksum: number;
+  readonly seal: Seal;
+  /** The place of the seal, whose length does not depend on its checksum. */
+  readonly line: Uint8Array;
+}
 
 /** The file that a writer appends to. */
 export interface AofWriterOptions {
@@ -45,9 +58,14 @@ export class AofWriter {
   /** The unsealed bytes, and the count of all commands, before the open transaction. */
   #wholeBytes = 0;
   #wholeCount = 0;
+  /** The bytes of the next batch that were taken already, and their checksum. */
+  #takenBytes = 0;
+  #takenChecksum: number;
+  readonly #unsummed: UnsummedBatch[] = [];
 
   constructor({ seed, position = 0 }: AofWriterOptions) {
     this.#seed = seed >>> 0;
+    this.#takenChecksum = this.#seed;
     this.position = position;
   }
 
@@ -89,6 +107,25 @@ export class AofWriter {
     this.addedCount++;
   }
 
+  /** Adds the next bytes of a command that is encoded already, outside of a transaction. No seal may follow until it is complete. */
+  commandPart(database: number, bytes: Uint8Array): void {
+    const blocks = this.#blocks;
+    if (database !== this.#database && database !== ANY_DATABASE) this.#select(database);
+    blocks.reserve(bytes.length);
+    blocks.bytes.set(bytes, blocks.at);
+    blocks.at += bytes.length;
+  }
+
+  /** Like {@link seal} without the seal, outside of a transaction. The next seal covers these bytes. */
+  takeUnsealed(): Uint8Array[] {
+    const { length } = this.#blocks;
+    this.position += length;
+    const pieces = this.#blocks.take(length, this.position);
+    this.#takenBytes += length;
+    for (const piece of pieces) this.#takenChecksum = crc32(this.#takenChecksum, piece);
+    return pieces;
+  }
+
   /** Adds a `#TS:` line, as `aof-timestamp-enabled` does, unless the last one has the same second. */
   timestamp(timeMs: number): void {
     const seconds = Math.floor(timeMs / 1000);
@@ -115,20 +152,38 @@ export class AofWriter {
    * batch. The pieces stay valid until {@link recycle} is called with their end.
    */
   seal(facts: SealFacts): Uint8Array[] {
+    const pieces = this.sealInSteps(facts);
+    this.complete(this.position);
+    return pieces;
+  }
+
+  /** Like {@link seal}, but leaves the checksum of a large batch to {@link complete}. Pieces have about 1 MiB at most. */
+  sealInSteps(facts: SealFacts): Uint8Array[] {
     const blocks = this.#blocks;
     const isOpen = this.#isInTransaction;
     if (!isOpen) blocks.reserve(SEAL_BYTES_MAX);
     const length = isOpen ? this.#wholeBytes : blocks.length;
-    const pieces = blocks.take(length, this.position + length);
+    const taken = blocks.take(length, this.position + length);
+    const pieces = length > STEP_BYTES ? taken.flatMap(split) : taken;
     this.position += length;
     this.sealedCount = isOpen ? this.#wholeCount : this.addedCount;
     this.#wholeBytes = 0;
     // An opening seal covers nothing, because other servers may have written what is before it.
     const covered = facts.mark === 'open' ? [] : pieces;
-    const seal = this.#sealOf(covered, isOpen ? { ...facts, history: null } : facts);
+    const isLarge = covered.length > 0 && length > STEP_BYTES;
+    let checksum = this.#takenChecksum;
+    if (!isLarge) for (const piece of covered) checksum = crc32(checksum, piece);
+    const coveredBytes = this.#takenBytes + (covered.length > 0 ? length : 0);
+    const seal = this.#sealOf(coveredBytes, checksum, isOpen ? { ...facts, history: null } : facts);
+    this.#takenBytes = 0;
+    this.#takenChecksum = this.#seed;
     const to = isOpen ? new Uint8Array(SEAL_BYTES_MAX) : blocks.bytes;
     const start = isOpen ? 0 : blocks.at;
     const end = writeSeal(to, start, seal);
+    if (isLarge) {
+      const [position, line] = [this.position - length, to.subarray(start, end)];
+      this.#unsummed.push({ pieces: [...pieces], position, checksum, seal, line });
+    }
     this.position += end - start;
     if (!isOpen) {
       blocks.at = end;
@@ -140,13 +195,21 @@ export class AofWriter {
     return pieces;
   }
 
-  #sealOf(covered: readonly Uint8Array[], facts: SealFacts): Seal {
-    let checksum = this.#seed;
-    let coveredBytes = 0;
-    for (const piece of covered) {
-      checksum = crc32(checksum, piece);
-      coveredBytes += piece.length;
+  /** After {@link sealInSteps}: call this before a piece is used, with the position of its end in the file. */
+  complete(position: number): void {
+    for (let batch = this.#unsummed.at(0); batch !== undefined; batch = this.#unsummed.at(0)) {
+      while (batch.pieces.length > 0) {
+        if (batch.position >= position) return;
+        const piece = batch.pieces.shift() as Uint8Array;
+        batch.checksum = crc32(batch.checksum, piece);
+        batch.position += piece.length;
+      }
+      writeSeal(batch.line, 0, { ...batch.seal, checksum: batch.checksum });
+      this.#unsummed.shift();
     }
+  }
+
+  #sealOf(coveredBytes: number, checksum: number, facts: SealFacts): Seal {
     const { history } = facts;
     const historyId = history?.id === this.#historyId ? undefined : history?.id;
     this.#historyId = historyId ?? this.#historyId;
@@ -170,6 +233,13 @@ export class AofWriter {
   recycle(position: number): void {
     this.#blocks.recycle(position);
   }
+}
+
+function split(bytes: Uint8Array): Uint8Array[] {
+  const count = Math.ceil(bytes.length / STEP_BYTES);
+  return Array.from({ length: count }, (_, i) =>
+    bytes.subarray(i * STEP_BYTES, (i + 1) * STEP_BYTES),
+  );
 }
 
 /** Writes a type byte, a number and a line end. Returns the position behind them. */

@@ -86,4 +86,5 @@ export {
 } from './keyspace.ts';
 export type { KeyspaceOptions } from './memory-keyspace.ts';
 export type { SnapshotMemory } from './snapshot-memory.ts';
+export { HeldValue } from './snapshots/held-value.ts';
 export { TYPE_NAMES, ValueKind } from './value-kind.ts';

@@ -167,7 +167,8 @@ export interface Database {
   /**
    * Resizes the value to `length` bytes. Existing bytes, the type and the expiry stay; new bytes are zero. Creates a
    * string without expiry if the key does not exist. Afterwards the `found*` fields describe the key, and the caller may
-   * write to the value's bytes until the next call of any method.
+   * write to the value's bytes until the next call of any method: to all of them, or to those from `changedStart` to `changedEnd`.
+   * With that range, snapshots copy less of a large string.
    */
   reshape(
     slot: number,
@@ -176,6 +177,8 @@ export interface Database {
     end: number,
     length: number,
     nowMs: number,
+    changedStart?: number,
+    changedEnd?: number,
   ): void;
   /** Like {@link reshape}, for the key that the previous call found. Saves the second lookup. */
   reshapeFound(length: number): void;
@@ -257,7 +260,7 @@ export interface DetachedValue {
   readonly bytes: Uint8Array;
   readonly length: number;
   readonly expireAtMs: ExpiryTime;
-  /** Access data for eviction, in the keyspace's internal form. */
+  /** Access data for eviction, in the keyspace's internal form. -1 stands for those of a new key. */
   readonly access: number;
 }
 
@@ -348,7 +351,7 @@ export interface SnapshotEntry {
   readonly keyEnd: number;
   /**
    * The value lies in `valueBytes[valueStart, valueEnd)`. If it refers to blocks, call `shareTrees` during the call, read them in
-   * slices, and call `releaseTrees`.
+   * slices, and call `releaseTrees`. A `HeldValue` keeps a large string.
    */
   readonly valueBytes: Uint8Array;
   readonly valueStart: number;
@@ -367,6 +370,10 @@ export interface Snapshot {
    * all are visited; the snapshot is closed then.
    */
   step(count: number): boolean;
+  /** For the visitor: ends the running step early, for example after a large entry. */
+  endStep?(): void;
+  /** The memory in which the snapshot notes the keys that writes have made it visit early. */
+  readonly heldBytes?: number;
   /** Ends the snapshot early. It visits nothing any more. */
   close(): void;
 }

@@ -20,6 +20,7 @@ import {
 import type { Shared } from './shared.ts';
 import { CELL_BYTES } from './slot-index/index-page.ts';
 import { memoryBySlot } from './slot-memory.ts';
+import { HeldValue } from './snapshots/held-value.ts';
 import { Store } from './store.ts';
 import { TYPE_NAMES, ValueKind } from './value-kind.ts';
 
@@ -281,6 +282,8 @@ export class MemoryDatabase implements Database {
     end: number,
     length: number,
     nowMs: number,
+    changedStart?: number,
+    changedEnd?: number,
   ): void {
     this.#leaveBlank();
     const ref = this.#locate(slot, bytes, start, end, nowMs);
@@ -296,14 +299,19 @@ export class MemoryDatabase implements Database {
       return;
     }
     this.#showOpened(ref);
-    this.reshapeFound(length);
+    this.reshapeFound(length, changedStart, changedEnd);
   }
 
-  reshapeFound(length: number): void {
+  reshapeFound(length: number, changedStart = 0, changedEnd: number = Infinity): void {
     const { entries } = this.#store;
     const ref = this.#found;
     this.#shared.changes++;
     this.#store.beforeChange();
+    if (this.foundView === null) {
+      HeldValue.beforeChange(this.foundBytes, changedStart, changedEnd);
+      // Bytes that are cut off become zeros if the value grows again.
+      HeldValue.beforeChange(this.foundBytes, length, this.foundEnd);
+    }
     if (this.foundEnd - this.foundStart === length) return;
     if (entries.resizeLarge(ref, length)) {
       this.#show(ref);

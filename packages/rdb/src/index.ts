@@ -23,8 +23,9 @@
  *
  * **Large collections.** With the option `collections` the reader hands collections to a visitor while their bytes arrive:
  * element by element, or packed (listpacks, intsets) exactly as Redis has them in memory. `visitDumpPayload` does the same for
- * a payload. A visitor with the method `string` takes the strings of a file too, which is faster than events.
- * `RdbWriter.begin` and `DumpWriter` write a value part by part.
+ * a payload. A visitor with the method `string` takes the strings of a file too, which is faster than events. One with
+ * `streamGroups` takes consumer groups piece by piece. With the option `isSliced`, the reader also cuts its work inside long strings.
+ * `RdbWriter.begin` and `DumpWriter` write a value part by part, and `RdbEncoder.longString` a string in slices.
  *
  * **Memory** grows with the bytes that have arrived, not with announced lengths. A value is returned as a whole, so all its
  * bytes are kept until the last one arrives. `RdbLimits` limits a string (512 MiB), a value with everything that it unpacks to
@@ -68,6 +69,7 @@ export {
   visitDumpPayload,
 } from './dump.ts';
 export { RdbEncoder } from './encoding/encoder.ts';
+export type { RdbLongString } from './encoding/long-string.ts';
 export { RdbError, type RdbErrorCode, RdbUsageError, type RdbUsageErrorCode } from './errors.ts';
 export type {
   RdbAux,
@@ -116,7 +118,9 @@ export type {
   RdbCollectionVisitor,
   RdbEntryHead,
   RdbEntryVisitor,
+  RdbGroupVisitor,
   RdbRange,
   RdbStreamFacts,
 } from './visitor.ts';
+export { SKIP_COLLECTIONS } from './visitor.ts';
 export { RdbWriter, type RdbWriterOptions } from './writer.ts';

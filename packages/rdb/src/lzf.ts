@@ -213,26 +213,53 @@ export function lzfDecompress(
   at = 0,
   toEnd: number = to.length,
 ): boolean {
+  return unpackTokens(from, start, end, to, at, at, toEnd) === toEnd;
+}
+
+/** The end of the last run of literals or reference that is complete in `from`. */
+export function wholeTokensEnd(from: Uint8Array): number {
+  for (let at = 0; ; ) {
+    if (at === from.length) return at;
+    const control = from[at];
+    const next = at + (control < LITERALS_MAX ? control + 2 : control >> 5 === 7 ? 3 : 2);
+    if (next > from.length) return at;
+    at = next;
+  }
+}
+
+/**
+ * Unpacks `from[start, end)` to `to` at `at`, as the next part of the string `to[first, toEnd)`. Returns the end of the output, or -1 if
+ * the input is damaged.
+ */
+export function unpackTokens(
+  from: Uint8Array,
+  start: number,
+  end: number,
+  to: Uint8Array,
+  first: number,
+  at: number,
+  toEnd: number,
+): number {
   let i = start;
   let out = at;
   while (i < end) {
     const control = from[i++];
     if (control < LITERALS_MAX) {
       const stop = i + control + 1;
-      if (stop > end || out + control + 1 > toEnd) return false;
+      if (stop > end || out + control + 1 > toEnd) return -1;
       while (i < stop) to[out++] = from[i++];
       continue;
     }
     let length = control >> 5;
     if (length === 7) {
-      if (i >= end) return false;
+      if (i >= end) return -1;
       length += from[i++];
     }
-    if (i >= end) return false;
+    if (i >= end) return -1;
     let there = out - (((control & 0x1f) << 8) | from[i++]) - 1;
     const stop = out + length + 2;
-    if (there < at || stop > toEnd) return false;
+    if (there < first || stop > toEnd) return -1;
     while (out < stop) to[out++] = to[there++];
   }
-  return out === toEnd;
+  return out;
 }

@@ -3,8 +3,11 @@
 // An item is an opcode with its data, or a key with its value. A scanner finds the end of an item while its bytes arrive.
 // When the item is complete, it is decoded in one go, in the chunk or in the carry. So memory grows with the bytes that
 // have arrived, not with announced lengths, and nothing is read twice.
+//
+// For a visitor, each part of a collection is an item. A reader that works in slices also takes long strings out of their items.
 
 import { Crc64 } from './crc64.ts';
+import { ArrivingString, LONG_STRING_BYTES, type StringHead } from './decoding/arriving-string.ts';
 import { ChunkedInput } from './decoding/chunked-input.ts';
 import { Cursor } from './decoding/cursor.ts';
 import { decodeHeader, HEADER_BYTES } from './decoding/decode-header.ts';
@@ -29,6 +32,8 @@ import type { RdbEntryHead, RdbEntryVisitor } from './visitor.ts';
 
 const HEADER_PLAN: Plan = [HEADER_BYTES];
 const NO_PLAN: Plan = [];
+/** For a collection that is one packed string. */
+const NO_PARTS: PartPlans = { head: NO_PLAN, part: NO_PLAN, tail: NO_PLAN };
 const NO_CHECKSUM = new Uint8Array(8);
 /** Number of hash slots of a cluster. */
 const SLOT_COUNT = 16384;
@@ -48,6 +53,11 @@ export interface RdbReaderOptions {
    * each part of a collection.
    */
   readonly collections?: RdbEntryVisitor;
+  /**
+   * Limits the work of one call to about that of its chunk, also inside a large value. A string of more than 64 KiB gets a buffer as soon as
+   * its length is known, and is unpacked while it arrives. Its packed elements are visited in slices: see {@link RdbReader.isPaused}.
+   */
+  readonly isSliced?: boolean;
 }
 
 /**
@@ -67,6 +77,12 @@ export class RdbReader {
   #parts: PartPlans | null = null;
   #partsLeft = 0;
   #partsKey: Uint8Array | null = null;
+  /** The next item behind the parts. */
+  #tailPlan: Plan = NO_PLAN;
+  readonly #isSliced: boolean;
+  /** The long string whose bytes come next. */
+  #arriving: ArrivingString | null = null;
+  #longStringBytes = 0;
   readonly #crc: Crc64 = new Crc64();
   /** The checksum includes the input up to this offset. */
   #summedBytes = 0;
@@ -83,7 +99,8 @@ export class RdbReader {
 
   constructor(options: RdbReaderOptions = {}) {
     const limits = { ...DEFAULT_RDB_LIMITS, ...options.limits };
-    this.#scanner = new ItemScanner(limits);
+    this.#isSliced = options.isSliced ?? false;
+    this.#scanner = new ItemScanner(limits, this.#isSliced);
     this.#cursor = new Cursor(limits, new Uint8Array(SCRATCH_BYTES));
     this.#decoder = new CollectionDecoder(this.#cursor);
     this.#plainEntry = new PlainEntry(limits);
@@ -112,6 +129,16 @@ export class RdbReader {
     return this.#emptySkipped;
   }
 
+  /** About how many bytes the reader has unpacked from compressed strings. */
+  get unpackedBytes(): number {
+    return this.#cursor.totalUnpackedBytes + this.#longStringBytes;
+  }
+
+  /** With `isSliced`: {@link next} has returned null to end a slice. Call it again before you push or change a chunk. */
+  get isPaused(): boolean {
+    return this.#isSliced && this.#decoder.isUnpacking;
+  }
+
   /**
    * Adds a chunk. It must not change until {@link next} has returned null. If you push another chunk before that, the
    * unread rest is copied.
@@ -128,6 +155,13 @@ export class RdbReader {
     if (this.#failure !== null) throw this.#failure;
     try {
       while (!this.#isDone) {
+        if (this.#decoder.isUnpacking) {
+          this.#showPartsKey();
+          this.#decoder.unpackSlice();
+          this.#afterPart();
+          if (this.isPaused) break;
+          continue;
+        }
         this.#visitPlainEntries();
         if (!this.#isItemComplete()) break;
         const event = this.#item();
@@ -196,10 +230,15 @@ export class RdbReader {
     const input = this.#input;
     const scanner = this.#scanner;
     for (;;) {
+      if (this.#arriving !== null && !this.#readLongString(this.#arriving)) return false;
       if (!this.#isBegun && input.at < input.end) this.#begin();
       if (this.#isBegun && scanner.run(input.bytes, input.end)) {
         this.#isBegun = false;
         return true;
+      }
+      if (scanner.longString !== null) {
+        this.#beginLongString(scanner.longString);
+        continue;
       }
       // Whole items are summed together: short pieces take longer.
       if (!input.isCarried) this.#sumTo(input.at);
@@ -210,6 +249,37 @@ export class RdbReader {
       if (this.#isBegun && !this.#isAtEnd) this.#sumTo(Math.min(input.end, scanner.at));
       return false;
     }
+  }
+
+  /** The scanner has stopped behind the head of a long string. */
+  #beginLongString(head: StringHead): void {
+    const input = this.#input;
+    const scanner = this.#scanner;
+    scanner.longString = null;
+    this.#sumTo(scanner.at);
+    const before = input.at;
+    input.cutAt(scanner.at);
+    scanner.moveDown(before - input.at);
+    try {
+      this.#arriving = new ArrivingString(head);
+    } catch {
+      this.#fail('TOO_LARGE', `no memory for a string of ${head.length} bytes`);
+    }
+  }
+
+  /** Returns true if the string is complete. */
+  #readLongString(string: ArrivingString): boolean {
+    const piece = this.#input.divert(string.missingBytes);
+    this.#scanner.base += piece.length;
+    this.#crc.update(piece);
+    this.#summedBytes += piece.length;
+    const before = string.end;
+    if (!string.add(piece)) this.#fail('BAD_STRING', 'a compressed string is damaged');
+    this.#longStringBytes += Math.max(0, string.end - before - piece.length);
+    if (string.missingBytes > 0) return false;
+    this.#cursor.longStrings.set(this.#scanner.at, string.bytes);
+    this.#arriving = null;
+    return true;
   }
 
   /** Whether the current item is the last one. It contains the checksum, so the checksum does not include it. */
@@ -236,8 +306,7 @@ export class RdbReader {
       return;
     }
     if (this.#parts !== null) {
-      const { part, tail } = this.#parts;
-      scanner.start(this.#partsLeft > 0 ? part : tail, input.at, 0);
+      scanner.start(this.#partsLeft > 0 ? this.#parts.part : this.#tailPlan, input.at, 0);
       return;
     }
     const first = input.bytes[input.at];
@@ -261,25 +330,43 @@ export class RdbReader {
     if (this.#isAtEnd) return this.#end(bytes, at, end);
     this.#cursor.open(bytes, at, end, input.base);
     let event: RdbEvent | null = null;
-    if (this.#parts !== null) this.#part(this.#parts);
+    if (this.#parts !== null) this.#part();
     else event = this.#version === 0 ? this.#header(this.#cursor) : this.#decode(this.#cursor);
     if (input.isCarried) this.#sumTo(end);
     input.settle(end);
+    if (this.#cursor.longStrings.size > 0) this.#cursor.longStrings.clear();
     return event;
   }
 
   /** Decodes the next part of a collection, or what follows its parts. */
-  #part(parts: PartPlans): void {
+  #part(): void {
+    this.#showPartsKey();
+    if (this.#partsLeft > 0) {
+      this.#partsLeft--;
+      this.#decoder.part();
+      this.#afterPart();
+    } else if (this.#visitor?.streamGroups === undefined) this.#endCollection(this.#decoder.end());
+    else this.#expectTail(this.#decoder.tailPiece());
+  }
+
+  #showPartsKey(): void {
     const cursor = this.#cursor;
     cursor.keyBytes = this.#partsKey;
     cursor.keyStart = 0;
     cursor.keyEnd = this.#partsKey?.length ?? 0;
-    if (this.#partsLeft > 0) {
-      this.#partsLeft--;
-      this.#decoder.part();
-      if (this.#partsLeft > 0 || parts.tail.length > 0) return;
-    }
-    this.#endCollection(this.#decoder.end());
+  }
+
+  /** After the last part: what follows it is one item, unless the visitor takes it in pieces. */
+  #afterPart(): void {
+    if (this.#partsLeft > 0 || this.#decoder.isUnpacking) return;
+    const { tail } = this.#parts!;
+    if (this.#visitor?.streamGroups !== undefined) this.#expectTail(this.#decoder.tailPiece());
+    else this.#expectTail(tail.length > 0 ? tail : null);
+  }
+
+  #expectTail(plan: Plan | null): void {
+    if (plan === null) this.#endCollection(this.#decoder.end());
+    else this.#tailPlan = plan;
   }
 
   #endCollection(hasElements: boolean): void {
@@ -367,7 +454,10 @@ export class RdbReader {
     }
     if (type === Type.string && this.#visitor?.string !== undefined) {
       cursor.readString();
-      this.#visitor.string(head, cursor.string, cursor.stringStart, cursor.stringEnd);
+      const { string, stringStart, stringEnd } = cursor;
+      const isLong = this.#isSliced && stringEnd - stringStart > LONG_STRING_BYTES;
+      if (isLong && this.#visitor.longString !== undefined) this.#visitor.longString(head, string);
+      else this.#visitor.string(head, string, stringStart, stringEnd);
       return null;
     }
     const value = decodeValue(cursor, this.#decoder, type);
@@ -393,15 +483,20 @@ export class RdbReader {
   /** Hands a collection to the visitor. Its parts may still be missing. */
   #beginCollection(type: number, visitor: RdbEntryVisitor): void {
     const parts = PART_PLANS[type];
+    const decoder = this.#decoder;
+    const count = decoder.begin(type, visitor);
     if (parts === undefined) {
-      this.#endCollection(this.#decoder.decode(type, visitor));
-      return;
+      decoder.part();
+      if (!decoder.isUnpacking) {
+        this.#endCollection(decoder.end());
+        return;
+      }
     }
     const { keyBytes, keyStart, keyEnd } = this.#cursor;
     this.#partsKey = keyBytes?.slice(keyStart, keyEnd) ?? null;
-    this.#parts = parts;
-    this.#partsLeft = this.#decoder.begin(type, visitor);
-    if (this.#partsLeft === 0 && parts.tail.length === 0) this.#endCollection(this.#decoder.end());
+    this.#parts = parts ?? NO_PARTS;
+    this.#partsLeft = parts === undefined ? 0 : count;
+    this.#afterPart();
   }
 
   #slotImport(cursor: Cursor): RdbEvent {

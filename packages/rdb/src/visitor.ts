@@ -20,7 +20,7 @@ export type RdbStreamFacts = Omit<RdbStream, 'type' | 'entries'>;
 export interface RdbCollectionVisitor {
   /**
    * Whether {@link listpack}, {@link intset} and {@link streamNode} are called where the input has packed elements. Otherwise they are
-   * unpacked.
+   * unpacked. Intsets and listpacks of more than 64 KiB may be unpacked in any case.
    */
   readonly takesPacked: boolean;
   /** A collection begins. */
@@ -48,9 +48,43 @@ export interface RdbCollectionVisitor {
   streamEntry(id: RdbStreamId, fields: readonly Uint8Array[]): void;
   /** Comes behind the entries of a stream. */
   streamFacts(facts: RdbStreamFacts): void;
+  /** Takes the groups of a stream piece by piece, after {@link streamFacts}, which has no groups then. Otherwise they are arrays on the heap. */
+  readonly streamGroups?: RdbGroupVisitor;
   /** The collection is complete. Returns false if it has no elements, unless it is a stream. */
   end(): boolean;
 }
+
+/** Takes the consumer groups of a stream. Names are valid during the call only. */
+export interface RdbGroupVisitor {
+  /** A group begins. `entriesRead` is null if it is unknown. Returns false if the stream has the group already. */
+  group(name: Uint8Array, lastId: RdbStreamId, entriesRead: bigint | null): boolean;
+  /**
+   * The next pending entries belong to this consumer. Returns false if the group has it already. That is an error, except for
+   * `RELEASED_CONSUMER`, which may come again at the end of a group.
+   */
+  consumer(name: Uint8Array, seenAtMs: RdbTime, activeAtMs: RdbTime | null): boolean;
+  /** A pending entry of the consumer. `index` is its position among all those of the group, in the order of their ids. */
+  pending(id: RdbStreamId, deliveredAtMs: RdbTime, deliveryCount: bigint, index: number): void;
+}
+
+const ignore = (): void => undefined;
+const accept = (): boolean => true;
+
+/** Keeps nothing of a collection, so it finds no duplicate names. Spread it into a visitor that only counts or checks keys. */
+export const SKIP_COLLECTIONS: RdbCollectionVisitor = {
+  takesPacked: true,
+  begin: ignore,
+  listpack: ignore,
+  intset: ignore,
+  element: accept,
+  member: accept,
+  field: accept,
+  streamNode: ignore,
+  streamEntry: ignore,
+  streamFacts: ignore,
+  streamGroups: { group: accept, consumer: accept, pending: ignore },
+  end: accept,
+};
 
 /** Takes the collections of a file. */
 export interface RdbEntryVisitor extends RdbCollectionVisitor {
@@ -61,6 +95,8 @@ export interface RdbEntryVisitor extends RdbCollectionVisitor {
    * `head` is valid during the call only.
    */
   string?(head: RdbEntryHead, bytes: Uint8Array, start: number, end: number): void;
+  /** Called in place of {@link string} for a long string of a reader with `isSliced`. The visitor may keep `bytes`. */
+  longString?(head: RdbEntryHead, bytes: Uint8Array): void;
 }
 
 /** A key without its value. */

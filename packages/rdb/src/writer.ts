@@ -127,6 +127,12 @@ export class RdbWriter {
     });
   }
 
+  /** Like {@link aux}. Write the value as a string with the result. */
+  beginAux(name: string): RdbEncoder {
+    this.#part(Opcode.aux, (encoder) => encoder.string(asciiBytes(name)));
+    return this.#encoder;
+  }
+
   /** The following entries belong to this database. */
   selectDatabase(database: number): void {
     this.#part(Opcode.selectDatabase, (encoder) => encoder.length(database));
@@ -154,6 +160,13 @@ export class RdbWriter {
   functionLibrary(code: Uint8Array): void {
     this.#needs(FUNCTIONS_SINCE, 'functions');
     this.#part(Opcode.function2, (encoder) => encoder.string(code));
+  }
+
+  /** Like {@link functionLibrary}. Write the code as a string with the result. */
+  beginFunctionLibrary(): RdbEncoder {
+    this.#needs(FUNCTIONS_SINCE, 'functions');
+    this.#open(Opcode.function2);
+    return this.#encoder;
   }
 
   /** Sets the idle time of the next entry. */
@@ -204,6 +217,12 @@ export class RdbWriter {
   ): RdbEncoder {
     this.#head(type, expireAtMs);
     this.#encoder.string(keyBytes, keyStart, keyEnd);
+    return this.#encoder;
+  }
+
+  /** Like {@link begin}, but the caller also writes the key, as a string before the value. */
+  beginEntry(type: number, expireAtMs: RdbTime = NO_EXPIRY): RdbEncoder {
+    this.#head(type, expireAtMs);
     return this.#encoder;
   }
 

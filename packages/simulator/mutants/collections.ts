@@ -44,13 +44,13 @@ export const COLLECTIONS: readonly Mutant[] = [
       'A large collection is written to a snapshot without its changes being kept away from it.',
     edits: [
       {
-        file: 'commands/src/dataset/writer.ts',
-        find: 'shareTrees(this.#collections.blocks, valueBytes, valueStart);',
+        file: 'commands/src/dataset/kept-entries.ts',
+        find: 'if (kind !== ValueKind.string) shareTrees(this.#blocks, valueBytes, valueStart);',
         replace: '',
       },
       {
-        file: 'commands/src/dataset/writer.ts',
-        find: 'releaseTrees(this.#collections.blocks, entry.value, 0);',
+        file: 'commands/src/dataset/kept-entries.ts',
+        find: 'if (kind !== ValueKind.string) releaseTrees(this.#blocks, valueBytes, 0);',
         replace: '',
       },
     ],

@@ -1,6 +1,12 @@
 // Reads one file of a folder to its end: the RDB part, if it has one, and the commands behind it.
 
-import { type RdbEntryVisitor, RdbError, type RdbEvent, RdbReader } from '@slotmesh/rdb';
+import {
+  type RdbEntryVisitor,
+  RdbError,
+  type RdbEvent,
+  RdbReader,
+  SKIP_COLLECTIONS,
+} from '@slotmesh/rdb';
 import { latin1 } from '@slotmesh/resp';
 import { BASE_FIELDS, beginsWithRdb } from '../base.ts';
 import { AofCheck } from '../check.ts';
@@ -166,22 +172,7 @@ export class RdbPart {
   nextSequence: number | null = null;
 
   constructor() {
-    const ignore = (): void => undefined;
-    const accept = (): boolean => true;
-    const collections: RdbEntryVisitor = {
-      takesPacked: true,
-      key: () => void this.keyCount++,
-      begin: ignore,
-      listpack: ignore,
-      intset: ignore,
-      element: accept,
-      member: accept,
-      field: accept,
-      streamNode: ignore,
-      streamEntry: ignore,
-      streamFacts: ignore,
-      end: accept,
-    };
+    const collections: RdbEntryVisitor = { ...SKIP_COLLECTIONS, key: () => void this.keyCount++ };
     this.reader = new RdbReader({ limits: NO_LIMITS, collections });
   }
 

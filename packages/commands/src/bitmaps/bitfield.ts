@@ -72,22 +72,22 @@ function execute(
     const needed = writes.map(({ offset, type }) => Math.floor((offset + type.bits - 1) / 8) + 1);
     length = Math.max(before, ...needed);
     hasGrown = length > before;
-    if (hasGrown) database.reshape(slot, buffer, starts[1], ends[1], length, nowMs);
+    if (hasGrown) database.reshape(slot, buffer, starts[1], ends[1], length, nowMs, 0, 0);
   }
   const view = (): Uint8Array =>
     database.foundBytes.subarray(database.foundStart, database.foundStart + length);
   let field = view();
-  let isWritable = hasGrown;
   let changed = false;
   reply.array(operations.length);
   for (const operation of operations) {
     const value = apply(operation, field, hasGrown, reply);
     if (value === null) continue;
-    if (!isWritable) {
-      // Snapshots must get the value before it changes.
-      database.reshape(slot, buffer, starts[1], ends[1], length, nowMs);
+    // Snapshots must get the value before it changes. Of a large one they copy only the bytes that change.
+    if (!(hasGrown || changed) || database.foundView === null) {
+      const from = Math.floor(operation.offset / 8);
+      const to = Math.ceil((operation.offset + operation.type.bits) / 8);
+      database.reshape(slot, buffer, starts[1], ends[1], length, nowMs, from, to);
       field = view();
-      isWritable = true;
     }
     writeField(field, operation.offset, operation.type, value);
     changed = true;

@@ -29,12 +29,14 @@ export function setbitCommand(context: CommandContext, args: Arguments, reply: R
   const length = found ? database.foundEnd - database.foundStart : 0;
   if (place >= length) {
     if (!found) context.creating(args, 1);
-    database.reshape(slot, buffer, starts[1], ends[1], place + 1, nowMs);
+    database.reshape(slot, buffer, starts[1], ends[1], place + 1, nowMs, place, place + 1);
   }
   const before = (database.foundBytes[database.foundStart + place] & mask) !== 0 ? 1 : 0;
   if (before !== bit) {
     // Also where the length is right already: whoever keeps the value must hear of the write.
-    if (place < length) database.reshape(slot, buffer, starts[1], ends[1], length, nowMs);
+    if (place < length) {
+      database.reshape(slot, buffer, starts[1], ends[1], length, nowMs, place, place + 1);
+    }
     database.foundBytes[database.foundStart + place] ^= mask;
   }
   if (before !== bit || place >= length) {

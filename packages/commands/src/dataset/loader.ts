@@ -44,14 +44,17 @@ export interface DatasetLoaderOptions {
 
 /** Room for a key at first. */
 const KEY_BYTES = 256;
+/** Makes `attach` give a key the access data of a new one. */
+const FRESH_ACCESS = -1;
 
-/** Stores the value `bytes[start, end)`. Returns false if it is left out. */
+/** Stores the value `bytes[start, end)`. Returns false if it is left out. `isOwn`: the key may keep `bytes` without a copy. */
 type Store = (
   head: RdbEntryHead,
   kind: ValueKind,
   bytes: Uint8Array,
   start: number,
   end: number,
+  isOwn?: boolean,
 ) => boolean;
 
 /** Takes the entries of a file. Collections arrive in parts, so their keys are copied. */
@@ -67,6 +70,10 @@ class FileEntries extends CollectionLoader implements RdbEntryVisitor {
 
   string(head: RdbEntryHead, bytes: Uint8Array, start: number, end: number): void {
     this.#store(head, ValueKind.string, bytes, start, end);
+  }
+
+  longString(head: RdbEntryHead, bytes: Uint8Array): void {
+    this.#store(head, ValueKind.string, bytes, 0, bytes.length, true);
   }
 
   key(head: RdbEntryHead): void {
@@ -86,7 +93,7 @@ class FileEntries extends CollectionLoader implements RdbEntryVisitor {
   }
 }
 
-/** Loads an RDB file: push its chunks, and say when it is over. A slice of work is one chunk. */
+/** Loads an RDB file: push its chunks, and say when it is over. For short slices of work, offer short chunks. */
 export class DatasetLoader {
   /** What the file says about its server, such as `repl-id` and `repl-offset`. Texts have one character per byte. */
   readonly aux: Map<string, string> = new Map();
@@ -118,11 +125,11 @@ export class DatasetLoader {
     }
     this.#databases = databases;
     this.#options = options;
-    this.#entries = new FileEntries(collections, (head, kind, bytes, start, end) =>
-      this.#load(head, kind, bytes, start, end),
+    this.#entries = new FileEntries(collections, (head, kind, bytes, start, end, isOwn) =>
+      this.#load(head, kind, bytes, start, end, isOwn),
     );
     const limits = { ...DATASET_LIMITS, ...options.limits };
-    this.#reader = new RdbReader({ limits, collections: this.#entries });
+    this.#reader = new RdbReader({ limits, collections: this.#entries, isSliced: true });
   }
 
   /** Keys that have been loaded. */
@@ -145,15 +152,35 @@ export class DatasetLoader {
     return this.#reader.consumedBytes;
   }
 
+  /** About how many bytes were unpacked from compressed strings. */
+  get unpackedBytes(): number {
+    return this.#reader.unpackedBytes;
+  }
+
   /**
    * Loads what has arrived. Once the file has ended nothing more is read: see {@link rest}.
    * @throws RdbError if the bytes are damaged, DatasetError if this server has no place for what they hold; the databases
    *   are empty then, and the same error is thrown for ever
    */
   push(chunk: Uint8Array): void {
+    this.offer(chunk);
+    while (this.isPaused) this.resume();
+  }
+
+  /** Like {@link push}, but may pause inside a large value. Then `chunk` must not change, and {@link resume} comes next. */
+  offer(chunk: Uint8Array): void {
+    this.#guarded(() => this.#reader.push(chunk));
+    this.resume();
+  }
+
+  get isPaused(): boolean {
+    return this.#reader.isPaused;
+  }
+
+  /** Does the next slice of work on the last chunk. Throws as {@link push} does. */
+  resume(): void {
     this.#guarded(() => {
       const reader = this.#reader;
-      reader.push(chunk);
       for (let event = reader.next(); event !== null; event = reader.next()) this.#take(event);
     });
   }
@@ -240,6 +267,7 @@ export class DatasetLoader {
     bytes: Uint8Array,
     start: number,
     end: number,
+    isOwn = false,
   ): boolean {
     const { keyBytes, keyStart, keyEnd, expireAtMs, database: number } = head;
     const type = TYPE_NAMES[kind];
@@ -260,7 +288,10 @@ export class DatasetLoader {
     // Most servers write slot after slot, and slots have similar sizes.
     if (count === 0) database.presizeSlot?.(slot, database.countInSlot(this.#latestSlot));
     this.#latestSlot = slot;
-    if (kind === ValueKind.string) {
+    if (isOwn) {
+      const value = { kind, bytes, length: end, expireAtMs, access: FRESH_ACCESS };
+      database.attach(slot, keyBytes, keyStart, keyEnd, value);
+    } else if (kind === ValueKind.string) {
       database.setValue(slot, keyBytes, keyStart, keyEnd, bytes, start, end, expireAtMs);
     } else {
       database.setCollection(slot, keyBytes, keyStart, keyEnd, kind, bytes, start, end, expireAtMs);

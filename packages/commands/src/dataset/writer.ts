@@ -1,26 +1,23 @@
 // All databases as one RDB file, as they are at one moment, written in slices between commands.
 //
-// Every database has a snapshot from the beginning. A write to an entry that its snapshot has not reached hands the entry
-// over first, so entries of any database may come at any time: the file then says which one they are of, as often as
-// needed.
-//
-// Large collections are written at the end, in slices. Until then the writer owns their blocks, which takes no time and little memory.
+// Entries of any database may come at any time (dataset-walk.ts). The file then says which one they are of, as often as needed.
 
-import { BufferCell, type Collections, releaseTrees, shareTrees } from '@slotmesh/collections';
-import {
-  copyBytes,
-  type Database,
-  type ExpiryTime,
-  type Snapshot,
-  type SnapshotEntry,
-  ValueKind,
-} from '@slotmesh/keyspace';
-import { RdbWriter } from '@slotmesh/rdb';
+import { BufferCell, type Collections } from '@slotmesh/collections';
+import { type Database, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
+import { type RdbEncoder, RdbType, RdbWriter } from '@slotmesh/rdb';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { CollectionWriter, packedTypeOf } from './collections/collection-writer.ts';
-import { isLargeCollection, SLICE_ELEMENTS } from './collections/slices.ts';
+import {
+  longText,
+  SLICE_BYTES,
+  SLICE_ELEMENTS,
+  Slicer,
+  STRING_BYTES_MAX,
+} from './collections/slices.ts';
 import { type DataFormat, rdbVersionOf, SCRIPT_AUX } from './data-format.ts';
+import { BYTES_PER_ENTRY, countKeys, DatasetWalk, entrySize } from './dataset-walk.ts';
 import { importField, type NamedSlots } from './import-fields.ts';
+import type { EntryBytes, KeptEntry } from './kept-entries.ts';
 
 /** What an RDB file contains beside the keys, and how it is written. */
 export interface DatasetWriterOptions {
@@ -40,26 +37,8 @@ export interface DatasetWriterOptions {
   readonly version?: number;
   /** `rdbcompression`; true unless told otherwise. */
   readonly compression?: boolean;
-}
-
-/** A collection that is written when all snapshots have been read. */
-interface LargeEntry {
-  readonly part: Part;
-  readonly kind: ValueKind;
-  readonly key: Uint8Array;
-  /** The value, which refers to blocks. */
-  readonly value: Uint8Array;
-  readonly expireAtMs: ExpiryTime;
-}
-
-/** An open snapshot, and the number of its database. */
-interface Part {
-  readonly number: number;
-  readonly snapshot: Snapshot;
-  readonly keyCount: number;
-  readonly expiringCount: number;
-  /** The sizes have been written. */
-  isAnnounced: boolean;
+  /** That of the keyspace. It counts the writer's memory until `close`, and says when the writer should hurry. */
+  readonly memory?: SnapshotMemory | undefined;
 }
 
 /**
@@ -68,12 +47,10 @@ interface Part {
  */
 const PART_BYTES = 128 * 1024;
 
-/** The number of keys in a snapshot, which has those of hidden slots too. */
-export function countKeys(database: Database): number {
-  let count = database.size;
-  for (const slot of database.hiddenSlots) count += database.countInSlot(slot);
-  return count;
-}
+/** The largest entry that a step writes in one go: about a millisecond. */
+const STEP_ENTRY_BYTES_MAX: number = 64 * 1024;
+/** The largest entry that is encoded inside a command. Keeping a larger one is quicker. */
+const COMMAND_ENTRY_BYTES_MAX = 1024;
 
 /**
  * Writes databases as an RDB file: call `step` until it returns false, and `take` what has been written whenever you like.
@@ -81,23 +58,23 @@ export function countKeys(database: Database): number {
  */
 export class DatasetWriter {
   readonly #writer: RdbWriter;
-  readonly #parts: Part[] = [];
+  readonly #walk: DatasetWalk;
+  readonly #memory: SnapshotMemory | undefined;
+  /** The numbers of keys, and of those with an expiry, of the databases that the file has not selected yet. */
+  readonly #sizes = new Map<number, readonly [keys: number, expiring: number]>();
   /** Parts of the file that are complete, and how many bytes they have. */
   readonly #full: Uint8Array[] = [];
   #fullBytes = 0;
   /** What the caller has, and may give back. */
   #taken: Uint8Array | null = null;
-  /** The part that `step` goes on with. */
-  #next = 0;
   /** The database that the file is at; -1 = none yet. */
   #current = -1;
-  readonly #collections: Collections;
   readonly #collectionWriter: CollectionWriter;
   readonly #cell: BufferCell = new BufferCell();
-  readonly #large: LargeEntry[] = [];
-  /** What is left of the first of them, if it has been begun. */
+  /** The rest of a large entry, or of the scripts and functions. Nothing else can be written meanwhile. */
   #slices: Generator<void> | null = null;
   #isClosed = false;
+  #failure: Error | null = null;
   #writtenKeys = 0;
 
   /**
@@ -120,26 +97,28 @@ export class DatasetWriter {
       version = rdbVersionOf(format),
     } = options;
     this.#writer = new RdbWriter({ version, checksum, compression });
-    this.#collections = collections;
     this.#collectionWriter = new CollectionWriter(collections, format);
     for (const [name, value] of aux) this.#writer.aux(name, value);
     for (const [name, value] of slotImports.map(importField))
       this.#writer.aux(name, latin1Bytes(value));
-    for (const code of scripts) this.#writer.aux(SCRIPT_AUX, latin1Bytes(code));
-    for (const code of functions) this.#writer.functionLibrary(latin1Bytes(code));
+    this.#slices = this.#codeSlices([...scripts], [...functions]);
+    this.#writeSlice();
     for (const [number, database] of databases.entries()) {
-      const { expiringCount } = database;
-      const keyCount = countKeys(database);
-      if (keyCount === 0) continue;
-      const index = this.#parts.length;
-      const snapshot = database.snapshot(null, (entry) => this.#write(this.#parts[index], entry));
-      this.#parts.push({ number, snapshot, keyCount, expiringCount, isAnnounced: false });
+      this.#sizes.set(number, [countKeys(database), database.expiringCount]);
     }
+    this.#walk = new DatasetWalk(
+      databases,
+      collections,
+      (database, entry, sizeBytes) => this.#takeEntry(database, entry, sizeBytes),
+      () => this.isHurried,
+    );
+    this.#memory = options.memory;
+    this.#memory?.holders.add(this);
   }
 
   /** Keys that the file will have, and those written so far. */
   get keyCount(): number {
-    return this.#parts.reduce((sum, { keyCount }) => sum + keyCount, 0);
+    return this.#walk.keyCount;
   }
   get writtenKeys(): number {
     return this.#writtenKeys;
@@ -147,7 +126,7 @@ export class DatasetWriter {
 
   /** Bytes written and not taken. */
   get length(): number {
-    return this.#fullBytes + this.#writer.length;
+    return this.#failure === null ? this.#fullBytes + this.#writer.length : 0;
   }
 
   /** Bytes written in all: at the end, the size of the file. */
@@ -155,42 +134,39 @@ export class DatasetWriter {
     return this.#writer.writtenBytes;
   }
 
-  /** Writes the next entries, about `count`: some hundreds more at most. False at the end: the file is complete then. */
-  step(count: number): boolean {
-    if (this.#isClosed) return false;
-    while (this.#next < this.#parts.length) {
-      if (this.#parts[this.#next].snapshot.step(count)) return true;
-      this.#next++;
-    }
-    for (let left = count; left > 0; left -= SLICE_ELEMENTS) {
-      if (!this.#writeSlice()) {
-        this.#writer.finish();
-        this.#isClosed = true;
-        return false;
-      }
-    }
-    return true;
+  /** The memory that only the writer needs: bytes that were not taken, and entries that wait. Shared blocks are not included. */
+  get heldBytes(): number {
+    return this.length + this.#walk.heldBytes;
   }
 
-  /** Writes a slice of the large collections. Returns false if nothing is left. */
-  #writeSlice(): boolean {
-    const entry = this.#large.at(-1);
-    if (entry === undefined) return false;
-    if (this.#slices === null) {
-      const { part, kind, key, value, expireAtMs } = entry;
-      this.#cell.show(value, 0, value.length);
-      this.#select(part);
-      this.#slices = this.#collectionWriter.slices(kind, this.#cell, (type) =>
-        this.#writer.begin(type, key, 0, key.length, expireAtMs),
-      );
+  /** Snapshots hold much memory, so the caller should take more steps. */
+  get isHurried(): boolean {
+    return (this.#memory?.pressure ?? 'low') !== 'low';
+  }
+
+  /**
+   * Writes the next entries: about `count`, some hundreds more at most. A large entry counts as one per KiB, and may take many steps.
+   * False at the end: the file is complete then.
+   */
+  step(count: number): boolean {
+    if (this.#failure !== null) throw this.#failure;
+    if (this.#isClosed) return false;
+    const walk = this.#walk;
+    for (let left = Math.max(1, count); left > 0; ) {
+      if (this.#slices !== null) {
+        this.#writeSlice();
+        left -= SLICE_ELEMENTS;
+        continue;
+      }
+      const kept = walk.nextKept();
+      if (kept !== null) left -= this.#beginKept(kept);
+      else if (walk.isDone) {
+        this.#writer.finish();
+        this.#isClosed = true;
+        walk.close();
+        return false;
+      } else if (walk.step(left)) break;
     }
-    if (this.#slices.next().done) {
-      this.#slices = null;
-      this.#large.pop();
-      releaseTrees(this.#collections.blocks, entry.value, 0);
-      this.#writtenKeys++;
-    }
-    this.#setAside();
     return true;
   }
 
@@ -212,39 +188,50 @@ export class DatasetWriter {
     this.#taken = null;
   }
 
-  /** Gives up: what was written is no whole file. Nothing happens after the end. */
+  /** Releases what the writer holds. Before the end this gives up: what was written is no whole file. */
   close(): void {
     this.#isClosed = true;
-    for (const { snapshot } of this.#parts) snapshot.close();
-    for (const { value } of this.#large) releaseTrees(this.#collections.blocks, value, 0);
-    this.#large.length = 0;
+    this.#slices = null;
+    this.#walk.close();
+    this.#memory?.holders.delete(this);
   }
 
-  /** Runs inside of commands as well: before they change an entry. */
-  #write(part: Part, entry: SnapshotEntry): void {
+  /** Like {@link close}, for others than the caller of `step`, which throws `reason` from now on. Does nothing after the end. */
+  abandon(reason: Error): void {
     if (this.#isClosed) return;
-    const { kind, valueBytes, valueStart, valueEnd } = entry;
-    if (isLargeCollection(kind, valueBytes, valueStart)) {
-      this.#keep(part, entry);
-      return;
-    }
-    this.#select(part);
+    this.#failure = reason;
+    this.#full.length = 0;
+    this.close();
+  }
+
+  // ---- entries in one go -------------------------------------------------------------------------------------------
+
+  /** Runs inside of commands as well: before they change an entry. */
+  #takeEntry(database: number, entry: EntryBytes, sizeBytes: number): boolean {
+    const bytesMax = this.#walk.isInStep ? STEP_ENTRY_BYTES_MAX : COMMAND_ENTRY_BYTES_MAX;
+    if (sizeBytes > bytesMax || this.#slices !== null) return false;
+    this.#write(database, entry);
+    return true;
+  }
+
+  #write(database: number, entry: EntryBytes): void {
+    this.#select(database);
     this.#writtenKeys++;
-    if (kind === ValueKind.string) {
+    if (entry.kind === ValueKind.string) {
       this.#writer.stringEntry(
         entry.keyBytes,
         entry.keyStart,
         entry.keyEnd,
-        valueBytes,
-        valueStart,
-        valueEnd,
+        entry.valueBytes,
+        entry.valueStart,
+        entry.valueEnd,
         entry.expireAtMs,
       );
     } else this.#writeCollection(entry);
     this.#setAside();
   }
 
-  #writeCollection(entry: SnapshotEntry): void {
+  #writeCollection(entry: EntryBytes): void {
     const { kind, valueBytes, valueStart, valueEnd } = entry;
     const { keyBytes, keyStart, keyEnd, expireAtMs } = entry;
     const packedType = packedTypeOf(kind, valueBytes, valueStart);
@@ -256,7 +243,7 @@ export class DatasetWriter {
     encoder.string(valueBytes, valueStart + 1, valueEnd);
   }
 
-  #writeElements(entry: SnapshotEntry): void {
+  #writeElements(entry: EntryBytes): void {
     const { keyBytes, keyStart, keyEnd, expireAtMs } = entry;
     this.#cell.show(entry.valueBytes, entry.valueStart, entry.valueEnd);
     this.#collectionWriter.write(entry.kind, this.#cell, (type) =>
@@ -264,17 +251,53 @@ export class DatasetWriter {
     );
   }
 
-  /** Keeps a large collection for later. */
-  #keep(part: Part, entry: SnapshotEntry): void {
-    const { kind, valueBytes, valueStart, valueEnd, keyBytes, keyStart, keyEnd } = entry;
-    shareTrees(this.#collections.blocks, valueBytes, valueStart);
-    this.#large.push({
-      part,
-      kind,
-      key: copyBytes(keyBytes, keyStart, keyEnd),
-      value: copyBytes(valueBytes, valueStart, valueEnd),
-      expireAtMs: entry.expireAtMs,
-    });
+  // ---- slices ------------------------------------------------------------------------------------------------------
+
+  /** Writes a kept entry, or prepares its slices. Returns as how many entries that counts. */
+  #beginKept(entry: KeptEntry): number {
+    const sizeBytes = entrySize(entry);
+    if (entry.held !== null || sizeBytes > STEP_ENTRY_BYTES_MAX) {
+      this.#slices = this.#entrySlices(entry);
+      return 0;
+    }
+    this.#write(entry.database, entry);
+    return 1 + Math.floor(sizeBytes / BYTES_PER_ENTRY);
+  }
+
+  #writeSlice(): void {
+    if (this.#slices?.next().done) this.#slices = null;
+    this.#setAside();
+  }
+
+  *#entrySlices(entry: KeptEntry): Generator<void> {
+    const { kind, keyBytes, valueBytes, held } = entry;
+    const cell = this.#cell;
+    const isString = kind === ValueKind.string;
+    cell.show(valueBytes, 0, valueBytes.length);
+    this.#select(entry.database);
+    const type = isString ? RdbType.string : this.#collectionWriter.typeOf(kind, cell);
+    const encoder = this.#writer.beginEntry(type, entry.expireAtMs);
+    yield* new Slicer(encoder, false).string(keyBytes, 0, keyBytes.length) ?? [];
+    if (held !== null) yield* encoder.longString(held);
+    else if (isString) encoder.string(valueBytes);
+    else yield* this.#collectionWriter.slices(kind, cell, () => encoder);
+    this.#writtenKeys++;
+  }
+
+  *#codeSlices(scripts: readonly string[], functions: readonly string[]): Generator<void> {
+    let bytes = 0;
+    for (const [i, code] of [...scripts, ...functions].entries()) {
+      const writer = this.#writer;
+      const isScript = i < scripts.length;
+      yield* codeSlices(
+        isScript ? writer.beginAux(SCRIPT_AUX) : writer.beginFunctionLibrary(),
+        code,
+      );
+      bytes += code.length;
+      if (bytes < SLICE_BYTES) continue;
+      bytes = 0;
+      yield;
+    }
   }
 
   #setAside(): void {
@@ -284,12 +307,17 @@ export class DatasetWriter {
     this.#fullBytes += bytes.length;
   }
 
-  #select(part: Part): void {
-    if (this.#current === part.number) return;
-    this.#current = part.number;
-    this.#writer.selectDatabase(part.number);
-    if (part.isAnnounced) return;
-    part.isAnnounced = true;
-    this.#writer.sizes(part.keyCount, part.expiringCount);
+  #select(database: number): void {
+    if (this.#current === database) return;
+    this.#current = database;
+    this.#writer.selectDatabase(database);
+    const sizes = this.#sizes.get(database);
+    if (sizes !== undefined) this.#writer.sizes(...sizes);
+    this.#sizes.delete(database);
   }
+}
+
+function* codeSlices(encoder: RdbEncoder, code: string): Generator<void> {
+  if (code.length <= STRING_BYTES_MAX) encoder.string(latin1Bytes(code));
+  else yield* encoder.longString(longText(code));
 }

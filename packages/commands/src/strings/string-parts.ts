@@ -84,7 +84,16 @@ function writeAt(
 ): void {
   const { database, slot, nowMs } = context;
   const length = Math.max(lengthBefore, offset + to - from);
-  database.reshape(slot, args.buffer, args.starts[key], args.ends[key], length, nowMs);
+  database.reshape(
+    slot,
+    args.buffer,
+    args.starts[key],
+    args.ends[key],
+    length,
+    nowMs,
+    offset,
+    offset + to - from,
+  );
   writeBytes(database.foundBytes, database.foundStart + offset, bytes, from, to);
 }
 

@@ -421,9 +421,7 @@ export class Entries {
     const ref = isLarge
       ? this.writeLarge(old, kind, slot, probe, bytes, length, expireAtMs)
       : this.write(old, kind, slot, probe, bytes, 0, length, length, expireAtMs);
-    const words = this.#arena.words[ref >>> UNIT_BITS];
-    const at = accessWord(ref);
-    words[at] = (access << ACCESS_SHIFT) | (words[at] & VALUE_LENGTH_MASK);
+    if (access >= 0) this.setAccess(ref, access);
     return ref;
   }
 

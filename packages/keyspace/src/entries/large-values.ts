@@ -1,6 +1,7 @@
 // What does not fit into an entry's block: large values and long keys. Entries refer to them by number.
 
 import { noteReleasedMemory, type Slabs } from '@slotmesh/arena';
+import { HeldValue } from '../snapshots/held-value.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 const PAGE_BYTES = 4096;
@@ -67,6 +68,7 @@ export class LargeValues {
   replaceValue(large: LargeValue, value: Uint8Array): void {
     this.bytes += value.length - large.value.length;
     this.#slabs.remove(large.value);
+    HeldValue.dropped(large.value);
     large.value = value;
     this.#track(large);
   }
@@ -87,6 +89,7 @@ export class LargeValues {
   /** Frees a number and what it refers to, because the entry is deleted. */
   drop(number: number): void {
     const large = this.detach(number);
+    HeldValue.dropped(large.value);
     noteReleasedMemory(large.key.length, true);
     this.#freeNumbers.push(number);
   }

@@ -1,19 +1,22 @@
 // Hot path while a snapshot is open: which entries it has visited. It visits entries in the order of slots and hashes, except
 // that a write makes it visit the entries of one hash early.
 //
-// The hashes visited early lie in many short lists. So adding one takes about the same time however many there are.
+// The hashes visited early are stored off the heap, in many small hash tables. So no table takes long to grow.
 
-/** With a million hashes, each list has 61: to search that takes less time than to compute a hash. */
-const LIST_BITS = 14;
-const LIST_COUNT: number = 1 << LIST_BITS;
+const TABLE_BITS = 8;
+const TABLE_COUNT: number = 1 << TABLE_BITS;
+const FIRST_CELLS = 8;
 const HASHES: number = 2 ** 32;
 
 export class SnapshotProgress {
   /** All slots below `slot` were visited, and in that slot all hashes below `hash`. */
   slot = 0;
   hash = 0;
-  /** Hashes visited early. Created with the first of them. */
-  #lists: (number[] | undefined)[] = [];
+  /** The memory of the tables. */
+  heldBytes = 0;
+  /** Hashes visited early, as the numbers of {@link numberOf}. Created with the first of them. */
+  #tables: (Float64Array | undefined)[] = [];
+  #counts: number[] = [];
 
   /** Whether the snapshot has come past a hash in its regular order. `hash` is an unsigned integer. */
   isPast(slot: number, hash: number): boolean {
@@ -22,29 +25,54 @@ export class SnapshotProgress {
 
   /** Whether the entries of a hash were visited early. `hash` is a 32-bit integer, signed or not. */
   wasVisitedEarly(slot: number, hash: number): boolean {
-    if (this.#lists.length === 0) return false;
-    const list = this.#lists[listOf(slot, hash)];
-    return list?.includes(numberOf(slot, hash)) ?? false;
+    if (this.#tables.length === 0) return false;
+    const table = this.#tables[tableOf(hash)];
+    return table !== undefined && table[cellOf(table, numberOf(slot, hash))] !== 0;
   }
 
   /** Notes that the entries of a hash are visited early. Returns false if they were before. */
   addEarly(slot: number, hash: number): boolean {
-    if (this.#lists.length === 0) this.#lists = new Array(LIST_COUNT).fill(undefined);
-    const place = listOf(slot, hash);
+    if (this.#tables.length === 0) {
+      this.#tables = new Array(TABLE_COUNT).fill(undefined);
+      this.#counts = new Array(TABLE_COUNT).fill(0);
+    }
+    const place = tableOf(hash);
+    let table = this.#tables[place];
+    if (table === undefined || 4 * this.#counts[place] >= 3 * table.length) {
+      table = this.#grow(place);
+    }
     const number = numberOf(slot, hash);
-    const list = this.#lists[place];
-    if (list === undefined) this.#lists[place] = [number];
-    else if (list.includes(number)) return false;
-    else list.push(number);
+    const cell = cellOf(table, number);
+    if (table[cell] !== 0) return false;
+    table[cell] = number;
+    this.#counts[place]++;
     return true;
+  }
+
+  #grow(place: number): Float64Array {
+    const old = this.#tables[place] ?? new Float64Array(0);
+    const table = new Float64Array(Math.max(FIRST_CELLS, 2 * old.length));
+    for (const number of old) if (number !== 0) table[cellOf(table, number)] = number;
+    this.#tables[place] = table;
+    this.heldBytes += table.byteLength - old.byteLength;
+    return table;
   }
 }
 
-/** Uses both slot and hash, because all keys may be in one slot, or only a few in each. */
-function listOf(slot: number, hash: number): number {
-  return (slot ^ (hash >>> (32 - LIST_BITS))) & (LIST_COUNT - 1);
+/** The low bits: the high ones are alike in the hashes that a snapshot has not reached. */
+function tableOf(hash: number): number {
+  return hash & (TABLE_COUNT - 1);
 }
 
+/** Never 0, which marks a free cell. The low 32 bits are the hash. */
 function numberOf(slot: number, hash: number): number {
-  return slot * HASHES + (hash >>> 0);
+  return (slot + 1) * HASHES + (hash >>> 0);
+}
+
+/** The cell that has a number, or the free one where it belongs. */
+function cellOf(table: Float64Array, number: number): number {
+  const mask = table.length - 1;
+  let cell = (number >>> TABLE_BITS) & mask;
+  while (table[cell] !== 0 && table[cell] !== number) cell = (cell + 1) & mask;
+  return cell;
 }

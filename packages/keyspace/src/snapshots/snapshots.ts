@@ -26,6 +26,8 @@ import { SnapshotProgress } from './snapshot-progress.ts';
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** Cells, of two words each, whose entries are prefetched together. */
 const FETCHED_WORDS = 64;
+/** The limit for a page of a dropped slot, which is freed after its visit. */
+const WHOLE_PAGE: number = 2 ** 30;
 
 class OpenSnapshot implements Snapshot {
   readonly sequence: number;
@@ -33,6 +35,8 @@ class OpenSnapshot implements Snapshot {
   isOpen = true;
   /** Number of dropped slots with pages that the snapshot still needs. */
   claims = 0;
+  /** The visitor has ended the running step. */
+  isStepOver = false;
   readonly #owner: Snapshots;
   readonly #slots: ReadonlySet<number> | null;
   readonly #visit: SnapshotVisitor;
@@ -59,6 +63,14 @@ class OpenSnapshot implements Snapshot {
 
   step(count: number): boolean {
     return this.isOpen && this.#owner.step(this, count);
+  }
+
+  endStep(): void {
+    this.isStepOver = true;
+  }
+
+  get heldBytes(): number {
+    return this.progress.heldBytes;
   }
 
   close(): void {
@@ -158,7 +170,7 @@ export class Snapshots {
         take: (view) => {
           const needs = view.stamp < snapshot.sequence && view.hashEnd > fromHash;
           if (!needs || !snapshot.isOpen) return 0;
-          return this.#visit(snapshot, view, fromHash, Number.POSITIVE_INFINITY);
+          return this.#visit(snapshot, view, fromHash, WHOLE_PAGE);
         },
         end: () => {
           snapshot.claims--;
@@ -173,8 +185,9 @@ export class Snapshots {
     const { progress } = snapshot;
     const { counts } = this.#index;
     let left = count;
+    snapshot.isStepOver = false;
     while (snapshot.claims > 0) {
-      if (left <= 0) return true;
+      if (left <= 0 || snapshot.isStepOver) return true;
       left -= this.#dropped.release(left);
     }
     while (progress.slot < counts.length) {
@@ -185,7 +198,7 @@ export class Snapshots {
         progress.hash = 0;
         continue;
       }
-      if (left <= 0) return true;
+      if (left <= 0 || snapshot.isStepOver) return true;
       if (view.stamp < snapshot.sequence) {
         left -= this.#visit(snapshot, view, progress.hash, left);
         progress.hash = this.#nextHash;
@@ -218,7 +231,7 @@ export class Snapshots {
       const hash = words[at] >>> 0;
       if (ref === 0 || hash < from) continue;
       if (hash !== last) {
-        if (count >= limit) {
+        if (count >= limit || (snapshot.isStepOver && limit !== WHOLE_PAGE)) {
           this.#nextHash = hash;
           return count;
         }

@@ -89,6 +89,28 @@ export class ChunkedInput {
     if (this.#carry.length > KEPT_BYTES) this.#carry = NOTHING;
   }
 
+  /** The bytes from `at` on do not belong into the item's buffer: {@link divert} takes them. Moves the item as {@link more} does. */
+  cutAt(at: number): void {
+    if (this.isCarried) {
+      // As in `settle`, surplus bytes belong to this chunk.
+      this.#chunkAt -= this.end - at;
+      this.end = at;
+      return;
+    }
+    this.#chunk = this.bytes;
+    this.#chunkAt = at;
+    this.end = at;
+    this.#stash(at);
+  }
+
+  /** After {@link cutAt}: takes up to `count` received bytes out of the input. The item continues behind them. */
+  divert(count: number): Uint8Array {
+    const piece = this.#chunk.subarray(this.#chunkAt, this.#chunkAt + count);
+    this.#chunkAt += piece.length;
+    this.base += piece.length;
+    return piece;
+  }
+
   #stash(wanted: number): void {
     const cut = this.bytes.subarray(this.at, this.end);
     this.base += this.at;
@@ -122,7 +144,7 @@ export class ChunkedInput {
   }
 }
 
-function join(left: Uint8Array, right: Uint8Array): Uint8Array {
+export function join(left: Uint8Array, right: Uint8Array): Uint8Array {
   const joined = new Uint8Array(left.length + right.length);
   joined.set(left);
   joined.set(right, left.length);

@@ -7,6 +7,7 @@ import type { RdbLimits } from '../limits.ts';
 import { EXPANSION_MAX, lzfDecompress } from '../lzf.ts';
 import { asciiText } from '../number-text.ts';
 import type { RdbTime } from '../value.ts';
+import { LONG_STRING_BYTES } from './arriving-string.ts';
 
 const NOTHING = new Uint8Array(0);
 
@@ -27,6 +28,10 @@ export class Cursor {
   stringEnd = 0;
   /** The position where the encoding of {@link string} begins. */
   stringAt = 0;
+  /** Strings of the item whose bytes were taken out of the buffer, by the position behind their heads. */
+  readonly longStrings: Map<number, Uint8Array> = new Map();
+  /** The length of all strings that the cursor has unpacked. */
+  totalUnpackedBytes = 0;
 
   readonly #limits: RdbLimits;
   /** For strings that must be unpacked. Most are short, and a buffer for each would cost more than its bytes. */
@@ -163,9 +168,20 @@ export class Cursor {
     }
     const length = this.readLength();
     if (length > this.#limits.stringBytesMax) this.#tooLong(length);
+    if (length > LONG_STRING_BYTES && this.#showLong()) return;
     this.stringStart = this.skip(length);
     this.stringEnd = this.at;
     this.string = bytes;
+  }
+
+  /** Returns false unless the string whose head was read is one of {@link longStrings}. */
+  #showLong(): boolean {
+    const string = this.longStrings.get(this.at);
+    if (string === undefined) return false;
+    this.string = string;
+    this.stringStart = 0;
+    this.stringEnd = string.length;
+    return true;
   }
 
   /** Reads a string and returns a view of it. */
@@ -211,7 +227,9 @@ export class Cursor {
     const problem = lzfProblem(packed, length);
     if (problem !== null) this.fail('BAD_STRING', problem, this.stringAt);
     if (length > this.#limits.stringBytesMax) this.#tooLong(length);
+    if (length > LONG_STRING_BYTES && this.#showLong()) return;
     const start = this.skip(packed);
+    this.totalUnpackedBytes += length;
     this.#unpackedBytes += length;
     if (this.#unpackedBytes > this.#limits.valueBytesMax) {
       const reason = `unpacks to more than ${this.#limits.valueBytesMax} bytes`;

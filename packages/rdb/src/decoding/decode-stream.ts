@@ -11,30 +11,22 @@
 
 import { int64, ListpackReader } from '../packed/listpack.ts';
 import { integerAt, type ListpackCheck, nextElement } from '../packed/listpack-check.ts';
-import type {
-  RdbPendingEntry,
-  RdbStreamConsumer,
-  RdbStreamGroup,
-  RdbStreamHistory,
-  RdbStreamId,
-} from '../value.ts';
-import { RELEASED_CONSUMER } from '../value.ts';
+import type { RdbStreamHistory, RdbStreamId } from '../value.ts';
 import type { RdbCollectionVisitor, RdbRange } from '../visitor.ts';
 import type { Cursor } from './cursor.ts';
-import { findDuplicate } from './find-duplicate.ts';
-import type { StreamVersion } from './item-plans.ts';
+import { badStream, GroupDecoder, ID_BYTES, readId } from './decode-groups.ts';
+import { GroupCollector } from './group-collector.ts';
+import { type Plan, type StreamVersion, streamParts } from './item-plans.ts';
 
 const DELETED = 1;
 const SAME_FIELDS = 2;
-const ID_BYTES = 16;
 const LISTPACK_HEADER_BYTES = 6;
-/** Redis writes this if the number of entries that a group has read is unknown. */
-const UNKNOWN_READ = 2n ** 64n - 1n;
 
 /** Decodes streams in all three versions of the format. */
 export class StreamDecoder {
   readonly #cursor: Cursor;
   readonly #check: ListpackCheck;
+  readonly #groups: GroupDecoder;
   #visitor!: RdbCollectionVisitor;
   /** The entry that was read last, also if it is deleted, and the last one that is not. */
   #previousId: RdbStreamId | null = null;
@@ -43,6 +35,7 @@ export class StreamDecoder {
   constructor(cursor: Cursor, check: ListpackCheck) {
     this.#cursor = cursor;
     this.#check = check;
+    this.#groups = new GroupDecoder(cursor);
   }
 
   begin(visitor: RdbCollectionVisitor): void {
@@ -54,7 +47,7 @@ export class StreamDecoder {
   /** Reads the node with an id, whose listpack the cursor has read. */
   node(id: RdbRange): void {
     const cursor = this.#cursor;
-    if (id.end - id.start !== ID_BYTES) bad(cursor, 'a node without an id');
+    if (id.end - id.start !== ID_BYTES) badStream(cursor, 'a node without an id');
     const first = rawId(id.bytes, id.start);
     const { string, stringStart, stringEnd } = cursor;
     if (this.#visitor.takesPacked && this.#check.run(string, stringStart, stringEnd)) {
@@ -70,22 +63,24 @@ export class StreamDecoder {
     this.#unpack(first);
   }
 
-  /** Reads what comes behind the nodes. */
-  end(version: StreamVersion): void {
+  /** Reads what comes behind the nodes. Yields the plan of each part before it reads that part from the cursor. */
+  *tail(version: StreamVersion): Generator<Plan> {
     const cursor = this.#cursor;
+    const visitor = this.#visitor;
+    yield streamParts(version).facts;
     cursor.readUint64(); // the number of entries
     let lastId = readId(cursor);
     // The last id must not be lower than the id of an existing entry, or a later entry could get the same id.
     const last = this.#lastId;
     if (last !== null && compareIds(last, lastId) > 0) lastId = last;
     const history = version === 1 ? null : readHistory(cursor);
-    const groups: RdbStreamGroup[] = [];
-    for (let left = cursor.readCount(); left > 0; left--) groups.push(readGroup(cursor, version));
-    if (findDuplicate(groups.map((group) => group.name)) >= 0) {
-      cursor.fail('DUPLICATE', 'a duplicate consumer group');
-    }
-    if (version >= 4) skipProducers(cursor);
-    this.#visitor.streamFacts({ lastId, history, groups });
+    const groups = visitor.streamGroups ?? new GroupCollector();
+    if (!(groups instanceof GroupCollector)) visitor.streamFacts({ lastId, history, groups: [] });
+    for (let left = cursor.readCount(); left > 0; left--)
+      yield* this.#groups.group(version, groups);
+    if (version >= 4) yield* skipProducers(cursor, version);
+    if (groups instanceof GroupCollector)
+      visitor.streamFacts({ lastId, history, groups: groups.groups });
   }
 
   /** Reads the entries of a node one by one. */
@@ -96,21 +91,21 @@ export class StreamDecoder {
     pack.nextInteger(); // deleted ones
     const masterFields: Uint8Array[] = [];
     for (let left = countOf(cursor, pack); left > 0; left--) masterFields.push(pack.nextValue());
-    if (pack.nextInteger() !== 0) bad(cursor, 'a node whose master entry has no end');
+    if (pack.nextInteger() !== 0) badStream(cursor, 'a node whose master entry has no end');
     while (pack.next()) {
       const flags = pack.integer;
       if (typeof flags !== 'number' || flags < 0 || flags > (DELETED | SAME_FIELDS)) {
-        bad(cursor, 'an entry without flags');
+        badStream(cursor, 'an entry without flags');
       }
       const ms = BigInt.asUintN(64, first.ms + BigInt(pack.nextInteger()));
       const sequence = BigInt.asUintN(64, first.sequence + BigInt(pack.nextInteger()));
       const id = { ms, sequence };
       const previous = this.#previousId;
       const isAfter = previous === null || compareIds(previous, id) < 0;
-      if (!isAfter || compareIds(first, id) > 0) bad(cursor, 'unsorted ids');
+      if (!isAfter || compareIds(first, id) > 0) badStream(cursor, 'unsorted ids');
       this.#previousId = id;
       const { fields, elements } = readFields(cursor, pack, flags, masterFields);
-      if (pack.nextInteger() !== elements) bad(cursor, 'an entry with a wrong length');
+      if (pack.nextInteger() !== elements) badStream(cursor, 'an entry with a wrong length');
       if ((flags & DELETED) !== 0) continue;
       this.#visitor.streamEntry(id, fields);
       this.#lastId = id;
@@ -231,19 +226,11 @@ function exactId({ ms, sequence }: EntryId): RdbStreamId {
   return { ms: BigInt(ms), sequence: BigInt(sequence) };
 }
 
-function bad(cursor: Cursor, what: string): never {
-  return cursor.fail('BAD_VALUE', `a stream with ${what}`);
-}
-
 /** Compares two ids. Returns a negative number, 0 or a positive number. */
-export function compareIds(a: RdbStreamId, b: RdbStreamId): number {
+function compareIds(a: RdbStreamId, b: RdbStreamId): number {
   if (a.ms !== b.ms) return a.ms < b.ms ? -1 : 1;
   if (a.sequence === b.sequence) return 0;
   return a.sequence < b.sequence ? -1 : 1;
-}
-
-function readId(cursor: Cursor): RdbStreamId {
-  return { ms: cursor.readUint64(), sequence: cursor.readUint64() };
 }
 
 function readHistory(cursor: Cursor): RdbStreamHistory {
@@ -281,91 +268,26 @@ function readFields(
 
 function countOf(cursor: Cursor, pack: ListpackReader): number {
   const count = pack.nextInteger();
-  if (typeof count !== 'number' || count < 0) bad(cursor, 'an invalid number of fields');
+  if (typeof count !== 'number' || count < 0) badStream(cursor, 'an invalid number of fields');
   return count;
 }
 
-function readGroup(cursor: Cursor, version: StreamVersion): RdbStreamGroup {
-  const name = cursor.readBytes();
-  const lastId = readId(cursor);
-  const entriesRead = version === 1 ? UNKNOWN_READ : cursor.readUint64();
-  const pending: (RdbPendingEntry & { consumer: number })[] = [];
-  /** Pending entries without a consumer so far, by id. */
-  const unowned = new Map<string, RdbPendingEntry & { consumer: number }>();
-  for (let left = cursor.readCount(); left > 0; left--) {
-    const id = rawId(cursor.bytes, cursor.skip(ID_BYTES));
-    const deliveredAtMs = cursor.readInt64();
-    const count = cursor.readUint64();
-    const previous = pending.length > 0 ? pending[pending.length - 1].id : null;
-    if (previous !== null && compareIds(previous, id) >= 0) bad(cursor, 'unsorted pending entries');
-    const exact = count > Number.MAX_SAFE_INTEGER ? { exactDeliveryCount: count } : null;
-    const entry = { id, deliveredAtMs, deliveryCount: Number(count), ...exact, consumer: -1 };
-    pending.push(entry);
-    unowned.set(textOf(id), entry);
-  }
-  const consumers: RdbStreamConsumer[] = [];
-  for (let left = cursor.readCount(); left > 0; left--) {
-    const consumer = cursor.readBytes();
-    const seenAtMs = cursor.readInt64();
-    const activeAtMs = version >= 3 ? cursor.readInt64() : null;
-    readOwned(cursor, cursor.readCount(), unowned, consumers.length);
-    consumers.push({ name: consumer, seenAtMs, activeAtMs });
-  }
-  if (findDuplicate(consumers.map((consumer) => consumer.name)) >= 0) {
-    cursor.fail('DUPLICATE', 'a duplicate consumer');
-  }
-  const released = version >= 5 ? cursor.readCount() : 0;
-  if (released > 0) readOwned(cursor, released, unowned, releasedConsumer(consumers));
-  if (unowned.size > 0) bad(cursor, 'pending entries without a consumer');
-  return {
-    name,
-    lastId,
-    entriesRead: entriesRead === UNKNOWN_READ ? null : entriesRead,
-    pending,
-    consumers,
-  };
-}
-
-/** Reads the ids of the pending entries of one consumer, and takes them out of `unowned`. */
-function readOwned(
-  cursor: Cursor,
-  count: number,
-  unowned: Map<string, { consumer: number }>,
-  consumer: number,
-): void {
-  for (let left = count; left > 0; left--) {
-    const id = textOf(rawId(cursor.bytes, cursor.skip(ID_BYTES)));
-    const entry = unowned.get(id);
-    // If two consumers shared an entry, Redis would free it twice. So this is refused.
-    if (entry === undefined)
-      bad(cursor, 'a pending entry that its group lacks, or that has two consumers');
-    unowned.delete(id);
-    entry.consumer = consumer;
-  }
-}
-
-/** The index of {@link RELEASED_CONSUMER}, which is added if it is missing. */
-function releasedConsumer(consumers: RdbStreamConsumer[]): number {
-  const name = Uint8Array.from(RELEASED_CONSUMER, (letter) => letter.charCodeAt(0));
-  const index = consumers.findIndex((other) => findDuplicate([name, other.name]) >= 0);
-  return index >= 0 ? index : consumers.push({ name, seenAtMs: 0, activeAtMs: -1 }) - 1;
-}
-
 /** Producers whose messages are stored once, with the ids of their latest messages. They are not kept. */
-function skipProducers(cursor: Cursor): void {
+function* skipProducers(cursor: Cursor, version: StreamVersion): Generator<Plan> {
+  const plans = streamParts(version);
+  yield plans.producers;
   cursor.readLength(); // for how long ids are remembered
   cursor.readLength(); // and how many
   for (let left = cursor.readCount(); left > 0; left--) {
+    yield plans.producer;
     cursor.readString();
     for (let ids = cursor.readCount(); ids > 0; ids--) {
+      yield plans.message;
       cursor.readString();
       readId(cursor);
     }
   }
+  yield plans.totals;
   cursor.readUint64(); // ids that were ever added
   cursor.readUint64(); // messages that came twice
-}
-
-function textOf(id: RdbStreamId): string {
-  return `${id.ms}-${id.sequence}`;
 }

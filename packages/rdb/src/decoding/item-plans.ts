@@ -28,16 +28,53 @@ const each = (...plan: Plan): Repeat => ({ each: plan });
  * pending entries without a consumer as well. From version 4 on, the producers of messages that are sent once follow.
  */
 function stream(version: StreamVersion): Plan {
+  const parts = streamParts(version);
+  const consumer = counted(parts.consumer, parts.id);
+  const released: Plan = version >= 5 ? [each(...parts.id)] : [];
+  const group = [...counted(parts.group, parts.pending), each(...consumer), ...released];
+  const producer = counted(parts.producer, parts.message);
+  const producers = version >= 4 ? [...counted(parts.producers, producer), ...parts.totals] : [];
+  return [each(STRING, STRING), ...counted(parts.facts, group), ...producers];
+}
+
+/** A plan that ends with a count, followed by that many repetitions of another plan. */
+function counted(head: Plan, repeated: Plan): Plan {
+  return [...head.slice(0, -1), each(...repeated)];
+}
+
+/** The parts behind the nodes of a stream. `facts`, `group`, `consumer`, `producers` and `producer` end with the number of their parts. */
+type StreamPart =
+  | 'facts'
+  | 'group'
+  | 'pending'
+  | 'count'
+  | 'consumer'
+  | 'id'
+  | 'producers'
+  | 'producer'
+  | 'message'
+  | 'totals';
+
+const STREAM_PARTS = [1, 2, 3, 4, 5].map((version): Record<StreamPart, Plan> => {
   const history: Plan = version >= 2 ? [...ID, ...ID, LENGTH] : [];
   const entriesRead: Plan = version >= 2 ? [LENGTH] : [];
   const activeTime: Plan = version >= 3 ? [INT64] : [];
-  const pending = each(RAW_ID, INT64, LENGTH);
-  const consumer = each(STRING, INT64, ...activeTime, each(RAW_ID));
-  const released: Plan = version >= 5 ? [each(RAW_ID)] : [];
-  const group = each(STRING, ...ID, ...entriesRead, pending, consumer, ...released);
-  const producer = each(STRING, each(STRING, ...ID));
-  const producers: Plan = version >= 4 ? [LENGTH, LENGTH, producer, LENGTH, LENGTH] : [];
-  return [each(STRING, STRING), LENGTH, ...ID, ...history, group, ...producers];
+  return {
+    facts: [LENGTH, ...ID, ...history, LENGTH],
+    group: [STRING, ...ID, ...entriesRead, LENGTH],
+    pending: [RAW_ID, INT64, LENGTH],
+    count: [LENGTH],
+    consumer: [STRING, INT64, ...activeTime, LENGTH],
+    id: [RAW_ID],
+    producers: [LENGTH, LENGTH, LENGTH],
+    producer: [STRING, LENGTH],
+    message: [STRING, ...ID],
+    totals: [LENGTH, LENGTH],
+  };
+});
+
+export function streamParts(version: StreamVersion): Readonly<Record<StreamPart, Plan>> {
+  return STREAM_PARTS[version - 1];
 }
 
 /** The plan of the value behind the key, by type. */

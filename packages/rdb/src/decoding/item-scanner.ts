@@ -4,6 +4,7 @@
 import { RdbError, type RdbErrorCode } from '../errors.ts';
 import { ModulePart, StringEncoding } from '../format.ts';
 import type { RdbLimits } from '../limits.ts';
+import { LONG_STRING_BYTES, type StringHead } from './arriving-string.ts';
 import { lzfProblem } from './cursor.ts';
 import { type Plan, Step } from './item-plans.ts';
 
@@ -28,7 +29,12 @@ export class ItemScanner {
   begin = 0;
   /** Offset in the whole input of the first byte of the buffer. */
   base = 0;
+  /** The scanner has stopped behind the head of a long string. The caller takes the string's bytes out of the input, and clears this. */
+  longString: StringHead | null = null;
   readonly #limits: RdbLimits;
+  readonly #stopsAtLongStrings: boolean;
+  /** The item is a value of a module, which is returned with all its bytes. */
+  #isModule = false;
   /** The current plan, the step in it, and how many repetitions of it are left. */
   #plan: Plan = [];
   #index = 0;
@@ -39,7 +45,8 @@ export class ItemScanner {
   /** The result of `#length`. If it is negative, the encoding of a string. */
   #value = 0;
 
-  constructor(limits: RdbLimits) {
+  constructor(limits: RdbLimits, stopsAtLongStrings: boolean) {
+    this.#stopsAtLongStrings = stopsAtLongStrings;
     this.#limits = limits;
   }
 
@@ -48,6 +55,7 @@ export class ItemScanner {
     this.begin = begin;
     this.at = begin + known;
     this.#elements = 0;
+    this.#isModule = false;
     this.#plan = plan;
     this.#index = 0;
     this.#left = 1;
@@ -63,7 +71,7 @@ export class ItemScanner {
   /** Continues up to `end`. Returns true if the item is complete; then it ends at `at`. */
   run(bytes: Uint8Array, end: number): boolean {
     for (;;) {
-      if (this.at > end) return false;
+      if (this.at > end || this.longString !== null) return false;
       const plan = this.#plan;
       const index = this.#index;
       if (index === plan.length) {
@@ -120,6 +128,8 @@ export class ItemScanner {
     if (length >= 0) {
       this.#checkLength(length);
       this.at = next + length;
+      if (length > LONG_STRING_BYTES)
+        this.#stopAt({ length, storedBytes: length, isCompressed: false });
       return true;
     }
     const encoding = -1 - length;
@@ -142,13 +152,24 @@ export class ItemScanner {
     if (problem !== null) this.#fail('BAD_STRING', problem);
     this.#checkLength(length);
     this.at = next + packed;
+    if (length > LONG_STRING_BYTES)
+      this.#stopAt({ length, storedBytes: packed, isCompressed: true });
     return true;
+  }
+
+  /** Goes back to the first stored byte of a long string. These bytes still count for the size of the item. */
+  #stopAt(string: StringHead): void {
+    if (!this.#stopsAtLongStrings || this.#isModule) return;
+    this.longString = string;
+    this.at -= string.storedBytes;
+    this.begin -= string.storedBytes;
   }
 
   /** Reads one part of a module's value. The end mark ends the step. */
   #modulePart(bytes: Uint8Array, end: number): boolean {
     const next = this.#length(bytes, this.at, end);
     if (next === CUT) return false;
+    this.#isModule = true;
     const opcode = this.#value;
     const plan = MODULE_PLANS[opcode];
     if (opcode !== ModulePart.end && plan === undefined) {

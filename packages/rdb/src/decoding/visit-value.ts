@@ -19,12 +19,17 @@ import {
 import { readZiplist } from '../packed/ziplist.ts';
 import { readZipmap } from '../packed/zipmap.ts';
 import type { RdbCollectionType, RdbCollectionVisitor, RdbRange } from '../visitor.ts';
+import { LONG_STRING_BYTES } from './arriving-string.ts';
 import type { Cursor } from './cursor.ts';
 import { StreamDecoder } from './decode-stream.ts';
-import { byType, type StreamVersion } from './item-plans.ts';
+import { byType, type Plan, type StreamVersion } from './item-plans.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 const LISTPACK_HEADER_BYTES = 6;
+const NO_VALUE = 'a field has no value';
+const LISTPACK_COUNT_AT = 4;
+/** A long packed string is unpacked in slices of this many elements. A long listpack with more is never handed over as it is. */
+const SLICE_ELEMENTS = 1024;
 
 class Range implements RdbRange {
   bytes: Uint8Array = NO_BYTES;
@@ -93,6 +98,9 @@ export class CollectionDecoder {
   #type = 0;
   /** The earliest expiry of the fields of a hash: others are stored as the difference. */
   #soonestMs = 0;
+  /** The rest of a long packed string, and the rest of what follows the nodes of a stream. */
+  #unpacking: Generator<void> | null = null;
+  #tail: Generator<Plan> | null = null;
 
   constructor(cursor: Cursor) {
     this.#cursor = cursor;
@@ -103,7 +111,10 @@ export class CollectionDecoder {
   decode(type: number, visitor: RdbCollectionVisitor): boolean {
     const parts = this.begin(type, visitor);
     this.#cursor.countElements(parts);
-    for (let left = parts; left > 0; left--) this.part();
+    for (let left = parts; left > 0; left--) {
+      this.part();
+      while (this.isUnpacking) this.unpackSlice();
+    }
     return this.end();
   }
 
@@ -113,6 +124,7 @@ export class CollectionDecoder {
     const [collection, isPacked] = COLLECTIONS[type]!;
     this.#type = type;
     this.#visitor = visitor;
+    this.#tail = null;
     // The other expiries of a packed hash are not stored as differences.
     if (type === Type.hashMetadata || type === Type.hashListpackEx) {
       this.#soonestMs = Number(cursor.readInt64());
@@ -122,11 +134,27 @@ export class CollectionDecoder {
     return isPacked ? 1 : cursor.readLength();
   }
 
-  /** Reads what comes behind the parts. Returns false if the collection has no elements. */
-  end(): boolean {
+  /** Reads the next piece of what comes behind the parts, except at the first call. Returns the plan of the next piece; null at the end. */
+  tailPiece(): Plan | null {
     const version = STREAM_VERSIONS[this.#type];
-    if (version !== undefined) this.#stream.end(version);
+    if (version === undefined) return null;
+    this.#tail ??= this.#stream.tail(version);
+    return this.#tail.next().value ?? null;
+  }
+
+  /** Reads the rest of what comes behind the parts. Returns false if the collection has no elements. */
+  end(): boolean {
+    while (this.tailPiece() !== null);
     return this.#visitor.end();
+  }
+
+  /** The last part is a long packed string with elements left. The string must not change until {@link unpackSlice} has taken them. */
+  get isUnpacking(): boolean {
+    return this.#unpacking !== null;
+  }
+
+  unpackSlice(): void {
+    if (this.#unpacking?.next().done) this.#unpacking = null;
   }
 
   /** Reads the next part. */
@@ -227,17 +255,14 @@ export class CollectionDecoder {
   /** Hands the packed string that the cursor has read to the visitor. */
   #packed(): void {
     const cursor = this.#cursor;
-    const elements: Uint8Array[] = [];
     switch (this.#type) {
       case Type.setIntset: {
         const { string, stringStart, stringEnd } = cursor;
         checkIntset(cursor);
-        if (this.#visitor.takesPacked) {
+        if (this.#visitor.takesPacked && !this.#isLong) {
           this.#visitor.intset(string, stringStart, stringEnd);
-          return;
-        }
-        readIntset(cursor, elements);
-        break;
+        } else this.#unpack(readIntset(cursor));
+        return;
       }
       case Type.setListpack:
       case Type.hashListpack:
@@ -247,30 +272,34 @@ export class CollectionDecoder {
         this.#listpack(2, true);
         return;
       case Type.hashListpackEx:
-        readListpack(cursor, elements);
-        break;
+        this.#unpack(readListpack(cursor));
+        return;
       case Type.hashZipmap:
-        readZipmap(cursor, elements);
-        break;
+        this.#unpack(readZipmap(cursor));
+        return;
       default:
-        readZiplist(cursor, elements);
+        this.#unpack(readZiplist(cursor));
     }
-    this.#elements(elements);
+  }
+
+  get #isLong(): boolean {
+    return this.#cursor.stringEnd - this.#cursor.stringStart > LONG_STRING_BYTES;
   }
 
   /** A listpack in which each member or field has `step` elements. */
   #listpack(step: number, hasScores: boolean): void {
     const { string, stringStart, stringEnd } = this.#cursor;
+    const at = stringStart + LISTPACK_COUNT_AT;
+    const isHuge =
+      this.#isLong &&
+      (this.#type === Type.listQuicklist2 || (string[at] | (string[at + 1] << 8)) > SLICE_ELEMENTS);
     if (
       this.#visitor.takesPacked &&
+      !isHuge &&
       this.#isExact(string, stringStart, stringEnd, step, hasScores)
     ) {
       this.#visitor.listpack(string, stringStart, stringEnd, this.#check.count);
-      return;
-    }
-    const elements: Uint8Array[] = [];
-    readListpack(this.#cursor, elements);
-    this.#elements(elements);
+    } else this.#unpack(readListpack(this.#cursor));
   }
 
   /** Whether a listpack can be used as it is. */
@@ -306,30 +335,30 @@ export class CollectionDecoder {
     return true;
   }
 
-  /** Hands unpacked elements to the visitor. */
-  #elements(elements: readonly Uint8Array[]): void {
-    const type = this.#type;
-    const [collection] = COLLECTIONS[type]!;
-    if (collection === 'list' || collection === 'set') {
-      for (const element of elements) this.#element(this.#first.whole(element));
-      return;
-    }
-    const hasExpiries = type === Type.hashListpackEx;
-    const each = hasExpiries ? 3 : 2;
-    const isHash = collection === 'hash';
-    if (elements.length % each !== 0) {
-      this.#bad(isHash ? 'a field has no value' : 'a member has no score');
-    }
-    for (let i = 0; i < elements.length; i += each) {
-      const first = this.#first.whole(elements[i]);
-      if (isHash) {
-        const timeMs = hasExpiries ? this.#timeOf(elements[i + 2]) : NO_EXPIRY;
-        this.#field(first, this.#second.whole(elements[i + 1]), timeMs);
-      } else {
-        const score = parseScore(elements[i + 1], 0, elements[i + 1].length);
+  /** Hands unpacked elements to the visitor: at once, unless their string is long. */
+  #unpack(elements: Generator<Uint8Array>): void {
+    const slices = this.#elements(elements);
+    if (this.#isLong) this.#unpacking = slices;
+    else while (!slices.next().done);
+  }
+
+  *#elements(elements: Generator<Uint8Array>): Generator<void> {
+    const [collection] = COLLECTIONS[this.#type]!;
+    const next = (missing: string): Uint8Array => elements.next().value ?? this.#bad(missing);
+    let count = 0;
+    for (const element of elements) {
+      const first = this.#first.whole(element);
+      if (collection === 'hash') {
+        const value = this.#second.whole(next(NO_VALUE));
+        const hasExpiry = this.#type === Type.hashListpackEx;
+        this.#field(first, value, hasExpiry ? this.#timeOf(next(NO_VALUE)) : NO_EXPIRY);
+      } else if (collection === 'zset') {
+        const text = next('a member has no score');
+        const score = parseScore(text, 0, text.length);
         if (Number.isNaN(score)) this.#bad('a score is not a number');
         if (!this.#visitor.member(first, score)) this.#duplicate('member');
-      }
+      } else this.#element(first);
+      if (++count % SLICE_ELEMENTS === 0) yield;
     }
   }
 

@@ -6,6 +6,7 @@ import { StringEncoding } from '../format.ts';
 import { LzfCompressor } from '../lzf.ts';
 import { NO_INTEGER, parseInt32 } from '../number-text.ts';
 import type { RdbTime } from '../value.ts';
+import { compressSlices, type RdbLongString, SLICE_BYTES } from './long-string.ts';
 
 const NOTHING = new Uint8Array(0);
 const NO_VIEW = new DataView(NOTHING.buffer);
@@ -140,6 +141,26 @@ export class RdbEncoder {
     } else if (length > COMPRESSED_FROM && this.#compressed(bytes, start, end)) return;
     this.at = writeLength(this.bytes, this.at, length);
     this.#copy(bytes, start, end);
+  }
+
+  /** Writes a string in slices, and yields after each. Its bytes can be taken meanwhile, but nothing else may be written. */
+  *longString(string: RdbLongString): Generator<void> {
+    const packed = this.#compression ? yield* compressSlices(string) : null;
+    if (packed === null) {
+      this.length(string.length);
+      for (let start = 0; start < string.length; start += SLICE_BYTES) {
+        this.raw(string.part(start, Math.min(start + SLICE_BYTES, string.length)));
+        yield;
+      }
+      return;
+    }
+    this.byte(0xc0 | StringEncoding.lzf);
+    this.length(packed.reduce((sum, slice) => sum + slice.length, 0));
+    this.length(string.length);
+    for (const slice of packed) {
+      this.raw(slice);
+      yield;
+    }
   }
 
   #integer(value: number): void {

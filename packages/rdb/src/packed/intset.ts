@@ -28,13 +28,13 @@ export function checkIntset(cursor: Cursor): number {
 }
 
 /** Decodes the intset in the string that the cursor has read, after it was checked. */
-export function readIntset(cursor: Cursor, members: Uint8Array[]): void {
+export function* readIntset(cursor: Cursor): Generator<Uint8Array> {
   const { string: bytes, stringStart, stringEnd } = cursor;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const width = view.getUint32(stringStart, true);
   cursor.countElements((stringEnd - stringStart - HEADER_BYTES) / width);
   for (let at = stringStart + HEADER_BYTES; at < stringEnd; at += width) {
-    members.push(integerBytes(memberAt(view, bytes, at, width)));
+    yield integerBytes(memberAt(view, bytes, at, width));
   }
 }
 

@@ -145,9 +145,9 @@ export function backLengthSize(length: number): number {
 }
 
 /** Decodes the listpack in the string that the cursor has read. */
-export function readListpack(cursor: Cursor, elements: Uint8Array[]): void {
+export function* readListpack(cursor: Cursor): Generator<Uint8Array> {
   const reader = new ListpackReader(cursor);
-  while (reader.next()) elements.push(reader.value());
+  while (reader.next()) yield reader.value();
 }
 
 export function uint32(bytes: Uint8Array, at: number): number {

@@ -13,7 +13,7 @@ const LONG_PREVIOUS = 0xfe;
 const UNKNOWN_COUNT = 0xffff;
 
 /** Decodes the ziplist in the string that the cursor has read. */
-export function readZiplist(cursor: Cursor, elements: Uint8Array[]): void {
+export function* readZiplist(cursor: Cursor): Generator<Uint8Array> {
   const { string: bytes, stringStart, stringEnd, stringAt } = cursor;
   const fail = (what: string): never => cursor.fail('BAD_VALUE', `a ziplist ${what}`, stringAt);
   const stop = stringEnd - 1;
@@ -52,13 +52,13 @@ export function readZiplist(cursor: Cursor, elements: Uint8Array[]): void {
         length = (length << 8) | bytes[at++];
       }
       need(length);
-      elements.push(bytes.subarray(at, at + length));
+      yield bytes.subarray(at, at + length);
       at += length;
     } else {
       const size = integerSize(first);
       if (size < 0) fail(`has an element that begins with 0x${first.toString(16)}`);
       need(size);
-      elements.push(integerBytes(size === 0 ? (first & 0x0f) - 1 : signed(bytes, at, size)));
+      yield integerBytes(size === 0 ? (first & 0x0f) - 1 : signed(bytes, at, size));
       at += size;
     }
     previous = at - last;

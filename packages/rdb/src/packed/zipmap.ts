@@ -9,7 +9,7 @@ const LONG_LENGTH = 0xfe;
 const UNKNOWN_COUNT = 0xfe;
 
 /** Decodes the zipmap in the string that the cursor has read, as fields and values in turn. */
-export function readZipmap(cursor: Cursor, elements: Uint8Array[]): void {
+export function* readZipmap(cursor: Cursor): Generator<Uint8Array> {
   const { string: bytes, stringStart, stringEnd, stringAt } = cursor;
   const fail = (what: string): never => cursor.fail('BAD_VALUE', `a zipmap ${what}`, stringAt);
   const stop = stringEnd - 1;
@@ -31,19 +31,19 @@ export function readZipmap(cursor: Cursor, elements: Uint8Array[]): void {
     at += 4;
     return value;
   };
-  const take = (size: number, free: number): void => {
+  const take = (size: number, free: number): Uint8Array => {
     need(size + free);
-    elements.push(bytes.subarray(at, at + size));
     at += size + free;
+    return bytes.subarray(at - size - free, at - free);
   };
   while (at < stop) {
     cursor.countElements(2);
     count++;
-    take(length(), 0);
+    yield take(length(), 0);
     const size = length();
     need(1);
     const free = bytes[at++];
-    take(size, free);
+    yield take(size, free);
   }
   const declared = bytes[stringStart];
   if (declared < UNKNOWN_COUNT && declared !== count) {

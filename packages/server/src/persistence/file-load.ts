@@ -10,9 +10,9 @@ import type { KeyPace } from './key-pace.ts';
  * 2 MB that it has loaded.
  */
 export const LOADED_AT_ONCE_BYTES: number = 1024 * 1024;
-const SLICE_MS = 2;
+export const SLICE_MS = 2;
 /** Bytes between two looks at the clock: one or two hundred keys, also while the code is not compiled yet. */
-const PIECE_BYTES = 8 * 1024;
+export const PIECE_BYTES: number = 8 * 1024;
 
 export interface FileLoadParts {
   readonly time: HostTime;
@@ -54,10 +54,11 @@ export class FileLoad {
     const { time, loader, onProgress, pace } = this.#parts;
     if (this.#isOver) return;
     this.#untilMs = time.monotonicMs() + SLICE_MS;
-    for (let at = from; at < bytes.length; ) {
-      const piece = bytes.subarray(at, at + PIECE_BYTES);
+    for (let at = from; at < bytes.length || loader.isPaused; ) {
+      const piece = bytes.subarray(at, loader.isPaused ? at : at + PIECE_BYTES);
       try {
-        loader.push(piece);
+        if (loader.isPaused) loader.resume();
+        else loader.offer(piece);
       } catch (error) {
         this.cancel(error);
         return;
@@ -69,7 +70,7 @@ export class FileLoad {
         this.#pause(() => this.#load(bytes, at));
         return;
       }
-      if (at < bytes.length && time.monotonicMs() >= this.#untilMs) {
+      if ((at < bytes.length || loader.isPaused) && time.monotonicMs() >= this.#untilMs) {
         onProgress(this.#loadedBytes);
         time.soon(() => this.#load(bytes, at));
         return;

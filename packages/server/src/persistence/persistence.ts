@@ -26,8 +26,11 @@ import { KeyPace, keyDelayMs } from './key-pace.ts';
 import { Save } from './save.ts';
 import { SaveRules } from './save-rules.ts';
 import { type AuxField, fieldsOf, historyOf } from './saved-history.ts';
+import { SnapshotBound, SnapshotBoundError } from './snapshot-bound.ts';
 
 const EVERYTHING: SnapshotContent = { data: true, functions: true, format: 'redis' };
+
+const REWRITE = 'the rewrite of the append-only file';
 
 const SUCCESS = {
   foreground: 'DB saved on disk',
@@ -82,6 +85,7 @@ export class Persistence implements PersistencePort {
     this.isEnding ? 0 : keyDelayMs(this.#parts.config, 'rdb-key-save-delay');
   readonly #parts: PersistenceParts;
   readonly #rules: SaveRules;
+  readonly #bound: SnapshotBound;
   #loading: { startedAtS: number; totalBytes: number; loadedBytes: number } | null = null;
   #loader: DatasetLoader | null = null;
   #startLoad: FileLoad | null = null;
@@ -98,6 +102,7 @@ export class Persistence implements PersistencePort {
 
   constructor(parts: PersistenceParts) {
     this.#parts = parts;
+    this.#bound = new SnapshotBound(parts.keyspace.snapshotMemory, parts.host.time, parts.log);
     this.#lastSaveAtS = this.#nowS();
     this.#rules = new SaveRules(() => parts.config.words('save').map(Number));
   }
@@ -257,8 +262,12 @@ export class Persistence implements PersistencePort {
     return !this.#lastSaveOk && this.#rules.exist;
   }
 
-  /** Opens a snapshot of the data as they are now, with all keys and functions or only a part of them. */
+  /** Opens a snapshot for replicas of the data as they are now, with all keys and functions or only a part of them. */
   openSnapshot(content: SnapshotContent = EVERYTHING): DatasetWriter {
+    return this.#bound.watch('the snapshot for replicas', this.#openDataFile(content));
+  }
+
+  #openDataFile(content: SnapshotContent): DatasetWriter {
     const history = this.#parts.savedHistory();
     this.finalHistory = this.isEnding ? history : null;
     return this.#openRdb(content, this.#parts.config.isOn('rdbchecksum'), [
@@ -269,17 +278,20 @@ export class Persistence implements PersistencePort {
 
   /** Opens a snapshot for the base of the append-only file. It always has a checksum, and its history is in the incremental file. */
   openBase(fields: readonly AuxField[]): DatasetWriter {
-    return this.#openRdb(EVERYTHING, true, [['aof-base', '1'], ...fields]);
+    const writer = this.#openRdb(EVERYTHING, true, [['aof-base', '1'], ...fields]);
+    return this.#bound.watch(REWRITE, writer);
   }
 
   /** Opens a snapshot as commands. */
   openCommands(): DatasetCommands {
     const { keyspace, databases, lua, migrations } = this.#parts;
-    return new DatasetCommands(databases(), keyspace.collections, {
+    const commands = new DatasetCommands(databases(), keyspace.collections, {
       functions: lua().functionCodes,
       scripts: lua().scriptCodes,
       slotImports: migrations().slotImports,
+      memory: keyspace.snapshotMemory,
     });
+    return this.#bound.watch(REWRITE, commands);
   }
 
   #openRdb(
@@ -295,6 +307,7 @@ export class Persistence implements PersistencePort {
       format: content.format,
       compression: config.isOn('rdbcompression'),
       checksum,
+      memory: keyspace.snapshotMemory,
       aux: [
         ['redis-ver', REDIS_VERSION],
         ['redis-bits', '64'],
@@ -345,6 +358,7 @@ export class Persistence implements PersistencePort {
 
   /** To be called at each beat. */
   tick(): void {
+    this.#bound.tick();
     if (this.#save !== null || this.isLoading || this.#parts.isTorn()) return;
     if (this.#isScheduled) {
       this.#isScheduled = false;
@@ -395,13 +409,17 @@ export class Persistence implements PersistencePort {
   #start(where: 'foreground' | 'background', done: (isSaved: boolean) => void): void {
     const { host, keyspace } = this.#parts;
     const changes = keyspace.changeCount;
-    const save = new Save(this.openSnapshot(), host, this.keyDelayMs, done);
+    const writer = this.#openDataFile(EVERYTHING);
+    if (!this.isEnding) this.#bound.watch('the save', writer);
+    const save = new Save(writer, host, this.keyDelayMs, done);
     save.isInBackground = where === 'background';
     this.#save = save;
     host.files.replace(this.#parts.path(), save, (failure) => {
       this.#save = null;
       this.#lastSaveTookS = this.#secondsSince(save.startedMs);
       if (failure === null) this.#saved(where, changes);
+      // The disk is sound, so writes continue.
+      else if (save.failure instanceof SnapshotBoundError) this.#rules.failed(this.#nowS());
       else if (!save.isCancelled) this.#failed(where, failure);
       for (const tell of save.whenOver) tell(failure === null);
     });

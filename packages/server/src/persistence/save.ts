@@ -9,6 +9,8 @@ export class Save implements ByteSource {
   isCancelled = false;
   /** No client and no shutdown waits for it. */
   isInBackground = false;
+  /** What the writer has thrown. */
+  failure: unknown = null;
   readonly writer: DatasetWriter;
   readonly startedMs: number;
   /** Called when nothing of the save is left to do. */
@@ -33,7 +35,12 @@ export class Save implements ByteSource {
 
   next(): Uint8Array | null {
     if (this.isCancelled) throw new Error('the save was cancelled');
-    return this.#source.next();
+    try {
+      return this.#source.next();
+    } catch (error) {
+      this.failure = error;
+      throw error;
+    }
   }
 
   close(): void {

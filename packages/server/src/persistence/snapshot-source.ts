@@ -1,5 +1,5 @@
 // A snapshot of the data set as bytes, made in slices between the commands of clients. No slice takes longer than about half a
-// millisecond, however large the data set is.
+// millisecond, however large the data set or a value is. While snapshots hold much memory, a call does the work of several slices.
 
 import type { DatasetWriter } from '@slotmesh/commands';
 import type { ByteSource, HostTime, PieceReader, TakePiece } from '../host.ts';
@@ -10,12 +10,15 @@ const SLICE_MS = 0.5;
 const ENTRIES = 32;
 /** A slice ends early when it has made this much. */
 const PART_BYTES = 64 * 1024;
+/** The most that a call makes while memory is short. */
+const HURRIED_MS = 5;
+const HURRIED_BYTES = 1024 * 1024;
 const NOTHING = new Uint8Array(0);
 
 /** Turns a snapshot into bytes, step by step. */
 export type SlicedWriter = Pick<
   DatasetWriter,
-  'length' | 'writtenKeys' | 'step' | 'take' | 'recycle' | 'close'
+  'length' | 'writtenKeys' | 'isHurried' | 'step' | 'take' | 'recycle' | 'close'
 >;
 
 export class SnapshotSource implements ByteSource {
@@ -24,6 +27,8 @@ export class SnapshotSource implements ByteSource {
   readonly #pace: KeyPace;
   readonly #time: HostTime;
   #hasMore = true;
+  /** For the parts of a hurried call. */
+  #joined: Uint8Array = NOTHING;
 
   /** Takes an open snapshot over, and closes it at the end. */
   constructor(writer: SlicedWriter, time: HostTime, keyDelayMs: () => number) {
@@ -34,9 +39,32 @@ export class SnapshotSource implements ByteSource {
 
   next(): Uint8Array | null {
     const writer = this.#writer;
-    writer.recycle();
     this.pauseMs = this.#pace.pauseMs(writer.writtenKeys);
     if (this.pauseMs > 0) return NOTHING;
+    return writer.isHurried && !this.#pace.isSlowed ? this.#hurry() : this.#nextPart();
+  }
+
+  /** Joins several parts, because the caller takes one piece per turn. */
+  #hurry(): Uint8Array | null {
+    const untilMs = this.#time.monotonicMs() + HURRIED_MS;
+    let length = 0;
+    do {
+      const part = this.#nextPart();
+      if (part === null) return length === 0 ? null : this.#joined.subarray(0, length);
+      if (length + part.length > this.#joined.length) {
+        const larger = new Uint8Array(HURRIED_BYTES + length + part.length);
+        larger.set(this.#joined.subarray(0, length));
+        this.#joined = larger;
+      }
+      this.#joined.set(part, length);
+      length += part.length;
+    } while (length < HURRIED_BYTES && this.#time.monotonicMs() < untilMs);
+    return this.#joined.subarray(0, length);
+  }
+
+  #nextPart(): Uint8Array | null {
+    const writer = this.#writer;
+    writer.recycle();
     if (writer.length < PART_BYTES && this.#hasMore) this.#slice();
     if (writer.length >= PART_BYTES || (!this.#hasMore && writer.length > 0)) return writer.take();
     return this.#hasMore ? NOTHING : null;

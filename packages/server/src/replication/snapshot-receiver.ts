@@ -9,9 +9,12 @@ import type { Host, TemporaryFile } from '../host.ts';
 import { FileLoad, LOADED_AT_ONCE_BYTES } from '../persistence/file-load.ts';
 import type { Persistence } from '../persistence/persistence.ts';
 import { streamDbOf } from '../persistence/saved-history.ts';
+import { SnapshotFeeder, type SnapshotFeederParts } from './snapshot-feeder.ts';
 
 /** Bytes that may wait for the disk before the link is not read any more. */
 const UNWRITTEN_BYTES_MAX = 8 * 1024 * 1024;
+/** A small snapshot that unpacks to more is loaded in slices all the same. */
+const UNPACKED_AT_ONCE_BYTES: number = 4 * LOADED_AT_ONCE_BYTES;
 
 export interface SnapshotReceiverParts {
   readonly host: Host;
@@ -21,7 +24,7 @@ export interface SnapshotReceiverParts {
   readonly loaded: (load: number, streamDb: number) => void;
   /** `isUntouched`: the old data are still there. */
   readonly failed: (load: number, error: unknown, isUntouched: boolean) => void;
-  /** Stops reading the link while the disk does not keep up. */
+  /** Stops reading the link while the disk or the load does not keep up. */
   readonly setReading: (on: boolean) => void;
   /** The old data are about to be replaced. */
   readonly loading: () => void;
@@ -44,6 +47,11 @@ interface Receiving {
   /** Null until the old data are deleted. */
   loader: DatasetLoader | null;
   fileLoad: FileLoad | null;
+  /** Feeds the check, or the loader if there is no file. */
+  feeder: SnapshotFeeder | null;
+  isDiskBehind: boolean;
+  /** All of it has arrived. From then on the rules decide whether the link is read. */
+  isComplete: boolean;
 }
 
 export class SnapshotReceiver {
@@ -55,7 +63,7 @@ export class SnapshotReceiver {
   }
 
   begin(load: number, sizeBytes: number | null, isDiskless: boolean): void {
-    this.#receiving = {
+    const receiving: Receiving = {
       load,
       isDiskless,
       sizeBytes: sizeBytes ?? 0,
@@ -65,14 +73,38 @@ export class SnapshotReceiver {
       check: isDiskless ? null : this.#parts.persistence.openCheck(),
       loader: null,
       fileLoad: null,
+      feeder: null,
+      isDiskBehind: false,
+      isComplete: false,
     };
+    this.#receiving = receiving;
+    if (receiving.check !== null) this.#feed(receiving, receiving.check, () => true);
+  }
+
+  #feed(
+    receiving: Receiving,
+    target: SnapshotFeederParts['target'],
+    mayPause: () => boolean,
+  ): void {
+    receiving.feeder = new SnapshotFeeder({
+      time: this.#parts.host.time,
+      target,
+      mayPause,
+      changed: () => this.#updateReading(receiving),
+      failed: (error) => this.#fail(receiving, error),
+    });
+  }
+
+  #updateReading({ isComplete, isDiskBehind, feeder }: Receiving): void {
+    if (!isComplete) this.#parts.setReading(!isDiskBehind && !feeder?.isBehind);
   }
 
   /** `bytes` must not change any more. */
   chunk(load: number, bytes: Uint8Array): void {
     const receiving = this.#get(load);
     if (receiving === null) return;
-    if (!this.#attempt(receiving, () => receiving.check?.push(bytes))) return;
+    if (receiving.check !== null) receiving.feeder?.add(bytes);
+    if (this.#receiving !== receiving) return;
     receiving.receivedBytes += bytes.length;
     receiving.held.push(bytes);
     // Only the load of a file can pause.
@@ -86,15 +118,17 @@ export class SnapshotReceiver {
   }
 
   #store(receiving: Receiving): void {
-    const { host, dataPath, setReading } = this.#parts;
+    const { host, dataPath } = this.#parts;
     receiving.file ??= host.files.temporary(dataPath());
     const { file } = receiving;
     for (const bytes of receiving.held) file.write(bytes);
     receiving.held = [];
     if (file.unwrittenBytes <= UNWRITTEN_BYTES_MAX) return;
-    setReading(false);
+    receiving.isDiskBehind = true;
+    this.#updateReading(receiving);
     file.whenWritten((failure) => {
-      if (failure === null) setReading(true);
+      receiving.isDiskBehind = false;
+      if (failure === null) this.#updateReading(receiving);
       else this.#fail(receiving, failure);
     });
   }
@@ -110,33 +144,52 @@ export class SnapshotReceiver {
     return receiving.loader;
   }
 
-  #loadHeld(receiving: Receiving): DatasetLoader {
-    const loader = receiving.loader ?? this.#replace(receiving, receiving.sizeBytes);
-    for (const bytes of receiving.held) loader.push(bytes);
-    receiving.held = [];
+  #loadHeld(receiving: Receiving): void {
+    if (receiving.loader === null) {
+      const loader = this.#replace(receiving, receiving.sizeBytes);
+      const isSmall = receiving.receivedBytes <= LOADED_AT_ONCE_BYTES;
+      this.#feed(
+        receiving,
+        loader,
+        () => !isSmall || loader.unpackedBytes > UNPACKED_AT_ONCE_BYTES,
+      );
+    }
     this.#parts.persistence.loaded(receiving.receivedBytes);
-    return loader;
+    for (const bytes of receiving.held.splice(0)) receiving.feeder?.add(bytes);
   }
 
-  /** Returns false if the step has thrown, and the snapshot was given up. */
-  #attempt(receiving: Receiving, step: () => void): boolean {
+  /** Continues when the feeder has passed everything on. */
+  #whenFed(receiving: Receiving, step: () => void): void {
+    if (receiving.feeder === null) this.#attempt(receiving, step);
+    else receiving.feeder.whenDone(() => this.#attempt(receiving, step));
+  }
+
+  /** If the step throws, the snapshot is given up. */
+  #attempt(receiving: Receiving, step: () => void): void {
     try {
       step();
-      return true;
     } catch (error) {
       this.#fail(receiving, error);
-      return false;
     }
   }
 
   /** The snapshot is complete. */
   end(load: number): void {
     const receiving = this.#get(load);
-    if (receiving === null || !this.#attempt(receiving, () => receiving.check?.end())) return;
+    if (receiving === null) return;
+    receiving.isComplete = true;
+    this.#whenFed(receiving, () => {
+      receiving.check?.end();
+      this.#load(receiving);
+    });
+  }
+
+  #load(receiving: Receiving): void {
     const { file } = receiving;
     if (file === null) {
-      this.#attempt(receiving, () => {
-        this.#loadHeld(receiving).end();
+      this.#loadHeld(receiving);
+      this.#whenFed(receiving, () => {
+        receiving.loader?.end();
         this.#finish(receiving);
       });
       return;
@@ -197,6 +250,7 @@ export class SnapshotReceiver {
   #close(receiving: Receiving): void {
     const { persistence, empty } = this.#parts;
     this.#receiving = null;
+    receiving.feeder?.close();
     receiving.fileLoad?.cancel(new Error('the snapshot is not wanted any more'));
     receiving.file?.close();
     if (receiving.loader !== null) {

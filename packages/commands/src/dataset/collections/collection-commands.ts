@@ -34,15 +34,17 @@ export class CollectionCommands {
   readonly #sortedSets: SortedSets;
   readonly #list: List;
   readonly #streams: StreamCommands;
-  readonly #command = new CommandBuffer();
+  readonly #command: CommandBuffer;
 
-  constructor(collections: Collections) {
+  /** The commands are put together in `command`. */
+  constructor(collections: Collections, command: CommandBuffer = new CommandBuffer()) {
+    this.#command = command;
     this.#hashes = new Hashes(collections);
     this.#times = new Hashes(collections);
     this.#sets = new Sets(collections);
     this.#sortedSets = new SortedSets(collections);
     this.#list = new List(collections.blocks, collections.limits);
-    this.#streams = new StreamCommands(collections);
+    this.#streams = new StreamCommands(collections, command);
   }
 
   /**

@@ -18,6 +18,7 @@ import {
   NO_EXPIRY,
   type RdbCollectionType,
   type RdbCollectionVisitor,
+  type RdbGroupVisitor,
   type RdbRange,
   type RdbStreamFacts,
   type RdbStreamId,
@@ -55,6 +56,7 @@ export class CollectionLoader implements RdbCollectionVisitor {
   readonly #sortedSets: SortedSets;
   readonly #packedSortedSets: SortedSets;
   readonly #stream: StreamLoader;
+  readonly streamGroups: RdbGroupVisitor;
   readonly #text: { buffer: Uint8Array; starts: number[]; ends: number[] };
 
   constructor(collections: Collections) {
@@ -69,6 +71,7 @@ export class CollectionLoader implements RdbCollectionVisitor {
     this.#sortedSets = new SortedSets(collections);
     this.#packedSortedSets = new SortedSets(collections);
     this.#stream = new StreamLoader(collections);
+    this.streamGroups = this.#stream;
     this.#text = { buffer: this.#cell.bytes, starts: [0], ends: [0] };
   }
 
@@ -84,6 +87,8 @@ export class CollectionLoader implements RdbCollectionVisitor {
 
   /** Gives up the collection that was begun last. */
   discard(): void {
+    // A stream that was given up in the middle has blocks to which its value does not refer yet.
+    this.#stream.end();
     const { bytes, start, end } = this.#cell;
     if (end > start) releaseTrees(this.#collections.blocks, bytes, start);
     this.#cell.clear();
@@ -187,6 +192,7 @@ export class CollectionLoader implements RdbCollectionVisitor {
     text.starts[0] = start;
     text.ends[0] = end;
     this.#list.push(false, text, 0, 1);
+    text.buffer = this.#cell.bytes;
     return true;
   }
 

@@ -15,13 +15,22 @@ import { ValueKind } from '@slotmesh/keyspace';
 import { NO_EXPIRY, RdbType } from '@slotmesh/rdb';
 import type { DataFormat } from '../data-format.ts';
 import { ListParts } from './list-parts.ts';
-import { type BeginValue, SLICE_ELEMENTS } from './slices.ts';
+import { type BeginValue, Slicer } from './slices.ts';
 import { StreamParts } from './stream-parts.ts';
 
 /** The types of collections that the file has as one string, by kind. */
 const PACKED_TYPES: ReadonlyMap<ValueKind, number> = new Map([
   [ValueKind.hash, RdbType.hashListpack],
   [ValueKind.zset, RdbType.zsetListpack],
+]);
+
+/** The types of the other collections, if no field expires. */
+const TYPES: ReadonlyMap<ValueKind, number> = new Map([
+  [ValueKind.hash, RdbType.hash],
+  [ValueKind.set, RdbType.set],
+  [ValueKind.zset, RdbType.zset2],
+  [ValueKind.list, RdbType.listQuicklist2],
+  [ValueKind.stream, RdbType.streamListpacks2],
 ]);
 
 /** The type of a value that is written as one string: all its bytes but the first. -1 if it has other parts. */
@@ -52,62 +61,77 @@ export class CollectionWriter {
     this.#streams = new StreamParts(collections);
   }
 
+  /** The `RdbType` in which a value is written. */
+  typeOf(kind: ValueKind, cell: ValueCell): number {
+    const packedType = packedTypeOf(kind, cell.bytes, cell.start);
+    if (packedType >= 0) return packedType;
+    const type = TYPES.get(kind);
+    if (type === undefined) throw new Error(`values of kind ${kind} are no collections`);
+    if (kind !== ValueKind.hash) return type;
+    this.#hashes.open(cell);
+    return this.#hashes.nextExpiryMs === 0 ? type : this.#expiringType;
+  }
+
   /** Writes a value in one go. */
   write(kind: ValueKind, cell: ValueCell, begin: BeginValue): void {
-    const slices = this.slices(kind, cell, begin);
+    const slices = this.#slices(kind, cell, begin, true);
     while (!slices.next().done);
   }
 
   /** Writes a value slice by slice. It must not change meanwhile, and no other value may be written with this object. */
   slices(kind: ValueKind, cell: ValueCell, begin: BeginValue): Generator<void> {
-    const packedType = packedTypeOf(kind, cell.bytes, cell.start);
-    if (packedType >= 0) return this.#packed(packedType, cell, begin);
-    switch (kind) {
-      case ValueKind.hash:
-        return this.#hash(cell, begin);
-      case ValueKind.set:
-        return this.#set(cell, begin);
-      case ValueKind.zset:
-        return this.#sortedSet(cell, begin);
-      case ValueKind.list:
-        return this.#lists.write(cell, begin);
-      case ValueKind.stream:
-        return this.#streams.write(cell, begin);
+    return this.#slices(kind, cell, begin, false);
+  }
+
+  #slices(kind: ValueKind, cell: ValueCell, begin: BeginValue, isWhole: boolean): Generator<void> {
+    const type = this.typeOf(kind, cell);
+    const out = new Slicer(begin(type), isWhole);
+    switch (type) {
+      case RdbType.hash:
+      case this.#expiringType:
+        return this.#hash(cell, out, type);
+      case RdbType.set:
+        return this.#set(cell, out);
+      case RdbType.zset2:
+        return this.#sortedSet(cell, out);
+      case RdbType.listQuicklist2:
+        return this.#lists.write(cell, out);
+      case RdbType.streamListpacks2:
+        return this.#streams.write(cell, out);
       default:
-        throw new Error(`values of kind ${kind} are no collections`);
+        return this.#packed(cell, out);
     }
   }
 
-  *#packed(type: number, { bytes, start, end }: ValueCell, begin: BeginValue): Generator<void> {
-    begin(type).string(bytes, start + 1, end);
-    yield;
+  *#packed({ bytes, start, end }: ValueCell, out: Slicer): Generator<void> {
+    yield* out.string(bytes, start + 1, end) ?? [];
   }
 
-  *#hash(cell: ValueCell, begin: BeginValue): Generator<void> {
+  *#hash(cell: ValueCell, out: Slicer, type: number): Generator<void> {
     const hashes = this.#hashes;
     hashes.open(cell);
     const { count, nextExpiryMs } = hashes;
-    const type = nextExpiryMs === 0 ? RdbType.hash : this.#expiringType;
-    const encoder = begin(type);
+    const { encoder } = out;
     if (type !== RdbType.hash) this.#times.open(cell);
     if (type === RdbType.hashMetadata) encoder.int64(nextExpiryMs);
     encoder.length(count);
-    for (let from = 0; from < count; from += SLICE_ELEMENTS) {
-      let hasMore = hashes.seek(from);
-      for (let i = 0; i < SLICE_ELEMENTS && hasMore; i++, hasMore = hashes.next()) {
-        if (type === RdbType.hashMetadata) encoder.length(this.#timeAfter(nextExpiryMs));
-        encoder.string(hashes.fieldBytes, hashes.fieldStart, hashes.fieldEnd);
-        encoder.string(hashes.valueBytes, hashes.valueStart, hashes.valueEnd);
-        if (type === RdbType.valkeyHash) encoder.int64(this.#fieldExpiry() || NO_EXPIRY);
-      }
-      yield;
+    for (let done = 0; done < count; yield) {
+      hashes.seek(done);
+      do {
+        const expireAtMs = type === RdbType.hash ? 0 : this.#fieldExpiry();
+        // Milliseconds from the first expiry, and one more. 0: the field does not expire.
+        if (type === RdbType.hashMetadata)
+          encoder.length(expireAtMs && expireAtMs - nextExpiryMs + 1);
+        const field = out.string(hashes.fieldBytes, hashes.fieldStart, hashes.fieldEnd);
+        if (field !== null) {
+          yield* field;
+          hashes.seek(done);
+        }
+        const value = out.string(hashes.valueBytes, hashes.valueStart, hashes.valueEnd);
+        if (value !== null) yield* value;
+        if (type === RdbType.valkeyHash) encoder.int64(expireAtMs || NO_EXPIRY);
+      } while (++done < count && !out.endsSlice() && hashes.next());
     }
-  }
-
-  /** Milliseconds from the first expiry to that of the current field, and one more. 0: it does not expire. */
-  #timeAfter(firstMs: number): number {
-    const expireAtMs = this.#fieldExpiry();
-    return expireAtMs === 0 ? 0 : expireAtMs - firstMs + 1;
   }
 
   /** When the current field expires; 0: never. */
@@ -116,35 +140,33 @@ export class CollectionWriter {
     return this.#times.find(fieldBytes, fieldStart, fieldEnd) ? this.#times.expireAtMs : 0;
   }
 
-  *#set(cell: ValueCell, begin: BeginValue): Generator<void> {
+  *#set(cell: ValueCell, out: Slicer): Generator<void> {
     const sets = this.#sets;
     sets.open(cell);
     const { count } = sets;
-    const encoder = begin(RdbType.set);
-    encoder.length(count);
-    for (let from = 0; from < count; from += SLICE_ELEMENTS) {
-      let hasMore = sets.seek(from);
-      for (let i = 0; i < SLICE_ELEMENTS && hasMore; i++, hasMore = sets.next()) {
-        encoder.string(sets.memberBytes, sets.memberStart, sets.memberEnd);
-      }
-      yield;
+    out.encoder.length(count);
+    for (let done = 0; done < count; yield) {
+      sets.seek(done);
+      do {
+        const member = out.string(sets.memberBytes, sets.memberStart, sets.memberEnd);
+        if (member !== null) yield* member;
+      } while (++done < count && !out.endsSlice() && sets.next());
     }
   }
 
   /** The member with the greatest score comes first, as in Redis, which loads that faster. */
-  *#sortedSet(cell: ValueCell, begin: BeginValue): Generator<void> {
+  *#sortedSet(cell: ValueCell, out: Slicer): Generator<void> {
     const sortedSets = this.#sortedSets;
     sortedSets.open(cell);
-    const { count } = sortedSets;
-    const encoder = begin(RdbType.zset2);
-    encoder.length(count);
-    for (let from = count - 1; from >= 0; from -= SLICE_ELEMENTS) {
-      let hasMore = sortedSets.seek(from);
-      for (let i = 0; i < SLICE_ELEMENTS && hasMore; i++, hasMore = sortedSets.previous()) {
-        encoder.string(sortedSets.memberBytes, sortedSets.memberStart, sortedSets.memberEnd);
-        encoder.double(sortedSets.score);
-      }
-      yield;
+    out.encoder.length(sortedSets.count);
+    for (let left = sortedSets.count; left > 0; yield) {
+      sortedSets.seek(left - 1);
+      do {
+        const { memberBytes, memberStart, memberEnd, score } = sortedSets;
+        const member = out.string(memberBytes, memberStart, memberEnd);
+        if (member !== null) yield* member;
+        out.encoder.double(score);
+      } while (--left > 0 && !out.endsSlice() && sortedSets.previous());
     }
   }
 }

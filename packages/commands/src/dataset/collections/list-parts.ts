@@ -1,5 +1,5 @@
 // Lists in an RDB file: nodes, each with a listpack. They are divided as Redis would divide a list to which the elements were appended one by
-// one, so that payloads of DUMP are equal.
+// one, so that payloads of DUMP are equal. An element that is written in slices is a plain node, without a listpack around it.
 
 import { writeBytes } from '@slotmesh/arena';
 import {
@@ -8,8 +8,8 @@ import {
   List,
   type ValueCell,
 } from '@slotmesh/collections';
-import { type RdbEncoder, RdbListNode, RdbType } from '@slotmesh/rdb';
-import { type BeginValue, SLICE_ELEMENTS } from './slices.ts';
+import { RdbListNode } from '@slotmesh/rdb';
+import { SLICE_ELEMENTS, type Slicer } from './slices.ts';
 
 /** `list-max-listpack-size` -1 to -5. */
 const NODE_BYTES: readonly number[] = [4096, 8192, 16_384, 32_768, 65_536];
@@ -54,13 +54,14 @@ export class ListParts {
   /** The listpack that is being filled: the first {@link #length} bytes. */
   #node: Uint8Array = new Uint8Array(FIRST_BYTES);
   #length = HEADER_BYTES;
+  #count = 0;
 
   constructor({ blocks, limits }: Collections) {
     this.#list = new List(blocks, limits);
     this.#limits = limits;
   }
 
-  *write(cell: ValueCell, begin: BeginValue): Generator<void> {
+  *write(cell: ValueCell, out: Slicer): Generator<void> {
     const list = this.#list;
     list.open(cell);
     const { length } = list;
@@ -68,30 +69,24 @@ export class ListParts {
     let nodes = 1;
     const [counted, size] = [new NodeSize(this.#limits), new NodeSize(this.#limits)];
     for (let from = 0; from < length; from += SLICE_ELEMENTS) {
-      nodes += this.#forSlice(from, () => !this.#add(counted));
+      list.seek(from);
+      for (let i = 0; i < SLICE_ELEMENTS && list.next(); i++) if (!this.#add(counted)) nodes++;
       yield;
     }
-    const encoder = begin(RdbType.listQuicklist2);
-    encoder.length(nodes);
-    for (let from = 0; from < length; from += SLICE_ELEMENTS) {
-      this.#forSlice(from, () => {
-        const { count } = size;
-        if (!this.#add(size)) this.#endNode(encoder, count);
-        this.#copyElement();
-        return false;
-      });
-      yield;
+    out.encoder.length(nodes);
+    for (let done = 0; done < length; yield) {
+      list.seek(done);
+      do {
+        list.next();
+        if (!this.#add(size)) this.#endNode(out);
+        if (out.isLong(size.bytes)) {
+          const { bytes, start, end } = list.element;
+          out.encoder.length(RdbListNode.plain);
+          yield* out.string(bytes, start, end) ?? [];
+        } else this.#copyElement();
+      } while (++done < length && !out.endsSlice());
     }
-    this.#endNode(encoder, size.count);
-  }
-
-  /** Visits some elements, and returns how often `visit` was true. */
-  #forSlice(from: number, visit: () => boolean): number {
-    const list = this.#list;
-    let found = 0;
-    list.seek(from);
-    for (let i = 0; i < SLICE_ELEMENTS && list.next(); i++) if (visit()) found++;
-    return found;
+    this.#endNode(out);
   }
 
   #add(size: NodeSize): boolean {
@@ -109,17 +104,21 @@ export class ListParts {
     }
     writeBytes(this.#node, this.#length, encodedBytes, encodedStart, encodedEnd);
     this.#length = end;
+    this.#count++;
   }
 
-  #endNode(encoder: RdbEncoder, count: number): void {
+  #endNode(out: Slicer): void {
+    const count = this.#count;
+    if (count === 0) return;
     const node = this.#node;
     const length = this.#length + 1;
     node[length - 1] = END;
     for (let i = 0; i < 4; i++) node[i] = length >>> (8 * i);
     node[4] = Math.min(count, COUNT_MAX);
     node[5] = Math.min(count, COUNT_MAX) >> 8;
-    encoder.length(RdbListNode.packed);
-    encoder.string(node, 0, length);
+    out.encoder.length(RdbListNode.packed);
+    out.string(node, 0, length);
+    this.#count = 0;
     this.#length = HEADER_BYTES;
     if (node.length > 2 * COUNTED_NODE_BYTES) this.#node = new Uint8Array(FIRST_BYTES);
   }

@@ -16,9 +16,12 @@ import { SLICE_ELEMENTS } from './slices.ts';
 /** Has a reader of its own, because commands work with other streams meanwhile. */
 export class StreamCommands {
   readonly #streams: Streams;
-  readonly #command = new CommandBuffer();
+  readonly #command: CommandBuffer;
+  /** Groups and pending entries that were searched for deleted entries. */
+  #checked = 0;
 
-  constructor({ blocks, limits }: Collections) {
+  constructor({ blocks, limits }: Collections, command: CommandBuffer = new CommandBuffer()) {
+    this.#command = command;
     this.#streams = new Streams(blocks, limits);
   }
 
@@ -29,6 +32,7 @@ export class StreamCommands {
     const { groups, lastId, maxDeletedId, entriesAdded } = streams;
     if (streams.length === 0 && groups.count === 0) yield* this.#empty(key);
     for (let i = 0; groups.seek(i); i++) yield* this.#group(key);
+    this.#checked = 0;
     for (let i = 0; groups.seek(i); i++) yield* this.#pendingButDeleted(key);
     for (let more = streams.seek(new StreamId()); more; more = streams.next()) {
       yield this.#entry(key);
@@ -103,10 +107,9 @@ export class StreamCommands {
   *#pendingButDeleted(key: Uint8Array): Generator<Arguments> {
     const streams = this.#streams;
     const { groups } = streams;
-    let checked = 0;
+    if (this.#endsSlice()) yield this.#pause(key);
     for (let more = groups.seekPending(new StreamId()); more; more = groups.nextPending()) {
-      // This command changes nothing. It divides a long search into slices.
-      if (++checked % SLICE_ELEMENTS === 0) yield this.#begin('XSETID', key).word('0-0');
+      if (this.#endsSlice()) yield this.#pause(key);
       if (streams.has(groups.pendingId)) continue;
       const { pendingId, owner, deliveredAtMs, deliveryCount } = groups;
       yield addId(this.#begin('XADD', key), pendingId).word('').word('');
@@ -114,6 +117,15 @@ export class StreamCommands {
       yield this.#begin('XTRIM', key).word('MAXLEN').integer(0);
       yield this.#begin('XSETID', key).word('0-0');
     }
+  }
+
+  #endsSlice(): boolean {
+    return ++this.#checked % SLICE_ELEMENTS === 0;
+  }
+
+  /** This command changes nothing while the stream is empty. It divides a long search into slices. */
+  #pause(key: Uint8Array): Arguments {
+    return this.#begin('XSETID', key).word('0-0');
   }
 
   #beginClaim(key: Uint8Array, owner: number): CommandBuffer {

@@ -9,14 +9,22 @@ import {
   UNKNOWN_READ,
   type ValueCell,
 } from '@slotmesh/collections';
-import type { RdbRange, RdbStreamFacts, RdbStreamGroup, RdbStreamId } from '@slotmesh/rdb';
+import type {
+  RdbGroupVisitor,
+  RdbRange,
+  RdbStreamFacts,
+  RdbStreamId,
+  RdbTime,
+} from '@slotmesh/rdb';
 import { positionOf } from '../../streams/read-counter.ts';
 
 const HALF_ID_BYTES = 8;
 
-export class StreamLoader {
+export class StreamLoader implements RdbGroupVisitor {
   readonly #streams: Streams;
   readonly #id: StreamId = new StreamId();
+  /** The format has the number of entries that groups have read, as since Redis 7. */
+  #isCounted = false;
 
   constructor({ blocks, limits }: Collections) {
     this.#streams = new Streams(blocks, limits);
@@ -43,7 +51,7 @@ export class StreamLoader {
     return this.#id;
   }
 
-  facts({ lastId, history, groups }: RdbStreamFacts): void {
+  facts({ lastId, history }: RdbStreamFacts): void {
     const streams = this.#streams;
     streams.change();
     const hasEntries = streams.seek(this.#id.toMin());
@@ -53,27 +61,30 @@ export class StreamLoader {
       history === null ? streams.length : exact(BigInt.asIntN(64, history.entriesAdded));
     if (history === null) streams.maxDeletedId.toMin();
     else streams.maxDeletedId.copy(this.#idOf(history.maxDeletedId));
-    for (const group of groups) this.#group(group, history !== null);
+    this.#isCounted = history !== null;
   }
 
-  /** `isCounted`: the format has the number of entries that groups have read, as since Redis 7. */
-  #group(group: RdbStreamGroup, isCounted: boolean): void {
-    const { name, lastId, entriesRead, pending, consumers } = group;
+  group(name: Uint8Array, lastId: RdbStreamId, entriesRead: bigint | null): boolean {
     const { groups } = this.#streams;
-    groups.create(name, 0, name.length);
+    groups.save();
+    if (!groups.create(name, 0, name.length)) return false;
     groups.change();
     groups.lastId.copy(this.#idOf(lastId));
-    if (!isCounted) groups.entriesRead = positionOf(this.#streams, groups.lastId);
+    if (!this.#isCounted) groups.entriesRead = positionOf(this.#streams, groups.lastId);
     else groups.entriesRead = entriesRead === null ? UNKNOWN_READ : exact(entriesRead);
-    const numbers = consumers.map(({ name, seenAtMs, activeAtMs }) => {
-      groups.createConsumer(name, 0, name.length, seenAtMs, activeAtMs ?? seenAtMs);
-      return groups.consumer;
-    });
-    for (const { id, consumer, deliveredAtMs, deliveryCount, exactDeliveryCount } of pending) {
-      const count = exactDeliveryCount ?? deliveryCount;
-      groups.setPending(this.#idOf(id), numbers[consumer], deliveredAtMs, count);
-    }
-    groups.save();
+    return true;
+  }
+
+  consumer(name: Uint8Array, seenAtMs: RdbTime, activeAtMs: RdbTime | null): boolean {
+    const { groups } = this.#streams;
+    if (groups.findConsumer(name, 0, name.length)) return false;
+    groups.createConsumer(name, 0, name.length, seenAtMs, activeAtMs ?? seenAtMs);
+    return true;
+  }
+
+  pending(id: RdbStreamId, deliveredAtMs: RdbTime, deliveryCount: bigint): void {
+    const { groups } = this.#streams;
+    groups.setPending(this.#idOf(id), groups.consumer, deliveredAtMs, exact(deliveryCount));
   }
 
   end(): void {

@@ -8,8 +8,8 @@ import {
   UNKNOWN_READ,
   type ValueCell,
 } from '@slotmesh/collections';
-import { type RdbEncoder, RdbType } from '@slotmesh/rdb';
-import { type BeginValue, SLICE_ELEMENTS } from './slices.ts';
+import type { RdbEncoder } from '@slotmesh/rdb';
+import type { Slicer } from './slices.ts';
 
 const ID_BYTES = 16;
 /** What Redis writes if it is unknown how many entries a group has read. */
@@ -22,17 +22,17 @@ export class StreamParts {
     this.#streams = new Streams(blocks, limits);
   }
 
-  *write(cell: ValueCell, begin: BeginValue): Generator<void> {
+  *write(cell: ValueCell, out: Slicer): Generator<void> {
     const streams = this.#streams;
     streams.open(cell);
-    const encoder = begin(RdbType.streamListpacks2);
+    const { encoder } = out;
     encoder.length(streams.nodeCount);
     for (let hasMore = streams.firstNode(); hasMore; hasMore = streams.nextNode()) {
       const { nodeId, bytes, start, end } = streams.entry;
       encoder.length(ID_BYTES);
       writeRawId(encoder, nodeId);
-      encoder.string(bytes, start, end);
-      yield;
+      yield* out.string(bytes, start, end) ?? [];
+      if (out.endsSlice()) yield;
     }
     encoder.length(streams.length);
     writeId(encoder, streams.lastId);
@@ -43,21 +43,24 @@ export class StreamParts {
     encoder.length(count);
     for (let group = 0; group < count; group++) {
       streams.groups.seek(group);
-      yield* this.#group(encoder);
+      yield* this.#group(out);
+      if (out.endsSlice()) yield;
     }
   }
 
   /** Writes the group that was selected. */
-  *#group(encoder: RdbEncoder): Generator<void> {
+  *#group(out: Slicer): Generator<void> {
+    const { encoder } = out;
     const { groups } = this.#streams;
     groups.showName();
-    encoder.string(groups.nameBytes, groups.nameStart, groups.nameEnd);
+    yield* out.string(groups.nameBytes, groups.nameStart, groups.nameEnd) ?? [];
     writeId(encoder, groups.lastId);
     encoder.uint64(
       groups.entriesRead === UNKNOWN_READ ? UNKNOWN_READ_STORED : BigInt(groups.entriesRead),
     );
     encoder.length(groups.pendingCount);
     yield* this.#pending(
+      out,
       groups.pendingCount,
       (id) => groups.seekPending(id),
       () => {
@@ -72,26 +75,33 @@ export class StreamParts {
       groups.seekConsumer(i);
       const { consumer, seenAtMs } = groups;
       groups.showConsumerName(consumer);
-      encoder.string(groups.nameBytes, groups.nameStart, groups.nameEnd);
+      yield* out.string(groups.nameBytes, groups.nameStart, groups.nameEnd) ?? [];
       encoder.int64(seenAtMs);
       const owned = groups.countOwned(consumer);
       encoder.length(owned);
       yield* this.#pending(
+        out,
         owned,
         (id) => groups.seekOwned(consumer, id),
         () => writeRawId(encoder, groups.pendingId),
       );
+      if (out.endsSlice()) yield;
     }
   }
 
   /** Writes `count` pending entries in the order of their ids. `seek` selects the first one from an id on. */
-  *#pending(count: number, seek: (id: StreamId) => boolean, write: () => void): Generator<void> {
+  *#pending(
+    out: Slicer,
+    count: number,
+    seek: (id: StreamId) => boolean,
+    write: () => void,
+  ): Generator<void> {
     const id = new StreamId();
     for (let i = 1; i <= count && seek(id); i++) {
       write();
       id.copy(this.#streams.groups.pendingId);
       id.increment();
-      if (i % SLICE_ELEMENTS === 0) yield;
+      if (out.endsSlice()) yield;
     }
   }
 }

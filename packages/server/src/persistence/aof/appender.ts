@@ -209,7 +209,7 @@ export class Appender {
     const writer = this.#writer;
     const { time } = this.#owner;
     const { position: at, sealedCount } = writer;
-    const pieces = writer.seal({
+    const pieces = writer.sealInSteps({
       timeMs: time.wallMs(),
       syncedBytes: this.#reportedBytes,
       mark: facts.mark,
@@ -239,6 +239,7 @@ export class Appender {
   #write(piece: Piece): void {
     const { time, writeDelayMs } = this.#owner;
     this.#isWriting = true;
+    this.#writer.complete(piece.at + piece.bytes.length);
     if (writeDelayMs === 0) this.#writeNow(piece);
     else time.after(writeDelayMs, () => this.#isDestroyed || this.#writeNow(piece));
   }

@@ -1,19 +1,24 @@
 // The bytes of a new base, made in slices from a snapshot: an RDB file, or commands with seals.
 
 import { AofWriter, BASE_FIELDS } from '@slotmesh/aof';
-import type { DatasetCommands } from '@slotmesh/commands';
+import type { DatasetCommandSink, DatasetCommands } from '@slotmesh/commands';
+import type { Arguments } from '@slotmesh/resp';
 import type { ByteSource, Host, HostTime } from '../../host.ts';
 import { newSeed } from '../../random.ts';
 import type { Persistence } from '../persistence.ts';
 import { type SlicedWriter, SnapshotSource } from '../snapshot-source.ts';
 
 /** Commands, in the form in which {@link SnapshotSource} takes the bytes of an RDB file. */
-class CommandBytes implements SlicedWriter {
+class CommandBytes implements SlicedWriter, DatasetCommandSink {
   readonly #commands: DatasetCommands;
   readonly #writer: AofWriter;
   readonly #timeMs: number;
   #pieces: Uint8Array[];
   #takenBytes = 0;
+  /** The size of the file up to the end of the last seal. */
+  #sealedBytes: number;
+  /** The last bytes may be the middle of a command, where no seal can stand. */
+  #isInCommand = false;
 
   constructor(commands: DatasetCommands, host: Host, nextSequence: number | undefined) {
     this.#commands = commands;
@@ -22,6 +27,7 @@ class CommandBytes implements SlicedWriter {
     this.#writer.timestamp(this.#timeMs);
     const facts = { timeMs: this.#timeMs, syncedBytes: 0, nextSequence };
     this.#pieces = this.#writer.seal({ ...facts, mark: 'open' });
+    this.#sealedBytes = this.#writer.position;
   }
 
   get length(): number {
@@ -32,8 +38,22 @@ class CommandBytes implements SlicedWriter {
     return this.#commands.visitedKeys;
   }
 
+  get isHurried(): boolean {
+    return this.#commands.isHurried;
+  }
+
+  command(database: number, args: Arguments): void {
+    this.#isInCommand = false;
+    this.#writer.command(database, args);
+  }
+
+  commandPart(database: number, bytes: Uint8Array): void {
+    this.#isInCommand = true;
+    this.#writer.commandPart(database, bytes);
+  }
+
   step(entries: number): boolean {
-    if (this.#commands.step(entries, this.#writer)) return true;
+    if (this.#commands.step(entries, this)) return true;
     this.#seal();
     this.#seal('close');
     return false;
@@ -42,11 +62,17 @@ class CommandBytes implements SlicedWriter {
   /** The file gets its name when all of it is synced, so each seal may report the bytes before it as synced. */
   #seal(mark?: 'close'): void {
     const writer = this.#writer;
-    this.#pieces.push(...writer.seal({ timeMs: this.#timeMs, syncedBytes: writer.position, mark }));
+    this.#pieces.push(
+      ...writer.seal({ timeMs: this.#timeMs, syncedBytes: this.#sealedBytes, mark }),
+    );
+    this.#sealedBytes = writer.position;
   }
 
   take(): Uint8Array {
-    if (this.#pieces.length === 0) this.#seal();
+    if (this.#pieces.length === 0) {
+      if (this.#isInCommand) this.#pieces = this.#writer.takeUnsealed();
+      else this.#seal();
+    }
     const piece = this.#pieces.shift() as Uint8Array;
     this.#takenBytes += piece.length;
     return piece;

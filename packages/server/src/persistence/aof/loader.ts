@@ -18,8 +18,9 @@ import { nextChunk, type Steps, waitFor } from './steps.ts';
 import { UNSYNCED_BYTES_MAX } from './write-path.ts';
 
 /** Work between two turns, in which clients get LOADING and the bus is served. */
-const SLICE_MS = 10;
-const PIECE_BYTES: number = 64 * 1024;
+const SLICE_MS = 5;
+/** Compressed bytes of an RDB part may unpack to 88 times this size. */
+const PIECE_BYTES: number = 16 * 1024;
 const FAILURES_LOGGED_MAX = 10;
 const WAY_OUT =
   'No file was changed. `slotmesh aof check` shows the details, and `slotmesh aof restore` copies what is before the damage.';
@@ -126,16 +127,22 @@ export class Loader {
 
   /** Returns the size of the RDB part; 0 if the file has none. */
   *#loadRdbPart(path: string): Steps<number> {
-    const { persistence } = this.#parts;
+    const { persistence, host } = this.#parts;
     const state: { loader: DatasetLoader | null } = { loader: null };
+    const take = (piece: Uint8Array, position: number): 'stop' | undefined => {
+      if (state.loader?.isDone || (position === 0 && !beginsWithRdb(piece))) return 'stop';
+      // A later command may need a key that has expired by now.
+      state.loader ??= persistence.openLoader(true);
+      state.loader.offer(piece);
+      this.#advance(piece.length);
+      return state.loader.isDone ? 'stop' : undefined;
+    };
     try {
-      yield* this.#read(path, 0, Number.POSITIVE_INFINITY, (piece, position) => {
-        if (position === 0 && !beginsWithRdb(piece)) return 'stop';
-        // A later command may need a key that has expired by now.
-        state.loader ??= persistence.openLoader(true);
-        state.loader.push(piece);
-        this.#advance(piece.length);
-        return state.loader.isDone ? 'stop' : undefined;
+      yield* this.#read(path, 0, Number.POSITIVE_INFINITY, take, function* endValue(): Steps {
+        while (state.loader?.isPaused) {
+          yield* waitFor((done) => host.time.soon(() => done(null)));
+          state.loader.resume();
+        }
       });
       state.loader?.end();
     } catch (error) {
