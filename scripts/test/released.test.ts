@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -14,12 +14,18 @@ import {
   nodesConfToJson,
   parseNodesConf,
 } from '@slotmesh/nodes-conf';
+import { RedisProxy } from '@slotmesh/proxy';
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { linkPackages, toolsOf, writeExamples } from '../check/examples.ts';
 import { readManifests } from '../check/released/entries.ts';
 import { RECORDS } from '../check/released/guarantees.ts';
-import { freeClusterPort, freePort, temporaryDirectory } from '../testing/ports.ts';
+import {
+  BUS_PORT_OFFSET,
+  freeClusterPort,
+  freePort,
+  temporaryDirectory,
+} from '../testing/ports.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const RELEASES = readdirSync(join(root, RECORDS)).map((file) => file.replace('.txt', ''));
@@ -161,4 +167,91 @@ it('opens the collections, functions and scripts that 1ff5c707 saved', async () 
   expect(await client.pfcount('counter')).toBe(3);
   expect(await client.fcall('answer', 0)).toBe(42);
   expect(await client.evalsha('d457ee593133dd3d9e4ca11115845d0996225524', 0)).toBe('stored');
+});
+
+describe('the formats that began with 139cf5d6', () => {
+  const RELEASE = '139cf5d6';
+  /** Of the first node in the files. */
+  const PORT = 22200;
+
+  async function startNode(directory: string, port: number, more = ''): Promise<Redis> {
+    const config = new Config();
+    const common = `bind 127.0.0.1\nport ${port}\ndir '${directory}'\ncluster-enabled yes`;
+    loadConfigText(config, `${common}\n${more}`);
+    const node = await Node.start({ config, writeLog: () => undefined });
+    onTestFinished(() => node.kill());
+    return clientOf(port);
+  }
+
+  /** A primary and two replicas with durable writes, after kill -9. They move to free ports. */
+  async function startShard(): Promise<Redis[]> {
+    const ports = [await freeClusterPort(), await freeClusterPort(), await freeClusterPort()];
+    const secret = join(folder(), 'secret');
+    writeFileSync(secret, '0123456789abcdef'.repeat(4));
+    const start = (port: number, index: number) => {
+      const directory = folder();
+      cpSync(fileOf(RELEASE, `durable-shard/${index}`), directory, { recursive: true });
+      const table = textOf(RELEASE, `durable-shard/${index}/nodes.conf`).replace(
+        /:(\d+)@\d+/g,
+        (_, old) => `:${ports[old - PORT]}@${ports[old - PORT] + BUS_PORT_OFFSET}`,
+      );
+      writeFileSync(join(directory, 'nodes.conf'), table);
+      const directives = [
+        ...['appendonly yes', 'appendfsync always', `aclfile '${join(directory, 'users.acl')}'`],
+        ...[`slotmesh-secret-file '${secret}'`, 'cluster-sync-users yes'],
+        ...['cluster-sync-functions yes', 'cluster-node-timeout 5000'],
+      ];
+      return startNode(directory, port, directives.join('\n'));
+    };
+    return Promise.all(ports.map(start));
+  }
+
+  async function expectData(client: Redis): Promise<void> {
+    expect(await client.get('text')).toBe('in the base');
+    expect(await client.lrange('list', 0, -1)).toEqual(['a', 'b', 'c', 'd']);
+    const expiry = await client.call('HPEXPIRETIME', 'hash', 'FIELDS', 1, 'name');
+    expect(expiry).toEqual([9_999_999_999_999]);
+    expect(await client.fcall('answer', 0)).toBe(42);
+  }
+
+  it('opens append-only files, durable records, users, and the databases of the proxy', async () => {
+    const nodes = await startShard();
+    const read = () => Promise.any(nodes.map(async (one) => [one, await one.get('last')] as const));
+    await expect.poll(async () => (await read())[1], { timeout: 90_000 }).toBe('durable');
+    const [primary] = await read();
+    await expectData(primary);
+    expect(await primary.call('CLUSTER', 'DURABLE', 'STATUS')).toContain('leader');
+    // The ACL files of the replicas are empty: they have the user from the synchronization.
+    for (const node of nodes) {
+      expect(await node.call('ACL', 'DRYRUN', 'reader', 'GET', 'text')).toBe('OK');
+    }
+    const cluster = [{ host: '127.0.0.1', port: Number(primary.options.port) }];
+    const proxy = await RedisProxy.start({ cluster, port: 0, crossSlot: true });
+    onTestFinished(() => proxy.stop());
+    const client = clientOf(proxy.port);
+    await client.select(1);
+    expect(await client.get('text')).toBe('in database 1');
+    client.disconnect();
+  });
+
+  it('opens the ACL file', async () => {
+    const file = join(folder(), 'users.acl');
+    cpSync(fileOf(RELEASE, 'durable-shard/0/users.acl'), file);
+    const client = await startNode(folder(), await freeClusterPort(), `aclfile '${file}'`);
+    expect(await client.auth('reader', 'secret')).toBe('OK');
+    await expect(client.dbsize()).rejects.toThrow('NOPERM');
+  });
+
+  it('restores a backup', async () => {
+    const [backup, port] = [folder(), await freeClusterPort()];
+    cpSync(fileOf(RELEASE, 'backup'), backup, { recursive: true });
+    renameSync(join(backup, 'backup.json.txt'), join(backup, 'backup.json'));
+    const client = await startNode(folder(), port, 'slotmesh-writable-delay-ms 0');
+    await client.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16383);
+    await expect.poll(() => client.call('CLUSTER', 'INFO')).toContain('cluster_state:ok');
+    const tool = join(root, 'apps/cluster/bin/slotmesh-cluster');
+    const args = [tool, 'restore', `127.0.0.1:${port}`, backup, '--yes'];
+    await promisify(execFile)(process.execPath, args);
+    await expectData(client);
+  });
 });
