@@ -19,19 +19,20 @@ function findBenches(): string[] {
     .flatMap((kind) => readdirSync(join(root, kind)).map((name) => `${kind}/${name}/bench`))
     .filter((directory) => existsSync(join(root, directory)))
     .flatMap((directory) =>
-      readdirSync(join(root, directory)).map((file) => `${directory}/${file}`),
+      readdirSync(join(root, directory), { recursive: true }).map((file) => `${directory}/${file}`),
     )
     .filter((file) => file.endsWith('.bench.ts'))
     .sort();
 }
 
-/** A name is a package's (`resp`, `@slotmesh/resp`, `packages/resp`) or the end of a path in it. */
+/** A name is a package's (`resp`, `@slotmesh/resp`, `packages/resp`), a folder of benches (`growth`), or the end of a path. */
 function isWanted(file: string, names: readonly string[]): boolean {
   if (names.length === 0) return true;
   const [kind, folder] = file.split('/');
   return names.some((name) => {
     const clean = name.replace(/^@slotmesh\//, '').replace(/\/$/, '');
-    return clean === folder || clean === `${kind}/${folder}` || file.endsWith(clean);
+    const isPackage = clean === folder || clean === `${kind}/${folder}`;
+    return isPackage || file.includes(`/bench/${clean}/`) || file.endsWith(clean);
   });
 }
 
