@@ -13,5 +13,6 @@ export { AclError } from './errors.ts';
 export { AclLog, type AclLogEntry, type AclLogEvent } from './log.ts';
 export type { SelectorText } from './selector.ts';
 export type { User } from './user.ts';
+export { userBytes } from './user-size.ts';
 export { DEFAULT_USER, type UserChange, Users, type UsersOptions } from './users.ts';
 export { formatAclFile, parseAclFile } from './users-file.ts';

@@ -1,6 +1,8 @@
 // ACL LOG: the latest denied commands and failed logins.
 
+import { latin1 } from '@slotmesh/resp';
 import { type Denial, QUOTED_BYTES_MAX } from './denial.ts';
+import { bytesOf } from './text.ts';
 
 /** A denied command or a failed login. */
 export interface AclLogEvent {
@@ -24,51 +26,77 @@ export interface AclLogEntry extends AclLogEvent {
 /** An event joins an equal entry among the latest few, if that entry was updated within this time. */
 const JOIN_WITHIN_MS = 60_000;
 const JOIN_AMONG = 10;
+/** The objects of an entry, beside its texts. */
+const ENTRY_BYTES = 256;
 
 /** The latest denied commands and failed logins. */
 export class AclLog {
-  /** The oldest first. */
-  #entries: AclLogEntry[] = [];
+  /** The oldest first. The first `#dropped` are null, and are removed together. */
+  #entries: (AclLogEntry | null)[] = [];
+  #dropped = 0;
   #nextId = 0;
+  #bytes = 0;
+  readonly #bytesMax: number;
+
+  /** The log also drops its oldest entries while it takes more memory than `bytesMax`. */
+  constructor(bytesMax: number = Number.POSITIVE_INFINITY) {
+    this.#bytesMax = bytesMax;
+  }
 
   /** Adds an event, and drops the oldest entries beyond `lengthMax`. */
   add(event: AclLogEvent, nowMs: number, lengthMax: number): void {
     const entries = this.#entries;
     const { reason, context, object, clientInfo } = event;
-    // A failed login may name any user.
-    const userName = event.userName.slice(0, QUOTED_BYTES_MAX);
-    const equal = entries
-      .slice(-JOIN_AMONG)
-      .findLast(
-        (entry) =>
-          entry.reason === reason &&
-          entry.context === context &&
-          entry.object === object &&
-          entry.userName === userName &&
-          Math.abs(nowMs - entry.updatedAtMs) <= JOIN_WITHIN_MS,
-      );
-    if (equal === undefined) {
-      entries.push({
-        ...event,
-        userName,
-        id: this.#nextId++,
-        count: 1,
-        createdAtMs: nowMs,
-        updatedAtMs: nowMs,
-      });
-    } else {
+    // A failed login may name any user. A slice would keep the whole name in memory.
+    const userName = latin1(bytesOf(event.userName.slice(0, QUOTED_BYTES_MAX)));
+    const equal = this.latest(JOIN_AMONG).find(
+      (entry) =>
+        entry.reason === reason &&
+        entry.context === context &&
+        entry.object === object &&
+        entry.userName === userName &&
+        Math.abs(nowMs - entry.updatedAtMs) <= JOIN_WITHIN_MS,
+    );
+    if (equal !== undefined) {
       entries.splice(entries.lastIndexOf(equal), 1);
-      entries.push({ ...equal, clientInfo, count: equal.count + 1, updatedAtMs: nowMs });
+      this.#bytes -= sizeOf(equal);
     }
-    if (entries.length > lengthMax) entries.splice(0, entries.length - lengthMax);
+    const entry: AclLogEntry = {
+      ...{ reason, context, object, userName, clientInfo },
+      id: equal?.id ?? this.#nextId++,
+      count: (equal?.count ?? 0) + 1,
+      createdAtMs: equal?.createdAtMs ?? nowMs,
+      updatedAtMs: nowMs,
+    };
+    entries.push(entry);
+    this.#bytes += sizeOf(entry);
+    this.#trim(lengthMax);
+  }
+
+  #trim(lengthMax: number): void {
+    const entries = this.#entries;
+    while (entries.length - this.#dropped > lengthMax || this.#bytes > this.#bytesMax) {
+      this.#bytes -= sizeOf(entries[this.#dropped]!);
+      entries[this.#dropped++] = null;
+    }
+    if (2 * this.#dropped <= entries.length) return;
+    this.#entries = entries.slice(this.#dropped);
+    this.#dropped = 0;
   }
 
   /** Up to `count` entries, the latest first. */
   latest(count: number): AclLogEntry[] {
-    return count > 0 ? this.#entries.slice(-count).reverse() : [];
+    const entries = count > 0 ? this.#entries.slice(-count) : [];
+    return entries.filter((entry) => entry !== null).reverse();
   }
 
   clear(): void {
     this.#entries = [];
+    this.#dropped = 0;
+    this.#bytes = 0;
   }
+}
+
+function sizeOf({ object, userName, clientInfo }: AclLogEntry): number {
+  return ENTRY_BYTES + object.length + userName.length + clientInfo.length;
 }

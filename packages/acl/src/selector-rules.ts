@@ -10,7 +10,7 @@ export interface Grants {
   /** Whether the commands that no rule names are allowed. */
   allCommands: boolean;
   /** In lower case, without the rules that a later one has replaced: `+@read`, `-config|set`, `+select|0`. */
-  commandRules: string[];
+  commandRules: Set<string>;
   /** READ and WRITE by pattern; null: all keys. */
   keys: Map<string, number> | null;
   /** Null: all channels. */
@@ -31,12 +31,24 @@ const UNKNOWN = 'Unknown command or category name in ACL';
 
 export function noGrants({ allChannelsByDefault }: RuleContext): Grants {
   const channels = allChannelsByDefault ? null : new Set<string>();
-  return { allCommands: false, commandRules: [], keys: new Map(), channels, databases: null };
+  return {
+    allCommands: false,
+    commandRules: new Set(),
+    keys: new Map(),
+    channels,
+    databases: null,
+  };
 }
 
 export function copyOfGrants(grants: Readonly<Grants>): Grants {
   const { keys, channels } = grants;
-  return { ...grants, keys: keys && new Map(keys), channels: channels && new Set(channels) };
+  const commandRules = new Set(grants.commandRules);
+  return {
+    ...grants,
+    commandRules,
+    keys: keys && new Map(keys),
+    channels: channels && new Set(channels),
+  };
 }
 
 /** The rules that are one fixed word. */
@@ -49,10 +61,10 @@ const WORDS: ReadonlyMap<string, () => Partial<Grants>> = new Map<string, () => 
   ['resetchannels', () => ({ channels: new Set() })],
   ['alldbs', () => ({ databases: null })],
   ['resetdbs', () => ({ databases: [] })],
-  ['allcommands', () => ({ allCommands: true, commandRules: [] })],
-  ['+@all', () => ({ allCommands: true, commandRules: [] })],
-  ['nocommands', () => ({ allCommands: false, commandRules: [] })],
-  ['-@all', () => ({ allCommands: false, commandRules: [] })],
+  ['allcommands', () => ({ allCommands: true, commandRules: new Set() })],
+  ['+@all', () => ({ allCommands: true, commandRules: new Set() })],
+  ['nocommands', () => ({ allCommands: false, commandRules: new Set() })],
+  ['-@all', () => ({ allCommands: false, commandRules: new Set() })],
 ]);
 
 /** @throws AclError */
@@ -112,8 +124,13 @@ function addCommandRule(grants: Grants, rule: string, context: RuleContext): voi
   if (!isKnown(rule, context.catalog) && !(context.keepsUnknownCommands && isOneWord(name))) {
     throw new AclError('UNKNOWN_COMMAND', UNKNOWN);
   }
-  const isReplaced = (old: string) => old.slice(1) === name || old.startsWith(`${name}|`, 1);
-  grants.commandRules = [...grants.commandRules.filter((old) => !isReplaced(old)), rule];
+  const rules = grants.commandRules;
+  rules.delete(`+${name}`);
+  rules.delete(`-${name}`);
+  if (!name.includes('|')) {
+    for (const old of rules) if (old.startsWith(`${name}|`, 1)) rules.delete(old);
+  }
+  rules.add(rule);
 }
 
 /** A command without subcommands can be allowed for one first argument, `+select|0`, but not forbidden for one. */

@@ -1,7 +1,7 @@
 // Hot path: one set of permissions, made ready for checks; bench in apps/node/bench/users.bench.ts.
 
 import { type Command, CommandFlag, FoundKeys, findKeys, isWord } from '@slotmesh/command-table';
-import { GlobPattern, PATTERN_BYTES_MAX } from '@slotmesh/glob';
+import { PATTERN_BYTES_MAX } from '@slotmesh/glob';
 import { type Arguments, latin1 } from '@slotmesh/resp';
 import {
   accessOf,
@@ -13,8 +13,8 @@ import {
 } from './command-catalog.ts';
 import { forbiddenDatabaseAt } from './databases.ts';
 import type { Denial } from './denial.ts';
+import { Patterns } from './patterns.ts';
 import type { Grants } from './selector-rules.ts';
-import { bytesOf } from './text.ts';
 
 /** The permissions of a user or of one selector, as ACL GETUSER shows them. */
 export interface SelectorText {
@@ -39,13 +39,6 @@ export const reasonOf = (verdict: Verdict): Denial['reason'] =>
   REASONS[Math.floor(verdict / POSITIONS) - 1];
 export const positionOf = (verdict: Verdict): number => verdict % POSITIONS;
 
-interface KeyPattern {
-  readonly glob: GlobPattern;
-  /** The bytes before the `*` of a pattern such as `cart:*`, which are compared directly. Null for any other pattern. */
-  readonly prefix: Uint8Array | null;
-  readonly access: number;
-}
-
 const found = new FoundKeys();
 
 export class Selector {
@@ -54,27 +47,20 @@ export class Selector {
   /** By the `id` of a command: 1 if it is allowed. */
   readonly #commands: Uint8Array;
   /** By the `id` of a forbidden command: the first arguments with which it is allowed, in upper case. */
-  readonly #firstArguments = new Map<number, string[]>();
+  #firstArguments: Map<number, string[]> | null = null;
   /** Null: all. */
-  readonly #keys: readonly KeyPattern[] | null;
-  readonly #channels: readonly GlobPattern[] | null;
+  readonly #keys: Patterns | null;
+  readonly #channels: Patterns | null;
   readonly #databases: readonly number[] | null;
 
   constructor(grants: Grants, catalog: CommandCatalog) {
     const { keys, channels } = grants;
-    const globOf = (pattern: string) => new GlobPattern(bytesOf(pattern));
     this.grants = grants;
     this.#needs = catalog.needs;
     this.#commands = new Uint8Array(catalog.needs.length).fill(Number(grants.allCommands));
     for (const rule of grants.commandRules) this.#applyCommandRule(rule, catalog);
-    this.#keys =
-      keys &&
-      Array.from(keys, ([pattern, access]) => ({
-        glob: globOf(pattern),
-        prefix: prefixOf(pattern),
-        access,
-      }));
-    this.#channels = channels && Array.from(channels, globOf);
+    this.#keys = keys && patternsOf([...keys.keys()], (pattern) => keys.get(pattern)!);
+    this.#channels = channels && patternsOf([...channels], () => READ);
     this.#databases = grants.databases;
   }
 
@@ -83,7 +69,7 @@ export class Selector {
     const isAllowed = Number(rule[0] === '+');
     for (const { id, subcommands } of named ?? []) {
       this.#commands[id] = isAllowed;
-      this.#firstArguments.delete(id);
+      this.#firstArguments?.delete(id);
       for (const subcommand of subcommands?.commands ?? [])
         this.#commands[subcommand.id] = isAllowed;
     }
@@ -92,7 +78,10 @@ export class Selector {
     const command = catalog.find(name);
     if (command === null || command.subcommands !== null) return;
     const upper = argument.replace(/[a-z]+/g, (letters) => letters.toUpperCase());
-    this.#firstArguments.set(command.id, [...(this.#firstArguments.get(command.id) ?? []), upper]);
+    this.#firstArguments ??= new Map();
+    const words = this.#firstArguments.get(command.id) ?? [];
+    words.push(upper);
+    this.#firstArguments.set(command.id, words);
   }
 
   get allowsEverything(): boolean {
@@ -101,7 +90,7 @@ export class Selector {
   }
 
   get readsAllKeys(): boolean {
-    return this.#keys?.some(({ glob, access }) => glob.matchesAll && (access & READ) !== 0) ?? true;
+    return this.#keys?.coversAll(READ) ?? true;
   }
 
   /** `at` is the argument that holds the command's name. */
@@ -134,12 +123,12 @@ export class Selector {
   /** No rule can forbid the commands that log in. */
   #isException({ id, flags }: Command, args: Arguments, at: number): boolean {
     if ((flags & CommandFlag.noAuth) !== 0) return true;
-    const allowed = args.count > at + 1 ? this.#firstArguments.get(id) : undefined;
+    const allowed = args.count > at + 1 ? this.#firstArguments?.get(id) : undefined;
     return allowed?.some((word) => isWord(args, at + 1, word)) ?? false;
   }
 
   #checkKeys(
-    patterns: readonly KeyPattern[],
+    patterns: Patterns,
     command: Command,
     { onlyKeyAccess, extraAccess }: CommandNeeds,
     args: Arguments,
@@ -156,7 +145,7 @@ export class Selector {
     for (let i = 0; i < found.count; i++) {
       const position = found.positions[i];
       if (allowsKey(patterns, args, at + position, READ | WRITE)) continue;
-      if (!allowsKey(patterns, args, at + position, accessOf(found.flags[i]) | extraAccess))
+      if (!allowsKey(patterns, args, at + position, accessOf(found.flagsAt(i)) | extraAccess))
         return KEY + position;
     }
     return ALLOWED;
@@ -175,7 +164,7 @@ export class Selector {
   /** A pattern is allowed only by a rule with the same text. */
   allowsChannel(bytes: Uint8Array, start: number, end: number, isPattern: boolean): boolean {
     if (this.#channels === null) return true;
-    if (!isPattern) return this.#channels.some((glob) => glob.matches(bytes, start, end));
+    if (!isPattern) return this.#channels.allows(bytes, start, end, READ);
     return end - start <= PATTERN_BYTES_MAX && this.grants.channels!.has(latin1(bytes, start, end));
   }
 
@@ -223,33 +212,12 @@ export class Selector {
   }
 }
 
-function allowsKey(
-  patterns: readonly KeyPattern[],
-  args: Arguments,
-  i: number,
-  needed: number,
-): boolean {
-  const start = args.starts[i];
-  const end = args.ends[i];
-  for (let p = 0; p < patterns.length; p++) {
-    const { glob, prefix, access } = patterns[p];
-    if ((access & needed) !== needed) continue;
-    if (prefix !== null) {
-      if (startsWith(args.buffer, start, end, prefix)) return true;
-    } else if (glob.matches(args.buffer, start, end)) {
-      // As in Redis, `%R~*` does not cover the key with the empty name.
-      if (start < end || !glob.matchesAll) return true;
-    }
-  }
-  return false;
+const NO_PATTERNS = new Patterns([], () => 0);
+
+function patternsOf(texts: readonly string[], accessOf: (pattern: string) => number): Patterns {
+  return texts.length === 0 ? NO_PATTERNS : new Patterns(texts, accessOf);
 }
 
-function prefixOf(pattern: string): Uint8Array | null {
-  return /^[^*?[\\]+\*$/.test(pattern) ? bytesOf(pattern.slice(0, -1)) : null;
-}
-
-function startsWith(bytes: Uint8Array, start: number, end: number, prefix: Uint8Array): boolean {
-  if (end - start < prefix.length) return false;
-  for (let i = 0; i < prefix.length; i++) if (bytes[start + i] !== prefix[i]) return false;
-  return true;
+function allowsKey(patterns: Patterns, args: Arguments, i: number, needed: number): boolean {
+  return patterns.allows(args.buffer, args.starts[i], args.ends[i], needed);
 }

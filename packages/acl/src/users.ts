@@ -131,7 +131,10 @@ export class Users {
   }
 
   #apply(wanted: readonly UserChange[]): void {
-    const changes = wanted.filter(({ name, user }) => user?.line !== this.#byName.get(name)?.line);
+    const changes = wanted.filter(({ name, user }) => {
+      const old = this.#byName.get(name);
+      return user !== old && user?.line !== old?.line;
+    });
     if (changes.length === 0) return;
     for (const guard of this.#guards) {
       const reason = guard(changes);

@@ -14,17 +14,22 @@ const LOOP_BYTES_MAX = 48;
 /** Blocks dropped from the front of the list before it is moved. */
 const DROPPED_BLOCKS_MAX = 64;
 
+const NO_BYTES: Uint8Array = new Uint8Array(0);
+
 class Block {
   readonly bytes: Uint8Array;
   /** The offset of its first byte. */
   readonly first: number;
   used = 0;
 
-  constructor(size: number, first: number) {
-    this.bytes = new Uint8Array(size);
+  constructor(bytes: Uint8Array, first: number) {
+    this.bytes = bytes;
     this.first = first;
   }
 }
+
+/** Takes the place of dropped blocks, so that their memory is freed at once. */
+const DROPPED = new Block(NO_BYTES, 0);
 
 /** Keeps at least the last `sizeBytes` of the stream, and everything from `heldFrom` on. */
 export class StreamLog {
@@ -42,7 +47,7 @@ export class StreamLog {
   constructor(sizeBytes: number, end: number) {
     this.sizeBytes = sizeBytes;
     this.end = end;
-    this.#tail = new Block(0, end + 1);
+    this.#tail = new Block(NO_BYTES, end + 1);
     this.#blocks.push(this.#tail);
   }
 
@@ -66,6 +71,14 @@ export class StreamLog {
       start += room;
     }
     this.#write(bytes, start, end);
+  }
+
+  /** Appends bytes without a copy. They must never change. */
+  adopt(bytes: Uint8Array): void {
+    this.#tail = new Block(bytes, this.end + 1);
+    this.#blocks.push(this.#tail);
+    this.commit(bytes.length);
+    this.trim();
   }
 
   #write(bytes: Uint8Array, start: number, end: number): void {
@@ -117,7 +130,7 @@ export class StreamLog {
     const keepFrom = Math.min(this.heldFrom, this.end - this.sizeBytes + 1);
     let first = this.#dropped;
     while (first < blocks.length - 1 && blocks[first].first + blocks[first].used <= keepFrom) {
-      first++;
+      blocks[first++] = DROPPED;
     }
     this.#dropped = first;
     if (first >= DROPPED_BLOCKS_MAX && 2 * first >= blocks.length) {
@@ -128,7 +141,7 @@ export class StreamLog {
 
   #grow(length: number): void {
     const size = Math.min(Math.max(2 * this.#tail.bytes.length, BLOCK_BYTES_MIN), BLOCK_BYTES_MAX);
-    this.#tail = new Block(Math.max(size, length), this.end + 1);
+    this.#tail = new Block(new Uint8Array(Math.max(size, length)), this.end + 1);
     this.#blocks.push(this.#tail);
     this.trim();
   }

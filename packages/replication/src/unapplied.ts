@@ -4,6 +4,10 @@
 import { assert } from '@slotmesh/machine';
 import type { StreamLog } from './stream-log.ts';
 
+/** Of a command or transaction above the first size, chunks above the second join the log without a copy, which would stall the replica. */
+const LARGE_BYTES = 1024 * 1024;
+const ADOPTED_BYTES_MIN = 4096;
+
 export class UnappliedBytes {
   length = 0;
   #chunks: Uint8Array[] = [];
@@ -20,10 +24,12 @@ export class UnappliedBytes {
   moveTo(log: StreamLog, count: number): void {
     assert(count >= 0 && count <= this.length, `${count} bytes applied, ${this.length} were there`);
     this.length -= count;
+    const isLarge = count > LARGE_BYTES;
     while (count > 0) {
       const chunk = this.#chunks[this.#next];
       const end = Math.min(this.#at + count, chunk.length);
-      log.append(chunk, this.#at, end);
+      if (isLarge && end - this.#at >= ADOPTED_BYTES_MIN) log.adopt(chunk.subarray(this.#at, end));
+      else log.append(chunk, this.#at, end);
       count -= end - this.#at;
       this.#at = end;
       if (end === chunk.length) {

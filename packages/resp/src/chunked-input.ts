@@ -12,6 +12,13 @@ const NOTHING = new Uint8Array(0);
 const BLOCK_BYTES = 512;
 /** A buffer may grow by more than this only after as many bytes have arrived. */
 const TRUSTED_BYTES = 16 * 1024;
+/**
+ * A unit above this size gets its whole buffer when a sixteenth of it has arrived. The OS provides the memory as it is written, and no
+ * step copies much. The buffer has room for a few more arguments, such as the expiry after a value.
+ */
+const LARGE_BYTES = 1024 * 1024;
+const LARGE_FACTOR = 16;
+const SPARE_BYTES = 16 * 1024;
 /** A carry up to this size is kept for the next split unit. */
 const KEPT_BYTES = 16 * 1024;
 
@@ -136,7 +143,12 @@ export class ChunkedInput {
   private reserve(size: number, wanted: number): void {
     if (this.carry.length >= size) return;
     const doubled = Math.max(TRUSTED_BYTES, 2 * size);
-    const grown = new Uint8Array(Math.max(size, wanted > 0 ? Math.min(wanted, doubled) : 2 * size));
+    let length = wanted > 0 ? Math.min(wanted, doubled) : 2 * size;
+    // Growing by at least a half keeps the copies of a unit with many large parts linear.
+    if (wanted > LARGE_BYTES && wanted <= LARGE_FACTOR * size) {
+      length = Math.max(wanted + SPARE_BYTES, Math.ceil(1.5 * this.carry.length));
+    }
+    const grown = new Uint8Array(Math.max(size, length));
     grown.set(this.carry.subarray(0, this.end));
     this.carry = grown;
     if (this.carried) this.bytes = grown;

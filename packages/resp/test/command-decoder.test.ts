@@ -4,6 +4,7 @@ import {
   CommandArguments,
   CommandDecoder,
   DEFAULT_COMMAND_LIMITS,
+  encodeCommand,
   encodeCommands,
   ProtocolError,
   UNAUTHENTICATED_COMMAND_LIMITS,
@@ -296,6 +297,25 @@ describe('memory', () => {
     expect(decoder.starts.length).toBeLessThan(100);
     const internals = decoder as unknown as { input: { bytes: Uint8Array } };
     expect(internals.input.bytes.length).toBeLessThanOrEqual(16384);
+  });
+
+  it.each([
+    ['one large value', [8 << 20, 4, 13], 0.25],
+    ['many medium values', Array<number>(40).fill(200_000), 3],
+  ])('for %s is copied little as it grows', (_name, lengths, share) => {
+    const decoder = new CommandDecoder();
+    const { input } = decoder as unknown as { input: { carry: Uint8Array; end: number } };
+    const bytes = encodeCommand(lengths.map((length) => new Uint8Array(length)));
+    let copied = 0;
+    let isComplete = false;
+    for (let at = 0; at < bytes.length; at += 65_536) {
+      const { carry, end } = input;
+      decoder.push(bytes.subarray(at, at + 65_536));
+      isComplete = decoder.next();
+      if ((isComplete ? decoder.buffer : input.carry) !== carry) copied += end;
+    }
+    expect([isComplete, decoder.count]).toEqual([true, lengths.length]);
+    expect(copied).toBeLessThan(share * bytes.length);
   });
 
   it('buffered counts the bytes that wait', () => {

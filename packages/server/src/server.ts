@@ -229,6 +229,7 @@ export class Server implements ServerParts {
       barrier: this.#barrier,
       security: this.security,
       clusterConnections: () => this.#cluster?.connectionCount ?? null,
+      memoryBudgetBytes: host.process.memoryBudgetBytes,
       heartbeat: this.heartbeat,
       log,
     });

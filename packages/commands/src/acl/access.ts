@@ -11,8 +11,10 @@ import {
   type User,
   type UserChange,
   Users,
+  userBytes,
 } from '@slotmesh/acl';
 import type { Command, CommandTable } from '@slotmesh/command-table';
+import type { MemoryBudget } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
@@ -35,9 +37,15 @@ const REASONS_IN_EXEC: Readonly<Record<Denial['reason'], string>> = {
   database: 'no permission',
 };
 
+/** Users take this much memory before they count against the budget. So the default user can always be changed. */
+const UNCOUNTED_BYTES = 64 * 1024;
+/** The share of the budget that ACL LOG may take, whatever `acllog-max-len` says. It is not held of the budget. */
+const LOG_SHARE: number = 1 / 8;
+
 /** The server's parts that logins and checks use. */
 interface AccessServer {
   readonly ports: Ports;
+  readonly budget: MemoryBudget;
   readonly names: CommandNames;
   readonly settings: Settings;
   readonly stats: ServerStats;
@@ -48,13 +56,17 @@ interface AccessServer {
 
 export class Access {
   readonly users: Users;
-  readonly log: AclLog = new AclLog();
+  readonly log: AclLog;
   readonly #server: AccessServer;
   /** The client whose command is changing users. It gets its reply before it is closed. */
   #changer: Session | null = null;
+  /** The memory of each user, and the sum. */
+  readonly #bytesByName = new Map<string, number>();
+  #bytes = 0;
 
   constructor(server: AccessServer, table: CommandTable) {
     this.#server = server;
+    this.log = new AclLog(server.budget.limitBytes * LOG_SHARE);
     this.users =
       server.ports.auth.users ?? new Users(table, { databaseCount: server.databases.length });
     if (this.#isPasswordInPort) {
@@ -63,7 +75,11 @@ export class Access {
         server.ports.auth.passwordHashes().map((hash) => `#${hash}`),
       );
     }
-    this.users.onChange((changes) => this.#updateSessions(changes));
+    for (const user of this.users.list()) this.#count({ name: user.name, user });
+    this.users.onChange((changes) => {
+      for (const change of changes) this.#count(change);
+      this.#updateSessions(changes);
+    });
   }
 
   // ---- logins ----------------------------------------------------------------------------------------------------
@@ -173,6 +189,21 @@ export class Access {
 
   // ---- changes of users ------------------------------------------------------------------------------------------
 
+  /** What the budget would have to hold more if the users grew by `bytes`. */
+  countedGrowth(bytes: number): number {
+    return counted(this.#bytes + bytes) - counted(this.#bytes);
+  }
+
+  #count({ name, user }: UserChange): void {
+    const { budget } = this.#server;
+    const bytes = user === null ? 0 : userBytes(user.rules, name);
+    budget.release(counted(this.#bytes));
+    this.#bytes += bytes - (this.#bytesByName.get(name) ?? 0);
+    budget.hold(counted(this.#bytes));
+    if (user === null) this.#bytesByName.delete(name);
+    else this.#bytesByName.set(name, bytes);
+  }
+
   /** Runs a command's change of users. */
   changeBy(session: Session, change: () => void): void {
     this.#changer = session;
@@ -196,6 +227,10 @@ export class Access {
       else this.#server.drop(session);
     }
   }
+}
+
+function counted(bytes: number): number {
+  return Math.max(0, bytes - UNCOUNTED_BYTES);
 }
 
 function assign(session: Session, user: User): void {

@@ -1,6 +1,6 @@
 // The subcommands of ACL that show and change users.
 
-import { AclError, DEFAULT_USER, type SelectorText } from '@slotmesh/acl';
+import { AclError, DEFAULT_USER, type SelectorText, userBytes } from '@slotmesh/acl';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Of } from '../bytes/bytes.ts';
 import type { CommandHandler } from '../engine/command-handler.ts';
@@ -14,14 +14,22 @@ const NO_FILE =
 const NOT_LOADED =
   'WARNING: ACL errors detected, no change to the previously active ACL rules was performed';
 
+/** An argument as a string in a list, beside its bytes. Up to the second size a list needs no check. */
+const WORD_BYTES = 96;
+const SHORT_LIST_BYTES = 16 * 1024;
+
 export const aclSetuserCommand: CommandHandler = (context, args, reply) => {
-  const [name, ...rules] = wordsOf(args);
-  if (change(context, () => context.server.access.users.set(name, rules))) reply.simple('OK');
+  const { access, clientBudget } = context.server;
+  const [name, ...rules] = wordsOf(context, args);
+  const bytes = userBytes(rules, access.users.get(name) === undefined ? name : null);
+  const refusal = clientBudget.sharedRefusal(access.countedGrowth(bytes), 'these rules');
+  if (refusal !== null) context.error(refusal);
+  else if (change(context, () => access.users.set(name, rules))) reply.simple('OK');
 };
 
 export const aclDeluserCommand: CommandHandler = (context, args, reply) => {
   const { users } = context.server.access;
-  const names = wordsOf(args);
+  const names = wordsOf(context, args);
   let count = 0;
   const deleteAll = (): void => {
     // This throws before any other user is deleted.
@@ -60,7 +68,9 @@ function change(context: CommandContext, apply: () => void, errorEnd = ''): bool
 }
 
 /** The arguments after the subcommand. */
-function wordsOf(args: Arguments): string[] {
+function wordsOf({ server }: CommandContext, args: Arguments): string[] {
+  const bytes = args.count * WORD_BYTES + 2 * (args.ends[args.count - 1] - args.starts[0]);
+  if (bytes > SHORT_LIST_BYTES) server.budget.require(bytes, 'these arguments');
   return Array.from({ length: args.count - 2 }, (_, i) => latin1Of(args, i + 2));
 }
 

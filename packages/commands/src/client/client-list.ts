@@ -20,7 +20,8 @@ export function clientListCommand(
   if (filter === null) return;
   let text = '';
   for (const session of context.server.clients) {
-    if (filter(session)) text += `${clientLine(session, context.nowMs)}\n`;
+    if (filter(session))
+      text += `${clientLine(session, context.nowMs, Number.POSITIVE_INFINITY)}\n`;
   }
   reply.verbatim('txt', text);
 }

@@ -6,17 +6,20 @@ import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { clientLine } from '../sessions/client-line.ts';
 
-/** Null if clients may be called that: printable ASCII without spaces, or nothing at all. */
-export function clientNameError(name: string): string | null {
-  return isPrintable(name)
-    ? null
+/** Null if the client may take argument `i` as its name: printable ASCII without spaces, or nothing at all. */
+export function clientNameError(
+  { server, session }: CommandContext,
+  args: Arguments,
+  i: number,
+): string | null {
+  return isPrintable(args, i)
+    ? server.clientBudget.nameRefusal(session, session.name, args.ends[i] - args.starts[i])
     : 'ERR Client names cannot contain spaces, newlines or special characters.';
 }
 
-function isPrintable(text: string): boolean {
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i);
-    if (code < 0x21 || code > 0x7e) return false;
+function isPrintable({ buffer, starts, ends }: Arguments, i: number): boolean {
+  for (let at = starts[i]; at < ends[i]; at++) {
+    if (buffer[at] < 0x21 || buffer[at] > 0x7e) return false;
   }
   return true;
 }
@@ -34,7 +37,10 @@ export function clientInfoCommand(
   _args: Arguments,
   reply: ReplyWriter,
 ): void {
-  reply.verbatim('txt', `${clientLine(context.session, context.nowMs)}\n`);
+  reply.verbatim(
+    'txt',
+    `${clientLine(context.session, context.nowMs, Number.POSITIVE_INFINITY)}\n`,
+  );
 }
 
 export function clientSetnameCommand(
@@ -42,13 +48,13 @@ export function clientSetnameCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const name = latin1Of(args, 2);
-  const problem = clientNameError(name);
+  const problem = clientNameError(context, args, 2);
   if (problem !== null) {
     context.error(problem);
     return;
   }
-  context.session.name = name;
+  context.session.name = latin1Of(args, 2);
+  context.server.clientBudget.count(context.session);
   reply.simple('OK');
 }
 
@@ -71,14 +77,21 @@ export function clientSetinfoCommand(
     context.error(`ERR Unrecognized option '${printedOf(args, 2)}'`);
     return;
   }
-  const value = latin1Of(args, 3);
-  if (!isPrintable(value)) {
+  if (!isPrintable(args, 3)) {
     const option = printedOf(args, 2);
     context.error(`ERR ${option} cannot contain spaces, newlines or special characters.`);
     return;
   }
-  if (isName) context.session.libraryName = value;
-  else context.session.libraryVersion = value;
+  const { session, server } = context;
+  const field = isName ? 'libraryName' : 'libraryVersion';
+  const length = args.ends[3] - args.starts[3];
+  const refusal = server.clientBudget.nameRefusal(session, session[field], length);
+  if (refusal !== null) {
+    context.error(refusal);
+    return;
+  }
+  session[field] = latin1Of(args, 3);
+  server.clientBudget.count(session);
   reply.simple('OK');
 }
 

@@ -54,9 +54,9 @@ export function resetCommand(context: CommandContext, _args: Arguments, reply: R
     context.error('ERR can only reset normal client connections');
     return;
   }
+  session.name = '';
   context.server.forgetState(session);
   session.database = 0;
-  session.name = '';
   context.server.access.useDefault(session);
   session.authenticated = !context.server.access.requiresLogin;
   session.readonly = false;
@@ -126,6 +126,7 @@ export function helloCommand(context: CommandContext, args: Arguments, reply: Re
     return;
   }
   if (name !== null) session.name = name;
+  context.server.clientBudget.count(session);
   if (version === 2 || version === 3) reply.protocol = version;
   replyWithGreeting(context, reply);
 }
@@ -147,8 +148,8 @@ function helloOptions(context: CommandContext, args: Arguments): HelloOptions | 
       options.userAt = i + 1;
       i += 2;
     } else if (more >= 1 && isWord(args, i, 'SETNAME')) {
-      options.name = latin1Of(args, ++i);
-      problem = clientNameError(options.name);
+      problem = clientNameError(context, args, ++i);
+      if (problem === null) options.name = latin1Of(args, i);
     } else problem = `ERR Syntax error in HELLO option '${printedOf(args, i)}'`;
     if (problem === null) continue;
     context.error(problem);

@@ -64,9 +64,8 @@ function logAt(context: CommandContext, args: Arguments, i: number): CommandLog 
 }
 
 function writeEntries(log: CommandLog, count: number, reply: ReplyWriter): void {
-  const entries = log.entries(count);
-  reply.array(entries.length);
-  for (const entry of entries) {
+  reply.array(Math.min(count, log.length));
+  for (const entry of log.entries(count)) {
     reply.array(6);
     reply.integer(entry.id);
     reply.integer(entry.unixSeconds);

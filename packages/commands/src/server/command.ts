@@ -148,7 +148,7 @@ function replyWithKeys(
     if (withFlags) reply.array(2);
     reply.bulk(args.buffer, args.starts[key], args.ends[key]);
     if (!withFlags) continue;
-    const flags = found.flags[i].split(' ');
+    const flags = found.flagsAt(i).split(' ');
     reply.set(flags.length);
     for (const flag of flags) reply.simple(flag);
   }

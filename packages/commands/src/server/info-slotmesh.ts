@@ -15,7 +15,7 @@ export function slotmeshSection({ server }: InfoSource): InfoFields {
   const slowLog = server.observer.logs.slow;
   const fields: InfoField[] = [
     ['slowlog_length', slowLog.length],
-    ['slowlog_last_id', slowLog.entries(1)[0]?.id ?? 0],
+    ['slowlog_last_id', slowLog.lastId],
     ['memory_budget', server.budget.limitBytes],
     ['memory_budget_used', server.budget.usedBytes],
     ['memory_budget_refusals', server.budget.refusals],

@@ -7,8 +7,8 @@ import type { Session } from './session.ts';
 /** This share of the budget is left to clients that hold little, so that one large client does not stop all others. */
 const RESERVE_SHARE: number = 1 / 8;
 const LITTLE_BYTES = 64 * 1024;
-/** CLIENT LIST makes a copy of a client's names. */
-export const NAME_COPIES = 2;
+/** CLIENT LIST makes two copies of a client's names. */
+const NAME_COPIES = 3;
 
 export class ClientBudget {
   readonly #budget: MemoryBudget;
@@ -19,12 +19,26 @@ export class ClientBudget {
 
   /** The error for a client that may not hold `bytes` more; null if it may. The primary and the append-only file are never refused. */
   refusal(session: Session, bytes: number, purpose: string): string | null {
-    const budget = this.#budget;
-    const { leftBytes } = budget;
-    if (bytes <= 0 || bytes + budget.limitBytes * RESERVE_SHARE <= leftBytes) return null;
-    if (session.isPrimaryLink) return null;
+    if (this.#leavesReserve(bytes) || session.isPrimaryLink) return null;
     const isLittle = session.heldBytes + tableBytes(session) + bytes <= LITTLE_BYTES;
-    return isLittle && bytes <= leftBytes ? null : budget.refuse(purpose).message;
+    return isLittle && bytes <= this.#budget.leftBytes
+      ? null
+      : this.#budget.refuse(purpose).message;
+  }
+
+  /** As {@link refusal}, for memory that stays when its client leaves. */
+  sharedRefusal(bytes: number, purpose: string): string | null {
+    return this.#leavesReserve(bytes) ? null : this.#budget.refuse(purpose).message;
+  }
+
+  #leavesReserve(bytes: number): boolean {
+    const { leftBytes, limitBytes } = this.#budget;
+    return bytes <= 0 || bytes + limitBytes * RESERVE_SHARE <= leftBytes;
+  }
+
+  /** As {@link refusal}, for a name of `length` bytes in place of `old`. */
+  nameRefusal(session: Session, old: string, length: number): string | null {
+    return this.refusal(session, NAME_COPIES * (length - old.length), 'this name');
   }
 
   /** To be called when the client's transaction, prefixes or names have changed, and when it is gone. */
@@ -36,7 +50,9 @@ export class ClientBudget {
   }
 }
 
-function ownBytes({ transaction, tracking, name, libraryName, libraryVersion }: Session): number {
+/** What a client holds outside of the tables. */
+export function ownBytes(session: Session): number {
+  const { transaction, tracking, name, libraryName, libraryVersion } = session;
   return (
     (transaction?.heldBytes ?? 0) +
     (tracking?.prefixes.heldBytes ?? 0) +

@@ -3,6 +3,9 @@
 import { clientMemory } from './client-memory.ts';
 import type { Session } from './session.ts';
 
+/** Logs keep this many bytes of a name that a client has chosen. */
+export const LOGGED_TEXT_MAX = 4096;
+
 export function flagsOf(session: Session): string {
   const { tracking } = session;
   const flags =
@@ -31,8 +34,12 @@ export function capabilitiesOf(session: Session): string {
   return session.followsRedirects ? 'r' : '';
 }
 
-/** One client as CLIENT LIST prints it: the fields of Valkey 9.1 in its order, without a line end. */
-export function clientLine(session: Session, nowMs: number): string {
+/** One client as CLIENT LIST prints it: the fields of Valkey 9.1 in its order, without a line end. Names are cut at `textMax`. */
+export function clientLine(
+  session: Session,
+  nowMs: number,
+  textMax: number = LOGGED_TEXT_MAX,
+): string {
   const { reply, transport, names } = session;
   const memory = clientMemory(session);
   const fields: readonly (readonly [name: string, value: string | number])[] = [
@@ -40,7 +47,7 @@ export function clientLine(session: Session, nowMs: number): string {
     ['addr', session.address],
     ['laddr', session.localAddress],
     ['fd', transport.descriptor],
-    ['name', session.name],
+    ['name', session.name.slice(0, textMax)],
     ['age', wholeSeconds(nowMs - session.createdAtMs)],
     ['idle', wholeSeconds(nowMs - session.lastCommandAtMs)],
     ['flags', flagsOf(session)],
@@ -63,11 +70,11 @@ export function clientLine(session: Session, nowMs: number): string {
     ['tot-mem', memory.totalBytes],
     ['events', memory.outputBytes > 0 ? 'rw' : 'r'],
     ['cmd', session.lastCommand],
-    ['user', session.user],
+    ['user', session.user.slice(0, textMax)],
     ['redir', session.tracking?.options.redirectId ?? -1],
     ['resp', reply.protocol],
-    ['lib-name', session.libraryName],
-    ['lib-ver', session.libraryVersion],
+    ['lib-name', session.libraryName.slice(0, textMax)],
+    ['lib-ver', session.libraryVersion.slice(0, textMax)],
     ['tot-net-in', transport.receivedBytes ?? 0],
     ['tot-net-out', transport.sentBytes ?? 0],
     ['tot-cmds', session.commandCount],

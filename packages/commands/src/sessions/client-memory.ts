@@ -1,6 +1,6 @@
 // What one client costs in memory: for CLIENT LIST, for the figures of INFO, and for `maxmemory-clients`.
 
-import { NAME_COPIES, tableBytes } from './client-budget.ts';
+import { ownBytes, tableBytes } from './client-budget.ts';
 import type { Session } from './session.ts';
 
 /** Objects of a connection at rest, measured as growth of the heap with a thousand of them. */
@@ -21,7 +21,7 @@ export interface ClientMemory {
 }
 
 export function clientMemory(session: Session): ClientMemory {
-  const { transport, reply, transaction, names, tracking, blockedCall } = session;
+  const { transport, reply, transaction, names, blockedCall } = session;
   const { inputBytes, outputBytes } = transport;
   const transactionBytes = (transaction?.bytes ?? 0) + names.watched.bytes;
   const replyBufferBytes = reply.heldBytes;
@@ -38,14 +38,11 @@ export function clientMemory(session: Session): ClientMemory {
       SESSION_BYTES +
       inputBytes +
       keptBytes +
-      (transaction?.heldBytes ?? 0) +
       (blockedCall?.args.buffer.length ?? 0) +
       // Long replies are in further buffers.
       Math.max(replyBufferBytes, waitingReplyBytes) +
       outputBytes +
       tableBytes(session) +
-      (tracking?.prefixes.heldBytes ?? 0) +
-      NAME_COPIES *
-        (session.name.length + session.libraryName.length + session.libraryVersion.length),
+      ownBytes(session),
   };
 }

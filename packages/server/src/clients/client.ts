@@ -36,6 +36,8 @@ const KEPT_BYTES_MAX_DEFAULT = 2 ** 30;
 
 /** While more replies than this wait for the members of a shard, the client's commands do not run and its connection is not read. */
 const HELD_BYTES_MAX = 4 * 1024 * 1024;
+/** The same while the replies of more turns than this wait, also for the disk: each turn's part takes heap. */
+const HELD_PARTS_MAX = 1024;
 
 /** How long the commands of one client run in one turn, to the end of the command that is running then. */
 const SLICE_MS = 1;
@@ -357,7 +359,9 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
 
   /** Starts or ends the backpressure of held replies. */
   #throttle(): void {
-    const isFull = this.#held.length > HELD_BYTES_MAX && this.#owner.barrier.members !== null;
+    const isFull =
+      this.#held.waitingParts > HELD_PARTS_MAX ||
+      (this.#held.length > HELD_BYTES_MAX && this.#owner.barrier.members !== null);
     if (isFull === this.#isThrottled) return;
     this.#isThrottled = isFull;
     this.#postpone();
@@ -375,6 +379,8 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
 
   /** What the replies acknowledge is on the disk. */
   release(): void {
+    // A client may send all its commands before it reads, so the backpressure must end without a write.
+    if (this.#isThrottled) this.#throttle();
     this.#send();
   }
 

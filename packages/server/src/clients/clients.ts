@@ -40,6 +40,11 @@ const MAX_CONNECTIONS_REPLY = '-ERR max number of clients + cluster connections 
 const REFUSED: ConnectionHandler = { onData: () => undefined, onClosed: () => undefined };
 const encoder = new TextEncoder();
 
+/** The heap of a connection at rest. All connections may take as much as the memory budget, and do not count against it. */
+const CONNECTION_BYTES = 8 * 1024;
+/** This many clients are admitted however small the budget is. */
+const CLIENTS_MIN = 1000;
+
 /** Limits by class, in the order of client-output-buffer-limit. */
 const NORMAL = 0;
 const PUBSUB = 2;
@@ -62,6 +67,7 @@ export interface ClientsParts {
   readonly security: LinkSecurity;
   /** Connections that the cluster bus has or needs; null without a cluster. */
   readonly clusterConnections: () => number | null;
+  readonly memoryBudgetBytes: number | undefined;
   readonly heartbeat: Heartbeat;
   readonly log: Log;
 }
@@ -240,7 +246,9 @@ export class Clients implements ClientOwner {
   /** Connections of the cluster bus count as well, because all of them take descriptors. */
   get #room(): number {
     const others = this.#parts.clusterConnections() ?? 0;
-    return this.#parts.config.number('maxclients') - this.#clients.size - others;
+    const { config, memoryBudgetBytes = Number.POSITIVE_INFINITY } = this.#parts;
+    const affordable = Math.max(CLIENTS_MIN, Math.floor(memoryBudgetBytes / CONNECTION_BYTES));
+    return Math.min(config.number('maxclients'), affordable) - this.#clients.size - others;
   }
 
   /** A connection in its TLS handshake takes a descriptor too. */

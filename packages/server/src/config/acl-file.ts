@@ -34,7 +34,8 @@ export class AclFile implements AclFilePort {
 
   load(): void {
     const { users } = this.#options.config;
-    const loaded = parseAclFile(this.#read(), bytesOfText(this.#path), users);
+    const { memoryBudgetBytes } = this.#options.host.process;
+    const loaded = parseAclFile(this.#read(), bytesOfText(this.#path), users, memoryBudgetBytes);
     const problem = this.#whyItOpens(loaded.find(({ name }) => name === DEFAULT_USER));
     if (problem !== null) throw this.#error(problem);
     users.replaceAll(loaded);

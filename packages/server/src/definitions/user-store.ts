@@ -6,8 +6,13 @@ import type { DefinitionStore, SharedDefinitions } from '@slotmesh/commands';
 /** For a user whose new rules this node cannot read. They may have withdrawn a password or a right, so the old ones must not stay. */
 const LOCKED = ['off', 'resetchannels', '-@all'];
 
-function textOf({ rules }: User): string {
-  return rules.join(' ');
+/** Each change of one user compares the texts of all. A user never changes, so its text is made once. */
+const texts = new WeakMap<User, string>();
+
+function textOf(user: User): string {
+  const text = texts.get(user) ?? user.rules.join(' ');
+  texts.set(user, text);
+  return text;
 }
 
 export class UserStore implements DefinitionStore {

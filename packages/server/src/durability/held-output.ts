@@ -27,6 +27,8 @@ class Part implements HeldReplies {
 export class HeldOutput {
   /** Bytes in all parts. They are views of the session's reply buffer, which must not be recycled until this is 0. */
   length = 0;
+  /** Parts that may not leave yet. */
+  waitingParts = 0;
   readonly #barrier: ReplyBarrier;
   readonly #client: HeldReplies;
   readonly #parts: Part[] = [];
@@ -34,12 +36,18 @@ export class HeldOutput {
   /** `client` is notified whenever a part may leave, or never will. */
   constructor(barrier: ReplyBarrier, client: HeldReplies) {
     this.#barrier = barrier;
-    this.#client = client;
+    this.#client = {
+      release: () => {
+        this.waitingParts--;
+        client.release();
+      },
+      refuse: () => client.refuse(),
+    };
   }
 
   /** Some part may not leave yet. */
   get isWaiting(): boolean {
-    return this.#parts.some(({ holds }) => holds > 0);
+    return this.waitingParts > 0;
   }
 
   /** Takes the session's replies over if they have to wait. */
@@ -49,6 +57,7 @@ export class HeldOutput {
     const part = new Part(this.#client);
     part.holds = this.#barrier.hold(part, session);
     if (part.holds === 0) return;
+    this.waitingParts++;
     while (reply.length > 0) part.pieces.push(reply.take());
     for (const piece of part.pieces) this.length += piece.length;
     this.#parts.push(part);

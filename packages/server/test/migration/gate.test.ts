@@ -57,6 +57,27 @@ describe('a script in a slot that is split between two nodes', () => {
     expect(scene.call(SOURCE, 'CLUSTER', 'COUNTKEYSINSLOT', '0')).toBe(1);
   });
 
+  it('restores thousands of keys with their expiry, and sends none of their messages', () => {
+    const scene = new Scene().open();
+    const [client, listener] = [scene.talk(), scene.talk()];
+    scene.call(SOURCE, 'CLUSTER', 'SETSLOT', '0', 'STABLE');
+    const each = (body: string) => `for i = 1, 2000 do local key = KEYS[1] .. i ${body} end`;
+    const create = each("redis.call('SET', key, i, 'PXAT', '9007199254740993')");
+    client.say(['EVAL', create, '1', QUEUE], 'CONFIG SET notify-keyspace-events KA');
+    scene.open().move(JOB);
+    listener.say('PSUBSCRIBE *');
+    const change = each("redis.call('DEL', key) redis.call('SADD', key, 'member')");
+    const script = `${change} return redis.call('GET', ARGV[1])`;
+    expect(client.say(['EVAL', script, '1', QUEUE, JOB], `GET ${QUEUE}2000`)).toEqual([
+      TRY_AGAIN,
+      '2000',
+    ]);
+    expect(client.say(`PEXPIRETIME ${QUEUE}1`).map(String)).toEqual(['9007199254740993']);
+    expect(listener.hear(0)).toEqual([]);
+    client.say(['EVAL', change, '1', QUEUE]);
+    expect(listener.hear(0)).toHaveLength(4000);
+  });
+
   it('cannot take a key that has not arrived for a missing one, even with pcall', () => {
     const scene = new Scene().open();
     scene.move(QUEUE);

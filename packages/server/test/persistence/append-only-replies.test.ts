@@ -45,6 +45,21 @@ describe('appendfsync always', () => {
     }
   });
 
+  it('stops reading a client while the replies of many turns wait, and answers all of them later', () => {
+    const node = appending('appendfsync always');
+    node.time.advance(1000);
+    const disk = holding(node, 'sync');
+    const client = node.connect();
+    for (let n = 0; n < 1100; n++) {
+      client.write('SET a 1\r\n');
+      node.settle();
+    }
+    expect(node.run('INFO commandstats')).toContain('cmdstat_set:calls=1025,');
+    disk.open();
+    node.time.advance(1000);
+    expect(client.received).toBe(OK.repeat(1100));
+  });
+
   it('syncs the writes of many clients together', () => {
     const node = appending('appendfsync always');
     node.time.advance(1000);
