@@ -23,6 +23,8 @@
  *   `redis.call('get', key)`, the compiler asks `specialize('get', isResultUsed)` for the function to call instead, with the
  *   remaining arguments.
  * - `memoryTaken()` tells how many bytes all programs have taken so far. It never decreases.
+ * - `onMemory` lets the host measure its heap and end a program that has taken too much. A function of the host calls
+ *   `chargeMemory` for what it makes, and `requireMemory` before a large allocation.
  * - `onSteps` is called again and again while a program runs. What it throws ends the program. So the host can begin in the
  *   fast form, end a program that takes too long, and start it again with `lua.start`, which pauses.
  *
@@ -48,7 +50,11 @@
 export { argumentError, callError, LuaError } from './errors.ts';
 export { LuaExecution } from './execution.ts';
 export { type CompileOptions, Lua, type LuaOptions } from './lua.ts';
-export { charge as chargeMemory, memoryTaken } from './runtime/memory.ts';
+export {
+  charge as chargeMemory,
+  memoryTaken,
+  requireRoom as requireMemory,
+} from './runtime/memory.ts';
 export { typeOf } from './runtime/metatables.ts';
 export type { Site as LuaSite } from './runtime/stack.ts';
 export { formatNumber, parseNumber } from './strings/numbers.ts';

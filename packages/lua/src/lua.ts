@@ -41,6 +41,12 @@ export interface LuaOptions {
    * Node.js: `() => process.memoryUsage().heapUsed`.
    */
   readonly heapBytes?: () => number;
+  /**
+   * For a host that limits memory itself, in place of {@link memoryMaxBytes}. Called after every few megabytes that a program or the
+   * compiler has taken, and with {@link onSteps}. Before a large allocation `neededBytes` is its size, else 0. What it throws ends the
+   * program, as for {@link onSteps}.
+   */
+  readonly onMemory?: (neededBytes: number) => void;
 }
 
 /** How to compile a chunk. */
@@ -77,6 +83,7 @@ export class Lua {
   readonly #changing = new Set<string>();
   /** Chunks that programs load have the pausable form, once a program had it. */
   #isPausable = false;
+  #isCompiling = false;
   /** The account of all calls, one after the other. Executions in parts have their own. */
   readonly #callAccount: MemoryAccount = { takenBytes: 0, heapBytesBefore: undefined };
   #account: MemoryAccount = this.#callAccount;
@@ -86,7 +93,7 @@ export class Lua {
     this.#steps = options.steps ?? STEPS_DEFAULT;
     this.#hooks = {
       whenStepsEnd: () => this.#whenStepsEnd(),
-      whenMemoryTaken: (bytes) => this.#whenMemoryTaken(bytes),
+      whenMemoryTaken: (bytes, neededBytes) => this.#whenMemoryTaken(bytes, neededBytes),
     };
     const { globals } = this;
     const functions = {
@@ -124,7 +131,14 @@ export class Lua {
     // Coroutines run the pausable form.
     const hasCoroutines = source.includes('coroutine');
     this.#isPausable ||= isPausable || hasCoroutines;
-    return this.#compile(source, chunkName, isPausable || hasCoroutines);
+    const outer = this.#enter();
+    this.#isCompiling = true;
+    try {
+      return this.#compile(source, chunkName, isPausable || hasCoroutines);
+    } finally {
+      this.#isCompiling = false;
+      if (outer !== undefined) outer.#enter();
+    }
   }
 
   #compile(source: string, chunkName: string, isPausable: boolean): LuaFunction {
@@ -214,17 +228,25 @@ export class Lua {
 
   #whenStepsEnd(): void {
     stack[STEPS] = this.#steps;
-    if (isProgramRunning()) this.#options.onSteps?.();
+    if (!isProgramRunning()) return;
+    this.#options.onSteps?.();
+    // Small values, such as numbers and parts of strings, are not counted.
+    this.#options.onMemory?.(0);
   }
 
-  #whenMemoryTaken(bytes: number): void {
+  #whenMemoryTaken(bytes: number, neededBytes: number): void {
+    const { memoryMaxBytes = MEMORY_DEFAULT_BYTES, heapBytes, onMemory } = this.#options;
+    if (onMemory !== undefined) {
+      if (isProgramRunning() || this.#isCompiling) onMemory(neededBytes);
+      return;
+    }
     if (!isProgramRunning()) return;
-    const { memoryMaxBytes = MEMORY_DEFAULT_BYTES, heapBytes } = this.#options;
+    const roomBytes = memoryMaxBytes - neededBytes;
     const account = this.#account;
     account.takenBytes += bytes;
     account.heapBytesBefore ??= heapBytes?.();
-    if (account.takenBytes <= memoryMaxBytes) return;
-    if (heapBytes !== undefined && heapBytes() - account.heapBytesBefore! <= memoryMaxBytes) return;
+    if (account.takenBytes <= roomBytes) return;
+    if (heapBytes !== undefined && heapBytes() - account.heapBytesBefore! <= roomBytes) return;
     throw new LuaError('not enough memory');
   }
 }

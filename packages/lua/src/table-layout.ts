@@ -3,13 +3,14 @@
 //
 // So a table that has had a hole carries this model of the two parts. It holds no values. Other tables have one border, and need none.
 
-import { charge } from './runtime/memory.ts';
+import { charge, requireRoom } from './runtime/memory.ts';
 
 /** The C runtime keeps no greater key in an array part. */
 const ARRAY_KEY_BITS = 26;
 const INT_MAX = 2 ** 31 - 3;
 /** Rough size of a place in the hash part, for the limit of memory. */
 const PLACE_BYTES = 32;
+const KEY_BYTES = 8;
 
 const double = new Float64Array(1);
 const halves = new Uint32Array(double.buffer);
@@ -102,6 +103,7 @@ export class TableLayout {
 
   /** The array part becomes the greatest power of two of which more than half is in use. The hash part gets room for the other keys. */
   #resize(newKey: unknown): void {
+    requireRoom(this.#arraySize * 2 * KEY_BYTES + this.#places.length * 2 * PLACE_BYTES);
     const items: unknown[] = [];
     for (let key = 1; key <= this.#arraySize; key++) if (this.has(key)) items.push(key);
     const keys = items.concat(this.#hashedKeys());

@@ -6,6 +6,7 @@
 // `keys.ts` tells how programs find fields without a search, and `table-layout.ts` what `#` returns if the keys 1 to n have holes.
 
 import { FieldName, KeyList } from './keys.ts';
+import { beforeGrowth, GROWTH_MASK } from './runtime/growth.ts';
 import { charge } from './runtime/memory.ts';
 import { TableLayout } from './table-layout.ts';
 import type { LuaThread } from './thread.ts';
@@ -82,6 +83,8 @@ const KEY_BYTES = 48;
 /** The keys of tables that the host makes. Nothing follows them, so each table gets its own list. */
 const NO_KEYS = new KeyList([], true, { left: 0 });
 const NO_VALUES: LuaValue[] = [];
+/** For tables that begin with fields only, most of which never get an item. They take an array of their own at the first one. */
+export const NO_ITEMS: LuaValue[] = [];
 
 const NEWINDEX = new FieldName('__newindex');
 
@@ -227,8 +230,7 @@ export class LuaTable {
       // The usual way to fill an array.
       const isPlain = this.metatable === undefined && this.layout === null;
       if (key === items.length + 1 && isPlain && this.keys.numbers === 0) {
-        charge(ITEM_BYTES);
-        items.push(value);
+        this.pushItem(value);
         return true;
       }
     }
@@ -294,6 +296,7 @@ export class LuaTable {
       this.set(key, value);
       return;
     }
+    beforeGrowth(this.items.length, ITEM_BYTES);
     charge(ITEM_BYTES);
     this.items.splice(key - 1, 0, value);
     this.collectItems(this.items.length);
@@ -312,10 +315,20 @@ export class LuaTable {
     return value;
   }
 
-  /** Appends a value that is not nil. */
-  private append(value: LuaValue): void {
+  private pushItem(value: LuaValue): void {
+    if ((this.items.length & GROWTH_MASK) === 0) this.prepareItems();
     charge(ITEM_BYTES);
     this.items.push(value);
+  }
+
+  private prepareItems(): void {
+    if (this.items === NO_ITEMS) this.items = [];
+    beforeGrowth(this.items.length, ITEM_BYTES);
+  }
+
+  /** Appends a value that is not nil. */
+  private append(value: LuaValue): void {
+    this.pushItem(value);
     this.collectItems(this.items.length);
   }
 
@@ -324,7 +337,7 @@ export class LuaTable {
     if (this.keys.numbers === 0) return;
     this.forget(key);
     for (let next = this.get(key + 1); next !== undefined; next = this.get(this.items.length + 1)) {
-      this.items.push(next);
+      this.pushItem(next);
       this.forget(this.items.length);
     }
   }
@@ -351,6 +364,7 @@ export class LuaTable {
 
   /** Adds a key to a list of its own. */
   private addKey(key: LuaValue, value: LuaValue): void {
+    beforeGrowth(this.values.length, KEY_BYTES);
     charge(KEY_BYTES);
     if (this.keys.isShared) this.keys = this.keys.copy();
     const { removed, names, numbers } = this.keys;
@@ -381,8 +395,8 @@ export class LuaTable {
     const count = later.findLastIndex((one, i) => known + i + 1 > one / 2) + 1;
     if (count === 0) return false;
     const length = later[count - 1]!;
-    charge((length - known) * ITEM_BYTES);
-    while (this.items.length < length) this.items.push(this.get(this.items.length + 1));
+
+    while (this.items.length < length) this.pushItem(this.get(this.items.length + 1));
     for (const moved of later.slice(0, count)) if (moved !== key) this.forget(moved);
     return length >= key;
   }

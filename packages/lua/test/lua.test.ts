@@ -157,12 +157,41 @@ describe('limits', () => {
     'local t = {} while true do t[#t + 1] = {} end',
     'local t = {} local i = 0 while true do i = i + 1 t["k" .. i] = i end',
     'local t = {} for i = 1, 1e9 do t[i] = i end',
+    'local f while true do local g = f f = function() return g end end',
+    'local c while true do local d = c c = coroutine.create(function() return d end) end',
+    "local t = {} for i = 1, 100 do t[i] = i end return table.concat(t, ('x'):rep(1e6))",
+    "return ('x'):find(('.'):rep(1e5))",
+    "return cjson.encode(('\\0'):rep(2e6))",
+    "return ('%q'):format(('\\0'):rep(3e6))",
     "load(function() return ('x'):rep(100) end) error('not enough memory', 0)",
   ];
   it.each(greedy)('memory: %s', (source) => {
     const lua = new Lua({ memoryMaxBytes: 4 * 1024 * 1024 });
     expect(errorOf(() => run(source, lua))).toBe('not enough memory');
     expect(run('return 1', lua)).toEqual([1]);
+  });
+
+  it('a host that limits memory itself is asked before a large allocation, also by the compiler', () => {
+    const lua = new Lua({
+      onMemory: (neededBytes) => {
+        if (neededBytes > 2_000_000) throw new HostError('too much');
+      },
+    });
+    expect(() => run("pcall(string.rep, 'x', 3e6)", lua)).toThrow(HostError);
+    expect(() => run("local s = ('x'):rep(1.5e6) return s .. s", lua)).toThrow(HostError);
+    expect(() => run('local t = {} for i = 1, 3e5 do t[i] = i end', lua)).toThrow(HostError);
+    expect(() => run("return cjson.decode('[' .. ('1,'):rep(3e5) .. '1]')", lua)).toThrow(
+      HostError,
+    );
+    expect(() => lua.compile(' '.repeat(200_000), '@script')).toThrow(HostError);
+    expect(run("return #('x'):rep(1.5e6)", lua)).toEqual([1.5e6]);
+  });
+
+  it('tables that begin with fields only have their own items', () => {
+    const source = `local a, b, c = {x = 1}, {x = 2}, cjson.decode('{"x":3}')
+a[1] = 'a' table.insert(c, 'c') rawset(c, 2, 'd')
+return #a, #b, #c, #{x = 4}`;
+    expect(run(source)).toEqual([1, 0, 2, 0]);
   });
 
   it('the length of strings', () => {

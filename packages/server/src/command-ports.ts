@@ -71,6 +71,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
       httpRequest: (session) => notices.httpRequest(session),
       replicaReplied: (session) => notices.replicaReplied(session),
       resetStats: () => resetStats(parts),
+      heapBytes: () => host.process.heapBytes?.() ?? host.process.facts().heapUsed,
       purgeMemory: () => host.process.collectGarbage(),
       allocatorReport: () => host.process.heapReport(),
       clientEvicted: (client) => notices.clientEvicted(client),

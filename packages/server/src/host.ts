@@ -315,6 +315,8 @@ export interface HostProcess {
   readonly memoryBudgetBytes?: number | undefined;
   /** Read when INFO asks: may cost a system call or two. */
   facts(): ProcessFacts;
+  /** The bytes of the heap that count against its limit, with garbage. Called often while a script runs. Default: `heapUsed` of {@link facts}. */
+  heapBytes?(): number;
   /** Has the engine free memory that nothing refers to any more. */
   collectGarbage(): void;
   /** What the engine tells of its heap, as text: MEMORY MALLOC-STATS. */

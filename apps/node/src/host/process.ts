@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { arch, machine, release, totalmem, type } from 'node:os';
+import { getHeapSpaceStatistics } from 'node:v8';
 import { memoryBudgetBytes } from '@slotmesh/io';
 import type { HostProcess, ProcessFacts } from '@slotmesh/server';
 import { VERSION } from '../process/version.ts';
@@ -46,6 +47,15 @@ export class NodeProcess implements HostProcess {
       cpuSystemSecondsMainThread: cpuMain.system / 1e6,
       activeSeconds: performance.eventLoopUtilization().active / 1000,
     };
+  }
+
+  /** Without the young generation, which has a limit of its own and is mostly garbage. */
+  heapBytes(): number {
+    let bytes = 0;
+    for (const { space_name, space_used_size } of getHeapSpaceStatistics()) {
+      if (space_name !== 'new_space') bytes += space_used_size;
+    }
+    return bytes;
   }
 
   collectGarbage(): void {

@@ -256,7 +256,9 @@ export interface ServerPort {
   resetStats(): void;
   /** MEMORY MALLOC-STATS: the runtime's report on its heap. */
   allocatorReport(): string;
-  /** MEMORY PURGE: forces a garbage collection. */
+  /** The bytes of the heap that count against its limit, with garbage. Called often while a script runs. Default: `heapUsed` of {@link facts}. */
+  heapBytes?(): number;
+  /** Forces a garbage collection: for MEMORY PURGE, and before a script is refused memory. */
   purgeMemory(): void;
   /** Runs a task in a later turn, after pending input has been read. A slow script resumes this way. */
   later(task: () => void): void;

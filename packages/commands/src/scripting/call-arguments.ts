@@ -5,7 +5,7 @@
 // in one pool, which only grows until it is emptied as a whole.
 
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
-import type { LuaValue } from '@slotmesh/lua';
+import { LuaError, type LuaValue } from '@slotmesh/lua';
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { PendingCommand } from '../engine/batch.ts';
@@ -14,6 +14,8 @@ import { numberText } from './number-text.ts';
 /** The pool is emptied when it has more. */
 const POOL_BYTES_MAX: number = 48 * 1024;
 const POOL_TEXTS_MAX = 4096;
+/** One string can stand for thousands of arguments. The default of `client-query-buffer-limit` allows a client this much. */
+const COMMAND_BYTES_MAX = 2 ** 30;
 /** A short string may be a slice of a long one, and keep it alive. So the pool is emptied when scripts have had this much memory. */
 const SCRIPT_BYTES_MAX: number = 4 * 1024 * 1024;
 /** A site does not keep room for more arguments. */
@@ -121,6 +123,8 @@ export class CallArguments {
     const command = site.command as PendingCommand;
     const isNew = i !== KEY || text !== this.#key;
     const start = isNew ? this.#pool.length : this.#keyStart;
+    if (start + text.length > COMMAND_BYTES_MAX)
+      throw new LuaError('the arguments of the command are too large');
     if (i === KEY) {
       if (isNew) this.#nextIsKey(text, UNKNOWN_SLOT);
       command.slot = this.#keySlot;

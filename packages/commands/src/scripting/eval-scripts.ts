@@ -1,6 +1,13 @@
 // Scripts of EVAL: they find their keys and arguments in the globals KEYS and ARGV.
 
-import { type Lua, LuaError, type LuaFunction, LuaTable, type LuaValue } from '@slotmesh/lua';
+import {
+  type Lua,
+  LuaError,
+  type LuaFunction,
+  LuaTable,
+  type LuaValue,
+  memoryTaken,
+} from '@slotmesh/lua';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1 } from '../bytes/bytes.ts';
 import type { CompiledScript, Script } from './script-cache.ts';
@@ -16,19 +23,26 @@ export class EvalScripts implements RunnableKind {
   /** The globals are complete but for KEYS and ARGV. */
   constructor(lua: Lua) {
     this.lua = lua;
-    lua.globals.set('KEYS', new LuaTable());
-    lua.globals.set('ARGV', new LuaTable());
+    this.forgetArguments();
     lua.protectGlobals(['KEYS', 'ARGV']);
   }
 
-  /** Returns what is wrong with a script as a string. */
+  /** The globals keep the keys and arguments of the last script. */
+  forgetArguments(): void {
+    this.lua.globals.set('KEYS', new LuaTable());
+    this.lua.globals.set('ARGV', new LuaTable());
+  }
+
+  /** Returns what is wrong with a script as a string. @throws ScriptEnd if there is no memory to compile it */
   compile(code: string): CompiledScript | string {
     const head = scriptHead(code);
     if (typeof head === 'string') return head;
     // A script can also look at all globals, or at code that it loads.
     const usesArguments = /ARGV|_G|load/.test(code);
     try {
-      return { run: this.#compile(code, head, false), flags: head.flags, usesArguments };
+      const before = memoryTaken();
+      const run = this.#compile(code, head, false);
+      return { run, flags: head.flags, usesArguments, compiledBytes: memoryTaken() - before };
     } catch (error) {
       if (!(error instanceof LuaError)) throw error;
       return `Error compiling script (new function): ${error.message}`;

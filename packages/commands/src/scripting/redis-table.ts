@@ -16,7 +16,7 @@ import { Sink } from '../propagation/change-feed.ts';
 import { REDIS_VERSION } from '../version.ts';
 import { errorText } from './reply-values.ts';
 import type { ScriptCalls } from './script-calls.ts';
-import { textBeforeZero } from './value-replies.ts';
+import { LINE_LENGTH_MAX, textBeforeZero } from './value-replies.ts';
 
 const LOG_LEVELS = ['debug', 'verbose', 'notice', 'warning'] as const;
 
@@ -138,8 +138,12 @@ function log(server: ServerState, [level, ...values]: readonly LuaValue[]): LuaV
   if (!isNumber) throw tableError('First argument must be a number (log level).');
   const name = LOG_LEVELS[Math.trunc(toNumber(level))];
   if (name === undefined) throw tableError('Invalid log level.');
-  const texts = values.map(toText).filter((text) => text !== null);
-  server.ports.server.scriptLogged(name, texts.join(' '));
+  let line = '';
+  for (const text of values.map(toText)) {
+    if (text !== null && line.length <= LINE_LENGTH_MAX)
+      line += ` ${text.slice(0, LINE_LENGTH_MAX)}`;
+  }
+  server.ports.server.scriptLogged(name, line.slice(1, LINE_LENGTH_MAX + 1));
   return [];
 }
 

@@ -9,6 +9,9 @@ import type { ReplyValues } from './reply-values.ts';
 const PART_BYTES = 64 * 1024;
 const LOG_BYTES_MAX: number = 64 * 1024 * 1024;
 
+/** The log is not on the JavaScript heap, but it is in the container. */
+const BUDGET_SHARE = 1 / 2;
+
 export class ReplyLog {
   /** Whole replies. The newest ones are still in the writer. */
   #parts: Uint8Array[] = [];
@@ -16,6 +19,12 @@ export class ReplyLog {
   /** Where the next reply is to be read. */
   #part = 0;
   #at = 0;
+
+  readonly #bytesMax: number;
+
+  constructor(budgetBytes: number) {
+    this.#bytesMax = Math.min(LOG_BYTES_MAX, budgetBytes * BUDGET_SHARE);
+  }
 
   clear(): void {
     if (this.#bytes === 0) return;
@@ -29,7 +38,7 @@ export class ReplyLog {
   add(writer: ReplyWriter): boolean {
     if (writer.length < PART_BYTES) return true;
     this.#setAside(writer);
-    return this.#bytes <= LOG_BYTES_MAX;
+    return this.#bytes <= this.#bytesMax;
   }
 
   #setAside(writer: ReplyWriter): void {

@@ -12,9 +12,9 @@
 // | map, set, double, big number, verbatim text | `{map = {...}}`, `{set = {...}}`, `{double = 1.5}`, `{big_number = '1'}`, `{verbatim_string = {...}}` |
 // | boolean | boolean |
 
-import { chargeMemory, LuaTable, type LuaValue } from '@slotmesh/lua';
+import { chargeMemory, LuaTable, type LuaValue, requireMemory } from '@slotmesh/lua';
 import { latin1 } from '../bytes/bytes.ts';
-import { luaText } from './long-text.ts';
+import { luaText, TEXT_OVERHEAD_BYTES } from './long-text.ts';
 
 const CR = 0x0d;
 const MINUS = 0x2d;
@@ -22,6 +22,8 @@ const ZERO = 0x30;
 const TRUE = 0x74;
 /** Numbers with more digits are not exact while they are added up digit by digit. */
 const EXACT_DIGITS = 15;
+/** What an item takes in an array that is copied while it grows. */
+const ITEM_BYTES = 20;
 
 /** Reads one reply after the other. The bytes are replies of this server, so they are not checked. */
 export class ReplyValues {
@@ -117,13 +119,14 @@ export class ReplyValues {
     if (length < 0) return false;
     const start = this.#at;
     this.#at = start + length + 2;
-    chargeMemory(length);
+    chargeMemory(length + TEXT_OVERHEAD_BYTES);
     return luaText(this.#bytes, start, start + length);
   }
 
   #array(): LuaTable | false {
     const length = this.#integer();
     if (length < 0) return false;
+    requireMemory(length * ITEM_BYTES);
     const items: LuaValue[] = [];
     let hasNil = false;
     for (let i = 0; i < length; i++) {

@@ -2,15 +2,21 @@
 //
 // Scripts that only EVAL has brought make room for others when there are many of them, as in Redis 7.4 and Valkey 8. Clients that put
 // values into the code of a script would fill the memory otherwise. Those of SCRIPT LOAD stay.
+//
+// The cache counts against the budget. A compiled script takes many times the memory of its code, so only those that have run lately stay
+// compiled.
 
 import { sameWords, viewOf } from '@slotmesh/arena';
 import type { LuaFunction } from '@slotmesh/lua';
+import type { MemoryBudget } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
 import { copyOf, latin1, latin1Bytes } from '../bytes/bytes.ts';
 import { sha1Hex } from '../bytes/sha1.ts';
 
 export interface CompiledScript {
-  readonly run: LuaFunction;
+  run: LuaFunction;
+  /** Roughly what {@link run} takes. 0: it was dropped, and the script has to be compiled again. */
+  compiledBytes: number;
   /** `ScriptFlag` bits. */
   readonly flags: number;
   /** The script may look at the global ARGV. */
@@ -37,6 +43,18 @@ const TEMPORARY_MAX = 500;
 const SHA_DIGITS = 40;
 /** Bytes of the code that its hash looks at. */
 const SAMPLES = 32;
+/** Scripts that differ only in other bytes have the same hash. Further ones are found by their SHA-1. */
+const SAME_HASH_MAX = 8;
+/** What a script takes besides its code and its compiled form. */
+const ENTRY_BYTES = 900;
+/** Shares of the budget: for the code of SCRIPT LOAD, for that of EVAL, and for compiled scripts. */
+const KEPT_SHARE = 1 / 4;
+const TEMPORARY_SHARE = 1 / 16;
+const COMPILED_SHARE = 1 / 8;
+
+const NOT_COMPILED: LuaFunction = () => {
+  throw new Error('a script runs that is not compiled');
+};
 
 export class ScriptCache {
   readonly #bySha = new Map<number, Script[]>();
@@ -46,12 +64,20 @@ export class ScriptCache {
   /** The script that was found last by its SHA-1: often it is the next one, too. */
   #last: Script | null = null;
   #runs = 0;
+  /** The compiled ones, each with its `lastRun` at the time when it got its place. The oldest place comes first. */
+  readonly #compiled = new Map<Script, number>();
+  #compiledBytes = 0;
+  #keptBytes = 0;
+  #temporaryBytes = 0;
+  #heldBytes = 0;
+  readonly #budget: MemoryBudget;
   readonly #evicted: () => void;
   size = 0;
   codeBytes = 0;
 
   /** `evicted` is called for each script that makes room for another. */
-  constructor(evicted: () => void) {
+  constructor(budget: MemoryBudget, evicted: () => void) {
+    this.#budget = budget;
     this.#evicted = evicted;
   }
 
@@ -75,7 +101,7 @@ export class ScriptCache {
     return null;
   }
 
-  /** The script whose code argument `i` is. */
+  /** The script whose code argument `i` is. It misses some of many scripts that look alike. */
   findCode({ buffer, starts, ends }: Arguments, i: number): Script | null {
     const found = this.#byCode.get(hashOf(buffer, starts[i], ends[i]));
     if (found === undefined) return null;
@@ -85,7 +111,13 @@ export class ScriptCache {
     return null;
   }
 
-  /** Adds the script of argument `i`. */
+  /** Like {@link findCode}. It takes longer, and finds every script. */
+  findByDigest({ buffer, starts, ends }: Arguments, i: number): Script | null {
+    const name = sha1Hex(buffer.subarray(starts[i], ends[i]));
+    return this.#bySha.get(shaKey(name))?.find((script) => script.name === name) ?? null;
+  }
+
+  /** Adds the script of argument `i`, which is not in the cache. */
   add(args: Arguments, i: number, compiled: CompiledScript, isTemporary: boolean): Script {
     const code = copyOf(args, i);
     const name = sha1Hex(code);
@@ -93,21 +125,83 @@ export class ScriptCache {
     const state = { isTemporary, lastRun: ++this.#runs, isSlow: false, pausable: null };
     const shaView = new DataView(shaBytes.buffer);
     const script: Script = { ...compiled, name, shaBytes, shaView, code, ...state };
-    listOf(this.#bySha, shaKey(name)).push(script);
-    listOf(this.#byCode, hashOf(code, 0, code.length)).push(script);
+    addTo(this.#bySha, shaKey(name), script, Number.POSITIVE_INFINITY);
+    addTo(this.#byCode, hashOf(code, 0, code.length), script, SAME_HASH_MAX);
     this.size++;
     this.codeBytes += code.length;
     if (isTemporary) {
-      this.#temporary.add(script);
-      if (this.#temporary.size > TEMPORARY_MAX) this.#evict();
-    }
+      this.#temporaryBytes += bytesOf(script);
+      const bytesMax = this.#budget.limitBytes * TEMPORARY_SHARE;
+      const temporary = this.#temporary;
+      while (
+        temporary.size >= TEMPORARY_MAX ||
+        (temporary.size > 0 && this.#temporaryBytes > bytesMax)
+      )
+        this.#evict();
+      temporary.add(script);
+    } else this.#keptBytes += bytesOf(script);
+    this.setCompiled(script, compiled);
     return script;
+  }
+
+  /** Whether there is room to {@link keep} one more script with this much code. */
+  mayKeep(codeBytes: number): boolean {
+    const { limitBytes, leftBytes } = this.#budget;
+    const bytes = ENTRY_BYTES + codeBytes;
+    return bytes <= leftBytes && this.#keptBytes + bytes <= limitBytes * KEPT_SHARE;
   }
 
   /** The script stays until the cache is emptied. */
   keep(script: Script): void {
+    if (!this.#temporary.delete(script)) return;
     script.isTemporary = false;
-    this.#temporary.delete(script);
+    this.#temporaryBytes -= bytesOf(script);
+    this.#keptBytes += bytesOf(script);
+  }
+
+  /** Gives a script its compiled form. Others lose theirs if there is no room; one that has run meanwhile gets a second chance. */
+  setCompiled(script: Script, { run, compiledBytes }: CompiledScript): void {
+    const bytesMax = this.#budget.limitBytes * COMPILED_SHARE - compiledBytes;
+    for (const [other, lastRun] of this.#compiled) {
+      if (this.#compiledBytes <= bytesMax) break;
+      if (other.lastRun === lastRun) this.#dropCompiled(other);
+      else {
+        this.#compiled.delete(other);
+        this.#compiled.set(other, other.lastRun);
+      }
+    }
+    script.run = run;
+    script.compiledBytes = compiledBytes;
+    this.#compiled.set(script, script.lastRun);
+    this.#compiledBytes += compiledBytes;
+    this.#updateBudget();
+  }
+
+  /** A script that alone exceeds the share of compiled scripts keeps its form only until this call. */
+  dropOversized(): void {
+    if (this.#compiledBytes > this.#budget.limitBytes * COMPILED_SHARE) this.forgetCompiled(null);
+  }
+
+  /** Drops the compiled forms of all scripts but `running`. False if there is none to drop. */
+  forgetCompiled(running: object | null): boolean {
+    const { size } = this.#compiled;
+    for (const script of this.#compiled.keys()) if (script !== running) this.#dropCompiled(script);
+    this.#updateBudget();
+    return this.#compiled.size < size;
+  }
+
+  #dropCompiled(script: Script): void {
+    this.#compiled.delete(script);
+    this.#compiledBytes -= script.compiledBytes;
+    script.compiledBytes = 0;
+    script.run = NOT_COMPILED;
+    script.pausable = null;
+  }
+
+  #updateBudget(): void {
+    this.#budget.release(this.#heldBytes);
+    this.#heldBytes = this.#keptBytes + this.#temporaryBytes + this.#compiledBytes;
+    this.#budget.hold(this.#heldBytes);
   }
 
   /** The code of the scripts that stay, a character per byte. */
@@ -121,14 +215,21 @@ export class ScriptCache {
     this.#bySha.clear();
     this.#byCode.clear();
     this.#temporary.clear();
+    this.#compiled.clear();
     this.size = 0;
     this.codeBytes = 0;
+    this.#keptBytes = 0;
+    this.#temporaryBytes = 0;
+    this.#compiledBytes = 0;
+    this.#updateBudget();
   }
 
   /** Evicts the least recently used one. The search costs far less than compiling the new script. */
   #evict(): void {
     const script = [...this.#temporary].reduce((a, b) => (b.lastRun < a.lastRun ? b : a));
     this.#temporary.delete(script);
+    this.#temporaryBytes -= bytesOf(script);
+    this.#dropCompiled(script);
     this.#evicted();
     if (this.#last === script) this.#last = null;
     removeFrom(this.#bySha, shaKey(script.name), script);
@@ -138,17 +239,18 @@ export class ScriptCache {
   }
 }
 
-function listOf(index: Map<number, Script[]>, key: number): Script[] {
-  let list = index.get(key);
-  if (list === undefined) {
-    list = [];
-    index.set(key, list);
-  }
-  return list;
+function bytesOf({ code }: Script): number {
+  return ENTRY_BYTES + code.length;
+}
+
+function addTo(index: Map<number, Script[]>, key: number, script: Script, lengthMax: number): void {
+  const list = index.get(key);
+  if (list === undefined) index.set(key, [script]);
+  else if (list.length < lengthMax) list.push(script);
 }
 
 function removeFrom(index: Map<number, Script[]>, key: number, script: Script): void {
-  const left = listOf(index, key).filter((other) => other !== script);
+  const left = (index.get(key) ?? []).filter((other) => other !== script);
   if (left.length > 0) index.set(key, left);
   else index.delete(key);
 }

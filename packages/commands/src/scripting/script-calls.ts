@@ -58,7 +58,7 @@ export class ScriptCalls {
   readonly #anySite = new CallSite(null);
   readonly #rights = new ScriptRights();
   readonly #values = new ReplyValues();
-  readonly #log = new ReplyLog();
+  readonly #log: ReplyLog;
   /** Called from time to time. */
   readonly #look: () => void;
   #callsToLook = CALLS_PER_LOOK;
@@ -82,13 +82,14 @@ export class ScriptCalls {
   #expectedTrace = 0;
   /** Where the present reply begins. */
   #replyStart = 0;
-  /** What {@link memoryTaken} was before the script, less the bytes of its arguments. */
+  /** What {@link memoryTaken} was before the script. */
   #memoryBefore = 0;
   #timeUs: number | null = null;
 
   constructor(server: ServerState, look: () => void) {
     this.#server = server;
     this.#look = look;
+    this.#log = new ReplyLog(server.budget.limitBytes);
   }
 
   get isRunning(): boolean {
@@ -124,7 +125,7 @@ export class ScriptCalls {
     const isOldStyle = (flags & ScriptFlag.isOldStyle) !== 0;
     this.#context = context;
     this.#args = args;
-    this.#memoryBefore = memoryTaken() - (args.ends[args.count - 1] - args.starts[0]);
+    this.#memoryBefore = memoryTaken();
     const rights = this.#rights;
     const isOutOfMemory = limitsMemory && mayEvict && !keyspace.ensureRoom(nowMs);
     rights.isReadOnly = isReadOnly || (flags & ScriptFlag.noWrites) !== 0;

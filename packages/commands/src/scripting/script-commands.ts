@@ -44,9 +44,13 @@ function run(
   keyCount: number,
   isReadOnly: boolean,
 ): void {
-  const { runner, engine, cache } = scriptsOf(context.server);
+  const scripts = scriptsOf(context.server);
+  const { runner, engine, cache } = scripts;
+  scripts.memory.cleanUp();
   cache.noteRun(runnable);
-  const refusal = startRefusal(context, runnable.flags, isReadOnly);
+  let refusal = startRefusal(context, runnable.flags, isReadOnly);
+  if (runnable.compiledBytes === 0)
+    refusal ??= scripts.compileAgain(runnable, context.session.isPrimaryLink);
   if (refusal !== null) context.error(refusal);
   else runner.run(context, args, { kind: engine.scripts, runnable, keyCount, isReadOnly });
 }
@@ -58,9 +62,14 @@ function scriptOf(
   i: number,
   isTemporary: boolean,
 ): Script | null {
-  const script = scriptsOf(context.server).scriptOf(args, i, isTemporary);
+  const script = scriptsOf(context.server).scriptOf(
+    args,
+    i,
+    isTemporary,
+    context.session.isPrimaryLink,
+  );
   if (typeof script !== 'string') return script;
-  context.error(`ERR ${script}`);
+  context.error(script);
   return null;
 }
 
@@ -113,7 +122,7 @@ export function scriptLoadCommand(
 ): void {
   const script = scriptOf(context, args, 2, false);
   if (script === null) return;
-  scriptsOf(context.server).cache.keep(script);
+
   // It runs during CLIENT PAUSE WRITE, as in Valkey. The replication offset must not advance then.
   const { server, session, isInner } = context;
   context.dirty = server.pause.mode === null || isInner || session.isPrimaryLink;

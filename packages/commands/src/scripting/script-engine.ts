@@ -12,6 +12,7 @@ import {
   type LuaFunction,
   LuaTable,
   type LuaValue,
+  memoryTaken,
 } from '@slotmesh/lua';
 import type { ServerState } from '../engine/server-state.ts';
 import { EvalScripts } from './eval-scripts.ts';
@@ -22,13 +23,14 @@ import { RegisteredFunctions } from './functions/registered-functions.ts';
 import { commonFields, EVAL_FIELDS, runningFields, tableOf } from './redis-table.ts';
 import { ScriptEnd } from './script-ends.ts';
 import { errorMessage } from './script-errors.ts';
+import type { ScriptMemory } from './script-memory.ts';
 import type { ScriptRunner } from './script-runner.ts';
 import { keysOf } from './value-replies.ts';
 
 /** How long the code of a library may run. One from a primary or a file has passed elsewhere, and a busy machine must not fail it. */
 export const LoadTime = { clientMs: 500, trustedMs: 30_000 } as const;
-/** What a program may add to JavaScript's heap, which is some hundreds of megabytes on small machines. */
-const MEMORY_MAX_BYTES: number = 256 * 1024 * 1024;
+/** If a library takes more while it loads, much of that may be garbage. So what it keeps is measured. */
+const ESTIMATED_BYTES_MAX = 4 * 1024 * 1024;
 
 export class ScriptEngine {
   readonly scripts: EvalScripts;
@@ -37,15 +39,14 @@ export class ScriptEngine {
   readonly #check: Lua;
   readonly #server: ServerState;
   readonly #registered = new RegisteredFunctions();
+  readonly #memory: ScriptMemory;
   #loadEndUs = 0;
 
-  constructor(server: ServerState, { calls, look }: ScriptRunner) {
+  constructor(server: ServerState, { calls, look }: ScriptRunner, memory: ScriptMemory) {
+    this.#memory = memory;
     this.#server = server;
     const running = runningFields(server, calls);
-    const limits = {
-      memoryMaxBytes: MEMORY_MAX_BYTES,
-      heapBytes: () => server.ports.server.facts().heapUsed,
-    };
+    const limits = { onMemory: memory.check };
     const scripts = new Lua({ onSteps: look, ...limits });
     provide(scripts, server, { ...running, ...EVAL_FIELDS });
     this.scripts = new EvalScripts(scripts);
@@ -77,20 +78,31 @@ export class ScriptEngine {
     const { name } = head;
     if (!replaces && others.get(name) !== undefined) return `Library '${name}' already exists`;
     const body = code.slice(head.length);
-    const refusal =
-      this.#load(this.#check, body, limitMs) ?? this.#load(this.functions.lua, body, limitMs);
+    const memory = this.#memory;
+    const takenBefore = memoryTaken();
+    const problem = this.#load(this.#check, body, limitMs);
+    if (problem !== null) return problem;
+    const estimatedBytes = memoryTaken() - takenBefore;
+    // The functions of the first run keep its variables alive.
+    this.#registered.take();
+    const liveBefore = estimatedBytes > ESTIMATED_BYTES_MAX ? memory.liveBytes() : null;
+    const refusal = this.#load(this.functions.lua, body, limitMs);
     if (refusal !== null) return refusal;
     const functions = this.#registered.take();
-    return typeof functions === 'string' ? functions : { name, code, functions };
+    if (typeof functions === 'string') return functions;
+    const bytes =
+      liveBefore === null ? estimatedBytes : Math.max(0, memory.liveBytes() - liveBefore);
+    return { name, code, functions, heldBytes: code.length + bytes };
   }
 
   /** Runs the code of a library, which registers its functions. Returns what is wrong with it. */
   #load(lua: Lua, code: string, limitMs: number): string | null {
     let main: LuaFunction;
+    this.#memory.begin(limitMs === LoadTime.trustedMs);
     try {
       main = lua.compile(code, '@user_function', { isPausable: true });
     } catch (error) {
-      if (!(error instanceof LuaError)) throw error;
+      if (!(error instanceof LuaError || error instanceof ScriptEnd)) throw error;
       return `Error compiling function: ${error.message}`;
     }
     this.#loadEndUs = this.#server.ports.clock.monotonicUs() + limitMs * 1000;
@@ -102,6 +114,8 @@ export class ScriptEngine {
       lua.call(main);
       return null;
     } catch (error) {
+      // Frees the functions that were registered so far.
+      this.#registered.take();
       if (error instanceof ScriptEnd) return `Error registering functions: ${error.message}`;
       if (!(error instanceof LuaError)) throw error;
       return `Error registering functions: ${errorMessage(error.value)}`;

@@ -6,6 +6,7 @@
 // the next time.
 
 import {
+  chargeMemory,
   firstOf,
   type Lua,
   LuaError,
@@ -19,14 +20,18 @@ import { KeptArguments } from '../bytes/kept-arguments.ts';
 import type { CommandContext } from '../engine/context.ts';
 import type { PausedScript } from '../engine/script-host.ts';
 import type { ServerState } from '../engine/server-state.ts';
+import { heapBytesOfText, TEXT_OVERHEAD_BYTES } from './long-text.ts';
 import { ScriptCalls } from './script-calls.ts';
 import { ScriptEnd, ScriptPause, ScriptWithdrawal } from './script-ends.ts';
 import { errorMessage, failureText } from './script-errors.ts';
+import type { ScriptMemory } from './script-memory.ts';
 import { TextCache } from './text-cache.ts';
 import { answerError, isCounted, ValueReplies } from './value-replies.ts';
 
 /** How long a part may take before others have their turn. */
 const PART_US = 10_000;
+/** The arguments of a shorter command take little memory. */
+const UNCHECKED_BYTES_MAX = 64 * 1024;
 
 /** The argument of EVAL and FCALL that the keys begin with. */
 export const FIRST_KEY = 3;
@@ -68,6 +73,7 @@ export function tableOfArguments(
   to: number,
 ): LuaTable {
   if (from === to) return new LuaTable();
+  chargeMemory(ends[to - 1] - starts[from] + (to - from) * TEXT_OVERHEAD_BYTES);
   // Many scripts have one key. The first `push` to an array would allocate room for 17.
   const items: LuaValue[] = [texts.textOf(buffer, starts[from], ends[from])];
   for (let i = from + 1; i < to; i++) items.push(texts.textOf(buffer, starts[i], ends[i]));
@@ -88,15 +94,19 @@ export class ScriptRunner {
   readonly calls: ScriptCalls;
   /** Null unless a script runs in parts. */
   long: LongScript | null = null;
+  /** Null between scripts. */
+  running: Runnable | null = null;
   readonly #server: ServerState;
+  readonly #memory: ScriptMemory;
   readonly #replies = new ValueReplies();
   /** When the clock was looked at first, 0 = not yet. */
   #startedUs = 0;
   /** Until when the present part may run. */
   #partEndUs = 0;
 
-  constructor(server: ServerState) {
+  constructor(server: ServerState, memory: ScriptMemory) {
     this.#server = server;
+    this.#memory = memory;
     this.calls = new ScriptCalls(server, this.look);
   }
 
@@ -122,9 +132,13 @@ export class ScriptRunner {
     const { kind, runnable, keyCount } = task;
     const { lua } = kind;
     this.#startedUs = 0;
+    this.running = runnable;
     lua.random.save();
     calls.begin(context, args, runnable.flags, task);
+    this.#memory.begin(context.session.isPrimaryLink);
     try {
+      if (args.ends[args.count - 1] - args.starts[0] > UNCHECKED_BYTES_MAX)
+        this.#checkArguments(args);
       if (runnable.isSlow && calls.mayPause) {
         this.#beginInParts(args, task);
         this.#runPart(context, this.#limitUs);
@@ -142,6 +156,12 @@ export class ScriptRunner {
       this.#answerFailure(context, error);
     }
     this.#end();
+  }
+
+  #checkArguments({ starts, ends, count }: Arguments): void {
+    let bytes = 0;
+    for (let i = FIRST_KEY; i < count; i++) bytes += heapBytesOfText(ends[i] - starts[i]);
+    this.#memory.check(bytes);
   }
 
   #answer(context: CommandContext, value: LuaValue): void {
@@ -249,8 +269,10 @@ export class ScriptRunner {
 
   #end(): void {
     this.long = null;
+    this.running = null;
     this.#server.setBusy(false);
     this.calls.end();
+    this.#memory.end();
   }
 
   /** A script that is paused ends with this error. Nothing happens if there is none. */

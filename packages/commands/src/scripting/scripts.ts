@@ -2,18 +2,23 @@
 
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { latin1 } from '@slotmesh/resp';
 import { latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { PausedScript, ScriptHost } from '../engine/script-host.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { QueuedCommands } from '../sessions/transaction.ts';
 import { Libraries, type Library } from './functions/libraries.ts';
-import { type Script, ScriptCache } from './script-cache.ts';
+import { type CompiledScript, type Script, ScriptCache } from './script-cache.ts';
+import { ScriptEnd } from './script-ends.ts';
 import { LoadTime, ScriptEngine } from './script-engine.ts';
 import { commandFlagsOf, ScriptFlag, scriptHead } from './script-flags.ts';
+import { ScriptMemory } from './script-memory.ts';
 import { ScriptRunner } from './script-runner.ts';
 
 const HASH = 0x23;
+/** Longer code is checked before it becomes a string. */
+const UNCHECKED_CODE_BYTES_MAX = 1024 * 1024;
 
 /** All that there is of scripts on a server. */
 export function scriptsOf(server: ServerState): Scripts {
@@ -21,8 +26,9 @@ export function scriptsOf(server: ServerState): Scripts {
 }
 
 export class Scripts implements ScriptHost {
-  readonly cache: ScriptCache = new ScriptCache(() => this.#server.stats.scriptsEvicted++);
-  readonly libraries: Libraries = new Libraries();
+  readonly cache: ScriptCache;
+  readonly libraries: Libraries;
+  readonly memory: ScriptMemory;
   readonly runner: ScriptRunner;
   readonly #server: ServerState;
   #engine: ScriptEngine | null = null;
@@ -35,12 +41,22 @@ export class Scripts implements ScriptHost {
 
   constructor(server: ServerState) {
     this.#server = server;
-    this.runner = new ScriptRunner(server);
+    this.cache = new ScriptCache(server.budget, () => server.stats.scriptsEvicted++);
+    this.libraries = new Libraries(server.budget);
+    this.memory = new ScriptMemory(server, {
+      forgetLastScript: () => {
+        this.engine.scripts.forgetArguments();
+        this.cache.dropOversized();
+      },
+      forgetCompiled: () => this.cache.forgetCompiled(this.runner.running),
+      reloadLibraries: () => this.#reloadLibraries(),
+    });
+    this.runner = new ScriptRunner(server, this.memory);
   }
 
   /** What runs Lua. It is made when it is needed, because most servers of a simulation run no scripts. */
   get engine(): ScriptEngine {
-    this.#engine ??= new ScriptEngine(this.#server, this.runner);
+    this.#engine ??= new ScriptEngine(this.#server, this.runner, this.memory);
     return this.#engine;
   }
 
@@ -69,12 +85,48 @@ export class Scripts implements ScriptHost {
     return found;
   }
 
-  /** The script whose code argument `i` is, compiled if it is new. Returns what is wrong with it as a string. */
-  scriptOf(args: Arguments, i: number, isTemporary: boolean): Script | string {
-    const known = this.cache.findCode(args, i);
-    if (known !== null) return known;
-    const compiled = this.engine.scripts.compile(latin1Of(args, i));
-    return typeof compiled === 'string' ? compiled : this.cache.add(args, i, compiled, isTemporary);
+  /** The script whose code argument `i` is, compiled if it is new. Returns the error reply as a string. */
+  scriptOf(args: Arguments, i: number, isTemporary: boolean, isTrusted: boolean): Script | string {
+    const { cache } = this;
+    const known = cache.findCode(args, i) ?? cache.findByDigest(args, i);
+    if (known !== null && (isTemporary || !known.isTemporary)) return known;
+    if (!isTemporary && !isTrusted && !cache.mayKeep(args.ends[i] - args.starts[i])) {
+      return this.#server.budget.refuse('more scripts of SCRIPT LOAD').message;
+    }
+    if (known !== null) {
+      cache.keep(known);
+      return known;
+    }
+    const compiled = this.#compile(args.buffer, args.starts[i], args.ends[i], isTrusted);
+    if (typeof compiled === 'string') return compiled;
+    const script = cache.add(args, i, compiled, isTemporary);
+    if (!isTemporary) cache.dropOversized();
+    return script;
+  }
+
+  /** For a script whose compiled form the cache has dropped. Returns the error reply, or null. */
+  compileAgain(script: Script, isTrusted: boolean): string | null {
+    const compiled = this.#compile(script.code, 0, script.code.length, isTrusted);
+    if (typeof compiled === 'string') return compiled;
+    this.cache.setCompiled(script, compiled);
+    return null;
+  }
+
+  #compile(
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    isTrusted: boolean,
+  ): CompiledScript | string {
+    this.memory.begin(isTrusted);
+    try {
+      if (end - start > UNCHECKED_CODE_BYTES_MAX) this.memory.check(end - start);
+      const compiled = this.engine.scripts.compile(latin1(bytes, start, end));
+      return typeof compiled === 'string' ? `ERR ${compiled}` : compiled;
+    } catch (error) {
+      if (error instanceof ScriptEnd) return error.message;
+      throw error;
+    }
   }
 
   get scriptCodes(): readonly string[] {
@@ -82,10 +134,7 @@ export class Scripts implements ScriptHost {
   }
 
   addScripts(codes: readonly string[]): void {
-    for (const code of codes) {
-      const script = this.scriptOf(new CommandBuffer().begin(code), 0, false);
-      if (typeof script !== 'string') this.cache.keep(script);
-    }
+    for (const code of codes) this.scriptOf(new CommandBuffer().begin(code), 0, false, true);
   }
 
   declared(command: Command, args: Arguments): Command {
@@ -125,6 +174,20 @@ export class Scripts implements ScriptHost {
     if (typeof loaded === 'string') return loaded;
     this.libraries.clear();
     return this.libraries.add(loaded, false);
+  }
+
+  /** One at a time, so that each frees its variables before the next one loads. A library that does not load stays as it is. */
+  #reloadLibraries(): void {
+    const { libraries } = this;
+    if (libraries.size === 0) return;
+    for (const code of libraries.codes) {
+      const library = this.engine.loadLibrary(code, libraries, true, LoadTime.trustedMs);
+      if (typeof library !== 'string') libraries.add([library], true);
+    }
+    this.#server.ports.server.scriptLogged(
+      'warning',
+      'Functions keep too much memory between calls. All libraries were loaded again, which resets their variables.',
+    );
   }
 
   /** Runs the code of libraries without adding them. Returns what is wrong with one of them as a string. */

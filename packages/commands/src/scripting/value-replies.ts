@@ -24,17 +24,30 @@ const FIRST_SLOT = 2;
 /** Tables that contain others several times can stand for any number of bytes. */
 const REPLY_BYTES_MAX: number = 512 * 1024 * 1024;
 
+/** Errors, statuses and lines of the log are cut, because they are copied on the heap several times. */
+export const LINE_LENGTH_MAX: number = 1024 * 1024;
 const INT64_MIN = -(2n ** 63n);
 const INT64_LIMIT = 2 ** 63;
 const INT32_MAX = 2 ** 31 - 1;
 
+/** A table whose values are being written. */
+interface Level {
+  readonly table: LuaTable;
+  readonly kind: 'array' | 'map' | 'set';
+  /** The stack slot of the table. */
+  readonly slot: number;
+  /** The length of an array. */
+  readonly length: number;
+  /** Of an array: how many values are written. Else the cursor of the last key that is written. */
+  cursor: number;
+  /** The key of a map is written, and its value is not. */
+  lacksValue: boolean;
+}
+
 export class ValueReplies {
-  /** Values that are still to be written, the next one last, and the stack slot of each. */
-  readonly #values: LuaValue[] = [];
-  readonly #slots: number[] = [];
+  /** The innermost one last. */
+  readonly #levels: Level[] = [];
   #hasTypes = false;
-  /** The reply is too large when the writer has more bytes. */
-  #lengthMax = 0;
 
   /** Answers the client of the context. `hasTypes`: the script has called `redis.setresp(3)`. */
   write(context: CommandContext, value: LuaValue, hasTypes: boolean): void {
@@ -45,31 +58,44 @@ export class ValueReplies {
     }
     const before = reply.length;
     this.#hasTypes = hasTypes;
-    this.#lengthMax = before + REPLY_BYTES_MAX;
-    this.#push(value, FIRST_SLOT);
-    while (this.#values.length > 0) {
-      const next = this.#values.pop();
-      const slot = this.#slots.pop()!;
-      if (slot > SLOTS_MAX) context.error('ERR reached lua stack limit');
-      else if (next instanceof LuaTable) this.#table(context, reply, next, slot);
-      else writeScalar(reply, next, this.#hasTypes);
-      if (reply.length > this.#lengthMax) {
-        this.#values.length = 0;
-        this.#slots.length = 0;
+    const levels = this.#levels;
+    this.#table(context, reply, value, FIRST_SLOT);
+    while (levels.length > 0) {
+      this.#writeNext(context, reply, levels[levels.length - 1]);
+      if (reply.length - before > REPLY_BYTES_MAX) {
+        levels.length = 0;
         reply.truncate(before);
         context.error('ERR the reply of the script is too large');
       }
     }
   }
 
-  #push(value: LuaValue, slot: number): void {
-    this.#values.push(value);
-    this.#slots.push(slot);
+  /** Writes the next value of the innermost table, or ends that table. */
+  #writeNext(context: CommandContext, reply: ReplyWriter, level: Level): void {
+    const { table, kind, slot } = level;
+    if (kind === 'array') {
+      if (level.cursor === level.length) this.#levels.pop();
+      else this.#value(context, reply, table.get(++level.cursor), slot + 1);
+    } else if (level.lacksValue) {
+      level.lacksValue = false;
+      this.#value(context, reply, table.valueAt(level.cursor), slot + 3);
+    } else {
+      level.cursor = table.advance(level.cursor);
+      level.lacksValue = kind === 'map';
+      if (level.cursor === 0) this.#levels.pop();
+      else this.#value(context, reply, table.keyAt(level.cursor), slot + (kind === 'map' ? 4 : 3));
+    }
+  }
+
+  #value(context: CommandContext, reply: ReplyWriter, value: LuaValue, slot: number): void {
+    if (slot > SLOTS_MAX) context.error('ERR reached lua stack limit');
+    else if (value instanceof LuaTable) this.#table(context, reply, value, slot);
+    else writeScalar(reply, value, this.#hasTypes);
   }
 
   #table(context: CommandContext, reply: ReplyWriter, table: LuaTable, slot: number): void {
     if (table.advance(table.length) === 0) {
-      this.#array(reply, table, slot);
+      this.#open(reply, table, 'array', slot);
       return;
     }
     const error = table.get('err');
@@ -85,38 +111,21 @@ export class ValueReplies {
     else if (typeof double === 'number') reply.double(double);
     else if (typeof bigNumber === 'string') writeBigNumber(reply, bigNumber);
     else if (verbatim instanceof LuaTable && writeVerbatim(reply, verbatim)) return;
-    else if (map instanceof LuaTable) this.#map(reply, map, slot);
-    else if (set instanceof LuaTable) this.#set(reply, set, slot);
-    else this.#array(reply, table, slot);
+    else if (map instanceof LuaTable) this.#open(reply, map, 'map', slot);
+    else if (set instanceof LuaTable) this.#open(reply, set, 'set', slot);
+    else this.#open(reply, table, 'array', slot);
   }
 
-  #array(reply: ReplyWriter, table: LuaTable, slot: number): void {
+  #open(reply: ReplyWriter, table: LuaTable, kind: Level['kind'], slot: number): void {
     let length = 0;
-    while (table.get(length + 1) !== undefined) length++;
-    reply.array(length);
-    // Values before the first table need not wait.
-    let written = 0;
-    for (; written < length && slot < SLOTS_MAX && reply.length <= this.#lengthMax; written++) {
-      const value = table.get(written + 1);
-      if (value instanceof LuaTable) break;
-      writeScalar(reply, value, this.#hasTypes);
+    if (kind === 'array') {
+      while (table.get(length + 1) !== undefined) length++;
+      reply.array(length);
+    } else {
+      for (let at = table.advance(0); at !== 0; at = table.advance(at)) length++;
+      reply[kind](length);
     }
-    for (let i = length; i > written; i--) this.#push(table.get(i), slot + 1);
-  }
-
-  #map(reply: ReplyWriter, map: LuaTable, slot: number): void {
-    const keys = keysOf(map);
-    reply.map(keys.length);
-    for (let i = keys.length - 1; i >= 0; i--) {
-      this.#push(map.get(keys[i]), slot + 3);
-      this.#push(keys[i], slot + 4);
-    }
-  }
-
-  #set(reply: ReplyWriter, set: LuaTable, slot: number): void {
-    const members = keysOf(set);
-    reply.set(members.length);
-    for (let i = members.length - 1; i >= 0; i--) this.#push(members[i], slot + 3);
+    this.#levels.push({ table, kind, slot, length, cursor: 0, lacksValue: false });
   }
 }
 
@@ -168,7 +177,7 @@ function writeStatus(reply: ReplyWriter, status: string): void {
 }
 
 function writeBigNumber(reply: ReplyWriter, digits: string): void {
-  const text = oneLine(digits);
+  const text = oneLine(digits.slice(0, LINE_LENGTH_MAX));
   if (reply.protocol === 3) reply.raw(latin1Bytes(`(${text}\r\n`));
   else reply.latin1(text);
 }
@@ -180,15 +189,17 @@ function writeVerbatim(reply: ReplyWriter, table: LuaTable): boolean {
   if (typeof format !== 'string' || typeof text !== 'string') return false;
   if (reply.protocol === 3) {
     const kind = textBeforeZero(format).slice(0, 3).padEnd(3);
-    reply.raw(latin1Bytes(`=${text.length + 4}\r\n${kind}:${text}\r\n`));
+    // To join the parts would copy the text on the heap.
+    for (const part of [`=${text.length + 4}\r\n${kind}:`, text, '\r\n'])
+      reply.raw(latin1Bytes(part));
   } else reply.latin1(text);
   return true;
 }
 
-/** What a C string has of the text. */
+/** What a C string has of the text, cut to the length of a line. */
 export function textBeforeZero(text: string): string {
   const zero = text.indexOf('\0');
-  return zero < 0 ? text : text.slice(0, zero);
+  return text.slice(0, zero < 0 ? LINE_LENGTH_MAX : Math.min(zero, LINE_LENGTH_MAX));
 }
 
 function oneLine(text: string): string {

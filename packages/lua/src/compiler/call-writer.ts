@@ -259,7 +259,8 @@ export abstract class CallWriter extends OperatorWriter {
     if (!areDifferentNames || !inOrder || isCut) return this.#tableInOrder(fields);
     const keys = this.parts.keyList(names as string[]);
     const values = named.map(({ value }) => this.value(value)).join(', ');
-    return `new LuaTable([${this.list(items)}], ${keys}, [${values}])`;
+    const itemsCode = items.length === 0 ? 'NO_ITEMS' : `[${this.list(items)}]`;
+    return `new LuaTable(${itemsCode}, ${keys}, [${values}])`;
   }
 
   #tableInOrder(fields: readonly TableField[]): string {

@@ -1,8 +1,12 @@
 // What the functions of a chunk share: the places that can raise errors, the names of fields, and constants that are no text.
 
+import { charge } from '../runtime/memory.ts';
 import type { Frame, Site, Sites } from '../runtime/stack.ts';
 import { LuaTable } from '../table.ts';
 import type { LuaFunction, LuaValue } from '../values.ts';
+
+/** What a site takes with its code, for the limit of memory. */
+const SITE_BYTES = 400;
 
 /** What a chunk finds around it. */
 export interface ChunkSurroundings {
@@ -18,6 +22,7 @@ export class ChunkParts {
   readonly constants: LuaValue[] = [];
   /** Declarations of functions that are made with the chunk. */
   readonly functions: string[] = [];
+  readonly #constantNumbers = new Map<LuaValue, number>();
   readonly #chunkName: string;
   readonly #surroundings: ChunkSurroundings;
 
@@ -30,6 +35,7 @@ export class ChunkParts {
     { line, first, second, isTail }: Omit<Site, 'sites' | 'number' | 'chunkName' | 'frame'>,
     frame: Frame,
   ): number {
+    charge(SITE_BYTES);
     const { sites } = this;
     const number = sites.length;
     // Long scripts have thousands of sites. Copying an object with `...` took a third of the time to compile them.
@@ -48,8 +54,9 @@ export class ChunkParts {
   }
 
   constant(value: LuaValue): string {
-    const known = this.constants.indexOf(value);
-    return `c${known >= 0 ? known : this.constants.push(value) - 1}`;
+    const number = this.#constantNumbers.get(value) ?? this.constants.push(value) - 1;
+    this.#constantNumbers.set(value, number);
+    return `c${number}`;
   }
 
   /** The value of a global that cannot change; undefined if it can. */

@@ -4,13 +4,14 @@ import { LuaError } from '../errors.ts';
 import { FieldName, KeyList } from '../keys.ts';
 import { traversal } from '../libraries/traversal.ts';
 import { index, indexField, setIndex } from '../runtime/access.ts';
+import { charge, requireRoom } from '../runtime/memory.ts';
 import * as operations from '../runtime/operations.ts';
 import * as program from '../runtime/program.ts';
 import { NESTED, owners, stack, TAIL_DEPTH } from '../runtime/stack.ts';
 import { pause } from '../runtime/steps.ts';
 import type { FunctionBody } from '../syntax/ast.ts';
 import { parse } from '../syntax/parser.ts';
-import { LuaTable } from '../table.ts';
+import { LuaTable, NO_ITEMS } from '../table.ts';
 import {
   allOf,
   firstOf,
@@ -32,6 +33,8 @@ const SURROUNDINGS: Readonly<Record<string, unknown>> = {
   TAIL_CALL,
   NOTHING,
   LuaTable,
+  NO_ITEMS,
+  charge,
   FieldName,
   isArray: Array.isArray,
   floor: Math.floor,
@@ -49,6 +52,11 @@ const SURROUNDINGS: Readonly<Record<string, unknown>> = {
 };
 const NAMES = Object.keys(SURROUNDINGS).join(', ');
 
+/** Rough sizes in bytes, for the limit of memory: of any chunk, of strings while they are read, and of what V8 makes of the code. */
+const CHUNK_BYTES = 3000;
+const BYTES_PER_CHARACTER = 16;
+const BYTES_PER_CODE_CHARACTER = 4;
+
 export interface ChunkOptions extends ChunkSurroundings {
   /** How messages name the chunk. */
   readonly chunkName: string;
@@ -58,6 +66,8 @@ export interface ChunkOptions extends ChunkSurroundings {
 
 /** Throws a `LuaError` if the source is no Lua. */
 export function compileChunk(source: string, options: ChunkOptions): LuaFunction {
+  requireRoom(source.length * BYTES_PER_CHARACTER);
+  charge(CHUNK_BYTES + source.length);
   // The C compiler counts the functions of the host that wait as levels too.
   const body = parse(source, options.chunkName, stack[NESTED]);
   try {
@@ -81,6 +91,7 @@ function generate(body: FunctionBody, options: ChunkOptions): LuaFunction {
   const surroundings = `{ ${NAMES} } = surroundings`;
   const declarations = [surroundings, ...names, ...lists, ...constants, ...parts.functions];
   const code = `'use strict';\nconst ${declarations.join(', ')};\nreturn ${main};`;
+  requireRoom(code.length * BYTES_PER_CODE_CHARACTER);
   const make = new Function('surroundings', 's', 'l', 'globals', 'constants', code);
   return make(SURROUNDINGS, parts.sites, new KeyList([], true), options.globals, parts.constants);
 }

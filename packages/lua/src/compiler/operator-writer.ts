@@ -1,6 +1,7 @@
 // Writes operators, conditions, and access to globals and fields. The usual types are handled in place, all others by a function of
 // the runtime.
 
+import { requireRoom } from '../runtime/memory.ts';
 import type {
   BinaryOperator,
   Expression,
@@ -27,8 +28,12 @@ const INTERMEDIATE: Expression = { kind: 'nil' };
 
 /** Longer chains of operators get code that does not lie in itself. */
 const CHAIN_MAX = 50;
+const LITERAL_BYTES_PER_CHARACTER = 16;
 
 export abstract class OperatorWriter extends FunctionWriter {
+  /** The right operands of `..`. */
+  readonly #concatenated = new Set<Expression>();
+
   /** The code of a condition: true or false in JavaScript. */
   protected condition(expression: Expression): string {
     switch (expression.kind) {
@@ -74,13 +79,15 @@ export abstract class OperatorWriter extends FunctionWriter {
     const { operator, left, right, line } = expression;
     const chain = chainOf(expression);
     if (chain.length > CHAIN_MAX) return this.#chain(chain[0]!.left, chain);
+    const isPart = this.#concatenated.delete(expression);
+    if (operator === '..' && right.kind === 'binary') this.#concatenated.add(right);
     return this.keeping(() => {
       const { setup, texts } = this.operands([left, right]);
       const [a, b] = texts as [string, string];
       const site = (): string => this.site(line, [left, right]);
       switch (operator) {
         case '..':
-          return `(${setup}concat(${a}, ${b}, ${site()}))`;
+          return `(${setup}concat(${a}, ${b}, ${site()}, ${isPart}))`;
         case '==':
           return `(${setup}${this.#equal(expression, a, b)})`;
         case '~=':
@@ -269,5 +276,7 @@ function isBoolean(expression: Expression): boolean {
 
 /** A string of Lua as a string of JavaScript. */
 export function textOf(value: string): string {
+  // The text is copied several times on its way into the code.
+  requireRoom(value.length * LITERAL_BYTES_PER_CHARACTER);
   return JSON.stringify(value);
 }

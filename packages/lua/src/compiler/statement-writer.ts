@@ -21,6 +21,9 @@ const GENERATOR_WEIGHT = 2;
 
 /** Statements with more clauses than this one get code that does not lie in itself. */
 const NESTED_CLAUSES_MAX = 100;
+/** Rough sizes in bytes, for the limit of memory. */
+const CLOSURE_BYTES = 128;
+const VALUE_BYTES = 16;
 
 /** The code of a function. With `isPausable`, the function has the pausable form besides the plain one. */
 export function writeFunction(parts: ChunkParts, body: FunctionBody, isPausable: boolean): string {
@@ -53,7 +56,8 @@ class StatementWriter extends CallWriter {
   }
 
   protected override functionText(body: FunctionBody): string {
-    return `(${writeFunction(this.parts, body, this.#isPausable)})`;
+    const bytes = CLOSURE_BYTES + body.upvalues.size * VALUE_BYTES;
+    return `(charge(${bytes}), ${writeFunction(this.parts, body, this.#isPausable)})`;
   }
 
   #usesRest(): boolean {
@@ -83,6 +87,7 @@ class StatementWriter extends CallWriter {
     if (temporariesMax > 0) {
       code += `let ${Array.from({ length: temporariesMax }, (_, i) => `t${i + 1}`).join(', ')};\n`;
     }
+    if (this.body.isVararg && this.#usesRest()) code += `charge(rest.length * ${VALUE_BYTES});\n`;
     const argTable = this.#argTable;
     if (argTable === undefined) return code;
     return `${code}let ${this.variable(argTable)} = ${this.body.usesVarargs ? 'undefined' : 'argTable(rest)'};\n`;

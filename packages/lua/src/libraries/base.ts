@@ -2,8 +2,9 @@
 
 import { argumentError, callError, LuaError } from '../errors.ts';
 import { FieldName } from '../keys.ts';
+import { made } from '../runtime/growth.ts';
 import { enterHost, leaveHost } from '../runtime/host-calls.ts';
-import { memoryTaken } from '../runtime/memory.ts';
+import { charge, memoryTaken } from '../runtime/memory.ts';
 import { metatableOf, typeOf } from '../runtime/metatables.ts';
 import { placeOfCall } from '../runtime/stack.ts';
 import { formatNumber, parseInteger, parseNumber } from '../strings/numbers.ts';
@@ -16,6 +17,8 @@ import { next, nextItem, tableArgument } from './traversal.ts';
 
 const METATABLE = new FieldName('__metatable');
 const TOSTRING = new FieldName('__tostring');
+/** For the limit of memory. */
+const RESULT_BYTES = 8;
 
 function checkAny(argument: number, count: number): void {
   if (argument > count) throw argumentError(argument, 'value expected');
@@ -30,9 +33,9 @@ function assert(...args: LuaValue[]): LuaResults {
   checkAny(1, args.length);
   const [value, message] = args;
   if (value !== undefined && value !== false) return args;
-  throw callError(
-    message === undefined ? 'assertion failed!' : stringArgument(message, 2, args.length),
-  );
+  const text =
+    message === undefined ? 'assertion failed!' : stringArgument(message, 2, args.length);
+  throw new LuaError(made(placeOfCall() + text));
 }
 
 function error(...args: LuaValue[]): never {
@@ -41,7 +44,7 @@ function error(...args: LuaValue[]): never {
   if ((typeof value !== 'string' && typeof value !== 'number') || at <= 0)
     throw new LuaError(value);
   const text = typeof value === 'number' ? formatNumber(value) : value;
-  throw new LuaError(placeOfCall(at) + text);
+  throw new LuaError(made(placeOfCall(at) + text));
 }
 
 function getmetatable(...args: LuaValue[]): LuaValue {
@@ -173,6 +176,7 @@ function unpack(...args: LuaValue[]): LuaResults {
   const last = optionalInteger(args[2], 3, count, table.length);
   if (first > last) return NOTHING;
   if (last - first + 1 > RESULTS_MAX - count) throw callError('too many results to unpack');
+  charge((last - first + 1) * RESULT_BYTES);
   if (first === 1 && last === table.items.length) return table.items.slice();
   return Array.from({ length: last - first + 1 }, (_, i) => table.get(first + i));
 }

@@ -1,7 +1,9 @@
 // Coroutines: functions in their pausable form, each with its own part of the shadow stack.
 
 import { argumentError, callError, LuaError } from '../errors.ts';
+import { made } from '../runtime/growth.ts';
 import { enterHost, leaveHost } from '../runtime/host-calls.ts';
+import { charge } from '../runtime/memory.ts';
 import { withPausable, yieldError } from '../runtime/program.ts';
 import { HELD, placeOfCall, stack } from '../runtime/stack.ts';
 import { pause } from '../runtime/steps.ts';
@@ -21,6 +23,9 @@ import {
 } from '../values.ts';
 import { libraryOf } from './library.ts';
 import { luaErrorOf } from './protected-calls.ts';
+
+/** Rough size of a coroutine that has begun, for the limit of memory. */
+const COROUTINE_BYTES = 1500;
 
 class Coroutine extends LuaThread {
   readonly part: StackPart = new StackPart();
@@ -102,6 +107,7 @@ function create(...args: LuaValue[]): Coroutine {
   if (typeof body !== 'function' || body.pausable === undefined) {
     throw argumentError(1, 'Lua function expected');
   }
+  charge(COROUTINE_BYTES);
   return new Coroutine(body.pausable);
 }
 
@@ -159,7 +165,9 @@ function wrap(...args: LuaValue[]): LuaFunction {
 function withPlace(error: LuaError): LuaError {
   const { value } = error;
   if (typeof value !== 'string' && typeof value !== 'number') return error;
-  return new LuaError(placeOfCall() + (typeof value === 'number' ? formatNumber(value) : value));
+  return new LuaError(
+    made(placeOfCall() + (typeof value === 'number' ? formatNumber(value) : value)),
+  );
 }
 
 const yieldValues = withPausable(

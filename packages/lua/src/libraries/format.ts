@@ -1,12 +1,13 @@
 // Hot path: `string.format`.
 
 import { argumentError, callError } from '../errors.ts';
+import { detached } from '../runtime/growth.ts';
 import { beforeZero } from '../strings/bytes.ts';
 import { formatFloat, formatInteger, formatUnsigned, type Layout, pad } from '../strings/format.ts';
 import type { LuaValue } from '../values.ts';
 import { integerArgument, numberArgument, stringArgument } from './arguments.ts';
 import { RESULTS_MAX } from './library.ts';
-import { TextBuilder } from './long-strings.ts';
+import { convertInParts, TextBuilder } from './long-strings.ts';
 
 const FLAGS = '-+ #0';
 /** From this length on, a string without a precision is taken as it is, without padding. */
@@ -59,11 +60,11 @@ export function format(...args: LuaValue[]): string {
 function formatOf(source: string): Format {
   const known = cache.get(source);
   if (known !== undefined) return known;
-  const parsed = parseFormat(source);
-  if (source.length <= CACHED_LENGTH_MAX) {
-    if (cache.size >= CACHED_MAX) cache.clear();
-    cache.set(source, parsed);
-  }
+  if (source.length > CACHED_LENGTH_MAX) return parseFormat(source);
+  const kept = detached(source);
+  const parsed = parseFormat(kept);
+  if (cache.size >= CACHED_MAX) cache.clear();
+  cache.set(kept, parsed);
   return parsed;
 }
 
@@ -161,9 +162,11 @@ function formatCharacter(value: number, layout: Layout): string {
 
 /** A string as a Lua program writes it. */
 function quote(text: string): string {
-  const escaped = text
-    .replace(/["\\\n]/g, '\\$&')
-    .replaceAll('\r', '\\r')
-    .replaceAll('\0', '\\000');
+  const escaped = convertInParts(text, (part) =>
+    part
+      .replace(/["\\\n]/g, '\\$&')
+      .replaceAll('\r', '\\r')
+      .replaceAll('\0', '\\000'),
+  );
   return `"${escaped}"`;
 }

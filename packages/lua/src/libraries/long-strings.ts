@@ -1,22 +1,25 @@
 // Hot path: strings that library functions make. They have a limit, and count as memory of the program.
 
 import { callError } from '../errors.ts';
-import { charge } from '../runtime/memory.ts';
+import { made } from '../runtime/growth.ts';
+import { requireRoom } from '../runtime/memory.ts';
 import { STRING_LENGTH_MAX } from '../runtime/operations.ts';
 
 /** The longest part of a text that may consist of many strings. */
 const PART_LENGTH = 8192;
-const ANYTHING = /^/;
 
 /** The limit lies far below the longest string that JavaScript can hold. */
 export function checkLength(length: number): void {
   if (length > STRING_LENGTH_MAX) throw callError('resulting string too large');
 }
 
-/** Counts the memory of a string that a library function has made, and returns it. */
-export function made(text: string): string {
-  charge(text.length);
-  return text;
+/** Converts a text part by part. A replacement in a whole long text would hold all of its matches at once. */
+export function convertInParts(text: string, convert: (part: string) => string): string {
+  if (text.length <= PART_LENGTH) return made(convert(text));
+  const result = new TextBuilder();
+  for (let at = 0; at < text.length; at += PART_LENGTH)
+    result.add(convert(text.slice(at, at + PART_LENGTH)));
+  return result.toString();
 }
 
 /**
@@ -40,18 +43,17 @@ export class TextBuilder {
   }
 
   toString(): string {
-    return this.#finished + made(this.#part);
+    return made(this.#finished + this.#part);
   }
 
   #finishPart(): void {
-    // Regular expressions need a plain string, so the tree becomes one.
-    ANYTHING.test(this.#part);
-    this.#finish(this.#part);
+    this.#finish(made(this.#part));
     this.#part = '';
   }
 
   #finish(part: string): void {
     checkLength(this.#finished.length + part.length);
-    this.#finished += made(part);
+    requireRoom(this.#finished.length + part.length);
+    this.#finished += part;
   }
 }

@@ -22,8 +22,9 @@ export function luaErrorOf(error: unknown): LuaError {
   if (error instanceof LuaError) return error;
   const message = error instanceof RangeError ? error.message : '';
   if (/call stack/.test(message)) return new LuaError('stack overflow');
-  // A string or an array is too long for JavaScript.
-  if (/^Invalid (string|array) length/.test(message)) return new LuaError('not enough memory');
+  // A string, an array or a map is too long for JavaScript.
+  if (/^Invalid (string|array) length|^(Map|Set) maximum size/.test(message))
+    return new LuaError('not enough memory');
   throw error;
 }
 

@@ -5,10 +5,14 @@
 
 import { callError } from '../errors.ts';
 import { enterHost, leaveHost } from '../runtime/host-calls.ts';
+import { requireRoom } from '../runtime/memory.ts';
 import { lessThan } from '../runtime/operations.ts';
 import { countSteps } from '../runtime/steps.ts';
 import type { LuaTable } from '../table.ts';
 import { firstOf, type LuaFunction, type LuaValue } from '../values.ts';
+
+/** What JavaScript takes for each item while it sorts. */
+const COPY_BYTES = 24;
 
 export function sortTable(table: LuaTable, compare: LuaFunction | undefined): void {
   const { items, length } = table;
@@ -28,6 +32,7 @@ export function sortTable(table: LuaTable, compare: LuaFunction | undefined): vo
 
 /** False if the values are not all numbers or all strings. */
 function sortPlain(items: LuaValue[]): boolean {
+  requireRoom(items.length * COPY_BYTES);
   if (items.every((item) => typeof item === 'number' && !Number.isNaN(item))) {
     (items as number[]).sort((a, b) => a - b);
     return true;

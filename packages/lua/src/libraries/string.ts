@@ -1,6 +1,8 @@
 // The library `string`.
 
 import { argumentError, callError } from '../errors.ts';
+import { made } from '../runtime/growth.ts';
+import { requireRoom } from '../runtime/memory.ts';
 import { textOfBytes } from '../strings/bytes.ts';
 import { addCaptures, captureOf, matchStart, runsOf, search } from '../strings/matching.ts';
 import { type Pattern, patternOf } from '../strings/patterns.ts';
@@ -14,7 +16,7 @@ import {
 } from './arguments.ts';
 import { format } from './format.ts';
 import { libraryOf, RESULTS_MAX } from './library.ts';
-import { checkLength, made } from './long-strings.ts';
+import { checkLength, convertInParts } from './long-strings.ts';
 import { gsub } from './substitution.ts';
 
 function byte(...args: LuaValue[]): LuaResults {
@@ -40,7 +42,7 @@ function char(...args: LuaValue[]): string {
     if (code < 0 || code > 255) throw argumentError(i + 1, 'invalid value');
     text += String.fromCharCode(code);
   }
-  return text;
+  return made(text);
 }
 
 /** Compiled functions have no bytecode. Real Lua refuses its own functions in the same words. */
@@ -126,19 +128,19 @@ function len(...args: LuaValue[]): number {
 /** Only ASCII letters change. JavaScript would change others as well. */
 function lower(...args: LuaValue[]): string {
   const text = stringArgument(args[0], 1, args.length);
-  return made(
-    /[\x80-\xff]/.test(text)
-      ? text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase())
-      : text.toLowerCase(),
+  return convertInParts(text, (part) =>
+    /[\x80-\xff]/.test(part)
+      ? part.replace(/[A-Z]+/g, (letters) => letters.toLowerCase())
+      : part.toLowerCase(),
   );
 }
 
 function upper(...args: LuaValue[]): string {
   const text = stringArgument(args[0], 1, args.length);
-  return made(
-    /[\x80-\xff]/.test(text)
-      ? text.replace(/[a-z]+/g, (letters) => letters.toUpperCase())
-      : text.toUpperCase(),
+  return convertInParts(text, (part) =>
+    /[\x80-\xff]/.test(part)
+      ? part.replace(/[a-z]+/g, (letters) => letters.toUpperCase())
+      : part.toUpperCase(),
   );
 }
 
@@ -153,6 +155,8 @@ function rep(...args: LuaValue[]): string {
 function reverse(...args: LuaValue[]): string {
   const text = stringArgument(args[0], 1, args.length);
   const { length } = text;
+  // The text exists in pieces first.
+  requireRoom(2 * length);
   const bytes = new Uint8Array(length);
   for (let i = 0; i < length; i++) bytes[i] = text.charCodeAt(length - 1 - i);
   return made(textOfBytes(bytes));

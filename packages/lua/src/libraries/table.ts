@@ -2,7 +2,7 @@
 
 import { callError } from '../errors.ts';
 import { enterHost, leaveHost } from '../runtime/host-calls.ts';
-import { charge } from '../runtime/memory.ts';
+
 import { typeOf } from '../runtime/metatables.ts';
 import { countSteps } from '../runtime/steps.ts';
 import { formatNumber } from '../strings/numbers.ts';
@@ -16,7 +16,7 @@ import {
 } from './arguments.ts';
 import { checkWritable } from './base.ts';
 import { libraryOf } from './library.ts';
-import { checkLength } from './long-strings.ts';
+import { TextBuilder } from './long-strings.ts';
 import { sortTable } from './sorting.ts';
 import { tableArgument } from './traversal.ts';
 
@@ -31,20 +31,18 @@ function concat(...args: LuaValue[]): string {
   const table = tableArgument(args[0], 1, count);
   const first = optionalInteger(args[2], 3, count, 1) | 0;
   const last = optionalInteger(args[3], 4, count, table.length) | 0;
-  let text = '';
+  const text = new TextBuilder();
   for (let i = first; i <= last; i++) {
     const value = table.get(i);
-    if (typeof value === 'string') text += value;
-    else if (typeof value === 'number') text += formatNumber(value);
+    if (typeof value === 'string') text.add(value);
+    else if (typeof value === 'number') text.add(formatNumber(value));
     else {
       const type = typeOf(value);
       throw callError(`invalid value (${type}) at index ${i} in table for 'concat'`);
     }
-    if (i < last) text += separator;
-    checkLength(text.length);
+    if (i < last) text.add(separator);
   }
-  charge(text.length);
-  return text;
+  return text.toString();
 }
 
 function foreach(...args: LuaValue[]): LuaResults {

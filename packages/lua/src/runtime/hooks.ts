@@ -3,8 +3,8 @@
 export interface Hooks {
   /** The steps that were granted are over. It grants new ones, or throws. */
   readonly whenStepsEnd: () => void;
-  /** The program has taken so many more bytes. It throws if that is too much. */
-  readonly whenMemoryTaken: (bytes: number) => void;
+  /** The program has taken `bytes` more, and is about to take `neededBytes` in one piece. It throws if that is too much. */
+  readonly whenMemoryTaken: (bytes: number, neededBytes: number) => void;
 }
 
 let current: Hooks = { whenStepsEnd: () => {}, whenMemoryTaken: () => {} };

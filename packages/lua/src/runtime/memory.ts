@@ -6,6 +6,9 @@ import { MEMORY, stack } from './stack.ts';
 /** How many bytes a program takes between two looks at the limit. */
 const STEP_BYTES = 4 * 1024 * 1024;
 
+/** The limit is checked before an allocation of this size. */
+const LARGE_BYTES = 1024 * 1024;
+
 stack[MEMORY] = STEP_BYTES;
 let takenBefore = 0;
 
@@ -16,11 +19,16 @@ export function charge(bytes: number): void {
   if (left < 0) takeStep();
 }
 
+/** Throws unless there is room for bytes that are about to be allocated in one piece. It does not count them. */
+export function requireRoom(bytes: number): void {
+  if (bytes >= LARGE_BYTES) currentHooks().whenMemoryTaken(0, bytes);
+}
+
 function takeStep(): void {
   const taken = STEP_BYTES - stack[MEMORY]!;
   takenBefore += taken;
   stack[MEMORY] = STEP_BYTES;
-  currentHooks().whenMemoryTaken(taken);
+  currentHooks().whenMemoryTaken(taken, 0);
 }
 
 /** All bytes that programs have taken so far. */

@@ -8,7 +8,7 @@ import { FieldName } from '../keys.ts';
 import { formatNumber, parseNumber } from '../strings/numbers.ts';
 import type { LuaTable } from '../table.ts';
 import { firstOf, type LuaFunction, type LuaValue } from '../values.ts';
-import { charge } from './memory.ts';
+import { made } from './growth.ts';
 import { metamethodOf, metatableOf, typeOf } from './metatables.ts';
 import {
   DEPTH,
@@ -23,9 +23,6 @@ import {
 
 /** The longest string a program can make. V8 allows 2^29 - 24 characters. */
 export const STRING_LENGTH_MAX: number = 2 ** 28;
-
-/** What JavaScript takes for a string besides its characters. */
-const STRING_BYTES = 32;
 
 const ADD = new FieldName('__add');
 const SUB = new FieldName('__sub');
@@ -145,13 +142,15 @@ export function lengthOf(value: LuaValue, site: Site): number {
   throw typeError(site, 'get length of', value, site?.first);
 }
 
-export function concat(a: LuaValue, b: LuaValue, site: Site): LuaValue {
+/** `isPart`: the result is only the right operand of another `..`, which counts the whole. */
+export function concat(a: LuaValue, b: LuaValue, site: Site, isPart = false): LuaValue {
   const isText =
     (typeof a === 'string' || typeof a === 'number') &&
     (typeof b === 'string' || typeof b === 'number');
   if (!isText) {
     const handler = metamethodOf(a, CONCAT) ?? metamethodOf(b, CONCAT);
-    if (handler !== undefined) return callMetamethod(site, handler, [a, b]);
+    if (handler !== undefined)
+      return callMetamethod(site, handler, [a, typeof b === 'string' ? made(b) : b]);
     if (typeof a === 'string' || typeof a === 'number')
       throw typeError(site, 'concatenate', b, site.second);
     throw typeError(site, 'concatenate', a, site?.first);
@@ -160,8 +159,7 @@ export function concat(a: LuaValue, b: LuaValue, site: Site): LuaValue {
   const right = typeof b === 'string' ? b : formatNumber(b);
   const length = left.length + right.length;
   if (length > STRING_LENGTH_MAX) throw errorAt(site, 'string length overflow');
-  charge(length + STRING_BYTES);
-  return left + right;
+  return isPart ? left + right : made(left + right);
 }
 
 /** `==` for two different tables. */

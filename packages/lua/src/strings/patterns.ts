@@ -3,6 +3,8 @@
 // C reads a pattern while it matches, so it notices a mistake only if the match gets there. Here such a mistake is an item that
 // throws. Captures are numbered by their place in the pattern, because a pattern has no alternatives.
 
+import { detached } from '../runtime/growth.ts';
+import { charge } from '../runtime/memory.ts';
 import { beforeZero } from './bytes.ts';
 import {
   ANY_CHARACTER,
@@ -21,6 +23,8 @@ const REPETITIONS_MAX = 200;
 const CACHED_MAX = 500;
 /** Longer patterns are hardly used twice. */
 const CACHED_LENGTH_MAX = 500;
+/** Rough size of an item, for the limit of memory. */
+const ITEM_BYTES = 128;
 
 /** What an item does. Constants rather than strings, because matching switches on them. */
 export const ONE = 0;
@@ -74,11 +78,11 @@ const cache = new Map<string, Pattern>();
 export function patternOf(source: string): Pattern {
   const known = cache.get(source);
   if (known !== undefined) return known;
-  const pattern = new Translation(source).pattern();
-  if (source.length <= CACHED_LENGTH_MAX) {
-    if (cache.size >= CACHED_MAX) cache.clear();
-    cache.set(source, pattern);
-  }
+  if (source.length > CACHED_LENGTH_MAX) return new Translation(source).pattern();
+  const kept = detached(source);
+  const pattern = new Translation(kept).pattern();
+  if (cache.size >= CACHED_MAX) cache.clear();
+  cache.set(kept, pattern);
   return pattern;
 }
 
@@ -118,6 +122,7 @@ class Translation {
 
   #add(kind: number, fields: Partial<Item> = {}): void {
     const { set = ANY_CHARACTER, number = 0, closing = 0, message = '' } = fields;
+    charge(ITEM_BYTES);
     this.#items.push({ kind, set, number, closing, message });
   }
 

@@ -1,6 +1,7 @@
 // Splits the source of a chunk into tokens, as llex.c of Lua 5.1 does it, with its messages.
 
 import { LuaError } from '../errors.ts';
+import { charge } from '../runtime/memory.ts';
 import { beforeZero } from '../strings/bytes.ts';
 import { parseNumber } from '../strings/numbers.ts';
 
@@ -15,6 +16,9 @@ const RESERVED: ReadonlySet<string> = new Set(
     ' ',
   ),
 );
+
+/** What a token takes in the syntax tree, for the limit of memory. */
+const TOKEN_BYTES = 64;
 
 const NEWLINE = 10;
 const RETURN = 13;
@@ -66,6 +70,7 @@ export class Lexer {
   }
 
   next(): void {
+    charge(TOKEN_BYTES);
     this.previousLine = this.line;
     if (this.#ahead === undefined) {
       this.token = this.#read();

@@ -13,6 +13,7 @@ export const fcallRoCommand: CommandHandler = (context, args) => call(context, a
 function call(context: CommandContext, args: Arguments, isReadOnly: boolean): void {
   if (goesOn(context, args)) return;
   const scripts = scriptsOf(context.server);
+  scripts.memory.cleanUp();
   const runnable = scripts.libraries.findFunction(latin1Of(args, 1));
   if (runnable === undefined) {
     context.error('ERR Function not found');

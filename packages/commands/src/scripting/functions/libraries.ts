@@ -1,6 +1,7 @@
 // Libraries of functions, by their names. Functions of all libraries have one namespace, in which upper and lower case are the same.
 
 import type { LuaFunction } from '@slotmesh/lua';
+import type { MemoryBudget } from '@slotmesh/machine';
 
 export interface LibraryFunction {
   readonly name: string;
@@ -17,11 +18,40 @@ export interface Library {
   /** The whole code with its first line, a character per byte. */
   readonly code: string;
   readonly functions: ReadonlyMap<string, LibraryFunction>;
+  /** Roughly what it takes on the heap when it has loaded. */
+  readonly heldBytes: number;
 }
+
+/** The share of the budget for all libraries. A node that takes over other data holds the old and the new ones for a moment. */
+const BUDGET_SHARE = 1 / 2;
 
 export class Libraries {
   readonly #libraries = new Map<string, Library>();
   readonly #functions = new Map<string, LibraryFunction>();
+
+  /** By the same names as the functions. */
+  readonly #owners = new Map<string, Library>();
+  readonly #budget: MemoryBudget | null;
+  #heldBytes = 0;
+
+  /** The libraries of a server count against its budget. */
+  constructor(budget: MemoryBudget | null = null) {
+    this.#budget = budget;
+  }
+
+  /** Whether the budget has room for these libraries, in place of those with their names, or of all others. */
+  hasRoomFor(added: readonly Library[], replacesAll: boolean): boolean {
+    if (this.#budget === null) return true;
+    let moreBytes = replacesAll ? -this.#heldBytes : 0;
+    for (const { name, heldBytes } of added) {
+      moreBytes += heldBytes - (replacesAll ? 0 : (this.get(name)?.heldBytes ?? 0));
+    }
+    const { leftBytes, limitBytes } = this.#budget;
+    return (
+      moreBytes <= 0 ||
+      moreBytes <= Math.min(leftBytes, limitBytes * BUDGET_SHARE - this.#heldBytes)
+    );
+  }
 
   get size(): number {
     return this.#libraries.size;
@@ -60,8 +90,11 @@ export class Libraries {
     for (const { name } of added) this.delete(name);
     for (const library of added) {
       this.#libraries.set(library.name, library);
+      this.#heldBytes += library.heldBytes;
+      this.#budget?.hold(library.heldBytes);
       for (const [name, entry] of library.functions) {
         this.#functions.set(name.toLowerCase(), entry);
+        this.#owners.set(name.toLowerCase(), library);
       }
     }
     return null;
@@ -77,17 +110,10 @@ export class Libraries {
     }
     for (const { functions } of added) {
       for (const name of functions.keys()) {
-        const owner = this.#ownerOf(name);
-        if (owner !== null && !names.has(owner.name)) return `Function ${name} already exists`;
+        const owner = this.#owners.get(name.toLowerCase());
+        if (owner !== undefined && !names.has(owner.name)) return `Function ${name} already exists`;
       }
     }
-    return null;
-  }
-
-  #ownerOf(functionName: string): Library | null {
-    const found = this.findFunction(functionName);
-    if (found === undefined) return null;
-    for (const library of this) if (library.functions.get(found.name) === found) return library;
     return null;
   }
 
@@ -96,14 +122,16 @@ export class Libraries {
     const library = this.#libraries.get(name);
     if (library === undefined) return false;
     this.#libraries.delete(name);
+    this.#heldBytes -= library.heldBytes;
+    this.#budget?.release(library.heldBytes);
     for (const functionName of library.functions.keys()) {
       this.#functions.delete(functionName.toLowerCase());
+      this.#owners.delete(functionName.toLowerCase());
     }
     return true;
   }
 
   clear(): void {
-    this.#libraries.clear();
-    this.#functions.clear();
+    for (const name of this.#libraries.keys()) this.delete(name);
   }
 }

@@ -40,6 +40,10 @@ export function addLibraries(
     context.error(`ERR ${conflict}`);
     return false;
   }
+  if (!context.session.isPrimaryLink && !libraries.hasRoomFor(added, policy === 'FLUSH')) {
+    context.error(context.server.budget.refuse('more libraries').message);
+    return false;
+  }
   const changes = new Map<string, string | null>();
   if (policy === 'FLUSH') {
     for (const { name } of libraries) changes.set(name, null);

@@ -1,17 +1,21 @@
 // Hot path: `cjson.decode`.
 
 import { callError } from '../../errors.ts';
+import { beforeGrowth } from '../../runtime/growth.ts';
 import { charge } from '../../runtime/memory.ts';
 import { countSteps } from '../../runtime/steps.ts';
 import { beforeZero } from '../../strings/bytes.ts';
 import { decimalEnd, endOfNumber, numberOf, readDecimal } from '../../strings/numbers.ts';
-import { LuaTable } from '../../table.ts';
+import { LuaTable, NO_ITEMS } from '../../table.ts';
 import { NULL_POINTER } from '../../userdata.ts';
 import type { LuaValue } from '../../values.ts';
 import { RESULTS_MAX } from '../library.ts';
 import type { CjsonOptions } from './options.ts';
 import type { Shape, Shapes } from './shapes.ts';
 import { describeToken, isInvalidNumber, scanString } from './tokens.ts';
+
+/** For the limit of memory. */
+const VALUE_BYTES = 8;
 
 const TAB = 9;
 const NEWLINE = 10;
@@ -111,8 +115,9 @@ export class Decoder {
 
   /** Adds a value to the innermost table, and returns the table if it ends here. */
   #addValue(level: Level, value: LuaValue): LuaValue {
-    if (level.table === null) level.values.push(value);
-    else level.table.set(level.key, value);
+    if (level.table === null) {
+      beforeGrowth(level.values.push(value), VALUE_BYTES);
+    } else level.table.set(level.key, value);
     const code = this.#skipBlanks();
     const isArray = level.shape === null;
     if (code === (isArray ? RIGHT_BRACKET : RIGHT_BRACE)) return this.#close(level);
@@ -224,5 +229,5 @@ export class Decoder {
 }
 
 function tableOf({ shape, values }: Level): LuaTable {
-  return shape === null ? new LuaTable(values) : new LuaTable([], shape.keys, values);
+  return shape === null ? new LuaTable(values) : new LuaTable(NO_ITEMS, shape.keys, values);
 }

@@ -9,7 +9,7 @@ import { LuaTable } from '../../table.ts';
 import { NULL_POINTER } from '../../userdata.ts';
 import type { LuaValue } from '../../values.ts';
 import { RESULTS_MAX } from '../library.ts';
-import { TextBuilder } from '../long-strings.ts';
+import { convertInParts, TextBuilder } from '../long-strings.ts';
 import type { CjsonOptions } from './options.ts';
 
 const INT_MAX = 2 ** 31 - 1;
@@ -150,7 +150,10 @@ function quote(text: string): string {
 
 /** Like JSON.stringify, which leaves two of the characters alone. */
 function escapeText(text: string): string {
-  return JSON.stringify(text).replaceAll('/', '\\/').replaceAll('\x7f', '\\u007f');
+  const escaped = convertInParts(text, (part) =>
+    JSON.stringify(part).slice(1, -1).replaceAll('/', '\\/').replaceAll('\x7f', '\\u007f'),
+  );
+  return `"${escaped}"`;
 }
 
 function failure(value: LuaValue, reason: string): Error {

@@ -4,9 +4,12 @@
 // like it, and compares the text with them instead of making a new string for each key. Their tables share the lists of their keys.
 
 import { KeyList } from '../../keys.ts';
+import { detached } from '../../runtime/growth.ts';
 
 /** So many objects with other keys are read before new lists replace the known ones. */
 const MISSES_MAX = 10_000;
+/** Shapes outlive the program, so they keep no longer keys. */
+const NAME_LENGTH_MAX = 256;
 
 /** The keys that an object has so far. */
 export class Shape {
@@ -26,10 +29,12 @@ export class Shape {
   followedBy(name: string): Shape | null {
     let shape = this.#following.get(name);
     if (shape === undefined) {
-      const keys = this.keys.placeOf(name) < 0 ? this.keys.followedBy(name) : null;
+      if (name.length > NAME_LENGTH_MAX) return null;
+      const kept = detached(name);
+      const keys = this.keys.placeOf(kept) < 0 ? this.keys.followedBy(kept) : null;
       if (keys === null) return null;
-      shape = new Shape(keys, `${name}"`);
-      this.#following.set(name, shape);
+      shape = new Shape(keys, `${kept}"`);
+      this.#following.set(kept, shape);
     }
     this.expected = /["\\]/.test(name) ? null : shape;
     return shape;
