@@ -33,7 +33,7 @@ function measuredNode(replication?: TestReplication): TestNode {
 /** Lua that adds this many MiB to the table `t`. */
 const fill = (mib: number): string =>
   `local s = 'x' for i = 1, 18 do s = s .. s end for i = 1, ${4 * mib} do t[#t + 1] = s .. i end`;
-const library = (name: string, body: string, call = 'return 1'): string =>
+const library = (name: string, body: string, call = 'return #t > 0'): string =>
   `#!lua name=${name}\nlocal t = {} ${body} redis.register_function('${name}', function() ${call} end)`;
 const usedBytes = (node: TestNode): number =>
   Number(/memory_budget_used:(\d+)/.exec(node.connect().run('INFO', 'slotmesh'))?.[1]);
