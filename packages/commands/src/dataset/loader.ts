@@ -44,6 +44,8 @@ export interface DatasetLoaderOptions {
 
 /** Room for a key at first. */
 const KEY_BYTES = 256;
+/** A key keeps the reader's buffer of a string from this size on. A shorter one is copied to memory that can return to the OS. */
+const ADOPTED_BYTES_MIN: number = 8 * 1024 * 1024;
 /** Makes `attach` give a key the access data of a new one. */
 const FRESH_ACCESS = -1;
 
@@ -73,7 +75,7 @@ class FileEntries extends CollectionLoader implements RdbEntryVisitor {
   }
 
   longString(head: RdbEntryHead, bytes: Uint8Array): void {
-    this.#store(head, ValueKind.string, bytes, 0, bytes.length, true);
+    this.#store(head, ValueKind.string, bytes, 0, bytes.length, bytes.length >= ADOPTED_BYTES_MIN);
   }
 
   key(head: RdbEntryHead): void {
