@@ -38,6 +38,13 @@ export class Blocks {
     this.#start = 0;
   }
 
+  /** Adds bytes that will not change, without a copy. Room that was reserved stays available. */
+  addView(bytes: Uint8Array): void {
+    this.#finishPiece();
+    this.#pieces.push(bytes);
+    this.#piecesLength += bytes.length;
+  }
+
   #finishPiece(): void {
     if (this.at === this.#start) return;
     this.#pieces.push(this.bytes.subarray(this.#start, this.at));

@@ -1,6 +1,6 @@
 // Hot path: per command written. Makes the bytes of an append-only file: batches of commands, each followed by a seal.
 
-import { type Arguments, writeBytes, writeLatin1 } from '@slotmesh/resp';
+import { type Arguments, isFinalBuffer, writeBytes, writeLatin1 } from '@slotmesh/resp';
 import { Blocks } from './blocks.ts';
 import { crc32 } from './crc32.ts';
 import { type AofHistory, SEAL_BYTES_MAX, type Seal, writeSeal } from './seal.ts';
@@ -15,6 +15,8 @@ const FRAMING_BYTES_MAX = 15;
 const ANY_DATABASE = -1;
 /** About a millisecond of summing. */
 const STEP_BYTES: number = 1024 * 1024;
+/** A view takes two more writes to the file, so shorter arguments are copied. */
+const COPIED_BYTES_MAX: number = 256 * 1024;
 
 /** A batch whose seal has no checksum yet. */
 interface UnsummedBatch {
@@ -92,6 +94,10 @@ export class AofWriter {
     const { count, buffer, starts, ends } = command;
     let length = (count + 1) * FRAMING_BYTES_MAX;
     for (let i = 0; i < count; i++) length += ends[i] - starts[i];
+    if (length > STEP_BYTES && isFinalBuffer(buffer)) {
+      this.#largeCommand(command);
+      return;
+    }
     blocks.reserve(length);
     const to = blocks.bytes;
     let at = writeLine(to, blocks.at, STAR, count);
@@ -104,6 +110,25 @@ export class AofWriter {
       at += size + 2;
     }
     blocks.at = at;
+    this.addedCount++;
+  }
+
+  /** Keeps views of the long arguments. A copy of 100 MB would stall the server for as long as the command has. */
+  #largeCommand({ count, buffer, starts, ends }: Arguments): void {
+    const blocks = this.#blocks;
+    this.#text(`*${count}\r\n`);
+    for (let i = 0; i < count; i++) {
+      const size = ends[i] - starts[i];
+      const isCopied = size <= COPIED_BYTES_MAX;
+      blocks.reserve(FRAMING_BYTES_MAX + (isCopied ? size : 0));
+      blocks.at = writeLine(blocks.bytes, blocks.at, DOLLAR, size);
+      if (isCopied) {
+        writeBytes(blocks.bytes, blocks.at, buffer, starts[i], ends[i]);
+        blocks.at += size;
+      } else blocks.addView(buffer.subarray(starts[i], ends[i]));
+      blocks.bytes[blocks.at++] = CR;
+      blocks.bytes[blocks.at++] = LF;
+    }
     this.addedCount++;
   }
 

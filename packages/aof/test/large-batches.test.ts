@@ -1,8 +1,9 @@
 // Batches that are summed in steps.
 
+import { CommandDecoder } from '@slotmesh/resp';
 import { expect, test } from 'vitest';
 import { AofReader, AofWriter } from '../src/index.ts';
-import { bytesOf, check, resp, textOf } from './support/files.ts';
+import { bytesOf, check, chunksOf, resp, textOf } from './support/files.ts';
 
 const MIB = 1024 * 1024;
 const FACTS = { timeMs: 1000, syncedBytes: 0 };
@@ -29,6 +30,29 @@ test('a large batch is summed piece by piece, while it is written', () => {
     text += textOf(piece);
   }
   expect(check(text, [50_000])).toMatchObject({ flaw: null, commandCount: 3, uncheckedCount: 0 });
+});
+
+test('a large command of a client is not copied, and stays as it is while the next one arrives', () => {
+  const [writer, text] = opened();
+  const decoder = new CommandDecoder();
+  const commands = resp(
+    ['SET', 'a', 'a'.repeat(2 * MIB), 'GET'],
+    ['SET', 'b', 'b'.repeat(2 * MIB)],
+  );
+  const buffers: ArrayBufferLike[] = [];
+  for (const chunk of chunksOf(commands, [65_536])) {
+    decoder.push(chunk);
+    while (decoder.next()) {
+      writer.command(-1, decoder);
+      buffers.push(decoder.buffer.buffer);
+    }
+  }
+  const pieces = writer.seal(FACTS);
+  const copies = pieces.filter(({ buffer }) => !buffers.includes(buffer));
+  expect(Buffer.concat(copies).length).toBeLessThan(300);
+  const batch = textOf(Buffer.concat(pieces));
+  expect(batch.startsWith(commands)).toBe(true);
+  expect(check(text + batch, [50_000])).toMatchObject({ flaw: null, uncheckedCount: 0 });
 });
 
 test('a seal covers the parts of a command that were taken before it', () => {

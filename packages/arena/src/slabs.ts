@@ -18,6 +18,9 @@ const PLAIN_BYTES_MAX: number = 2 * MEBIBYTE;
 /** Gaps stay while they are smaller than this, or than this share of the values. */
 const GAP_BYTES_MIN: number = 4 * MEBIBYTE;
 const GAP_SHARE_MIN = 1 / 16;
+/** The block of an element has a header, and may have spare room. What is not written costs only address space. */
+const PREPARED_FACTOR = 1.25;
+const PAGE_BYTES = 4096;
 
 /** Gets the copy of a value. It must call {@link Slabs.remove} for the old bytes and {@link Slabs.add} for the copy. */
 type Replace = (copy: Uint8Array) => void;
@@ -41,6 +44,7 @@ export class Slabs {
   #newest: Slab | null = null;
   /** The slab that {@link compact} is emptying. */
   #leaving: Slab | null = null;
+  #prepared: { length: number; bytes: Uint8Array<ArrayBuffer>; readyBytes: number } | null = null;
 
   /** Bytes of deleted values whose slabs are still in use. */
   get gapBytes(): number {
@@ -51,13 +55,40 @@ export class Slabs {
 
   /** Zeros for a value, aligned to a unit. Call {@link add} when the value is stored. */
   allocate(length: number): Uint8Array {
-    if (length >= OWN_MAPPING_BYTES) return new Uint8Array(mappedBuffer(length), 0, length);
+    if (length >= OWN_MAPPING_BYTES) return new Uint8Array(this.#ownMapping(length), 0, length);
     const isPlain = length < VALUE_BYTES_MIN || this.#usedBytes + length <= PLAIN_BYTES_MAX;
     if (isPlain) return new Uint8Array(length);
     const slab = this.#slabWithRoom(length);
     const bytes = new Uint8Array(slab.buffer, slab.filledBytes, length);
     slab.filledBytes += Math.ceil(length / UNIT_BYTES) * UNIT_BYTES;
     return bytes;
+  }
+
+  /**
+   * A value of about `length` bytes will be allocated soon. Has the OS provide its memory up to `readyBytes` now, so that the copy of the
+   * value is quick. A length of 0 gives that memory up.
+   */
+  prepare(length: number, readyBytes: number): void {
+    if (length < OWN_MAPPING_BYTES) {
+      this.#prepared = null;
+      return;
+    }
+    if (this.#prepared?.length !== length) {
+      const bytes = new Uint8Array(mappedBuffer(Math.ceil(length * PREPARED_FACTOR)));
+      this.#prepared = { length, bytes, readyBytes: 0 };
+    }
+    const prepared = this.#prepared;
+    for (; prepared.readyBytes < readyBytes; prepared.readyBytes += PAGE_BYTES) {
+      prepared.bytes[prepared.readyBytes] = 0;
+    }
+  }
+
+  #ownMapping(length: number): ArrayBuffer {
+    const prepared = this.#prepared;
+    const fits = prepared !== null && length >= prepared.length && length <= prepared.bytes.length;
+    if (!fits) return mappedBuffer(length);
+    this.#prepared = null;
+    return prepared.bytes.buffer;
   }
 
   /** A value is stored in `bytes`, which may also come from elsewhere than {@link allocate}. */

@@ -134,6 +134,12 @@ export class RdbReader {
     return this.#cursor.totalUnpackedBytes + this.#longStringBytes;
   }
 
+  /** With `isSliced`: the length of the long string that is arriving for a collection, and how much of it is there. Otherwise null. */
+  get arrivingElement(): { readonly length: number; readonly arrivedBytes: number } | null {
+    if (this.#arriving === null || this.#parts === null) return null;
+    return { length: this.#arriving.bytes.length, arrivedBytes: this.#arriving.end };
+  }
+
   /** With `isSliced`: {@link next} has returned null to end a slice. Call it again before you push or change a chunk. */
   get isPaused(): boolean {
     return this.#isSliced && this.#decoder.isUnpacking;

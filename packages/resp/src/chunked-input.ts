@@ -6,6 +6,7 @@
 // block if that is unknown. Surplus bytes are read from the chunk again.
 
 import { checkBytes } from './argument-types.ts';
+import { noteFinalBuffer } from './final-buffers.ts';
 
 const NOTHING = new Uint8Array(0);
 /** Bytes copied at once while the length of the unit is unknown: enough for a few headers. */
@@ -109,7 +110,9 @@ export class ChunkedInput {
     this.end = this.chunk.length;
     this.carried = false;
     this.chunk = NOTHING;
-    if (this.carry.length > KEPT_BYTES) this.carry = NOTHING;
+    if (this.carry.length <= KEPT_BYTES) return;
+    noteFinalBuffer(this.carry);
+    this.carry = NOTHING;
   }
 
   /** Drops the reference to a chunk that was read completely. */

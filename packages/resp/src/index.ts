@@ -62,6 +62,7 @@ export {
   writeArrayHeader,
   writeCommand,
 } from './encode-command.ts';
+export { isFinalBuffer } from './final-buffers.ts';
 export { formatDouble } from './format-double.ts';
 export { isSpace, splitInline } from './inline-command.ts';
 export { type Latin1Codec, latin1, useLatin1Codec, writeLatin1 } from './latin1.ts';

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import {
   describeWithRedis,
   startRedis,
@@ -179,6 +179,20 @@ test('small entries that change while a large one is written wait for it', () =>
   const copy = loaded(finish(writer)[0]);
   expect(stateOf(copy)).toEqual(state);
   expect(copy.run('PEXPIRETIME', '7')).toBe(':9007199254740993\r\n');
+});
+
+test('the memory for a huge element is prepared while the element arrives', () => {
+  const value = 'v'.repeat(9 * KIB * KIB);
+  const [file] = finish(open(nodeWith([`HSET k f ${value}`]).node, true));
+  const { node, client } = nodeWith([]);
+  const { databases, collections } = node.keyspace;
+  const prepare = vi.spyOn(collections.blocks.arena.slabs, 'prepare');
+  const options = { bySlot: false, nowMs: 0, keepsExpired: true };
+  const loader = new DatasetLoader(databases, collections, options);
+  for (let at = 0; at < file.length; at += 8 * KIB) loader.push(file.subarray(at, at + 8 * KIB));
+  expect(Math.max(...prepare.mock.calls.map(([, ready]) => ready))).toBeGreaterThan(8 * KIB * KIB);
+  expect(prepare).toHaveBeenLastCalledWith(0, 0);
+  expect(client.run('HGET', 'k', 'f') === `$${value.length}\r\n${value}\r\n`).toBe(true);
 });
 
 test('a stream that is given up among its groups leaves no memory behind', () => {

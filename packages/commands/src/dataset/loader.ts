@@ -3,7 +3,7 @@
 // Nothing is ever half loaded: the databases must be empty at the beginning, and whatever goes wrong empties them again.
 // Who wants to keep the old data until the new are complete loads into a fresh keyspace and changes over.
 
-import { writeBytes } from '@slotmesh/arena';
+import { type Slabs, writeBytes } from '@slotmesh/arena';
 import type { Collections } from '@slotmesh/collections';
 import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
 import { type Database, NO_EXPIRY, TYPE_NAMES, ValueKind } from '@slotmesh/keyspace';
@@ -103,6 +103,7 @@ export class DatasetLoader {
   readonly #options: DatasetLoaderOptions;
   readonly #reader: RdbReader;
   readonly #entries: FileEntries;
+  readonly #slabs: Slabs;
   readonly #functions: string[] = [];
   readonly #scripts: string[] = [];
   readonly #imports: NamedSlots[] = [];
@@ -127,6 +128,7 @@ export class DatasetLoader {
     }
     this.#databases = databases;
     this.#options = options;
+    this.#slabs = collections.blocks.arena.slabs;
     this.#entries = new FileEntries(collections, (head, kind, bytes, start, end, isOwn) =>
       this.#load(head, kind, bytes, start, end, isOwn),
     );
@@ -184,6 +186,9 @@ export class DatasetLoader {
     this.#guarded(() => {
       const reader = this.#reader;
       for (let event = reader.next(); event !== null; event = reader.next()) this.#take(event);
+      // A long element is copied into its block in one go. Most of that time would be page faults.
+      const element = reader.arrivingElement;
+      this.#slabs.prepare(element?.length ?? 0, element?.arrivedBytes ?? 0);
     });
   }
 
@@ -212,6 +217,7 @@ export class DatasetLoader {
   abort(): void {
     this.#failure ??= new Error('loading was given up');
     this.#entries.discard();
+    this.#slabs.prepare(0, 0);
     for (const database of this.#databases) database.clear();
   }
 
