@@ -36,6 +36,8 @@ export interface MemoryProxyOptions {
   readonly port?: number;
   /** Settings that are left out have their defaults. `cluster` is all nodes. */
   readonly settings?: Partial<ProxyCoreSettings>;
+  /** The limit on its working memory. Default: 1 GiB. */
+  readonly memoryBudgetBytes?: number;
   /** Called with every line that the proxy logs. */
   readonly log?: (line: string) => void;
 }
@@ -79,6 +81,7 @@ export class MemoryCluster extends MemoryServers {
   startProxy({
     port = PROXY_PORT,
     settings,
+    memoryBudgetBytes,
     log = () => undefined,
   }: MemoryProxyOptions = {}): MemoryProxy {
     const { seed = 1, ports, unixStartMs = UNIX_START_MS } = this.#options;
@@ -93,6 +96,7 @@ export class MemoryCluster extends MemoryServers {
       port,
       unixStartMs,
       settings: { cluster, ...settings },
+      memoryBudgetBytes,
       log,
     });
     proxy.start();

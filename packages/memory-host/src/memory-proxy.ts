@@ -27,6 +27,8 @@ export interface MemoryProxyParts {
   readonly unixStartMs?: number;
   /** Settings that are left out have their defaults. */
   readonly settings: Partial<ProxyCoreSettings> & Pick<ProxyCoreSettings, 'cluster'>;
+  /** The limit on its working memory. Default: 1 GiB. */
+  readonly memoryBudgetBytes?: number | undefined;
   readonly log: (line: string) => void;
 }
 
@@ -63,10 +65,12 @@ export class MemoryProxy {
     const started = new VirtualProcess(time, unixStartMs);
     started.machine = this.machine;
     const host = new MemoryHost({ process: started, network, address, disk: newDisk(), random });
+    const { memoryBudgetBytes } = this.#parts;
     const core = createProxyCore({
       host,
       settings: { ...DEFAULT_PROXY_SETTINGS, ...settings },
       log: { notice: log, warning: log },
+      ...(memoryBudgetBytes !== undefined && { memoryBudgetBytes }),
     });
     const refused = host.network.listen([
       { kind: 'clients', port, accept: (connection) => core.accept(connection) },

@@ -1,7 +1,9 @@
 // Conversions between bytes and text that need nothing of Node.js.
 
-import { writeLatin1 } from '@slotmesh/resp';
+import { latin1, writeLatin1 } from '@slotmesh/resp';
 
+/** The overhead of a longer string does not matter. */
+const COMPACT_BYTES_MAX = 256;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
@@ -18,6 +20,15 @@ export function latin1Bytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   writeLatin1(bytes, 0, text);
   return bytes;
+}
+
+/** `prefix` and `bytes[start, end)`, one character per byte. For text that is kept: that of `latin1` can take twice the memory. */
+export function compactText(bytes: Uint8Array, start: number, end: number, prefix = ''): string {
+  if (end - start > COMPACT_BYTES_MAX) return prefix + latin1(bytes, start, end);
+  const codes: number[] = [];
+  for (let i = 0; i < prefix.length; i++) codes.push(prefix.charCodeAt(i));
+  for (let i = start; i < end; i++) codes.push(bytes[i]);
+  return String.fromCharCode(...codes);
 }
 
 /** Whether the bytes begin with this ASCII text. */

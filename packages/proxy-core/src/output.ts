@@ -2,6 +2,9 @@
 //
 // Bytes are copied into blocks that all connections share. A connection has a block only while there is something to write, so
 // idle clients need no memory for output.
+//
+// The connection gets a limited amount at a time, and the rest waits here in full blocks. So a slow peer costs no block per write, and
+// each `onDrained` shows that it makes progress.
 
 import type { Connection } from './host.ts';
 import type { Turn, TurnTask } from './turn.ts';
@@ -10,6 +13,9 @@ import type { Turn, TurnTask } from './turn.ts';
 const KEPT_BLOCKS = 64;
 /** Shorter strings are copied by a loop, because a view costs more. */
 const SHORT_BYTES = 48;
+/** The connection gets no more while it has this much unsent. */
+const PIECE_BYTES = 256 * 1024;
+const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /** Blocks of one size. */
 export class BlockPool {
@@ -29,28 +35,26 @@ export class BlockPool {
   }
 }
 
-/** The output of one connection. */
+/** The output of one connection. Its owner must call {@link Output.drained}. */
 export class Output implements TurnTask {
-  /** How often bytes were handed to the connection. */
+  /** How often bytes were handed to the connection, or to the queue for it. */
   writes = 0;
+  /** Bytes that wait until the connection has drained. */
+  queuedBytes = 0;
   readonly #turn: Turn;
   readonly #blocks: BlockPool;
   readonly #connection: Connection;
-  /** The connection is closed when the other side leaves more than this unread. */
-  readonly #unsentBytesMax: number;
+  #queue: Uint8Array[] = [];
+  /** The entries of the queue before this index have been written. */
+  #next = 0;
+  /** Its bytes follow those of the queue. */
   #block: Uint8Array | null = null;
   #end = 0;
 
-  constructor(
-    turn: Turn,
-    blocks: BlockPool,
-    connection: Connection,
-    unsentBytesMax: number = Number.POSITIVE_INFINITY,
-  ) {
+  constructor(turn: Turn, blocks: BlockPool, connection: Connection) {
     this.#turn = turn;
     this.#blocks = blocks;
     this.#connection = connection;
-    this.#unsentBytesMax = unsentBytesMax;
   }
 
   /** Adds a copy of `bytes[start, end)`. */
@@ -77,8 +81,32 @@ export class Output implements TurnTask {
     this.#end = at + end - from;
   }
 
-  /** Writes what was added. */
+  /** Adds bytes that never change, without a copy. */
+  appendLasting(bytes: Uint8Array): void {
+    this.#writeBlock();
+    if (this.#connection.isWritable === false) return;
+    this.#enqueue(bytes);
+    this.#writeQueue(PIECE_BYTES);
+  }
+
+  /** Writes what was added, unless the connection is still busy with earlier bytes. */
   endTurn(): void {
+    if (this.queuedBytes === 0 && this.#connection.unsentBytes === 0) this.#writeBlock();
+  }
+
+  /** Call this at the connection's `onDrained`. */
+  drained(): void {
+    this.#writeQueue(PIECE_BYTES);
+    if (this.queuedBytes === 0) this.#writeBlock();
+  }
+
+  /** Gives everything to the connection, which is about to end. */
+  flush(): void {
+    this.#writeBlock();
+    this.#writeQueue(Number.POSITIVE_INFINITY);
+  }
+
+  #writeBlock(): void {
     const block = this.#block;
     if (block === null) return;
     this.#block = null;
@@ -87,18 +115,39 @@ export class Output implements TurnTask {
 
   #write(block: Uint8Array): void {
     const connection = this.#connection;
-    const end = this.#end;
+    const bytes = block.subarray(0, this.#end);
     this.#end = 0;
     if (connection.isWritable !== false) {
-      this.writes++;
-      connection.write(block.subarray(0, end));
-      const { unsentBytes } = connection;
-      if (unsentBytes > 0) {
-        // The block belongs to the connection until it is sent.
-        if (unsentBytes > this.#unsentBytesMax) connection.destroy();
+      if (this.queuedBytes > 0 || connection.unsentBytes >= PIECE_BYTES) {
+        this.#enqueue(bytes);
         return;
       }
+      this.writes++;
+      connection.write(bytes);
+      // The block belongs to the connection until it is sent.
+      if (connection.unsentBytes > 0) return;
     }
     this.#blocks.giveBack(block);
+  }
+
+  #enqueue(bytes: Uint8Array): void {
+    this.writes++;
+    this.#queue.push(bytes);
+    this.queuedBytes += bytes.length;
+  }
+
+  #writeQueue(unsentBytesMax: number): void {
+    const queue = this.#queue;
+    while (this.#next < queue.length && this.#connection.unsentBytes < unsentBytesMax) {
+      const bytes = queue[this.#next];
+      const piece = bytes.subarray(0, PIECE_BYTES);
+      if (bytes.length > PIECE_BYTES) queue[this.#next] = bytes.subarray(PIECE_BYTES);
+      else queue[this.#next++] = NO_BYTES;
+      this.queuedBytes -= piece.length;
+      this.#connection.write(piece);
+    }
+    if (2 * this.#next < queue.length) return;
+    this.#queue = queue.slice(this.#next);
+    this.#next = 0;
   }
 }

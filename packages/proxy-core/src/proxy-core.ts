@@ -11,6 +11,8 @@ export interface ProxyCoreOptions {
   readonly log: Log;
   /** The id of the one node that cluster clients see: 40 hexadecimal digits, the same for all workers. Default: a random one. */
   readonly nodeId?: string;
+  /** The limit on working memory of this worker: about half of its heap. Default: 1 GiB. */
+  readonly memoryBudgetBytes?: number;
   /** The other workers, if the proxy has several. */
   readonly peers?: Peers;
 }

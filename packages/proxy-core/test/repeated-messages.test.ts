@@ -1,8 +1,10 @@
 // Copies of a message from two nodes, and equal messages that are no copies.
 
+import { MemoryBudget } from '@slotmesh/machine';
 import { VirtualProcess, VirtualTime } from '@slotmesh/memory-host';
 import { expect, it } from 'vitest';
 import { utf8Bytes } from '../src/bytes.ts';
+import { ClientMemory } from '../src/client-memory.ts';
 import { RepeatedMessages } from '../src/pubsub/repeated-messages.ts';
 import type { SubscriptionLink } from '../src/pubsub/subscription-link.ts';
 import { startTask } from '../src/task.ts';
@@ -19,7 +21,7 @@ function beginMove() {
     {},
     { ping: (done: () => void) => pings.push(done) },
   ] as unknown as SubscriptionLink[];
-  const repeated = new RepeatedMessages(time);
+  const repeated = new RepeatedMessages(time, new ClientMemory(new MemoryBudget()));
   repeated.beginMove();
   expect(repeated.isRepeated(former, TICK, 0, TICK.length)).toBe(false);
   return {

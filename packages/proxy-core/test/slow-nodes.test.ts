@@ -5,6 +5,7 @@ import { ClusterNode } from '@slotmesh/router';
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from '../src/bytes.ts';
 import type { Connection, HostNetwork } from '../src/host.ts';
+import { keyOf } from '../src/pubsub/subscription.ts';
 import { SubscriptionLink } from '../src/pubsub/subscription-link.ts';
 import { startTask } from '../src/task.ts';
 import { Turn } from '../src/turn.ts';
@@ -30,7 +31,7 @@ function openLink() {
   /** The result of the change; undefined if it still waits. */
   const change = (verb: 'subscribe' | 'unsubscribe', replies: string) => {
     let result: string | null | undefined;
-    const task = link[verb]({ kind: 'shardChannel', name: utf8Bytes('a') });
+    const task = link[verb]([keyOf('shardChannel', utf8Bytes('a'))]);
     startTask(new Turn(time), task, (error) => {
       result = error;
     });

@@ -228,8 +228,8 @@ export const CLIENTS: readonly Mutant[] = [
     edits: [
       {
         file: 'proxy-core/src/pubsub/subscriptions.ts',
-        find: 'of reachable.map(',
-        replace: 'of [node].map(',
+        find: 'sources = reachable.map(',
+        replace: 'sources = reachable.filter((one) => one === node).map(',
       },
     ],
     foundBy: ['C18'],

@@ -1,7 +1,7 @@
 // The worker of this process: the logic of `@slotmesh/proxy-core` on real sockets.
 
 import type { Socket } from 'node:net';
-import { Connection, TlsAcceptor, type TlsPeer } from '@slotmesh/io';
+import { Connection, memoryBudgetBytes, TlsAcceptor, type TlsPeer } from '@slotmesh/io';
 import {
   createProxyCore,
   type Peers,
@@ -39,6 +39,7 @@ export class LocalWorker implements WorkerGroup {
       settings,
       log,
       nodeId,
+      memoryBudgetBytes: memoryBudgetBytes(Math.max(1, settings.workers)),
       ...(peers && { peers }),
     });
   }

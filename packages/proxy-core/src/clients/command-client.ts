@@ -6,12 +6,14 @@ import type { Client } from '../commands/rule.ts';
 import type { Subscriber } from '../pubsub/subscriptions.ts';
 import type { Task } from '../task.ts';
 import type { Identity } from '../users/identity.ts';
+import type { RequestWindow } from './request-window.ts';
 import type { SessionHost } from './session-host.ts';
 import type { TransactionClient } from './transactions.ts';
 
 /** The client, as its commands see it. */
 export interface CommandClient extends Client, TransactionClient, Subscriber {
   readonly proxy: SessionHost;
+  readonly window: RequestWindow;
   lastCommand: string;
   readonly identity: Identity;
   /** Set this while a command is being executed for which all later ones wait. */

@@ -4,7 +4,13 @@ import { type Command, CommandFlag } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Arguments, ReplyWriter } from '@slotmesh/resp';
 import { ASK_SERVER, crossSlotError, SEVERAL_SLOTS, splitCommand } from '@slotmesh/router';
-import { copyArguments, encodeArguments, wordAt } from '../commands/arguments.ts';
+import {
+  copyArguments,
+  encodeArguments,
+  sizeOf,
+  TEXT_BYTES_MAX,
+  wordAt,
+} from '../commands/arguments.ts';
 import { type Replies, takeAll } from '../commands/merge-replies.ts';
 import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
 import { problemOfSource } from '../commands/whole-keyspace.ts';
@@ -18,8 +24,19 @@ import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
 import type { CommandClient } from './command-client.ts';
 import { findSlotByNode } from './find-slot.ts';
+import { GRANTED_REQUESTS } from './request-window.ts';
 import { channelsUsedBy, SubscriptionCommands } from './subscription-commands.ts';
 import { Transactions } from './transactions.ts';
+
+/** The heap for one argument of a command that the proxy takes apart, and for a key that gets requests of its own. */
+const ARGUMENT_BYTES = 128;
+const KEY_REQUEST_BYTES = 2048;
+/** This many arguments are not counted against the budget. */
+const GRANTED_ARGUMENTS = 64;
+/** The heap for one character of a client's names, with its copies in CLIENT LIST. */
+const NAME_CHARACTER_BYTES = 4;
+/** A shorter command that the proxy answers itself is never refused, so QUIT and RESET always work. */
+const SHORT_COMMAND_BYTES = 1024;
 
 export class CommandRunner {
   readonly blocked: BlockedCommands;
@@ -36,6 +53,8 @@ export class CommandRunner {
   #rechecked: Arguments | null = null;
   /** The place of the current command in the queues of locked slots. */
   #ticket: Ticket | null = null;
+  /** What the client's names hold of the budget. */
+  #nameBytes = 0;
 
   constructor(client: CommandClient) {
     this.#client = client;
@@ -49,6 +68,11 @@ export class CommandRunner {
     return this.#subscriptions.hasAny && this.#client.protocol === 2;
   }
 
+  /** Whether all unanswered commands are changes of subscriptions. */
+  get changesSubscriptions(): boolean {
+    return this.#subscriptions.isChanging;
+  }
+
   /** The client has another protocol, user or database. */
   accessChanged(keepsSubscriptions: boolean): void {
     this.#transactions.accessChanged();
@@ -59,11 +83,11 @@ export class CommandRunner {
   mayContinue(): boolean {
     const { identity } = this.#client;
     const isAllowed = (args: Arguments) => identity.refusalOf(args) === null;
-    if (!this.#transactions.queued.every(isAllowed)) this.#transactions.abort();
+    if (!isEach(this.#transactions.queued(), isAllowed)) this.#transactions.abort();
     const { waiting } = this.blocked;
     return (
       (waiting === null || isAllowed(waiting)) &&
-      this.#subscriptions.all.every((one) => identity.mayReceive(one))
+      isEach(this.#subscriptions.keys(), (key) => identity.mayReceive(key))
     );
   }
 
@@ -213,12 +237,20 @@ export class CommandRunner {
     if (command?.accepts(args.count) === false) {
       const error = `ERR wrong number of arguments for '${command.fullName}' command`;
       client.fail(this.#transactions.refuse(command, error));
+    } else if (readsText(rule) && sizeOf(args) > TEXT_BYTES_MAX) {
+      client.fail(`ERR through the proxy this command may have up to ${TEXT_BYTES_MAX} bytes`);
     } else if (rule.kind === 'local') {
       this.#run(rule, args);
     } else if (rule.kind === 'proxy') {
       this.#runForProxy(rule, args);
     } else if (rule.kind === 'nodes') {
-      client.runAlone(args, (kept) => rule.run(callNodes(client, rule, kept, this.blocked)));
+      client.runAlone(args, (kept) =>
+        this.#withArguments(
+          kept,
+          ARGUMENT_BYTES,
+          rule.run(callNodes(client, rule, kept, this.blocked)),
+        ),
+      );
     } else if (rule.kind === 'transaction') {
       this.#transactions.step(rule.step, args);
     } else if (rule.kind === 'subscription') {
@@ -235,6 +267,13 @@ export class CommandRunner {
       const name = command?.fullName.replace('|', ' ').toUpperCase();
       client.fail(`ERR ${name} is not available through the proxy: it ${rule.reason}`);
     }
+  }
+
+  /** Counts the arguments against the budget while their command runs. */
+  #withArguments<T>({ count }: Arguments, bytesEach: number, running: Task<T>): Task<T> {
+    if (count <= GRANTED_ARGUMENTS) return running;
+    const bytes = (count - GRANTED_ARGUMENTS) * bytesEach;
+    return this.#client.memory.during(bytes, 'the arguments of this command', running);
   }
 
   #run(rule: LocalRule, args: Arguments): void {
@@ -255,9 +294,25 @@ export class CommandRunner {
     }
     const { writer } = client.proxy;
     writer.protocol = client.protocol;
+    const { memory } = client;
     if (prepared?.error) writer.error(prepared.error);
-    else rule.run(client, args, writer);
+    else if (
+      rule.takesBytes ||
+      sizeOf(args) < SHORT_COMMAND_BYTES ||
+      memory.fits(sizeOf(args) * NAME_CHARACTER_BYTES)
+    ) {
+      rule.run(client, args, writer);
+      this.#countNames();
+    } else writer.error(memory.budget.refuse('the arguments of this command').message);
     client.answer();
+  }
+
+  #countNames(): void {
+    const { name, libraryName, libraryVersion, memory } = this.#client;
+    memory.release(this.#nameBytes);
+    this.#nameBytes =
+      (name.length + libraryName.length + libraryVersion.length) * NAME_CHARACTER_BYTES;
+    memory.hold(this.#nameBytes);
   }
 
   #runForProxy(rule: ProxyRule, args: Arguments): void {
@@ -324,12 +379,14 @@ export class CommandRunner {
     const route = { slot: slot < 0 ? client.homeSlot : slot, command, keys };
     const database = client.prefixDatabase;
     const name = command?.fullName ?? '';
+    const asksPerKey = slot === SEVERAL_SLOTS || name === 'xread';
+    const bytesEach = asksPerKey ? KEY_REQUEST_BYTES : ARGUMENT_BYTES;
     const runAlone = (run: (kept: Arguments) => Task<Uint8Array>) =>
       client.runAlone(
         args,
         (kept) => {
           this.blocked.waiting = kept;
-          return withPlainKeys(database, name, run(kept));
+          return this.#withArguments(kept, bytesEach, withPlainKeys(database, name, run(kept)));
         },
         () => {
           this.blocked.waiting = null;
@@ -357,12 +414,19 @@ export class CommandRunner {
       client.fail(`ERR wrong number of arguments for '${name}' command`);
       return;
     }
+    const { requestMemory } = client.proxy;
+    if (requestMemory.isFull && finder.keys.count > GRANTED_REQUESTS) {
+      if (client.caller.unanswered > 0) client.hold(copyArguments(args));
+      else this.#executeAfter(requestMemory.untilRoom(), copyArguments(args));
+      return;
+    }
     const isWrite = ((finder.command?.flags ?? 0) & CommandFlag.write) !== 0;
     const isAllowed = !isWrite || client.proxy.settings.splitWrites;
     const split = isAllowed ? splitCommand(finder, args) : null;
     if (split === null) client.fail(crossSlotError(args, finder.keys));
     else {
       client.proxy.metrics.splitCount++;
+      client.window.addParts(split.parts.length);
       router.sendParts(client.nowMs, client.caller, split);
     }
   }
@@ -385,6 +449,16 @@ export class CommandRunner {
     }
     client.continueLater();
   }
+}
+
+/** Whether the proxy executes the command itself, and reads its arguments as text. */
+function readsText(rule: CommandRule): boolean {
+  return rule.kind === 'proxy' || (rule.kind === 'local' && !rule.takesBytes);
+}
+
+function isEach<T>(items: Iterable<T>, test: (item: T) => boolean): boolean {
+  for (const item of items) if (!test(item)) return false;
+  return true;
 }
 
 /** Whether the command is the beginning of an HTTP request. */

@@ -9,11 +9,13 @@ import type { Cluster } from '../nodes/cluster.ts';
 import type { PendingSubscriptions } from '../pubsub/pending-subscriptions.ts';
 import type { Turn } from '../turn.ts';
 import type { Peers } from '../workers/peers.ts';
+import type { RequestMemory } from './request-window.ts';
 
 export interface SessionHost extends ProxyFacts {
   readonly turn: Turn;
   readonly log: Log;
   readonly cluster: Cluster;
+  readonly requestMemory: RequestMemory;
   readonly locks: SlotLocks;
   readonly pendingSubscriptions: PendingSubscriptions;
   readonly rules: RuleTable;

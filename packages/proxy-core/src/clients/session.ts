@@ -2,7 +2,11 @@
 //
 // A command that changes how replies are sent waits until all earlier ones are answered. The commands behind it wait as well. So
 // does the client when it sends faster than the nodes answer, or reads more slowly than they do: nothing more is read from it.
+//
+// But many clients write a whole pipeline before they read a reply, and would wait for ever. So when a client reads nothing, its input
+// is read on into a backlog.
 
+import { OverBudgetError } from '@slotmesh/machine';
 import {
   type Arguments,
   CommandDecoder,
@@ -12,8 +16,9 @@ import {
 } from '@slotmesh/resp';
 import type { ReplyPlace } from '@slotmesh/router';
 import { utf8Bytes } from '../bytes.ts';
-import { copyArguments } from '../commands/arguments.ts';
-import { takeAll } from '../commands/merge-replies.ts';
+import { ClientMemory } from '../client-memory.ts';
+import { copyArguments, sizeOf } from '../commands/arguments.ts';
+import { errorReply, takeAll } from '../commands/merge-replies.ts';
 import type { ReplyMode } from '../commands/rule.ts';
 import type { Connection, ConnectionHandler } from '../host.ts';
 import { OWN_ACCESS } from '../nodes/accesses.ts';
@@ -21,27 +26,31 @@ import { SharedCaller } from '../nodes/caller.ts';
 import type { Login } from '../nodes/greeting.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { BlockPool, Output } from '../output.ts';
+import { UNREAD_MESSAGES_MAX } from '../pubsub/subscription.ts';
 import { needsLogin } from '../settings/settings.ts';
 import { startTask, type Task } from '../task.ts';
 import type { TurnTask } from '../turn.ts';
 import { Identity, type IdentityClient } from '../users/identity.ts';
+import { Backlog } from './backlog.ts';
 import type { CommandClient } from './command-client.ts';
 import { CommandRunner } from './command-runner.ts';
+import { RequestWindow } from './request-window.ts';
 import type { SessionHost } from './session-host.ts';
+import { StallWatch } from './stall-watch.ts';
 
-/** Reading stops when a client has more unanswered commands. The rest of the chunk is still executed. */
-const UNANSWERED_MAX = 1024;
-/** The same for the bytes received since all commands were answered. */
-const UNANSWERED_BYTES_MAX = 1024 * 1024;
-/** While a command blocks, reading goes on up to this, because only reading shows that the client has left. */
+/** While a command runs for which later ones wait, reading goes on up to this. */
+const WAITING_INPUT_BYTES_MAX = 1024 * 1024;
+/** The same while a command blocks, because only reading shows that the client has left. */
 const BLOCKED_INPUT_BYTES_MAX = 64 * 1024 * 1024;
-/** Reading stops when a client leaves more replies unread. */
+/** No more commands are executed while a client leaves more replies unread. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
-/** A client that leaves more replies unread is disconnected: they were on their way when reading stopped. */
+/** Replies that were in flight then can add up to this, or to twice the budget. At a further large one the client is disconnected. */
 const UNREAD_BYTES_FATAL = 256 * 1024 * 1024;
-
-/** A client that leaves more messages of its subscriptions unread is disconnected, as in Redis. */
-const UNREAD_MESSAGES_MAX = 32 * 1024 * 1024;
+const LARGE_REPLY_BYTES = 16 * 1024;
+/** A client whose backlog is full gets an error when it has read nothing for this long. */
+const STALLED_MS_MAX = 10_000;
+/** Other clients are served after this many blocks of a backlog. */
+const BLOCKS_PER_TURN = 4;
 
 const BLOCKS = new BlockPool(16 * 1024);
 const PROXY_ERROR: Uint8Array = utf8Bytes('-ERR internal error of the proxy\r\n');
@@ -68,6 +77,11 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   readonly homeSlot: number;
   readonly #output: Output;
   readonly #decoder: CommandDecoder;
+  readonly memory: ClientMemory;
+  readonly window: RequestWindow;
+  /** Its bytes follow those that the decoder has. */
+  readonly #backlog: Backlog;
+  readonly #stall: StallWatch;
   /** The connections to the nodes. */
   access: NodeAccess;
   readonly identity: Identity = new Identity(this);
@@ -85,8 +99,14 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   #isPaused = false;
   /** Whether {@link endTurn} has to be called when all commands are answered. */
   #awaitsReplies = false;
-  /** Bytes received since all commands were answered. */
-  #unansweredBytes = 0;
+  /** Whether the decoder or the backlog may have commands that wait. */
+  #isStopped = false;
+  /** The blocks of the backlog that this turn may still take. */
+  #blocksLeft = 0;
+  /** Whether {@link endTurn} will be called. */
+  #isContinuing = false;
+  /** At most this much of the output that waits are messages. */
+  #messageBytes = 0;
 
   constructor(proxy: SessionHost, id: number, connection: Connection) {
     this.proxy = proxy;
@@ -97,12 +117,17 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.nowMs = this.connectedMs;
     this.#isLoggedIn = !needsLogin(proxy.settings);
     this.homeSlot = Math.imul(id, 0x9e3779b1) >>> 18;
-    this.#output = new Output(proxy.turn, BLOCKS, connection, UNREAD_BYTES_FATAL);
+    this.#output = new Output(proxy.turn, BLOCKS, connection);
+    this.memory = new ClientMemory(proxy.budget);
+    this.window = new RequestWindow(proxy.requestMemory);
+    this.#backlog = new Backlog(this.memory);
+    this.#stall = new StallWatch(proxy.time, () => this.#stalled());
     this.access = proxy.cluster.accesses.get(OWN_ACCESS);
     this.access.clientCount++;
     // Clients take turns. Their ids do not, because other workers have some of them.
     const seat = proxy.metrics.clientCount;
     this.caller = new SharedCaller(this.access.links, seat, this.#writeReply);
+    this.caller.writeParts = (parts) => this.#writeParts(parts);
     this.#decoder = new CommandDecoder(
       this.isLoggedIn ? DEFAULT_COMMAND_LIMITS : UNAUTHENTICATED_COMMAND_LIMITS,
     );
@@ -202,15 +227,50 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   onData(chunk: Uint8Array): void {
     this.nowMs = this.proxy.time.monotonicMs();
     this.activeMs = this.nowMs;
-    this.#unansweredBytes += chunk.length;
-    this.#decoder.push(chunk);
-    this.#readCommands();
+    if (this.#isLeaving) return;
+    if (this.#isStopped || !this.#mayExecute()) {
+      this.#backlog.add(chunk);
+      this.#isStopped = true;
+      this.#settle();
+    } else {
+      this.#decoder.push(chunk);
+      this.#readCommands();
+    }
+  }
+
+  #mayExecute(): boolean {
+    return (
+      this.#held === null &&
+      !this.isBusy &&
+      !this.#isLeaving &&
+      this.#output.queuedBytes <= UNREAD_BYTES_MAX &&
+      this.window.hasRoom(this.caller.unanswered, this.#commands.changesSubscriptions)
+    );
+  }
+
+  /** Decodes the next command. Returns false if there is none for this turn. */
+  #decodeNext(): boolean {
+    while (!this.#decoder.next()) {
+      if (this.#backlog.size === 0) {
+        this.#isStopped = false;
+        return false;
+      }
+      if (this.#blocksLeft-- === 0) {
+        this.continueLater();
+        return false;
+      }
+      this.#decoder.push(this.#backlog.take());
+    }
+    return true;
   }
 
   #readCommands(): void {
     const decoder = this.#decoder;
+    this.#isStopped = true;
+    this.#blocksLeft = BLOCKS_PER_TURN;
     try {
-      while (this.#held === null && !this.isBusy && !this.#isLeaving && decoder.next()) {
+      while (this.#mayExecute() && this.#decodeNext()) {
+        this.window.addCommand(sizeOf(decoder));
         if (this.prefixDatabase === 0) this.#commands.execute(decoder);
         else this.#commands.executeInDatabase(decoder);
       }
@@ -227,34 +287,58 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   /** Decides whether to read on, to wait, or to close the connection. */
   #settle(): void {
-    const { unanswered } = this.caller;
     const isWaiting = this.#held !== null || this.isBusy;
-    if (unanswered === 0) {
-      this.#unansweredBytes = 0;
+    if (this.#isLeaving) this.#backlog.clear();
+    if (this.caller.unanswered === 0) {
+      this.window.reset();
       this.#decoder.shrink();
-      if (!isWaiting && (this.#isLeaving || this.#hasFinished)) {
-        this.#output.endTurn();
+      if (!isWaiting && (this.#isLeaving || (this.#hasFinished && !this.#isStopped))) {
+        this.#output.flush();
         this.connection.end();
+        // The connection discards further input, so a client that is still writing gets to read its replies.
+        this.#setPaused(false);
         return;
       }
     }
-    const isFull = this.#commands.blocked.isBlocked
-      ? this.#decoder.buffered > BLOCKED_INPUT_BYTES_MAX
-      : unanswered > UNANSWERED_MAX ||
-        this.#commands.awaitsSubscribers ||
-        this.#unansweredBytes > UNANSWERED_BYTES_MAX ||
-        this.connection.unsentBytes > UNREAD_BYTES_MAX ||
-        (isWaiting && this.#decoder.buffered > UNANSWERED_BYTES_MAX);
-    if (isFull !== this.#isPaused) {
-      this.#isPaused = isFull;
-      if (isFull) this.connection.pause();
-      else this.connection.resume();
-    }
-    this.#awaitsReplies = isWaiting || isFull || this.#isLeaving || this.#hasFinished;
+    if (this.#output.queuedBytes > UNREAD_BYTES_MAX && !this.#isClosed) this.#stall.start();
+    this.#setPaused(this.#isStopped && !this.#readsAhead(isWaiting));
+    this.#awaitsReplies =
+      isWaiting ||
+      this.#isStopped ||
+      this.#isLeaving ||
+      this.#hasFinished ||
+      this.window.heldCount > 0;
+  }
+
+  /** Whether input is read although it cannot be executed yet. */
+  #readsAhead(isWaiting: boolean): boolean {
+    const { size, isFull } = this.#backlog;
+    if (isFull) return false;
+    if (this.#stall.stalledMs > 0) return true;
+    if (this.#commands.blocked.isBlocked) return size <= BLOCKED_INPUT_BYTES_MAX;
+    return isWaiting && !this.#commands.awaitsSubscribers && size <= WAITING_INPUT_BYTES_MAX;
+  }
+
+  #setPaused(isPaused: boolean): void {
+    if (isPaused === this.#isPaused) return;
+    this.#isPaused = isPaused;
+    if (isPaused) this.connection.pause();
+    else this.connection.resume();
+  }
+
+  /** The client reads none of its replies. */
+  #stalled(): void {
+    if (this.#stall.stalledMs >= STALLED_MS_MAX && this.#backlog.isFull) {
+      const purpose = 'the commands of a client that reads no replies';
+      this.#held = null;
+      this.fail(this.proxy.budget.refuse(purpose).message);
+      this.dismiss();
+    } else this.#settle();
   }
 
   /** Goes on after waiting. */
   endTurn(): void {
+    this.#isContinuing = false;
     if (this.#isClosed) return;
     this.nowMs = this.proxy.time.monotonicMs();
     const held = this.#held;
@@ -265,7 +349,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
 
   continueLater(): void {
     this.#awaitsReplies = false;
-    this.proxy.turn.continueLater(this);
+    if (!this.#isContinuing) this.proxy.turn.continueLater(this);
+    this.#isContinuing = true;
   }
 
   hold(args: Arguments): void {
@@ -296,6 +381,10 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
       onAnswered();
     };
     startTask(this.proxy.turn, task, answer, (error: unknown) => {
+      if (error instanceof OverBudgetError) {
+        answer(errorReply(error.message));
+        return;
+      }
       this.proxy.log.warning(`Bug in a command: ${error instanceof Error ? error.stack : error}`);
       answer(PROXY_ERROR);
     });
@@ -326,21 +415,48 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   /** Sends a message of a subscription. */
   push(bytes: Uint8Array, start: number, end: number): void {
     if (this.#isClosed) return;
-    if (this.connection.unsentBytes > UNREAD_MESSAGES_MAX) this.connection.destroy();
+    const { queuedBytes } = this.#output;
+    this.#messageBytes = Math.min(this.#messageBytes, queuedBytes);
+    if (this.#messageBytes > UNREAD_MESSAGES_MAX) this.connection.destroy();
     else this.#output.append(bytes, start, end);
+    this.#messageBytes += end - start;
   }
 
   readonly #writeReply = (bytes: Uint8Array, start: number, end: number): void => {
-    if (this.#isClosed) return;
-    if (this.replyMode === 'on') this.#output.append(bytes, start, end);
-    else if (this.replyMode === 'skip') this.replyMode = 'on';
-    if (this.#awaitsReplies && this.caller.unanswered === 0) this.continueLater();
+    if (this.#admitsReply(end - start)) this.#output.append(bytes, start, end);
   };
+
+  #writeParts(parts: readonly Uint8Array[]): void {
+    if (!this.#admitsReply(parts.reduce((sum, { length }) => sum + length, 0))) return;
+    for (const part of parts) this.#output.appendLasting(part);
+  }
+
+  /** Notes a reply of this size. Returns whether the client gets it. */
+  #admitsReply(bytes: number): boolean {
+    if (this.#isClosed) return false;
+    this.window.replied(bytes);
+    if (this.#awaitsReplies && this.caller.unanswered === 0) this.continueLater();
+    if (this.replyMode !== 'on') {
+      if (this.replyMode === 'skip') this.replyMode = 'on';
+      return false;
+    }
+    if (bytes < LARGE_REPLY_BYTES) return true;
+    const { budget, log } = this.proxy;
+    const { queuedBytes } = this.#output;
+    if (queuedBytes <= Math.max(UNREAD_BYTES_FATAL, 2 * budget.limitBytes)) return true;
+    if (this.connection.isWritable !== false) {
+      log.warning(`Closing client ${this.id}: it leaves ${queuedBytes} bytes of replies unread`);
+    }
+    this.connection.destroy();
+    return false;
+  }
 
   // ---- the connection ------------------------------------------------------------------------------------------------
 
   onDrained(): void {
-    if (this.#isPaused) this.continueLater();
+    this.#stall.stop();
+    this.#output.drained();
+    if (this.#isStopped) this.continueLater();
   }
 
   /**
@@ -359,6 +475,10 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.access.clientCount--;
     this.identity.close();
     this.#commands.close();
+    this.#stall.stop();
+    this.#backlog.clear();
+    this.window.reset();
+    this.memory.close();
     this.proxy.left(this);
   }
 }

@@ -3,31 +3,23 @@
 
 import { encodeCommand } from '@slotmesh/resp';
 import type { RequestBatch } from '@slotmesh/router';
-import { concatBytes } from '../bytes.ts';
-import { arrayOf, elementsOf, errorReply } from '../commands/merge-replies.ts';
+import { ByteBuffer, encodeTexts } from '../byte-buffer.ts';
+import { concatBytes, latin1Bytes } from '../bytes.ts';
+import { arrayOf, eachElement, errorReply, nextOf } from '../commands/merge-replies.ts';
 import { COUNT_COMMANDS, problemOfCounts } from '../commands/whole-keyspace.ts';
 import { callBatch, callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { all, type Task } from '../task.ts';
+import { StepFlag, type Steps } from './steps.ts';
 import type { Watch } from './watch.ts';
 
 export const MULTI: Uint8Array = encodeCommand(['MULTI']);
 export const EXEC: Uint8Array = encodeCommand(['EXEC']);
+const NUMSUB: readonly Uint8Array[] = ['PUBSUB', 'NUMSUB'].map(latin1Bytes);
 const STAR = 0x2a;
 const MINUS = 0x2d;
-
-/** An encoded command with keys in one slot, or without keys. */
-export interface Step {
-  readonly bytes: Uint8Array;
-  /** -1 without keys. */
-  readonly slot: number;
-  readonly isRead: boolean;
-  readonly isKeylessScript: boolean;
-  /** The channel of PUBLISH. */
-  readonly channel: Uint8Array | null;
-}
 
 /** Whose connections and rights a transaction uses. */
 export interface Sender {
@@ -45,26 +37,21 @@ export function hasRun(reply: Uint8Array): boolean {
 export class SlotTransaction {
   readonly #cluster: Cluster;
   readonly #slot: number;
-  readonly #steps: readonly Step[];
-  readonly #unnamedKeys: readonly Uint8Array[];
+  readonly #steps: Steps;
+  readonly #unnamedKeys: readonly string[];
   readonly #hasKeylessScript: boolean;
   readonly #publishes: boolean;
   /** Whether scripts without keys are checked: see `whole-keyspace.ts`. */
   countsCommands = false;
 
   /** `slot` is -1 without keys. `unnamedKeys` are watched, and named by no step. */
-  constructor(
-    cluster: Cluster,
-    slot: number,
-    steps: readonly Step[],
-    unnamedKeys: readonly Uint8Array[] = [],
-  ) {
+  constructor(cluster: Cluster, slot: number, steps: Steps, unnamedKeys: readonly string[] = []) {
     this.#cluster = cluster;
     this.#slot = slot;
     this.#steps = steps;
     this.#unnamedKeys = unnamedKeys;
-    this.#hasKeylessScript = steps.some(({ isKeylessScript }) => isKeylessScript);
-    this.#publishes = steps.some(({ channel }) => channel !== null);
+    this.#hasKeylessScript = steps.anyHas(StepFlag.keylessScript);
+    this.#publishes = steps.anyHas(StepFlag.publish);
   }
 
   /** Whether a script without keys could miss the keys of other nodes. */
@@ -104,57 +91,93 @@ export class SlotTransaction {
     const steps = this.#steps;
     const needsHub = this.#publishes || this.#hasKeylessScript;
     const anySlot = needsHub ? this.#cluster.primaries.hubSlot() : homeSlot;
-    const commands = [MULTI];
-    for (const step of steps) {
-      if (this.#isCounted(step)) commands.push(COUNT_COMMANDS, step.bytes, COUNT_COMMANDS);
-      else commands.push(step.bytes);
+    const pieces = [MULTI, this.countsCommands ? this.#withCounts() : steps.bytes];
+    let replyCount = steps.count + 2;
+    if (this.countsCommands) {
+      for (let i = 0; i < steps.count; i++) if (this.#isCounted(i)) replyCount += 2;
     }
     // A node does not notice changes of a watched key that is on another node by now. It refuses a command with that key.
-    if (this.#unnamedKeys.length > 0)
-      commands.push(encodeCommand(['EXISTS', ...this.#unnamedKeys]));
-    commands.push(EXEC);
+    if (this.#unnamedKeys.length > 0) {
+      pieces.push(encodeTexts('EXISTS', this.#unnamedKeys));
+      replyCount++;
+    }
+    pieces.push(EXEC);
     return {
       slot: this.#slot < 0 ? anySlot : this.#slot,
-      bytes: concatBytes(commands),
-      replyCount: commands.length,
-      isRead: steps.every(({ isRead }) => isRead),
+      bytes: concatBytes(pieces),
+      replyCount,
+      isRead: steps.allHave(StepFlag.read),
     };
+  }
+
+  #withCounts(): Uint8Array {
+    const commands = new ByteBuffer();
+    for (let i = 0; i < this.#steps.count; i++) {
+      if (this.#isCounted(i)) commands.add(COUNT_COMMANDS);
+      commands.add(this.#steps.bytesOf(i));
+      if (this.#isCounted(i)) commands.add(COUNT_COMMANDS);
+    }
+    return commands.view();
   }
 
   /** Runs `sending`, and makes the client's reply of the reply to EXEC. */
   *review(sending: Task<Uint8Array>): Task<Uint8Array> {
     const cluster = this.#cluster;
-    const channels = this.#steps.flatMap(({ channel }, at) => (channel ? [{ channel, at }] : []));
     const tasks = [sending];
     // The hub counts only the subscribers of channels, not those of patterns.
     if (this.publishesAwayFromHub) {
-      const question = encodeCommand(['PUBSUB', 'NUMSUB', ...channels.map((one) => one.channel)]);
-      tasks.push(callSlot(cluster, cluster.primaries.hubSlot(), question));
+      tasks.push(callSlot(cluster, cluster.primaries.hubSlot(), this.#encodeNumSub()));
     }
     const [reply, subscribers] = yield* all(tasks);
-    if (!hasRun(reply)) return reply;
+    const hasCounts = subscribers?.[0] === STAR;
+    const isAsSent = !hasCounts && !this.countsCommands && this.#unnamedKeys.length === 0;
+    if (isAsSent || !hasRun(reply)) return reply;
     const replies = this.repliesIn(reply);
-    const counts = subscribers?.[0] === STAR ? elementsOf(subscribers) : [];
-    for (const [i, { at }] of channels.entries()) {
-      if (replies[at][0] !== MINUS) replies[at] = counts[2 * i + 1] ?? replies[at];
+    return arrayOf(hasCounts ? this.#withSubscribers(replies, subscribers) : replies);
+  }
+
+  #encodeNumSub(): Uint8Array {
+    const command = new ByteBuffer();
+    let count = 0;
+    for (const words of [NUMSUB, this.#steps.channels()]) {
+      for (const word of words) {
+        command.addString(word);
+        count++;
+      }
     }
-    return arrayOf(replies);
+    return concatBytes([latin1Bytes(`*${count}\r\n`), command.view()]);
+  }
+
+  /** Replaces the replies to PUBLISH by the numbers in the reply to PUBSUB NUMSUB. */
+  *#withSubscribers(replies: Iterable<Uint8Array>, subscribers: Uint8Array): Generator<Uint8Array> {
+    const namesAndCounts = eachElement(subscribers);
+    let i = 0;
+    for (const reply of replies) {
+      if (!this.#steps.has(i++, StepFlag.publish)) {
+        yield reply;
+        continue;
+      }
+      namesAndCounts.next();
+      const count = namesAndCounts.next().value;
+      yield reply[0] === MINUS ? reply : (count ?? reply);
+    }
   }
 
   /** The replies to the steps in the array that EXEC has returned. */
-  repliesIn(array: Uint8Array): Uint8Array[] {
-    const elements = elementsOf(array);
-    let at = 0;
-    return this.#steps.map((step) => {
-      if (!this.#isCounted(step)) return elements[at++];
-      const [before, reply, after] = elements.slice(at, at + 3);
-      at += 3;
+  *repliesIn(array: Uint8Array): Generator<Uint8Array> {
+    const elements = eachElement(array);
+    for (let i = 0; i < this.#steps.count; i++) {
+      if (!this.#isCounted(i)) {
+        yield nextOf(elements);
+        continue;
+      }
+      const [before, reply, after] = [nextOf(elements), nextOf(elements), nextOf(elements)];
       const problem = problemOfCounts(before, after);
-      return problem === null ? reply : errorReply(problem);
-    });
+      yield problem === null ? reply : errorReply(problem);
+    }
   }
 
-  #isCounted(step: Step): boolean {
-    return this.countsCommands && step.isKeylessScript;
+  #isCounted(i: number): boolean {
+    return this.countsCommands && this.#steps.has(i, StepFlag.keylessScript);
   }
 }

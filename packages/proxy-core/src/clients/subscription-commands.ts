@@ -5,19 +5,19 @@
 
 import type { Arguments } from '@slotmesh/resp';
 import type { ReplyPlace } from '@slotmesh/router';
-import { copyArguments, listArguments } from '../commands/arguments.ts';
+import { copyArguments } from '../commands/arguments.ts';
 import type { SubscriptionRule } from '../commands/rule.ts';
 import { prefixOf } from '../cross-slot/databases.ts';
-import { changeSubscriptions } from '../pubsub/change-subscriptions.ts';
+import { type Change, changeSubscriptions } from '../pubsub/change-subscriptions.ts';
 import type { UsedChannel } from '../pubsub/pending-subscriptions.ts';
-import type { Subscription } from '../pubsub/subscription.ts';
+import { costOfName, keyOf } from '../pubsub/subscription.ts';
 import { Subscriptions } from '../pubsub/subscriptions.ts';
 import type { CommandClient } from './command-client.ts';
 
 /** A command without a reply. */
-interface Change {
-  readonly rule: SubscriptionRule;
-  readonly named: readonly Subscription[];
+interface WaitingChange extends Change {
+  /** What its keys hold of the budget until it runs. */
+  readonly heldBytes: number;
   readonly place: ReplyPlace;
   /** Null if it unsubscribes. */
   readonly endPending: (() => void) | null;
@@ -28,7 +28,7 @@ export class SubscriptionCommands {
   isChanging = false;
   readonly #client: CommandClient;
   /** The first one is running. */
-  readonly #changes: Change[] = [];
+  readonly #changes: WaitingChange[] = [];
   /** Null before the first subscription. */
   #subscriptions: Subscriptions | null = null;
 
@@ -37,15 +37,13 @@ export class SubscriptionCommands {
   }
 
   get hasAny(): boolean {
-    return this.#subscriptions !== null && this.#subscriptions.size > 0;
+    return this.#subscriptions !== null && this.#subscriptions.wanted.size > 0;
   }
 
-  /** The client's subscriptions, also those that have not begun. */
-  get all(): Subscription[] {
-    const waiting = this.#changes.flatMap(({ rule, named }) =>
-      rule.verb === 'subscribe' ? named : [],
-    );
-    return [...(this.#subscriptions?.all ?? []), ...waiting];
+  /** The keys of the client's subscriptions, also of those that have not begun. */
+  *keys(): Generator<string> {
+    yield* this.#subscriptions?.wanted.keys() ?? [];
+    for (const { keys } of this.#changes) yield* keys;
   }
 
   execute(rule: SubscriptionRule, args: Arguments): void {
@@ -54,12 +52,22 @@ export class SubscriptionCommands {
       client.hold(copyArguments(args));
       return;
     }
-    const { pendingSubscriptions } = client.proxy;
-    const [, ...names] = listArguments(args);
-    const named = names.map((name) => ({ kind: rule.of, name: name.slice() }));
+    const { buffer, starts, ends } = args;
+    const newCount = rule.verb === 'subscribe' ? args.count - 1 : 0;
+    let heldBytes = 0;
+    for (let i = 1; i <= newCount; i++) heldBytes += costOfName(ends[i] - starts[i]);
+    const problem = client.memory.take(heldBytes, 'these subscriptions');
+    if (problem !== null) {
+      client.fail(problem);
+      return;
+    }
+    const keys = Array.from({ length: newCount }, (_, i) =>
+      keyOf(rule.of, buffer, starts[i + 1], ends[i + 1]),
+    );
     const endPending =
-      rule.verb === 'subscribe' ? pendingSubscriptions.add(named, client.activeMs) : null;
-    this.#changes.push({ rule, named, place: client.caller.reserve(), endPending });
+      newCount > 0 ? client.proxy.pendingSubscriptions.add(keys, client.activeMs) : null;
+    const place = client.caller.reserve();
+    this.#changes.push({ rule, args: copyArguments(args), keys, heldBytes, place, endPending });
     this.#subscriptions ??= new Subscriptions(client);
     if (!this.isChanging) this.#runFirst(this.#subscriptions);
   }
@@ -67,8 +75,10 @@ export class SubscriptionCommands {
   #runFirst(subscriptions: Subscriptions): void {
     this.isChanging = this.#changes.length > 0;
     if (!this.isChanging) return;
-    const [{ rule, named, place, endPending }] = this.#changes;
-    const changing = changeSubscriptions(subscriptions, rule, named, this.#client.protocol);
+    const [change] = this.#changes;
+    const { heldBytes, place, endPending } = change;
+    this.#client.memory.release(heldBytes);
+    const changing = changeSubscriptions(subscriptions, change, this.#client.protocol);
     this.#client.answerLater(place, changing, () => {
       subscriptions.release();
       endPending?.();

@@ -2,7 +2,8 @@
 // and because they can be sent again if their slot has moved.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
-import { type Arguments, latin1 } from '@slotmesh/resp';
+import { keySlotOfRange } from '@slotmesh/crc16-slots';
+import type { Arguments } from '@slotmesh/resp';
 import {
   crossSlotError,
   isRepeatable,
@@ -12,18 +13,23 @@ import {
   type SplitCommand,
   splitCommand,
 } from '@slotmesh/router';
-import { encodeArguments, listArguments, textAt } from '../commands/arguments.ts';
+import { type ClientMemory, offHeapCost } from '../client-memory.ts';
+import { sizeOf, textAt } from '../commands/arguments.ts';
+import { nextOf } from '../commands/merge-replies.ts';
 import type { CommandRule } from '../commands/rule.ts';
 import { problemOfSource } from '../commands/whole-keyspace.ts';
 import { problemInTransaction } from '../cross-slot/databases.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
-import type { Step } from './slot-transaction.ts';
+import { STEP_BYTES, StepFlag, Steps } from './steps.ts';
 import type { Watch } from './watch.ts';
 
-/** Transactions wait in the memory of the proxy. */
-const BYTES_MAX = 64 * 1024 * 1024;
+/** The default of `client-query-buffer-limit`, above which a node would close the connection. */
+const BYTES_MAX = 1024 * 1024 * 1024;
+/** The heap for a command that is split, and for each of its parts. */
+const SPLIT_BYTES = 640;
+const PART_BYTES = 64;
 
 /** Commands that the proxy answers itself, but that nodes can execute as well. */
 const ALSO_ON_NODES = new Set(['ping', 'echo', 'select']);
@@ -34,6 +40,7 @@ const PASSED_ON: ReadonlySet<CommandRule['kind']> = new Set(['blocking', 'publis
 /** What decides which commands a transaction accepts. */
 export interface TransactionScope {
   readonly settings: ProxyCoreSettings;
+  readonly memory: ClientMemory;
   readonly isSharded: boolean;
   readonly database: number;
   readonly prefixDatabase: number;
@@ -48,61 +55,85 @@ export class Transaction {
   /** Whether a command has a key in another slot. */
   isSplit = false;
   /** One for each command, or for each slot of a command such as DEL. */
-  readonly steps: Step[] = [];
+  steps: Steps = new Steps();
   readonly #scope: TransactionScope;
-  /** The keys of its commands, by their bytes as text. Null if no key is watched. */
-  readonly #named: Set<string> | null;
   /** Commands with several steps, by the index of the first. */
   #splitCommands: Map<number, SplitCommand> | null = null;
   #key: Uint8Array | undefined;
   #sizeBytes = 0;
+  /** What it holds of the budget. */
+  #heldBytes = 0;
 
   constructor(scope: TransactionScope) {
     this.#scope = scope;
-    this.#named = scope.watches && new Set();
     if (scope.watches === null) return;
     const [watch] = scope.watches.values();
     this.slot = watch.slot;
-    [this.#key] = watch.keys.values();
+    this.#key = watch.firstKey;
   }
 
   /** Adds a command. Returns the error if that is impossible, or null. */
   add(args: Arguments, command: Command, route: Route, rule: CommandRule | null): string | null {
     const { slot, keys } = route;
     const split = slot === SEVERAL_SLOTS ? this.#split(args, command, route) : null;
-    const problem = this.#problemOf(args, command, rule) ?? this.#problemOfSlot(args, route, split);
+    const problem =
+      this.#problemOf(args, command, rule) ??
+      this.#problemOfSlot(args, route, split) ??
+      this.#takeMemory(args, split);
     if (problem !== null) {
       this.isBroken = true;
+      this.release();
+      this.steps = new Steps();
+      this.#splitCommands = null;
       return problem;
     }
     if (slot >= 0 && this.#key === undefined) {
       const first = keys.positions[0];
       this.#key = args.buffer.slice(args.starts[first], args.ends[first]);
     }
-    if (this.#named !== null) {
-      for (const at of keys.positions.subarray(0, keys.count)) {
-        this.#named.add(latin1(args.buffer, args.starts[at], args.ends[at]));
+    if (split === null) this.#useSlot(slot);
+    else for (const part of split.parts) this.#useSlot(part.slot);
+    // The commands of a broken transaction are never sent.
+    if (this.isBroken) return null;
+    if (this.#scope.watches !== null) markNamed(this.#scope.watches, args, route);
+    let flags = isRepeatable(command) ? StepFlag.read : 0;
+    if (slot === -1 && command.flags & CommandFlag.script) flags |= StepFlag.keylessScript;
+    if (rule?.kind === 'publish') flags |= StepFlag.publish;
+    if (split === null) this.steps.addCommand(args, slot, flags);
+    else {
+      this.#splitCommands ??= new Map();
+      this.#splitCommands.set(this.steps.count, split);
+      for (const part of split.parts) {
+        this.steps.addEncoded(split.bytes.subarray(part.start, part.end), part.slot, flags);
       }
-    }
-    if (split === null) {
-      const channel = rule?.kind === 'publish' ? listArguments(args)[1].slice() : null;
-      this.#addStep(encodeArguments(args), slot, command, channel);
-      return null;
-    }
-    this.#splitCommands ??= new Map();
-    this.#splitCommands.set(this.steps.length, split);
-    for (const part of split.parts) {
-      this.#addStep(split.bytes.subarray(part.start, part.end), part.slot, command, null);
     }
     return null;
   }
 
-  #addStep(bytes: Uint8Array, slot: number, command: Command, channel: Uint8Array | null): void {
+  /** Returns its part of the budget. Call it when the transaction is sent or discarded. */
+  release(): void {
+    this.#scope.memory.release(this.#heldBytes);
+    this.#heldBytes = 0;
+  }
+
+  #takeMemory(args: Arguments, split: SplitCommand | null): string | null {
+    if (this.isBroken) return null;
+    const bytes =
+      split === null
+        ? STEP_BYTES + offHeapCost(sizeOf(args))
+        : SPLIT_BYTES +
+          split.parts.length * (PART_BYTES + STEP_BYTES) +
+          offHeapCost(2 * split.bytes.length);
+    const problem = this.#scope.memory.take(bytes, 'this transaction');
+    if (problem !== null) return problem;
+    this.#heldBytes += bytes;
+    this.#sizeBytes += sizeOf(args);
+    return null;
+  }
+
+  #useSlot(slot: number): void {
     if (this.slot < 0) this.slot = slot;
     else if (slot >= 0 && slot !== this.slot) this.isSplit = true;
-    const isKeylessScript = slot < 0 && (command.flags & CommandFlag.script) !== 0;
-    this.steps.push({ bytes, slot, isRead: isRepeatable(command), isKeylessScript, channel });
-    this.#sizeBytes += bytes.length;
   }
 
   #split(args: Arguments, { flags }: Command, route: Route): SplitCommand | null {
@@ -143,28 +174,33 @@ export class Transaction {
     return withOptionHint(crossSlotError(args, keys, this.#key));
   }
 
-  /** The keys of a watch that no command names. */
-  unnamedKeysOf({ keys }: Watch): Uint8Array[] {
-    return [...keys].filter(([name]) => !this.#named?.has(name)).map(([, key]) => key);
-  }
-
   /** The replies to the client's commands, from those to the steps. */
-  merge(stepReplies: readonly Uint8Array[]): Uint8Array[] {
-    const replies: Uint8Array[] = [];
-    for (let at = 0; at < stepReplies.length; ) {
+  *merge(stepReplies: Iterator<Uint8Array>): Generator<Uint8Array> {
+    for (let at = 0; at < this.steps.count; ) {
       const split = this.#splitCommands?.get(at);
+      at += split?.parts.length ?? 1;
       if (split === undefined) {
-        replies.push(stepReplies[at++]);
+        yield nextOf(stepReplies);
         continue;
       }
       const merger = new ReplyMerger(split);
       for (const part of split.parts.keys()) {
-        const reply = stepReplies[at++];
+        const reply = nextOf(stepReplies);
         merger.add(part, reply, 0, reply.length);
       }
-      replies.push(merger.merge());
+      yield merger.merge();
     }
-    return replies;
+  }
+}
+
+function markNamed(
+  watches: ReadonlyMap<number, Watch>,
+  { buffer, starts, ends }: Arguments,
+  { keys }: Route,
+): void {
+  for (const at of keys.positions.subarray(0, keys.count)) {
+    const watch = watches.get(keySlotOfRange(buffer, starts[at], ends[at]));
+    watch?.markNamed(buffer, starts[at], ends[at]);
   }
 }
 

@@ -4,22 +4,25 @@
 // (`watch.ts`). With keys in several slots it is split (`cross-slot/split-transaction.ts`).
 
 import type { Command } from '@slotmesh/command-table';
-import { keySlot } from '@slotmesh/crc16-slots';
+import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
 import { crossSlotError, isRepeatable, type WriteReply } from '@slotmesh/router';
-import { startsWith, utf8Bytes } from '../bytes.ts';
-import { decodeArguments, encodeArguments, listArguments } from '../commands/arguments.ts';
-import { errorReply } from '../commands/merge-replies.ts';
+import { compactText, startsWith, utf8Bytes } from '../bytes.ts';
+import type { ClientMemory } from '../client-memory.ts';
+import { decodeArguments, encodeArguments } from '../commands/arguments.ts';
+import { errorReply, nextOf } from '../commands/merge-replies.ts';
 import type { CommandRule, TransactionRule } from '../commands/rule.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import { SplitTransaction } from '../cross-slot/split-transaction.ts';
 import { callBatch, callSlot } from '../nodes/call-slot.ts';
 import type { UsedChannel } from '../pubsub/pending-subscriptions.ts';
 import { all, startTask, type Task, waitFor } from '../task.ts';
+import type { RequestWindow } from './request-window.ts';
 import type { SessionHost } from './session-host.ts';
 import { hasRun, type Sender, SlotTransaction } from './slot-transaction.ts';
+import { StepFlag, Steps } from './steps.ts';
 import { notInTransaction, Transaction } from './transaction.ts';
-import { Watch } from './watch.ts';
+import { WATCH_BYTES, WATCHED_KEY_BYTES, Watch } from './watch.ts';
 
 const OK: Uint8Array = utf8Bytes('+OK\r\n');
 /** Each watched slot needs a connection. */
@@ -28,6 +31,8 @@ const WATCHED_SLOTS_MAX = 1024;
 /** The client, as its transactions see it. */
 export interface TransactionClient extends Sender {
   readonly proxy: SessionHost;
+  readonly memory: ClientMemory;
+  readonly window: RequestWindow;
   database: number;
   readonly prefixDatabase: number;
   readonly nowMs: number;
@@ -62,16 +67,16 @@ export class Transactions {
   }
 
   /** The commands of the open transaction. */
-  get queued(): Arguments[] {
-    return this.#open?.steps.map(({ bytes }) => decodeArguments(bytes)) ?? [];
+  *queued(): Generator<Arguments> {
+    const steps = this.#open?.steps;
+    for (let i = 0; steps && i < steps.count; i++) yield decodeArguments(steps.bytesOf(i));
   }
 
   /** The channels on which a command in the open transaction publishes. Only EXEC does. */
-  channelsUsedBy({ fullName }: Command): UsedChannel[] {
-    const steps = (fullName === 'exec' && this.#open?.steps) || [];
-    return steps.flatMap(({ channel }) =>
-      channel === null ? [] : [{ kind: 'channel', name: channel, isPublished: true }],
-    );
+  *channelsUsedBy({ fullName }: Command): Generator<UsedChannel> {
+    if (fullName !== 'exec' || this.#open === null) return;
+    for (const name of this.#open.steps.channels())
+      yield { kind: 'channel', name, isPublished: true };
   }
 
   /** The slot that EXEC would use without taking its lock. -1 if there is none. */
@@ -94,6 +99,7 @@ export class Transactions {
         else {
           this.#open = new Transaction({
             settings: client.proxy.settings,
+            memory: client.memory,
             isSharded: client.proxy.cluster.isSharded,
             database: client.database,
             prefixDatabase: client.prefixDatabase,
@@ -166,14 +172,18 @@ export class Transactions {
   *#checkScript(bytes: Uint8Array, command: Command, slot: number): Task<Uint8Array> {
     const client = this.#client;
     const { cluster } = client.proxy;
-    const isRead = isRepeatable(command);
-    const step = { bytes, slot: -1, isRead, isKeylessScript: true, channel: null };
-    const transaction = new SlotTransaction(cluster, slot, [step]);
+    const steps = new Steps();
+    steps.addEncoded(
+      bytes,
+      -1,
+      StepFlag.keylessScript | (isRepeatable(command) ? StepFlag.read : 0),
+    );
+    const transaction = new SlotTransaction(cluster, slot, steps);
     yield* transaction.prepare(client);
     if (transaction.countsCommands) {
       const batch = { ...transaction.toBatch(client), needsPrimary: true };
       const reply = yield* callBatch(cluster, batch, client.caller);
-      if (hasRun(reply)) return transaction.repliesIn(reply)[0];
+      if (hasRun(reply)) return nextOf(transaction.repliesIn(reply));
       if (!startsWith(reply, '-EXECABORT ')) return reply;
     }
     // It has not run. The node may accept it alone, or else gives the right error.
@@ -183,6 +193,7 @@ export class Transactions {
   /** Forgets the transaction and the watched keys. */
   discard(): void {
     for (const watch of this.#watches?.values() ?? []) watch.release();
+    this.#open?.release();
     this.#open = null;
     this.#watches = null;
   }
@@ -200,15 +211,26 @@ export class Transactions {
       return;
     }
     if (this.#takesLocks(transaction)) {
-      client.runAlone(args, () => this.#execSplit(transaction));
+      client.runAlone(
+        args,
+        () => this.#execSplit(transaction),
+        () => transaction.release(),
+      );
       return;
     }
     const { slot, steps } = transaction;
     const watch = this.#watches?.get(slot) ?? null;
-    const unnamedKeys = watch === null ? [] : transaction.unnamedKeysOf(watch);
+    const unnamedKeys = watch?.unnamedKeys ?? [];
     const whole = new SlotTransaction(client.proxy.cluster, slot, steps, unnamedKeys);
-    if (watch === null && !whole.needsCounts) this.#execShared(whole);
-    else client.runAlone(args, () => this.#execAlone(whole, watch));
+    if (watch === null && !whole.needsCounts) {
+      transaction.release();
+      this.#execShared(whole);
+    } else
+      client.runAlone(
+        args,
+        () => this.#execAlone(whole, watch),
+        () => transaction.release(),
+      );
   }
 
   /** Later commands do not wait: job queues end each job with such a transaction. */
@@ -216,6 +238,7 @@ export class Transactions {
     const { proxy, caller, nowMs } = this.#client;
     const { router } = proxy.cluster;
     const batch = whole.toBatch(this.#client);
+    this.#client.window.addCommand(batch.bytes.length);
     this.#open = null;
     if (!whole.publishesAwayFromHub) {
       router.sendBatch(nowMs, caller, batch);
@@ -249,23 +272,35 @@ export class Transactions {
     const [former] = this.#watches?.values() ?? [];
     const fits = slot >= 0 && (former === undefined || former.slot === slot);
     if (fits || client.proxy.settings.crossSlot) {
-      client.runAlone(args, (kept) => this.#watchOnNodes(listArguments(kept).slice(1)));
+      client.runAlone(args, (kept) => this.#watchOnNodes(kept));
     } else {
-      client.fail(withOptionHint(crossSlotError(args, keys, former?.keys.values().next().value)));
+      client.fail(withOptionHint(crossSlotError(args, keys, former?.firstKey)));
     }
   }
 
-  *#watchOnNodes(keys: readonly Uint8Array[]): Task<Uint8Array> {
-    const { proxy, access } = this.#client;
+  *#watchOnNodes({ buffer, starts, ends, count }: Arguments): Task<Uint8Array> {
+    const { proxy, access, memory } = this.#client;
     const watches = this.#watches ?? new Map<number, Watch>();
-    const bySlot = new Map<number, Uint8Array[]>(keys.map((key) => [keySlot(key), []]));
-    for (const key of keys) bySlot.get(keySlot(key))?.push(key);
-    if (new Set([...watches.keys(), ...bySlot.keys()]).size > WATCHED_SLOTS_MAX) {
+    const slotAt = (i: number) => keySlotOfRange(buffer, starts[i], ends[i]);
+    const newSlots = new Set<number>();
+    let bytes = 0;
+    for (let i = 1; i < count; i++) {
+      if (!watches.has(slotAt(i))) newSlots.add(slotAt(i));
+      bytes += WATCHED_KEY_BYTES + ends[i] - starts[i];
+    }
+    if (watches.size + newSlots.size > WATCHED_SLOTS_MAX) {
       return errorReply(`ERR the proxy watches keys in up to ${WATCHED_SLOTS_MAX} slots`);
+    }
+    if (!memory.fits(bytes + newSlots.size * WATCH_BYTES))
+      throw proxy.budget.refuse('these watched keys');
+    const bySlot = new Map<number, string[]>();
+    for (let i = 1; i < count; i++) {
+      const keys = bySlot.get(slotAt(i)) ?? [];
+      if (keys.push(compactText(buffer, starts[i], ends[i])) === 1) bySlot.set(slotAt(i), keys);
     }
     this.#watches = watches;
     const adding = [...bySlot].map(([slot, keysOfSlot]) => {
-      const watch = watches.get(slot) ?? new Watch(proxy.cluster, access, slot);
+      const watch = watches.get(slot) ?? new Watch(proxy.cluster, access, slot, memory);
       watches.set(slot, watch);
       return watch.add(keysOfSlot);
     });

@@ -2,8 +2,11 @@
 //
 // If that connection is lost, or the slot has moved, EXEC answers as if a key had changed: clients then try again.
 
-import { encodeCommand, latin1 } from '@slotmesh/resp';
+import { latin1 } from '@slotmesh/resp';
 import type { RequestBatch } from '@slotmesh/router';
+import { encodeTexts } from '../byte-buffer.ts';
+import { latin1Bytes } from '../bytes.ts';
+import type { ClientMemory } from '../client-memory.ts';
 import { nullArray } from '../commands/merge-replies.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
@@ -12,17 +15,30 @@ import type { Task } from '../task.ts';
 
 const MINUS = 0x2d;
 const PLUS = 0x2b;
+/** The heap for a watched key without its characters, and for a watch with its connection. */
+export const WATCHED_KEY_BYTES = 72;
+export const WATCH_BYTES: number = 6 * 1024;
 
 export class Watch {
   readonly slot: number;
-  /** By their bytes as text. */
-  readonly keys: Map<string, Uint8Array> = new Map();
+  /** Whether a command of the transaction names it, by the bytes of the key as text. */
+  readonly #keys: Map<string, boolean> = new Map();
+  #keyLengthMax = 0;
+  readonly #memory: ClientMemory;
+  #heldBytes = 0;
   readonly #cluster: Cluster;
   readonly #caller: PinnedCaller;
   /** The reply to EXEC if a watched key has changed. */
   #changed: Uint8Array;
 
-  constructor(cluster: Cluster, { pool, protocol }: NodeAccess, slot: number) {
+  constructor(
+    cluster: Cluster,
+    { pool, protocol }: NodeAccess,
+    slot: number,
+    memory: ClientMemory,
+  ) {
+    this.#memory = memory;
+    this.#hold(WATCH_BYTES);
     this.slot = slot;
     this.#cluster = cluster;
     this.#caller = new PinnedCaller(cluster, pool);
@@ -34,10 +50,37 @@ export class Watch {
     return this.#caller.lostReply !== null;
   }
 
-  /** Watches more keys. Returns the node's error, or null. */
-  *add(keys: readonly Uint8Array[]): Task<Uint8Array | null> {
-    for (const key of keys) this.keys.set(latin1(key), key);
-    const bytes = encodeCommand(['WATCH', ...keys]);
+  /** For error messages. */
+  get firstKey(): Uint8Array {
+    const [key = ''] = this.#keys.keys();
+    return latin1Bytes(key);
+  }
+
+  /** The keys, as text. */
+  get keys(): string[] {
+    return [...this.#keys.keys()];
+  }
+
+  /** Those that no command of the transaction names. */
+  get unnamedKeys(): string[] {
+    return this.keys.filter((key) => !this.#keys.get(key));
+  }
+
+  /** A command of the transaction has the key `bytes[start, end)`, which need not be watched. */
+  markNamed(bytes: Uint8Array, start: number, end: number): void {
+    if (end - start > this.#keyLengthMax) return;
+    const key = latin1(bytes, start, end);
+    if (this.#keys.has(key)) this.#keys.set(key, true);
+  }
+
+  /** Watches more keys, given as text. Returns the node's error, or null. */
+  *add(keys: readonly string[]): Task<Uint8Array | null> {
+    for (const key of keys) {
+      if (!this.#keys.has(key)) this.#hold(WATCHED_KEY_BYTES + key.length);
+      this.#keys.set(key, false);
+      this.#keyLengthMax = Math.max(this.#keyLengthMax, key.length);
+    }
+    const bytes = encodeTexts('WATCH', keys);
     const batch = { slot: this.slot, bytes, replyCount: 1, isRead: true, needsPrimary: true };
     const reply = yield* this.#send(batch);
     if (reply[0] === MINUS) return reply;
@@ -53,7 +96,7 @@ export class Watch {
     // Also an attempt that is refused ends the watch.
     this.#caller.attemptsLeft = 1;
     const reply = yield* this.#send(batch);
-    this.#caller.release(true);
+    this.#end(true);
     return reply;
   }
 
@@ -65,7 +108,18 @@ export class Watch {
 
   /** Closes the connection, because the node would continue to watch. Does nothing after {@link exec}. */
   release(): void {
-    this.#caller.release(false);
+    this.#end(false);
+  }
+
+  #end(isClean: boolean): void {
+    this.#caller.release(isClean);
+    this.#memory.release(this.#heldBytes);
+    this.#heldBytes = 0;
+  }
+
+  #hold(bytes: number): void {
+    this.#memory.hold(bytes);
+    this.#heldBytes += bytes;
   }
 
   /** ASK may have led the first WATCH to the target of a migration. */

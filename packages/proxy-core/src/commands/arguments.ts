@@ -1,13 +1,26 @@
 // Reads arguments of commands that the proxy executes itself.
 
-import { type Arguments, CommandDecoder, encodeCommand } from '@slotmesh/resp';
+import {
+  type Arguments,
+  CommandDecoder,
+  encodeCommand,
+  encodedLength,
+  writeCommand,
+} from '@slotmesh/resp';
 import { concatBytes } from '../bytes.ts';
 
+/** No more of an argument becomes text, because text is on the heap. */
+export const TEXT_BYTES_MAX: number = 1024 * 1024;
 const decoder = new TextDecoder();
 
-/** Argument `i` as text. */
+/** The bytes from the start of the first argument to the end of the last. */
+export function sizeOf({ starts, ends, count }: Arguments): number {
+  return ends[count - 1] - starts[0];
+}
+
+/** Argument `i` as text, cut at {@link TEXT_BYTES_MAX}. */
 export function textAt({ buffer, starts, ends }: Arguments, i: number): string {
-  return decoder.decode(buffer.subarray(starts[i], ends[i]));
+  return decoder.decode(buffer.subarray(starts[i], Math.min(ends[i], starts[i] + TEXT_BYTES_MAX)));
 }
 
 /** Argument `i` in lower case, for words such as options. */
@@ -37,20 +50,34 @@ export function argumentsOf(list: readonly Uint8Array[]): Arguments {
   return { count: list.length, buffer: concatBytes(list), starts, ends };
 }
 
-/** A copy that stays valid when the input has gone on. */
-export function copyArguments({ buffer, starts, ends, count }: Arguments): Arguments {
-  const first = starts[0];
-  return {
-    count,
-    buffer: buffer.slice(first, ends[count - 1]),
-    starts: starts.slice(0, count).map((start) => start - first),
-    ends: ends.slice(0, count).map((end) => end - first),
-  };
+/** Arguments that stay valid when the input has gone on. */
+class KeptArguments implements Arguments {
+  readonly count: number;
+  readonly buffer: Uint8Array;
+  readonly starts: Int32Array;
+  readonly ends: Int32Array;
+
+  constructor({ buffer, starts, ends, count }: Arguments) {
+    const first = starts[0];
+    this.count = count;
+    this.buffer = buffer.slice(first, ends[count - 1]);
+    this.starts = starts.subarray(0, count).map((start) => start - first);
+    this.ends = ends.subarray(0, count).map((end) => end - first);
+  }
+}
+
+/** A copy that stays valid when the input has gone on. A command that waits several times is copied once. */
+export function copyArguments(args: Arguments): Arguments {
+  return args instanceof KeptArguments ? args : new KeptArguments(args);
 }
 
 /** The command as it is sent to a node, with `replaced` in the place of argument `i`. */
 export function encodeArguments(args: Arguments, i = -1, replaced = ''): Uint8Array {
-  return encodeCommand(listArguments(args).map((one, at) => (at === i ? replaced : one)));
+  if (i >= 0)
+    return encodeCommand(listArguments(args).map((one, at) => (at === i ? replaced : one)));
+  const bytes = new Uint8Array(encodedLength(args));
+  writeCommand(bytes, 0, args);
+  return bytes;
 }
 
 /** The opposite of {@link encodeArguments}. */

@@ -20,9 +20,10 @@ const LOGIN_FIRST =
 const ok: LocalRule = { kind: 'local', run: (_client, _args, reply) => reply.simple('OK') };
 
 export const CONNECTION_RULES: CommandRules = {
-  ping: { kind: 'local', run: ping },
+  ping: { kind: 'local', takesBytes: true, run: ping },
   echo: {
     kind: 'local',
+    takesBytes: true,
     run: (_client, { buffer, starts, ends }, reply) => reply.bulk(buffer, starts[1], ends[1]),
   },
   hello: { kind: 'local', waits: true, prepare: prepareHello, run: hello },
@@ -62,7 +63,8 @@ function ping(client: Client, args: Arguments, reply: ReplyWriter): void {
   else if (client.isSubscribed) {
     reply.array(2);
     reply.text('pong');
-    reply.text(args.count === 2 ? textAt(args, 1) : '');
+    if (args.count === 2) reply.bulk(args.buffer, args.starts[1], args.ends[1]);
+    else reply.text('');
   } else if (args.count === 2) reply.bulk(args.buffer, args.starts[1], args.ends[1]);
   else reply.simple('PONG');
 }

@@ -1,8 +1,9 @@
 // INFO: the text of one node, in which figures of the whole cluster are sums over the primaries.
 
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import type { Task } from '../task.ts';
-import { decodeReply, merge } from './merge-replies.ts';
-import type { CommandRules, NodesCall } from './rule.ts';
+import { decodeReply, merge, sum } from './merge-replies.ts';
+import type { CommandRules, NodesCall, ProxyFacts } from './rule.ts';
 
 /** Fields of which each node reports its share. */
 const SUMMED = new Set([
@@ -11,10 +12,13 @@ const SUMMED = new Set([
   ...['expired_keys', 'evicted_keys', 'total_net_input_bytes', 'total_net_output_bytes'],
   ...['pubsub_channels', 'pubsub_patterns', 'total_error_replies'],
 ]);
+const BUDGET_FIELDS = ['memory_budget', 'memory_budget_used', 'memory_budget_refusals'];
 const DATABASE = /^db\d+\b/;
 const UNITS = 'BKMGTP';
 
-export const INFO_RULES: CommandRules = { info: { kind: 'nodes', run: info } };
+export const INFO_RULES: CommandRules = {
+  info: { kind: 'nodes', run: info, inWorker: writeBudget },
+};
 
 function* info(call: NodesCall): Task<Uint8Array> {
   const replies = yield* call.sendToAll();
@@ -23,10 +27,24 @@ function* info(call: NodesCall): Task<Uint8Array> {
     replies,
     (_values, writer) => {
       const texts = replies.map((reply) => textOf(reply));
-      writer.verbatim('txt', mergeInfo(texts, facts));
+      writer.verbatim('txt', mergeInfo([withBudgetFields(texts[0]), ...texts.slice(1)], facts));
     },
     call.client.protocol,
   );
+}
+
+/** The values of {@link BUDGET_FIELDS} for one worker. */
+function writeBudget({ budget }: ProxyFacts, _args: Arguments, reply: ReplyWriter): void {
+  const values = [budget.limitBytes, budget.usedBytes, budget.refusals];
+  reply.array(values.length);
+  for (const value of values) reply.integer(value);
+}
+
+/** Nodes of other makes do not have these fields. The proxy's then begin the section on memory. */
+function withBudgetFields(text: string): string {
+  if (text.includes(`\n${BUDGET_FIELDS[0]}:`)) return text;
+  const lines = BUDGET_FIELDS.map((name) => `${name}:0\r\n`).join('');
+  return text.replace('# Memory\r\n', (heading) => heading + lines);
 }
 
 function textOf(reply: Uint8Array): string {
@@ -36,9 +54,11 @@ function textOf(reply: Uint8Array): string {
 }
 
 /** Fields that tell about the proxy. Clients see one server that is not part of a cluster. */
-function* factsOf({ client }: NodesCall): Task<ReadonlyMap<string, string>> {
+function* factsOf({ client, askWorkers }: NodesCall): Task<ReadonlyMap<string, string>> {
   const { port, settings } = client.proxy;
+  const budget = decodeReply(sum(yield* askWorkers())) as number[];
   return new Map([
+    ...BUDGET_FIELDS.map((name, i): [string, string] => [name, String(budget[i])]),
     ['redis_mode', 'standalone'],
     // In Valkey.
     ['server_mode', 'standalone'],

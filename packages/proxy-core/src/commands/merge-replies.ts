@@ -2,6 +2,7 @@
 
 import { latin1, type Reply, ReplyDecoder, ReplyWriter } from '@slotmesh/resp';
 import { RawReplies } from '@slotmesh/router';
+import { ByteBuffer } from '../byte-buffer.ts';
 import { concatBytes, latin1Bytes } from '../bytes.ts';
 
 const MINUS = 0x2d;
@@ -61,7 +62,7 @@ export function joinArrays(replies: Replies): Uint8Array {
 }
 
 /** The length of an array, or the value of an integer, in the first line of a reply. */
-function lengthOf(reply: Uint8Array): number {
+export function lengthOf(reply: Uint8Array): number {
   return Number(latin1(reply, 1, reply.indexOf(LF)));
 }
 
@@ -114,18 +115,32 @@ export function stringReply(bytes: Uint8Array): Uint8Array {
   return concatBytes([latin1Bytes(`$${bytes.length}\r\n`), bytes, latin1Bytes('\r\n')]);
 }
 
-/** The bytes of each element of an array. */
+/** The bytes of each element of an array. Only for short arrays, because each view takes heap. */
 export function elementsOf(array: Uint8Array): Uint8Array[] {
+  return [...eachElement(array)];
+}
+
+/** The same, one at a time. */
+export function* eachElement(array: Uint8Array): Generator<Uint8Array, undefined> {
   const replies = new RawReplies();
   replies.push(array.subarray(array.indexOf(LF) + 1));
-  const elements: Uint8Array[] = [];
-  while (replies.next()) elements.push(replies.bytes.subarray(replies.start, replies.end));
-  return elements;
+  while (replies.next()) yield replies.bytes.subarray(replies.start, replies.end);
+}
+
+/** The next of some replies that are known to have another one. */
+export function nextOf(replies: Iterator<Uint8Array>): Uint8Array {
+  return replies.next().value as Uint8Array;
 }
 
 /** The opposite of {@link elementsOf}. */
-export function arrayOf(elements: Replies): Uint8Array {
-  return concatBytes([latin1Bytes(`*${elements.length}\r\n`), ...elements]);
+export function arrayOf(elements: Iterable<Uint8Array>): Uint8Array {
+  const body = new ByteBuffer();
+  let count = 0;
+  for (const element of elements) {
+    body.add(element);
+    count++;
+  }
+  return concatBytes([latin1Bytes(`*${count}\r\n`), body.view()]);
 }
 
 /** Decodes one whole reply. Its strings become text. */

@@ -1,41 +1,69 @@
 // Pub/sub. For PUBSUB all nodes are asked, because each knows only its own subscribers.
 
-import { latin1, type Reply } from '@slotmesh/resp';
+import type { MemoryBudget } from '@slotmesh/machine';
+import { compactText, latin1Bytes } from '../bytes.ts';
 import { isEventChannel } from '../pubsub/key-events.ts';
 import { askAll } from './ask-all.ts';
-import { largest, merge } from './merge-replies.ts';
+import {
+  arrayOf,
+  eachElement,
+  errorOf,
+  largest,
+  lengthOf,
+  nextOf,
+  type Replies,
+  stringIn,
+} from './merge-replies.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
 
-/** The channels of all nodes, each once. */
+/** The heap for a name in a set, without its characters. */
+const NAME_BYTES = 56;
+/** A shorter list is merged also when the budget is used up. */
+const FEW_NAMES_BYTES = 1024 * 1024;
+
 const channels: CommandRule = {
   kind: 'nodes',
-  run: askAll((replies) =>
-    merge(replies, (values, writer) => {
-      const names = new Map((values as Uint8Array[][]).flat().map((name) => [latin1(name), name]));
-      writer.array(names.size);
-      for (const name of names.values()) writer.bulk(name);
-    }),
-  ),
+  *run({ sendToAll, client }) {
+    const replies = yield* sendToAll();
+    return errorOf(replies) ?? arrayOf(distinctNames(replies, client.proxy.budget));
+  },
+};
+
+/** The channels of all nodes, each once. Those of the longest reply, usually the hub's, need no heap. */
+function* distinctNames(replies: Replies, budget: MemoryBudget): Generator<Uint8Array> {
+  const [longest, ...others] = [...replies].sort((a, b) => b.length - a.length);
+  const bytes = others.reduce((sum, one) => sum + one.length + lengthOf(one) * NAME_BYTES, 0);
+  if (bytes > FEW_NAMES_BYTES) budget.require(bytes, 'this reply');
+  const seen = new Set<string>();
+  let lengthMax = 0;
+  for (const reply of others) {
+    for (const name of eachElement(reply)) {
+      lengthMax = Math.max(lengthMax, name.length);
+      const { size } = seen;
+      if (seen.add(compactText(name, 0, name.length)).size > size) yield name;
+    }
+  }
+  for (const name of eachElement(longest)) {
+    if (name.length > lengthMax || !seen.has(compactText(name, 0, name.length))) yield name;
+  }
+}
+
+const subscribers: CommandRule = {
+  kind: 'nodes',
+  run: askAll((replies) => errorOf(replies) ?? arrayOf(namesAndCounts(replies))),
 };
 
 /** Names and numbers of subscribers in turn. All nodes answer with the same names, and all have the subscribers of events. */
-const subscribers: CommandRule = {
-  kind: 'nodes',
-  run: askAll((replies) =>
-    merge(replies, (values, writer) => {
-      const lists = values as Reply[][];
-      writer.array(lists[0].length);
-      for (const [i, one] of lists[0].entries()) {
-        if (one instanceof Uint8Array) writer.bulk(one);
-        else {
-          const counts = lists.map((list) => Number(list[i]));
-          const isOnAll = isEventChannel(lists[0][i - 1] as Uint8Array);
-          writer.integer(counts.reduce((a, b) => (isOnAll ? Math.max(a, b) : a + b)));
-        }
-      }
-    }),
-  ),
-};
+function* namesAndCounts(replies: Replies): Generator<Uint8Array> {
+  const lists = replies.map(eachElement);
+  for (let i = lengthOf(replies[0]); i > 0; i -= 2) {
+    const [name] = lists.map(nextOf);
+    const counts = lists.map((list) => lengthOf(nextOf(list)));
+    const isOnAll = isEventChannel(stringIn(name));
+    yield name;
+    yield latin1Bytes(`:${counts.reduce((a, b) => (isOnAll ? Math.max(a, b) : a + b))}\r\n`);
+  }
+}
 
 export const PUBSUB_RULES: CommandRules = {
   subscribe: { kind: 'subscription', verb: 'subscribe', of: 'channel' },

@@ -1,6 +1,6 @@
 // What the proxy does with a command that it does not just pass on to the node of its keys.
 
-import type { Random } from '@slotmesh/machine';
+import type { MemoryBudget, Random } from '@slotmesh/machine';
 import type { Arguments, Reply, ReplyWriter } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
 import type { Connection, HostTime } from '../host.ts';
@@ -64,6 +64,8 @@ export interface ProxyFacts {
   /** Returns the number of clients of all workers. */
   countClients(): Task<number>;
   readonly accounts: Accounts;
+  /** That of this worker. */
+  readonly budget: MemoryBudget;
   readonly metrics: Metrics;
   readonly time: HostTime;
   readonly random: Random;
@@ -74,6 +76,8 @@ export interface LocalRule {
   readonly kind: 'local';
   /** Whether it is executed only after the replies to all earlier commands, because it changes how replies are sent. */
   readonly waits?: boolean;
+  /** Whether it reads no argument as text, so that they may have any length. */
+  readonly takesBytes?: boolean;
   /** What the nodes are asked before; null if nothing. An error that the task returns is the reply, and `run` is not called then. */
   readonly prepare?: (client: Client, args: Arguments) => Task<string | null> | null;
   /** Writes one reply, or none. */

@@ -1,8 +1,9 @@
 // SORT reads keys that it does not name: those that the patterns of BY and GET lead to.
 
 import type { Arguments } from '@slotmesh/resp';
-import { textAt, wordAt } from './arguments.ts';
+import { wordAt } from './arguments.ts';
 
+const STAR = 0x2a;
 /** How many values follow an option. */
 const VALUES: ReadonlyMap<string, number> = new Map([
   ['by', 1],
@@ -17,7 +18,8 @@ export function sortPatternsOf(name: string, args: Arguments): number[] {
   const positions: number[] = [];
   for (let i = 2; i + 1 < args.count; i++) {
     const option = wordAt(args, i);
-    const isPattern = (option === 'by' || option === 'get') && textAt(args, i + 1).includes('*');
+    const value = args.buffer.subarray(args.starts[i + 1], args.ends[i + 1]);
+    const isPattern = (option === 'by' || option === 'get') && value.includes(STAR);
     if (isPattern) positions.push(i + 1);
     i += VALUES.get(option) ?? 0;
   }

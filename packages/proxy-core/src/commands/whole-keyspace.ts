@@ -5,10 +5,13 @@
 // transaction. For scripts with keys that would cost too much.
 
 import { type Arguments, encodeCommand, latin1 } from '@slotmesh/resp';
+import { TEXT_BYTES_MAX } from './arguments.ts';
 
 const NAMES = ['keys', 'scan', 'dbsize', 'randomkey', 'flushall', 'flushdb'];
 const CALL = new RegExp(`call\\s*\\(\\s*["'](${NAMES.join('|')})["']`, 'i');
 const HASH_TAG = /^[^{]*\{[^}]+\}/;
+/** A long script is searched in pieces, which overlap by more than a call is long. */
+const OVERLAP_BYTES = 1024;
 
 /** The reply has the number of calls of each command. */
 export const COUNT_COMMANDS: Uint8Array = encodeCommand(['INFO', 'commandstats']);
@@ -18,11 +21,15 @@ export const COUNT_COMMANDS: Uint8Array = encodeCommand(['INFO', 'commandstats']
  * look for keys with that tag, which its node has.
  */
 export function problemOfSource({ buffer, starts, ends, count }: Arguments): string | null {
-  const textAt = (i: number) => latin1(buffer, starts[i], ends[i]);
-  if (count > 3 && textAt(2) !== '0' && HASH_TAG.test(textAt(3))) return null;
-  const name = CALL.exec(textAt(1))?.[1].toUpperCase();
-  if (name === undefined) return null;
-  return `ERR ${name} is not available in a script through the proxy: it would see the keys of one node only`;
+  const textOf = (i: number, at = starts[i]) =>
+    latin1(buffer, at, Math.min(ends[i], at + TEXT_BYTES_MAX));
+  if (count > 3 && textOf(2) !== '0' && HASH_TAG.test(textOf(3))) return null;
+  for (let at = starts[1]; at < ends[1]; at += TEXT_BYTES_MAX - OVERLAP_BYTES) {
+    const name = CALL.exec(textOf(1, at))?.[1].toUpperCase();
+    if (name === undefined) continue;
+    return `ERR ${name} is not available in a script through the proxy: it would see the keys of one node only`;
+  }
+  return null;
 }
 
 /** The error for a script that has called a command for all keys, or null. The arguments are replies to {@link COUNT_COMMANDS}. */

@@ -6,10 +6,11 @@
 import { keySlot } from '@slotmesh/crc16-slots';
 import { type Arguments, encodeCommand } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
+import { ByteBuffer } from '../byte-buffer.ts';
 import { concatBytes, latin1Bytes, startsWith } from '../bytes.ts';
-import { argumentsOf, listArguments, wordAt } from '../commands/arguments.ts';
+import { argumentsOf, sizeOf, wordAt } from '../commands/arguments.ts';
 import {
-  arrayOf,
+  eachElement,
   elementsOf,
   errorOf,
   errorReply,
@@ -31,8 +32,10 @@ const PREFIXES: readonly string[] = Array.from({ length: DATABASE_COUNT }, (_, d
 const STAR = 0x2a;
 const MINUS = 0x2d;
 const PERCENT = 0x25;
+const UNDERSCORE = 0x5f;
 const LF = 0x0a;
 const KEYS_PER_SCAN = '1000';
+const MATCH_ALL: Arguments = argumentsOf(['MATCH', '*'].map(latin1Bytes));
 /** Only a pattern for all keys matches this name. */
 const ANY_KEY = '\0any key\0';
 
@@ -60,19 +63,57 @@ export function inDatabase(
     return 'ERR through the proxy this command works in database 0 only';
   }
   if (CHANNEL_COMMANDS.has(name)) return args;
-  const list = listArguments(args);
-  const isScan = name === 'scan' || name === 'clusterscan';
-  const places = new Set(isScan ? [] : finder.keys.positions.subarray(0, finder.keys.count));
-  for (const at of sortPatternsOf(name, args)) places.add(at);
-  if (name === 'keys' && list.length === 2) places.add(1);
-  if (isScan && list.length >= 2) {
-    // The last MATCH counts.
-    list.splice(2, 0, latin1Bytes('MATCH'), latin1Bytes('*'));
-    places.add(3);
-    for (let i = 2; i + 1 < args.count; i += 2) if (wordAt(args, i) === 'match') places.add(i + 3);
+  if ((name === 'scan' || name === 'clusterscan') && args.count >= 2) return scanIn(database, args);
+  const isPrefixed = new Uint8Array(args.count);
+  for (const at of finder.keys.positions.subarray(0, finder.keys.count)) isPrefixed[at] = 1;
+  for (const at of sortPatternsOf(name, args)) isPrefixed[at] = 1;
+  if (name === 'keys' && args.count === 2) isPrefixed[1] = 1;
+  const prefixed = new PrefixedArguments(database, args, args.count);
+  for (let i = 0; i < args.count; i++) prefixed.add(args, i, isPrefixed[i] === 1);
+  return prefixed.finish();
+}
+
+/** Gives SCAN a pattern for the database, and the prefix to the client's own. The last MATCH counts. */
+function scanIn(database: number, args: Arguments): Arguments {
+  const prefixed = new PrefixedArguments(database, args, args.count + 2);
+  for (const i of [0, 1]) prefixed.add(args, i, false);
+  for (const i of [0, 1]) prefixed.add(MATCH_ALL, i, i === 1);
+  for (let i = 2; i < args.count; i++) {
+    prefixed.add(args, i, i % 2 === 1 && wordAt(args, i - 1) === 'match');
   }
-  const prefix = latin1Bytes(PREFIXES[database]);
-  return argumentsOf(list.map((one, i) => (places.has(i) ? concatBytes([prefix, one]) : one)));
+  return prefixed.finish();
+}
+
+/** Builds a command of `count` arguments without an object for each. */
+class PrefixedArguments {
+  readonly #prefix: string;
+  readonly #bytes: ByteBuffer;
+  readonly #starts: Int32Array;
+  readonly #ends: Int32Array;
+  #count = 0;
+
+  constructor(database: number, original: Arguments, count: number) {
+    this.#prefix = PREFIXES[database];
+    this.#bytes = new ByteBuffer(sizeOf(original) + count * this.#prefix.length);
+    this.#starts = new Int32Array(count);
+    this.#ends = new Int32Array(count);
+  }
+
+  add({ buffer, starts, ends }: Arguments, i: number, isPrefixed: boolean): void {
+    this.#starts[this.#count] = this.#bytes.length;
+    if (isPrefixed) this.#bytes.addText(this.#prefix);
+    this.#bytes.add(buffer, starts[i], ends[i]);
+    this.#ends[this.#count++] = this.#bytes.length;
+  }
+
+  finish(): Arguments {
+    return {
+      count: this.#count,
+      buffer: this.#bytes.view(),
+      starts: this.#starts,
+      ends: this.#ends,
+    };
+  }
 }
 
 /** The error for a command whose reply would show the prefix inside that of EXEC, or null. */
@@ -106,22 +147,31 @@ function mapElements(
   change: (element: Uint8Array, index: number) => Uint8Array,
 ): Uint8Array {
   if ((reply[0] !== STAR && reply[0] !== PERCENT) || reply[1] === MINUS) return reply;
-  return concatBytes([reply.subarray(0, reply.indexOf(LF) + 1), ...elementsOf(reply).map(change)]);
+  const changed = new ByteBuffer(reply.length);
+  changed.add(reply, 0, reply.indexOf(LF) + 1);
+  let index = 0;
+  for (const element of eachElement(reply)) changed.add(change(element, index++));
+  return changed.view();
 }
 
-function keysOfDatabase(database: number, array: Uint8Array): Uint8Array[] {
-  const databaseOf = (key: Uint8Array) =>
-    PREFIXES.findLastIndex((prefix) => startsWith(key, prefix));
-  return elementsOf(array)
-    .map(stringIn)
-    .filter((key) => databaseOf(key) === database && !startsWith(key, LOCK_PREFIX));
+function* keysOfDatabase(database: number, array: Uint8Array): Generator<Uint8Array> {
+  for (const element of eachElement(array)) {
+    const key = stringIn(element);
+    const found = key[0] === UNDERSCORE ? PREFIXES.findLastIndex((one) => startsWith(key, one)) : 0;
+    if (found === database && !startsWith(key, LOCK_PREFIX)) yield key;
+  }
 }
 
 /** The reply to KEYS as a client of the database sees it. */
 export function visibleKeys(database: number, reply: Uint8Array): Uint8Array {
   if (reply[0] !== STAR) return reply;
-  const { length } = PREFIXES[database];
-  return arrayOf(keysOfDatabase(database, reply).map((key) => stringReply(key.subarray(length))));
+  const keys = new ByteBuffer();
+  let count = 0;
+  for (const key of keysOfDatabase(database, reply)) {
+    keys.addString(key, PREFIXES[database].length);
+    count++;
+  }
+  return concatBytes([latin1Bytes(`*${count}\r\n`), keys.view()]);
 }
 
 /** The same for SCAN. */
@@ -168,7 +218,7 @@ function* scanDatabase(
     const reply = yield* scan(call, argumentsOf([latin1Bytes('SCAN'), cursor, ...options]));
     if (reply[0] === MINUS) return reply;
     const [next, keys] = elementsOf(reply);
-    const visiting = visit(keysOfDatabase(database, keys));
+    const visiting = visit([...keysOfDatabase(database, keys)]);
     const error = visiting && (yield* visiting);
     if (error !== null) return error;
     cursor = stringIn(next);

@@ -13,36 +13,29 @@
 
 import { encodeCommand } from '@slotmesh/resp';
 import { refusalOf } from '@slotmesh/router';
+import { ByteBuffer } from '../byte-buffer.ts';
 import { concatBytes, startsWith, utf8Text } from '../bytes.ts';
 import type { SessionHost } from '../clients/session-host.ts';
-import {
-  EXEC,
-  hasRun,
-  MULTI,
-  type Sender,
-  SlotTransaction,
-  type Step,
-} from '../clients/slot-transaction.ts';
+import { EXEC, hasRun, MULTI, type Sender, SlotTransaction } from '../clients/slot-transaction.ts';
+import { StepFlag, Steps } from '../clients/steps.ts';
 import type { Transaction } from '../clients/transaction.ts';
 import type { Watch } from '../clients/watch.ts';
-import { arrayOf, elementsOf, errorOf, errorReply, nullArray } from '../commands/merge-replies.ts';
+import { arrayOf, eachElement, errorOf, errorReply, nullArray } from '../commands/merge-replies.ts';
 import { callBatch } from '../nodes/call-slot.ts';
 import { all, startTask, type Task } from '../task.ts';
 import { ClusterLock } from './cluster-lock.ts';
 import type { Ticket } from './slot-locks.ts';
+import { TransactionParts } from './transaction-parts.ts';
 
+const LF = 0x0a;
 const ABORTED = 'EXECABORT Transaction discarded because of: ';
 /** The empty transaction ends the first one if the node refuses DISCARD. Other clients share the connection. */
 const END_OF_REHEARSAL: readonly Uint8Array[] = [encodeCommand(['DISCARD']), MULTI, EXEC];
 const SKIPPED: Uint8Array = errorReply(
   'ERR not executed: the transaction was split by slot, and an earlier part has failed',
 );
-
-/** Steps that one node executes atomically. */
-interface Part {
-  slot: number;
-  readonly steps: Step[];
-}
+/** This many parts are rehearsed at a time. */
+const REHEARSED_PARTS_MAX = 256;
 
 export class SplitTransaction {
   readonly #proxy: SessionHost;
@@ -51,7 +44,7 @@ export class SplitTransaction {
   readonly #watches: readonly Watch[];
   /** The watch under which the first part runs. */
   readonly #lead: Watch | null;
-  readonly #parts: readonly Part[];
+  readonly #parts: TransactionParts;
 
   /** Takes over the watches. */
   constructor(proxy: SessionHost, sender: Sender, transaction: Transaction, watches: Watch[]) {
@@ -60,13 +53,13 @@ export class SplitTransaction {
     this.#transaction = transaction;
     this.#watches = watches;
     this.#lead = leadOf(transaction, watches);
-    this.#parts = partsOf(transaction.steps, this.#lead);
+    this.#parts = new TransactionParts(transaction.steps, this.#lead?.slot ?? null);
   }
 
   /** Returns the client's reply to EXEC. */
   *run(): Task<Uint8Array> {
     try {
-      const refusal = this.#parts.length > 1 ? yield* this.#rehearse() : null;
+      const refusal = this.#parts.isSingle ? null : yield* this.#rehearse();
       return refusal ?? (yield* this.#runLocked());
     } finally {
       for (const watch of this.#watches) watch.release();
@@ -75,7 +68,7 @@ export class SplitTransaction {
 
   *#runLocked(): Task<Uint8Array> {
     const proxy = this.#proxy;
-    const slots = new Set([...this.#watches, ...this.#parts].map(({ slot }) => slot));
+    const slots = new Set([...this.#watches.map(({ slot }) => slot), ...this.#parts.slots]);
     const ticket = proxy.locks.enqueue(slots);
     if (this.#watches.length === 0 || slots.size === 1) {
       const reply = yield* this.#runParts(ticket);
@@ -96,18 +89,31 @@ export class SplitTransaction {
   *#rehearse(): Task<Uint8Array | null> {
     const { access } = this.#sender;
     // If the node refused MULTI, it would execute the commands.
-    let error = access.mayRehearse ? null : errorOf([yield* this.#queue(this.#parts[0].slot, [])]);
+    let error = access.mayRehearse
+      ? null
+      : errorOf([yield* this.#queue(this.#parts.slots[0], new Steps())]);
     if (error === null) {
       access.mayRehearse = true;
-      error = errorOf(yield* all(this.#parts.map(({ slot, steps }) => this.#queue(slot, steps))));
+      error = yield* this.#queueAll();
     }
     return error === null || isRefusal(error) ? error : errorReply(ABORTED + textOf(error));
   }
 
-  #queue(slot: number, steps: readonly Step[]): Task<Uint8Array> {
-    const commands = [MULTI, ...steps.map(({ bytes }) => bytes), ...END_OF_REHEARSAL];
-    const bytes = concatBytes(commands);
-    const batch = { slot, bytes, replyCount: commands.length, isRead: true, needsPrimary: true };
+  /** Returns the first error, or null. */
+  *#queueAll(): Task<Uint8Array | null> {
+    const tasks: Task<Uint8Array>[] = [];
+    for (const { slot, steps } of this.#parts) {
+      if (tasks.push(this.#queue(slot, steps)) < REHEARSED_PARTS_MAX) continue;
+      const error = errorOf(yield* all(tasks.splice(0)));
+      if (error !== null) return error;
+    }
+    return tasks.length === 0 ? null : errorOf(yield* all(tasks));
+  }
+
+  #queue(slot: number, steps: Steps): Task<Uint8Array> {
+    const bytes = concatBytes([MULTI, steps.bytes, ...END_OF_REHEARSAL]);
+    const replyCount = 1 + steps.count + END_OF_REHEARSAL.length;
+    const batch = { slot, bytes, replyCount, isRead: true, needsPrimary: true };
     return callBatch(this.#proxy.cluster, batch, this.#sender.caller);
   }
 
@@ -115,12 +121,7 @@ export class SplitTransaction {
   *#checkWatches(): Task<Uint8Array | null> {
     const others = this.#watches.filter((watch) => watch !== this.#lead);
     const checks = others.map((watch) => {
-      const check = new SlotTransaction(
-        this.#proxy.cluster,
-        watch.slot,
-        [],
-        [...watch.keys.values()],
-      );
+      const check = new SlotTransaction(this.#proxy.cluster, watch.slot, new Steps(), watch.keys);
       return check.run(this.#sender, watch);
     });
     return (yield* all(checks)).find((reply) => !hasRun(reply)) ?? null;
@@ -128,56 +129,52 @@ export class SplitTransaction {
 
   /** Takes and releases the slots of `ticket` part by part. Null if the caller holds them all. */
   *#runParts(ticket: Ticket | null): Task<Uint8Array> {
-    const transaction = this.#transaction;
-    const lastParts = new Map(this.#parts.map((part) => [part.slot, part]));
-    const replies = new Map<Step, Uint8Array>();
+    // The replies to the steps of the first part, and to the others, each as the elements of an array of unknown length.
+    const [first, later] = [new ByteBuffer(), new ByteBuffer()];
+    for (const replies of [first, later]) replies.addText('*\r\n');
     // After its first part a transaction has to finish, also if its client leaves.
     const { access, caller, homeSlot } = this.#sender;
     const lasting = { access, caller: caller.detached(), homeSlot };
-    for (const [i, part] of this.#parts.entries()) {
-      const { slot, steps } = part;
-      const watch = i === 0 ? this.#lead : null;
-      const unnamed = watch === null ? [] : transaction.unnamedKeysOf(watch);
+    let isFirst = true;
+    for (const { slot, steps, isLastOfSlot } of this.#parts) {
+      const watch = isFirst ? this.#lead : null;
       if (ticket !== null) yield* ticket.untilFirst([slot]);
-      const running = new SlotTransaction(this.#proxy.cluster, slot, steps, unnamed);
-      const reply = yield* running.run(i === 0 ? this.#sender : lasting, watch);
-      if (lastParts.get(slot) === part) ticket?.release(slot);
+      const running = new SlotTransaction(this.#proxy.cluster, slot, steps, watch?.unnamedKeys);
+      const reply = yield* running.run(isFirst ? this.#sender : lasting, watch);
+      if (isLastOfSlot) ticket?.release(slot);
+      const replies = isFirst ? first : later;
       if (!hasRun(reply)) {
         // If nothing can have run, the client gets the reply of a transaction that was not split.
-        if (i === 0 && (this.#parts.length === 1 || !mayHaveRun(reply))) return reply;
-        for (const step of steps) replies.set(step, failureOf(reply));
+        if (isFirst && (this.#parts.isSingle || !mayHaveRun(reply))) return reply;
+        const failure = failureOf(reply);
+        for (let i = 0; i < steps.count; i++) replies.add(failure);
         break;
       }
-      for (const [k, element] of elementsOf(reply).entries()) replies.set(steps[k], element);
+      replies.add(reply, reply.indexOf(LF) + 1);
+      isFirst = false;
     }
-    return arrayOf(
-      transaction.merge(transaction.steps.map((step) => replies.get(step) ?? SKIPPED)),
-    );
+    return arrayOf(this.#transaction.merge(this.#inOrder(first.view(), later.view())));
+  }
+
+  /** The replies in the order of the steps. */
+  *#inOrder(first: Uint8Array, later: Uint8Array): Generator<Uint8Array> {
+    const [ofFirst, ofLater] = [eachElement(first), eachElement(later)];
+    for (let at = 0; at < this.#transaction.steps.count; at++) {
+      yield (this.#parts.isInFirst(at) ? ofFirst : ofLater).next().value ?? SKIPPED;
+    }
   }
 }
 
 /** The first watched slot with a write. Without one, a watch that can run with the first commands, or null. */
 function leadOf({ steps }: Transaction, watches: readonly Watch[]): Watch | null {
   const bySlot = new Map(watches.map((watch) => [watch.slot, watch]));
-  const first =
-    steps.find(({ slot, isRead }) => !isRead && bySlot.has(slot)) ??
-    steps.find(({ slot }) => slot >= 0);
-  return first === undefined ? watches[0] : (bySlot.get(first.slot) ?? null);
-}
-
-/** A step without keys joins the part that precedes it, or else the one that follows. */
-function partsOf(steps: readonly Step[], lead: Watch | null): Part[] {
-  const parts: Part[] = [{ slot: lead?.slot ?? -1, steps: [] }];
-  for (const step of steps) {
-    let part = step.slot === lead?.slot ? parts[0] : parts[parts.length - 1];
-    if (part.slot < 0) part.slot = step.slot;
-    if (step.slot >= 0 && step.slot !== part.slot) {
-      part = { slot: step.slot, steps: [] };
-      parts.push(part);
-    }
-    part.steps.push(step);
+  let firstSlot = -1;
+  for (let i = 0; i < steps.count; i++) {
+    const watch = bySlot.get(steps.slotOf(i));
+    if (watch !== undefined && !steps.has(i, StepFlag.read)) return watch;
+    if (firstSlot < 0) firstSlot = steps.slotOf(i);
   }
-  return parts;
+  return firstSlot < 0 ? watches[0] : (bySlot.get(firstSlot) ?? null);
 }
 
 /** For a reply to EXEC without the replies of commands. */

@@ -26,6 +26,8 @@ export interface ReplyObserver {
     start: number,
     end: number,
   ): void;
+  /** The same for a reply of this size that is no error. */
+  succeeded(nowMs: number, request: RoutedRequest, replyBytes: number): void;
 }
 
 export class Metrics {
@@ -60,16 +62,20 @@ export class Metrics {
     const node = `${host}:${port}`;
     const latency = this.byNode.get(node) ?? new Histogram();
     this.byNode.set(node, latency);
+    const measure: ReplyObserver['succeeded'] = (nowMs, request, replyBytes) => {
+      this.keys.replied(request, replyBytes);
+      const durationMs = nowMs - request.sinceMs;
+      latency.add(durationMs);
+      this.#latencyOf(request.command).add(durationMs);
+      const { slowLogMs, slowLogEntries } = this.#settings();
+      if (durationMs >= slowLogMs) this.slowLog.add(request, durationMs, node, slowLogEntries);
+    };
     return {
       replied: (nowMs, request, bytes, start, end) => {
         if (bytes[start] === MINUS) this.#countError(bytes, start, end);
-        this.keys.replied(request, end - start);
-        const durationMs = nowMs - request.sinceMs;
-        latency.add(durationMs);
-        this.#latencyOf(request.command).add(durationMs);
-        const { slowLogMs, slowLogEntries } = this.#settings();
-        if (durationMs >= slowLogMs) this.slowLog.add(request, durationMs, node, slowLogEntries);
+        measure(nowMs, request, end - start);
       },
+      succeeded: measure,
     };
   }
 

@@ -1,5 +1,6 @@
 // The proxy's metrics for Prometheus.
 
+import type { MemoryBudget } from '@slotmesh/machine';
 import { type MetricFamily, MetricsPage } from '@slotmesh/metrics';
 import type { Metrics } from './metrics.ts';
 
@@ -35,7 +36,7 @@ const BY_COMMAND = family(
 const BY_NODE = family('node_seconds', 'histogram', 'The same time by node');
 
 /** All metrics. */
-export function formatMetrics(metrics: Metrics, gauges: Gauges): string {
+export function formatMetrics(metrics: Metrics, gauges: Gauges, budget: MemoryBudget): string {
   const page = new MetricsPage();
   const counter = (name: string, help: string, value: number): void =>
     page.add(family(name, 'counter', help), value);
@@ -51,6 +52,9 @@ export function formatMetrics(metrics: Metrics, gauges: Gauges): string {
   gauge('pooled_connections', 'Free connections for one client', gauges.pooledLinks);
   gauge('waiting_commands', 'Commands without a reply', gauges.waitingCommands);
   gauge('primaries', 'Primaries in the table of slots', gauges.primaries);
+  gauge('memory_budget_bytes', 'Limit of the working memory', budget.limitBytes);
+  gauge('memory_budget_used_bytes', 'Working memory that is held', budget.usedBytes);
+  counter('memory_budget_refusals_total', 'Work that did not fit', budget.refusals);
   // Without the names: keys can contain personal data, and each would be a time series of its own.
   const hottest = metrics.keys.hottest()[0]?.[1] ?? 0;
   const biggest = metrics.keys.biggest()[0]?.[1] ?? 0;

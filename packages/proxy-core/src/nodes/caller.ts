@@ -1,12 +1,17 @@
 // Hot path: per command. Which connections the commands of a client take.
 
-import { type ClusterNode, RoutedClient, type WriteReply } from '@slotmesh/router';
+import {
+  type ClusterNode,
+  RoutedClient,
+  type RoutedRequest,
+  type WriteReply,
+} from '@slotmesh/router';
 import type { RequestLink } from './request-link.ts';
 import type { SharedLinks } from './shared-links.ts';
 
-/** Something that sends commands to the nodes. All its commands for one node take the same connection. */
+/** Something that sends commands to the nodes. All its commands for one node take the same connection, unless they go alone. */
 export abstract class Caller extends RoutedClient {
-  abstract linkTo(node: ClusterNode): RequestLink;
+  abstract linkTo(node: ClusterNode, request: RoutedRequest): RequestLink;
 }
 
 /** Uses connections that it shares with others. */
@@ -24,7 +29,8 @@ export class SharedCaller extends Caller {
     this.#seat = seat;
   }
 
-  linkTo(node: ClusterNode): RequestLink {
+  linkTo(node: ClusterNode, request: RoutedRequest): RequestLink {
+    if (request.isAlone) return this.links.sideLinkTo(node, request);
     return this.links.linkTo(node, this.#seat);
   }
 

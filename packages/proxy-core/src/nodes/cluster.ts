@@ -31,6 +31,7 @@ import { addressOf } from './members.ts';
 import type { LinkHost } from './node-link.ts';
 import { NodeProblems } from './node-problems.ts';
 import { Primaries } from './primaries.ts';
+import { LARGE_REQUEST_BYTES } from './shared-links.ts';
 import { SlotWatch } from './slot-watch.ts';
 
 /** How often connections are checked. */
@@ -108,10 +109,16 @@ export class Cluster implements LinkHost {
     this.#retryAlarm = new Alarm(this.time, () => this.router.wake(this.time.monotonicMs()));
     const retries = new RetryPolicy(random, { patienceMs: settings.retrySeconds * 1000 });
     this.router = new RequestRouter(
-      { table: this.table, retries, reads: settings.reads, zone: settings.availabilityZone ?? '' },
+      {
+        table: this.table,
+        retries,
+        reads: settings.reads,
+        zone: settings.availabilityZone ?? '',
+        aloneBytesMin: LARGE_REQUEST_BYTES,
+      },
       {
         send: (request, node, isAsking) =>
-          (request.client as Caller).linkTo(node).send(request, isAsking),
+          (request.client as Caller).linkTo(node, request).send(request, isAsking),
         refresh: () => this.refresh(),
         wake: (atMs) => this.#retryAlarm.set(atMs),
         obstacle: (node) => this.obstacleOf(node),
@@ -301,6 +308,7 @@ export class Cluster implements LinkHost {
           link.close();
         } else if (!present.has(link.node) && link.waiting === 0) link.close();
       }
+      links.closeIdleSideLinks(nowMs);
       links.forget(present);
       pool.check(primaries, nowMs, this.primaries.isEmptyPrimary);
     }

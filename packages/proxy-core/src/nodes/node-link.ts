@@ -3,6 +3,9 @@
 // A script can return any error after it has written, also the very words of a redirection. So it is sent between MULTI and EXEC:
 // its own reply then comes inside an array, and a bare error proves that it has not run. Where a node refuses that (the user may not
 // call MULTI, or Redis 7.0 has no memory left to queue a command), the script is sent bare, and is never repeated.
+//
+// A side link carries requests at which the node may close the connection (`shared-links.ts`). It begins with PING, so that a node which
+// refuses one request differs from an address that closes every connection.
 
 import { CommandFlag } from '@slotmesh/command-table';
 import { encodeCommand, ProtocolError } from '@slotmesh/resp';
@@ -14,7 +17,7 @@ import {
   readRedirection,
   refusalOf,
 } from '@slotmesh/router';
-import { startsWith, utf8Bytes } from '../bytes.ts';
+import { concatBytes, startsWith, utf8Bytes } from '../bytes.ts';
 import type { Connection, ConnectionHandler, HostNetwork, HostTime, Timer } from '../host.ts';
 import type { Metrics, ReplyObserver } from '../metrics/metrics.ts';
 import { BlockPool, Output } from '../output.ts';
@@ -29,6 +32,7 @@ const GREATER = 0x3e;
 const ASKING: Uint8Array = encodeCommand(['ASKING']);
 const MULTI: Uint8Array = encodeCommand(['MULTI']);
 const EXEC: Uint8Array = encodeCommand(['EXEC']);
+const PING: Uint8Array = encodeCommand(['PING']);
 const READWRITE: Uint8Array = encodeCommand(['READWRITE']);
 const READONLY: Uint8Array = encodeCommand(['READONLY']);
 /** The length of `*1\r\n`, which comes before the reply of a script in that of EXEC. */
@@ -38,6 +42,8 @@ const MAYBE_REDIRECTED: Uint8Array = utf8Bytes(
 );
 /** How long a node has to close its side of a connection that was half-closed. */
 const HALF_CLOSED_MS_MAX = 1_000;
+/** Longer requests and replies are passed on without a copy. */
+const COPIED_BYTES_MAX = 256 * 1024;
 const BLOCKS = new BlockPool(64 * 1024);
 const decoder = new TextDecoder();
 
@@ -67,12 +73,15 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   readonly #observer: ReplyObserver | null;
   readonly #connection: Connection;
   readonly #output: Output;
-  readonly #replies: RawReplies = new RawReplies();
+  readonly #replies: RawReplies = new RawReplies(COPIED_BYTES_MAX);
   readonly #requests: RequestQueue = new RequestQueue();
   readonly #greeting: Greeting;
   /** Replies to the greeting that are still missing. Requests wait for them. */
   #greetingsMissing: number;
   #isReady = false;
+  readonly #isSide: boolean;
+  /** Whether the node has closed the connection after it was ready. */
+  #wasDropped = false;
   readonly #batch: BatchReplies = new BatchReplies();
   /** Whether the last entry that was written is the MULTI of a script. */
   #owesExec = false;
@@ -96,13 +105,15 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     node: ClusterNode,
     greeting: Greeting,
     observer: ReplyObserver | null,
+    isSide = false,
   ) {
+    this.#isSide = isSide;
     this.#host = host;
     this.#observer = observer;
     this.node = node;
     this.activeMs = host.time.monotonicMs();
     this.#greeting = greeting;
-    this.#greetingsMissing = greeting.replyCount;
+    this.#greetingsMissing = greeting.replyCount + (isSide ? 1 : 0);
     this.#connection = host.network.connect({ host: node.host, port: node.port }, this);
     this.#output = new Output(host.turn, BLOCKS, this.#connection);
   }
@@ -138,21 +149,34 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   #write(entry: LinkEntry): void {
     const output = this.#output;
+    let endsInBlock = true;
     if (entry instanceof Uint8Array) output.append(entry, 0, entry.length);
-    else output.append(entry.bytes, entry.start, entry.end);
-    if (output.writes !== this.#writes) {
-      this.#writes = output.writes;
-      this.#unwritten = 0;
+    else if (entry.end - entry.start <= COPIED_BYTES_MAX) {
+      output.append(entry.bytes, entry.start, entry.end);
+    } else {
+      output.appendLasting(entry.bytes.subarray(entry.start, entry.end));
+      endsInBlock = false;
     }
-    this.#unwritten++;
+    if (output.writes === this.#writes) this.#unwritten++;
+    else {
+      this.#writes = output.writes;
+      this.#unwritten = endsInBlock ? 1 : 0;
+    }
     if (this.#owesExec) output.append(EXEC, 0, EXEC.length);
     this.#owesExec = entry === MULTI;
   }
 
   onOpened(): void {
     const { bytes, replyCount } = this.#greeting;
-    if (replyCount === 0) this.#becomeReady();
+    if (this.#isSide) this.#connection.write(concatBytes([bytes, PING]));
+    else if (replyCount === 0) this.#becomeReady();
     else this.#connection.write(bytes);
+  }
+
+  /** A node that takes a long request is not silent. */
+  onDrained(): void {
+    if (this.#output.queuedBytes > 0) this.activeMs = this.#host.time.monotonicMs();
+    this.#output.drained();
   }
 
   #becomeReady(): void {
@@ -178,6 +202,10 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     replies.push(chunk);
     try {
       while (replies.next()) {
+        if (replies.parts !== null) {
+          if (this.#readParts(nowMs, replies.parts)) continue;
+          replies.join();
+        }
         const { bytes, start, end } = replies;
         if (bytes[start] === GREATER) continue;
         if (this.#greetingsMissing > 0) {
@@ -196,6 +224,19 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     }
   }
 
+  /** Passes a long reply on as it is. Returns false if the link has to look at it. */
+  #readParts(nowMs: number, parts: readonly Uint8Array[]): boolean {
+    const type = parts[0][0];
+    if (!this.#isReady || this.waiting === 0 || type === MINUS || type === GREATER) return false;
+    const { first } = this.#requests;
+    if (first instanceof Uint8Array || this.#isInScript || first.replyCount > 1) return false;
+    this.#requests.shift();
+    const size = parts.reduce((sum, { length }) => sum + length, 0);
+    this.#observer?.succeeded(nowMs, first, size);
+    this.#host.router.executedInParts(nowMs, first, parts);
+    return true;
+  }
+
   /** The next reply to the first entry. */
   #read(nowMs: number, bytes: Uint8Array, start: number, end: number): void {
     const { first } = this.#requests;
@@ -210,6 +251,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     } else {
       this.#requests.shift();
       const isError = bytes[start] === MINUS;
+      // The node is about to close the connection.
+      if (isError && this.#isSide && startsWith(bytes, '-ERR Protocol error', start)) this.close();
       if (isError && runsScript(first)) this.#ranBare(nowMs, first, bytes.subarray(start, end));
       else this.#replied(nowMs, first, bytes, start, end);
     }
@@ -302,7 +345,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const error =
       bytes[start] === MINUS ? decoder.decode(bytes.subarray(start + 1, end - 2)) : null;
     const { onRefused } = this.#greeting;
-    if (error === null || needsNoPassword(error)) {
+    const isToPing = this.#isSide && this.#greetingsMissing === 1;
+    if (error === null || needsNoPassword(error) || (isToPing && !error.startsWith('ERR max '))) {
       if (--this.#greetingsMissing === 0) this.#becomeReady();
     } else if (onRefused !== undefined && refusesLogin(error)) {
       const { host, port } = this.node;
@@ -319,9 +363,13 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.#ended(`cannot be reached${reason?.code === undefined ? '' : ` (${reason.code})`}`);
   }
 
-  /** A node closes the connections of a deleted user. If the node has failed instead, the next connection shows that. */
+  /**
+   * A node closes the connections of a deleted user, and one that exceeds a limit. If the node has failed instead, the next connection
+   * shows that.
+   */
   #ended(reason: string): void {
-    if (this.#isReady && this.#greeting.onRefused !== undefined) this.close();
+    this.#wasDropped = this.#isReady;
+    if (this.#isReady && (this.#isSide || this.#greeting.onRefused !== undefined)) this.close();
     else this.#fail(reason);
   }
 
@@ -332,7 +380,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   halfClose(onClosed: () => void): void {
     const timer = this.#host.time.after(HALF_CLOSED_MS_MAX, () => this.close());
     this.#halfClosed = { timer, onClosed };
-    const isSent = this.#isReady && this.waiting > 0 && this.#unwrittenCount === 0;
+    const isWritten = this.#unwrittenCount === 0 && this.#output.queuedBytes === 0;
+    const isSent = this.#isReady && this.waiting > 0 && isWritten;
     if (isSent && this.#connection.halfClose !== undefined) this.#connection.halfClose();
     else this.close();
   }
@@ -351,12 +400,15 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const requests = this.#requests;
     const unwritten = this.#unwrittenCount;
     const nowMs = this.#host.time.monotonicMs();
+    const { router } = this.#host;
+    const isToBlame = this.#isSide && requests.requestCount() === 1;
     while (requests.length > 0) {
       const wasSent = this.#isReady && requests.length > unwritten;
       const request = requests.shift();
       if (request instanceof Uint8Array) continue;
-      if (reply === undefined) this.#host.router.lost(nowMs, request, wasSent);
-      else this.#host.router.executed(nowMs, request, reply, 0, reply.length);
+      if (reply !== undefined) router.executed(nowMs, request, reply, 0, reply.length);
+      else if (wasSent && this.#wasDropped) router.dropped(nowMs, request, isToBlame);
+      else router.lost(nowMs, request, wasSent);
     }
   }
 

@@ -20,6 +20,11 @@ export class RequestQueue {
     return this.#ring[this.#first] as LinkEntry;
   }
 
+  /** Counts the entries that are requests of the router. */
+  requestCount(): number {
+    return this.#ring.filter((entry) => entry !== null && !(entry instanceof Uint8Array)).length;
+  }
+
   push(request: LinkEntry): void {
     if (this.length === this.#ring.length) this.#resize(2 * this.length);
     this.#ring[(this.#first + this.length++) & (this.#ring.length - 1)] = request;

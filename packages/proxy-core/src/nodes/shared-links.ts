@@ -1,14 +1,24 @@
 // Hot path: per command. The connections to the nodes that clients of one protocol share.
+//
+// A node closes a connection that exceeds one of its limits, and the writes of other clients on it would fail. So two kinds of requests
+// take side links instead. A large one has a link to itself. Reads that were lost when the node closed a connection share one, where
+// they can harm only other reads, which are repeated.
 
-import type { ClusterNode } from '@slotmesh/router';
+import type { ClusterNode, RoutedRequest } from '@slotmesh/router';
 import type { GreetingSource } from './greeting.ts';
 import { type LinkHost, NodeLink } from './node-link.ts';
+
+/** No node refuses a smaller request: this is the least that `proto-max-bulk-len` and `client-query-buffer-limit` can be. */
+export const LARGE_REQUEST_BYTES: number = 1024 * 1024;
+/** A side link that was not used for this time is closed. */
+const SIDE_IDLE_MS_MAX = 10_000;
 
 /** A few connections per node, opened when they are needed. */
 export class SharedLinks {
   readonly #host: LinkHost;
   readonly #source: GreetingSource;
   readonly #linksPerNode: number;
+  /** The shared links, then the side link for reads, then those for large requests. */
   readonly #byNode: Map<ClusterNode, NodeLink[]> = new Map();
 
   constructor(host: LinkHost, source: GreetingSource, linksPerNode: number) {
@@ -18,16 +28,29 @@ export class SharedLinks {
   }
 
   linkTo(node: ClusterNode, seat: number): NodeLink {
+    return this.#linkAt(node, seat % this.#linksPerNode);
+  }
+
+  /** For a request that the router sends alone. */
+  sideLinkTo(node: ClusterNode, { start, end }: RoutedRequest): NodeLink {
+    if (end - start < LARGE_REQUEST_BYTES) return this.#linkAt(node, this.#linksPerNode);
+    const links = this.#byNode.get(node) ?? [];
+    let index = this.#linksPerNode + 1;
+    while (links[index]?.isOpen && links[index].waiting > 0) index++;
+    return this.#linkAt(node, index);
+  }
+
+  #linkAt(node: ClusterNode, index: number): NodeLink {
     let links = this.#byNode.get(node);
     if (links === undefined) {
       links = [];
       this.#byNode.set(node, links);
     }
-    const index = seat % this.#linksPerNode;
     let link = links[index];
     if (link === undefined || !link.isOpen) {
       const observer = this.#host.metrics.observerFor(node);
-      link = new NodeLink(this.#host, node, this.#source.greeting, observer);
+      const isSide = index >= this.#linksPerNode;
+      link = new NodeLink(this.#host, node, this.#source.greeting, observer, isSide);
       links[index] = link;
     }
     return link;
@@ -45,6 +68,14 @@ export class SharedLinks {
     // When a command is lost, the router may send the next one, on a new connection.
     for (let open = [...this]; open.length > 0; open = [...this]) {
       for (const link of open) link.close();
+    }
+  }
+
+  closeIdleSideLinks(nowMs: number): void {
+    for (const links of this.#byNode.values()) {
+      for (const link of links.slice(this.#linksPerNode)) {
+        if (link?.waiting === 0 && nowMs - link.activeMs > SIDE_IDLE_MS_MAX) link.close();
+      }
     }
   }
 

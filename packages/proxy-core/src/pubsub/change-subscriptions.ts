@@ -1,49 +1,54 @@
 // Executes SUBSCRIBE, UNSUBSCRIBE and their relatives, and writes the replies: one for each name.
 
-import { ReplyWriter } from '@slotmesh/resp';
-import { takeAll } from '../commands/merge-replies.ts';
+import type { Arguments } from '@slotmesh/resp';
+import { ByteBuffer } from '../byte-buffer.ts';
+import { latin1Bytes } from '../bytes.ts';
+import { errorReply } from '../commands/merge-replies.ts';
 import type { SubscriptionRule } from '../commands/rule.ts';
 import type { Task } from '../task.ts';
-import { keyOf, PREFIXES, type Subscription, type SubscriptionKind } from './subscription.ts';
+import { keyOf, kindOfKey, nameOfKey, PREFIXES } from './subscription.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
-/** The reply tells how many subscriptions there are. Channels and patterns are counted together. */
-const COUNTED_TOGETHER: Readonly<Record<SubscriptionKind, readonly SubscriptionKind[]>> = {
-  channel: ['channel', 'pattern'],
-  pattern: ['channel', 'pattern'],
-  shardChannel: ['shardChannel'],
-};
+/** A command that changes subscriptions. */
+export interface Change {
+  readonly rule: SubscriptionRule;
+  readonly args: Arguments;
+  /** If it subscribes: the key for each name. */
+  readonly keys: readonly string[];
+}
 
 /** Returns the bytes of all replies. */
 export function* changeSubscriptions(
   subscriptions: Subscriptions,
-  { verb, of: kind }: SubscriptionRule,
-  named: readonly Subscription[],
+  { rule: { verb, of: kind }, args, keys }: Change,
   protocol: 2 | 3,
 ): Task<Uint8Array> {
-  // UNSUBSCRIBE without a name ends all subscriptions of its kind.
-  const changes = named.length > 0 ? named : subscriptions.of(kind);
-  const counted = new Set(
-    COUNTED_TOGETHER[kind].flatMap((one) => subscriptions.of(one)).map(keyOf),
-  );
-  const writer = new ReplyWriter(protocol);
-  const error = yield* subscriptions.change(verb, changes);
-  if (error !== null) writer.error(error);
-  else {
-    for (const one of changes) {
-      if (verb === 'subscribe') counted.add(keyOf(one));
-      else counted.delete(keyOf(one));
-      writer.push(3);
-      writer.text(`${PREFIXES[kind]}${verb}`);
-      writer.bulk(one.name);
-      writer.integer(counted.size);
-    }
-    if (changes.length === 0) {
-      writer.push(3);
-      writer.text(`${PREFIXES[kind]}${verb}`);
-      writer.null();
-      writer.integer(counted.size);
-    }
+  const { wanted } = subscriptions;
+  const { buffer, starts, ends, count } = args;
+  const word = `${PREFIXES[kind]}${verb}`;
+  const head = latin1Bytes(`${protocol === 2 ? '*' : '>'}3\r\n$${word.length}\r\n${word}\r\n`);
+  const replies = new ByteBuffer();
+  const confirm = (name: Uint8Array | null): void => {
+    replies.add(head);
+    if (name === null) replies.addText(protocol === 2 ? '$-1\r\n' : '_\r\n');
+    else replies.addString(name);
+    replies.addText(`:${wanted.countFor(kind)}\r\n`);
+  };
+  const added: string[] = [];
+  for (let i = 1; i < count; i++) {
+    const name = buffer.subarray(starts[i], ends[i]);
+    if (verb === 'subscribe') {
+      if (subscriptions.add(keys[i - 1])) added.push(keys[i - 1]);
+    } else if (name.length <= wanted.nameLengthMax) subscriptions.delete(keyOf(kind, name));
+    confirm(name);
   }
-  return takeAll(writer);
+  // UNSUBSCRIBE without a name ends all subscriptions of its kind.
+  for (const key of count === 1 ? wanted.keys() : []) {
+    if (kindOfKey(key) !== kind) continue;
+    subscriptions.delete(key);
+    confirm(latin1Bytes(nameOfKey(key)));
+  }
+  if (replies.length === 0) confirm(null);
+  const error = yield* subscriptions.commit(added);
+  return error === null ? replies.view() : errorReply(error);
 }

@@ -2,7 +2,7 @@
 
 import { type Arguments, latin1 } from '@slotmesh/resp';
 import { startsWith } from '../bytes.ts';
-import { literalStartOf, type Subscription } from './subscription.ts';
+import { kindOfKey, literalStartOf, nameOfKey } from './subscription.ts';
 
 const LF = 0x0a;
 const UNDERSCORE = 0x5f;
@@ -22,10 +22,13 @@ export function isEventChannel(bytes: Uint8Array, start = 0): boolean {
 }
 
 /** Whether a subscription may receive events. A pattern is judged by the text before its first wildcard. */
-export function mayReceiveEvents({ kind, name }: Subscription): boolean {
-  if (kind !== 'pattern') return kind === 'channel' && isEventChannel(name);
+export function mayReceiveEvents(key: string): boolean {
+  const [kind, name] = [kindOfKey(key), nameOfKey(key)];
+  if (kind === 'shardChannel') return false;
+  if (name[0] === '_' && PREFIXES.some((prefix) => name.startsWith(prefix))) return true;
+  if (kind === 'channel') return false;
   const literal = literalStartOf(name);
-  return isEventChannel(name) || PREFIXES.some((prefix) => prefix.startsWith(literal));
+  return PREFIXES.some((prefix) => prefix.startsWith(literal));
 }
 
 /** What the push or array at `start` is: `message`, `pmessage` or `smessage`. */

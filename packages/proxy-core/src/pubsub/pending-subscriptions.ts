@@ -11,7 +11,13 @@
 import { latin1 } from '@slotmesh/resp';
 import type { HostTime } from '../host.ts';
 import { all, type Task, waitFor } from '../task.ts';
-import { keyOf, literalStartOf, type Subscription } from './subscription.ts';
+import {
+  keyOf,
+  kindOfKey,
+  literalStartOf,
+  nameOfKey,
+  type SubscriptionKind,
+} from './subscription.ts';
 
 /** A subscription that is stuck, for example behind one for a shard that is down, delays other clients at most this long. */
 const PENDING_MS_MAX = 5_000;
@@ -23,7 +29,9 @@ interface Pending {
 }
 
 /** A channel on which a command depends. */
-export interface UsedChannel extends Subscription {
+export interface UsedChannel {
+  readonly kind: SubscriptionKind;
+  readonly name: Uint8Array;
   /** Whether it publishes there, so that patterns count too. */
   readonly isPublished?: boolean;
 }
@@ -32,52 +40,82 @@ export class PendingSubscriptions {
   /** Whether any subscription is pending. Read for every command. */
   isInUse = false;
   readonly #time: HostTime;
-  /** By `keyOf`. */
+  /** By the key of the subscription. Keys share a set with one member, so such a set never changes. */
   readonly #channels: Map<string, Set<Pending>> = new Map();
-  /** By the text before the first wildcard. */
+  /** The same for patterns, by the text before the first wildcard. */
   readonly #patterns: Map<string, Set<Pending>> = new Map();
+  /** The lengths of those texts, and the longest key, since nothing was pending. */
+  readonly #startLengths: Set<number> = new Set();
+  #keyLengthMax = 0;
 
   constructor(time: HostTime) {
     this.#time = time;
   }
 
-  /** The subscriptions are pending until the returned function is called. */
-  add(subscriptions: readonly Subscription[], receivedMs: number): () => void {
+  /** The subscriptions with these keys are pending until the returned function is called. */
+  add(keys: readonly string[], receivedMs: number): () => void {
     const pending: Pending = { receivedMs, waiters: [] };
-    const places = subscriptions.map((one) =>
-      one.kind === 'pattern'
-        ? { index: this.#patterns, key: literalStartOf(one.name) }
-        : { index: this.#channels, key: keyOf(one) },
-    );
-    for (const { index, key } of places) index.set(key, (index.get(key) ?? new Set()).add(pending));
-    this.isInUse = true;
+    const alone = new Set([pending]);
+    this.#forEach(keys, (index, text) => {
+      const others = index.get(text);
+      if (others === undefined) index.set(text, alone);
+      else if (others.size > 1) others.add(pending);
+      else index.set(text, new Set([...others, pending]));
+      if (index === this.#patterns) this.#startLengths.add(text.length);
+      else this.#keyLengthMax = Math.max(this.#keyLengthMax, text.length);
+    });
+    this.#update();
+    let isPending = true;
     const remove = (): void => {
+      if (!isPending) return;
+      isPending = false;
       expiry.cancel();
-      for (const { index, key } of places.splice(0)) {
-        index.get(key)?.delete(pending);
-        if (index.get(key)?.size === 0) index.delete(key);
-      }
-      this.isInUse = this.#channels.size > 0 || this.#patterns.size > 0;
+      this.#forEach(keys, (index, text) => {
+        const members = index.get(text);
+        if (members?.size !== 1) members?.delete(pending);
+        else if (members.has(pending)) index.delete(text);
+      });
+      this.#update();
       for (const resume of pending.waiters.splice(0)) resume();
     };
     const expiry = this.#time.after(PENDING_MS_MAX, remove);
     return remove;
   }
 
-  /** Waits for the subscriptions to these channels that were received until `receivedMs`. Null if there is none. Start it at once. */
-  untilInForce(channels: readonly UsedChannel[], receivedMs: number): Task<unknown> | null {
-    const earlier = channels
-      .flatMap((channel) => this.#pendingOf(channel))
-      .filter((pending) => pending.receivedMs <= receivedMs);
-    if (earlier.length === 0) return null;
-    return all(earlier.map(({ waiters }) => waitFor<void>((resume) => waiters.push(resume))));
+  #forEach(
+    keys: readonly string[],
+    visit: (index: Map<string, Set<Pending>>, text: string) => void,
+  ): void {
+    for (const key of keys) {
+      if (kindOfKey(key) === 'pattern') visit(this.#patterns, literalStartOf(nameOfKey(key)));
+      else visit(this.#channels, key);
+    }
   }
 
-  #pendingOf(channel: UsedChannel): Pending[] {
-    const exact = [...(this.#channels.get(keyOf(channel)) ?? [])];
-    if (!channel.isPublished) return exact;
-    const name = latin1(channel.name);
-    const patterns = [...this.#patterns].filter(([start]) => name.startsWith(start));
-    return [...exact, ...patterns.flatMap(([, pending]) => [...pending])];
+  #update(): void {
+    this.isInUse = this.#channels.size > 0 || this.#patterns.size > 0;
+    if (this.#patterns.size === 0) this.#startLengths.clear();
+    if (this.#channels.size === 0) this.#keyLengthMax = 0;
+  }
+
+  /** Waits for the subscriptions to these channels that were received until `receivedMs`. Null if there is none. Start it at once. */
+  untilInForce(channels: Iterable<UsedChannel>, receivedMs: number): Task<unknown> | null {
+    const earlier = new Set<Pending>();
+    for (const channel of channels) {
+      for (const one of this.#pendingOf(channel))
+        if (one.receivedMs <= receivedMs) earlier.add(one);
+    }
+    if (earlier.size === 0) return null;
+    return all(
+      Array.from(earlier, ({ waiters }) => waitFor<void>((resume) => waiters.push(resume))),
+    );
+  }
+
+  *#pendingOf({ kind, name, isPublished }: UsedChannel): Generator<Pending> {
+    if (name.length < this.#keyLengthMax) yield* this.#channels.get(keyOf(kind, name)) ?? [];
+    if (!isPublished) return;
+    for (const length of this.#startLengths) {
+      if (length <= name.length) yield* this.#patterns.get(latin1(name, 0, length)) ?? [];
+    }
   }
 }

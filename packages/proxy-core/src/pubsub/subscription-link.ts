@@ -1,13 +1,14 @@
 // Hot path: per message. A connection to a node for the subscriptions of one client. Messages are passed on as they are.
 
-import { encodeCommand, latin1, ProtocolError, Push, type Reply } from '@slotmesh/resp';
+import { encodeCommand, latin1, ProtocolError } from '@slotmesh/resp';
 import { type ClusterNode, RawReplies } from '@slotmesh/router';
+import { encodeTexts } from '../byte-buffer.ts';
 import { concatBytes } from '../bytes.ts';
-import { decodeReply } from '../commands/merge-replies.ts';
+import { elementsOf, isString, stringIn } from '../commands/merge-replies.ts';
 import type { Connection, ConnectionHandler, HostNetwork, HostTime } from '../host.ts';
 import { type Greeting, needsNoPassword } from '../nodes/greeting.ts';
 import { type Task, waitFor } from '../task.ts';
-import { encodeChange, keyOf, PREFIXES, type Subscription } from './subscription.ts';
+import { KIND_LENGTH, keyOf, kindOfKey, PREFIXES, type SubscriptionKind } from './subscription.ts';
 
 const MINUS = 0x2d;
 const LF = 0x0a;
@@ -21,6 +22,13 @@ const PING: Uint8Array = encodeCommand(['PING']);
  * confirmation.
  */
 const NEVER_FOR_PING = /^(MOVED|ASK|CLUSTERDOWN) /;
+/** The kind of subscription that a confirmation is about, by its first word. Others are about channels. */
+const CONFIRMED_KINDS: ReadonlyMap<string, SubscriptionKind> = new Map([
+  ['psubscribe', 'pattern'],
+  ['punsubscribe', 'pattern'],
+  ['ssubscribe', 'shardChannel'],
+  ['sunsubscribe', 'shardChannel'],
+]);
 const decoder = new TextDecoder();
 
 /** Hears what happens on a {@link SubscriptionLink}. */
@@ -33,14 +41,14 @@ export interface SubscriptionListener {
     end: number,
   ) => void;
   /** The node has ended the subscription to a shard channel, because its slot has moved. */
-  readonly onEnded: () => void;
+  readonly onEnded: (key: string) => void;
   readonly onClosed: (link: SubscriptionLink) => void;
 }
 
-/** A change of a subscription followed by PING, or PING alone. */
+/** A change of subscriptions followed by PING, or PING alone. */
 interface Request {
-  /** The confirmation that has not arrived yet, as `<kind> <name>`. Null: the next reply is that to PING. */
-  awaited: string | null;
+  /** The last confirmation, until it has arrived. Null: the next reply is that to PING. */
+  awaited: { readonly word: string; readonly key: string } | null;
   /** The node's reply to the change, if it is an error. */
   error: string | null;
   readonly sentMs: number;
@@ -49,8 +57,8 @@ interface Request {
 
 export class SubscriptionLink implements ConnectionHandler {
   node: ClusterNode;
-  /** What the node sends messages for, by `keyOf`. */
-  readonly subscriptions: Map<string, Subscription> = new Map();
+  /** The keys of the subscriptions for which the node sends messages. */
+  readonly subscriptions: Set<string> = new Set();
   isOpen = true;
   /** Whether the node has ended the connection, or cannot be reached. */
   isFailed = false;
@@ -63,6 +71,7 @@ export class SubscriptionLink implements ConnectionHandler {
   readonly #time: HostTime;
   readonly #connection: Connection;
   readonly #replies: RawReplies = new RawReplies();
+  #receivedMs = Number.NEGATIVE_INFINITY;
   #greetingsMissing: number;
   readonly #requests: Request[] = [];
   /** What waits for the connection to open. Null after that. */
@@ -87,25 +96,26 @@ export class SubscriptionLink implements ConnectionHandler {
     return this.#requests.length > 0;
   }
 
-  /** The age of the oldest command without a reply; 0 if there is none. */
-  get waitingMs(): number {
-    return this.isWaiting ? this.#time.monotonicMs() - this.#requests[0].sentMs : 0;
+  /** For how long the node has sent nothing while a command has no reply; 0 if all have one. */
+  get silentMs(): number {
+    if (!this.isWaiting) return 0;
+    return this.#time.monotonicMs() - Math.max(this.#requests[0].sentMs, this.#receivedMs);
   }
 
-  /** Begins a subscription. Returns the error, or null if the node has done it. */
-  *subscribe(subscription: Subscription): Task<string | null> {
-    const key = keyOf(subscription);
+  /** Begins distinct subscriptions of one kind, shard channels in one slot. Returns the error, or null if the node has done it. */
+  *subscribe(keys: readonly string[]): Task<string | null> {
     // The node can end a subscription right after it has begun, so it must be known before the reply.
-    this.subscriptions.set(key, subscription);
-    return yield* this.#change('subscribe', subscription, () => this.subscriptions.delete(key));
+    for (const key of keys) this.subscriptions.add(key);
+    return yield* this.#change('subscribe', keys, () => {
+      for (const key of keys) this.subscriptions.delete(key);
+    });
   }
 
-  /** Ends a subscription. Returns the error, or null if the node has done it. */
-  *unsubscribe(subscription: Subscription): Task<string | null> {
-    const key = keyOf(subscription);
-    this.subscriptions.delete(key);
-    return yield* this.#change('unsubscribe', subscription, (error) => {
-      if (error.startsWith('BUSY ')) this.subscriptions.set(key, subscription);
+  /** Ends such subscriptions. Returns the error, or null if the node has done it. */
+  *unsubscribe(keys: readonly string[]): Task<string | null> {
+    for (const key of keys) this.subscriptions.delete(key);
+    return yield* this.#change('unsubscribe', keys, (error) => {
+      if (error.startsWith('BUSY ')) for (const key of keys) this.subscriptions.add(key);
     });
   }
 
@@ -117,20 +127,21 @@ export class SubscriptionLink implements ConnectionHandler {
   /** `onFailed` is called before anything else can happen. */
   #change(
     verb: 'subscribe' | 'unsubscribe',
-    subscription: Subscription,
+    keys: readonly string[],
     onFailed: (error: string) => void,
   ): Task<string | null> {
-    const commands = concatBytes([encodeChange(verb, subscription), PING]);
-    const awaited = `${PREFIXES[subscription.kind]}${verb} ${latin1(subscription.name)}`;
+    const key = keys[keys.length - 1];
+    const word = `${PREFIXES[kindOfKey(key)]}${verb}`;
+    const commands = concatBytes([encodeTexts(word, keys, KIND_LENGTH), PING]);
     return waitFor((resume) => {
-      this.#send(commands, awaited, (error) => {
+      this.#send(commands, { word, key }, (error) => {
         if (error !== null) onFailed(error);
         resume(error);
       });
     });
   }
 
-  #send(commands: Uint8Array, awaited: string | null, finish: Request['finish']): void {
+  #send(commands: Uint8Array, awaited: Request['awaited'], finish: Request['finish']): void {
     if (this.isOpen) {
       this.#requests.push({ awaited, error: null, sentMs: this.#time.monotonicMs(), finish });
       if (this.#unsent === null) this.#connection.write(commands);
@@ -145,6 +156,8 @@ export class SubscriptionLink implements ConnectionHandler {
 
   onData(chunk: Uint8Array): void {
     const replies = this.#replies;
+    // Only a link that waits is judged by its silence.
+    if (this.isWaiting) this.#receivedMs = this.#time.monotonicMs();
     replies.push(chunk);
     try {
       while (this.isOpen && replies.next()) {
@@ -162,7 +175,7 @@ export class SubscriptionLink implements ConnectionHandler {
     else {
       const kind = kindOf(bytes, start);
       if (kind.endsWith('message')) this.#listener.onMessage(this, bytes, start, end);
-      else if (kind.endsWith('subscribe')) this.#confirmed(kind, bytes.slice(start, end));
+      else if (kind.endsWith('subscribe')) this.#confirmed(kind, bytes.subarray(start, end));
       else if (this.#requests[0]?.awaited === null) this.#pingAnswered();
     }
   }
@@ -178,15 +191,14 @@ export class SubscriptionLink implements ConnectionHandler {
     }
   }
 
-  #confirmed(kind: string, bytes: Uint8Array): void {
-    const reply = decodeReply(bytes);
-    const [, name] = reply instanceof Push ? reply.items : (reply as Reply[]);
-    if (!(name instanceof Uint8Array)) return;
+  #confirmed(word: string, bytes: Uint8Array): void {
+    const [, name] = elementsOf(bytes);
+    if (name === undefined || !isString(name)) return;
+    const key = keyOf(CONFIRMED_KINDS.get(word) ?? 'channel', stringIn(name));
     const [request] = this.#requests;
-    if (request?.awaited === `${kind} ${latin1(name)}`) request.awaited = null;
+    if (request?.awaited?.word === word && request.awaited.key === key) request.awaited = null;
     // Subscriptions that the client has ended are not in `subscriptions` any more.
-    const key = keyOf({ kind: 'shardChannel', name });
-    if (kind === 'sunsubscribe' && this.subscriptions.delete(key)) this.#listener.onEnded();
+    if (word === 'sunsubscribe' && this.subscriptions.delete(key)) this.#listener.onEnded(key);
   }
 
   #pingAnswered(): void {
@@ -218,5 +230,5 @@ export class SubscriptionLink implements ConnectionHandler {
 function kindOf(bytes: Uint8Array, start: number): string {
   if (bytes[start] !== STAR && bytes[start] !== GREATER) return '';
   const from = bytes.indexOf(LF, bytes.indexOf(LF, start) + 1) + 1;
-  return String.fromCharCode(...bytes.subarray(from, bytes.indexOf(CR, from)));
+  return latin1(bytes, from, bytes.indexOf(CR, from));
 }

@@ -6,28 +6,35 @@
 // What the client wants and what the nodes have is compared regularly, and after every change: a command of the client, a connection that
 // broke, a slot that moved. What is missing is then subscribed again, on the nodes that are right now. A subscription on another node ends
 // after that, so nothing is lost.
+//
+// Only subscriptions that are in doubt are compared, so a change costs what it touches. A regular check looks at their groups alone.
 
-import { keySlot } from '@slotmesh/crc16-slots';
 import type { ClusterNode } from '@slotmesh/router';
 import { repeat } from '../alarm.ts';
+import { ByteBuffer } from '../byte-buffer.ts';
+import type { ClientMemory } from '../client-memory.ts';
 import type { Connection, Timer } from '../host.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { addressOf } from '../nodes/members.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import type { PrimariesWatcher } from '../nodes/primaries.ts';
 import { all, delay, startTask, type Task, waitFor } from '../task.ts';
-import { kindOfMessage, mayReceiveEvents } from './key-events.ts';
+import { kindOfMessage } from './key-events.ts';
+import { firstError, LinkChanges } from './link-changes.ts';
 import { RepeatedMessages } from './repeated-messages.ts';
-import { keyOf, type Subscription, type SubscriptionKind } from './subscription.ts';
+import { UNREAD_MESSAGES_MAX } from './subscription.ts';
 import { SubscriptionLink, type SubscriptionListener } from './subscription-link.ts';
+import { groupOf, ON_ALL_PRIMARIES, ON_HUB, WantedSubscriptions } from './wanted-subscriptions.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
 /**
- * At a check, a node counts as unreachable if a command has waited for this long. Closing its connection loses messages, so a change
+ * At a check, a node counts as unreachable if it has been silent for this long after a command. Closing its connection loses messages, so a change
  * gets almost as much time as the PING of the previous check.
  */
 const SILENT_MS_MAX = CHECK_INTERVAL_MS - 1_000;
 const RETRY_DELAY_MS = 100;
+/** Each attempt compares all subscriptions in doubt, so the delay grows by a millisecond for this many. */
+const DOUBTS_PER_MS = 250;
 /** How long a subscription that moves stays on the old node too. Earlier messages may still be on their way there, over the cluster bus. */
 const OVERLAP_MS = 100;
 /** Errors that pass when the cluster has recovered. */
@@ -36,8 +43,10 @@ const TEMPORARY = /^(LOST|MOVED|CLUSTERDOWN|LOADING|MASTERDOWN|TRYAGAIN|BUSY) /;
 /** What one connection should do. */
 interface Duty {
   readonly link: SubscriptionLink;
-  /** By `keyOf`. */
-  readonly wanted: Map<string, Subscription>;
+  readonly begun: LinkChanges;
+  readonly ended: LinkChanges;
+  /** Whether a subscription that ends here is still wanted. */
+  isLeft: boolean;
   passesMessages: boolean;
   passesEvents: boolean;
 }
@@ -46,6 +55,7 @@ interface Duty {
 export interface Subscriber {
   readonly connection: Connection;
   readonly access: NodeAccess;
+  readonly memory: ClientMemory;
   readonly proxy: { readonly cluster: Cluster };
   /** Sends `bytes[start, end)` to the client. The bytes change after the call. */
   push(bytes: Uint8Array, start: number, end: number): void;
@@ -55,12 +65,16 @@ export class Subscriptions implements PrimariesWatcher {
   /** Whether a subscription may receive events. */
   needsAllPrimaries = false;
   readonly #subscriber: Subscriber;
-  /** By `keyOf`. */
-  readonly #wanted: Map<string, Subscription> = new Map();
+  /** Change it through {@link add} and {@link delete}. */
+  readonly wanted: WantedSubscriptions;
+  /** The keys of subscriptions that may be missing on a node, or left over there. */
+  #doubts: Set<string> = new Set();
+  /** Whether the slots of shard channels may have other owners. */
+  #doubtsSlots = false;
   /** By the address of the node. */
   readonly #links: Map<string, SubscriptionLink> = new Map();
   /** Messages wait while a command is being executed, because its reply comes first. */
-  #delayed: Uint8Array[] | null = null;
+  #delayed: ByteBuffer | null = null;
   readonly #repeated: RepeatedMessages;
   /** The callbacks of the adjustments that are asked for. The first one is running: there is only one at a time. */
   readonly #adjustments: ((error: string | null) => void)[] = [];
@@ -69,40 +83,30 @@ export class Subscriptions implements PrimariesWatcher {
 
   constructor(subscriber: Subscriber) {
     this.#subscriber = subscriber;
-    this.#repeated = new RepeatedMessages(subscriber.proxy.cluster.time);
+    this.wanted = new WantedSubscriptions(subscriber.memory);
+    this.#repeated = new RepeatedMessages(subscriber.proxy.cluster.time, subscriber.memory);
     subscriber.proxy.cluster.primaries.watchers.add(this);
   }
 
-  get size(): number {
-    return this.#wanted.size;
+  /** Returns whether the subscription is new. The nodes get it at {@link commit}. */
+  add(key: string): boolean {
+    this.#doubts.add(key);
+    return this.wanted.add(key);
   }
 
-  get all(): Subscription[] {
-    return [...this.#wanted.values()];
-  }
-
-  /** All subscriptions of a kind. */
-  of(kind: SubscriptionKind): Subscription[] {
-    return this.all.filter((one) => one.kind === kind);
+  delete(key: string): void {
+    if (this.wanted.delete(key)) this.#doubts.add(key);
   }
 
   /**
-   * Begins or ends subscriptions. Returns an error, or with null when the nodes have done it. Call {@link release} after the reply.
+   * Returns null when the nodes have made the changes. Otherwise it takes back those of `added`, and returns the error. Call
+   * {@link release} after the reply.
    */
-  *change(
-    verb: 'subscribe' | 'unsubscribe',
-    changes: readonly Subscription[],
-  ): Task<string | null> {
-    this.#delayed ??= [];
-    const isNew = (one: Subscription) => verb === 'subscribe' && !this.#wanted.has(keyOf(one));
-    const added = changes.filter(isNew);
-    for (const one of changes) {
-      if (verb === 'subscribe') this.#wanted.set(keyOf(one), one);
-      else this.#wanted.delete(keyOf(one));
-    }
+  *commit(added: readonly string[]): Task<string | null> {
+    this.#delayed ??= new ByteBuffer();
     const error = yield* waitFor<string | null>((resume) => this.#adjust(resume));
     if (error !== null) {
-      for (const one of added) this.#wanted.delete(keyOf(one));
+      for (const key of added) this.delete(key);
       this.#adjust(() => undefined);
     }
     return error;
@@ -110,9 +114,9 @@ export class Subscriptions implements PrimariesWatcher {
 
   /** Sends the messages that have arrived during a change. */
   release(): void {
-    const messages = this.#delayed ?? [];
+    const messages = this.#delayed;
     this.#delayed = null;
-    for (const message of messages) this.#subscriber.push(message, 0, message.length);
+    if (messages?.length) this.#subscriber.push(messages.view(), 0, messages.length);
   }
 
   /** The client speaks another protocol, or has logged in as another user. */
@@ -126,6 +130,8 @@ export class Subscriptions implements PrimariesWatcher {
     this.#subscriber.proxy.cluster.primaries.watchers.delete(this);
     this.#checks?.cancel();
     this.reconnect();
+    this.wanted.clear();
+    this.#repeated.clear();
   }
 
   primariesChanged(): void {
@@ -134,7 +140,7 @@ export class Subscriptions implements PrimariesWatcher {
     for (const [address, link] of [...this.#links]) {
       if (this.#adjustments.length > 0 && link.isWaiting && !reachable.has(address)) link.close();
     }
-    if (this.#wanted.size > 0) this.#correct();
+    if (this.wanted.size > 0) this.#correct();
   }
 
   /** Subscribes again. */
@@ -143,12 +149,16 @@ export class Subscriptions implements PrimariesWatcher {
     this.#correct();
   }
 
-  /** If a node refuses a subscription, the client is disconnected, because it would wait for messages in vain. */
   #correct(): void {
-    this.#adjust((error) => {
-      if (error !== null) this.#subscriber.connection.destroy();
-    });
+    this.#doubtsSlots = true;
+    // A correction that has not begun will do.
+    if (this.#adjustments.lastIndexOf(this.#corrected) < 1) this.#adjust(this.#corrected);
   }
+
+  /** If a node refuses a subscription, the client is disconnected, because it would wait for messages in vain. */
+  readonly #corrected = (error: string | null): void => {
+    if (error !== null) this.#subscriber.connection.destroy();
+  };
 
   /** Calls `done` when the nodes have all subscriptions that are wanted, or with an error that does not pass. */
   #adjust(done: (error: string | null) => void): void {
@@ -171,26 +181,34 @@ export class Subscriptions implements PrimariesWatcher {
     while (!this.#isClosed) {
       const plan = this.#plan();
       if (plan === null && cluster.obstacleOf(null)?.isLasting) return cluster.noNodeError;
-      const errors = plan === null ? [cluster.noNodeError] : yield* this.#carryOut(plan);
-      const error = errors.find((one) => one !== null) ?? null;
+      const error = plan === null ? cluster.noNodeError : yield* this.#settleDoubts(plan);
       if (error === null || !TEMPORARY.test(error)) {
         if (error === null) this.#closeUnused();
         return error;
       }
       cluster.refresh();
-      yield* delay(RETRY_DELAY_MS);
+      this.#doubtsSlots = true;
+      yield* delay(RETRY_DELAY_MS + Math.floor(this.#doubts.size / DOUBTS_PER_MS));
     }
     return null;
   }
 
-  /** Gives each connection exactly the subscriptions that it should have. Returns errors, and nulls. */
-  *#carryOut(plan: readonly Duty[]): Task<(string | null)[]> {
-    const surplus = plan.map(({ link, wanted }) =>
-      [...link.subscriptions].filter(([key]) => !wanted.has(key)),
-    );
+  /** Carries out the plan for the present doubts. After an error they remain. */
+  *#settleDoubts(plan: readonly Duty[]): Task<string | null> {
+    const doubts = this.#doubts;
+    this.#doubts = new Set();
+    const error = yield* this.#carryOut(plan);
+    if (error === null) return null;
+    for (const key of this.#doubts) doubts.add(key);
+    this.#doubts = doubts;
+    return error;
+  }
+
+  /** Gives each connection exactly the subscriptions that it should have. Returns the first error, or null. */
+  *#carryOut(plan: readonly Duty[]): Task<string | null> {
     const isMove = plan.some(
-      ({ link, passesMessages, passesEvents }, i) =>
-        surplus[i].some(([key]) => this.#wanted.has(key)) ||
+      ({ link, isLeft, passesMessages, passesEvents }) =>
+        isLeft ||
         (this.needsAllPrimaries &&
           ((link.passesMessages && !passesMessages) || (link.passesEvents && !passesEvents))),
     );
@@ -199,64 +217,71 @@ export class Subscriptions implements PrimariesWatcher {
       link.passesEvents ||= passesEvents;
     }
     if (isMove) this.#repeated.beginMove();
-    const begun = yield* all(
-      plan.flatMap(({ link, wanted }) =>
-        [...wanted].flatMap(([key, one]) =>
-          link.subscriptions.has(key) ? [] : [link.subscribe(one)],
-        ),
-      ),
-    );
-    if (begun.some((error) => error !== null)) {
+    const beginning = plan.map(({ link, begun }) => begun.run((keys) => link.subscribe(keys)));
+    const error = firstError(yield* all(beginning));
+    if (error !== null) {
       this.#repeated.moveFailed();
-      return begun;
+      return error;
     }
     if (isMove) yield* delay(OVERLAP_MS);
-    const ended = yield* all(
-      plan.flatMap(({ link }, i) => surplus[i].map(([, one]) => link.unsubscribe(one))),
-    );
+    const ending = plan.map(({ link, ended }) => ended.run((keys) => link.unsubscribe(keys)));
+    const errors = yield* all(ending);
     for (const { link, passesMessages, passesEvents } of plan) {
       link.passesMessages = passesMessages;
       link.passesEvents = passesEvents;
     }
-    const used = plan.filter(({ wanted }) => wanted.size > 0).map(({ link }) => link);
+    const used = plan.map(({ link }) => link).filter((link) => link.subscriptions.size > 0);
     startTask(this.#subscriber.proxy.cluster.turn, this.#repeated.endMove(used));
-    return ended;
+    return firstError(errors);
   }
 
-  /** Which connection should have which subscriptions. Null if the node for one of them is not known. */
+  /** What each connection has to change. Null if the node for a subscription is not known. */
   #plan(): Duty[] | null {
-    const { hub, reachable } = this.#subscriber.proxy.cluster.primaries;
+    const { primaries, table } = this.#subscriber.proxy.cluster;
+    const { groups } = this.wanted;
     const plan = new Map<SubscriptionLink, Duty>();
     const dutyOf = (link: SubscriptionLink): Duty => {
-      const duty = plan.get(link) ?? {
-        link,
-        wanted: new Map(),
-        passesMessages: false,
-        passesEvents: false,
-      };
+      const duty = plan.get(link) ?? newDuty(link);
       plan.set(link, duty);
       return duty;
     };
     for (const link of this.#links.values()) dutyOf(link);
-    this.needsAllPrimaries = false;
-    for (const [key, one] of this.#wanted) {
-      const node = one.kind === 'shardChannel' ? this.#ownerOf(one.name) : hub;
-      if (node === null) return null;
+    const byGroup = new Map<number, Duty[]>();
+    /** The duties of the connections for a wanted group. If these have changed, all its subscriptions are in doubt. */
+    const dutiesOf = (id: number): Duty[] | null => {
+      const known = byGroup.get(id);
+      if (known !== undefined) return known;
+      const node = id >= 0 ? table.shardOf(id)?.primary : primaries.hub;
+      if (!node) return null;
       const duty = dutyOf(this.#linkTo(node));
-      duty.wanted.set(key, one);
-      duty.passesMessages ||= one.kind !== 'shardChannel';
-      if (!mayReceiveEvents(one)) continue;
-      this.needsAllPrimaries = true;
-      for (const source of reachable.map((primary) => dutyOf(this.#linkTo(primary)))) {
-        source.wanted.set(key, one);
-        source.passesEvents = true;
-      }
+      duty.passesMessages ||= id < 0;
+      const reachable = id === ON_ALL_PRIMARIES ? primaries.reachable : [];
+      const sources = reachable.map((primary) => dutyOf(this.#linkTo(primary)));
+      for (const source of sources) source.passesEvents = true;
+      const duties = [duty, ...sources.filter((source) => source !== duty)];
+      this.#place(id, duties.map(({ link }) => addressOf(link.node)).join());
+      byGroup.set(id, duties);
+      return duties;
+    };
+    this.needsAllPrimaries = groups.has(ON_ALL_PRIMARIES);
+    for (const id of this.#doubtsSlots ? groups.keys() : [ON_HUB, ON_ALL_PRIMARIES]) {
+      if (groups.has(id) && dutiesOf(id) === null) return null;
+    }
+    this.#doubtsSlots = false;
+    for (const key of this.#doubts) {
+      const id = groupOf(key);
+      const duties = groups.get(id)?.keys.has(key) ? dutiesOf(id) : [];
+      if (duties === null) return null;
+      for (const duty of plan.values()) assign(duty, key, id, duties);
     }
     return [...plan.values()];
   }
 
-  #ownerOf(name: Uint8Array): ClusterNode | null {
-    return this.#subscriber.proxy.cluster.table.shardOf(keySlot(name))?.primary ?? null;
+  #place(id: number, place: string): void {
+    const group = this.wanted.groups.get(id);
+    if (group === undefined || group.place === place) return;
+    group.place = place;
+    for (const key of group.keys) this.#doubts.add(key);
   }
 
   #linkTo(node: ClusterNode): SubscriptionLink {
@@ -285,14 +310,20 @@ export class Subscriptions implements PrimariesWatcher {
       }
       if (this.#repeated.isRepeated(link, bytes, start, end)) return;
       if (this.#delayed === null) this.#subscriber.push(bytes, start, end);
-      else this.#delayed.push(bytes.slice(start, end));
+      else if (this.#delayed.length <= UNREAD_MESSAGES_MAX) this.#delayed.add(bytes, start, end);
+      else this.#subscriber.connection.destroy();
     },
-    onEnded: () => this.#restore(),
+    onEnded: (key) => {
+      this.#doubts.add(key);
+      this.#restore();
+    },
     onClosed: (link) => {
       this.#links.delete(addressOf(link.node));
       // A connection that has worked is tried once more, before other nodes take the place of this one.
       if (link.isFailed && !link.hasAnswered) link.node.isReachable = false;
-      if (link.subscriptions.size > 0 && !this.#isClosed) this.#restore();
+      if (link.subscriptions.size === 0 || this.#isClosed) return;
+      for (const key of link.subscriptions) this.#doubts.add(key);
+      this.#restore();
     },
   };
 
@@ -303,7 +334,7 @@ export class Subscriptions implements PrimariesWatcher {
       this.#checks = undefined;
     }
     for (const link of [...this.#links.values()]) {
-      if (link.waitingMs > SILENT_MS_MAX) {
+      if (link.silentMs > SILENT_MS_MAX) {
         link.node.isReachable = false;
         link.close();
       } else if (!link.isWaiting) link.ping();
@@ -311,4 +342,17 @@ export class Subscriptions implements PrimariesWatcher {
     if (this.#links.size > 0) this.#subscriber.proxy.cluster.primaries.isHubUsed = true;
     if (this.#adjustments.length === 0) this.#correct();
   }
+}
+
+function newDuty(link: SubscriptionLink): Duty {
+  const [begun, ended] = [new LinkChanges(), new LinkChanges()];
+  return { link, begun, ended, isLeft: false, passesMessages: false, passesEvents: false };
+}
+
+/** Notes what a connection has to do about one subscription, which belongs on the connections of `duties`. */
+function assign(duty: Duty, key: string, group: number, duties: readonly Duty[]): void {
+  const belongs = duties.includes(duty);
+  if (belongs === duty.link.subscriptions.has(key)) return;
+  (belongs ? duty.begun : duty.ended).add(key, group);
+  duty.isLeft ||= !belongs && duties.length > 0;
 }

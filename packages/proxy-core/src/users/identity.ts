@@ -1,12 +1,12 @@
 // As which user and in which database one client acts on the nodes.
 
 import type { AclLogEvent } from '@slotmesh/acl';
-import { type Arguments, latin1 } from '@slotmesh/resp';
+import type { Arguments } from '@slotmesh/resp';
 import { lineOf } from '../commands/client.ts';
 import type { Client } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { Login } from '../nodes/greeting.ts';
-import type { Subscription } from '../pubsub/subscription.ts';
+import { kindOfKey, nameOfKey } from '../pubsub/subscription.ts';
 import type { Task } from '../task.ts';
 import { type Account, type AccountClient, NO_ANSWER } from './account.ts';
 import { type Refusal, refusalFor } from './rights.ts';
@@ -103,8 +103,9 @@ export class Identity implements AccountClient {
     return refusalFor(subject, args, this.#client.proxy.cluster.finder);
   }
 
-  mayReceive({ kind, name }: Subscription): boolean {
-    return this.account?.user?.maySubscribe(latin1(name), kind === 'pattern') ?? false;
+  /** Whether the user may have the subscription with this key. */
+  mayReceive(key: string): boolean {
+    return this.account?.user?.maySubscribe(nameOfKey(key), kindOfKey(key) === 'pattern') ?? false;
   }
 
   /** Adds a refused command to ACL LOG. */

@@ -1,8 +1,9 @@
 // Serves clients: gives each a session, and sends their commands to the cluster.
 
-import { type Random, seededRandom } from '@slotmesh/machine';
+import { MemoryBudget, type Random, seededRandom } from '@slotmesh/machine';
 import { ReplyWriter } from '@slotmesh/resp';
 import { refuseClient } from '../clients/refuse-client.ts';
+import { RequestMemory } from '../clients/request-window.ts';
 import { Session } from '../clients/session.ts';
 import type { SessionHost } from '../clients/session-host.ts';
 import { decodeArguments } from '../commands/arguments.ts';
@@ -37,6 +38,8 @@ class Worker implements SessionHost, ProxyCore {
   settings: ProxyCoreSettings;
   port = 0;
   readonly metrics: Metrics;
+  readonly budget: MemoryBudget;
+  readonly requestMemory: RequestMemory;
   readonly nodeId: string;
   readonly time: HostTime;
   readonly random: Random;
@@ -54,12 +57,14 @@ class Worker implements SessionHost, ProxyCore {
   #onEmpty: () => void = () => undefined;
   #lastId = 0;
 
-  constructor({ host, settings, log, nodeId, peers }: ProxyCoreOptions) {
+  constructor({ host, settings, log, nodeId, peers, memoryBudgetBytes }: ProxyCoreOptions) {
     const random = randomOf(host);
     const turn = new Turn(host.time);
     const metrics = new Metrics(host.time, random, () => this.settings);
     this.settings = settings;
     this.log = log;
+    this.budget = new MemoryBudget(memoryBudgetBytes);
+    this.requestMemory = new RequestMemory(this.budget);
     this.nodeId = nodeId ?? newNodeId(host);
     this.peers = peers ?? null;
     this.time = host.time;
@@ -121,7 +126,11 @@ class Worker implements SessionHost, ProxyCore {
 
   report(): ProxyReport {
     const { gauges } = this.cluster;
-    const metrics = formatMetrics(this.metrics, { clients: this.clientCount, ...gauges });
+    const metrics = formatMetrics(
+      this.metrics,
+      { clients: this.clientCount, ...gauges },
+      this.budget,
+    );
     return { metrics, isReady: gauges.primaries > 0 };
   }
 

@@ -75,6 +75,11 @@ export class PendingRequest extends ReplyPlace {
   isAsking = false;
   /** Whether no replica may execute it. Also set when a node has refused it, so that no other replica does the same. */
   needsPrimary = false;
+  /** Whether the last attempt was sent while no other request of the lane was in flight, and none may follow before its reply. */
+  isAlone = false;
+  /** The node that has closed the connection of an attempt, and how often no other request can have been the cause. */
+  droppedBy: ClusterNode | null = null;
+  blameCount = 0;
   nextInLane: PendingRequest | null = null;
   previousInLane: PendingRequest | null = null;
 
@@ -112,7 +117,7 @@ export class Lane {
   stuckSinceMs: number | null = null;
   /** Whether a refused request must not be executed after one that is in flight. */
   isOrderAtRisk = false;
-  /** Whether requests are sent one at a time: after an interruption, until the owner of the slot has executed one. */
+  /** Whether requests are sent one at a time: after an interruption or a request that goes alone, until the owner of the slot has executed one. */
   isCareful = false;
   #last: PendingRequest | null = null;
 

@@ -1,5 +1,9 @@
 // Hot path: per command. Gives replies to a client in the order of its commands.
 
+import { joinParts } from '../replies/join-parts.ts';
+
+const NO_BYTES: Uint8Array = new Uint8Array(0);
+
 /** Called with the reply `bytes[start, end)`. The bytes may change after the call. */
 export type WriteReply = (bytes: Uint8Array, start: number, end: number) => void;
 
@@ -9,6 +13,8 @@ export class ReplyPlace {
   /** For the queue only: the next place, and the reply if it has to wait. */
   nextPlace: ReplyPlace | null = null;
   reply: Uint8Array | null = null;
+  /** For the queue only: these stand for `reply`. */
+  parts: readonly Uint8Array[] | null = null;
 
   constructor(queue: ReplyQueue) {
     this.#queue = queue;
@@ -24,6 +30,8 @@ export class ReplyPlace {
 export class ReplyQueue {
   /** Number of commands whose replies were not written yet. Stop reading from a client that has too many. */
   unanswered = 0;
+  /** Gets a long reply as parts that never change. Without it they are joined for `write`. */
+  writeParts: ((parts: readonly Uint8Array[]) => void) | null = null;
   readonly #write: WriteReply;
   #first: ReplyPlace | null = null;
   #last: ReplyPlace | null = null;
@@ -55,9 +63,24 @@ export class ReplyQueue {
     }
     this.#shift();
     this.#write(bytes, start, end);
-    for (let reply = this.#first?.reply; reply; reply = this.#first?.reply) {
+    this.#writeWaiting();
+  }
+
+  /** Like {@link answer}, for a reply in parts that never change. */
+  answerInParts(place: ReplyPlace, parts: readonly Uint8Array[]): void {
+    if (this.writeParts === null) place.reply = joinParts(parts);
+    else {
+      place.reply = NO_BYTES;
+      place.parts = parts;
+    }
+    this.#writeWaiting();
+  }
+
+  #writeWaiting(): void {
+    for (let place = this.#first; place?.reply; place = this.#first) {
       this.#shift();
-      this.#write(reply, 0, reply.length);
+      if (place.parts === null) this.#write(place.reply, 0, place.reply.length);
+      else this.writeParts?.(place.parts);
     }
   }
 

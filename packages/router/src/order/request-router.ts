@@ -11,6 +11,9 @@
 // - ASK for a command with one key. The node does not have this key, but it has executed the later one, which therefore
 //   concerns other keys.
 //
+// A node closes a connection that exceeds one of its limits, and all requests on it are lost. So a large request, and a read that was
+// lost in this way, go alone in their lane. The caller can then give them another connection without changing the order.
+//
 // Inputs are methods and effects are calls, because objects for them would be allocated for each command.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
@@ -21,6 +24,7 @@ import type { SplitCommand } from '../commands/split-command.ts';
 import { RouterError } from '../errors.ts';
 import { type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
 import { isRepeatable, type RetryPolicy, type RetryReason } from '../redirections/retry-policy.ts';
+import { joinParts } from '../replies/join-parts.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
 import { type ReadPolicy, readerOf } from '../slots/shard.ts';
 import type { SlotTable } from '../slots/slot-table.ts';
@@ -32,6 +36,8 @@ import type { WriteReply } from './reply-queue.ts';
 const MINUS = 0x2d;
 /** A blocking command that is refused later than this has waited in the node, so its earlier attempts no longer count. */
 const BLOCKED_MS_MIN = 250;
+/** A read fails when a node has closed a connection this often on which it was the only request. Once may be chance. */
+const BLAMES_MAX = 2;
 const encoder = new TextEncoder();
 
 /** A command on its way to a node. */
@@ -50,6 +56,8 @@ export interface RoutedRequest {
   readonly replyCount: number;
   /** Whether it changes nothing, and may be repeated after the connection broke. */
   readonly isRead: boolean;
+  /** Whether this attempt may take any connection: see {@link RouterOptions.aloneBytesMin} and {@link RequestRouter.dropped}. */
+  readonly isAlone?: boolean;
 }
 
 /** Several commands for one slot that are sent together and get one reply, such as a transaction from MULTI to EXEC. */
@@ -74,8 +82,8 @@ export interface RequestBatch {
 /** What the router wants from its caller. Do not call the router from inside these functions. */
 export interface RouterEffects {
   /**
-   * Send the request to the node. All requests of one client to one node need the same connection. With `isAsking`, send ASKING
-   * before it, and ignore the reply to that.
+   * Send the request to the node. All requests of one client to one node need the same connection, unless they are `isAlone`.
+   * With `isAsking`, send ASKING before it, and ignore the reply to that.
    */
   readonly send: (request: RoutedRequest, node: ClusterNode, isAsking: boolean) => void;
   /** The slot table may be wrong: give `refresh` to the `SlotRefresher`. */
@@ -104,6 +112,8 @@ export interface RouterOptions {
   readonly reads?: ReadPolicy;
   /** The availability zone whose nodes `reads` prefers. None by default. */
   readonly zone?: string;
+  /** Requests of this size or more are sent with `isAlone`. None by default. */
+  readonly aloneBytesMin?: number;
 }
 
 /** Sends the commands of many clients. See the README for the order that it keeps. */
@@ -112,19 +122,27 @@ export class RequestRouter {
   readonly #retries: RetryPolicy;
   readonly #reads: ReadPolicy;
   readonly #zone: string;
+  readonly #aloneBytesMin: number;
   readonly #effects: RouterEffects;
   readonly #memory: CommandMemory = new CommandMemory();
   /** Lanes that wait before they send a request again. */
   readonly #alarms: Alarms<Lane> = new Alarms();
 
   constructor(
-    { table, retries, reads = 'primary', zone = '' }: RouterOptions,
+    {
+      table,
+      retries,
+      reads = 'primary',
+      zone = '',
+      aloneBytesMin = Number.POSITIVE_INFINITY,
+    }: RouterOptions,
     effects: RouterEffects,
   ) {
     this.#table = table;
     this.#retries = retries;
     this.#reads = reads;
     this.#zone = zone;
+    this.#aloneBytesMin = aloneBytesMin;
     this.#effects = effects;
   }
 
@@ -236,12 +254,51 @@ export class RequestRouter {
     end: number,
   ): void {
     const pending = request as PendingRequest;
-    const { lane } = pending;
-    lane.inFlight--;
-    if (!pending.isAsking) lane.isCareful = false;
-    if (pending === lane.first) lane.stuckSinceMs = null;
-    this.#failOvertaken(lane, pending);
+    this.#noteExecuted(pending);
     this.#answer(pending, bytes, start, end);
+    this.#advance(nowMs, pending.lane);
+  }
+
+  /** Like {@link executed}, for a long reply in parts that never change. */
+  executedInParts(nowMs: number, request: RoutedRequest, parts: readonly Uint8Array[]): void {
+    const pending = request as PendingRequest;
+    if (pending.onReply !== null) {
+      const bytes = joinParts(parts);
+      this.executed(nowMs, request, bytes, 0, bytes.length);
+      return;
+    }
+    this.#noteExecuted(pending);
+    pending.lane.remove(pending);
+    pending.client.answerInParts(pending, parts);
+    this.#advance(nowMs, pending.lane);
+  }
+
+  #noteExecuted(request: PendingRequest): void {
+    const { lane } = request;
+    lane.inFlight--;
+    if (!request.isAsking) lane.isCareful = false;
+    if (request === lane.first) lane.stuckSinceMs = null;
+    this.#failOvertaken(lane, request);
+  }
+
+  /**
+   * Like {@link lost} for a request that was sent, if the node has closed the connection. A read is sent to that node again with
+   * `isAlone`. Set `isToBlame` if the node had answered on the connection, and no other request was on it. The second time the read fails.
+   */
+  dropped(nowMs: number, request: RoutedRequest, isToBlame: boolean): void {
+    const pending = request as PendingRequest;
+    const { lane } = pending;
+    if (pending.droppedBy !== lane.node) pending.blameCount = 0;
+    pending.droppedBy = lane.node;
+    if (!isToBlame || ++pending.blameCount < BLAMES_MAX) {
+      this.lost(nowMs, request, true);
+      return;
+    }
+    lane.inFlight--;
+    this.#fail(
+      pending,
+      `ERR the node of slot ${lane.slot} closes the connection at this command: check its client-output-buffer-limit, client-query-buffer-limit and maxmemory-clients`,
+    );
     this.#advance(nowMs, lane);
   }
 
@@ -287,8 +344,10 @@ export class RequestRouter {
     while (lane.next !== null && !lane.isInterrupted && !(lane.isCareful && lane.inFlight > 0)) {
       const request = lane.next;
       const node = request.askNode ?? this.#nodeFor(request);
+      const isAlone =
+        request.end - request.start >= this.#aloneBytesMin || request.droppedBy === node;
       // Requests in flight on two connections could be executed in any order.
-      if (node !== null && lane.inFlight > 0 && node !== lane.node) return;
+      if (node !== null && lane.inFlight > 0 && (isAlone || node !== lane.node)) return;
       lane.next = request.nextInLane;
       request.attempts++;
       if (node === null) {
@@ -306,6 +365,8 @@ export class RequestRouter {
       } else {
         lane.node = node;
         lane.inFlight++;
+        lane.isCareful ||= isAlone;
+        request.isAlone = isAlone;
         request.isAsking = request.askNode !== null;
         request.askNode = null;
         this.#effects.send(request, node, request.isAsking);

@@ -1,5 +1,6 @@
 // Hot path: per reply. Cuts a stream into replies that are passed on as they are.
 
+import { joinParts } from './join-parts.ts';
 import { ReplyEnd } from './reply-end.ts';
 
 /**
@@ -15,12 +16,20 @@ export class RawReplies {
   end = 0;
   /** Number of bytes received of an incomplete reply. Nothing limits it but the caller. */
   buffered = 0;
+  /** The current reply instead of `bytes`, if it is long: see the constructor. The caller may keep the parts. */
+  parts: readonly Uint8Array[] | null = null;
+  readonly #joinedBytesMax: number;
   readonly #replyEnd: ReplyEnd = new ReplyEnd();
   #chunk: Uint8Array = new Uint8Array(0);
   /** Start of the next reply in the chunk. */
   #at = 0;
   /** Copies of the parts of an incomplete reply. */
   #parts: Uint8Array[] = [];
+
+  /** A reply of which more than `joinedBytesMax` came in earlier chunks is left in its {@link parts}. That saves a long copy. */
+  constructor(joinedBytesMax: number = Number.POSITIVE_INFINITY) {
+    this.#joinedBytesMax = joinedBytesMax;
+  }
 
   /** Adds a chunk of the stream, after {@link next} has returned false. */
   push(chunk: Uint8Array): void {
@@ -32,6 +41,7 @@ export class RawReplies {
   next(): boolean {
     const chunk = this.#chunk;
     const start = this.#at;
+    this.parts = null;
     if (start === chunk.length) return false;
     const end = this.#replyEnd.find(chunk, start, chunk.length);
     this.#at = end < 0 ? chunk.length : end;
@@ -43,22 +53,27 @@ export class RawReplies {
     this.bytes = chunk;
     this.start = start;
     this.end = end;
-    if (this.buffered > 0) this.#join();
+    if (this.buffered > 0) this.#complete();
     return true;
   }
 
-  /** Copies a reply that was split into one buffer. */
-  #join(): void {
-    this.#parts.push(this.bytes.subarray(this.start, this.end));
-    this.bytes = new Uint8Array(this.buffered + this.end - this.start);
-    let at = 0;
-    for (const part of this.#parts) {
-      this.bytes.set(part, at);
-      at += part.length;
-    }
+  /** Moves the current reply from {@link parts} to `bytes`. */
+  join(): void {
+    if (this.parts === null) return;
+    this.bytes = joinParts(this.parts);
     this.start = 0;
-    this.end = at;
+    this.end = this.bytes.length;
+    this.parts = null;
+  }
+
+  /** The last part of a reply that was split has arrived. */
+  #complete(): void {
+    const { bytes, start, end } = this;
+    const isJoined = this.buffered <= this.#joinedBytesMax;
+    this.#parts.push(isJoined ? bytes.subarray(start, end) : bytes.slice(start, end));
+    this.parts = this.#parts;
     this.#parts = [];
     this.buffered = 0;
+    if (isJoined) this.join();
   }
 }
