@@ -8,8 +8,10 @@
  *
  * ## How it works
  *
- * Clients share one connection per node, protocol, login and database. Only subscribers, WATCH and commands that block have one of their own. A
+ * Clients share one connection per node, protocol, login and database. Only subscribers, WATCH, commands that block and very large ones have one of their own. A
  * transaction is collected in the proxy and sent at EXEC, so it needs none, and it can be repeated when its slot has moved.
+ *
+ * What grows with a client's input is kept as bytes off the heap, or counts against one `MemoryBudget` (`memoryBudgetBytes`).
  *
  * With `crossSlot`, `cross-slot/` splits transactions and pops by slot, and keeps databases apart by a prefix of their keys.
  *
