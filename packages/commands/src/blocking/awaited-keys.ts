@@ -45,7 +45,7 @@ export class AwaitedKeys {
   }
 
   get hasChanged(): boolean {
-    return !this.#changed.isEmpty;
+    return this.#changed.size > 0;
   }
 
   add(session: Session, { database, args, firstKey, lastKey, wakesOnRemoval }: WaitForKeys): void {
@@ -80,6 +80,11 @@ export class AwaitedKeys {
     }
   }
 
+  /** A database has been emptied; -1 = all. Most clients have waited for keys that did not exist, and wait on. */
+  databaseEmptied(database: number): void {
+    if (this.watchesRemovals) this.databaseChanged(database);
+  }
+
   /** All keys of these slots may have changed. */
   slotsChanged(slots: Iterable<number>): void {
     if (this.table.size === 0) return;
@@ -91,7 +96,7 @@ export class AwaitedKeys {
     this.#changed.add(names.tagOf(id), names.buffer, names.startOf(id), names.endOf(id));
   }
 
-  /** The next key that has changed; null if there is none. */
+  /** The next key that has changed, valid until the next call; null if there is none. */
   takeChanged(): AwaitedKey | null {
     const name = this.#changed.take();
     return name && { database: name.tag, key: name.bytes };

@@ -270,7 +270,7 @@ export class WaitingClients {
     }
   }
 
-  /** A database has been emptied, or replaced by another one. -1: all databases. */
+  /** A database has been replaced by another one. -1: all databases. */
   databaseChanged(database: number): void {
     this.awaitedKeys.databaseChanged(database);
   }

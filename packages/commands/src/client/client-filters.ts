@@ -60,9 +60,15 @@ export function readClientFilters(
     const name = latin1Of(args, i++).toLowerCase();
     let filter: ClientFilter | string;
     if (name === 'id' || name === 'not-id') {
-      const given = integersFrom(args, i);
-      i += given.length;
-      filter = byIds(ids[name], given);
+      const set = ids[name];
+      filter = ({ id }) => set.has(id);
+      for (; i < args.count; i++) {
+        const id = integerOf(args, i);
+        if (id === null) break;
+        if (id < 1) filter = 'ERR client-id should be greater than 0';
+        // A command may name millions of ids.
+        else if (context.server.clients.get(Number(id)) !== undefined) set.add(Number(id));
+      }
     } else {
       const read = name.startsWith(NOT)
         ? NEGATABLE.get(name.slice(NOT.length))
@@ -81,22 +87,6 @@ export function readClientFilters(
 
 function opposite(filter: ClientFilter): ClientFilter {
   return (session) => !filter(session);
-}
-
-function integersFrom(args: Arguments, first: number): number[] {
-  const integers: number[] = [];
-  for (let i = first; i < args.count; i++) {
-    const integer = integerOf(args, i);
-    if (integer === null) break;
-    integers.push(Number(integer));
-  }
-  return integers;
-}
-
-function byIds(ids: Set<number>, added: readonly number[]): ClientFilter | string {
-  if (added.some((id) => id < 1)) return 'ERR client-id should be greater than 0';
-  for (const id of added) ids.add(id);
-  return ({ id }) => ids.has(id);
 }
 
 function byType(args: Arguments, i: number): ClientFilter | string {

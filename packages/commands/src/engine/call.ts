@@ -140,7 +140,7 @@ export class Calls implements CommandCaller {
       if (isWrite) requireRoom(context, args, changes !== this.#outerChanges);
       this.#handlers[command.id]!(context, args, reply);
       if (isWrite && server.isReplica && !session.isPrimaryLink) {
-        server.localExpiries.written(session.database, context.slot, command, args);
+        server.localExpiries.written(session.database, command, args);
       }
     } catch (error) {
       this.#answerException(context, error, before, changes);

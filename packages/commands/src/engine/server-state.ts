@@ -115,7 +115,7 @@ export class ServerState {
   limitsMemory = false;
   /** DEBUG SET-ACTIVE-EXPIRE. */
   activeExpire = true;
-  readonly localExpiries: LocalExpiries = new LocalExpiries(this);
+  readonly localExpiries: LocalExpiries;
   /** See `CommandContext.walkingKeys`. */
   isWalkingKeys = false;
   /** DEBUG SET-SKIP-CHECKSUM-VALIDATION. */
@@ -147,6 +147,7 @@ export class ServerState {
     this.budget = new MemoryBudget(ports.memoryBudgetBytes);
     this.clientBudget = new ClientBudget(this.budget);
     this.probe = probeForNames(ports.keyspace);
+    this.localExpiries = new LocalExpiries(this);
     this.names = new CommandNames(table, ports.config.renamedCommands);
     this.table = this.names.forClients;
     this.keyspace = ports.keyspace;

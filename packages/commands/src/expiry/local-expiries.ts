@@ -1,18 +1,22 @@
 // Keys that clients of a writable replica have written with an expiry. A replica leaves expiry to its primary, but the primary does not
 // know these keys. So the replica deletes them itself.
 
+import type { KeyProbe } from '@slotmesh/arena';
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
+import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { type Database, type ExpiredKeys, type Keyspace, NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import type { Pause } from '../blocking/pause.ts';
-import { latin1Bytes, latin1Of } from '../bytes/bytes.ts';
-import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';
+import { NameQueue } from '../names/name-queue.ts';
+import type { Ports } from '../ports/ports.ts';
 
 /** Keys that one sweep looks at. */
 const SWEPT_MAX = 1000;
 
 /** The server's parts that a sweep uses. */
 interface ExpiringServer {
+  readonly ports: Ports;
+  readonly probe: KeyProbe;
   readonly keyspace: Keyspace;
   readonly databases: readonly Database[];
   readonly pause: Pause;
@@ -23,25 +27,25 @@ interface ExpiringServer {
 
 export class LocalExpiries {
   readonly #server: ExpiringServer;
-  /** The slots of the keys, by {@link keyName}. The key that was looked at longest ago comes first. */
-  readonly #slots = new Map<string, number>();
+  /** Tagged with their databases. The key that was looked at longest ago comes first. */
+  readonly #keys: NameQueue;
   readonly #found = new FoundKeys();
 
   constructor(server: ExpiringServer) {
     this.#server = server;
+    this.#keys = new NameQueue(server.probe);
   }
 
   get size(): number {
-    return this.#slots.size;
+    return this.#keys.size;
   }
 
   /** A client has run a write command on this replica. */
-  written(database: number, slot: number, command: Command, args: Arguments): void {
+  written(database: number, command: Command, args: Arguments): void {
     const found = this.#found;
     findKeys(command, args, found);
     for (const i of found.positions.subarray(0, found.count)) {
-      const name = keyName(database, latin1Of(args, i));
-      if (this.#expires(name, slot, 'keep')) this.#slots.set(name, slot);
+      this.#keepIfExpiring(database, args.buffer.subarray(args.starts[i], args.ends[i]), 'keep');
     }
   }
 
@@ -50,21 +54,18 @@ export class LocalExpiries {
     const { isReplica, activeExpire, pause } = this.#server;
     if (!activeExpire || pause.mode !== null) return;
     // A primary deletes all expired keys anyway.
-    if (!isReplica) this.#slots.clear();
-    let left = Math.min(this.size, SWEPT_MAX);
-    for (const [name, slot] of this.#slots) {
-      if (left-- === 0) break;
-      this.#slots.delete(name);
-      if (this.#expires(name, slot, 'delete')) this.#slots.set(name, slot);
+    if (!isReplica) this.#keys.clear();
+    for (let left = Math.min(this.size, SWEPT_MAX); left > 0; left--) {
+      const { tag, bytes } = this.#keys.take()!;
+      this.#keepIfExpiring(tag, bytes, 'delete');
     }
   }
 
-  /** Whether the key exists and has an expiry. */
-  #expires(name: string, slot: number, mode: ExpiredKeys): boolean {
-    const { databases, keyspace, nowMs } = this.#server;
-    const { database: number, key } = splitKeyName(name);
+  /** Queues the key if it exists and has an expiry. */
+  #keepIfExpiring(number: number, bytes: Uint8Array, mode: ExpiredKeys): void {
+    const { databases, keyspace, nowMs, ports } = this.#server;
     const database = databases[number];
-    const bytes = latin1Bytes(key);
+    const slot = ports.cluster === null ? 0 : keySlotOfRange(bytes, 0, bytes.length);
     const { expiredKeys } = keyspace;
     const { touchOnFind } = database;
     keyspace.expiredKeys = mode;
@@ -72,6 +73,7 @@ export class LocalExpiries {
     const exists = database.find(slot, bytes, 0, bytes.length, nowMs);
     database.touchOnFind = touchOnFind;
     keyspace.expiredKeys = expiredKeys;
-    return exists && database.foundExpireAtMs !== NO_EXPIRY;
+    const expires = exists && database.foundExpireAtMs !== NO_EXPIRY;
+    if (expires) this.#keys.add(number, bytes, 0, bytes.length);
   }
 }

@@ -1,11 +1,13 @@
 // Hot path: numbers by an id, and lists of ids, in typed arrays. They cost the garbage collector nothing.
 
+import { noteReleasedMemory } from '@slotmesh/arena';
+
 /** No id. */
 export const NONE = -1;
 
 const FIRST_LENGTH = 16;
 /** A longer array is freed when its table is emptied. */
-export const KEPT_LENGTH = 1024;
+const KEPT_LENGTH = 1024;
 
 const NO_INTEGERS: Int32Array = new Int32Array(0);
 const NO_DOUBLES: Float64Array = new Float64Array(0);
@@ -28,7 +30,9 @@ export class Integers {
   }
 
   clear(): void {
-    if (this.#values.length > KEPT_LENGTH) this.#values = NO_INTEGERS;
+    if (this.#values.length <= KEPT_LENGTH) return;
+    noteReleasedMemory(this.#values.byteLength, true);
+    this.#values = NO_INTEGERS;
   }
 }
 

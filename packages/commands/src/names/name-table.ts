@@ -2,7 +2,7 @@
 //
 // A name is bytes with a tag, such as the number of its database. It has a small id, by which callers keep more about it.
 
-import { type KeyProbe, sameBytes, writeBytes } from '@slotmesh/arena';
+import { type KeyProbe, noteReleasedMemory, sameBytes, writeBytes } from '@slotmesh/arena';
 import { HashedIds, Integers, NONE } from './columns.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -112,7 +112,10 @@ export class NameTable implements NameSet {
     this.#ids.clear();
     this.#tags.clear();
     this.#ranges.clear();
-    if (this.buffer.length > KEPT_BYTES) this.buffer = NO_BYTES;
+    if (this.buffer.length > KEPT_BYTES) {
+      noteReleasedMemory(this.buffer.length, true);
+      this.buffer = NO_BYTES;
+    }
     this.#used = 0;
     this.nameBytes = 0;
   }

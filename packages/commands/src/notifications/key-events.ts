@@ -230,7 +230,7 @@ export class KeyEvents {
   flushed(database: number): void {
     for (const observer of this.#observers) observer.allEmptied();
     if (this.#watched.size > 0) this.#watched.touchAll(database);
-    if (this.#waiting.keyCount > 0) this.#waiting.databaseChanged(database);
+    this.#waiting.awaitedKeys.databaseEmptied(database);
     if (this.#tracking.isActive) this.#tracking.invalidateAll();
   }
 
