@@ -6,6 +6,7 @@ import type { CommandContext } from '../engine/context.ts';
 import { BIT_OFFSET_ERROR, NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { findStringForRead, findStringForWrite } from '../engine/lookup.ts';
 import { KeyEventClass } from '../notifications/key-events.ts';
+import { requireWorkingMemory } from '../results/working-memory.ts';
 import { bitOffsetOf } from './bits.ts';
 
 const LOWER_I = 0x69;
@@ -26,6 +27,9 @@ interface FieldOperation {
   readonly operand: bigint;
   readonly overflow: Overflow;
 }
+
+/** What an operation takes on the JavaScript heap for each of its arguments. */
+const BYTES_PER_ARGUMENT = 56;
 
 export function bitfieldCommand(
   context: CommandContext,
@@ -49,6 +53,7 @@ function execute(
   reply: ReplyWriter,
   readOnly: boolean,
 ): void {
+  requireWorkingMemory(context, args.count * BYTES_PER_ARGUMENT);
   const operations = operationsOf(context, args);
   if (operations === null) return;
   const writes = operations.filter(({ kind }) => kind !== 'GET');
@@ -70,7 +75,7 @@ function execute(
     const before = found ? database.foundEnd - database.foundStart : 0;
     if (!found) context.creating(args, 1);
     const needed = writes.map(({ offset, type }) => Math.floor((offset + type.bits - 1) / 8) + 1);
-    length = Math.max(before, ...needed);
+    length = needed.reduce((most, bytes) => Math.max(most, bytes), before);
     hasGrown = length > before;
     if (hasGrown) database.reshape(slot, buffer, starts[1], ends[1], length, nowMs, 0, 0);
   }

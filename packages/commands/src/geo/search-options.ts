@@ -5,10 +5,14 @@ import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord, printedOf } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
+import { requireWorkingMemory } from '../results/working-memory.ts';
 import { numberAt, positionAt, unitAt } from './arguments.ts';
 import type { Position } from './geohash.ts';
 import { centerOfPolygon } from './polygon.ts';
 import { positionOfMember } from './positions.ts';
+
+/** What a vertex of a polygon takes on the JavaScript heap. */
+const VERTEX_BYTES = 96;
 
 /** What a command takes. */
 export interface SearchForm {
@@ -129,6 +133,7 @@ export class SearchOptions {
     if (count < 3 || i + 2 * Number(count) >= this.#args.count) {
       return this.#refuse('ERR GEOSEARCH BYPOLYGON must have at least 3 vertices');
     }
+    requireWorkingMemory(this.#context, Number(count) * VERTEX_BYTES);
     const vertices: Position[] = [];
     while (vertices.length < count) {
       const vertex = positionAt(this.#context, this.#args, i + 1 + 2 * vertices.length);

@@ -228,6 +228,7 @@ describe('the budget', () => {
 
   it.each([
     ['SUNIONSTORE', 'to', ...range(2000).map(() => 's')],
+    ['BITFIELD', 'to', ...range(1000).flatMap(() => ['SET', 'u8', '0', '1'])],
     ['ZUNIONSTORE', 'to', '2000', ...range(2000).map(() => 's')],
     ['SORT', 's', ...range(200).flatMap(() => ['GET', '#']), 'STORE', 'to'],
   ])('refuses %s with too many operands, but not from the primary', (...command) => {
@@ -239,6 +240,15 @@ describe('the budget', () => {
     node.connect({ isPrimaryLink: true }).run(...command);
     expect(client.run('EXISTS', 'to')).toBe(':1\r\n');
   });
+});
+
+it('BITFIELD takes more operations than a call has arguments', () => {
+  const client = new TestNode().connect();
+  const operation = '$3\r\nSET\r\n$2\r\nu8\r\n$1\r\n8\r\n$1\r\n7\r\n';
+  client.feed(
+    Buffer.from(`*${2 + 4 * 150_000}\r\n$8\r\nBITFIELD\r\n$1\r\nb\r\n${operation.repeat(150_000)}`),
+  );
+  expect(client.take()).toMatch(/^\*150000\r\n:0\r\n:7\r\n/);
 });
 
 it('an error quotes only the beginning of a long argument', () => {

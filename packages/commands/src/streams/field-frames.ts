@@ -4,7 +4,7 @@
 // composed once, and then copied word by word.
 
 import type { NodeReader } from '@slotmesh/collections';
-import { latin1Bytes } from '../bytes/bytes.ts';
+import { ReplyWriter } from '@slotmesh/resp';
 
 const FIRST_BYTES = 256;
 const WORD_BYTES = 4;
@@ -12,7 +12,7 @@ const WORD_BYTES = 4;
 export class FieldFrames {
   /** Frame i is `bytes[ends[i - 1], ends[i])`. It may be read up to the next multiple of four. */
   view: DataView = new DataView(new ArrayBuffer(FIRST_BYTES));
-  ends: number[] = [];
+  ends: Int32Array = new Int32Array(0);
 
   /** The fields of the node, as its listpack has them. */
   #source: Uint8Array = new Uint8Array(0);
@@ -33,28 +33,16 @@ export class FieldFrames {
   #compose(entry: NodeReader): void {
     const { field, nodeFieldCount } = entry;
     this.#source = entry.bytes.slice(entry.nodeFields, entry.nodeFieldsEnd);
-    this.ends = [];
-    const parts: Uint8Array[] = [];
-    let length = 0;
-    const add = (part: Uint8Array): void => {
-      parts.push(part);
-      length += part.length;
-    };
-    let at = 0;
-    for (let i = 0; i < nodeFieldCount; i++) {
+    this.ends = new Int32Array(nodeFieldCount);
+    const frames = new ReplyWriter();
+    frames.array(2 * nodeFieldCount);
+    for (let i = 0, at = 0; i < nodeFieldCount; i++) {
       at = field.read(this.#source, at);
-      const name = field.bytes.slice(field.start, field.end);
-      add(latin1Bytes(`${i === 0 ? `*${2 * nodeFieldCount}\r\n` : ''}$${name.length}\r\n`));
-      add(name);
-      add(latin1Bytes('\r\n'));
-      this.ends.push(length);
+      frames.bulk(field.bytes, field.start, field.end);
+      this.ends[i] = frames.length;
     }
-    const bytes = new Uint8Array(length + WORD_BYTES);
-    let end = 0;
-    for (const part of parts) {
-      bytes.set(part, end);
-      end += part.length;
-    }
-    this.view = new DataView(bytes.buffer);
+    const padded = new Uint8Array(frames.length + WORD_BYTES);
+    frames.read((bytes, start, end) => padded.set(bytes.subarray(start, end)));
+    this.view = new DataView(padded.buffer);
   }
 }
