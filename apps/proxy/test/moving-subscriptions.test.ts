@@ -2,10 +2,13 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { MemoryBudget } from '@slotmesh/machine';
 import type { HostTime } from '@slotmesh/proxy-core';
 import { CommandDecoder } from '@slotmesh/resp';
 import { SlotTable } from '@slotmesh/router';
 import { afterEach, expect, it } from 'vitest';
+import { ClientMemory } from '../../../packages/proxy-core/src/client-memory.ts';
+import { keyOf } from '../../../packages/proxy-core/src/pubsub/subscription.ts';
 import { Subscriptions } from '../../../packages/proxy-core/src/pubsub/subscriptions.ts';
 import { startTask } from '../../../packages/proxy-core/src/task.ts';
 import { Turn } from '../../../packages/proxy-core/src/turn.ts';
@@ -98,6 +101,7 @@ it('begins on the new node before it ends on the old one', async () => {
   const subscriptions = new Subscriptions({
     connection: { destroy: () => heard.push('disconnected') },
     access: { greeting: { bytes: new Uint8Array(0), replyCount: 0 } },
+    memory: new ClientMemory(new MemoryBudget()),
     proxy: {
       cluster: {
         table,
@@ -116,8 +120,9 @@ it('begins on the new node before it ends on the old one', async () => {
     () => first.stop(),
     () => second.stop(),
   );
-  const channel = { kind: 'shardChannel', name: Buffer.from(CHANNEL) } as const;
-  const change = subscriptions.change('subscribe', [channel]);
+  const key = keyOf('shardChannel', Buffer.from(CHANNEL));
+  subscriptions.add(key);
+  const change = subscriptions.commit([key]);
   expect(await new Promise((resolve) => startTask(turn, change, resolve))).toBeNull();
   subscriptions.release();
   await eventually('the first message is heard', () => expect(heard).toEqual(['tick']));

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { keySlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { ClusterNode } from '@slotmesh/router';
 import { expect, it } from 'vitest';
+import { keyOf } from '../../../packages/proxy-core/src/pubsub/subscription.ts';
 import { SubscriptionLink } from '../../../packages/proxy-core/src/pubsub/subscription-link.ts';
 import { startTask } from '../../../packages/proxy-core/src/task.ts';
 import { Turn } from '../../../packages/proxy-core/src/turn.ts';
@@ -52,7 +53,7 @@ it('notices that a node ends a subscription right after it has begun', async () 
     );
     startTask(
       new Turn(NODE_HOST.time),
-      subscriber.subscribe({ kind: 'shardChannel', name: Buffer.from('a') }),
+      subscriber.subscribe([keyOf('shardChannel', Buffer.from('a'))]),
     );
   });
   expect(link.subscriptions.size).toBe(0);

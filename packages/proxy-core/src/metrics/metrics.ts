@@ -12,6 +12,8 @@ import { SlowLog } from './slow-log.ts';
 
 /** Errors begin with a word. A script can make any, so only so many are told apart. */
 const ERROR_WORDS_MAX = 50;
+/** More than any word that is shown. */
+const WORD_BYTES_MAX = 32;
 const MINUS = 0x2d;
 const SPACE = 0x20;
 const CR = 0x0d;
@@ -90,7 +92,8 @@ export class Metrics {
 
   #countError(bytes: Uint8Array, start: number, end: number): void {
     let at = start + 1;
-    while (at < end && bytes[at] !== SPACE && bytes[at] !== CR) at++;
+    const stop = Math.min(end, start + WORD_BYTES_MAX);
+    while (at < stop && bytes[at] !== SPACE && bytes[at] !== CR) at++;
     const word = latin1(bytes, start + 1, at);
     const isShown = this.errors.has(word) || this.errors.size < ERROR_WORDS_MAX;
     const shown = isShown && /^[A-Z]{1,20}$/.test(word) ? word : 'other';
