@@ -40,7 +40,7 @@
  * `parseFunctionPayload` and `functionPayload` read and write the payloads of FUNCTION DUMP.
  *
  * **Writing.** Supports versions 9 to 12 of Redis and version 80 of Valkey 9; the default is 10. Strings are written exactly
- * like in Redis (as integers if possible, compressed above 20 bytes). Collections are written in the plain form of their type,
+ * like in Redis (as integers if possible, compressed above 20 bytes), up to 8 MiB. Collections are written in the plain form of their type,
  * which every server reads and repacks.
  *
  * **Numbers.** Times are numbers up to 2^53 milliseconds and bigints above, so they are always exact. Ids and counters of

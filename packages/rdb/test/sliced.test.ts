@@ -2,9 +2,13 @@
 
 import { describe, expect, test } from 'vitest';
 import {
+  dumpPayload,
+  parseDumpPayload,
+  RdbEncoder,
   type RdbEntryVisitor,
   RdbReader,
   type RdbStream,
+  type RdbString,
   RdbType,
   RdbWriter,
   SKIP_COLLECTIONS,
@@ -105,6 +109,27 @@ describe('long strings', () => {
     read(written, 5000, { string: () => undefined, longString: (_head, bytes) => (found = bytes) });
     expect(isSame(found, value)).toBe(true);
   });
+});
+
+test('a huge string that hardly shrinks is not compressed beyond its beginning', () => {
+  const slice = Uint8Array.from({ length: 32 * 1024 }, (_, i) => (i % 100 < 20 ? 0 : random(256)));
+  let parts = 0;
+  const part = (): Uint8Array => {
+    parts++;
+    return slice;
+  };
+  const encoder = new RdbEncoder(true, 0);
+  const slices = encoder.longString({ length: 100 * 1024 * 1024, part });
+  while (encoder.at === 0) slices.next();
+  expect([parts, encoder.bytes[0]]).toEqual([33, 0x80]);
+});
+
+test('the payload of a huge string is read again', () => {
+  const bytes = new Uint8Array(9 * 1024 * 1024).fill(7, 5000);
+  const payload = dumpPayload({ type: 'string', bytes, start: 1, end: bytes.length });
+  const value = parseDumpPayload(payload).value as RdbString;
+  expect(payload.length).toBeLessThan(200_000);
+  expect(isSame(value.bytes.subarray(value.start, value.end), bytes.subarray(1))).toBe(true);
 });
 
 test.each(['listpack', 'intset'])('a huge %s is visited in slices', (form) => {

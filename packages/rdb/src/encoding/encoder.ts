@@ -16,6 +16,8 @@ const INTEGER_TEXT_MAX = 11;
 const COMPRESSED_FROM = 20;
 /** Like Redis, keeps the compressed form only if it is at least this much shorter. */
 const COMPRESSION_WINS = 4;
+/** A longer string is compressed like one that is written in slices. Otherwise LZF could run for seconds, only to gain nothing. */
+const COMPRESSED_WHOLE_MAX: number = 8 * 1024 * 1024;
 /** The longest form of a length. */
 const LENGTH_BYTES_MAX = 9;
 /** Up to this many bytes a loop copies faster than a call does, above all from shared memory. */
@@ -138,6 +140,9 @@ export class RdbEncoder {
         this.#integer(integer);
         return;
       }
+    } else if (length > COMPRESSED_WHOLE_MAX) {
+      this.#hugeString(bytes.subarray(start, end));
+      return;
     } else if (length > COMPRESSED_FROM && this.#compressed(bytes, start, end)) return;
     this.at = writeLength(this.bytes, this.at, length);
     this.#copy(bytes, start, end);
@@ -161,6 +166,12 @@ export class RdbEncoder {
       this.raw(slice);
       yield;
     }
+  }
+
+  #hugeString(bytes: Uint8Array): void {
+    const part = (start: number, end: number): Uint8Array => bytes.subarray(start, end);
+    const slices = this.longString({ length: bytes.length, part });
+    while (!slices.next().done);
   }
 
   #integer(value: number): void {

@@ -7,6 +7,8 @@ import { LzfCompressor } from '../lzf.ts';
 export const SLICE_BYTES: number = 32 * 1024;
 /** A string whose compressed form is longer is written uncompressed. */
 const PACKED_BYTES_MAX: number = 16 * 1024 * 1024;
+/** From this many bytes on, the beginning of a string predicts the length of its compressed form. */
+const SAMPLE_BYTES: number = 1024 * 1024;
 /** LZF adds a byte to 32 that it cannot compress, and needs a few spare ones. */
 const PACKED_SLICE_BYTES_MAX: number = SLICE_BYTES + SLICE_BYTES / 32 + 64;
 
@@ -29,6 +31,8 @@ export function* compressSlices(string: RdbLongString): Generator<void, Uint8Arr
     const length = compressor.compress(part, 0, part.length, scratch, 0, scratch.length);
     packedBytes += length;
     if (length === 0 || packedBytes >= Math.min(end, PACKED_BYTES_MAX)) return null;
+    if (end >= SAMPLE_BYTES && (packedBytes / end) * string.length > 2 * PACKED_BYTES_MAX)
+      return null;
     slices.push(scratch.slice(0, length));
     yield;
   }
