@@ -1,19 +1,30 @@
 // Buffers whose memory returns to the OS when V8 frees them.
 //
-// Ordinary buffers come from the C library. It keeps the memory of freed ones in its heap, unless they have a mapping of their own.
-// glibc guarantees that only above 32 MiB. So a smaller buffer is requested at that size, and its tail is never written. The tail costs
-// only address space, because the OS provides a page when it is first written.
+// Ordinary buffers come from the C library, which keeps the memory of freed ones in its heap unless they are very large. V8 maps the
+// memory of WebAssembly and of growable buffers by itself.
 
-const MAPPED_BYTES_MIN: number = 33 * 1024 * 1024;
+const WASM_PAGE_BYTES: number = 64 * 1024;
+/** The C library gives a buffer of this size a mapping of its own. */
+const MAPPED_BYTES_MIN: number = 256 * 1024 * 1024;
 
-/** An ordinary buffer of at least `bytes`. Only that many may be written. */
+interface Wasm {
+  readonly Memory: new (pages: { initial: number; maximum: number }) => { buffer: ArrayBuffer };
+}
+
+/** Undefined if the runtime has no WebAssembly, or has refused its memory once: each reserves several GB of address space. */
+let wasm: Wasm | undefined = (globalThis as { WebAssembly?: Wasm }).WebAssembly;
+
+/** An ordinary buffer of at least `bytes`. The OS provides each page when it is first written. */
 export function mappedBuffer(bytes: number): ArrayBuffer {
-  try {
-    return new ArrayBuffer(Math.max(bytes, MAPPED_BYTES_MIN));
-  } catch {
-    // The address space of the process is limited.
-    return new ArrayBuffer(bytes);
+  if (wasm !== undefined && bytes < MAPPED_BYTES_MIN) {
+    const pages = Math.ceil(bytes / WASM_PAGE_BYTES);
+    try {
+      return new wasm.Memory({ initial: pages, maximum: pages }).buffer;
+    } catch {
+      wasm = undefined;
+    }
   }
+  return new ArrayBuffer(bytes);
 }
 
 interface GrowableBuffers {

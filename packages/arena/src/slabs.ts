@@ -17,7 +17,7 @@ const VALUE_BYTES_MIN: number = 64 * 1024;
 const PLAIN_BYTES_MAX: number = 2 * MEBIBYTE;
 /** Gaps stay while they are smaller than this, or than this share of the values. */
 const GAP_BYTES_MIN: number = 4 * MEBIBYTE;
-const GAP_SHARE_MIN = 1 / 16;
+const GAP_SHARE_MIN = 1 / 20;
 /** The block of an element has a header, and may have spare room. What is not written costs only address space. */
 const PREPARED_FACTOR = 1.25;
 const PAGE_BYTES = 4096;
@@ -35,8 +35,8 @@ interface Slab {
 
 /** Allocates the buffers of large values, so that their memory can return to the OS. */
 export class Slabs {
-  /** A slab takes no more values when it has this many bytes. Smaller slabs release memory sooner, and cause more garbage collections. */
-  fillBytes: number = SLAB_BYTES;
+  /** The size of new slabs, without their first value. Smaller slabs release memory sooner. */
+  slabBytes: number = SLAB_BYTES;
   /** Bytes of all values, in slabs or not. */
   #usedBytes = 0;
   readonly #byBuffer: WeakMap<ArrayBufferLike, Slab> = new WeakMap();
@@ -140,10 +140,10 @@ export class Slabs {
     const last = this.#newest;
     if (last !== null) {
       const { filledBytes, buffer } = last;
-      if (filledBytes < this.fillBytes && filledBytes + length <= buffer.byteLength) return last;
+      if (filledBytes + length <= buffer.byteLength) return last;
       if (last.values.size === 0) this.#release(last);
     }
-    const buffer = mappedBuffer(Math.max(length, Math.min(this.fillBytes, SLAB_BYTES)));
+    const buffer = mappedBuffer(Math.min(this.slabBytes + length, SLAB_BYTES));
     const slab: Slab = { buffer, values: new Map(), filledBytes: 0, usedBytes: 0 };
     this.#byBuffer.set(buffer, slab);
     this.#slabs.add(slab);

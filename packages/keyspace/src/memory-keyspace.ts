@@ -32,8 +32,8 @@ const RECLAIMED_PER_CALL = 512;
 /** Compaction copies about this many bytes in the time that it needs for one entry. */
 const BYTES_PER_ENTRY = 2048;
 /** Under a memory limit, memory returns to the OS in pieces of this share of the limit. */
-const PIECE_SHARE = 1 / 32;
-const PIECE_BYTES_MIN: number = 8 * 1024 * 1024;
+const PIECE_SHARE = 1 / 64;
+const PIECE_BYTES_MIN: number = 4 * 1024 * 1024;
 const PIECE_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /** How keys are stored, for the life of the keyspace. */
@@ -194,7 +194,7 @@ export class MemoryKeyspace implements Keyspace {
     const { capacity, blocks } = this.#shared;
     const pieceBytes = Math.max(PIECE_BYTES_MIN, limit.maxMemoryBytes * PIECE_SHARE);
     capacity.regionBytesMax = limit.maxMemoryBytes === 0 ? undefined : pieceBytes;
-    blocks.arena.slabs.fillBytes = capacity.regionBytesMax ?? PIECE_BYTES_MAX;
+    blocks.arena.slabs.slabBytes = capacity.regionBytesMax ?? PIECE_BYTES_MAX;
     this.#countedLast = this.countedBytes;
   }
 

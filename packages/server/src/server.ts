@@ -216,6 +216,7 @@ export class Server implements ServerParts {
       expires: () => this.processor.expiresKeys,
       expired: (tookMs) => this.processor.noteLatency('expire-cycle', tookMs),
       evict: () => this.processor.evictKeys(),
+      limitGarbage: (bytes) => host.process.limitGarbage?.(bytes),
       deleteLeavingKeys: (limit) => this.processor.deleteLeavingKeys(limit),
     });
     this.clients = new Clients({
@@ -384,7 +385,7 @@ export class Server implements ServerParts {
     const { guard } = this;
     if (this.processor.needsTicks) this.heartbeat.noteEvent();
     guard.run('ending pauses and waits', () => this.processor.tick());
-    this.#upkeep.run();
+    this.#upkeep.beat();
     guard.run('looking after the append-only file', () => this.#appendOnly.tick());
     if (!this.processor.isBusy) {
       guard.run('looking whether the data is to be saved', () => this.persistence.tick());

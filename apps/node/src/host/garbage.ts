@@ -4,7 +4,9 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-let collect: (() => void) | null = null;
+type Collect = (options?: { readonly type: 'minor' }) => void;
+
+let collect: Collect | null = null;
 
 /** A full collection. It takes tens of milliseconds: the heap is small, because the data are stored outside of it. */
 export function collectGarbage(): void {
@@ -12,10 +14,16 @@ export function collectGarbage(): void {
   collect();
 }
 
+/** A collection of the young generation only. */
+export function collectYoungGarbage(): void {
+  collect ??= collector();
+  collect({ type: 'minor' });
+}
+
 /** The function that Node.js shows with --expose-gc. A new context has it as soon as the flag is set. */
-function collector(): () => void {
+function collector(): Collect {
   setFlagsFromString('--expose-gc');
-  const gc = runInNewContext('typeof gc === "function" ? gc : () => undefined') as () => void;
+  const gc = runInNewContext('typeof gc === "function" ? gc : () => undefined') as Collect;
   setFlagsFromString('--no-expose-gc');
   return gc;
 }

@@ -7,6 +7,7 @@ import { memoryBudgetBytes } from '@slotmesh/io';
 import type { HostProcess, ProcessFacts } from '@slotmesh/server';
 import { VERSION } from '../process/version.ts';
 import { collectGarbage, heapReport } from './garbage.ts';
+import { GarbageLimit } from './garbage-limit.ts';
 
 /** What process.hrtime reads, where that is not the usual clock. */
 const MONOTONIC_CLOCKS: ReadonlyMap<string, string> = new Map([
@@ -24,6 +25,7 @@ interface CpuTime {
 
 export class NodeProcess implements HostProcess {
   readonly memoryBudgetBytes: number = memoryBudgetBytes();
+  readonly #garbageLimit = new GarbageLimit();
 
   facts(): ProcessFacts {
     const cpu = process.cpuUsage();
@@ -60,6 +62,10 @@ export class NodeProcess implements HostProcess {
 
   collectGarbage(): void {
     collectGarbage();
+  }
+
+  limitGarbage(bytes: number): void {
+    this.#garbageLimit.apply(bytes);
   }
 
   heapReport(): string {

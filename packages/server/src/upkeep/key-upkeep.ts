@@ -16,9 +16,13 @@ const PAUSE_MS = 2;
 /** A busy node is late for its next slice. Compaction makes up for that with more slices in a row, for at most this long. */
 const CATCH_UP_MS = 4;
 const CATCH_UP_SLICES_MAX = 16;
+/** The runtime may keep this share of `maxmemory` as garbage. */
+const GARBAGE_SHARE = 1 / 64;
+const GARBAGE_BYTES_MIN: number = 4 * 1024 * 1024;
 
 export interface KeyUpkeepParts {
   readonly time: HostTime;
+  readonly limitGarbage: (bytes: number) => void;
   readonly keyspace: Keyspace;
   readonly guard: Guard;
   /** Whether expired keys may be deleted now. */
@@ -43,6 +47,15 @@ export class KeyUpkeep {
 
   constructor(parts: KeyUpkeepParts) {
     this.#parts = parts;
+  }
+
+  /** To be called at each beat. */
+  beat(): void {
+    this.run();
+    const { keyspace, limitGarbage, guard } = this.#parts;
+    const { maxMemoryBytes } = keyspace.memoryLimit;
+    const bytes = Math.max(GARBAGE_BYTES_MIN, maxMemoryBytes * GARBAGE_SHARE);
+    guard.run('collecting garbage', () => limitGarbage(maxMemoryBytes === 0 ? 0 : bytes));
   }
 
   /** Does one slice, and continues by itself while there is more to do. */
