@@ -11,7 +11,9 @@ import type { MemoryDatabase } from './memory-database.ts';
 const POOL_SIZE = 16;
 /** Keys that one call evicts at most: about a millisecond. */
 const EVICTED_PER_CALL = 256;
-/** The same while the call has not yet made up for the last write. Otherwise large values would outgrow the eviction of small ones. */
+/** Bytes that one call evicts at most. An open snapshot writes each key before it is evicted. */
+const EVICTED_BYTES_PER_CALL: number = 512 * 1024;
+/** Keys at most while the call has not yet made up for the last write. Otherwise large values would outgrow the eviction of small ones. */
 const EVICTED_PER_LARGE_WRITE = 2048;
 /** A database counts as empty after this many random draws have hit hidden keys. */
 const HIDDEN_DRAWS_MAX = 256;
@@ -43,8 +45,9 @@ export class Evictor {
    * has left. Returns false if no key could be evicted.
    */
   run(limit: MemoryLimit, excessBytes: () => number, oldExcessBytes: number): boolean {
+    const leftBytes = Math.max(0, oldExcessBytes - EVICTED_BYTES_PER_CALL);
     for (let count = 0; count < EVICTED_PER_LARGE_WRITE; count++) {
-      if (excessBytes() <= (count < EVICTED_PER_CALL ? 0 : oldExcessBytes)) return true;
+      if (excessBytes() <= (count < EVICTED_PER_CALL ? leftBytes : oldExcessBytes)) return true;
       if (!this.#evictOne(limit)) return false;
     }
     return true;

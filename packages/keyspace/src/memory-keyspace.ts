@@ -228,7 +228,7 @@ export class MemoryKeyspace implements Keyspace {
     const hasRoom = this.#evictor.run(
       this.#memoryLimit,
       excessBytes,
-      Math.max(0, countedBefore - bytesMax),
+      Math.max(0, Math.min(countedBefore - bytesMax, excessBytes())),
     );
     this.#countedLast = this.countedBytes;
     return hasRoom;

@@ -139,7 +139,6 @@ test('a snapshot that needs it visits and frees it in slices', () => {
   const [{ seen, cursor }] = twin.snapshots;
   for (let more = true, before = 0; more; before = seen.size) {
     more = cursor.step(10);
-    // A slice always goes on to the end of an index page.
     expect(seen.size - before).toBeLessThan(1200);
   }
   expect(seen.size).toBe(COUNT + 1);

@@ -301,3 +301,74 @@ describe('a presized slot', () => {
     },
   );
 });
+
+describe('while a snapshot is open, one call hands it less than a megabyte', () => {
+  /** 400 values of 50 KB in one slot. Returns the most bytes that a call of `work` has visited, and the number of keys visited. */
+  function visits(prepare: (filled: Filled) => void, work: (keyspace: MemoryKeyspace) => boolean) {
+    const filled = new Filled(0);
+    const [database] = filled.keyspace.databases;
+    const value = new Uint8Array(50_000);
+    for (let i = 0; i < 400; i++) {
+      const key = bytesOf(`key:${i}`);
+      database.setValue(7, key, 0, key.length, value, 0, value.length, NO_EXPIRY);
+    }
+    const keys: string[] = [];
+    database.snapshot(null, ({ keyBytes, keyStart, keyEnd }) => {
+      keys.push(latin1(keyBytes.subarray(keyStart, keyEnd)));
+    });
+    prepare(filled);
+    let most = 0;
+    for (let before = 0; work(filled.keyspace); before = keys.length) {
+      most = Math.max(most, keys.length - before);
+    }
+    expect(new Set(keys).size).toBe(keys.length);
+    return { bytesMax: most * value.length, count: keys.length };
+  }
+
+  test('of a deleted slot', () => {
+    const { bytesMax, count } = visits(
+      ({ keyspace }) => keyspace.databases[0].deleteSlot(7),
+      (keyspace) => keyspace.reclaim(1600) > 0,
+    );
+    expect(count).toBe(400);
+    expect(bytesMax).toBeLessThan(1_000_000);
+  });
+
+  test('of keys that a lowered limit evicts', () => {
+    const { bytesMax, count } = visits(
+      (filled) => filled.limit('allkeys-lru', 15_000_000),
+      (keyspace) => {
+        const { evictedCount } = keyspace;
+        return keyspace.ensureRoom(0) && keyspace.evictedCount > evictedCount;
+      },
+    );
+    expect(count).toBeGreaterThan(250);
+    expect(bytesMax).toBeLessThan(1_000_000);
+  });
+});
+
+test('snapshots may hold the unused room below the limit and an allowance', () => {
+  const filled = new Filled(0);
+  const { snapshotMemory } = filled.keyspace;
+  const holder = { heldBytes: 2 ** 30 };
+  snapshotMemory.holders.add(holder);
+  expect([snapshotMemory.limitBytes, snapshotMemory.pressure]).toEqual([0, 'low']);
+  filled.limit('noeviction', -10 * 2 ** 20);
+  expect(snapshotMemory.limitBytes).toBe(74 * 2 ** 20);
+  const pressures = [11, 20, 74, 75].map((mebibytes) => {
+    holder.heldBytes = mebibytes * 2 ** 20;
+    return snapshotMemory.pressure;
+  });
+  expect(pressures).toEqual(['low', 'high', 'high', 'over']);
+  expect(filled.keyspace.ensureRoom(0)).toBe(true);
+});
+
+test('under a memory limit, memory returns when a quarter of the data is deleted', () => {
+  const filled = new Filled(0);
+  const { keyspace } = filled;
+  filled.limit('noeviction', -100_000_000);
+  for (let i = 0; i < 4000; i++) filled.set(i, NO_EXPIRY, 16_000);
+  for (let i = 0; i < 4000; i += 4) filled.delete(i);
+  while (keyspace.compact(400) > 0);
+  expect(keyspace.heldBytes).toBeLessThan(keyspace.usedBytes * 1.1);
+});

@@ -5,6 +5,7 @@ import { expect, it, vi } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { run as appendOnly } from '../../bench/append-only.bench.ts';
+import { run as cache } from '../../bench/cache.bench.ts';
 import { run as durable } from '../../bench/durable.bench.ts';
 import { run as evalsha } from '../../bench/evalsha.bench.ts';
 import { run as fullSync } from '../../bench/full-sync.bench.ts';
@@ -40,6 +41,17 @@ describeWithNewerServers('the benchmark of the append-only file', () => {
     const lines = await output(appendOnly);
     expect(lines.match(/^(1000 SET|seconds to start|MiB more).*x$/gm)).toHaveLength(6);
     expect(lines).toMatch(/^p99.9 of GET.*x$|needs a C compiler/m);
+  });
+}, [VALKEY_9]);
+
+describeWithNewerServers('the benchmark of a cache', () => {
+  it('prints a row per phase, the peak of memory and both hit rates', async () => {
+    const lines = await output(cache);
+    expect(lines.match(/^(strings|hashes|lists|sorted|sets|streams) .* \d+\.\d$/gm)).toHaveLength(
+      10,
+    );
+    expect(lines).toMatch(/^peak of resident memory: \d+ MiB/m);
+    expect(lines).toMatch(/^hit rate: [\d.]+ %, Valkey [\d.]+ %/m);
   });
 }, [VALKEY_9]);
 

@@ -12,8 +12,10 @@ import type { SlotIndex } from './slot-index.ts';
 
 /** What an open snapshot still needs of a dropped slot. */
 export interface SlotClaim {
-  /** Visits the entries of a page that the snapshot still needs. Returns how many. */
-  take(view: PageView): number;
+  /** Whether the snapshot has yet to visit entries of a page. */
+  needs(view: PageView): boolean;
+  /** Visits about `limit` of them, and returns how many. Large entries count as several. */
+  take(view: PageView, limit: number): number;
   /** Called after the last page. */
   end(): void;
 }
@@ -22,9 +24,8 @@ interface DroppedSlot {
   /** The slot's pages in the form of a directory: a page may be repeated, and 0 means no page. */
   readonly pages: Int32Array;
   readonly claims: readonly SlotClaim[];
-  /** The page that is being freed, whether the snapshots have visited it, and the next word among its cells. */
+  /** The page that is being freed, and the next word among its cells. */
   page: number;
-  isOffered: boolean;
   word: number;
 }
 
@@ -50,7 +51,7 @@ export class DroppedSlots {
   add(slot: number, claims: readonly SlotClaim[]): void {
     this.#entries.dropSlot(slot);
     const pages = this.#index.detach(slot);
-    this.#slots.push({ pages, claims, page: 0, isOffered: false, word: 0 });
+    this.#slots.push({ pages, claims, page: 0, word: 0 });
   }
 
   /**
@@ -77,8 +78,10 @@ export class DroppedSlots {
     view.open(slot.pages[slot.page]);
     const { words, first, end } = view;
     let done = 0;
-    if (!slot.isOffered) for (const claim of slot.claims) done += claim.take(view);
-    slot.isOffered = true;
+    for (const claim of slot.claims) {
+      if (claim.needs(view)) done += claim.take(view, limit - done);
+      if (claim.needs(view)) return done;
+    }
     let at = first + slot.word;
     for (; at < end && done < limit; at += 2) {
       if (words[at + 1] === 0) continue;
@@ -89,7 +92,6 @@ export class DroppedSlots {
     if (at < end) return done;
     this.#arena.free(view.ref);
     slot.page++;
-    slot.isOffered = false;
     slot.word = 0;
     return done;
   }

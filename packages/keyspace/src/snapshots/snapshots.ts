@@ -8,6 +8,7 @@
 // was split or moved. If a slot is dropped, the snapshot keeps a claim on its pages, and visits them before it continues.
 
 import type { Arena } from '@slotmesh/arena';
+import { treeMemory } from '@slotmesh/collections';
 import type { Entries } from '../entries/entries.ts';
 import {
   type ExpiryTime,
@@ -26,8 +27,9 @@ import { SnapshotProgress } from './snapshot-progress.ts';
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** Cells, of two words each, whose entries are prefetched together. */
 const FETCHED_WORDS = 64;
-/** The limit for a page of a dropped slot, which is freed after its visit. */
-const WHOLE_PAGE: number = 2 ** 30;
+/** An entry of a dropped slot counts once more for this many bytes, up to the size from which visitors keep a value without a copy. */
+const COUNTED_BYTES = 256;
+const COUNTED_BYTES_MAX: number = 128 * 1024;
 
 class OpenSnapshot implements Snapshot {
   readonly sequence: number;
@@ -164,13 +166,15 @@ export class Snapshots {
     for (const snapshot of this.#open) {
       const { progress } = snapshot;
       if (progress.slot > slot || !snapshot.covers(slot)) continue;
-      const fromHash = progress.slot === slot ? progress.hash : 0;
+      let fromHash = progress.slot === slot ? progress.hash : 0;
       snapshot.claims++;
       claims.push({
-        take: (view) => {
-          const needs = view.stamp < snapshot.sequence && view.hashEnd > fromHash;
-          if (!needs || !snapshot.isOpen) return 0;
-          return this.#visit(snapshot, view, fromHash, WHOLE_PAGE);
+        needs: (view) =>
+          snapshot.isOpen && view.stamp < snapshot.sequence && view.hashEnd > fromHash,
+        take: (view, limit) => {
+          const count = this.#visit(snapshot, view, fromHash, limit, true);
+          fromHash = this.#nextHash;
+          return count;
         },
         end: () => {
           snapshot.claims--;
@@ -200,7 +204,7 @@ export class Snapshots {
       }
       if (left <= 0 || snapshot.isStepOver) return true;
       if (view.stamp < snapshot.sequence) {
-        left -= this.#visit(snapshot, view, progress.hash, left);
+        left -= this.#visit(snapshot, view, progress.hash, left, false);
         progress.hash = this.#nextHash;
       } else {
         left--;
@@ -213,9 +217,16 @@ export class Snapshots {
 
   /**
    * Visits about `limit` entries of a page from a hash on, except those that were visited early. Entries with the same
-   * hash are visited together. Returns how many were examined, and sets `#nextHash` to where to continue.
+   * hash are visited together. Returns how many were examined, and sets `#nextHash` to where to continue. A dropped slot is also
+   * visited outside of the snapshot's steps, so its entries count by their size.
    */
-  #visit(snapshot: OpenSnapshot, view: PageView, from: number, limit: number): number {
+  #visit(
+    snapshot: OpenSnapshot,
+    view: PageView,
+    from: number,
+    limit: number,
+    isDropped: boolean,
+  ): number {
     const { words, end, slot, prefix } = view;
     const { progress } = snapshot;
     let at = from > prefix >>> 0 ? view.homeWord(from) : view.first;
@@ -231,14 +242,16 @@ export class Snapshots {
       const hash = words[at] >>> 0;
       if (ref === 0 || hash < from) continue;
       if (hash !== last) {
-        if (count >= limit || (snapshot.isStepOver && limit !== WHOLE_PAGE)) {
+        if (count >= limit || (snapshot.isStepOver && !isDropped)) {
           this.#nextHash = hash;
           return count;
         }
         last = hash;
       }
       count++;
-      if (!progress.wasVisitedEarly(slot, hash)) this.#take(snapshot, slot, ref);
+      if (progress.wasVisitedEarly(slot, hash)) continue;
+      this.#take(snapshot, slot, ref);
+      if (isDropped) count += sizeCount(this.#entry);
     }
     this.#nextHash = view.hashEnd;
     return Math.max(1, count);
@@ -276,4 +289,9 @@ export class Snapshots {
     entry.expireAtMs = entries.expireAtMs;
     return entry;
   }
+}
+
+function sizeCount({ kind, valueBytes, valueStart, valueEnd }: SnapshotEntry): number {
+  const trees = kind === ValueKind.string ? 0 : treeMemory(valueBytes, valueStart);
+  return Math.floor(Math.min(valueEnd - valueStart + trees, COUNTED_BYTES_MAX) / COUNTED_BYTES);
 }

@@ -13,6 +13,9 @@ const KEYS_PER_SLICE = 400;
 const RECLAIMED_PER_KEY = 4;
 /** Between two slices, so that upkeep takes a quarter of the time at most. */
 const PAUSE_MS = 2;
+/** An open snapshot writes each key before it expires. Then the clock is read after this many keys, and ends a slice after this long. */
+const KEYS_PER_LOOK = 8;
+const EXPIRY_MS = 1;
 /** A busy node is late for its next slice. Compaction makes up for that with more slices in a row, for at most this long. */
 const CATCH_UP_MS = 4;
 const CATCH_UP_SLICES_MAX = 16;
@@ -79,16 +82,26 @@ export class KeyUpkeep {
       this.#timer = time.after(PAUSE_MS, () => this.run());
   }
 
+  /** Returns `limit` if more keys have expired. */
   #expire(limit: number): number {
     const { time, keyspace } = this.#parts;
     const startedMs = time.monotonicMs();
-    const count = keyspace.expireCycle(time.wallMs(), limit);
+    const step = keyspace.snapshotMemory?.holders.size ? KEYS_PER_LOOK : limit;
+    let count = 0;
+    let tookMs = 0;
+    let hasMore = true;
+    while (hasMore && count < limit && tookMs < EXPIRY_MS) {
+      const expired = keyspace.expireCycle(time.wallMs(), step);
+      count += expired;
+      hasMore = expired >= step;
+      tookMs = time.monotonicMs() - startedMs;
+    }
     if (count === 0) return 0;
-    const tookMs = time.monotonicMs() - startedMs;
     this.#expiryMs += tookMs;
     this.#parts.expired(tookMs);
-    if (count === limit) this.#expirySlicesCut++;
-    return count;
+    if (!hasMore) return count;
+    this.#expirySlicesCut++;
+    return limit;
   }
 
   #reclaim(limit: number): number {
