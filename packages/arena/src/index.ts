@@ -28,6 +28,7 @@ export {
 export { integerLength, parseInteger, writeInteger } from './integers.ts';
 export { type HashKey, KeyProbe, PROBE_WORDS } from './key-probe.ts';
 export { mappedSharedBuffer } from './mapped-buffers.ts';
+export { QUEUE_BUFFERS, type QueueBuffers } from './queue-buffers.ts';
 export {
   announceReleasedMemory,
   noteReleasedMemory,

@@ -57,7 +57,7 @@
  */
 
 export type { HashKey } from '@slotmesh/arena';
-export { ArenaFullError, copyBytes, writeBytes } from '@slotmesh/arena';
+export { ArenaFullError, copyBytes, QUEUE_BUFFERS, writeBytes } from '@slotmesh/arena';
 export { GlobPattern, GlobPatternError, PATTERN_BYTES_MAX } from '@slotmesh/glob';
 export { PublicKeyspace as MemoryKeyspace } from './deprecated/keyspace.ts';
 export type {

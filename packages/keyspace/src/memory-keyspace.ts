@@ -269,8 +269,9 @@ export class MemoryKeyspace implements Keyspace {
   }
 
   returnMemory(nowMs: number): void {
-    const pieceBytes = this.#shared.capacity.regionBytesMax ?? this.usedBytes / 4;
-    const urgentBytes = Math.min(Math.max(pieceBytes, PIECE_BYTES_MIN), PIECE_BYTES_MAX);
+    // Each announcement costs a garbage collection. Without a limit, more memory may wait for it.
+    const pieceBytes = this.#shared.capacity.regionBytesMax ?? PIECE_BYTES_MAX / 2;
+    const urgentBytes = Math.min(2 * pieceBytes, PIECE_BYTES_MAX);
     announceReleasedMemory(nowMs, this.#forgetMemory, urgentBytes);
   }
 

@@ -22,6 +22,8 @@ export interface SnapshotMemorySource {
 export class SnapshotMemory {
   /** The writer of a snapshot adds itself while it is open, with the bytes that it keeps outside of the keyspace. */
   readonly holders: Set<{ readonly heldBytes: number }> = new Set();
+  /** Bytes of the replication stream that wait for replicas. They have limits of their own, but are a reason to hurry. */
+  waitingBytes = 0;
   readonly #source: SnapshotMemorySource;
 
   constructor(source: SnapshotMemorySource) {
@@ -49,7 +51,7 @@ export class SnapshotMemory {
     if (this.#source.maxMemoryBytes() === 0) return 'low';
     const excess = this.bytes - this.#source.roomBytes();
     if (excess > this.#allowance) return 'over';
-    return excess > this.#allowance * HURRY_SHARE ? 'high' : 'low';
+    return excess + this.waitingBytes > this.#allowance * HURRY_SHARE ? 'high' : 'low';
   }
 
   get #allowance(): number {

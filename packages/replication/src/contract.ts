@@ -227,6 +227,12 @@ export type ReplicationNotice =
 
 /** The options, each with its directive. They may be replaced while the node runs. */
 export interface ReplicationOptions {
+  /** Allocates the blocks of the log. `queuedBytes` is what it holds beyond the backlog. Read once, at the start. */
+  readonly logBuffers?: {
+    allocate(length: number, queuedBytes: number): Uint8Array;
+    /** The log has dropped a block. Sockets may still refer to it. */
+    release(bytes: Uint8Array): void;
+  };
   /** repl-backlog-size. */
   readonly backlogBytes: number;
   /** repl-backlog-ttl; 0 keeps the backlog for ever. */

@@ -7,7 +7,7 @@
 
 import { assert, type Random } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
-import type { PartialRefusal, SavedHistory } from './contract.ts';
+import type { PartialRefusal, ReplicationOptions, SavedHistory } from './contract.ts';
 import { NO_ID, randomId } from './replication-id.ts';
 import { StreamLog } from './stream-log.ts';
 import { asciiBytes } from './text.ts';
@@ -62,8 +62,10 @@ export class History {
   log: StreamLog | null = null;
   readonly #random: Random;
   #offset = 0;
+  readonly #logBuffers: ReplicationOptions['logBuffers'];
 
-  constructor(random: Random) {
+  constructor(random: Random, logBuffers?: ReplicationOptions['logBuffers']) {
+    this.#logBuffers = logBuffers;
     this.#random = random;
     this.id = randomId(random);
   }
@@ -77,7 +79,7 @@ export class History {
   openLog(sizeBytes: number, isNewHistory: boolean): void {
     assert(this.log === null, 'there is a log already');
     if (isNewHistory) this.#startAnew();
-    this.log = new StreamLog(sizeBytes, this.#offset);
+    this.log = new StreamLog(sizeBytes, this.#offset, this.#logBuffers);
   }
 
   /** Drops the log. Later writes are not counted, so they belong to another history. */

@@ -7,6 +7,7 @@
 // Offsets count bytes from 1, as the protocol does: the byte with offset n is the n-th of the history.
 
 import { assert } from '@slotmesh/machine';
+import type { ReplicationOptions } from './contract.ts';
 import { BLOCK_BYTES_MAX, BLOCK_BYTES_MIN } from './limits.ts';
 
 /** Up to this many bytes a loop is faster than a call that sets up a copy. */
@@ -42,9 +43,11 @@ export class StreamLog {
   #blocks: Block[] = [];
   #dropped = 0;
   #tail: Block;
+  readonly #buffers: ReplicationOptions['logBuffers'];
 
   /** An empty log; the next byte will have the offset `end + 1`. */
-  constructor(sizeBytes: number, end: number) {
+  constructor(sizeBytes: number, end: number, buffers?: ReplicationOptions['logBuffers']) {
+    this.#buffers = buffers;
     this.sizeBytes = sizeBytes;
     this.end = end;
     this.#tail = new Block(NO_BYTES, end + 1);
@@ -130,6 +133,7 @@ export class StreamLog {
     const keepFrom = Math.min(this.heldFrom, this.end - this.sizeBytes + 1);
     let first = this.#dropped;
     while (first < blocks.length - 1 && blocks[first].first + blocks[first].used <= keepFrom) {
+      this.#buffers?.release(blocks[first].bytes);
       blocks[first++] = DROPPED;
     }
     this.#dropped = first;
@@ -141,7 +145,10 @@ export class StreamLog {
 
   #grow(length: number): void {
     const size = Math.min(Math.max(2 * this.#tail.bytes.length, BLOCK_BYTES_MIN), BLOCK_BYTES_MAX);
-    this.#tail = new Block(new Uint8Array(Math.max(size, length)), this.end + 1);
+    const wanted = Math.max(size, length);
+    const waiting = this.end - this.heldFrom - this.sizeBytes;
+    const bytes = this.#buffers?.allocate(wanted, waiting) ?? new Uint8Array(wanted);
+    this.#tail = new Block(bytes, this.end + 1);
     this.#blocks.push(this.#tail);
     this.trim();
   }

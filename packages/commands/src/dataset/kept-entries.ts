@@ -5,6 +5,7 @@ import { type Blocks, releaseTrees, shareTrees } from '@slotmesh/collections';
 import {
   copyBytes,
   HeldValue,
+  QUEUE_BUFFERS,
   type SnapshotEntry,
   ValueKind,
   writeBytes,
@@ -48,6 +49,7 @@ export class KeptEntries {
   heldBytes = 0;
   readonly #blocks: Blocks;
   readonly #chunks: Chunk[] = [];
+  #chunkBytes = 0;
 
   constructor(blocks: Blocks) {
     this.#blocks = blocks;
@@ -125,15 +127,19 @@ export class KeptEntries {
   #reserve(length: number): Chunk {
     const last = this.#chunks.at(-1);
     if (last !== undefined && last.end + length <= last.bytes.length) return last;
-    const bytes = new Uint8Array(Math.max(CHUNK_BYTES, length));
+    const bytes = QUEUE_BUFFERS.allocate(Math.max(CHUNK_BYTES, length), this.#chunkBytes);
     const chunk = { bytes, view: new DataView(bytes.buffer), start: 0, end: 0, long: [] };
     this.#chunks.push(chunk);
     this.heldBytes += bytes.length;
+    this.#chunkBytes += bytes.length;
     return chunk;
   }
 
   #dropChunk(): void {
-    this.heldBytes -= this.#chunks.shift()!.bytes.length;
+    const { bytes } = this.#chunks.shift()!;
+    this.heldBytes -= bytes.length;
+    this.#chunkBytes -= bytes.length;
+    QUEUE_BUFFERS.release(bytes);
   }
 }
 

@@ -104,6 +104,7 @@ export class MemoryMeter {
     // Copies of a collection share blocks, but each counts in full.
     const used = Math.max(usedBytes, countedBytes) + buffers;
     const behindBacklog = Math.max(0, backlog.lengthBytes - backlog.sizeBytes);
+    if (snapshotMemory !== undefined) snapshotMemory.waitingBytes = behindBacklog;
     keyspace.otherBytes = buffers - replicas - behindBacklog - fileBuffers - writers;
     const notCounted = used - countedBytes - keyspace.otherBytes;
     this.#peakBytes = Math.max(this.#peakBytes, used);

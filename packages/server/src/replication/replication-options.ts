@@ -1,5 +1,6 @@
 // The directives that replication follows, in its terms.
 
+import { QUEUE_BUFFERS } from '@slotmesh/keyspace';
 import type { ReplicationOptions } from '@slotmesh/replication';
 import type { Config } from '../config/config.ts';
 import { replicaPort } from '../security/node-ports.ts';
@@ -46,6 +47,7 @@ export function replicationOptions(
     .slice(REPLICA_LIMIT_AT)
     .map(Number);
   return {
+    logBuffers: QUEUE_BUFFERS,
     backlogBytes: config.number('repl-backlog-size'),
     backlogTtlMs: config.number('repl-backlog-ttl') * 1000,
     timeoutMs: config.number('repl-timeout') * 1000,
