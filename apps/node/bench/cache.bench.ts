@@ -18,6 +18,7 @@ const RESIDENT_RATIO_MAX = 1.3;
 const HIT_POINTS_MAX = 3;
 /** Bytes of the items that are read in one pipeline. */
 const BATCH_BYTES: number = 512 * 1024;
+const QUICK_BATCHES = 9;
 const SETTLE_MS = 2000;
 
 export async function run({ quick }: { quick: boolean }): Promise<void> {
@@ -25,7 +26,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
   if (problem !== null) throw new Error(problem);
   const minutes = quick ? 0 : Number(process.env.CACHE_MINUTES ?? 20);
   if (!(minutes >= 0)) throw new Error('CACHE_MINUTES must be a number of minutes');
-  const cacheBytes = (quick ? 4 : 256) * MIB;
+  const cacheBytes = (quick ? 24 : 256) * MIB;
   const phases = Math.max(KINDS.length, Math.round(minutes));
   const fleet = new Fleet();
   const caches: Cache[] = [];
@@ -41,9 +42,11 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     await delay(quick ? 0 : SETTLE_MS);
     const idleBytes = residentBytes(primaries[0].pid);
     const workload = new CacheWorkload(cacheBytes);
+    const batches = quick ? QUICK_BATCHES : Math.ceil(workload.phaseBytes / BATCH_BYTES);
+    const pace = { batches, durationMs: (minutes * 60_000) / phases };
     const rows: TableRow[] = [];
     for (let phase = 0; phase < phases; phase++) {
-      rows.push(await runPhase(caches, workload, phase, (minutes * 60_000) / phases));
+      rows.push(await runPhase(caches, workload, phase, pace));
     }
     table(rows);
     const misses = await report(caches, cacheBytes, idleBytes);
@@ -113,11 +116,10 @@ async function runPhase(
   caches: readonly Cache[],
   workload: CacheWorkload,
   phase: number,
-  durationMs: number,
+  { batches, durationMs }: { readonly batches: number; readonly durationMs: number },
 ): Promise<TableRow> {
   const startedMs = performance.now();
   const before = caches.map(({ reads, hits }) => ({ reads, hits }));
-  const batches = Math.ceil(workload.phaseBytes / BATCH_BYTES);
   const peaks = caches.map(() => 0);
   let snapshots = 0;
   for (let batch = 0; batch < batches; batch++) {

@@ -11,8 +11,10 @@ interface Wasm {
   readonly Memory: new (pages: { initial: number; maximum: number }) => { buffer: ArrayBuffer };
 }
 
+declare const WebAssembly: Wasm | undefined;
+
 /** Undefined if the runtime has no WebAssembly, or has refused its memory once: each reserves several GB of address space. */
-let wasm: Wasm | undefined = (globalThis as { WebAssembly?: Wasm }).WebAssembly;
+let wasm: Wasm | undefined = typeof WebAssembly === 'undefined' ? undefined : WebAssembly;
 
 /** An ordinary buffer of at least `bytes`. The OS provides each page when it is first written. */
 export function mappedBuffer(bytes: number): ArrayBuffer {
