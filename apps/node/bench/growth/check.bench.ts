@@ -58,8 +58,12 @@ export async function run(options: { quick: boolean; only?: readonly string[] })
     for (const shape of shapes) {
       const size = items / (shape.weight ?? 1);
       const [small, large, peer] = await measure(shape, size, { checkout, certificates }, hasPeer);
+      let peakBytes = 0;
       const rows = [...new Set([...small.keys(), ...large.keys()])].map((step) => {
-        const costs = [small.get(step), large.get(step)] as const;
+        // The garbage of earlier steps may still be resident, so the base is the highest peak so far.
+        const base = small.get(step);
+        peakBytes = Math.max(peakBytes, base?.peakBytes ?? 0);
+        const costs = [base && { ...base, peakBytes }, large.get(step)] as const;
         // At tiny sizes only failures mean something.
         const found = quick
           ? costs.flatMap((cost) => cost?.failure ?? []).slice(0, 1)
