@@ -1,6 +1,5 @@
 // Hot path: strings and arrays that can take much memory at once, and at a time that JavaScript chooses.
 
-import { LuaError } from '../errors.ts';
 import { charge, requireRoom } from './memory.ts';
 
 /** What JavaScript takes for a string besides its characters. */
@@ -35,6 +34,7 @@ export function detached(text: string): string {
 /** To be called before an element is added. JavaScript copies a full array or map, and holds both for a moment. */
 export function beforeGrowth(length: number, bytesPerElement: number): void {
   if ((length & GROWTH_MASK) !== 0) return;
-  if (length >= ARRAY_LENGTH_MAX) throw new LuaError('not enough memory');
+  // As JavaScript reports it. The program gets 'not enough memory'.
+  if (length >= ARRAY_LENGTH_MAX) throw new RangeError('Invalid array length');
   requireRoom(length * bytesPerElement);
 }
