@@ -64,11 +64,18 @@ export class Metrics {
     const node = `${host}:${port}`;
     const latency = this.byNode.get(node) ?? new Histogram();
     this.byNode.set(node, latency);
+    // Replies to the same command often follow each other, and then need no look-up.
+    let lastCommand: Command | null | undefined;
+    let lastLatency = latency;
     const measure: ReplyObserver['succeeded'] = (nowMs, request, replyBytes) => {
       this.keys.replied(request, replyBytes);
       const durationMs = nowMs - request.sinceMs;
       latency.add(durationMs);
-      this.#latencyOf(request.command).add(durationMs);
+      if (request.command !== lastCommand) {
+        lastCommand = request.command;
+        lastLatency = this.#latencyOf(lastCommand);
+      }
+      lastLatency.add(durationMs);
       const { slowLogMs, slowLogEntries } = this.#settings();
       if (durationMs >= slowLogMs) this.slowLog.add(request, durationMs, node, slowLogEntries);
     };

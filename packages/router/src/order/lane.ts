@@ -11,14 +11,18 @@ export class RoutedClient extends ReplyQueue {
    * wait for another attempt fail: much later they could undo newer writes, or take an element that nobody receives.
    */
   hasLeft = false;
+  /** Most clients have one lane at a time, and a field is much faster than the map. */
+  #lane: Lane | null = null;
   readonly #lanes: Map<number, Lane> = new Map();
 
   /** The lane of a slot. Only for the router. */
   laneOf(slot: number): Lane {
-    let lane = this.#lanes.get(slot);
+    if (this.#lane?.slot === slot) return this.#lane;
+    let lane = this.#lanes.size === 0 ? undefined : this.#lanes.get(slot);
     if (lane === undefined) {
       lane = new Lane(this, slot);
-      this.#lanes.set(slot, lane);
+      if (this.#lane === null) this.#lane = lane;
+      else this.#lanes.set(slot, lane);
     }
     return lane;
   }
@@ -26,7 +30,8 @@ export class RoutedClient extends ReplyQueue {
   /** Forgets a lane without requests. Only for the router. */
   removeLane(lane: Lane): void {
     // An alarm may come for a lane that was replaced since.
-    if (this.#lanes.get(lane.slot) === lane) this.#lanes.delete(lane.slot);
+    if (this.#lane === lane) this.#lane = null;
+    else if (this.#lanes.get(lane.slot) === lane) this.#lanes.delete(lane.slot);
   }
 }
 
