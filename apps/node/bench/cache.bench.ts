@@ -89,16 +89,17 @@ class Cache {
 
   /** Begins a save, a rewrite or a full synchronization, in turn. One that is still running is left alone. */
   async beginSnapshot(turn: number): Promise<void> {
-    if (turn % 3 === 2) {
-      // A promoted replica has a history of its own, so it cannot continue the primary's.
-      await this.#replica.call('REPLICAOF', 'NO', 'ONE');
-      await this.#replica.call('REPLICAOF', '127.0.0.1', this.server.port);
-      return;
+    try {
+      if (turn % 3 === 0) await this.server.call('BGSAVE', 'SCHEDULE');
+      else if (turn % 3 === 1) await this.server.call('BGREWRITEAOF');
+      else {
+        // A promoted replica has a history of its own, so it cannot continue the primary's.
+        await this.#replica.call('REPLICAOF', 'NO', 'ONE');
+        await this.#replica.call('REPLICAOF', '127.0.0.1', this.server.port);
+      }
+    } catch (error) {
+      if (!/already in progress|LOADING/.test(String(error))) throw error;
     }
-    const command = turn % 3 === 0 ? ['BGSAVE', 'SCHEDULE'] : ['BGREWRITEAOF'];
-    await this.server.call(...command).catch((error: Error) => {
-      if (!/already in progress/.test(error.message)) throw error;
-    });
   }
 
   async info(field: string): Promise<number> {
