@@ -70,7 +70,6 @@ export interface TestNodeOptions {
   readonly replication?: ReplicationPort;
   readonly persistence?: PersistencePort;
   readonly appendOnly?: AppendOnlyPort;
-  readonly memoryBudgetBytes?: number;
   /** The capacity of the keyspace. */
   readonly segmentsMax?: number;
   readonly memoryBudgetBytes?: number;
@@ -125,7 +124,6 @@ export class TestNode {
       random: () => this.#random(),
       memoryBudgetBytes: options.memoryBudgetBytes,
       keyspace: this.keyspace,
-      memoryBudgetBytes: options.memoryBudgetBytes,
       auth: {
         required: password !== undefined,
         verify: (user, given) => text(user) === 'default' && text(given) === password,
