@@ -64,9 +64,9 @@
  *
  * 1. All keys are copied, in batches that the target confirms. A key that changes afterwards is sent again, as it is then. So
  *    many changes of one key are one entry.
- * 2. Large collections (over 64 KiB) come last, one after the other: as commands that add a few elements each, and then every
- *    command that has changed the collection since, as replicas get them. So neither node stands still for longer if a
- *    collection is larger.
+ * 2. Large values (collections over 64 KiB, strings over 256 KiB) come last, one after the other: as commands that add a few
+ *    elements or a piece each, and then every command that has changed the value since, as replicas get them. So neither node
+ *    stalls for longer if a value is larger. A batch with one large element travels in parts.
  * 3. When few keys are left, commands that write to the slots wait. The rest is sent.
  * 4. The target takes the slots with a new config epoch. The source lets the clients go on when the cluster tells it so.
  *
@@ -74,9 +74,9 @@
  * |---|---|
  * | the connection breaks | the next one continues. Batches have numbers, and the target leaves out those that it has had |
  * | the target starts again without its data | everything is sent again |
- * | clients write faster than the target takes the changes | writes wait when the changes stop becoming fewer, at most three seconds at a time |
- * | a command writes what it has read from other keys to a large collection, such as SUNIONSTORE | the collection is sent again, and the changes of the other keys as commands from then on. So it happens once for each new key |
- * | more than 256 MiB of changes of large collections wait to be sent | these collections are sent again |
+ * | clients write faster than the target takes the changes | writes wait until the first copy has advanced, or until the slots have moved |
+ * | a command writes what it has read from other keys to a large value, such as SUNIONSTORE | the value is sent again, and the changes of the other keys as commands from then on. If that goes on, writes wait |
+ * | more than 128 MiB of changes of large values wait to be sent | these values are sent again |
  * | the target is out of memory | it evicts keys of its own, or the migration fails |
  * | the target lacks a database that has keys of the slots | the migration fails |
  * | source and target lose each other in the last step | writes to the slots wait until the source hears, from any node, who has them |

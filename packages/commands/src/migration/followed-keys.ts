@@ -11,7 +11,7 @@
 import { BufferCell, releaseTrees, shareTrees } from '@slotmesh/collections';
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlot } from '@slotmesh/crc16-slots';
-import { copyBytes, ValueKind } from '@slotmesh/keyspace';
+import { copyBytes, HeldValue, ValueKind } from '@slotmesh/keyspace';
 import { KeyBatchWriter } from '@slotmesh/migration';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
@@ -21,7 +21,7 @@ import { targetDatabase } from '../engine/named-databases.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { ChangeListener } from '../propagation/change-feed.ts';
 import { keyName, slotOfName } from '../sessions/sessions-by-name.ts';
-import { BLIND_WRITES, stringCommands } from './large-strings.ts';
+import { stringCommands } from './large-strings.ts';
 
 /** Changes that wait to be sent may take this much memory, as during a pause. Above it the values are sent again. */
 const CHANGES_BYTES_MAX = 128 * 1024 * 1024;
@@ -33,11 +33,10 @@ export const COMMANDS_BYTES: number = 2 * 1024;
 
 /** A value of which the target does not have all parts. */
 interface Copy {
-  readonly name: string;
   readonly database: number;
   readonly slot: number;
-  /** A collection as it was when the copy began. Its blocks are shared. Null for a string. */
-  readonly value: Uint8Array | null;
+  /** The value as it was when the copy began. The blocks of a collection are shared. */
+  readonly value: Uint8Array | HeldValue;
   readonly commands: Generator<Arguments>;
   /** No write has caused this copy. */
   readonly isFirst: boolean;
@@ -51,8 +50,8 @@ export class FollowedKeys implements ChangeListener {
   readonly #names = new Set<string>();
   readonly #commands: CollectionCommands;
   #copies: Copy[] = [];
-  /** The copies of strings, by name. One that is missing here has been given up. */
-  readonly #strings = new Map<string, Copy>();
+  /** The memory of strings that only their copies need. */
+  readonly #strings = { heldBytes: 0 };
   /** What has happened to the keys since they are followed, the oldest part first. Sent when no copy is left. */
   #changes: Uint8Array[] = [];
   #changesBytes = 0;
@@ -102,14 +101,13 @@ export class FollowedKeys implements ChangeListener {
 
   /** Follows a key that holds a large value: the one that its database has found last. */
   copy(batch: KeyBatchWriter, database: number, key: Uint8Array, isFirst: boolean): void {
-    const data = this.#server.databases[database];
-    const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = data;
-    const place = { name: keyName(database, latin1(key)), database, slot: keySlot(key), isFirst };
+    const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } =
+      this.#server.databases[database];
+    const place = { database, slot: keySlot(key), isFirst };
     if (foundKind === ValueKind.string) {
-      const commands = stringCommands(data, key, foundEnd - foundStart, foundExpireAtMs);
-      const copy = { ...place, value: null, commands };
-      this.#copies.push(copy);
-      this.#strings.set(place.name, copy);
+      this.#server.keyspace.snapshotMemory?.holders.add(this.#strings);
+      const value = new HeldValue(foundBytes, foundEnd, this.#strings);
+      this.#copies.push({ ...place, value, commands: stringCommands(key, value, foundExpireAtMs) });
     } else {
       shareTrees(this.#server.keyspace.collections.blocks, foundBytes, foundStart);
       const value = copyBytes(foundBytes, foundStart, foundEnd);
@@ -127,12 +125,11 @@ export class FollowedKeys implements ChangeListener {
   next(batch: KeyBatchWriter): boolean {
     const [copy] = this.#copies;
     if (copy !== undefined) {
-      const isGivenUp = copy.value === null && this.#strings.get(copy.name) !== copy;
-      const step = isGivenUp ? null : copy.commands.next();
-      if (step === null || step.done) {
+      const step = copy.commands.next();
+      if (step.done) {
         this.#copies.shift();
         this.#release(copy);
-        if (!isGivenUp) this.keysCopied++;
+        this.keysCopied++;
       } else {
         batch.select(copy.database);
         batch.addCommand(step.value);
@@ -151,8 +148,8 @@ export class FollowedKeys implements ChangeListener {
   }
 
   #release(copy: Copy): void {
-    if (copy.value !== null) releaseTrees(this.#server.keyspace.collections.blocks, copy.value, 0);
-    else if (this.#strings.get(copy.name) === copy) this.#strings.delete(copy.name);
+    if (copy.value instanceof HeldValue) copy.value.release();
+    else releaseTrees(this.#server.keyspace.collections.blocks, copy.value, 0);
   }
 
   // ---- changes -----------------------------------------------------------------------------------------------------
@@ -188,7 +185,6 @@ export class FollowedKeys implements ChangeListener {
       const name = keyName(database, latin1Of(args, positions[i]));
       if (this.#names.has(name)) isChanged ||= !flags[i].startsWith('RO');
       else if (flags[i].includes('access')) isRepeatable = false;
-      if (this.#strings.has(name) && !BLIND_WRITES.has(command.fullName)) isRepeatable = false;
       isReplacing &&= flags[i].startsWith('RM') || flags[i].startsWith('OW');
     }
     if (!isChanged) return;
@@ -196,17 +192,11 @@ export class FollowedKeys implements ChangeListener {
     for (let i = 0; i < count; i++) {
       const name = keyName(database, latin1Of(args, positions[i]));
       if (isReplacing) {
-        if (this.#unfollow(name)) this.#dropped(name);
+        if (this.#names.delete(name)) this.#dropped(name);
       } else if (!isRepeatable) this.sendAgain(name);
       else if (!this.#names.has(name)) this.#replace(args, positions[i], name);
     }
     if (isRepeatable && !isReplacing) this.#add(args);
-  }
-
-  /** Returns false if the key was not followed. The copy of a collection continues, because commands that wait may read it. */
-  #unfollow(name: string): boolean {
-    this.#strings.delete(name);
-    return this.#names.delete(name);
   }
 
   /** MOVE changes its one key in both databases. COPY changes its second key in `to`. */
@@ -241,7 +231,7 @@ export class FollowedKeys implements ChangeListener {
 
   /** The target cannot be told what has happened to a key, so the key is sent again. */
   sendAgain(name: string): void {
-    this.#unfollow(name);
+    this.#names.delete(name);
     this.waiting.add(name);
   }
 
@@ -275,6 +265,7 @@ export class FollowedKeys implements ChangeListener {
     this.#names.clear();
     this.waiting.clear();
     this.isUpToDate = true;
+    this.#server.keyspace.snapshotMemory?.holders.delete(this.#strings);
     this.#server.listen(this, false);
   }
 }

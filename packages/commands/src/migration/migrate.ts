@@ -29,6 +29,10 @@ const KEY_AND_KEYS =
 const NO_CONNECTION = 'IOERR error or timeout connecting to the client';
 /** What a target says of a value that it cannot read. */
 const UNKNOWN_FORMAT = 'Bad data format';
+/** How a target fails that closes the connection because of its limits. Its own error is often lost then. */
+const MAY_BE_LIMIT = /^IOERR .* to target instance|invalid bulk length/;
+/** The lowest proto-max-bulk-len and client-query-buffer-limit that a server can have. */
+const LIMIT_BYTES_MIN = 1024 * 1024;
 const NOT_INSIDE = 'ERR MIGRATE is not possible inside a transaction or a script';
 const BECAME_REPLICA =
   'UNBLOCKED The node became a replica during MIGRATE: keys may be on both servers';
@@ -75,11 +79,17 @@ export function migrateCommand(context: CommandContext, args: Arguments, reply: 
     database: Number(database),
     keyCount: keys.length,
   };
-  const restoreCommandIn: RestoreCommandIn = (format) => (i) =>
-    restoreCommandOf(server, source, keys[i], options.replace, format);
+  /** The payloads that could exceed a limit of the target: their lengths, by the index of their key. */
+  const largePayloads = new Map<number, number>();
+  const restoreCommandIn: RestoreCommandIn = (format) => (i) => {
+    const command = restoreCommandOf(server, source, keys[i], options.replace, format);
+    const length = command?.[3].length ?? 0;
+    if (length > LIMIT_BYTES_MIN) largePayloads.set(i, length);
+    return command;
+  };
   const end = (outcome: KeyTransferOutcome): void => {
     const moved = options.copy ? [] : keys.filter((_, i) => outcome.isStored[i]);
-    const error = finish(server, source, moved, outcome);
+    const error = finish(server, source, moved, explained(outcome, largePayloads));
     for (const key of keys) server.keysInTransit.remove(key);
     server.filePositions?.awaitAll(session);
     session.replicationOffset = server.replication?.offset ?? 0;
@@ -115,6 +125,20 @@ function sendKeys(
       done({ isStored, error: second.error === null ? null : first.error });
     });
   });
+}
+
+/** Adds a remedy to the error if the first key that has not arrived is large. */
+function explained(
+  outcome: KeyTransferOutcome,
+  largePayloads: ReadonlyMap<number, number>,
+): KeyTransferOutcome {
+  const { error, isStored } = outcome;
+  const length = largePayloads.get(isStored.indexOf(false));
+  if (error === null || length === undefined || !MAY_BE_LIMIT.test(error)) return outcome;
+  const remedy =
+    `A value takes ${length} bytes. If that exceeds proto-max-bulk-len or client-query-buffer-limit ` +
+    'of the target, raise them, or move the slot with CLUSTER MIGRATESLOTS';
+  return { isStored, error: `${error}. ${remedy}` };
 }
 
 /** Deletes the keys that the target has. Returns the error for the client. */

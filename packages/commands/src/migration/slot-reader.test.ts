@@ -2,33 +2,15 @@
 
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { testCluster } from '../../test/support/cluster-node.ts';
+import { SOURCE_ID, serving } from '../../test/support/migrating-node.ts';
 import type { TestClient, TestNode } from '../../test/support/test-node.ts';
 import { TestReplication } from '../../test/support/test-replication.ts';
 import type { SlotReader } from './slot-reader.ts';
 
-const SOURCE_ID = 'f'.repeat(40);
 const SLOT = keySlot('key');
 const BATCH_BYTES = 64 * 1024;
 const ELEMENTS = 20_000;
 const numbers = Array.from({ length: ELEMENTS }, (_, i) => `${i}`);
-
-function serving(owner: 'self' | 'source', replication?: TestReplication): TestNode {
-  const cluster = testCluster({ debug: 'yes', ...(replication && { replication }) });
-  const { topology } = cluster;
-  const source = topology.addNode({
-    id: SOURCE_ID,
-    address: { host: '10.0.0.2', port: 7001, altPort: 0, busPort: 17_001 },
-    createdMs: 0,
-    labels: topology.labelsOf(topology.self),
-  });
-  topology.assignSlots(SlotSet.ALL, topology.self);
-  if (owner === 'source') topology.assignSlots(SlotSet.of(SLOT), source);
-  cluster.settle(3000);
-  cluster.settle(3000);
-  topology.clusterState = 'ok';
-  return cluster.node;
-}
 
 let source: TestNode;
 let target: TestNode;

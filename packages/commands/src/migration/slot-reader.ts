@@ -3,7 +3,7 @@
 // changes one by one (followed-keys.ts).
 
 import { BufferCell, treeMemory } from '@slotmesh/collections';
-import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
+import { keySlot, keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { ValueKind } from '@slotmesh/keyspace';
 import { KeyBatchWriter, type SlotSource } from '@slotmesh/migration';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
@@ -13,10 +13,12 @@ import type { KeyObserver } from '../notifications/key-events.ts';
 import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';
 import { ChangedKeys } from './changed-keys.ts';
 import { COMMANDS_BYTES, FollowedKeys } from './followed-keys.ts';
-import { findQuietly, isLargeValue } from './large-strings.ts';
+import { isLargeValue } from './large-strings.ts';
 
 /** Keys that are looked up at a time. */
 const KEYS_PER_STEP = 64;
+/** Storing a key takes the target as long as this many bytes of a value. */
+const KEY_BYTES = 128;
 /** The length of an entry that selects a database. */
 const SELECT_BYTES = 5;
 
@@ -197,6 +199,7 @@ export class SlotReader implements SlotSource, KeyObserver {
         else this.#postponed.push(name);
         return;
       }
+      this.#readBytes += KEY_BYTES;
       if (entry.kind === ValueKind.string) {
         batch.addString(keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs);
       } else {
@@ -218,7 +221,11 @@ export class SlotReader implements SlotSource, KeyObserver {
     const key = latin1Bytes(text);
     batch.select(number);
     const { length } = key;
-    const isFound = findQuietly(database, key, this.#server.ports.clock.wallMs());
+    const { touchOnFind } = database;
+    database.touchOnFind = false;
+    const nowMs = this.#server.ports.clock.wallMs();
+    const isFound = database.find(keySlot(key), key, 0, length, nowMs);
+    database.touchOnFind = touchOnFind;
     const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = database;
     if (isFound && isLargeValue(foundKind, foundBytes, foundStart, foundEnd)) {
       // No key is followed while the slots are read. The copy could pass it later, and end that at the target.
@@ -227,6 +234,7 @@ export class SlotReader implements SlotSource, KeyObserver {
       return;
     }
     this.#keysSent++;
+    this.#readBytes += KEY_BYTES;
     if (!isFound) batch.removeKey(key, 0, length);
     else if (foundKind === ValueKind.string) {
       batch.addString(key, 0, length, foundBytes, foundStart, foundEnd, foundExpireAtMs);

@@ -254,7 +254,10 @@ export class Entries {
     const header = HEADER_WORDS[shape >> SHAPE_SHIFT];
     const units = unitsOf(header * WORD_BYTES + keyLength + valueLength);
     if (units > BLOCK_UNITS_MAX || keyLength > KEY_LENGTH_MAX) {
-      const buffer = this.largeValues.allocate(valueLength, valueLength);
+      const buffer = this.largeValues.allocate(
+        valueLength,
+        Math.min(valueLength, TOUCHED_BYTES_MAX),
+      );
       writeBytes(buffer, 0, value, valueStart, valueEnd);
       return this.writeLarge(old, kind, slot, probe, buffer, valueLength, expireAtMs);
     }
@@ -549,6 +552,12 @@ export class Entries {
  * of it.
  */
 const SLACK_MAX: number = 16 * 1024 * 1024;
+
+/**
+ * The OS provides this much of a new string at once, and the rest when it is used. A migration or a restore creates a long string with its
+ * last piece, and that must not stall the node.
+ */
+const TOUCHED_BYTES_MAX: number = 1024 * 1024;
 
 function accessWord(ref: number): number {
   return (ref & UNIT_MASK) * UNIT_WORDS + 1;

@@ -1,5 +1,5 @@
-// Turns an RDB file into commands that every server takes, whichever has written the file. A collection becomes many small
-// commands, so neither this process nor the target needs it in one piece. The commands of a key replace it, so they can be
+// Turns an RDB file into commands that every server takes, whichever has written the file. A collection or a long string becomes
+// many small commands, so the target does not need it in one piece. The commands of a key replace it, so they can be
 // repeated from their beginning.
 
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
@@ -10,21 +10,29 @@ import {
   type RdbEntry,
   type RdbEntryHead,
   type RdbEntryVisitor,
+  type RdbGroupVisitor,
   type RdbRange,
   RdbReader,
-  type RdbStreamEntry,
   type RdbStreamFacts,
   type RdbStreamId,
   type RdbTime,
 } from '@slotmesh/rdb';
 import { type CommandArgument, formatDouble } from '@slotmesh/resp';
 import type { Command } from '../coordinator/cluster-access.ts';
+import { RestoredStream } from './restored-stream.ts';
 
 /** A command that writes a key. */
 export interface KeyCommand {
   readonly slot: number;
   readonly database: number;
   readonly command: Command;
+}
+
+/** Commands that are sent together. */
+export interface CommandBatch {
+  readonly commands: readonly KeyCommand[];
+  /** The keys that are complete after them, including those that were skipped. */
+  readonly keysDone: number;
 }
 
 export interface KeyCommandOptions {
@@ -38,11 +46,12 @@ export interface KeyCommandOptions {
 
 const ARGUMENTS_MAX = 1000;
 const COMMAND_BYTES_MAX = 256 * 1024;
-/**
- * A smaller stream travels as one RESTORE, which keeps everything. Commands cannot set when a consumer was last seen, or
- * create a pending entry whose message was deleted.
- */
-const STREAM_BYTES_MAX = 8 * 1024 * 1024;
+/** A batch ends with the command that reaches this size. */
+const BATCH_BYTES = 2 * 1024 * 1024;
+/** What an argument takes on the JavaScript heap besides its bytes. */
+const ARGUMENT_BYTES = 64;
+/** The file is decoded in steps of this size, because compressed elements can be 50 times as large. */
+const STEP_BYTES = 4 * 1024;
 
 const ADD: Readonly<Record<RdbCollectionType, string>> = {
   list: 'RPUSH',
@@ -59,11 +68,17 @@ interface Key extends Omit<KeyCommand, 'command'> {
 
 export class KeyCommands implements RdbEntryVisitor {
   readonly takesPacked = false;
-  /** The keys whose commands have all been returned, including those that were skipped. */
-  keysDone = 0;
+  readonly streamGroups: RdbGroupVisitor = {
+    group: (...group) => this.#stream?.group(...group) ?? true,
+    consumer: (...consumer) => this.#stream?.consumer(...consumer) ?? true,
+    pending: (...entry) => this.#stream?.pending(...entry),
+  };
+  #keysDone = 0;
   readonly #options: KeyCommandOptions;
   readonly #reader = new RdbReader({ collections: this });
+  #fullBatches: CommandBatch[] = [];
   #commands: KeyCommand[] = [];
+  #batchBytes = 0;
   /** Null while a key is left out. */
   #key: Key | null = null;
   #add = '';
@@ -72,28 +87,37 @@ export class KeyCommands implements RdbEntryVisitor {
   #bytes = 0;
   /** Commands that follow it. */
   #expiries: Command[] = [];
-  /** The entries of a stream, as long as it is small. */
-  #entries: RdbStreamEntry[] | null = null;
+  #stream: RestoredStream | null = null;
 
   constructor(options: KeyCommandOptions) {
     this.#options = options;
   }
 
   /** The commands for the next bytes of the file. @throws RdbError */
-  push(chunk: Uint8Array): KeyCommand[] {
+  *batches(chunk: Uint8Array): Generator<CommandBatch> {
     const reader = this.#reader;
-    reader.push(chunk);
-    for (let event = reader.next(); event !== null; event = reader.next()) {
-      if (event.kind === 'entry') this.#single(event);
+    for (let at = 0; at < chunk.length; at += STEP_BYTES) {
+      reader.push(chunk.subarray(at, at + STEP_BYTES));
+      for (let event = reader.next(); event !== null; event = reader.next()) {
+        if (event.kind === 'entry') this.#single(event);
+      }
+      if (at + STEP_BYTES >= chunk.length) this.#endBatch();
+      yield* this.#fullBatches.splice(0);
     }
-    return this.#commands.splice(0);
+  }
+
+  #endBatch(): void {
+    if (this.#commands.length === 0) return;
+    this.#fullBatches.push({ commands: this.#commands, keysDone: this.#keysDone });
+    this.#commands = [];
+    this.#batchBytes = 0;
   }
 
   key({ database, keyBytes, keyStart, keyEnd, expireAtMs }: RdbEntryHead): void {
     this.#key = null;
     const slot = keySlotOfRange(keyBytes, keyStart, keyEnd);
     if (!this.#options.slots.has(slot)) return;
-    if (this.keysDone < this.#options.skip) this.keysDone++;
+    if (this.#keysDone < this.#options.skip) this.#keysDone++;
     else this.#key = { slot, database, name: copy(keyBytes, keyStart, keyEnd), expireAtMs };
   }
 
@@ -103,20 +127,34 @@ export class KeyCommands implements RdbEntryVisitor {
     const key = this.#key;
     if (key === null) return;
     const { value } = entry;
-    if (value.type === 'string') {
+    if (value.type === 'string' && value.end - value.start > COMMAND_BYTES_MAX) {
+      this.#longString(key.name, copyOf(value));
+      this.end();
+    } else if (value.type === 'string') {
       const expiry = key.expireAtMs === NO_EXPIRY ? [] : ['PXAT', timeText(key.expireAtMs)];
       this.#emit('SET', key.name, copy(value.bytes, value.start, value.end), ...expiry);
-      this.keysDone++;
+      this.#keysDone++;
     } else {
       this.#emit('RESTORE', key.name, '0', dumpPayload(value, this.#options), 'REPLACE');
       this.end();
     }
   }
 
+  /** The last piece is first, so that the target allocates the string once. */
+  #longString(name: Uint8Array, bytes: Uint8Array): void {
+    this.#emit('UNLINK', name);
+    for (let end = bytes.length; end > 0; end -= COMMAND_BYTES_MAX) {
+      const start = Math.max(0, end - COMMAND_BYTES_MAX);
+      this.#emit('SETRANGE', name, String(start), bytes.subarray(start, end));
+    }
+  }
+
   begin(type: RdbCollectionType): void {
     if (this.#key === null) return;
     this.#add = ADD[type];
-    this.#entries = type === 'stream' ? [] : null;
+    if (type === 'stream') {
+      this.#stream = new RestoredStream(this.#key.name, (command) => this.#emitAll(command));
+    }
     this.#emit('UNLINK', this.#key.name);
   }
 
@@ -148,34 +186,21 @@ export class KeyCommands implements RdbEntryVisitor {
   }
 
   streamEntry(id: RdbStreamId, fields: readonly Uint8Array[]): void {
-    const key = this.#key;
-    if (key === null) return;
-    const entries = this.#entries ?? [];
-    entries.push({ id, fields: fields.map((field) => copy(field, 0, field.length)) });
-    for (const { length } of fields) this.#bytes += length + 1;
-    if (this.#bytes <= STREAM_BYTES_MAX) return;
-    this.#entries = null;
-    for (const entry of entries)
-      this.#emitAll(['XADD', key.name, idText(entry.id), ...entry.fields]);
+    this.#stream?.entry(id, fields);
   }
 
   streamFacts(facts: RdbStreamFacts): void {
-    const key = this.#key;
-    if (key === null) return;
-    if (this.#entries === null) {
-      for (const command of streamFactCommands(key.name, facts)) this.#emitAll(command);
-      return;
-    }
-    const stream = { type: 'stream', entries: this.#entries, ...facts } as const;
-    this.#emit('RESTORE', key.name, '0', dumpPayload(stream, this.#options), 'REPLACE');
+    this.#stream?.facts(facts);
   }
 
   end(): boolean {
     const key = this.#key;
     if (key === null) return true;
     this.#flush();
+    this.#stream?.end(this.#options.version);
+    this.#stream = null;
     if (key.expireAtMs !== NO_EXPIRY) this.#emit('PEXPIREAT', key.name, timeText(key.expireAtMs));
-    this.keysDone++;
+    this.#keysDone++;
     return true;
   }
 
@@ -204,42 +229,10 @@ export class KeyCommands implements RdbEntryVisitor {
 
   #emitAll(command: Command): void {
     const { slot, database } = this.#key as Key;
+    if (this.#batchBytes >= BATCH_BYTES) this.#endBatch();
     this.#commands.push({ slot, database, command });
-  }
-}
-
-function* streamFactCommands(key: Uint8Array, facts: RdbStreamFacts): Generator<Command> {
-  const { lastId, history, groups } = facts;
-  const counts = history
-    ? ['ENTRIESADDED', String(history.entriesAdded), 'MAXDELETEDID', idText(history.maxDeletedId)]
-    : [];
-  yield ['XSETID', key, idText(lastId), ...counts];
-  for (const { name, lastId: readId, entriesRead, consumers, pending } of groups) {
-    const group = copy(name, 0, name.length);
-    const names = consumers.map((one) => copy(one.name, 0, one.name.length));
-    yield [
-      'XGROUP',
-      'CREATE',
-      key,
-      group,
-      idText(readId),
-      'ENTRIESREAD',
-      String(entriesRead ?? -1),
-    ];
-    for (const consumer of names) yield ['XGROUP', 'CREATECONSUMER', key, group, consumer];
-    for (const { id, consumer, deliveredAtMs, deliveryCount } of pending) {
-      const delivery = ['TIME', String(deliveredAtMs), 'RETRYCOUNT', String(deliveryCount)];
-      yield [
-        'XCLAIM',
-        key,
-        group,
-        names[consumer],
-        '0',
-        idText(id),
-        ...delivery,
-        'FORCE',
-        'JUSTID',
-      ];
+    for (const { length } of command as readonly { length: number }[]) {
+      this.#batchBytes += length + ARGUMENT_BYTES;
     }
   }
 }
@@ -251,10 +244,6 @@ function copy(bytes: Uint8Array, start: number, end: number): Uint8Array {
 
 function copyOf({ bytes, start, end }: RdbRange): Uint8Array {
   return copy(bytes, start, end);
-}
-
-function idText({ ms, sequence }: RdbStreamId): string {
-  return `${ms}-${sequence}`;
 }
 
 /** Commands refuse a time before 1970. */

@@ -1,7 +1,13 @@
 // Checks an RDB file while its bytes pass, and counts what a restore will meet. Keeps no values.
 
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
-import { NO_EXPIRY, type RdbEntryHead, type RdbEntryVisitor, RdbReader } from '@slotmesh/rdb';
+import {
+  NO_EXPIRY,
+  type RdbEntryHead,
+  type RdbEntryVisitor,
+  RdbReader,
+  SKIP_COLLECTIONS,
+} from '@slotmesh/rdb';
 
 export class RdbCensus {
   /** The keys in the slots that count. */
@@ -15,24 +21,13 @@ export class RdbCensus {
 
   constructor(slots: SlotSet) {
     this.#slots = slots;
-    const ignore = () => undefined;
-    const accept = () => true;
     const collections: RdbEntryVisitor = {
-      takesPacked: true,
+      ...SKIP_COLLECTIONS,
       key: (head) => this.#count(head),
       field: (_field, _value, expireAtMs) => {
         this.hasExpiringFields ||= expireAtMs !== NO_EXPIRY;
         return true;
       },
-      element: accept,
-      member: accept,
-      end: accept,
-      begin: ignore,
-      listpack: ignore,
-      intset: ignore,
-      streamNode: ignore,
-      streamEntry: ignore,
-      streamFacts: ignore,
     };
     this.#reader = new RdbReader({ collections });
   }

@@ -164,14 +164,18 @@ function* attempt(run: Run, backup: Backup): ClusterTask<boolean> {
   for (const [shard, { file, slots }] of backup.shards.entries()) {
     if (shard < position.shard) continue;
     const skip = shard === position.shard ? position.keys : 0;
+    let keysSaved = skip;
     const source = new KeyCommands({ slots, skip, version });
     for (const chunk of backup.folder.read(file)) {
-      if (run.isStopped()) return false;
-      const commands = source.push(chunk);
-      if (commands.length === 0) continue;
-      yield* write(commands);
-      yield* save({ ...position, shard, keys: source.keysDone });
-      meter.keysCopied(source.keysDone);
+      for (const { commands, keysDone } of source.batches(chunk)) {
+        if (run.isStopped()) return false;
+        yield* write(commands);
+        // A large key takes many batches.
+        if (keysDone === keysSaved) continue;
+        keysSaved = keysDone;
+        yield* save({ ...position, shard, keys: keysDone });
+        meter.keysCopied(keysDone);
+      }
     }
     meter.forgetCopies();
     meter.slotsMovedWithKeys(slots);

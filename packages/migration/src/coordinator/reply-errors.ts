@@ -40,6 +40,12 @@ const TARGET_RULES: readonly ErrorRule[] = [
 /** The first rule that matches decides. Redis says "master" where Valkey says "primary". */
 const RULES: readonly ErrorRule[] = [
   {
+    pattern: /invalid bulk length|exceeds maximum allowed size/,
+    code: 'COMMAND_REFUSED',
+    advice:
+      'a value is too large for the target. Raise its proto-max-bulk-len, and run the same command again',
+  },
+  {
     pattern: /^IOERR/,
     code: 'TARGET_UNREACHABLE',
     advice: 'check that the source can connect to the target',

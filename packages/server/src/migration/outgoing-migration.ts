@@ -13,6 +13,9 @@ import { replicationPort } from '../security/node-ports.ts';
 const RECONNECT_MS = 500;
 /** A target that answers nothing for so long has to be connected again. */
 const SILENCE_MS_MAX = 10_000;
+/** The share of a turn, like that of a client. With one small batch a turn, busy clients would starve the migration. */
+const TURN_MS = 1;
+const TURN_BYTES = 32 * 1024;
 const RATE_PERIOD_MS = 1000;
 /** Of the node timeout: a primary in contact with a majority is sure of its slots for longer than that. */
 const TAKEOVER_SHARE = 1 / 8;
@@ -250,19 +253,24 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
     return { host: address.host, port: replicationPort(this.#parts.config, address) };
   }
 
-  /** Sends one batch, and goes on in a later turn, so that clients are served in between. */
+  /** Sends the batches of one turn, and goes on in a later turn, so that clients are served in between. */
   #goOn(): void {
     this.#noteState();
     const connection = this.#connection;
     if (this.#isSending || connection === null || connection.unsentBytes > 0) return;
     const nowMs = this.#nowMs();
-    const bytes = this.#rules.next(nowMs);
-    this.#noteState();
-    if (bytes === null) {
+    let sentBytes = 0;
+    do {
+      const bytes = this.#rules.next(nowMs);
+      this.#noteState();
+      if (bytes === null) break;
+      connection.write(bytes);
+      sentBytes += bytes.length;
+    } while (sentBytes < TURN_BYTES && this.#nowMs() - nowMs < TURN_MS);
+    if (sentBytes === 0) {
       this.#waitForRate(nowMs);
       return;
     }
-    connection.write(bytes);
     this.#isSending = true;
     this.#parts.host.time.soon(() => {
       this.#isSending = false;

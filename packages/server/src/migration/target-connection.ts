@@ -12,6 +12,9 @@ const FAILURES = {
   reading: 'IOERR error or timeout reading to target instance',
 };
 
+/** A piece of this size is the last one in its turn. */
+const TURN_BYTES = 64 * 1024;
+
 interface Outcome extends KeyTransferOutcome {
   /** The target has closed the connection and has answered nothing. */
   readonly isUnread: boolean;
@@ -30,6 +33,7 @@ export class TargetConnection implements ConnectionHandler {
   readonly #closed: (target: TargetConnection) => void;
   readonly #connection: Connection;
   #isConnected = false;
+  #isYielding = false;
   #state: TargetState = NEW_CONNECTION;
   #running: RunningTransfer | null = null;
   /** Ends a transfer that makes no progress, or an idle connection. */
@@ -58,12 +62,22 @@ export class TargetConnection implements ConnectionHandler {
   #goOn(): void {
     const running = this.#running;
     if (running === null) return;
-    while (this.#connection.unsentBytes === 0) {
+    while (this.#connection.unsentBytes === 0 && !this.#isYielding) {
       const piece = running.transfer.next();
       if (piece === null) break;
       this.#connection.write(piece);
+      if (piece.length >= TURN_BYTES) this.#yield();
     }
     this.#setTimer(running.timeoutMs, () => this.#fail(false));
+  }
+
+  /** Clients are served before the next values are read. */
+  #yield(): void {
+    this.#isYielding = true;
+    this.#host.time.soon(() => {
+      this.#isYielding = false;
+      this.#goOn();
+    });
   }
 
   #setTimer(delayMs: number, act: () => void): void {
