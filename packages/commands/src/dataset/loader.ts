@@ -15,6 +15,7 @@ import {
   RdbReader,
 } from '@slotmesh/rdb';
 import { latin1 } from '../bytes/bytes.ts';
+import { type CodeLoad, collectCode } from './code-load.ts';
 import { CollectionLoader } from './collections/collection-loader.ts';
 import { SCRIPT_AUX } from './data-format.ts';
 import { DatasetError, keyRefusal, moduleRefusal } from './errors.ts';
@@ -36,6 +37,8 @@ export interface DatasetLoaderOptions {
   readonly takeFunctions?: (codes: readonly string[]) => string | null;
   /** Takes the code of the scripts in the file, in the same form. */
   readonly takeScripts?: (codes: readonly string[]) => void;
+  /** In place of `takeFunctions` and `takeScripts`: takes each piece of code as it arrives, so that the load can pause. */
+  readonly code?: CodeLoad;
   /** Takes the atomic migrations that were under way to the shard which wrote the file. Only with `bySlot`. */
   readonly takeSlotImports?: (imports: readonly NamedSlots[]) => void;
   /** What one value may cost; by default, whatever the keyspace can hold. */
@@ -48,6 +51,8 @@ const KEY_BYTES = 256;
 const ADOPTED_BYTES_MIN: number = 8 * 1024 * 1024;
 /** Makes `attach` give a key the access data of a new one. */
 const FRESH_ACCESS = -1;
+/** Compiling a short script takes about as long as unpacking this many bytes. */
+const CODE_WORK_BYTES: number = 128 * 1024;
 
 /** Stores the value `bytes[start, end)`. Returns false if it is left out. `isOwn`: the key may keep `bytes` without a copy. */
 type Store = (
@@ -104,8 +109,10 @@ export class DatasetLoader {
   readonly #reader: RdbReader;
   readonly #entries: FileEntries;
   readonly #slabs: Slabs;
-  readonly #functions: string[] = [];
-  readonly #scripts: string[] = [];
+  readonly #code: CodeLoad;
+  #codeCount = 0;
+  /** The last slice has ended behind a piece of code. */
+  #isBehindCode = false;
   readonly #imports: NamedSlots[] = [];
   /** The slot of the key that was loaded last. */
   #latestSlot = 0;
@@ -128,6 +135,7 @@ export class DatasetLoader {
     }
     this.#databases = databases;
     this.#options = options;
+    this.#code = options.code ?? collectCode(options.takeScripts, options.takeFunctions);
     this.#slabs = collections.blocks.arena.slabs;
     this.#entries = new FileEntries(collections, (head, kind, bytes, start, end, isOwn) =>
       this.#load(head, kind, bytes, start, end, isOwn),
@@ -156,9 +164,9 @@ export class DatasetLoader {
     return this.#reader.consumedBytes;
   }
 
-  /** About how many bytes were unpacked from compressed strings. */
-  get unpackedBytes(): number {
-    return this.#reader.unpackedBytes;
+  /** The work so far that the size of the input does not show: unpacking strings, and compiling code. */
+  get extraWorkBytes(): number {
+    return this.#reader.unpackedBytes + this.#codeCount * CODE_WORK_BYTES;
   }
 
   /**
@@ -171,21 +179,26 @@ export class DatasetLoader {
     while (this.isPaused) this.resume();
   }
 
-  /** Like {@link push}, but may pause inside a large value. Then `chunk` must not change, and {@link resume} comes next. */
+  /** Like {@link push}, but may pause inside a large value, or behind a piece of code. Then `chunk` must not change, and {@link resume} comes next. */
   offer(chunk: Uint8Array): void {
     this.#guarded(() => this.#reader.push(chunk));
     this.resume();
   }
 
   get isPaused(): boolean {
-    return this.#reader.isPaused;
+    return this.#isBehindCode || this.#reader.isPaused;
   }
 
   /** Does the next slice of work on the last chunk. Throws as {@link push} does. */
   resume(): void {
     this.#guarded(() => {
       const reader = this.#reader;
-      for (let event = reader.next(); event !== null; event = reader.next()) this.#take(event);
+      this.#isBehindCode = false;
+      while (!this.#isBehindCode) {
+        const event = reader.next();
+        if (event === null) break;
+        this.#take(event);
+      }
       // A long element is copied into its block in one go. Most of that time would be page faults.
       const element = reader.arrivingElement;
       this.#slabs.prepare(element?.length ?? 0, element?.arrivedBytes ?? 0);
@@ -193,18 +206,14 @@ export class DatasetLoader {
   }
 
   /**
-   * The input is over. The scripts and the libraries of functions are loaded now.
+   * The input is over. The libraries of functions replace those of the server now.
    * @throws RdbError TRUNCATED if the file is not over, DatasetError if a library cannot be loaded; the databases are empty then
    */
   end(): void {
     this.#guarded(() => {
       this.#reader.end();
-      this.#options.takeScripts?.(this.#scripts);
       if (this.#options.bySlot) this.#options.takeSlotImports?.(this.#imports);
-      const refusal = this.#options.takeFunctions?.(this.#functions) ?? null;
-      if (refusal === null) return;
-      const message = `the libraries of functions cannot be loaded: ${refusal}`;
-      throw new DatasetError('UNSUPPORTED_PART', message);
+      requireLibraries(this.#code.commit());
     });
   }
 
@@ -243,10 +252,8 @@ export class DatasetLoader {
         this.#imports.push({ name: latin1(event.name), slots: SlotSet.fromRanges(event.ranges) });
         return;
       case 'functionLibrary':
-        if (this.#options.takeFunctions === undefined) {
-          throw new DatasetError('UNSUPPORTED_PART', 'a library of functions cannot be loaded');
-        }
-        this.#functions.push(latin1(event.code));
+        requireLibraries(this.#code.addLibrary(latin1(event.code)));
+        this.#pauseBehindCode();
         return;
       case 'moduleAux':
         throw moduleRefusal(event.name);
@@ -264,8 +271,15 @@ export class DatasetLoader {
   #takeAux(name: string, value: string): void {
     const slotImport = importOfField(name, value);
     if (slotImport !== null) this.#imports.push(slotImport);
-    else if (name === SCRIPT_AUX) this.#scripts.push(value);
-    else this.aux.set(name, value);
+    else if (name === SCRIPT_AUX) {
+      this.#code.addScript(value);
+      this.#pauseBehindCode();
+    } else this.aux.set(name, value);
+  }
+
+  #pauseBehindCode(): void {
+    this.#codeCount++;
+    this.#isBehindCode = true;
   }
 
   /** Stores the value `bytes[start, end)`. Returns false if it is left out, because it has expired. */
@@ -321,4 +335,10 @@ export class DatasetLoader {
     if (!database.find(slot, keyBytes, keyStart, keyEnd, nowMs)) return;
     database.setFoundAccess(idleS === null ? null : idleS * 1000, frequency, nowMs);
   }
+}
+
+function requireLibraries(refusal: string | null): void {
+  if (refusal === null) return;
+  const message = `the libraries of functions cannot be loaded: ${refusal}`;
+  throw new DatasetError('UNSUPPORTED_PART', message);
 }

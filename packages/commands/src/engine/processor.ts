@@ -8,6 +8,7 @@ import type { Arguments, CommandDecoder } from '@slotmesh/resp';
 import type { PauseMode } from '../blocking/pause.ts';
 import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS } from '../blocking/waits.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
+import type { CodeLoad } from '../dataset/code-load.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
 import { deleteExpiredFields } from '../hashes/expired-fields.ts';
 import { SlotReader } from '../migration/slot-reader.ts';
@@ -398,6 +399,11 @@ export class Processor {
   /** Loads scripts as SCRIPT LOAD does. Those that do not compile are left out. */
   addScripts(codes: readonly string[]): void {
     this.#server.scripts.addScripts(codes);
+  }
+
+  /** For the option `code` of a `DatasetLoader`. */
+  loadCode(): CodeLoad {
+    return this.#server.scripts.loadCode();
   }
 
   /** Atomic migrations to this shard that are under way. An RDB file names them, because it has their keys. */

@@ -2,6 +2,7 @@
 
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import type { CodeLoad } from '../dataset/code-load.ts';
 import type { QueuedCommands } from '../sessions/transaction.ts';
 
 /** A script or a function that runs for long, in parts. */
@@ -30,6 +31,9 @@ export interface ScriptHost {
 
   /** Loads scripts as SCRIPT LOAD does. Those that do not compile are left out: their clients get NOSCRIPT. */
   addScripts(codes: readonly string[]): void;
+
+  /** Begins to load the scripts and libraries of a file. */
+  loadCode(): CodeLoad;
 
   /** EXEC waits for a script: keeps that command and those after it. */
   keepRest(queued: QueuedCommands): void;

@@ -5,6 +5,7 @@ import type { Arguments } from '@slotmesh/resp';
 import { latin1 } from '@slotmesh/resp';
 import { latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
+import type { CodeLoad } from '../dataset/code-load.ts';
 import type { PausedScript, ScriptHost } from '../engine/script-host.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { QueuedCommands } from '../sessions/transaction.ts';
@@ -171,7 +172,19 @@ export class Scripts implements ScriptHost {
 
   replaceLibraries(codes: readonly string[]): string | null {
     const loaded = this.loadLibraries(codes, LoadTime.trustedMs);
-    if (typeof loaded === 'string') return loaded;
+    return typeof loaded === 'string' ? loaded : this.#replaceWith(loaded);
+  }
+
+  loadCode(): CodeLoad {
+    const loaded = new Libraries();
+    return {
+      addScript: (code) => this.addScripts([code]),
+      addLibrary: (code) => this.#loadInto(loaded, code, LoadTime.trustedMs),
+      commit: () => this.#replaceWith(loaded),
+    };
+  }
+
+  #replaceWith(loaded: Iterable<Library>): string | null {
     this.libraries.clear();
     return this.libraries.add(loaded, false);
   }
@@ -194,10 +207,14 @@ export class Scripts implements ScriptHost {
   loadLibraries(codes: readonly string[], limitMs: number): Library[] | string {
     const loaded = new Libraries();
     for (const code of codes) {
-      const library: Library | string = this.engine.loadLibrary(code, loaded, false, limitMs);
-      const refusal = typeof library === 'string' ? library : loaded.add([library], false);
+      const refusal = this.#loadInto(loaded, code, limitMs);
       if (refusal !== null) return refusal;
     }
     return [...loaded];
+  }
+
+  #loadInto(loaded: Libraries, code: string, limitMs: number): string | null {
+    const library = this.engine.loadLibrary(code, loaded, false, limitMs);
+    return typeof library === 'string' ? library : loaded.add([library], false);
   }
 }

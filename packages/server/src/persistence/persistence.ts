@@ -38,10 +38,7 @@ const SUCCESS = {
 };
 
 /** The Lua code of a server, which files hold beside the keys. */
-export type LuaCode = Pick<
-  CommandProcessor,
-  'functionCodes' | 'replaceFunctions' | 'scriptCodes' | 'addScripts'
->;
+export type LuaCode = Pick<CommandProcessor, 'functionCodes' | 'scriptCodes' | 'loadCode'>;
 
 export interface PersistenceParts {
   readonly host: Host;
@@ -133,8 +130,7 @@ export class Persistence implements PersistencePort {
       bySlot,
       keepsExpired,
       nowMs: clocks.wallMs(),
-      takeFunctions: (codes) => lua().replaceFunctions(codes),
-      takeScripts: (codes) => lua().addScripts(codes),
+      code: lua().loadCode(),
       takeSlotImports: (imports) => this.#parts.migrations().replaceSlotImports(imports),
     });
     return this.#loader;

@@ -13,8 +13,8 @@ import { SnapshotFeeder, type SnapshotFeederParts } from './snapshot-feeder.ts';
 
 /** Bytes that may wait for the disk before the link is not read any more. */
 const UNWRITTEN_BYTES_MAX = 8 * 1024 * 1024;
-/** A small snapshot that unpacks to more is loaded in slices all the same. */
-const UNPACKED_AT_ONCE_BYTES: number = 4 * LOADED_AT_ONCE_BYTES;
+/** A small snapshot with more to unpack or to compile is loaded in slices all the same. */
+const EXTRA_WORK_AT_ONCE_BYTES: number = 4 * LOADED_AT_ONCE_BYTES;
 
 export interface SnapshotReceiverParts {
   readonly host: Host;
@@ -151,7 +151,7 @@ export class SnapshotReceiver {
       this.#feed(
         receiving,
         loader,
-        () => !isSmall || loader.unpackedBytes > UNPACKED_AT_ONCE_BYTES,
+        () => !isSmall || loader.extraWorkBytes > EXTRA_WORK_AT_ONCE_BYTES,
       );
     }
     this.#parts.persistence.loaded(receiving.receivedBytes);
