@@ -17,7 +17,7 @@ const VALUE_BYTES_MIN: number = 64 * 1024;
 const PLAIN_BYTES_MAX: number = 2 * MEBIBYTE;
 /** Gaps stay while they are smaller than this, or than this share of the values. */
 const GAP_BYTES_MIN: number = 4 * MEBIBYTE;
-const GAP_SHARE_MIN = 1 / 20;
+const GAP_SHARE_MIN = 1 / 32;
 /** The block of an element has a header, and may have spare room. What is not written costs only address space. */
 const PREPARED_FACTOR = 1.25;
 const PAGE_BYTES = 4096;

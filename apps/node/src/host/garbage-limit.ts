@@ -9,7 +9,7 @@ import { collectYoungGarbage } from './garbage.ts';
 /** V8 begins a full collection, in small steps, when its buffers have grown by more than 64 MiB. */
 const NOTICED_BYTES: number = 65 * 1024 * 1024;
 /** Calls between two full collections, which bounds their share of the CPU. */
-const CALLS_BETWEEN_MIN = 3;
+const CALLS_BETWEEN_MIN = 2;
 
 export class GarbageLimit {
   /** The fewest bytes in buffers since the last full collection began. What is above may be garbage. */
