@@ -11,6 +11,8 @@ const FIRST_BYTES = 256;
 const KEPT_BYTES = 16 * 1024;
 /** Positions are unsigned 32-bit integers. */
 const BUFFER_BYTES_MAX: number = 2 ** 32 - 1;
+/** V8 keeps arrays of up to this size on its heap, and has to move one before the probe can read its words. A copy costs less. */
+const SHORT: Uint8Array = new Uint8Array(64);
 /** Spreads small numbers over 32 bits. */
 export const GOLDEN_RATIO: number = 0x9e3779b1 | 0;
 
@@ -129,7 +131,11 @@ export class NameTable implements NameSet {
   }
 
   #hash(tag: number, bytes: Uint8Array, start: number, end: number): number {
-    this.#probe.read(bytes, start, end);
+    if (bytes.length > SHORT.length) this.#probe.read(bytes, start, end);
+    else {
+      writeBytes(SHORT, 0, bytes, start, end);
+      this.#probe.read(SHORT, 0, end - start);
+    }
     return (this.#probe.hash + Math.imul(tag, GOLDEN_RATIO)) | 0;
   }
 
