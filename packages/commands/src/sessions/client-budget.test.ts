@@ -215,7 +215,8 @@ test('whatever clients do, the budget is free when they have left', () => {
       } else clients[i].run(...line.split(' '));
     }
     for (const { session } of clients) node.processor.disconnect(session);
-    expect(new Map(node.processor.statistics()).get('memory_budget_used')).toBe(0);
+    const used = node.processor.statistics().find(([name]) => name === 'memory_budget_used');
+    expect(used?.[1]).toBe(0);
     expect(node.calls.filter((call) => call.startsWith('commandThrew'))).toEqual([]);
   });
   fc.assert(property, { seed: 45, numRuns: 60 });
