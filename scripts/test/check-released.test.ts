@@ -140,6 +140,23 @@ describe('exports', () => {
   it('reports that a subpath is gone', () => {
     expect(brokenIn('sub/testing')).toContain('parse');
   });
+
+  it('records the members of an interface that an adapter extends', async () => {
+    const adapted = (members: string) =>
+      checkout({
+        ...packageOf(
+          'a',
+          `import type * as current from './port.ts';
+          export interface Port extends Omit<current.Port, 'none'> {}
+          export declare function open(port: Port): void;`,
+        ),
+        'packages/a/port.d.ts': `export interface Port { ${members} }`,
+      });
+    const record = stored(recordApi(adapted('now(): number')));
+    expect(await checkApi(adapted('now(): number; more?(): void'), record)).toEqual([]);
+    const broken = await checkApi(adapted('now(): number; more(): void'), record);
+    expect(subjectsOf(broken)).toContain('Port');
+  });
 });
 
 it('reports commands and flags that are gone, and permits new ones', async () => {

@@ -40,9 +40,12 @@ const NAME_FIELDS = new Map([
   ['TSInterfaceHeritage', 'expression'],
 ]);
 
-/** The name of the declaration that a node refers to, if it does. */
+/** The name of the declaration that a node refers to, if it does. One of an imported namespace is `namespace.Name`. */
 export function referenceOf(node: SyntaxNode): string | undefined {
-  return child(node, NAME_FIELDS.get(node.type) ?? '')?.name as string | undefined;
+  const name = child(node, NAME_FIELDS.get(node.type) ?? '');
+  const left = (child(name, 'left') ?? child(name, 'object'))?.name;
+  const right = (child(name, 'right') ?? child(name, 'property'))?.name;
+  return (left === undefined ? name?.name : `${left}.${right}`) as string | undefined;
 }
 
 export class Declarations {
@@ -78,12 +81,13 @@ export class Declarations {
   /** Undefined for globals, type parameters, and names of other projects. */
   find(file: DeclarationFile, name: string | undefined): Declaration | undefined {
     if (name === undefined) return undefined;
-    const link = file.links.get(name);
+    const [first, member] = name.split('.');
+    const link = file.links.get(first);
     if (link === undefined) return file.declared.get(name);
     const path = link.from.startsWith('.')
       ? join(dirname(file.path), link.from.replace(/\.[jt]s$/, '.d.ts'))
       : this.#entries.get(link.from);
-    return path === undefined ? undefined : this.find(this.#read(path), link.name);
+    return path === undefined ? undefined : this.find(this.#read(path), member ?? link.name);
   }
 
   /**
@@ -104,6 +108,7 @@ export class Declarations {
     });
     return (text + file.text.slice(at, type.end))
       .replace(/\/\*[\s\S]*?\*\/|\breadonly (?=\w+\??:)/g, '')
+      .replace(/Parameters<any\['\w+'\]>\[\d\]/g, 'any')
       .replace(/\s+/g, ' ')
       .replace(/; }/g, ' }');
   }

@@ -66,9 +66,11 @@ export async function recordPrograms(root: string): Promise<Guarantee[]> {
     add(program, 'command');
     if (file === null) continue;
     const help = await helpOf(root, file, program);
-    const subcommands = program === MAIN_PROGRAM ? (help.match(/(?<=^ {2})[a-z]+/gm) ?? []) : [];
+    const subcommands =
+      program === MAIN_PROGRAM ? (help.match(/(?<=^ {2})[a-z][a-z-]*/gm) ?? []) : [];
     // A usage line such as `slotmesh-cluster check ADDRESS` names a subcommand too.
-    const inUsage = help.split('\n\n')[0].match(/(?<=^(?:Usage:| +) slotmesh\S* )[a-z]+/gm) ?? [];
+    const inUsage =
+      help.split('\n\n')[0].match(/(?<=^(?:Usage:| +) slotmesh\S* )[a-z][a-z-]*/gm) ?? [];
     add(program, 'flags', [...subcommands, ...inUsage, ...flagsIn(help)].join(' '));
     for (const word of subcommands) {
       const subject = `${program}+${word}`;

@@ -80,7 +80,7 @@ class Recorder {
       this.#add(type, 'exists');
       // Bases such as `Pick<Other, 'name'>` have no members to list.
       const computed = children(node, 'extends')
-        .filter((base) => this.#declarations.find(file, referenceOf(base)) === undefined)
+        .filter((base) => this.#baseOf(file, base) === undefined)
         .map((base) => `${this.#declarations.print(file, base)} & `);
       this.#shape(type, this.#membersOf(file, node), use, computed.join(''));
     } else {
@@ -169,13 +169,19 @@ class Recorder {
     }
   }
 
+  /** An adapter such as `Lenient<current.Port, Defaults>` has the members of the interface that it adapts. */
+  #baseOf(file: DeclarationFile, base: SyntaxNode): Declaration | undefined {
+    return this.#declarations.find(file, adaptedName(base) ?? referenceOf(base));
+  }
+
   /** With those of its bases in this project. */
   #membersOf(file: DeclarationFile, node: SyntaxNode): Member[] {
     const own = children(child(node, 'body'), 'body').map((one) => ({ file, node: one }));
-    const bases = children(node, 'extends').map(referenceOf);
-    const inherited = [child(node, 'superClass')?.name as string | undefined, ...bases]
-      .flatMap((name) => this.#declarations.find(file, name) ?? [])
-      .flatMap((base) => this.#membersOf(base.file, base.nodes[0]));
+    const superClass = child(node, 'superClass')?.name as string | undefined;
+    const bases = children(node, 'extends').map((base) => this.#baseOf(file, base));
+    const inherited = [this.#declarations.find(file, superClass), ...bases].flatMap((base) =>
+      base === undefined ? [] : this.#membersOf(base.file, base.nodes[0]),
+    );
     // The first class or interface that has a name decides, with all its overloads.
     const all = [...own, ...inherited];
     const isFirst = (one: Member): boolean => {
@@ -211,6 +217,13 @@ class Recorder {
   #add(subject: string, kind: ApiKind, text = ''): void {
     this.guarantees.push({ scope: this.#scope, subject, kind, text });
   }
+}
+
+/** The name from an imported namespace at which the first type arguments end, if they do. */
+function adaptedName(type: SyntaxNode): string | undefined {
+  const [first] = children(child(type, 'typeArguments'), 'params');
+  if (first !== undefined) return adaptedName(first);
+  return referenceOf(type)?.includes('.') ? referenceOf(type) : undefined;
 }
 
 function isOverload(first: Member, other: Member): boolean {
