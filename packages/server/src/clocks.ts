@@ -17,6 +17,9 @@ const ARGUMENTS_PER_LOOK = 64;
 /** A batch that is late is watched for this share of its time, to find out whether the process really works. */
 const WATCHED_SHARE = 1 / 4;
 
+/** A process with a small share of a CPU ends a batch when it has computed for this multiple of the batch's time. */
+const STARVED_FACTOR = 4;
+
 /** The wall clock and the monotonic one differ by up to a millisecond through rounding alone. */
 const DRIFT_MS_MAX = 2;
 
@@ -41,6 +44,8 @@ export class Clocks implements ClockPort {
   /** The processor time when {@link isTimeOver} looked at it last, and the monotonic clock then. -1 = not yet in this batch. */
   #cpuMs = -1;
   #lookedMs = 0;
+  /** The processor time at the first look of this batch. */
+  #firstCpuMs = 0;
   #isOver = false;
   /** Of the commands since the last look that {@link ran} has taken. */
   #argumentCount = 0;
@@ -106,12 +111,15 @@ export class Clocks implements ClockPort {
   #hasWorked(): boolean {
     const [cpuMs, lookedMs] = [this.#cpuMs, this.#lookedMs];
     this.#look(this.#batchMsMax * WATCHED_SHARE);
+    if (this.#cpuMs - this.#firstCpuMs >= this.#batchMsMax * STARVED_FACTOR) return true;
     return cpuMs >= 0 && this.#cpuMs - cpuMs >= (this.#latestMs - lookedMs) / 2;
   }
 
   /** Looks at the processor time, and again in so many milliseconds. */
   #look(nextMs: number): void {
+    const isFirst = this.#cpuMs < 0;
     this.#cpuMs = this.#time.cpuMs();
+    if (isFirst) this.#firstCpuMs = this.#cpuMs;
     this.#lookedMs = this.#latestMs;
     this.#untilMs = this.#latestMs + nextMs;
   }

@@ -91,6 +91,9 @@ describe('Clocks', () => {
     ]);
     clocks.beginBatch(1);
     expect(clocks.isTimeOver).toBe(false);
+    // With a tenth of a CPU, the batch ends after four times its time.
+    now();
+    expect([1, 2, 3, 4, 5].map(() => runFor(10, 1))).toEqual([false, false, false, false, true]);
   });
 
   it('tell after one large command that the batch has taken its time', () => {

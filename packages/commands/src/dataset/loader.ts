@@ -51,8 +51,8 @@ const KEY_BYTES = 256;
 const ADOPTED_BYTES_MIN: number = 8 * 1024 * 1024;
 /** Makes `attach` give a key the access data of a new one. */
 const FRESH_ACCESS = -1;
-/** Compiling a short script takes about as long as unpacking this many bytes. */
-const CODE_WORK_BYTES: number = 128 * 1024;
+/** Compiling a short script takes about as long as loading this many bytes. */
+const CODE_WORK_BYTES: number = 8 * 1024;
 
 /** Stores the value `bytes[start, end)`. Returns false if it is left out. `isOwn`: the key may keep `bytes` without a copy. */
 type Store = (
@@ -164,9 +164,9 @@ export class DatasetLoader {
     return this.#reader.consumedBytes;
   }
 
-  /** The work so far that the size of the input does not show: unpacking strings, and compiling code. */
-  get extraWorkBytes(): number {
-    return this.#reader.unpackedBytes + this.#codeCount * CODE_WORK_BYTES;
+  /** A measure of the work so far: the bytes that were read and unpacked, and an equivalent for compiled code. */
+  get workBytes(): number {
+    return this.consumedBytes + this.#reader.unpackedBytes + this.#codeCount * CODE_WORK_BYTES;
   }
 
   /**

@@ -1,5 +1,5 @@
-// The snapshot that begins a full synchronization, at the replica. A small one is kept in memory until it is complete, then replaces
-// the old data between two commands of clients, so that no client gets a LOADING error. A larger one is kept in a file, while the
+// The snapshot that begins a full synchronization, at the replica. A small one is kept in memory until it is complete. A tiny one then
+// replaces the old data between two commands of clients, so that no client gets a LOADING error. A large one is kept in a file, while the
 // old data are still served, or with repl-diskless-load it is loaded as it arrives.
 //
 // A snapshot that would replace keys is checked while it arrives. If this server cannot load it, the old data stay.
@@ -13,8 +13,8 @@ import { SnapshotFeeder, type SnapshotFeederParts } from './snapshot-feeder.ts';
 
 /** Bytes that may wait for the disk before the link is not read any more. */
 const UNWRITTEN_BYTES_MAX = 8 * 1024 * 1024;
-/** A small snapshot with more to unpack or to compile is loaded in slices all the same. */
-const EXTRA_WORK_AT_ONCE_BYTES: number = 4 * LOADED_AT_ONCE_BYTES;
+/** A load may pause after this much work, also that of a small snapshot. Before the code is optimized, it takes some ten milliseconds. */
+const WORK_AT_ONCE_BYTES: number = 64 * 1024;
 
 export interface SnapshotReceiverParts {
   readonly host: Host;
@@ -147,12 +147,7 @@ export class SnapshotReceiver {
   #loadHeld(receiving: Receiving): void {
     if (receiving.loader === null) {
       const loader = this.#replace(receiving, receiving.sizeBytes);
-      const isSmall = receiving.receivedBytes <= LOADED_AT_ONCE_BYTES;
-      this.#feed(
-        receiving,
-        loader,
-        () => !isSmall || loader.extraWorkBytes > EXTRA_WORK_AT_ONCE_BYTES,
-      );
+      this.#feed(receiving, loader, () => loader.workBytes > WORK_AT_ONCE_BYTES);
     }
     this.#parts.persistence.loaded(receiving.receivedBytes);
     for (const bytes of receiving.held.splice(0)) receiving.feeder?.add(bytes);
