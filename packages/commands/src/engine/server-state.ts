@@ -171,7 +171,7 @@ export class ServerState {
       if (isWeaker) this.waiting.release('pause');
     });
     this.pubsub = new PubSub(this.pushes, this);
-    this.watchedKeys = new WatchedKeys(this, ports.cluster !== null);
+    this.watchedKeys = new WatchedKeys(this, () => ports.cluster !== null);
     this.tracking = new Tracking(this.clients, this.pushes, this);
     this.keyEvents = new KeyEvents(this);
     this.keyspace.onRemoval = (cause, database, _slot, bytes, start, end) =>

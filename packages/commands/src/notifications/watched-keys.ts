@@ -17,9 +17,10 @@ type Concerned = 'all' | 'existing' | 'missing';
 export class WatchedKeys {
   /** Tags are the numbers of databases. */
   readonly table: ClientsByName;
-  readonly #isCluster: boolean;
+  /** A server gets its cluster port after this object is made. */
+  readonly #isCluster: () => boolean;
 
-  constructor(memory: NameMemory, isCluster: boolean) {
+  constructor(memory: NameMemory, isCluster: () => boolean) {
     this.table = new ClientsByName('watched', memory);
     this.#isCluster = isCluster;
   }
@@ -169,7 +170,7 @@ export class WatchedKeys {
   }
 
   #slotOf(bytes: Uint8Array, start = 0, end = bytes.length): number {
-    return this.#isCluster ? keySlotOfRange(bytes, start, end) : 0;
+    return this.#isCluster() ? keySlotOfRange(bytes, start, end) : 0;
   }
 }
 
