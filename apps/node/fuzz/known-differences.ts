@@ -174,12 +174,17 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
 ];
 
+const TRACKED_KEYS =
+  'tracking_total_keys and tracking_total_items: the tracked keys of a client are dropped when it disconnects, which frees their memory. Valkey keeps them until they change.';
+
 /** Figures of INFO that are not compared. */
 export const UNCERTAIN_FIGURES: ReadonlyMap<string, string> = new Map([
   [
     'expired_keys',
     'expired_keys: a key whose time is over and that a command overwrites or deletes without looking for it first may count on one server alone.',
   ],
+  ['tracking_total_keys', TRACKED_KEYS],
+  ['tracking_total_items', TRACKED_KEYS],
 ]);
 
 function hasUnbalancedRead(steps: readonly Step[]): boolean {
