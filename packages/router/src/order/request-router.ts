@@ -36,8 +36,11 @@ import type { WriteReply } from './reply-queue.ts';
 const MINUS = 0x2d;
 /** A blocking command that is refused later than this has waited in the node, so its earlier attempts no longer count. */
 const BLOCKED_MS_MIN = 250;
-/** A read fails when a node has closed a connection this often on which it was the only request. Once may be chance. */
-const BLAMES_MAX = 2;
+/**
+ * A read fails when a node has closed a connection this often in a row on which it was the only request. A limit does that every time.
+ * A node that crashes or loses its lead does it once, and then refuses the read or the connection.
+ */
+const BLAMES_MAX = 4;
 const encoder = new TextEncoder();
 
 /** A command on its way to a node. */
@@ -238,6 +241,7 @@ export class RequestRouter {
     }
     const pending = request as PendingRequest;
     pending.lane.inFlight--;
+    pending.blameCount = 0;
     this.#refused(nowMs, pending, refusal, bytes, start, end);
     this.#advance(nowMs, pending.lane);
   }
@@ -283,7 +287,7 @@ export class RequestRouter {
 
   /**
    * Like {@link lost} for a request that was sent, if the node has closed the connection. A read is sent to that node again with
-   * `isAlone`. Set `isToBlame` if the node had answered on the connection, and no other request was on it. The second time the read fails.
+   * `isAlone`. Set `isToBlame` if the node had answered on the connection, and no other request was on it. If that keeps happening, the read fails.
    */
   dropped(nowMs: number, request: RoutedRequest, isToBlame: boolean): void {
     const pending = request as PendingRequest;
@@ -291,7 +295,7 @@ export class RequestRouter {
     if (pending.droppedBy !== lane.node) pending.blameCount = 0;
     pending.droppedBy = lane.node;
     if (!isToBlame || ++pending.blameCount < BLAMES_MAX) {
-      this.lost(nowMs, request, true);
+      this.#lose(nowMs, pending, true);
       return;
     }
     lane.inFlight--;
@@ -308,6 +312,11 @@ export class RequestRouter {
    */
   lost(nowMs: number, request: RoutedRequest, wasSent: boolean): void {
     const pending = request as PendingRequest;
+    pending.blameCount = 0;
+    this.#lose(nowMs, pending, wasSent);
+  }
+
+  #lose(nowMs: number, pending: PendingRequest, wasSent: boolean): void {
     const { lane, isRead } = pending;
     lane.inFlight--;
     this.#effects.refresh();
