@@ -8,35 +8,61 @@ import { collectYoungGarbage } from './garbage.ts';
 
 /** V8 begins a full collection, in small steps, when its buffers have grown by more than 64 MiB. */
 const NOTICED_BYTES: number = 65 * 1024 * 1024;
-/** Calls between two full collections, which bounds their share of the CPU. */
-const CALLS_BETWEEN_MIN = 2;
+/** Time between two full collections, which bounds their share of the CPU. */
+const FULL_PERIOD_MS = 200;
+/** A snapshot makes garbage of 10 MB and more between two beats. While there is garbage, it is looked at this often. */
+const WATCH_PERIOD_MS = 10;
+const WATCH_MS = 200;
 
 export class GarbageLimit {
+  #limitBytes = 0;
   /** The fewest bytes in buffers since the last full collection began. What is above may be garbage. */
   #floorBytes = Number.POSITIVE_INFINITY;
+  /** The bytes in buffers at the last collection of the young generation, or the fewest since. */
+  #youngFloorBytes = Number.POSITIVE_INFINITY;
   #hasCollectedYoung = false;
-  #callsSinceFull = 0;
+  #fullMs = Number.NEGATIVE_INFINITY;
+  #watchUntilMs = 0;
+  #timer: NodeJS.Timeout | null = null;
   #mayYoungGrow = true;
 
   /** To be called about ten times a second while the server is busy. `bytes` applies to buffers, and to each half of the young generation. 0 means no limit. */
   apply(bytes: number): void {
     this.#allowYoungGrowth(bytes === 0 || youngBytes() < 2 * bytes);
-    if (bytes === 0) return;
+    this.#limitBytes = bytes;
+    if (this.#timer === null) this.#look();
+  }
+
+  #look(): void {
+    this.#timer = null;
+    if (this.#limitBytes === 0) return;
+    const nowMs = performance.now();
+    if (this.#collect(nowMs)) this.#watchUntilMs = nowMs + WATCH_MS;
+    if (nowMs >= this.#watchUntilMs) return;
+    this.#timer = setTimeout(() => this.#look(), WATCH_PERIOD_MS).unref();
+  }
+
+  /** Returns true if there was too much garbage. */
+  #collect(nowMs: number): boolean {
     const { arrayBuffers } = process.memoryUsage();
+    const survivedYoung = this.#hasCollectedYoung;
+    this.#hasCollectedYoung = false;
     this.#floorBytes = Math.min(this.#floorBytes, arrayBuffers);
-    this.#callsSinceFull++;
-    if (arrayBuffers - this.#floorBytes < bytes) this.#hasCollectedYoung = false;
-    else if (this.#hasCollectedYoung && this.#callsSinceFull >= CALLS_BETWEEN_MIN) {
+    this.#youngFloorBytes = Math.min(this.#youngFloorBytes, arrayBuffers);
+    const isMuch = arrayBuffers - this.#floorBytes >= this.#limitBytes;
+    if (isMuch && survivedYoung && nowMs - this.#fullMs >= FULL_PERIOD_MS) {
       // The buffer is never written, so it takes no memory.
       void new ArrayBuffer(NOTICED_BYTES);
       this.#floorBytes = arrayBuffers;
-      this.#hasCollectedYoung = false;
-      this.#callsSinceFull = 0;
-    } else {
-      // This takes less than a millisecond. Another thread frees the buffers, so the next call sees whether it was enough.
-      collectYoungGarbage();
-      this.#hasCollectedYoung = true;
+      this.#fullMs = nowMs;
+      return true;
     }
+    if (arrayBuffers - this.#youngFloorBytes < this.#limitBytes) return false;
+    // This takes less than a millisecond. Another thread frees the buffers, so the next look sees whether it was enough.
+    collectYoungGarbage();
+    this.#youngFloorBytes = arrayBuffers;
+    this.#hasCollectedYoung = true;
+    return true;
   }
 
   #allowYoungGrowth(isAllowed: boolean): void {
