@@ -11,8 +11,10 @@ import type { KeyPace } from './key-pace.ts';
  */
 export const LOADED_AT_ONCE_BYTES: number = 1024 * 1024;
 export const SLICE_MS = 2;
-/** Bytes between two looks at the clock: one or two hundred keys, also while the code is not compiled yet. */
-export const PIECE_BYTES: number = 8 * 1024;
+/** Bytes between two looks at the clock. 8 KiB can unpack to thousands of elements, which is slow until the code is compiled. */
+export function pieceBytes(loadedBytes: number): number {
+  return loadedBytes < 256 * 1024 ? 1024 : 8 * 1024;
+}
 
 export interface FileLoadParts {
   readonly time: HostTime;
@@ -55,7 +57,7 @@ export class FileLoad {
     if (this.#isOver) return;
     this.#untilMs = time.monotonicMs() + SLICE_MS;
     for (let at = from; at < bytes.length || loader.isPaused; ) {
-      const piece = bytes.subarray(at, loader.isPaused ? at : at + PIECE_BYTES);
+      const piece = bytes.subarray(at, loader.isPaused ? at : at + pieceBytes(this.#loadedBytes));
       try {
         if (loader.isPaused) loader.resume();
         else loader.offer(piece);

@@ -3,7 +3,7 @@
 
 import type { DatasetLoader } from '@slotmesh/commands';
 import type { HostTime } from '../host.ts';
-import { PIECE_BYTES, SLICE_MS } from '../persistence/file-load.ts';
+import { pieceBytes, SLICE_MS } from '../persistence/file-load.ts';
 
 export interface SnapshotFeederParts {
   readonly time: HostTime;
@@ -23,6 +23,7 @@ export class SnapshotFeeder {
   readonly #chunks: Uint8Array[] = [];
   /** The time of the work since the last pause. */
   #spentMs = 0;
+  #fedBytes = 0;
   #whenDone: (() => void) | null = null;
   #isClosed = false;
 
@@ -77,9 +78,11 @@ export class SnapshotFeeder {
 
   #nextPiece(): Uint8Array {
     const chunk = this.#chunks[0];
-    if (chunk.length > PIECE_BYTES) this.#chunks[0] = chunk.subarray(PIECE_BYTES);
+    const length = Math.min(chunk.length, pieceBytes(this.#fedBytes));
+    if (length < chunk.length) this.#chunks[0] = chunk.subarray(length);
     else this.#chunks.shift();
-    return chunk.subarray(0, PIECE_BYTES);
+    this.#fedBytes += length;
+    return chunk.subarray(0, length);
   }
 
   #setBehind(isBehind: boolean): void {
