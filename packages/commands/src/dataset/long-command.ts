@@ -56,6 +56,11 @@ export class LongCommand extends CommandBuffer {
     }
   }
 
+  /** All arguments, without a copy. */
+  get arguments(): RdbLongString[] {
+    return Array.from({ length: this.count }, (_, i) => this.#argument(i));
+  }
+
   /** A copy with all arguments. */
   whole(): Arguments {
     const whole = new CommandBuffer();

@@ -17,6 +17,7 @@ import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { CollectionCommands } from '../dataset/collections/collection-commands.ts';
+import { LongCommand } from '../dataset/long-command.ts';
 import { targetDatabase } from '../engine/named-databases.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import type { ChangeListener } from '../propagation/change-feed.ts';
@@ -30,16 +31,21 @@ const CHANGES_BYTES_MAX = 128 * 1024 * 1024;
  * ones.
  */
 export const COMMANDS_BYTES: number = 2 * 1024;
+/** A longer command is put together in steps, as a batch of its own. */
+const COMMAND_BYTES_MAX = 1024 * 1024;
 
 /** A value of which the target does not have all parts. */
 interface Copy {
   readonly database: number;
   readonly slot: number;
+  readonly key: Uint8Array;
   /** The value as it was when the copy began. The blocks of a collection are shared. */
   readonly value: Uint8Array | HeldValue;
   readonly commands: Generator<Arguments>;
   /** No write has caused this copy. */
   readonly isFirst: boolean;
+  /** The batch of a long command, and the steps that are left to fill it. */
+  long: { readonly batch: KeyBatchWriter; readonly steps: Generator<void> } | null;
 }
 
 export class FollowedKeys implements ChangeListener {
@@ -67,7 +73,7 @@ export class FollowedKeys implements ChangeListener {
   constructor(server: ServerState, dropped: (name: string) => void) {
     this.#server = server;
     this.#dropped = dropped;
-    this.#commands = new CollectionCommands(server.keyspace.collections);
+    this.#commands = new CollectionCommands(server.keyspace.collections, new LongCommand());
   }
 
   /** Whether a key is followed, or will be. */
@@ -90,6 +96,11 @@ export class FollowedKeys implements ChangeListener {
     return this.#copies[0]?.isFirst === true;
   }
 
+  /** Whether {@link nextOfLongCommand} comes next, in place of {@link next}. */
+  get isInLongCommand(): boolean {
+    return (this.#copies[0]?.long ?? null) !== null;
+  }
+
   // ---- sending -----------------------------------------------------------------------------------------------------
 
   /** Follows a key that the target has as it is now. The batch has selected its database. */
@@ -103,7 +114,7 @@ export class FollowedKeys implements ChangeListener {
   copy(batch: KeyBatchWriter, database: number, key: Uint8Array, isFirst: boolean): void {
     const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } =
       this.#server.databases[database];
-    const place = { database, slot: keySlot(key), isFirst };
+    const place = { database, slot: keySlot(key), key, isFirst, long: null };
     if (foundKind === ValueKind.string) {
       this.#server.keyspace.snapshotMemory?.holders.add(this.#strings);
       const value = new HeldValue(foundBytes, foundEnd, this.#strings);
@@ -130,10 +141,7 @@ export class FollowedKeys implements ChangeListener {
         this.#copies.shift();
         this.#release(copy);
         this.keysCopied++;
-      } else {
-        batch.select(copy.database);
-        batch.addCommand(step.value);
-      }
+      } else this.#addCommand(batch, copy, step.value);
       return true;
     }
     const part = this.#changes.shift();
@@ -145,6 +153,33 @@ export class FollowedKeys implements ChangeListener {
     if (part !== undefined) this.#changesBytes -= part.length;
     batch.addEntries(changes);
     return true;
+  }
+
+  #addCommand(batch: KeyBatchWriter, copy: Copy, command: Arguments): void {
+    batch.select(copy.database);
+    if (!(command instanceof LongCommand && command.isLong)) batch.addCommand(command);
+    else if (command.length <= COMMAND_BYTES_MAX) batch.addCommand(command.whole());
+    else {
+      const own = new KeyBatchWriter(0);
+      own.select(copy.database);
+      copy.long = { batch: own, steps: own.addLongCommand(command.arguments) };
+    }
+  }
+
+  /**
+   * Does one step, and returns the batch to send: that of the long command once it is full. Until then `batch` gets an entry that
+   * changes nothing, because the migration asks for more only while there is something to send.
+   */
+  nextOfLongCommand(batch: KeyBatchWriter): KeyBatchWriter {
+    const [copy] = this.#copies;
+    const long = copy.long!;
+    if (batch.length === 0 && long.steps.next().done) {
+      copy.long = null;
+      return long.batch;
+    }
+    batch.select(copy.database);
+    batch.followKey(copy.key, 0, copy.key.length);
+    return batch;
   }
 
   #release(copy: Copy): void {

@@ -1,6 +1,7 @@
 // Atomic migrations of slots to this node. Until the node takes the slots their keys are hidden: clients see none of them, and a
 // migration that fails leaves none behind.
 
+import type { Slabs } from '@slotmesh/arena';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { KeyBatchError } from '@slotmesh/migration';
 import { NO_NODE } from '@slotmesh/topology';
@@ -25,6 +26,8 @@ export const SOURCE_LEFT = 'Connection lost to source';
 
 /** Replicas and the file get a DEL for each key. More keys than this are deleted in slices. */
 const DELETED_AT_ONCE_MAX = 5000;
+/** What a batch in parts has beside its long element. */
+const OTHER_BYTES_MAX = 256 * 1024;
 
 /** What the server that receives the slots has to offer. */
 export interface ImportingServer extends LoadingServer {
@@ -191,9 +194,20 @@ export class SlotImports implements KeyObserver {
     }
     joined.bytes.set(bytes.subarray(start, end), joined.length);
     joined.length += end - start;
+    // Nearly all of such a batch is one element. Most of the time to copy it would be page faults.
+    if (this.#active.size === 1) this.#slabs.prepare(wholeBytes - OTHER_BYTES_MAX, joined.length);
     if (joined.length < wholeBytes) return;
-    migration.joined = null;
     this.#loader.load(migration, joined.bytes, 0, wholeBytes, repeat);
+    this.#dropJoined(migration);
+  }
+
+  #dropJoined(migration: SlotImport): void {
+    if (migration.joined !== null) this.#slabs.prepare(0, 0);
+    migration.joined = null;
+  }
+
+  get #slabs(): Slabs {
+    return this.#server.ports.keyspace.collections.blocks.arena.slabs;
   }
 
   /** The migration is over. Its keys stay only if this node has taken the slots. */
@@ -206,7 +220,7 @@ export class SlotImports implements KeyObserver {
       this.#failures.set(migration.session, message);
     this.#detach(migration);
     migration.followed.clear();
-    migration.joined = null;
+    this.#dropJoined(migration);
     this.#server.importLog.add(migration);
     if (state === 'success' || !this.#server.shardImports.isUndecided(migration.slots)) {
       this.#finishInShard(migration, state);

@@ -85,6 +85,23 @@ describe('a large collection', () => {
     expectSame();
   });
 
+  test.each([
+    ['HSET', (long) => ['a', '1', 'long', long, long, 'x']],
+    ['SADD', (long) => ['a', long]],
+    ['ZADD', (long) => ['1', 'a', '2', long]],
+    ['RPUSH', (long) => ['a', long, long.slice(0, 200_000), 'b']],
+    ['XADD', (long) => ['1-1', 'field', long]],
+  ])('that got a long element by %s is read a megabyte at a time', (name, words) => {
+    client.run(name, 'key', ...words('0123456'.repeat(600_000)));
+    const lengths: number[] = [];
+    for (let length = move(); length > 0; length = move()) {
+      if (lengths.push(length) === 2) client.run('PEXPIREAT', 'key', '4102444800000');
+    }
+    expect(lengths.findIndex((length) => length > 4_000_000)).toBeGreaterThanOrEqual(4);
+    expect([reader.keysLeft, reader.isCopied]).toEqual([0, true]);
+    expectSame();
+  });
+
   test('counts as left, and as not copied, until all of it was sent', () => {
     client.run('RPUSH', 'key', ...numbers);
     move();

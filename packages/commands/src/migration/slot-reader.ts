@@ -124,8 +124,10 @@ export class SlotReader implements SlotSource, KeyObserver {
     this.#readBytes = 0;
     this.#readBytesMax = bytesMax;
     this.causedBytes = 0;
+    const followed = this.#followed;
     const commandsMax = Math.min(bytesMax, COMMANDS_BYTES);
-    while (!this.#isFull(batch) && (batch.length < commandsMax || this.#followed.keysLeft === 0)) {
+    while (!this.#isFull(batch) && (batch.length < commandsMax || followed.keysLeft === 0)) {
+      if (followed.isInLongCommand) return this.#nextOfLongCommand(batch);
       const { length } = batch;
       const added = this.#addNext(batch);
       if (added === null) break;
@@ -136,6 +138,13 @@ export class SlotReader implements SlotSource, KeyObserver {
     if (bytes !== null && bytes.length - this.causedBytes <= SELECT_BYTES) {
       this.causedBytes = bytes.length;
     }
+    return bytes;
+  }
+
+  #nextOfLongCommand(batch: KeyBatchWriter): Uint8Array | null {
+    const { isInFirstCopy } = this.#followed;
+    const bytes = this.#followed.nextOfLongCommand(batch).take();
+    if (!isInFirstCopy) this.causedBytes = bytes?.length ?? 0;
     return bytes;
   }
 

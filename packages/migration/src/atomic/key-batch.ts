@@ -26,6 +26,7 @@ const NUMBERS_MAX = 1 + 4 + 8 + 4;
 const HEADROOM_BYTES = 16 * 1024;
 /** A buffer that has grown by more than this is given up with its batch. */
 const KEPT_GROWTH_BYTES_MAX = 1024 * 1024;
+const STEP_BYTES = 1024 * 1024;
 const WORD = 2 ** 32;
 /** Up to this many bytes a loop copies faster than a call does. */
 const LOOPED_BYTES_MAX = 128;
@@ -119,6 +120,24 @@ export class KeyBatchWriter {
     this.#reserve(contentBytes);
     this.#addNumber(KIND.command, count);
     for (let i = 0; i < count; i++) this.#add(buffer, starts[i], ends[i]);
+  }
+
+  /** Like {@link addCommand}, in steps that copy about a megabyte each. An argument is read in parts, by `part(start, end)`. */
+  *addLongCommand(
+    args: readonly { readonly length: number; part(start: number, end: number): Uint8Array }[],
+  ): Generator<void> {
+    this.#reserve(args.reduce((sum, { length }) => sum + 4 + length, 0));
+    this.#addNumber(KIND.command, args.length);
+    for (const argument of args) {
+      this.#view.setUint32(this.length, argument.length);
+      this.length += 4;
+      for (let start = 0; start < argument.length; start += STEP_BYTES) {
+        const part = argument.part(start, Math.min(start + STEP_BYTES, argument.length));
+        this.#bytes.set(part, this.length);
+        this.length += part.length;
+        if (part.length === STEP_BYTES) yield;
+      }
+    }
   }
 
   /** Adds the batch of another writer. */
