@@ -177,6 +177,11 @@ export class MemoryTemporary implements TemporaryFile {
     return new MemoryReader(this.bytes(), this.#time);
   }
 
+  readInto(bytes: Uint8Array, done: (failure: FileFailure | null) => void): void {
+    bytes.set(this.bytes().subarray(0, bytes.length));
+    this.whenWritten(done);
+  }
+
   /** Everything that was written. */
   bytes(): Uint8Array {
     return joined(this.#pieces);

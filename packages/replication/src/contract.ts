@@ -225,6 +225,14 @@ export type ReplicationNotice =
   | { readonly kind: 'fullSyncFinished'; readonly id: string; readonly offset: number }
   | { readonly kind: 'partialSyncAccepted'; readonly id: string; readonly offset: number };
 
+/** A block of the log that the caller keeps, for example in a file. */
+export interface ParkedBlock {
+  /** The bytes, or null while the caller is fetching them. It calls `settle` when it has them. */
+  fetch(): Uint8Array | null;
+  /** The log does not need the block any more. */
+  drop(): void;
+}
+
 /** The options, each with its directive. They may be replaced while the node runs. */
 export interface ReplicationOptions {
   /** Allocates the blocks of the log. `queuedBytes` is what it holds beyond the backlog. Read once, at the start. */
@@ -232,6 +240,8 @@ export interface ReplicationOptions {
     allocate(length: number, queuedBytes: number): Uint8Array;
     /** The log has dropped a block. Sockets may still refer to it. */
     release(bytes: Uint8Array): void;
+    /** Takes over a full block that only lagging replicas need, to keep it outside of memory. Null leaves it to the log. */
+    park?(bytes: Uint8Array): ParkedBlock | null;
   };
   /** repl-backlog-size. */
   readonly backlogBytes: number;

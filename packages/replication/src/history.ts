@@ -85,8 +85,13 @@ export class History {
   /** Drops the log. Later writes are not counted, so they belong to another history. */
   closeLog(): void {
     this.#offset = this.offset;
-    this.log = null;
+    this.#dropLog();
     this.#startAnew();
+  }
+
+  #dropLog(): void {
+    this.log?.close();
+    this.log = null;
   }
 
   /** Takes a new id for the same data, and clears the second id. */
@@ -117,7 +122,7 @@ export class History {
 
   /** The data set is about to be discarded, so its history must not be reported any more. */
   forget(): void {
-    this.log = null;
+    this.#dropLog();
     this.#offset = 0;
     this.db = NO_DB;
     this.#startAnew();
@@ -125,7 +130,7 @@ export class History {
 
   /** Adopts the history of a loaded snapshot. If the primary has sent no id (null), a new one is drawn. */
   adopt(id: string | null, offset: number, db: number): void {
-    this.log = null;
+    this.#dropLog();
     this.#offset = offset;
     this.#startAnew();
     if (id !== null) this.id = id;

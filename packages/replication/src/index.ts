@@ -54,6 +54,7 @@ export type {
   FileProgress,
   LinkDrop,
   Membership,
+  ParkedBlock,
   PartialRefusal,
   PrimaryAddress,
   ReplicaDrop,

@@ -9,7 +9,12 @@ import type { ReplicaTable } from './replica-table.ts';
 /** Sends new bytes to every replica that is ready, and drops those that lag too far. */
 export function flushStreams(context: Context, table: ReplicaTable): void {
   const { log } = context.history;
-  if (log === null || table.attached.length === 0) return;
+  if (log === null) return;
+  if (table.attached.length === 0) {
+    // The last replica may have left a long stream behind. A short one stays for its return.
+    if (log.length - log.sizeBytes > SEND_WINDOW_BYTES) log.trim();
+    return;
+  }
   for (const replica of table.attached) {
     if (replica.isStreaming) flushStream(context, replica);
     if (replica.needsStream) checkOutput(context, table, replica);
@@ -23,6 +28,7 @@ function flushStream(context: Context, replica: Replica): void {
   if (log === null) return;
   while (replica.sentOffset < log.end && replica.inFlightBytes < SEND_WINDOW_BYTES) {
     const bytes = log.read(replica.sentOffset + 1, SEND_BYTES_MAX);
+    if (bytes.length === 0) return;
     replica.sentOffset += bytes.length;
     sendBytes(context, replica, bytes);
   }

@@ -2,13 +2,14 @@
 // resynchronizations and the shared output buffer of all replicas.
 //
 // Blocks are append-only, so sockets can hold views of them for as long as they need. Nothing is copied for a replica, and a
-// block is freed when neither the log nor a socket refers to it.
+// block is freed when neither the log nor a socket refers to it. Blocks far ahead of a lagging replica are offered to the caller,
+// who may park them outside of memory until they are read.
 //
 // Offsets count bytes from 1, as the protocol does: the byte with offset n is the n-th of the history.
 
 import { assert } from '@slotmesh/machine';
-import type { ReplicationOptions } from './contract.ts';
-import { BLOCK_BYTES_MAX, BLOCK_BYTES_MIN } from './limits.ts';
+import type { ParkedBlock, ReplicationOptions } from './contract.ts';
+import { BLOCK_BYTES_MAX, BLOCK_BYTES_MIN, SEND_WINDOW_BYTES } from './limits.ts';
 
 /** Up to this many bytes a loop is faster than a call that sets up a copy. */
 const LOOP_BYTES_MAX = 48;
@@ -18,10 +19,12 @@ const DROPPED_BLOCKS_MAX = 64;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 class Block {
-  readonly bytes: Uint8Array;
+  /** Empty once the block is parked. */
+  bytes: Uint8Array;
   /** The offset of its first byte. */
   readonly first: number;
   used = 0;
+  parked: ParkedBlock | null = null;
 
   constructor(bytes: Uint8Array, first: number) {
     this.bytes = bytes;
@@ -43,6 +46,8 @@ export class StreamLog {
   #blocks: Block[] = [];
   #dropped = 0;
   #tail: Block;
+  /** Blocks that begin before this offset were offered for parking already. */
+  #offeredBelow = 0;
   readonly #buffers: ReplicationOptions['logBuffers'];
 
   /** An empty log; the next byte will have the offset `end + 1`. */
@@ -82,6 +87,7 @@ export class StreamLog {
     this.#blocks.push(this.#tail);
     this.commit(bytes.length);
     this.trim();
+    this.#park();
   }
 
   #write(bytes: Uint8Array, start: number, end: number): void {
@@ -119,12 +125,21 @@ export class StreamLog {
     this.end += length;
   }
 
-  /** The contiguous bytes from `offset` on, at most `limit`; empty at the end of the log. */
+  /** The contiguous bytes from `offset` on, at most `limit`; empty at the end of the log, and while a parked block is fetched. */
   read(offset: number, limit: number): Uint8Array {
     assert(offset >= this.first && offset <= this.end + 1, `offset ${offset} is not in the log`);
-    const block = offset >= this.#tail.first ? this.#tail : this.#blockAt(offset);
+    const block = offset >= this.#tail.first ? this.#tail : this.#fetchFrom(offset);
+    const bytes = block.parked === null ? block.bytes : (block.parked.fetch() ?? NO_BYTES);
     const at = offset - block.first;
-    return block.bytes.subarray(at, Math.min(block.used, at + limit));
+    return bytes.subarray(at, Math.min(block.used, at + limit));
+  }
+
+  /** The full block with this offset. The next one is fetched ahead, so that a replica need not wait for it. */
+  #fetchFrom(offset: number): Block {
+    const index = this.#indexAt(offset);
+    this.#blocks[index].parked?.fetch();
+    this.#blocks[index + 1].parked?.fetch();
+    return this.#blocks[index];
   }
 
   /** Drops the blocks that neither the backlog nor a replica needs. */
@@ -133,13 +148,38 @@ export class StreamLog {
     const keepFrom = Math.min(this.heldFrom, this.end - this.sizeBytes + 1);
     let first = this.#dropped;
     while (first < blocks.length - 1 && blocks[first].first + blocks[first].used <= keepFrom) {
-      this.#buffers?.release(blocks[first].bytes);
+      this.#release(blocks[first]);
       blocks[first++] = DROPPED;
     }
     this.#dropped = first;
     if (first >= DROPPED_BLOCKS_MAX && 2 * first >= blocks.length) {
       this.#blocks = blocks.slice(first);
       this.#dropped = 0;
+    }
+  }
+
+  /** The log is not used any more. */
+  close(): void {
+    for (const block of this.#blocks.slice(this.#dropped)) this.#release(block);
+  }
+
+  #release({ bytes, parked }: Block): void {
+    if (parked === null) this.#buffers?.release(bytes);
+    else parked.drop();
+  }
+
+  /** Offers the blocks between the slowest replica's next bytes and the backlog. */
+  #park(): void {
+    const from = Math.max(this.#offeredBelow, this.heldFrom + SEND_WINDOW_BYTES);
+    const until = Math.min(this.#tail.first, this.end - this.sizeBytes + 1);
+    if (from >= until) return;
+    for (let i = this.#indexAt(from); i < this.#blocks.length - 1; i++) {
+      const block = this.#blocks[i];
+      if (block.first + block.used > until) return;
+      if (block.first < from || block.used === 0) continue;
+      this.#offeredBelow = block.first + block.used;
+      block.parked = this.#buffers?.park?.(block.bytes.subarray(0, block.used)) ?? null;
+      if (block.parked !== null) block.bytes = NO_BYTES;
     }
   }
 
@@ -151,9 +191,10 @@ export class StreamLog {
     this.#tail = new Block(bytes, this.end + 1);
     this.#blocks.push(this.#tail);
     this.trim();
+    this.#park();
   }
 
-  #blockAt(offset: number): Block {
+  #indexAt(offset: number): number {
     const blocks = this.#blocks;
     let low = this.#dropped;
     let high = blocks.length - 1;
@@ -162,16 +203,16 @@ export class StreamLog {
       if (blocks[middle].first <= offset) low = middle;
       else high = middle - 1;
     }
-    return blocks[low];
+    return low;
   }
 
   /** Stops with an AssertionError where the blocks do not make one stream. */
   invariants(): void {
     const blocks = this.#blocks;
     for (let i = this.#dropped; i < blocks.length; i++) {
-      const { first, used, bytes } = blocks[i];
+      const { first, used, bytes, parked } = blocks[i];
       const next = i + 1 < blocks.length ? blocks[i + 1].first : this.end + 1;
-      assert(used <= bytes.length, 'a block has more bytes than room');
+      assert(parked !== null || used <= bytes.length, 'a block has more bytes than room');
       assert(first + used === next, `the log has a gap before offset ${next}`);
     }
     assert(this.heldFrom >= this.first, `offset ${this.heldFrom} is still to be sent and gone`);

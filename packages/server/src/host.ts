@@ -298,6 +298,8 @@ export interface TemporaryFile {
   whenWritten(ready: (failure: FileFailure | null) => void): void;
   /** Everything has been written. */
   read(): FileReader;
+  /** In place of {@link read}: fills `bytes` with the start of the file, in one step. */
+  readInto?(bytes: Uint8Array, done: FileDone): void;
   /** Deletes the file. No callback is called any more. */
   close(): void;
 }

@@ -1,6 +1,6 @@
 // The host's file system. Every operation that waits for the disk takes a callback.
 
-import { closeSync, openSync, readFileSync, statSync, write } from 'node:fs';
+import { closeSync, openSync, read, readFileSync, statSync, write } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
@@ -29,6 +29,7 @@ import { NodeFileReader } from './file-reader.ts';
 import { NodeFolders } from './folders.ts';
 import { batchesOf } from './write-batches.ts';
 
+const readSome = promisify(read);
 const writeSome = promisify(write);
 
 export class NodeFiles implements HostFiles {
@@ -100,7 +101,7 @@ class NodeTemporaryFile implements TemporaryFile {
   readonly #path: string;
   readonly #descriptor: number;
   readonly #queue: Uint8Array[] = [];
-  #isWriting = false;
+  #isBusy = false;
   #isClosed = false;
   #failure: FileFailure | null = null;
   #ready: ((failure: FileFailure | null) => void) | null = null;
@@ -109,7 +110,7 @@ class NodeTemporaryFile implements TemporaryFile {
   constructor(path: string) {
     this.#path = path;
     try {
-      this.#descriptor = openSync(path, 'wx', 0o600);
+      this.#descriptor = openSync(path, 'wx+', 0o600);
     } catch (error) {
       throw new FileError('open', path, error);
     }
@@ -118,7 +119,7 @@ class NodeTemporaryFile implements TemporaryFile {
   write(bytes: Uint8Array): void {
     this.#queue.push(bytes);
     this.unwrittenBytes += bytes.length;
-    if (!this.#isWriting) this.#writeNext();
+    if (!this.#isBusy) this.#writeNext();
   }
 
   #writeNext(): void {
@@ -127,34 +128,34 @@ class NodeTemporaryFile implements TemporaryFile {
       this.#tellReady();
       return;
     }
-    this.#isWriting = true;
+    this.#isBusy = true;
     queued(() => writeSome(this.#descriptor, bytes)).then(
       ({ bytesWritten }) => {
         this.unwrittenBytes -= bytesWritten;
         if (bytesWritten < bytes.length) this.#queue[0] = bytes.subarray(bytesWritten);
         else this.#queue.shift();
-        this.#written();
+        this.#continue();
       },
       (error: unknown) => {
         this.#failure = new FileError('write', this.#path, error);
-        this.#written();
+        this.#continue();
       },
     );
   }
 
-  #written(): void {
-    this.#isWriting = false;
+  #continue(): void {
+    this.#isBusy = false;
     if (this.#isClosed) closeSync(this.#descriptor);
     else this.#writeNext();
   }
 
   whenWritten(ready: (failure: FileFailure | null) => void): void {
     this.#ready = ready;
-    if (!this.#isWriting) setImmediate(() => this.#tellReady());
+    if (!this.#isBusy) setImmediate(() => this.#tellReady());
   }
 
   #tellReady(): void {
-    if (this.#isClosed || this.#isWriting) return;
+    if (this.#isClosed || this.#isBusy) return;
     const ready = this.#ready;
     this.#ready = null;
     ready?.(this.#failure);
@@ -165,11 +166,25 @@ class NodeTemporaryFile implements TemporaryFile {
     return this.#reader;
   }
 
+  readInto(bytes: Uint8Array, done: (failure: FileFailure | null) => void): void {
+    this.#ready = done;
+    this.#isBusy = true;
+    this.#failure = null;
+    queued(() => readSome(this.#descriptor, bytes, 0, bytes.length, 0))
+      .then(({ bytesRead }) => {
+        if (bytesRead < bytes.length) throw new Error('the file has become shorter');
+      })
+      .catch((error: unknown) => {
+        this.#failure = new FileError('read', this.#path, error);
+      })
+      .then(() => this.#continue());
+  }
+
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#reader?.close();
-    if (!this.#isWriting) closeSync(this.#descriptor);
+    if (!this.#isBusy) closeSync(this.#descriptor);
     // A file that cannot be deleted now is found at the next start.
     queued(() => unlink(this.#path)).catch(() => undefined);
   }

@@ -85,6 +85,8 @@ export interface ReplicationFacts {
     readonly firstByteOffset: number;
     readonly lengthBytes: number;
   };
+  /** The part of the backlog's length that is in files, and not in memory. */
+  readonly storedBytes?: number;
   /** A snapshot for replicas is being made. */
   readonly isMakingSnapshot?: boolean;
   /** For INFO stats. */

@@ -80,7 +80,8 @@ export class MemoryMeter {
   /** Adds everything up, and tells the keyspace how much its limit has to leave for others. */
   measure(): MemoryReport {
     const keyspace = this.#keyspace;
-    const { backlog } = this.#ports.replication?.facts() ?? NO_REPLICATION_FACTS;
+    const { backlog, storedBytes = 0 } = this.#ports.replication?.facts() ?? NO_REPLICATION_FACTS;
+    const streamBytes = backlog.lengthBytes - storedBytes;
     let clients = 0;
     let replicas = 0;
     let input = 0;
@@ -100,11 +101,11 @@ export class MemoryMeter {
     const fileBuffers = this.#ports.appendOnly?.facts().bufferBytes ?? 0;
     const { snapshotMemory, usedBytes, countedBytes = usedBytes } = keyspace;
     const writers = snapshotMemory?.holderBytes ?? 0;
-    const buffers = clients + replicas + backlog.lengthBytes + clusterLinks + fileBuffers + writers;
+    const buffers = clients + replicas + streamBytes + clusterLinks + fileBuffers + writers;
     // Copies of a collection share blocks, but each counts in full.
     const used = Math.max(usedBytes, countedBytes) + buffers;
-    const behindBacklog = Math.max(0, backlog.lengthBytes - backlog.sizeBytes);
-    if (snapshotMemory !== undefined) snapshotMemory.waitingBytes = behindBacklog;
+    const behindBacklog = Math.max(0, streamBytes - backlog.sizeBytes);
+    if (snapshotMemory !== undefined) snapshotMemory.waitingBytes = behindBacklog + storedBytes;
     keyspace.otherBytes = buffers - replicas - behindBacklog - fileBuffers - writers;
     const notCounted = used - countedBytes - keyspace.otherBytes;
     this.#peakBytes = Math.max(this.#peakBytes, used);
@@ -119,8 +120,8 @@ export class MemoryMeter {
       startup: this.#startupBytes,
       overhead,
       dataset: used - overhead,
-      backlog: Math.min(backlog.lengthBytes, backlog.sizeBytes),
-      replicationBuffers: backlog.lengthBytes,
+      backlog: Math.min(streamBytes, backlog.sizeBytes),
+      replicationBuffers: streamBytes,
       replicas,
       clients,
       clusterLinks,

@@ -30,6 +30,7 @@ import { portFacts } from './replication-facts.ts';
 import { REPLICATION_OPTION_NAMES, replicationOptions } from './replication-options.ts';
 import type { NodeReplicationParts } from './replication-parts.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
+import { StreamFiles } from './stream-files.ts';
 import { Upstream } from './upstream.ts';
 import { historyInRefusal, refusalOfReplicas } from './withheld-data.ts';
 
@@ -76,6 +77,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   readonly #replicas = new ReplicaConnections();
   readonly #upstream: Upstream;
   readonly #sender: SnapshotSender;
+  readonly #streamFiles: StreamFiles;
   #machine: Replication;
   #processor!: CommandProcessor;
   /** A snapshot that begins when the script that is paused is over; 0 = none. */
@@ -101,6 +103,12 @@ export class NodeReplication implements ReplicationPort, Stage {
   constructor(parts: NodeReplicationParts) {
     this.#parts = parts;
     const { host, config, log, turn, persistence, dataPath } = parts;
+    this.#streamFiles = new StreamFiles({
+      log,
+      open: () => (config.number('maxmemory') > 0 ? host.files.temporary(dataPath()) : null),
+      fetched: () => this.#schedule(),
+      lost: () => this.#replicas.endAll(),
+    });
     this.#machine = this.#newMachine(null, false);
     this.feed = new Feed((database, args) => {
       this.#machine.appendCommand(database, args);
@@ -129,7 +137,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       failed: (error) => log.warning(`Snapshot for replicas failed: ${fileFailureText(error)}`),
     });
     config.onChange(REPLICATION_OPTION_NAMES, () => {
-      this.#machine.options = replicationOptions(config, parts);
+      this.#machine.options = replicationOptions(config, parts, this.#streamFiles);
       return null;
     });
     turn.setStage('replicas', this);
@@ -137,7 +145,7 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   #newMachine(saved: SavedHistory | null, startsAsReplica: boolean): Replication {
     const { config, random, clocks } = this.#parts;
-    const options = replicationOptions(config, this.#parts);
+    const options = replicationOptions(config, this.#parts, this.#streamFiles);
     return new Replication({ options, random, nowMs: clocks.clusterNow(), saved, startsAsReplica });
   }
 
@@ -163,6 +171,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.#isClosed = true;
     this.#parts.heartbeat.remove(this.#tick);
     this.#sender.close();
+    this.#streamFiles.close();
     this.#upstream.close();
   }
 
@@ -424,7 +433,8 @@ export class NodeReplication implements ReplicationPort, Stage {
     const { inputBytes, outputBytes } = this;
     const facts = this.#machine.facts(this.#parts.clocks.clusterNow());
     const isMakingSnapshot = this.#sender.isMaking;
-    return { ...portFacts(facts), inputBytes, outputBytes, isMakingSnapshot };
+    const { storedBytes } = this.#streamFiles;
+    return { ...portFacts(facts), inputBytes, outputBytes, isMakingSnapshot, storedBytes };
   }
 
   requestAcks(): void {

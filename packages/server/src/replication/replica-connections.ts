@@ -64,6 +64,11 @@ export class ReplicaConnections {
     session.transport.wake();
   }
 
+  /** Closes all connections at once. */
+  endAll(): void {
+    for (const client of [...this.#connections.keys()]) this.end(client, true);
+  }
+
   /** For each replica to which bytes have left since the last call: how many. */
   *takeSent(): Generator<readonly [client: number, bytes: number]> {
     for (const [client, connection] of this.#connections) {

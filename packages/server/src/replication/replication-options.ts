@@ -1,6 +1,5 @@
 // The directives that replication follows, in its terms.
 
-import { QUEUE_BUFFERS } from '@slotmesh/keyspace';
 import type { ReplicationOptions } from '@slotmesh/replication';
 import type { Config } from '../config/config.ts';
 import { replicaPort } from '../security/node-ports.ts';
@@ -41,13 +40,14 @@ export interface ReplicationSurroundings {
 export function replicationOptions(
   config: Config,
   { isEmpty, nodeId }: ReplicationSurroundings,
+  logBuffers: NonNullable<ReplicationOptions['logBuffers']>,
 ): ReplicationOptions {
   const [, hardBytes, softBytes, softSeconds] = config
     .words('client-output-buffer-limit')
     .slice(REPLICA_LIMIT_AT)
     .map(Number);
   return {
-    logBuffers: QUEUE_BUFFERS,
+    logBuffers,
     backlogBytes: config.number('repl-backlog-size'),
     backlogTtlMs: config.number('repl-backlog-ttl') * 1000,
     timeoutMs: config.number('repl-timeout') * 1000,

@@ -186,6 +186,19 @@ function testFiles(get: () => HostUnderTest): void {
     expect(host.files.read(path)).toBeNull();
   });
 
+  it('reads a temporary file back in one step', async () => {
+    const { host, directory } = get();
+    const file = host.files.temporary(host.files.resolve(directory, 'data'));
+    const failures = [];
+    const bytes = new Uint8Array(5);
+    file.write(bytesOf('he'));
+    file.write(bytesOf('llo'));
+    file.whenWritten(() => file.readInto(bytes, (failure) => failures.push(failure)));
+    await get().until(() => failures.length > 0);
+    file.close();
+    expect([failures, [...bytes]]).toEqual([[null], [...bytesOf('hello')]]);
+  });
+
   it('locks files', () => {
     const { host, directory } = get();
     const path = host.files.resolve(directory, 'nodes.conf');
