@@ -13,7 +13,7 @@
  *
  * What grows with a client's input is kept as bytes off the heap, or counts against one `MemoryBudget` (`memoryBudgetBytes`).
  *
- * With `crossSlot`, `cross-slot/` splits transactions and pops by slot, and keeps databases apart by a prefix of their keys.
+ * With `crossSlot`, `cross-slot/` splits transactions and pops by slot, and by default keeps databases apart by a prefix of their keys.
  *
  * With `passLogin`, `users/` keeps a copy of each user's rules, and checks the commands that no node sees as the client has sent them.
  *

@@ -271,11 +271,66 @@ it('refuses commands about other clients while it may not read the rules, and le
 it('deletes no key in a FLUSHDB that it could not finish', () => {
   const stage = new Stage({ crossSlot: true });
   say(stage.admin, 'ACL SETUSER app +flushdb ~__db1__:*');
-  say(stage.admin, 'MSET app:1 1 other 1 __db1__:a 1');
+  for (const line of ['SELECT 1', 'SET a 1', 'SELECT 0', 'MSET app:1 1 other 1'])
+    say(stage.admin, line);
   const client = stage.logIn('app');
   expect(say(client, 'FLUSHDB')).toEqual(NOPERM);
   expect([say(client, 'SELECT 1'), say(client, 'FLUSHDB')]).toEqual(['OK', 'OK']);
-  expect(say(stage.admin, 'DBSIZE')).toBe(2);
+  expect([say(stage.admin, 'DBSIZE'), say(client, 'KEYS *')]).toEqual([2, NOPERM]);
+  expect([say(stage.admin, 'SELECT 1'), say(stage.admin, 'DBSIZE')]).toEqual(['OK', 0]);
+});
+
+describe.each([
+  ['a password', (stage: Stage) => stage.logIn('limited')],
+  ['a certificate', (stage: Stage) => stage.withCertificate('limited')],
+])('with emulated databases, a user with %s and rules for databases', (_, enter) => {
+  function scene(...rules: string[]) {
+    const stage = new Stage({ crossSlot: true });
+    stage.admin.call('ACL', 'SETUSER', 'limited', 'on', '>word', '~*', '+@all', ...rules);
+    for (const line of ['SELECT 1', 'SET price 10']) say(stage.admin, line);
+    return { stage, admin: stage.admin, client: enter(stage) };
+  }
+
+  it('changes nothing where it may only read', () => {
+    const { admin, client } = scene('db=0', '(~* +@read +select db=1)');
+    expect([say(client, 'SELECT 1'), say(client, 'GET price')]).toEqual(['OK', '10']);
+    for (const line of ['SET price 0', 'DEL price other', 'FLUSHDB', 'FLUSHALL', 'BLPOP a b 1']) {
+      expect(say(client, line), line).toEqual(NOPERM);
+    }
+    expect(['MULTI', 'SET price 0'].map((line) => say(client, line))).toEqual(['OK', NOPERM]);
+    expect([say(client, 'EXEC'), say(admin, 'GET price')]).toEqual([
+      expect.stringMatching(/^-EXECABORT/),
+      '10',
+    ]);
+  });
+
+  it('cannot read another database in any way', () => {
+    const { client } = scene('db=0');
+    const lines = [
+      ...['SELECT 1', 'GET __db1__:price', 'CLUSTER GETKEYSINSLOT 1 1'],
+      "EVAL return(redis.call('get','__db1'..'__:price')) 0",
+    ];
+    for (const line of lines) expect(say(client, line), line).toMatch(/^-(NOPERM|ERR this name)/);
+    expect(['KEYS *', 'RANDOMKEY', 'DBSIZE'].map((line) => say(client, line))).toEqual([
+      [],
+      null,
+      0,
+    ]);
+  });
+
+  it('loses a database that it has selected when its rules change', () => {
+    const { stage, admin, client } = scene();
+    expect([say(client, 'SELECT 1'), say(client, 'GET price')]).toEqual(['OK', '10']);
+    say(admin, 'ACL SETUSER limited db=0');
+    stage.cluster.time.advance(2000);
+    expect([say(client, 'GET price'), say(client, 'SELECT 0')]).toEqual([NOPERM, 'OK']);
+  });
+});
+
+it('does not carry an emulated database over to a user who may not use it', () => {
+  const { admin } = new Stage({ crossSlot: true });
+  for (const line of ['ACL SETUSER app db=0', 'SELECT 1', 'SET app:1 1']) say(admin, line);
+  expect([say(admin, 'AUTH app word'), say(admin, 'GET app:1')]).toEqual(['OK', NOPERM]);
 });
 
 it('sends changes of users to replicas too, names the nodes that miss one, and merges the logs', () => {

@@ -176,6 +176,12 @@ const rows: readonly Row<ProxySettings>[] = [
     read: (text, name) => ({ crossSlot: oneOf(name, text, ['yes', 'no']) === 'yes' }),
   },
   {
+    name: 'prefix-databases',
+    value: 'yes|no',
+    help: "with --cross-slot, no: SELECT chooses the nodes' own databases (yes)",
+    read: (text, name) => ({ prefixDatabases: oneOf(name, text, ['yes', 'no']) === 'yes' }),
+  },
+  {
     name: 'retry-seconds',
     value: 'N',
     help: 'how long a command may wait while the cluster recovers (20)',

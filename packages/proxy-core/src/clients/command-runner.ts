@@ -16,9 +16,11 @@ import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../command
 import { problemOfSource } from '../commands/whole-keyspace.ts';
 import { inDatabase, withPlainKeys } from '../cross-slot/databases.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
+import { problemWithPrefixes } from '../cross-slot/prefix-limits.ts';
 import type { Ticket } from '../cross-slot/slot-locks.ts';
 import { isListPop } from '../cross-slot/split-pop.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
+import { emulatesDatabases } from '../settings/settings.ts';
 import { startTask, type Task, waitFor } from '../task.ts';
 import { BlockedCommands } from './blocked-commands.ts';
 import { callNodes } from './call-nodes.ts';
@@ -118,7 +120,7 @@ export class CommandRunner {
   /** Executes the next command. The arguments may change after the call. */
   execute(args: Arguments): void {
     const client = this.#client;
-    const { cluster, rules, metrics, locks, pendingSubscriptions } = client.proxy;
+    const { cluster, rules, metrics, locks, pendingSubscriptions, settings } = client.proxy;
     const { finder } = cluster;
     const slot = finder.find(args);
     const { command } = finder;
@@ -131,8 +133,9 @@ export class CommandRunner {
     client.lastCommand = command?.fullName ?? '';
     const isPassedOn = slot >= 0 && rule === null && !this.#transactions.isOpen;
     const { identity } = client;
-    const needsCheck = identity.account !== null && (!isPassedOn || identity.isCheckedByProxyAlone);
+    const needsCheck = identity.account !== null && (!isPassedOn || identity.isAlwaysChecked);
     if (needsCheck && this.#isRefused(args, command)) return;
+    if (emulatesDatabases(settings) && this.#leavesDatabase(args, command)) return;
     if (pendingSubscriptions.isInUse && this.#waitsForSubscribers(args, command)) return;
     metrics.commandCount++;
     if (client.isLoggedIn) metrics.keys.received(args, finder);
@@ -183,6 +186,15 @@ export class CommandRunner {
       this.#rechecked = copyArguments(args);
       this.#executeAfter(identity.refresh(), this.#rechecked);
     }
+    return true;
+  }
+
+  /** Refuses a command that would reach into another emulated database. Returns whether it does. */
+  #leavesDatabase(args: Arguments, command: Command | null): boolean {
+    const { prefixDatabase, proxy, isLoggedIn } = this.#client;
+    const problem = problemWithPrefixes(prefixDatabase, args, proxy.cluster.finder);
+    if (problem === null || !isLoggedIn) return false;
+    this.#client.fail(this.#transactions.refuse(command, problem));
     return true;
   }
 

@@ -27,7 +27,7 @@ import type { Login } from '../nodes/greeting.ts';
 import type { NodeAccess } from '../nodes/node-access.ts';
 import { BlockPool, Output } from '../output.ts';
 import { UNREAD_MESSAGES_MAX } from '../pubsub/subscription.ts';
-import { needsLogin } from '../settings/settings.ts';
+import { emulatesDatabases, needsLogin } from '../settings/settings.ts';
 import { startTask, type Task } from '../task.ts';
 import type { TurnTask } from '../turn.ts';
 import { Identity, type IdentityClient } from '../users/identity.ts';
@@ -152,7 +152,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     return this.prefixDatabase + this.identity.database;
   }
   set database(database: number) {
-    if (this.proxy.settings.crossSlot) this.prefixDatabase = database;
+    if (emulatesDatabases(this.proxy.settings)) this.prefixDatabase = database;
     else this.identity.database = database;
     this.#chooseAccess(this.protocol, true);
   }
@@ -209,7 +209,9 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
   }
 
   rulesChanged(): void {
-    if (this.identity.isCheckedByProxyAlone && !this.#commands.mayContinue()) this.dismiss();
+    const { isCheckedByProxyAlone, isAlwaysChecked, account } = this.identity;
+    const isJudged = isCheckedByProxyAlone || (isAlwaysChecked && account?.user !== null);
+    if (isJudged && !this.#commands.mayContinue()) this.dismiss();
   }
 
   dismiss(): void {

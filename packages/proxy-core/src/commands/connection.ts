@@ -5,7 +5,7 @@ import { utf8Bytes } from '../bytes.ts';
 import { DATABASE_COUNT } from '../cross-slot/databases.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import type { Login } from '../nodes/greeting.ts';
-import { needsLogin } from '../settings/settings.ts';
+import { emulatesDatabases, needsLogin } from '../settings/settings.ts';
 import type { Task } from '../task.ts';
 import { integerAt, textAt, wordAt } from './arguments.ts';
 import { nameProblem } from './client.ts';
@@ -69,23 +69,24 @@ function ping(client: Client, args: Arguments, reply: ReplyWriter): void {
   else reply.simple('PONG');
 }
 
-/** With `crossSlot` the proxy emulates databases. Otherwise the nodes decide. */
+/** The nodes decide, unless the proxy emulates databases. */
 function prepareSelect(client: Client, args: Arguments): Task<string | null> | null {
   const index = integerAt(args, 1) ?? 0;
-  return index <= 0 || client.proxy.settings.crossSlot ? null : tryDatabase(client, index);
+  return index <= 0 || emulatesDatabases(client.proxy.settings) ? null : tryDatabase(client, index);
 }
 
 function* tryDatabase(client: Client, index: number): Task<string | null> {
   const error = yield* client.tryDatabase(index);
   if (error === null || !error.startsWith('ERR ')) return error;
-  return index < DATABASE_COUNT ? withOptionHint(error) : NO_SUCH_DATABASE;
+  if (index >= DATABASE_COUNT) return NO_SUCH_DATABASE;
+  return client.proxy.settings.crossSlot ? error : withOptionHint(error);
 }
 
 function select(client: Client, args: Arguments, reply: ReplyWriter): void {
   const index = integerAt(args, 1);
-  const { crossSlot } = client.proxy.settings;
+  const isEmulated = emulatesDatabases(client.proxy.settings);
   if (index === null) reply.error('ERR value is not an integer or out of range');
-  else if (index < 0 || (crossSlot && index >= DATABASE_COUNT)) reply.error(NO_SUCH_DATABASE);
+  else if (index < 0 || (isEmulated && index >= DATABASE_COUNT)) reply.error(NO_SUCH_DATABASE);
   else {
     client.database = index;
     reply.simple('OK');

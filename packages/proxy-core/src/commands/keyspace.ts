@@ -2,7 +2,14 @@
 
 import { keySlot } from '@slotmesh/crc16-slots';
 import { encodeCommand, ReplyWriter } from '@slotmesh/resp';
-import { countDatabase, flushDatabase, visibleKeys, visibleScan } from '../cross-slot/databases.ts';
+import {
+  countDatabase,
+  flushDatabase,
+  randomKeyOfDatabase,
+  visibleKeys,
+  visibleScan,
+} from '../cross-slot/databases.ts';
+import { emulatesDatabases } from '../settings/settings.ts';
 import { all, type Task } from '../task.ts';
 import { encodeArguments, listArguments } from './arguments.ts';
 import { askAll } from './ask-all.ts';
@@ -26,32 +33,38 @@ function listing(run: Run, visible: typeof visibleKeys): NodesRule {
     kind: 'nodes',
     *run(call) {
       const reply = yield* run(call);
-      return hasDatabases(call) ? visible(call.client.database, reply) : reply;
+      if (!call.client.proxy.settings.crossSlot) return reply;
+      return visible(hasDatabases(call) ? call.client.database : null, reply);
     },
   };
 }
 
 function hasDatabases({ client }: NodesCall): boolean {
-  return client.proxy.settings.crossSlot === true;
+  return emulatesDatabases(client.proxy.settings);
+}
+
+/** A user for monitoring may lack SCAN. In database 0 it gets the count of all databases, as from INFO. */
+function mustScan(call: NodesCall): boolean {
+  return hasDatabases(call) && (call.client.database !== 0 || call.mayRun(['SCAN', '0']));
 }
 
 const flushAll: Run = ofOwners(askAll(sameReply));
 const countAll: Run = ofOwners(askAll(sum));
 
 export const KEYSPACE_RULES: CommandRules = {
-  // Monitoring sends DBSIZE often, so database 0 does not scan, and counts the keys of all.
-  dbsize: {
-    kind: 'nodes',
-    run: (call) =>
-      hasDatabases(call) && call.client.database !== 0 ? countDatabase(call) : countAll(call),
-  },
+  dbsize: { kind: 'nodes', run: (call) => (mustScan(call) ? countDatabase(call) : countAll(call)) },
   keys: listing(ofOwners(askAll(joinArrays)), visibleKeys),
   flushall: { kind: 'nodes', run: flushAll },
   flushdb: {
     kind: 'nodes',
     run: (call) => (hasDatabases(call) ? flushDatabase(call) : flushAll(call)),
   },
-  randomkey: { kind: 'nodes', run: ofOwners(randomKey) },
+  randomkey: {
+    kind: 'nodes',
+    run: ofOwners((call) =>
+      hasDatabases(call) ? randomKeyOfDatabase(call, () => randomKey(call)) : randomKey(call),
+    ),
+  },
   scan: listing(scan, visibleScan),
   clusterscan: listing(clusterScan, visibleScan),
 };

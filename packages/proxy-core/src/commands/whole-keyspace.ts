@@ -7,8 +7,10 @@
 import { type Arguments, encodeCommand, latin1 } from '@slotmesh/resp';
 import { TEXT_BYTES_MAX } from './arguments.ts';
 
-const NAMES = ['keys', 'scan', 'dbsize', 'randomkey', 'flushall', 'flushdb'];
-const CALL = new RegExp(`call\\s*\\(\\s*["'](${NAMES.join('|')})["']`, 'i');
+export const WHOLE_KEYSPACE_COMMANDS: readonly string[] = [
+  ...['keys', 'scan', 'dbsize', 'randomkey', 'flushall', 'flushdb'],
+];
+const CALL = /call\s*\(\s*["'](\w{1,32})["']/gi;
 const HASH_TAG = /^[^{]*\{[^}]+\}/;
 /** A long script is searched in pieces, which overlap by more than a call is long. */
 const OVERLAP_BYTES = 1024;
@@ -20,22 +22,31 @@ export const COUNT_COMMANDS: Uint8Array = encodeCommand(['INFO', 'commandstats']
  * The error for EVAL if its text calls a command for all keys, or null. With a hash tag in its first key, the script is taken to
  * look for keys with that tag, which its node has.
  */
-export function problemOfSource({ buffer, starts, ends, count }: Arguments): string | null {
-  const textOf = (i: number, at = starts[i]) =>
-    latin1(buffer, at, Math.min(ends[i], at + TEXT_BYTES_MAX));
-  if (count > 3 && textOf(2) !== '0' && HASH_TAG.test(textOf(3))) return null;
-  for (let at = starts[1]; at < ends[1]; at += TEXT_BYTES_MAX - OVERLAP_BYTES) {
-    const name = CALL.exec(textOf(1, at))?.[1].toUpperCase();
-    if (name === undefined) continue;
-    return `ERR ${name} is not available in a script through the proxy: it would see the keys of one node only`;
+export function problemOfSource(args: Arguments): string | null {
+  if (args.count > 3 && pieceOf(args, 2) !== '0' && HASH_TAG.test(pieceOf(args, 3))) return null;
+  const name = findCall(args, 1, WHOLE_KEYSPACE_COMMANDS);
+  if (name === null) return null;
+  return `ERR ${name} is not available in a script through the proxy: it would see the keys of one node only`;
+}
+
+/** The first of these commands that the script in argument `i` calls by its name, in capitals; or null. */
+export function findCall(args: Arguments, i: number, names: readonly string[]): string | null {
+  for (let at = args.starts[i]; at < args.ends[i]; at += TEXT_BYTES_MAX - OVERLAP_BYTES) {
+    for (const [, name] of pieceOf(args, i, at).matchAll(CALL)) {
+      if (names.includes(name.toLowerCase())) return name.toUpperCase();
+    }
   }
   return null;
+}
+
+function pieceOf({ buffer, starts, ends }: Arguments, i: number, at = starts[i]): string {
+  return latin1(buffer, at, Math.min(ends[i], at + TEXT_BYTES_MAX));
 }
 
 /** The error for a script that has called a command for all keys, or null. The arguments are replies to {@link COUNT_COMMANDS}. */
 export function problemOfCounts(before: Uint8Array, after: Uint8Array): string | null {
   const texts = [latin1(before), latin1(after)];
-  const called = NAMES.find((name) => {
+  const called = WHOLE_KEYSPACE_COMMANDS.find((name) => {
     const [first, second] = texts.map(
       (text) => new RegExp(`^cmdstat_${name}:calls=(\\d+)`, 'm').exec(text)?.[1] ?? '0',
     );

@@ -3,9 +3,10 @@
 // A cache in database 1 and a job queue in database 0 must not share their keys, or clearing the cache would delete the jobs. The prefix
 // has no braces, so hash tags work as before.
 
+import { CommandFlag } from '@slotmesh/command-table';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { type Arguments, encodeCommand } from '@slotmesh/resp';
-import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
+import { ASK_SERVER, SEVERAL_SLOTS, type SlotFinder } from '@slotmesh/router';
 import { ByteBuffer } from '../byte-buffer.ts';
 import { concatBytes, latin1Bytes, startsWith } from '../bytes.ts';
 import { argumentsOf, sizeOf, wordAt } from '../commands/arguments.ts';
@@ -23,6 +24,7 @@ import { scan } from '../commands/scan.ts';
 import { sortPatternsOf } from '../commands/sort.ts';
 import { all, type Task } from '../task.ts';
 import { LOCK_PREFIX } from './cluster-lock.ts';
+import { withPrefixHint } from './option-hint.ts';
 
 export const DATABASE_COUNT = 16;
 
@@ -35,6 +37,7 @@ const PERCENT = 0x25;
 const UNDERSCORE = 0x5f;
 const LF = 0x0a;
 const KEYS_PER_SCAN = '1000';
+const DRAWS_MAX = 16;
 const MATCH_ALL: Arguments = argumentsOf(['MATCH', '*'].map(latin1Bytes));
 /** Only a pattern for all keys matches this name. */
 const ANY_KEY = '\0any key\0';
@@ -49,6 +52,13 @@ const STREAM_READS = /^xread(group)?$/;
 /** What the keys of a database begin with. */
 export function prefixOf(database: number): string {
   return PREFIXES[database];
+}
+
+/** The database to which a stored key belongs. */
+export function databaseOfKey(bytes: Uint8Array, start = 0, end: number = bytes.length): number {
+  if (bytes[start] !== UNDERSCORE) return 0;
+  const key = bytes.subarray(start, end);
+  return PREFIXES.findLastIndex((one) => startsWith(key, one));
 }
 
 /** The command with the prefix on its keys and patterns, or the error if the proxy cannot find them. Uses the finder. */
@@ -70,7 +80,10 @@ export function inDatabase(
   if (name === 'keys' && args.count === 2) isPrefixed[1] = 1;
   const prefixed = new PrefixedArguments(database, args, args.count);
   for (let i = 0; i < args.count; i++) prefixed.add(args, i, isPrefixed[i] === 1);
-  return prefixed.finish();
+  const result = prefixed.finish();
+  const isScript = ((finder.command?.flags ?? 0) & CommandFlag.script) !== 0;
+  if (!isScript || slot < 0 || finder.find(result) !== SEVERAL_SLOTS) return result;
+  return withPrefixHint('CROSSSLOT Each key of this script needs the hash tag');
 }
 
 /** Gives SCAN a pattern for the database, and the prefix to the client's own. The last MATCH counts. */
@@ -154,28 +167,32 @@ function mapElements(
   return changed.view();
 }
 
-function* keysOfDatabase(database: number, array: Uint8Array): Generator<Uint8Array> {
+/** A null `database` is one of the nodes' own, where only the proxy's locks are hidden. */
+function isVisible(database: number | null, key: Uint8Array): boolean {
+  return (database === null || databaseOfKey(key) === database) && !startsWith(key, LOCK_PREFIX);
+}
+
+function* keysOfDatabase(database: number | null, array: Uint8Array): Generator<Uint8Array> {
   for (const element of eachElement(array)) {
     const key = stringIn(element);
-    const found = key[0] === UNDERSCORE ? PREFIXES.findLastIndex((one) => startsWith(key, one)) : 0;
-    if (found === database && !startsWith(key, LOCK_PREFIX)) yield key;
+    if (isVisible(database, key)) yield key;
   }
 }
 
 /** The reply to KEYS as a client of the database sees it. */
-export function visibleKeys(database: number, reply: Uint8Array): Uint8Array {
+export function visibleKeys(database: number | null, reply: Uint8Array): Uint8Array {
   if (reply[0] !== STAR) return reply;
   const keys = new ByteBuffer();
   let count = 0;
   for (const key of keysOfDatabase(database, reply)) {
-    keys.addString(key, PREFIXES[database].length);
+    keys.addString(key, PREFIXES[database ?? 0].length);
     count++;
   }
   return concatBytes([latin1Bytes(`*${count}\r\n`), keys.view()]);
 }
 
 /** The same for SCAN. */
-export function visibleScan(database: number, reply: Uint8Array): Uint8Array {
+export function visibleScan(database: number | null, reply: Uint8Array): Uint8Array {
   return mapElements(reply, (one, i) => (i === 0 ? one : visibleKeys(database, one)));
 }
 
@@ -206,10 +223,23 @@ export function* countDatabase(call: NodesCall): Task<Uint8Array> {
   return error ?? latin1Bytes(`:${count}\r\n`);
 }
 
-/** Passes the keys of the client's database to `visit`, with their prefix. Returns the first error, or null. */
+/** RANDOMKEY in database 0. `draw` returns a key of any database. If it finds only others, the result is the first key of a scan. */
+export function* randomKeyOfDatabase(
+  call: NodesCall,
+  draw: () => Task<Uint8Array>,
+): Task<Uint8Array> {
+  for (let i = 0; i < DRAWS_MAX; i++) {
+    const reply = yield* draw();
+    if (!isString(reply) || isVisible(0, stringIn(reply))) return reply;
+  }
+  const found = yield* scanDatabase(call, ([key]) => (key === undefined ? null : stringReply(key)));
+  return found ?? latin1Bytes(call.client.protocol === 2 ? '$-1\r\n' : '_\r\n');
+}
+
+/** Passes the keys of the client's database to `visit`, with their prefix. Ends with the first reply of `visit` or error of a node, or null. */
 function* scanDatabase(
   call: NodesCall,
-  visit: (keys: Uint8Array[]) => Task<Uint8Array | null> | null,
+  visit: (keys: Uint8Array[]) => Task<Uint8Array | null> | Uint8Array | null,
 ): Task<Uint8Array | null> {
   const { database } = call.client;
   const options = ['MATCH', `${PREFIXES[database]}*`, 'COUNT', KEYS_PER_SCAN].map(latin1Bytes);
@@ -219,8 +249,8 @@ function* scanDatabase(
     if (reply[0] === MINUS) return reply;
     const [next, keys] = elementsOf(reply);
     const visiting = visit([...keysOfDatabase(database, keys)]);
-    const error = visiting && (yield* visiting);
-    if (error !== null) return error;
+    const result = visiting === null || visiting instanceof Uint8Array ? visiting : yield* visiting;
+    if (result !== null) return result;
     cursor = stringIn(next);
   } while (!startsWith(cursor, '0'));
   return null;

@@ -22,10 +22,12 @@ export interface ProxyCoreSettings {
   /** Whether MSET, DEL and UNLINK may have keys in several slots. */
   readonly splitWrites: boolean;
   /**
-   * Whether transactions, WATCH, BLPOP and BRPOP may have keys in several slots, and SELECT emulates databases 1 to 15. Such a
+   * Whether transactions, WATCH, BLPOP and BRPOP may have keys in several slots. Such a
    * transaction is not atomic. It must not change while the proxy runs.
    */
   readonly crossSlot?: boolean;
+  /** With `crossSlot`: whether SELECT emulates databases 1 to 15, in place of those of the nodes. It must not change while the proxy runs. */
+  readonly prefixDatabases?: boolean;
   /** How long a command may wait while the cluster recovers. */
   readonly retrySeconds: number;
   /** How long a node may take for a reply. */
@@ -50,6 +52,7 @@ export const DEFAULT_PROXY_SETTINGS: ProxyCoreSettings = {
   availabilityZone: '',
   splitWrites: true,
   crossSlot: false,
+  prefixDatabases: true,
   retrySeconds: 20,
   nodeTimeoutSeconds: 15,
   maxClients: 10_000,
@@ -61,4 +64,9 @@ export const DEFAULT_PROXY_SETTINGS: ProxyCoreSettings = {
 /** Whether clients have to log in first. */
 export function needsLogin({ password, passLogin }: ProxyCoreSettings): boolean {
   return passLogin || password !== '';
+}
+
+/** Whether databases are prefixes of keys in database 0 of the nodes. */
+export function emulatesDatabases({ crossSlot, prefixDatabases }: ProxyCoreSettings): boolean {
+  return crossSlot === true && prefixDatabases !== false;
 }

@@ -24,6 +24,8 @@ export class Account {
   problem: string = NO_ANSWER;
   /** Whether the rules allow everything, also commands that the proxy does not know. */
   mayDoAnything = false;
+  /** Whether the rules are known, and the same in every database. */
+  hasAllDatabases = false;
   /** Whether a node has refused to show the rules. Asking each second would fill its ACL LOG. */
   isHidden = false;
   /** How many questions about the user were sent, and the number of the latest one that was answered. */
@@ -43,6 +45,7 @@ export class Account {
         ({ commands, keys, channels, databases }) =>
           `${commands} ${keys} ${channels} ${databases}` === '+@all ~* &* alldbs',
       ) ?? false;
+    this.hasAllDatabases = user?.permissions.every((one) => one.databases === 'alldbs') ?? false;
     for (const client of [...this.clients]) client.rulesChanged();
   }
 }

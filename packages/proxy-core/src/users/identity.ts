@@ -7,6 +7,7 @@ import type { Client } from '../commands/rule.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import type { Login } from '../nodes/greeting.ts';
 import { kindOfKey, nameOfKey } from '../pubsub/subscription.ts';
+import { emulatesDatabases } from '../settings/settings.ts';
 import type { Task } from '../task.ts';
 import { type Account, type AccountClient, NO_ANSWER } from './account.ts';
 import { type Refusal, refusalFor } from './rights.ts';
@@ -38,6 +39,16 @@ export class Identity implements AccountClient {
   /** Whether a certificate has logged the client in. The nodes then take its commands for the proxy's own. */
   get isCheckedByProxyAlone(): boolean {
     return this.account !== null && this.login === null;
+  }
+
+  /** Whether the nodes' check is not enough. With emulated databases they apply the rules of database 0. */
+  get isAlwaysChecked(): boolean {
+    if (this.isCheckedByProxyAlone) return true;
+    return this.account?.hasAllDatabases === false && this.#emulatesDatabases;
+  }
+
+  get #emulatesDatabases(): boolean {
+    return emulatesDatabases(this.#client.proxy.settings);
   }
 
   /** Returns the error, or null if a node accepts the login. After an error the former user stays. */
@@ -97,9 +108,14 @@ export class Identity implements AccountClient {
 
   /** Null if the client may run the command. Afterwards the cluster's finder describes `args`. */
   refusalOf(args: Arguments): Refusal | null {
-    const { account, login, database } = this;
+    const { account, login } = this;
     if (account === null) return null;
-    const subject = { account, hasPassword: login !== null, database };
+    const subject = {
+      account,
+      hasPassword: login !== null,
+      database: this.#client.database,
+      isEmulated: this.#emulatesDatabases,
+    };
     return refusalFor(subject, args, this.#client.proxy.cluster.finder);
   }
 

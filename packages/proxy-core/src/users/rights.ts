@@ -4,14 +4,18 @@
 //   node sees as the client has sent it: commands that it answers, collects, splits or replaces.
 // - With a certificate, they travel on the proxy's own connections, and the proxy's check is the only one. So it refuses what it cannot
 //   check: scripts, and commands whose keys it does not know.
+//
+// With emulated databases the nodes apply the rules of database 0. So the proxy also checks each command of a user whose rules name
+// databases, and refuses what could reach a key without naming it.
 
 import type { Denial } from '@slotmesh/acl';
-import { CommandFlag } from '@slotmesh/command-table';
+import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
 import { latin1Bytes, utf8Text } from '../bytes.ts';
 import { argumentsOf, wordAt } from '../commands/arguments.ts';
 import { sortPatternsOf } from '../commands/sort.ts';
+import { withPrefixHint } from '../cross-slot/option-hint.ts';
 import type { Account } from './account.ts';
 import { canCheck } from './read-user.ts';
 
@@ -19,13 +23,15 @@ import { canCheck } from './read-user.ts';
 const SLOWLOG_GET: Arguments = argumentsOf(['SLOWLOG', 'GET'].map(latin1Bytes));
 /** They show or end the work of other clients, and no node checks them. */
 const ABOUT_OTHERS = /^(client\|(list|kill)|(slowlog|commandlog)\|(get|len|reset)|proxy|acl\|log)$/;
+const KEYS_OF_SLOT = /^cluster\|(get|count)keysinslot$/;
 
 /** A client that is logged in as a user. */
 export interface Subject {
   readonly account: Account;
   readonly hasPassword: boolean;
-  /** The database on the nodes. */
+  /** The database that the client has selected, and whether that is a prefix of keys. */
   readonly database: number;
+  readonly isEmulated: boolean;
 }
 
 /** Why a command is not executed. */
@@ -37,14 +43,23 @@ export interface Refusal {
 
 /** Null if the client may run the command. Afterwards the finder describes `args`. */
 export function refusalFor(subject: Subject, args: Arguments, finder: SlotFinder): Refusal | null {
-  const { account, hasPassword, database } = subject;
+  const { account, hasPassword, database, isEmulated } = subject;
   const slot = finder.find(args);
   const { command } = finder;
   const { user } = account;
   if (account.mayDoAnything || (command?.flags ?? 0) & CommandFlag.noAuth) return null;
   if (user === null) {
-    if (hasPassword && !ABOUT_OTHERS.test(command?.fullName ?? '')) return null;
+    const name = command?.fullName ?? '';
+    const needsRules =
+      ABOUT_OTHERS.test(name) || (isEmulated && database !== 0 && name !== 'select');
+    if (hasPassword && !needsRules) return null;
     return refusal(`NOPERM the rights of the user are unknown: ${account.problem}`);
+  }
+  const isLimited = isEmulated && !account.hasAllDatabases;
+  if (isLimited && reachesUnnamedKeys(command, slot)) {
+    return refusal(
+      withPrefixHint('NOPERM a user with rules for databases cannot run this command'),
+    );
   }
   if (command === null) return hasPassword ? null : unchecked('this command');
   if (!command.accepts(args.count)) {
@@ -57,6 +72,14 @@ export function refusalFor(subject: Subject, args: Arguments, finder: SlotFinder
   if (!canCheck(command)) return hasPassword ? null : unchecked('this command');
   const denial = user.check(command, args, database);
   if (denial !== null) return { error: `NOPERM ${utf8Text(latin1Bytes(denial.message))}`, denial };
+  if (
+    hasPassword &&
+    isLimited &&
+    command.fullName !== 'select' &&
+    user.check(command, args, 0) !== null
+  ) {
+    return refusal(withPrefixHint('NOPERM the user needs this right in database 0 too'));
+  }
   if (hasPassword) return null;
   if (command.flags & CommandFlag.script) return unchecked('a script');
   if (slot === ASK_SERVER) return unchecked('this command');
@@ -64,6 +87,14 @@ export function refusalFor(subject: Subject, args: Arguments, finder: SlotFinder
   if (patternAt === undefined || user.mayReadAllKeys(command, args, database)) return null;
   const option = wordAt(args, patternAt - 1).toUpperCase();
   return refusal(`ERR ${option} option of SORT denied due to insufficient ACL permissions.`);
+}
+
+function reachesUnnamedKeys(command: Command | null, slot: number): boolean {
+  if (command === null) return false;
+  const isUnknown = slot === ASK_SERVER || !canCheck(command);
+  return (
+    isUnknown || (command.flags & CommandFlag.script) !== 0 || KEYS_OF_SLOT.test(command.fullName)
+  );
 }
 
 function refusalOfProxy(subject: Subject, args: Arguments, finder: SlotFinder): Refusal | null {

@@ -15,19 +15,37 @@ const QUEUED = [
 const OTHERS = [
   ...['SELECT 0', 'SELECT 1', 'SELECT 15', 'SELECT 16', 'FLUSHDB', 'FLUSHDB now', 'UNWATCH'],
   ...['BLPOP K K K 0.01', 'BRPOP K K 0.01', 'BLPOP K K -1', 'BLPOP K K soon', 'BZPOPMIN K 0.01'],
-  ...['LMPOP 1 K LEFT', 'XREAD STREAMS K 0', 'KEYS *', 'KEYS [ab]', 'WATCH K K', 'WATCH K'],
+  ...[
+    'LMPOP 1 K LEFT',
+    'XREAD STREAMS K 0',
+    'KEYS *',
+    'DBSIZE',
+    'KEYS [ab]',
+    'WATCH K K',
+    'WATCH K',
+  ],
 ];
 const KEYS = ['a', 'b', 'c', '{a}x'];
 
-it.each(['2', '3'])('in RESP%s', (protocol) => {
+it.each([
+  ['2', true],
+  ['3', true],
+  ['3', false],
+])('in RESP%s, with prefixes: %s', (protocol, prefixDatabases) => {
   const random = seededRandom(Number(protocol));
   const pick = (list: readonly string[]) => list[random.below(list.length)];
   const plain = new MemoryServers(1);
   plain.nodes[0].start();
   plain.advance(100);
-  const ours = new VirtualProxy({ crossSlot: true }, { replicas: 0 }).connect();
+  const directives = prefixDatabases ? {} : { 'cluster-databases': '16' };
+  const ours = new VirtualProxy(
+    { crossSlot: true, prefixDatabases },
+    { replicas: 0, directives },
+  ).connect();
   const theirs = new VirtualClient(plain, plain.nodes[0]);
   const compare = (line: string): void => {
+    // A watch cannot follow the client into another database of the nodes.
+    if (!prefixDatabases && line.startsWith('SELECT')) compare('UNWATCH');
     const args = line.split(' ').map((word) => (word === 'K' ? pick(KEYS) : word));
     const [seen, expected] = [ours, theirs].map((client) => shown(client.call(...args)));
     if (args[0] === 'KEYS')
@@ -69,7 +87,9 @@ it('SCAN, DBSIZE, FLUSHDB and RESET know the database', () => {
   client.call('RESET');
   expect(scan()).toEqual(['a', 'z']);
   client.call('FLUSHDB');
-  expect([scan(), client.call('GET', '__db1__:a')]).toEqual([[], '1']);
+  expect(scan()).toEqual([]);
+  client.call('SELECT', '1');
+  expect(client.call('GET', 'a')).toBe('1');
 });
 
 it('the patterns of SORT lead to keys of the same database', () => {
