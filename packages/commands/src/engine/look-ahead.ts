@@ -3,7 +3,13 @@
 // A look-up in a large database waits for memory longer than it computes. So the memory of the keys of a whole batch is fetched
 // together, before the first command runs.
 
-import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
+import {
+  type Command,
+  CommandFlag,
+  type CommandTable,
+  FoundKeys,
+  findKeys,
+} from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
 import { isSameArgument } from '../bytes/bytes.ts';
@@ -23,9 +29,9 @@ export class LookAhead {
     this.#server = server;
   }
 
-  /** Sets `command` and `slot` of each command, and fetches the memory of their keys. */
-  prepare(session: Session, { commands, size }: CommandBatch): void {
-    const { table, databases, ports } = this.#server;
+  /** Sets `command` and `slot` of each command, and fetches the memory of their keys. `table` has the names that the sender uses. */
+  prepare(session: Session, { commands, size }: CommandBatch, table: CommandTable): void {
+    const { databases, ports } = this.#server;
     const isCluster = ports.cluster !== null;
     const database = databases[session.database];
     const fetches = database.isWorthFetching;

@@ -169,7 +169,7 @@ export class Processor {
     session.isUnblocked = false;
     if (session.kept.length > 0) batch.take(session.kept.shift()!);
     else if (!batch.read(decoder, onlyOne)) return false;
-    this.#lookAhead.prepare(session, batch);
+    this.#lookAhead.prepare(session, batch, this.#server.table);
     return true;
   }
 

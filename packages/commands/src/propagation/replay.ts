@@ -144,7 +144,8 @@ export class FileReplay implements Replay {
       this.#positions[batch.size] = source.entryStart;
       batch.add(source);
     }
-    if (batch.size > 0) this.#lookAhead.prepare(this.#session, batch);
+    if (batch.size > 0)
+      this.#lookAhead.prepare(this.#session, batch, this.#server.names.forStreams);
     return batch.size > 0;
   }
 
@@ -152,7 +153,7 @@ export class FileReplay implements Replay {
     if (command === null ? slotFlushesOf(args) !== null : command.accepts(args.count)) return true;
     this.lastError =
       command === null
-        ? unknownCommandText(this.#server.table, args)
+        ? unknownCommandText(this.#server.names.forStreams, args)
         : `ERR wrong number of arguments for '${command.fullName}' command`;
     return false;
   }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/load.ts';
+import { kill } from '../support/appending.ts';
 import { LoneServer } from '../support/lone-server.ts';
 import { Machines } from '../support/machines.ts';
 import { keyOf } from '../support/moving.ts';
@@ -64,4 +65,17 @@ it('replicates and migrates by the true names, to nodes that have other names', 
   expect(machines.call(TARGET, `LRANGE ${list} 0 -1`)).toEqual(['a', 'b', 'c']);
   expect(machines.call(TARGET, `GET ${text}`)).toBe('1');
   expect(machines.call(REPLICA, 'DBSIZE')).toBe(0);
+});
+
+it('loads its append-only file, which has the true names of renamed and disabled commands', () => {
+  const names = ['FLUSHALL wipe', 'SET put', 'MULTI ""', 'EXEC ""', 'SELECT ""', 'PEXPIREAT ""'];
+  const lines = names.map((pair) => `rename-command ${pair}`);
+  const durable = `appendonly yes\nappendfsync always\n${lines.join('\n')}`;
+  const one = LoneServer.running({ config: durable });
+  const script = "redis.call('put', 'b', 2) redis.call('put', 'c', 3)";
+  one.run(`PUT old 1\r\nWIPE\r\nPUT a 1\r\nEXPIRE a 1000\r\nEVAL "${script}" 0`);
+  one.time.advance(2000);
+  const again = LoneServer.running({ config: durable, after: kill(one) });
+  expect(again.run('EXISTS old\r\nEXISTS a b c\r\nPERSIST a')).toBe(':0\r\n:3\r\n:1\r\n');
+  expect(again.run('FLUSHALL')).toMatch(/^-ERR unknown command/);
 });
