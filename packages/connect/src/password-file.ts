@@ -14,7 +14,7 @@ const CAUSES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The one line of a file in UTF-8 or UTF-16, without a BOM and line ends. Spaces and quotes are part of the password.
+ * The one line of a file in UTF-8 or UTF-16, without a BOM, line ends and blank lines. Spaces and quotes in that line are part of the password.
  * @throws OptionError
  */
 export function readPasswordFile(path: string): string {
@@ -28,7 +28,7 @@ export function readPasswordFile(path: string): string {
   if (bytes.length > FILE_BYTES_MAX) throw refusal('is too large: it must hold the password alone');
   const text = decode(bytes);
   if (text === null) throw refusal('is not text: save it as UTF-8');
-  const lines = text.split(/[\r\n]+/).filter((line) => line !== '');
+  const lines = text.split(/[\r\n]+/).filter((line) => line.trim() !== '');
   if (lines.length === 0) throw refusal('is empty');
   if (lines.length > 1) throw refusal(`has ${lines.length} lines: it must hold the password alone`);
   return lines[0];

@@ -108,7 +108,9 @@ describe('a password file', () => {
   const utf16 = Buffer.from(`\ufeff${password}\r\n`, 'utf16le');
 
   it('gives the same password however it was saved', () => {
-    const texts = ['', '\n', '\r\n', '\r', '\n\n'].map((end) => password + end);
+    const texts = ['', '\n', '\r\n', '\r', '\n\n', '\n \t\n', '\r\n  '].map(
+      (end) => password + end,
+    );
     for (const content of [...texts, `\ufeff${password}\r\n`, utf16, Buffer.from(utf16).swap16()]) {
       expect(readPasswordFile(fileWith(content))).toBe(password);
     }
@@ -116,6 +118,7 @@ describe('a password file', () => {
 
   it('is refused with the cause', () => {
     expect(() => readPasswordFile(fileWith('\ufeff\r\n'))).toThrow('is empty');
+    expect(() => readPasswordFile(fileWith('  \n'))).toThrow('is empty');
     expect(() => readPasswordFile(fileWith('a\nb\n'))).toThrow('has 2 lines');
     expect(() => readPasswordFile(fileWith(Buffer.of(0xe9, 10)))).toThrow('save it as UTF-8');
     expect(() => readPasswordFile(fileWith('x'.repeat(100_000)))).toThrow('too large');

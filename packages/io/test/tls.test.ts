@@ -1,6 +1,6 @@
-import { createPrivateKey } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { connect as connectPlain } from 'node:net';
 import { dirname, join } from 'node:path';
 import { connect as connectTls, TLSSocket } from 'node:tls';
@@ -340,6 +340,46 @@ describe('readTlsFiles', () => {
     const server = TlsServer.withCertificates(material, { clientCertificates: 'required' });
     expect(await exchange(echoServer({ server }), clientWith(ours.client))).toBe('echoed');
     expect(() => readTlsFiles({ certFile, keyFile })).toThrow(/passphrase is missing or wrong/);
+  });
+
+  /** As `openssl x509 -trustout` writes it: the certificate, then the purposes that it is trusted or rejected for. */
+  const withTrust = (pem, tag) => {
+    const clientAuth = Buffer.from(`300c${tag}0a06082b06010505070302`, 'hex');
+    const body = Buffer.concat([new X509Certificate(pem).raw, clientAuth]).toString('base64');
+    const lines = body.match(/.{1,64}/g).join('\n');
+    return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}\n-----END TRUSTED CERTIFICATE-----\n`;
+  };
+  const [ourCa, theirCa] = [ours, theirs].map(({ server }) => `${server.ca.trim()}\n`);
+
+  test.each([
+    ['a trusted certificate', theirCa + withTrust(ourCa, '30'), [true, true]],
+    ['a rejected certificate', theirCa + withTrust(ourCa, 'a0'), [false, true]],
+    ['the old label', ourCa.replaceAll(' CERT', ' X509 CERT'), [true, false]],
+    ['a block that is commented out', theirCa.replace(/^(?=.)/gm, '# ') + ourCa, [true, false]],
+    ['a first line that is commented out', `#${theirCa}${ourCa}`, [true, false]],
+    ['an indented block', theirCa.replace(/^(?=.)/gm, '  ') + ourCa, [true, false]],
+    ['joined files', `${theirCa.trim()}\ufeff${ourCa}`, [true, true]],
+    ['long comments', '# note\n'.repeat(200_000) + ourCa, [true, false]],
+  ])('reads a bundle with %s', async (_, text, expected) => {
+    const material = readTlsFiles({ ...own, caFile: written('bundle.pem', text) });
+    const server = TlsServer.withCertificates(material, { clientCertificates: 'required' });
+    const admitted = [];
+    for (const { client } of [ours, theirs]) {
+      admitted.push((await exchange(echoServer({ server }), clientWith(client))) === 'echoed');
+    }
+    expect(admitted).toEqual(expected);
+  });
+
+  test('skips large and unreadable files of a folder, unless they are named as certificates', () => {
+    const caDir = join(dirname(files.ca), 'mixed');
+    mkdirSync(caDir);
+    written('mixed/ca.pem', ourCa);
+    truncateSync(written('mixed/revoked.crl', ''), 2 << 20);
+    truncateSync(written('mixed/backup.tar', ''), 17 << 20);
+    symlinkSync('loop', join(caDir, 'loop'));
+    expect(readTlsFiles({ caDir }).ca).toHaveLength(1);
+    truncateSync(written('mixed/huge.crt', ''), 17 << 20);
+    expect(() => readTlsFiles({ caDir })).toThrow('huge.crt: EFBIG');
   });
 
   test('names the file that is wrong', () => {

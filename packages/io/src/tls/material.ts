@@ -1,7 +1,7 @@
 // Certificates and keys, read from their files and checked, so that an error can name the file that is wrong.
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { readdirSync, statSync } from 'node:fs';
+import { accessSync, constants, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorCode, TlsError } from '../errors.ts';
 import { readSmallFile } from '../small-file.ts';
@@ -15,7 +15,7 @@ export interface TlsFiles {
   readonly passphrase?: string;
   /** The authorities that the peer's certificate must come from. */
   readonly caFile?: string;
-  /** A folder with more of them. Files without a certificate are skipped. */
+  /** A folder with more of them. Files without a certificate, and files above 16 MiB, are skipped. */
   readonly caDir?: string;
   readonly dhParamsFile?: string;
 }
@@ -32,8 +32,16 @@ export interface TlsMaterial {
 
 /** The bundle of all public authorities has a quarter of this. */
 const FILE_BYTES_MAX = 1 << 20;
-const BEGIN = '-----BEGIN CERTIFICATE-----';
-const END = '-----END CERTIFICATE-----';
+/** A regular file may be larger: a company's bundle, or a revocation list beside the authorities. */
+const REGULAR_FILE_BYTES_MAX = 16 << 20;
+/**
+ * The labels that OpenSSL reads as a certificate. A block begins at the start of a line, so one behind `#` is a comment. Joined files
+ * may have a BOM there, or lack the line end between two blocks.
+ */
+const BEGIN =
+  /(?:^\ufeff?([ \t]*)|(?<=CERTIFICATE-----)\ufeff?)-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----/gm;
+/** In a folder, a file with such a name must be readable. The first form is that of `openssl rehash`. */
+const CERTIFICATE_NAME = /^[0-9a-f]{8}\.\d+$|\.(crt|cer)$/i;
 
 /**
  * Reads and checks the files. To reload them, call this again and use the result for new connections.
@@ -55,7 +63,7 @@ export function readTlsFiles(files: TlsFiles): TlsMaterial {
 function readIdentity({ certFile = '', keyFile = '', passphrase = '' }: TlsFiles): TlsMaterial {
   if (keyFile === '') throw new TlsError(`the certificate ${certFile} needs its key file`);
   if (certFile === '') throw new TlsError(`the key ${keyFile} needs its certificate file`);
-  const chain = readCertificates(certFile);
+  const chain = readCertificates(certFile).map((pem) => new X509Certificate(pem).toString());
   const key = readText(keyFile);
   let fits: boolean;
   try {
@@ -78,33 +86,53 @@ function readCertificates(path: string): string[] {
 }
 
 function readFolder(folder: string): string[] {
-  const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
-  const paths = reading(folder, () =>
-    readdirSync(folder)
-      .sort()
-      .map((name) => join(folder, name))
-      .filter(isFile),
-  );
-  const certificates = paths.flatMap(certificatesIn);
+  const names = reading(folder, () => readdirSync(folder).sort());
+  const certificates = names.flatMap((name) => {
+    const path = join(folder, name);
+    return isCandidate(path, name) ? certificatesIn(path) : [];
+  });
   if (certificates.length > 0) return certificates;
   throw new TlsError(`no file in ${folder} has a certificate in the PEM format`);
 }
 
+/** OpenSSL opens only the files that it needs. So a folder may also hold archives, or the keys of other users. */
+function isCandidate(path: string, name: string): boolean {
+  try {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats === undefined || !stats.isFile()) return false;
+    accessSync(path, constants.R_OK);
+    return stats.size <= REGULAR_FILE_BYTES_MAX || CERTIFICATE_NAME.test(name);
+  } catch {
+    return CERTIFICATE_NAME.test(name);
+  }
+}
+
 /** Node.js would skip a damaged authority without a word. */
 function certificatesIn(path: string): string[] {
-  const [, ...blocks] = readText(path).split(BEGIN);
-  return blocks.map((block) => {
-    const pem = `${BEGIN}${block.slice(0, block.indexOf(END))}${END}`;
+  const text = readText(path).replace(/\r\n?/g, '\n');
+  const begins = [...text.matchAll(BEGIN)];
+  return begins.flatMap(({ 0: begin, 1: indent, 2: label, index }, i) => {
+    const end = `-----END ${label}-----`;
+    const [body] = text.slice(index + begin.length, begins[i + 1]?.index).split(end, 1);
+    const pem = `-----BEGIN ${label}-----${body}${end}\n`;
     try {
-      return new X509Certificate(pem).toString();
+      const plain = new X509Certificate(pem).toString();
+      // The plain form lacks the trust settings, which may also reject a purpose.
+      return label.startsWith('TRUSTED') ? pem : plain;
     } catch (cause) {
+      // OpenSSL takes an indented block for a comment.
+      if (indent) return [];
       throw new TlsError(`${path} has a damaged certificate`, cause);
     }
   });
 }
 
 function readText(path: string): string {
-  return new TextDecoder().decode(reading(path, () => readSmallFile(path, FILE_BYTES_MAX)));
+  const bytes = reading(path, () => {
+    const bytesMax = Math.max(FILE_BYTES_MAX, statSync(path).size);
+    return readSmallFile(path, Math.min(bytesMax, REGULAR_FILE_BYTES_MAX));
+  });
+  return new TextDecoder().decode(bytes);
 }
 
 function reading<T>(path: string, read: () => T): T {
