@@ -2,6 +2,7 @@
 // meanings is refused.
 
 import { readArguments, splitArguments } from './arguments.ts';
+import { CONF_FILE_BYTES_MAX } from './lines.ts';
 
 /** A line that cannot be read. The message names the cause and the way out. */
 export class LineError extends Error {
@@ -9,8 +10,8 @@ export class LineError extends Error {
   readonly code = 'BAD_SYNTAX';
 }
 
-/** Room for the addresses of a thousand nodes. */
-const LINE_LENGTH_MAX = 65_536;
+/** One line may fill a file: CONFIG REWRITE writes all rules of a user in one. */
+const LINE_LENGTH_MAX = CONF_FILE_BYTES_MAX;
 
 const UNBALANCED = 'Unbalanced quotes in configuration line';
 const NOT_UTF8 = /[\p{Surrogate}\ufffd]/u;

@@ -3,6 +3,7 @@
 import type { AclFilePort, Ports } from '@slotmesh/commands';
 import { CommandNotices } from './clients/command-notices.ts';
 import { noTraffic } from './clients/traffic.ts';
+import { AclFile } from './config/acl-file.ts';
 import { rewriteConfigFile } from './config/rewrite.ts';
 import { errorText } from './error-text.ts';
 import type { KeyTransfers } from './migration/key-transfers.ts';
@@ -179,7 +180,12 @@ function rewriteConfig(
   const path = options.configFile ?? '';
   if (path === '') return { kind: 'noFile' };
   try {
+    const aclPath = config.text('aclfile');
+    if (aclPath !== '') {
+      new AclFile(options, files.resolve(config.text('dir'), aclPath)).checkRequirepass();
+    }
     files.replaceNow(path, rewriteConfigFile(files.read(path), config, withDefaults));
+    config.declaredUsers.startsWithRequirepass = config.text('requirepass') !== '';
   } catch (error) {
     const reason = errorText(error);
     log.warning(`CONFIG REWRITE failed: ${reason}`);

@@ -56,9 +56,15 @@ function optionLines(args: readonly string[]): string {
       lines.push(arg.slice(2) + (isBareName && saveAlone ? ' ""' : ''));
       nameMayFollow = !isBareName || saveAlone;
     } else {
-      lines.push(`${lines.pop() ?? ''} ${quoteArgument(arg)}`);
+      lines.push(`${lines.pop() ?? ''} ${quoted(arg)}`);
       nameMayFollow = true;
     }
   });
   return lines.join('\n');
+}
+
+/** Node.js has replaced the bytes of an argument that are not UTF-8 by U+FFFD. It stays unescaped, so that the parser refuses the line. */
+function quoted(arg: string): string {
+  const parts = arg.split('\ufffd').map((part) => quoteArgument(part).slice(1, -1));
+  return `"${parts.join('\ufffd')}"`;
 }

@@ -1,3 +1,4 @@
+import { argumentsOf } from '@slotmesh/conf-file';
 import { expect, it } from 'vitest';
 import { parseCommandLine } from '../../src/config/command-line.ts';
 
@@ -45,4 +46,9 @@ it.each([
   ],
 ])('%j', (args, expected) => {
   expect(start(...args)).toEqual(expected);
+});
+
+it('lets the parser refuse an argument that was not UTF-8', () => {
+  const [, line] = start('--requirepass', 'p\ufffdss') as string[];
+  expect(() => argumentsOf(line)).toThrow('not UTF-8');
 });

@@ -19,7 +19,7 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
   ],
   [
     '`rename-command`',
-    'replicas get the true names, and a new name cannot be the true name of another command. Nodes, the proxy and the tools send true names to each other: do not rename AUTH, CLUSTER, PING, PSYNC, REPLCONF or RESTORE-ASKING.',
+    'replicas and the append-only file get the true names, and a new name cannot be the true name of another command. Nodes, the proxy and the tools send true names to each other: do not rename AUTH, CLUSTER, PING, PSYNC, REPLCONF or RESTORE-ASKING.',
   ],
   ['`append*`, `aof-*`, `slotmesh-aof-history-seconds`', 'see [persistence](persistence.md).'],
   ['`repl-backlog-size`', 'the default is 1 MB, as in Redis 7.0. Valkey has 10 MB.'],
@@ -36,6 +36,7 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
     'nodes with the same seed can continue the scans of one another. Keep it secret: with it a client can make keys collide.',
   ],
   ['`dir`', 'the process keeps its working directory; all other paths are relative to `dir`.'],
+  ['`user`, `aclfile`, `slotmesh-requirepass-overrides-aclfile`', 'see [security](security.md).'],
   ['`slotmesh-http-port`', 'opens [`/metrics` and `/ready`](monitoring.md#the-http-port).'],
   [
     '`cluster-write-lease`, `cluster-durable-timeout`, the other `slotmesh-*`',
@@ -55,7 +56,6 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
 
 /** What is refused, besides the directives that take only their default. */
 const REFUSED: readonly (readonly [what: string, why: string])[] = [
-  ['`user`', 'only a line about `default` that restricts nothing is accepted'],
   ['`loadmodule`', 'modules are not supported'],
 ];
 
@@ -76,7 +76,8 @@ An unknown one ends the start with its line.
 
 The node and the [proxy](proxy.md#settings) read UTF-8 and UTF-16, with or without a BOM, and lines that end with LF, CRLF or CR. Names match in any case.
 A comment has a line of its own, and may be in any encoding. A value with spaces needs straight quotes. A file has at most 4 MiB.
-CONFIG REWRITE keeps the comments, and writes UTF-8 with LF.
+Values are UTF-8 text, also on the command line and in CONFIG SET. For a password with other bytes, use ACL SETUSER.
+CONFIG REWRITE keeps the comments, and writes UTF-8 with LF. It fails and keeps the old file if a start would refuse the new one, such as for its size: keep many users in an \`aclfile\`.
 
 ## What differs
 

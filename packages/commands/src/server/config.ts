@@ -8,7 +8,18 @@ import type { CommandContext } from '../engine/context.ts';
 import { awaitDefinitions } from '../engine/definitions.ts';
 import { LOADING, SYNTAX_ERROR } from '../engine/errors.ts';
 
-const UTF8 = new TextDecoder();
+/** A BOM at the start of a value is part of it. */
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
+const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true });
+
+function isText(args: Arguments, i: number): boolean {
+  try {
+    STRICT_UTF8.decode(args.buffer.subarray(args.starts[i], args.ends[i]));
+    return true;
+  } catch {
+    return false;
+  }
+}
 
 function textOf(args: Arguments, i: number): string {
   return UTF8.decode(args.buffer.subarray(args.starts[i], args.ends[i]));
@@ -75,7 +86,12 @@ export function configSetCommand(
     context.error(LOADING);
     return;
   }
-  const outcome = context.server.ports.config.set(pairs, context.session.isLocal);
+  // Directives hold text. Decoding would change other bytes, and a changed password locks its clients out.
+  const binary = pairs.find((_, i) => !isText(args, 3 + 2 * i));
+  const outcome =
+    binary === undefined
+      ? context.server.ports.config.set(pairs, context.session.isLocal)
+      : ({ kind: 'failed', name: binary[0], reason: 'the value is not UTF-8 text' } as const);
   switch (outcome.kind) {
     case 'ok':
       context.server.readSettings();

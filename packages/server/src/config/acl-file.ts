@@ -1,5 +1,8 @@
 // `aclfile`: read at the start and by ACL LOAD, written by ACL SAVE. Its users replace all others, `default` and its `requirepass` too.
 // So a file that would open a server which has a password is refused.
+//
+// With `slotmesh-requirepass-overrides-aclfile`, `requirepass` stays the password of `default`, and the file need not exist at the start.
+// That suits a deployment which gets its password from outside, and starts with an empty volume.
 
 import { AclError, DEFAULT_USER, formatAclFile, parseAclFile, type User } from '@slotmesh/acl';
 import type { AclFilePort } from '@slotmesh/commands';
@@ -7,6 +10,8 @@ import { errorText, fileFailureText } from '../error-text.ts';
 import type { ServerOptions } from '../server-parts.ts';
 import { StartError } from '../start-error.ts';
 import { bytesOfText } from './declared-users.ts';
+
+const OVERRIDES = 'slotmesh-requirepass-overrides-aclfile';
 
 export class AclFile implements AclFilePort {
   readonly #options: ServerOptions;
@@ -25,7 +30,7 @@ export class AclFile implements AclFilePort {
       );
     }
     try {
-      this.load();
+      this.#load(this.#options.config.isOn(OVERRIDES));
     } catch (error) {
       if (!(error instanceof AclError)) throw error;
       throw new StartError(`Aborting startup because of ACL errors: ${error.message}`);
@@ -33,19 +38,61 @@ export class AclFile implements AclFilePort {
   }
 
   load(): void {
+    this.#load(false);
+  }
+
+  #load(mayBeMissing: boolean): void {
     const { users } = this.#options.config;
-    const { memoryBudgetBytes } = this.#options.host.process;
-    const loaded = parseAclFile(this.#read(), bytesOfText(this.#path), users, memoryBudgetBytes);
+    const loaded = this.#withRequirepass(this.#parse(this.#read(mayBeMissing)));
     const problem = this.#whyItOpens(loaded.find(({ name }) => name === DEFAULT_USER));
     if (problem !== null) throw this.#error(problem);
     users.replaceAll(loaded);
   }
 
-  #read(): Uint8Array {
+  #parse(bytes: Uint8Array): User[] {
+    const { config, host } = this.#options;
+    return parseAclFile(
+      bytes,
+      bytesOfText(this.#path),
+      config.users,
+      host.process.memoryBudgetBytes,
+    );
+  }
+
+  #withRequirepass(loaded: User[]): User[] {
+    const { config } = this.#options;
+    const password = config.text('requirepass');
+    if (!config.isOn(OVERRIDES) || password === '') return loaded;
+    const { rules } = loaded.find(({ name }) => name === DEFAULT_USER) ?? config.users.openDefault;
+    return [
+      ...loaded.filter(({ name }) => name !== DEFAULT_USER),
+      config.users.build(DEFAULT_USER, [...rules, 'resetpass', `>${bytesOfText(password)}`]),
+    ];
+  }
+
+  /** For CONFIG REWRITE: throws if a start would refuse the present `requirepass` together with the file. */
+  checkRequirepass(): void {
+    const { config } = this.#options;
+    if (config.isOn(OVERRIDES) || config.text('requirepass') === '') return;
+    try {
+      const saved = this.#parse(this.#read(true)).find(({ name }) => name === DEFAULT_USER);
+      if (this.#whyItOpens(saved) === null) return;
+    } catch (error) {
+      // The file is damaged whatever the configuration says.
+      if (error instanceof AclError) return;
+      throw error;
+    }
+    throw new Error(
+      'a start would refuse requirepass, because the ACL file gives the user default no password. Send ACL SAVE first',
+    );
+  }
+
+  #read(mayBeMissing: boolean): Uint8Array {
     let cause = errorText({ code: 'ENOENT' });
     try {
       const bytes = this.#options.host.files.read(this.#path);
       if (bytes !== null) return bytes;
+      if (mayBeMissing) return new Uint8Array(0);
     } catch (error) {
       cause = errorText(error);
     }
@@ -68,14 +115,27 @@ export class AclFile implements AclFilePort {
   }
 
   save(): string | null {
-    const { host, config, log } = this.#options;
+    const reason = this.#save();
+    if (reason !== null) this.#options.log.warning(`ACL SAVE failed: ${reason}`);
+    return reason;
+  }
+
+  /** The old file stays if a start would refuse the new one. */
+  #save(): string | null {
+    const { host, config } = this.#options;
+    const { users, declaredUsers } = config;
+    if (declaredUsers.startsWithRequirepass && !config.isOn(OVERRIDES) && !users.requiresLogin) {
+      return 'a start would refuse the file, because the user default has nopass and the configuration has requirepass. Send CONFIG SET requirepass "" and CONFIG REWRITE first';
+    }
     try {
-      host.files.replaceNow(this.#path, formatAclFile(config.users.list()));
+      const bytes = formatAclFile(users.list());
+      this.#parse(bytes);
+      host.files.replaceNow(this.#path, bytes);
       return null;
     } catch (error) {
-      const reason = fileFailureText(error);
-      log.warning(`ACL SAVE failed: ${reason}`);
-      return reason;
+      return error instanceof AclError
+        ? `a start would refuse the file: ${error.message}`
+        : fileFailureText(error);
     }
   }
 }

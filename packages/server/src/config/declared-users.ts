@@ -29,6 +29,8 @@ interface ConfigValues {
 }
 
 export class DeclaredUsers {
+  /** The next start will have a `requirepass`: it was loaded, or CONFIG REWRITE has written it. */
+  startsWithRequirepass = false;
   readonly #config: ConfigValues;
   /** The rules of each `user` line, by the name. */
   readonly #lines = new Map<
@@ -91,7 +93,10 @@ export class DeclaredUsers {
 
   /** A directive was loaded from a file or the command line. Throws a {@link DirectiveError}. */
   directiveLoaded(name: string): void {
-    if (name === 'requirepass') this.#isRequirepassLater = true;
+    if (name === 'requirepass') {
+      this.#isRequirepassLater = true;
+      this.startsWithRequirepass = this.#config.text(name) !== '';
+    }
     if (INPUTS.includes(name)) this.#isStale = true;
     // After `allchannels`, a pattern without `resetchannels` before it is an error.
     if (name === 'acl-pubsub-default')

@@ -26,6 +26,8 @@ slotmesh-writable-delay-ms 0`;
 export interface LoneServerOptions {
   /** Lines of a configuration file. */
   readonly config?: string;
+  /** Where CONFIG REWRITE writes. */
+  readonly configFile?: string;
   readonly isCluster?: boolean;
   /** Starts with what another server has left on its disk. */
   readonly after?: LoneServer;
@@ -42,7 +44,7 @@ export class LoneServer {
   readonly lines: readonly string[];
   readonly #clients = new VirtualProcess(this.time);
 
-  constructor({ config = '', isCluster = false, after }: LoneServerOptions = {}) {
+  constructor({ config = '', configFile, isCluster = false, after }: LoneServerOptions = {}) {
     this.files = new ControlledFiles(this.hostTime, after?.files.disk);
     const { log, lines } = recordedLog();
     this.lines = lines;
@@ -61,7 +63,7 @@ export class LoneServer {
       process: memory.process,
       randomBytes: (count) => memory.randomBytes(count),
     };
-    this.server = new Server({ host, config: this.config, log });
+    this.server = new Server({ host, config: this.config, configFile, log });
   }
 
   /** A server that serves its data. */

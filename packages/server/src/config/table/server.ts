@@ -58,6 +58,7 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
 
   directive('requirepass', text(), { used }),
   directive('aclfile', textOrEmpty(''), { fixed, used }),
+  directive('slotmesh-requirepass-overrides-aclfile', bool('no'), { fixed, used }),
   directive('acllog-max-len', integer(128, 0, LONG_MAX), { used }),
   directive('acl-pubsub-default', choice('resetchannels', ['allchannels', 'resetchannels']), {
     used,
