@@ -109,6 +109,13 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/slotmesh
+            # The root file system is read-only, and io-threads needs a temporary folder.
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: tmp
+          emptyDir:
+            sizeLimit: 16Mi
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -47,6 +47,8 @@ function startUnit(host: Host): Promise<void> {
 
 function startRedis(host: Host): Promise<void> {
   configure(host, LOGIN);
+  const path = `${host.root}/slotmesh.conf`;
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/^(aclfile |slotmesh-).*/gm, ''));
   return host.start(
     `redis-server ${host.root}/slotmesh.conf --cluster-announce-hostname ${host.name}`,
   );

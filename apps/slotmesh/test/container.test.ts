@@ -1,0 +1,45 @@
+// The script and the manifest of deploy/. A stand-in for `slotmesh` prints what it gets; runbooks.test.ts runs the real one.
+
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, it } from 'vitest';
+
+const DEPLOY = fileURLToPath(new URL('../../../deploy/', import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'slotmesh-container-'));
+const STAND_IN = `#!/bin/sh
+if [ "$1" = node ]; then cat >&2; else printf '<%s>' "$REDISCLI_AUTH" >&2; fi
+`;
+writeFileSync(join(folder, 'slotmesh'), STAND_IN, { mode: 0o755 });
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function run(job: string, secret: string) {
+  const PATH = `${folder}:${process.env.PATH}`;
+  const env = { PATH, REDISCLI_AUTH: secret, SLOTMESH_HOSTNAME: 'localhost' };
+  return spawnSync('sh', [`${DEPLOY}slotmesh-container`, job], { env, encoding: 'utf8' });
+}
+
+it.each(['', '\n', '\r\n', '\n\n'])(
+  'all jobs use one password if the secret ends with %j',
+  (end) => {
+    const secret = `a "b" ${end}`;
+    expect(run('start', secret).stderr).toContain('requirepass "a \\"b\\" "\n');
+    for (const job of ['live', 'ready', 'step-down', 'tool']) {
+      expect(run(job, secret).stderr).toBe('<a "b" >');
+    }
+  },
+);
+
+it.each(['\n', '\r\n', 'a\nb'])('refuses the secret %j', (secret) => {
+  const { status, stderr } = run('start', secret);
+  expect([status, stderr]).toEqual([2, expect.stringContaining('must be one line')]);
+});
+
+it('gives the pod a temporary folder, and the node an ACL file', () => {
+  const manifest = readFileSync(`${DEPLOY}kubernetes.yaml`, 'utf8');
+  expect(manifest).toMatch(/- name: tmp\s+mountPath: \/tmp\n/);
+  expect(manifest).toMatch(/- name: tmp\s+emptyDir:/);
+  expect(readFileSync(`${DEPLOY}slotmesh.conf`, 'utf8')).toMatch(/^aclfile \S/m);
+});
