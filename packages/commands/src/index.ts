@@ -31,7 +31,7 @@
  * `DatasetWriter` writes all databases as one RDB file as they were at one moment, in slices between commands:
  *
  * ```js
- * const writer = new DatasetWriter(keyspace.databases, { aux: [['redis-ver', '7.0.15']] });
+ * const writer = new DatasetWriter(keyspace.databases, keyspace.collections, { aux: [['redis-ver', '7.0.15']] });
  * while (writer.step(1000)) await send(writer.take());
  * await send(writer.take());
  * ```
@@ -40,11 +40,11 @@
  * wrong (damage, the value of a module, a library of functions with an error, a key that stands there twice) empties them
  * again, so nothing is ever half loaded. To keep the old data until the new are complete, load into a fresh keyspace.
  *
- * ## Tests against Redis
+ * ## Tests against Valkey
  *
- * Some 20,000 commands, most of them wrong in some way, run here and on redis-server 7.0.15: in RESP2 and RESP3, alone, with a
+ * Some 20,000 commands, most of them wrong in some way, run here and on Valkey 9.1: in RESP2 and RESP3, alone, with a
  * password and in cluster mode. The replies are compared byte by byte, INFO by its sections and names.
- * `propagation/propagation.test.ts` attaches to redis-server as a replica and compares the two replication streams command by
+ * `propagation/propagation.test.ts` attaches to that server as a replica and compares the two replication streams command by
  * command. Then our replica executes both, and DEBUG DIGEST must be that of the real primary.
  *
  * @packageDocumentation
