@@ -44,7 +44,7 @@ export class LoneServer {
   readonly lines: readonly string[];
   readonly #clients = new VirtualProcess(this.time);
 
-  constructor({ config = '', configFile, isCluster = false, after }: LoneServerOptions = {}) {
+  constructor({ config = '', configFile = '', isCluster = false, after }: LoneServerOptions = {}) {
     this.files = new ControlledFiles(this.hostTime, after?.files.disk);
     const { log, lines } = recordedLog();
     this.lines = lines;
