@@ -25,7 +25,7 @@ const LONG = [
   // One start of a program after another
   'apps/node/test/process/{figures,run,start,supervision}.test.ts',
   'apps/node/test/persistence/{persistence,append-only-crash,append-only-peers}.test.ts',
-  'apps/node/test/replication/{collections,plain}.test.ts',
+  'apps/node/test/replication/{collections,other-makes,plain}.test.ts',
   'apps/node/test/interop/{cluster-sync-mixed,damaged-nodes-conf,mixed-cluster,newer-cluster-features,newer-servers,replicas,tls}.test.ts',
   'apps/cluster/test/{moving-slots,peers}.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',

@@ -99,6 +99,7 @@ export class PrimarySide {
       if (this.#tryPartial(replica, argumentText(args, 1), offset)) return;
     }
     this.fullSyncs++;
+    this.table.skippedWrites.fullSyncBegins(replica);
     const { history, options } = this.#context;
     if (history.log === null) {
       // No write has been counted so far, so no other node shares this history.

@@ -49,6 +49,7 @@ export function replconf(replica: Replica, args: Arguments, sinks: ReplconfSinks
         // An unknown capability comes from a later version.
         if (value.toLowerCase() === 'eof') replica.canEof = true;
         if (value.toLowerCase() === 'psync2') replica.canPsync2 = true;
+        if (value.toLowerCase() === 'rdb-channel-repl') replica.isRedis8 = true;
         break;
       case 'version': {
         // Valkey announces its version. Redis does not.

@@ -6,11 +6,13 @@ import type { Context } from './context.ts';
 import type { ReplicaDrop } from './contract.ts';
 import { CLIENTS_MAX } from './limits.ts';
 import { Replica } from './replica.ts';
+import { SkippedWrites } from './skipped-writes.ts';
 
 /** What a replica acknowledges: that it has applied the stream, or that it has it on the disk. */
 type AckKind = 'ackOffset' | 'syncedOffset';
 
 export class ReplicaTable {
+  readonly skippedWrites: SkippedWrites = new SkippedWrites();
   readonly #context: Context;
   readonly #byClient = new Map<number, Replica>();
   /** The replicas, in the order of their SYNC. The array is replaced on each change, so it is safe to iterate. */
@@ -100,6 +102,7 @@ export class ReplicaTable {
     for (let i = 0; i < attached.length; i++) {
       const replica = attached[i];
       if (!replica.isFollower || !hasAcked(replica, offset, kind)) continue;
+      if (this.skippedWrites.mayHaveSkipped(replica)) continue;
       let isKnown = false;
       for (let j = 0; j < i && !isKnown; j++) {
         const other = attached[j];

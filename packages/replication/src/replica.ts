@@ -33,6 +33,8 @@ export class Replica {
   /** `capa eof` and `capa psync2`. */
   canEof = false;
   canPsync2 = false;
+  /** `capa rdb-channel-repl`, which Redis sends from 8.0 on. Redis announces no version. */
+  isRedis8 = false;
   /** `rdb-only`: it wants no stream after the snapshot. */
   isSnapshotOnly = false;
   content: SnapshotContent = EVERYTHING;

@@ -245,6 +245,7 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     const { history } = this.#context;
     history.select(db);
     history.appendCommand(args);
+    this.#side.table.skippedWrites.appended(args);
   }
 
   /** As `appendCommand`, with the bytes of whole commands as RESP arrays; none of them may be a SELECT. */

@@ -5,6 +5,7 @@ import { type Database, type ExpiryTime, NO_EXPIRY, ValueKind } from '@slotmesh/
 import { DumpWriter, RdbError, type RdbString, RdbType, visitDumpPayload } from '@slotmesh/rdb';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../bytes/bytes.ts';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
 import { exactTime } from '../engine/expiry-time.ts';
@@ -16,6 +17,7 @@ import { refuseAsNode } from '../sessions/node-commands.ts';
 import { CollectionWriter } from './collections/collection-writer.ts';
 import { type DataFormat, rdbVersionOf } from './data-format.ts';
 import { DATASET_LIMITS } from './limits.ts';
+import { fieldTimeCommands, isPortable, portablePayload } from './portable-restore.ts';
 
 const BUSY_KEY = 'BUSYKEY Target key name already exists.';
 const BAD_DATA = 'ERR Bad data format';
@@ -111,22 +113,43 @@ export function restoreCommand(context: CommandContext, args: Arguments, reply: 
   }
   context.creating(args, 1);
   const { buffer, starts, ends } = args;
+  const isConverted = context.isPropagated && !isPortable(buffer, starts[3], ends[3]);
   if (value === null) {
     const { kind, value: cell } = context.server.collectionLoader;
     const { bytes, start, end } = cell;
     database.setCollection(slot, buffer, starts[1], ends[1], kind, bytes, start, end, expireAtMs);
-    context.server.collectionLoader.release();
   } else {
     const { bytes, start, end } = value;
     database.setValue(slot, buffer, starts[1], ends[1], bytes, start, end, expireAtMs);
   }
+  if (isConverted) propagateConverted(context, args, value, expireAtMs);
+  if (value === null) context.server.collectionLoader.release();
   if (options.idleMs !== null || options.frequency !== null) giveAccess(context, args, options);
   context.changed(args, 1, KeyEventClass.generic, 'restore');
-  if (expireAtMs !== NO_EXPIRY && !options.isAbsolute && context.isPropagated) {
+  if (isConverted) context.dirty = false;
+  else if (expireAtMs !== NO_EXPIRY && !options.isAbsolute && context.isPropagated) {
     const restore = context.propagateStart(args, 2);
     restore.integer(expireAtMs).argumentsFrom(args, 3).word('ABSTTL');
   }
   reply.simple('OK');
+}
+
+/** Sends the replicas a payload that they all can read, in place of the client's. `value` is that of {@link loadValue}. */
+function propagateConverted(
+  { server, session }: CommandContext,
+  args: Arguments,
+  value: RdbString | null,
+  expireAtMs: ExpiryTime,
+): void {
+  const payload = portablePayload(server, value);
+  const restore = new CommandBuffer().begin('RESTORE').argument(args, 1);
+  restore.integer(expireAtMs === NO_EXPIRY ? 0 : expireAtMs).bytes(payload, 0, payload.length);
+  server.propagation.add(session.database, restore.argumentsFrom(args, 4).word('ABSTTL'), false);
+  if (value !== null) return;
+  const key = { bytes: args.buffer, start: args.starts[1], end: args.ends[1] };
+  for (const command of fieldTimeCommands(server, key)) {
+    server.propagation.add(session.database, command, false);
+  }
 }
 
 function giveAccess(context: CommandContext, args: Arguments, options: RestoreOptions): void {

@@ -4,12 +4,17 @@ import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { type Database, NO_EXPIRY } from '@slotmesh/keyspace';
 import { KeyBatchError, KeyBatchReader, type KeyBatchVisitor } from '@slotmesh/migration';
-import { RdbError, visitDumpPayload } from '@slotmesh/rdb';
+import { RdbError, type RdbRange, visitDumpPayload } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import type { CollectionLoader } from '../dataset/collections/collection-loader.ts';
 import { DATASET_LIMITS } from '../dataset/limits.ts';
+import {
+  type ConvertingServer,
+  fieldTimeCommands,
+  isPortable,
+  portablePayload,
+} from '../dataset/portable-restore.ts';
 import type { CommandNames } from '../engine/command-names.ts';
 import type { ChangeFeed } from '../propagation/change-feed.ts';
 import type { Propagation } from '../propagation/propagation.ts';
@@ -24,12 +29,11 @@ export interface KeyPlace {
 export type RepeatCommand = (command: Command, args: Arguments, place: KeyPlace) => string | null;
 
 /** The server's parts that a batch changes. */
-export interface LoadingServer {
+export interface LoadingServer extends ConvertingServer {
   readonly names: CommandNames;
   readonly databases: readonly Database[];
   readonly feed: ChangeFeed;
   readonly propagation: Propagation;
-  readonly collectionLoader: CollectionLoader;
   /** Wall clock, Unix milliseconds. */
   readonly nowMs: number;
   deleteSlot(slot: number): number;
@@ -141,12 +145,32 @@ export class BatchLoader implements KeyBatchVisitor {
     const { kind, value } = this.#server.collectionLoader;
     const { bytes: cell, start, end } = value;
     database.setCollection(slot, bytes, keyStart, keyEnd, kind, cell, start, end, expireAtMs);
+    if (this.#server.feed.isActive) {
+      const key = { bytes, start: keyStart, end: keyEnd };
+      if (isPortable(bytes, payloadStart, payloadEnd)) {
+        this.#propagateRestore(key, { bytes, start: payloadStart, end: payloadEnd }, expireAtMs);
+      } else this.#propagateConverted(key, expireAtMs);
+    }
     this.#server.collectionLoader.release();
-    if (!this.#server.feed.isActive) return;
-    const command = this.#command.begin('RESTORE').bytes(bytes, keyStart, keyEnd);
+  }
+
+  #propagateRestore(key: RdbRange, payload: RdbRange, expireAtMs: number | bigint): void {
+    const command = this.#command.begin('RESTORE').bytes(key.bytes, key.start, key.end);
     command.word(String(expireAtMs === NO_EXPIRY ? 0 : expireAtMs));
-    command.bytes(bytes, payloadStart, payloadEnd).word('ABSTTL').word('REPLACE');
+    command.bytes(payload.bytes, payload.start, payload.end).word('ABSTTL').word('REPLACE');
     this.#server.propagation.add(this.#database, command, false);
+  }
+
+  /** The key gets a transaction of its own. A replica that does not know HPEXPIREAT would discard the whole batch otherwise. */
+  #propagateConverted(key: RdbRange, expireAtMs: number | bigint): void {
+    const { feed, propagation } = this.#server;
+    const bytes = portablePayload(this.#server, null);
+    feed.splitUnitForReplicas();
+    this.#propagateRestore(key, { bytes, start: 0, end: bytes.length }, expireAtMs);
+    for (const command of fieldTimeCommands(this.#server, key)) {
+      propagation.add(this.#database, command, false);
+    }
+    feed.splitUnitForReplicas();
   }
 
   followKey(start: number, end: number): void {

@@ -90,6 +90,11 @@ export class ChangeFeed {
     this.#migration.open();
   }
 
+  /** The replicas get the rest of the unit as another transaction. Only for a unit that need not be atomic. */
+  splitUnitForReplicas(): void {
+    this.#replicas.end();
+  }
+
   /** Returns whether the file got a part of the unit. */
   endUnit(): boolean {
     const isInFile = this.#isUnitInFile;

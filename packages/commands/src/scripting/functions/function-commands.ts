@@ -3,6 +3,7 @@
 import { functionPayload, parseFunctionPayload, RdbError } from '@slotmesh/rdb';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { copyOf, isWord, latin1, latin1Bytes, latin1Of, printedOf } from '../../bytes/bytes.ts';
+import { hasPortableFooter } from '../../dataset/portable-restore.ts';
 import { patternAt } from '../../engine/argument-readers.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
@@ -147,7 +148,11 @@ export const functionRestoreCommand: CommandHandler = (context, args, reply) => 
   }
   const used = policyFor(context, codes, policy);
   if (!addLibraries(context, loaded, used)) return;
-  if (used !== policy) context.propagateStart(args, 3).word(used);
+  if (!hasPortableFooter(args.buffer, args.ends[2])) {
+    // A replica of another make would refuse the version of the payload.
+    const payload = functionPayload(codes.map(latin1Bytes));
+    context.propagateStart(args, 2).bytes(payload, 0, payload.length).word(used);
+  } else if (used !== policy) context.propagateStart(args, 3).word(used);
   reply.simple('OK');
 };
 
