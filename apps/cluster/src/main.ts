@@ -83,12 +83,18 @@ async function run(options: ToolOptions, output: ToolOutput): Promise<number> {
 }
 
 async function check(
-  { admin, runner, output }: Tool,
+  { options, admin, runner, output }: Tool,
   command: Extract<ToolCommand, { name: 'check' }>,
 ): Promise<number> {
   const nodes = await runner.run(admin.survey());
   const health = healthReportOf(nodes, checkHealth(nodes, command));
   output.health(health);
+  if (!options.isJson && nodes.some(({ report }) => report?.users === null)) {
+    output.note('Users were not compared, because a node refuses ACL LIST.');
+  }
+  if (!options.isJson && nodes.some(({ report }) => report?.libraries === null)) {
+    output.note('Function libraries were not compared, because a node refuses FUNCTION LIST.');
+  }
   return { ok: DONE, warning: WARNING, failure: FAILED }[health.status];
 }
 

@@ -1,5 +1,6 @@
 // What the tool prints: text for people, with a progress line that is rewritten on a terminal, or JSON for programs.
 
+import { printable } from '@slotmesh/connect';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import {
   type AdminPlan,
@@ -68,11 +69,11 @@ export class TextOutput implements ToolOutput {
   }
 
   health(report: HealthReport): void {
-    for (const line of healthLines(report)) this.#out.write(`${line}\n`);
+    for (const line of healthLines(report)) this.#line(this.#out, line);
   }
 
   plan({ lines }: ToolPlan): void {
-    for (const line of lines) this.#out.write(`${line}\n`);
+    for (const line of lines) this.#line(this.#out, line);
   }
 
   step(text: string): void {
@@ -81,12 +82,12 @@ export class TextOutput implements ToolOutput {
 
   /** Every line names its node, for grep. */
   reply({ name }: SurveyedNode, reply: ClusterReply): void {
-    for (const line of linesOf(plain(reply))) this.#out.write(`${name}: ${line}\n`);
+    for (const line of linesOf(plain(reply))) this.#line(this.#out, `${name}: ${line}`);
   }
 
   progress(progress: MigrationProgress): void {
     const { isTTY = false, columns = 80 } = this.#out;
-    const text = progressText(progress, this.isCopying);
+    const text = printable(progressText(progress, this.isCopying));
     // A line that wraps could not be rewritten.
     this.#out.write(isTTY ? `${CLEAR_LINE}${text.slice(0, columns - 1)}` : `${text}\n`);
     this.#hasOpenLine = isTTY;
@@ -110,7 +111,7 @@ export class TextOutput implements ToolOutput {
   #line(stream: OutputStream, text: string): void {
     if (this.#hasOpenLine) this.#out.write(CLEAR_LINE);
     this.#hasOpenLine = false;
-    stream.write(`${text}\n`);
+    stream.write(`${printable(text)}\n`);
   }
 }
 
@@ -161,7 +162,7 @@ export class JsonOutput implements ToolOutput {
     const text = JSON.stringify({ event, ...facts }, (_, value: unknown) =>
       value instanceof SlotSet ? String(value) : value,
     );
-    this.#out.write(`${text}\n`);
+    this.#out.write(`${printable(text)}\n`);
   }
 }
 

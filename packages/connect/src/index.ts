@@ -6,6 +6,7 @@
  * | `readPasswordFile` | a password in a file |
  * | `createTlsClient` | reads the files of `TlsSettings`, for any number of connections |
  * | `ServerConnection` | connects, logs in, sends commands and reads replies |
+ * | `printable` | a server's text without the control characters that a terminal would execute |
  * | `openSocket` | only the socket, for a program that logs in by itself |
  *
  * @packageDocumentation
@@ -28,5 +29,6 @@ export {
 export { ConnectionError, OptionError, withLoginAdvice } from './errors.ts';
 export { type Flags, type FlagValues, parseFlags } from './flags.ts';
 export { readPasswordFile } from './password-file.ts';
+export { printable } from './printable.ts';
 export { openSocket, ServerConnection } from './server-connection.ts';
 export { createTlsClient, type TlsSettings } from './tls.ts';

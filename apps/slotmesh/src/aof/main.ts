@@ -2,6 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import type { RestoreOptions } from '@slotmesh/aof';
+import { printable } from '@slotmesh/connect';
 import { UsageError } from '../errors.ts';
 import { check } from './check.ts';
 import { ExitCode, Failure, type Outcome } from './outcome.ts';
@@ -56,13 +57,16 @@ export async function main(args: readonly string[]): Promise<void> {
   }
   try {
     const { exitCode, lines, json } = run(line);
-    process.stdout.write(`${line.values.json ? JSON.stringify(json) : lines.join('\n')}\n`);
+    process.stdout.write(
+      `${printable(line.values.json ? JSON.stringify(json) : lines.join('\n'))}\n`,
+    );
     process.exitCode = exitCode;
   } catch (error) {
     const isFileError = error instanceof Error && 'syscall' in error;
     if (!(error instanceof Failure || isFileError)) throw error;
-    if (line.values.json) process.stdout.write(`${JSON.stringify({ error: error.message })}\n`);
-    process.stderr.write(`slotmesh: ${error.message}\n`);
+    if (line.values.json)
+      process.stdout.write(`${printable(JSON.stringify({ error: error.message }))}\n`);
+    process.stderr.write(`slotmesh: ${printable(error.message)}\n`);
     process.exitCode = error instanceof Failure ? error.exitCode : ExitCode.usage;
   }
 }

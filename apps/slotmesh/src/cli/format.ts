@@ -1,5 +1,6 @@
 // Replies as redis-cli prints them: with types for people; raw, as CSV or as JSON for scripts.
 
+import { printable } from '@slotmesh/connect';
 import { formatDouble, Push, type Reply, ReplyError, VerbatimText } from '@slotmesh/resp';
 import { type Command, wordAt } from './client.ts';
 
@@ -27,14 +28,15 @@ const TEXT_COMMANDS =
 
 /** The output for a reply to a command, with its last line end. */
 export function formatReply(reply: Reply, command: Command, style: Style): string | Uint8Array {
-  if (style.kind === 'json') return `${JSON.stringify(plain(reply))}\n`;
+  if (style.kind === 'json') return `${printable(JSON.stringify(plain(reply)))}\n`;
   if (style.kind === 'csv') return `${csv(reply)}\n`;
   const isText =
     reply instanceof VerbatimText ||
     (reply instanceof Uint8Array &&
       TEXT_COMMANDS.test(`${wordAt(command, 0)} ${wordAt(command, 1)}`));
-  if (isText) return raw(reply, '');
-  if (style.kind === 'typed') return `${typed(reply)}\n`;
+  // LOLWUT draws in colors, and shows no text of users.
+  if (isText && (style.kind === 'raw' || wordAt(command, 0) === 'lolwut')) return raw(reply, '');
+  if (style.kind === 'typed') return printable(isText ? textOf(reply) : `${typed(reply)}\n`);
   return Buffer.concat([raw(reply, style.delimiter), Buffer.from(style.end)]);
 }
 

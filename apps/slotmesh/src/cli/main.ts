@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ConnectionError, OptionError, withLoginAdvice } from '@slotmesh/connect';
+import { ConnectionError, OptionError, printable, withLoginAdvice } from '@slotmesh/connect';
 import { errorCode } from '@slotmesh/io';
 import { CommandDecoder, ProtocolError, Push, type Reply, ReplyError } from '@slotmesh/resp';
 import { UsageError } from '../errors.ts';
@@ -147,7 +147,7 @@ class Cli {
     const isTerminal = stdin.isTTY && stdout.isTTY;
     const lines = createInterface({ input: stdin, ...(isTerminal && { output: stdout }) });
     const prompt = () => {
-      lines.setPrompt(this.#client.prompt);
+      lines.setPrompt(printable(this.#client.prompt));
       if (isTerminal) lines.prompt();
     };
     // Otherwise Ctrl-C would only end the input, and not a command that waits.
@@ -202,6 +202,6 @@ async function write(output: string | Uint8Array): Promise<void> {
 }
 
 function complain(message: string): void {
-  process.stderr.write(`slotmesh: ${message}\n`);
+  process.stderr.write(`slotmesh: ${printable(message)}\n`);
   process.exitCode = 1;
 }

@@ -1,6 +1,6 @@
 // `slotmesh dashboard`: serves the page in the foreground.
 
-import { OptionError, withLoginAdvice } from '@slotmesh/connect';
+import { OptionError, printable, withLoginAdvice } from '@slotmesh/connect';
 import { ListenError } from '@slotmesh/io';
 import { parseDashboardCommand, USAGE } from './options.ts';
 import { startOnFreePort } from './start.ts';
@@ -33,5 +33,5 @@ export async function main(args: readonly string[]): Promise<void> {
 }
 
 function complain(message: string): void {
-  process.stderr.write(`slotmesh dashboard: ${message}\n`);
+  process.stderr.write(`slotmesh dashboard: ${printable(message)}\n`);
 }

@@ -23,7 +23,7 @@ import { requireMovable } from './durable-state.ts';
 import { AdminError, refuse } from './errors.ts';
 import { findNode, type NodeName } from './node-names.ts';
 import type { AdminPlan } from './steps.ts';
-import { isLive, type SurveyedNode, surveyWhole } from './survey.ts';
+import { isLive, refuseProxy, type SurveyedNode, surveyWhole } from './survey.ts';
 
 export interface RebalanceRequest extends RebalanceOptions {
   readonly name: 'rebalance';
@@ -43,6 +43,7 @@ export interface MoveRequest {
 export function* fix(run: Run, options: FixOptions): ClusterTask<AdminPlan> {
   const { cluster } = run;
   yield* cluster.look();
+  yield* refuseProxy(cluster);
   const { steps, problems, explain } = planFix(yield* viewsWithAllKeys(cluster), options);
   const isEmpty = steps.length + problems.length === 0;
   return {

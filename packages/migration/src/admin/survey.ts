@@ -2,6 +2,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { addressText, type ClusterAccess } from '../coordinator/cluster-access.ts';
+import { MigrationError } from '../coordinator/errors.ts';
 import { LIST_LIBRARIES, type Libraries, librariesOf } from '../coordinator/libraries.ts';
 import { openSlotsOf } from '../coordinator/repair.ts';
 import { fieldsOf, type Info, infoOf, isFailure, textOf } from '../coordinator/replies.ts';
@@ -146,15 +147,33 @@ function inShardOrder(nodes: readonly SurveyedNode[]): SurveyedNode[] {
   );
 }
 
+/** For an operation that needs no survey. Needs a recent look at the cluster. @throws MigrationError `NOT_A_CLUSTER` */
+export function* refuseProxy(cluster: ClusterAccess): ClusterTask<void> {
+  for (const { self, nodes } of cluster.views.values()) {
+    if (nodes.length > 1) continue;
+    const [info] = yield* cluster.exchange([{ node: self, commands: [['INFO', 'cluster']] }]);
+    requireNode(cluster.addressOf(self), infoOf(info));
+  }
+}
+
+/** A proxy answers CLUSTER NODES as if it were the only primary. */
+function requireNode(address: NodeAddress, info: Info): void {
+  if (info.get('cluster_enabled') !== '0') return;
+  const message = `${addressText(address)} is a proxy, which hides the nodes of its cluster: give the address of a node`;
+  throw new MigrationError('NOT_A_CLUSTER', message);
+}
+
 function reportOf(
   address: NodeAddress,
   view: ClusterView,
   [info, clusterInfo, libraries, users, databases]: readonly ClusterReply[],
 ): NodeReport {
+  const fields = infoOf(info, clusterInfo);
+  requireNode(address, fields);
   return {
     address,
     view,
-    info: infoOf(info, clusterInfo),
+    info: fields,
     libraries: librariesOf(libraries),
     users: usersOf(users),
     databases: isFailure(databases)

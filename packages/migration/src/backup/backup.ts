@@ -69,7 +69,7 @@ class Backup {
     this.#run = run;
     this.#folder = folder;
     const files = folder.list();
-    const present = shards.filter(({ file }) => files.includes(file));
+    const present = shards.filter((shard) => files.includes(shard.file) && isIntact(folder, shard));
     this.#shards = new Map(present.map((shard) => [shard.node, shard]));
   }
 
@@ -217,6 +217,19 @@ const UNREADABLE: ReadonlySet<string> = new Set([
   'UNKNOWN_OPCODE',
   'TOO_LARGE',
 ]);
+
+/** Whether the file of an interrupted run is undamaged, as far as it can be read. */
+function isIntact(folder: BackupFolder, { file, slots, keys }: ShardBackup): boolean {
+  const census = new RdbCensus(slots);
+  try {
+    for (const chunk of folder.read(file)) census.push(chunk);
+    census.end();
+    return census.keys === keys;
+  } catch (error) {
+    if (!(error instanceof RdbError)) throw error;
+    return UNREADABLE.has(error.code);
+  }
+}
 
 /** The record of a snapshot that begins now. Its number of keys is an estimate. */
 function describe({ id, name, slots, report: { view, info } }: LiveNode): ShardBackup {

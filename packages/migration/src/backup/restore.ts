@@ -2,6 +2,7 @@
 //
 // The position is kept in a key of the cluster, because the folder may be read-only. An attempt reads it and continues there.
 // If a primary was replaced or restarted, acknowledged commands may be lost, and the restore starts over.
+// At the end every key is looked up, because keys may have been deleted since they were written.
 
 import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { RdbError } from '@slotmesh/rdb';
@@ -12,13 +13,14 @@ import type { Operation, Step } from '../admin/steps.ts';
 import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
 import type { ClusterAccess, Command } from '../coordinator/cluster-access.ts';
 import { MigrationError } from '../coordinator/errors.ts';
-import { isFailure, keyCountOf, textOf } from '../coordinator/replies.ts';
+import { infoOf, isFailure, keyCountOf, textOf } from '../coordinator/replies.ts';
 import { errorOf } from '../coordinator/reply-errors.ts';
 import { retry } from '../coordinator/retry.ts';
 import type { Run } from '../coordinator/run.ts';
 import { formatOf } from '../coordinator/server-kind.ts';
-import type { ClusterTask } from '../coordinator/task.ts';
+import type { ClusterReply, ClusterTask } from '../coordinator/task.ts';
 import { briefly, count } from '../plan/wording.ts';
+import { expectedKeys } from './expected-keys.ts';
 import { type KeyCommand, KeyCommands } from './key-commands.ts';
 import { type BackupFolder, MANIFEST_FILE, readManifest, type ShardBackup } from './manifest.ts';
 import { RdbCensus } from './rdb-census.ts';
@@ -180,6 +182,8 @@ function* attempt(run: Run, backup: Backup): ClusterTask<boolean> {
     meter.forgetCopies();
     meter.slotsMovedWithKeys(slots);
   }
+  const missing = yield* countMissing(run, backup, primaries);
+  if (missing === null) return false;
   const end = stateOf(ownersOf(yield* survey(cluster)).filter(isLive));
   if (end.primaries !== position.primaries) {
     throw new MigrationError('TOPOLOGY_CHANGED', 'a primary was replaced during the restore');
@@ -189,8 +193,48 @@ function* attempt(run: Run, backup: Backup): ClusterTask<boolean> {
     const evicted = count(end.evicted - position.evicted, 'key');
     refuse(`the cluster has evicted ${evicted} meanwhile. Raise maxmemory, and restore again`);
   }
+  if (missing > 0) {
+    yield* save({ ...start, ...end });
+    const problem = `the cluster lacks ${count(missing, 'key')} that the restore has written`;
+    if (position.shard === 0 && position.keys === 0) {
+      refuse(`${problem}. Keep clients away, and restore again`);
+    }
+    run.note(`Starting over, because ${problem}.`);
+    return yield* attempt(run, backup);
+  }
   yield* write([onPositionKey('DEL')]);
   return true;
+}
+
+/** The number of the backup's keys that the cluster lacks although they have not expired. Null if it was stopped. */
+function* countMissing(
+  { cluster, isStopped }: Run,
+  { folder, shards }: Backup,
+  primaries: readonly LiveNode[],
+): ClusterTask<number | null> {
+  const send = writerOf(cluster, primaries);
+  const owners = ownerTable(primaries);
+  let missing = 0;
+  for (const { file, slots } of shards) {
+    for (const keys of expectedKeys(folder.read(file), slots)) {
+      if (isStopped()) return null;
+      const replies = yield* send(keys);
+      // Each owner's clock is read after the lookup, so a key that has expired meanwhile is not missed.
+      const clocks = new Map<string, number>();
+      for (const { slot, goneAtMs } of keys.filter((_, i) => replies[i] === 0)) {
+        const owner = owners[slot];
+        const nowMs = clocks.get(owner) ?? (yield* timeMsOf(cluster, owner));
+        clocks.set(owner, nowMs);
+        if (goneAtMs > nowMs) missing++;
+      }
+    }
+  }
+  return missing;
+}
+
+function* timeMsOf(cluster: ClusterAccess, node: string): ClusterTask<number> {
+  const [reply] = yield* cluster.command(node, [['INFO', 'server']]);
+  return Number(infoOf(reply).get('server_time_usec') ?? 0) / 1000;
 }
 
 function stateOf(primaries: readonly LiveNode[]): Pick<Position, 'primaries' | 'evicted'> {
@@ -231,10 +275,10 @@ function ownerTable(primaries: readonly LiveNode[]): string[] {
   throw new MigrationError('NODE_UNREACHABLE', message);
 }
 
-/** Returns a function that sends each command to the owner of its slot. A redirection is an error that passes. */
+/** Returns a function that sends each command to the owner of its slot, and returns their replies. A redirection is an error that passes. */
 function writerOf(cluster: ClusterAccess, primaries: readonly LiveNode[]) {
   const owners = ownerTable(primaries);
-  return function* write(batch: readonly KeyCommand[]): ClusterTask<void> {
+  return function* write(batch: readonly KeyCommand[]): ClusterTask<ClusterReply[]> {
     const orders = new Map<string, { node: string; commands: Command[]; database: number }>();
     const select = (order: { commands: Command[]; database: number }, database: number): void => {
       if (order.database !== database) order.commands.push(['SELECT', String(database)]);
@@ -249,12 +293,15 @@ function writerOf(cluster: ClusterAccess, primaries: readonly LiveNode[]) {
     }
     for (const order of orders.values()) select(order, 0);
     const replies = yield* cluster.exchange([...orders.values()], BATCH_MS_MAX);
+    const byCommand = new Map<Command, ClusterReply>();
     let i = 0;
     for (const { node, commands } of orders.values()) {
       for (const command of commands) {
         const reply = replies[i++];
         if (isFailure(reply)) throw errorOf(reply, cluster.nameOf(node), command.slice(0, 1));
+        byCommand.set(command, reply);
       }
     }
+    return batch.map(({ command }) => byCommand.get(command) ?? null);
   };
 }

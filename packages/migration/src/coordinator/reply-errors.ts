@@ -14,6 +14,8 @@ interface ErrorRule {
 /** Errors that the target has sent to the source during MIGRATE. */
 const TARGET_PREFIX = 'ERR Target instance replied with error: ';
 
+const LOGIN_REFUSAL = /^(WRONGPASS|ERR AUTH|ERR invalid password)/;
+
 const TARGET_RULES: readonly ErrorRule[] = [
   {
     pattern: /^(NOAUTH|WRONGPASS|NOPERM)|AUTH/,
@@ -79,7 +81,7 @@ const RULES: readonly ErrorRule[] = [
   {
     pattern: /^NOPERM/,
     code: 'ACCESS_DENIED',
-    advice: 'connect with a user that may run CLUSTER, MIGRATE and DUMP',
+    advice: 'allow the user this command, or connect with another user',
   },
   {
     pattern: /^OOM/,
@@ -112,7 +114,9 @@ export function errorOf(
   const rules = isTarget ? [...TARGET_RULES, ...RULES] : RULES;
   const rule = rules.find(({ pattern }) => pattern.test(text));
   const advice = rule === undefined ? '' : `: ${rule.advice}`;
-  const message = `${node} refuses ${name} with '${reply.message}'${advice}`;
+  // A connection that cannot log in answers each command with the refusal of its AUTH.
+  const subject = !isTarget && LOGIN_REFUSAL.test(text) ? 'the login' : name;
+  const message = `${node} refuses ${subject} with '${reply.message}'${advice}`;
   return new MigrationError(rule?.code ?? 'COMMAND_REFUSED', message);
 }
 

@@ -217,6 +217,72 @@ it('restore starts over when a primary has lost what it had acknowledged', () =>
   expect(keyCountOf(target, [0, 4, 2])).toBe(40);
 });
 
+describe('restore looks up what it has written', () => {
+  function sites() {
+    const source = Site.formed(1);
+    source.fill(40);
+    const folder = backupOf(source);
+    folder.chunkBytes = 200;
+    const target = Site.formed(2);
+    // This node does not have the position.
+    const other = String(target.call(0, 'GET', 'slotmesh:restore')).startsWith('-MOVED') ? 0 : 1;
+    return { command: { name: 'restore', folder } as const, target, other };
+  }
+
+  it('and starts over if keys of an interrupted run are gone', () => {
+    const { command, target, other } = sites();
+    let writes = 0;
+    target.onChange = () => {
+      if (++writes === 30) throw new Killed();
+    };
+    expect(() => target.operate(command)).toThrow(Killed);
+    target.call(other, 'FLUSHALL');
+    expect(target.operate(command)?.outcome).toBe('done');
+    expect(target.lines.join()).toMatch(/Starting over, because the cluster lacks \d+ keys/);
+    expect(keyCountOf(target, [0, 1])).toBe(40);
+  });
+
+  it('and fails if a client deletes keys meanwhile', () => {
+    const { command, target, other } = sites();
+    let writes = 0;
+    target.onChange = () => ++writes === 30 && target.call(other, 'FLUSHALL');
+    expect(() => target.operate(command)).toThrow('Keep clients away');
+    target.operate(command);
+    expect(keyCountOf(target, [0, 1])).toBe(40);
+  });
+
+  it('but misses no key that has expired, or whose fields have', () => {
+    const site = Site.formed(1);
+    site.ask('SET', 'string', 'value', 'PX', '60000');
+    site.ask('HSETEX', 'hash', 'PX', '60000', 'FIELDS', '1', 'a', '1');
+    site.ask('HSETEX', 'mixed', 'PX', '60000', 'FIELDS', '1', 'a', '1');
+    site.ask('HSET', 'mixed', 'b', '2');
+    const folder = backupOf(site);
+    site.call(0, 'FLUSHALL');
+    site.servers.advance(61_000);
+    expect(site.operate({ name: 'restore', folder })?.outcome).toBe('done');
+    expect(site.ask('KEYS', '*')).toEqual(['mixed']);
+  });
+});
+
+it('backup replaces a file of an interrupted run that is damaged', () => {
+  const site = Site.formed(2);
+  const expectKeys = site.fill(10);
+  const folder = new Folder();
+  const file = `${site.id(0)}.rdb`;
+  folder.onChange = (change) => {
+    if (change.startsWith(`commit ${site.id(1)}`)) throw new Killed();
+  };
+  expect(() => site.operate({ name: 'backup', folder })).toThrow(Killed);
+  expect(String(folder.files.get('backup.json'))).toContain(file);
+  folder.files.set(file, folder.files.get(file)!.subarray(0, -20));
+  folder.onChange = () => undefined;
+  site.operate({ name: 'backup', folder });
+  for (const node of [0, 1]) site.call(node, 'FLUSHALL');
+  site.operate({ name: 'restore', folder });
+  expectKeys();
+});
+
 it('restore changes nothing if the backup is damaged or incomplete', () => {
   const site = Site.formed(1);
   site.fill(5);
