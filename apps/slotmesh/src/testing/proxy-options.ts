@@ -35,6 +35,7 @@ const DEMANDS: ReadonlyMap<string, Demand> = new Map(
     availabilityZone: TEXT,
     splitWrites: SWITCH,
     crossSlot: SWITCH,
+    prefixDatabases: SWITCH,
     retrySeconds: TIME,
     nodeTimeoutSeconds: [
       'a number above 0',
