@@ -399,7 +399,8 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
       unsentBytes > 0
         ? unsentBytes + this.#outputLength
         : Math.max(0, this.#outputLength - UNCOUNTED_OUTPUT_BYTES);
-    const exceeded = this.#meter.check(waitingBytes, limits);
+    // Replies were dropped under the limit that a command began with. It may have changed the client's class, as UNSUBSCRIBE does.
+    const exceeded = this.#reply.isOverLimit ? 'hard' : this.#meter.check(waitingBytes, limits);
     if (exceeded === null) return false;
     this.#owner.readTooLittle(this, exceeded, waitingBytes);
     this.close();

@@ -136,6 +136,20 @@ describe('output that is not read', () => {
     expect(node.run('EXISTS after')).toBe(':0\r\n');
   });
 
+  it('ends a subscriber whose replies were dropped, although it is none any more', () => {
+    const node = LoneServer.running({ config: 'client-output-buffer-limit pubsub 1mb 0 0' });
+    const client = node.connect();
+    const names = Array.from({ length: 100 }, (_, i) => `${i}`.padEnd(50_000, 'c'));
+    for (const name of names) {
+      client.write(`SUBSCRIBE ${name}\r\n`);
+      node.settle();
+    }
+    expect(client.isClosed).toBe(false);
+    client.write('UNSUBSCRIBE\r\n');
+    node.settle();
+    expect(client.isClosed).toBe(true);
+  });
+
   it('ends its client at the soft limit after some time, without anything else to happen', () => {
     const { node, client } = slowReader('client-output-buffer-limit normal 0 500kb 10');
     node.time.advance(9000);
