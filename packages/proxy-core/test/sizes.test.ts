@@ -238,3 +238,35 @@ it('a change of subscriptions looks only at those that it touches, and a failove
   ]);
   expect(client.call('PUBSUB', 'CHANNELS')).toHaveLength(2500);
 });
+
+describe('a pipeline of SUBSCRIBE', () => {
+  function subscribeAll(scene, channels) {
+    const client = scene.connect();
+    client.connection.write(encodeCommands(channels.map((name) => ['SUBSCRIBE', name])));
+    scene.cluster.time.advanceUntil(() => client.received.length >= channels.length, 60_000);
+    return client.received.splice(0).map(shown);
+  }
+  const subscribeCalls = ({ cluster }) =>
+    cluster.nodes
+      .map((_, i) => /cmdstat_subscribe:calls=(\d+)/.exec(cluster.call(i, 'INFO', 'commandstats')))
+      .reduce((sum, found) => sum + Number(found?.[1] ?? 0), 0);
+
+  it('takes few round trips, and each command gets its own reply', () => {
+    const scene = new VirtualProxy({}, { replicas: 0 });
+    const channels = names(2000, 'c');
+    const replies = subscribeAll(scene, channels);
+    expect(replies).toEqual(channels.map((name, i) => ['subscribe', name, i + 1]));
+    expect(subscribeCalls(scene)).toBeLessThan(100);
+  });
+
+  it('with a channel that a node refuses subscribes to all others', () => {
+    const scene = new VirtualProxy({}, { replicas: 0 });
+    for (const i of scene.cluster.nodes.keys()) {
+      scene.cluster.call(i, 'ACL', 'SETUSER', 'default', 'resetchannels', '&c*');
+    }
+    const channels = names(30, 'c');
+    const replies = subscribeAll(scene, channels.toSpliced(10, 0, 'forbidden'));
+    expect(replies.splice(10, 1)[0]).toMatch(/^-NOPERM/);
+    expect(replies).toEqual(channels.map((name, i) => ['subscribe', name, i + 1]));
+  });
+});

@@ -1,23 +1,35 @@
 // SUBSCRIBE, UNSUBSCRIBE and their relatives of one client.
 //
 // They run one after the other, but the client's input is read on meanwhile. So a SUBSCRIBE is known to be pending as soon as it has
-// arrived (`pending-subscriptions.ts`). Any other command of the client waits for them.
+// arrived (`pending-subscriptions.ts`). Any other command of the client waits for them. In a long pipeline, those that subscribe share a
+// round trip.
 
 import type { Arguments } from '@slotmesh/resp';
 import type { ReplyPlace } from '@slotmesh/router';
 import { copyArguments } from '../commands/arguments.ts';
 import type { SubscriptionRule } from '../commands/rule.ts';
 import { prefixOf } from '../cross-slot/databases.ts';
-import { type Change, changeSubscriptions } from '../pubsub/change-subscriptions.ts';
+import {
+  type Change,
+  changeSubscriptions,
+  subscribeTogether,
+} from '../pubsub/change-subscriptions.ts';
 import type { UsedChannel } from '../pubsub/pending-subscriptions.ts';
 import { costOfName, keyOf } from '../pubsub/subscription.ts';
 import { Subscriptions } from '../pubsub/subscriptions.ts';
+import { groupOf } from '../pubsub/wanted-subscriptions.ts';
+import type { Task } from '../task.ts';
 import type { CommandClient } from './command-client.ts';
+
+/** Fewer commands are not worth running together. */
+const TOGETHER_MIN = 8;
 
 /** A command without a reply. */
 interface WaitingChange extends Change {
   /** What its keys hold of the budget until it runs. */
-  readonly heldBytes: number;
+  heldBytes: number;
+  /** A node has refused it or one of its neighbours. Only alone does it get its own answer. */
+  runsAlone: boolean;
   readonly place: ReplyPlace;
   /** Null if it unsubscribes. */
   readonly endPending: (() => void) | null;
@@ -67,7 +79,15 @@ export class SubscriptionCommands {
     const endPending =
       newCount > 0 ? client.proxy.pendingSubscriptions.add(keys, client.activeMs) : null;
     const place = client.caller.reserve();
-    this.#changes.push({ rule, args: copyArguments(args), keys, heldBytes, place, endPending });
+    this.#changes.push({
+      rule,
+      args: copyArguments(args),
+      keys,
+      heldBytes,
+      runsAlone: false,
+      place,
+      endPending,
+    });
     this.#subscriptions ??= new Subscriptions(client);
     if (!this.isChanging) this.#runFirst(this.#subscriptions);
   }
@@ -75,16 +95,47 @@ export class SubscriptionCommands {
   #runFirst(subscriptions: Subscriptions): void {
     this.isChanging = this.#changes.length > 0;
     if (!this.isChanging) return;
-    const [change] = this.#changes;
-    const { heldBytes, place, endPending } = change;
-    this.#client.memory.release(heldBytes);
-    const changing = changeSubscriptions(subscriptions, change, this.#client.protocol);
-    this.#client.answerLater(place, changing, () => {
+    const changes = this.#changes.slice(0, this.#countTogether());
+    for (const change of changes) {
+      this.#client.memory.release(change.heldBytes);
+      change.heldBytes = 0;
+    }
+    const later: Uint8Array[] = [];
+    this.#client.answerLater(changes[0].place, this.#run(subscriptions, changes, later), () => {
+      for (const [i, reply] of later.entries()) changes[i + 1].place.answer(reply);
       subscriptions.release();
-      endPending?.();
-      this.#changes.shift();
+      for (const { endPending } of this.#changes.splice(0, 1 + later.length)) endPending?.();
       this.#runFirst(subscriptions);
     });
+  }
+
+  /** How many commands run next. They are for the same nodes, so that none waits for a shard that it does not need. */
+  #countTogether(): number {
+    const [first] = this.#changes;
+    if (first.keys.length === 0 || first.runsAlone) return 1;
+    const group = groupOf(first.keys[0]);
+    const isAlike = ({ keys }: Change): boolean =>
+      keys.length > 0 && keys.every((key) => groupOf(key) === group);
+    const other = this.#changes.findIndex((change) => !isAlike(change));
+    const count = other < 0 ? this.#changes.length : other;
+    return count < TOGETHER_MIN ? 1 : count;
+  }
+
+  /** Returns the replies of the first command. Those of the others are appended to `later`, if they have run too. */
+  *#run(
+    subscriptions: Subscriptions,
+    changes: readonly WaitingChange[],
+    later: Uint8Array[],
+  ): Task<Uint8Array> {
+    const { protocol } = this.#client;
+    const replies =
+      changes.length > 1 ? yield* subscribeTogether(subscriptions, changes, protocol) : null;
+    if (replies !== null) {
+      later.push(...replies.slice(1));
+      return replies[0];
+    }
+    for (const change of changes) change.runsAlone = true;
+    return yield* changeSubscriptions(subscriptions, changes[0], protocol);
   }
 
   /** The client speaks another protocol, or has logged in as another user. */

@@ -20,9 +20,33 @@ export interface Change {
 /** Returns the bytes of all replies. */
 export function* changeSubscriptions(
   subscriptions: Subscriptions,
-  { rule: { verb, of: kind }, args, keys }: Change,
+  change: Change,
   protocol: 2 | 3,
 ): Task<Uint8Array> {
+  const added: string[] = [];
+  const replies = apply(subscriptions, change, protocol, added);
+  const error = yield* subscriptions.commit(added);
+  return error === null ? replies : errorReply(error);
+}
+
+/** Executes commands that subscribe, with one round trip for all. Returns the replies of each, or null if a node has refused any. Then none has an effect. */
+export function* subscribeTogether(
+  subscriptions: Subscriptions,
+  changes: readonly Change[],
+  protocol: 2 | 3,
+): Task<Uint8Array[] | null> {
+  const added: string[] = [];
+  const replies = changes.map((change) => apply(subscriptions, change, protocol, added));
+  return (yield* subscriptions.commit(added)) === null ? replies : null;
+}
+
+/** Changes what the client wants, and returns the replies. The keys of new subscriptions are appended to `added`. */
+function apply(
+  subscriptions: Subscriptions,
+  { rule: { verb, of: kind }, args, keys }: Change,
+  protocol: 2 | 3,
+  added: string[],
+): Uint8Array {
   const { wanted } = subscriptions;
   const { buffer, starts, ends, count } = args;
   const word = `${PREFIXES[kind]}${verb}`;
@@ -34,7 +58,6 @@ export function* changeSubscriptions(
     else replies.addString(name);
     replies.addText(`:${wanted.countFor(kind)}\r\n`);
   };
-  const added: string[] = [];
   for (let i = 1; i < count; i++) {
     const name = buffer.subarray(starts[i], ends[i]);
     if (verb === 'subscribe') {
@@ -49,6 +72,5 @@ export function* changeSubscriptions(
     confirm(latin1Bytes(nameOfKey(key)));
   }
   if (replies.length === 0) confirm(null);
-  const error = yield* subscriptions.commit(added);
-  return error === null ? replies.view() : errorReply(error);
+  return replies.view();
 }
