@@ -20,6 +20,8 @@ const ALL_WAYS: readonly Way[] = ['directly', 'over TLS', 'through the proxy'];
 /** One way to a node. */
 interface Visit {
   readonly items: number;
+  /** The most names in a command that the proxy takes apart. Its budget has no room for a million. */
+  readonly namesMax: number;
   readonly node: SceneNode;
   connect(): Promise<Client>;
   /** Sends a template as a measured step. */
@@ -42,6 +44,7 @@ function visits(name: string, ways: readonly Way[], steps: (visit: Visit) => Pro
       const step: Visit['step'] = (text, work) => scene.step(`${text} ${way}`, work);
       await steps({
         ...{ items, node, step },
+        namesMax: way === 'through the proxy' ? items / 10 : items,
         connect: () => scene.connect(port, isTls),
         send: (client, template, replies) => {
           const all = requests(template, items);
@@ -58,10 +61,15 @@ function visits(name: string, ways: readonly Way[], steps: (visit: Visit) => Pro
 
 /** `prefix` is that of SUBSCRIBE. */
 function subscriptions(name: string, prefix: string, field: string, others: readonly string[]) {
-  return visits(name, ALL_WAYS, async ({ items, connect, send, step, until }) => {
+  return visits(name, ALL_WAYS, async ({ items, namesMax, node, connect, send, step, until }) => {
+    // The replies to one command with all names exceed the default, in Valkey too.
+    await node.client.call('CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 0 0 0');
     const [subscriber, other] = [await connect(), await connect()];
     await send(subscriber, `[${prefix}SUBSCRIBE $k]`);
-    for (const template of others) await send(other, template);
+    for (const template of others) {
+      const all = requests(template, items, namesMax);
+      await step(template, () => other.send(all));
+    }
     await send(subscriber, `${prefix}UNSUBSCRIBE [$k]`, items);
     await send(subscriber, `${prefix}SUBSCRIBE [$k]`, items);
     subscriber.close();
@@ -128,8 +136,8 @@ export const CLIENT_SHAPES: readonly ClientShape[] = [
     await send(watcher, 'UNWATCH');
   }),
   visits('awaited-keys', ['directly', 'through the proxy'], async (visit) => {
-    const { items, node, connect, step, until } = visit;
-    const [client, pop] = [await connect(), requests('BLPOP [$k] 0', items)];
+    const { namesMax, node, connect, step, until } = visit;
+    const [client, pop] = [await connect(), requests('BLPOP [$k] 0', namesMax)];
     await step('BLPOP [$k] 0', async () => {
       const wake = async () => {
         await until('blocked_clients', 1);
