@@ -32,6 +32,9 @@ const CATCH_UP_MAX_MS = 1000;
 /** A DUMP payload ends with the version of the format and a checksum, which differ between servers. */
 const PAYLOAD_FOOTER_BYTES = 10;
 
+/** A target may take this long to store a megabyte: a hash whose fields expire is slowest. */
+const STORING_MS_PER_MB = 1000;
+
 export class KeyMover {
   readonly #cluster: ClusterAccess;
   readonly #limits: MigrationLimits;
@@ -40,11 +43,14 @@ export class KeyMover {
   #uncertain: (DatabaseRoute & { readonly keys: readonly Uint8Array[] }) | null = null;
   /** When `keysPerSecond` allows the next MIGRATE. Null before the first one. */
   #nextMs: number | null = null;
+  /** Of MIGRATE. It grows when one has failed with a large value. */
+  #timeoutMs: number;
 
   constructor(cluster: ClusterAccess, limits: MigrationLimits, meter: ProgressMeter) {
     this.#cluster = cluster;
     this.#limits = limits;
     this.#meter = meter;
+    this.#timeoutMs = limits.migrateTimeoutMs;
   }
 
   /** Moves keys until the source has none, or until `isStopped` returns true. The source's keys must have been counted just before. */
@@ -135,7 +141,12 @@ export class KeyMover {
   /** Throws the error of a reply to MIGRATE, or counts the keys. */
   #check(route: DatabaseRoute, keys: readonly Uint8Array[], reply: ClusterReply): void {
     const error = errorOf(reply, this.#cluster.nameOf(route.from), ['MIGRATE']);
-    if (error?.code === 'TARGET_UNREACHABLE') this.#uncertain = { ...route, keys };
+    if (error?.code === 'TARGET_UNREACHABLE') {
+      this.#uncertain = { ...route, keys };
+      const bytes = Number(/A value takes (\d+) bytes/.exec(error.message)?.[1] ?? 0);
+      const neededMs = this.#limits.migrateTimeoutMs + Math.ceil(bytes / 1e6) * STORING_MS_PER_MB;
+      this.#timeoutMs = Math.max(this.#timeoutMs, neededMs);
+    }
     if (error !== null) throw error;
     this.#meter.keysMoved(route.slot, keys.length);
   }
@@ -155,10 +166,9 @@ export class KeyMover {
     commands: readonly Command[],
   ): ClusterTask<readonly ClusterReply[]> {
     const cluster = this.#cluster;
-    const { migrateTimeoutMs } = this.#limits;
-    if (database === 0) return yield* cluster.exchange([{ node, commands }], migrateTimeoutMs);
+    if (database === 0) return yield* cluster.exchange([{ node, commands }], this.#timeoutMs);
     const order = { node, commands: [select(database), ...commands] };
-    const [selected, ...replies] = yield* cluster.exchange([order], migrateTimeoutMs);
+    const [selected, ...replies] = yield* cluster.exchange([order], this.#timeoutMs);
     const error = errorOf(selected, cluster.nameOf(node), select(database));
     if (error !== null) throw error;
     return replies;
@@ -173,10 +183,10 @@ export class KeyMover {
     keys: readonly Uint8Array[],
     replace = false,
   ): Command {
-    const { migrateTimeoutMs, replaceKeys, credentials } = this.#limits;
+    const { replaceKeys, credentials } = this.#limits;
     const { host, port } = this.#cluster.addressFor(from, to);
     return [
-      ...['MIGRATE', host, String(port), '', String(database), String(migrateTimeoutMs)],
+      ...['MIGRATE', host, String(port), '', String(database), String(this.#timeoutMs)],
       ...(replace || replaceKeys ? ['REPLACE'] : []),
       ...credentials,
       'KEYS',

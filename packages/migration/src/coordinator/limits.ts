@@ -29,7 +29,7 @@ export interface CoordinatorOptions {
   readonly replyTimeoutMs?: number;
   /**
    * How long the source waits for the target. 10 s by default. redis-server does nothing else in this time, so it should
-   * be shorter than the node timeout.
+   * be shorter than the node timeout. If a slotmesh node fails with a large value, further attempts get a second more for each megabyte.
    */
   readonly migrateTimeoutMs?: number;
   /** If source and target have a key with different values, the source's value wins. False by default: that is an error. */

@@ -74,6 +74,20 @@ describe('a key that both nodes have', () => {
   });
 });
 
+it('gives the target more time after a large value has timed out', () => {
+  const cluster = clusterWithKeys();
+  const timeouts = [];
+  cluster.before = (line) => {
+    if (!line.startsWith('MIGRATE')) return undefined;
+    if (timeouts.push(Number(line.split(' ')[5])) > 1) return undefined;
+    return new ReplyError(
+      'IOERR error or timeout reading to target instance. A value takes 36000000 bytes. If that exceeds proto-max-bulk-len',
+    );
+  };
+  cluster.run(coordinator().move(MOVE));
+  expect([timeouts.slice(0, 2), cluster.openSlots]).toEqual([[10_000, 46_000], '']);
+});
+
 it('a new source never overwrites newer values of the target', () => {
   const cluster = new FakeCluster(['a', 'b', 'replica'], MOVE[0].slots);
   cluster.node('replica').primary = 'a';
