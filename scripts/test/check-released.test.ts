@@ -145,12 +145,12 @@ describe('exports', () => {
     const adapted = (members: string) =>
       checkout({
         ...packageOf(
-          'a',
+          'lib',
           `import type * as current from './port.ts';
           export interface Port extends Omit<current.Port, 'none'> {}
           export declare function open(port: Port): void;`,
         ),
-        'packages/a/port.d.ts': `export interface Port { ${members} }`,
+        'packages/lib/port.d.ts': `export interface Port { ${members} }`,
       });
     const record = stored(recordApi(adapted('now(): number')));
     expect(await checkApi(adapted('now(): number; more?(): void'), record)).toEqual([]);
