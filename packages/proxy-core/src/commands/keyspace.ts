@@ -1,7 +1,7 @@
 // Commands for all keys of the cluster.
 
 import { keySlot } from '@slotmesh/crc16-slots';
-import { encodeCommand, ReplyWriter } from '@slotmesh/resp';
+import { encodeCommand } from '@slotmesh/resp';
 import {
   countDatabase,
   flushDatabase,
@@ -14,7 +14,7 @@ import { all, type Task } from '../task.ts';
 import { encodeArguments, listArguments } from './arguments.ts';
 import { askAll } from './ask-all.ts';
 import { confirmOwners } from './confirm-owners.ts';
-import { decodeReply, joinArrays, sameReply, sum } from './merge-replies.ts';
+import { decodeReply, joinArrays, nullString, sameReply, sum } from './merge-replies.ts';
 import type { CommandRules, NodesCall, NodesRule } from './rule.ts';
 import { scan } from './scan.ts';
 
@@ -80,11 +80,7 @@ function* randomKey(call: NodesCall): Task<Uint8Array> {
   const replies = yield* all(slots.map((slot) => call.ask(slot, ['DBSIZE'])));
   const sizes = replies.map((reply) => Number(decodeReply(reply)));
   const total = sizes.reduce((sum, size) => sum + (size || 0), 0);
-  if (total === 0) {
-    const writer = new ReplyWriter(call.client.protocol);
-    writer.null();
-    return writer.take();
-  }
+  if (total === 0) return nullString(call.client.protocol);
   let rest = call.client.proxy.random.below(total);
   const index = sizes.findIndex((size) => {
     rest -= size || 0;

@@ -100,6 +100,13 @@ export function nullArray(protocol: 2 | 3): Uint8Array {
   return latin1Bytes(protocol === 2 ? '*-1\r\n' : '_\r\n');
 }
 
+/** The reply for a string that is missing. */
+export function nullString(protocol: 2 | 3): Uint8Array {
+  const writer = new ReplyWriter(protocol);
+  writer.null();
+  return writer.take();
+}
+
 /** Whether a reply is a bulk string, and not null. */
 export function isString(reply: Uint8Array): boolean {
   return reply[0] === DOLLAR && reply[1] !== MINUS;

@@ -16,6 +16,7 @@ import {
   errorOf,
   errorReply,
   isString,
+  nullString,
   stringIn,
   stringReply,
 } from '../commands/merge-replies.ts';
@@ -233,7 +234,7 @@ export function* randomKeyOfDatabase(
     if (!isString(reply) || isVisible(0, stringIn(reply))) return reply;
   }
   const found = yield* scanDatabase(call, ([key]) => (key === undefined ? null : stringReply(key)));
-  return found ?? latin1Bytes(call.client.protocol === 2 ? '$-1\r\n' : '_\r\n');
+  return found ?? nullString(call.client.protocol);
 }
 
 /** Passes the keys of the client's database to `visit`, with their prefix. Ends with the first reply of `visit` or error of a node, or null. */
