@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type RdbKey, readRdb } from '../src/index.ts';
+import { type RdbKey, RdbWriter, readRdb } from '../src/index.ts';
 import { cut, randomOf } from './support/bytes.ts';
 import { RDB_FILE } from './support/vectors.ts';
 
@@ -61,4 +61,18 @@ it('refuses a file that was cut off, and closes the stream of a caller who stops
   });
   for await (const { key } of readRdb(stream)) if (key !== '') break;
   expect(isClosed).toBe(true);
+});
+
+it('keeps strings apart that are not UTF-8, or differ by a byte order mark', async () => {
+  const hexes = ['80', 'fe', 'ff', 'c3bf', 'efbfbd', '61', 'efbbbf61', '61ff'.repeat(100_000)];
+  const members = hexes.map((hex) => Buffer.from(hex, 'hex'));
+  const writer = new RdbWriter();
+  writer.selectDatabase(0);
+  writer.entry(Uint8Array.of(0xff), 0, 1, { type: 'set', members });
+  writer.finish();
+  const keys = await keysOf(readRdb([writer.take()]));
+  const texts = Array.from(keys.get('\udcff')?.value as Set<string>);
+  const hexOf = (text: string) =>
+    Buffer.from(text, /\p{Surrogate}/u.test(text) ? 'latin1' : 'utf8').toString('hex');
+  expect(texts.map(hexOf)).toEqual(hexes);
 });

@@ -29,6 +29,9 @@ export type RdbPlainValue<T = string> =
 /**
  * Reads the keys of a file in its order, such as `readRdb(createReadStream('dump.rdb'))`. Strings are decoded as UTF-8, or by `decode`. Its argument
  * is only valid during the call, so copy what you keep: `readRdb(file, (bytes) => bytes.slice())`.
+ *
+ * The default decoding loses nothing. In a string that is not UTF-8, the bytes 0x80 to 0xff become the lone surrogates U+DC80 to U+DCFF, so
+ * `Buffer.from(text, text.isWellFormed() ? 'utf8' : 'latin1')` gives the bytes back.
  * @throws RdbError if the input is not a whole and valid RDB file
  */
 export function readRdb(
@@ -53,10 +56,27 @@ export async function* readRdb(
   reader.end();
 }
 
-const decoder = new TextDecoder();
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** Added to a byte, it gives a lone surrogate, which valid UTF-8 never decodes to. */
+const ESCAPE = 0xdc00;
+/** Far below the number of arguments that a call may have. */
+const PIECE_BYTES = 8192;
 
 function decodeText(bytes: Uint8Array): string {
-  return decoder.decode(bytes);
+  try {
+    return decoder.decode(bytes);
+  } catch {
+    return escapeBytes(bytes);
+  }
+}
+
+function escapeBytes(bytes: Uint8Array): string {
+  let text = '';
+  for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
+    const units = new Uint16Array(bytes.subarray(at, at + PIECE_BYTES));
+    text += String.fromCharCode(...units.map((byte) => (byte < 0x80 ? byte : ESCAPE + byte)));
+  }
+  return text;
 }
 
 function keyOf<T>(entry: RdbEntry, decode: (bytes: Uint8Array) => T): RdbKey<T> {
