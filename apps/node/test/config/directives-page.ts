@@ -37,6 +37,10 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
   ],
   ['`dir`', 'the process keeps its working directory; all other paths are relative to `dir`.'],
   ['`user`, `aclfile`, `slotmesh-requirepass-overrides-aclfile`', 'see [security](security.md).'],
+  [
+    '`slotmesh-announced-version`',
+    'the Redis version in INFO, HELLO and scripts. It changes no command. redis-py needs `7.4.0` for client-side caching.',
+  ],
   ['`slotmesh-http-port`', 'opens [`/metrics` and `/ready`](monitoring.md#the-http-port).'],
   [
     '`cluster-write-lease`, `cluster-durable-timeout`, the other `slotmesh-*`',

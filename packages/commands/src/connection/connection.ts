@@ -7,7 +7,6 @@ import { clientNameError } from '../client/client.ts';
 import { databaseNumberAt, NO_SUCH_DATABASE } from '../engine/argument-readers.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { SYNTAX_ERROR, WRONG_PASS } from '../engine/errors.ts';
-import { REDIS_VERSION } from '../version.ts';
 
 export function pingCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   if (args.count > 2) {
@@ -170,7 +169,7 @@ function replyWithGreeting(context: CommandContext, reply: ReplyWriter): void {
   reply.text('server');
   reply.text('redis');
   reply.text('version');
-  reply.text(REDIS_VERSION);
+  reply.text(context.server.settings.announcedVersion);
   reply.text('proto');
   reply.integer(reply.protocol);
   reply.text('id');

@@ -9,6 +9,7 @@ import {
 } from '@slotmesh/keyspace';
 import { keyEventClasses } from '../notifications/key-events.ts';
 import type { CommandLogType } from '../statistics/command-log.ts';
+import { REDIS_VERSION } from '../version.ts';
 
 /** A command without a loop takes so long only where the whole process stands still. */
 const SLOW_ENOUGH_US = 10_000;
@@ -30,6 +31,8 @@ function clientMemoryMax(value: string, maxMemoryBytes: number): number {
 }
 
 export class Settings {
+  /** `slotmesh-announced-version`: the Redis version that clients and scripts see. Files keep the built-in one. */
+  announcedVersion: string = REDIS_VERSION;
   /** `proto-max-bulk-len`: no string may become longer. */
   stringBytesMax: number = 512 * 1024 * 1024;
   /** `client-query-buffer-limit`: also the most that a client may queue after MULTI. */
@@ -121,6 +124,7 @@ export class Settings {
       number('proto-max-bulk-len', this.stringBytesMax),
       VALUE_BYTES_MAX,
     );
+    this.announcedVersion = values.get('slotmesh-announced-version') ?? REDIS_VERSION;
     this.queuedBytesMax = number('client-query-buffer-limit', this.queuedBytesMax);
     this.keyEventClasses = keyEventClasses(values.get('notify-keyspace-events') ?? '');
     this.slowUs = number('slowlog-log-slower-than', this.slowUs);

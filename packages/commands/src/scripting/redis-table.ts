@@ -13,7 +13,6 @@ import { latin1Bytes } from '../bytes/bytes.ts';
 import { sha1Hex } from '../bytes/sha1.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { Sink } from '../propagation/change-feed.ts';
-import { REDIS_VERSION } from '../version.ts';
 import { errorText } from './reply-values.ts';
 import type { ScriptCalls } from './script-calls.ts';
 import { LINE_LENGTH_MAX, textBeforeZero } from './value-replies.ts';
@@ -40,14 +39,15 @@ export function tableError(text: string): LuaError {
 
 /** What scripts, functions and the code of libraries have. */
 export function commonFields(server: ServerState): Fields {
-  const [major, minor, patch] = REDIS_VERSION.split('.').map(Number);
+  const { announcedVersion } = server.settings;
+  const [major, minor, patch] = announcedVersion.split('.').map(Number);
   return {
     log: (...args) => log(server, args),
     LOG_DEBUG: 0,
     LOG_VERBOSE: 1,
     LOG_NOTICE: 2,
     LOG_WARNING: 3,
-    REDIS_VERSION,
+    REDIS_VERSION: announcedVersion,
     REDIS_VERSION_NUM: (major << 16) | (minor << 8) | patch,
     SERVER_NAME: 'slotmesh',
   };

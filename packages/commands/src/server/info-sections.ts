@@ -8,7 +8,6 @@ import type { ServerState } from '../engine/server-state.ts';
 import type { ServerFacts } from '../ports/ports.ts';
 import { scriptsOf } from '../scripting/scripts.ts';
 import { allocatorFigures, ratioOf } from '../statistics/allocator-figures.ts';
-import { REDIS_VERSION } from '../version.ts';
 
 export interface InfoSource {
   readonly server: ServerState;
@@ -30,7 +29,7 @@ export function serverSection({ server, facts, nowMs }: InfoSource): InfoFields 
   const nowS = Math.floor(nowMs / 1000);
   const uptimeS = Math.max(0, Math.floor((nowMs - facts.startedAtMs) / 1000));
   return [
-    ['redis_version', REDIS_VERSION],
+    ['redis_version', server.settings.announcedVersion],
     ['server_name', 'slotmesh'],
     ['slotmesh_version', facts.version],
     ['redis_git_sha1', '00000000'],

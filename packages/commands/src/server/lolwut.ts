@@ -4,7 +4,6 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../bytes/bytes.ts';
 import type { CommandContext } from '../engine/context.ts';
 import { NOT_AN_INTEGER } from '../engine/errors.ts';
-import { REDIS_VERSION } from '../version.ts';
 
 const WIDTH = 48;
 const HEIGHT = 12;
@@ -31,5 +30,6 @@ export function lolwutCommand(context: CommandContext, args: Arguments, reply: R
     rows.push(row);
     above = row;
   }
-  reply.verbatim('txt', `${rows.join('\n')}\n\nslotmesh, Redis ver. ${REDIS_VERSION}\n`);
+  const { announcedVersion } = context.server.settings;
+  reply.verbatim('txt', `${rows.join('\n')}\n\nslotmesh, Redis ver. ${announcedVersion}\n`);
 }

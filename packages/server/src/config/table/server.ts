@@ -1,5 +1,6 @@
 // The process, its connections, its log and its limits.
 
+import { REDIS_VERSION } from '@slotmesh/commands';
 import { type Directive, directive } from '../directive.ts';
 import {
   bool,
@@ -32,6 +33,15 @@ function titleTemplate(value: string): string | null {
   return 'template format is invalid or contains unknown variables';
 }
 
+/** Scripts see each part as one byte. Proxies and tools would expect other replies from a version before 7.2. */
+function redisVersion(value: string): string | null {
+  const parts = value.split('.').map((part) => Number(part) & 0xff);
+  const [major, minor] = parts;
+  const isValid = parts.length === 3 && parts.join('.') === value;
+  if (isValid && (major > 7 || (major === 7 && minor >= 2))) return null;
+  return 'argument must be a version from 7.2.0 on, with three numbers up to 255, such as 7.4.0';
+}
+
 const NO_MARKS = 'sockets cannot be marked: use bind-source-addr, or match the user of the process';
 
 export const SERVER_DIRECTIVES: readonly Directive[] = [
@@ -40,6 +50,7 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('bind-source-addr', text(), { used }),
   directive('protected-mode', bool('yes'), { used }),
   directive('slotmesh-http-port', integer(0, 0, 65_535), { used }),
+  directive('slotmesh-announced-version', text(REDIS_VERSION, redisVersion), { fixed, used }),
   directive('unixsocket', text(), { fixed, used }),
   directive('unixsocketperm', octal(0, 0o777n), { fixed, used }),
   directive('tcp-backlog', integer(511, 0, INT_MAX), { fixed, used }),
