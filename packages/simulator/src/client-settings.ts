@@ -1,10 +1,13 @@
 // What a seed decides in a run that is judged by its clients. Such runs are short, and their clusters small: what counts is how often an
 // operation meets a slot that moves, or a failover.
 
+import { drawActor, rowOf } from './driver.ts';
 import type { SimulationOptions } from './options.ts';
-import type { Dice } from './random.ts';
+import { type Dice, stream } from './random.ts';
+import type { Registry } from './registry.ts';
 import { TYPES } from './workload/catalog.ts';
 import type { Mix } from './workload/operation-maker.ts';
+import { SECRET_FAULT_NAMES } from './world/secrets.ts';
 
 export interface ClientSetting {
   /** Slots with keys. They are spread over the primaries. */
@@ -64,7 +67,7 @@ const FAULTY_MS = 5000;
 const FAULT_RATE = 6;
 
 /** Changes the options that a seed has drawn. `drawFault` gives a fault as strong as the seed draws it. */
-export function forClients(
+function forClients(
   drawn: SimulationOptions,
   dice: Dice,
   drawFault: (name: string) => SimulationOptions['faults'][number],
@@ -108,4 +111,21 @@ export function forClients(
     },
     workloads: [],
   };
+}
+
+/** The options of a run of this judge. */
+export function clientOptions(
+  drawn: SimulationOptions,
+  given: Partial<SimulationOptions>,
+  { faults }: Registry,
+  mayReplicate: boolean,
+): SimulationOptions {
+  const small = forClients(drawn, stream(drawn.seed, 'options/clients'), (name) => {
+    return drawActor(drawn.seed, 'fault', rowOf('fault', faults, name));
+  });
+  const size = given.nodes ?? small.nodes;
+  const voters = Math.min(given.voters ?? small.voters, size);
+  const replication = { ...small.replication, replicas: mayReplicate ? size - voters : 0 };
+  const ofSecret = drawn.faults.filter(({ name }) => SECRET_FAULT_NAMES.includes(name));
+  return { ...small, voters, replication, faults: [...small.faults, ...ofSecret], ...given };
 }

@@ -6,7 +6,7 @@ import type { Strike } from './faults/fault.ts';
 import type { RecordedWorld } from './history/history.ts';
 import type { OperatorAction } from './operators/operator.ts';
 import type { ActorSetting } from './options.ts';
-import type { Dice } from './random.ts';
+import { type Dice, stream } from './random.ts';
 import type { Registry } from './registry.ts';
 
 export class Driver {
@@ -124,7 +124,18 @@ export class Driver {
   }
 }
 
-function rowOf<T extends { readonly name: string }>(
+/** How strong a fault or how busy a kind of clients is in the run of that seed, if it is in it. */
+export function drawActor(
+  seed: number,
+  kind: 'fault' | 'workload',
+  { name, everyMs, draw }: Pick<Registry['faults'][number], 'name' | 'everyMs' | 'draw'>,
+): ActorSetting {
+  const dice = stream(seed, `options/${kind}/${name}/setting`);
+  const every = everyMs === null ? 0 : Math.round(dice.logarithmic(everyMs.min, everyMs.max));
+  return { name, everyMs: every, options: draw(dice) };
+}
+
+export function rowOf<T extends { readonly name: string }>(
   what: string,
   table: readonly T[],
   name: string,

@@ -93,6 +93,7 @@ export type {
   ReplicationSetting,
   SimulationOptions,
 } from './options.ts';
+export type { Phase } from './phases.ts';
 export { Dice, stream } from './random.ts';
 export type { NodeView } from './recording.ts';
 export { type ClusterView, RunRecorder, type RunRecording } from './recording.ts';
@@ -106,7 +107,7 @@ export {
 } from './script/runner.ts';
 export { FAULTY_MS, optionsOf, optionsWith, type Settings, SettingsError } from './settings.ts';
 export { type Attempt, attempt, type ShrinkParts, type Shrunk, shrink } from './shrink.ts';
-export type { Failure, Phase, RunResult } from './simulation.ts';
+export type { Failure, RunResult } from './simulation.ts';
 export type { Workload } from './workloads.ts';
 export type { WorldParts } from './world/cluster-world.ts';
 export type {

@@ -2,11 +2,11 @@
 // frequent and another rare, because what all of them together hide, two of them alone may show. Each option is drawn from a stream of its
 // own: setting one by hand leaves the others as they were. The command line can express all settings, so one command repeats any run.
 
-import { forClients } from './client-settings.ts';
-import { diskFault, forDisk } from './durability/disk-settings.ts';
+import { drawActor } from './driver.ts';
+import { diskFault } from './durability/disk-settings.ts';
 import { DISK_STRIKES } from './durability/strikes.ts';
-import { durableFault, forDurable, withDurableRows } from './durable-writes/settings.ts';
-import type { ActorSetting, Assumption, SimulationOptions } from './options.ts';
+import { JUDGES } from './judges.ts';
+import type { Assumption, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import { REGISTRY, type Registry } from './registry.ts';
 import { SECRET_FAULT_NAMES } from './world/secrets.ts';
@@ -69,28 +69,7 @@ export function optionsOf(
       .map((workload) => drawActor(seed, 'workload', workload)),
     masked: [],
   };
-  if (overrides.judge === 'disk') return forDisk(drawn, overrides);
-  if (overrides.judge === 'durable') return forDurable(drawn, overrides, registry);
-  if (overrides.judge !== 'clients') return { ...drawn, ...overrides };
-  const small = forClients(drawn, draw('clients'), (name) => {
-    return drawActor(seed, 'fault', chosen('fault', registry.faults, [name])[0]);
-  });
-  const size = overrides.nodes ?? small.nodes;
-  const voters = Math.min(overrides.voters ?? small.voters, size);
-  const replication = { ...small.replication, replicas: mayReplicate ? size - voters : 0 };
-  const ofSecret = drawn.faults.filter(({ name }) => SECRET_FAULT_NAMES.includes(name));
-  return { ...small, voters, replication, faults: [...small.faults, ...ofSecret], ...overrides };
-}
-
-/** How strong a fault or how busy a kind of clients is in the run of that seed, if it is in it. */
-export function drawActor(
-  seed: number,
-  kind: 'fault' | 'workload',
-  { name, everyMs, draw }: Pick<Registry['faults'][number], 'name' | 'everyMs' | 'draw'>,
-): ActorSetting {
-  const dice = stream(seed, `options/${kind}/${name}/setting`);
-  const every = everyMs === null ? 0 : Math.round(dice.logarithmic(everyMs.min, everyMs.max));
-  return { name, everyMs: every, options: draw(dice) };
+  return JUDGES[overrides.judge ?? 'nodes'].settings(drawn, overrides, registry, mayReplicate);
 }
 
 /** Times that let something happen within a run. */
@@ -215,7 +194,8 @@ export function optionsWith(
   }
   if (drawn.durable) checkRange('with durable writes, nodes', drawn.nodes, 3, NODES_MAX);
   if (drawn.judge === 'disk') return withDiskSettings(drawn, settings);
-  const tables = isDurable ? withDurableRows(registry) : registry;
+  const judge = JUDGES[drawn.judge ?? 'nodes'];
+  const tables = judge.tables?.(registry, drawn) ?? registry;
   const those = faults && chosen('fault', tables.faults, faults);
   const broken = those?.flatMap(({ breaks }) => breaks ?? []) ?? [];
   const orders = operators && chosen("operator's action", tables.operators, operators);
@@ -228,7 +208,7 @@ export function optionsWith(
     codec: codec === undefined ? drawn.codec : codec || drawn.beyond.includes('bus'),
     beyond: [...new Set([...drawn.beyond, ...broken])],
     faults:
-      those?.map((one) => (isDurable ? durableFault(seed, one) : drawActor(seed, 'fault', one))) ??
+      those?.map((one) => judge.drawFault?.(seed, one) ?? drawActor(seed, 'fault', one)) ??
       drawn.faults,
     operators: {
       ...drawn.operators,
