@@ -11,6 +11,9 @@ export const FILE_LINES_MAX = 600;
 /** The files that a package's manifest exports. */
 const PUBLIC_INDEX = /^\w+\/[\w-]+\/src\/(testing\/)?index\.ts$/;
 
+/** How a README installs packages, as long as no registry has them. */
+const INSTALL = 'node ../slotmesh/scripts/add.mjs';
+
 /** Length of every file, README of every package, and the exports of the sources. */
 export function checkFiles(packages: readonly Package[]): Finding[] {
   return packages.flatMap((one) => [
@@ -38,7 +41,7 @@ function checkReadme(one: Package): Finding[] {
   else if (!example.includes('assert')) messages.push('has an example that asserts nothing');
   const missing = packagesToInstall(text, one.name);
   if (missing.length > 0) {
-    messages.push(`lacks \`npm install ${missing.join(' ')}\` before its example`);
+    messages.push(`lacks \`${INSTALL} ${missing.join(' ')}\` before its example`);
   }
   const ownCommand = /\bnpm (run|test|start)\b.*/.exec(text)?.[0];
   if (ownCommand !== undefined) {
@@ -52,8 +55,10 @@ function packagesToInstall(text: string, name: string): string[] {
   const example = firstTsBlock(text) ?? '';
   const imports = example.matchAll(/from '((?:@[\w-]+\/)?[\w-]+)(?:\/[^']*)?'/g);
   const needed = new Set([name, ...[...imports].map((match) => match[1])]);
-  const commands = text.split('```ts')[0].matchAll(/^npm install (.*)$/gm);
-  const installed = [...commands].flatMap((match) => match[1].split(' '));
+  const lines = text.split('```ts')[0].split(/\r?\n/);
+  const installed = lines
+    .filter((line) => line.startsWith(INSTALL))
+    .flatMap((line) => line.split(' '));
   return [...needed].filter((one) => !installed.includes(one));
 }
 

@@ -3,10 +3,13 @@
 import { capture, root } from '../lib/run.mjs';
 import { pnpmEnvironment } from '../lib/workspace.mjs';
 
-/** Writes the tarballs of all packages of the repository into `target`. The packages must be built. */
-export async function packWorkspace(target: string): Promise<void> {
-  // Without the root, whose tarball has the same name as that of apps/slotmesh.
-  const filters = ['--filter=./packages/*', '--filter=./apps/*'];
+/** Writes the tarballs of the packages in `directories`, by default all, into `target`. The packages must be built. */
+export async function packWorkspace(
+  target: string,
+  directories: readonly string[] = ['packages/*', 'apps/*'],
+): Promise<void> {
+  // By folder, because the root has the same name as apps/slotmesh.
+  const filters = directories.map((directory) => `--filter=./${directory}`);
   await pack(root, ['--recursive', ...filters, '--pack-destination', target]);
 }
 

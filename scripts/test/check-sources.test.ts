@@ -25,7 +25,7 @@ function makePackage(
   declared: readonly string[] = [],
 ): Package {
   const name = `@slotmesh/${directory.split('/')[1]}`;
-  const readme = `# x\n\n\`\`\`sh\nnpm install ${name}\n\`\`\`\n\n\`\`\`ts\nassert(x);\n\`\`\`\n`;
+  const readme = `# x\n\n\`\`\`sh\nnode ../slotmesh/scripts/add.mjs ${name}\n\`\`\`\n\n\`\`\`ts\nassert(x);\n\`\`\`\n`;
   return {
     directory,
     layer: layerOf(directory),
@@ -289,7 +289,9 @@ describe('files', () => {
     const checkText = (text: string) => check({ ...one, others: new Map([[path, text]]) }).join();
     expect(checkText('# x\n')).toContain('has no example');
     expect(checkText('```ts\nx;\n```\n')).toContain('asserts nothing');
-    expect(checkText('```ts\nassert(x);\n```\n')).toContain('lacks `npm install');
+    expect(checkText('```ts\nassert(x);\n```\n')).toContain(
+      'lacks `node ../slotmesh/scripts/add.mjs',
+    );
     expect(checkText('# x\n\nSee `npm run bench`.\n')).toContain('only works in the repository');
   });
 });

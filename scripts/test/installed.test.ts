@@ -9,6 +9,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { addPackages } from '../add/add-packages.ts';
 import { linkPackages, PROJECTS, toolsOf, writeExamples } from '../check/examples.ts';
 import { LAYERS } from '../check/layers.ts';
 import { packPackage, packWorkspace } from '../check/pack.ts';
@@ -109,6 +110,36 @@ describe('npx', () => {
     const program = join(project, 'node_modules/.bin/slotmesh');
     expect(await inProject(program, '--version')).toMatch(/^slotmesh \d+\.\d+\.\d+$/m);
     expect(await inProject(program, 'cluster', '--help')).toMatch(/^Usage: slotmesh cluster /);
+  });
+});
+
+describe('the install line of the READMEs', () => {
+  const folder = join(directory.path, 'my project');
+
+  it('gives a package with those that it needs, without a registry', async () => {
+    mkdirSync(folder);
+    const env = {
+      ...environment(),
+      npm_config_offline: 'true',
+      npm_config_cache: join(folder, 'cache'),
+    };
+    await addPackages(folder, ['--save-dev', '@slotmesh/cluster-bus'], env);
+    expect(JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')).devDependencies).toEqual({
+      '@slotmesh/cluster-bus': expect.stringMatching(/^file:vendor\/slotmesh\//),
+      '@slotmesh/crc16-slots': expect.stringMatching(/^file:vendor\/slotmesh\//),
+    });
+    const program = "typeof require('@slotmesh/cluster-bus').BusDecoder";
+    expect((await run(process.execPath, ['-p', program], { cwd: folder })).stdout).toBe(
+      'function\n',
+    );
+  });
+
+  it.each([
+    ['no package @slotmesh/rsp', folder, '@slotmesh/rsp'],
+    ['name a package', folder, 'resp'],
+    ['outside the clone', root, '@slotmesh/resp'],
+  ])('refuses with "%s"', async (message, where, name) => {
+    await expect(addPackages(where, [name], environment())).rejects.toThrow(message);
   });
 });
 
