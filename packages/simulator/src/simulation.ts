@@ -47,6 +47,10 @@ export interface RunResult {
   readonly lostWrites: ReadonlyMap<string, number>;
   /** Operations of applications by their outcome: docs/clients.md. Missing unless the run is judged by its clients. */
   readonly operations?: ReadonlyMap<string, number>;
+  /** 1 for each rule that the run has checked. */
+  readonly armed?: ReadonlyMap<string, number>;
+  /** How often an exemption has excused a rule, by both names: 'C5 forced-failover'. */
+  readonly excused?: ReadonlyMap<string, number>;
   /** From the end of faults and bans until all nodes agreed, virtual ms; null if they did not. */
   readonly convergedMs: number | null;
   readonly failure: Failure | null;
@@ -123,6 +127,8 @@ export class Simulation {
       acknowledgedWrites: outcomes?.get('acknowledged') ?? writes.acknowledgedCount,
       ...{ commands, lostWrites, writeOverlapMs },
       ...(outcomes && { operations: outcomes }),
+      armed: world.history.tally.armed,
+      excused: world.history.tally.excused,
       convergedMs: this.#phases.convergedMs,
       failure: this.#failure,
     };
@@ -136,6 +142,7 @@ export class Simulation {
     phases.enter('faulty');
     this.#driver.start();
     run.start?.();
+    this.world.history.tally.arm(...Object.keys(judge.rules));
     yield options.faultyMs;
 
     phases.enter('healing');

@@ -1,8 +1,8 @@
 // A story is a generator that runs in virtual time: the phases of a run, a client, or a fault with several steps.
 
+import type { RecordedWorld } from './history/history.ts';
 import { InvariantError } from './invariants/invariant.ts';
 import type { Wait } from './liveness/drill.ts';
-import type { World } from './world/contract.ts';
 
 /** Virtual time between two checks of a condition. */
 const LOOK_EVERY_MS = 200;
@@ -11,7 +11,7 @@ const LOOK_EVERY_MS = 200;
 export type Story<T = void> = Generator<Wait | ((resume: () => void) => void), T>;
 
 /** Executes the next step of a story now, and schedules the others. */
-export function play(world: World, story: Story<unknown>): void {
+export function play(world: RecordedWorld, story: Story<unknown>): void {
   const { done, value } = story.next();
   if (done) return;
   const resume = (): void => play(world, story);
@@ -19,6 +19,7 @@ export function play(world: World, story: Story<unknown>): void {
   else if (typeof value === 'function') value(() => world.after(0, resume));
   else {
     const { withinMs, ask, rule = 'L8' } = value;
+    world.history.tally.arm(rule);
     const endMs = world.nowMs + withinMs;
     const look = (): void => {
       const verdict = ask();

@@ -242,6 +242,7 @@ export async function runSearch(context: Context): Promise<boolean> {
     },
   });
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+  output.print(...totals.ruleLines());
   output.print(...totals.lines(), `${seconds} s on ${jobs} ${jobs === 1 ? 'thread' : 'threads'}`);
   const [first] = totals.failures;
   if (first === undefined) {

@@ -1,7 +1,9 @@
 // Sums over the seeds of a search.
 
-import { countUp } from '../collections.ts';
+import { countUp, getOrAdd } from '../collections.ts';
 import type { RunResult } from '../simulation.ts';
+
+const COUNTS = ['lostWrites', 'strikes', 'commands', 'operations', 'armed', 'excused'] as const;
 
 export class Totals {
   seeds = 0;
@@ -16,6 +18,8 @@ export class Totals {
   readonly strikes: Map<string, number> = new Map();
   readonly commands: Map<string, number> = new Map();
   readonly operations: Map<string, number> = new Map();
+  readonly armed: Map<string, number> = new Map();
+  readonly excused: Map<string, number> = new Map();
   readonly failures: RunResult[] = [];
 
   /** A seed may have several runs. */
@@ -25,7 +29,7 @@ export class Totals {
     for (const sum of ['simulatedMs', 'events', 'messages', 'acknowledgedWrites'] as const) {
       this[sum] += result[sum];
     }
-    for (const counts of ['lostWrites', 'strikes', 'commands', 'operations'] as const) {
+    for (const counts of COUNTS) {
       for (const [name, count] of result[counts] ?? []) countUp(this[counts], name, count);
     }
     if (result.failure !== null) this.failures.push(result);
@@ -43,6 +47,19 @@ export class Totals {
       `faults: ${countsText(this.strikes)}`,
       `operators: ${countsText(this.commands)}`,
     ];
+  }
+
+  /** For each rule: in how many runs it was checked, and how often each exemption has excused it. */
+  ruleLines(): string[] {
+    const rules = new Map([...this.armed.keys()].map((rule) => [rule, new Map<string, number>()]));
+    for (const [names, count] of this.excused) {
+      const [rule, exemption] = names.split(' ');
+      getOrAdd(rules, rule, () => new Map()).set(exemption, count);
+    }
+    const sorted = [...rules].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
+    return sorted.map(([rule, excused]) => {
+      return `${rule.padEnd(4)} armed in ${this.armed.get(rule) ?? 0} runs, excused: ${countsText(excused)}`;
+    });
   }
 }
 

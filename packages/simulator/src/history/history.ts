@@ -9,6 +9,7 @@ import { DefinitionRecord } from './definitions.ts';
 import { Guarantees } from './guarantees.ts';
 import { LeaseRecord } from './lease-record.ts';
 import { ReplicationHistories } from './replication-histories.ts';
+import { Tally } from './tally.ts';
 import { type LossCause, Writes } from './writes.ts';
 
 /** A world together with its history. */
@@ -59,6 +60,7 @@ export class History {
   /** Without a lease: the longest time during which two nodes both acknowledged writes to one slot, ms. */
   writeOverlapMs = 0;
 
+  readonly tally: Tally = new Tally();
   readonly streams: ReplicationHistories = new ReplicationHistories();
   readonly contestedSlots: ContestedSlots;
   readonly lease: LeaseRecord = new LeaseRecord();

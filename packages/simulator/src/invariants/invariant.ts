@@ -87,7 +87,12 @@ export class Monitor {
     this.#world = world;
     const checks = new Map<string, Check[]>();
     for (const { id, assumes = [], watch } of invariants) {
-      if (assumes.some((assumption) => world.options.beyond.includes(assumption))) continue;
+      const broken = assumes.find((assumption) => world.options.beyond.includes(assumption));
+      if (broken !== undefined) {
+        world.history.tally.excuse(id, `beyond-${broken}`);
+        continue;
+      }
+      world.history.tally.arm(id);
       for (const [event, ask] of Object.entries(watch(world))) {
         getOrAdd(checks, event, () => []).push({ id, ask });
       }
