@@ -23,17 +23,17 @@ const outside = (...imports: string[]): Layer => ({ imports, pure: false });
 /** From the bottom to the top: a layer imports only what stands before it. */
 export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['crc16-slots', pure()],
-  ['resp', pure()],
+  // The folder `async` of a codec reads from streams.
+  ['resp', { ...pure(), impureFolder: 'async' }],
   ['conf-file', pure()],
   ['metrics', pure()],
   ['glob', pure()],
-  // Programs read files from streams.
   ['rdb', { imports: [], pure: true, impureFolder: 'async' }],
   ['aof', pure('resp', 'rdb')],
   ['machine', pure()],
   ['replication', pure('machine', 'resp')],
   ['migration', pure('crc16-slots', 'resp', 'rdb')],
-  ['cluster-bus', pure('crc16-slots')],
+  ['cluster-bus', { ...pure('crc16-slots'), impureFolder: 'async' }],
   ['topology', pure('crc16-slots')],
   ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file')],
   ['gossip', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],

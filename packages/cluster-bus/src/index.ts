@@ -3,11 +3,11 @@
  *
  * ## What to expect
  *
- * - **Total.** Any bytes give a message or a `BusDecodeError`, in time linear in their number. `closesLink` tells whether the
+ * - **Any input is safe.** Any bytes give a message or a `BusDecodeError`, in time linear in their number. `closesLink` tells whether the
  *   framing is lost (bad signature, a length below the header or above the maximum) or just this packet is dropped: the decoder
- *   then goes on behind it.
- * - **Faithful.** A message encodes to the bytes it came from, but for bytes that receivers ignore, which are written as zero:
- *   reserved bytes, what follows the NUL of a host or a padded extension, counts that count nothing (gossip of a FAIL,
+ *   then continues after it.
+ * - **Round trips are exact.** A message encodes to the bytes it came from, except for bytes that receivers ignore, which are written as zero:
+ *   reserved bytes, what follows the NUL of a host or a padded extension, unused counts (gossip of a FAIL,
  *   extensions without their flag). Unknown extensions and types keep all their bytes.
  * - **Stricter than the servers.** Refused are: extensions shorter than 8 bytes, not a multiple of 8, past the end, or not of
  *   the length their content needs; gossip that does not fit; texts without NUL; hosts and addresses with white space or
@@ -15,7 +15,7 @@
  *   entry; 64-bit numbers above 2^53 - 1. One such field drops its whole packet.
  * - **Node names and zones** are free text, as in the servers. They end at their first NUL, and bytes that are not UTF-8 are
  *   read as U+FFFD.
- * - **Extension 4** is a client's IPv4 address to Valkey and a secret to Redis 8. It is told by its shape: 40 bytes are the
+ * - **Extension 4** is a client's IPv4 address to Valkey and a secret to Redis 8. The decoder decides by its shape: 40 bytes are the
  *   secret unless they read exactly like a padded text.
  * - **Ownership.** Messages own their memory; a chunk may be overwritten once `next()` has returned undefined. Headers of one
  *   stream share the `SlotSet` for as long as its bits do not change, so an unchanged claim is the same object.
@@ -23,6 +23,7 @@
  * @packageDocumentation
  */
 
+export { readBusMessages } from './async/read-bus-messages.ts';
 export { decodeBusMessage } from './decode.ts';
 export { BusDecoder } from './decoder.ts';
 export { encodeBusMessage } from './encode.ts';
@@ -32,6 +33,7 @@ export {
   BusEncodeError,
   type BusEncodeErrorCode,
 } from './errors.ts';
+export { flagNames } from './flag-names.ts';
 export { MessageType } from './layout.ts';
 export { busMessageBytes } from './length.ts';
 export { type BusLimits, DEFAULT_BUS_LIMITS } from './limits.ts';

@@ -41,6 +41,12 @@ it('reads a file of redis-server as plain values', async () => {
   expect(keys.get('other-database')).toMatchObject({ database: 3, expiresAtMs: 4102444800456 });
 });
 
+it('reads a whole file in a Buffer, and a web stream', async () => {
+  const expected = await keysOf(readRdb(streamOf(RDB_FILE)));
+  expect(await keysOf(readRdb(Buffer.from(RDB_FILE)))).toEqual(expected);
+  expect(await keysOf(readRdb(new Blob([Buffer.from(RDB_FILE)]).stream()))).toEqual(expected);
+});
+
 it('gives strings as bytes where the caller wants them', async () => {
   const keys = readRdb([RDB_FILE], (bytes) => bytes.slice());
   const found = [...(await keysOf(keys)).values()].map(({ key, value }) => [

@@ -13,10 +13,10 @@ const STAR = 0x2a;
 export type CommandArgument = string | Uint8Array;
 
 /**
- * Encodes a command.
+ * Encodes a command. Numbers are sent as their text.
  * @throws RangeError if there are no arguments, because servers do not reply to an empty command
  */
-export function encodeCommand(args: readonly CommandArgument[]): Uint8Array {
+export function encodeCommand(args: readonly (CommandArgument | number | bigint)[]): Uint8Array {
   return encodeCommands([args]);
 }
 
@@ -24,15 +24,19 @@ export function encodeCommand(args: readonly CommandArgument[]): Uint8Array {
  * Encodes several commands into one buffer, to send them with one write.
  * @throws RangeError if a command has no arguments, because servers do not reply to an empty command
  */
-export function encodeCommands(commands: readonly (readonly CommandArgument[])[]): Uint8Array {
+export function encodeCommands(
+  commands: readonly (readonly (CommandArgument | number | bigint)[])[],
+): Uint8Array {
   const lengths: number[] = [];
   let size = 0;
   for (const args of commands) {
     if (!Array.isArray(args)) throw wrongType('a command', 'an array of arguments', args);
     if (args.length === 0) throw new RangeError('a command needs at least one argument, its name');
     size += arrayHeaderLength(args.length);
-    for (const argument of args) {
-      if (typeof argument !== 'string') checkBytes(argument, 'an argument that is not a string');
+    for (const given of args) {
+      const argument = numberAsText(given);
+      if (typeof argument !== 'string')
+        checkBytes(argument, 'an argument that is not a string or a number');
       const length = typeof argument === 'string' ? textLength(argument) : argument.length;
       lengths.push(length);
       size += argumentLength(length);
@@ -43,7 +47,8 @@ export function encodeCommands(commands: readonly (readonly CommandArgument[])[]
   let next = 0;
   for (const args of commands) {
     at = writeArrayHeader(bytes, at, args.length);
-    for (const argument of args) {
+    for (const given of args) {
+      const argument = numberAsText(given);
       const length = lengths[next++];
       at = writeHeader(bytes, at, DOLLAR, length);
       at =
@@ -55,6 +60,10 @@ export function encodeCommands(commands: readonly (readonly CommandArgument[])[]
     }
   }
   return bytes;
+}
+
+function numberAsText(argument: CommandArgument | number | bigint): CommandArgument {
+  return typeof argument === 'number' || typeof argument === 'bigint' ? String(argument) : argument;
 }
 
 /** Number of bytes of a command as an array of bulk strings, also if it was received as an inline command. */

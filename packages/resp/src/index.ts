@@ -49,6 +49,7 @@
  * @packageDocumentation
  */
 
+export { readCommands, readReplies } from './async/read-stream.ts';
 export { writeBytes } from './bytes.ts';
 export { type Arguments, CommandArguments, CommandDecoder } from './command-decoder.ts';
 export {
@@ -62,6 +63,7 @@ export {
   writeArrayHeader,
   writeCommand,
 } from './encode-command.ts';
+export { encodeReply, SimpleString } from './encode-reply.ts';
 export { isFinalBuffer } from './final-buffers.ts';
 export { formatDouble } from './format-double.ts';
 export { isSpace, splitInline } from './inline-command.ts';

@@ -24,14 +24,16 @@ export type ProtocolErrorCode =
   | 'COMMAND_TOO_LONG'
   /** A reply begins with a byte that is not a type. */
   | 'UNKNOWN_TYPE'
-  /** The value of a reply is not valid for its type. */
+  /** The value of a reply is not valid for its type, or an argument that is read as text is not UTF-8. */
   | 'INVALID_VALUE'
   /** A line of a reply is too long. */
   | 'LINE_TOO_LONG'
   /** The aggregates of a reply are nested too deep. */
   | 'NESTED_TOO_DEEP'
   /** A valid element in a place where it is not allowed. */
-  | 'MISPLACED';
+  | 'MISPLACED'
+  /** The stream has ended inside a command or a reply. */
+  | 'TRUNCATED';
 
 /**
  * The peer violated the protocol. The rest of the stream cannot be read, so close the connection. Each character of the

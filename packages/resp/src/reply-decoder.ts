@@ -86,6 +86,11 @@ export class ReplyDecoder extends ReplyParts {
     this.text = new TextReader(this.decodeText);
   }
 
+  /** After `next` has returned undefined: whether a part of a further reply has arrived. */
+  get isInsideReply(): boolean {
+    return this.depth > 0 || this.input.carried || this.pending !== undefined;
+  }
+
   /**
    * Adds a chunk of the stream. Byte strings in replies are views of the chunk where possible, so do not overwrite it
    * while they are in use. With the option `strings`, the chunk must stay unchanged only until `next` has returned

@@ -11,8 +11,8 @@ test.each<[string, () => unknown]>([
   ['a command must be an array of arguments, not string', () => encodeCommand('PING')],
   ['a command must be an array of arguments, not string', () => encodeCommands(['PING'])],
   [
-    'an argument that is not a string must be a Uint8Array, not number',
-    () => encodeCommand(['EXPIRE', 'k', 10]),
+    'an argument that is not a string or a number must be a Uint8Array, not undefined',
+    () => encodeCommand(['EXPIRE', 'k', undefined]),
   ],
   ['a chunk must be a Uint8Array, not string', () => new CommandDecoder().push('PING\r\n')],
   ['a chunk must be a Uint8Array, not string', () => new ReplyDecoder().push('+OK\r\n')],

@@ -27,26 +27,26 @@ export type RdbPlainValue<T = string> =
   | { readonly type: 'module'; readonly value: Uint8Array };
 
 /**
- * Reads the keys of a file in its order, such as `readRdb(createReadStream('dump.rdb'))`. Strings are decoded as UTF-8, or by `decode`. Its argument
- * is only valid during the call, so copy what you keep: `readRdb(file, (bytes) => bytes.slice())`.
+ * Reads the keys of a file in its order, from its bytes or from a stream: `readRdb(createReadStream('dump.rdb'))`. Strings are decoded as UTF-8, or by `decode`. Its argument
+ * is only valid during the call, so copy what you keep: `readRdb(file, (bytes) => new Uint8Array(bytes))`.
  *
  * The default decoding loses nothing. In a string that is not UTF-8, the bytes 0x80 to 0xff become the lone surrogates U+DC80 to U+DCFF, so
  * `Buffer.from(text, text.isWellFormed() ? 'utf8' : 'latin1')` gives the bytes back.
  * @throws RdbError if the input is not a whole and valid RDB file
  */
 export function readRdb(
-  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> | Uint8Array,
 ): AsyncGenerator<RdbKey, void, undefined>;
 export function readRdb<T>(
-  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> | Uint8Array,
   decode: (bytes: Uint8Array) => T,
 ): AsyncGenerator<RdbKey<T>, void, undefined>;
 export async function* readRdb(
-  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> | Uint8Array,
   decode: (bytes: Uint8Array) => unknown = decodeText,
 ): AsyncGenerator<RdbKey<unknown>, void, undefined> {
   const reader = new RdbReader();
-  for await (const chunk of chunks) {
+  for await (const chunk of ArrayBuffer.isView(chunks) ? [chunks] : chunks) {
     reader.push(chunk);
     for (let event = reader.next(); event !== null; event = reader.next()) {
       if (event.kind === 'entry') yield keyOf(event, decode);
