@@ -1,13 +1,20 @@
 // The two tiers of tests. `npm test` runs the quick one, `npm run test:long` the long one. A test file is quick unless it is listed here.
 
-const ALL = ['packages/*/{src,test}/**/*.test.ts', '{apps/*,scripts}/test/**/*.test.ts'];
+/** A slash inside braces would make the search for files follow every link in node_modules, which takes seconds. */
+const ALL = [
+  'packages/*/{src,test}/**/*.test.ts',
+  'apps/*/test/**/*.test.ts',
+  'scripts/test/**/*.test.ts',
+];
 
 const LONG = [
   // Searches of the simulator
   'packages/simulator/test/{seeds,mutants,simulation}.test.ts',
   'packages/simulator/test/cli/program.test.ts',
   'packages/simulator/test/shrink/shrink.test.ts',
-  'packages/simulator/test/{script/scripts,operators/operators,faults/faults}.test.ts',
+  'packages/simulator/test/script/scripts.test.ts',
+  'packages/simulator/test/operators/operators.test.ts',
+  'packages/simulator/test/faults/faults.test.ts',
   'packages/simulator/test/invariants/breaches.test.ts',
   'packages/simulator/test/disk/every-step.test.ts',
   // Large data
