@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import type { Directive } from '../../../../packages/server/src/config/directive.ts';
 import { DIRECTIVES } from '../../../../packages/server/src/config/table/index.ts';
+import { MEANINGS } from '../../../../packages/server/src/config/table/meanings.ts';
 import { WITHOUT_EFFECT } from '../../../../packages/server/src/config/table/without-effect.ts';
 import { directivesPage } from './directives-page.ts';
 
@@ -13,6 +14,11 @@ const page = new URL('../../../../docs/configuration.md', import.meta.url);
 it('docs/configuration.md says what the table says (UPDATE_DOCS=1 writes it)', () => {
   if (process.env.UPDATE_DOCS === '1') writeFileSync(page, directivesPage());
   expect(readFileSync(page, 'utf8')).toBe(directivesPage());
+});
+
+it('each directive that is used has one meaning', () => {
+  const used = DIRECTIVES.filter((one) => one.used).map(({ name }) => name);
+  expect(Object.values(MEANINGS).flatMap(Object.keys).sort()).toEqual(used.sort());
 });
 
 it('a directive is used, or refused, or has a reason why ignoring it is harmless', () => {

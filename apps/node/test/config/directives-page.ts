@@ -5,6 +5,7 @@ import {
   DIRECTIVES,
   RETIRED_DIRECTIVES,
 } from '../../../../packages/server/src/config/table/index.ts';
+import { MEANINGS } from '../../../../packages/server/src/config/table/meanings.ts';
 import { WITHOUT_EFFECT } from '../../../../packages/server/src/config/table/without-effect.ts';
 
 /** Directives that have another effect than in Redis. */
@@ -21,7 +22,6 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
     '`rename-command`',
     'replicas and the append-only file get the true names, and a new name cannot be the true name of another command. Nodes, the proxy and the tools send true names to each other: do not rename AUTH, CLUSTER, PING, PSYNC, REPLCONF or RESTORE-ASKING.',
   ],
-  ['`append*`, `aof-*`, `slotmesh-aof-history-seconds`', 'see [persistence](persistence.md).'],
   ['`repl-backlog-size`', 'the default is 1 MB, as in Redis 7.0. Valkey has 10 MB.'],
   [
     '`repl-diskless-load swapdb`',
@@ -31,31 +31,11 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
     '`propagation-error-behavior`, `replica-ignore-disk-write-errors`',
     'a replica [never skips a command](replication.md#when-a-replica-cannot-follow).',
   ],
-  [
-    '`hash-seed`',
-    'nodes with the same seed can continue the scans of one another. Keep it secret: with it a client can make keys collide.',
-  ],
   ['`dir`', 'the process keeps its working directory; all other paths are relative to `dir`.'],
-  ['`user`, `aclfile`, `slotmesh-requirepass-overrides-aclfile`', 'see [security](security.md).'],
   [
-    '`slotmesh-announced-version`',
-    'the Redis version in INFO, HELLO and scripts. It changes no command. redis-py needs `7.4.0` for client-side caching.',
+    '`slotmesh-*`, `cluster-sync-*`, `cluster-write-lease`, `cluster-durable-timeout`',
+    'only slotmesh has them.',
   ],
-  ['`slotmesh-http-port`', 'opens [`/metrics` and `/ready`](monitoring.md#the-http-port).'],
-  [
-    '`cluster-write-lease`, `cluster-durable-timeout`, the other `slotmesh-*`',
-    'only in slotmesh: see [failover](failover.md#directives) and [resharding](resharding.md#atomically).',
-  ],
-  [
-    '`shutdown-on-sigterm failover`, `safe`',
-    'see [stopping a primary](failover.md#stopping-a-primary).',
-  ],
-  [
-    '`cluster-announce-client-*`, `availability-zone`',
-    'see [addresses for clients](deployment.md#addresses-for-clients).',
-  ],
-  ['`cluster-manual-failover-timeout`', 'as in Valkey 9; fixed in Redis.'],
-  ['`cluster-slot-stats-enabled`', 'see [slot statistics](monitoring.md#slot-statistics).'],
 ];
 
 /** What is refused, besides the directives that take only their default. */
@@ -65,7 +45,6 @@ const REFUSED: readonly (readonly [what: string, why: string])[] = [
 
 /** The page, as Markdown. */
 export function directivesPage(): string {
-  const used = DIRECTIVES.filter((one) => one.used);
   const refusals = [...new Set(DIRECTIVES.flatMap(({ kind }) => kind.refusal ?? []))].map((why) => {
     const names = DIRECTIVES.filter(({ kind }) => kind.refusal === why).map(({ name }) => name);
     return [code(names), why];
@@ -74,7 +53,7 @@ export function directivesPage(): string {
 
 A node takes a file, and then \`--directive value\` pairs that override it: \`slotmesh node redis.conf --port 7000\`. The file \`-\` is standard input.
 \`include\` and CONFIG GET, SET and REWRITE work as in Redis. All directives of Redis 7.0 to 8.8 and of Valkey up to 9.1 are known, also by their older names.
-An unknown one ends the start with its line.
+With an unknown one, the node refuses to start and names the line.
 
 ## Files
 
@@ -89,11 +68,9 @@ ${DIFFERENCES.map(([what, how]) => `- ${what}: ${how}`).join('\n')}
 
 ## In use
 
-CONFIG SET can change them, unless the table says otherwise.
+CONFIG SET can change them, unless the table says otherwise. A switch takes \`yes\` or \`no\`, and its row describes \`yes\`.
 
-| directive | default |
-|---|---|
-${used.map(row).join('\n')}
+${Object.entries(MEANINGS).map(topic).join('\n\n')}
 
 ## Refused
 
@@ -111,7 +88,7 @@ These are stored and shown, so that existing files and tools work. At the start,
 |---|---|
 ${WITHOUT_EFFECT.map(({ names, reason }) => `| ${code(names)} | ${reason} |`).join('\n')}
 
-These of older servers are ignored: ${[...RETIRED_DIRECTIVES].join(', ')}.
+These directives of older servers are ignored: ${[...RETIRED_DIRECTIVES].join(', ')}.
 `;
 }
 
@@ -119,9 +96,20 @@ function code(names: readonly string[]): string {
   return names.map((name) => `\`${name}\``).join(', ');
 }
 
-function row({ name, standard, fixed, guarded }: Directive): string {
+function topic([title, meanings]: [string, Readonly<Record<string, string>>]): string {
+  const rows = Object.entries(meanings).flatMap(([name, meaning]) =>
+    DIRECTIVES.filter((one) => one.name === name).map((one) => row(one, meaning)),
+  );
+  return `### ${title}\n\n| directive | default | meaning |\n|---|---|---|\n${rows.join('\n')}`;
+}
+
+function row({ name, standard, fixed, guarded }: Directive, meaning: string): string {
   const value =
     name === 'dir' ? 'the working directory' : standard === '' ? 'none' : `\`${standard}\``;
-  const note = fixed ? ' (at the start only)' : guarded ? ' (`enable-protected-configs`)' : '';
-  return `| \`${name}\`${note} | ${value} |`;
+  const note = fixed
+    ? ' Set at the start only.'
+    : guarded
+      ? ' CONFIG SET needs `enable-protected-configs`.'
+      : '';
+  return `| \`${name}\` | ${value} | ${meaning}${note} |`;
 }
