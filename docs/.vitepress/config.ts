@@ -6,9 +6,12 @@ import { checkSite } from './check-site.ts';
 import { CHINESE_SEARCH, CHINESE_THEME } from './chinese.ts';
 import { anchorOf, repositoryAt, sitePath } from './links.ts';
 import { adaptMarkdown } from './markdown.ts';
-import { handbookSidebar, manualSidebar } from './navigation.ts';
+import { handbookSidebar, manualSidebar, packagesSidebar } from './navigation.ts';
+import { writePackagePages } from './packages.ts';
 
 const repository = repositoryAt(fileURLToPath(new URL('../..', import.meta.url)), process.env);
+// VitePress lists the pages after it has loaded this file. Its search covers only pages that are files.
+writePackagePages(repository.root);
 
 /** The playground is no page of VitePress. With a target, the router leaves the link to the browser. */
 function playground(text: string, language: string): DefaultTheme.NavItem {
@@ -47,15 +50,18 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
-      { text: 'Manual', link: '/', activeMatch: '^/(?!handbook/)' },
+      { text: 'Manual', link: '/', activeMatch: '^/(?!handbook/|packages/)' },
+      { text: 'Packages', link: '/packages/', activeMatch: '^/packages/' },
       { text: 'Handbook', link: '/handbook/', activeMatch: '^/handbook/' },
       playground('Playground', 'en'),
       { component: 'LanguageSwitch' },
     ],
     sidebar: {
       '/handbook/': handbookSidebar(repository, 'handbook'),
+      '/packages/': packagesSidebar(repository),
       '/': manualSidebar(repository),
     },
+    outline: [2, 3],
     socialLinks: [{ icon: 'github', link: repository.url }],
     search: {
       provider: 'local',

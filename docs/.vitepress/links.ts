@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { packageLink } from './packages.ts';
 
 /** The files that the site is made from, and where they can be read on the web. */
 export interface Repository {
@@ -47,7 +48,7 @@ export function scenarioOf(page: string, link: string): string | null {
   return SCENARIO.exec(targetOf(page, link))?.[1] ?? null;
 }
 
-/** Links to pages stay on the site. All other files are shown by the repository's web view. */
+/** Links to pages and packages stay on the site. All other files are shown by the repository's web view. */
 export function siteLink({ root, url, ref }: Repository, page: string, link: string): string {
   if (/^([a-z]+:|#)/.test(link)) return link;
   const target = targetOf(page, link);
@@ -55,5 +56,5 @@ export function siteLink({ root, url, ref }: Repository, page: string, link: str
   if (!existsSync(join(root, target))) throw new Error(`docs/${page}: ${link} leads to no file`);
   if (/^docs\/.*\.md$/.test(target)) return `/${sitePath(posix.relative('docs', target))}${anchor}`;
   const view = statSync(join(root, target)).isDirectory() ? 'tree' : 'blob';
-  return `${url}/${view}/${ref}/${target}${anchor}`;
+  return packageLink(root, target, anchor) ?? `${url}/${view}/${ref}/${target}${anchor}`;
 }

@@ -3,8 +3,15 @@
 import type { MarkdownRenderer } from 'vitepress';
 import { type Repository, scenarioOf, siteLink } from './links.ts';
 
-/** Adapts the links, and turns a paragraph that ends with the link to a scenario into its player. */
+/** Adapts the links, draws `mermaid` blocks as GitHub does, and turns a paragraph that ends with the link to a scenario into its player. */
 export function adaptMarkdown(md: MarkdownRenderer, repository: Repository): void {
+  md.core.ruler.push('diagrams', ({ tokens }) => {
+    for (const token of tokens) {
+      if (token.type !== 'fence' || token.info !== 'mermaid') continue;
+      token.type = 'html_block';
+      token.content = `<MermaidDiagram source="${md.utils.escapeHtml(token.content)}" />\n`;
+    }
+  });
   md.core.ruler.push('repository-links', ({ tokens, env }) => {
     for (const [i, { children }] of tokens.entries()) {
       for (const token of children ?? []) {

@@ -15,12 +15,22 @@ const SUBPAGES = new Map([
 
 /** One group for each section of `docs/index.md`. */
 export function manualSidebar(repository: Repository): Item[] {
-  const sections = read(repository, 'index.md').split(/^## /m).slice(1);
+  return groupsOf(repository, 'index.md');
+}
+
+/** One group for each table of packages. */
+export function packagesSidebar(repository: Repository): Item[] {
+  const groups = groupsOf(repository, 'packages/README.md').filter(({ items }) => items?.length);
+  return [{ text: 'Overview', link: '/packages/' }, ...groups];
+}
+
+function groupsOf(repository: Repository, contents: string): Item[] {
+  const sections = read(repository, contents).split(/^## /m).slice(1);
   return sections.map((section) => ({
     text: section.split('\n')[0],
     items: rowsOf(section).map(({ text, link }) => ({
       text,
-      link: siteLink(repository, 'index.md', link),
+      link: siteLink(repository, contents, link),
       ...subpagesOf(repository, link),
     })),
   }));

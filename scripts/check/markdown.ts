@@ -12,8 +12,9 @@ export interface Tree {
   readonly pages: ReadonlyMap<string, string>;
 }
 
-/** Folders that tools write. */
-const GENERATED = /(^|\/)(node_modules|dist|\.git|\.turbo|\.slotmesh)(\/|$)|^docs\/api(\/|$)/;
+/** Folders and pages that tools write. */
+const GENERATED =
+  /(^|\/)(node_modules|dist|\.git|\.turbo|\.slotmesh)(\/|$)|^docs\/api(\/|$)|^docs\/packages\/[a-z]/;
 /** Quoted text is a path if it begins in a folder of the root or of a package, or names a source file. */
 const PATH = /^(apps|packages|scripts|docs|\.ci|src|test|bench)\/[\w./-]+$|^\w[\w./-]*\.(ts|mjs)$/;
 

@@ -1,11 +1,13 @@
 // The parts of the site's build that need no VitePress.
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { checkSite } from '../../docs/.vitepress/check-site.ts';
 import { repositoryAt, siteLink } from '../../docs/.vitepress/links.ts';
+import { packagePage } from '../../docs/.vitepress/packages.ts';
+import { packageDirectories } from '../lib/workspace.mjs';
 import { temporaryDirectory } from '../testing/ports.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -18,7 +20,10 @@ describe('a link of the Markdown', () => {
     ['handbook/failover.md', '../failover.md#directives', '/failover.md#directives'],
     ['zh/handbook/README.md', '../../handbook/README.md', '/handbook/index.md'],
     ['index.md', '../ARCHITECTURE.md', `${WEB}/blob/main/ARCHITECTURE.md`],
-    ['persistence.md', '../packages/rdb#limits', `${WEB}/tree/main/packages/rdb#limits`],
+    ['persistence.md', '../packages/rdb#limits', '/packages/rdb.md#limits'],
+    ['index.md', '../apps/node/README.md', '/packages/node.md'],
+    ['index.md', '../packages/rdb/src/index.ts', '/packages/rdb.md#reference'],
+    ['index.md', '../packages/rdb/src', `${WEB}/tree/main/packages/rdb/src`],
     ['index.md', '#starting', '#starting'],
     ['index.md', 'https://example.com/a.md', 'https://example.com/a.md'],
   ])('on %s to %s leads to %s', (page, link, expected) => {
@@ -40,6 +45,20 @@ describe('a link of the Markdown', () => {
       'docs/index.md: ../nothing.ts leads to no file',
     );
   });
+});
+
+test('the page of a package has its README, and the head of its index.ts as the reference', () => {
+  const page = packagePage(root, 'packages/rdb');
+  expect(page).toMatch(
+    /^# @slotmesh\/rdb\n.*\n## Reference\n\n\*\*A file.*\n### Tests against Redis\n/s,
+  );
+  expect(page).toContain('](../examples/rdb-to-json.mjs)');
+  expect(page).not.toMatch(/@packageDocumentation|^export |Usage in detail/m);
+});
+
+test('docs/packages/README.md lists every package', () => {
+  const page = readFileSync(join(root, 'docs/packages/README.md'), 'utf8');
+  expect(packageDirectories().filter((one) => !page.includes(`](../../${one}) |`))).toEqual([]);
 });
 
 test('the check of a built site finds dead links, and what is loaded from other hosts', () => {

@@ -1,6 +1,7 @@
 import type { Theme } from 'vitepress';
 import DefaultTheme from 'vitepress/theme';
 import { LanguageSwitch } from './language-switch.ts';
+import { MermaidDiagram } from './mermaid-diagram.ts';
 import { ScenarioPlayer } from './scenario-player.ts';
 import './site.css';
 
@@ -8,6 +9,7 @@ export default {
   extends: DefaultTheme,
   enhanceApp({ app }) {
     app.component('LanguageSwitch', LanguageSwitch);
+    app.component('MermaidDiagram', MermaidDiagram);
     app.component('ScenarioPlayer', ScenarioPlayer);
   },
 } satisfies Theme;
