@@ -23,7 +23,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'Valkey tells clients that track with BCAST of all keys of a turn of its event loop at once, ours of those of each command: a change of the connection in the same turn changes what the message looks like.',
+      'With BCAST tracking, Valkey sends one invalidation per turn of its event loop, and slotmesh one per command. So they differ if the connection changes its state in that turn.',
     applies: (steps) =>
       sends(steps, /^client tracking on .*bcast/) &&
       steps.some((step) => {
@@ -51,31 +51,30 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'MIGRATE does not stop our server: the commands of other clients that a pause holds back as well are carried out while it waits for its target.',
+      'MIGRATE does not stop our server: when a pause ends, the commands of other clients run while MIGRATE waits for its target.',
     applies: (steps) => sends(steps, /^client pause/) && sends(steps, /^migrate/),
   },
   {
     reason:
-      'MIGRATE does not stop our server: other clients may send commands before CLIENT KILL is carried out that follows it.',
+      'MIGRATE does not stop our server: commands of other clients can run between MIGRATE and a CLIENT KILL that follows it.',
     applies: (steps) => sends(steps, /^client kill/) && sends(steps, /^migrate/),
   },
   {
-    reason:
-      'Valkey lists the channels of PUBSUB CHANNELS in an order that is another one in each process.',
+    reason: 'Valkey lists the channels of PUBSUB CHANNELS in a different order in each process.',
     applies: (steps) =>
       sends(steps, /^pubsub (shard)?channels/) &&
       (sends(steps, /^s?subscribe .* /) || countCommands(steps, /^s?subscribe/) > 1),
   },
   {
     reason:
-      'Valkey lists large hashes, and sets of other members than integers, in an order that is another one in each process.',
+      'Valkey lists large hashes, and sets with members that are not integers, in a different order in each process.',
     applies: (steps) =>
       (sends(steps, /^(hgetall|hkeys|hvals|hscan) /) && sends(steps, /^hm?set .*x{65}/s)) ||
       (sends(steps, /^(smembers|sscan|sunion|sinter|sdiff) /) && sends(steps, /^sadd /)),
   },
   {
     reason:
-      'After a pause or CLIENT UNBLOCK, Valkey goes on with all clients in one turn of its event loop. A client that sends QUIT there, or breaks the protocol, still shows to the others for that turn.',
+      'After a pause or CLIENT UNBLOCK, Valkey resumes all clients in one turn of its event loop. A client that sends QUIT there, or breaks the protocol, stays visible to the others for that turn.',
     applies: (steps) =>
       (sends(steps, /^client pause/) ||
         (sends(steps, /^client unblock/) && sends(steps, /^quit/))) &&
@@ -83,7 +82,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     reason:
-      'BITFIELD with OVERFLOW SAT stores the largest value of a type in place of the smallest in Valkey where it is to SET -9223372036854775808.',
+      'BITFIELD SET of -9223372036854775808 with OVERFLOW SAT stores the smallest value of the type. Valkey stores the largest.',
     applies: (steps) => sends(steps, /^bitfield .*-9223372036854775808/s),
   },
   {
@@ -181,7 +180,7 @@ const TRACKED_KEYS =
 export const UNCERTAIN_FIGURES: ReadonlyMap<string, string> = new Map([
   [
     'expired_keys',
-    'expired_keys: a key whose time is over and that a command overwrites or deletes without looking for it first may count on one server alone.',
+    'expired_keys: if a command overwrites or deletes an expired key without a look-up, only one of the two servers may count it.',
   ],
   ['tracking_total_keys', TRACKED_KEYS],
   ['tracking_total_items', TRACKED_KEYS],

@@ -1,7 +1,7 @@
 /**
  * The rules by which a shard of a Redis Cluster loses no acknowledged write, and its primary answers no stale read. They follow
  * PacificA and Vertical Paxos: the primary waits for all members, and a majority of three keepers agrees on who the members are.
- * Elections decide which node tries to lead; the record decides which node may answer. Safety needs no clock.
+ * An elected replica serves clients only if the shard's record lists it as a member. Safety needs no clock.
  *
  * What the caller has to do:
  *
