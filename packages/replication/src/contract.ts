@@ -242,6 +242,8 @@ export interface ReplicationOptions {
     release(bytes: Uint8Array): void;
     /** Takes over a full block that only lagging replicas need, to keep it outside of memory. Null leaves it to the log. */
     park?(bytes: Uint8Array): ParkedBlock | null;
+    /** For simulations: new blocks have this size, and each full one is offered to `park`. */
+    readonly blockBytes?: number | undefined;
   };
   /** repl-backlog-size. */
   readonly backlogBytes: number;

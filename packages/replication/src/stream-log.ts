@@ -170,8 +170,10 @@ export class StreamLog {
 
   /** Offers the blocks between the slowest replica's next bytes and the backlog. */
   #park(): void {
-    const from = Math.max(this.#offeredBelow, this.heldFrom + SEND_WINDOW_BYTES);
-    const until = Math.min(this.#tail.first, this.end - this.sizeBytes + 1);
+    const offersAll = this.#buffers?.blockBytes !== undefined;
+    const first = offersAll ? this.first : this.heldFrom + SEND_WINDOW_BYTES;
+    const from = Math.max(this.#offeredBelow, first);
+    const until = Math.min(this.#tail.first, this.end - (offersAll ? 0 : this.sizeBytes) + 1);
     if (from >= until) return;
     for (let i = this.#indexAt(from); i < this.#blocks.length - 1; i++) {
       const block = this.#blocks[i];
@@ -185,7 +187,7 @@ export class StreamLog {
 
   #grow(length: number): void {
     const size = Math.min(Math.max(2 * this.#tail.bytes.length, BLOCK_BYTES_MIN), BLOCK_BYTES_MAX);
-    const wanted = Math.max(size, length);
+    const wanted = Math.max(this.#buffers?.blockBytes ?? size, length);
     const waiting = this.end - this.heldFrom - this.sizeBytes;
     const bytes = this.#buffers?.allocate(wanted, waiting) ?? new Uint8Array(wanted);
     this.#tail = new Block(bytes, this.end + 1);

@@ -67,6 +67,8 @@ export interface Instruments {
    * next command comes.
    */
   readonly snapshotTime?: HostTime;
+  /** The replication stream has blocks of this size, and each may wait in a file. So a short stream takes the paths of a long one. */
+  readonly streamBlockBytes?: number | undefined;
   /** The data that the server starts with are loaded, and nothing has changed them yet. */
   readonly loaded?: () => void;
   /** In place of the wire format. */

@@ -172,6 +172,7 @@ export class Server implements ServerParts {
       withholdsData: () => this.#cluster?.core.withholdsData ?? false,
       nextClientId: () => this.clients.nextId(),
       watcher: instruments.data ?? null,
+      streamBlockBytes: instruments.streamBlockBytes,
       snapshotTime: instruments.snapshotTime ?? host.time,
     });
     this.#transfers = new KeyTransfers(this.security.hostFor('tls-cluster'));

@@ -5,7 +5,7 @@ import type { Edit, Mutant, SearchedMutant } from './mutant.ts';
 const GATE = 'commands/src/engine/gate.ts';
 
 /** Nothing but the judge is set, so the search finds the mutant by itself. */
-function seenByClients(
+export function seenByClients(
   mutant: Pick<SearchedMutant, 'name' | 'breaks' | 'edits' | 'foundBy' | 'seedsMean'>,
 ): Mutant {
   const source = `rule ${mutant.foundBy[0]}`;

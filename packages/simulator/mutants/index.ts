@@ -3,6 +3,7 @@
 import { APPEND_ONLY } from './append-only.ts';
 import { CLIENTS } from './clients.ts';
 import { COLLECTIONS } from './collections.ts';
+import { CONFIGURATION } from './configuration.ts';
 import { DEFINITIONS } from './definitions.ts';
 import { DURABLE } from './durable.ts';
 import { ELECTIONS } from './elections.ts';
@@ -35,6 +36,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...APPEND_ONLY,
   ...DEFINITIONS,
   ...DURABLE,
+  ...CONFIGURATION,
 ];
 
 /** The mutant of that name. Throws {@link MutantError}. */

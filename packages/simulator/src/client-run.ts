@@ -6,10 +6,19 @@ import { latin1 } from '@slotmesh/resp';
 import { Application } from './applications/application.ts';
 import { CachingClient } from './applications/caching-client.ts';
 import { Line } from './applications/line.ts';
-import { clientConnections, keepAlive, PROXY, startProxy } from './applications/proxy.ts';
+import {
+  clientConnections,
+  drawProxySettings,
+  keepAlive,
+  PROXY,
+  startProxy,
+} from './applications/proxy.ts';
 import { Subscriber } from './applications/subscriber.ts';
 import type { Surroundings } from './applications/surroundings.ts';
+import { auditTenants } from './applications/tenants.ts';
 import { type ClientSetting, drawClients } from './client-settings.ts';
+import { drawDirectives } from './configuration/draws.ts';
+import { SHARED } from './configuration/table.ts';
 import { InvariantError } from './invariants/invariant.ts';
 import {
   auditCaches,
@@ -55,6 +64,9 @@ export class ClientRun {
   constructor(world: ClusterWorld) {
     const setting = drawClients(world.options, world.dice('clients'));
     const model = new PlainServer();
+    for (const pair of drawDirectives(world.options, SHARED)) {
+      model.call(['CONFIG', 'SET', ...pair], UNIX_START_MS);
+    }
     const fail: Fail = (rule, message, node = -1) => {
       world.fail(new InvariantError(rule, node, message));
     };
@@ -119,7 +131,14 @@ export class ClientRun {
     const { world, slots } = this.#parts;
     const { resetEveryMs, retrySeconds, proxyConnections } = this.#setting;
     const dice = world.dice('probes');
-    startProxy(world, { retrySeconds, connections: proxyConnections });
+    startProxy(world, {
+      ...(world.options.configured && drawProxySettings(world.dice('configuration/proxy'))),
+      // These applications share their keys with direct clients, and do not log in.
+      prefixDatabases: false,
+      passLogin: false,
+      retrySeconds,
+      connections: proxyConnections,
+    });
     this.#startApplications();
     this.#startListeners();
     this.#repeat(PROBE_EVERY_MS, () => {
@@ -150,6 +169,8 @@ export class ClientRun {
     yield* auditCaches(parts, this.#caches);
     yield* auditSubscribers(parts, this.#subscribers);
     yield* auditProxy(parts);
+    if (parts.world.options.configured) yield* auditTenants(parts);
+    for (const subscriber of this.#subscribers) subscriber.isSettled = false;
   }
 
   /** Keys change hands within a few round trips. The applications are at their busiest then. */

@@ -1,6 +1,7 @@
 // What a seed decides in a run that is judged by its clients. Such runs are short, and their clusters small: what counts is how often an
 // operation meets a slot that moves, or a failover.
 
+import { drawRenamed } from './configuration/draws.ts';
 import { drawActor, rowOf } from './driver.ts';
 import type { SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
@@ -23,7 +24,7 @@ export interface ClientSetting {
   readonly proxyConnections: number;
 }
 
-export function drawClients({ cluster }: SimulationOptions, dice: Dice): ClientSetting {
+export function drawClients(options: SimulationOptions, dice: Dice): ClientSetting {
   const applications = dice.between(4, 8);
   // Streams have the most state, and with lists and sorted sets they have the commands that block.
   const types = dice.sample([...TYPES, 'stream', 'stream', 'list'] as const, dice.between(1, 3));
@@ -37,7 +38,8 @@ export function drawClients({ cluster }: SimulationOptions, dice: Dice): ClientS
       transactions: dice.fraction() * 0.4,
       scripts: dice.fraction() * 0.6,
       slowScripts: dice.chance(0.3) ? dice.logarithmic(0.02, 0.1) : 0,
-      slowMsMax: 0.6 * cluster.nodeTimeoutMs,
+      slowMsMax: 0.6 * options.cluster.nodeTimeoutMs,
+      without: drawRenamed(options),
     },
     resetEveryMs: dice.chance(0.4) ? Math.round(dice.logarithmic(300, 3000)) : 0,
     retrySeconds: dice.pick([1, 1, 5]),
@@ -81,8 +83,11 @@ function forClients(
   const nodeTimeoutMs = Math.round(dice.logarithmic(isHarsh ? 1000 : 2000, isHarsh ? 2500 : 6000));
   const meanMs = dice.logarithmic(0.3, 10);
   const { replication, cluster } = drawn;
+  const own = stream(drawn.seed, 'configuration/clients');
   return {
     ...drawn,
+    ...(drawn.configured && own.chance(0.4) && { databases: 2 }),
+    ...(drawn.configured && own.chance(0.4) && { appendfsync: 'everysec' }),
     nodes: voters + replicas,
     voters,
     start: 'files',

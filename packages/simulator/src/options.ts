@@ -74,7 +74,9 @@ export interface SimulationOptions {
   readonly replication: ReplicationSetting;
   /** Durable writes are turned on before the faults begin. Default: only for the judge `durable`. */
   readonly durable?: boolean;
-  /** Further directives of every node. */
+  /** The seed draws directives, limits and settings of the proxy, and the run ends with a restart: docs/configuration.md. */
+  readonly configured?: boolean;
+  /** Further directives of every node. The seed draws no other values for them. */
   readonly directives?: Readonly<Record<string, string>>;
   /** Nodes have an append-only file with this policy. The judges `disk` and `durable` draw it. */
   readonly appendfsync?: 'always' | 'everysec' | 'no';

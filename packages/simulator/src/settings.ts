@@ -68,6 +68,8 @@ export function optionsOf(
       .filter(({ name }) => draw(`workload/${name}`).chance(0.7))
       .map((workload) => drawActor(seed, 'workload', workload)),
     masked: [],
+    // A run whose faults are composed by hand, such as a script or a benchmark, keeps the defaults.
+    configured: overrides.configured ?? overrides.faults === undefined,
   };
   return JUDGES[overrides.judge ?? 'nodes'].settings(drawn, overrides, registry, mayReplicate);
 }
@@ -139,6 +141,7 @@ export interface Settings
       | 'masked'
       | 'databases'
       | 'durable'
+      | 'configured'
     >
   > {
   readonly nodeTimeoutMs?: number;

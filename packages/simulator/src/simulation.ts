@@ -2,6 +2,8 @@
 // heals, and the cluster must come to rest in time, and stay at rest. All phases are events of the world's schedule, so a run
 // does not depend on the size of the batches in which it is executed.
 
+import { scheduleChanges } from './configuration/draws.ts';
+import { lastRestart } from './configuration/last-restart.ts';
 import { Driver } from './driver.ts';
 import type { RecordedWorld } from './history/history.ts';
 import { InvariantError, Monitor } from './invariants/invariant.ts';
@@ -12,6 +14,7 @@ import type { SimulationOptions } from './options.ts';
 import { type Phase, Phases } from './phases.ts';
 import { REGISTRY, type Registry } from './registry.ts';
 import { play, type Story } from './story.ts';
+import { ClusterWorld } from './world/cluster-world.ts';
 import type { Observer } from './world/contract.ts';
 
 /** Why a run failed; plain data. */
@@ -141,6 +144,7 @@ export class Simulation {
 
     phases.enter('faulty');
     this.#driver.start();
+    scheduleChanges(this.world);
     run.start?.();
     this.world.history.tally.arm(...Object.keys(judge.rules));
     yield options.faultyMs;
@@ -155,6 +159,10 @@ export class Simulation {
       yield convergenceBoundMs(options);
     } else yield* judge.audit(run, phases);
     this.#monitor.scanAll();
+    if (this.world instanceof ClusterWorld && this.world.options.configured) {
+      phases.enter('restarting');
+      yield* lastRestart(this.world);
+    }
     phases.enter('over');
   }
 

@@ -56,7 +56,9 @@ const NOT_DURABLE = tasksOf(3, {
   durable: false,
   faults: ['link-cut', 'blackout'],
 });
-const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
+const FAILED_BEFORE = REGRESSIONS.map(({ seed, settings }) => {
+  return { seed, settings: { configured: false, ...settings }, base: {} };
+});
 const OPEN = OPEN_FINDINGS.map(({ seed, settings }) => ({ seed, settings, base: {} }));
 
 const results = new Map<SeedTask, RunResult>();

@@ -105,6 +105,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     const { host, config, log, turn, persistence, dataPath } = parts;
     this.#streamFiles = new StreamFiles({
       log,
+      blockBytes: parts.streamBlockBytes,
       open: () => (config.number('maxmemory') > 0 ? host.files.temporary(dataPath()) : null),
       fetched: () => this.#schedule(),
       lost: () => this.#replicas.endAll(),

@@ -34,4 +34,5 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   readonly watcher: DataWatcher | null;
   /** See `Instruments`. */
   readonly snapshotTime: HostTime;
+  readonly streamBlockBytes?: number | undefined;
 }

@@ -11,6 +11,8 @@ const FILE_BYTES_MIN: number = 512 * 1024;
 
 export interface StreamFilesParts {
   readonly log: Log;
+  /** See `Instruments.streamBlockBytes`. */
+  readonly blockBytes?: number | undefined;
   /** A new file, or null if the stream is to stay in memory. Throws if the file cannot be made. */
   readonly open: () => TemporaryFile | null;
   /** A block that was asked for is in memory again. */
@@ -41,6 +43,10 @@ export class StreamFiles {
     this.#parts = parts;
   }
 
+  get blockBytes(): number | undefined {
+    return this.#parts.blockBytes;
+  }
+
   allocate(length: number, queuedBytes: number): Uint8Array {
     return QUEUE_BUFFERS.allocate(length, queuedBytes);
   }
@@ -50,7 +56,8 @@ export class StreamFiles {
   }
 
   park(bytes: Uint8Array): ParkedBlock | null {
-    const file = bytes.length < FILE_BYTES_MIN ? null : this.#openFile();
+    const isSmall = this.blockBytes === undefined && bytes.length < FILE_BYTES_MIN;
+    const file = isSmall ? null : this.#openFile();
     if (file === null) return null;
     const block: Stored = { file, length: bytes.length, bytes, state: 'writing' };
     this.#open.add(block);

@@ -1,23 +1,42 @@
 // The proxy of a run, and the connections that it and the applications have opened.
 
-import { MemoryProxy, type VirtualSocket } from '@slotmesh/memory-host';
+import { MemoryProxy, type MemoryProxyParts, type VirtualSocket } from '@slotmesh/memory-host';
+import { drawLimits } from '../configuration/draws.ts';
+import type { Dice } from '../random.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { NodeProcess } from '../world/node-host.ts';
 
 export const PROXY: Place = { host: '10.201.0.1', port: 7777 };
 
+type ProxySettings = Partial<MemoryProxyParts['settings']>;
+
+/** Reads stay at the primaries, because the judges expect current values from the proxy. */
+export function drawProxySettings(dice: Dice): ProxySettings {
+  return {
+    crossSlot: dice.chance(0.8),
+    prefixDatabases: dice.chance(0.8),
+    passLogin: dice.chance(0.8),
+    splitWrites: dice.chance(0.7),
+    connections: dice.between(1, 3),
+    slowLogMs: dice.pick([0, 100]),
+    slowLogEntries: dice.pick([1, 128]),
+  };
+}
+
 export function startProxy(
   world: ClusterWorld,
-  settings: { readonly retrySeconds: number; readonly connections: number },
+  settings: ProxySettings,
+  { host, port }: Place = PROXY,
 ): void {
   const proxy = new MemoryProxy({
     time: world.time,
     network: world.network.sockets,
     random: world.dice('proxy'),
     machine: 'proxy',
-    address: PROXY.host,
-    port: PROXY.port,
+    address: host,
+    port,
+    memoryBudgetBytes: drawLimits(world.options).memoryBudgetBytes,
     settings: {
       ...settings,
       cluster: world.nodes.map(({ place }) => place),

@@ -122,7 +122,8 @@ export class NodeCalls {
     const isProxy = session.address.startsWith(`${proxyHost}:`);
     const attempt = ledger.find(isProxy ? proxyHost : session.address, signature);
     if (attempt !== undefined) return attempt;
-    // The proxy may read what it likes.
+    // The proxy may read what it likes, and writes the locks of split transactions.
+    if (words[1]?.startsWith('__lock__:')) return undefined;
     const isWrite = (command.flags & CommandFlag.write) !== 0;
     const isOurScript = scriptNameIn(words) !== undefined && words[0].endsWith('_RO') === false;
     if (isProxy && (isWrite || isOurScript)) {

@@ -12,6 +12,7 @@ export const CLIENT_VIEW_RULES = {
   C17: 'A replica answers as its primary does at the same offset',
   C18: 'The proxy answers for the whole cluster, or with an error',
   C19: 'A node that calls the cluster ok takes writes, and a healed cluster serves every client',
+  C20: 'Through the proxy, databases and users are as separate as on a plain server',
 } as const;
 
 export type ClientViewRule = keyof typeof CLIENT_VIEW_RULES;

@@ -25,6 +25,8 @@ export interface Mix {
   /** Of scripts. */
   readonly slowScripts: number;
   readonly slowMsMax: number;
+  /** Names of commands that are not sent. */
+  readonly without?: readonly string[];
 }
 
 export interface OperationMakerParts {
@@ -54,8 +56,9 @@ function weightOf(command: Command): number {
   return (command.flags & CommandFlag.denyOom) === 0 ? 1 : 3;
 }
 
-function weighted(isMeant: (group: CommandGroup) => boolean): Command[] {
+function weighted({ without = [] }: Mix, isMeant: (group: CommandGroup) => boolean): Command[] {
   return DATA_COMMANDS.filter(({ facts }) => isMeant(facts.group)).flatMap((command) => {
+    if (without.includes(command.fullName)) return [];
     return Array.from({ length: weightOf(command) }, () => command);
   });
 }
@@ -64,13 +67,14 @@ export class OperationMaker {
   readonly #parts: OperationMakerParts;
   readonly #commands: CommandMaker;
   readonly #byType: readonly (readonly Command[])[];
-  readonly #typeless = weighted(isTypeless);
+  readonly #typeless: readonly Command[];
   #scripts = 0;
 
   constructor(parts: OperationMakerParts) {
     this.#parts = parts;
     this.#commands = new CommandMaker(parts.dice, parts.values);
-    this.#byType = parts.mix.types.map((type) => weighted((group) => group === type));
+    this.#byType = parts.mix.types.map((type) => weighted(parts.mix, (group) => group === type));
+    this.#typeless = weighted(parts.mix, isTypeless);
   }
 
   make(keys: DatabaseKeys): Operation {

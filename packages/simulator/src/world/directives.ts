@@ -2,7 +2,9 @@
 
 import type { ClusterOptions } from '@slotmesh/cluster-core';
 import type { ReplicationOptions } from '@slotmesh/replication';
-import { Config, findDirective } from '@slotmesh/server';
+import { Config, findDirective, loadConfigText } from '@slotmesh/server';
+import { drawDirectives, drawLimits, drawRenamed } from '../configuration/draws.ts';
+import { ANY_TIME, SHARED } from '../configuration/table.ts';
 import type { SimulationOptions } from '../options.ts';
 
 /** So low that collections of a few elements are stored as large ones are. */
@@ -70,12 +72,25 @@ export function clusterDirectives(options: Partial<ClusterOptions>): Directives 
   return written(CLUSTER, options);
 }
 
-/** The configuration with which a node of this run starts. */
+/** The file that CONFIG REWRITE writes. */
+export const CONFIG_FILE = 'slotmesh.conf';
+
+/** That file before it is rewritten. The directives are given as on a command line. */
+export function firstConfigFile(options: SimulationOptions): Uint8Array {
+  const lines = drawRenamed(options).map((name) => `rename-command ${name} our-${name}\n`);
+  return new TextEncoder().encode(lines.join(''));
+}
+
+/** The configuration with which a node of this run starts. If it has a `rewritten` file, only that counts. */
 export function configOf(
   options: SimulationOptions,
   cluster: Partial<ClusterOptions>,
   port: number,
+  rewritten: Uint8Array | null = null,
 ): Config {
+  const config = new Config();
+  loadConfigText(config, new TextDecoder().decode(rewritten ?? firstConfigFile(options)));
+  if (rewritten !== null) return config;
   const { replication, operators, appendfsync, busyThresholdMs = 5000, databases = 1 } = options;
   const { saveEveryMs, shutdownTimeoutMs, machine } = replication;
   const directives: Directives = [
@@ -89,14 +104,17 @@ export function configOf(
     ['cluster-sync-users', onOff(syncsDefinitions({ operators }))],
     ['cluster-sync-functions', onOff(syncsDefinitions({ operators }))],
     ...COLLECTION_LIMITS,
+    ...drawDirectives(options, SHARED),
+    ...drawDirectives(options, ANY_TIME),
     ...clusterDirectives(cluster),
     ...written(REPLICATION, machine),
     ...Object.entries({
+      // Only a node with `maxmemory` puts its stream in files.
+      ...(drawLimits(options).streamBlockBytes && { maxmemory: '1gb' }),
       ...(appendfsync && { appendonly: 'yes', appendfsync }),
       ...options.directives,
     }),
   ];
-  const config = new Config();
   for (const [name, value] of directives) {
     const directive = findDirective(name);
     if (directive === undefined) throw new RangeError(`there is no directive ${name}`);

@@ -13,6 +13,7 @@ import type { Replication } from '@slotmesh/replication';
 import type { Reply } from '@slotmesh/resp';
 import { type Host, Server } from '@slotmesh/server';
 import type { LinkId, Topology } from '@slotmesh/topology';
+import { drawLimits } from '../configuration/draws.ts';
 import { NodeDisk, RandomDiskFaults } from '../disk/node-disk.ts';
 import { SectorDisk } from '../disk/sector-disk.ts';
 import { type Dice, stream } from '../random.ts';
@@ -29,7 +30,7 @@ import {
   type SimNode,
   type Words,
 } from './contract.ts';
-import { clusterDirectives, configOf } from './directives.ts';
+import { CONFIG_FILE, clusterDirectives, configOf } from './directives.ts';
 import { KeyView } from './keys.ts';
 import { NodeClients } from './node-clients.ts';
 import { DATA_FILE, NodeFiles, NodeProcess, SliceTime } from './node-host.ts';
@@ -155,6 +156,7 @@ export class SimulatedNode implements SimNode {
     const { options, codec, entries, tell, network, failed } = this.#world;
     const { index, life, place } = this;
     const random = stream(options.seed, `node/${index}/${life}`);
+    const { memoryBudgetBytes, streamBlockBytes } = drawLimits(options);
     const host: Host = {
       time: program,
       network: {
@@ -178,18 +180,19 @@ export class SimulatedNode implements SimNode {
           this.#saved = null;
         },
       }),
-      process: new MemoryProcess(),
+      process: Object.assign(new MemoryProcess(), { memoryBudgetBytes }),
       randomBytes: (count) => Uint8Array.from({ length: count }, () => random.below(256)),
     };
     const log = (line: string): void => {
       tell('logged', this, line);
       if (CAUGHT.test(line)) failed(new Error(`node ${index}: ${line}`));
     };
-    const config = configOf(options, this.#options, place.port);
+    const config = configOf(options, this.#options, place.port, host.files.read(CONFIG_FILE));
     if (this.secrets.length > 0) config.note('slotmesh-secret-file', SECRET_FILE);
     return new Server({
       host,
       config,
+      configFile: CONFIG_FILE,
       log: { debug: () => undefined, verbose: () => undefined, notice: log, warning: log },
       instruments: {
         ...watchNode(this, this.#world, () => this.#current.clients),
@@ -198,6 +201,7 @@ export class SimulatedNode implements SimNode {
         loaded: () => {
           if (options.appendfsync) program.soon(() => tell('dataReplaced', this, this.position));
         },
+        streamBlockBytes,
         busCodec: codec,
         shareEntry: (entry) => entries.share(entry),
       },

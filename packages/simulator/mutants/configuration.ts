@@ -1,0 +1,68 @@
+// Mutants that show only with other settings than the defaults: docs/configuration.md.
+
+import { seenByClients } from './clients.ts';
+import type { Mutant } from './mutant.ts';
+
+const PREFIX_LIMITS = 'proxy-core/src/cross-slot/prefix-limits.ts';
+
+export const CONFIGURATION: readonly Mutant[] = [
+  seenByClients({
+    name: 'file-read-by-renamed-names',
+    breaks: 'A node with rename-command refuses the true names in its own append-only file.',
+    edits: [
+      {
+        file: 'commands/src/propagation/replay.ts',
+        find: 'batch, this.#server.names.forStreams',
+        replace: 'batch, this.#server.table',
+      },
+    ],
+    foundBy: ['Q9'],
+    seedsMean: 12,
+  }),
+  seenByClients({
+    name: 'rewrite-forgets-users',
+    breaks: 'CONFIG REWRITE adds no line for a new user.',
+    edits: [
+      {
+        file: 'server/src/config/rewrite.ts',
+        find: 'rewriter.put(USER, line, true)',
+        replace: 'rewriter.put(USER, line, false)',
+      },
+    ],
+    foundBy: ['Q9'],
+    seedsMean: 1,
+  }),
+  seenByClients({
+    name: 'rights-of-database-zero',
+    breaks: 'In an emulated database, a user has its rights of database 0.',
+    edits: [
+      {
+        file: 'proxy-core/src/users/identity.ts',
+        find: 'database: this.#client.database,',
+        replace: 'database: this.database,',
+      },
+    ],
+    foundBy: ['C20'],
+    seedsMean: 6,
+  }),
+  seenByClients({
+    name: 'stored-name-reaches-database',
+    breaks: 'A client of database 0 reaches a key of an emulated database by its stored name.',
+    edits: [{ file: PREFIX_LIMITS, find: '?? problemOfKeys(database, args, finder)', replace: '' }],
+    foundBy: ['C20'],
+    seedsMean: 2,
+  }),
+  seenByClients({
+    name: 'move-leaves-emulation',
+    breaks: 'MOVE takes a key to a database of the node, which no client of the proxy sees.',
+    edits: [
+      {
+        file: PREFIX_LIMITS,
+        find: "return 'MOVE cannot reach another database';",
+        replace: 'return null;',
+      },
+    ],
+    foundBy: ['C20'],
+    seedsMean: 4,
+  }),
+];
