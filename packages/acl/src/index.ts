@@ -12,6 +12,7 @@ export type { Denial } from './denial.ts';
 export { AclError } from './errors.ts';
 export { AclLog, type AclLogEntry, type AclLogEvent } from './log.ts';
 export type { SelectorText } from './selector.ts';
+export { sha1, sha1Hex } from './sha1.ts';
 export type { User } from './user.ts';
 export { userBytes } from './user-size.ts';
 export { DEFAULT_USER, type UserChange, Users, type UsersOptions } from './users.ts';

@@ -65,4 +65,17 @@ export const CONFIGURATION: readonly Mutant[] = [
     foundBy: ['C20'],
     seedsMean: 4,
   }),
+  seenByClients({
+    name: 'script-leaves-database',
+    breaks: 'FLUSHDB in a script deletes the keys of all emulated databases.',
+    edits: [
+      {
+        file: 'proxy-core/src/clients/command-runner.ts',
+        find: 'isLoggedIn ? scriptCommandOf(args) : null',
+        replace: 'null',
+      },
+    ],
+    foundBy: ['C20'],
+    seedsMean: 2,
+  }),
 ];

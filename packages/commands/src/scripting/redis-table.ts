@@ -1,6 +1,7 @@
 // The functions and constants of the tables `redis` and `server`, which are one table with two names, and `math.random`. Their errors are
 // worded as by Valkey 9.1.
 
+import { sha1Hex } from '@slotmesh/acl';
 import {
   formatNumber,
   LuaError,
@@ -10,7 +11,6 @@ import {
   parseNumber,
 } from '@slotmesh/lua';
 import { latin1Bytes } from '../bytes/bytes.ts';
-import { sha1Hex } from '../bytes/sha1.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { Sink } from '../propagation/change-feed.ts';
 import { errorText } from './reply-values.ts';

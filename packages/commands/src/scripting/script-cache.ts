@@ -6,12 +6,12 @@
 // The cache counts against the budget. A compiled script takes many times the memory of its code, so only those that have run lately stay
 // compiled.
 
+import { sha1Hex } from '@slotmesh/acl';
 import { sameWords, viewOf } from '@slotmesh/arena';
 import type { LuaFunction } from '@slotmesh/lua';
 import type { MemoryBudget } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
 import { copyOf, latin1, latin1Bytes } from '../bytes/bytes.ts';
-import { sha1Hex } from '../bytes/sha1.ts';
 
 export interface CompiledScript {
   run: LuaFunction;

@@ -1,11 +1,11 @@
 // Digests of collections, as DEBUG DIGEST of the real server computes them: equal data have equal digests on both servers.
 
+import { sha1 } from '@slotmesh/acl';
 import type { Collections, ValueCell } from '@slotmesh/collections';
 import { StreamId } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import { formatDouble } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
-import { sha1 } from '../bytes/sha1.ts';
 
 export const DIGEST_BYTES = 20;
 const FIELD_EXPIRES: Uint8Array = latin1Bytes('!!hexpire!!');

@@ -15,6 +15,7 @@ import { type Replies, takeAll } from '../commands/merge-replies.ts';
 import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
 import { problemOfSource } from '../commands/whole-keyspace.ts';
 import { inDatabase, withPlainKeys } from '../cross-slot/databases.ts';
+import { scriptCommandOf } from '../cross-slot/guarded-scripts.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import { problemWithPrefixes } from '../cross-slot/prefix-limits.ts';
 import type { Ticket } from '../cross-slot/slot-locks.ts';
@@ -106,14 +107,22 @@ export class CommandRunner {
     this.forgetState();
   }
 
-  /** Like {@link execute}, for a new command of a client in another database than 0. */
+  /** Like {@link execute}, for a new command while databases are emulated. */
   executeInDatabase(args: Arguments): void {
-    const { prefixDatabase, proxy } = this.#client;
-    const prefixed = inDatabase(prefixDatabase, args, proxy.cluster.finder);
-    if (typeof prefixed !== 'string') this.execute(prefixed);
-    else {
+    const { prefixDatabase, proxy, isLoggedIn } = this.#client;
+    const { scripts, cluster } = proxy;
+    const prefixed = prefixDatabase === 0 ? args : inDatabase(prefixDatabase, args, cluster.finder);
+    const name = isLoggedIn ? scriptCommandOf(args) : null;
+    if (typeof prefixed === 'string') {
       this.#transactions.abort();
       this.#client.fail(prefixed);
+    } else if (name === null) this.execute(prefixed);
+    else if (scripts.knowsDigests(name, prefixed)) {
+      this.execute(scripts.translate(name, prefixed, prefixDatabase));
+    } else {
+      const kept = copyArguments(prefixed);
+      const translated = () => scripts.translate(name, kept, prefixDatabase);
+      this.#executeAfter(scripts.learnDigests(name, kept), translated);
     }
   }
 
@@ -349,12 +358,12 @@ export class CommandRunner {
   }
 
   /** Executes a command again when a task has ended. Later commands wait. */
-  #executeAfter(task: Task<void>, args: Arguments): void {
+  #executeAfter(task: Task<void>, args: Arguments | (() => Arguments)): void {
     const client = this.#client;
     client.isBusy = true;
     startTask(client.proxy.turn, task, () => {
       client.isBusy = false;
-      client.hold(args);
+      client.hold(typeof args === 'function' ? args() : args);
       client.continueLater();
     });
   }

@@ -273,8 +273,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     try {
       while (this.#mayExecute() && this.#decodeNext()) {
         this.window.addCommand(sizeOf(decoder));
-        if (this.prefixDatabase === 0) this.#commands.execute(decoder);
-        else this.#commands.executeInDatabase(decoder);
+        if (emulatesDatabases(this.proxy.settings)) this.#commands.executeInDatabase(decoder);
+        else this.#commands.execute(decoder);
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;

@@ -7,6 +7,7 @@ import {
   encodedLength,
   writeCommand,
 } from '@slotmesh/resp';
+import { ByteBuffer } from '../byte-buffer.ts';
 import { concatBytes } from '../bytes.ts';
 
 /** No more of an argument becomes text, because text is on the heap. */
@@ -48,6 +49,22 @@ export function argumentsOf(list: readonly Uint8Array[]): Arguments {
     ends[i] = starts[i] + length;
   }
   return { count: list.length, buffer: concatBytes(list), starts, ends };
+}
+
+/** A copy with other bytes for some arguments. The position behind the last one adds an argument. */
+export function withChanges(args: Arguments, changes: ReadonlyMap<number, Uint8Array>): Arguments {
+  const count = args.count + (changes.has(args.count) ? 1 : 0);
+  const bytes = new ByteBuffer(sizeOf(args));
+  const starts = new Int32Array(count);
+  const ends = new Int32Array(count);
+  for (let i = 0; i < count; i++) {
+    const changed = changes.get(i);
+    starts[i] = bytes.length;
+    if (changed === undefined) bytes.add(args.buffer, args.starts[i], args.ends[i]);
+    else bytes.add(changed);
+    ends[i] = bytes.length;
+  }
+  return { count, buffer: bytes.view(), starts, ends };
 }
 
 /** Arguments that stay valid when the input has gone on. */

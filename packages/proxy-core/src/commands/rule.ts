@@ -3,6 +3,7 @@
 import type { MemoryBudget, Random } from '@slotmesh/machine';
 import type { Arguments, Reply, ReplyWriter } from '@slotmesh/resp';
 import type { NodeAddress } from '@slotmesh/router';
+import type { GuardedScripts } from '../cross-slot/guarded-scripts.ts';
 import type { Connection, HostTime } from '../host.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import type { Login } from '../nodes/greeting.ts';
@@ -64,6 +65,7 @@ export interface ProxyFacts {
   /** Returns the number of clients of all workers. */
   countClients(): Task<number>;
   readonly accounts: Accounts;
+  readonly scripts: GuardedScripts;
   /** That of this worker. */
   readonly budget: MemoryBudget;
   readonly metrics: Metrics;

@@ -1,5 +1,8 @@
 // Scripts and functions are loaded into all primaries, because their keys may be anywhere.
 
+import { encodeCommand } from '@slotmesh/resp';
+import { emulatesDatabases } from '../settings/settings.ts';
+import { listArguments } from './arguments.ts';
 import { askAll } from './ask-all.ts';
 import { errorOf, isString, sameReply, smallest } from './merge-replies.ts';
 import type { CommandRule, CommandRules } from './rule.ts';
@@ -9,8 +12,23 @@ const everywhere: CommandRule = {
   run: askAll(sameReply),
 };
 
+/** With emulated databases the nodes also get the script with its guard, and all workers learn its digest. */
+const load: CommandRule = {
+  kind: 'nodes',
+  *run(call) {
+    const { settings, scripts } = call.client.proxy;
+    const replies = yield* call.sendToAll();
+    if (!emulatesDatabases(settings) || errorOf(replies) !== null) return sameReply(replies);
+    const guarded = encodeCommand(['SCRIPT', 'LOAD', scripts.add(listArguments(call.args)[2])]);
+    const error = errorOf(yield* call.sendToAll(guarded));
+    yield* call.askWorkers();
+    return error ?? sameReply(replies);
+  },
+  inWorker: ({ scripts }, args) => void scripts.add(listArguments(args)[2]),
+};
+
 export const SCRIPTING_RULES: CommandRules = {
-  'script|load': everywhere,
+  'script|load': load,
   'script|flush': everywhere,
   // A script exists if all nodes have it.
   'script|exists': { kind: 'nodes', run: askAll(smallest) },

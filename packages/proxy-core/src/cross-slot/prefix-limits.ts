@@ -1,5 +1,6 @@
 // Hot path: per command, while databases are emulated. The nodes know only database 0, so they cannot keep the others apart. The proxy
-// refuses each command that would reach from one emulated database into another.
+// refuses each command that would reach from one emulated database into another. `script-guard.ts` does that for the commands of
+// scripts; a script whose text spells such a command out is refused here, before it has written anything.
 
 import { CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
@@ -40,7 +41,11 @@ function problemOfCommand(
     case 'eval':
     case 'eval_ro':
       return problemOfScript(database, args, 1);
-    // The script may run in any database later, but only its text shows what it calls.
+    case 'fcall':
+    case 'fcall_ro':
+      return database === 0 || textAt(args, 2) !== '0'
+        ? null
+        : 'a function without keys works in database 0 only';
     case 'script|load':
     case 'function|load':
       return problemOfScript(database, args, args.count - 1);

@@ -10,6 +10,7 @@ import { decodeArguments } from '../commands/arguments.ts';
 import { takeAll } from '../commands/merge-replies.ts';
 import { RuleTable } from '../commands/rule-table.ts';
 import { LEASE_MS } from '../cross-slot/cluster-lock.ts';
+import { GuardedScripts } from '../cross-slot/guarded-scripts.ts';
 import { SlotLocks } from '../cross-slot/slot-locks.ts';
 import type { Connection, ConnectionHandler, HostTime, Log, ProxyHost } from '../host.ts';
 import { Metrics } from '../metrics/metrics.ts';
@@ -46,6 +47,7 @@ class Worker implements SessionHost, ProxyCore {
   readonly turn: Turn;
   readonly cluster: Cluster;
   readonly accounts: Accounts;
+  readonly scripts: GuardedScripts;
   readonly locks: SlotLocks;
   readonly pendingSubscriptions: PendingSubscriptions;
   readonly rules: RuleTable = new RuleTable();
@@ -74,6 +76,7 @@ class Worker implements SessionHost, ProxyCore {
     this.locks = new SlotLocks(host.time, settings.retrySeconds * 1000 + LEASE_MS);
     this.pendingSubscriptions = new PendingSubscriptions(host.time);
     this.cluster = new Cluster({ settings, turn, network: host.network, random, log, metrics });
+    this.scripts = new GuardedScripts(this.cluster);
     this.accounts = new Accounts(this.cluster, log);
   }
 

@@ -17,6 +17,9 @@ const KEYS = ['app:a', 'app:b{app:a}', 'app:c{c}', '__db1__:app:a'];
 const USERS = ['+@all', '+@read +select', '+@all db=0', '+@all db=0 (~* +@read +select db=1)'];
 /** `$` stands for a key, `#` for a database, and `?` for a value. */
 const COMMANDS = `SET $ ?,SET $ ?,APPEND $ ?,GET $,MGET $ $,MSET $ ? $ ?,DEL $ $,RENAME $ $,MOVE $ #,COPY $ $ DB #,KEYS *,DBSIZE,FLUSHDB`;
+/** Calls its arguments, with the declared keys in their places. */
+const SCRIPT = `for i, word in ipairs(ARGV) do if word:find('app:') then ARGV[i] = table.remove(KEYS, 1) end end
+  return redis.call(unpack(ARGV))`;
 const REASONS = /^CROSSSLOT|through the proxy|--prefix-databases|--cross-slot|DB index is out/;
 
 export function* auditTenants(parts: Surroundings): Story {
@@ -62,6 +65,9 @@ function drawCommand(dice: Dice, numbers: readonly string[], isEmulated: boolean
   const values: Record<string, readonly string[]> = { $: KEYS, '#': numbers, '?': [...'uvwxyz'] };
   const template = dice.pick(COMMANDS.split(',')).split(' ');
   const words = template.map((word) => dice.pick(values[word] ?? [word]));
-  if (!isEmulated || words[0] !== 'FLUSHDB' || dice.chance(0.5)) return words;
-  return ['EVAL', "return redis.call('FLUSHDB')", '1', KEYS[2]];
+  // A script sees the keys of one node only.
+  if (!isEmulated || words[0] === 'KEYS' || dice.chance(0.6)) return words;
+  const keys = words.filter((word) => KEYS.includes(word));
+  if (keys.length === 0) keys.push(KEYS[2]);
+  return ['EVAL', SCRIPT, `${keys.length}`, ...keys, ...words];
 }

@@ -12,6 +12,7 @@ const words: Int32Array = new Int32Array(80);
 /** What is left behind the whole blocks, and the length. */
 const tail: Uint8Array = new Uint8Array(2 * BLOCK);
 
+/** The SHA-1 digest, 20 bytes. Servers and proxies name scripts by it; passwords use SHA-256. */
 export function sha1(bytes: Uint8Array): Uint8Array {
   const { length } = bytes;
   const whole = length - (length % BLOCK);
