@@ -167,7 +167,9 @@ export class NodeClients {
     const { node, world } = this.#parts;
     const order = ++this.#orders;
     const words = ['CLUSTER', ...SUBCOMMANDS[command.kind as keyof Subcommands](command as never)];
-    const commands = order % ORDERS_IN_MULTI === 0 ? [['MULTI'], words, ['EXEC']] : [words];
+    // A drawn memory budget may refuse a transaction with thousands of slots.
+    const fits = !world.options.configured || words.length < 100;
+    const commands = fits && order % ORDERS_IN_MULTI === 0 ? [['MULTI'], words, ['EXEC']] : [words];
     this.#outcome = null;
     this.#send(commands, (reply, number) => {
       if (number < commands.length - 1) return;
