@@ -64,7 +64,7 @@ export const ANY_TIME: Choices = choices(`tcp-backlog tcp-keepalive loglevel alw
 export const AT_THE_END: Choices = choices(`requirepass masteruser masterauth timeout
   maxclients=100|5000 maxmemory-policy import-mode replica-read-only replica-ignore-maxmemory replica-serve-stale-data
   replica-ignore-disk-write-errors min-replicas-max-lag stop-writes-on-bgsave-error no-appendfsync-on-rewrite aof-load-truncated
-  aof-load-corrupt-tail-max-size aof-disable-auto-gc rdb-key-save-delay=0|100 key-load-delay=0|100 cluster-replica-no-failover
+  aof-load-corrupt-tail-max-size aof-disable-auto-gc rdb-key-save-delay=0|100 cluster-replica-no-failover
   cluster-allow-reads-when-down cluster-allow-pubsubshard-when-down cluster-preferred-endpoint-type cluster-ping-interval=0|100
   slotmesh-rejoin-delay-min-ms=500|700 slotmesh-rejoin-delay-max-ms=5000|7000 slotmesh-recovery-silence
   cluster-announce-client-ipv4=192.0.2.1 cluster-announce-client-ipv6=2001:db8::1 cluster-announce-client-port
@@ -83,6 +83,7 @@ export const NEVER_DRAWN: Readonly<Record<string, string>> = {
     cluster-announce-ip cluster-announce-port cluster-announce-bus-port`,
   'Faults and judges find the files by their default names.': `dir dbfilename appendfilename appenddirname cluster-config-file`,
   'A node does not start without its ACL file, and faults delete files.': `aclfile slotmesh-requirepass-overrides-aclfile`,
+  'The invariants expect an RDB file to be loaded at the moment of the start.': 'key-load-delay',
   'They are hidden, and have no effect.': `debug-context enable-debug-assert events-per-io-thread io-threads-always-active
     loading-process-events-interval-bytes min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply
     min-string-size-avoid-copy-reply-threaded req-res-logfile use-exit-on-panic watchdog-period`,
