@@ -12,6 +12,7 @@ import { descriptorsMax, limitClients } from './host/descriptors.ts';
 import { HttpPort } from './host/http-port.ts';
 import { NodeHost } from './host/node-host.ts';
 import { banner } from './process/banner.ts';
+import { noteCommands } from './process/engine.ts';
 import { VERSION } from './process/version.ts';
 
 /** The options of a shutdown. */
@@ -162,6 +163,8 @@ export class Node {
     await started;
     // Where listeners have to use the public API of Node.js, they open in the next tick. The log must not say "ready" before.
     await new Promise((resolve) => process.nextTick(resolve));
+    const { heartbeat, processor } = this.#server;
+    heartbeat.add('tuning the compiler', () => noteCommands(processor.stats.commandsProcessed));
     this.#announceReady();
   }
 

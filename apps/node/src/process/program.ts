@@ -1,7 +1,6 @@
 // The entry point of `slotmesh-node`. V8's flags are set first, because they affect how the rest is loaded.
 
-import { tuneEngine } from './engine.ts';
+import { loadTuned } from './engine.ts';
 
-tuneEngine();
-const { main } = await import('./main.ts');
+const { main } = await loadTuned(() => import('./main.ts'));
 await main(process.argv.slice(2));
