@@ -17,7 +17,7 @@ const TRUSTED_BYTES = 16 * 1024;
  * A unit above this size gets its whole buffer when a sixteenth of it has arrived. The OS provides the memory as it is written, and no
  * step copies much. The buffer has room for a few more arguments, such as the expiry after a value.
  */
-const LARGE_BYTES = 1024 * 1024;
+const LARGE_BYTES = 64 * 1024;
 const LARGE_FACTOR = 16;
 const SPARE_BYTES = 16 * 1024;
 /** A carry up to this size is kept for the next split unit. */

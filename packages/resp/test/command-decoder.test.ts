@@ -377,3 +377,14 @@ describe('properties', () => {
     );
   });
 });
+
+it('needs little more than its size for a medium value with options behind it', () => {
+  const bytes = encodeCommand(['SET', 'key', 'v'.repeat(300_000), 'EX', '60']);
+  const decoder = new CommandDecoder();
+  for (const chunk of cut(bytes, [65_536])) {
+    decoder.push(chunk);
+    decoder.next();
+  }
+  expect(decoder.count).toBe(5);
+  expect(decoder.buffer.length).toBeLessThan(1.1 * bytes.length);
+});
