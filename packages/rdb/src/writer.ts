@@ -119,6 +119,11 @@ export class RdbWriter {
     else this.#spare = memory;
   }
 
+  /** While this is on, little time goes into compression that does not pay: after such a string, the next ones are written as they are. */
+  hurry(isOn: boolean): void {
+    this.#encoder.isHurried = isOn;
+  }
+
   /** Writes information about the server, such as `redis-ver`. Text must be ASCII. */
   aux(name: string | Uint8Array, value: string | Uint8Array): void {
     this.#part(Opcode.aux, (encoder) => {

@@ -152,6 +152,7 @@ export class DatasetWriter {
     if (this.#failure !== null) throw this.#failure;
     if (this.#isClosed) return false;
     const walk = this.#walk;
+    this.#writer.hurry(this.isHurried);
     for (let left = Math.max(1, count); left > 0; ) {
       if (this.#slices !== null) {
         this.#writeSlice();

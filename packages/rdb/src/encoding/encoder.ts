@@ -18,6 +18,8 @@ const COMPRESSED_FROM = 20;
 const COMPRESSION_WINS = 4;
 /** A longer string is compressed like one that is written in slices. Otherwise LZF could run for seconds, only to gain nothing. */
 const COMPRESSED_WHOLE_MAX: number = 8 * 1024 * 1024;
+/** In a hurry, a string that has not shrunk by an eighth is followed by this many times its length without an attempt. */
+const SKIPPED_FACTOR = 15;
 /** The longest form of a length. */
 const LENGTH_BYTES_MAX = 9;
 /** Up to this many bytes a loop copies faster than a call does, above all from shared memory. */
@@ -33,6 +35,9 @@ export class RdbEncoder {
   /** What has been written is `bytes[0, at)`. */
   bytes: Uint8Array = NOTHING;
   at = 0;
+  /** See `RdbWriter.hurry`. */
+  isHurried = false;
+  #bytesToSkip = 0;
   readonly #compression: boolean;
   readonly #firstBytes: number;
   #view: DataView = NO_VIEW;
@@ -195,6 +200,10 @@ export class RdbEncoder {
     if (!this.#compression) return false;
     const { bytes, at } = this;
     const length = end - start;
+    if (this.isHurried && this.#bytesToSkip >= length) {
+      this.#bytesToSkip -= length;
+      return false;
+    }
     const header = 1 + 2 * lengthSize(length);
     const body = at + header;
     const stop = compressor.compress(
@@ -205,6 +214,10 @@ export class RdbEncoder {
       body,
       body + length - COMPRESSION_WINS,
     );
+    if (this.isHurried) {
+      const hasPaid = stop !== 0 && stop - body < length - (length >> 3);
+      this.#bytesToSkip = hasPaid ? 0 : SKIPPED_FACTOR * length;
+    }
     if (stop === 0) return false;
     bytes[at] = 0xc0 | StringEncoding.lzf;
     const moved = writeLength(bytes, writeLength(bytes, at + 1, stop - body), length);
