@@ -216,3 +216,20 @@ it('pauses writes while 64 MiB are not synced', () => {
   disk.open();
   expect(client.received).toBe(OK.repeat(9));
 });
+
+describe('unsynced bytes', () => {
+  it.each([
+    ['0', 16],
+    ['64mb', 4],
+    ['512mb', 8],
+    ['4gb', 16],
+  ])('under maxmemory %s start an fsync at %i MiB', (maxmemory, mebibytes) => {
+    const node = appending('appendfsync no');
+    node.run(`CONFIG SET maxmemory ${maxmemory}`);
+    const disk = holding(node, 'sync');
+    const set = `*3\r\n$3\r\nSET\r\n$1\r\na\r\n$${2 ** 20}\r\n${'v'.repeat(2 ** 20)}`;
+    let count = 0;
+    for (; disk.held.length === 0 && count < 20; count++) node.run(set);
+    expect(count).toBe(mebibytes);
+  });
+});

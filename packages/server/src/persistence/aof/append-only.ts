@@ -81,8 +81,9 @@ export class AppendOnly implements AppendOnlyPort {
       });
     config.onChange(['appendonly'], () => this.#turn(config.isOn('appendonly')));
     onChange(['dir'], () => this.dataReplaced());
-    onChange(['appendfsync', 'no-appendfsync-on-rewrite', 'aof-timestamp-enabled'], () =>
-      this.#readPolicy(),
+    onChange(
+      ['appendfsync', 'no-appendfsync-on-rewrite', 'aof-timestamp-enabled', 'maxmemory'],
+      () => this.#readPolicy(),
     );
     onChange(['aof-disable-auto-gc', 'slotmesh-aof-history-seconds'], () => {
       this.#historyDueMs = 0;
@@ -144,6 +145,7 @@ export class AppendOnly implements AppendOnlyPort {
     const isSuspended = isBusy && config.isOn('no-appendfsync-on-rewrite');
     const policy = isSuspended ? 'no' : (config.text('appendfsync') as SyncPolicy);
     this.feed.hasTimestamps = config.isOn('aof-timestamp-enabled');
+    this.feed.maxMemoryBytes = config.number('maxmemory');
     if (policy === this.feed.policy) return;
     this.feed.policy = policy;
     processor().stateChanged();

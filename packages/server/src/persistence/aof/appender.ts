@@ -9,8 +9,6 @@ import type { Arguments } from '@slotmesh/resp';
 import type { AppendFile, FileDone, FileFailure, HostTime } from '../../host.ts';
 
 const RETRY_MS = 1000;
-/** Under every policy, an fsync starts when this much is unsynced. */
-const SYNC_BYTES: number = 16 * 1024 * 1024;
 /** An idle file follows the replication offset at most this often. */
 const HISTORY_INTERVAL_MS = 1000;
 
@@ -30,6 +28,8 @@ export interface AppenderOwner {
   readonly time: HostTime;
   /** The least time between the starts of two fsyncs. */
   readonly syncIntervalMs: number;
+  /** Under every policy, an fsync starts when this much is unsynced. */
+  readonly syncBytes: number;
   /** DEBUG AOF-FLUSH-SLEEP. */
   readonly writeDelayMs: number;
   /** The replication history of the data as they are now. */
@@ -260,7 +260,7 @@ export class Appender {
     if (this.failure !== null) return isAllWritten;
     const { at, bytes } = this.#pieces[this.#writtenCount - 1];
     const end = at + bytes.length;
-    if (end - this.#syncedBytes >= SYNC_BYTES) return true;
+    if (end - this.#syncedBytes >= this.#owner.syncBytes) return true;
     if (this.#awaitedSync !== null) return end >= this.#awaitedSync.bytes;
     const { time, syncIntervalMs } = this.#owner;
     return syncIntervalMs === 0 || time.monotonicMs() - this.#syncStartedMs >= syncIntervalMs;

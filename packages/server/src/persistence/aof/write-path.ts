@@ -27,6 +27,10 @@ const SYNC_INTERVALS_MS = { always: 0, everysec: 1000, no: 30_000 };
 const LAGS_MS_MAX = { always: -1, everysec: 1950, no: Number.POSITIVE_INFINITY };
 /** Writes are paused above this many unsynced bytes, until half of them are synced. */
 export const UNSYNCED_BYTES_MAX: number = 64 * 1024 * 1024;
+/** An fsync starts when this share of `maxmemory` is unsynced, within these limits. Without `maxmemory` the upper one applies. */
+const SYNC_SHARE = 1 / 64;
+const SYNC_BYTES_MIN: number = 4 * 1024 * 1024;
+const SYNC_BYTES_MAX: number = 16 * 1024 * 1024;
 
 export interface WritePathParts {
   readonly time: HostTime;
@@ -55,6 +59,7 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   isPending = false;
   policy: SyncPolicy = 'everysec';
   hasTimestamps = false;
+  maxMemoryBytes = 0;
   writeDelayMs = 0;
   /** Counts the commands. */
   position = 0;
@@ -100,6 +105,11 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   get syncIntervalMs(): number {
     const isUrgent = this.#urgentPosition > this.syncedPosition || this.#parts.isTakingOver();
     return isUrgent ? 0 : SYNC_INTERVALS_MS[this.policy];
+  }
+
+  get syncBytes(): number {
+    if (this.maxMemoryBytes === 0) return SYNC_BYTES_MAX;
+    return Math.min(Math.max(SYNC_BYTES_MIN, this.maxMemoryBytes * SYNC_SHARE), SYNC_BYTES_MAX);
   }
 
   /** A restart would load other data, those from before a full synchronization. */
