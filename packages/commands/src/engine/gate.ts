@@ -103,9 +103,21 @@ export class Gate {
     const route = cluster.route(request);
     // A paused script may have deleted the key, and create it again.
     if (route.kind === 'ask' && server.isBusy) return busyText(server);
+    if (route.kind === 'ask') this.#awaitAbsence(session);
     if (route.kind !== 'serve') return redirectionText(route, cluster, session);
     this.slot = request.slot;
     return null;
+  }
+
+  /**
+   * After ASK the client writes at the target. If a crash brought the key back here, or closed the slot, this node's copy would replace
+   * those writes. So with an append-only file, ASK waits until the key's deletion and the open slot are on the disk.
+   */
+  #awaitAbsence(session: Session): void {
+    const { filePositions } = this.#server;
+    if (!filePositions?.isActive) return;
+    filePositions.awaitSync(session);
+    if (session.awaitsSave === 'nothing') session.awaitsSave = 'shown';
   }
 
   /** Whether CLIENT PAUSE, a manual failover or a shutdown holds the command back. */
@@ -172,6 +184,7 @@ export class Gate {
         table.pairOf(session, table.names.find(database, bytes, start, end)) !== NONE,
     };
     const route = cluster.route(request);
+    if (route.kind === 'ask') this.#awaitAbsence(session);
     return route.kind === 'serve' ? null : redirectionText(route, cluster, session);
   }
 
