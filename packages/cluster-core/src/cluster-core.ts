@@ -34,7 +34,7 @@ import type {
 } from './contract.ts';
 import { FailoverSink } from './failover-sink.ts';
 import { Lease } from './lease.ts';
-import { comparisonWaitMs, findStrayKeys, isReplaceable, recoveryWaitMs } from './loaded-data.ts';
+import { comparisonWaitMs, findStrayKeys, mayHaveReplicas, recoveryWaitMs } from './loaded-data.ts';
 import { Operator } from './operator.ts';
 import { decideRoute } from './route.ts';
 import { SlotChanges } from './slot-changes.ts';
@@ -239,7 +239,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
    */
   dataMayBeBehind(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {
     const { recoverySilence, nodeTimeoutMs } = this.#options;
-    if (!recoverySilence || this.hasSteppedDown || !isReplaceable(this.topology)) return;
+    if (!recoverySilence || this.hasSteppedDown || !mayHaveReplicas(this.topology)) return;
     const waitMs = comparisonWaitMs(nodeTimeoutMs);
     this.#gossip.compareOffsets(nowMs + waitMs);
     effects.push({ kind: 'notice', notice: { kind: 'dataMayBeBehind', waitMs } });

@@ -38,9 +38,21 @@ export function recoveryWaitMs(topology: Topology, nodeTimeoutMs: number): Milli
 }
 
 /** Whether this node is a primary with slots and replicas. */
-export function isReplaceable(topology: Topology): boolean {
+function isReplaceable(topology: Topology): boolean {
   const { self } = topology;
   return topology.isVoter(self) && topology.replicasOf(self).length > 0;
+}
+
+/** Also true if this primary has crashed before it saved that the other nodes of its shard follow it. */
+export function mayHaveReplicas(topology: Topology): boolean {
+  const { self } = topology;
+  const shard = [...topology.nodes()].filter(
+    (node) => topology.shardIdOf(node) === topology.shardIdOf(self),
+  );
+  return (
+    isReplaceable(topology) ||
+    (topology.isVoter(self) && shard.some((node) => !topology.isVoter(node)))
+  );
 }
 
 /**

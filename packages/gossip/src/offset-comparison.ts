@@ -5,6 +5,8 @@
 // 1. The primary serves nothing and refuses to synchronize its replicas. It is not failed.
 // 2. It waits for the offset of each replica that may be elected, for a limited time. A replica
 //    that has restarted too reports 0 until it knows that its data are of the primary's history.
+//    Right after a promotion, nodes.conf may not yet list the other nodes of the shard as its
+//    replicas, so it waits for those as well.
 // 3. If a replica is ahead, the primary steps down (step-down.ts). Otherwise it leads.
 
 import { NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
@@ -24,7 +26,7 @@ export function watchComparison(context: GossipContext): void {
   const { topology, nowMs } = context;
   const { self } = topology;
   const isVoter = topology.isVoter(self);
-  const unknown = topology.replicasOf(self).filter((replica) => isAwaited(context, replica));
+  const unknown = [...topology.nodes()].filter((node) => isAwaited(context, node));
   if (isVoter && unknown.length > 0 && nowMs < context.comparesUntilMs) {
     for (const replica of unknown) {
       const link = topology.outboundLink(replica);
@@ -42,8 +44,12 @@ export function watchComparison(context: GossipContext): void {
 
 /** Whether the offset of a replica is needed and may still arrive. Its FAIL in nodes.conf may be stale, so only its silence counts. */
 function isAwaited({ topology, options, nowMs }: GossipContext, replica: NodeIndex): boolean {
+  const { self } = topology;
+  const isKnown = topology.primaryOf(replica) === self;
+  const isOfShard = topology.shardIdOf(replica) === topology.shardIdOf(self);
+  if (!isKnown && (!isOfShard || topology.isVoter(replica))) return false;
   if (topology.hasStatus(replica, StatusBit.noFailover)) return false;
   const pingSentMs = topology.pingSentMs(replica);
   const isSilent = pingSentMs !== 0 && nowMs - pingSentMs > options.nodeTimeoutMs;
-  return topology.offsetOf(replica) === 0 && !isSilent;
+  return (!isKnown || topology.offsetOf(replica) === 0) && !isSilent;
 }
