@@ -223,9 +223,46 @@ const ROWS: readonly Row[] = [
     foundBy: ['P10'],
     seedsMean: 8,
   },
+  {
+    name: 'promotion-empties-open-slots',
+    breaks: 'An elected replica deletes the keys of slots that are moving.',
+    edit: {
+      file: 'cluster-core/src/cluster-core.ts',
+      find: 'this.#strays = unowned; this.#dropKeys(foreign, effects);',
+      replace: `const open = [...topology.migratingSlots.keys(), ...topology.importingSlots.keys()];
+        this.#dropKeys(foreign.union(SlotSet.from(open)), effects);`,
+    },
+    options: { ...runs(6, 'always', 'reshard'), voters: 3 },
+    foundBy: ['P10'],
+    seedsMean: 4,
+  },
+  {
+    name: 'second-base-promises-nothing',
+    breaks: 'After the file was turned off and on, replies no longer wait for it.',
+    edit: {
+      file: `${AOF}/write-path.ts`,
+      find: 'this.#isPromised = true;',
+      replace: 'this.#isPromised = this.position === 0;',
+    },
+    options: runs(1, 'always', 'off-and-on', 'power-loss'),
+    foundBy: ['P1', 'P2', 'P3'],
+    seedsMean: 4,
+  },
+  {
+    name: 'disk-error-stays',
+    breaks: 'Writes are still refused when a full disk has room again.',
+    edit: {
+      file: `${AOF}/write-path.ts`,
+      find: 'if (failure === this.failure) return;',
+      replace: 'if (failure === null) return;',
+    },
+    options: runs(1, 'everysec', 'full-disk'),
+    foundBy: ['P11'],
+    seedsMean: 1,
+  },
 ];
 
-export const APPEND_ONLY: readonly Mutant[] = ROWS.map(({ edit, ...row }) => {
+const SEARCHED = ROWS.map(({ edit, ...row }): Mutant => {
   return {
     ...row,
     source: `rule ${row.foundBy[0]}`,
@@ -233,3 +270,33 @@ export const APPEND_ONLY: readonly Mutant[] = ROWS.map(({ edit, ...row }) => {
     seedsMax: 5 * row.seedsMean + 5,
   };
 });
+
+export const APPEND_ONLY: readonly Mutant[] = [
+  ...SEARCHED,
+  {
+    name: 'ask-before-fsync',
+    source: 'rule P10',
+    breaks: 'ASK sends a client to the target while a crash can still bring its key back here.',
+    edits: [
+      {
+        file: 'commands/src/engine/gate.ts',
+        find: 'filePositions.awaitSync(session);',
+        replace: '',
+      },
+    ],
+    script: 'ask-waits-for-the-disk',
+  },
+  {
+    name: 'only-saved-replicas-count',
+    source: 'rule P9',
+    breaks: 'A primary that crashes right after its promotion does not compare offsets.',
+    edits: [
+      {
+        file: 'cluster-core/src/loaded-data.ts',
+        find: '!topology.isVoter(node)',
+        replace: 'false',
+      },
+    ],
+    script: 'crash-after-promotion',
+  },
+];

@@ -10,7 +10,7 @@ export const STORAGE: readonly Mutant[] = [
     breaks: 'nodes.conf is renamed into its place without having been synced.',
     edits: [
       {
-        file: 'simulator/src/disk/node-disk.ts',
+        file: 'simulator/src/disk/steps.ts',
         find: "yield 'sync';\n    disk.sync(name);",
         replace: '',
       },
@@ -26,7 +26,7 @@ export const STORAGE: readonly Mutant[] = [
     breaks: 'nodes.conf is written where it stands: a crash leaves half of it.',
     edits: [
       {
-        file: 'simulator/src/disk/node-disk.ts',
+        file: 'simulator/src/disk/steps.ts',
         find: 'disk.create(temporary);',
         replace:
           'temporary = path;\n  unlessFailing(() => disk.unlink(path));\n  disk.create(path);',
@@ -75,7 +75,7 @@ export const STORAGE: readonly Mutant[] = [
     breaks: 'A sync that fails is taken for one that works.',
     edits: [
       {
-        file: 'simulator/src/disk/node-disk.ts',
+        file: 'simulator/src/disk/steps.ts',
         find: 'disk.sync(name);',
         replace: 'unlessFailing(() => disk.sync(name));',
       },

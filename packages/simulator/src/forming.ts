@@ -9,7 +9,8 @@ import {
   slotShares,
   UNIX_START_MS,
 } from '@slotmesh/memory-host';
-import type { NewNode } from '@slotmesh/topology';
+import { parseNodesConf, toTopology } from '@slotmesh/nodes-conf';
+import type { NewNode, Topology } from '@slotmesh/topology';
 import { meetCommand } from './operators/operator.ts';
 import type { Dice } from './random.ts';
 import { knows } from './tables.ts';
@@ -50,6 +51,13 @@ export function startFromFile(node: SimNode, bytes: Uint8Array): void {
 export function rowOf({ host, port }: Place, id: string, shardId: string): NewNode {
   const address = { host, port, altPort: 0, busPort: port + BUS_PORT_OFFSET };
   return { id, shardId, address, createdMs: UNIX_START_MS };
+}
+
+/** The table of a cluster with one node. */
+export function loneTable(place: Place): Topology {
+  const id = '1'.repeat(40);
+  const [file] = formedFiles([rowOf(place, id, id)], { voters: 1, replicas: 0 });
+  return toTopology(parseNodesConf(file), { nowMs: UNIX_START_MS });
 }
 
 /** redis-cli waits before the nodes meet: config epochs can only be set while a node is alone. */

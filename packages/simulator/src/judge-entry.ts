@@ -36,6 +36,8 @@ export interface JudgedRun {
   prepare?(): Story;
   /** The faulty phase begins. */
   start?(): void;
+  /** Played when the time of the faults is up, to complete those that must not be interrupted. */
+  finish?(): Story;
   /** The faulty phase ends. */
   stop?(): void;
 }

@@ -2,8 +2,9 @@
 
 import { ClientRun } from './client-run.ts';
 import { clientOptions } from './client-settings.ts';
-import { forDisk } from './durability/disk-settings.ts';
-import { DISK_RULES } from './durability/rules.ts';
+import { DiskRun } from './disk-runs/disk-run.ts';
+import { diskFault, forDisk, withDiskRows } from './disk-runs/disk-settings.ts';
+import { DISK_RULES } from './disk-runs/rules.ts';
 import { DurableRun } from './durable-writes/durable-run.ts';
 import { DURABLE_RULES } from './durable-writes/rules.ts';
 import { durableFault, forDurable, withDurableRows } from './durable-writes/settings.ts';
@@ -38,7 +39,14 @@ const clients: JudgeEntry<ClientRun> = {
   },
 };
 
-const disk: JudgeEntry = { ...nodes, rules: DISK_RULES, settings: forDisk };
+const disk: JudgeEntry<DiskRun> = {
+  rules: DISK_RULES,
+  tables: withDiskRows,
+  settings: forDisk,
+  drawFault: diskFault,
+  start: (world) => new DiskRun(withServers(world)),
+  audit: (run, phases) => run.audit(phases),
+};
 
 const durable: JudgeEntry<DurableRun> = {
   rules: DURABLE_RULES,

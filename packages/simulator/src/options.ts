@@ -58,6 +58,8 @@ export interface SimulationOptions {
   /** Default: `nodes`. */
   readonly judge?: Judge;
   readonly nodes: number;
+  /** The only node runs without cluster mode. The judge `disk` sets it. */
+  readonly standalone?: boolean;
   /** The first so many of them own the slots. */
   readonly voters: number;
   /** The nodes meet as a tool lets them, or start from files in which they know each other. */

@@ -1,6 +1,5 @@
 // Runs one seed of a search. One seed in a hundred runs a second time, in batches of another size: both runs must be the same (A18).
 
-import { DiskRun } from './durability/disk-run.ts';
 import type { SimulationOptions } from './options.ts';
 import { optionsWith, type Settings, type SettingsParts } from './settings.ts';
 import { type RunResult, Simulation, type SimulationParts } from './simulation.ts';
@@ -29,8 +28,7 @@ export function runSeed(seed: number, settings: Settings, parts: RunSeedParts = 
 }
 
 function runOnce(options: SimulationOptions, parts: RunSeedParts, batch: number): RunResult {
-  const simulation =
-    options.judge === 'disk' ? new DiskRun(options) : new Simulation(options, parts);
+  const simulation = new Simulation(options, parts);
   const eventsMax = options.nodes * EVENTS_PER_NODE_MAX;
   while (simulation.advance(batch)) {
     if (simulation.world.events <= eventsMax) continue;

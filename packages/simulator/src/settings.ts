@@ -3,8 +3,6 @@
 // own: setting one by hand leaves the others as they were. The command line can express all settings, so one command repeats any run.
 
 import { drawActor } from './driver.ts';
-import { diskFault } from './durability/disk-settings.ts';
-import { DISK_STRIKES } from './durability/strikes.ts';
 import { JUDGES } from './judges.ts';
 import type { Assumption, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
@@ -185,7 +183,9 @@ export function optionsWith(
   const cluster = nodeTimeoutMs && {
     cluster: { ...optionsOf(seed, { ...base, ...given }).cluster, nodeTimeoutMs },
   };
-  const drawn = optionsOf(seed, { ...base, ...given, ...cluster }, registry, replicas);
+  // The judge `disk` makes all other nodes replicas.
+  const shards = given.judge === 'disk' && voters !== undefined && { voters };
+  const drawn = optionsOf(seed, { ...base, ...given, ...cluster, ...shards }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);
   checkRange('databases', given.databases, 1, 16);
   if (given.databases !== undefined && drawn.judge !== 'clients') {
@@ -196,14 +196,13 @@ export function optionsWith(
     throw new SettingsError("only the judge 'durable' turns durable writes on or off");
   }
   if (drawn.durable) checkRange('with durable writes, nodes', drawn.nodes, 3, NODES_MAX);
-  if (drawn.judge === 'disk') return withDiskSettings(drawn, settings);
   const judge = JUDGES[drawn.judge ?? 'nodes'];
   const tables = judge.tables?.(registry, drawn) ?? registry;
   const those = faults && chosen('fault', tables.faults, faults);
   const broken = those?.flatMap(({ breaks }) => breaks ?? []) ?? [];
   const orders = operators && chosen("operator's action", tables.operators, operators);
   const actions = orders?.map(({ name }) => name) ?? drawn.operators.actions;
-  const clients = workloads && chosen('workload', registry.workloads, workloads);
+  const clients = workloads && chosen('workload', tables.workloads, workloads);
   return {
     ...drawn,
     voters: voters ?? drawn.voters,
@@ -221,21 +220,6 @@ export function optionsWith(
   };
 }
 
-/** The judge `disk` has its own faults, operator and clients. */
-function withDiskSettings(drawn: SimulationOptions, settings: Settings): SimulationOptions {
-  const { faults, voters = drawn.voters } = settings;
-  const others = ['start', 'codec', 'secret', 'replicas', 'operators', 'workloads'] as const;
-  const refused = others.find((name) => settings[name] !== undefined);
-  if (refused !== undefined)
-    throw new SettingsError(`the judge 'disk' has no setting '${refused}'`);
-  const fitting = DISK_STRIKES.filter(
-    ({ only }) => only !== (drawn.nodes > 1 ? 'single' : 'cluster'),
-  );
-  const those =
-    faults && chosen('fault', fitting, faults).map(({ name }) => diskFault(drawn.seed, name));
-  return { ...drawn, voters, faults: those ?? drawn.faults };
-}
-
 /** Those of these names, in the table's order. */
 function chosen<T extends { readonly name: string }>(
   what: string,
@@ -245,7 +229,9 @@ function chosen<T extends { readonly name: string }>(
   const known = table.map(({ name }) => name);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown === undefined) return table.filter(({ name }) => names.includes(name));
-  throw new SettingsError(`there is no ${what} '${unknown}'; there are ${known.join(', ')}`);
+  throw new SettingsError(
+    `there is no ${what} '${unknown}'; there are ${known.join(', ') || 'none'}`,
+  );
 }
 
 function checkRange(what: string, value: number | undefined, min: number, max: number): void {

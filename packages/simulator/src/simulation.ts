@@ -77,7 +77,6 @@ export class Simulation {
   #failure: Failure | null = null;
 
   constructor(options: SimulationOptions, parts: SimulationParts = {}) {
-    if (options.judge === 'disk') throw new TypeError("the judge 'disk' needs runSeed");
     const tables = parts.registry ?? REGISTRY;
     const judge = JUDGES[options.judge ?? 'nodes'];
     const registry = judge.tables?.(tables, options) ?? tables;
@@ -139,7 +138,8 @@ export class Simulation {
 
   *#live(judge: JudgeEntry): Story {
     const [options, phases, run] = [this.#options, this.#phases, this.#run];
-    yield* phases.form();
+    if (options.standalone) this.world.createNode();
+    else yield* phases.form();
     yield* run.prepare?.() ?? [];
 
     phases.enter('faulty');
@@ -148,6 +148,7 @@ export class Simulation {
     run.start?.();
     this.world.history.tally.arm(...Object.keys(judge.rules));
     yield options.faultyMs;
+    yield* run.finish?.() ?? [];
 
     phases.enter('healing');
     this.#driver.stop();
@@ -158,7 +159,7 @@ export class Simulation {
       yield* phases.settle();
       yield convergenceBoundMs(options);
     } else yield* judge.audit(run, phases);
-    this.#monitor.scanAll();
+    if (!options.standalone) this.#monitor.scanAll();
     if (this.world instanceof ClusterWorld && this.world.options.configured) {
       phases.enter('restarting');
       yield* lastRestart(this.world);
@@ -168,24 +169,11 @@ export class Simulation {
 
   #fail(error: unknown): void {
     const { world, phase } = this;
-    this.#failure = failureOf(error, { atMs: world.nowMs, event: world.events, phase });
+    const rule = error instanceof InvariantError ? error : null;
+    const { message, stack = null } = error instanceof Error ? error : new Error(String(error));
+    const { invariant = 'error', node = -1 } = rule ?? {};
+    const when = { atMs: world.nowMs, event: world.events, phase };
+    this.#failure = { invariant, node, message, ...when, stack: rule === null ? stack : null };
     this.phase = 'over';
   }
-}
-
-/** What has ended a run, as plain data. */
-export function failureOf(
-  error: unknown,
-  when: Pick<Failure, 'atMs' | 'event' | 'phase'>,
-): Failure {
-  const rule = error instanceof InvariantError ? error : null;
-  const { message, stack = null } = error instanceof Error ? error : new Error(String(error));
-  const invariant = rule?.invariant ?? 'error';
-  return {
-    invariant,
-    node: rule?.node ?? -1,
-    message,
-    ...when,
-    stack: rule === null ? stack : null,
-  };
 }

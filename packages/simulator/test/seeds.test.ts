@@ -139,7 +139,15 @@ describe('the search', () => {
     const totals = new Totals();
     for (const task of JUDGED_BY_DISKS) totals.add(results.get(task) as RunResult);
     expect(failuresOf(JUDGED_BY_DISKS)).toBe('');
-    for (const check of ['acknowledged', 'read', 'confirmed', 'starts', 'refused damage']) {
+    for (const check of [
+      'acknowledged',
+      'read',
+      'confirmed',
+      'starts',
+      'refused damage',
+      'elections',
+      'acknowledged by the proxy',
+    ]) {
       expect(totals.operations.get(check), check).toBeGreaterThan(0);
     }
     // A disk that loses nothing would pass too.

@@ -181,9 +181,6 @@ const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
   'lost-writes': ['trace', 'minutes', 'until-failure', 'shrink', 'export', 'mutant'],
 };
 
-/** They need the world of the other judges. */
-const NOT_FOR_DISK = ['export', 'trace', 'lost-writes', 'shrink'];
-
 /** Throws {@link UsageError}. Names of faults, operators and clients are not checked. */
 export function parseArguments(words: readonly string[]): Arguments {
   const given = optionsIn(words);
@@ -200,8 +197,9 @@ export function parseArguments(words: readonly string[]): Arguments {
     const other = name in given && others.find((one) => one in given);
     if (other) throw new UsageError(`--${name} and --${other} exclude each other`);
   }
-  const unfit = settings.judge === 'disk' && NOT_FOR_DISK.find((name) => name in given);
-  if (unfit) throw new UsageError(`--judge disk and --${unfit} exclude each other`);
+  if (settings.judge === 'disk' && 'lost-writes' in given) {
+    throw new UsageError('--judge disk and --lost-writes exclude each other');
+  }
   return { ...values, settings };
 }
 

@@ -1,18 +1,10 @@
 // What the command line can do. Each job returns whether there was no failure.
 
-import { DiskRun } from '../durability/disk-run.ts';
-import { DISK_RULES } from '../durability/rules.ts';
-import { DISK_STRIKES } from '../durability/strikes.ts';
-import { DURABLE_FAULTS, MOVE_AMBUSH } from '../durable-writes/faults.ts';
-import { DURABLE_INVARIANTS } from '../durable-writes/invariants.ts';
-import { MOVE_SLOTS } from '../durable-writes/moves.ts';
-import { DURABLE_OPERATORS } from '../durable-writes/operators.ts';
-import { DURABLE_RULES } from '../durable-writes/rules.ts';
 import { type LogEvent, logEvents, logLine } from '../event-log.ts';
-import { CLIENT_VIEW_RULES } from '../judge/rules.ts';
+import { JUDGES } from '../judges.ts';
 import type { SimulationOptions } from '../options.ts';
 import { RunRecorder } from '../recording.ts';
-import { REGISTRY } from '../registry.ts';
+import { REGISTRY, type Registry } from '../registry.ts';
 import { ScriptError } from '../script/grammar.ts';
 import { describeDifferences, runScript } from '../script/runner.ts';
 import { optionsWith, type Settings } from '../settings.ts';
@@ -56,6 +48,7 @@ Examples
 
 export function helpText(): string {
   const table = (title: string, rows: readonly (readonly [string, string])[]): string[] => {
+    if (rows.length === 0) return [];
     return ['', title, ...rows.map(([name, help]) => `  ${name.padEnd(20)} ${help}`)];
   };
   const flags = Object.entries(FLAG_GROUPS).flatMap(([title, rows]) => {
@@ -64,38 +57,28 @@ export function helpText(): string {
     });
     return table(title, lines);
   });
-  const { faults, operators, workloads, invariants } = REGISTRY;
-  const actors = {
-    Faults: faults,
-    'Actions of operators': operators,
-    Clients: workloads,
-    'Faults of --judge disk': DISK_STRIKES,
-    'Further faults and actions of --judge durable': [
-      ...DURABLE_FAULTS,
-      MOVE_AMBUSH,
-      ...DURABLE_OPERATORS,
-      MOVE_SLOTS,
-    ],
-  };
-  const names = Object.entries(actors).flatMap(([title, rows]) => {
-    return table(
-      title,
-      rows.map((one) => [one.name, one.title]),
-    );
-  });
-  const rules = [
-    ...table(
-      'Invariants',
-      invariants.map(({ id, title }) => [id, title]),
-    ),
-    ...table('Rules of --judge clients', Object.entries(CLIENT_VIEW_RULES)),
-    ...table('Rules of --judge disk', Object.entries(DISK_RULES)),
-    ...table('Rules of --judge durable', [
-      ...Object.entries(DURABLE_RULES),
-      ...DURABLE_INVARIANTS.map(({ id, title }) => [id, title] as const),
-    ]),
+  const named = (rows: readonly { name: string; title: string }[]) =>
+    rows.map(({ name, title }) => [name, title] as const);
+  const numbered = (rows: Registry['invariants']) =>
+    rows.map(({ id, title }) => [id, title] as const);
+  const general = [
+    ...table('Faults', named(REGISTRY.faults)),
+    ...table('Actions of operators', named(REGISTRY.operators)),
+    ...table('Clients', named(REGISTRY.workloads)),
+    ...table('Invariants', numbered(REGISTRY.invariants)),
   ];
-  return [HEAD, ...flags, EXAMPLES, ...names, ...rules].join('\n');
+  const common = new Set<unknown>(Object.values(REGISTRY).flat());
+  const isOwn = (row: object): boolean => !common.has(row);
+  const ofJudges = Object.entries(JUDGES).flatMap(([name, judge]) => {
+    const { faults, operators, invariants } = judge.tables?.(REGISTRY) ?? REGISTRY;
+    const actors = named([...faults, ...operators].filter(isOwn));
+    const rules = [...Object.entries(judge.rules), ...numbered(invariants.filter(isOwn))];
+    return [
+      ...table(`Faults and actions of --judge ${name}`, actors),
+      ...table(`Rules of --judge ${name}`, rules),
+    ];
+  });
+  return [HEAD, ...flags, EXAMPLES, ...general, ...ofJudges].join('\n');
 }
 
 // ---- a script --------------------------------------------------------------------------------------------------------
@@ -154,8 +137,7 @@ export async function runOne(
     if (write !== null) recorder = new RunRecorder(world);
     return [logEvents(world, take), ...(recorder?.observers() ?? [])];
   };
-  const simulation =
-    options.judge === 'disk' ? new DiskRun(options, take) : new Simulation(options, { observe });
+  const simulation = new Simulation(options, { observe });
   for (let isOver = false; !isOver; ) {
     isOver = !simulation.advance(BATCH);
     output.print(...lines);
@@ -253,8 +235,7 @@ export async function runSearch(context: Context): Promise<boolean> {
   const { seed } = first.options;
   if (first.failure?.invariant === 'A18') output.print(`seed ${seed}: ${first.failure.message}`);
   else {
-    const shrinks = given.shrink && first.options.judge !== 'disk';
-    const smaller = shrinks ? await runShrink(context, seed, firstFailed) : firstFailed;
+    const smaller = given.shrink ? await runShrink(context, seed, firstFailed) : firstFailed;
     await runOne(context, seed, smaller, 'none');
   }
   return false;

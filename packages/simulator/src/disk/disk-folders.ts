@@ -10,27 +10,33 @@ import type {
   HostFolders,
   HostTime,
 } from '@slotmesh/server';
-import { folderOf, type SectorDisk } from './sector-disk.ts';
 import type { SectorFile, SyncPoint } from './sector-file.ts';
-import { DiskFailure, type DiskOperation } from './virtual-disk.ts';
-
-/** Yields each system call before it is made, or null to wait for the next turn. */
-type Steps = Generator<DiskOperation | null, void>;
+import {
+  perform,
+  removeLeftovers,
+  removing,
+  replacing,
+  type Steps,
+  syncingName,
+  writing,
+} from './steps.ts';
+import { type DiskOperation, folderOf, type VirtualDisk } from './virtual-disk.ts';
 
 export class DiskFolders implements HostFolders {
-  readonly #disk: SectorDisk;
+  readonly #disk: VirtualDisk;
   readonly #time: HostTime;
   #temporaries = 0;
 
   /** `time` is the process: when it ends, its operations stay half done. */
-  constructor(disk: SectorDisk, time: HostTime) {
+  constructor(disk: VirtualDisk, time: HostTime) {
     this.#disk = disk;
     this.#time = time;
+    disk.wallMs = () => time.wallMs();
   }
 
   list(folder: string): readonly FolderEntry[] | null {
     const entries = this.#disk.list(folder)?.map(([path, { sizeBytes, modifiedMs }]) => {
-      return { name: path.slice(path.lastIndexOf('/') + 1), sizeBytes, modifiedMs };
+      return { name: nameOf(path), sizeBytes, modifiedMs };
     });
     return entries ?? null;
   }
@@ -42,7 +48,7 @@ export class DiskFolders implements HostFolders {
   *#creating(folder: string): Steps {
     yield 'create';
     this.#disk.createFolder(folder);
-    yield* this.#syncingName(folder);
+    yield* syncingName(this.#disk, folder);
   }
 
   move(from: string, to: string, done: FileDone): void {
@@ -52,17 +58,12 @@ export class DiskFolders implements HostFolders {
   *#moving(from: string, to: string): Steps {
     yield 'rename';
     this.#disk.rename(from, to);
-    yield* this.#syncingName(to);
-    if (folderOf(from) !== folderOf(to)) yield* this.#syncingName(from);
+    yield* syncingName(this.#disk, to);
+    if (folderOf(from) !== folderOf(to)) yield* syncingName(this.#disk, from);
   }
 
   remove(path: string, done: FileDone): void {
-    this.#run(this.#removing(path), done);
-  }
-
-  *#removing(path: string): Steps {
-    yield 'unlink';
-    this.#disk.unlink(path);
+    this.#run(removing(this.#disk, path), done);
   }
 
   openAppend(
@@ -81,7 +82,7 @@ export class DiskFolders implements HostFolders {
     file.modifiedMs = this.#time.wallMs();
     yield 'write';
     this.#disk.cut(file, keepBytes);
-    yield* this.#syncingName(path);
+    yield* syncingName(this.#disk, path);
   }
 
   #appendFile(file: SectorFile): AppendFile {
@@ -97,7 +98,8 @@ export class DiskFolders implements HostFolders {
       });
     };
     return {
-      write: (position, bytes, done) => run('write', this.#writing(file, position, bytes), done),
+      write: (position, bytes, done) =>
+        run('write', writing(this.#disk, file, bytes, position), done),
       sync: (done) => run('sync', this.#syncing(file, file.syncPoint()), done),
       close: () => {
         isClosed = true;
@@ -107,57 +109,13 @@ export class DiskFolders implements HostFolders {
 
   /** As `HostFiles.replace`. */
   replace(path: string, content: Uint8Array | ByteSource, done: FileDone): void {
-    this.#run(this.#replacing(path, content), done);
-  }
-
-  *#replacing(path: string, content: Uint8Array | ByteSource): Steps {
     const temporary = `${path}.tmp-${Math.floor(this.#time.wallMs())}-${this.#temporaries++}`;
-    yield 'create';
-    const file = this.#disk.open(temporary);
-    try {
-      if (content instanceof Uint8Array) yield* this.#writing(file, 0, content);
-      else yield* this.#writingPieces(file, content);
-      yield* this.#syncing(file, file.syncPoint());
-      yield 'rename';
-      this.#disk.rename(temporary, path);
-    } catch (error) {
-      try {
-        yield* this.#removing(temporary);
-      } catch {
-        // The next start finds the file.
-      }
-      throw error;
-    }
-    yield* this.#syncingName(path);
+    this.#run(replacing(this.#disk, { path, bytes: content, temporary }), done);
   }
 
   /** As `HostFiles.removeLeftovers`. */
   removeLeftovers(path: string): readonly string[] {
-    const paths = (this.#disk.list(folderOf(path)) ?? []).map(([other]) => other);
-    const leftovers = paths.filter((other) => other.startsWith(`${path}.tmp-`));
-    for (const leftover of leftovers) this.#disk.unlink(leftover);
-    return leftovers.map((leftover) => leftover.slice(leftover.lastIndexOf('/') + 1));
-  }
-
-  *#writingPieces(file: SectorFile, source: ByteSource): Steps {
-    try {
-      for (;;) {
-        yield null;
-        const piece = nextPiece(source);
-        if (piece === null) return;
-        yield* this.#writing(file, file.sizeBytes, piece);
-      }
-    } finally {
-      source.close();
-    }
-  }
-
-  *#writing(file: SectorFile, position: number, bytes: Uint8Array): Steps {
-    for (let at = 0; at < bytes.length; ) {
-      yield 'write';
-      at += this.#disk.write(file, position + at, bytes.subarray(at));
-      file.modifiedMs = this.#time.wallMs();
-    }
+    return removeLeftovers(this.#disk, path).map(nameOf);
   }
 
   *#syncing(file: SectorFile, point: SyncPoint): Steps {
@@ -165,39 +123,17 @@ export class DiskFolders implements HostFolders {
     this.#disk.sync(file, point);
   }
 
-  *#syncingName(path: string): Steps {
-    yield 'syncDirectory';
-    this.#disk.syncFolder(folderOf(path));
-  }
-
-  /** Makes the next system call, and schedules the one after it. The callback is an event of its own too. */
+  /** The callback is an event of its own too. */
   #run(steps: Steps, done: FileDone): void {
-    let failure: FileFailure | null = null;
-    try {
-      const step = steps.next();
-      if (!step.done) {
-        const delayMs = step.value === null ? 0 : this.#disk.faults.delayMs(step.value);
-        const resume = (): void => this.#run(steps, done);
-        if (delayMs > 0) this.#time.after(delayMs, resume);
-        else this.#time.soon(resume);
-        return;
-      }
-    } catch (error) {
-      if (error instanceof SourceFailure) failure = error.cause as FileFailure;
-      else if (error instanceof DiskFailure) failure = error;
-      else throw error;
-    }
-    this.#time.soon(() => done(failure));
+    const wait = (operation: DiskOperation | null, next: () => void): void => {
+      const delayMs = operation === null ? 0 : this.#disk.faults.delayMs(operation);
+      if (delayMs > 0) this.#time.after(delayMs, next);
+      else this.#time.soon(next);
+    };
+    perform(steps, wait, (failure) => this.#time.soon(() => done(failure)));
   }
 }
 
-/** Wraps what a {@link ByteSource} threw. That ends its replacement, whereas a bug of the simulator ends the run. */
-class SourceFailure extends Error {}
-
-function nextPiece(source: ByteSource): Uint8Array | null {
-  try {
-    return source.next();
-  } catch (cause) {
-    throw new SourceFailure('the source of a file failed', { cause });
-  }
+function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
 }

@@ -1,11 +1,10 @@
-// The disk of a node, as its process uses it: files are replaced as a whole. Each step of that takes its time, may fail, and may be
-// the last one before the process ends or the power fails.
+// A disk of a node: a file system, and what it does wrong.
 
 import type { SimulationOptions } from '../options.ts';
 import type { Dice } from '../random.ts';
+import { perform, removeLeftovers, replacing, unlessFailing } from './steps.ts';
 import {
-  type DiskErrorCode,
-  DiskFailure,
+  type DiskFailure,
   type DiskFaults,
   type DiskOperation,
   type DiskOutcome,
@@ -42,6 +41,8 @@ export class RandomDiskFaults implements DiskFaults {
   isReadOnly = false;
   /** Every operation fails with EIO. */
   isBroken = false;
+  /** Called before each operation. Returns how much longer it takes, ms. */
+  extraDelayMs: ((operation: DiskOperation) => number) | null = null;
   readonly #dice: Dice;
   readonly #latency: SimulationOptions['disk'];
 
@@ -72,7 +73,7 @@ export class RandomDiskFaults implements DiskFaults {
   delayMs(operation: DiskOperation): number {
     const { interruptedChance, stallChance, stallMsMax } = this.options;
     const { minMs, meanMs } = this.#latency;
-    let delayMs = 0;
+    let delayMs = this.extraDelayMs?.(operation) ?? 0;
     do {
       if (isSync(operation)) delayMs += minMs + this.#dice.exponential(meanMs);
     } while (this.#happens(interruptedChance));
@@ -89,65 +90,6 @@ function isSync(operation: DiskOperation): boolean {
   return operation === 'sync' || operation === 'syncDirectory';
 }
 
-/**
- * The steps in which a node replaces a file. They are those of `replaceFile` of @slotmesh/io, which cannot be stopped at any
- * moment; a test compares the two. Yields each operation before it is done. Throws a {@link DiskFailure}.
- */
-export function* replacing(
-  disk: VirtualDisk,
-  { path, bytes, temporary }: { path: string; bytes: Uint8Array; temporary: string },
-): Generator<DiskOperation, void> {
-  const previous = `${path}.bak`;
-  yield 'create';
-  disk.create(temporary);
-  try {
-    yield* writing(disk, temporary, bytes);
-    yield 'close';
-    disk.close(temporary);
-    yield 'unlink';
-    unlessFailing(() => disk.unlink(previous), 'ENOENT');
-    yield 'link';
-    unlessFailing(() => disk.link(path, previous), 'ENOENT');
-    yield 'rename';
-    disk.rename(temporary, path);
-  } catch (error) {
-    yield 'unlink';
-    unlessFailing(() => disk.unlink(temporary));
-    throw error;
-  }
-  yield 'syncDirectory';
-  disk.syncDirectory();
-}
-
-function* writing(disk: VirtualDisk, name: string, bytes: Uint8Array): Generator<DiskOperation> {
-  try {
-    for (let at = 0; at < bytes.length; ) {
-      yield 'write';
-      at += disk.write(name, bytes.subarray(at));
-    }
-    yield 'sync';
-    disk.sync(name);
-  } catch (error) {
-    yield 'close';
-    unlessFailing(() => disk.close(name));
-    throw error;
-  }
-}
-
-/** Ignores the failure of an operation that is not needed: with this code, or with any. */
-function unlessFailing(operation: () => void, code?: DiskErrorCode): void {
-  try {
-    operation();
-  } catch (error) {
-    if (!(error instanceof DiskFailure) || (code ?? error.code) !== error.code) throw error;
-  }
-}
-
-interface Replacement {
-  readonly steps: Generator<DiskOperation, void>;
-  readonly done: (failure: DiskFailure | null) => void;
-}
-
 export interface NodeDiskParts {
   readonly dice: Dice;
   readonly latency: SimulationOptions['disk'];
@@ -161,10 +103,11 @@ export class NodeDisk {
   readonly faults: RandomDiskFaults;
   /** A power failure may lose names of files, as on a file system without a journal. */
   losesNames = false;
+  powerLossCount = 0;
   readonly #after: NodeDiskParts['after'];
   #replacements = 0;
-  #waits = 0;
-  #running: Replacement | null = null;
+  /** Continues the replacement that waits for the disk. */
+  #resume: (() => void) | null = null;
 
   constructor({ dice, latency, after }: NodeDiskParts) {
     this.#after = after;
@@ -173,30 +116,36 @@ export class NodeDisk {
   }
 
   /** Replaces a file; one at a time. `done` is called once, unless the process ends before. */
-  replace(path: string, bytes: Uint8Array, done: Replacement['done']): void {
+  replace(path: string, bytes: Uint8Array, done: (failure: DiskFailure | null) => void): void {
     const temporary = `${path}.tmp-${this.#replacements++}`;
-    const replacement = { steps: replacing(this.files, { path, bytes, temporary }), done };
-    this.#running = replacement;
-    this.#advance(replacement);
+    const wait = (operation: DiskOperation | null, next: () => void): void => {
+      const delayMs = operation === null ? 0 : this.faults.delayMs(operation);
+      const resume = (): void => {
+        if (this.#resume !== resume) return;
+        this.#resume = null;
+        next();
+      };
+      this.#resume = resume;
+      if (delayMs > 0) this.#after(delayMs, resume);
+      else resume();
+    };
+    perform(replacing(this.files, { path, bytes, temporary, previous: `${path}.bak` }), wait, done);
   }
 
   /** What a process that starts now reads; null if there is no such file. Deletes what a crash has left beside the file. */
   read(path: string): Uint8Array | null {
-    unlessFailing(() => {
-      for (const name of this.files.image().keys()) {
-        if (name.startsWith(`${path}.tmp-`)) this.files.unlink(name);
-      }
-    });
-    return this.files.image().get(path) ?? null;
+    unlessFailing(() => removeLeftovers(this.files, path));
+    return this.files.read(path);
   }
 
   /** What is in progress stays half done. */
   processEnded(): void {
-    this.#running = null;
+    this.#resume = null;
   }
 
   powerLost(dice: Dice): void {
     this.processEnded();
+    this.powerLossCount++;
     this.files.restore(this.files.crashImage(dice, this.losesNames));
   }
 
@@ -204,32 +153,11 @@ export class NodeDisk {
   heal(): void {
     this.faults.heal();
     this.files.capacityBytes = Number.POSITIVE_INFINITY;
-    if (this.#running !== null) this.#advance(this.#running);
+    this.#resume?.();
   }
 
   /** From now on, only so many bytes more fit on the disk. */
   fill(freeBytes: number): void {
     this.files.capacityBytes = this.files.usedBytes + freeBytes;
-  }
-
-  /** Does everything that takes no time, and waits for the next step. */
-  #advance(replacement: Replacement): void {
-    let failure: DiskFailure | null = null;
-    try {
-      for (let step = replacement.steps.next(); !step.done; step = replacement.steps.next()) {
-        const delayMs = this.faults.delayMs(step.value);
-        if (delayMs <= 0) continue;
-        const wait = ++this.#waits;
-        this.#after(delayMs, () => {
-          if (this.#running === replacement && this.#waits === wait) this.#advance(replacement);
-        });
-        return;
-      }
-    } catch (error) {
-      if (!(error instanceof DiskFailure)) throw error;
-      failure = error;
-    }
-    this.#running = null;
-    replacement.done(failure);
   }
 }

@@ -1,11 +1,7 @@
-// The disk of a simulated machine: one directory. Readers see a change at once, but it is durable only after a sync. As in POSIX,
-// contents and names are synced separately, so a file that was synced may have no name after a crash. What a process has
-// written outlives the process, and can still be lost with the power.
+// A file system of a simulated machine. Each operation is one system call. Readers see a change at once. As in POSIX, contents are
+// durable after a sync of the file, and names after a sync of their folder, so a file that was synced may have no name after a crash.
 
-import type { Random } from '@slotmesh/machine';
-
-/** Decides which of several outcomes happens: a random stream, or a test that tries all of them. */
-export type Choices = Pick<Random, 'below'>;
+import { type Choices, SectorFile, type SyncPoint } from './sector-file.ts';
 
 /** EINTR is missing, because the runtime repeats an interrupted call. */
 export type DiskErrorCode = 'EEXIST' | 'EIO' | 'ENOENT' | 'ENOSPC' | 'EROFS';
@@ -36,43 +32,42 @@ export interface DiskFaults {
   delayMs(operation: DiskOperation): number;
 }
 
-/** The names and contents of a directory. */
+/** The contents of files by their paths. */
 export type DiskImage = ReadonlyMap<string, Uint8Array>;
 
-/** The content of one file, whatever its names are. */
-interface FileData {
-  /** What a reader sees. */
-  content: Uint8Array;
-  /** What is certainly on the disk. */
-  durable: Uint8Array;
-}
+const FOLDER = 'folder';
+type Entry = SectorFile | typeof FOLDER;
+type Names = Map<string, Entry>;
 
-interface DataChange {
-  readonly file: FileData;
-  readonly offset: number;
-  readonly bytes: Uint8Array;
-}
-
-/** A file loses a name, or gets one; a rename is both. */
+/** An entry loses a name, or gets one; a rename is both. */
 interface NameChange {
-  readonly file: FileData;
+  readonly entry: Entry;
   readonly from: string | null;
   readonly to: string | null;
 }
 
-type Change = DataChange | NameChange;
-
-const SECTOR_BYTES = 512;
+/** The folder of a path. The root is ''. */
+export function folderOf(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
+}
 
 export class VirtualDisk {
   faults: DiskFaults;
   /** Bytes that all files together can have. */
   capacityBytes: number = Number.POSITIVE_INFINITY;
+  /** Operations that have failed by a fault, or for lack of room. */
+  failureCount = 0;
+  /** False: as with `data=writeback`, a file may have blocks of deleted files after a loss of power. */
+  isOrdered = true;
+  /** The clock for the modification times of files. */
+  wallMs: () => number = () => 0;
   readonly #choices: Choices;
-  #names = new Map<string, FileData>();
-  #durableNames = new Map<string, FileData>();
-  /** Changes that are not durable yet, oldest first. */
-  #unsynced: Change[] = [];
+  #names: Names = new Map();
+  #durableNames: Names = new Map();
+  /** Oldest first. */
+  #unsynced: NameChange[] = [];
+  /** The content of the file that was deleted or cut last. Its blocks may reappear in another file. */
+  #garbage: Uint8Array = Uint8Array.of(0xa5, 0x2a, 0x0d, 0x0a, 0x23);
 
   /** `choices` decides what is left after a failed sync, and how short a short write is. */
   constructor(choices: Choices, faults: DiskFaults, image: DiskImage = new Map()) {
@@ -83,195 +78,189 @@ export class VirtualDisk {
 
   // ---- operations; they throw a DiskFailure if the disk fails ------------------------------------------------------
 
-  create(name: string): void {
-    if (this.#names.has(name)) throw new DiskFailure('EEXIST', 'create', name);
-    this.#attempt('create', name);
-    const file = { content: new Uint8Array(0), durable: new Uint8Array(0) };
-    this.#changeName({ file, from: null, to: name });
+  read(path: string): Uint8Array | null {
+    return this.fileAt(path)?.content() ?? null;
   }
 
-  /** Appends to a file. Returns how many bytes were written. */
-  write(name: string, bytes: Uint8Array): number {
-    const file = this.#find('write', name);
-    const isShort = this.#attempt('write', name) === 'short';
-    let count = Math.min(bytes.length, Math.max(0, this.capacityBytes - this.usedBytes));
-    if (count === 0 && bytes.length > 0) throw new DiskFailure('ENOSPC', 'write', name);
+  /** The files of a folder by their paths; null if there is no such folder. */
+  list(folder: string): [path: string, file: SectorFile][] | null {
+    if (!this.#isFolder(folder)) return null;
+    return filesIn(this.#names).filter(([path]) => folderOf(path) === folder);
+  }
+
+  create(path: string): SectorFile {
+    const entry = new SectorFile();
+    this.#changeName('create', { entry, from: null, to: path });
+    return entry;
+  }
+
+  createFolder(path: string): void {
+    if (!this.#isFolder(path)) this.#changeName('create', { entry: FOLDER, from: null, to: path });
+  }
+
+  /** Creates the file if there is none. */
+  open(path: string): SectorFile {
+    return this.fileAt(path) ?? this.create(path);
+  }
+
+  /** Appends, unless it gets a position. Returns how many bytes were written. */
+  write(target: string | SectorFile, bytes: Uint8Array, position?: number): number {
+    const file = this.#find('write', target);
+    const at = position ?? file.sizeBytes;
+    const isShort = this.#attempt('write', target) === 'short';
+    const room = file.sizeBytes - at + Math.max(0, this.capacityBytes - this.usedBytes);
+    let count = Math.min(bytes.length, room);
+    if (count <= 0 && bytes.length > 0) this.#fail('ENOSPC', 'write', target);
     if (isShort && count > 1) count = 1 + this.#choices.below(count - 1);
-    const change = { file, offset: file.content.length, bytes: bytes.subarray(0, count) };
-    file.content = written(file.content, change);
-    this.#unsynced.push(change);
+    file.write(at, bytes.subarray(0, count));
+    file.modifiedMs = this.wallMs();
     return count;
   }
 
-  /** Makes the content durable, but not the name. */
-  sync(name: string): void {
-    const file = this.#find('sync', name);
-    this.#sync('sync', name, (change) => 'bytes' in change && change.file === file);
+  cut(file: SectorFile, sizeBytes: number): void {
+    if (sizeBytes === file.sizeBytes) return;
+    this.#attempt('write', file);
+    this.#garbage = file.content();
+    file.cut(sizeBytes);
   }
 
-  close(name: string): void {
-    this.#attempt('close', name);
+  /** Makes the content durable, but not the name. `began`: the sync has taken time, and covers no later write. */
+  sync(target: string | SectorFile, began?: SyncPoint): void {
+    const file = this.#find('sync', target);
+    const point = began ?? file.syncPoint();
+    try {
+      if (this.#attempt('sync', target) !== 'lost') file.synced(point);
+    } catch (error) {
+      file.syncFailed(point, this.#choices);
+      throw error;
+    }
+  }
+
+  close(path: string): void {
+    this.#attempt('close', path);
   }
 
   /** Gives a file a second name, which must be free. */
   link(from: string, to: string): void {
-    const file = this.#find('link', from);
-    if (this.#names.has(to)) throw new DiskFailure('EEXIST', 'link', to);
-    this.#attempt('link', from);
-    this.#changeName({ file, from: null, to });
+    this.#changeName('link', { entry: this.#find('link', from), from: null, to });
   }
 
   /** Replaces the file that has the new name. */
   rename(from: string, to: string): void {
-    const file = this.#find('rename', from);
-    this.#attempt('rename', from);
-    this.#changeName({ file, from, to });
+    this.#changeName('rename', { entry: this.#find('rename', from), from, to });
   }
 
-  unlink(name: string): void {
-    const file = this.#find('unlink', name);
-    this.#attempt('unlink', name);
-    this.#changeName({ file, from: name, to: null });
+  unlink(path: string): void {
+    const entry = this.#find('unlink', path);
+    this.#changeName('unlink', { entry, from: path, to: null });
+    this.#garbage = entry.content();
   }
 
-  /** Makes the names durable, but not the contents. */
-  syncDirectory(): void {
-    this.#sync('syncDirectory', '.', (change) => !('bytes' in change));
+  /** Makes the names in a folder durable, but not the contents. */
+  syncDirectory(folder = ''): void {
+    if (this.#attempt('syncDirectory', folder || '.') === 'lost') return;
+    const isMeant = ({ from, to }: NameChange): boolean =>
+      [from, to].some((path) => path !== null && folderOf(path) === folder);
+    for (const change of this.#unsynced.filter(isMeant)) applyName(this.#durableNames, change);
+    this.#unsynced = this.#unsynced.filter((change) => !isMeant(change));
   }
 
-  #attempt(operation: DiskOperation, name: string): 'ok' | 'lost' | 'short' {
+  #attempt(operation: DiskOperation, target: string | SectorFile): 'ok' | 'lost' | 'short' {
     const outcome = this.faults.outcome(operation);
     if (outcome === 'ok' || outcome === 'lost' || outcome === 'short') return outcome;
-    throw new DiskFailure(outcome, operation, name);
+    this.#fail(outcome, operation, target);
   }
 
-  #find(operation: DiskOperation, name: string): FileData {
-    const file = this.#names.get(name);
-    if (file === undefined) throw new DiskFailure('ENOENT', operation, name);
+  #fail(code: DiskErrorCode, operation: DiskOperation, target: string | SectorFile): never {
+    this.failureCount++;
+    throw new DiskFailure(code, operation, typeof target === 'string' ? target : 'an open file');
+  }
+
+  #find(operation: DiskOperation, target: string | SectorFile): SectorFile {
+    const file = typeof target === 'string' ? this.fileAt(target) : target;
+    if (file === null) throw new DiskFailure('ENOENT', operation, `${target}`);
     return file;
   }
 
-  #changeName(change: NameChange): void {
+  #changeName(operation: DiskOperation, change: NameChange): void {
+    const path = (change.from ?? change.to) as string;
+    if (!this.#isFolder(folderOf(change.to ?? '')))
+      throw new DiskFailure('ENOENT', operation, path);
+    if (!change.from && this.#names.has(path)) throw new DiskFailure('EEXIST', operation, path);
+    this.#attempt(operation, path);
     applyName(this.#names, change);
     this.#unsynced.push(change);
   }
 
-  #sync(operation: Sync, name: string, isMeant: (change: Change) => boolean): void {
-    try {
-      if (this.#attempt(operation, name) === 'lost') return;
-    } catch (error) {
-      // The system drops what it could not write: the next sync succeeds, and readers still see the lost changes.
-      this.#flush(isMeant, () => this.#choices.below(2) === 1);
-      throw error;
-    }
-    this.#flush(isMeant, () => true);
+  #isFolder(path: string): boolean {
+    return path === '' || this.#names.get(path) === FOLDER;
   }
 
-  #flush(isMeant: (change: Change) => boolean, arrives: () => boolean): void {
-    for (const change of this.#unsynced) {
-      if (!isMeant(change) || !arrives()) continue;
-      if ('bytes' in change) change.file.durable = written(change.file.durable, change);
-      else applyName(this.#durableNames, change);
-    }
-    this.#unsynced = this.#unsynced.filter((change) => !isMeant(change));
+  fileAt(path: string): SectorFile | null {
+    const entry = this.#names.get(path);
+    return entry instanceof SectorFile ? entry : null;
   }
 
-  // ---- the whole directory -----------------------------------------------------------------------------------------
+  // ---- the whole disk ----------------------------------------------------------------------------------------------
 
   /** Bytes in all files that have a name. */
   get usedBytes(): number {
-    const files = [...new Set(this.#names.values())];
-    return files.reduce((sum, { content }) => sum + content.length, 0);
+    let sum = 0;
+    for (const entry of new Set(this.#names.values())) if (entry !== FOLDER) sum += entry.sizeBytes;
+    return sum;
   }
 
-  /** What a reader sees. Contents are shared, not copied. */
+  /** What a reader sees. */
   image(): DiskImage {
-    return new Map([...this.#names].map(([name, { content }]) => [name, content]));
+    return new Map(filesIn(this.#names).map(([path, file]) => [path, file.content()]));
   }
 
-  /** Replaces all names and contents, durably. */
+  /** Replaces all files, durably. Folders stay if they are synced or have a file. */
   restore(image: DiskImage): void {
+    const names: Names = new Map([...this.#durableNames].filter(([, entry]) => entry === FOLDER));
+    for (const [path, content] of image) {
+      const file = new SectorFile(content);
+      file.modifiedMs = this.fileAt(path)?.modifiedMs ?? 0;
+      names.set(folderOf(path), FOLDER).set(path, file);
+    }
     this.#unsynced = [];
-    this.#names = new Map(
-      [...image].map(([name, content]) => [name, { content, durable: content }]),
-    );
-    this.#durableNames = new Map(this.#names);
+    this.#names = names;
+    this.#durableNames = new Map(names);
   }
 
   /** Replaces one file, or removes it (null), durably and without asking the faults. */
-  put(name: string, content: Uint8Array | null): void {
-    const image = new Map(this.image());
-    if (content === null) image.delete(name);
-    else image.set(name, content);
-    this.restore(image);
+  put(path: string, content: Uint8Array | null): void {
+    this.#unsynced = this.#unsynced.filter(({ from, to }) => from !== path && to !== path);
+    const entry = new SectorFile(content ?? undefined);
+    const change = { entry, from: path, to: content === null ? null : path };
+    for (const names of [this.#names, this.#durableNames]) applyName(names, change);
   }
 
   /**
-   * One of the states in which a power failure may leave the disk: any of the unsynced changes may be there, and the last write of
-   * each file may be torn. With `losesNames`, renames may be half done, as on a file system without a journal.
+   * One of the states in which a power failure may leave the disk: any subset of the unsynced changes of names, and what
+   * {@link SectorFile.afterPowerLoss} leaves of each file. With `losesNames`, renames may be half done, as without a journal.
    */
   crashImage(choices: Choices, losesNames: boolean): DiskImage {
-    const kept = this.#unsynced.filter(() => choices.below(2) === 1);
-    const lastWrites = new Map(kept.map((change) => ['bytes' in change && change.file, change]));
-    const contents = new Map<FileData, Uint8Array>();
     const names = new Map(this.#durableNames);
-    for (const change of kept) {
-      const { file } = change;
-      if ('bytes' in change) {
-        const before = contents.get(file) ?? file.durable;
-        const isTorn = lastWrites.get(file) === change;
-        contents.set(file, isTorn ? torn(before, change, choices) : written(before, change));
-      } else if (losesNames && change.from !== null && change.to !== null) {
+    for (const change of this.#unsynced.filter(() => choices.below(2) === 1)) {
+      if (losesNames && change.from !== null && change.to !== null) {
         if (choices.below(2) === 1) names.delete(change.from);
         const target = choices.below(3);
         if (target >= 1) names.delete(change.to);
-        if (target === 2) names.set(change.to, file);
+        if (target === 2) names.set(change.to, change.entry);
       } else applyName(names, change);
     }
-    return new Map([...names].map(([name, file]) => [name, contents.get(file) ?? file.durable]));
+    const left = filesIn(names).filter(([path]) => !folderOf(path) || names.has(folderOf(path)));
+    const garbage = this.isOrdered ? null : this.#garbage;
+    return new Map(left.map(([path, file]) => [path, file.afterPowerLoss(choices, garbage)]));
   }
 }
 
-function applyName(names: Map<string, FileData>, { file, from, to }: NameChange): void {
+function filesIn(names: Names): [path: string, file: SectorFile][] {
+  return [...names].filter((named): named is [string, SectorFile] => named[1] !== FOLDER);
+}
+
+function applyName(names: Names, { entry, from, to }: NameChange): void {
   if (from !== null) names.delete(from);
-  if (to !== null) names.set(to, file);
-}
-
-/** A copy with another length: cut, or filled with zeros. */
-export function resized(bytes: Uint8Array, length: number): Uint8Array {
-  const result = new Uint8Array(length);
-  result.set(bytes.subarray(0, length));
-  return result;
-}
-
-/** The content after a write. A gap between the old end and the write reads as zeros. */
-function written(before: Uint8Array, { offset, bytes }: Omit<DataChange, 'file'>): Uint8Array {
-  const result = resized(before, Math.max(before.length, offset + bytes.length));
-  result.set(bytes, offset);
-  return result;
-}
-
-/** The content after an interrupted write: only its beginning, perhaps followed by zeros, or only some of its sectors. */
-function torn(before: Uint8Array, { offset, bytes }: DataChange, choices: Choices): Uint8Array {
-  const whole = written(before, { offset, bytes });
-  const form = choices.below(3);
-  if (form < 2) {
-    const length = choices.below(bytes.length + 1);
-    if (length === 0 && form === 0) return before;
-    const beginning = written(before, { offset, bytes: bytes.subarray(0, length) });
-    return form === 0 ? beginning : resized(beginning, whole.length);
-  }
-  const result = resized(before, whole.length);
-  const first = offset - (offset % SECTOR_BYTES);
-  for (let from = first; from < offset + bytes.length; from += SECTOR_BYTES) {
-    if (choices.below(2) === 1) result.set(whole.subarray(from, from + SECTOR_BYTES), from);
-  }
-  return result;
-}
-
-/** A copy in which one bit is inverted. */
-export function flipBit(bytes: Uint8Array, bit: number): Uint8Array {
-  const result = bytes.slice();
-  result[bit >> 3] ^= 1 << (bit & 7);
-  return result;
+  if (to !== null) names.set(to, entry);
 }

@@ -1,7 +1,7 @@
 // Faults of disks, and of what is stored on them.
 
 import { type DiskFaultOptions, SOUND_DISK } from '../disk/node-disk.ts';
-import { flipBit, resized } from '../disk/virtual-disk.ts';
+import { flipBit, resized } from '../disk/sector-file.ts';
 import type { Dice } from '../random.ts';
 import { NODES_FILE, type SimNode } from '../world/contract.ts';
 import { allNodes, type Fault, fault, groupFault, type Strike, timeouts } from './fault.ts';

@@ -11,7 +11,7 @@ import {
 } from '@slotmesh/cluster-bus';
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { newNodeId } from '@slotmesh/memory-host';
-import { flipBit } from '../disk/virtual-disk.ts';
+import { flipBit } from '../disk/sector-file.ts';
 import type { Dice } from '../random.ts';
 import type { SimNode, World } from '../world/contract.ts';
 

@@ -12,7 +12,17 @@ export interface Exemption {
   readonly isLoss?: true;
 }
 
-export type ExemptionName = 'beyond-tcp' | 'beyond-disk' | 'beyond-bus';
+export type ExemptionName =
+  | 'beyond-tcp'
+  | 'beyond-disk'
+  | 'beyond-bus'
+  | 'unsynced'
+  | 'file-off'
+  | 'unreplicated'
+  | 'stale-owner'
+  | 'failing-disk'
+  | 'unsettled-replica'
+  | 'unheard-replica';
 
 export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
   'beyond-tcp': {
@@ -32,5 +42,53 @@ export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
     scope: 'a run with forged messages on the links of members',
     end: 'with that run',
     mutant: 'names-are-believed',
+  },
+  unsynced: {
+    rules: ['P3', 'P10'],
+    scope: 'writes that their own primary has lost with its cache, as far as appendfsync permits',
+    end: 'with the load of its files',
+    mutant: 'fsync-falls-behind',
+    isLoss: true,
+  },
+  'file-off': {
+    rules: ['P1', 'P10'],
+    scope: 'writes after CONFIG SET appendonly no',
+    end: 'when INFO reports the next base as complete',
+    mutant: 'second-base-promises-nothing',
+    isLoss: true,
+  },
+  unreplicated: {
+    rules: ['P10'],
+    scope: 'writes that a node of the shard holds, and its elected replica lacks',
+    end: 'with the promotion',
+    mutant: 'promotion-empties-open-slots',
+    isLoss: true,
+  },
+  'stale-owner': {
+    rules: ['P10'],
+    scope: 'writes to a key that has left its shard, if the elected replica has not received that',
+    end: 'when the running nodes agree on the owner of the slot',
+    mutant: 'promotion-empties-open-slots',
+    isLoss: true,
+  },
+  'failing-disk': {
+    rules: ['P6'],
+    scope: 'a start during which the disk has refused a system call',
+    end: 'with that start',
+    mutant: 'failed-fsync-is-repeated',
+  },
+  'unsettled-replica': {
+    rules: ['P8'],
+    scope:
+      'a replica with a tiny backlog, or without 2.5 s of working fsyncs since its stream began',
+    end: 'with its first synchronization after the restart',
+    mutant: 'history-is-not-loaded',
+  },
+  'unheard-replica': {
+    rules: ['P9'],
+    scope:
+      'a replica that starts 1.25 s after its primary, or a fault of the network after that start',
+    end: 'with the first write of the primary',
+    mutant: 'crashed-primary-leads',
   },
 };

@@ -10,7 +10,7 @@ import {
   type PingExtension,
 } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { flipBit } from '../disk/virtual-disk.ts';
+import { flipBit } from '../disk/sector-file.ts';
 import { BUS_PORT_OFFSET } from '../world/contract.ts';
 import { badArgument, type Kind, pattern, type Setting, setting } from './grammar.ts';
 import { NUMBER, parseNumber, SLOT_LIST, text } from './kinds.ts';

@@ -50,7 +50,7 @@ export class ClusterWorld implements RecordedWorld {
     const { delay } = options;
     this.network = new SimulatedNetwork({ time, dice: this.dice('network'), codec, delay });
     const failed = (error: unknown): void => this.fail(error);
-    this.observe(...this.history.observers(keepsLeases));
+    if (!options.standalone) this.observe(...this.history.observers(keepsLeases));
     this.#surroundings = {
       ...{ options, time, codec, failed, network: this.network, hash },
       tell: tellAll(this.#observers, failed),

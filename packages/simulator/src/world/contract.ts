@@ -329,6 +329,8 @@ export type CallEnd = CommandEnded[1];
 /** Is told what happens in a world. An observer changes nothing; it may throw to end the run. */
 export interface Observer {
   started?(node: SimNode): void;
+  /** The server has loaded its files, and has not served their data yet. */
+  loaded?(node: SimNode): void;
   stopped?(node: SimNode, end: End): void;
   /** A line for the event log: a phase, a fault, a step of an operator, trouble of a node. */
   noted?(what: string, detail: string, node: SimNode | null): void;
@@ -357,7 +359,7 @@ export interface Observer {
 
   /** The node has decided to execute a command, and not to redirect or refuse it. */
   served?(node: SimNode, command: ServedCommand): void;
-  /** Only for the judges `clients` and `durable`: the handler of any command is about to run, or has run. */
+  /** Not for the judge `nodes`: the handler of any command is about to run, or has run. */
   commandBeginning?(node: SimNode, call: WatchedCall, args: Arguments): void;
   commandEnded?(node: SimNode, call: WatchedCall, end: CallEnd): void;
   /** A command of the node takes this long. */
@@ -383,6 +385,8 @@ export interface Observer {
   wrote?(node: SimNode, position: Position): void;
   /** The node has executed commands of its primary, up to a position. */
   applied?(node: SimNode, position: Position): void;
+  /** A replica is synchronized, and its primary's stream follows. */
+  streamBegun?(node: SimNode): void;
   /** Bytes of a primary's stream have arrived. The first one is behind the position. */
   streamReceived?(node: SimNode, position: Position, bytes: Uint8Array): void;
   /** The data were replaced by those of a primary; null: they were dropped. */

@@ -10,7 +10,7 @@ import {
 import type { ByteSource, FileFailure, HostTime, Timer } from '@slotmesh/server';
 import { DiskFolders } from '../disk/disk-folders.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
-import type { SectorDisk } from '../disk/sector-disk.ts';
+import type { VirtualDisk } from '../disk/virtual-disk.ts';
 import { NODES_FILE, type SimNode } from './contract.ts';
 import { SECRET_FILE } from './secrets.ts';
 
@@ -87,7 +87,7 @@ export const DATA_FILE = 'dump.rdb';
 export interface NodeFilesParts {
   readonly disk: NodeDisk;
   readonly dataDisk: NodeDisk;
-  readonly appendDisk: SectorDisk;
+  readonly appendDisk: VirtualDisk;
   /** The content of the secret file, which no fault strikes. */
   readonly secrets?: () => string;
   /** The process that uses the files. */

@@ -24,7 +24,7 @@ export function watchNode(
     ended: (call, end) => tell('commandEnded', node, call, end),
   };
   return {
-    ...((options.judge === 'clients' || options.judge === 'durable') && { commands }),
+    ...((options.judge ?? 'nodes') !== 'nodes' && { commands }),
     cluster: {
       stepping(input) {
         if (!isKnown()) return;
@@ -80,6 +80,7 @@ export function watchNode(
       },
       streamBegun() {
         receivedOffset = node.position.offset;
+        tell('streamBegun', node);
       },
       streamReceived(bytes) {
         const position = { id: node.position.id, offset: receivedOffset };

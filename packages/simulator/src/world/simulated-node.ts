@@ -14,8 +14,9 @@ import type { Reply } from '@slotmesh/resp';
 import { type Host, Server } from '@slotmesh/server';
 import type { LinkId, Topology } from '@slotmesh/topology';
 import { drawLimits } from '../configuration/draws.ts';
-import { NodeDisk, RandomDiskFaults } from '../disk/node-disk.ts';
-import { SectorDisk } from '../disk/sector-disk.ts';
+import { NodeDisk, type RandomDiskFaults } from '../disk/node-disk.ts';
+import type { VirtualDisk } from '../disk/virtual-disk.ts';
+import { loneTable } from '../forming.ts';
 import { type Dice, stream } from '../random.ts';
 import {
   type ClientReply,
@@ -39,7 +40,7 @@ import { watchNode } from './node-watcher.ts';
 import { SECRET_FILE, secretOf } from './secrets.ts';
 
 /** Lines that a server logs when it has caught an exception. */
-export const CAUGHT: RegExp = /^(Error while|BUG:)/;
+const CAUGHT = /^(Error while|BUG:)/;
 
 /** What belongs to one life of a node. */
 interface Life {
@@ -56,13 +57,15 @@ export class SimulatedNode implements SimNode {
   /** Has the data file. */
   readonly dataDisk: NodeDisk;
   /** Has the append-only file. */
-  readonly appendDisk: SectorDisk;
+  readonly appendDisk: VirtualDisk;
   readonly appendFaults: RandomDiskFaults;
   place: Place;
   life = 0;
   /** When its last long script has ended. */
   workEndMs = 0;
   isUp = false;
+  /** Its present or last process has loaded its files. */
+  hasLoaded = false;
   isShuttingDown = false;
   /** Its last process has finished its shutdown. */
   hasStoppedCleanly = false;
@@ -71,6 +74,9 @@ export class SimulatedNode implements SimNode {
   source: SimNode | null = null;
   /** The generations in its secret file. */
   secrets: readonly number[] = [];
+  readonly #disks: readonly NodeDisk[];
+  /** Without cluster mode: a table in which the node owns all slots. */
+  readonly #loneTable: Topology | null;
   readonly #world: NodeSurroundings;
   #options: Partial<ClusterOptions>;
   /** The present life, or the last one. */
@@ -98,13 +104,20 @@ export class SimulatedNode implements SimNode {
     this.clock = { rate, wallOffsetMs: 0, lateMs: null };
     this.disk = newDisk('disk');
     this.dataDisk = newDisk('data disk');
-    const dice = stream(options.seed, `append disk/${index}`);
-    this.appendFaults = new RandomDiskFaults(dice, options.disk);
-    this.appendDisk = new SectorDisk(dice, this.appendFaults);
+    const append = newDisk('append disk');
+    this.appendDisk = append.files;
+    this.appendDisk.isOrdered = false;
+    this.appendFaults = append.faults;
+    this.#disks = [this.disk, this.dataDisk, append];
     this.#options = options.cluster;
+    this.#loneTable = options.standalone ? loneTable(place) : null;
   }
 
   // ---- the process -------------------------------------------------------------------------------------------------
+
+  get isServing(): boolean {
+    return this.isUp && this.hasLoaded;
+  }
 
   get isPaused(): boolean {
     return this.#pauses > 0 || this.#works > 0;
@@ -114,11 +127,12 @@ export class SimulatedNode implements SimNode {
     if (this.isUp) return true;
     const { options, time, network, tell, hash, usedSlots } = this.#world;
     this.place = place;
+    this.hasLoaded = false;
     const program = new NodeProcess(time, this);
     network.processStarted(program, this);
     const saved = this.disk.read(NODES_FILE);
     // The first life begins with data that have no key yet. Later ones begin with what was saved.
-    if (this.life === 0) {
+    if (this.life === 0 && !options.standalone) {
       const id = newNodeId(stream(options.seed, `data/${this.index}`));
       this.dataDisk.files.put(DATA_FILE, emptyDataFile(id));
     }
@@ -199,6 +213,8 @@ export class SimulatedNode implements SimNode {
         snapshotTime: new SliceTime(program),
         // An append-only file is loaded after the start, and its offset is known a moment later.
         loaded: () => {
+          this.hasLoaded = true;
+          tell('loaded', this);
           if (options.appendfsync) program.soon(() => tell('dataReplaced', this, this.position));
         },
         streamBlockBytes,
@@ -219,17 +235,18 @@ export class SimulatedNode implements SimNode {
   #firstSaveFailed(reason: string): void {
     this.#world.note('firstSaveFailed', reason, this);
     this.#end('diskFailed');
-    for (const disk of [this.disk, this.dataDisk]) disk.processEnded();
   }
 
   stop(end: End, dice: Dice): void {
     if (!this.isUp) return;
     this.#end(end);
-    for (const disk of [this.disk, this.dataDisk]) {
-      if (end === 'powerLost') disk.powerLost(dice);
-      else disk.processEnded();
-    }
-    if (end === 'powerLost') this.appendDisk.powerLost();
+    if (end === 'powerLost') this.losePower(dice);
+  }
+
+  /** A machine whose process has ended can still lose what that process has not synced. */
+  losePower(dice: Dice): void {
+    if (this.isUp) this.#end('powerLost');
+    for (const disk of this.#disks) disk.powerLost(dice);
   }
 
   #end(end: End): void {
@@ -241,15 +258,16 @@ export class SimulatedNode implements SimNode {
     this.isShuttingDown = false;
     program.end();
     network.sockets.processEnded(program, this.place.host, end !== 'powerLost');
+    for (const disk of this.#disks) disk.processEnded();
     hash.event(time.nowMs, this.index, -this.life);
     tell('stopped', this, end);
   }
 
-  shutDown(dice: Dice, failover = false): void {
+  shutDown(dice: Dice, failover = false, save: 'save' | 'nosave' = 'save'): void {
     if (!this.isUp || this.isPaused || this.isShuttingDown) return;
     this.isShuttingDown = true;
     const { life } = this;
-    this.server.stop({ save: 'save', now: false, force: false, failover }, (hasEnded) => {
+    this.server.stop({ save, now: false, force: false, failover }, (hasEnded) => {
       if (this.life !== life) return;
       this.isShuttingDown = false;
       this.hasStoppedCleanly = hasEnded;
@@ -315,7 +333,7 @@ export class SimulatedNode implements SimNode {
   }
 
   get topology(): Topology {
-    return this.core.topology;
+    return this.#loneTable ?? this.core.topology;
   }
 
   get id(): string {

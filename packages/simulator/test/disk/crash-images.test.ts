@@ -1,7 +1,7 @@
 // nodes.conf through every power failure: old, new, or a clean refusal (safety.md D1).
 
 import { describe, expect, it } from 'vitest';
-import { replacing } from '../../src/disk/node-disk.ts';
+import { replacing } from '../../src/disk/steps.ts';
 import type { DiskFaults } from '../../src/disk/virtual-disk.ts';
 import {
   BAK,
@@ -21,7 +21,7 @@ const OLD = confText(2, 6);
 const NEW = confText(3, 7);
 
 const replace: DiskProcedure = (disk) =>
-  replacing(disk, { path: CONF, bytes: bytesOf(NEW), temporary: `${CONF}.tmp-0` });
+  replacing(disk, { path: CONF, bytes: bytesOf(NEW), temporary: `${CONF}.tmp-0`, previous: BAK });
 
 interface Search {
   readonly start?: Record<string, string>;

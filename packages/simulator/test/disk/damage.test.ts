@@ -1,7 +1,7 @@
 // What happens to a nodes.conf behind its node's back: the node refuses the file.
 
 import { expect, it } from 'vitest';
-import { flipBit, resized } from '../../src/disk/virtual-disk.ts';
+import { flipBit, resized } from '../../src/disk/sector-file.ts';
 import { bytesOf, CONF, confText, type Verdict, verdict } from './support/conf.ts';
 
 const TEXT = confText(2, 7);

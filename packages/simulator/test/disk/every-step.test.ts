@@ -1,66 +1,65 @@
 // Cuts the power at each system call of a rewrite, and of the start that follows a crash, while clients write.
 
 import { expect, test } from 'vitest';
-import { DiskRun } from '../../src/durability/disk-run.ts';
-import type { DiskWorld, Story } from '../../src/durability/disk-world.ts';
-import { turnOffAndOn } from '../../src/durability/strikes.ts';
+import { type Scene, sceneOf } from '../../src/disk-runs/scene.ts';
+import { turnOffAndOn } from '../../src/disk-runs/strikes.ts';
 import { optionsOf } from '../../src/settings.ts';
+import { Simulation } from '../../src/simulation.ts';
+import { play, type Story } from '../../src/story.ts';
 
 /** Each seed is another configuration, and another outcome of each loss of power. */
 const SEEDS = Number(process.env.SLOTMESH_SEEDS ?? 1);
 
 /** Calls `begin` where the system calls start to count. */
-type Scene = (world: DiskWorld, begin: () => void) => Story;
+type Procedure = (scene: Scene, begin: () => void) => Story;
 
-const SCENES: Readonly<Record<string, Scene>> = {
-  *BGREWRITEAOF(world, begin) {
-    const [machine] = world.machines;
+const SCENES: Readonly<Record<string, Procedure>> = {
+  *BGREWRITEAOF(scene, begin) {
+    const [node] = scene.world.nodes;
     begin();
-    yield* world.call(machine, 'BGREWRITEAOF');
-    while (/in_progress:1/.test(String(yield* world.call(machine, 'INFO', 'persistence'))))
-      yield 10;
+    yield* scene.call(node, 'BGREWRITEAOF');
+    while (/in_progress:1/.test(String(yield* scene.call(node, 'INFO', 'persistence')))) yield 10;
   },
-  'CONFIG SET appendonly': (world, begin) => {
+  'CONFIG SET appendonly': (scene, begin) => {
     let switches = 0;
-    return turnOffAndOn(world, world.machines[0], 20, () => switches++ === 0 && begin());
+    return turnOffAndOn(scene, scene.world.nodes[0], 20, () => switches++ === 0 && begin());
   },
-  *'the start after a loss of power'(world, begin) {
-    const [machine] = world.machines;
-    machine.stop('powerLost');
+  *'the start after a loss of power'(scene, begin) {
+    const [node] = scene.world.nodes;
+    node.losePower(scene.world.dice('first loss'));
     begin();
-    machine.start();
-    yield* world.until(() => machine.state !== 'starting', 5000);
+    node.start();
+    yield* scene.until(() => node.hasLoaded || !node.isUp, 5000);
   },
 };
 
-/** Returns whether the scene has lasted for the given number of system calls. */
+/** Returns whether the procedure has lasted for the given number of system calls. */
 function isCutAt(
   step: number,
-  scene: Scene,
+  procedure: Procedure,
   seed: number,
   appendfsync: 'always' | 'everysec',
 ): boolean {
-  let isCut = false;
-  function* faults(world: DiskWorld): Story {
-    const [machine] = world.machines;
-    yield 400;
-    yield* scene(world, () =>
-      machine.afterOperations(step, () => {
-        isCut = true;
-        machine.stop('powerLost');
-      }),
-    );
-    machine.faults.beforeOperation = null;
-    machine.start();
-  }
   const disk = { minMs: 1, meanMs: 2 };
-  const run = new DiskRun(
-    optionsOf(seed, { judge: 'disk', nodes: 1, appendfsync, disk }),
-    undefined,
-    faults,
+  const run = new Simulation(
+    optionsOf(seed, { judge: 'disk', nodes: 1, appendfsync, disk, faults: [], faultyMs: 0 }),
   );
-  while (run.advance(10_000));
-  expect(run.result().failure, `seed ${seed}, step ${step}`).toBeNull();
+  const scene = sceneOf(run.world);
+  let isCut = false;
+  function* faults(): Story {
+    scene.isReserved = true;
+    yield 400;
+    const [node] = scene.world.nodes;
+    const act = () => {
+      isCut = true;
+      node.losePower(run.world.dice(`loss/${step}`));
+    };
+    yield* procedure(scene, () => scene.traps.set(node, { left: step, act }));
+    scene.traps.clear();
+    scene.isReserved = false;
+  }
+  play(run.world, faults());
+  expect(run.run().failure, `seed ${seed}, step ${step}`).toBeNull();
   return isCut;
 }
 

@@ -1,7 +1,8 @@
 import { type FileSystem, replaceFile } from '@slotmesh/io';
 import { VirtualTime } from '@slotmesh/memory-host';
 import { describe, expect, it } from 'vitest';
-import { NodeDisk, replacing, SOUND_DISK } from '../../src/disk/node-disk.ts';
+import { NodeDisk, SOUND_DISK } from '../../src/disk/node-disk.ts';
+import { replacing } from '../../src/disk/steps.ts';
 import type { DiskErrorCode, DiskFailure, DiskOperation } from '../../src/disk/virtual-disk.ts';
 import { VirtualDisk } from '../../src/disk/virtual-disk.ts';
 import { stream } from '../../src/random.ts';
@@ -172,7 +173,7 @@ describe('NodeDisk', () => {
 });
 
 describe('the steps of a replacement', () => {
-  const request = { path: CONF, bytes: bytesOf('new'), temporary: 't' };
+  const request = { path: CONF, bytes: bytesOf('new'), temporary: 't', previous: BAK };
   const texts = (disk: VirtualDisk) =>
     [...disk.image().keys()].map((name) => `${name}=${textIn(disk.image(), name)}`).sort();
 

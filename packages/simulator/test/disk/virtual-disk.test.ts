@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DiskFailure, flipBit, VirtualDisk } from '../../src/disk/virtual-disk.ts';
+import { flipBit } from '../../src/disk/sector-file.ts';
+import { DiskFailure, VirtualDisk } from '../../src/disk/virtual-disk.ts';
 import { stream } from '../../src/random.ts';
 import { bytesOf, diskWith, failing, NO_FAULTS, textIn } from './support/conf.ts';
 import { everyOutcome } from './support/every-outcome.ts';
@@ -39,12 +40,13 @@ describe('VirtualDisk', () => {
 
   it('writes behind what was written, and reads a lost write as zeros', () => {
     const disk = newDisk({ a: 'ab' });
-    disk.write('a', bytesOf('cd'));
+    const rest = 'c'.repeat(510);
+    disk.write('a', bytesOf(rest));
     disk.write('a', bytesOf('ef'));
-    expect(textIn(disk.image(), 'a')).toBe('abcdef');
-    expect(possible(disk, 'a')).toContain('ab\0\0ef');
+    expect(textIn(disk.image(), 'a')).toBe(`ab${rest}ef`);
+    expect(possible(disk, 'a')).toContain(`ab${'\0'.repeat(510)}ef`);
     disk.sync('a');
-    expect(possible(disk, 'a')).toEqual(new Set(['abcdef']));
+    expect(possible(disk, 'a')).toEqual(new Set([`ab${rest}ef`]));
   });
 
   it('tears the last write at any byte, in any sectors, and with a tail of zeros', () => {
@@ -143,7 +145,7 @@ describe('VirtualDisk', () => {
       expect(left.size).toBe(1);
       for (const text of left) found.add(text);
     }
-    expect(found).toEqual(new Set(['', 'data']));
+    expect(found).toEqual(new Set(['\0\0\0\0', 'data']));
   });
 
   it('leaves after a crash, at random, only what the exhaustive search finds too', () => {

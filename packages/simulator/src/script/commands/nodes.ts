@@ -5,6 +5,7 @@ import { NodesConfError, parseNodesConf, toTopology } from '@slotmesh/nodes-conf
 import { SOUND_DISK } from '../../disk/node-disk.ts';
 import { meetCommand } from '../../operators/operator.ts';
 import { NODES_FILE, type Place, type SimNode } from '../../world/contract.ts';
+import type { SimulatedNode } from '../../world/simulated-node.ts';
 import { type Commands, command } from '../command.ts';
 import { flipBitIn } from '../forge.ts';
 import { after, either, flag, meanings, oneOf, optional, phrase, ScriptError } from '../grammar.ts';
@@ -236,6 +237,12 @@ function resultOfReading(bytes: Uint8Array): string {
 export const DISK_COMMANDS: Commands = {
   disk: command([NODES, DISK_STATE], (stage, who, set) => {
     for (const node of stage.nodes(who)) set(node, stage);
+  }),
+
+  appenddelay: command([NODES, TIME], (stage, who, time) => {
+    for (const { appendFaults } of stage.nodes(who) as SimulatedNode[]) {
+      appendFaults.extraDelayMs = (operation) => (operation === 'write' ? stage.ms(time) : 0);
+    }
   }),
 
   file: command([NODE, EDIT], (stage, who, edit) => {

@@ -49,6 +49,7 @@ export const WORLD_SETTINGS: Readonly<Record<string, Setting<WorldChange>>> = {
   validity: rule(NUMBER, (replicaValidityFactor) => ({ replicaValidityFactor })),
   migration: rule(SWITCH, (allowReplicaMigration) => ({ allowReplicaMigration })),
   delay: setting(MS, (minMs) => ({ delay: { minMs, meanMs: 0 } })),
+  appendfsync: setting(oneOf('always', 'everysec', 'no'), (appendfsync) => ({ appendfsync })),
   codec: setting(SWITCH, (codec) => ({ codec })),
   beyond: setting(oneOf('tcp', 'disk', 'bus'), (assumption) => ({ beyond: [assumption] })),
   seed: setting(NUMBER, (seed) => ({ seed })),

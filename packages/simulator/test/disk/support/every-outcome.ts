@@ -1,7 +1,7 @@
 // Tries every combination of the choices that a disk makes, one after the other: what a run may meet is what the test has seen.
 
 import { assert } from '@slotmesh/machine';
-import type { Choices } from '../../../src/disk/virtual-disk.ts';
+import type { Choices } from '../../../src/disk/sector-file.ts';
 
 /** One fixed combination, and the way to the next: an odometer whose digits have the limits that were asked for. */
 class Odometer implements Choices {

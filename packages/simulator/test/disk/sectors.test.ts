@@ -2,17 +2,17 @@ import { VirtualProcess, VirtualTime } from '@slotmesh/memory-host';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type FoldersUnderTest, testFolders } from '../../../server/test/support/folders-suite.ts';
 import { NodeDisk, RandomDiskFaults } from '../../src/disk/node-disk.ts';
-import { SectorDisk } from '../../src/disk/sector-disk.ts';
 import { SECTOR_BYTES } from '../../src/disk/sector-file.ts';
+import { VirtualDisk } from '../../src/disk/virtual-disk.ts';
 import { stream } from '../../src/random.ts';
 import { NodeFiles } from '../../src/world/node-host.ts';
 
 const latency = { minMs: 1, meanMs: 2 };
 
-function newDisk(seed: number): { disk: SectorDisk; faults: RandomDiskFaults } {
+function newDisk(seed: number): { disk: VirtualDisk; faults: RandomDiskFaults } {
   const dice = stream(seed, 'disk');
   const faults = new RandomDiskFaults(dice, latency);
-  return { disk: new SectorDisk(dice, faults), faults };
+  return { disk: new VirtualDisk(dice, faults), faults };
 }
 
 /** Sectors, each filled with one number. */
@@ -26,15 +26,16 @@ const summary = (bytes: Uint8Array | null) =>
     : [...bytes.filter((_, i) => i % SECTOR_BYTES === 0)].map((b) => (b < 9 ? b : '?')).join('');
 
 /** What a loss of power leaves of `folder/file` after a scene, over many seeds. */
-function outcomes(scene: (disk: SectorDisk, faults: RandomDiskFaults) => void): Set<string> {
+function outcomes(scene: (disk: VirtualDisk, faults: RandomDiskFaults) => void): Set<string> {
   const seen = new Set<string>();
   for (let seed = 0; seed < 400; seed++) {
     const { disk, faults } = newDisk(seed);
+    disk.isOrdered = false;
     disk.createFolder('folder');
-    disk.syncFolder('');
+    disk.syncDirectory('');
     disk.put('folder/file', sectors(1));
     scene(disk, faults);
-    disk.powerLost();
+    disk.restore(disk.crashImage(stream(seed, 'power'), false));
     seen.add(summary(disk.read('folder/file')));
   }
   return seen;
@@ -61,16 +62,16 @@ describe('the simulated folders', () => {
 
 describe('a loss of power', () => {
   it('keeps any subset of the unsynced sectors, and any size from the synced one on', () => {
-    const seen = outcomes((disk) => disk.write(disk.open('folder/file'), 512, sectors(2, 3)));
+    const seen = outcomes((disk) => disk.write(disk.open('folder/file'), sectors(2, 3), 512));
     expect([...seen].sort().join(' ')).toBe('1 10 100 103 12 120 123 12? 1? 1?3 1??');
   });
 
   it('spares only the writes that had finished when a sync began', () => {
     const seen = outcomes((disk) => {
       const file = disk.open('folder/file');
-      disk.write(file, 512, sectors(2));
+      disk.write(file, sectors(2), 512);
       const point = file.syncPoint();
-      disk.write(file, 1024, sectors(3));
+      disk.write(file, sectors(3), 1024);
       disk.sync(file, point);
     });
     expect([...seen].sort()).toEqual(['12', '120', '123', '12?']);
@@ -80,12 +81,12 @@ describe('a loss of power', () => {
     const afterFailedSync = (writesAgain: boolean) =>
       outcomes((disk, faults) => {
         const file = disk.open('folder/file');
-        disk.write(file, 512, sectors(2));
+        disk.write(file, sectors(2), 512);
         faults.isBroken = true;
         expect(() => disk.sync(file, file.syncPoint())).toThrow('EIO');
         faults.heal();
         expect(summary(file.content())).toBe('12');
-        if (writesAgain) disk.write(file, 512, sectors(2));
+        if (writesAgain) disk.write(file, sectors(2), 512);
         disk.sync(file, file.syncPoint());
       });
     expect([...afterFailedSync(false)].sort()).toEqual(['10', '12']);
@@ -100,7 +101,7 @@ describe('a loss of power', () => {
       outcomes((disk) => {
         disk.put('other', sectors(2));
         disk.rename('other', 'folder/file');
-        if (isSynced) disk.syncFolder('folder');
+        if (isSynced) disk.syncDirectory('folder');
       });
     expect([[...renamed(false)].sort(), [...renamed(true)]]).toEqual([['1', '2'], ['2']]);
   });
@@ -110,7 +111,7 @@ it('a full disk takes a part of a write, and then only overwrites', () => {
   const { disk } = newDisk(1);
   disk.capacityBytes = 700;
   const file = disk.open('file');
-  expect(disk.write(file, 0, sectors(1, 2))).toBe(700);
-  expect(() => disk.write(file, 700, sectors(2))).toThrow('ENOSPC');
-  expect(disk.write(file, 0, sectors(3))).toBe(512);
+  expect(disk.write(file, sectors(1, 2), 0)).toBe(700);
+  expect(() => disk.write(file, sectors(2), 700)).toThrow('ENOSPC');
+  expect(disk.write(file, sectors(3), 0)).toBe(512);
 });

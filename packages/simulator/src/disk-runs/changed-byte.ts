@@ -4,26 +4,27 @@ import { latin1 } from '@slotmesh/resp';
 import type { SectorFile } from '../disk/sector-file.ts';
 import { hashValue } from '../hash.ts';
 import type { Dice } from '../random.ts';
-import type { DiskWorld, Story } from './disk-world.ts';
-import type { Machine } from './machine.ts';
+import type { Story } from '../story.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import type { Scene } from './scene.ts';
 
 const FOLDER = 'appendonlydir';
 const WAIT_MS_MAX = 3000;
 
-export function* changeByte(world: DiskWorld, machine: Machine, dice: Dice): Story {
-  if (machine.server.state !== 'running' || machine.state !== 'running') return;
-  machine.isReserved = true;
-  machine.heal();
-  const { failureCount } = machine;
-  if (dice.chance(0.5)) machine.shutDown();
-  else machine.stop('killed');
-  if (yield* world.until(() => machine.state === 'down', WAIT_MS_MAX)) {
-    const isClean = machine.ending === 'stopped' && machine.failureCount === failureCount;
-    const wasOn = world.watcher.of(machine).offSinceMs > world.nowMs;
-    const ranges = syncedRanges(machine, isClean && wasOn).filter(({ end }) => end > 0);
-    if (ranges.length > 0) yield* startDamaged(world, machine, dice.pick(ranges), dice);
+export function* changeByte(scene: Scene, node: SimulatedNode, dice: Dice): Story {
+  if (node.server.state !== 'running' || !node.isServing) return;
+  scene.isReserved = true;
+  const { failureCount } = node.appendDisk;
+  if (dice.chance(0.5)) node.shutDown(dice, false, 'nosave');
+  else node.stop('killed', dice);
+  if (yield* scene.until(() => !node.isUp, WAIT_MS_MAX)) {
+    const isClean = node.hasStoppedCleanly && node.appendDisk.failureCount === failureCount;
+    const wasOn = scene.auditor.of(node).offSinceMs > scene.world.nowMs;
+    const ranges = syncedRanges(node, isClean && wasOn).filter(({ end }) => end > 0);
+    if (ranges.length > 0) yield* startDamaged(scene, node, dice.pick(ranges), dice);
   }
-  machine.isReserved = false;
+  scene.isReserved = false;
+  node.start();
 }
 
 /** The bytes of a file before `end` were synced. */
@@ -34,7 +35,7 @@ interface SyncedRange {
 }
 
 /** Of the files that a start loads. A base that another server has written has no checksums. */
-function syncedRanges({ disk }: Machine, isClean: boolean): SyncedRange[] {
+function syncedRanges({ appendDisk: disk }: SimulatedNode, isClean: boolean): SyncedRange[] {
   const textOf = (path: string): string => {
     const bytes = disk.read(path) ?? new Uint8Array(0);
     return latin1(bytes, 0, bytes.length);
@@ -53,28 +54,28 @@ function syncedRanges({ disk }: Machine, isClean: boolean): SyncedRange[] {
   });
 }
 
-function* startDamaged(world: DiskWorld, machine: Machine, range: SyncedRange, dice: Dice): Story {
+function* startDamaged(scene: Scene, node: SimulatedNode, range: SyncedRange, dice: Dice): Story {
   const { path, file, end } = range;
-  const dossier = world.watcher.of(machine);
+  const dossier = scene.auditor.of(node);
   // Half of the changes are near the end, where they look most like a crash.
   const position = dice.chance(0.5) ? dice.below(end) : end - 1 - dice.below(Math.min(end, 300));
   if (isUnchecked(file, position)) return;
-  const mask = 1 << dice.below(8);
+  const bit = dice.below(8);
   // What a crash has left of a replacement is deleted at any start.
   const digest = (): number =>
-    hashValue([...machine.disk.image()].filter(([name]) => !name.includes('.tmp-')));
-  world.note(machine, 'changed', `${path} at byte ${position} of ${file.sizeBytes}, by ${mask}`);
-  file.toggle(position, mask);
+    hashValue([...node.appendDisk.image()].filter(([name]) => !name.includes('.tmp-')));
+  scene.world.note('changed', `${path}, bit ${bit} of byte ${position} of ${file.sizeBytes}`, node);
+  file.toggle(position, bit);
   const before = digest();
   dossier.isDamaged = true;
-  machine.start();
-  const hasEnded = yield* world.until(() => machine.state === 'down', WAIT_MS_MAX);
-  if (!hasEnded) world.breach('P7', machine, `neither starts nor ends with a damaged ${path}`);
+  node.start();
+  const hasEnded = yield* scene.until(() => !node.isUp, WAIT_MS_MAX);
+  if (!hasEnded) scene.auditor.breach('P7', node, `neither starts nor ends with a damaged ${path}`);
   if (digest() !== before)
-    world.breach('P7', machine, `has changed files after it found damage in ${path}`);
+    scene.auditor.breach('P7', node, `has changed files after it found damage in ${path}`);
   dossier.isDamaged = false;
-  file.toggle(position, mask);
-  world.watcher.count('refused damage');
+  file.toggle(position, bit);
+  scene.auditor.count('refused damage');
 }
 
 /** The seal with which a server opens a file covers nothing, so the timestamp before it has no checksum. */

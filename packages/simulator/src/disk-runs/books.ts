@@ -1,10 +1,15 @@
 // The data of a run. A book is the keys of one hash tag. Each write appends its number to the book's log, so a value names the
 // writes that it consists of, in their order. A transaction or a script also changes two more keys, which shows whether it is whole.
+// A transaction adds to the list, hash, set, sorted set or stream of the slot as well.
 
-import { keyForSlot } from '@slotmesh/crc16-slots';
+import { keyForSlot, SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { latin1 } from '@slotmesh/resp';
 import type { Server } from '@slotmesh/server';
 import { bytesOf, type Commands } from '../applications/line.ts';
+import type { World } from '../world/contract.ts';
+import { ElementReader } from '../world/element-reader.ts';
+import { collectionOf } from '../world/keys.ts';
+import { COLLECTION } from '../world/slot-collections.ts';
 
 /** Enough keys that a snapshot takes several slices. */
 const PAGES = 24;
@@ -46,6 +51,7 @@ export class Book {
       ['MULTI'],
       ['APPEND', keys[0], entry],
       ['SET', keys[1], pageOf(id)],
+      ...collectionOf(this.slot).add(id + 1),
       ['APPEND', keys[2], entry],
       ['EXEC'],
     ];
@@ -61,8 +67,14 @@ export class Book {
     return idsIn(this.#valueAt(server, this.logKey, 16)).slice(-2);
   }
 
-  /** Why the other keys do not fit the log; null if they do. `units` are the transactions and scripts in the log. */
-  mismatchAt(server: Server, units: readonly number[]): string | null {
+  /** Why the other keys do not fit the log; null if they do. */
+  mismatchAt(server: Server, formOf: (id: number) => WriteForm): string | null {
+    const units = this.logAt(server).filter((id) => formOf(id) !== 'command');
+    const elements = new Set<number>();
+    const found = this.#find(server, COLLECTION + this.name);
+    if (found) new ElementReader(server.keyspace.collections).read(found, elements, false);
+    const hasAll = units.every((id) => formOf(id) === 'script' || elements.delete(id + 1));
+    if (!hasAll || elements.size > 0) return `the collection does not fit ${this.logKey}`;
     const expected = new Map([[this.#unitsKey, units.map((id) => `${id},`).join('')]]);
     for (let page = 0; page < PAGES; page++) {
       const id = units.findLast((one) => one % PAGES === page);
@@ -72,13 +84,33 @@ export class Book {
     return wrong === undefined ? null : `${wrong[0]} does not fit ${this.logKey}`;
   }
 
-  /** '' for a missing key. */
-  #valueAt({ keyspace, cluster }: Server, key: string, lastBytes = Infinity): string {
+  /** The database, if it has found the key. */
+  #find({ keyspace, cluster }: Server, key: string): Server['keyspace']['databases'][0] | null {
     const database = keyspace.databases[this.database];
-    if (!database.find(cluster === null ? 0 : this.slot, bytesOf(key), 0, key.length, 0)) return '';
+    return database.find(cluster ? this.slot : 0, bytesOf(key), 0, key.length, 0) ? database : null;
+  }
+
+  /** '' for a missing key. */
+  #valueAt(server: Server, key: string, lastBytes = Infinity): string {
+    const database = this.#find(server, key);
+    if (database === null) return '';
     const { foundBytes, foundStart, foundEnd } = database;
     return latin1(foundBytes, Math.max(foundStart, foundEnd - lastBytes), foundEnd);
   }
+}
+
+/** Each shard gets a book that stays, and the first one gets two that move. A single server has two, in different databases. */
+export function booksOf(world: World): Book[] {
+  const { standalone, voters } = world.options;
+  // The slot decides the type of the collection.
+  const first = world.dice('books').between(1, 5);
+  if (standalone) return [0, 1].map((i) => new Book(first + i, i, 'none'));
+  const slots = Array.from(
+    { length: voters },
+    (_, i) => first + Math.ceil((i * SLOT_COUNT) / voters),
+  );
+  const moving = [new Book(first + 1, 0, 'atomic'), new Book(first + 2, 0, 'keyByKey')];
+  return [...slots.map((slot) => new Book(slot, 0, 'none')), ...moving];
 }
 
 export function idsIn(log: string): number[] {
