@@ -80,6 +80,9 @@ importers:
       '@slotmesh/connect':
         specifier: workspace:^
         version: link:../../packages/connect
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../../packages/crc16-slots
       '@slotmesh/io':
         specifier: workspace:^
         version: link:../../packages/io
@@ -89,6 +92,12 @@ importers:
       '@slotmesh/observer':
         specifier: workspace:^
         version: link:../../packages/observer
+      '@slotmesh/prompt':
+        specifier: workspace:^
+        version: link:../../packages/prompt
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../../packages/resp
     devDependencies:
       '@fontsource-variable/inter':
         specifier: 5.3.2
@@ -239,6 +248,9 @@ importers:
       '@slotmesh/node':
         specifier: workspace:^
         version: link:../node
+      '@slotmesh/prompt':
+        specifier: workspace:^
+        version: link:../../packages/prompt
       '@slotmesh/proxy':
         specifier: workspace:^
         version: link:../proxy
@@ -576,6 +588,15 @@ importers:
       playwright-core:
         specifier: 1.66.1
         version: 1.66.1
+
+  packages/prompt:
+    dependencies:
+      '@slotmesh/command-table':
+        specifier: workspace:^
+        version: link:../command-table
+      '@slotmesh/resp':
+        specifier: workspace:^
+        version: link:../resp
 
   packages/proxy-core:
     dependencies:

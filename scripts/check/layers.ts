@@ -44,6 +44,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['collections', pure('arena', 'resp')],
   ['keyspace', pure('arena', 'collections', 'crc16-slots', 'glob')],
   ['command-table', pure('resp')],
+  ['prompt', pure('resp', 'command-table')],
   ['acl', pure('resp', 'conf-file', 'glob', 'command-table')],
   ['lua', pure()],
   ['router', pure('crc16-slots', 'resp', 'machine', 'command-table')],
@@ -128,7 +129,10 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ],
   ['apps/cluster', outside('crc16-slots', 'resp', 'migration', 'connect')],
   ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file')],
-  ['apps/dashboard', outside('metrics', 'observer', 'io', 'connect')],
+  [
+    'apps/dashboard',
+    outside('crc16-slots', 'resp', 'prompt', 'metrics', 'observer', 'io', 'connect'),
+  ],
   [
     'apps/slotmesh',
     outside(
@@ -136,6 +140,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'resp',
       'aof',
       'command-table',
+      'prompt',
       'server',
       'proxy-core',
       'memory-host',

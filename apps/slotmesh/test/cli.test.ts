@@ -2,8 +2,8 @@
 
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { freePort } from '../../../scripts/testing/ports.ts';
 import { describeWithRedis, runTool } from '../../../scripts/testing/real-redis.ts';
-import { wordsOf } from '../src/cli/words.ts';
 import { startCluster, startServer, type TestServer } from '../src/testing/index.ts';
 
 const PROGRAM = fileURLToPath(new URL('../bin/slotmesh', import.meta.url));
@@ -125,16 +125,12 @@ describe('slotmesh cli', () => {
     }
   });
 
-  it('reads the words of a line with their quotes', () => {
-    const words = (line: string) => wordsOf(line)?.map((word) => Buffer.from(word).toString());
-    expect(words(` SET  key "two \\"words\\"\\n" 'it\\'s' `)).toEqual([
-      'SET',
-      'key',
-      'two "words"\n',
-      "it's",
-    ]);
-    expect(wordsOf('"\\xff\\x00"')).toEqual([Buffer.of(0xff, 0)]);
-    expect(words('')).toEqual([]);
-    for (const line of ['GET "a', "GET 'a", 'GET "a"b']) expect(wordsOf(line)).toBeNull();
+  it('repeats a command, changes the server, and answers help itself', async () => {
+    const lines = [`connect 127.0.0.1 ${server.port}`, '3 incr thrice', 'help strlen', '0 ping'];
+    const nobody = await freePort();
+    const { stdout, stderr } = await pipe(lines, `${CLI} -p ${nobody}`);
+    expect(stdout).toMatch(/^1\n2\n3\nSTRLEN key\n/);
+    expect(stderr).toBe('slotmesh: a count must be at least 1\n');
+    expect((await cli(nobody, 'help', 'get')).stdout).toMatch(/^GET key\n/);
   });
 });

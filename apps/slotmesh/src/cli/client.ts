@@ -40,8 +40,16 @@ export class CliClient {
   }
 
   get prompt(): string {
+    if (!this.#connection?.isOpen) return 'not connected> ';
     const { database } = this.#login;
     return `${this.address}${database ? `[${database}]` : ''}${this.#isInTransaction ? '(TX)' : ''}> `;
+  }
+
+  /** Opens a new connection, with the same login. Rejects with a ConnectionError. */
+  async connectTo(address: Address): Promise<void> {
+    this.close();
+    this.#address = address;
+    await this.#connect();
   }
 
   /** Sends a command. Resolves with its reply, from the node that serves its key. Rejects with a ConnectionError. */

@@ -1,6 +1,7 @@
 // Replies as redis-cli prints them: with types for people; raw, as CSV or as JSON for scripts.
 
 import { printable } from '@slotmesh/connect';
+import { quote, typedText } from '@slotmesh/prompt';
 import { formatDouble, Push, type Reply, ReplyError, VerbatimText } from '@slotmesh/resp';
 import { type Command, wordAt } from './client.ts';
 
@@ -11,16 +12,6 @@ export type Style =
   | { readonly kind: 'csv' }
   /** `delimiter` separates elements, and `end` follows each reply. */
   | { readonly kind: 'raw'; readonly delimiter: string; readonly end: string };
-
-const NAMES: ReadonlyMap<number, string> = new Map([
-  [7, '\\a'],
-  [8, '\\b'],
-  [9, '\\t'],
-  [10, '\\n'],
-  [13, '\\r'],
-  [34, '\\"'],
-  [92, '\\\\'],
-]);
 
 /** Their replies are text with lines of its own. */
 const TEXT_COMMANDS =
@@ -36,7 +27,7 @@ export function formatReply(reply: Reply, command: Command, style: Style): strin
       TEXT_COMMANDS.test(`${wordAt(command, 0)} ${wordAt(command, 1)}`));
   // LOLWUT draws in colors, and shows no text of users.
   if (isText && (style.kind === 'raw' || wordAt(command, 0) === 'lolwut')) return raw(reply, '');
-  if (style.kind === 'typed') return printable(isText ? textOf(reply) : `${typed(reply)}\n`);
+  if (style.kind === 'typed') return printable(isText ? textOf(reply) : `${typedText(reply)}\n`);
   return Buffer.concat([raw(reply, style.delimiter), Buffer.from(style.end)]);
 }
 
@@ -45,30 +36,6 @@ function elementsOf(reply: Reply): readonly Reply[] | null {
   if (reply instanceof Push) return reply.items;
   if (reply instanceof Map) return [...reply].flat(1);
   return Array.isArray(reply) || reply instanceof Set ? [...reply] : null;
-}
-
-/** With the type of each value. Elements of aggregates are numbered. */
-function typed(reply: Reply, indent = ''): string {
-  if (reply === null) return '(nil)';
-  if (reply instanceof ReplyError) return `(error) ${reply.message}`;
-  if (reply instanceof Uint8Array) return quote(reply);
-  if (reply instanceof VerbatimText) return reply.text;
-  if (typeof reply === 'string') return reply;
-  if (typeof reply === 'boolean') return `(${reply})`;
-  if (typeof reply === 'bigint' || Number.isInteger(reply)) return `(integer) ${reply}`;
-  if (typeof reply === 'number') return `(double) ${formatDouble(reply)}`;
-  const [mark, name] =
-    reply instanceof Map ? ['#', 'hash'] : reply instanceof Set ? ['~', 'set'] : [')', 'array'];
-  const rows = reply instanceof Map ? [...reply] : (elementsOf(reply) ?? []).map((one) => [one]);
-  if (rows.length === 0) return `(empty ${name})`;
-  const width = String(rows.length).length;
-  const inner = indent + ' '.repeat(width + 2);
-  return rows
-    .map((row, i) => {
-      const text = row.map((one) => typed(one, inner)).join(' => ');
-      return `${String(i + 1).padStart(width)}${mark} ${text}`;
-    })
-    .join(`\n${indent}`);
 }
 
 /** Only the values. Bytes stay as they are. */
@@ -111,17 +78,4 @@ function textOf(reply: Reply): string {
   if (reply instanceof Uint8Array) return Buffer.from(reply).toString();
   if (typeof reply === 'number') return formatDouble(reply);
   return typeof reply === 'boolean' ? `(${reply})` : String(reply ?? '');
-}
-
-/** Bytes in double quotes. Bytes that are not printable ASCII are escaped. */
-function quote(bytes: Uint8Array): string {
-  let text = '"';
-  for (const byte of bytes) {
-    const isPrintable = byte >= 0x20 && byte < 0x7f;
-    const character = isPrintable
-      ? String.fromCharCode(byte)
-      : `\\x${byte.toString(16).padStart(2, '0')}`;
-    text += NAMES.get(byte) ?? character;
-  }
-  return `${text}"`;
 }

@@ -12,8 +12,10 @@ import { UsageError } from '../errors.ts';
 import { VERSION } from '../process/version.ts';
 import { CliClient, type Command, wordAt } from './client.ts';
 import { formatReply } from './format.ts';
+import { HistoryFile, historyPath } from './history.ts';
+import { helpOf, type Line, parseLine } from './line.ts';
 import { type CliOptions, type CliWork, parseCliOptions, USAGE } from './options.ts';
-import { wordsOf } from './words.ts';
+import { readTerminal } from './terminal.ts';
 
 /** Their connection gets messages until it is closed. */
 const STREAMS = /^(monitor|[ps]?subscribe)$/;
@@ -52,6 +54,8 @@ class Cli {
       if (work.kind === 'command') await this.#repeat(await commandOf(work), work.repetitions);
       else if (work.kind === 'scan') await this.#scan(work.options);
       else if (work.kind === 'pipe') await this.#pipe();
+      else if (work.kind === 'help') await help(work.topic);
+      else if (process.stdin.isTTY && process.stdout.isTTY) await this.#converse();
       else await this.#readLines();
     } catch (error) {
       this.#report(error);
@@ -143,35 +147,42 @@ class Cli {
   }
 
   async #readLines(): Promise<void> {
-    const { stdin, stdout } = process;
-    const isTerminal = stdin.isTTY && stdout.isTTY;
-    const lines = createInterface({ input: stdin, ...(isTerminal && { output: stdout }) });
-    const prompt = () => {
-      lines.setPrompt(printable(this.#client.prompt));
-      if (isTerminal) lines.prompt();
-    };
-    // Otherwise Ctrl-C would only end the input, and not a command that waits.
-    lines.on('SIGINT', () => {
-      lines.close();
-      process.kill(process.pid, 'SIGINT');
-    });
+    const lines = createInterface({ input: process.stdin });
     try {
-      prompt();
-      for await (const line of lines) {
-        const command = wordsOf(line);
-        if (command === null) complain('a quote is not closed, or no space follows it');
-        else if (/^(quit|exit)$/.test(wordAt(command, 0))) break;
-        else if (command.length > 0) {
-          // At a terminal the next command may find the server again.
-          if (isTerminal) await this.#execute(command).catch((error) => this.#report(error));
-          else await this.#execute(command);
-        }
-        prompt();
-      }
+      for await (const line of lines) if ((await this.#runLine(line)) === 'quit') break;
     } finally {
       lines.close();
     }
   }
+
+  /** At a terminal no error ends the program, because the next command may find the server again. */
+  async #converse(): Promise<void> {
+    const report = (error: unknown): void => this.#report(error);
+    await this.#client.connectTo(this.#options.address).catch(report);
+    const lines = readTerminal({
+      input: process.stdin,
+      output: process.stdout,
+      history: new HistoryFile(historyPath(process.env), warn),
+      prompt: () => printable(this.#client.prompt),
+    });
+    for await (const line of lines) if ((await this.#runLine(line).catch(report)) === 'quit') break;
+  }
+
+  async #runLine(text: string): Promise<Line['kind']> {
+    const line = parseLine(text);
+    if (line.kind === 'command') await this.#repeat(line.words, line.repetitions);
+    else if (line.kind === 'connect') await this.#client.connectTo(line.address);
+    else if (line.kind === 'help') await help(line.topic);
+    else if (line.kind === 'clear') console.clear();
+    else if (line.kind === 'wrong') complain(line.reason);
+    return line.kind;
+  }
+}
+
+async function help(topic: readonly Uint8Array[]): Promise<void> {
+  const text = helpOf(topic);
+  if (text === null) complain('there is no such command or group; help lists the groups');
+  else await write(`${text}\n`);
 }
 
 async function commandOf(work: Extract<CliWork, { kind: 'command' }>): Promise<Command> {
@@ -201,7 +212,11 @@ async function write(output: string | Uint8Array): Promise<void> {
   if (!process.stdout.write(output)) await once(process.stdout, 'drain');
 }
 
-function complain(message: string): void {
+function warn(message: string): void {
   process.stderr.write(`slotmesh: ${printable(message)}\n`);
+}
+
+function complain(message: string): void {
+  warn(message);
   process.exitCode = 1;
 }

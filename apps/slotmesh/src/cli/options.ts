@@ -18,6 +18,12 @@ export const USAGE: string = `Usage: slotmesh cli [options] [COMMAND [ARGUMENT].
 Sends a command to a server and prints its reply. Without a command it reads commands from the terminal or a
 pipe, one per line. In a cluster it goes to the node that serves the key.
 
+At the prompt, help describes the commands and Tab completes them. The history is in ~/.slotmesh_history, without
+passwords. SLOTMESH_HISTORY names another file; if it is empty, no history is saved.
+
+Example:
+  slotmesh cli -p 7777 SET greeting hello
+
 ${CONNECTION_HELP}  -n DATABASE            database (0)
   -2, -3                 RESP2 (default) or RESP3
   -t SECONDS             how long connecting and logging in may take (10)
@@ -73,6 +79,7 @@ const CONNECT_SECONDS = '10';
 /** What to send. */
 export type CliWork =
   | { readonly kind: 'lines' | 'pipe' }
+  | { readonly kind: 'help'; readonly topic: readonly Uint8Array[] }
   /** `options` follow the cursor. */
   | { readonly kind: 'scan'; readonly options: readonly string[] }
   | {
@@ -133,6 +140,9 @@ function workOf(values: Values, words: readonly string[]): CliWork {
   }
   if (!scan && (pattern ?? count) !== undefined) {
     throw new OptionError('--pattern and --count need --scan');
+  }
+  if (scriptPath === undefined && words[0]?.toLowerCase() === 'help') {
+    return { kind: 'help', topic: words.slice(1).map((word) => Buffer.from(word)) };
   }
   if (hasCommand) {
     if (!/^(-1|\d+)$/.test(r ?? '1')) throw new OptionError(`-r must be a count or -1, not ${r}`);
