@@ -176,6 +176,19 @@ it('reports commands and flags that are gone, and permits new ones', async () =>
   ]);
 });
 
+it('lets subcommands divide the help text that they shared, but lose no flag', async () => {
+  const program = (flags: object) =>
+    checkout({
+      'apps/a/package.json': { name: 'slotmesh', bin: { slotmesh: 'b' } },
+      'apps/a/b': `console.log(${JSON.stringify(flags)}[process.argv[2]] ?? '  a\\n  b\\n  c')`,
+    });
+  const record = stored(await recordPrograms(program({ a: '--x --y', b: '--x --y', c: '--y' })));
+  expect(await checkPrograms(program({ a: '--x', b: '--y', c: '--y' }), record)).toEqual([]);
+  expect(await checkPrograms(program({ a: '--x', b: '--x', c: '--y' }), record)).toMatchObject([
+    { cause: '--help lacks --y' },
+  ]);
+});
+
 it('reports directives that are gone or accept less, and permits more', () => {
   const node = (defaults: object, levels: string[], hzMax: number) =>
     checkout({

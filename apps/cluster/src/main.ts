@@ -18,7 +18,7 @@ import { healthReportOf } from './health-report.ts';
 import { parseToolOptions, type ToolCommand, type ToolOptions } from './options.ts';
 import { JsonOutput, type OutputStream, reporter, TextOutput, type ToolOutput } from './output.ts';
 import { TaskRunner } from './task-runner.ts';
-import { USAGE } from './usage.ts';
+import { usageOf } from './usage.ts';
 
 const DONE = 0;
 const FAILED = 1;
@@ -57,7 +57,7 @@ export async function execute(
   try {
     const options = await parseToolOptions(args, env);
     if (options !== null) return await run(options, output);
-    stdout.write(USAGE);
+    stdout.write(usageOf(args));
     return DONE;
   } catch (error) {
     return report(error, output);

@@ -1,51 +1,77 @@
-// The text of `slotmesh-cluster --help`.
+// The texts of `--help`: for one command, and for all.
 
 import { CONNECTION_HELP } from '@slotmesh/connect';
 
-export const USAGE: string = `Usage: slotmesh-cluster check ADDRESS [--replicas N]
-       slotmesh-cluster create ADDRESS... [--replicas N]
-       slotmesh-cluster add-node ADDRESS NEW [--replica | --replica-of NODE]
-       slotmesh-cluster remove-node ADDRESS NODE
-       slotmesh-cluster failover ADDRESS [NODE | --from NODE] [--force | --takeover]
-       slotmesh-cluster durable ADDRESS on | off | accept-loss NODE
-       slotmesh-cluster rebalance ADDRESS [--strategy NAME] [--weight NODE=N]... [--watch]
-       slotmesh-cluster move ADDRESS --from NODE --to NODE --slots SLOTS
-       slotmesh-cluster fix ADDRESS [--abandon-unreachable]
-       slotmesh-cluster call ADDRESS [--only primaries|replicas] [--] COMMAND [ARGUMENT]...
-       slotmesh-cluster backup ADDRESS DIRECTORY
-       slotmesh-cluster restore ADDRESS DIRECTORY [--replace-keys]
+interface CommandHelp {
+  readonly name: string;
+  readonly operands: string;
+  readonly summary: string;
+  /** The words after the command's name. */
+  readonly example: string;
+  readonly options?: string;
+  readonly movesSlots?: true;
+}
 
-Manages a running cluster of slotmesh, Redis or Valkey while clients use it. ADDRESS is host:port or the URL of
-any node, and NEW that of an empty one. NODE is an address, a host with one node, a node id or the beginning of
-one. SLOTS is a list such as '0-99 200'.
-
-  check        shows the primaries, what is wrong, and what to do about it
-  create       forms a cluster of empty nodes, with replicas on other hosts than their primaries
-  add-node     adds a primary without slots, or a replica
-  remove-node  moves the slots and replicas of a node to the others, resets it, and has the cluster forget it
-  failover     promotes the replica NODE, or the one at ADDRESS
-  durable      on: no failover loses an acknowledged write. accept-loss: a shard that is down, because no node
-               has all such writes, continues with the data of NODE
-  rebalance    moves slots so that every primary has its share
-  move         moves slots from one primary to another
-  fix          gives every slot one owner, and moves stray keys there
-  call         sends a command to every node
-  backup       saves a snapshot of each primary in a new directory
-  restore      writes a backup into an empty cluster of any shape
-
-Each command shows its plan. Those that change the cluster ask first, except call. After an interruption, run the
-same command again.
-
-check, create:
-  --replicas N               per primary; check expects 1 and create makes 0 by default
-add-node:
+const COMMANDS: readonly CommandHelp[] = [
+  {
+    name: 'check',
+    operands: 'ADDRESS [--replicas N]',
+    summary: 'Shows the primaries, what is wrong, and what to do about it.',
+    example: '127.0.0.1:7000',
+    options: `
+  --replicas N               how many replicas each primary should have (default 1)`,
+  },
+  {
+    name: 'create',
+    operands: 'ADDRESS... [--replicas N]',
+    summary: 'Forms a cluster of empty nodes, with replicas on other hosts than their primaries.',
+    example: '127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002',
+    options: `
+  --replicas N               replicas per primary (default 0)`,
+  },
+  {
+    name: 'add-node',
+    operands: 'ADDRESS NEW [--replica | --replica-of NODE]',
+    summary: 'Adds the empty node at the address NEW, as a primary without slots or as a replica.',
+    example: '127.0.0.1:7000 127.0.0.1:7006 --replica',
+    options: `
   --replica                  as a replica of the primary with the fewest
-  --replica-of NODE          as a replica in the shard of this node
-failover:
+  --replica-of NODE          as a replica in the shard of this node`,
+  },
+  {
+    name: 'remove-node',
+    operands: 'ADDRESS NODE',
+    summary:
+      'Moves the slots and replicas of a node to the others, resets it, and has the cluster forget it.',
+    example: '127.0.0.1:7000 127.0.0.1:7005',
+    movesSlots: true,
+  },
+  {
+    name: 'failover',
+    operands: 'ADDRESS [NODE | --from NODE] [--force | --takeover]',
+    summary: 'Promotes the replica NODE, or the one at ADDRESS.',
+    example: '127.0.0.1:7000 --from 127.0.0.1:7001',
+    options: `
   --from NODE                promotes the most advanced replica of this primary
   --force                    without the primary; loses the writes that the replica has not received
-  --takeover                 without the votes of the other primaries too
-rebalance:
+  --takeover                 without the votes of the other primaries too`,
+  },
+  {
+    name: 'durable',
+    operands: 'ADDRESS on | off | accept-loss NODE',
+    summary: 'Turns durable writes on or off. With them, no failover loses an acknowledged write.',
+    example: '127.0.0.1:7000 on',
+    options: `
+  accept-loss NODE           a shard that is down, because no node has all acknowledged writes,
+                             continues with the data of NODE`,
+  },
+  {
+    name: 'rebalance',
+    operands: 'ADDRESS [--strategy NAME] [--weight NODE=N]... [--watch]',
+    summary: 'Moves slots so that every primary has its share.',
+    example: '127.0.0.1:7000 --weight 127.0.0.1:7001=2 --dry-run',
+    movesSlots: true,
+    options: `
   --strategy NAME            even: the same number of slots for each primary
                              weighted: slots by weight
                              adaptive: keys and bytes by weight (default)
@@ -55,26 +81,112 @@ rebalance:
   --skip-empty               give nothing to primaries without slots
   --watch                    keep the cluster balanced until Ctrl-C
   --interval SECONDS         time between two measurements of --watch (default 60)
-  --start-threshold PERCENT  --watch starts if a primary is this far from its share (default 10)
-fix:
-  --abandon-unreachable      treat primaries that do not answer as lost, with their keys
-rebalance, move, fix, remove-node:
+  --start-threshold PERCENT  --watch starts if a primary is this far from its share (default 10)`,
+  },
+  {
+    name: 'move',
+    operands: 'ADDRESS --from NODE --to NODE --slots SLOTS',
+    summary: "Moves slots from one primary to another. SLOTS is a list such as '0-99 200'.",
+    example: '127.0.0.1:7000 --from 127.0.0.1:7000 --to 127.0.0.1:7001 --slots 0-99',
+    movesSlots: true,
+  },
+  {
+    name: 'fix',
+    operands: 'ADDRESS [--abandon-unreachable]',
+    summary: 'Gives every slot one owner, and moves stray keys there.',
+    example: '127.0.0.1:7000 --dry-run',
+    movesSlots: true,
+    options: `
+  --abandon-unreachable      treat primaries that do not answer as lost, with their keys`,
+  },
+  {
+    name: 'call',
+    operands: 'ADDRESS [--only primaries|replicas] [--] COMMAND [ARGUMENT]...',
+    summary: 'Sends a command to every node, without asking first.',
+    example: '127.0.0.1:7000 --only primaries DBSIZE',
+  },
+  {
+    name: 'backup',
+    operands: 'ADDRESS DIRECTORY',
+    summary: 'Saves a snapshot of each primary in a new directory.',
+    example: '127.0.0.1:7000 ./backup',
+  },
+  {
+    name: 'restore',
+    operands: 'ADDRESS DIRECTORY [--replace-keys]',
+    summary: 'Writes a backup into an empty cluster of any shape.',
+    example: '127.0.0.1:7000 ./backup',
+    options: `
+  --replace-keys             also into a cluster with keys; overwrites those that the backup has`,
+  },
+];
+
+const ADDRESS = 'ADDRESS is host:port or the URL of any node.';
+const NODE = 'NODE is an address, a host with one node, a node id or the beginning of one.';
+
+const MOVING_OPTIONS = `
   --key-by-key               use no atomic migration; the next three options imply it
   --keys-per-migrate N       keys in one MIGRATE (default 10)
   --keys-per-second N        limit
   --slots-at-once N          slots that may be open at a time (default 64)
-  --replace-keys             if two nodes have a key with different values, keep the one of the slot's owner
-restore:
-  --replace-keys             also into a cluster with keys; overwrites those that the backup has
-all:
+  --replace-keys             if two nodes have a key with different values, keep the one of the slot's owner`;
+
+const PLAN_OPTIONS = `
   --dry-run                  only show the plan
   --yes                      do not ask before the start
-  --json                     one JSON object per line
-  --time-limit SECONDS       stop after this time, as after Ctrl-C
-connection; MIGRATE gets the same login:
-${CONNECTION_HELP}
-Ctrl-C stops after the current step or batch of keys, and leaves no slot open. A second Ctrl-C ends at once.
+  --time-limit SECONDS       stop after this time, as after Ctrl-C`;
 
-Exit codes: 0 done, 1 failed (check: a failure), 2 wrong command line, 3 stopped before the end, 4 check has
-only warnings, 130 ended by a second Ctrl-C.
+const COMMON_OPTIONS = `
+  --json                     one JSON object per line
+
+Connection, with one login for all nodes:
+${CONNECTION_HELP}`;
+
+const PLAN_END = `Ctrl-C stops after the current step or batch of keys, and leaves no slot open. A second Ctrl-C ends at once.
+After an interruption, run the same command again.
+
+Exit codes: 0 done, 1 failed, 2 wrong command line, 3 stopped before the end, 130 ended by a second Ctrl-C.`;
+
+const CHECK_END =
+  'Exit codes of check: 0 in order, 1 a failure, 2 wrong command line, 4 only warnings.';
+
+/** The help of the first command among the arguments, or that of all commands. */
+export function usageOf(args: readonly string[]): string {
+  const [command] = args.flatMap((word) => COMMANDS.filter(({ name }) => name === word));
+  return command === undefined ? usageOfAll() : usageOfOne(command);
+}
+
+function usageOfOne(command: CommandHelp): string {
+  const { name, operands, summary, example, options = '', movesSlots } = command;
+  const hasPlan = name !== 'check';
+  return `Usage: slotmesh ${name} ${operands}
+
+${summary}
+${ADDRESS}${operands.includes('NODE') ? `\n${NODE}` : ''}
+
+Example:
+  slotmesh ${name} ${example}
+
+Options:${options}${movesSlots ? MOVING_OPTIONS : ''}${hasPlan ? PLAN_OPTIONS : ''}${COMMON_OPTIONS}
+${hasPlan ? PLAN_END : CHECK_END}
 `;
+}
+
+function usageOfAll(): string {
+  const forms = COMMANDS.map(({ name, operands }) => `slotmesh-cluster ${name} ${operands}`);
+  const moving = COMMANDS.filter(({ movesSlots }) => movesSlots).map(({ name }) => name);
+  return `Usage: ${forms.join('\n       ')}
+
+Manages a running cluster of slotmesh, Redis or Valkey while clients use it.
+${ADDRESS}
+${NODE}
+
+${COMMANDS.map(({ name, summary, options = '' }) => `${name}: ${summary}${options}`).join('\n')}
+
+Options of ${moving.join(', ')}:${MOVING_OPTIONS}
+
+Options of all commands:${PLAN_OPTIONS}${COMMON_OPTIONS}
+${PLAN_END}
+${CHECK_END}
+`;
+}

@@ -54,6 +54,17 @@ describe('slotmesh', () => {
     expect((await start('--help').ended).stdout).toMatch(/^ {2}cluster /m);
   });
 
+  it.each(['cluster', 'proxy', 'dashboard', 'node', 'cli', 'aof'])(
+    'has help for %s',
+    async (name) => {
+      const { code, stdout } = await start('help', name).ended;
+      expect(stdout).toMatch(
+        new RegExp(`^Usage: slotmesh ${name} .*Examples?:\n  slotmesh ${name} `, 's'),
+      );
+      expect(code).toBe(0);
+    },
+  );
+
   it.each([
     ['clutser', 'unknown command clutser. Did you mean cluster?'],
     ['rebalence', 'unknown command rebalence. Did you mean rebalance?'],
@@ -64,10 +75,11 @@ describe('slotmesh', () => {
 
   it.each([
     ['node --version', 0, /^slotmesh server v=/],
-    ['proxy --help', 0, /^Usage: slotmesh-proxy /],
     ['proxy --colour red', 2, /^slotmesh-proxy: unknown setting colour$/m],
     ['check', 2, /^slotmesh-cluster: check needs the address/],
-    ['fix --help', 0, /^Usage: slotmesh-cluster /],
+    ['fix --help', 0, /^Usage: slotmesh fix /],
+    ['help', 0, /^Usage: slotmesh \[/],
+    ['help chekc', 2, /Did you mean check/],
     ['no/such.conf', 1, /can't open config file/],
   ])('passes on "%s", and the exit code', async (line, code, output) => {
     const ended = await start(...line.split(' ')).ended;

@@ -97,10 +97,25 @@ export async function checkPrograms(
     const file = programs.get(program);
     if (file === undefined) return [{ guarantee, cause: 'there is no such command' }];
     if (kind === 'command' || file === null) return [];
-    if (!helps.has(subject)) helps.set(subject, helpOf(root, file, subject));
-    const words = new Set((await helps.get(subject))!.match(/[\w-]+/g));
+    const texts = subjectsOf(guarantee, guarantees).map((one) => {
+      if (!helps.has(one)) helps.set(one, helpOf(root, file, one));
+      return helps.get(one);
+    });
+    const words = new Set((await Promise.all(texts)).join(' ').match(/[\w-]+/g));
     const missing = text.split(' ').filter((flag) => !words.has(flag));
     return missing.length === 0 ? [] : [{ guarantee, cause: `--help lacks ${missing.join(' ')}` }];
   };
   return (await Promise.all(guarantees.map(check))).flat();
+}
+
+/** Subcommands that shared one help text in a release have one record, under the name of the first. Returns all of them. */
+function subjectsOf({ subject, release }: Recorded, guarantees: readonly Recorded[]): string[] {
+  const main = guarantees.find(
+    (one) => one.subject === MAIN_PROGRAM && one.kind === 'flags' && one.release === release,
+  );
+  const all = main?.text.split(' ').map((word) => `${MAIN_PROGRAM}+${word}`) ?? [];
+  const later = all.includes(subject) ? all.slice(all.indexOf(subject) + 1) : [];
+  const recorded = new Set(guarantees.map((one) => one.subject));
+  const end = later.findIndex((next) => recorded.has(next));
+  return [subject, ...(end < 0 ? later : later.slice(0, end))];
 }

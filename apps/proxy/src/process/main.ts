@@ -13,9 +13,12 @@ import { VERSION } from './version.ts';
 const FAILED = 1;
 const WRONG_USAGE = 2;
 
-const USAGE = `Usage: slotmesh-proxy [FILE] --cluster HOST:PORT [--name value]...
+const USAGE = `Usage: slotmesh proxy [FILE] --cluster HOST:PORT [--name value]...
 
 Makes a whole Redis Cluster available on one port, for clients that do not speak the cluster protocol.
+
+Example:
+  slotmesh proxy --cluster 127.0.0.1:7000 --port 7777
 
 ${describeSettings()}
 FILE has the same settings, one per line, such as 'port 7777'. The command line overrides it.

@@ -20,6 +20,10 @@ check reports damage, what a start would do, and the times that can be restored.
 restore writes a new dir, from which slotmesh, Redis or Valkey start with appendonly yes. It stops before
 damage. Without a limit it keeps everything that is sound.
 
+Examples:
+  slotmesh aof check ./data
+  slotmesh aof restore ./data --to ./restored --until 2026-03-01T12:00:00Z
+
   --to NEWDIR    must not exist, or be empty
   --until TIME   keeps the writes up to this time: ISO 8601 (2026-03-01T12:00:05.250Z; local time if it has no
                  zone), Unix seconds or Unix milliseconds. Files of Redis and Valkey have times only with

@@ -5,7 +5,7 @@ import { UsageError } from '../errors.ts';
 import { closestWord } from './closest-word.ts';
 import { withFreePort } from './free-port.ts';
 import { becomeProgram } from './programs.ts';
-import { USAGE } from './usage.ts';
+import { NODE_USAGE, USAGE } from './usage.ts';
 import { VERSION } from './version.ts';
 
 const WRONG_USAGE = 2;
@@ -35,7 +35,7 @@ const COMMANDS: ReadonlyMap<string, Run> = new Map<string, Run>([
   ['dashboard', async (args) => runPart(import('../dashboard/main.ts'), args)],
   ['aof', async (args) => runPart(import('../aof/main.ts'), args)],
   ['proxy', async (args) => becomeProgram('@slotmesh/proxy', await withFreePort(args, PROXY_PORT))],
-  ['node', async (args) => becomeProgram('@slotmesh/node', args)],
+  ['node', runNode],
   ...CLUSTER_COMMANDS.map((name): [string, Run] => [
     name,
     async (args) => becomeProgram('@slotmesh/cluster', [name, ...args]),
@@ -50,6 +50,7 @@ export async function main(args: readonly string[]): Promise<string | null> {
   const [first = '', ...rest] = args;
   try {
     if (first === '--help' || first === '-h') process.stdout.write(USAGE);
+    else if (first === 'help') return await help(rest);
     else if (first === '--version' || first === '-v') process.stdout.write(`slotmesh ${VERSION}\n`);
     else return await (COMMANDS.get(first)?.(rest) ?? startServer(args));
   } catch (error) {
@@ -57,6 +58,20 @@ export async function main(args: readonly string[]): Promise<string | null> {
     process.stderr.write(`slotmesh: ${error.message}\n`);
     process.exitCode = WRONG_USAGE;
   }
+  return null;
+}
+
+async function help([name = 'help']: readonly string[]): Promise<string | null> {
+  if (name === 'help' || name === '--help') return main(['--help']);
+  const run = COMMANDS.get(name);
+  if (run === undefined) throw unknownCommand(name);
+  return run(['--help']);
+}
+
+/** `slotmesh-node --help` fails, as that of redis-server does. */
+async function runNode(args: readonly string[]): Promise<string | null> {
+  if (!args.includes('--help')) return becomeProgram('@slotmesh/node', args);
+  process.stdout.write(NODE_USAGE);
   return null;
 }
 
@@ -78,7 +93,11 @@ async function startServer(args: readonly string[]): Promise<string> {
 function checkConfigFile(word: string): void {
   if (/^-|[./\\]/.test(word)) return;
   if (statSync(word, { throwIfNoEntry: false })?.isFile()) return;
-  const closest = closestWord(word, [...COMMANDS.keys()]);
+  throw unknownCommand(word);
+}
+
+function unknownCommand(word: string): UsageError {
+  const closest = closestWord(word, [...COMMANDS.keys(), 'help']);
   const hint = closest === null ? 'See slotmesh --help' : `Did you mean ${closest}?`;
-  throw new UsageError(`unknown command ${word}. ${hint}`);
+  return new UsageError(`unknown command ${word}. ${hint}`);
 }

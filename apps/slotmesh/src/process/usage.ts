@@ -1,4 +1,4 @@
-// The text of `slotmesh --help`.
+// The texts of `slotmesh --help` and `slotmesh node --help`.
 
 export const USAGE: string = `Usage: slotmesh [/path/to/redis.conf] [--directive value]...
        slotmesh COMMAND [options]
@@ -33,5 +33,18 @@ Commands for the append-only file:
   aof check DIR          finds damage, and shows the times that can be restored
   aof restore DIR        writes a new folder with the data of an earlier time
 
-'slotmesh COMMAND --help' lists the options of a command.
+'slotmesh help COMMAND' or 'slotmesh COMMAND --help' shows the options of a command, and an example.
+`;
+
+export const NODE_USAGE: string = `Usage: slotmesh node [/path/to/redis.conf] [--directive value]... [-]
+
+Starts one server as redis-server does: it ends if its port is taken.
+
+Example:
+  slotmesh node --port 7000 --cluster-enabled yes --appendonly yes
+
+  --directive value  any directive of redis.conf; it overrides the file
+  -                  reads more directives from standard input
+  -v, --version
+  -h, --help
 `;
