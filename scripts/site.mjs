@@ -1,4 +1,4 @@
-// npm run site [-- --base /PATH/] [--serve]: builds the manual, the handbook and the playground as one static site.
+// npm run site [-- --base /PATH/] [--serve [--port N]]: builds the manual, the handbook and the playground as one static site.
 //
 // VitePress has a manifest and a lockfile of its own in docs/.vitepress. So only this command installs it, and its older Vite stays
 // apart from that of the tests.
@@ -10,11 +10,12 @@ import { Failure, launch, root, run } from './lib/run.mjs';
 import { runTypeScript } from './lib/typescript.mjs';
 import { install } from './lib/workspace.mjs';
 
-const USAGE = `Usage: npm run site -- [--base /PATH/] [--serve]
+const USAGE = `Usage: npm run site -- [--base /PATH/] [--serve [--port N]]
 
 Builds the site in docs/.vitepress/dist.
   --base /PATH/  the path at which the site is served (default /)
-  --serve        then serves it on port 4173, until Ctrl-C`;
+  --serve        then serves it on 127.0.0.1, until Ctrl-C
+  --port N       the port for that (4173, or the next free one); 0 for any free one`;
 
 const SITE = join(root, 'docs', '.vitepress');
 const VITEPRESS = join(SITE, 'node_modules', 'vitepress', 'bin', 'vitepress.js');
@@ -22,7 +23,7 @@ const VITEPRESS = join(SITE, 'node_modules', 'vitepress', 'bin', 'vitepress.js')
 const PUBLIC = join(SITE, 'cache', 'public');
 
 await launch(async () => {
-  const { base, serve, help } = readOptions();
+  const { base, serve, port, help } = readOptions();
   if (help) {
     console.log(USAGE);
     return 0;
@@ -38,22 +39,44 @@ await launch(async () => {
   const playground = runTypeScript('apps/dashboard/playground/build.ts', folders, env);
   await must('the build of the playground', playground);
 
-  /** @param {string} command */
-  const vitepress = (command) =>
-    run(process.execPath, [VITEPRESS, command, 'docs', '--base', base], { env });
-  await must('the build of the site', vitepress('build'));
+  const build = run(process.execPath, [VITEPRESS, 'build', 'docs', '--base', base], { env });
+  await must('the build of the site', build);
   console.log(`slotmesh: the site is in docs/.vitepress/dist, for the path ${base}`);
-  return serve ? (await vitepress('preview')).code : 0;
+  if (serve) await serveSite(base, port);
+  return 0;
 });
+
+/**
+ * Not by VitePress: its server listens on all addresses, and answers `playground/` with the manual's `playground.html`.
+ * @param {string} base
+ * @param {string | undefined} port
+ */
+async function serveSite(base, port) {
+  const { preview } = await import('vite');
+  const chosen = port === undefined ? {} : { port: Number(port), strictPort: true };
+  const server = await preview({
+    ...{ root: SITE, base, configFile: false, appType: 'mpa' },
+    preview: { host: '127.0.0.1', ...chosen },
+  }).catch((error) => {
+    throw new Failure(`the site cannot be served: ${error.message}`);
+  });
+  const url = server.resolvedUrls?.local[0];
+  console.log(`Manual: ${url}\nPlayground: ${url}playground/\nCtrl-C stops the server.`);
+}
 
 function readOptions() {
   const options = /** @type {const} */ ({
     base: { type: 'string', default: '/' },
     serve: { type: 'boolean' },
+    port: { type: 'string' },
     help: { type: 'boolean' },
   });
   try {
     const { values } = parseArgs({ options });
+    const { port, serve } = values;
+    if (port !== undefined && !(serve && /^\d+$/.test(port) && Number(port) <= 65_535)) {
+      throw new Error('--port needs --serve, and a number from 0 to 65535');
+    }
     if (/^(\/[\w~-][\w.~-]*)*\/?$/.test(values.base)) {
       return { ...values, base: values.base.replace(/\/?$/, '/') };
     }
