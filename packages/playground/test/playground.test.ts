@@ -132,4 +132,13 @@ describe('frames', () => {
     expect(view.shards[0].primary).toBe(replica);
     expect(view.health.status).toBe('ok');
   });
+
+  it('name nodes by their letters in findings and events', () => {
+    const playground = start('cluster primaries=1');
+    playground.enter('kill B');
+    playground.advance(10_000);
+    const { health, events } = playground.takeFrame().updates.reduce(applyUpdate, EMPTY_VIEW);
+    expect(health.findings.map(({ message }) => message).join()).toContain('B (10.0.0.2)');
+    expect(events.map(({ text }) => text).join()).toContain('B (10.0.0.2)');
+  });
 });

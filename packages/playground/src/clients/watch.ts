@@ -6,7 +6,6 @@ import {
   applyUpdate,
   createObserver,
   EMPTY_VIEW,
-  type NodeView,
   type Observer,
   type Update,
 } from '@slotmesh/observer';
@@ -44,10 +43,19 @@ export class Watch {
 
 /** The dashboard calls a node by its address, and the console by its letter. `A (10.0.0.1)` serves both. */
 function withNames(update: Update, world: World): Update {
-  if (update.kind === 'whole' || update.replace.nodes === undefined) return update;
-  const named = (view: NodeView): NodeView => {
-    const node = world.nodes.find(({ address, port }) => view.address === `${address}:${port}`);
-    return node === undefined ? view : { ...view, address: `${node.name} (${node.address})` };
+  if (update.kind === 'whole') return update;
+  const named = (text: string): string =>
+    text.replace(/[\d.]+:\d+/g, (found) => {
+      const node = world.nodes.find(({ address, port }) => found === `${address}:${port}`);
+      return node === undefined ? found : `${node.name} (${node.address})`;
+    });
+  const [replace, append] = [{ ...update.replace }, { ...update.append }];
+  replace.nodes &&= replace.nodes.map((one) => ({ ...one, address: named(one.address) }));
+  // The advice of a finding keeps its addresses, because they are arguments of commands.
+  replace.health &&= {
+    ...replace.health,
+    findings: replace.health.findings.map((one) => ({ ...one, message: named(one.message) })),
   };
-  return { ...update, replace: { ...update.replace, nodes: update.replace.nodes.map(named) } };
+  append.events &&= append.events.map((one) => ({ ...one, text: named(one.text) }));
+  return { ...update, replace, append };
 }
