@@ -1,7 +1,7 @@
 // The whole page. It keeps the view, and the dialog that is open; the panels only draw.
 
 import { applyUpdate, EMPTY_VIEW, type View } from '@slotmesh/observer';
-import type { ComponentChildren } from 'preact';
+import type { ComponentChildren, ComponentType } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Dialogs } from './dialogs/dialogs.tsx';
 import type { DialogRequest } from './dialogs/request.ts';
@@ -10,11 +10,13 @@ import { formatTime } from './model/format.ts';
 import { Health } from './panels/health.tsx';
 import { Migrations } from './panels/migrations.tsx';
 import { Nodes } from './panels/nodes.tsx';
+import type { ViewProps } from './panels/props.ts';
 import { Slots } from './panels/slots.tsx';
 import { SlowCommands } from './panels/slow-commands.tsx';
 import { Timeline } from './panels/timeline.tsx';
 import { Totals } from './panels/totals.tsx';
 import { Icon } from './parts/icon.tsx';
+import { Segmented } from './parts/segmented.tsx';
 import { ThemeSwitch } from './parts/theme.tsx';
 import type { Source } from './source.ts';
 
@@ -27,9 +29,22 @@ export interface DashboardProps {
   readonly toolbar?: ComponentChildren;
   /** Stands between the top bar and the panels, at full width. */
   readonly panel?: ComponentChildren;
+  /** A second page, which the top bar offers. */
+  readonly dataPage?: ComponentType<ViewProps>;
 }
 
-export function Dashboard({ source, name = 'Dashboard', toolbar, panel }: DashboardProps) {
+const PAGES = [
+  { value: '', label: 'Cluster' },
+  { value: '#data', label: 'Data' },
+];
+
+export function Dashboard(props: DashboardProps) {
+  const { source, name = 'Dashboard', toolbar, panel, dataPage: DataPage } = props;
+  const [hash, goTo] = useHash();
+  const showsData = DataPage !== undefined && hash === '#data';
+  // No key is read before the user asks. From then on the page keeps its state while it is hidden.
+  const hasShownData = useRef(false);
+  hasShownData.current ||= showsData;
   const { view, isLost } = useView(source);
   const cluster = useCluster(view);
   const [dialog, open] = useState<DialogRequest | null>(null);
@@ -43,6 +58,9 @@ export function Dashboard({ source, name = 'Dashboard', toolbar, panel }: Dashbo
           <img src="icon.svg" alt="" width="22" height="22" />
           <strong>slotmesh</strong>
           <span class="muted">{name}</span>
+          {DataPage && (
+            <Segmented label="Page" options={PAGES} value={showsData ? hash : ''} onChange={goTo} />
+          )}
           <div class="tools">
             {toolbar ?? <LinkState isLost={isLost} hasView={view !== EMPTY_VIEW} />}
             <ThemeSwitch />
@@ -52,9 +70,14 @@ export function Dashboard({ source, name = 'Dashboard', toolbar, panel }: Dashbo
       </header>
       <main>
         {panel}
-        <div class="panels" data-stale={isStale || undefined}>
+        {DataPage && hasShownData.current && (
+          <div hidden={!showsData}>
+            <DataPage {...shared} />
+          </div>
+        )}
+        <div class="panels" hidden={showsData} data-stale={isStale || undefined}>
           <Health {...shared} isLost={isLost} />
-          {view.nodes.length > 0 && (
+          {view.nodes.length > 0 && !showsData && (
             <>
               <Totals {...shared} />
               <div class="side">
@@ -71,6 +94,20 @@ export function Dashboard({ source, name = 'Dashboard', toolbar, panel }: Dashbo
       {dialog && <Dialogs {...shared} request={dialog} source={source} />}
     </div>
   );
+}
+
+function useHash(): [string, (hash: string) => void] {
+  const [hash, setHash] = useState(location.hash);
+  useEffect(() => {
+    const follow = (): void => setHash(location.hash);
+    addEventListener('hashchange', follow);
+    return () => removeEventListener('hashchange', follow);
+  }, []);
+  const goTo = (next: string): void => {
+    location.hash = next;
+    setHash(next);
+  };
+  return [hash, goTo];
 }
 
 function useView(source: Source) {

@@ -10,6 +10,17 @@ const ACTION_TIMEOUT_MS = 10_000;
 /** A route beside the page. `fetch` refuses the page's own URL if that contains a password. */
 const urlOf = (route: string): URL => new URL(route, location.origin + location.pathname);
 
+/** Resolves with the answer, whatever its status. */
+export async function post<Answer>(
+  route: string,
+  body: object,
+  signal: AbortSignal,
+): Promise<Answer> {
+  const headers = { 'Content-Type': 'application/json' };
+  const request = { method: 'POST', headers, body: JSON.stringify(body), signal };
+  return (await fetch(urlOf(route), request)).json();
+}
+
 export const serverSource: Source = {
   // EventSource neither notices silence nor retries after an HTTP error, so one timer does both.
   // The timer counts its ticks, so a tab that was frozen does not blame the server.
@@ -49,13 +60,7 @@ export const serverSource: Source = {
 
   async act(action) {
     try {
-      const response = await fetch(urlOf('actions'), {
-        method: 'POST',
-        headers: { 'Content-Type': 'application/json' },
-        body: JSON.stringify(action),
-        signal: AbortSignal.timeout(ACTION_TIMEOUT_MS),
-      });
-      return await response.json();
+      return await post('actions', action, AbortSignal.timeout(ACTION_TIMEOUT_MS));
     } catch {
       const reason = "The dashboard's server has not answered. The action may have begun.";
       return { isAccepted: false, reason };

@@ -7,6 +7,8 @@ import type { AddressInfo } from 'node:net';
 import { createTlsClient, formatAddress, OptionError, type TlsSettings } from '@slotmesh/connect';
 import { ListenError } from '@slotmesh/io';
 import type { Observer, ObserverOptions } from '@slotmesh/observer';
+import { currentView } from './current-view.ts';
+import type { DataService } from './data/data-service.ts';
 import { Guard, isLoopback } from './guard.ts';
 import { nodeHost } from './node-host.ts';
 import { Routes } from './routes.ts';
@@ -24,6 +26,8 @@ export interface DashboardOptions extends Omit<ObserverOptions, 'host'> {
   readonly password?: string;
   /** The names by which browsers reach the dashboard, beside `bind`, `localhost` and IP addresses. */
   readonly allowedHosts?: readonly string[];
+  /** Lets the page read keys and values. With `allowsActions` it can also change them. False by default. */
+  readonly allowsData?: boolean;
   /** For the connections to the nodes. The page itself has no TLS. */
   readonly tls?: TlsSettings;
   /** Called with an error that is a bug. It ends one request or one poll, and never the process. Prints it by default. */
@@ -66,8 +70,20 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
     );
     return loaded;
   };
+  let service: Promise<DataService> | null = null;
+  const data = (): Promise<DataService> => {
+    service ??= import('./data/data-service.ts').then(
+      async ({ DataService }) => new DataService(await observer(), options, tls),
+    );
+    return service;
+  };
   const guard = new Guard(password, [bind, ...allowedHosts]);
-  const routes = new Routes(guard, observer, options.allowsActions ?? false);
+  const routes = new Routes(
+    guard,
+    observer,
+    options.allowsActions ?? false,
+    options.allowsData ? data : null,
+  );
   const server = createServer({ requestTimeout: REQUEST_MS_MAX }, (request, response) => {
     routes.answer(request, response).catch((error: unknown) => {
       response.destroy();
@@ -83,7 +99,7 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
   return {
     url: `http://${formatAddress({ host, port })}/`,
     port,
-    probe: async () => probe(await observer()),
+    probe: async () => (await currentView(await observer())).health.problem,
     async stop() {
       const closed = new Promise((resolve) => server.close(resolve));
       server.closeAllConnections();
@@ -91,16 +107,4 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
       (await loaded)?.stop();
     },
   };
-}
-
-async function probe(observer: Observer): Promise<string | null> {
-  let unsubscribe = (): void => undefined;
-  const problem = await new Promise<string | null>((resolve) => {
-    unsubscribe = observer.subscribe((update) => {
-      const { health } = update.kind === 'whole' ? update.view : update.replace;
-      if (health !== undefined && health.status !== 'connecting') resolve(health.problem);
-    });
-  });
-  unsubscribe();
-  return problem;
 }

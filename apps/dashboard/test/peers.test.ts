@@ -41,7 +41,12 @@ function watchAndOperate(kind: ServerKind, name: RegExp, hasSlotStats = true): v
     });
 
     const seeds = [{ host: 'localhost', port: first.port }];
-    const dashboard = await startDashboard({ seeds, port: 0, allowsActions: true });
+    const dashboard = await startDashboard({
+      seeds,
+      port: 0,
+      allowsActions: true,
+      allowsData: true,
+    });
     onTestFinished(() => dashboard.stop());
     const viewer = await Viewer.open(dashboard.url);
     const isInOrder = () =>
@@ -68,6 +73,23 @@ function watchAndOperate(kind: ServerKind, name: RegExp, hasSlotStats = true): v
       { timeoutMs: 120_000 },
     );
     expect(JSON.stringify(viewer.view)).not.toContain('secret');
+    const data = async (body: object) => {
+      const request = {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+      };
+      return (await fetch(`${dashboard.url}data`, request)).json();
+    };
+    expect(await data({ kind: 'command', line: 'HSET a f v' })).toMatchObject({
+      replies: [{ text: '(integer) 1' }],
+    });
+    expect(await data({ kind: 'keys' })).toMatchObject({
+      keys: [{ name: { bytes: KEY } }, { facts: { type: 'hash' } }],
+    });
+    expect(await data({ kind: 'value', key: 'a' })).toMatchObject({
+      rows: [[{ bytes: 'f' }, { bytes: 'v' }]],
+    });
     await eventually('all nodes are scraped', async () => {
       const metrics = await (await fetch(`${dashboard.url}metrics`)).text();
       expect(metrics.match(/^redis_up.* 1$/gm)).toHaveLength(3);

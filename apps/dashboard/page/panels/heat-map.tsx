@@ -5,7 +5,7 @@ import { HEAT_CELL_SLOTS, type HeatColumn, type HotSlot } from '@slotmesh/observ
 import type { TargetedKeyboardEvent, TargetedPointerEvent } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { type Cluster, SLOT_COUNT } from '../model/cluster.ts';
-import { formatAmount, formatBytes, formatCount, formatTime } from '../model/format.ts';
+import { formatAge, formatAmount, formatBytes, formatCount, formatTime } from '../model/format.ts';
 import { useColours } from '../parts/theme.tsx';
 
 const CELLS = SLOT_COUNT / HEAT_CELL_SLOTS;
@@ -13,6 +13,8 @@ const CELLS = SLOT_COUNT / HEAT_CELL_SLOTS;
 const ROWS_MIN = 12;
 /** The hottest colour needs this multiple of the mean, so that an even load looks calm. */
 const HOT_FACTOR_MIN = 8;
+/** Rates that are older than two rows are marked. */
+const STALE_MS = 10_000;
 const RAMP = ['--heat-0', '--heat-1', '--heat-2', '--heat-3', '--heat-4'];
 const TICKS = [0, 4096, 8192, 12_288, 16_383];
 
@@ -54,6 +56,7 @@ export function HeatMap({ columns, metric, cluster }: HeatMapProps) {
   };
   const reading = readingOf(columns.at(-1 - row)!, cell, { metric, cluster });
   const newest = columns.at(-1)!;
+  const ageMs = metric === 'operations' ? (newest.operationsAgeMs ?? 0) : 0;
   const hottest = newest.hottest.filter((one) => one.metric === metric && one.value > 0);
   return (
     <figure class="heat">
@@ -99,6 +102,11 @@ export function HeatMap({ columns, metric, cluster }: HeatMapProps) {
             <span class="muted">{FORMATS[metric](value)}</span>
           </span>
         ))}
+        {ageMs > STALE_MS && (
+          <span class="badge" data-tone="warning">
+            measured up to {formatAge(ageMs)} ago
+          </span>
+        )}
         <span class="heat-legend muted" aria-hidden="true">
           less <span /> more
         </span>

@@ -1,9 +1,9 @@
 // Plays a recording of the simulator: the choice of a file, the position, and the events so far.
 
+import { Log } from '../../page/parts/log.tsx';
 import { Panel } from '../../page/parts/panel.tsx';
 import type { Activity } from '../activity.ts';
 import { type Session, useSession } from '../session.ts';
-import { Log } from './log.tsx';
 import { formatClock } from './time-controls.tsx';
 
 /** The simulator marks faults and phases, commands of operators, and notices of nodes by their first character. */

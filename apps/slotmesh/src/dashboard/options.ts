@@ -16,12 +16,17 @@ export const USAGE: string = `Usage: slotmesh dashboard ADDR... [options]
 
 Serves a live page and /metrics for a cluster of slotmesh, Redis or Valkey. ADDR is the address or URL of any node.
 
+Example:
+  slotmesh dashboard 127.0.0.1:7000 --allow-data
+
   --port N               port of the page (${DEFAULT_DASHBOARD_PORT}, or the next free one); 0 for any free one
   --bind ADDRESS         where to listen (127.0.0.1); an address that other machines reach needs a password
   --password PASSWORD    password of the page, which ps shows; better in SLOTMESH_DASHBOARD_PASSWORD or in a file
   --password-file PATH   file with that password
   --allow-host NAME      a host name by which browsers reach the page; may be repeated
-  --allow-actions        lets the page fail over, rebalance, and pause or cancel migrations
+  --allow-data           lets the page read keys and values, in a key browser and a console
+  --allow-actions        lets the page fail over, rebalance, and pause or cancel migrations;
+                         with --allow-data it can also change keys
 
 The nodes:
 ${CONNECTION_HELP.replace('-p, --port PORT', '-p PORT        ')}`;
@@ -34,6 +39,7 @@ const FLAGS = {
   'password-file': { type: 'string' },
   'allow-host': { type: 'string', multiple: true },
   'allow-actions': { type: 'boolean' },
+  'allow-data': { type: 'boolean' },
   help: { type: 'boolean' },
 } as const;
 
@@ -87,6 +93,7 @@ export function parseDashboardCommand(
           ? (password ?? environment.SLOTMESH_DASHBOARD_PASSWORD ?? '')
           : readPasswordFile(passwordFile),
       allowedHosts,
+      allowsData: values['allow-data'] ?? false,
       allowsActions: values['allow-actions'] ?? false,
     },
   };

@@ -61,6 +61,8 @@ export interface NodeView {
   /** `host:port` */
   readonly address: string;
   readonly hostname: string | null;
+  /** Where the observer reaches it, which may be a host name or a forwarded port. Missing unless it answers. */
+  readonly endpoint?: { readonly host: string; readonly port: number };
   /** Such as `Valkey 9.1.0`. Null if it has never answered. */
   readonly server: string | null;
   readonly role: 'primary' | 'replica';
@@ -144,6 +146,8 @@ export interface HeatColumn {
   readonly bytes: readonly number[] | null;
   /** Per second. Redis and Valkey count only time per slot, so a node's commands are divided among its slots by that time. */
   readonly operations: readonly number[] | null;
+  /** The age of the oldest reading that shows operations. A slow node is read less often. */
+  readonly operationsAgeMs?: number;
   /** Up to five slots for each metric, the greatest first. */
   readonly hottest: readonly HotSlot[];
 }

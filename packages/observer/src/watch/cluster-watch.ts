@@ -142,7 +142,7 @@ export class ClusterWatch {
     const sources = swept.map(({ name, slots, watcher: { sweep, commandsPerSecond } }) => {
       return { name, slots, figures: sweep.figures, commandsPerSecond };
     });
-    this.#store.append('heat', [this.#heat.column(atMs, sources)]);
+    this.#store.append('heat', [this.#heat.column(atMs, sources, this.#time.monotonicMs())]);
     this.#store.replace({ heatAdvice: heatAdviceOf(sources) });
   }
 }

@@ -61,7 +61,7 @@ export class HeatMap {
   }
 
   /** The slots of a primary that does not answer keep their keys and bytes, and have no operations. */
-  column(atMs: number, sources: readonly HeatSource[]): HeatColumn {
+  column(atMs: number, sources: readonly HeatSource[], monotonicMs: number): HeatColumn {
     const figures = sources.map((source) => source.figures);
     const keys = this.#keys;
     const bytes = figures.some(({ hasBytes }) => hasBytes) ? this.#bytes : null;
@@ -71,12 +71,21 @@ export class HeatMap {
       keys: cellsOf(keys),
       bytes: bytes && cellsOf(bytes),
       operations: operations && cellsOf(operations),
+      ...(operations && { operationsAgeMs: this.#ageOf(operations, monotonicMs) }),
       hottest: [
         ...hottestOf('keys', keys),
         ...hottestOf('bytes', bytes),
         ...hottestOf('operations', operations),
       ],
     };
+  }
+
+  #ageOf(operations: Float64Array, nowMs: number): number {
+    const oldestMs = operations.reduce(
+      (atMs, rate, slot) => (rate > 0 ? Math.min(atMs, this.#readings[slot]?.atMs ?? atMs) : atMs),
+      nowMs,
+    );
+    return Math.round(nowMs - oldestMs);
   }
 
   #operations(sources: readonly HeatSource[]): Float64Array {

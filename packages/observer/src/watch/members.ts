@@ -55,10 +55,12 @@ export function opinionsOf(
 export function nodeViewOf(member: Member, members: readonly Member[]): NodeView {
   const durable = isLive(member) && durableStateOf(member.watcher.info, members);
   const { id, name, hostname, primary, configEpoch, failure, watcher, silentSinceMs } = member;
+  const address = member.report?.address;
   return {
     id,
     address: name,
     hostname,
+    ...(address && { endpoint: { host: address.host, port: address.port } }),
     server: watcher && serverNameOf(watcher.info),
     role: primary === null ? 'primary' : 'replica',
     primary,

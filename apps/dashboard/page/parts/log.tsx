@@ -11,7 +11,7 @@ export function Log({ label, children }: { label: string; children: ComponentChi
   });
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the arrow keys scroll it
-    <div class="pg-log" role="log" aria-label={label} tabIndex={0} ref={box}>
+    <div class="log" role="log" aria-label={label} tabIndex={0} ref={box}>
       {children}
     </div>
   );
