@@ -8,6 +8,7 @@ import type { Dashboard } from '@slotmesh/dashboard';
 import { type FormedNode, formCluster } from '@slotmesh/node';
 import { UsageError } from '../errors.ts';
 import { isFree, PORTS_TRIED } from '../ports.ts';
+import { ownCommand, shellWord } from '../process/own-command.ts';
 import { programOf } from '../process/programs.ts';
 import { ChildProgram } from './child-program.ts';
 import { type ClusterShape, DataDirectory, nodeCount } from './data-directory.ts';
@@ -30,6 +31,7 @@ const PROXY_PROGRAM = fileURLToPath(new URL('../program/proxy-process.js', impor
 const FORM_TIMEOUT_MS = 60_000;
 /** Short enough to watch a failure, long enough for a busy laptop. */
 const NODE_TIMEOUT_MS = 5_000;
+const RESTART = 'To start it again, restart the cluster';
 /** Options that a cluster keeps from its first start. */
 const LASTING = ['tls', 'secret', 'durable'] as const;
 
@@ -114,19 +116,18 @@ class Launcher {
     const ports = portsOf(shape);
     process.stdout.write(`Starting ${ports.length} nodes in ${this.#shown(directory.path)}...\n`);
     const program = programOf('@slotmesh/node');
-    this.#nodes = ports.map(
-      (port) =>
-        new ChildProgram(program, [
-          ...protection.nodeArguments(port),
-          ...nodeArguments(shape, directory.makeFolder(port)),
-        ]),
-    );
+    const args = ports.map((port) => [
+      ...protection.nodeArguments(port),
+      ...nodeArguments(shape, directory.makeFolder(port)),
+    ]);
+    this.#nodes = args.map((words) => new ChildProgram(program, words));
     for (const [i, node] of this.#nodes.entries()) {
       const name = `the node on port ${ports[i]}`;
       await node.ready().catch((error: Error) => {
         throw new Error(`${name} did not start: ${error.message}`);
       });
-      this.#reportEnd(name, node);
+      const command = [ownCommand(this.#from), 'node', ...args[i].map(shellWord)].join(' ');
+      this.#reportEnd(name, node, `${RESTART}, or run this in another terminal:\n  ${command}`);
     }
     const endpoints = ports.map((port) => ({ host: HOST, port, busPort: port + BUS_PORT_OFFSET }));
     const { signal } = this.#stop;
@@ -232,7 +233,7 @@ class Launcher {
     this.#proxy = new ChildProgram(PROXY_PROGRAM, [JSON.stringify(order)]);
     try {
       const port = (await this.#proxy.ready()) as number;
-      this.#reportEnd('the proxy', this.#proxy);
+      this.#reportEnd('the proxy', this.#proxy, `${RESTART}.`);
       return port;
     } catch (error) {
       const message = `the proxy did not start: ${(error as Error).message}`;
@@ -249,7 +250,10 @@ class Launcher {
     try {
       const { startOnFreePort } = await import('../dashboard/start.ts');
       const seeds = nodes.map(({ port }) => ({ host: HOST, port }));
-      this.#dashboard = await startOnFreePort({ ...ofClient, seeds, allowsActions }, dashboardPort);
+      this.#dashboard = await startOnFreePort(
+        { ...ofClient, seeds, allowsActions, allowsData: true },
+        dashboardPort,
+      );
     } catch (error) {
       const message = `the dashboard did not start: ${(error as Error).message}`;
       if (dashboardPort !== null) throw new Error(message);
@@ -258,9 +262,10 @@ class Launcher {
   }
 
   /** Reports the unexpected end of a process. */
-  #reportEnd(name: string, child: ChildProgram): void {
+  #reportEnd(name: string, child: ChildProgram, advice: string): void {
     void child.ended.then((how) => {
-      if (!child.stopping && !this.#stop.signal.aborted) complain(`${name} ended (${how})`);
+      if (!child.stopping && !this.#stop.signal.aborted)
+        complain(`${name} ended (${how}). ${advice}`);
     });
   }
 
@@ -294,9 +299,10 @@ class Launcher {
         'every client, also those that know nothing of clusters',
       ]);
     }
+    const ownClient = `${ownCommand(this.#from)} cli -p ${proxyPort ?? formed[0].port}${flags}`;
     process.stdout.write(
       `${formatRows([['port', 'process', 'serves', 'node id'], ...rows])}\n` +
-        `Connect:\n${formatRows(connect)}\n${note}` +
+        `Connect:\n${formatRows(connect)}Without redis-cli:\n  ${ownClient}\n\n${note}` +
         (this.#dashboard === null ? '' : `Dashboard: ${this.#dashboard.url}\n`) +
         `Files and logs: ${this.#shown(directory.path)}\n` +
         'The cluster is ready. Ctrl-C stops it.\n',
@@ -310,11 +316,6 @@ function complain(message: string): void {
 
 function portsOf(shape: ClusterShape): number[] {
   return Array.from({ length: nodeCount(shape) }, (_, i) => shape.port + i);
-}
-
-/** A path as a command line can have it. */
-function shellWord(path: string): string {
-  return /^[\w./\\:-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
 }
 
 function nodeArguments({ databases, durable }: ClusterShape, folder: string): string[] {

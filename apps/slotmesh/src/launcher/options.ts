@@ -57,12 +57,15 @@ export const USAGE: string = `Usage: slotmesh cluster [options]
 Starts a local cluster, a proxy through which every client can use it, and a dashboard that shows it.
 Ctrl-C stops them. The next start finds the same cluster again.
 
+Example:
+  slotmesh cluster --primaries 5 --replicas 0 --dir ./five
+
   --primaries N       nodes that own slots (${DEFAULT_PRIMARIES})
   --replicas N        replicas of each of them (${DEFAULT_REPLICAS}); ${NODES_MAX} nodes at most in all
   --port N            port of the first node; the others take the ports after it (${DEFAULT_PORT})
   --proxy-port N      port of the proxy (${DEFAULT_PROXY_PORT}, or the next free one); 'no' for no proxy
   --dashboard-port N  port of the dashboard (${DEFAULT_DASHBOARD_PORT}, or the next free one); 'no' for no dashboard
-  --allow-actions     lets the dashboard fail over and rebalance
+  --allow-actions     lets the dashboard change keys, fail over and rebalance
   --tls               TLS on all ports of the nodes and the proxy, with certificates that are made here
   --secret            a shared secret, made here, protects the connections between the nodes
   --durable           no failover or crash loses an acknowledged write; every write is synced

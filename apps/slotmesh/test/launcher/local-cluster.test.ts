@@ -86,6 +86,15 @@ describe('slotmesh cluster', () => {
     const reset = new Program(directory.path, 'cluster', ...options, '--reset');
     const fresh = await untilServing(reset, ports);
     expect(fresh.ids.filter((id) => ids.includes(id))).toEqual([]);
+
+    process.kill(fresh.pids[5], 'SIGKILL');
+    await reset.complained('another terminal:\n');
+    const words = /slotmesh'? (node .*)/.exec(reset.stderr)![1].match(/'.*?'|\S+/g)!;
+    const restarted = new Program(directory.path, ...words.map((word) => word.replaceAll("'", '')));
+    await expect
+      .poll(() => ask(ports[5], 'CLUSTER', 'MYID'), { timeout: 60_000 })
+      .toBe(fresh.ids[5]);
+    await restarted.end();
     await reset.end('SIGINT');
     expect(fresh.pids.filter(isAlive)).toEqual([]);
   });
