@@ -9,8 +9,8 @@ import { type MemoryLimit, NO_EXPIRY } from './keyspace.ts';
 import type { MemoryDatabase } from './memory-database.ts';
 
 const POOL_SIZE = 16;
-/** Keys that one call evicts at most: about a millisecond. */
-const EVICTED_PER_CALL = 256;
+/** Keys that one call evicts at most: about a millisecond, and twenty times that until the code is compiled. */
+const EVICTED_PER_CALL = 128;
 /** Bytes that one call evicts at most. An open snapshot writes each key before it is evicted. */
 const EVICTED_BYTES_PER_CALL: number = 512 * 1024;
 /** Keys at most while the call has not yet made up for the last write. Otherwise large values would outgrow the eviction of small ones. */
