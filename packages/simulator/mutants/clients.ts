@@ -171,6 +171,20 @@ export const CLIENTS: readonly Mutant[] = [
     seedsMean: 10,
   }),
   seenByClients({
+    name: 'proxy-swaps-commands',
+    breaks: 'The proxy sends two waiting commands of a client in the wrong order.',
+    edits: [
+      {
+        file: 'router/src/order/request-router.ts',
+        find: 'this.#effects.send(request, node, request.isAsking);',
+        replace:
+          '{ const { isAsking } = request; if (lane.next !== null && !isAsking) { lane.isCareful = false; this.#advance(nowMs, lane); } this.#effects.send(request, node, isAsking); }',
+      },
+    ],
+    foundBy: ['C9'],
+    seedsMean: 10,
+  }),
+  seenByClients({
     name: 'proxy-repeats-script',
     breaks: 'The proxy runs a script again that has answered with TRYAGAIN itself.',
     edits: [

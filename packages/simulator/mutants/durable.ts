@@ -282,6 +282,68 @@ const ROWS: readonly Row[] = [
     foundBy: ['N1', 'N2'],
     seedsMean: 8,
   },
+  {
+    name: 'abandoned-clients-wait',
+    breaks:
+      'A primary that gives up neither answers its waiting clients nor closes their connections.',
+    edits: [
+      {
+        file: `${SERVER}/member-waits.ts`,
+        find: 'if (isUnsafe) session.transport.close();',
+        replace: '',
+      },
+      {
+        file: `${SERVER}/member-waits.ts`,
+        find: 'this.#replies.failed();',
+        replace: 'this.#replies = new this.#replies.constructor();',
+      },
+    ],
+    options: runs('lost-primary'),
+    foundBy: ['N3'],
+    seedsMean: 2,
+  },
+  {
+    name: 'member-never-promoted',
+    breaks: 'No member replaces a primary that has come back without its data.',
+    edits: [
+      {
+        file: 'failover/src/failover.ts',
+        find: 'if (epoch <= topology.configEpochOf(predecessor)) {',
+        replace: 'if (true) {',
+      },
+    ],
+    options: runs('member-crash'),
+    foundBy: ['N4'],
+    seedsMean: 2,
+  },
+  {
+    name: 'dead-member-dropped-late',
+    breaks: 'A leader waits twenty times as long for a dead member as its setting says.',
+    edits: [
+      {
+        file: `${RULES}/followers.ts`,
+        find: 'return lag.ms >= options.memberTimeoutMs ||',
+        replace: 'return lag.ms >= 20 * options.memberTimeoutMs ||',
+      },
+    ],
+    options: { ...runs(), faultyMs: 500 },
+    foundBy: ['N5'],
+    seedsMean: 8,
+  },
+  {
+    name: 'data-id-never-restored',
+    breaks: 'A member draws a new data id at each start, even after a clean stop.',
+    edits: [
+      {
+        file: `${SERVER}/data-identity.ts`,
+        find: 'if (!isSameHistory ||',
+        replace: 'if (true ||',
+      },
+    ],
+    options: runs('clean-stop'),
+    foundBy: ['N6'],
+    seedsMean: 2,
+  },
 ];
 
 export const DURABLE: readonly Mutant[] = ROWS.map((row) => ({

@@ -8,6 +8,7 @@ import { DEFINITIONS } from './definitions.ts';
 import { DURABLE } from './durable.ts';
 import { ELECTIONS } from './elections.ts';
 import { EPOCHS } from './epochs.ts';
+import { BESIDE_EXEMPTIONS } from './exemptions.ts';
 import { FAILURES } from './failures.ts';
 import { LEASE } from './lease.ts';
 import { MEMBERSHIP } from './membership.ts';
@@ -37,6 +38,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...DEFINITIONS,
   ...DURABLE,
   ...CONFIGURATION,
+  ...BESIDE_EXEMPTIONS,
 ];
 
 /** The mutant of that name. Throws {@link MutantError}. */

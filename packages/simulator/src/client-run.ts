@@ -70,13 +70,13 @@ export class ClientRun {
     const fail: Fail = (rule, message, node = -1) => {
       world.fail(new InvariantError(rule, node, message));
     };
-    const { streams, doubledKeys } = world.history;
+    const { streams, doubledKeys, tally } = world.history;
     const hasReached = (node: SimNode, position: Position): boolean =>
       streams.contains(node.position, position);
     const slots = Array.from({ length: setting.slots }, (_, i) => {
       const slot = Math.floor(((i + 0.5) * SLOT_COUNT) / setting.slots);
       const keys = new SlotKeys(slot, setting.mix.types, world.options.databases);
-      return new SlotModel({ keys, model, fail, hasReached, doubledKeys });
+      return new SlotModel({ keys, model, fail, hasReached, doubledKeys, tally });
     });
     const bySlot = new Map(slots.map((one) => [one.keys.slot, one]));
     const disturbances = new Disturbances(world, slots);
@@ -124,7 +124,10 @@ export class ClientRun {
   get outcomes(): Map<string, number> {
     const { ledger, slots } = this.#parts;
     const rollbacks = slots.reduce((sum, slot) => sum + slot.rollbacks, 0);
-    return new Map([...ledger.outcomes, ['rollbacks', rollbacks]]);
+    const unplaced = slots.reduce((sum, slot) => sum + slot.unplacedRollbacks, 0);
+    return new Map(ledger.outcomes)
+      .set('rollbacks', rollbacks)
+      .set('rollbacks at a known offset', rollbacks - unplaced);
   }
 
   start(): void {

@@ -37,6 +37,10 @@ function tasksOf(seeds: number, settings: Settings, base: SeedTask['base'] = {})
 }
 
 const SEARCH = tasksOf(SEEDS, SETTINGS);
+/** This seed runs twice, in batches of different sizes. */
+const REPEATED = (['nodes', 'clients', 'disk', 'durable'] as const).map((judge) => {
+  return { seed: TWICE_EVERY, settings: { judge, faultyMs: 5000 }, base: {} };
+});
 const MOVED_AS_A_WHOLE = [
   ...tasksOf(MIGRATION_SEEDS, {}, MIGRATED_IN_CRASHES),
   ...tasksOf(1, {}, COLLECTIONS_MIGRATED),
@@ -67,6 +71,7 @@ const results = new Map<SeedTask, RunResult>();
 beforeAll(async () => {
   const groups = [
     SEARCH,
+    REPEATED,
     JUDGED_BY_CLIENTS,
     JUDGED_BY_DISKS,
     DURABLE,
@@ -110,7 +115,7 @@ describe('the search', () => {
     const totals = new Totals();
     const runs = SEARCH.map((task) => results.get(task) as RunResult);
     for (const run of runs) totals.add(run);
-    tell(...totals.lines(), `${Math.floor(SEEDS / TWICE_EVERY)} seeds ran twice`);
+    tell(...totals.lines());
     expect(failuresOf(SEARCH)).toBe('');
     expect(totals.shortestMs).toBeGreaterThanOrEqual(SIMULATED_MS);
     expect(totals.acknowledgedWrites).toBeGreaterThan(0);
@@ -118,6 +123,7 @@ describe('the search', () => {
       // Nodes that were lied to need not agree.
       expect(convergedMs !== null, `seed ${options.seed}`).toBe(!options.beyond.includes('bus'));
     }
+    expect(totals.armed.get('C5')).toBeGreaterThan(0.75 * SEEDS);
     for (const fault of ['partition', 'crash', 'pause', 'reset', 'delay']) {
       expect(totals.strikes.get(fault), fault).toBeGreaterThan(0);
     }
@@ -163,6 +169,10 @@ describe('the search', () => {
     expect(operations.get('acknowledged')).toBeGreaterThan(50 * DURABLE_SEEDS);
     expect(operations.get('terms')).toBeGreaterThan(2 * DURABLE_SEEDS);
     expect(failuresOf(NOT_DURABLE)).toMatch(/^N1: /);
+  });
+
+  test('a run of each judge is the same when it is repeated', () => {
+    expect(failuresOf(REPEATED)).toBe('');
   });
 
   test.each([

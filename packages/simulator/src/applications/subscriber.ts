@@ -64,8 +64,9 @@ export class Subscriber {
     else {
       const message = String(items.at(-1));
       const mayRepeat = this.subscription.isProxied && !this.isSettled;
-      if (this.received.has(message) && !mayRepeat) {
-        this.#parts.fail('C16', `${this.name} gets ${message} twice`);
+      if (this.received.has(message)) {
+        if (mayRepeat) this.#parts.world.history.tally.excuse('C16', 'moving-subscription');
+        else this.#parts.fail('C16', `${this.name} gets ${message} twice`);
       }
       this.received.add(message);
     }

@@ -23,6 +23,7 @@ import { describe, type KeyHistory } from './key-history.ts';
 import { acceptLoss, coverSlots, fixDroppedSlots, takeOverAfterLoss, turnOn } from './operators.ts';
 import { RecordWatch } from './record-watch.ts';
 import type { DurableRule } from './rules.ts';
+import { LEFT_OUT } from './settings.ts';
 import {
   chosenRecord,
   chosenRecords,
@@ -77,6 +78,7 @@ export class DurableRun {
       proxy: this.#proxy,
       acknowledged: (history, operation) => this.#acknowledged(history, operation),
     });
+    for (const rule of LEFT_OUT) world.history.tally.excuse(rule, 'reclaimed-slots');
     this.#watch = new RecordWatch(world);
     world.observe(this.#watch, {
       noted: (what, _detail, node) => {
@@ -180,6 +182,7 @@ export class DurableRun {
   }
 
   #acknowledged(history: KeyHistory, { trace }: Operation): void {
+    if (!history.isJudged) this.#world.history.tally.excuse('N1', 'waived');
     if (trace === undefined || !history.isJudged) return;
     this.#witnesses.set(history.slot, [history, trace]);
     this.#checkMembers(history.slot);

@@ -47,13 +47,13 @@ export class RecordWatch implements Observer {
   stopped(node: SimNode): void {
     const { hasStoppedCleanly, fileLossCount, saveError, appendDisk } = node as SimulatedNode;
     const { appendfsync, operators } = this.#world.options;
-    if (saveError !== null || operators.actions.includes(SET_FSYNC)) return;
+    if (!hasStoppedCleanly && appendfsync !== 'always') return;
     // On a full disk the append-only file may lack its last offset.
-    if (Number.isFinite(appendDisk.capacityBytes)) return;
+    const isFull = saveError !== null || Number.isFinite(appendDisk.capacityBytes);
     // Data without a replication history cannot be recognized at the next start.
-    if (node.replication.savedHistory() === null) return;
-    if (hasStoppedCleanly || appendfsync === 'always')
-      this.#lasting.set(dataIdOf(node), fileLossCount);
+    if (isFull || operators.actions.includes(SET_FSYNC) || !node.replication.savedHistory()) {
+      this.#world.history.tally.excuse('N6', 'unsaved-data-id');
+    } else this.#lasting.set(dataIdOf(node), fileLossCount);
   }
 
   /** An operator can add slots to a node that knows no record of them. It serves them without their keys. */

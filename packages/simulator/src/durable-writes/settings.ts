@@ -32,7 +32,7 @@ const ACTIONS = [
 ];
 
 /** A leader takes the slots of its record back with a new config epoch, which these invariants do not allow for. */
-const LEFT_OUT = ['A6', 'A7'];
+export const LEFT_OUT: readonly string[] = ['A6', 'A7'];
 
 /** The tables with the faults, actions and invariants of the mode. */
 export function withDurableRows(registry: Registry): Registry {

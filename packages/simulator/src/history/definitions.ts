@@ -37,6 +37,10 @@ export class DefinitionRecord implements Observer {
     this.#doubts.set(name, (this.#doubts.get(name) ?? 0) + by);
   }
 
+  get confirmations(): ReadonlyMap<string, Confirmation> {
+    return this.#confirmations;
+  }
+
   /** The confirmations that must hold among these nodes. */
   binding(nodes: readonly SimNode[]): [name: string, Confirmation][] {
     return [...this.#confirmations].filter(([name, { by }]) => {

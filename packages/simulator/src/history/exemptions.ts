@@ -1,5 +1,7 @@
 // The cases in which a check accepts what its rule forbids. A check reports each one to the `Tally`, which takes only names of this table.
 
+import type { LossCause } from './writes.ts';
+
 export interface Exemption {
   /** The rules that it suspends. */
   readonly rules: readonly string[];
@@ -12,19 +14,162 @@ export interface Exemption {
   readonly isLoss?: true;
 }
 
+// biome-ignore format: several names a line
 export type ExemptionName =
-  | 'beyond-tcp'
-  | 'beyond-disk'
-  | 'beyond-bus'
-  | 'unsynced'
-  | 'file-off'
-  | 'unreplicated'
-  | 'stale-owner'
-  | 'failing-disk'
-  | 'unsettled-replica'
-  | 'unheard-replica';
+  | LossCause
+  | 'waived' | 'no-lease' | 'forced-failover' | 'contested-slot' | 'released-slot' | 'replaced-source'
+  | 'emptied-replica' | 'other-voters' | 'reclaimed-slots' | 'edited-file' | 'renamed-node' | 'moving-subscription'
+  | 'corrected-watch' | 'ended-script' | 'unsure-definition' | 'unsaved-data-id'
+  | 'beyond-tcp' | 'beyond-disk' | 'beyond-bus'
+  | 'unsynced' | 'file-off' | 'unreplicated' | 'stale-owner' | 'failing-disk' | 'unsettled-replica' | 'unheard-replica';
 
 export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
+  async: {
+    rules: ['C1', 'C3'],
+    scope: 'writes and moved keys that had not reached an elected replica',
+    end: 'when all nodes agree on the owner',
+    mutant: 'promotion-drops-moved-slot',
+    isLoss: true,
+  },
+  minority: {
+    rules: ['C1', 'C3'],
+    scope: 'writes of a primary that has lost the majority, or was replaced',
+    end: 'when all nodes agree on the owner',
+    mutant: 'handover-does-not-wait',
+    isLoss: true,
+  },
+  durability: {
+    rules: ['C1', 'C3'],
+    scope: 'writes that were not in the files of a primary whose process has ended',
+    end: 'when all nodes agree on the owner',
+    mutant: 'saved-nothing-counts-as-data',
+    isLoss: true,
+  },
+  admin: {
+    rules: ['C1', 'C3'],
+    scope: 'writes that a forced successor lacks, or the winner of a contested slot',
+    end: 'when all nodes agree on the owner',
+    mutant: 'added-slots-emptied-later',
+    isLoss: true,
+  },
+  misled: {
+    rules: ['A14', 'C3'],
+    scope: 'the data of a replica that has reached another node at the address of its primary',
+    end: 'when it has synchronized with its primary',
+    mutant: 'elected-while-loading',
+    isLoss: true,
+  },
+  'lost-target': {
+    rules: ['C1', 'C3'],
+    scope: 'writes of a target that failed before others learned that it has taken the slots',
+    end: 'when all nodes agree on the owner',
+    mutant: 'writes-go-on-during-takeover',
+    isLoss: true,
+  },
+  'doubled-key': {
+    rules: ['C1', 'C3'],
+    scope: 'a key that is at both nodes of an open slot, after a failed MIGRATE or a failover',
+    end: 'when the key has moved, or the slot is closed',
+    mutant: 'keys-in-transit-not-held',
+    isLoss: true,
+  },
+  waived: {
+    rules: ['N1'],
+    scope: 'slots for which an operator has turned durable writes off, or has accepted a loss',
+    end: 'when a leader serves them in a later generation',
+    mutant: 'held-replies-sent-at-the-end',
+    isLoss: true,
+  },
+  'no-lease': {
+    rules: ['A10', 'A11', 'C5'],
+    scope: 'nodes without lease or stall guard; C5: replaced primaries there, or if clocks drift',
+    end: 'C5: when all nodes agree on the owner; others: with the setting',
+    mutant: 'lease-too-long',
+  },
+  'forced-failover': {
+    rules: ['C5'],
+    scope: 'the slots that a replica has taken by FORCE or TAKEOVER',
+    end: 'when all nodes agree on the owner',
+    mutant: 'force-is-remembered',
+  },
+  'contested-slot': {
+    rules: ['C5', 'C8'],
+    scope: 'slots that an operator has given to a second node, or moves between durable shards',
+    end: 'when all nodes agree on the owner',
+    mutant: 'added-slots-redirect',
+  },
+  'released-slot': {
+    rules: ['A14'],
+    scope: 'the keys of slots that DELSLOTS has taken from the node or its primary',
+    end: 'when the node adds the slots again, or restarts',
+    mutant: 'keys-of-moved-slots-stay',
+  },
+  'replaced-source': {
+    rules: ['M1'],
+    scope: 'an open slot at a primary whose successor has a greater config epoch',
+    end: 'when the primary learns of its successor',
+    mutant: 'moved-keys-not-asked-for',
+  },
+  'emptied-replica': {
+    rules: ['C4'],
+    scope: 'a node that has no replication history when the reply of WAIT leaves',
+    end: 'when it has loaded the data of a primary',
+    mutant: 'wait-counts-twice',
+  },
+  'other-voters': {
+    rules: ['A5'],
+    scope: 'two winners of one epoch whose tables have different voters',
+    end: 'with that epoch',
+    mutant: 'two-votes-in-an-epoch',
+  },
+  'reclaimed-slots': {
+    rules: ['A6', 'A7'],
+    scope: 'a run with durable writes, whose leaders take slots back with a new config epoch',
+    end: 'with that run',
+    mutant: 'older-claim-wins',
+  },
+  'edited-file': {
+    rules: ['D1'],
+    scope: 'a nodes.conf whose wrong checksum the node notices and takes for an edit',
+    end: 'with that start',
+    mutant: 'checksum-not-checked',
+  },
+  'renamed-node': {
+    rules: ['B1'],
+    scope: 'repeated and stray messages in a run in which ids or addresses change',
+    end: 'when the cluster rests',
+    mutant: 'published-twice',
+  },
+  'moving-subscription': {
+    rules: ['C16'],
+    scope: 'a repeated message for a subscriber of the proxy',
+    end: 'when the cluster has healed',
+    mutant: 'proxy-delivers-twice',
+  },
+  'corrected-watch': {
+    rules: ['C2'],
+    scope: 'a WATCH beside a paused script, or while its slot may lose writes or is corrected',
+    end: 'with that transaction',
+    mutant: 'watch-misses-changes',
+  },
+  'ended-script': {
+    rules: ['C13'],
+    scope: 'a transaction whose paused script ends because its node becomes a replica',
+    end: 'with that transaction',
+    mutant: 'slow-script-is-cut',
+  },
+  'unsure-definition': {
+    rules: ['U2'],
+    scope: 'a user or library that a change may have created anew, or whose node has left',
+    end: 'with the reply to that change; else with the run',
+    mutant: 'change-outlives-deletion',
+  },
+  'unsaved-data-id': {
+    rules: ['N6'],
+    scope: 'a stop with a full disk, without a replication history, or with changing appendfsync',
+    end: 'with the next start',
+    mutant: 'data-id-never-restored',
+  },
   'beyond-tcp': {
     rules: ['A10', 'A11', 'A17b', 'B1'],
     scope: 'a run whose connections lose, repeat or reorder messages',

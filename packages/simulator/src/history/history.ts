@@ -75,7 +75,9 @@ export class History {
 
   constructor(world: World) {
     this.#world = world;
-    this.contestedSlots = new ContestedSlots(world);
+    this.contestedSlots = new ContestedSlots(world, (owner, slots) =>
+      this.writes.keep(owner, slots, 'admin'),
+    );
     this.writes = new Writes(world, this);
   }
 

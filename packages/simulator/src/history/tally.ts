@@ -1,7 +1,7 @@
 // Counts which rules a run checks, and how often an exemption excuses one. A search prints the sums.
 
 import { countUp } from '../collections.ts';
-import type { ExemptionName } from './exemptions.ts';
+import { EXEMPTIONS, type ExemptionName } from './exemptions.ts';
 
 export class Tally {
   /** 1 for each rule that the run checks. */
@@ -15,6 +15,9 @@ export class Tally {
 
   /** The rule would fail here without the exemption. Returns the verdict of a rule that holds. */
   excuse(rule: string, exemption: ExemptionName): null {
+    // An invariant of a caller's own registry may name any assumption.
+    const isListed = exemption.startsWith('beyond-') || EXEMPTIONS[exemption].rules.includes(rule);
+    if (!isListed) throw new Error(`the exemption ${exemption} does not excuse ${rule}`);
     countUp(this.excused, `${rule} ${exemption}`);
     return null;
   }

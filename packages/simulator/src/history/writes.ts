@@ -17,15 +17,15 @@ import type { ContestedSlots } from './contested-slots.ts';
 import type { LeaseRecord } from './lease-record.ts';
 import type { ReplicationHistories } from './replication-histories.ts';
 
-/**
- * Why an acknowledged write may be lost.
- * `async`: it had not reached the replica that was elected.
- * `minority`: its primary was cut off from the majority, or already replaced, and did not know it yet.
- * `durability`: a process ended before the write was in a file.
- * `admin`: an operator ordered something that needs no agreement, or moved a key that stayed at both nodes ({@link History.copies}).
- * `misled`: a replica took the data of another node that had the address of its primary, and was elected.
- */
-export type LossCause = 'async' | 'minority' | 'durability' | 'admin' | 'misled';
+/** Why an acknowledged write may be lost: the names of exemptions. */
+export type LossCause =
+  | 'async'
+  | 'minority'
+  | 'durability'
+  | 'admin'
+  | 'misled'
+  | 'lost-target'
+  | 'doubled-key';
 
 export interface Write extends Change {
   /** The node that acknowledged it, and the life of its process. */
@@ -132,8 +132,8 @@ export class Writes implements Observer {
       const isOwner = isImporter || getOrAdd(this.#owners, slot, () => node) === node;
       // The node may have been replaced and not know it: then no other node will ever have this write.
       const isHalf = change.kind === 'remove' && copies.has(change.value);
-      const isOrdered = isOwner ? isHalf : contestedSlots.has(slot);
-      const lost = isOrdered ? 'admin' : isOwner ? null : 'minority';
+      const ofRival = contestedSlots.has(slot) ? 'admin' : 'minority';
+      const lost = isOwner ? (isHalf ? 'doubled-key' : null) : ofRival;
       if (lost === null && change.kind === 'remove' && this.#isGone(change)) {
         this.#fault ??= `${change.value} of slot ${slot} was removed a second time, by node ${node.index}`;
       }
@@ -189,7 +189,10 @@ export class Writes implements Observer {
     if (['replicate', 'detach', 'reset'].includes(command.kind)) this.#manual.delete(node);
     if (command.kind === 'setSlot' && command.mode === 'do') this.#setSlot(node, command);
     this.#take(node, slotsTaken(node, command));
-    if (command.kind === 'endHandover' && command.isTargetLost) this.#keep(node, command.slots);
+    if (command.kind !== 'endHandover' || !command.isTargetLost) return;
+    const taken = [...command.slots].filter((slot) => (this.#owners.get(slot) ?? node) !== node);
+    this.#evidence.contestedSlots.replace(command.slots, false);
+    this.keep(node, SlotSet.from(taken), 'lost-target');
   }
 
   #setSlot(node: SimNode, { slot, state, id }: SetSlot): void {
@@ -253,18 +256,14 @@ export class Writes implements Observer {
     }
   }
 
-  /**
-   * The source of a migration keeps the slots, because the target has failed. If the target had taken them, its writes since then are
-   * lost.
-   */
-  #keep(node: SimNode, slots: SlotSet): void {
+  /** A node keeps slots that another one had as well. The writes that it lacks are lost. */
+  keep(node: SimNode, slots: SlotSet, cause: LossCause): void {
     for (const slot of slots) {
-      if ((this.#owners.get(slot) ?? node) === node) continue;
       for (const write of this.of(slot)) {
-        if (!this.#isRemoved(write) && !hasHappened(node, write)) write.lost ??= 'async';
+        if (!this.#isRemoved(write) && !hasHappened(node, write)) write.lost ??= cause;
       }
-      this.#take(node, SlotSet.of(slot));
     }
+    this.#take(node, slots);
   }
 
   noticed(node: SimNode, notice: ClusterNotice): void {
@@ -313,7 +312,8 @@ export class Writes implements Observer {
     const { contestedSlots, releasedSlots } = this.#evidence;
     for (const [slot, writes] of this.#bySlot) {
       if (this.#owners.get(slot) !== node || (slots !== 'all' && !slots.includes(slot))) continue;
-      const isOrdered = slots === 'all' || contestedSlots.has(slot) || releasedSlots.has(slot);
+      const isReleased = releasedSlots.has(slot) && !ownSlots(node).has(slot);
+      const isOrdered = slots === 'all' || contestedSlots.has(slot) || isReleased;
       if (!isOrdered) continue;
       for (const write of writes) if (write.kind === 'add') write.lost ??= 'admin';
     }
@@ -348,6 +348,7 @@ export class Writes implements Observer {
       if (former !== node) for (const one of this.#rootsOf(former)) this.#rootsOf(node).add(one);
     };
     const own = ownSlots(node);
+    this.#evidence.contestedSlots.replace(own, mode === 'takeover' || mode === 'force');
     for (const [slot, former] of this.#importers) {
       if (isOfSameShard(node, former)) replaceAt(this.#importers, slot);
       // The slot was just about to be taken.

@@ -3,6 +3,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { NodeIndex } from '@slotmesh/topology';
 import { getOrAdd, PerNode } from '../collections.ts';
+import type { ExemptionName } from '../history/exemptions.ts';
 import type { Write } from '../history/writes.ts';
 import {
   hasHappened,
@@ -51,7 +52,8 @@ export const CLIENT_RULES: readonly Invariant[] = [
           return `serves a write of slot ${slot}, which is not its own`;
         }
         const { lease, nodeTimeoutMs } = core.options;
-        const lack = lease && history.lease.lackOfMajority(node, clockMs - nodeTimeoutMs);
+        const lack = history.lease.lackOfMajority(node, clockMs - nodeTimeoutMs);
+        if (lack !== null && !lease) return history.tally.excuse('A10', 'no-lease');
         return lack && `serves a write without a lease: within ${nodeTimeoutMs} ms, ${lack}`;
       },
     }),
@@ -66,17 +68,19 @@ export const CLIENT_RULES: readonly Invariant[] = [
     source:
       'measured: redis-server, stopped and continued, took 140 of 160 waiting writes, all lost',
     assumes: ['tcp', 'bus'],
-    watch: ({ history: { lease: record } }) => ({
+    watch: ({ history: { lease: record, tally } }) => ({
       served(node, { write, slot }) {
         const { lease, stallGuard } = node.core.options;
-        if (!write || slot < 0 || !lease || !stallGuard) return null;
+        if (!write || slot < 0) return null;
         const { stallEndMs } = record.of(node);
         const isStalled = record.isStalled(node);
         if (!isStalled && stallEndMs === Number.NEGATIVE_INFINITY) return null;
         // A node that is the majority by itself cannot be replaced.
         if (record.lackOfMajority(node, Number.POSITIVE_INFINITY) === null) return null;
-        if (isStalled) return 'serves a write after a stall, before its timer has fired again';
-        const lack = record.lackOfMajority(node, stallEndMs - 1);
+        const lack = isStalled
+          ? 'its timer has not fired again'
+          : record.lackOfMajority(node, stallEndMs - 1);
+        if (lack !== null && !(lease && stallGuard)) return tally.excuse('A11', 'no-lease');
         return lack && `serves a write after a stall: ${lack}`;
       },
     }),
@@ -84,45 +88,49 @@ export const CLIENT_RULES: readonly Invariant[] = [
 
   // Two nodes do not acknowledge writes to one slot in turns: each would overwrite or lose the writes of the other.
   //
-  // Slots that operators have given to a second node are not checked, because nothing is promised for them until the tables agree. A
-  // node that is elected, takes the slots at the end of a migration, or takes them back from a lost target, starts a new turn. While a
+  // A node that is elected, takes the slots at the end of a migration, or takes them back from a lost target, starts a new turn. While a
   // slot moves key by key, its keys are at two nodes, and M1 is checked instead.
   //
   // With durable writes a write that is executed is not acknowledged yet, so N1 checks the replies instead.
   //
   // The lease guarantees the rule if all primaries and voters use it, if their clocks differ by no more than a percent, and if no operator
-  // promotes a replica without an election (FORCE, TAKEOVER). In all other runs the length of the overlap is recorded in
-  // `writeOverlapMs` of the history, and fails nothing.
+  // promotes a replica without an election (FORCE, TAKEOVER). Otherwise the slots of a replaced primary are excused until the tables agree,
+  // and the length of the overlap is recorded in `writeOverlapMs` of the history.
   {
     id: 'C5',
     title: 'Two nodes do not acknowledge writes to one slot in turns',
     source: 'measured: two primaries of redis-server both acknowledged for 0.5 to 2.8 s',
     assumes: ['disk', 'bus'],
     watch(world) {
-      /** For each slot: the nodes that have executed writes, and the time of the last one. */
-      const slots = new Map<number, Map<SimNode, number>>();
+      /** For each slot: the nodes that have executed writes, and the last one. */
+      const slots = new Map<number, Map<SimNode, Turn>>();
       const startTurn = (node: SimNode, taken: SlotSet): void => {
-        for (const [slot, lastMs] of slots) if (taken.has(slot)) lastMs.delete(node);
+        for (const [slot, turns] of slots) if (taken.has(slot)) turns.delete(node);
       };
       const { clockRate } = world.options;
       let isPromised = clockRate.max / clockRate.min <= RATES_MAX;
+      const exemptionOf = (slot: number): ExemptionName | null => {
+        const { contestedSlots } = world.history;
+        if (contestedSlots.has(slot)) return 'contested-slot';
+        if (contestedSlots.forced.has(slot)) return 'forced-failover';
+        return !isPromised && contestedSlots.replaced.has(slot) ? 'no-lease' : null;
+      };
       return {
         started(node) {
           const { lease, stallGuard } = node.core.options;
           isPromised &&= lease && stallGuard;
           // A target that ends before it has saved its claim comes back without the slots, and their source keeps them.
-          for (const [slot, lastMs] of slots) if (!ownSlots(node).has(slot)) lastMs.delete(node);
+          for (const [slot, turns] of slots) if (!ownSlots(node).has(slot)) turns.delete(node);
         },
         // What it has acknowledged since its election may be gone, and the election with it.
         stopped(node, end) {
-          if (end === 'powerLost') for (const lastMs of slots.values()) lastMs.delete(node);
+          if (end === 'powerLost') for (const turns of slots.values()) turns.delete(node);
         },
         executed(node, command, { ok }) {
           if (!ok) return;
           startTurn(node, slotsTaken(node, command));
           if (command.kind === 'endHandover' && command.isTargetLost)
             startTurn(node, command.slots);
-          if (command.kind === 'failover' && command.mode !== 'graceful') isPromised = false;
         },
         noticed(node, notice) {
           if (notice.kind === 'configEpochTaken') startTurn(node, ownSlots(node));
@@ -132,18 +140,20 @@ export const CLIENT_RULES: readonly Invariant[] = [
           if (!write || slot < 0 || isOpen(node, slot)) return null;
           if (node.holdsReplies || !world.nodes.includes(node)) return null;
           const { nowMs, history } = world;
-          const lastMs = getOrAdd(slots, slot, () => new Map<SimNode, number>());
-          const formerMs = lastMs.get(node) ?? nowMs;
-          lastMs.set(node, nowMs);
-          for (const [other, otherMs] of lastMs) {
-            if (other === node || otherMs <= formerMs) continue;
+          const turns = getOrAdd(slots, slot, () => new Map<SimNode, Turn>());
+          const formerMs = turns.get(node)?.atMs ?? nowMs;
+          turns.set(node, { atMs: nowMs, exemption: exemptionOf(slot) });
+          for (const [other, turn] of turns) {
+            if (other === node || turn.atMs <= formerMs) continue;
             const overlapMs = nowMs - formerMs;
-            if (!isPromised) {
-              history.writeOverlapMs = Math.max(history.writeOverlapMs, overlapMs);
-            } else if (!history.contestedSlots.has(slot)) {
-              const turn = `between two writes here, ${overlapMs} ms apart`;
-              return `node ${other.index} took a write to slot ${slot} ${turn}`;
+            const exemption = turn.exemption ?? exemptionOf(slot);
+            if (exemption === null) {
+              const when = `between two writes here, ${overlapMs} ms apart`;
+              return `node ${other.index} took a write to slot ${slot} ${when}`;
             }
+            history.tally.excuse('C5', exemption);
+            if (exemption === 'contested-slot') continue;
+            history.writeOverlapMs = Math.max(history.writeOverlapMs, overlapMs);
           }
           return null;
         },
@@ -163,11 +173,14 @@ export const CLIENT_RULES: readonly Invariant[] = [
     assumes: ['disk', 'bus'],
     watch: (world) => ({
       tableChanged(node) {
-        const { contestedSlots } = world.history;
-        const slots = node.isPaused
-          ? []
-          : someSlots(node).filter((slot) => !contestedSlots.has(slot));
-        return firstCircle(world, node, slots, STEPS_MAX);
+        const { contestedSlots, tally } = world.history;
+        for (const slot of node.isPaused ? [] : someSlots(node)) {
+          const verdict = firstCircle(world, node, [slot], STEPS_MAX);
+          if (verdict === null) continue;
+          if (!contestedSlots.has(slot)) return verdict;
+          tally.excuse('C8', 'contested-slot');
+        }
+        return null;
       },
       atRest() {
         for (const node of world.nodes) {
@@ -195,10 +208,13 @@ export const CLIENT_RULES: readonly Invariant[] = [
       return {
         ticking(node) {
           for (const slot of isPrimary(node) ? node.topology.migratingSlots.keys() : []) {
-            if (isReplacedAt(world, node, slot)) continue;
             for (const { value } of writes.of(slot).filter(isLive)) {
               const { path, isServed } = follow(world, node, { slot, value, stepsMax: STEPS_MAX });
               if (!isServed || path[path.length - 1].data.has(slot, value)) continue;
+              if (isReplacedAt(world, node, slot)) {
+                world.history.tally.excuse('M1', 'replaced-source');
+                break;
+              }
               const where = path.map(({ index }) => index).join(' > ');
               return `key ${value} of slot ${slot}, which moves, is not found: ${where}`;
             }
@@ -222,19 +238,23 @@ export const CLIENT_RULES: readonly Invariant[] = [
     source: 'the WAIT command',
     watch: (world) => ({
       waited(node, changes, position, replicas) {
-        const { streams, writes } = world.history;
+        const { streams, writes, tally } = world.history;
         // Keys that clients have deleted since tell nothing.
         const kept = changes.filter(
           ({ kind, value }) => kind === 'remove' || !writes.isDeleted(value),
         );
-        // While the answer was on its way, a replica may have begun to replace its data.
-        const those = [...world.nodes, ...world.strangers].filter((one) => {
-          if (one === node || one.life === 0) return false;
-          const hasThem = streams.hasReached(one, position) || hasAll(one, kept);
-          return hasThem || one.replication.savedHistory() === null;
-        });
+        const others = [...world.nodes, ...world.strangers].filter(
+          (one) => one !== node && one.life > 0,
+        );
+        const those = others.filter(
+          (one) => streams.hasReached(one, position) || hasAll(one, kept),
+        );
         // Writes before the first replica have no offset of their own.
         if (those.length >= replicas || position.offset === 0) return null;
+        const emptied = others.filter(
+          (one) => !those.includes(one) && !one.replication.savedHistory(),
+        );
+        if (those.length + emptied.length >= replicas) return tally.excuse('C4', 'emptied-replica');
         return `says that ${replicas} replicas are at ${position.offset}, and ${those.length} were`;
       },
     }),
@@ -367,6 +387,12 @@ export const CLIENT_RULES: readonly Invariant[] = [
     },
   },
 ];
+
+/** A write, and why another node could write to its slot at that time. */
+interface Turn {
+  readonly atMs: number;
+  readonly exemption: ExemptionName | null;
+}
 
 /** The first and the last slot of some owners. Each node and each revision of its table has other ones. */
 function someSlots({ topology, index }: SimNode): number[] {

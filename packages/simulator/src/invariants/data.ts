@@ -19,7 +19,7 @@ export const DATA_RULES: readonly Invariant[] = [
     title: 'A node holds keys of slots alone that it, or its primary, owns or imports',
     source: 'cluster specification, "Keys distribution model"; redis#3776',
     watch(world) {
-      const { writes } = world.history;
+      const { writes, tally } = world.history;
       /** Slots that an operator took from each node, or from its primary while it was a replica. */
       const released = new Map<SimNode, Set<number>>();
       /** The revision of the table at the last tick of each node, and whether it was checked. */
@@ -54,13 +54,16 @@ export const DATA_RULES: readonly Invariant[] = [
             for (const slot of (primary && released.get(primary)) ?? []) those?.add(slot);
             return null;
           }
-          const foreign = [...data.slots()].find((slot) => {
+          const foreign = [...data.slots()].filter((slot) => {
             const owner = topology.ownerOf(slot);
             const isForeign = owner !== topology.self && owner !== NO_NODE;
-            return isForeign && !node.isArriving(slot) && !those?.has(slot);
+            return isForeign && !node.isArriving(slot);
           });
-          if (foreign === undefined || writes.isMisled(node)) return null;
-          return `holds keys of slot ${foreign}, which is not its own`;
+          if (foreign.length === 0) return null;
+          const slot = foreign.find((one) => !those?.has(one));
+          if (slot === undefined) return tally.excuse('A14', 'released-slot');
+          if (writes.isMisled(node)) return tally.excuse('A14', 'misled');
+          return `holds keys of slot ${slot}, which is not its own`;
         },
       };
     },
@@ -145,12 +148,14 @@ export const DATA_RULES: readonly Invariant[] = [
     source: 'cluster specification, "Write safety"; valkey#885, valkey#4317',
     assumes: ['disk', 'bus'],
     watch(world) {
-      const { writes, contestedSlots, lostWrites } = world.history;
+      const { writes, contestedSlots, lostWrites, tally } = world.history;
       return {
         noticed: () => writes.takeFault(),
         executed: () => writes.takeFault(),
         acknowledged: () => writes.takeFault(),
         atRest() {
+          // Each rest counts all losses anew.
+          for (const cause of lostWrites.keys()) tally.excused.delete(`C3 ${cause}`);
           lostWrites.clear();
           for (const write of writes.all()) {
             const { kind, value, slot, position } = write;
@@ -161,6 +166,7 @@ export const DATA_RULES: readonly Invariant[] = [
             const cause = write.lost ?? (contestedSlots.has(slot) ? 'admin' : null);
             if (cause !== null) {
               countUp(lostWrites, cause);
+              tally.excuse('C3', cause);
               continue;
             }
             const what = `the ${kind === 'add' ? 'write' : 'removal'} of ${value} in slot ${slot}`;

@@ -1,7 +1,6 @@
 // Elections, and the votes that decide them.
 
 import { NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
-import type { RecordedWorld } from '../history/history.ts';
 import { idOfPrimary, majorityOf, ownSlots, votersOf } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
 import type { Invariant, Verdict } from './invariant.ts';
@@ -42,7 +41,7 @@ export const ELECTION_RULES: readonly Invariant[] = [
   },
 
   // Elections give out different config epochs because of A4: the winner takes the epoch of the election. Two nodes can win one epoch if
-  // they count the voters in different tables. This happens while operators move slots, so such elections are not checked.
+  // they count the voters in different tables. This happens while operators move slots.
   {
     id: 'A5',
     title: 'Two elections never give out the same config epoch',
@@ -50,16 +49,26 @@ export const ELECTION_RULES: readonly Invariant[] = [
     assumes: ['disk', 'bus'],
     watch(world) {
       /** The winner of each epoch. */
-      const winners = new Map<number, string>();
+      const winners = new Map<number, { readonly id: string; readonly voters: string }>();
+      /** The ids of the voters in the table of each candidate, at its last vote. */
+      const electorates = new Map<SimNode, string>();
       const won = new Set<SimNode>();
       return {
+        receiving(node, _link, { kind }) {
+          if (kind !== 'failoverAuthAck') return;
+          const ids = votersOf(node.topology).map((row) => node.topology.idOf(row));
+          electorates.set(node, ids.sort().join());
+        },
         noticed(node, notice) {
           if (notice.kind === 'electionWon') won.add(node);
           if (notice.kind !== 'configEpochTaken' || !won.delete(node)) return null;
-          const former = winners.get(notice.configEpoch) ?? node.id;
-          winners.set(notice.configEpoch, node.id);
-          if (former === node.id || isDisturbed(world, node)) return null;
-          return `has won epoch ${notice.configEpoch}, which ${former} has won before`;
+          const winner = { id: node.id, voters: electorates.get(node) ?? '' };
+          const former = winners.get(notice.configEpoch) ?? winner;
+          winners.set(notice.configEpoch, winner);
+          if (former.id === node.id) return null;
+          if (former.voters !== winner.voters)
+            return world.history.tally.excuse('A5', 'other-voters');
+          return `has won epoch ${notice.configEpoch}, which ${former.id} has won before`;
         },
       };
     },
@@ -153,11 +162,4 @@ function countOf(
   ids: ReadonlySet<string>,
 ): number {
   return nodes.filter((one) => one !== topology.self && ids.has(topology.idOf(one))).length;
-}
-
-/** Operators have separated nodes, created other clusters, which count epochs on their own, or moved slots of this node. */
-function isDisturbed({ history }: RecordedWorld, node: SimNode): boolean {
-  const kinds = ['forget', 'reset', 'meet', 'addSlots', 'delSlots', 'flushSlots'] as const;
-  if (kinds.some((kind) => history.commands.has(kind))) return true;
-  return [...ownSlots(node)].some((slot) => history.contestedSlots.has(slot));
 }

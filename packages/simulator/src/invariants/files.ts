@@ -18,7 +18,7 @@ export const FILE_RULES: readonly Invariant[] = [
     title: 'A node finds its file after a crash, and starts from a file as one was written',
     source: 'measured: redis-server takes 25 of 192 truncations of a nodes.conf',
     assumes: ['disk'],
-    watch() {
+    watch({ history }) {
       /** Nodes that had a file when their machine lost its power. */
       const crashed = new Set<SimNode>();
       return {
@@ -34,7 +34,7 @@ export const FILE_RULES: readonly Invariant[] = [
           if (node.saved === null || !CHECKSUM.test(text)) return null;
           if (text === formatNodesConf(node.saved)) return null;
           // A flipped bit in an address or in the checksum passes for an edit, and the node logs that.
-          if (readingFault(node) !== null) return null;
+          if (readingFault(node) !== null) return history.tally.excuse('D1', 'edited-file');
           return 'starts from a file that no node has written';
         },
       };

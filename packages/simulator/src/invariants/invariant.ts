@@ -92,8 +92,8 @@ export class Monitor {
         world.history.tally.excuse(id, `beyond-${broken}`);
         continue;
       }
-      world.history.tally.arm(id);
       for (const [event, ask] of Object.entries(watch(world))) {
+        if (event !== 'atRest') world.history.tally.arm(id);
         getOrAdd(checks, event, () => []).push({ id, ask });
       }
     }
@@ -129,6 +129,7 @@ export class Monitor {
 
   atRest(): void {
     this.scanAll();
+    this.#world.history.tally.arm(...this.#atRest.map(({ id }) => id));
     judge(this.#atRest, null);
   }
 

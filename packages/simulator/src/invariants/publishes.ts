@@ -3,7 +3,7 @@
 // shard.
 //
 // A node whose id or address has changed may be in a table twice for a while, and receive a message twice. It may also receive messages for
-// the node that it was. So "once" and "in the shard" are not checked after the first such change.
+// the node that it was. So "once" and "in the shard" are excused from the first such change until the cluster rests.
 //
 // Only messages of the workload `publishes` are checked, because each of them is unique. The list of safety rules has no rule for published
 // messages, so B1 is a name of its own.
@@ -11,7 +11,7 @@
 import { knows } from '../tables.ts';
 import { numberOf } from '../workloads.ts';
 import type { Connection, SimNode } from '../world/contract.ts';
-import type { Invariant } from './invariant.ts';
+import type { Invariant, Verdict } from './invariant.ts';
 
 interface Published {
   readonly by: SimNode;
@@ -55,9 +55,7 @@ export const publishArrivesOnce: Invariant = {
         const expected = (standing ?? []).filter(({ from, to, isOpen }) => {
           return from === by && isOpen && (!sharded || serveOneSlots(by, to));
         });
-        // After a change of ids or addresses a link may lead to another node.
-        const isAnyNode = mayStray || hasChanged;
-        const shard = world.nodes.filter((one) => isAnyNode || (one.isUp && areOneShard(by, one)));
+        const shard = world.nodes.filter((one) => one.isUp && areOneShard(by, one));
         messages.set(number, {
           ...{ by, sharded, shard: new Set(shard), reached: new Set() },
           expected: expected.map(({ to }) => to),
@@ -72,11 +70,16 @@ export const publishArrivesOnce: Invariant = {
         if (publication.sharded !== sharded)
           return `got a message of node ${by.index} as another kind`;
         if (node === by) return 'got a message that was published here back';
-        if (reached.has(node) && !hasChanged) return `got a message of node ${by.index} twice`;
+        const unless = (isExempt: boolean, verdict: string): Verdict =>
+          isExempt && standing === null
+            ? world.history.tally.excuse('B1', 'renamed-node')
+            : verdict;
+        if (reached.has(node)) return unless(hasChanged, `got a message of node ${by.index} twice`);
         reached.add(node);
         if (!sharded || shard.has(node) || areOneShard(node, by) || areOneShard(by, node))
           return null;
-        return `got a message that node ${by.index} published to its shard`;
+        const stray = `got a message that node ${by.index} published to its shard`;
+        return unless(mayStray || hasChanged, stray);
       },
       atRest() {
         standing ??= world.network

@@ -1,17 +1,15 @@
-// Decides when a slot may lose writes. These are the causes that the docs permit:
+// Decides when a slot may lose writes, and by which exemption of `history/exemptions.ts`.
 //
-//   - a replica is promoted without its primary's consent: by an election, FORCE or TAKEOVER, or after a manual failover has timed out;
-//   - the process of a primary ends, so that it may come back with older data;
-//   - the target of a migration fails while it takes the slots;
-//   - a MIGRATE gets no answer, so that its keys may be at two nodes (`History.doubledKeys`).
-//
-// Moving slots, manual failovers, broken connections and slow links are none of them. A disturbance ends when all nodes agree on the owner.
+// Moving slots, manual failovers, broken connections and slow links lose none. A disturbance ends when all nodes agree on the owner.
 
 import type { ClusterNotice, OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
+import { UNIX_START_MS } from '@slotmesh/memory-host';
 import { NO_NODE } from '@slotmesh/topology';
+import type { ExemptionName } from '../history/exemptions.ts';
 import { isLive } from '../operators/operator.ts';
 import { isOpen, isPrimary, slotsTaken } from '../tables.ts';
 import type { Observer, SimNode, World } from '../world/contract.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { SlotModel } from './slot-model.ts';
 
 export class Disturbances implements Observer {
@@ -29,11 +27,11 @@ export class Disturbances implements Observer {
   stopped(node: SimNode): void {
     this.#caughtUp.delete(node);
     this.#forced.delete(node);
-    if (isPrimary(node)) this.#disturb(node, `the end of primary ${node.index}`);
+    if (isPrimary(node)) this.#disturb(node, 'durability');
   }
 
   started(node: SimNode): void {
-    if (node.life > 1 && isPrimary(node)) this.#disturb(node, `a restart of node ${node.index}`);
+    if (node.life > 1 && isPrimary(node)) this.#disturb(node, 'durability');
   }
 
   noticed(node: SimNode, notice: ClusterNotice): void {
@@ -54,22 +52,25 @@ export class Disturbances implements Observer {
         this.#caughtUp.delete(node);
         break;
       case 'configEpochTaken':
-        if (!this.#caughtUp.delete(node) || this.#forced.delete(node)) {
-          this.#disturb(node, `the promotion of node ${node.index}`);
-        }
+        if (this.#forced.delete(node)) this.#disturb(node, 'admin');
+        else if (!this.#caughtUp.has(node)) this.#disturb(node, 'async');
+        this.#caughtUp.delete(node);
         break;
       default:
     }
   }
 
   executed(node: SimNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
+    const wallMs = UNIX_START_MS + this.#world.nowMs;
     const taken = slotsTaken(node, command);
     for (const model of ok ? this.#slots : []) {
-      if (taken.has(model.keys.slot)) model.taken();
-      if (isOpen(node, model.keys.slot)) model.isSplit = true;
+      if (taken.has(model.keys.slot)) model.taken(node as SimulatedNode, wallMs);
+      // The shard may have had the slot before, and has deleted its keys since.
+      if (beginsImport(node, command, model.keys.slot))
+        model.changedAt(node as SimulatedNode, true, wallMs);
     }
     if (ok && command.kind === 'endHandover' && command.isTargetLost) {
-      this.#disturb(node, `the loss of the target of node ${node.index}`);
+      this.#disturb(node, 'lost-target');
     }
   }
 
@@ -79,12 +80,12 @@ export class Disturbances implements Observer {
       const claims = this.#world.nodes.filter((node) => owns(node, slot));
       return claims.includes(primary) && claims.length > 1;
     });
-    if (isReplaced) this.#disturb(primary, `a timeout of primary ${primary.index}`);
+    if (isReplaced) this.#disturb(primary, 'minority');
     this.#caughtUp.clear();
   }
 
   /** Disturbs the slots that the shard of a node has, gets or gives away. */
-  #disturb(node: SimNode, cause: string): void {
+  #disturb(node: SimNode, cause: ExemptionName): void {
     for (const model of this.#slots) {
       const { slot } = model.keys;
       const isMoving = this.#isMoving(slot);
@@ -102,11 +103,16 @@ export class Disturbances implements Observer {
 
   /** A node is about to execute a command, and the model agrees with its data. */
   agrees(node: SimNode, model: SlotModel): void {
-    if (model.disturbance === null) return;
+    if (!model.isExempt) return;
     const { slot } = model.keys;
     if (!this.#world.nodes.every(isLive) || this.#isMoving(slot) || !owns(node, slot)) return;
-    model.disturbance = null;
+    model.endExemptions();
   }
+}
+
+function beginsImport(node: SimNode, command: OperatorCommand, slot: number): boolean {
+  if (command.kind !== 'setSlot' || command.slot !== slot) return false;
+  return command.state === 'importing' && isPrimary(node) && node.data.keysOf(slot).length === 0;
 }
 
 function owns({ topology }: SimNode, slot: number): boolean {

@@ -188,10 +188,10 @@ export class Ledger {
       return;
     }
     const [, result] = this.#parts.model.send(watch.line, [['MULTI'], ['EXEC']], nowMs);
-    const isExcused = slot.corrections !== watch.corrections || slot.disturbance !== null;
-    if (result === null && !isExcused) {
-      this.fail('C2', attempt, 'a transaction runs although a watched key has changed');
-    }
+    if (result !== null) return;
+    if (slot.corrections !== watch.corrections || slot.disturbance !== null) {
+      this.#parts.world.history.tally.excuse('C2', 'corrected-watch');
+    } else this.fail('C2', attempt, 'a transaction runs although a watched key has changed');
   }
 
   /** A node has executed an attempt, and has not taken it back. */
@@ -227,8 +227,8 @@ export class Ledger {
     if (model.changes === changes && !isHolder(node, operation.slot)) return;
     if (!operation.calls.some(({ command }) => isWrite(command))) return;
     const { nowMs } = calls[calls.length - 1];
-    const isReplicated = model.changes !== changes && node.replication.savedHistory() !== null;
-    slot.record(keysOf(operation), nowMs, isReplicated ? node : null);
+    slot.record(keysOf(operation), nowMs);
+    slot.changedAt(node, isOpen(node, operation.slot), nowMs);
     for (const other of this.#unresolved) this.#noteLastId(other, nowMs);
   }
 
@@ -247,7 +247,9 @@ export class Ledger {
         node,
       );
     }
-    if (calls.length < sent.length && !calls.some(({ error }) => isInterruption(error))) {
+    if (calls.some(({ error }) => isInterruption(error))) {
+      this.#parts.world.history.tally.excuse('C13', 'ended-script');
+    } else if (calls.length < sent.length) {
       this.fail('C13', attempt, `a transaction ends after ${calls.length} commands`, node);
     }
   }

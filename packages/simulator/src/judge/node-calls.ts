@@ -38,8 +38,8 @@ export class NodeCalls {
   readonly #running = new WeakMap<Session, Running>();
   /** The blocking command that each session has executed last. */
   readonly #blocked = new Map<Session, Blocked>();
-  /** When the last MIGRATE of each key began. */
-  readonly #migratedMs = new Map<string, number>();
+  /** The slot of the key that each session is receiving from MIGRATE. */
+  readonly #restoring = new WeakMap<Session, SlotModel>();
 
   constructor(parts: NodeCallsParts) {
     this.#parts = parts;
@@ -56,7 +56,7 @@ export class NodeCalls {
     if (command.keys.length === 0 || (running !== undefined && call.isRepeated)) return;
     const words = wordsOf(args);
     if (command.fullName === 'migrate' || command.fullName === 'restore-asking') {
-      this.#noteMigration(call, words);
+      this.#noteMigration(node, call, words);
     } else if (running === undefined) this.#begin(node, call, words);
     else if (isNext(running, call, words)) running.calls.push({ nowMs, steps: 0, error: null });
   }
@@ -74,9 +74,11 @@ export class NodeCalls {
 
   ended(
     node: SimNode,
-    { session, command, isInner }: WatchedCall,
+    { session, command, isInner, nowMs }: WatchedCall,
     { error, isWithdrawn }: CallEnd,
   ): void {
+    this.#restoring.get(session)?.changedAt(node as SimulatedNode, true, nowMs);
+    this.#restoring.delete(session);
     const running = this.#running.get(session);
     if (running === undefined) return;
     const { attempt, calls } = running;
@@ -132,16 +134,16 @@ export class NodeCalls {
     return undefined;
   }
 
-  #noteMigration({ command, nowMs }: WatchedCall, words: readonly string[]): void {
-    if (command.fullName === 'migrate') {
-      for (const key of words.slice(words.indexOf('KEYS') + 1)) this.#migratedMs.set(key, nowMs);
-      return;
-    }
-    const [, key] = words;
-    const slot = this.#parts.slots.get(keySlot(key));
+  #noteMigration(node: SimulatedNode, call: WatchedCall, words: readonly string[]): void {
+    const isSource = call.command.fullName === 'migrate';
+    const keys = isSource ? words.slice(words.indexOf('KEYS') + 1) : [words[1]];
+    const slot = this.#parts.slots.get(keySlot(keys[0]));
     if (slot === undefined) return;
-    // The clock of a source that has just run a slow script is ahead of the target's.
-    slot.migrated(key, Math.max(0, nowMs - (this.#migratedMs.get(key) ?? nowMs)));
+    if (isSource) slot.migrating(node, keys, call.nowMs);
+    else {
+      slot.prepare(node, [], true, call.nowMs);
+      this.#restoring.set(call.session, slot);
+    }
   }
 }
 

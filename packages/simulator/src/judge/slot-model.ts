@@ -1,9 +1,11 @@
 // One slot in the model, with every state that it has had.
 //
 // As long as nothing may have lost writes, the model never looks at a node. After such a fault the slot is "disturbed": before each
-// command the data of the executing node are compared with the model. Where they differ they must equal an earlier state, and the model
-// goes back to it. So replies are checked also while a replaced primary and its successor both answer.
+// command all keys of the executing node must be as its shard had them at the node's replication offset, and the model goes back to that
+// state. So replies are checked also while a replaced primary and its successor both answer, or while two shards each have some of the keys.
 
+import type { ExemptionName } from '../history/exemptions.ts';
+import type { Tally } from '../history/tally.ts';
 import type { SlotKeys } from '../workload/slot-keys.ts';
 import type { Position, SimNode } from '../world/contract.ts';
 import { databaseOf } from '../world/keys.ts';
@@ -18,20 +20,28 @@ interface Copy {
   readonly atMs: number;
 }
 
-/** The slot after a command, a script or a transaction. */
-interface Version {
-  /** Keys that were never written are not among them. */
-  readonly copies: ReadonlyMap<string, Copy>;
-  /** In the replication stream of the node that wrote it; null = not known. */
+/** The slot after a command, a script or a transaction. Keys that were never written are not in it. */
+type Version = ReadonlyMap<string, Copy>;
+
+/** What one primary had of the slot after a change. */
+interface Holding {
+  readonly copies: Version;
+  /** Keys that it has sent with MIGRATE, and deletes when the answer arrives. */
+  readonly leaving: readonly string[];
+  /** In its replication stream: no node has the change before `from`, and every node has it at `position`. Null = not known. */
+  readonly from: Position | null;
   position: Position | null;
 }
+
+type States = ReadonlyMap<string, KeyState>;
 
 export interface SlotModelParts {
   readonly keys: SlotKeys;
   readonly model: PlainServer;
   readonly fail: Fail;
   /** Keys of all slots that may be at two nodes, because a MIGRATE has failed. */
-  readonly doubledKeys: ReadonlySet<string>;
+  readonly doubledKeys: Set<string>;
+  readonly tally: Tally;
   /** Whether the data of a node contain everything up to a position. */
   hasReached(node: SimNode, position: Position): boolean;
 }
@@ -41,83 +51,96 @@ const NEVER_WRITTEN: Copy = { name: 'nothing', atMs: 0 };
 export class SlotModel {
   readonly keys: SlotKeys;
   /** Why writes may be lost now; null = none may. */
-  disturbance: string | null = null;
-  /** Keys have moved one by one. A file or a replica may have any part of them, so each key may go back by itself. */
-  isSplit = false;
+  disturbance: ExemptionName | null = null;
   /** How often the model was changed by anything but a command of a client. */
   corrections = 0;
   /** How often it went back to an earlier state. */
   rollbacks = 0;
+  /** How often the node had no known replication offset then, so that any earlier state of the whole slot was accepted. */
+  unplacedRollbacks = 0;
   readonly #parts: SlotModelParts;
-  readonly #versions: Version[] = [{ copies: new Map(), position: null }];
-  /** MIGRATE sends the time that a key has left, so the key expires later by the time that it was in flight. */
-  readonly #lateMs = new Map<string, number>();
-  #unplaced: { readonly node: SimNode; readonly version: Version } | null = null;
+  readonly #versions: Version[] = [new Map()];
+  readonly #holdings: Holding[] = [{ copies: new Map(), leaving: [], from: null, position: null }];
+  readonly #leaving = new Map<SimNode, readonly string[]>();
+  /** The last change of each node, until it is in the replication stream. */
+  readonly #unplaced = new Map<SimNode, Holding>();
 
   constructor(parts: SlotModelParts) {
     this.#parts = parts;
     this.keys = parts.keys;
   }
 
-  /** A command, a script or a transaction has changed these keys. `node` is about to send that to its replicas, unless it is null. */
-  record(changed: readonly string[], nowMs: number, node: SimNode | null): void {
-    const versions = this.#versions;
-    const copies = new Map(versions[versions.length - 1].copies);
+  /** A command, a script or a transaction has changed these keys in the model. */
+  record(changed: readonly string[], nowMs: number): void {
+    const copies = new Map(this.#versions[this.version]);
     for (const key of changed) {
-      const name = `${versions.length}:${key}`;
+      const name = `${this.#versions.length}:${key}`;
       this.#parts.model.archive(key, name, nowMs);
       copies.set(key, { name, atMs: nowMs });
     }
-    const version = { copies, position: null };
-    versions.push(version);
-    this.#unplaced = node && { node, version };
+    this.#versions.push(copies);
+  }
+
+  /** The keys of a primary have changed. `isOpen`: other keys of the slot may be at another node. */
+  changedAt(node: SimulatedNode, isOpen: boolean, nowMs: number): void {
+    const copies = new Map(this.#versions[this.version]);
+    for (const [key, state] of isOpen ? this.#statesAt(node, nowMs) : []) {
+      const copy = state.value === '' ? NEVER_WRITTEN : this.#copyLike(key, state, nowMs);
+      if (copy !== undefined) copies.set(key, copy);
+    }
+    const sent = isOpen ? (this.#leaving.get(node) ?? []) : [];
+    const leaving = sent.filter((key) => copies.get(key) !== NEVER_WRITTEN);
+    const holding = { copies, leaving, from: node.position, position: null };
+    this.#leaving.set(node, leaving);
+    this.#holdings.push(holding);
+    if (node.replication.savedHistory() !== null) this.#unplaced.set(node, holding);
+  }
+
+  /** A primary is about to send these keys with MIGRATE. */
+  migrating(node: SimulatedNode, keys: readonly string[], nowMs: number): void {
+    this.prepare(node, [], true, nowMs);
+    this.#leaving.set(node, [...(this.#leaving.get(node) ?? []), ...keys]);
+    this.changedAt(node, true, nowMs);
   }
 
   /** The writes of a node are in its replication stream now. */
   wrote(node: SimNode, position: Position): void {
-    if (this.#unplaced?.node !== node) return;
-    this.#unplaced.version.position = position;
-    this.#unplaced = null;
+    const holding = this.#unplaced.get(node);
+    if (holding?.from?.id === position.id) holding.position = position;
+    this.#unplaced.delete(node);
   }
 
-  /** Another shard takes the slot. What the streams of earlier owners have carried says nothing about its replicas. */
-  taken(): void {
-    for (const version of this.#versions) version.position = null;
-    this.#unplaced = null;
+  /** A node takes the slot from another shard, which deletes its keys. */
+  taken(node: SimulatedNode, nowMs: number): void {
+    for (const one of this.#holdings)
+      if (!this.#hasReached(node, one.position)) one.position = null;
+    for (const other of this.#unplaced.keys()) if (other !== node) this.#unplaced.delete(other);
+    const states = this.#statesAt(node, nowMs);
+    const same = this.#holdings.findLast((one) => this.#isLike(one, states, nowMs));
+    const position = node.replication.savedHistory() && node.position;
+    if (same !== undefined) this.#holdings.push({ ...same, from: node.position, position });
   }
 
   stopped(node: SimNode): void {
-    if (this.#unplaced?.node === node) this.#unplaced = null;
+    this.#unplaced.delete(node);
   }
 
-  migrated(key: string, inFlightMs: number): void {
-    // A key with less than a millisecond left gets one.
-    this.#lateMs.set(key, (this.#lateMs.get(key) ?? 0) + inFlightMs + 1);
+  /** Whether the data of a node may differ from the model. */
+  get isExempt(): boolean {
+    const { doubledKeys } = this.#parts;
+    return this.disturbance !== null || this.keys.all.some((key) => doubledKeys.has(key));
   }
 
-  /** A node is about to execute a command with these keys. `isOpen`: other keys of the slot may be at another node. */
+  /** One node has all keys, and the model agrees with it. */
+  endExemptions(): void {
+    this.disturbance = null;
+    for (const key of this.keys.all) this.#parts.doubledKeys.delete(key);
+  }
+
+  /** A node is about to execute a command with these keys. */
   prepare(node: SimulatedNode, used: readonly string[], isOpen: boolean, nowMs: number): void {
-    const isDisturbed = this.disturbance !== null;
-    const suspects = isDisturbed && !isOpen ? this.keys.all : used;
-    const { keyspace } = node.server;
-    const placeOf = (key: string) => ({
-      keyspace,
-      database: databaseOf(key),
-      slot: this.keys.slot,
-    });
-    const states = new Map<string, KeyState>();
-    for (const key of suspects) {
-      if (isDisturbed || this.#parts.doubledKeys.has(key) || this.#lateMs.has(key)) {
-        states.set(key, stateOf(placeOf(key), key, nowMs));
-      }
-    }
-    const differing = [...states].filter(([key, state]) => {
-      const mayDiffer = isDisturbed || this.#parts.doubledKeys.has(key);
-      return mayDiffer && !this.#matches(key, state, this.#stateOf(0, key, nowMs), nowMs);
-    });
-    if (differing.length > 0) this.#rollBack(node, states, new Map(differing), nowMs);
-    for (const [key, state] of states) this.#adoptExpiry(key, state, nowMs);
-    for (const key of used) this.#adoptEmptyHash(placeOf(key), key, nowMs);
+    if (this.isExempt) this.#follow(node, isOpen ? used : this.keys.all, nowMs);
+    for (const key of used) this.#adoptEmptyHash(this.#placeOf(node, key), key, nowMs);
   }
 
   /** The number of the present state, for {@link returnTo}. */
@@ -128,17 +151,17 @@ export class SlotModel {
   /** A slow script ends that began in this version. If its node was replaced meanwhile, it has not seen the writes of the successor. */
   returnTo(version: number, used: readonly string[], isOpen: boolean, nowMs: number): void {
     if (this.disturbance === null) return;
-    const then = this.#versions[version].copies;
-    const now = this.#versions[this.version].copies;
+    const then = this.#versions[version];
+    const now = this.#versions[this.version];
     const changed = (isOpen ? used : this.keys.all).filter((key) => then.get(key) !== now.get(key));
     if (changed.length === 0) return;
-    for (const key of changed) this.#restore(key, version, nowMs);
-    this.record(changed, nowMs, null);
+    for (const key of changed) this.#restore(key, then.get(key), nowMs);
+    this.record(changed, nowMs);
     this.corrections++;
   }
 
-  #restore(key: string, version: number, nowMs: number): void {
-    const { name, atMs } = this.#versions[version].copies.get(key) ?? NEVER_WRITTEN;
+  #restore(key: string, copy: Copy | undefined, nowMs: number): void {
+    const { name, atMs } = copy ?? NEVER_WRITTEN;
     this.#parts.model.restore(key, name, atMs || nowMs);
   }
 
@@ -160,65 +183,78 @@ export class SlotModel {
     return stateOf({ keyspace: this.#parts.model.keyspace, database, slot: 0 }, key, nowMs);
   }
 
-  #matches(key: string, actual: KeyState, modelled: KeyState, nowMs: number): boolean {
-    if (liveValue(actual, nowMs) === '') return liveValue(modelled, nowMs) === '';
-    const { value, expireAtMs } = modelled;
-    const latestMs = expireAtMs + (this.#lateMs.get(key) ?? 0);
-    return (
-      actual.value === value && actual.expireAtMs >= expireAtMs && actual.expireAtMs <= latestMs
+  #placeOf({ server: { keyspace } }: SimulatedNode, key: string): KeyPlace {
+    return { keyspace, database: databaseOf(key), slot: this.keys.slot };
+  }
+
+  #statesAt(node: SimulatedNode, nowMs: number): States {
+    return new Map(
+      this.keys.all.map((key) => [key, stateOf(this.#placeOf(node, key), key, nowMs)]),
     );
   }
 
-  #adoptExpiry(key: string, actual: KeyState, nowMs: number): void {
-    if (!this.#lateMs.has(key) || liveValue(actual, nowMs) === '') return;
-    const modelled = this.#stateOf(0, key, nowMs);
-    if (actual.expireAtMs === modelled.expireAtMs) return;
-    if (!this.#matches(key, actual, modelled, nowMs)) return;
-    const beforeMs = Math.min(nowMs, modelled.expireAtMs) - 1;
-    this.#parts.model.call(['PEXPIREAT', key, `${actual.expireAtMs}`], beforeMs);
-    this.corrections++;
+  #archived(version: Version, key: string, nowMs: number): KeyState {
+    return this.#stateOf(ARCHIVE, (version.get(key) ?? NEVER_WRITTEN).name, nowMs);
   }
 
-  /** The number of the latest version in which all these keys were like this; -1 = there is none. */
-  #latestLike(states: ReadonlyMap<string, KeyState>, nowMs: number): number {
-    return this.#versions.findLastIndex(({ copies }) => {
-      return [...states].every(([key, state]) => {
-        const { name } = copies.get(key) ?? NEVER_WRITTEN;
-        return this.#matches(key, state, this.#stateOf(ARCHIVE, name, nowMs), nowMs);
-      });
+  #copyLike(key: string, state: KeyState, nowMs: number): Copy | undefined {
+    const isSame = (one: Version): boolean =>
+      matches(state, this.#archived(one, key, nowMs), nowMs);
+    return this.#versions.findLast(isSame)?.get(key);
+  }
+
+  #isLike({ copies, leaving }: Holding, states: States, nowMs: number): boolean {
+    return [...states].every(([key, state]) => {
+      const hasLeft = state.value === '' && leaving.includes(key);
+      return hasLeft || matches(state, this.#archived(copies, key, nowMs), nowMs);
     });
   }
 
-  #rollBack(
-    node: SimNode,
-    states: ReadonlyMap<string, KeyState>,
-    differing: ReadonlyMap<string, KeyState>,
-    nowMs: number,
-  ): void {
-    const { fail, hasReached, doubledKeys } = this.#parts;
-    const isWhole =
-      this.disturbance !== null &&
-      !this.isSplit &&
-      !this.keys.all.some((key) => doubledKeys.has(key));
-    const cause = `after ${this.disturbance ?? 'a failed MIGRATE'}, slot ${this.keys.slot}`;
-    for (const [key, state] of differing) {
-      const number = this.#latestLike(isWhole ? states : new Map([[key, state]]), nowMs);
-      const found = `${key} is <${liveValue(state, nowMs)}> until ${state.expireAtMs}`;
-      const before = `the model has <${liveValue(this.#stateOf(0, key, nowMs), nowMs)}>`;
-      if (number < 0) {
-        fail('C1', `${cause} is in a state that it never had: ${found}, ${before}`, node.index);
-        return;
-      }
-      const isHeld = ({ position }: Version): boolean =>
-        position !== null && hasReached(node, position);
-      if (isWhole && this.#versions.slice(number + 1).some(isHeld)) {
-        fail('C1', `${cause} lacks a write that the node had: ${found}, ${before}`, node.index);
-      }
-      this.#restore(key, number, nowMs);
+  #hasReached(node: SimNode, position: Position | null): boolean {
+    return position !== null && this.#parts.hasReached(node, position);
+  }
+
+  /** Checks all keys of a node, and sets these keys of the model to what the node has. */
+  #follow(node: SimulatedNode, keys: readonly string[], nowMs: number): void {
+    const { fail, doubledKeys, tally } = this.#parts;
+    const exemption = this.disturbance ?? 'doubled-key';
+    const states = this.#statesAt(node, nowMs);
+    const last = this.#holdings.findLastIndex(({ position }) => this.#hasReached(node, position));
+    const possible =
+      last < 0
+        ? this.#holdings
+        : this.#holdings.slice(last).filter(({ from }) => this.#hasReached(node, from));
+    if (possible.findLast((one) => this.#isLike(one, states, nowMs)) === undefined) {
+      const { copies } = possible[possible.length - 1];
+      const differences = [...states].flatMap(([key, state]) => {
+        const had = this.#archived(copies, key, nowMs);
+        return matches(state, had, nowMs) ? [] : `${key} is ${textOf(state)}, not ${textOf(had)}`;
+      });
+      const what = last < 0 ? 'in a state that it never had' : 'not as it was at this offset';
+      fail('C1', `slot ${this.keys.slot} (${exemption}) is ${what}: ${differences}`, node.index);
+      return;
     }
-    for (const [key, state] of differing) this.#adoptExpiry(key, state, nowMs);
-    this.record([...differing.keys()], nowMs, null);
+    const lost = keys.filter((key) => {
+      if (this.disturbance === null && !doubledKeys.has(key)) return false;
+      return !matches(states.get(key) as KeyState, this.#stateOf(0, key, nowMs), nowMs);
+    });
+    if (lost.length === 0) return;
+    for (const key of lost) {
+      this.#restore(key, this.#copyLike(key, states.get(key) as KeyState, nowMs), nowMs);
+    }
+    this.record(lost, nowMs);
     this.corrections++;
     this.rollbacks++;
+    if (last < 0) this.unplacedRollbacks++;
+    tally.excuse('C1', exemption);
   }
+}
+
+function matches(actual: KeyState, modelled: KeyState, nowMs: number): boolean {
+  if (liveValue(actual, nowMs) === '') return liveValue(modelled, nowMs) === '';
+  return actual.value === modelled.value && actual.expireAtMs === modelled.expireAtMs;
+}
+
+function textOf({ value, expireAtMs }: KeyState): string {
+  return `<${value}> until ${expireAtMs}`;
 }

@@ -34,10 +34,12 @@ function difference({ nodes }: RecordedWorld): Verdict {
 
 function brokenPromise({ nodes, history }: RecordedWorld): Verdict {
   const texts = textsOf(nodes[0]);
-  for (const [name, { by, exists }] of history.definitions.binding(nodes)) {
+  const binding = new Map(history.definitions.binding(nodes));
+  for (const [name, { by, exists }] of history.definitions.confirmations) {
     if (texts.has(name) === exists) continue;
     const what = exists ? 'creation, and it is gone' : 'deletion, and it has come back';
-    return `${name}: node ${by.index} has confirmed its ${what}`;
+    if (binding.has(name)) return `${name}: node ${by.index} has confirmed its ${what}`;
+    history.tally.excuse('U2', 'unsure-definition');
   }
   return null;
 }

@@ -1,6 +1,7 @@
 // Which states of a node the model accepts after a fault that may lose writes. A second plain server stands for the node.
 
 import { beforeEach, expect, test } from 'vitest';
+import { Tally } from '../../src/history/tally.ts';
 import { PlainServer } from '../../src/judge/plain-server.ts';
 import { SlotModel } from '../../src/judge/slot-model.ts';
 import { SlotKeys } from '../../src/workload/slot-keys.ts';
@@ -19,22 +20,29 @@ let reachedOffset: number;
 
 beforeEach(() => {
   [model, actual] = [new PlainServer(), new PlainServer()];
-  node = { index: 0, server: { keyspace: actual.keyspace } } as SimulatedNode;
+  node = {
+    index: 0,
+    server: { keyspace: actual.keyspace },
+    replication: { savedHistory: () => ({}) },
+  } as SimulatedNode;
   broken = [];
   reachedOffset = 0;
   slot = new SlotModel({
     keys,
     model,
     doubledKeys: new Set(),
+    tally: new Tally(),
     fail: (rule) => broken.push(rule),
     hasReached: (_node, { offset }) => offset <= reachedOffset,
   });
   for (const offset of [1, 2, 3]) {
     model.call(['MSET', A, `${offset}`, B, `${offset}`], NOW_MS);
-    slot.record([A, B], NOW_MS, node);
+    slot.record([A, B], NOW_MS);
+    Object.assign(node, { position: { id: 'history', offset } });
+    slot.changedAt(node, false, NOW_MS);
     slot.wrote(node, { id: 'history', offset });
   }
-  slot.disturbance = 'an election';
+  slot.disturbance = 'async';
 });
 
 function stateAfter(a: string, b: string) {
@@ -62,9 +70,18 @@ test('refuses half of a write', () => {
   expect(broken).toEqual(['C1']);
 });
 
-test('lets each key go back by itself once keys have moved one by one', () => {
-  slot.isSplit = true;
-  expect([stateAfter('3', '2'), broken]).toEqual([['3', '2'], []]);
+test.each([
+  ['accepts an open slot without the key that MIGRATE has sent', A, 4, []],
+  ['refuses it without another key', B, 4, ['C1']],
+  ['refuses it without that key at an offset before MIGRATE', A, 3, ['C1']],
+])('%s', (_, missing, offset, rules) => {
+  stateAfter('3', '3');
+  Object.assign(node, { position: { id: 'history', offset: 4 } });
+  slot.migrating(node, [A], NOW_MS);
+  actual.call(['DEL', missing], NOW_MS);
+  reachedOffset = offset;
+  slot.prepare(node, [], true, NOW_MS);
+  expect(broken).toEqual(rules);
 });
 
 test('refuses the loss of a write that had reached the node', () => {

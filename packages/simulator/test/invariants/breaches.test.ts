@@ -316,18 +316,3 @@ describe('keys in slots that an operator has taken away', () => {
     expect(promoted.failure).toBeNull();
   });
 });
-
-describe('without the lease', () => {
-  test('writes that two nodes take in turns are counted, and fail nobody', () => {
-    const cluster = { ...QUIET.cluster, lease: false } as NonNullable<typeof QUIET.cluster>;
-    const result = run({
-      id: 'C5',
-      options: { cluster },
-      breakIt: (_world, [a, b]) => {
-        for (const { core } of [a, b]) patch(core, 'route', () => SERVE);
-      },
-    });
-    expect(result.failure).toBeNull();
-    expect(result.writeOverlapMs).toBeGreaterThan(0);
-  });
-});

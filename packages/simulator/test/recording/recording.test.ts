@@ -24,7 +24,9 @@ it('a recording is read back', () => {
   });
   const last = nodesAt(recording, simulatedMs);
   expect(last).toEqual(viewNodes(simulation.world));
-  expect(last.filter(({ isReplica }) => !isReplica).every(({ primary }) => primary === null));
+  expect(last.filter(({ isReplica }) => !isReplica).every(({ primary }) => primary === null)).toBe(
+    true,
+  );
   expect(bytes.length).toBeLessThan(1_000_000);
 });
 
