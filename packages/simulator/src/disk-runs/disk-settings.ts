@@ -73,6 +73,8 @@ export function forDisk(
     ...given,
     directives: {
       'cluster-enabled': standalone ? 'no' : 'yes',
+      // The books of a single server are in two databases.
+      databases: '2',
       'aof-use-rdb-preamble': either(0.6),
       'aof-timestamp-enabled': either(0.3),
       'auto-aof-rewrite-min-size': `${Math.round(dice.logarithmic(5000, 500_000))}`,
