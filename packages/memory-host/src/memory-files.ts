@@ -63,7 +63,7 @@ export class MemoryFiles implements HostFiles {
         if (failure === null) finish(bytes);
         else done(failure);
       });
-    if (content instanceof Uint8Array) finishLater(content);
+    if (ArrayBuffer.isView(content)) finishLater(content);
     else this.#collect(content, [], this.#disk.intercept ? finishLater : finish, done);
   }
 

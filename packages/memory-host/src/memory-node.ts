@@ -119,6 +119,11 @@ export class MemoryNode {
     this.#server = null;
   }
 
+  /** Unix time by the wall clock of the machine, in milliseconds. */
+  get wallMs(): number {
+    return this.#unixStartMs + this.#parts.time.nowMs;
+  }
+
   /** Moves the wall clock of the machine. Keys expire by it; the cluster's rules do not follow it. */
   moveClock(byMs: number): void {
     this.#unixStartMs += byMs;

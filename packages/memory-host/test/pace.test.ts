@@ -67,3 +67,13 @@ it('follows the clock of this machine unless it is given another one', async () 
   expect(order).toEqual(['now', 'soon']);
   expect(Math.abs(real.wallMs() - Date.now())).toBeLessThan(60_000);
 });
+
+it('lets input from outside arrive at the present time after a quiet period', () => {
+  const { clock, time, pace, seen, note } = paced();
+  time.after(500, note('beat'));
+  clock.advance(400);
+  pace.catchUp();
+  time.after(0, note('input'));
+  clock.advance(100);
+  expect(seen).toEqual(['input at 400', 'beat at 500']);
+});

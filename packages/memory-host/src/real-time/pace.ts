@@ -29,6 +29,15 @@ export class Pace {
     return Math.floor(this.#offsetMs + this.#real.monotonicMs());
   }
 
+  /**
+   * Moves virtual time up to the real clock, but not past an event. Call it before input from outside, which would otherwise arrive at
+   * the time of the last event.
+   */
+  catchUp(): void {
+    if (this.#isSoon || this.#isOver) return;
+    this.#time.nowMs = Math.max(this.#time.nowMs, Math.min(this.#nowMs, this.#time.nextMs));
+  }
+
   #schedule(): void {
     if (this.#isSoon || this.#isOver) return;
     this.#timer?.cancel();
