@@ -9,4 +9,5 @@ export {
   formCluster,
   type NodeEndpoint,
 } from './forming/form-cluster.ts';
+export { GuestNode, type GuestOptions } from './guest/guest-node.ts';
 export { Node, type NodeOptions, type StopRequest } from './node.ts';

@@ -15,6 +15,7 @@
  */
 
 export { quoteArgument, splitArguments } from '@slotmesh/conf-file';
+export type { DirectClient } from './clients/client.ts';
 export type { BusCodec } from './cluster/bus-link.ts';
 export type { ClusterNode } from './cluster/cluster-node.ts';
 export { BUS_PORT_OFFSET } from './cluster/cluster-options.ts';

@@ -72,6 +72,11 @@ export class Turn {
     this.schedule();
   }
 
+  /** Steps 1 to 4 have nothing to do, so a reply that leaves now overtakes nothing. */
+  get isSettled(): boolean {
+    return this.#resumed.length === 0 && !this.#stages.some((stage) => stage.isPending);
+  }
+
   /** Settles the stages that are pending. To be called before anything leaves for a client. */
   settle(): void {
     for (const stage of this.#stages) if (stage.isPending) stage.settle();

@@ -6,6 +6,13 @@ const DELAY_MS_MAX = 2 ** 31 - 1;
 
 /** The clocks of this machine, and the timers of the event loop. */
 export class NodeTime implements HostTime {
+  readonly #keepsAlive: boolean;
+
+  /** `keepsAlive`: whether timers keep the process running. */
+  constructor(keepsAlive = true) {
+    this.#keepsAlive = keepsAlive;
+  }
+
   wallMs(): number {
     return Date.now();
   }
@@ -28,6 +35,7 @@ export class NodeTime implements HostTime {
     const wait = (leftMs: number): void => {
       const next = leftMs > DELAY_MS_MAX ? () => wait(leftMs - DELAY_MS_MAX) : task;
       timer = setTimeout(next, Math.min(leftMs, DELAY_MS_MAX));
+      if (!this.#keepsAlive) timer.unref();
     };
     wait(delayMs);
     return { cancel: () => clearTimeout(timer) };

@@ -17,6 +17,7 @@ import {
 import { type CommandLine, parseCommandLine } from '../config/command-line.ts';
 import { Config } from '../config/config.ts';
 import { ConfigReadError, loadSources, readConfigFile } from '../config/config-file.ts';
+import { adoptEmbeddedFolder } from '../guest/embedded-folder.ts';
 import { NodeTime } from '../host/time.ts';
 import { Node } from '../node.ts';
 import { isDaemon, startDaemon } from './daemon.ts';
@@ -155,6 +156,7 @@ function loadConfig(
       { name: STANDARD_INPUT, text: stdin },
       { name: '', text: linesBefore + options },
     ]);
+    adoptEmbeddedFolder(config);
     checkConfig(config);
     checkLogFile(config);
     return { config, stdin };

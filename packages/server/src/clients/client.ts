@@ -50,6 +50,15 @@ export interface ClientAddresses {
   readonly isUnixSocket: boolean;
 }
 
+/** A client in the server's own process, as its host sees it. */
+export interface DirectClient extends ConnectionHandler {
+  readonly session: Session;
+  /** A command that arrives now would have to wait for earlier ones. */
+  readonly isBehind: boolean;
+  /** Writes the replies that may leave, without waiting for the end of the turn. */
+  flush(): void;
+}
+
 export type OutputLimitExceeded = 'hard' | 'soft';
 
 /** What a client needs of the server that it belongs to. */
@@ -83,7 +92,7 @@ export interface ClientOwner {
   left(client: Client): void;
 }
 
-export class Client implements ConnectionHandler, SessionTransport, Output, HeldReplies {
+export class Client implements DirectClient, SessionTransport, Output, HeldReplies {
   readonly session: Session;
   readonly connection: Connection;
   readonly #owner: ClientOwner;
@@ -149,6 +158,10 @@ export class Client implements ConnectionHandler, SessionTransport, Output, Held
   }
 
   // ---- input -------------------------------------------------------------------------------------------------------
+
+  get isBehind(): boolean {
+    return this.#isBehind;
+  }
 
   onData(chunk: Uint8Array): void {
     if (this.#isLeaving) return;

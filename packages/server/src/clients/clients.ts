@@ -20,6 +20,7 @@ import {
   Client,
   type ClientAddresses,
   type ClientOwner,
+  type DirectClient,
   type OutputLimitExceeded,
 } from './client.ts';
 import { DENIED } from './denied.ts';
@@ -216,7 +217,21 @@ export class Clients implements ClientOwner {
     });
   };
 
-  #admit(connection: Connection, addresses: ClientAddresses): ConnectionHandler {
+  /** Takes the program that the server runs in as a client. It needs no password, and no descriptor that `maxclients` could refuse. */
+  acceptDirect(connection: Connection): DirectClient {
+    const address = 'embedded:0';
+    const client = this.#admit(connection, {
+      address,
+      localAddress: address,
+      isLocal: true,
+      isUnixSocket: false,
+    });
+    client.session.authenticated = true;
+    client.checkOutput();
+    return client;
+  }
+
+  #admit(connection: Connection, addresses: ClientAddresses): Client {
     this.traffic.connections++;
     connection.setKeepAlive(this.#parts.config.number('tcp-keepalive') * 1000);
     const client = new Client(this, connection, this.nextId(), addresses);

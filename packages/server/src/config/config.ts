@@ -67,6 +67,11 @@ export class Config {
     return value;
   }
 
+  /** Whether a file or the command line has set it. */
+  isGiven(name: string): boolean {
+    return this.#given.has(name);
+  }
+
   isOn(name: string): boolean {
     return this.text(name) === 'yes';
   }
