@@ -9,8 +9,7 @@
 //   "require": { "types": "./dist/commonjs/index.d.ts", "default": "./dist/commonjs/index.js" }
 // }
 //
-// An entry that is published as a bundle for `import` becomes one for `require` too: the packages that it needs are part of the file, which loads
-// several times faster.
+// An entry that is published as a bundle gets only its declarations here. The package's rolldown.config.js then writes both formats.
 
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -33,21 +32,20 @@ for (const entry of Object.values(manifest.exports)) {
   if (typeof entry === 'string' || entry.import === undefined || entry.require === undefined)
     continue;
   const module = entry.import.types.replace(/\.d\.ts$/, '.js');
-  await bundle(module, entry.require.default, entry.import.default !== module);
+  if (entry.import.default === module) await bundle(module, entry.require.default);
   copyDeclarations(entry.import.types, entry.require.types, new Set());
 }
 
 /**
  * @param {string} input
  * @param {string} file
- * @param {boolean} withDependencies
  */
-async function bundle(input, file, withDependencies) {
+async function bundle(input, file) {
   const build = await rolldown({
     input,
     platform: 'node',
     plugins: [licences()],
-    external: withDependencies ? [] : dependencies,
+    external: dependencies,
     // Our modules do nothing when they are loaded, so those that are not used can be left out.
     treeshake: { moduleSideEffects: false },
   });
@@ -57,11 +55,6 @@ async function bundle(input, file, withDependencies) {
     // What `import()` loads stays a file of its own.
     chunkFileNames: '[name].js',
     format: 'cjs',
-    minify: withDependencies && {
-      mangle: false,
-      compress: false,
-      codegen: { removeWhitespace: true },
-    },
   });
   await build.close();
 }

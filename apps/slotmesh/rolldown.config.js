@@ -1,25 +1,49 @@
-// The programs, and what tests load, in a few files without comments: `slotmesh` loads only what its command needs, and starts several times faster than
-// from the modules. Programs that import this package get the modules.
+// The programs and the two library entries, in a few files without comments. They load several times faster than the modules, and `slotmesh`
+// loads only what its command needs.
 
+import { resolve } from 'node:path';
 import { defineConfig } from 'rolldown';
 import { licences } from '../../scripts/bundle/licences.mjs';
 import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
 
-export default defineConfig({
-  input: {
-    slotmesh: 'dist/process/main.js',
-    'proxy-process': 'dist/launcher/proxy-process.js',
-    // Each test file loads it, and 400 modules take half a second.
-    testing: 'dist/testing/index.js',
-  },
+const GLOBALS = 'dist/in-process/globals.js';
+const globalNames = Object.keys(await import(`./${GLOBALS}`));
+
+const common = {
   platform: 'node',
   plugins: [plainFields(), licences()],
   // Our modules do nothing when they are loaded, so those that are not used can be left out.
   treeshake: { moduleSideEffects: false },
-  output: {
-    dir: 'dist/program',
-    cleanDir: true,
-    chunkFileNames: '[name].js',
-    minify: { mangle: false, compress: false, codegen: { removeWhitespace: true } },
+};
+const minify = { mangle: false, compress: false, codegen: { removeWhitespace: true } };
+
+/**
+ * Both entries, which share the server.
+ * @param {'esm' | 'cjs'} format
+ * @param {string} dir
+ * @param {string} testing the file of `slotmesh/testing`, without its extension
+ */
+function library(format, dir, testing) {
+  const inject = Object.fromEntries(globalNames.map((name) => [name, [resolve(GLOBALS), name]]));
+  return {
+    ...common,
+    input: { index: 'dist/index.js', [testing]: 'dist/testing/index.js' },
+    // It starts its workers by a path in its own package.
+    external: ['@slotmesh/proxy'],
+    transform: { inject },
+    output: { format, dir, chunkFileNames: 'library-[name].js', minify },
+  };
+}
+
+export default defineConfig([
+  {
+    ...common,
+    input: {
+      slotmesh: 'dist/process/main.js',
+      'proxy-process': 'dist/launcher/proxy-process.js',
+    },
+    output: { dir: 'dist/program', cleanDir: true, chunkFileNames: '[name].js', minify },
   },
-});
+  library('esm', 'dist/program', 'testing'),
+  library('cjs', 'dist/commonjs', 'testing/index'),
+]);

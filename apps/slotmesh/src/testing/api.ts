@@ -2,9 +2,9 @@
 
 import type { Duplex } from 'node:stream';
 import type { ProxyCoreSettings } from '@slotmesh/proxy-core';
-import type { CommandArgument } from './argument.ts';
+import type { CommandArgument } from '../in-process/argument.ts';
 import type { StreamConnector } from './connector.ts';
-import type { Duration } from './duration.ts';
+import type { Duration, Instant } from './duration.ts';
 import type { InitialData } from './initial-data.ts';
 
 /** Options of `startServer`. */
@@ -13,6 +13,8 @@ export interface ServerOptions {
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   /** Keys that exist from the beginning. */
   readonly data?: InitialData;
+  /** The time at which the clock starts. Default: the real time, also under fake timers. */
+  readonly now?: Instant;
   /** Whether the ports speak TLS, with certificates that are made for this start. Default false. */
   readonly tls?: boolean;
   /** Called with each line that a server logs; those of a cluster begin with the port of the node or proxy. Default: they are dropped. */
@@ -81,6 +83,15 @@ export interface Lifetime {
    * the first and the last seconds pass event by event, so what is due in between happens at the end of it.
    */
   advance(duration: Duration): Promise<void>;
+  /** Unix time by the servers' clock, in milliseconds. */
+  readonly now: number;
+  /** Sets the clock, forward or back. It keeps running. Keys expire by it, but no time passes for failovers. */
+  setTime(time: Instant): Promise<void>;
+  /**
+   * Prepares for the next test: ends all faults, and returns keys, functions, configuration and clock to those of the start. Blocked commands
+   * time out. Connections, users and cached scripts stay, and so do the roles and slots of a cluster.
+   */
+  reset(): Promise<void>;
   /** Ends everything and closes the ports. May be called more than once. */
   stop(): Promise<void>;
   /** The same as {@link stop}, for `await using`. */

@@ -2,7 +2,7 @@
 // does so in short slices, so that clients of this process are served in between.
 
 import { type MemoryServers, Pace } from '@slotmesh/memory-host';
-import { nextTurn, RealTime } from './real-time.ts';
+import { nextMillisecond, nextTurn, RealTime } from './real-time.ts';
 
 /** How long clients of this process wait at most while time passes fast. */
 const SLICE_MS = 5;
@@ -13,18 +13,29 @@ const AFTER_LEAP_MS = 3000;
 /** Longer than anything is on its way. */
 const LAST_NEWS_MS = 60_000;
 
+/** Clients have sent everything when this many turns in a row bring nothing. Some write a turn after the call. */
+const QUIET_TURNS = 3;
+/** A client that never stops sending is served for this many turns. */
+const DRAIN_TURNS_MAX = 500;
+/** A command on a new connection crosses the network three times. */
+const TRIPS_PER_COMMAND = 3;
+
 export interface ClockworkParts {
   readonly servers: MemoryServers;
   /** How long the servers may need to react to a fault. */
   readonly reactionMs: number;
   /** Whether they have done so: a long time may pass without an event then. */
   readonly isAtRest: () => boolean;
+  /** Where the wall clock starts; null: at the real time. */
+  readonly startMs: number | null;
 }
 
 export class Clockwork {
   readonly #servers: MemoryServers;
   readonly #real = new RealTime();
   readonly #parts: ClockworkParts;
+  /** The delay of each server that has had one. */
+  readonly #delaysMs = new Map<number, number>();
   #pace: Pace | null;
   /** How many callers let time pass fast. */
   #fast = 0;
@@ -35,6 +46,56 @@ export class Clockwork {
     this.#parts = parts;
     this.#servers = servers;
     this.#pace = new Pace(servers.time, this.#real);
+  }
+
+  /** To be called before a client's bytes enter the network. */
+  catchUp(): void {
+    this.#pace?.catchUp();
+  }
+
+  /** Unix time by the servers' wall clocks. */
+  get wallMs(): number {
+    this.catchUp();
+    return this.#servers.nodes[0].wallMs;
+  }
+
+  /** Sets the wall clocks, after the commands that were sent before. Default: where they started, or to the real time. */
+  async setWall(toMs: number | null = this.#parts.startMs): Promise<void> {
+    await this.deliver();
+    this.#servers.moveClocks((toMs ?? this.#real.wallMs()) - this.wallMs);
+  }
+
+  /** Lets the commands that were sent reach their servers. */
+  async deliver(): Promise<void> {
+    await this.#drain();
+    await this.#pass(this.#inFlightMs);
+  }
+
+  setDelay(server: number, delayMs: number): void {
+    this.#delaysMs.set(server, delayMs);
+    this.#servers.setDelay(server, delayMs);
+  }
+
+  /** How long a command that was sent may take to reach its server. */
+  get #inFlightMs(): number {
+    return TRIPS_PER_COMMAND * Math.max(0, ...this.#delaysMs.values());
+  }
+
+  /** Serves what clients of this process have sent, and what they send in response, while time stands still. */
+  async #drain(): Promise<void> {
+    const { time } = this.#servers;
+    this.#begin();
+    try {
+      for (let turn = 0, quiet = 0; quiet < QUIET_TURNS && turn < DRAIN_TURNS_MAX; turn++) {
+        const { events } = time;
+        if (quiet === QUIET_TURNS - 1) await nextMillisecond();
+        await nextTurn();
+        time.advance(0);
+        quiet = time.events === events ? quiet + 1 : 0;
+      }
+    } finally {
+      this.#end();
+    }
   }
 
   /** Time stands still from now on. The servers have ended: their clients are told first. */
@@ -52,9 +113,11 @@ export class Clockwork {
    */
   async advance(forMs: number): Promise<void> {
     const { time } = this.#servers;
+    await this.#drain();
     // A key with a TTL of so long expires in the millisecond after it.
     const endMs = time.nowMs + forMs + 1;
-    if (forMs > 2 * this.#parts.reactionMs) {
+    if (forMs > 2 * this.#parts.reactionMs + this.#inFlightMs) {
+      await this.#pass(this.#inFlightMs);
       await this.until(this.#parts.isAtRest, this.#parts.reactionMs);
       const leapMs = endMs - time.nowMs - AFTER_LEAP_MS;
       this.#servers.leap(leapMs);
@@ -89,6 +152,7 @@ export class Clockwork {
 
   #begin(): void {
     if (this.#fast++ > 0) return;
+    this.catchUp();
     this.#pace?.stop();
     this.#pace = null;
   }

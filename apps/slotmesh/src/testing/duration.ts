@@ -1,4 +1,7 @@
-// Durations as people write them: '30 days', '500 ms', 1500.
+// Durations as people write them: '30 days', '500 ms', 1500. And points in time.
+
+import { types } from 'node:util';
+import { shown } from '../in-process/shown.ts';
 
 /** How long something takes: milliseconds, or a number with a unit from `ms` to `weeks`, such as `'30 days'` or `'1.5h'`. */
 export type Duration = number | string;
@@ -29,8 +32,14 @@ function parse(text: unknown): number {
   return unit === undefined ? Number.NaN : Number(match[1]) * unit[1];
 }
 
-/** A value in an error message. */
-export function shown(value: unknown): string {
-  if (typeof value === 'string') return `'${value}'`;
-  return typeof value === 'object' && value !== null ? 'an object' : String(value);
+/** A point in time: a `Date`, Unix milliseconds, or text that `Date.parse` reads, such as `'2030-01-01T00:00:00Z'`. */
+export type Instant = Date | number | string;
+
+/** Unix milliseconds, whole. Throws a TypeError. */
+export function instantMs(instant: Instant): number {
+  const isTime = types.isDate(instant) || ['number', 'string'].includes(typeof instant);
+  const ms = isTime ? new Date(instant).getTime() : Number.NaN;
+  if (ms >= 0 && ms <= MS_MAX) return ms;
+  const wanted = "a Date, Unix milliseconds, or text such as '2030-01-01T00:00:00Z'";
+  throw new TypeError(`the time must be ${wanted}, from 1970 to 2969, not ${shown(instant)}`);
 }

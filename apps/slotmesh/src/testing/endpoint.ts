@@ -3,16 +3,18 @@
 import type { Duplex } from 'node:stream';
 import { MemoryClient, type MemoryServers } from '@slotmesh/memory-host';
 import { type Reply, ReplyError, VerbatimText } from '@slotmesh/resp';
+import { type CommandArgument, encodedCommand } from '../in-process/argument.ts';
+import { CommandError } from '../in-process/command-error.ts';
+import { keepAlive } from '../in-process/keep-alive.ts';
 import type { ReplyValue } from './api.ts';
-import { type CommandArgument, encoded, isArgument } from './argument.ts';
-import { shown } from './duration.ts';
-import { CommandError, TestingError } from './errors.ts';
+import type { Clockwork } from './clockwork.ts';
+import { TestingError } from './errors.ts';
 import type { Gateway } from './gateway.ts';
 import { MemoryStream } from './memory-stream.ts';
-import { keepAlive } from './real-time.ts';
 
 export interface EndpointParts {
   readonly servers: MemoryServers;
+  readonly clockwork: Clockwork;
   readonly gateway: Gateway;
   /** Of the default user; '' = none is needed. */
   readonly password: string;
@@ -51,17 +53,12 @@ export class Endpoint {
   }
 
   #open(): MemoryStream {
-    return new MemoryStream(this.#parts.servers, this.host, this.port);
+    return new MemoryStream(this.#parts, this.host, this.port);
   }
 
   async call(...command: readonly CommandArgument[]): Promise<ReplyValue> {
     this.checkNotStopped();
-    if (command.length === 0) throw new TypeError('a command needs a name');
-    for (const argument of command) {
-      if (isArgument(argument)) continue;
-      throw new TypeError(`an argument must be text, a number or bytes, not ${shown(argument)}`);
-    }
-    const [reply] = await this.#exchange([command.map(encoded)]);
+    const [reply] = await this.#exchange([encodedCommand(command)]);
     return plain(reply);
   }
 
@@ -71,7 +68,8 @@ export class Endpoint {
   }
 
   async #exchange(commands: readonly (readonly (string | Uint8Array)[])[]): Promise<Reply[]> {
-    const { servers, password } = this.#parts;
+    const { servers, clockwork, password } = this.#parts;
+    clockwork.catchUp();
     const target = { host: this.host, port: this.port };
     const client = new MemoryClient((handler) => servers.open(target, handler));
     const release = keepAlive();
@@ -82,7 +80,9 @@ export class Endpoint {
           client.send(args, resolve);
         });
       });
-      return (await Promise.all(replies)).map((reply) => reply ?? this.#noReply());
+      return (await Promise.all(replies)).map((reply) =>
+        reply === undefined ? this.#noReply() : reply,
+      );
     } finally {
       client.close();
       release();
@@ -110,7 +110,7 @@ export class Endpoint {
 /** A reply as RESP2 has it. Throws a {@link CommandError} for an error. */
 function plain(reply: Reply): ReplyValue {
   if (reply instanceof ReplyError) throw new CommandError(reply.code, reply.message);
-  if (reply instanceof Uint8Array) return new TextDecoder().decode(reply);
+  if (reply instanceof Uint8Array) return Buffer.from(reply).toString();
   if (reply instanceof VerbatimText) return reply.text;
   // Elements of EXEC may be errors: their text is all that a plain value can have.
   if (Array.isArray(reply)) {

@@ -22,15 +22,3 @@ export class TestingError extends Error {
     this.code = code;
   }
 }
-
-/** An error reply to a command that was sent with `call`. */
-export class CommandError extends Error {
-  override readonly name = 'CommandError';
-  /** The first word of the reply, such as `WRONGTYPE` or `MOVED`. */
-  readonly code: string;
-
-  constructor(code: string, message: string) {
-    super(message);
-    this.code = code;
-  }
-}

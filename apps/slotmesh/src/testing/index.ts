@@ -1,3 +1,5 @@
+export type { CommandArgument } from '../in-process/argument.ts';
+export { CommandError } from '../in-process/command-error.ts';
 export type {
   ClusterOptions,
   Lifetime,
@@ -12,10 +14,9 @@ export type {
   TestServer,
   TestTls,
 } from './api.ts';
-export type { CommandArgument } from './argument.ts';
 export type { StreamConnector } from './connector.ts';
-export type { Duration } from './duration.ts';
-export { CommandError, TestingError, type TestingErrorCode } from './errors.ts';
+export type { Duration, Instant } from './duration.ts';
+export { TestingError, type TestingErrorCode } from './errors.ts';
 export type { InitialData, InitialValue } from './initial-data.ts';
 export { startCluster } from './start-cluster.ts';
 export { startServer } from './start-server.ts';

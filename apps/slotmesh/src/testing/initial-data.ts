@@ -1,8 +1,8 @@
 // Keys that exist from the beginning: JavaScript values become the Redis types that are most like them.
 
 import { types } from 'node:util';
-import { type CommandArgument, encoded, isArgument } from './argument.ts';
-import { shown } from './duration.ts';
+import { type CommandArgument, encoded, isArgument } from '../in-process/argument.ts';
+import { shown } from '../in-process/shown.ts';
 
 /**
  * The values of keys:

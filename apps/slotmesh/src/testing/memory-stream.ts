@@ -2,19 +2,28 @@
 
 import { Duplex } from 'node:stream';
 import type { MemoryServers } from '@slotmesh/memory-host';
-import { keepAlive } from './real-time.ts';
+import { keepAlive } from '../in-process/keep-alive.ts';
+import type { Clockwork } from './clockwork.ts';
 
 type Connection = ReturnType<MemoryServers['open']>;
+
+interface StreamParts {
+  readonly servers: MemoryServers;
+  readonly clockwork: Clockwork;
+}
 
 export class MemoryStream extends Duplex {
   /** True until the event `connect`. */
   connecting = true;
   readonly #connection: Connection;
+  readonly #clockwork: Clockwork;
   #written: (() => void) | null = null;
   #release: (() => void) | null = null;
 
-  constructor(servers: MemoryServers, host: string, port: number) {
+  constructor({ servers, clockwork }: StreamParts, host: string, port: number) {
     super({ allowHalfOpen: true });
+    this.#clockwork = clockwork;
+    clockwork.catchUp();
     this.#connection = servers.open(
       { host, port },
       {
@@ -52,6 +61,7 @@ export class MemoryStream extends Duplex {
 
   override _write(chunk: Buffer, _encoding: string, written: () => void): void {
     this.#written = written;
+    this.#clockwork.catchUp();
     this.#connection.write(chunk);
     if (this.#connection.unsentBytes === 0 || !this.#connection.isOpen) this.#done();
   }

@@ -1,9 +1,11 @@
 // What a caller of startServer and startCluster may ask for. Everything is checked before anything starts.
 
-import { Config, DirectiveError, findDirective } from '@slotmesh/server';
+import type { Config } from '@slotmesh/server';
+import { checkDirectives, checkNames, checkObject, configOf } from '../in-process/options.ts';
+import { shown } from '../in-process/shown.ts';
 import { DURABLE_NODES_MIN } from '../launcher/options.ts';
 import type { ClusterOptions, ProxyOptions, ServerOptions } from './api.ts';
-import { shown } from './duration.ts';
+import { instantMs } from './duration.ts';
 import { type CreatingCommand, creatingCommands } from './initial-data.ts';
 import { checkProxyOptions } from './proxy-options.ts';
 
@@ -23,6 +25,8 @@ export interface CheckedOptions {
   /** They create the initial data. */
   readonly commands: readonly CreatingCommand[];
   readonly log: (line: string) => void;
+  /** Where the clock starts; null: at the real time. */
+  readonly startMs: number | null;
   readonly tls: boolean;
   readonly primaries: number;
   readonly replicas: number;
@@ -31,7 +35,7 @@ export interface CheckedOptions {
   readonly proxy: ProxyOptions | null;
 }
 
-const SERVER_OPTIONS = ['config', 'data', 'log', 'tls'] satisfies (keyof ServerOptions)[];
+const SERVER_OPTIONS = ['config', 'data', 'log', 'now', 'tls'] satisfies (keyof ServerOptions)[];
 const CLUSTER_OPTIONS = [...SERVER_OPTIONS, 'primaries', 'replicas', 'durable', 'proxy'];
 
 /** Throws a TypeError. `defaults` are directives that the caller may override. */
@@ -63,38 +67,27 @@ function check(
   names: readonly string[],
   defaults: Readonly<Record<string, string>>,
 ): CheckedOptions {
-  checkObject('the options', options);
-  for (const name of Object.keys(options)) {
-    if (names.includes(name)) continue;
-    throw new TypeError(`there is no option ${name}, only ${names.join(', ')}`);
-  }
+  checkNames(options, names);
   const { config = {}, data = {}, log = () => undefined, tls = false, durable = false } = options;
   for (const [name, value] of Object.entries({ tls, durable })) {
     if (typeof value === 'boolean') continue;
     throw new TypeError(`${name} must be true or false, not ${shown(value)}`);
   }
   if (typeof log !== 'function') throw new TypeError(`log must be a function, not ${shown(log)}`);
-  checkObject('config', config);
   checkObject('data', data);
-  const directives = { ...defaults, ...checkDirectives(config) };
+  const directives = { ...defaults, ...checkDirectives(config, refusal) };
   return {
     directives,
     config: configOf(directives),
     commands: creatingCommands(data),
     log,
+    startMs: options.now === undefined ? null : instantMs(options.now),
     tls,
     durable,
     primaries: whole('primaries', options.primaries ?? 3, 1),
     replicas: whole('replicas', options.replicas ?? 1, 0),
     proxy: checkProxyOptions(options.proxy),
   };
-}
-
-function checkObject(name: string, value: unknown): void {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return;
-  throw new TypeError(
-    `${name} must be an object, not ${Array.isArray(value) ? 'an array' : shown(value)}`,
-  );
 }
 
 function whole(name: string, value: number, least: number): number {
@@ -104,39 +97,7 @@ function whole(name: string, value: number, least: number): number {
   );
 }
 
-function checkDirectives(config: NonNullable<ServerOptions['config']>): Record<string, string> {
-  const directives: [string, string][] = [];
-  for (const [name, value] of Object.entries(config)) {
-    const directive = findDirective(name);
-    if (directive === undefined) throw new TypeError(`config: there is no directive ${name}`);
-    if (directive.name.startsWith('tls-')) {
-      throw new TypeError(`config: ${name} cannot be set: give the option tls`);
-    }
-    if (CHOSEN_HERE.has(directive.name)) {
-      throw new TypeError(`config: ${name} cannot be set, because it is chosen for each server`);
-    }
-    if (!['string', 'number', 'boolean'].includes(typeof value)) {
-      throw new TypeError(
-        `config: ${name} must be text, a number or a boolean, not ${shown(value)}`,
-      );
-    }
-    const text = typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value);
-    directives.push([directive.name, text]);
-  }
-  return Object.fromEntries(directives);
-}
-
-function configOf(directives: Readonly<Record<string, string>>): Config {
-  const config = new Config();
-  for (const [name, value] of Object.entries(directives)) {
-    const directive = findDirective(name);
-    if (directive === undefined) throw new TypeError(`config: there is no directive ${name}`);
-    try {
-      config.load(directive, [value]);
-    } catch (error) {
-      if (!(error instanceof DirectiveError)) throw error;
-      throw new TypeError(`config: ${name} cannot be '${value}': ${error.message}`);
-    }
-  }
-  return config;
+function refusal(directive: string): string | null {
+  if (directive.startsWith('tls-')) return 'give the option tls';
+  return CHOSEN_HERE.has(directive) ? 'it is chosen for each server' : null;
 }

@@ -1,7 +1,7 @@
 // The option `proxy` of startCluster.
 
+import { shown } from '../in-process/shown.ts';
 import type { ProxyOptions } from './api.ts';
-import { shown } from './duration.ts';
 
 /** What a value has to be: in words, and as a test. */
 type Demand = readonly [wanted: string, isMet: (value: unknown) => boolean];

@@ -1,18 +1,16 @@
 // The clock and timers of this process, for servers that run inside a test.
 //
-// Timers do not keep the process alive, so a test that forgets to stop its server still ends. And tests replace clocks and timers by fake
-// ones, so the real ones are taken when this module is loaded.
+// Timers do not keep the process alive, so a test that forgets to stop its server still ends. Fake timers do not affect them.
 
 import { randomInt } from 'node:crypto';
+import { runInNewContext } from 'node:vm';
 import type { HostTime, Timer } from '@slotmesh/server';
+import { clearTimeout, performance, setImmediate, setTimeout } from '../in-process/globals.ts';
+import { TIMER_MS_MAX } from '../in-process/keep-alive.ts';
 
-const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate } = globalThis;
-const { performance } = globalThis;
 const monotonicNow = performance.now.bind(performance);
-const wallNow = Date.now;
-
-/** The longest time that a timer takes. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
+/** No module of Node.js exports `Date`, but a new context has the real one. */
+const wallNow: () => number = runInNewContext('Date.now');
 
 /**
  * A longer stop of the process, as at a breakpoint, counts as so long. Otherwise the servers would have to live through all of it before they answer.
@@ -65,13 +63,17 @@ export function nextTurn(): Promise<void> {
   });
 }
 
-/** Keeps the process alive until the returned function is called, as an open socket does. */
-export function keepAlive(): () => void {
-  const timer = setInterval(() => undefined, TIMER_MS_MAX);
-  return () => clearInterval(timer);
+/** Resolves after a real millisecond, in which the kernel delivers what was written to loopback sockets. */
+export function nextMillisecond(): Promise<void> {
+  return new Promise((resolve) => {
+    setTimeout(resolve, 1);
+  });
 }
 
 /** What differs from one run to the next: the time by the wall clock, and the seed of random numbers. */
-export function beginning(): { readonly unixStartMs: number; readonly seed: number } {
-  return { unixStartMs: wallNow(), seed: randomInt(2 ** 32) };
+export function beginning(startMs: number | null): {
+  readonly unixStartMs: number;
+  readonly seed: number;
+} {
+  return { unixStartMs: startMs ?? wallNow(), seed: randomInt(2 ** 32) };
 }

@@ -2,6 +2,7 @@
 
 import type { MemoryCluster } from '@slotmesh/memory-host';
 import type { ProxyOptions, TestProxy } from './api.ts';
+import type { Clockwork } from './clockwork.ts';
 import { connectorOf, type StreamConnector } from './connector.ts';
 import { Endpoint } from './endpoint.ts';
 import type { Gateway } from './gateway.ts';
@@ -11,6 +12,7 @@ const LEARNING_MS = 10;
 
 export interface RunningProxyParts {
   readonly servers: MemoryCluster;
+  readonly clockwork: Clockwork;
   readonly gateway: Gateway;
   /** The nodes' `requirepass`; '' = none. */
   readonly nodePassword: string;
@@ -21,7 +23,7 @@ export interface RunningProxyParts {
 export class RunningProxy extends Endpoint implements TestProxy {
   readonly Connector: StreamConnector;
 
-  constructor({ servers, gateway, nodePassword, options, log }: RunningProxyParts) {
+  constructor({ servers, clockwork, gateway, nodePassword, options, log }: RunningProxyParts) {
     const settings = { password: nodePassword, nodePassword, ...options };
     const machine = servers.startProxy({
       port: gateway.port,
@@ -31,7 +33,7 @@ export class RunningProxy extends Endpoint implements TestProxy {
     servers.advance(LEARNING_MS);
     // With `passLogin` the nodes check the password, and one without `requirepass` accepts any.
     const password = settings.passLogin ? nodePassword || 'any' : settings.password;
-    super({ servers, gateway, password }, machine);
+    super({ servers, clockwork, gateway, password }, machine);
     this.Connector = connectorOf(() => this.connect());
   }
 }

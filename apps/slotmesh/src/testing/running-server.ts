@@ -1,8 +1,8 @@
 // One server inside the process of a test: what a lone server and the node of a cluster have in common.
 
 import type { MemoryNode } from '@slotmesh/memory-host';
+import { findDirective } from '@slotmesh/server';
 import type { ServerBase } from './api.ts';
-import type { Clockwork } from './clockwork.ts';
 import { type Duration, durationMs } from './duration.ts';
 import { Endpoint, type EndpointParts } from './endpoint.ts';
 import { TestingError } from './errors.ts';
@@ -16,12 +16,12 @@ const DELAY_MS_MAX = 10_000;
 export interface RunningServerParts extends EndpointParts {
   /** Its number among the servers. */
   readonly index: number;
-  readonly clockwork: Clockwork;
 }
 
 export class RunningServer extends Endpoint implements ServerBase {
   protected readonly parts: RunningServerParts;
   protected readonly machine: MemoryNode;
+  #firstConfig: readonly (readonly [name: string, value: string])[] = [];
 
   constructor(parts: RunningServerParts) {
     const machine = parts.servers.nodes[parts.index];
@@ -82,6 +82,39 @@ export class RunningServer extends Endpoint implements ServerBase {
         'a delay can be 10 seconds at most: pause() has a server not answer at all',
       );
     }
-    this.parts.servers.setDelay(this.parts.index, delayMs);
+    this.parts.clockwork.setDelay(this.parts.index, delayMs);
+  }
+
+  /** Notes the configuration that {@link recover} returns to. */
+  noteConfig(): void {
+    this.#firstConfig = [...this.machine.server.config.entries()];
+  }
+
+  /** Ends the faults of this server, and undoes CONFIG SET. */
+  async recover(): Promise<void> {
+    this.delay(0);
+    this.resume();
+    if (this.state === 'down') await this.restart();
+    const { config } = this.machine.server;
+    const current = new Map(config.entries());
+    // Commands change `replicaof`.
+    const changed = this.#firstConfig.filter(
+      ([name, value]) => current.get(name) !== value && !findDirective(name)?.fixed,
+    );
+    // The test may have changed the password that `call` logs in with.
+    config.set(changed.filter(([name]) => name === 'requirepass'));
+    if (changed.length > 0) await this.call('CONFIG', 'SET', ...changed.flat());
+  }
+
+  /** Deletes keys, functions and the RDB file. Blocked commands time out, or they would take the data of the next test. */
+  async empty(): Promise<void> {
+    const { server, disk } = this.machine;
+    const blocked = String(await this.call('CLIENT', 'LIST')).matchAll(/^id=(\d+) .* flags=\w*b/gm);
+    await this.execute([
+      ['CLIENT', 'UNPAUSE'],
+      ...[...blocked].map(([, id]) => ['CLIENT', 'UNBLOCK', id]),
+      ...(server.replication.role === 'replica' ? [] : [['FLUSHALL'], ['FUNCTION', 'FLUSH']]),
+    ]);
+    disk.files.delete(server.path('dbfilename'));
   }
 }

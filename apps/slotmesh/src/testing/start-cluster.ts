@@ -2,6 +2,8 @@
 
 import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { MemoryCluster, type MemoryNode } from '@slotmesh/memory-host';
+import { encoded, isArgument } from '../in-process/argument.ts';
+import { shown } from '../in-process/shown.ts';
 import type {
   ClusterOptions,
   ProxyOptions,
@@ -11,12 +13,11 @@ import type {
   TestProxy,
   TestTls,
 } from './api.ts';
-import { encoded, isArgument } from './argument.ts';
 import { Clockwork } from './clockwork.ts';
 import { ClusterNode } from './cluster-node.ts';
 import { ClusterView } from './cluster-view.ts';
 import { connectorOf, type StreamConnector } from './connector.ts';
-import { type Duration, durationMs, shown } from './duration.ts';
+import { type Duration, durationMs, type Instant, instantMs } from './duration.ts';
 import { TestingError } from './errors.ts';
 import { Gateway, loadSecurity } from './gateway.ts';
 import { type CheckedOptions, checkClusterOptions } from './options.ts';
@@ -48,8 +49,10 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
     throw error;
   }
   try {
-    await cluster.fill(checked.commands);
+    await cluster.fill();
     if (checked.durable) await cluster.makeDurable();
+    // Forming the cluster has taken seconds of its own time.
+    await cluster.rewind();
     return cluster;
   } catch (error) {
     await cluster.stop();
@@ -66,35 +69,39 @@ class RunningCluster implements TestCluster {
   readonly #clockwork: Clockwork;
   readonly #view: ClusterView<ClusterNode>;
   readonly #healingMsMax: number;
+  readonly #initialData: CheckedOptions['commands'];
   #stopped: Promise<void> | null = null;
 
   /** One gateway for each node, then one for the proxy if there is one. */
   constructor(options: CheckedOptions, allGateways: readonly Gateway[]) {
-    const { primaries, replicas, directives, config, log, proxy } = options;
+    const { primaries, replicas, directives, config, log, proxy, startMs } = options;
     const gateways = allGateways.slice(0, primaries * (1 + replicas));
     this.tls = gateways[0].tls;
     const ports = gateways.map(({ port }) => port);
     const password = config.text('requirepass');
     const servers = new MemoryCluster({
-      ...{ primaries, replicas, ports, ...beginning() },
+      ...{ primaries, replicas, ports, ...beginning(startMs) },
       directives: { masterauth: password, ...directives },
       log: (node, line) => log(`${ports[node]}: ${line}`),
     });
-    this.proxy =
-      proxy &&
-      new RunningProxy({
-        servers,
-        gateway: allGateways[gateways.length],
-        nodePassword: password,
-        options: proxy,
-        log,
-      });
     const nodeTimeoutMs = config.number('cluster-node-timeout');
     const clockwork = new Clockwork({
       servers,
       reactionMs: 5 * nodeTimeoutMs + 5000,
       isAtRest: () => servers.findProblem() === null,
+      startMs,
     });
+    this.proxy =
+      proxy &&
+      new RunningProxy({
+        servers,
+        clockwork,
+        gateway: allGateways[gateways.length],
+        nodePassword: password,
+        options: proxy,
+        log,
+      });
+    this.#initialData = options.commands;
     this.#healingMsMax = 20 * nodeTimeoutMs + 10_000;
     this.#servers = servers;
     this.#clockwork = clockwork;
@@ -103,6 +110,7 @@ class RunningCluster implements TestCluster {
       const parts = { servers, index, clockwork, gateway, password };
       return new ClusterNode(parts, this.#view, (isDone) => this.#untilHealed(isDone));
     });
+    for (const node of this.nodes) node.noteConfig();
     this.#view.nodes = this.nodes;
     this.Connector = connectorOf(({ host, port }) => {
       const isMeant = (node: TestNode) => node.host === host && node.port === port;
@@ -111,12 +119,12 @@ class RunningCluster implements TestCluster {
   }
 
   /** Creates the initial data. */
-  async fill(commands: CheckedOptions['commands']): Promise<void> {
+  async fill(): Promise<void> {
     const owners = this.primaries as ClusterNode[];
     const slots = owners.map((owner) => SlotSet.parse(owner.slots));
     await Promise.all(
       owners.map((owner, i) =>
-        owner.execute(commands.filter(([, key]) => slots[i].has(this.slotOf(key)))),
+        owner.execute(this.#initialData.filter(([, key]) => slots[i].has(this.slotOf(key)))),
       ),
     );
   }
@@ -222,6 +230,30 @@ class RunningCluster implements TestCluster {
   async advance(duration: Duration): Promise<void> {
     this.#checkRunning();
     await this.#clockwork.advance(durationMs(duration));
+  }
+
+  get now(): number {
+    return this.#clockwork.wallMs;
+  }
+
+  async setTime(time: Instant): Promise<void> {
+    this.#checkRunning();
+    await this.#clockwork.setWall(instantMs(time));
+  }
+
+  /** Sets the clock to the option `now`, or to the real time. */
+  rewind(): Promise<void> {
+    return this.#clockwork.setWall();
+  }
+
+  async reset(): Promise<void> {
+    this.reconnect();
+    await this.#clockwork.deliver();
+    for (const node of this.nodes) await node.recover();
+    await this.healed();
+    await this.rewind();
+    await Promise.all(this.nodes.map((node) => node.empty()));
+    await this.fill();
   }
 
   stop(): Promise<void> {

@@ -4,8 +4,9 @@ import { MemoryServers } from '@slotmesh/memory-host';
 import type { ServerOptions, TestServer, TestTls } from './api.ts';
 import { Clockwork } from './clockwork.ts';
 import { connectorOf, type StreamConnector } from './connector.ts';
-import { type Duration, durationMs } from './duration.ts';
+import { type Duration, durationMs, type Instant, instantMs } from './duration.ts';
 import { Gateway, loadSecurity } from './gateway.ts';
+import type { CreatingCommand } from './initial-data.ts';
 import { checkServerOptions } from './options.ts';
 import { beginning } from './real-time.ts';
 import { RunningServer, type RunningServerParts } from './running-server.ts';
@@ -15,19 +16,20 @@ import { RunningServer, type RunningServerParts } from './running-server.ts';
  * if an option is wrong.
  */
 export async function startServer(options: ServerOptions = {}): Promise<TestServer> {
-  const { directives, config, commands, log, tls } = checkServerOptions(options, {});
+  const { directives, config, commands, log, startMs, tls } = checkServerOptions(options, {});
   const gateway = await Gateway.listen(await loadSecurity(tls));
   const servers = new MemoryServers(1, {
     directives,
     ports: [gateway.port],
-    ...beginning(),
+    ...beginning(startMs),
     log: (_, line) => log(line),
   });
-  const clockwork = new Clockwork({ servers, reactionMs: 5000, isAtRest: () => true });
+  const clockwork = new Clockwork({ servers, reactionMs: 5000, isAtRest: () => true, startMs });
   const password = config.text('requirepass');
-  const server = new LoneServer({ servers, index: 0, clockwork, gateway, password });
+  const server = new LoneServer({ servers, index: 0, clockwork, gateway, password }, commands);
   try {
     await server.restart();
+    server.noteConfig();
     await server.execute(commands);
     return server;
   } catch (error) {
@@ -39,10 +41,12 @@ export async function startServer(options: ServerOptions = {}): Promise<TestServ
 class LoneServer extends RunningServer implements TestServer {
   readonly Connector: StreamConnector;
   readonly tls: TestTls | undefined;
+  readonly #initialData: readonly CreatingCommand[];
   #stopped: Promise<void> | null = null;
 
-  constructor(parts: RunningServerParts) {
+  constructor(parts: RunningServerParts, initialData: readonly CreatingCommand[]) {
     super(parts);
+    this.#initialData = initialData;
     this.tls = parts.gateway.tls;
     this.Connector = connectorOf(() => this.connect());
   }
@@ -50,6 +54,24 @@ class LoneServer extends RunningServer implements TestServer {
   async advance(duration: Duration): Promise<void> {
     this.checkNotStopped();
     await this.parts.clockwork.advance(durationMs(duration));
+  }
+
+  get now(): number {
+    return this.parts.clockwork.wallMs;
+  }
+
+  async setTime(time: Instant): Promise<void> {
+    this.checkNotStopped();
+    await this.parts.clockwork.setWall(instantMs(time));
+  }
+
+  async reset(): Promise<void> {
+    this.checkNotStopped();
+    await this.parts.clockwork.setWall();
+    await this.recover();
+    await this.call('REPLICAOF', 'NO', 'ONE');
+    await this.empty();
+    await this.execute(this.#initialData);
   }
 
   stop(): Promise<void> {

@@ -43,10 +43,9 @@ function installPackages(project: string): void {
       name,
       join(root, 'node_modules', name),
     ]),
-    ...['jest', '@playwright/test'].map((name): [string, string] => [
-      name,
-      join(app, 'node_modules', name),
-    ]),
+    ...['jest', 'jest-environment-jsdom', 'jsdom', '@playwright/test'].map(
+      (name): [string, string] => [name, join(app, 'node_modules', name)],
+    ),
   ];
   for (const [name, from] of places) {
     const place = join(project, 'node_modules', name);

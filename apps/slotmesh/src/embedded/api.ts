@@ -1,0 +1,55 @@
+// What a program sees of its database.
+
+import type { CommandArgument } from '../in-process/argument.ts';
+import type { CommandError } from '../in-process/command-error.ts';
+
+/** Options of `open`. */
+export interface OpenOptions {
+  /** The port on 127.0.0.1, or false for none. Default: a free one. A chosen port keeps the process alive until `close`. */
+  readonly port?: number | false;
+  /** Directives with their names and values as in redis.conf: `{ maxmemory: '100mb', appendfsync: 'always' }`. */
+  readonly config?: Readonly<Record<string, string | number | boolean>>;
+  /** Called with each line of the log. Default: they are dropped. */
+  readonly log?: (line: string) => void;
+}
+
+/**
+ * A reply as RESP2 has it. `T` is the type of stored strings; a status such as `OK` is always text. Integers beyond 2^53 are bigints. A command
+ * that fails inside EXEC is an error in the array.
+ */
+export type DatabaseReply<T = string> =
+  | T
+  | string
+  | number
+  | bigint
+  | null
+  | (DatabaseReply<T> | CommandError)[];
+
+/** Runs commands without a socket, in the order of the calls. */
+export interface DatabaseConnection {
+  /** Resolves to the reply, with strings decoded as UTF-8. Rejects with a `CommandError` for an error reply, or with a `DatabaseError`. */
+  call(...command: readonly (CommandArgument | bigint)[]): Promise<DatabaseReply>;
+  /** The same, with strings as bytes. */
+  callBuffer(...command: readonly (CommandArgument | bigint)[]): Promise<DatabaseReply<Buffer>>;
+  /** Lets earlier calls finish, and rejects blocked and later ones. May be called more than once. */
+  close(): Promise<void>;
+  /** The same as {@link close}, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/**
+ * A Redis server inside this program. All parts of the program can share it: a blocked command delays no other call, and commands that
+ * would affect other callers, such as MULTI and SELECT, are refused.
+ */
+export interface Database extends DatabaseConnection {
+  /** `127.0.0.1`. */
+  readonly host: string;
+  /** The port for clients. Throws a `DatabaseError` with the option `port: false`. */
+  readonly port: number;
+  /** Such as `redis://127.0.0.1:41234`, with the password of `requirepass` if there is one. Throws like {@link port}. */
+  readonly url: string;
+  /** Opens a connection for one caller, which may use MULTI, WATCH, SELECT and AUTH. */
+  connect(): DatabaseConnection;
+  /** Lets earlier calls finish, syncs the file, disconnects all clients, and unlocks the folder. May be called more than once. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,119 @@
+// Hot path (per call). A connection to the server without a socket. Commands and replies still cross it as RESP, so the server treats it like
+// any other client: a reply waits for the append-only file in the same way.
+
+import type { GuestNode } from '@slotmesh/node';
+import { DEFAULT_REPLY_LIMITS, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
+import type { Connection, DirectClient } from '@slotmesh/server';
+import { CommandError } from '../in-process/command-error.ts';
+import type { DatabaseReply } from './api.ts';
+import { DatabaseError } from './errors.ts';
+import { Queue } from './queue.ts';
+
+/** Scripts can return deeper arrays and longer lines than a client would accept from a server that it does not trust. */
+const LIMITS = {
+  ...DEFAULT_REPLY_LIMITS,
+  bulkBytesMax: 2 ** 31,
+  lineBytesMax: 2 ** 29,
+  depthMax: 2 ** 16,
+};
+
+/** A call that waits for its reply. */
+export interface Call {
+  readonly decode: (bytes: Uint8Array) => unknown;
+  readonly resolve: (reply: never) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+export class DirectLink implements Connection {
+  readonly remoteAddress = '';
+  readonly remotePort = 0;
+  readonly localAddress = '';
+  readonly localPort = 0;
+  readonly unsentBytes = 0;
+  readonly client: DirectClient;
+  isClosed = false;
+  readonly #node: GuestNode;
+  readonly #decoder = new ReplyDecoder({ limits: LIMITS });
+  readonly #calls = new Queue<Call>();
+  readonly #onIdle: (link: DirectLink) => void;
+
+  /** `onIdle` is called whenever the last waiting call has ended. It must not call the server. */
+  constructor(node: GuestNode, onIdle: (link: DirectLink) => void) {
+    this.#node = node;
+    this.#onIdle = onIdle;
+    this.client = node.server.clients.acceptDirect(this);
+  }
+
+  /** Calls that wait for a reply. */
+  get waiting(): number {
+    return this.#calls.length;
+  }
+
+  /** Whether the last command waits for other clients or for replicas, as BLPOP and WAIT do. */
+  get isBlocked(): boolean {
+    const kind = this.client.session.waitsFor?.kind;
+    return kind === 'keys' || kind === 'replicas';
+  }
+
+  /** Whether replies wait for the end of the turn, or for the disk. */
+  get hasUnsentReplies(): boolean {
+    const { reply, transport } = this.client.session;
+    return reply.length + transport.outputBytes > 0;
+  }
+
+  /** Runs a command. With `mayHurry`, a reply that need not wait for anything is delivered before this returns. */
+  send(command: Uint8Array, call: Call, mayHurry: boolean): void {
+    this.#calls.push(call);
+    this.#node.run(() => {
+      this.client.onData(command);
+      if (mayHurry && this.#node.server.turn.isSettled) this.client.flush();
+    });
+  }
+
+  write(bytes: Uint8Array): void {
+    // The server reuses its buffer, and the parts of an incomplete reply are views.
+    this.#decoder.push(Buffer.from(bytes));
+    for (let reply = this.#decoder.next(); reply !== undefined; reply = this.#decoder.next()) {
+      const call = this.#calls.shift();
+      if (call !== undefined) settle(call, reply);
+    }
+    if (this.waiting === 0) this.#onIdle(this);
+  }
+
+  destroy(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    const message = 'the connection to the database was closed before the reply came';
+    while (this.waiting > 0) {
+      this.#calls.shift()?.reject(new DatabaseError('NO_REPLY', message, this.#node.failure));
+    }
+    this.#node.time.soon(() => this.client.onClosed());
+    this.#onIdle(this);
+  }
+
+  end(): void {
+    this.destroy();
+  }
+
+  // The sender looks at `client.isBehind` instead.
+  pause(): void {}
+  resume(): void {}
+  setKeepAlive(): void {}
+}
+
+function settle({ decode, resolve, reject }: Call, reply: Reply): void {
+  try {
+    const value = plain(reply, decode);
+    if (value instanceof CommandError) reject(value);
+    else resolve(value as never);
+  } catch (error) {
+    // A value may be too long for a string of JavaScript.
+    reject(error);
+  }
+}
+
+function plain(reply: Reply, decode: Call['decode']): DatabaseReply<unknown> {
+  if (reply instanceof Uint8Array) return decode(reply);
+  if (Array.isArray(reply)) return reply.map((one) => plain(one, decode));
+  return reply instanceof ReplyError ? new CommandError(reply.code, reply.message) : reply;
+}

@@ -1,0 +1,24 @@
+/** Why a database could not do what was asked for. */
+export type DatabaseErrorCode =
+  /** `open` has failed: the folder or the port is in use, or the files cannot be read. The message says which. */
+  | 'NOT_OPENED'
+  /** The database or connection was closed before the call. The command has not run. */
+  | 'CLOSED'
+  /** The connection was closed before the reply came. The command may have run. */
+  | 'NO_REPLY'
+  /** The command needs another kind of connection, or the database has no port. */
+  | 'UNSUPPORTED'
+  /** The database is closed, but its last writes could not be saved. */
+  | 'NOT_SAVED';
+
+/** A database could not do what was asked for. Wrong options and arguments are a `TypeError`. */
+export class DatabaseError extends Error {
+  override readonly name = 'DatabaseError';
+  /** The reason, for programs. */
+  readonly code: DatabaseErrorCode;
+
+  constructor(code: DatabaseErrorCode, message: string, cause?: unknown) {
+    super(message, cause === undefined ? {} : { cause });
+    this.code = code;
+  }
+}

@@ -1,0 +1,80 @@
+// What a caller of `open` may ask for. Everything is checked before anything is created.
+
+import { fileURLToPath } from 'node:url';
+import { type Config, checkConfig } from '@slotmesh/server';
+import { checkDirectives, checkNames, configOf } from '../in-process/options.ts';
+import { shown } from '../in-process/shown.ts';
+import type { OpenOptions } from './api.ts';
+
+const PORT_MAX = 65_535;
+
+/** The directives that a database refuses, at the start and in CONFIG SET. */
+const REFUSED: readonly (readonly [names: RegExp, reason: string])[] = [
+  [
+    /^(port|bind.*|unixsocket.*|tls-.*|slotmesh-(http-port|secret-file))$/,
+    'an embedded database has one plain port on 127.0.0.1, which the option port chooses',
+  ],
+  [
+    /^(dir|appendonly|appenddirname|appendfilename)$/,
+    'the folder that is given to open() decides where the data are stored',
+  ],
+  [/^(logfile|always-show-logo)$/, 'the log goes to the option log'],
+  [
+    /^(daemonize|supervised|pidfile|io-threads|shutdown-on-.*)$/,
+    'the process and its threads belong to the program',
+  ],
+  [/^cluster-enabled$/, 'an embedded database cannot be a node of a cluster'],
+];
+
+export interface CheckedOptions {
+  /** Null: in memory. */
+  readonly folder: string | null;
+  /** 0: a free one. Null: none. */
+  readonly port: number | null;
+  readonly config: Config;
+  readonly log: OpenOptions['log'];
+}
+
+/** Takes the arguments of `open`. Throws a TypeError. */
+export function checkArguments(first: unknown, second: OpenOptions | undefined): CheckedOptions {
+  if (first instanceof URL) return check(fileURLToPath(first), second);
+  if (first === undefined) return check(null, second);
+  if (typeof first === 'string' && first !== '') return check(first, second);
+  if (typeof first === 'object' && first !== null && second === undefined)
+    return check(null, first);
+  throw new TypeError(`the folder must be a path or a file URL, not ${shown(first)}`);
+}
+
+function check(folder: string | null, options: OpenOptions = {}): CheckedOptions {
+  checkNames(options, ['config', 'log', 'port']);
+  const { port = 0, config = {}, log } = options;
+  if (port !== false && !(Number.isInteger(port) && port >= 0 && port <= PORT_MAX)) {
+    throw new TypeError(
+      `port must be a number from 0 to ${PORT_MAX}, or false, not ${shown(port)}`,
+    );
+  }
+  if (log !== undefined && typeof log !== 'function') {
+    throw new TypeError(`log must be a function, not ${shown(log)}`);
+  }
+  const defaults = { save: '', appendonly: folder === null ? 'no' : 'yes' };
+  const directives = { ...defaults, ...checkDirectives(config, refusal) };
+  return { folder, port: port === false ? null : port, config: guardedConfig(directives), log };
+}
+
+function refusal(directive: string): string | null {
+  return REFUSED.find(([names]) => names.test(directive))?.[1] ?? null;
+}
+
+function guardedConfig(directives: Readonly<Record<string, string>>): Config {
+  const config = configOf(directives);
+  try {
+    checkConfig(config);
+  } catch (error) {
+    throw new TypeError(`config: ${(error as Error).message}`);
+  }
+  for (const [name] of config.entries()) {
+    const reason = refusal(name);
+    if (reason !== null) config.onChange([name], () => reason);
+  }
+  return config;
+}

@@ -1,0 +1,59 @@
+// Checks of the options that `open`, `startServer` and `startCluster` share. Each throws a TypeError.
+
+import { Config, DirectiveError, findDirective } from '@slotmesh/server';
+import { shown } from './shown.ts';
+
+type Directives = Readonly<Record<string, string | number | boolean>>;
+
+export function checkNames(options: object, names: readonly string[]): void {
+  checkObject('the options', options);
+  for (const name of Object.keys(options)) {
+    if (names.includes(name)) continue;
+    throw new TypeError(`there is no option ${name}, only ${names.join(', ')}`);
+  }
+}
+
+export function checkObject(name: string, value: unknown): void {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return;
+  throw new TypeError(
+    `${name} must be an object, not ${Array.isArray(value) ? 'an array' : shown(value)}`,
+  );
+}
+
+/** Returns the values as text, by main name. `refusal` says why a directive cannot be set, or returns null. */
+export function checkDirectives(
+  config: Directives,
+  refusal: (name: string) => string | null,
+): Record<string, string> {
+  checkObject('config', config);
+  const directives: [string, string][] = [];
+  for (const [name, value] of Object.entries(config)) {
+    const directive = findDirective(name);
+    if (directive === undefined) throw new TypeError(`config: there is no directive ${name}`);
+    const reason = refusal(directive.name);
+    if (reason !== null) throw new TypeError(`config: ${name} cannot be set: ${reason}`);
+    if (!['string', 'number', 'boolean'].includes(typeof value)) {
+      throw new TypeError(
+        `config: ${name} must be text, a number or a boolean, not ${shown(value)}`,
+      );
+    }
+    const text = typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value);
+    directives.push([directive.name, text]);
+  }
+  return Object.fromEntries(directives);
+}
+
+export function configOf(directives: Readonly<Record<string, string>>): Config {
+  const config = new Config();
+  for (const [name, value] of Object.entries(directives)) {
+    const directive = findDirective(name);
+    if (directive === undefined) throw new TypeError(`config: there is no directive ${name}`);
+    try {
+      config.load(directive, [value]);
+    } catch (error) {
+      if (!(error instanceof DirectiveError)) throw error;
+      throw new TypeError(`config: ${name} cannot be '${value}': ${error.message}`);
+    }
+  }
+  return config;
+}
