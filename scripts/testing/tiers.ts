@@ -35,6 +35,7 @@ const LONG = [
   'apps/node/test/replication/{collections,other-makes,plain}.test.ts',
   'apps/node/test/interop/{cluster-sync-mixed,damaged-nodes-conf,mixed-cluster,newer-cluster-features,newer-servers,replicas,tls}.test.ts',
   'apps/cluster/test/{moving-slots,peers}.test.ts',
+  'apps/slotmesh/test/embedded/programs.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
   'apps/proxy/test/workers.test.ts',
   'apps/proxy/test/frameworks/frameworks.test.ts',

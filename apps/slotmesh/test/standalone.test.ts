@@ -16,7 +16,7 @@ const SIZE_KB_MAX = 15_000;
 
 const EXAMPLE = `\`\`\`ts
 import assert from 'node:assert/strict';
-import { type ProxySettings, RedisProxy } from 'slotmesh';
+import { open, type ProxySettings, RedisProxy } from 'slotmesh';
 import { startCluster } from 'slotmesh/testing';
 
 // @ts-expect-error: the types of the inner packages are there, so this is not \`any\`.
@@ -26,6 +26,9 @@ const cluster = await startCluster({ proxy: true });
 assert.equal(await cluster.proxy.call('SET', 'a', reads ?? ''), 'OK');
 assert.equal(await cluster.nodeOf('a').call('GET', 'a'), 'nowhere');
 await cluster.stop();
+const db = await open('./data');
+assert.equal(await db.call('SET', 'visits', 41), 'OK');
+await db.close();
 \`\`\``;
 
 const directory = temporaryDirectory('slotmesh-standalone-');
