@@ -14,7 +14,7 @@ import {
 import { type Replies, takeAll } from '../commands/merge-replies.ts';
 import type { BlockingRule, CommandRule, LocalRule, ProxyRule } from '../commands/rule.ts';
 import { problemOfSource } from '../commands/whole-keyspace.ts';
-import { inDatabase, withPlainKeys } from '../cross-slot/databases.ts';
+import { inDatabase, prefixOf, withPlainKeys } from '../cross-slot/databases.ts';
 import { scriptCommandOf } from '../cross-slot/guarded-scripts.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import { problemWithPrefixes } from '../cross-slot/prefix-limits.ts';
@@ -118,10 +118,10 @@ export class CommandRunner {
       this.#client.fail(prefixed);
     } else if (name === null) this.execute(prefixed);
     else if (scripts.knowsDigests(name, prefixed)) {
-      this.execute(scripts.translate(name, prefixed, prefixDatabase));
+      this.execute(scripts.translate(name, prefixed, prefixOf(prefixDatabase)));
     } else {
       const kept = copyArguments(prefixed);
-      const translated = () => scripts.translate(name, kept, prefixDatabase);
+      const translated = () => scripts.translate(name, kept, prefixOf(prefixDatabase));
       this.#executeAfter(scripts.learnDigests(name, kept), translated);
     }
   }

@@ -9,7 +9,6 @@ import { errorOf, isString, stringIn } from '../commands/merge-replies.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { Cluster } from '../nodes/cluster.ts';
 import { all, type Task } from '../task.ts';
-import { prefixOf } from './databases.ts';
 import { LIBRARY_GUARD, SCRIPT_GUARD, withGuard } from './script-guard.ts';
 
 /** About 2 MB. Beyond it the oldest digest is forgotten. */
@@ -72,7 +71,7 @@ export class GuardedScripts {
   }
 
   /** The command as the nodes get it. `name` is the result of {@link scriptCommandOf}. */
-  translate(name: string, args: Arguments, database: number): Arguments {
+  translate(name: string, args: Arguments, prefix: string): Arguments {
     const { buffer, starts, ends, count } = args;
     const bytesAt = (i: number) => buffer.subarray(starts[i], ends[i]);
     const changes = new Map<number, Uint8Array>();
@@ -84,7 +83,7 @@ export class GuardedScripts {
       changes.set(count - 1, withGuard(LIBRARY_GUARD, bytesAt(count - 1)));
     // The prefix must not take the place of a missing key.
     if (name.startsWith('eval') && (integerAt(args, 2) ?? count) <= count - 3) {
-      changes.set(count, latin1Bytes(prefixOf(database)));
+      changes.set(count, latin1Bytes(prefix));
     }
     return withChanges(args, changes);
   }
