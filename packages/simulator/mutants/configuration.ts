@@ -78,4 +78,20 @@ export const CONFIGURATION: readonly Mutant[] = [
     foundBy: ['C20'],
     seedsMean: 2,
   }),
+  {
+    name: 'final-save-is-skipped',
+    source: 'rule Q9',
+    breaks: 'A node shuts down without saving its keys.',
+    edits: [
+      {
+        file: 'server/src/persistence/shutdown.ts',
+        find: '!this.saves(request) || persistence.isLoading',
+        replace: 'true',
+      },
+    ],
+    options: { judge: 'durable', configured: true, faults: [], faultyMs: 500 },
+    foundBy: ['Q9'],
+    seedsMean: 3,
+    seedsMax: 15,
+  },
 ];

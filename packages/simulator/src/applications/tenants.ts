@@ -2,6 +2,7 @@
 // answered as a plain server answers it, or be refused with the reason and have no effect.
 
 import { ReplyError } from '@slotmesh/resp';
+import { drawLimits } from '../configuration/draws.ts';
 import { ask, type Story } from '../judge/audit.ts';
 import { PlainServer } from '../judge/plain-server.ts';
 import { meaningOf, textOf } from '../judge/replies.ts';
@@ -21,6 +22,8 @@ const COMMANDS = `SET $ ?,SET $ ?,APPEND $ ?,GET $,MGET $ $,MSET $ ? $ ?,DEL $ $
 const SCRIPT = `for i, word in ipairs(ARGV) do if word:find('app:') then ARGV[i] = table.remove(KEYS, 1) end end
   return redis.call(unpack(ARGV))`;
 const REASONS = /^CROSSSLOT|through the proxy|--prefix-databases|--cross-slot|DB index is out/;
+/** A tiny memory budget refuses a script, and the proxy cannot repeat it behind a later command. */
+const OVER_BUDGET = /^OOM not enough working memory|^TRYAGAIN slot \d+ refused/;
 
 export function* auditTenants(parts: Surroundings): Story {
   const { world, fail, wallMs } = parts;
@@ -49,10 +52,11 @@ export function* auditTenants(parts: Surroundings): Story {
   ];
   const commands = [...logIn(0), ['FLUSHALL'], ...Array.from({ length: VISITS }, visit).flat()];
   const replies = yield* ask(parts, SECOND_PROXY, commands);
+  const reasons = drawLimits(world.options).memoryBudgetBytes ? [REASONS, OVER_BUDGET] : [REASONS];
   for (const [i, words] of commands.entries()) {
     const reply = replies[i];
     world.exchanged(null, 'tenant', () => `${textOf(words)} gives ${textOf(reply)}`);
-    if (reply instanceof ReplyError && REASONS.test(reply.message)) continue;
+    if (reply instanceof ReplyError && reasons.some((one) => one.test(reply.message))) continue;
     const [expected] = model.send(line, [words], wallMs());
     const [is, was] = [reply, expected].map((one) => {
       return one instanceof ReplyError ? '-' : meaningOf(commandNamed(words[0].toLowerCase()), one);

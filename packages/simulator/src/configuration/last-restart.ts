@@ -42,14 +42,14 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
     const user = ['ACL', 'SETUSER', "o'neill", ...dice.sample(RULES, dice.below(RULES.length))];
     if (!syncsDefinitions(options)) commands.push(user);
     world.note('config-rewrite', JSON.stringify(commands.flat().join(' ')), node);
-    node.send([...commands, ['CONFIG', 'REWRITE']], (reply) => {
-      replies.set(node, reply);
-      world.after(0, () => node.shutDown(dice));
-    });
+    node.send([...commands, ['CONFIG', 'REWRITE']], (reply) => replies.set(node, reply));
   }
   yield untilAll((node) => {
     const reply = replies.get(node) ?? null;
-    return reply === 'OK' ? node.isUp && 'does not stop' : `cannot rewrite: ${textOf(reply)}`;
+    if (reply !== 'OK') return `cannot rewrite: ${textOf(reply)}`;
+    // Replicas stop last, because what they receive during their final save is not in the file.
+    if (!node.isLoading && (isSource(node) || !nodes.some(isSource))) node.shutDown(dice);
+    return node.isUp && 'does not stop';
   });
   // Each node runs alone, so that no other can replace what it has lost.
   for (const node of nodes) {
@@ -58,14 +58,28 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
     yield untilAll((one) => one.isUp && one.server.state !== 'running' && 'does not load its data');
     if (!node.isUp) throw new InvariantError('Q9', node.index, 'does not start from its own files');
     const nowMs = Math.max(before.clocks.wallMs(), node.server.clocks.wallMs());
-    const fault = changed(factsOf(before, nowMs), factsOf(node.server, nowMs));
+    const compare = (skips?: (slot: number) => boolean): Verdict =>
+      changed(factsOf(before, nowMs, skips), factsOf(node.server, nowMs, skips));
+    let fault = compare();
+    if (fault !== null && options.durable && isSource(node)) {
+      const { topology } = node;
+      const isStray = (slot: number) => topology.ownerOf(slot) !== topology.self;
+      fault = compare(isStray) ?? world.history.tally.excuse('Q9', 'stray-keys');
+    }
     if (fault !== null) throw new InvariantError('Q9', node.index, `was restarted, and ${fault}`);
     node.stop('killed', dice);
   }
 }
 
+const isSource = ({ isUp, server }: SimulatedNode): boolean =>
+  isUp && server.replication.role !== 'replica';
+
 /** Settings, users, libraries and the keys that have not expired at `nowMs`; one a line, sorted. */
-function factsOf({ config, processor, keyspace }: Server, nowMs: number): string {
+function factsOf(
+  { config, processor, keyspace }: Server,
+  nowMs: number,
+  skips?: (slot: number) => boolean,
+): string {
   const facts: unknown[] = [
     ...config.entries(),
     ...[...AT_THE_END.keys()].map((name) => [name, config.hiddenValue(name)]),
@@ -80,6 +94,7 @@ function factsOf({ config, processor, keyspace }: Server, nowMs: number): string
     while (cursor !== 0n);
     for (const name of names) {
       const slot = config.isOn('cluster-enabled') ? keySlot(name) : 0;
+      if (skips?.(slot)) continue;
       const state = stateOf({ keyspace, database, slot }, latin1(name), nowMs);
       if (liveValue(state, nowMs) !== '') facts.push([database, latin1(name), state]);
     }

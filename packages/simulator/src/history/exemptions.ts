@@ -20,7 +20,7 @@ export type ExemptionName =
   | 'waived' | 'no-lease' | 'forced-failover' | 'contested-slot' | 'released-slot' | 'replaced-source'
   | 'emptied-replica' | 'other-voters' | 'reclaimed-slots' | 'edited-file' | 'renamed-node' | 'moving-subscription'
   | 'corrected-watch' | 'ended-script' | 'unsure-definition' | 'unsaved-data-id'
-  | 'beyond-tcp' | 'beyond-disk' | 'beyond-bus'
+  | 'beyond-tcp' | 'beyond-disk' | 'beyond-bus' | 'stray-keys'
   | 'unsynced' | 'file-off' | 'unreplicated' | 'stale-owner' | 'failing-disk' | 'unsettled-replica' | 'unheard-replica';
 
 export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
@@ -235,5 +235,11 @@ export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
       'a replica that starts 1.25 s after its primary, or a fault of the network after that start',
     end: 'with the first write of the primary',
     mutant: 'crashed-primary-leads',
+  },
+  'stray-keys': {
+    rules: ['Q9'],
+    scope: 'keys that a primary with durable writes has kept of slots that it does not own',
+    end: 'with the last restart, which may delete them',
+    mutant: 'final-save-is-skipped',
   },
 };
