@@ -23,6 +23,7 @@ export {
   type Roles,
   slotShares,
 } from './formed-cluster.ts';
+export { type LineKind, type LineValues, lineParser } from './line-parser.ts';
 export { MemoryClient } from './memory-client.ts';
 export {
   MemoryCluster,

@@ -1,12 +1,13 @@
 // The conditions that a scenario waits for or expects. Each returns what is so instead, or null if it holds.
 
+import { lineParser } from '@slotmesh/memory-host';
 import type { ClusterNode } from '@slotmesh/server';
 import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
 import { shortened } from '../bounds.ts';
 import { badSyntax } from '../errors.ts';
 import type { Node } from '../world/node.ts';
-import { type Kind, type Rule, readBy, rulesWith } from './grammar.ts';
-import { NODE, NODES, nodesKind, SLOTS, TEXT, TIME, wordKind } from './kinds.ts';
+import { type Kind, type Rule, readBy, rulesWith, word, wordKind } from './grammar.ts';
+import { NODE, NODES, nodesKind, SLOTS, TEXT, TIME } from './kinds.ts';
 import { VALUE } from './values.ts';
 
 type Objection = string | null;
@@ -18,7 +19,7 @@ export interface Condition {
 
 /** A number, a time, or a remembered number. */
 const AMOUNT: Kind<number> = {
-  pattern: `${TIME.pattern}|-?\\d+(?:\\.\\d+)?|\\$\\w+`,
+  syntax: lineParser.either(TIME.syntax, word('-?\\d+(?:\\.\\d+)?|\\$\\w+')),
   read: (text) => (/^\d.*\D$/.test(text) ? TIME.read(text) : (stage) => Number(stage.expand(text))),
 };
 
@@ -97,7 +98,11 @@ export const CONDITIONS: readonly Rule<Objection>[] = [
 ];
 
 export const CONDITION: Kind<Condition> = {
-  pattern: '.+?',
+  // Any words, and as few as possible, so that the error can quote a wrong condition.
+  syntax: {
+    usage: 'CONDITION',
+    read: ({ words }, at) => words.slice(at).map((_, i) => [null, at + i + 1]),
+  },
   read: (text) => {
     const bound =
       readBy(CONDITIONS, text) ?? badSyntax(`'${text}' is no condition. Type help for a list`);

@@ -3,8 +3,8 @@
 import { notPossible, ScenarioError } from '../errors.ts';
 import { CONDITION, type Condition } from './conditions.ts';
 import type { Effect } from './faults.ts';
-import { type Rule, rulesWith } from './grammar.ts';
-import { N, TIME, wordKind } from './kinds.ts';
+import { type Rule, rulesWith, wordKind } from './grammar.ts';
+import { N, TIME } from './kinds.ts';
 import type { Stage, Task } from './stage.ts';
 import { VALUE } from './values.ts';
 

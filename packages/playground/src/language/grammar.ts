@@ -1,30 +1,31 @@
 // A rule of the language is its usage, such as `wait until CONDITION [within TIME]`, and a function.
 //
-// The usage becomes a regular expression, the help text, and the types of the function's arguments:
+// The usage becomes a phrase of the parser, the help text, and the types of the function's arguments:
 //
 //   WORD   an argument of that kind       a|b    one of these words, which is an argument too
 //   a/b    a keyword in two forms         [...]  optional, with one argument at the end
 
+import { type LineKind, lineParser } from '@slotmesh/memory-host';
 import type { Stage } from './stage.ts';
+
+const { optional, parse, pattern, phrase } = lineParser;
+
+/** A text in quotes is one word. */
+const WORD = /(?:"(?:[^"\\]|\\.)*"|'[^']*')(?= |$)|[^ ]+/g;
 
 /** An argument that was read. It gets its value when its line runs, because nodes and variables come and go. */
 export type Bound<T> = (stage: Stage) => T;
 
 /** A kind of argument. */
 export interface Kind<T> {
-  /** A regular expression without capturing groups. */
-  readonly pattern: string;
-  /** Throws a `ScenarioError` if a text that fits the pattern is wrong all the same. */
+  /** The words that it takes. */
+  readonly syntax: LineKind<unknown>;
+  /** Throws a `ScenarioError` if a text that fits the syntax is wrong all the same. */
   readonly read: (text: string) => Bound<T>;
 }
 
-export interface Rule<T> {
-  readonly usage: string;
-  /** The whole rule, as in {@link Kind}. */
-  readonly pattern: string;
-  /** Undefined if the text does not fit. */
-  readonly read: (text: string) => Bound<T> | undefined;
-}
+/** Its value reads the arguments, which may throw. So that happens only after the whole line has fitted. */
+export type Rule<T> = LineKind<() => Bound<T>>;
 
 type Kinds = Readonly<Record<string, Kind<unknown>>>;
 
@@ -55,43 +56,47 @@ export function rulesWith<K extends Kinds>(kinds: K): RuleMaker<K> {
     usage: Usage,
     run: (stage: Stage, ...args: Arguments<K, Usage>) => T,
   ): Rule<T> => {
-    const { pattern, argumentKinds } = compile(usage, kinds);
-    const whole = new RegExp(`^${pattern}$`);
-    return {
-      usage: usage.replace(/\/\w+/g, ''),
-      // Every capturing group of `compile` begins like this.
-      pattern: pattern.replaceAll('((?:', '(?:(?:'),
-      read: (text) => {
-        const found = whole.exec(text);
-        if (found === null) return undefined;
-        const args = argumentKinds.map((kind, i) => {
-          return found[i + 1] === undefined ? () => undefined : kind.read(found[i + 1]);
-        });
-        return (stage) => run(stage, ...(args.map((bound) => bound(stage)) as Arguments<K, Usage>));
-      },
-    };
+    const parts = (usage.match(/\[.*?\]|\S+/g) ?? []).map((written) => partOf(written, kinds));
+    return phrase(parts, (...found: (() => Bound<unknown>)[]) => () => {
+      const args = found.map((read) => read());
+      return (stage) => run(stage, ...(args.map((bound) => bound(stage)) as Arguments<K, Usage>));
+    });
   };
 }
 
-function compile(usage: string, kinds: Kinds): { pattern: string; argumentKinds: Kind<unknown>[] } {
-  const argumentKinds: Kind<unknown>[] = [];
-  const parts = usage.split(' ').map((written, i) => {
-    const word = written.replace(/[[\]]/g, '');
-    const choice = { pattern: word.replaceAll('.', '\\.'), read: (text: string) => () => text };
-    const kind = kinds[word] ?? (word.includes('|') ? choice : undefined);
-    if (kind !== undefined) argumentKinds.push(kind);
-    const body = kind === undefined ? `(?:${word.replace('/', '|')})` : `((?:${kind.pattern}))`;
-    const [open, close] = [written.startsWith('[') ? '(?:' : '', written.endsWith(']') ? ')?' : ''];
-    return `${open}${i === 0 ? '' : ' +'}${body}${close}`;
-  });
-  return { pattern: parts.join(''), argumentKinds };
+function partOf(written: string, kinds: Kinds): string | Rule<unknown> {
+  if (written.startsWith('[')) {
+    const parts = written
+      .slice(1, -1)
+      .split(' ')
+      .map((one) => partOf(one, kinds));
+    const present = phrase(parts, (...found: (() => Bound<unknown>)[]) => found[0]);
+    return optional(present, () => () => undefined);
+  }
+  const kind = written.includes('|') ? wordKind(written.replaceAll('.', '\\.')) : kinds[written];
+  if (kind === undefined) return written;
+  return {
+    usage: written,
+    *read(line, at) {
+      for (const [, next] of kind.syntax.read(line, at)) {
+        yield [() => kind.read(line.words.slice(at, next).join(' ')), next];
+      }
+    },
+  };
+}
+
+/** One word that matches a regular expression. */
+export function word(source: string): LineKind<unknown> {
+  const whole = new RegExp(`^(?:${source})$`);
+  return pattern(source, source, (text) => whole.test(text) || undefined);
+}
+
+/** A kind of one word that stands for itself. */
+export function wordKind(source: string): Kind<string> {
+  return { syntax: word(source), read: (text) => () => text };
 }
 
 /** Reads a text by the first rule that fits. */
 export function readBy<T>(rules: readonly Rule<T>[], text: string): Bound<T> | undefined {
-  for (const rule of rules) {
-    const bound = rule.read(text);
-    if (bound !== undefined) return bound;
-  }
-  return undefined;
+  return parse(lineParser.either(...rules), text.match(WORD) ?? [], () => undefined)?.();
 }

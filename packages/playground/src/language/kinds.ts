@@ -2,11 +2,12 @@
 
 import { splitArguments } from '@slotmesh/conf-file';
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
+import { lineParser } from '@slotmesh/memory-host';
 import { badSyntax, notPossible } from '../errors.ts';
 import type { Node } from '../world/node.ts';
 import { durationMs } from '../world/settings.ts';
 import { PROXY, type World } from '../world/world.ts';
-import type { Kind } from './grammar.ts';
+import { type Kind, word } from './grammar.ts';
 
 /** One direction between two machines. */
 export type Way = readonly [from: string, to: string];
@@ -14,7 +15,8 @@ export type Way = readonly [from: string, to: string];
 const WAIT_MS_MAX = 3_600_000;
 const RANGE = '[A-Z](?:-[A-Z])?';
 const SIDE = `(?:others|(?:${PROXY}|${RANGE})(?:,(?:${PROXY}|${RANGE}))*)`;
-const listOf = (item: string): string => `${item}(?: +${item})*`;
+export const NUMBER = '\\d{1,15}(?:\\.\\d+)?';
+const { either, several } = lineParser;
 
 function nodesIn(world: World, range: string): Node[] {
   const [first, last = first] = range
@@ -25,14 +27,14 @@ function nodesIn(world: World, range: string): Node[] {
 }
 
 export const NODE: Kind<Node> = {
-  pattern: '[A-Z]',
+  syntax: word('[A-Z]'),
   read: (name) => (stage) => stage.world.node(name),
 };
 
 /** `all` means the nodes that pass the test. */
 export function nodesKind(isAmongAll: (node: Node) => boolean): Kind<readonly Node[]> {
   return {
-    pattern: `all|${listOf(RANGE)}`,
+    syntax: either(word('all'), several(word(RANGE))),
     read: (text) => {
       return ({ world }) => {
         if (text === 'all') return world.nodes.filter(isAmongAll);
@@ -45,7 +47,7 @@ export function nodesKind(isAmongAll: (node: Node) => boolean): Kind<readonly No
 export const NODES: Kind<readonly Node[]> = nodesKind(() => true);
 
 export const LINKS: Kind<readonly Way[]> = {
-  pattern: listOf(`${SIDE}<?>${SIDE}`),
+  syntax: several(word(`${SIDE}<?>${SIDE}`)),
   read: (text) => (stage) => text.split(/ +/).flatMap((link) => waysOf(stage.world, link)),
 };
 
@@ -65,7 +67,7 @@ function waysOf(world: World, link: string): Way[] {
 }
 
 export const TIME: Kind<number> = {
-  pattern: '\\d+(?:\\.\\d+)?(?:ms|s|min|NT)',
+  syntax: word('\\d+(?:\\.\\d+)?(?:ms|s|min|NT)'),
   read: (text) => {
     return ({ world }) => {
       const timeouts = Number.parseFloat(text) * world.settings.timeoutMs;
@@ -76,12 +78,12 @@ export const TIME: Kind<number> = {
 };
 
 export const N: Kind<number> = {
-  pattern: '\\d{1,15}(?:\\.\\d+)?',
+  syntax: word(NUMBER),
   read: (text) => () => Number(text),
 };
 
 export const SLOTS: Kind<SlotSet> = {
-  pattern: listOf('\\d+(?:-\\d+)?'),
+  syntax: several(word('\\d+(?:-\\d+)?')),
   read: (text) => {
     try {
       const slots = SlotSet.parse(text);
@@ -94,14 +96,9 @@ export const SLOTS: Kind<SlotSet> = {
 };
 
 export const TEXT: Kind<string> = {
-  pattern: `"(?:[^"\\\\]|\\\\.)*"|'[^']*'|[^ "']+`,
+  syntax: word(`"(?:[^"\\\\]|\\\\.)*"|'[^']*'|[^ "']+`),
   read: (quoted) => {
     const [text] = splitArguments(quoted) ?? badSyntax('the quotes are not balanced');
     return (stage) => stage.expand(text);
   },
 };
-
-/** A kind of one word that stands for itself. */
-export function wordKind(pattern: string): Kind<string> {
-  return { pattern, read: (word) => () => word };
-}

@@ -6,8 +6,8 @@ import { consoleText } from '../clients/reply-text.ts';
 import { notPossible } from '../errors.ts';
 import type { Node } from '../world/node.ts';
 import type { Effect } from './faults.ts';
-import { type Kind, type Rule, rulesWith } from './grammar.ts';
-import { N, NODE, NODES, SLOTS, TEXT } from './kinds.ts';
+import { type Kind, type Rule, rulesWith, word } from './grammar.ts';
+import { N, NODE, NODES, NUMBER, SLOTS, TEXT } from './kinds.ts';
 import type { Stage, Task } from './stage.ts';
 
 const LOAD_PER_SECOND_MAX = 5000;
@@ -18,7 +18,7 @@ const FILL_KEYS_AT_ONCE = 500;
 const OPERATOR_SESSION = 0;
 
 const WEIGHTS: Kind<readonly (readonly [Node, number])[]> = {
-  pattern: `[A-Z]=${N.pattern}(?:,[A-Z]=${N.pattern})*`,
+  syntax: word(`[A-Z]=${NUMBER}(?:,[A-Z]=${NUMBER})*`),
   read: (text) => {
     return ({ world }) =>
       text.split(',').map((pair) => [world.node(pair[0]), Number(pair.slice(2))]);

@@ -1,6 +1,7 @@
 // The values that a scenario can look at. Each is a text; conditions that compare numbers convert it.
 
 import { type BusMessage, busMessageBytes, NodeFlag } from '@slotmesh/cluster-bus';
+import { lineParser } from '@slotmesh/memory-host';
 import type { Topology } from '@slotmesh/topology';
 import { rawText } from '../clients/reply-text.ts';
 import type { Exchange } from '../clients/terminal.ts';
@@ -8,8 +9,8 @@ import { notPossible } from '../errors.ts';
 import { CONFIG_PATH, type Node } from '../world/node.ts';
 import type { MessageCount } from '../world/traffic.ts';
 import { PROXY, type World } from '../world/world.ts';
-import { type Bound, type Kind, type Rule, readBy, rulesWith } from './grammar.ts';
-import { NODE, NODES, wordKind } from './kinds.ts';
+import { type Bound, type Kind, type Rule, readBy, rulesWith, wordKind } from './grammar.ts';
+import { NODE, NODES } from './kinds.ts';
 
 const rule = rulesWith({
   NODE,
@@ -59,7 +60,7 @@ export const VALUES: readonly Rule<string | number>[] = [
 ];
 
 export const VALUE: Kind<string> = {
-  pattern: VALUES.map(({ pattern }) => pattern).join('|'),
+  syntax: lineParser.either(...VALUES),
   read: (text) => {
     const bound = readBy(VALUES, text) as Bound<string | number>;
     return (stage) => String(bound(stage));

@@ -24,138 +24,67 @@ export type ReplicationRecordInput =
       readonly words: readonly string[];
     };
 
+type Of<Kind, Fields> = Readonly<{ kind: Kind; atMs: number; node: number } & Fields>;
+type Timed<Kind, Fields = unknown> = Of<Kind, { nowMs: number } & Fields>;
+
 /**
  * Times: `atMs` is virtual time since the run began, `nowMs` what the node's own clock said.
  * @deprecated Use `logEvents` and `LogEvent`.
  */
 export type TraceRecord =
   /** A process starts. `conf`: the text of its nodes.conf, its own address in place. */
-  | {
-      readonly kind: 'start';
-      readonly atMs: number;
-      readonly node: number;
-      readonly nowMs: number;
-      readonly conf: string;
-      /** What its machine's random numbers are seeded with. */
-      readonly random: readonly [number, number, number, number];
-      readonly options: ClusterOptions;
-    }
+  | Timed<
+      'start',
+      {
+        conf: string;
+        /** What its machine's random numbers are seeded with. */
+        random: readonly [number, number, number, number];
+        options: ClusterOptions;
+      }
+    >
   /** A process has ended. */
-  | { readonly kind: 'stop'; readonly atMs: number; readonly node: number; readonly why: string }
-  | {
-      readonly kind: 'input';
-      readonly atMs: number;
-      readonly node: number;
-      readonly nowMs: number;
-      readonly input: ClusterInput;
-    }
-  | {
-      readonly kind: 'command';
-      readonly atMs: number;
-      readonly node: number;
-      readonly nowMs: number;
-      readonly command: OperatorCommand;
-      readonly outcome: OperatorOutcome;
-    }
+  | Of<'stop', { why: string }>
+  | Timed<'input', { input: ClusterInput }>
+  | Timed<'command', { command: OperatorCommand; outcome: OperatorOutcome }>
   /** What a process starts with has been loaded, its `keys` before that. */
-  | {
-      readonly kind: 'dataLoaded';
-      readonly atMs: number;
-      readonly node: number;
-      readonly nowMs: number;
-      readonly isMissing: boolean;
-    }
+  | Timed<'dataLoaded', { isMissing: boolean }>
   /** The batch of the inputs and commands before is over. */
-  | {
-      readonly kind: 'settle';
-      readonly atMs: number;
-      readonly node: number;
-      readonly nowMs: number;
-    }
+  | Timed<'settle'>
   /** What the machine asked for since the last settle, in its order. */
-  | {
-      readonly kind: 'effect';
-      readonly atMs: number;
-      readonly node: number;
-      readonly effect: ClusterEffect;
-    }
+  | Of<'effect', { effect: ClusterEffect }>
   /** CONFIG SET. */
-  | {
-      readonly kind: 'options';
-      readonly atMs: number;
-      readonly node: number;
-      readonly options: ClusterOptions;
-    }
+  | Of<'options', { options: ClusterOptions }>
   /** The number of keys that a node holds in a slot; the machine reads it. */
-  | {
-      readonly kind: 'keys';
-      readonly atMs: number;
-      readonly node: number;
-      readonly slot: number;
-      readonly count: number;
-    }
+  | Of<'keys', { slot: number; count: number }>
   /** The replication of a process begins, before its `start`. */
-  | {
-      readonly kind: 'replicationStart';
-      readonly atMs: number;
-      readonly node: number;
-      readonly nowMs: number;
-      readonly random: readonly [number, number, number, number];
-      readonly options: ReplicationOptions;
-      readonly saved: SavedHistory | null;
-      readonly startsAsReplica: boolean;
-    }
-  | {
-      readonly kind: 'replicationInput';
-      readonly atMs: number;
-      readonly node: number;
-      readonly nowMs: number;
-      readonly input: ReplicationRecordInput;
-    }
-  | {
-      readonly kind: 'replicationSettle';
-      readonly atMs: number;
-      readonly node: number;
-      readonly nowMs: number;
-    }
+  | Timed<
+      'replicationStart',
+      {
+        random: readonly [number, number, number, number];
+        options: ReplicationOptions;
+        saved: SavedHistory | null;
+        startsAsReplica: boolean;
+      }
+    >
+  | Timed<'replicationInput', { input: ReplicationRecordInput }>
+  | Timed<'replicationSettle'>
   /** What the machine of replication asked for until its last settle. */
-  | {
-      readonly kind: 'replicationEffect';
-      readonly atMs: number;
-      readonly node: number;
-      readonly effect: ReplicationEffect;
-    }
+  | Of<'replicationEffect', { effect: ReplicationEffect }>
   /** A command that was executed, and goes into the stream. */
-  | {
-      readonly kind: 'append';
-      readonly atMs: number;
-      readonly node: number;
-      readonly words: readonly string[];
-    }
+  | Of<'append', { words: readonly string[] }>
   /** Bytes of the stream that were executed. */
-  | {
-      readonly kind: 'applied';
-      readonly atMs: number;
-      readonly node: number;
-      readonly bytes: number;
-      readonly db: number;
-    }
+  | Of<'applied', { bytes: number; db: number }>
   /** Whether a snapshot is being loaded, in place of the data that were there; the rules of the cluster read it. */
-  | {
-      readonly kind: 'loading';
-      readonly atMs: number;
-      readonly node: number;
-      readonly isLoading: boolean;
-    }
+  | Of<'loading', { isLoading: boolean }>
   /** A fault, an operator or a phase of the run, in words for the log. `node`: -1 = none. */
-  | {
-      readonly kind: 'environment';
-      readonly atMs: number;
-      readonly node: number;
-      /** The fault or action: 'partition', 'meet', 'phase'. */
-      readonly what: string;
-      readonly detail: string;
-    };
+  | Of<
+      'environment',
+      {
+        /** The fault or action: 'partition', 'meet', 'phase'. */
+        what: string;
+        detail: string;
+      }
+    >;
 
 /**
  * Takes the records of a run, in their order.

@@ -1,6 +1,7 @@
 // How a command is declared.
 
-import { type Kind, type Part, phrase, type Values } from './grammar.ts';
+import type { LineValues } from '@slotmesh/memory-host';
+import { type Kind, phrase } from './grammar.ts';
 import type { Stage } from './stage.ts';
 
 /** Lines for the transcript, or the stage on which the script goes on. */
@@ -10,9 +11,9 @@ export type Action = (stage: Stage) => Outcome;
 
 export type Commands = Readonly<Record<string, Kind<Action>>>;
 
-export function command<const P extends readonly Part[]>(
+export function command<const P extends readonly (string | Kind<unknown>)[]>(
   parts: P,
-  run: (stage: Stage, ...values: Values<P>) => Outcome,
+  run: (stage: Stage, ...values: LineValues<P>) => Outcome,
 ): Kind<Action> {
   return phrase(
     parts,

@@ -1,5 +1,6 @@
-// The grammar of a line. A command declares its parts: keywords, and arguments of some kind. The parser tries one alternative after the
-// other. Its errors name the first word that none of them could read, and what was expected in its place.
+// The errors of scripts, and the building blocks of their commands. The parser is shared with the playground.
+
+import { type LineKind as Kind, lineParser } from '@slotmesh/memory-host';
 
 /** Why a script cannot be run. */
 export type ScriptErrorCode =
@@ -35,121 +36,18 @@ export function badArgument(message: string): ScriptError {
   return new ScriptError('BAD_ARGUMENT', message);
 }
 
-/** The words of a line. */
-export class Words {
-  readonly #words: readonly string[];
-  #position = 0;
-  /** The last word that was tried to read, and what it could have been. */
-  #furthest = 0;
-  readonly #expected = new Set<string>();
+export type { Kind };
+export const pattern: typeof lineParser.pattern = lineParser.pattern;
+export const phrase: typeof lineParser.phrase = lineParser.phrase;
+export const either: typeof lineParser.either = lineParser.either;
+export const optional: typeof lineParser.optional = lineParser.optional;
+export const several: typeof lineParser.several = lineParser.several;
 
-  constructor(words: readonly string[]) {
-    this.#words = words;
-  }
-
-  /** Takes the next word if `read` returns a value for it. */
-  take<T>(expected: string, read: (word: string) => T | undefined): T | undefined {
-    if (this.#position > this.#furthest) this.#expected.clear();
-    this.#furthest = Math.max(this.#furthest, this.#position);
-    if (this.#position === this.#furthest) this.#expected.add(expected);
-    const word = this.#words[this.#position];
-    const value = word === undefined ? undefined : read(word);
-    if (value !== undefined) this.#position++;
-    return value;
-  }
-
-  /** Goes back to the present word if `read` returns undefined. */
-  attempt<T>(read: () => T | undefined): T | undefined {
-    const start = this.#position;
-    const value = read();
-    if (value === undefined) this.#position = start;
-    return value;
-  }
-
-  /** Reads the whole line. Throws {@link ScriptError}. */
-  readAll<T>(kind: Kind<T>): T {
-    const value = kind.read(this);
-    if (value !== undefined) {
-      if (this.#position === this.#words.length) return value;
-      this.take('the end of the line', () => undefined);
-    }
-    const word = this.#words[this.#furthest];
-    const found = word === undefined ? 'the line ends' : `found '${word}'`;
-    throw badArgument(`expected ${[...this.#expected].join(', ')}; ${found}`);
-  }
-}
-
-/** A kind of argument. */
-export interface Kind<T> {
-  /** In the syntax of a command: 'NODES'. */
-  readonly usage: string;
-  /** Takes the words of an argument. Returns undefined if the next words are none. */
-  readonly read: (words: Words) => T | undefined;
-}
-
-/** An argument, or a keyword; 'sees/see' = one of these, of which the first is the usual one. */
-export type Part = string | Kind<unknown>;
-
-export type Values<P extends readonly Part[]> = P extends readonly [infer First, ...infer Rest]
-  ? Rest extends readonly Part[]
-    ? First extends Kind<infer T>
-      ? [T, ...Values<Rest>]
-      : Values<Rest>
-    : []
-  : [];
-
-/** Parts in their order. `make` gets the arguments. */
-export function phrase<const P extends readonly Part[], T>(
-  parts: P,
-  make: (...values: Values<P>) => T | undefined,
-): Kind<T> {
-  const kinds = parts.map((part) => (typeof part === 'string' ? keyword(part) : part));
-  return {
-    usage: kinds.map(({ usage }) => usage).join(' '),
-    read: (words) => {
-      return words.attempt(() => {
-        const values: unknown[] = [];
-        for (const [i, kind] of kinds.entries()) {
-          const value = kind.read(words);
-          if (value === undefined) return undefined;
-          if (kind === parts[i]) values.push(value);
-        }
-        return make(...(values as Values<P>));
-      });
-    },
-  };
-}
-
-function keyword(forms: string): Kind<string> {
-  const [usage, ...others] = forms.split('/');
-  return pattern(usage, `'${usage}'`, (word) => {
-    return word === usage || others.includes(word) ? usage : undefined;
+/** Throws {@link ScriptError}. */
+export function readAll<T>(kind: Kind<T>, words: readonly string[]): T {
+  return lineParser.parse(kind, words, (reason) => {
+    throw badArgument(reason);
   });
-}
-
-/** A kind of one word. `read` returns undefined if the word is none of them. */
-export function pattern<T>(
-  usage: string,
-  expected: string,
-  read: (word: string) => T | undefined,
-): Kind<T> {
-  return { usage, read: (words) => words.take(expected, read) };
-}
-
-// ---- kinds that are made of others -------------------------------------------------------------------------------------
-
-/** The first of these kinds that can be read. */
-export function either<T>(...kinds: readonly Kind<T>[]): Kind<T> {
-  return {
-    usage: kinds.map(({ usage }) => usage).join('|'),
-    read: (words) => {
-      for (const kind of kinds) {
-        const value = kind.read(words);
-        if (value !== undefined) return value;
-      }
-      return undefined;
-    },
-  };
 }
 
 /** An argument behind a keyword. */
@@ -157,27 +55,9 @@ export function after<T>(word: string, kind: Kind<T>): Kind<T> {
   return phrase([word, kind], (value) => value as T);
 }
 
-export function optional<T, const D = T>(kind: Kind<T>, otherwise: D): Kind<T | D> {
-  return { usage: `[${kind.usage}]`, read: (words) => kind.read(words) ?? otherwise };
-}
-
 /** Whether a keyword is there. */
 export function flag(word: string): Kind<boolean> {
   return optional(meanings({ [word]: true }), false);
-}
-
-/** One or more. */
-export function several<T>(kind: Kind<T>): Kind<readonly T[]> {
-  return {
-    usage: `${kind.usage}...`,
-    read: (words) => {
-      const values: T[] = [];
-      for (let next = kind.read(words); next !== undefined; next = kind.read(words)) {
-        values.push(next);
-      }
-      return values.length === 0 ? undefined : values;
-    },
-  };
 }
 
 /** Words, and what they mean. */
@@ -193,7 +73,7 @@ export function oneOf<const T extends string>(...words: readonly T[]): Kind<T> {
 export type Setting<T> = (value: string) => T;
 
 export function setting<V, T>(kind: Kind<V>, make: (value: V) => T): Setting<T> {
-  return (value) => make(new Words([value]).readAll(kind));
+  return (value) => make(readAll(kind, [value]));
 }
 
 /** NAME=VALUE, any number of them. */

@@ -36,14 +36,6 @@ const LIST = phrase([several(RANGE)], (ranges) => ranges.flat());
 
 export const NODES: Kind<NodeSet> = { ...either<NodeSet>(ALL, LIST), usage: 'NODES' };
 
-/** 'B C A': the last node is the object of the command. */
-export const NODES_AND_NODE: Kind<{ readonly who: readonly number[]; readonly whom: number }> = {
-  ...phrase([LIST], (all) => {
-    return all.length < 2 ? undefined : { who: all.slice(0, -1), whom: all[all.length - 1] };
-  }),
-  usage: 'NODES NODE',
-};
-
 export const LINK: Kind<Link> = pattern('LINK', 'a link (A>B, A<>B or A,B<>others)', (word) => {
   const [, left, arrow, right] = /^([^<>]+)(<>|>)([^<>]+)$/.exec(word) ?? [];
   if (left === undefined) return undefined;

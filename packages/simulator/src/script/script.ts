@@ -6,7 +6,7 @@ import { NETWORK_COMMANDS } from './commands/network.ts';
 import { DISK_COMMANDS, OPERATOR_COMMANDS, PROCESS_COMMANDS } from './commands/nodes.ts';
 import { SLOT_COMMANDS } from './commands/slots.ts';
 import { OBSERVING_COMMANDS, WORLD_COMMANDS } from './commands/world.ts';
-import { ScriptError, Words } from './grammar.ts';
+import { readAll, ScriptError } from './grammar.ts';
 
 /** All commands by name. docs/scripts.md explains them. */
 export const COMMANDS: Commands = {
@@ -93,7 +93,7 @@ function parseStatement(text: string, line: number): Statement {
     throw new ScriptError('UNKNOWN_COMMAND', `there is no command '${name}'`, line);
   }
   try {
-    return { line, name, run: new Words(words).readAll(COMMANDS[name]) };
+    return { line, name, run: readAll(COMMANDS[name], words) };
   } catch (error) {
     if (!(error instanceof ScriptError)) throw error;
     const message = `${error.message}; the syntax is '${name} ${COMMANDS[name].usage}'`;

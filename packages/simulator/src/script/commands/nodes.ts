@@ -9,7 +9,7 @@ import type { SimulatedNode } from '../../world/simulated-node.ts';
 import { type Commands, command } from '../command.ts';
 import { flipBitIn } from '../forge.ts';
 import { after, either, flag, meanings, oneOf, optional, phrase, ScriptError } from '../grammar.ts';
-import { NODE, NODES, NODES_AND_NODE, NUMBER, PLACE, SLOTS, TIME, text } from '../kinds.ts';
+import { NODE, NODES, NUMBER, PLACE, SLOTS, TIME, text } from '../kinds.ts';
 import { nameOf } from '../names.ts';
 import type { Stage } from '../stage.ts';
 import { transcriptLine } from '../transcript.ts';
@@ -25,9 +25,9 @@ function order(stage: Stage, index: number, ...commands: readonly OperatorComman
 }
 
 export const OPERATOR_COMMANDS: Commands = {
-  meet: command([NODES_AND_NODE, optional(after('at', PLACE), null)], (stage, nodes, given) => {
-    const place = given ?? stage.node(nodes.whom).place;
-    return nodes.who.flatMap((index) => order(stage, index, meetCommand({ place })));
+  meet: command([NODES, NODE, optional(after('at', PLACE), null)], (stage, who, whom, given) => {
+    const place = given ?? stage.node(whom).place;
+    return stage.nodes(who).flatMap(({ index }) => order(stage, index, meetCommand({ place })));
   }),
 
   forget: command([NODE, flag('former'), NODE], (stage, who, isFormer, whom) => {
@@ -62,9 +62,9 @@ export const OPERATOR_COMMANDS: Commands = {
     return order(stage, who, { kind: 'reset', hard: how === 'hard' });
   }),
 
-  replicate: command([NODES_AND_NODE], (stage, { who, whom }) => {
+  replicate: command([NODES, NODE], (stage, who, whom) => {
     const { id } = stage.node(whom);
-    return who.flatMap((index) => order(stage, index, { kind: 'replicate', id }));
+    return stage.nodes(who).flatMap(({ index }) => order(stage, index, { kind: 'replicate', id }));
   }),
 
   detach: command([NODE], (stage, who) => order(stage, who, { kind: 'detach' })),
