@@ -1,12 +1,14 @@
 // The two ways to install the repository as one package: the tarball of `npm pack`, and its git URL. Both start from a repository outside the
 // checkout that has the checkout's files, uncommitted ones too. They fetch the build tools as a user's install does.
 
+import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { linkPackages, PROJECTS, toolsOf, writeExamples } from '../../../scripts/check/examples.ts';
 import { capture, root } from '../../../scripts/lib/run.mjs';
+import { needProgram } from '../../../scripts/testing/installed.ts';
 import { freeClusterPort, freePort, temporaryDirectory } from '../../../scripts/testing/ports.ts';
 import { ask } from './support/ask.ts';
 import { endAll, Program } from './support/program.ts';
@@ -82,6 +84,17 @@ describe.each([
     expect(sizeKb).toBeLessThanOrEqual(SIZE_KB_MAX);
     const manifest = readFileSync(join(project, 'node_modules/slotmesh/package.json'), 'utf8');
     expect(await run(project, bin, '--version')).toBe(`slotmesh ${JSON.parse(manifest).version}\n`);
+  });
+
+  it.for([['bun'], ['deno', 'run', '--allow-all']])('runs in %s', async (command, { skip }) => {
+    const [runtime, ...flags] = command;
+    needProgram(runtime, spawnSync(runtime, ['--version']).status === 0, skip);
+    expect(await run(project, runtime, ...flags, bin, 'node', '--version')).toContain('server v=');
+    const program = `import { open } from 'slotmesh';
+      await using db = await open('${runtime}-data');
+      console.log(await db.call('SET', 'a', 1));`;
+    writeFileSync(join(project, 'open.mjs'), program);
+    expect(await run(project, runtime, ...flags, 'open.mjs')).toBe('OK\n');
   });
 
   it('starts a server', async () => {

@@ -20,5 +20,6 @@ export function programOf(packageName: string): string {
 export function becomeProgram(packageName: string, args: readonly string[]): string {
   const program = programOf(packageName);
   process.argv.splice(1, process.argv.length, program, ...args);
-  return program;
+  // Deno cannot import the program itself: in node_modules it takes a file without an extension for CommonJS.
+  return join(dirname(program), 'main.js');
 }

@@ -1,0 +1,10 @@
+// Also the deprecated command `slotmesh-cluster`: `npx @slotmesh/node` only works if all commands of the package are one file. It may take
+// the first in the alphabet, which is why there is `run-slotmesh-node`.
+// The shims of pnpm and Windows hide the name of the command, so its own options select it too.
+const [, name = '', ...args] = process.argv;
+const isLauncher =
+  name.endsWith('slotmesh-cluster') ||
+  args.some((arg) => /^--(primaries|replicas|reset)(=|$)/.test(arg));
+
+if (isLauncher) await (await import('../dist/deprecated/launcher.js')).main(args);
+else await import('../dist/program/program.js');
