@@ -15,7 +15,12 @@ const common = {
   // Our modules do nothing when they are loaded, so those that are not used can be left out.
   treeshake: { moduleSideEffects: false },
 };
-const minify = { mangle: false, compress: false, codegen: { removeWhitespace: true } };
+// Functions and classes keep their names, for stack traces.
+const minify = {
+  mangle: { keepNames: true },
+  compress: false,
+  codegen: { removeWhitespace: true },
+};
 
 /**
  * Both entries, which share the server.

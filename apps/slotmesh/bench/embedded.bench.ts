@@ -38,7 +38,8 @@ async function measureCalls(folder: string, quick: boolean): Promise<void> {
   const valkey = await startRedis({ command: VALKEY_9.command, args: ['--appendonly', 'yes'] });
   const redis = new Redis(valkey.port, '127.0.0.1');
   const compare = async (command: string, reply: string, ...sides: [ours: Send, theirs: Send]) => {
-    const operations = quick ? 10 : 10_000;
+    const fullCount = command === 'SET' ? KEYS.length : 10_000;
+    const operations = quick ? 10 : fullCount;
     const cases = sides.map((send) => ({
       name: command,
       operations,

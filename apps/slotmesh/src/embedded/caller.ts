@@ -12,11 +12,14 @@ import { type Call, DirectLink } from './direct-link.ts';
 import { DatabaseError } from './errors.ts';
 import { Queue } from './queue.ts';
 import { checkServed } from './refusals.ts';
+import { encodeShortCommand } from './short-command.ts';
 
 /** Replies come at once for this long, and then at the end of the turn. Otherwise a loop of awaited calls would starve timers and sockets. */
 const HURRY_MS = 1;
 /** Between two looks at a link that is behind. The server does not report when one kind of wait becomes another. */
 const POLL_MS = 1;
+
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 type Command = readonly (CommandArgument | bigint)[];
 
@@ -50,12 +53,12 @@ export class Caller implements DatabaseConnection {
       if (this.#closed !== null) throw this.#closedError();
       const args = encodedCommand(command);
       checkServed(args, this.#isShared);
-      const bytes = encodeCommand(args);
       const call = { decode, resolve, reject };
-      if (this.#queue.length === 0 && !this.#mustWait) this.#send(bytes, call);
-      else {
+      if (this.#queue.length === 0 && !this.#mustWait) {
+        this.#send(encodeShortCommand(args) ?? encodeCommand(args), call);
+      } else {
         if (this.#queue.length === 0) setTimeout(this.#sendQueued, POLL_MS);
-        this.#queue.push({ bytes, call });
+        this.#queue.push({ bytes: encodeCommand(args), call });
       }
     });
   }
@@ -151,9 +154,9 @@ export class Caller implements DatabaseConnection {
 }
 
 function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return Buffer.from(bytes);
 }
 
 function textOf(bytes: Uint8Array): string {
-  return bufferOf(bytes).toString();
+  return UTF8.decode(bytes);
 }

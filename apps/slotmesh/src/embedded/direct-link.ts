@@ -17,8 +17,12 @@ const LIMITS = {
   depthMax: 2 ** 16,
 };
 
+const DOLLAR = 0x24;
+const ZERO = 0x30;
+
 /** A call that waits for its reply. */
 export interface Call {
+  /** The bytes are valid only during the call. */
   readonly decode: (bytes: Uint8Array) => unknown;
   readonly resolve: (reply: never) => void;
   readonly reject: (error: unknown) => void;
@@ -34,6 +38,8 @@ export class DirectLink implements Connection {
   isClosed = false;
   readonly #node: GuestNode;
   readonly #decoder = new ReplyDecoder({ limits: LIMITS });
+  /** The decoder may have the beginning of a reply. */
+  #isDecoding = false;
   readonly #calls = new Queue<Call>();
   readonly #onIdle: (link: DirectLink) => void;
 
@@ -71,13 +77,24 @@ export class DirectLink implements Connection {
   }
 
   write(bytes: Uint8Array): void {
+    const string = this.#isDecoding ? null : wholeString(bytes);
+    if (string === null) this.#decode(bytes);
+    else this.#answer(string);
+    if (this.waiting === 0) this.#onIdle(this);
+  }
+
+  #decode(bytes: Uint8Array): void {
     // The server reuses its buffer, and the parts of an incomplete reply are views.
     this.#decoder.push(Buffer.from(bytes));
     for (let reply = this.#decoder.next(); reply !== undefined; reply = this.#decoder.next()) {
-      const call = this.#calls.shift();
-      if (call !== undefined) settle(call, reply);
+      this.#answer(reply);
     }
-    if (this.waiting === 0) this.#onIdle(this);
+    this.#isDecoding = this.waiting > 0;
+  }
+
+  #answer(reply: Reply): void {
+    const call = this.#calls.shift();
+    if (call !== undefined) settle(call, reply);
   }
 
   destroy(): void {
@@ -99,6 +116,18 @@ export class DirectLink implements Connection {
   pause(): void {}
   resume(): void {}
   setKeepAlive(): void {}
+}
+
+/** The content of a chunk that is exactly one bulk string, the most common reply. Otherwise null. */
+function wholeString(bytes: Uint8Array): Uint8Array | null {
+  if (bytes[0] !== DOLLAR) return null;
+  let at = 1;
+  let length = 0;
+  while (bytes[at] >= ZERO) length = length * 10 + bytes[at++] - ZERO;
+  const start = at + 2;
+  return at > 1 && start + length + 2 === bytes.length
+    ? bytes.subarray(start, start + length)
+    : null;
 }
 
 function settle({ decode, resolve, reject }: Call, reply: Reply): void {

@@ -31,6 +31,15 @@ describe.each(['memory', 'everysec', 'always'])('db.call with %s', (kind) => {
     await expect(db.call()).rejects.toThrow('needs a name');
   });
 
+  it('echoes text of every short length, also behind a blocked command', async () => {
+    const texts = Array.from({ length: 600 }, (_, i) => '$1\r\n'.repeat(150).slice(0, i));
+    for (const text of [...texts, '\ufeffé']) expect(await db.call('ECHO', text)).toBe(text);
+    const own = db.connect();
+    const replies = [own.call('BLPOP', 'l', 0), ...texts.map((text) => own.call('ECHO', text))];
+    await db.call('RPUSH', 'l', 'x');
+    expect(await Promise.all(replies)).toEqual([['l', 'x'], ...texts]);
+  });
+
   it('shares no bytes with the caller', async () => {
     for (const size of [3, 70_000, 3_000_000]) {
       const value = Buffer.alloc(size, 'ff0080', 'hex');
