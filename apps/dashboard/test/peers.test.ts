@@ -5,7 +5,7 @@ import { HEAT_CELL_SLOTS } from '@slotmesh/observer';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { Fleet } from '../../node/test/interop/support/fleet.ts';
+import { Fleet, follow, introduce } from '../../node/test/interop/support/fleet.ts';
 import {
   redisServer,
   type ServerKind,
@@ -33,12 +33,8 @@ function watchAndOperate(kind: ServerKind, name: RegExp, hasSlotStats = true): v
     await second.call('CLUSTER', 'ADDSLOTSRANGE', 8392, 16383);
     for (const [i, server] of servers.entries())
       await server.call('CLUSTER', 'SET-CONFIG-EPOCH', i + 1);
-    for (const [i, server] of servers.entries()) {
-      await server.call('CLUSTER', 'MEET', '127.0.0.1', servers[(i + 1) % 3].port);
-    }
-    await eventually('it replicates', async () => {
-      expect(await replica.call('CLUSTER', 'REPLICATE', ids[0])).toBe('OK');
-    });
+    await introduce(servers);
+    await follow(replica, first, servers);
 
     const seeds = [{ host: 'localhost', port: first.port }];
     const dashboard = await startDashboard({

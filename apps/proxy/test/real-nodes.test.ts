@@ -4,7 +4,12 @@ import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { describeWithNewerServers } from '../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../scripts/testing/real-redis.ts';
-import { Fleet, formClusterByHand } from '../../node/test/interop/support/fleet.ts';
+import {
+  Fleet,
+  follow,
+  formClusterByHand,
+  introduce,
+} from '../../node/test/interop/support/fleet.ts';
 import {
   redisServer,
   type ServerKind,
@@ -36,27 +41,10 @@ function testNodes(kind: ServerKind): void {
     const servers = await fleet.start([kind, kind, kind, kind], options);
     [primaries, replicas] = [servers.slice(0, 2), servers.slice(2)];
     await formClusterByHand(primaries);
-    for (const [i, replica] of replicas.entries()) {
-      for (const { port } of primaries) await replica.call('CLUSTER', 'MEET', '127.0.0.1', port);
-      const id = await primaries[i].text('CLUSTER', 'MYID');
-      await eventually('the replica follows', async () => {
-        expect(await replica.text('CLUSTER', 'REPLICATE', id)).toBe('OK');
-      });
-    }
+    await introduce(servers);
+    await Promise.all(replicas.map((replica, i) => follow(replica, primaries[i], servers)));
     for (const server of primaries) {
       await server.call('ACL', 'SETUSER', 'few', 'on', '>word', '~*', '+@all', '-multi', '-xinfo');
-      await eventually('the replica is online', async () => {
-        expect(await server.text('INFO', 'replication')).toContain('state=online');
-      });
-      // The proxy asks any primary for the members of the cluster.
-      for (const replica of replicas) {
-        const id = await replica.text('CLUSTER', 'MYID');
-        await eventually('the primary knows whom each replica follows', async () => {
-          expect(await server.text('CLUSTER', 'NODES')).toMatch(
-            new RegExp(`^${id} \\S+ slave [0-9a-f]{40} `, 'm'),
-          );
-        });
-      }
     }
     proxy = await startProxy(primaries, { passLogin: true });
   });

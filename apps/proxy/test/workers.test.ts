@@ -210,7 +210,8 @@ describeWithRedis('a proxy with two workers', () => {
       client.socket.write('INCR a\r\n'.repeat(100));
       await client.next();
     }
-    const exited = once(program.child, 'exit');
+    // The log is complete only at 'close'.
+    const exited = once(program.child, 'close');
     // A terminal sends the signal to all processes.
     for (const id of [...program.workerIds(), program.child.pid as number]) {
       process.kill(id, 'SIGINT');

@@ -2,6 +2,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { afterEach, describe, expect, it } from 'vitest';
+import { until } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithRedis,
   type RedisServer,
@@ -115,9 +116,7 @@ describeWithRedis('operators get the replies of a real server', () => {
       return stdout.trim();
     };
     await cli('CLUSTER', 'ADDSLOTS', '15495');
-    for (let i = 0; i < 100 && (await cli('SET', 'a', 'b')) !== 'OK'; i++) {
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
+    await until('the server serves', async () => (await cli('SET', 'a', 'b')) === 'OK');
     const node = new TestNode();
     node.execute({ kind: 'addSlots', slots: [15495] });
     node.keys.set(15495, 1);

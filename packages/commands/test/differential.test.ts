@@ -1,8 +1,8 @@
 // Our replies against those of Valkey, byte by byte, in both protocols. What no two servers have in common
 // is taken out in support/transcript.ts; where we differ on purpose the README says so, and the corpus leaves it out.
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithRedis,
   describeWithReference,
@@ -187,11 +187,10 @@ async function comparison(
 
 /** A primary waits a while after its start before it serves. */
 async function untilServing(server: RedisServer, cluster: TestCluster): Promise<void> {
-  for (let i = 0; i < 200; i++) {
+  await eventually('the server serves', async () => {
     const [info] = await realReplies(server.port, [['CLUSTER', 'INFO']]);
-    if (info.includes('cluster_state:ok')) break;
-    await delay(50);
-  }
+    expect(info).toContain('cluster_state:ok');
+  });
   cluster.settle(3000);
   cluster.settle(3000);
 }

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { connect as connectTls, TLSSocket } from 'node:tls';
 import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { testCertificates } from '../../../scripts/testing/certificates.ts';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
   Connection,
   listenForSockets,
@@ -20,7 +21,6 @@ const theirs = testCertificates();
 const { files } = ours;
 const host = '127.0.0.1';
 const [OLD, NEW, OTHER] = ['old', 'new', 'other'].map((word) => word.repeat(16));
-const eventually = (check) => vi.waitFor(check, { timeout: 20_000 });
 
 const cleanups = [];
 afterEach(() => {
@@ -228,7 +228,9 @@ describe('with certificates', () => {
     const second = connectTls({ ...options, session }).resume();
     await once(second, 'secureConnect');
     expect(second.isSessionReused()).toBe(true);
-    await eventually(() => expect(server.peers).toEqual([{ uris: [] }, { uris: [] }]));
+    await eventually('the peer has noticed', () =>
+      expect(server.peers).toEqual([{ uris: [] }, { uris: [] }]),
+    );
     second.destroy();
     port.server = serverWith('required');
     const third = connectTls({ ...options, session }).on('error', () => {});
@@ -259,7 +261,7 @@ describe('with a shared secret', () => {
       expect(await exchange(server, client)).not.toBe('echoed');
     }
     expect(server.peers.map(({ secret }) => secret)).toEqual([NEW, OLD]);
-    await eventually(() => expect(server.failures).toHaveLength(3));
+    await eventually('the peer has noticed', () => expect(server.failures).toHaveLength(3));
   });
 
   test('sends nothing to a server that has a certificate in place of the secret', async () => {
@@ -284,16 +286,18 @@ describe('the limits of handshakes', () => {
     const stalled = echoServer({ server: port.server }, { handshakeMsMax: 50 });
     plainSocket(stalled).write(Buffer.of(0x16, 3, 1, 1));
     const silent = plainSocket(server);
-    await eventually(() => expect(server.peers).toEqual([undefined]));
+    await eventually('the peer has noticed', () => expect(server.peers).toEqual([undefined]));
     silent.write('late');
     expect(String(await once(silent, 'data'))).toBe('late');
-    await eventually(() => expect(stalled.failures).toEqual(['TIMEOUT']));
+    await eventually('the peer has noticed', () => expect(stalled.failures).toEqual(['TIMEOUT']));
   });
 
   test('silent sockets make room for a client', async () => {
     const server = echoServer({ server: serverWith('none') }, { handshakesMax: () => 4 });
     for (let i = 0; i < 10; i++) plainSocket(server);
-    await eventually(() => expect(server.failures).toEqual(Array(6).fill('TOO_MANY_HANDSHAKES')));
+    await eventually('the peer has noticed', () =>
+      expect(server.failures).toEqual(Array(6).fill('TOO_MANY_HANDSHAKES')),
+    );
     expect(server.acceptor.size).toBe(4);
     expect(await exchange(server, clientWith())).toBe('echoed');
   });

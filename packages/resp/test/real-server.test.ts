@@ -1,8 +1,10 @@
 // Sends the same bytes to Valkey and to our decoder. The replies of Valkey must match the decoder's result.
 
+import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithReference,
   type RedisServer,
@@ -52,21 +54,16 @@ class Client {
   }
 }
 
-/** Sends requests on a second connection until `done`, so that the server gets time to handle the first one. */
-async function until(server: RedisServer, done: () => boolean): Promise<void> {
+/** Waits until `check` passes. It must still pass after some round trips on a second connection, in which the server could send more. */
+async function untilStable(server: RedisServer, check: () => void): Promise<void> {
+  await eventually('the server has replied', check);
   const other = await Client.open(server.port);
-  const deadline = Date.now() + 3000;
-  let asked = 0;
-  let extra = 4;
-  while (extra > 0 && Date.now() < deadline) {
+  for (let i = 0; i < 4; i++) {
     other.send(latin1('PING\r\n'));
-    asked++;
-    while (other.received.split('\n').length <= asked && Date.now() < deadline) {
-      await new Promise((resolve) => setImmediate(resolve));
-    }
-    if (done()) extra--;
+    await once(other.socket, 'data');
   }
   other.end();
+  check();
 }
 
 /** What the server replies to the commands of the test inputs, and to the error at their end. */
@@ -174,10 +171,10 @@ describeWithReference('a real server', () => {
       client.send(piece);
       if (pieces.length > 1) await new Promise((resolve) => setImmediate(resolve));
     }
-    const isThere = () => client.received === wanted.reply && (client.closed || !wanted.closed);
-    await until(target, isThere);
+    await untilStable(target, () => {
+      expect({ reply: client.received, closed: client.closed }).toEqual(wanted);
+    });
     client.end();
-    expect({ reply: client.received, closed: client.closed }).toEqual(wanted);
   }
 
   describe('handles malformed and unusual input like the decoder', () => {
@@ -208,9 +205,8 @@ describeWithReference('a real server', () => {
     const client = await Client.open(server.port);
     client.send(encodeCommands([...commands, ['ECHO', 'the end']]));
     const end = '$7\r\nthe end\r\n';
-    await until(server, () => client.received.endsWith(end));
+    await untilStable(server, () => expect(client.received.endsWith(end)).toBe(true));
     client.end();
-    expect(client.received.endsWith(end)).toBe(true);
     return client.received.slice(0, -end.length);
   }
 
@@ -276,7 +272,7 @@ describeWithReference('doubles', () => {
     const scores = numbers.filter((number) => !Number.isNaN(number));
     const commands = scores.map((score, i) => ['ZINCRBY', 'z', String(score), String(i)]);
     client.send(encodeCommands([...commands, ['QUIT']]));
-    await until(server, () => client.received.endsWith('+OK\r\n'));
+    await untilStable(server, () => expect(client.received).toMatch(/\+OK\r\n$/));
     client.end();
     const texts = client.received.split('\r\n').filter((_, i) => i % 2 === 1);
     const others = scores.filter((score, i) => formatDouble(score) !== texts[i]);

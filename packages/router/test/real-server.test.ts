@@ -1,10 +1,10 @@
 // Compares with a cluster of two nodes, and with a plain server.
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { COMMANDS, CommandTable } from '@slotmesh/command-table';
 import { encodeCommand } from '@slotmesh/resp';
 import fc from 'fast-check';
 import { beforeAll, expect, it } from 'vitest';
+import { eventually } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithRedis,
   type RedisServer,
@@ -52,7 +52,9 @@ describeWithRedis('beside redis-server', () => {
     expect(meaningOf(await ask(low.port, 'GET', LOW_KEY))).toBe('clusterDown');
     await ask(low.port, 'CLUSTER', 'MEET', '127.0.0.1', String(high.port));
     for (const { port } of [low, high]) {
-      while (!(await ask(port, 'CLUSTER', 'INFO')).includes('cluster_state:ok')) await delay(20);
+      await eventually('the node serves', async () => {
+        expect(await ask(port, 'CLUSTER', 'INFO')).toContain('cluster_state:ok');
+      });
     }
   });
 

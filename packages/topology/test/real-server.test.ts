@@ -1,7 +1,7 @@
 // Compares the views with a real cluster.
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { until } from '../../../scripts/testing/eventually.ts';
 import {
   describeWithReference,
   type RedisServer,
@@ -115,7 +115,8 @@ describeWithReference('views beside Valkey', () => {
    * with data.
    */
   async function untilSettled(): Promise<void> {
-    while (!(await Promise.all(servers.map(isSettled))).every(Boolean)) await delay(50);
+    const areSettled = async () => (await Promise.all(servers.map(isSettled))).every(Boolean);
+    await until('all nodes are settled', areSettled, { timeoutMs: 100_000 });
   }
 
   async function isSettled(server: RedisServer): Promise<boolean> {

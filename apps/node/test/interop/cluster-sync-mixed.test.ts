@@ -3,9 +3,9 @@
 import { afterAll, expect, it } from 'vitest';
 import { testCertificates } from '../../../../scripts/testing/certificates.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet, untilAgreed } from './support/fleet.ts';
+import { Fleet, joinAll } from './support/fleet.ts';
 import { ours } from './support/server-process.ts';
-import { startWithTls, TLS_LINKS } from './support/tls.ts';
+import { BY_TLS, startWithTls, TLS_LINKS } from './support/tls.ts';
 import { eventually } from './support/wait.ts';
 
 const LIBRARY = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
@@ -29,9 +29,7 @@ describeWithNewerServers('cluster-sync beside', (theirs) => {
       );
     }
     await first.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16_383);
-    for (const node of [second, real])
-      await node.call('CLUSTER', 'MEET', '127.0.0.1', first.tlsPort);
-    await untilAgreed(servers);
+    await joinAll(servers, BY_TLS);
     await first.call('ACL', 'SETUSER', 'alice', 'on', '>secret');
     await first.call('FUNCTION', 'LOAD', LIBRARY);
     const id = await real.text('CLUSTER', 'MYID');

@@ -13,7 +13,7 @@ import {
   myself,
   parseClusterNodes,
 } from './support/cluster-view.ts';
-import { createByRedisCli, Fleet, formCluster, untilAgreed } from './support/fleet.ts';
+import { createByRedisCli, Fleet, formCluster, introduce, untilAgreed } from './support/fleet.ts';
 import { ConnectionLostError, RespConnection } from './support/resp-connection.ts';
 import { ours, type ServerProcess } from './support/server-process.ts';
 
@@ -28,7 +28,7 @@ describeWithRedis(title('a node that is killed while an operator works on it'), 
   let peer: ServerProcess;
   beforeAll(async () => {
     [victim, peer] = await fleet.start([ours, ours]);
-    await victim.call('CLUSTER', 'MEET', '127.0.0.1', peer.port);
+    await introduce([victim, peer]);
   });
   afterAll(() => fleet.dispose());
 
@@ -129,8 +129,8 @@ describeWithRedis(title('a node that is killed while redis-cli creates the clust
       );
 
       await created;
+      await introduce(servers);
       for (const [i, server] of servers.entries()) {
-        await servers[0].call('CLUSTER', 'MEET', '127.0.0.1', server.port);
         if ((await myself(server)).slots !== '') continue;
         await server.call('CLUSTER', 'ADDSLOTSRANGE', ...shares[i].split('-'));
       }

@@ -3,7 +3,7 @@
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { afterAll, expect, it } from 'vitest';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet, formClusterByHand, untilAgreed } from './support/fleet.ts';
+import { Fleet, follow, formClusterByHand, joinAll, untilAgreed } from './support/fleet.ts';
 import { type ServerProcess, slotmeshNode } from './support/server-process.ts';
 import { eventually } from './support/wait.ts';
 
@@ -25,10 +25,8 @@ describeWithNewerServers('durable writes beside', (theirs) => {
     const servers = await fleet.start(kinds, DIRECTIVES);
     const [primary, first, second, ...replicas] = servers;
     await formClusterByHand([primary, first, second]);
-    for (const { port } of replicas) await primary.call('CLUSTER', 'MEET', '127.0.0.1', port);
-    await untilAgreed(servers);
-    const id = await primary.text('CLUSTER', 'MYID');
-    for (const replica of replicas) await replica.call('CLUSTER', 'REPLICATE', id);
+    await joinAll(servers);
+    await Promise.all(replicas.map((replica) => follow(replica, primary, servers)));
     await untilAgreed(servers);
     const start = async () => {
       await primary.call('CLUSTER', 'DURABLE', 'ON');

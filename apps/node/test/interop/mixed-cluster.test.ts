@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { describeWithRedis, runRedisCli } from '../../../../scripts/testing/real-redis.ts';
 import { clientLibraries } from './support/cluster-clients.ts';
 import { clusterInfo, clusterNodes, nodeOn } from './support/cluster-view.ts';
-import { createByRedisCli, Fleet, formCluster, untilAgreed } from './support/fleet.ts';
+import { createByRedisCli, Fleet, formCluster, joinAll, untilAgreed } from './support/fleet.ts';
 import { ours, redisServer, type ServerProcess } from './support/server-process.ts';
 import { cluster, withoutComplaint } from './support/tools.ts';
 import { eventually } from './support/wait.ts';
@@ -233,9 +233,8 @@ describeWithRedis('three real nodes and two of ours', () => {
   it("our nodes show a real primary's replica, and its failure", async () => {
     const [primary] = servers;
     const [replica] = await fleet.start([redisServer]);
-    await replica.call('CLUSTER', 'MEET', '127.0.0.1', primary.port);
     const everyone = [...servers, replica];
-    await untilAgreed(everyone);
+    await joinAll(everyone);
     await replica.call('CLUSTER', 'REPLICATE', await idOf(primary));
     const nodes = await eventually('everyone shows the replica', async () => {
       const agreed = await untilAgreed(everyone);

@@ -4,7 +4,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { clusterNodes, myself, nodeOn } from './support/cluster-view.ts';
-import { Fleet, formCluster, untilAgreed } from './support/fleet.ts';
+import { Fleet, follow, formCluster, joinAll, untilAgreed } from './support/fleet.ts';
 import {
   NODE_TIMEOUT_MS,
   ours,
@@ -30,15 +30,10 @@ async function setUp(fleet: Fleet, cast: Cast): Promise<Stage> {
   const [primary, ...voters] = await fleet.start([cast.primary, ...cast.voters]);
   await formCluster([primary, ...voters]);
   const [replica] = await fleet.start([cast.replica]);
-  await replica.call('CLUSTER', 'MEET', '127.0.0.1', primary.port);
-  await untilAgreed([primary, ...voters, replica]);
-  await replica.call('CLUSTER', 'REPLICATE', await primary.text('CLUSTER', 'MYID'));
-  await untilAgreed([primary, ...voters, replica]);
-  // Ours is no candidate before it had its primary's data once.
-  await eventually('the replica has the data', async () => {
-    const info = await replica.text('INFO', 'replication');
-    if (!info.includes('master_link_status:up')) throw new Error(info);
-  });
+  const servers = [primary, ...voters, replica];
+  await joinAll(servers);
+  await follow(replica, primary, servers);
+  await untilAgreed(servers);
   const { flags } = await nodeOn(voters[0], replica.port);
   expect(flags).toContain('slave');
   return { primary, replica, voters };

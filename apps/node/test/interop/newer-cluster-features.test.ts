@@ -7,7 +7,7 @@ import {
   REDIS_8,
   VALKEY_9,
 } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet, formClusterByHand } from './support/fleet.ts';
+import { Fleet, follow, formClusterByHand, introduce } from './support/fleet.ts';
 import { ours, type ServerProcess } from './support/server-process.ts';
 import { eventually } from './support/wait.ts';
 
@@ -19,16 +19,6 @@ async function announce(server: ServerProcess, i: number): Promise<void> {
     ...['CONFIG', 'SET', 'cluster-announce-client-ipv4', `192.0.2.${i}`],
     ...['cluster-announce-client-port', 7000 + i, 'availability-zone', `zone-${i}`],
   );
-}
-
-async function follow(replica: ServerProcess, primary: ServerProcess): Promise<void> {
-  const id = await primary.text('CLUSTER', 'MYID');
-  await replica.call('CLUSTER', 'MEET', '127.0.0.1', primary.port);
-  await eventually('the replica follows', async () => {
-    expect(await replica.call('CLUSTER', 'REPLICATE', id)).toBe('OK');
-    expect(await primary.text('CLUSTER', 'NODES')).toContain(`slave ${id}`);
-    expect(await replica.text('INFO', 'replication')).toContain('master_link_status:up');
-  });
 }
 
 describeWithNewerServers(
@@ -74,9 +64,9 @@ describeWithNewerServers(
         [...ARGS, '--cluster-manual-failover-timeout', '600000'],
       );
       await formClusterByHand(primaries);
-      for (const { port } of primaries) await replica.call('CLUSTER', 'MEET', '127.0.0.1', port);
+      await introduce([...primaries, replica]);
       await leaving.call('SET', '{b}', 'v');
-      await follow(replica, leaving);
+      await follow(replica, leaving, primaries);
 
       expect(await replica.call('CLUSTER', 'REPLICATE', 'NO', 'ONE')).toBe('OK');
       expect(await replica.call('DBSIZE')).toBe(0);
@@ -84,7 +74,7 @@ describeWithNewerServers(
         expect(await leaving.call('CLUSTER', 'SHARDS')).toHaveLength(4);
       });
 
-      await follow(replica, leaving);
+      await follow(replica, leaving, primaries);
       // Valkey's order travels in the stream. That can begin a second after the link is up, at the replica's next ACK.
       await leaving.call('SET', '{b}streamed', 1);
       const id = await leaving.text('CLUSTER', 'MYID');
@@ -117,7 +107,7 @@ describeWithNewerServers(
       await eventually('Redis has the next message', async () => {
         expect(await their.text('CLUSTER', 'NODES')).toMatch(/127.0.0.1:\d+@\d+,ours.example/);
       });
-      expect(their.log()).not.toMatch(/extension/i);
+      expect(await their.completeLog()).not.toMatch(/extension/i);
     });
   },
   [REDIS_8],

@@ -2,7 +2,7 @@
 
 import { afterAll, expect, it } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
-import { Fleet, formClusterByHand } from './support/fleet.ts';
+import { Fleet, follow, formClusterByHand, introduce } from './support/fleet.ts';
 import { ours, PATIENT } from './support/server-process.ts';
 import { eventually } from './support/wait.ts';
 
@@ -25,13 +25,8 @@ describeWithNewerServers('replicas of ours', (theirs) => {
         await one.call('CONFIG', 'SET', 'availability-zone', 'West Europe');
     }
     const ids = await Promise.all(primaries.map((one) => one.text('CLUSTER', 'MYID')));
-    for (const [i, replica] of replicas.entries()) {
-      for (const { port } of primaries) await replica.call('CLUSTER', 'MEET', '127.0.0.1', port);
-      await eventually('the replica follows', async () => {
-        expect(await replica.call('CLUSTER', 'REPLICATE', ids[i])).toBe('OK');
-        expect(await primaries[i].text('INFO', 'replication')).toContain('state=online');
-      });
-    }
+    await introduce([...primaries, ...replicas]);
+    await Promise.all(replicas.map((replica, i) => follow(replica, primaries[i], primaries)));
     await source.call('SET', '{b}string', 'v');
     await source.call('HSET', '{b}hash', 'a', '1');
     await source.call('HEXPIRE', '{b}hash', 1000, 'FIELDS', 1, 'a');

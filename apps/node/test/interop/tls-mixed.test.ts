@@ -6,9 +6,9 @@ import { testCertificates } from '../../../../scripts/testing/certificates.ts';
 import { describeWithNewerServers } from '../../../../scripts/testing/newer-servers.ts';
 import { runTool } from '../../../../scripts/testing/redis-server.ts';
 import { myself } from './support/cluster-view.ts';
-import { Fleet, untilAgreed } from './support/fleet.ts';
+import { Fleet, follow, joinAll, untilAgreed } from './support/fleet.ts';
 import { ours } from './support/server-process.ts';
-import { startWithTls, TLS_LINKS } from './support/tls.ts';
+import { BY_TLS, startWithTls, TLS_LINKS } from './support/tls.ts';
 import { eventually } from './support/wait.ts';
 
 const KEY = keyForSlot(0, 'key:');
@@ -38,8 +38,7 @@ describeWithNewerServers('tls-cluster yes', (theirs) => {
       return stdout.trim();
     };
     await cli('--cluster', 'create', ...[first, second, third].map(tlsAddress), '--cluster-yes');
-    await spare.call('CLUSTER', 'MEET', '127.0.0.1', first.tlsPort);
-    await untilAgreed(servers);
+    await joinAll(servers, BY_TLS);
     await first.call('SET', KEY, 'value');
 
     const move = async (from, to) => {
@@ -79,7 +78,7 @@ describeWithNewerServers('tls-cluster yes', (theirs) => {
       await untilAgreed(servers);
       expect((await myself(primary)).flags).toContain('slave');
     };
-    await spare.call('CLUSTER', 'REPLICATE', await first.text('CLUSTER', 'MYID'));
+    await follow(spare, first, servers);
     await replace(first, spare);
     await replace(spare, first);
   }, 300_000);

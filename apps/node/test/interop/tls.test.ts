@@ -14,9 +14,16 @@ import { testCertificates } from '../../../../scripts/testing/certificates.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { runRedisCli } from '../../../../scripts/testing/redis-server.ts';
 import { fields } from './support/cluster-view.ts';
-import { Fleet, formClusterByHand, untilAgreed } from './support/fleet.ts';
+import {
+  Fleet,
+  follow,
+  formClusterByHand,
+  introduce,
+  joinAll,
+  untilAgreed,
+} from './support/fleet.ts';
 import { PATIENT, slotmeshNode } from './support/server-process.ts';
-import { startWithTls, TLS_LINKS, type TlsServerProcess } from './support/tls.ts';
+import { BY_TLS, startWithTls, TLS_LINKS, type TlsServerProcess } from './support/tls.ts';
 import { eventually } from './support/wait.ts';
 
 const host = '127.0.0.1';
@@ -53,7 +60,7 @@ describe('a cluster with certificates', () => {
       ...['--tls-cert-file', node.certFile, '--tls-key-file', node.keyFile],
       ...['--user', 'app', 'on', '>sesame', '~app:*', '&*', '+@all'],
     ]);
-    await servers[0].call('CLUSTER', 'MEET', host, servers[1].tlsPort);
+    await introduce(servers, BY_TLS);
     await servers[0].call('CLUSTER', 'ADDSLOTSRANGE', 0, 8191);
     await servers[1].call('CLUSTER', 'ADDSLOTSRANGE', 8192, 16_383);
     await untilAgreed(servers);
@@ -197,9 +204,8 @@ describe('a cluster with the shared secret', () => {
     const servers = await fleet.start(Array(3).fill(slotmeshNode), args);
     const [source, target, replica] = servers;
     await formClusterByHand([source, target]);
-    await replica.call('CLUSTER', 'MEET', host, source.port);
-    await untilAgreed(servers);
-    await replica.call('CLUSTER', 'REPLICATE', await source.text('CLUSTER', 'MYID'));
+    await joinAll(servers);
+    await follow(replica, source, servers);
     const [old, next] = [1, 2].map(() => randomBytes(32).toString('hex'));
     let count = 0;
     for (const lines of [['none', old], [old, 'none'], [old], [old, next], [next, old], [next]]) {
@@ -229,6 +235,7 @@ describe('a cluster with the shared secret', () => {
     await source.call('CLUSTER', 'SETSLOT', 0, 'IMPORTING', targetId);
     await target.call('CLUSTER', 'SETSLOT', 0, 'MIGRATING', sourceId);
     expect(await target.call('MIGRATE', host, source.port, KEYS[0], 0, 30_000)).toBe('OK');
-    for (const server of servers) expect(server.log()).not.toMatch(new RegExp(`${old}|${next}`));
+    for (const server of servers)
+      expect(await server.completeLog()).not.toMatch(new RegExp(`${old}|${next}`));
   }, 180_000);
 });

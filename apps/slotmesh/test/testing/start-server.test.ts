@@ -81,7 +81,7 @@ describe('startServer', () => {
     expect(await popped).toBeNull();
     await server.advance('1 day');
     expect(await client.exists('month', 'year')).toBe(1);
-    await vi.waitUntil(() => events.includes('month'));
+    await expect.poll(() => events).toContain('month');
     for (const one of [client, subscriber, list]) one.disconnect();
   });
 

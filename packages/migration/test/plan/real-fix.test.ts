@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { keyForSlot, type SlotSet } from '@slotmesh/crc16-slots';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import {
   describeWithRedis,
   type RedisServer,
@@ -65,7 +66,9 @@ describeWithRedis('a broken cluster of redis-server', () => {
 
   async function untilUp(): Promise<void> {
     for (const node of NODES) {
-      while (!(await cli(node, ['CLUSTER', 'INFO'])).includes('cluster_state:ok')) await delay(50);
+      await eventually('the node serves', async () => {
+        expect(await cli(node, ['CLUSTER', 'INFO'])).toContain('cluster_state:ok');
+      });
     }
   }
 

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
+import { eventually } from '../../../../scripts/testing/eventually.ts';
 import { DEFAULT_REPLICATION_OPTIONS, type ReplicationOptions } from '../../src/index.ts';
 import { type SnapshotFormat, type Surroundings, TestNode } from './node.ts';
 
@@ -11,11 +11,9 @@ export async function until(
   done: () => boolean | Promise<boolean>,
   describe: () => string = () => 'it did not happen',
 ): Promise<void> {
-  const giveUpAt = performance.now() + 30_000;
-  while (!(await done())) {
-    if (performance.now() > giveUpAt) throw new Error(describe());
-    await delay(10);
-  }
+  await eventually('the replication gets there', async () => {
+    if (!(await done())) throw new Error(describe());
+  });
 }
 
 export class SocketNode implements Surroundings {

@@ -1,10 +1,13 @@
-// The servers of one test file, all ended and removed after it, and what several of them say about their cluster.
+// The servers of one test file, all ended and removed after it, and the one way to make a cluster of them.
 
+import assert from 'node:assert/strict';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { eventually, until, type WaitOptions } from '../../../../../scripts/testing/eventually.ts';
 import { runRedisCli, type ToolResult } from '../../../../../scripts/testing/redis-server.ts';
 import { type ClusterNode, clusterInfo, clusterNodes } from './cluster-view.ts';
 import { type ServerKind, ServerProcess } from './server-process.ts';
-import { eventually, type WaitOptions } from './wait.ts';
+
+const PATIENTLY: WaitOptions = { timeoutMs: 60_000 };
 
 /** Use it with `afterAll(() => fleet.dispose())`. */
 export class Fleet {
@@ -39,22 +42,79 @@ export function createByRedisCli(
   });
 }
 
-/** Joins the servers and gives them equal shares of the slots, without redis-cli's care for distinct epochs. */
-export async function formClusterByHand(servers: readonly ServerProcess[]): Promise<void> {
-  const first = servers[0];
-  for (const [i, server] of servers.entries()) {
-    if (server !== first) await first.call('CLUSTER', 'MEET', '127.0.0.1', server.port);
-    const [start, next] = [i, i + 1].map((n) => Math.floor((n * SLOT_COUNT) / servers.length));
-    await server.call('CLUSTER', 'ADDSLOTSRANGE', start, next - 1);
+/** How the nodes reach each other, where that is not by their plain ports. */
+export interface Reach {
+  /** The port, and perhaps the bus port, for CLUSTER MEET. */
+  readonly portsOf?: (server: ServerProcess) => readonly number[];
+}
+
+/** Waits until every server knows every other one. All are introduced directly, because gossip takes seconds. */
+export async function introduce(
+  servers: readonly ServerProcess[],
+  reach: Reach = {},
+): Promise<void> {
+  const { portsOf = ({ port }) => [port] } = reach;
+  const ids = await Promise.all(servers.map((server) => server.text('CLUSTER', 'MYID')));
+  // A handshake is given up after a node timeout, which a busy machine may need for it. So MEET is repeated.
+  const meetUnknown = async (server: ServerProcess): Promise<boolean> => {
+    const nodes = await clusterNodes(server);
+    if (nodes.some(({ flags }) => flags.includes('handshake'))) return false;
+    const unknown = servers.filter((_, i) => !nodes.some(({ id }) => id === ids[i]));
+    for (const other of unknown)
+      await server.call('CLUSTER', 'MEET', '127.0.0.1', ...portsOf(other));
+    return unknown.length === 0;
+  };
+  for (const server of servers) {
+    await until(`${server.address} knows all nodes`, () => meetUnknown(server), PATIENTLY);
   }
+}
+
+/** Makes one cluster of servers, some of which have all slots, and waits until they agree. */
+export async function joinAll(servers: readonly ServerProcess[], reach: Reach = {}): Promise<void> {
+  await introduce(servers, reach);
   await untilAgreed(servers);
 }
 
-/** Creates the cluster and waits until all servers serve it; for tests whose subject is not the creation itself. */
+/** Joins the servers and gives them equal shares of the slots, without redis-cli's care for distinct epochs. */
+export async function formClusterByHand(servers: readonly ServerProcess[]): Promise<void> {
+  for (const [i, server] of servers.entries()) {
+    const [start, next] = [i, i + 1].map((n) => Math.floor((n * SLOT_COUNT) / servers.length));
+    await server.call('CLUSTER', 'ADDSLOTSRANGE', start, next - 1);
+  }
+  await joinAll(servers);
+}
+
+/** Creates the cluster that redis-cli would create, for tests whose subject is not the creation itself. */
 export async function formCluster(servers: readonly ServerProcess[]): Promise<void> {
-  const { code, stdout, stderr } = await createByRedisCli(servers);
-  if (code !== 0) throw new Error(`redis-cli --cluster create: ${code}\n${stdout}\n${stderr}`);
-  await untilAgreed(servers);
+  for (const [i, server] of servers.entries()) {
+    const [start, next] = [i, i + 1].map((n) => Math.round((n * SLOT_COUNT) / servers.length));
+    await server.call('CLUSTER', 'SET-CONFIG-EPOCH', i + 1);
+    await server.call('CLUSTER', 'ADDSLOTSRANGE', start, next - 1);
+  }
+  await joinAll(servers);
+}
+
+/** Makes a member of `cluster` a replica. Resolves when it has the data, its primary lists it as online, and all members know its role. */
+export async function follow(
+  replica: ServerProcess,
+  primary: ServerProcess,
+  cluster: readonly ServerProcess[],
+): Promise<void> {
+  const [id, primaryId] = await Promise.all(
+    [replica, primary].map((one) => one.text('CLUSTER', 'MYID')),
+  );
+  await replica.call('CLUSTER', 'REPLICATE', primaryId);
+  const isFollowing = async (): Promise<void> => {
+    assert.match(await replica.text('INFO', 'replication'), /master_link_status:up/);
+    const replicas = await primary.text('INFO', 'replication');
+    assert.match(replicas, /state=online/);
+    assert.doesNotMatch(replicas, /,state=(?!online)/);
+    for (const member of cluster) {
+      const line = (await clusterNodes(member)).find((node) => node.id === id);
+      assert.equal(line?.primaryId, primaryId, `${member.address} does not know that`);
+    }
+  };
+  await eventually(`${replica.address} follows ${primary.address}`, isFollowing, PATIENTLY);
 }
 
 /**
@@ -116,7 +176,7 @@ export function untilAgreed(
       }
       return views[0];
     },
-    { timeoutMs: 60_000, ...options },
+    { ...PATIENTLY, ...options },
   );
 }
 

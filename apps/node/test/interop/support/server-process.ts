@@ -68,7 +68,7 @@ process.once('exit', () => {
 function killGroup({ pid }: ChildProcess): void {
   if (pid === undefined) return;
   try {
-    process.kill(-pid, 'SIGKILL');
+    process.kill(process.platform === 'win32' ? pid : -pid, 'SIGKILL');
   } catch {
     // it is gone
   }
@@ -98,6 +98,8 @@ export class ServerProcess {
         'bind 127.0.0.1',
         'save ""',
         'appendonly no',
+        // The default lets every full synchronization wait for five seconds.
+        'repl-diskless-sync-delay 0',
         'cluster-enabled yes',
         'cluster-config-file nodes.conf',
         `cluster-node-timeout ${NODE_TIMEOUT_MS}`,
@@ -159,6 +161,12 @@ export class ServerProcess {
       const isThere = typeof text === 'string' ? this.#log.includes(text) : text.test(this.#log);
       if (!isThere) throw new Error(this.#log);
     });
+  }
+
+  /** Stops the server and returns all that it has logged. Only that can show that a line is absent. */
+  async completeLog(): Promise<string> {
+    await this.kill('SIGTERM');
+    return this.#log;
   }
 
   /** Starts the process, again if it has ended; resolves when it answers PING, rejects with the log when it ends. */

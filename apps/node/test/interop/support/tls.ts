@@ -2,7 +2,7 @@
 
 import type { TestCertificates } from '../../../../../scripts/testing/certificates.ts';
 import { freeClusterPort } from '../../../../../scripts/testing/ports.ts';
-import type { Fleet } from './fleet.ts';
+import type { Fleet, Reach } from './fleet.ts';
 import type { ServerKind, ServerProcess } from './server-process.ts';
 
 export type TlsServerProcess = ServerProcess & { readonly tlsPort: number };
@@ -26,3 +26,6 @@ export function startWithTls(
   };
   return Promise.all(kinds.map(start));
 }
+
+/** How servers with `TLS_LINKS` meet. */
+export const BY_TLS: Reach = { portsOf: (server) => [(server as TlsServerProcess).tlsPort] };

@@ -3,7 +3,7 @@
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { type ClusterNode, clusterNodes } from '../../interop/support/cluster-view.ts';
-import { untilAgreed } from '../../interop/support/fleet.ts';
+import { introduce, untilAgreed } from '../../interop/support/fleet.ts';
 import { type ServerKind, ServerProcess } from '../../interop/support/server-process.ts';
 import { eventually, type WaitOptions } from '../../interop/support/wait.ts';
 import { CutNetwork, type Seat } from './cut-network.ts';
@@ -255,7 +255,13 @@ export class ReplicaCluster {
       await shard[0].server.call('CLUSTER', 'SET-CONFIG-EPOCH', i + 1);
       await shard[0].server.call('CLUSTER', 'ADDSLOTSRANGE', firstSlot, next - 1);
     }
-    await this.#untilAllKnown(members);
+    const servers = members.map(({ server }) => server);
+    await introduce(servers, {
+      portsOf(server) {
+        const { seat } = members[servers.indexOf(server)];
+        return seat === null ? [server.port] : [seat.clientPort, seat.busPort];
+      },
+    });
     for (const { members: shard } of this.shards) {
       for (const replica of shard.slice(1)) {
         await replica.server.call('CLUSTER', 'REPLICATE', shard[0].id);
@@ -271,25 +277,6 @@ export class ReplicaCluster {
     if (seat !== null) this.network?.connect(seat, { port, busPort: port + BUS_PORT_OFFSET });
     const id = await server.text('CLUSTER', 'MYID');
     return { server, id, announcedPort: seat?.clientPort ?? port, seat };
-  }
-
-  async #untilAllKnown(members: readonly Member[]): Promise<void> {
-    const [first, ...others] = members;
-    await eventually('all nodes know each other', async () => {
-      // A handshake is given up after a node timeout, which a busy machine may need for it.
-      const met = await first.server.text('CLUSTER', 'NODES');
-      for (const { announcedPort, seat } of others.filter(({ id }) => !met.includes(id))) {
-        const busPort = seat?.busPort ?? announcedPort + BUS_PORT_OFFSET;
-        await first.server.call('CLUSTER', 'MEET', '127.0.0.1', announcedPort, busPort);
-      }
-      for (const { server } of members) {
-        const nodes = await clusterNodes(server);
-        const known = nodes.filter(({ flags }) => !flags.includes('handshake'));
-        if (known.length !== members.length) {
-          throw new Error(`${server.address} knows ${known.length} of ${members.length}`);
-        }
-      }
-    });
   }
 }
 
