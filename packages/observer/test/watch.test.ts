@@ -196,6 +196,16 @@ describe('members', () => {
     expect(statusWith('wrong')).toContain('WRONGPASS');
     expect(statusWith('right')).toBe('warning');
   });
+
+  it.each([
+    ['-info', 'INFO'],
+    ['-cluster|info', 'CLUSTER INFO'],
+    ['-cluster|nodes', 'CLUSTER NODES'],
+  ])('name the command that a user with %s lacks', (rule, command) => {
+    const scene = new Scene({ replicas: 0 });
+    for (let i = 0; i < 3; i++) scene.text(i, 'ACL', 'SETUSER', 'default', rule);
+    expect(scene.watch().view.health.problem).toContain(`refuses ${command} with 'NOPERM `);
+  });
 });
 
 describe('an open slot', () => {

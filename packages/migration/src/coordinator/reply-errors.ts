@@ -15,6 +15,7 @@ interface ErrorRule {
 const TARGET_PREFIX = 'ERR Target instance replied with error: ';
 
 const LOGIN_REFUSAL = /^(WRONGPASS|ERR AUTH|ERR invalid password)/;
+const FORBIDDEN_COMMAND = /^NOPERM .* to run the '([^']+)' command/;
 
 const TARGET_RULES: readonly ErrorRule[] = [
   {
@@ -114,10 +115,19 @@ export function errorOf(
   const rules = isTarget ? [...TARGET_RULES, ...RULES] : RULES;
   const rule = rules.find(({ pattern }) => pattern.test(text));
   const advice = rule === undefined ? '' : `: ${rule.advice}`;
-  // A connection that cannot log in answers each command with the refusal of its AUTH.
-  const subject = !isTarget && LOGIN_REFUSAL.test(text) ? 'the login' : name;
+  const subject = isTarget ? name : subjectOf(text, name);
   const message = `${node} refuses ${subject} with '${reply.message}'${advice}`;
   return new MigrationError(rule?.code ?? 'COMMAND_REFUSED', message);
+}
+
+/**
+ * What a node has refused. A failed login, or the refusal of an earlier command on which the caller depends, is passed on as the
+ * reply to each later command.
+ */
+function subjectOf(error: string, command: string): string {
+  if (LOGIN_REFUSAL.test(error)) return 'the login';
+  const forbidden = FORBIDDEN_COMMAND.exec(error)?.[1].replace('|', ' ').toUpperCase();
+  return forbidden === undefined || command.startsWith(forbidden) ? command : forbidden;
 }
 
 /** Whether the target of MIGRATE already has one of the keys. */
