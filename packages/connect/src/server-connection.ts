@@ -24,11 +24,11 @@ const TLS_REFUSED = 'check that the port has TLS, and accepts this certificate o
 
 /** Opens the socket to a server. Every tool and the proxy connect through this function. */
 export function openSocket(
-  { host, port }: Address,
+  { host, port, hostname = '' }: Address & { readonly hostname?: string },
   handler: ConnectionHandler,
   tls?: TlsClient,
 ): Connection {
-  if (tls !== undefined) return Connection.open({ host, port, tls }, handler);
+  if (tls !== undefined) return Connection.open({ host, port, hostname, tls }, handler);
   return Connection.open(port === 0 ? { host: '', port, path: host } : { host, port }, handler);
 }
 

@@ -56,6 +56,8 @@ export interface Target {
   readonly path?: string;
   /** Makes it a TLS connection. It is open when the server has passed the client's checks, and nothing is sent before that. */
   readonly tls?: TlsClient;
+  /** For TLS: a name of the server. It is sent (SNI) if `host` is an address, and the certificate may have either. */
+  readonly hostname?: string;
 }
 
 /** What the client of a TLS connection has proven in the handshake. */

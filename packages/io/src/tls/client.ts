@@ -37,6 +37,7 @@ interface Destination {
   readonly port: number;
   readonly localAddress?: string;
   readonly path?: string;
+  readonly hostname?: string;
 }
 
 /** Settings for any number of outgoing connections: see `Target.tls`. */
@@ -86,10 +87,17 @@ export class TlsClient {
   }
 
   /** A socket of Node.js, which emits `secureConnect` when the server has passed. */
-  connect({ host, port, path, localAddress }: Destination): TLSSocket {
+  connect({ host, port, path, localAddress, hostname = '' }: Destination): TLSSocket {
     // An address must not be sent as a name.
-    const name = host === '' || isIP(host) !== 0 ? {} : { servername: host };
-    const options = { host, port, path, localAddress, ...name, ...this.#options };
-    return nodeTls().connect(options);
+    const servername = [host, hostname].find((name) => name !== '' && isIP(name) === 0);
+    const check = this.#options.checkServerIdentity;
+    const options = { host, port, path, localAddress, ...(servername && { servername }) };
+    return nodeTls().connect({
+      ...options,
+      ...this.#options,
+      // Node.js passes the name that was sent, but a certificate for the address is right too.
+      checkServerIdentity: (name, certificate) =>
+        check?.(name, certificate) && check(host, certificate),
+    });
   }
 }

@@ -25,7 +25,7 @@ export class AskError extends Error {
  */
 export function askNode(
   network: HostNetwork,
-  { host, port }: NodeAddress,
+  node: NodeAddress,
   greeting: Greeting,
   commands: readonly (readonly CommandArgument[])[],
   timeoutMs: number,
@@ -40,30 +40,26 @@ export function askNode(
       else fail(new AskError(problem));
     };
     const timer = time.after(timeoutMs, () => end('no answer in time'));
-    const connection = network.connect(
-      { host, port },
-      {
-        onOpened() {
-          if (greeting.replyCount > 0) connection.write(greeting.bytes);
-          if (commands.length > 0) connection.write(encodeCommands(commands));
-        },
-        onData(chunk) {
-          try {
-            decoder.push(chunk);
-            for (let one = decoder.next(); one !== undefined; one = decoder.next())
-              replies.push(one);
-          } catch (error) {
-            if (!(error instanceof ProtocolError)) throw error;
-            end(`not a Redis server: ${error.message}`);
-            return;
-          }
-          const refusal = replies.slice(0, greeting.replyCount).find(isRefusal);
-          if (refusal !== undefined) end(refusal.message);
-          else if (replies.length >= greeting.replyCount + commands.length) end(null);
-        },
-        onClosed: (reason) => end(reason?.code ?? 'connection closed'),
+    const connection = network.connect(node, {
+      onOpened() {
+        if (greeting.replyCount > 0) connection.write(greeting.bytes);
+        if (commands.length > 0) connection.write(encodeCommands(commands));
       },
-    );
+      onData(chunk) {
+        try {
+          decoder.push(chunk);
+          for (let one = decoder.next(); one !== undefined; one = decoder.next()) replies.push(one);
+        } catch (error) {
+          if (!(error instanceof ProtocolError)) throw error;
+          end(`not a Redis server: ${error.message}`);
+          return;
+        }
+        const refusal = replies.slice(0, greeting.replyCount).find(isRefusal);
+        if (refusal !== undefined) end(refusal.message);
+        else if (replies.length >= greeting.replyCount + commands.length) end(null);
+      },
+      onClosed: (reason) => end(reason?.code ?? 'connection closed'),
+    });
   });
 }
 

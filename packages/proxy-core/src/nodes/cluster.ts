@@ -28,6 +28,7 @@ import { ClusterIdentity } from './cluster-identity.ts';
 import type { Login } from './greeting.ts';
 import { MemberNetwork } from './member-network.ts';
 import { addressOf } from './members.ts';
+import { NamedNetwork } from './named-network.ts';
 import type { LinkHost } from './node-link.ts';
 import { NodeProblems } from './node-problems.ts';
 import { Primaries } from './primaries.ts';
@@ -82,6 +83,7 @@ export class Cluster implements LinkHost {
   /** Nodes that could not be reached, and are being asked again. */
   readonly #probed: Set<ClusterNode> = new Set();
   readonly #problems: NodeProblems;
+  readonly namedNetwork: NamedNetwork;
 
   constructor({ settings, turn, network, random, log, metrics }: ClusterParts) {
     this.#settings = settings;
@@ -90,9 +92,10 @@ export class Cluster implements LinkHost {
     this.#log = log;
     this.#problems = new NodeProblems(log);
     this.time = turn.time;
+    this.namedNetwork = new NamedNetwork(network);
     const identity = new ClusterIdentity({
       turn,
-      network,
+      network: this.namedNetwork,
       table: this.table,
       seeds: settings.cluster,
       greeting: () => this.accesses.plainGreeting(null),
@@ -105,7 +108,7 @@ export class Cluster implements LinkHost {
         this.refresh();
       },
     });
-    this.network = new MemberNetwork(network, turn, identity);
+    this.network = new MemberNetwork(this.namedNetwork, turn, identity);
     this.#retryAlarm = new Alarm(this.time, () => this.router.wake(this.time.monotonicMs()));
     const retries = new RetryPolicy(random, { patienceMs: settings.retrySeconds * 1000 });
     this.router = new RequestRouter(
@@ -235,6 +238,8 @@ export class Cluster implements LinkHost {
     this.metrics.lostLinkCount++;
     this.#problems.report(node, reason);
     this.refresh();
+    // The handshake may have failed for lack of the hostname.
+    if (this.network.isTls && node.hostname === '') this.primaries.check(true);
   }
 
   nodeAnswered(node: NodeAddress): void {

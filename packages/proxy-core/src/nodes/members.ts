@@ -11,6 +11,7 @@ const CLUSTER_SHARDS: Uint8Array = encodeCommand(['CLUSTER', 'SHARDS']);
 /** A node of the cluster. */
 export interface Member extends NodeAddress {
   readonly role: 'primary' | 'emptyPrimary' | 'replica';
+  readonly hostname: string;
   readonly hasFailed: boolean;
 }
 
@@ -23,8 +24,14 @@ export function* listMembers(cluster: Routing, slot: number): Task<Member[] | nu
   const shards = decodeTextReply(yield* callSlot(cluster, slot, CLUSTER_SHARDS));
   if (!Array.isArray(shards)) return null;
   const askedHost = cluster.table.shardOf(slot)?.primary.host ?? '';
-  const portField = cluster.network.isTls ? 'tls-port' : 'port';
+  const portField = cluster.network.isTls && shards.some(hasTlsPort) ? 'tls-port' : 'port';
   return shards.flatMap((shard) => membersOf(fieldsOf(shard), askedHost, portField));
+}
+
+/** Nodes behind a front that ends TLS have none, and announce the front as their plain port. */
+function hasTlsPort(shard: Reply): boolean {
+  const nodes = fieldsOf(shard).get('nodes');
+  return Array.isArray(nodes) && nodes.some((node) => fieldsOf(node).has('tls-port'));
 }
 
 function membersOf(
@@ -39,6 +46,7 @@ function membersOf(
     // The same host as in the slot table.
     host: String(node.get(node.get('endpoint') === '?' ? 'ip' : 'endpoint') || askedHost),
     port: Number(node.get(portField) ?? 0),
+    hostname: String(node.get('hostname') ?? ''),
     hasFailed: String(node.get('health')).startsWith('fail') || !node.has(portField),
     role: node.get('role') === 'master' ? primaryRole : 'replica',
   }));

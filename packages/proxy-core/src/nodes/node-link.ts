@@ -114,7 +114,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     this.activeMs = host.time.monotonicMs();
     this.#greeting = greeting;
     this.#greetingsMissing = greeting.replyCount + (isSide ? 1 : 0);
-    this.#connection = host.network.connect({ host: node.host, port: node.port }, this);
+    this.#connection = host.network.connect(node, this);
     this.#output = new Output(host.turn, BLOCKS, this.#connection);
   }
 

@@ -10,6 +10,7 @@ import { delay, startTask, type Task } from '../task.ts';
 import type { Turn } from '../turn.ts';
 import { callSlot, type Routing } from './call-slot.ts';
 import { addressOf, listMembers } from './members.ts';
+import type { NamedNetwork } from './named-network.ts';
 
 const CLUSTER_SLOTS: Uint8Array = encodeCommand(['CLUSTER', 'SLOTS']);
 /** Two refreshes of the slot table are at most a second apart. */
@@ -19,6 +20,7 @@ const TABLE_CHECK_MS = 10;
 const HUB_REFRESH_MS = 5_000;
 
 interface WatchedCluster extends Routing {
+  readonly namedNetwork: NamedNetwork;
   readonly turn: Turn;
   /** The slot table may be wrong. */
   refresh(): void;
@@ -113,6 +115,7 @@ export class Primaries {
     const listed = yield* listMembers(this.#cluster, this.hubSlot());
     const members = listed?.filter(({ hasFailed }) => !hasFailed);
     this.#isPolling = false;
+    if (members !== undefined) this.#cluster.namedNetwork.learn(members);
     const empty = members?.filter(({ role }) => role === 'emptyPrimary') ?? [];
     this.#empty = new Map(
       empty.map((one) => [addressOf(one), new ClusterNode(one.host, one.port)]),

@@ -87,7 +87,7 @@ export class SubscriptionLink implements ConnectionHandler {
     this.#greetingsMissing = greeting.replyCount;
     this.#listener = listener;
     this.#time = time;
-    this.#connection = network.connect({ host: node.host, port: node.port }, this);
+    this.#connection = network.connect(node, this);
     this.#unsent = greeting.replyCount > 0 ? [greeting.bytes] : [];
   }
 

@@ -7,6 +7,8 @@ import { fieldsOf, listOf, textOf } from '../reply-fields.ts';
 export interface NodeAddress {
   readonly host: string;
   readonly port: number;
+  /** The hostname that the node announces, for TLS. */
+  readonly hostname?: string;
 }
 
 /** Name of an address, for maps. */
