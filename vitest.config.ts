@@ -19,7 +19,15 @@ const resolve = {
   ],
 };
 
+/**
+ * Node.js loads the sources itself, through scripts/lib/register-ts.mjs. In the modules that vitest makes, every use of an import is a
+ * look-up, and tests take half as long again. But vitest can only watch its own modules.
+ */
+const SOURCES = /\/(packages|apps)\/[\w-]+\/src\/(?!.*\.test\.ts$).*\.ts$/;
+const native = process.argv.includes('run') ? [SOURCES] : [];
+
 const shared = {
+  setupFiles: ['scripts/testing/setup.ts'],
   testTimeout: 120_000,
   hookTimeout: 120_000,
   // The default of one second is a timing assertion on a busy machine.
@@ -30,18 +38,17 @@ const shared = {
   // Most tests end before heavily inlined code has paid for its compilation.
   execArgv: ['--max-inlined-bytecode-size-cumulative=300'],
   // packages/simulator/test/support/built.ts
-  server: { deps: { external: [/\/packages\/simulator\/dist\//] } },
+  server: { deps: { external: [...native, /\/packages\/simulator\/dist\//] } },
 };
 
 export default defineConfig({
   test: {
-    projects: Object.entries(TIERS).map(([name, files]) => ({
+    projects: Object.entries(TIERS).map(([name, tier]) => ({
       resolve,
-      test: { name, ...files, ...shared },
+      test: { name, ...tier, ...shared },
     })),
     globalSetup: ['scripts/testing/global-setup.ts'],
-    // Many tests wait for timeouts of real servers, and leave their core to others.
-    maxWorkers: availableParallelism() + 1,
+    maxWorkers: availableParallelism(),
     sequence: { sequencer: LongestFirst },
     silent: 'passed-only',
   },

@@ -10,14 +10,14 @@ import { resolveSource } from './ts-hooks.mjs';
  * the oldest version that we support.
  *
  * @typedef {(specifier: string, context: unknown) => unknown} NextResolve
- * @typedef {(specifier: string, context: unknown, next: NextResolve) => unknown} ResolveHook
+ * @typedef {(specifier: string, context: { parentURL?: string }, next: NextResolve) => unknown} ResolveHook
  * @type {{ registerHooks?: (hooks: { resolve: ResolveHook }) => void }}
  */
 const { registerHooks } = /** @type {any} */ (nodeModule);
 
 if (registerHooks !== undefined && 'typescript' in process.features) {
   registerHooks({
-    resolve: (specifier, context, next) => next(resolveSource(specifier), context),
+    resolve: (specifier, context, next) => next(resolveSource(specifier, context), context),
   });
 } else {
   nodeModule.register('./ts-hooks.mjs', import.meta.url);

@@ -2,14 +2,15 @@
 
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { basename } from 'node:path';
 
 const root = new URL('../../', import.meta.url);
-/** Transformed modules, by the hash of their text and of the options. */
+/** Transformed modules, by the hash of their name and text, and of the options. */
 const CACHE = new URL('node_modules/.cache/slotmesh-ts/', root);
 const OPTIONS = /** @type {const} */ ({
   lang: 'ts',
   target: 'es2023',
-  sourcemap: false,
+  sourcemap: true,
   typescript: { onlyRemoveTypeImports: true },
 });
 const APPS = ['node', 'cluster', 'proxy', 'dashboard'];
@@ -17,37 +18,45 @@ const APPS = ['node', 'cluster', 'proxy', 'dashboard'];
 /**
  * Where one of our packages lies as source; any other specifier is returned as it is.
  * @param {string} specifier
+ * @param {{ parentURL?: string | undefined }} [importer] a built module keeps the built packages
  */
-export function resolveSource(specifier) {
+export function resolveSource(specifier, importer = {}) {
   const match = /^@slotmesh\/([a-z0-9-]+)$/.exec(specifier);
-  if (match === null) return specifier;
+  if (match === null || /\/dist\/.*\.js$/.test(importer.parentURL ?? '')) return specifier;
   const folder = `${APPS.includes(match[1]) ? 'apps' : 'packages'}/${match[1]}`;
   return new URL(`${folder}/src/index.ts`, root).href;
 }
 
 /** @type {import('node:module').ResolveHook} */
 export function resolve(specifier, context, next) {
-  return next(resolveSource(specifier), context);
+  return next(resolveSource(specifier, context), context);
 }
 
 /** @type {import('node:module').LoadHook} */
 export async function load(url, context, next) {
   if (!url.startsWith('file:') || !url.endsWith('.ts')) return next(url, context);
   const text = await readFile(new URL(url), 'utf8');
-  const hash = createHash('sha256').update(JSON.stringify(OPTIONS)).update(text).digest('hex');
+  const name = basename(url);
+  const hash = createHash('sha256')
+    .update(JSON.stringify([OPTIONS, name]))
+    .update(text)
+    .digest('hex');
   const cached = new URL(`${hash}.js`, CACHE);
-  const source = await readFile(cached, 'utf8').catch(() => transformed(text, cached));
+  const source = await readFile(cached, 'utf8').catch(() => transformed(name, text, cached));
   return { format: 'module', source, shortCircuit: true };
 }
 
 /**
  * What the compiler would emit for a module. The cache keeps it, because a process that transforms a whole server takes seconds to start.
+ * @param {string} name
  * @param {string} text
  * @param {URL} cached
  */
-async function transformed(text, cached) {
+async function transformed(name, text, cached) {
   const { transformWithOxc } = await import('vite');
-  const { code } = await transformWithOxc(text, 'module.ts', OPTIONS);
+  const result = await transformWithOxc(text, 'module.ts', OPTIONS);
+  const map = JSON.stringify({ ...result.map, sources: [name], sourcesContent: [] });
+  const code = `${result.code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
   // Other processes and threads may read or write the same file at this moment.
   const unfinished = new URL(`${cached.href}.${randomUUID()}`);
   try {

@@ -3,10 +3,10 @@ import { afterEach, expect, it, vi } from 'vitest';
 
 afterEach(() => vi.restoreAllMocks());
 
-/** The checks run once per module instance. */
+/** The checks run once per module instance. The query makes it a module of vitest, which can be reset. */
 async function unchecked() {
   vi.resetModules();
-  return (await import('../src/node-internals.ts')).nodeInternals;
+  return (await import('../src/node-internals.ts?own')).nodeInternals;
 }
 
 // If this fails on a new Node.js, everything still works, but slower.

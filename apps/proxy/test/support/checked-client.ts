@@ -1,5 +1,7 @@
 // A client that sends pipelines without end, and knows which reply each command must have.
 
+import { type Random, seededRandom } from '@slotmesh/machine';
+import { SEED } from '../../../../scripts/lib/seed.mjs';
 import { RawClient } from './raw-client.ts';
 
 const KEY_COUNT = 20;
@@ -16,6 +18,7 @@ export class CheckedClient {
   errorCount = 0;
   readonly #client: RawClient;
   readonly #id: number;
+  readonly #random: Random;
   /** The greatest number that each key can have. */
   readonly #written: Map<string, number> = new Map();
   #number = 0;
@@ -25,6 +28,7 @@ export class CheckedClient {
   private constructor(client: RawClient, id: number) {
     this.#client = client;
     this.#id = id;
+    this.#random = seededRandom(SEED + id);
     this.#done = this.#run();
     // `stop` throws what has gone wrong.
     this.#done.catch(() => undefined);
@@ -43,7 +47,7 @@ export class CheckedClient {
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
-      const commands = Array.from({ length: 1 + Math.floor(Math.random() * PIPELINE_MAX) }, () =>
+      const commands = Array.from({ length: 1 + this.#random.below(PIPELINE_MAX) }, () =>
         this.#nextCommand(),
       );
       this.#client.socket.write(commands.map(({ line }) => `${line}\r\n`).join(''));
@@ -60,7 +64,7 @@ export class CheckedClient {
   #nextCommand(): { readonly line: string; readonly isRight: (reply: string) => boolean } {
     const number = ++this.#number;
     const key = `client:${this.#id}:${number % KEY_COUNT}`;
-    const kind = Math.random();
+    const kind = this.#random.uint32() / 2 ** 32;
     if (kind < 0.3) {
       const text = `${this.#id}:${number}`;
       return {
