@@ -6,20 +6,13 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until as waitUntil } from '../../../../scripts/testing/eventually.ts';
 
 const WAIT_MS_MAX = 120_000;
 
 /** Asks again and again until `condition` holds. */
-export async function until(
-  what: string,
-  condition: () => boolean | Promise<boolean>,
-): Promise<void> {
-  const deadline = Date.now() + WAIT_MS_MAX;
-  while (!(await condition())) {
-    assert(Date.now() < deadline, `still waiting until ${what}`);
-    await sleep(100);
-  }
+export function until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+  return waitUntil(what, condition, { timeoutMs: WAIT_MS_MAX });
 }
 
 /** Runs a shell script, which ends at its first error. */

@@ -21,6 +21,7 @@ it('the runbooks lose no acknowledged write, and the cluster heals at new addres
   skip,
 }) => {
   const reason = obstacle();
+  if (process.env.CI === 'true') expect(reason).toBeNull();
   if (reason !== null) skip(reason);
   const folder = temporaryDirectory('slotmesh-runbooks-');
   const scene = spawn('unshare', [...NAMESPACES, process.execPath, '--import', TYPESCRIPT, SCENE], {

@@ -6,7 +6,6 @@ import type { Cluster, Redis } from 'ioredis';
 import { until } from './hosts.ts';
 
 const PAUSE_MS = 20;
-/** ioredis can stall for good if it has asked a node for the slots between that node's removal and its stop. It is replaced then. */
 const STALLED_MS = 10_000;
 
 export class Writer {
@@ -16,6 +15,11 @@ export class Writer {
   readonly #running: Promise<void>;
   #isStopped = false;
   #lastError = '';
+  /**
+   * ioredis has asked a removed node for the slots, and has not been ready since. It can then stall for good, and is replaced. A client
+   * that stalls for any other reason fails `progress`.
+   */
+  #hasEmptyTable = false;
 
   constructor(name: string, connect: () => Redis | Cluster) {
     this.#name = name;
@@ -26,6 +30,9 @@ export class Writer {
   #newClient(): Redis | Cluster {
     const client = this.#connect();
     client.on('error', (error) => this.#report(error));
+    this.#hasEmptyTable = false;
+    client.on('refresh', () => (this.#hasEmptyTable ||= (client as Cluster).nodes().length === 0));
+    client.on('ready', () => (this.#hasEmptyTable = false));
     return client;
   }
 
@@ -36,8 +43,8 @@ export class Writer {
       const set = client.set(key, key).catch((error) => this.#report(error));
       const acknowledge = set.then((reply) => reply === 'OK' && this.acknowledged.push(key));
       const hasStalled = (await Promise.race([acknowledge, sleep(STALLED_MS, null)])) === null;
-      if (client.isCluster && (hasStalled || client.status === 'end')) {
-        console.log(`${this.#name}: the client has stalled, and is replaced`);
+      if (this.#hasEmptyTable && (hasStalled || client.status === 'end')) {
+        console.log(`${this.#name}: a removed node has stalled the client, and is replaced`);
         client.disconnect();
         client = this.#newClient();
       } else await acknowledge;
