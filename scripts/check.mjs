@@ -1,5 +1,5 @@
-// npm run check: checks everything and writes nothing but what git ignores (the build). All steps run, also after one
-// with findings.
+// npm run check: checks everything and writes nothing but what git ignores (the build). After the build, all steps run
+// side by side, and a step with findings prints them.
 
 import { join } from 'node:path';
 import { Failure, launch, root, run } from './lib/run.mjs';
@@ -13,14 +13,14 @@ await launch(async () => {
    * @param {readonly string[]} args
    */
   const tool = async (name, ...args) =>
-    (await run(join(root, 'node_modules', '.bin', name), args, { env })).code;
+    (await run(join(root, 'node_modules', '.bin', name), args, { env, quiet: true })).code;
   /** @param {readonly string[]} args */
-  const ours = async (...args) => (await runTypeScript('scripts/check/main.ts', args, env)).code;
+  const ours = async (...args) =>
+    (await runTypeScript('scripts/check/main.ts', args, env, { quiet: true })).code;
   const examples = join(root, 'node_modules', '.cache', 'slotmesh', 'examples');
 
   /** @type {[string, () => Promise<number>][]} */
   const steps = [
-    ['types of the sources (the build)', build],
     ['types of scripts and benchmarks', () => tool('tsc', '-p', 'tsconfig.tools.json')],
     ['types of the pages', () => tool('tsc', '-p', 'apps/dashboard/page')],
     [
@@ -35,15 +35,17 @@ await launch(async () => {
     ['what was released', () => ours('released')],
     ['fit to be published', () => ours('publish')],
   ];
+  /** @type {string[]} */
   const failed = [];
-  for (const [i, [name, step]] of steps.entries()) {
+  /** @param {[string, () => Promise<number>]} step */
+  const report = async ([name, step]) => {
     const start = performance.now();
-    console.log(`\n[${i + 1}/${steps.length}] ${name}`);
-    if ((await step()) !== 0) failed.push(name);
-    console.log(
-      `  ${failed.includes(name) ? 'FAILED' : 'ok'} in ${seconds(performance.now() - start)}`,
-    );
-  }
+    const isOk = (await step()) === 0;
+    if (!isOk) failed.push(name);
+    console.log(`${name}: ${isOk ? 'ok' : 'FAILED'} in ${seconds(performance.now() - start)}`);
+  };
+  await report(['types of the sources (the build)', build]);
+  await Promise.all(steps.map(report));
   console.log(failed.length === 0 ? '\ncheck: ok' : `\ncheck: findings in ${failed.join('; ')}`);
   return failed.length === 0 ? 0 : 1;
 });

@@ -1,4 +1,4 @@
-// A vitest reporter that keeps the counts of the run in a file, up to date after every test file, so that they are
+// A vitest reporter that keeps the counts and times of the run in a file, up to date after every test file, so that they are
 // known even if the run breaks off. It breaks the run off itself where a test never ends: vitest cannot, if the test
 // does not let go of its thread.
 
@@ -7,6 +7,7 @@ import { countTests } from './summary.mjs';
 
 /** No test takes so long, so in a run that says nothing for so long there is one that will not end. */
 const SILENCE_S_MAX = Number(process.env.SLOTMESH_TEST_SILENCE_S ?? 1200);
+const FILES_PER_LINE = 50;
 
 export default class SummaryReporter {
   #output = process.env.SLOTMESH_TEST_SUMMARY;
@@ -16,6 +17,12 @@ export default class SummaryReporter {
   #running = new Set();
   /** @type {NodeJS.Timeout | undefined} */
   #watch;
+  #fileCount = 0;
+
+  /** @param {readonly unknown[]} files */
+  onTestRunStart(files) {
+    this.#fileCount = files.length;
+  }
 
   /** @param {import('vitest/node').TestModule} file */
   onTestModuleStart(file) {
@@ -32,6 +39,8 @@ export default class SummaryReporter {
     this.#running.delete(file.moduleId);
     this.#files.push(file);
     this.#write(this.#files, [], false);
+    const done = this.#files.length;
+    if (done % FILES_PER_LINE === 0) console.log(`slotmesh: ${done} of ${this.#fileCount} files`);
   }
 
   #expectNews() {
@@ -60,6 +69,14 @@ export default class SummaryReporter {
   #write(files, unhandledErrors, finished) {
     if (this.#output === undefined) return;
     const counts = countTests(files, unhandledErrors);
-    writeFileSync(this.#output, JSON.stringify({ counts, finished }));
+    const times = files.map((file) => {
+      const { collectDuration, duration } = file.diagnostic();
+      return {
+        project: file.project.name,
+        file: file.relativeModuleId,
+        ms: collectDuration + duration,
+      };
+    });
+    writeFileSync(this.#output, JSON.stringify({ counts, times, finished }));
   }
 }

@@ -63,3 +63,31 @@ export function concludeRun(recorded, exitCode) {
 export function formatCounts(counts) {
   return `${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`;
 }
+
+/** @param {readonly Counts[]} all */
+export function sumCounts(all) {
+  return all.reduce((a, b) => ({
+    passed: a.passed + b.passed,
+    failed: a.failed + b.failed,
+    skipped: a.skipped + b.skipped,
+  }));
+}
+
+const SLOWEST_SHOWN = 15;
+
+/**
+ * The slowest files of each project, below the sum of all its files.
+ *
+ * @param {readonly { project: string, file: string, ms: number }[]} times
+ */
+export function formatSlowest(times) {
+  /** @type {(ms: number, name: string) => string} */
+  const row = (ms, name) => `${(ms / 1000).toFixed(0).padStart(5)} s  ${name}`;
+  const tables = [...new Set(times.map(({ project }) => project))].flatMap((name) => {
+    const files = times.filter(({ project }) => project === name).sort((a, b) => b.ms - a.ms);
+    const totalMs = files.reduce((sum, { ms }) => sum + ms, 0);
+    const slowest = files.slice(0, SLOWEST_SHOWN).map(({ ms, file }) => row(ms, `  ${file}`));
+    return [row(totalMs, `${name}: ${files.length} files, the slowest:`), ...slowest];
+  });
+  return tables.join('\n');
+}

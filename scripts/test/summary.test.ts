@@ -4,7 +4,13 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { concludeRun, countTests, formatCounts } from '../lib/summary.mjs';
+import {
+  concludeRun,
+  countTests,
+  formatCounts,
+  formatSlowest,
+  sumCounts,
+} from '../lib/summary.mjs';
 import { temporaryDirectory } from '../testing/ports.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -167,4 +173,21 @@ describe('the reporter in a real run of vitest', () => {
       '1 passed, 2 failed, 0 skipped',
     );
   });
+});
+
+it('sums the counts of several runs, and lists the slowest files by project', () => {
+  const counts = { passed: 3, failed: 2, skipped: 1 };
+  expect(formatCounts(sumCounts([counts, counts]))).toBe('6 passed, 4 failed, 2 skipped');
+  const times = ['long', 'long', 'quick'].map((project, i) => ({
+    project,
+    file: `f${i}`,
+    ms: 1000 * (i + 1),
+  }));
+  expect(formatSlowest(times).split('\n')).toEqual([
+    '    3 s  long: 2 files, the slowest:',
+    '    2 s    f1',
+    '    1 s    f0',
+    '    3 s  quick: 1 files, the slowest:',
+    '    3 s    f2',
+  ]);
 });

@@ -16,7 +16,13 @@ import { ensureRuntimes, withRuntimes } from './runtimes.ts';
 /** Returns what is to be done after the run. */
 export default function setup(): () => Promise<void> {
   const ports = temporaryDirectory('slotmesh-ports-');
-  process.env[PORTS_FOLDER_VARIABLE] = ports.path;
+  process.env[PORTS_FOLDER_VARIABLE] ??= ports.path;
+  installPrograms();
+  return () => ports.remove();
+}
+
+/** Installs what the tests compare with, as far as this machine allows. */
+export function installPrograms(): void {
   process.env.PATH = withRuntimes(process.env.PATH);
   const isCi = process.env.CI === 'true';
   const say = (line: string) => console.log(line);
@@ -32,5 +38,4 @@ export default function setup(): () => Promise<void> {
   for (const problem of problems.filter((one) => one !== null)) {
     console.warn(`${problem}: tests that need that ${isCi ? 'fail' : 'are skipped'}`);
   }
-  return () => ports.remove();
 }

@@ -3,25 +3,27 @@
 
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** The files that need the most processor time. */
+/** The files that take longest. */
 const FIRST = [
-  // These two simulate on threads of their own. Meanwhile a third process compiles the simulator, and runs its other tests.
   'packages/simulator/test/seeds.test.ts',
   'packages/simulator/test/mutants.test.ts',
+  'apps/node/test/interop/benches.test.ts',
   'apps/slotmesh/test/standalone.test.ts',
+  'scripts/test/installed.test.ts',
   'packages/simulator/test/script/scripts.test.ts',
   'packages/simulator/test/simulation.test.ts',
-  'packages/simulator/test/',
-  'apps/node/test/interop/benches.test.ts',
-  'apps/proxy/test/clients.test.ts',
-  // They start servers; the tests of the packages take milliseconds.
-  'apps/',
+  'apps/node/test/growth/bench.test.ts',
+  // They wait for servers, which costs nothing while the files above keep the cores busy.
+  '/apps/',
   'scripts/test/',
+  'packages/simulator/test/',
 ];
 
-function rankOf({ moduleId }: TestSpecification): number {
-  const rank = FIRST.findIndex((path) => moduleId.includes(path));
-  return rank === -1 ? FIRST.length : rank;
+function rankOf({ moduleId, project }: TestSpecification): number {
+  const index = FIRST.findIndex((path) => moduleId.includes(path));
+  const rank = index === -1 ? FIRST.length : index;
+  // A worker serves only one project, and a new worker has to load and compile everything again.
+  return project.name === 'quick' ? FIRST.length + 1 + rank : rank;
 }
 
 export class LongestFirst extends BaseSequencer {

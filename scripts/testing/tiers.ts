@@ -1,4 +1,7 @@
 // The two tiers of tests. `npm test` runs the quick one, `npm run test:long` the long one. A test file is quick unless it is listed here.
+// List a file that takes more than about four seconds.
+
+import type { ProjectConfig } from 'vitest/node';
 
 /** A slash inside braces would make the search for files follow every link in node_modules, which takes seconds. */
 const ALL = [
@@ -21,6 +24,24 @@ const LONG = [
   'packages/server/test/migration/large-collections.test.ts',
   'packages/commands/test/sizes.test.ts',
   'packages/keyspace/test/memory.test.ts',
+  'packages/commands/src/**/{large-values,memory-limit,results,script-memory,slot-reader,dataset-commands}.test.ts',
+  'packages/commands/src/streams/{replication,streams}.test.ts',
+  'packages/proxy-core/test/sizes.test.ts',
+  // Many random cases
+  'packages/commands/test/{edges,sorted-sets,touch-oracle}.test.ts',
+  'packages/commands/src/**/{forbidden-keys,open-questions}.test.ts',
+  'packages/cluster-bus/test/hostile.test.ts',
+  'packages/keyspace/test/model.test.ts',
+  'packages/migration/test/plan/{least-movement,real-fix,rebalance}.test.ts',
+  'packages/rdb/test/properties.test.ts',
+  'apps/node/test/{fuzz,scenes}/*.test.ts',
+  // Whole clusters through minutes of virtual time
+  'packages/server/test/migration/{cuts-and-pauses,databases,ends}.test.ts',
+  'packages/server/test/durable/leaders.test.ts',
+  'packages/migration/test/admin/{backup,durable,membership}.test.ts',
+  'packages/observer/test/watch.test.ts',
+  'packages/proxy-core/test/other-cluster.test.ts',
+  'scripts/test/handbook.test.ts',
   // Benchmarks with tiny inputs
   '{packages,apps}/*/test/**/{bench,benches}.test.ts',
   // Packaging, other test runners and other runtimes
@@ -30,25 +51,52 @@ const LONG = [
   '{packages,apps}/*/test/browser.test.ts',
   '{packages,apps}/*/test/browser/*.test.ts',
   // One start of a program after another
-  'apps/node/test/process/{figures,run,start,supervision}.test.ts',
+  'apps/node/test/process/*.test.ts',
   'apps/node/test/persistence/{persistence,append-only-crash,append-only-peers}.test.ts',
-  'apps/node/test/replication/{collections,other-makes,plain}.test.ts',
-  'apps/node/test/interop/{cluster-sync-mixed,damaged-nodes-conf,mixed-cluster,newer-cluster-features,newer-servers,replicas,tls}.test.ts',
+  'apps/node/test/replication/!(small-snapshots).test.ts',
+  'apps/node/test/interop/!(cluster-clients).test.ts',
   'apps/cluster/test/{moving-slots,peers}.test.ts',
   'apps/slotmesh/test/embedded/programs.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
-  'apps/proxy/test/workers.test.ts',
+  'apps/proxy/test/{all-nodes,program,real-nodes,workers}.test.ts',
+  'apps/proxy/test/applications/*.test.ts',
+  'apps/node/test/host/{descriptors,io-threads}.test.ts',
+  'apps/dashboard/test/peers.test.ts',
+  'apps/slotmesh/test/{cli,dashboard}.test.ts',
+  'apps/slotmesh/test/launcher/{durable,launcher,protection,proxy}.test.ts',
+  'packages/{rdb,replication,topology}/test/real-server.test.ts',
   'apps/proxy/test/frameworks/frameworks.test.ts',
-  // Real processes that wait for one node timeout after another
-  'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
-  'apps/node/test/interop/{crash,durable-mixed,mixed-failover,mixed-rules,resharding,tls-mixed}.test.ts',
-  'apps/slotmesh/test/runbooks/runbooks.test.ts',
-  'apps/proxy/test/{clients,failover,io-threads}.test.ts',
-  'apps/proxy/test/applications/{applications,failover}.test.ts',
 ];
 
-/** The files of each tier, as globs from the root. Each tier is a project of vitest. */
-export const TIERS: Readonly<Record<'quick' | 'long', { include: string[]; exclude: string[] }>> = {
-  quick: { include: ALL, exclude: LONG },
-  long: { include: LONG, exclude: [] },
+/** The part of the long tier in which real processes fail over by real clocks. These files run one after the other. */
+const FAILOVER = [
+  'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
+  'apps/node/test/interop/{durable-mixed,mixed-cluster,mixed-failover,mixed-rules,replicas,tls-mixed}.test.ts',
+  'apps/slotmesh/test/runbooks/runbooks.test.ts',
+  'apps/proxy/test/{clients,failover,io-threads}.test.ts',
+];
+
+/** Quick tests that a platform cannot run. The long tier needs Linux. */
+const UNSUPPORTED: Partial<Record<NodeJS.Platform, string[]>> = {
+  // It has only one loopback address.
+  darwin: ['apps/node/test/replicas/cut-network.test.ts'],
+  // It lacks signals, sh, unix sockets or file modes.
+  win32: [
+    'apps/node/test/deprecated.test.ts',
+    'apps/slotmesh/test/{container,program}.test.ts',
+    'apps/slotmesh/test/aof/commands.test.ts',
+    'apps/slotmesh/test/launcher/local-cluster.test.ts',
+    'packages/io/test/{atomic-file,connection,file-lock}.test.ts',
+    'scripts/test/launchers.test.ts',
+  ],
+};
+
+/** The projects of vitest, with their files as globs from the root. */
+export const TIERS: Readonly<Record<'quick' | 'long' | 'failover', ProjectConfig>> = {
+  quick: {
+    include: ALL,
+    exclude: [...LONG, ...FAILOVER, ...(UNSUPPORTED[process.platform] ?? [])],
+  },
+  long: { include: LONG, exclude: FAILOVER },
+  failover: { include: FAILOVER, maxWorkers: 1, sequence: { groupOrder: 1 } },
 };
