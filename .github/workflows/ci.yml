@@ -4,12 +4,17 @@ on:
   pull_request:
   # release.yml calls it for every push to main.
   workflow_call:
+  workflow_dispatch:
   # Finds a release of Node.js that breaks something, also while nobody pushes.
   schedule:
     - cron: "17 4 * * 1"
 
 permissions:
   contents: read
+
+env:
+  # The weekly run tries other samples.
+  SLOTMESH_TEST_SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}
 
 jobs:
   test:
@@ -31,9 +36,44 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install --yes redis-server lua5.1
+      - name: Allow the network namespaces of the runbooks' test
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Check, and run both tiers of tests
         # The image has conda, which installs Redis 8 and Valkey 9 for the tests, but not on the path.
         run: PATH="$PATH:$CONDA/bin" .ci/run
+
+  platforms:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2025, macos-15]
+    steps:
+      - name: Keep the line ends that tests compare
+        run: git config --global core.autocrlf false
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm start -- --help
+        shell: bash
+      - name: Run the quick tier, without the comparisons with real servers
+        run: CI=false npm test
+        shell: bash
+
+  mutants:
+    name: All mutants of the simulator
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm run simulate -- --mutants
 
   site:
     name: Site

@@ -3,8 +3,10 @@
 
 import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { commandFor } from './command.mjs';
 
 /** The repository's root, without a slash at the end. */
 export const root = fileURLToPath(new URL('../..', import.meta.url)).replace(/[/\\]$/, '');
@@ -21,6 +23,8 @@ export class Failure extends Error {
   }
 }
 
+/** Windows has no process groups. There the console sends Ctrl-C to all its programs. */
+const HAS_GROUPS = process.platform !== 'win32';
 const SIGNALS = /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']);
 const SIGNAL_NUMBERS = new Map([
   ['SIGHUP', 1],
@@ -51,11 +55,13 @@ const LEFTOVER_GRACE_MS = 2000;
 export function run(command, args, options = {}) {
   return new Promise((resolve, reject) => {
     const output = options.quiet ? 'pipe' : 'inherit';
-    const child = spawn(command, args, {
+    const program = commandFor(command, args, options.env?.PATH);
+    const child = spawn(program.file, program.args, {
+      shell: program.shell,
       cwd: root,
       env: options.env ?? process.env,
       stdio: ['ignore', output, output],
-      detached: true,
+      detached: HAS_GROUPS,
     });
     /** @type {Buffer[]} */
     const chunks = [];
@@ -108,7 +114,9 @@ export function run(command, args, options = {}) {
  */
 export function capture(what, command, args, options = {}) {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, args, {
+    const program = commandFor(command, args, options.env?.PATH);
+    const child = spawn(program.file, program.args, {
+      shell: program.shell,
       cwd: options.cwd ?? root,
       env: options.env ?? process.env,
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -176,7 +184,7 @@ function hasLiving(group) {
  * @returns {boolean} whether the group had a process
  */
 function killGroup(group, signal) {
-  if (group === undefined) return false;
+  if (group === undefined || !HAS_GROUPS) return false;
   try {
     process.kill(-group, signal);
     return true;
@@ -190,6 +198,8 @@ function killGroup(group, signal) {
  * @param {() => Promise<number>} main returns the exit code
  */
 export async function launch(main) {
+  // The npm scripts change into this folder for exec.cmd.
+  if (process.cwd() === join(root, 'scripts')) process.chdir(root);
   try {
     process.exitCode = await main();
   } catch (error) {

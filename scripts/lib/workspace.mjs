@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
+import { findProgram } from './command.mjs';
 import { satisfies } from './engines.mjs';
 import { capture, Failure, root, run } from './run.mjs';
 
@@ -67,12 +68,9 @@ export async function pnpmEnvironment() {
  * @param {string} version
  */
 async function isOnPath(version) {
-  for (const directory of (process.env.PATH ?? '').split(delimiter)) {
-    const file = join(directory, 'pnpm');
-    if (!existsSync(file)) continue;
-    return !realpathSync(file).includes('corepack') && (await isVersion(file, version));
-  }
-  return false;
+  const file = findProgram('pnpm');
+  if (file === undefined || realpathSync(file).includes('corepack')) return false;
+  return isVersion(join(dirname(file), 'pnpm'), version);
 }
 
 /**
@@ -109,10 +107,10 @@ async function fetchPnpm(version) {
     `--package=pnpm@${version}`,
   ];
   try {
-    const path = await capture('npm', 'npm', [...args, '-c', 'command -v pnpm'], {
+    const path = await capture('npm', 'npm', [...args, '-c', 'node -p process.env.PATH'], {
       env: { ...process.env, ...quietEnvironment },
     });
-    return dirname(path.trim());
+    return pnpmDirectory(path.trim());
   } catch (error) {
     throw new Failure(fetchProblem(version, /** @type {Error} */ (error).message));
   }
@@ -160,14 +158,13 @@ export async function install() {
   }
   mkdirSync(NOTES, { recursive: true });
   writeFileSync(noteFile, installedState());
-  writeFileSync(join(NOTES, 'pnpm'), pnpmDirectory(env));
+  writeFileSync(join(NOTES, 'pnpm'), pnpmDirectory(env.PATH));
   return env;
 }
 
-/** @param {NodeJS.ProcessEnv} env */
-function pnpmDirectory(env) {
-  const directories = (env.PATH ?? '').split(delimiter);
-  return directories.find((directory) => existsSync(join(directory, 'pnpm'))) ?? '';
+/** @param {string | undefined} path as the variable PATH */
+function pnpmDirectory(path) {
+  return dirname(findProgram('pnpm', path) ?? '');
 }
 
 /** Changes whenever an installation is due: by the lockfile, a manifest, the platform, or a removed node_modules. */

@@ -1,11 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { commandFor } from '../lib/command.mjs';
 import { satisfies } from '../lib/engines.mjs';
 import { resolveSource } from '../lib/ts-hooks.mjs';
 import { fetchProblem, packageDirectories } from '../lib/workspace.mjs';
+import { temporaryDirectory } from '../testing/ports.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -44,6 +47,8 @@ describe('the TypeScript runner', () => {
     expect(resolveSource('@slotmesh/resp')).toMatch(/\/packages\/resp\/src\/index\.ts$/);
     expect(resolveSource('@slotmesh/node')).toMatch(/\/apps\/node\/src\/index\.ts$/);
     expect(resolveSource('redis-parser')).toBe('redis-parser');
+    const built = { parentURL: 'file:///packages/rdb/dist/index.js' };
+    expect(resolveSource('@slotmesh/resp', built)).toBe('@slotmesh/resp');
   });
 
   it('knows every package', () => {
@@ -138,4 +143,37 @@ describe('run', () => {
     expect((await once(child, 'close'))[0]).toBe(1);
     expect(said).toMatch(/^slotmesh: \/no\/such\/program cannot be started: .*ENOENT\n$/);
   });
+});
+
+it('starts batch files through the shell on Windows, and all else directly', () => {
+  const { path, remove } = temporaryDirectory();
+  onTestFinished(remove);
+  for (const name of ['npm', 'npm.cmd', 'git.exe']) writeFileSync(join(path, name), '');
+  const args = ['a & b', 'C:\\'];
+  for (const name of ['npm', join(path, 'npm')]) {
+    const file = `"${join(path, 'npm.cmd')}" "a & b" "C:\\\\"`;
+    expect(commandFor(name, args, path, 'win32')).toEqual({ file, args: [], shell: true });
+  }
+  expect(commandFor('git', args, path, 'win32')).toEqual({ file: 'git', args, shell: false });
+  expect(commandFor('npm', args, path, 'linux')).toEqual({ file: 'npm', args, shell: false });
+  expect(() => commandFor('npm', ['%PATH%'], path, 'win32')).toThrow('would change');
+});
+
+it('npm start passes arguments and signals to its launcher, and returns its exit code', async () => {
+  const { path: cwd, remove } = temporaryDirectory();
+  onTestFinished(remove);
+  const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  expect(Object.values(scripts).filter((line) => /(?<!^cd scripts && )exec /.test(line))).toEqual(
+    [],
+  );
+  writeFileSync(join(cwd, 'package.json'), JSON.stringify({ scripts }));
+  mkdirSync(join(cwd, 'scripts'));
+  const launcher = `process.on('SIGINT', () => process.exit(7));
+    setTimeout(() => {}, 60_000);
+    console.log(process.argv[2]);`;
+  writeFileSync(join(cwd, 'scripts/start.mjs'), launcher);
+  const npm = spawn('npm', ['start', '--silent', '--no-update-notifier', '--', 'a b'], { cwd });
+  expect(String(await once(npm.stdout, 'data'))).toBe('a b\n');
+  npm.kill('SIGINT');
+  expect(await once(npm, 'close')).toEqual([7, null]);
 });

@@ -3,6 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { copyFileSync, writeFileSync } from 'node:fs';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { Redis } from 'ioredis';
@@ -34,10 +35,7 @@ beforeAll(async () => {
 afterAll(() => Promise.all([fleet.dispose(), ofNodes.remove(), ofClients.remove()]));
 
 const settingsOf = (...args: string[]) =>
-  parseCommandLine(
-    [`rediss://localhost:${tlsPorts[0]}`, '--log-file', '/dev/null', ...args],
-    () => '',
-  );
+  parseCommandLine([`rediss://localhost:${tlsPorts[0]}`, '--log-file', devNull, ...args], () => '');
 
 function ioredis(port: number, options: object = {}): Redis {
   const client = new Redis({

@@ -47,7 +47,7 @@ it('keeps the valid files of a folder, and replaces the others', () => {
   const texts = () =>
     [files.ca, files.serverCert, files.clientCert].map((one) => `${readFileSync(one)}`);
   const first = texts();
-  expect(statSync(files.serverKey).mode & 0o077).toBe(0);
+  if (process.platform !== 'win32') expect(statSync(files.serverKey).mode & 0o077).toBe(0);
   ensureCertificates(directory.path);
   expect(texts()).toEqual(first);
 

@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { devNull } from 'node:os';
 import { createServer, type TlsOptions } from 'node:tls';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { testCertificates } from '../../../scripts/testing/certificates.ts';
@@ -58,7 +59,7 @@ it.each([
 
 it('takes either a shared secret or certificates', async () => {
   await expect(ping({}, 'rediss://seed.test --secret-file f')).rejects.toThrow('either');
-  expect(await ping({}, 'seed.test:1 --secret-file /dev/null')).toContain('has no secret');
+  expect(await ping({}, `seed.test:1 --secret-file ${devNull}`)).toContain('has no secret');
 });
 
 it('shows its own certificate, and says when one is missing', async () => {

@@ -176,7 +176,7 @@ describe('replaceFile', () => {
     expect(readdirSync(dir)).toEqual(['nodes.conf']);
   });
 
-  it('says ENOSPC where the device is full', async () => {
+  it.runIf(process.platform === 'linux')('says ENOSPC where the device is full', async () => {
     const full: FileSystem = {
       ...nodeFileSystem,
       // /dev/full takes no byte; everything else is real.

@@ -44,10 +44,13 @@ describe('Logger', () => {
     write('nobody reads this\n');
   });
 
-  it('loses lines on a full disk, and writes again when there is room', () => {
-    const write = logWriter('/dev/full');
-    expect(() => write('lost\n')).not.toThrow();
-  });
+  it.runIf(process.platform === 'linux')(
+    'loses lines on a full disk, and writes again when there is room',
+    () => {
+      const write = logWriter('/dev/full');
+      expect(() => write('lost\n')).not.toThrow();
+    },
+  );
 
   it('writes every month and all digits', () => {
     const times = Array.from({ length: 12 }, (_, month) =>

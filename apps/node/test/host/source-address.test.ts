@@ -9,7 +9,9 @@ it('is left out where this machine does not have it', () => {
     return sourceAddress(config);
   };
   expect(sourceAddress(config)).toBe('');
-  expect(addressFor('127.0.0.7')).toBe('127.0.0.7');
+  // macOS has only one loopback address.
+  const own = process.platform === 'darwin' ? '127.0.0.1' : '127.0.0.7';
+  expect(addressFor(own)).toBe(own);
   for (const value of ['no address', 'localhost', '192.0.2.1', '']) {
     expect(addressFor(value)).toBe('');
   }

@@ -1,5 +1,6 @@
 // A cluster of processes with a proxy in front of it, for one test file.
 
+import { devNull } from 'node:os';
 import { afterAll, beforeAll } from 'vitest';
 import { Fleet, formCluster } from '../../../node/test/interop/support/fleet.ts';
 import {
@@ -55,5 +56,5 @@ export function startProxy(
   settings: Partial<ProxySettings> = {},
 ): Promise<RedisProxy> {
   const cluster = servers.map(({ port }) => ({ host: '127.0.0.1', port }));
-  return RedisProxy.start({ cluster, port: 0, logFile: '/dev/null', ...settings });
+  return RedisProxy.start({ cluster, port: 0, logFile: devNull, ...settings });
 }
