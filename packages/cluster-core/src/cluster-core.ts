@@ -3,7 +3,7 @@
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { Failover } from '@slotmesh/failover';
+import { Failover, factsWithoutData } from '@slotmesh/failover';
 import {
   Gossip,
   type IgnoredReason,
@@ -11,7 +11,7 @@ import {
   type MessageCounts,
   type ShareEntry,
 } from '@slotmesh/gossip';
-import type { EffectSink, Millis, Random, StateMachine } from '@slotmesh/machine';
+import type { EffectSink, Millis, Random, StateMachine, WithDefaults } from '@slotmesh/machine';
 import {
   checkInvariants,
   type LinkId,
@@ -32,6 +32,7 @@ import type {
   Route,
   RouteRequest,
 } from './contract.ts';
+import { clusterDefaults } from './contract.ts';
 import { FailoverSink } from './failover-sink.ts';
 import { Lease } from './lease.ts';
 import { comparisonWaitMs, findStrayKeys, mayHaveReplicas, recoveryWaitMs } from './loaded-data.ts';
@@ -93,12 +94,13 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   /** At the last check of the state. */
   #hasSlots = false;
 
-  constructor(parts: ClusterCoreParts) {
-    const { topology, options, random, facts, nowMs } = parts;
+  constructor(parts: WithDefaults<ClusterCoreParts>) {
+    const { topology, random, facts = factsWithoutData, nowMs } = parts;
+    const options = { ...clusterDefaults, ...parts.options };
     this.topology = topology;
     this.#facts = facts;
     this.#options = options;
-    this.#gossip = new Gossip(parts);
+    this.#gossip = new Gossip({ ...parts, options, facts });
     this.#failover = new Failover({ topology, options, random, facts, nowMs });
     this.#failoverSink = new FailoverSink(this.#gossip);
     this.#clusterState = new ClusterState(nowMs, topology);

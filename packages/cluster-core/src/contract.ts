@@ -8,6 +8,7 @@ import type {
   FailoverOptions,
   RoleEffect,
 } from '@slotmesh/failover';
+import { failoverDefaults } from '@slotmesh/failover';
 import type {
   GossipEffect,
   GossipFacts,
@@ -15,6 +16,7 @@ import type {
   GossipNotice,
   GossipOptions,
 } from '@slotmesh/gossip';
+import { gossipDefaults } from '@slotmesh/gossip';
 import type { NodeIndex } from '@slotmesh/topology';
 
 /**
@@ -170,25 +172,15 @@ export interface ClusterOptions extends GossipOptions, FailoverOptions {
 
 /** The defaults of redis.conf, and this project's own where redis.conf has none. */
 export const clusterDefaults: ClusterOptions = Object.freeze({
-  nodeTimeoutMs: 15_000,
+  ...gossipDefaults,
+  ...failoverDefaults,
   requireFullCoverage: true,
   allowReadsWhenDown: false,
   allowPubsubShardWhenDown: true,
-  replicaNoFailover: false,
-  replicaValidityFactor: 10,
-  allowReplicaMigration: true,
-  migrationBarrier: 1,
-  replPingPeriodMs: 10_000,
-  manualFailoverTimeoutMs: 5000,
-  electionStrategy: 'redis',
-  blacklistTtlS: 60,
-  lease: true,
-  stallGuard: true,
   writableDelayMs: 2000,
   rejoinDelayMsMin: 500,
   rejoinDelayMsMax: 5000,
   recoverySilence: true,
-  announce: { host: '', port: 0, altPort: 0, busPort: 0, hostname: '', nodename: '' },
 });
 
 /** The keys of a command, as far as routing needs them. */

@@ -28,7 +28,13 @@ export type {
   RoleEffect,
   VoteRefusal,
 } from '@slotmesh/failover';
-export { normalizeIp, type ShareEntry } from '@slotmesh/gossip';
+export {
+  BUS_CODEC,
+  type BusCodec,
+  ClusterBus,
+  normalizeIp,
+  type ShareEntry,
+} from '@slotmesh/gossip';
 export type { BusLink, ClusterCoreParts } from './cluster-core.ts';
 export {
   type ClusterEffect,

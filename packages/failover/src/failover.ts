@@ -2,7 +2,7 @@
 // a primary that was replaced. It interoperates with redis-server 7.0 and Valkey. Where it is
 // stricter, the file of the rule says so.
 
-import type { EffectSink, Millis, Random, StateMachine } from '@slotmesh/machine';
+import type { EffectSink, Millis, Random, StateMachine, WithDefaults } from '@slotmesh/machine';
 import { assert, unreachable } from '@slotmesh/machine';
 import {
   countEpochSharers,
@@ -23,6 +23,7 @@ import type {
   FailoverNotice,
   FailoverOptions,
 } from './contract.ts';
+import { factsWithoutData, failoverDefaults } from './defaults.ts';
 import { Election } from './election.ts';
 import { ManualFailover } from './manual-failover.ts';
 import { ReplicaMigration } from './replica-migration.ts';
@@ -61,9 +62,9 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
   /** ... and of which primary; null while its address is unknown. */
   #followed: { readonly id: string; readonly address: NodeAddress } | null = null;
 
-  constructor(parts: FailoverParts) {
-    const { topology, options, random, facts, nowMs } = parts;
-    this.options = options;
+  constructor(parts: WithDefaults<FailoverParts>) {
+    const { topology, random, facts = factsWithoutData, nowMs } = parts;
+    this.options = { ...failoverDefaults, ...parts.options };
     this.#topology = topology;
     this.#facts = facts;
     this.#voter = new Voter(topology, nowMs);

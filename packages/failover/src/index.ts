@@ -61,6 +61,7 @@ export type {
   RoleEffect,
   VoteRefusal,
 } from './contract.ts';
+export { factsWithoutData, failoverDefaults } from './defaults.ts';
 export { Failover, type FailoverParts } from './failover.ts';
 export { electionDelayMs, type Rank, rankOf } from './rank.ts';
 export { decideVote, type VoteRequest, type VoterTimes } from './vote-decision.ts';

@@ -10,6 +10,7 @@ import {
   type Millis,
   type StateMachine,
   unreachable,
+  type WithDefaults,
 } from '@slotmesh/machine';
 import {
   type LinkId,
@@ -23,6 +24,7 @@ import { Announcer } from './addresses/own-address.ts';
 import { checkTables, describeView } from './checks.ts';
 import { GossipContext, type GossipParts, randomId } from './context.ts';
 import type { GossipEffect, GossipInput, GossipNews, GossipOptions } from './contract.ts';
+import { gossipDefaults, NO_KEYS } from './defaults.ts';
 import { watchSuccession } from './lease/succession.ts';
 import { stallLimitMs } from './limits.ts';
 import { isInbound, type LinkTable } from './links/link-table.ts';
@@ -51,10 +53,11 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
   readonly #announcer: Announcer;
   readonly #releasedImports = new ReleasedImports();
 
-  constructor(parts: GossipParts) {
-    const { topology, nowMs } = parts;
+  constructor(parts: WithDefaults<GossipParts>) {
+    const { topology, nowMs, facts = NO_KEYS } = parts;
+    const options = { ...gossipDefaults, ...parts.options };
     this.topology = topology;
-    this.#context = new GossipContext(parts);
+    this.#context = new GossipContext({ ...parts, options, facts });
     this.#ticker = new Ticker(nowMs);
     this.#announcer = new Announcer(topology.addressOf(topology.self));
     this.#announcer.apply(this.#context);

@@ -10,6 +10,7 @@
  * | `slots/` | slot claims and config epochs |
  * | `lease/` | which answers extend a primary's write lease |
  * | `links/` | the connections, and the proof that a link belongs to a member |
+ * | `bus/` | `ClusterBus`, which puts the links on a host's connections |
  * | `addresses/` | where nodes listen, and when they have moved |
  * | `duplicate-id/` | two processes with the same node id |
  *
@@ -83,6 +84,9 @@
  */
 
 export { normalizeIp } from './addresses/ip.ts';
+export { ClusterBus } from './bus/bus.ts';
+export type { BusConnection, BusHandler, BusHost } from './bus/bus-host.ts';
+export { BUS_CODEC, type BusCodec } from './bus/bus-link.ts';
 export type { GossipParts } from './context.ts';
 export type {
   Announcement,
@@ -94,6 +98,7 @@ export type {
   GossipOptions,
   ShareEntry,
 } from './contract.ts';
+export { gossipDefaults } from './defaults.ts';
 export { CLOCK_RATE_SAFETY, PublicGossip as Gossip } from './deprecated/gossip.ts';
 export { majorityAnsweredMs } from './lease/majority.ts';
 export { isInbound, type LinkTable } from './links/link-table.ts';

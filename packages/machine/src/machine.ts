@@ -24,3 +24,12 @@ export interface EffectSink<in E> {
 export interface StateMachine<in I, out E> {
   step(nowMs: Millis, input: I, effects: EffectSink<E>): void;
 }
+
+/** The parts of a machine, of which the caller may leave out the facts and any of the options. */
+export type WithDefaults<P extends { readonly options: object; readonly facts: object }> = Omit<
+  P,
+  'options' | 'facts'
+> & {
+  readonly options?: Partial<P['options']>;
+  readonly facts?: P['facts'];
+};

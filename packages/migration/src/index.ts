@@ -182,6 +182,9 @@ export {
   type SlotColumn,
   type SlotMetric,
 } from './plan/slot-load.ts';
+export { SlotReceiver } from './store/slot-receiver.ts';
+export { SlotSender } from './store/slot-sender.ts';
+export { type SlotStore, StoreError } from './store/slot-store.ts';
 export {
   KeyTransfer,
   NEW_CONNECTION,

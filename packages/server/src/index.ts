@@ -14,9 +14,9 @@
  * @packageDocumentation
  */
 
+export type { BusCodec } from '@slotmesh/cluster-core';
 export { quoteArgument, splitArguments } from '@slotmesh/conf-file';
 export type { DirectClient } from './clients/client.ts';
-export type { BusCodec } from './cluster/bus-link.ts';
 export type { ClusterNode } from './cluster/cluster-node.ts';
 export { BUS_PORT_OFFSET } from './cluster/cluster-options.ts';
 export { Config, type Directories } from './config/config.ts';

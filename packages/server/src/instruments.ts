@@ -3,6 +3,7 @@
 
 import type { BusMessage } from '@slotmesh/cluster-bus';
 import type {
+  BusCodec,
   ClusterCoreParts,
   ClusterEffect,
   ClusterInput,
@@ -14,7 +15,6 @@ import type {
 import type { CommandWatcher } from '@slotmesh/commands';
 import type { ReplicationNotice } from '@slotmesh/replication';
 import type { LinkId } from '@slotmesh/topology';
-import type { BusCodec } from './cluster/bus-link.ts';
 import type { HostTime } from './host.ts';
 
 /** A command of a client that this node serves. */

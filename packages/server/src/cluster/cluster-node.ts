@@ -3,6 +3,8 @@
 
 import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import {
+  BUS_CODEC,
+  ClusterBus,
   ClusterCore,
   type ClusterInput,
   type LocalFacts,
@@ -31,14 +33,12 @@ import type { HeldReplies, PositionWaits } from '../durability/position-waits.ts
 import { fileFailureText } from '../error-text.ts';
 import type { Guard } from '../guard.ts';
 import type { Heartbeat } from '../heartbeat.ts';
-import type { FileFailure, Host, Log } from '../host.ts';
+import type { Connection, FileFailure, Host, Log } from '../host.ts';
 import type { Instruments } from '../instruments.ts';
+import { OutputQueue } from '../output-queue.ts';
 import { secretRandom } from '../random.ts';
 import { RepeatFilter } from '../repeat-filter.ts';
 import type { Stage, Turn } from '../turn.ts';
-import { ClusterBus } from './bus.ts';
-import { BUS_CODEC } from './bus-link.ts';
-import type { ByteCounts } from './byte-counts.ts';
 import { CLUSTER_OPTION_NAMES, clusterOptions } from './cluster-options.ts';
 import { Departure } from './departure.ts';
 import type { DurableHooks } from './durable-hooks.ts';
@@ -85,7 +85,7 @@ export interface ClusterNodeParts {
 
 /** A server as a node of a cluster. */
 export class ClusterNode implements ClusterPort, Stage {
-  readonly bus: ClusterBus;
+  readonly bus: ClusterBus<Connection>;
   readonly core: ClusterCore;
   readonly departure: Departure;
   readonly events: EventFeed;
@@ -122,7 +122,7 @@ export class ClusterNode implements ClusterPort, Stage {
     });
     this.bus = new ClusterBus({
       host,
-      turn,
+      output: (connection, joinsMessages) => new OutputQueue(turn, connection, joinsMessages),
       log,
       codec: instruments.busCodec ?? BUS_CODEC,
       nowMs: () => clocks.clusterNow(),
@@ -461,7 +461,7 @@ export class ClusterNode implements ClusterPort, Stage {
     return this.core.stats.entries();
   }
 
-  get byteCounts(): ByteCounts {
+  get byteCounts(): ClusterBus<Connection>['byteCounts'] {
     return this.bus.byteCounts;
   }
 

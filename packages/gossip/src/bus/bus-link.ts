@@ -2,9 +2,7 @@
 
 import { BusDecoder, type BusMessage, encodeBusMessage } from '@slotmesh/cluster-bus';
 import type { LinkId } from '@slotmesh/topology';
-import type { Connection, ConnectionHandler, Timer } from '../host.ts';
-import { OutputQueue } from '../output-queue.ts';
-import type { Turn } from '../turn.ts';
+import type { BusConnection, BusHandler, BusOutput, Timer } from './bus-host.ts';
 
 /** Messages to bytes and back. The simulator saves the work in most of its runs. */
 export interface BusCodec {
@@ -14,6 +12,7 @@ export interface BusCodec {
   decoder(): Pick<BusDecoder, 'push' | 'next'>;
 }
 
+/** The wire format of Redis. */
 export const BUS_CODEC: BusCodec = {
   joinsMessages: true,
   encode: encodeBusMessage,
@@ -27,7 +26,7 @@ export interface LinkListener {
   closed(link: BusLink): void;
 }
 
-export class BusLink implements ConnectionHandler {
+export class BusLink implements BusHandler {
   readonly id: LinkId;
   readonly decoder: ReturnType<BusCodec['decoder']>;
   /** By the cluster's clock. */
@@ -37,8 +36,8 @@ export class BusLink implements ConnectionHandler {
   /** Ends an attempt to connect that takes too long. */
   timer: Timer | null = null;
   readonly #listener: LinkListener;
-  #connection: Connection | null = null;
-  #output: OutputQueue | null = null;
+  #connection: BusConnection | null = null;
+  #output: BusOutput | null = null;
 
   constructor(
     listener: LinkListener,
@@ -52,13 +51,13 @@ export class BusLink implements ConnectionHandler {
     this.decoder = decoder;
   }
 
-  attach(connection: Connection, turn: Turn, joinsMessages: boolean): void {
+  attach(connection: BusConnection, output: BusOutput): void {
     this.#connection = connection;
-    this.#output = new OutputQueue(turn, connection, joinsMessages);
+    this.#output = output;
   }
 
-  get connection(): Connection {
-    return this.#connection as Connection;
+  get connection(): BusConnection {
+    return this.#connection as BusConnection;
   }
 
   get waitingBytes(): number {

@@ -2,11 +2,10 @@
 // for all nodes that it goes to.
 
 import { BusDecodeError, type BusMessage, busMessageBytes } from '@slotmesh/cluster-bus';
-import type { ClusterInput } from '@slotmesh/cluster-core';
 import type { LinkFacts, LinkId, NodeAddress } from '@slotmesh/topology';
-import { plainAddress } from '../clients/address.ts';
-import type { Connection, ConnectionHandler, Host, Log } from '../host.ts';
-import type { Turn } from '../turn.ts';
+import { plainHost } from '../addresses/ip.ts';
+import type { GossipInput } from '../contract.ts';
+import type { BusConnection, BusHandler, BusHost, BusOutput } from './bus-host.ts';
 import { type BusCodec, BusLink, type LinkListener } from './bus-link.ts';
 import { ByteCounts } from './byte-counts.ts';
 
@@ -27,15 +26,16 @@ const WIRE_TYPES = new Map<BusMessage['kind'], number>([
 const DROP_NONE = -1;
 const DROP_ALL = -2;
 
-export interface BusParts {
-  readonly host: Host;
-  readonly turn: Turn;
-  readonly log: Log;
+export interface BusParts<C> {
+  readonly host: BusHost<C>;
+  /** Makes the writer of a new link. */
+  readonly output: (connection: C, joinsMessages: boolean) => BusOutput;
+  readonly log: { verbose(message: string): void; warning(message: string): void };
   readonly codec: BusCodec;
   /** The cluster's clock. */
   readonly nowMs: () => number;
   /** What happens on links. */
-  readonly input: (input: ClusterInput) => void;
+  readonly input: (input: GossipInput) => void;
   /** The filter of DEBUG has dropped a message. */
   readonly dropped: (message: BusMessage) => void;
   /** cluster-link-sendbuf-limit, bytes; 0 = none. */
@@ -48,8 +48,9 @@ export interface BusParts {
   readonly strangersMax: () => number;
 }
 
-export class ClusterBus implements LinkListener {
-  readonly #parts: BusParts;
+/** Carries out `connect`, `send` and `disconnect` on a host's connections, and turns what arrives into inputs. */
+export class ClusterBus<C extends BusConnection> implements LinkListener {
+  readonly #parts: BusParts<C>;
   readonly #links = new Map<LinkId, BusLink>();
   /** Inbound links whose senders are not known yet, oldest first. */
   readonly #strangers = new Set<BusLink>();
@@ -62,7 +63,7 @@ export class ClusterBus implements LinkListener {
   dropFilter: number = DROP_NONE;
   closesOnDrop = false;
 
-  constructor(parts: BusParts) {
+  constructor(parts: BusParts<C>) {
     this.#parts = parts;
   }
 
@@ -84,10 +85,10 @@ export class ClusterBus implements LinkListener {
   }
 
   /** Takes a connection that another node opened. */
-  readonly accept = (connection: Connection): ConnectionHandler => {
+  readonly accept = (connection: C): BusHandler => {
     this.#lastInbound += 2;
     const link = this.#newLink(this.#lastInbound as LinkId);
-    link.attach(connection, this.#parts.turn, this.#parts.codec.joinsMessages);
+    link.attach(connection, this.#parts.output(connection, this.#parts.codec.joinsMessages));
     if (connection.remoteAddress === '') {
       // The other node has reset the connection already.
       connection.destroy();
@@ -108,11 +109,12 @@ export class ClusterBus implements LinkListener {
   }
 
   connect(id: LinkId, address: NodeAddress): void {
-    const { host, turn, codec, connectTimeoutMs } = this.#parts;
+    const { host, output, codec, connectTimeoutMs } = this.#parts;
     const link = this.#newLink(id);
     this.#links.set(id, link);
     const target = { host: address.host, port: address.busPort };
-    link.attach(host.network.connect(target, link), turn, codec.joinsMessages);
+    const connection = host.network.connect(target, link);
+    link.attach(connection, output(connection, codec.joinsMessages));
     link.timer = host.time.after(connectTimeoutMs(), () => this.#drop(link));
   }
 
@@ -148,8 +150,8 @@ export class ClusterBus implements LinkListener {
   }
 
   /** The connection of a link; undefined if the link is closed. */
-  connectionOf(id: LinkId): Connection | undefined {
-    return this.#links.get(id)?.connection;
+  connectionOf(id: LinkId): C | undefined {
+    return this.#links.get(id)?.connection as C | undefined;
   }
 
   /** What CLUSTER LINKS shows of a link; undefined if it is not open. */
@@ -193,8 +195,8 @@ export class ClusterBus implements LinkListener {
     this.#parts.input({
       kind: 'linkUp',
       link: link.id,
-      remoteHost: plainAddress(remoteAddress),
-      localHost: plainAddress(localAddress),
+      remoteHost: plainHost(remoteAddress),
+      localHost: plainHost(localAddress),
     });
   }
 
