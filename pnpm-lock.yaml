@@ -487,6 +487,34 @@ importers:
 
   packages/machine: {}
 
+  packages/member:
+    dependencies:
+      '@slotmesh/cluster-bus':
+        specifier: workspace:^
+        version: link:../cluster-bus
+      '@slotmesh/crc16-slots':
+        specifier: workspace:^
+        version: link:../crc16-slots
+      '@slotmesh/gossip':
+        specifier: workspace:^
+        version: link:../gossip
+      '@slotmesh/io':
+        specifier: workspace:^
+        version: link:../io
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
+      '@slotmesh/migration':
+        specifier: workspace:^
+        version: link:../migration
+      '@slotmesh/topology':
+        specifier: workspace:^
+        version: link:../topology
+    devDependencies:
+      '@slotmesh/memory-host':
+        specifier: workspace:^
+        version: link:../memory-host
+
   packages/memory-host:
     dependencies:
       '@slotmesh/crc16-slots':

@@ -122,6 +122,14 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     'certificates',
     { imports: [], pure: false, outside: ['@peculiar/asn1-schema', '@peculiar/asn1-x509'] },
   ],
+  [
+    'member',
+    {
+      imports: ['crc16-slots', 'machine', 'cluster-bus', 'topology', 'gossip', 'migration', 'io'],
+      pure: true,
+      impureFolder: 'node',
+    },
+  ],
   ['connect', outside('resp', 'conf-file', 'io')],
   [
     'apps/node',

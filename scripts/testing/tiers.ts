@@ -20,6 +20,7 @@ const LONG = [
   'packages/simulator/test/faults/faults.test.ts',
   'packages/simulator/test/invariants/breaches.test.ts',
   'packages/simulator/test/disk/every-step.test.ts',
+  'packages/member/test/simulation/seeds.test.ts',
   // Large data
   'packages/server/test/migration/large-collections.test.ts',
   'packages/commands/test/sizes.test.ts',
@@ -73,6 +74,7 @@ const FAILOVER = [
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
   'apps/node/test/interop/{durable-mixed,mixed-cluster,mixed-failover,mixed-rules,replicas,tls-mixed}.test.ts',
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
+  'packages/member/test/examples.test.ts',
   'apps/proxy/test/{clients,failover,io-threads}.test.ts',
 ];
 

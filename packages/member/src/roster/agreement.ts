@@ -1,0 +1,331 @@
+// How members agree on the roster: one instance of Paxos for each version. There is no leader. Every voter gets every status, and
+// proposes a change that the voters before it in the list have not made in time.
+
+import { type Millis, type Random, unreachable } from '@slotmesh/machine';
+import { Founding } from './founding.ts';
+import { Lease } from './lease.ts';
+import {
+  type Body,
+  compareBallots,
+  type Message,
+  type SavedState,
+  type Vote,
+  type Wishes,
+} from './messages.ts';
+import { planRoster } from './plan.ts';
+import { Proposer } from './proposer.ts';
+import { Reports } from './reports.ts';
+import {
+  type Entry,
+  entryOfRun,
+  firstRoster,
+  isVoter,
+  type Profile,
+  peersOf,
+  type Roster,
+} from './roster.ts';
+import { Voter } from './voter.ts';
+
+const STATUSES_PER_TIMEOUT = 4;
+/** A process without a lease repeats its status after this time, and a proposer its question. The pauses grow, because the cause may be overload. */
+const RETRY_MS = 200;
+/** The share of the node timeout that a voter leaves to each voter before it. */
+const TURN_SHARE = 1 / 8;
+/** Rival proposers wait longer with each round, up to this many turns. */
+const BACKOFF_TURNS_MAX = 32;
+
+/** The oldest members confirm each version at once, which makes them fit for a seat. The others wait for their next status. */
+const PROMPT_MEMBERS = 8;
+/** Each version goes to all members. For each one beyond those, a proposer collects changes for this much longer. */
+const BATCH_MS_PER_MEMBER = 10;
+
+/** What the rules ask the rest of the member. */
+export interface AgreementFacts {
+  /** The ids of the seeds that have answered, and whether all have. */
+  seeds(): { readonly seeds: readonly string[]; readonly hasAll: boolean };
+  /** The ids of all processes to which a link is open. */
+  reachable(): readonly string[];
+  wishes(): Wishes;
+}
+
+export interface AgreementParts {
+  readonly self: Profile;
+  /** It is on the disk, with the number of this run. */
+  readonly saved: SavedState;
+  readonly facts: AgreementFacts;
+  readonly random: Random;
+  readonly nowMs: Millis;
+}
+
+/** A batch is any number of {@link receive}s and {@link tick}s, then one {@link settle}. */
+export class Agreement {
+  /** The latest version that is known to be chosen. */
+  roster: Roster | null;
+  readonly lease: Lease;
+  readonly #parts: AgreementParts;
+  readonly #voter: Voter;
+  readonly #reports = new Reports();
+  readonly #founding = new Founding();
+  readonly #outbox: [to: string, message: Message][] = [];
+  /** Processes that have got the current roster since the last tick. */
+  readonly #informed = new Set<string>();
+  #saved: SavedState;
+  #proposer: Proposer | null = null;
+  /** The highest round that was seen or used for the next version. */
+  #round = 0;
+  #proposalDueMs: Millis | null = null;
+  /** A status has arrived since the last plan. A voter gets its own too, so this recurs. */
+  #hasReports = false;
+  #proposedMs: Millis = 0;
+  #askDueMs: Millis = 0;
+  #tickedMs: Millis;
+  #silent: readonly string[] = [];
+  #repeats = 0;
+  #lastStatus = { text: '', sentMs: 0 };
+
+  constructor(parts: AgreementParts) {
+    const { self, saved, nowMs } = parts;
+    this.#parts = parts;
+    this.#saved = saved;
+    this.#tickedMs = nowMs;
+    this.#voter = new Voter(nowMs, saved);
+    this.roster = saved.roster;
+    this.lease = new Lease(self);
+  }
+
+  /** This process in the roster. */
+  get entry(): Entry | undefined {
+    return this.roster === null ? undefined : entryOfRun(this.roster, this.#parts.self);
+  }
+
+  /** What has to be saved and then passed to {@link saved}; null if the disk is up to date. */
+  unsaved(): SavedState | null {
+    const { roster, promised, accepted } = this.#saved;
+    const { vote } = this.#voter;
+    const isSaved =
+      roster === this.roster && promised === vote.promised && accepted === vote.accepted;
+    return isSaved ? null : { ...this.#saved, roster: this.roster, ...vote };
+  }
+
+  saved(state: SavedState): void {
+    this.#saved = state;
+  }
+
+  isForeign({ cluster }: Message): boolean {
+    return this.roster !== null && cluster !== '' && cluster !== this.roster.cluster;
+  }
+
+  receive(nowMs: Millis, from: string, message: Message): void {
+    const { roster } = this;
+    if (this.isForeign(message)) return;
+    if (roster === null) {
+      this.#receiveAsNewcomer(nowMs, from, message);
+      return;
+    }
+    if (message.version < roster.version) this.#inform(from, roster);
+    else if (message.version > roster.version && message.kind !== 'roster')
+      this.#send(from, { kind: 'behind' });
+    const votes = isVoter(roster, this.#parts.self.id);
+    switch (message.kind) {
+      case 'roster':
+        if (message.roster.version > roster.version) this.#learn(nowMs, message.roster);
+        break;
+      case 'status':
+        if (!votes || message.profile.id !== from) break;
+        this.#reports.add(nowMs, roster, message);
+        this.#hasReports = true;
+        this.#send(from, this.#voter.answer(nowMs, roster, message));
+        break;
+      case 'answer':
+        this.lease.count(from, message, roster);
+        break;
+      case 'prepare':
+      case 'accept':
+      case 'vote':
+        if (votes && message.version === roster.version) this.#ballot(nowMs, roster, from, message);
+        break;
+      case 'hello':
+      case 'behind':
+        break;
+      default:
+        unreachable(message);
+    }
+  }
+
+  /** At least ten times in a node timeout. */
+  tick(nowMs: Millis): void {
+    const { self } = this.#parts;
+    const { roster } = this;
+    const wasPaused = nowMs - this.#tickedMs > self.timeoutMs / 2;
+    this.#tickedMs = nowMs;
+    this.#informed.clear();
+    const canJudge =
+      roster !== null && isVoter(roster, self.id) && this.lease.isConnected(nowMs) && !wasPaused;
+    if (!canJudge) this.#reports.excuseAll();
+    this.#silent = canJudge ? this.#reports.silentSessions(nowMs, roster) : [];
+    if (nowMs >= this.#askDueMs) this.#ask(nowMs);
+  }
+
+  /** Returns the messages of the batch, also those for this process itself. */
+  settle(nowMs: Millis): [to: string, message: Message][] {
+    if (this.roster === null) this.#greet(nowMs);
+    const { roster } = this;
+    if (roster !== null) {
+      this.#report(nowMs, roster);
+      if (isVoter(roster, this.#parts.self.id)) this.#propose(nowMs, roster);
+      if (this.unsaved() === null) this.#voter.reply(nowMs, roster, this.#send);
+    }
+    return this.#outbox.splice(0);
+  }
+
+  #receiveAsNewcomer(nowMs: Millis, from: string, message: Message): void {
+    const { self, facts } = this.#parts;
+    if (message.kind === 'hello' && message.hasAll) {
+      this.#founding.add(from, message.seeds, nowMs + self.timeoutMs);
+    } else if (message.kind === 'roster') {
+      // Another cluster may call too, if it once had a member at this address.
+      const isNamed = peersOf(message.roster).some(({ id }) => id === self.id);
+      if (isNamed || facts.seeds().seeds.includes(from)) this.#learn(nowMs, message.roster);
+    }
+  }
+
+  #greet(nowMs: Millis): void {
+    const { self, facts } = this.#parts;
+    const hello = { kind: 'hello', ...facts.seeds() } as const;
+    if (hello.hasAll) this.#founding.add(self.id, hello.seeds, nowMs);
+    if (this.#founding.isFounder(nowMs, self.id)) this.#learn(nowMs, firstRoster(self));
+    else if (this.#isDue(nowMs, String(hello.seeds)))
+      for (const id of facts.reachable()) this.#send(id, hello);
+  }
+
+  #report(nowMs: Millis, roster: Roster): void {
+    const { self, facts, random } = this.#parts;
+    const isConnected = this.lease.isConnected(nowMs);
+    const { isLeaving, sent, abandoned } = facts.wishes();
+    const { cluster, version } = roster;
+    const silent = this.#silent;
+    const isPrompt =
+      isVoter(roster, self.id) ||
+      roster.members.slice(0, PROMPT_MEMBERS).some(({ id }) => id === self.id);
+    const seen = isPrompt ? version : `${roster.votersSince}.${this.entry?.since}`;
+    if (!this.#isDue(nowMs, `${seen} ${isConnected} ${isLeaving} ${sent} ${abandoned} ${silent}`))
+      return;
+    const status: Message = {
+      kind: 'status',
+      cluster,
+      version,
+      profile: self,
+      sentMs: nowMs,
+      isConnected,
+      isLeaving,
+      sent,
+      abandoned,
+      silent,
+    };
+    for (const { id } of roster.voters) this.#outbox.push([id, status]);
+    // The voters that this process knows may all have been replaced.
+    const others = isConnected ? [] : facts.reachable();
+    if (others.length > 0) this.#send(others[random.below(others.length)], { kind: 'behind' });
+  }
+
+  /** A heartbeat leaves at once if its content has changed. */
+  #isDue(nowMs: Millis, text: string): boolean {
+    const usualMs = this.#parts.self.timeoutMs / STATUSES_PER_TIMEOUT;
+    if (text !== this.#lastStatus.text) this.#repeats = 0;
+    const isSafe = this.lease.isOpen(nowMs + usualMs);
+    const periodMs = isSafe ? usualMs : Math.min(usualMs, RETRY_MS * this.#repeats);
+    if (text === this.#lastStatus.text && nowMs - this.#lastStatus.sentMs < periodMs) return false;
+    this.#lastStatus = { text, sentMs: nowMs };
+    this.#repeats = isSafe ? 1 : this.#repeats + 1;
+    return true;
+  }
+
+  #propose(nowMs: Millis, roster: Roster): void {
+    if (this.#proposer !== null || nowMs < (this.#proposalDueMs ?? nowMs)) return;
+    if (this.#proposalDueMs === null && !this.#hasReports) return;
+    this.#hasReports = false;
+    const { id, run, timeoutMs } = this.#parts.self;
+    const { promised, accepted } = this.#voter.vote;
+    const reports = this.#reports.recent(nowMs);
+    // An accepted proposal may suspend grants, so its ballot has to be finished.
+    if (!this.lease.isConnected(nowMs) || (accepted === null && !planRoster(roster, reports))) {
+      this.#proposalDueMs = null;
+      return;
+    }
+    const rank = roster.voters
+      .filter((voter) => reports.has(voter.id))
+      .findIndex((voter) => voter.id === id);
+    const turnMs = timeoutMs * TURN_SHARE;
+    const batchMs = Math.max(0, reports.size - PROMPT_MEMBERS) * BATCH_MS_PER_MEMBER;
+    this.#proposalDueMs ??= nowMs + rank * turnMs + Math.min(batchMs, turnMs);
+    if (nowMs < this.#proposalDueMs) return;
+    this.#round = Math.max(this.#round, promised?.round ?? 0) + 1;
+    this.#proposer = new Proposer(roster, { round: this.#round, by: `${id}.${run}` }, this.#send);
+    this.#proposedMs = nowMs;
+    this.#ask(nowMs);
+  }
+
+  #ask(nowMs: Millis): void {
+    const pauseMs = Math.min(
+      RETRY_MS + nowMs - this.#proposedMs,
+      this.#parts.self.timeoutMs / STATUSES_PER_TIMEOUT,
+    );
+    this.#askDueMs = nowMs + pauseMs;
+    this.#proposer?.ask();
+  }
+
+  #ballot(
+    nowMs: Millis,
+    roster: Roster,
+    from: string,
+    message: Extract<Body, { kind: 'prepare' | 'accept' | 'vote' }>,
+  ): void {
+    const before = this.#voter.vote;
+    if (message.kind === 'prepare') this.#voter.prepare(from, message.ballot);
+    else if (message.kind === 'accept') this.#voter.accept(from, message);
+    if (this.#voter.vote !== before) this.#yieldTo(nowMs, this.#voter.vote);
+    if (message.kind !== 'vote' || this.#proposer === null) return;
+    const plan = (): Roster =>
+      planRoster(roster, this.#reports.recent(nowMs)) ?? { ...roster, version: roster.version + 1 };
+    const chosen = this.#proposer.count(from, message, plan);
+    if (chosen === null) {
+      this.#yieldTo(nowMs, message);
+      return;
+    }
+    this.#learn(nowMs, chosen);
+    for (const { id } of [...peersOf(chosen), ...peersOf(roster)]) this.#inform(id, chosen);
+  }
+
+  /** Leaves the field to a later ballot for a while. */
+  #yieldTo(nowMs: Millis, { promised }: Vote): void {
+    if (promised === null || compareBallots(promised, this.#proposer?.ballot) <= 0) return;
+    const { self, random } = this.#parts;
+    this.#proposer = null;
+    this.#round = Math.max(this.#round, promised.round);
+    const waitMs = Math.ceil(
+      self.timeoutMs * TURN_SHARE * Math.min(this.#round, BACKOFF_TURNS_MAX),
+    );
+    this.#proposalDueMs = nowMs + waitMs + random.below(waitMs);
+  }
+
+  #learn(nowMs: Millis, roster: Roster): void {
+    this.#voter.learn(nowMs, this.roster, roster);
+    if (this.roster !== null) this.lease.learn(this.roster, roster);
+    this.roster = roster;
+    this.#proposer = null;
+    this.#proposalDueMs = null;
+    this.#round = 0;
+    this.#informed.clear();
+  }
+
+  #inform(id: string, roster: Roster): void {
+    if (id === this.#parts.self.id || this.#informed.has(id)) return;
+    this.#informed.add(id);
+    this.#send(id, { kind: 'roster', roster });
+  }
+
+  readonly #send = (to: string, body: Body): void => {
+    const { cluster = '', version = 0 } = this.roster ?? {};
+    this.#outbox.push([to, { cluster, version, ...body }]);
+  };
+}

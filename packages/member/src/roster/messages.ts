@@ -1,0 +1,78 @@
+// What members say to each other, and what each one saves. Any message may be lost, repeated or late.
+
+import type { Profile, Roster } from './roster.ts';
+
+export interface Ballot {
+  readonly round: number;
+  /** The proposer's id and run, so that no restart repeats a ballot. */
+  readonly by: string;
+}
+
+export interface Proposal {
+  readonly ballot: Ballot;
+  readonly roster: Roster;
+}
+
+/** A voter's part in choosing the next version. */
+export interface Vote {
+  readonly promised: Ballot | null;
+  readonly accepted: Proposal | null;
+}
+
+export interface SavedState extends Vote {
+  readonly id: string;
+  readonly run: number;
+  readonly roster: Roster | null;
+}
+
+/** What a member wants of the next roster. */
+export interface Wishes {
+  readonly isLeaving: boolean;
+  /** Moves whose targets have all data. The sender has stopped owning their slots. */
+  readonly sent: readonly string[];
+  readonly abandoned: readonly string[];
+}
+
+/** A member's heartbeat to the voters, and its request for a lease. */
+export interface Status extends Wishes {
+  readonly kind: 'status';
+  readonly profile: Profile;
+  /** By the sender's clock. */
+  readonly sentMs: number;
+  /** A majority of the voters answers the sender. */
+  readonly isConnected: boolean;
+  /** Of a voter: the sessions from which it has received nothing for their node timeout. */
+  readonly silent: readonly string[];
+}
+
+/** A voter's answer to a status, whose `run` and `sentMs` it repeats. */
+export interface Answer {
+  readonly kind: 'answer';
+  readonly run: number;
+  readonly sentMs: number;
+  readonly votersSince: number;
+  /** `since` of the session that gets a lease; 0 = no lease. */
+  readonly granted: number;
+}
+
+export type Body =
+  | Status
+  | Answer
+  /** The sender has no roster. `seeds` are the ids of those seeds that have answered. */
+  | { readonly kind: 'hello'; readonly seeds: readonly string[]; readonly hasAll: boolean }
+  | { readonly kind: 'behind' }
+  | { readonly kind: 'roster'; readonly roster: Roster }
+  | { readonly kind: 'prepare'; readonly ballot: Ballot }
+  | ({ readonly kind: 'accept' } & Proposal)
+  | ({ readonly kind: 'vote' } & Vote);
+
+/** With the cluster and the version of the sender's roster; '' and 0 without one. */
+export type Message = Body & { readonly cluster: string; readonly version: number };
+
+export type Send = (to: string, body: Body) => void;
+
+/** Above zero if `a` is the later ballot. */
+export function compareBallots(a: Ballot, b: Ballot | null | undefined): number {
+  if (!b) return 1;
+  return a.round - b.round || Number(a.by > b.by) - Number(a.by < b.by);
+}

@@ -1,0 +1,126 @@
+// What the next roster should be, by the reports of the members. Slots leave an entry in only two ways: its process has reported
+// the move as sent, or the entry is removed, for which the voters outwait its lease.
+
+import { SlotSet } from '@slotmesh/crc16-slots';
+import type { Report } from './reports.ts';
+import {
+  type Entry,
+  entryOf,
+  hasMajority,
+  isVoter,
+  type Move,
+  type Peer,
+  type Roster,
+  sessionOf,
+  slotsOf,
+} from './roster.ts';
+import { assignUnowned, planMoves } from './shares.ts';
+
+/** A member that misses more departures than this reports the older ones as failures. */
+const LEFT_MAX = 64;
+
+type Recent = ReadonlyMap<string, Report>;
+
+/** Null if nothing has to change. */
+export function planRoster(base: Roster, reports: Recent): Roster | null {
+  const version = base.version + 1;
+  const hasFailed = (entry: Entry): boolean =>
+    hasMajority(base.voters, (id) => reports.get(id)?.silent.includes(sessionOf(entry)) ?? false);
+  const updated = updateEntries(base, reports);
+  const failed = updated.filter(hasFailed);
+  const gone = updated.filter((entry) => mayGo(base, entry));
+  const present = updated.filter((entry) => !failed.includes(entry) && !gone.includes(entry));
+  const { sent, open } = sortMoves(base, present, reports);
+  const members = assignUnowned(
+    present.map((entry) => applyMoves(entry, sent)),
+    open,
+    failed,
+  );
+  const moves = [...open, ...planMoves(members, open, version)];
+  // A change of voters suspends all grants, so it must not wait for the lease of a failed member.
+  const newVoters = failed.length > 0 ? null : chooseVoters(base, members, reports);
+  if (newVoters === null && isSame(members, base.members) && isSame(moves, base.moves)) return null;
+  const voters = (newVoters ?? base.voters).map((voter) => {
+    const { id, host, port } = entryOf({ members }, voter.id) ?? voter;
+    return { id, host, port };
+  });
+  const votersSince = newVoters === null ? base.votersSince : version;
+  const left = [...base.left.slice(-LEFT_MAX), ...gone.map(sessionOf)];
+  return { cluster: base.cluster, version, voters, votersSince, members, moves, left };
+}
+
+/** Admits new processes, and marks those that want to leave. A restarted member keeps its slots: the lock on its folder shows that the former run is over. */
+function updateEntries(base: Roster, reports: Recent): Entry[] {
+  const entries = new Map(base.members.map((entry) => [entry.id, entry]));
+  for (const [id, { profile, isLeaving, isConnected }] of reports) {
+    const entry = entries.get(id);
+    if (entry === undefined ? isConnected && !isLeaving : profile.run > entry.run) {
+      const slots = entry?.slots ?? SlotSet.EMPTY;
+      entries.set(id, { ...profile, since: base.version + 1, isLeaving, slots });
+    } else if (entry?.run === profile.run && isLeaving && !entry.isLeaving) {
+      entries.set(id, { ...entry, isLeaving });
+    }
+  }
+  return [...entries.values()];
+}
+
+/** A leaver gives up its seat first. Its removal then proves that the new voters work without it. */
+function mayGo(base: Roster, { id, isLeaving, slots }: Entry): boolean {
+  return isLeaving && slots.count === 0 && !isVoter(base, id);
+}
+
+/** The moves that are finished, and those that continue. The others are cancelled. */
+function sortMoves(
+  base: Roster,
+  members: readonly Entry[],
+  reports: Recent,
+): Record<'sent' | 'open', Move[]> {
+  const lasting = new Map(
+    members.filter(({ since }) => since <= base.version).map((entry) => [entry.id, entry]),
+  );
+  const sent: Move[] = [];
+  const open: Move[] = [];
+  for (const move of base.moves) {
+    if (!lasting.has(move.from) || lasting.get(move.to)?.isLeaving !== false) continue;
+    const report = reports.get(move.from);
+    if (report?.sent.includes(move.id)) sent.push(move);
+    else if (!report?.abandoned.includes(move.id)) open.push(move);
+  }
+  return { sent, open };
+}
+
+function applyMoves(entry: Entry, moves: readonly Move[]): Entry {
+  const given = slotsOf(moves.filter(({ from }) => from === entry.id));
+  const received = slotsOf(moves.filter(({ to }) => to === entry.id));
+  if (given.count + received.count === 0) return entry;
+  return { ...entry, slots: entry.slots.difference(given).union(received) };
+}
+
+/** Five voters from five members on, else up to three. Null if they stay as they are. */
+function chooseVoters(base: Roster, members: readonly Entry[], reports: Recent): Peer[] | null {
+  const isFit = (id: string): boolean => {
+    const report = reports.get(id);
+    return (
+      report?.version === base.version && report.isConnected && entryOf(base, id) !== undefined
+    );
+  };
+  // A leaver keeps its seat for one more version, so that the others have shown to be fit since it asked.
+  const keepsSeat = (id: string): boolean => isVoter(base, id) && !entryOf(base, id)?.isLeaving;
+  const staying = members.filter(({ id, isLeaving }) => !isLeaving || keepsSeat(id));
+  const seated = staying.filter(({ id }) => isVoter(base, id));
+  const voters: Peer[] = [
+    ...seated.filter(({ id }) => isFit(id)),
+    ...seated.filter(({ id }) => !isFit(id)),
+    ...staying.filter(({ id }) => !isVoter(base, id) && isFit(id)),
+  ].slice(0, staying.length >= 5 ? 5 : 3);
+  // A failed third voter costs two members nothing, and completes a majority when it returns.
+  const spare = base.voters.find(({ id }) => !entryOf({ members }, id));
+  if (voters.length === 2 && spare !== undefined) voters.push(spare);
+  const isChange =
+    voters.length !== base.voters.length || voters.some(({ id }) => !isVoter(base, id));
+  return isChange && hasMajority(voters, isFit) ? voters : null;
+}
+
+function isSame<T>(a: readonly T[], b: readonly T[]): boolean {
+  return a.length === b.length && a.every((one, i) => one === b[i]);
+}

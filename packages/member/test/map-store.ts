@@ -1,0 +1,21 @@
+import type { SlotStore } from '@slotmesh/migration';
+
+export class MapStore implements SlotStore {
+  readonly slots = new Map<number, Map<string, Uint8Array>>();
+
+  keys(slot: number) {
+    return this.slots.get(slot)?.keys() ?? [];
+  }
+
+  get(slot: number, key: string) {
+    return this.slots.get(slot)?.get(key);
+  }
+
+  set(slot: number, key: string, value: Uint8Array) {
+    this.slots.set(slot, (this.slots.get(slot) ?? new Map()).set(key, value));
+  }
+
+  drop(slot: number) {
+    this.slots.delete(slot);
+  }
+}

@@ -1,0 +1,127 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
+import { decodePacket } from '../src/formats.ts';
+import { joinCluster, keySlot, type MemberOptions } from '../src/index.ts';
+import { MapStore } from './map-store.ts';
+
+function folder() {
+  const directory = temporaryDirectory();
+  onTestFinished(() => directory.remove());
+  return directory.path;
+}
+
+async function start(options: Partial<MemberOptions> = {}) {
+  const member = await joinCluster({ port: 0, dir: folder(), ...options });
+  onTestFinished(() => member.close());
+  return member.on('warning', () => {});
+}
+
+it.each([
+  ['port', { port: '7946' }],
+  ['dir', { dir: undefined }],
+  ['seed', { seed: [] }],
+  ['seeds', { seeds: '127.0.0.1:1' }],
+  ['seeds', { seeds: ['127.0.0.1'] }],
+  ['host', { host: 'not an address' }],
+  ['announceHost', { announceHost: '0.0.0.0' }],
+  ['secret', { secret: 'short' }],
+  ['nodeTimeoutMs', { nodeTimeoutMs: 5 }],
+  ['standbyFor', { standbyFor: 'web-1' }],
+  ['meta', { meta: {} }],
+  ['store', { store: new Map() }],
+  ['store', { store: Object.assign(new MapStore(), { set: async () => {} }) }],
+])('refuses a wrong %s by name', async (name, options) => {
+  await expect(start(options as never)).rejects.toThrow(`The option ${name} `);
+});
+
+it('moves data, publishes and leaves over links with a secret', async () => {
+  const secret = randomBytes(32).toString('hex');
+  const [storeA, storeB] = [new MapStore(), new MapStore()];
+  const a = await start({ secret, store: storeA, meta: 'größe' });
+  await a.ready();
+  const [value, epoch] = [randomBytes(3_000_000), a.epochOf('large') as number];
+  storeA.set(keySlot('large'), 'large', value);
+  const b = await start({ secret, store: storeB, seeds: [`localhost:${a.self.port}`] });
+  await b.ready();
+  expect(b.members).toEqual([a.self, b.self]);
+
+  const received = [once(a, 'message'), once(b, 'message')];
+  b.publish('one', Uint8Array.of(0, 255), a.self);
+  b.publish('all', '');
+  expect((await Promise.all(received)).flat()).toEqual([
+    { channel: 'one', data: Buffer.of(0, 255), from: b.self },
+    { channel: 'all', data: Buffer.of(), from: b.self },
+  ]);
+
+  const [left] = await Promise.all([once(b, 'leave'), a.leave()]);
+  expect([left, a.owns('large'), storeA.slots.size, b.ownerOf('large')]).toEqual([
+    [a.self],
+    false,
+    0,
+    b.self,
+  ]);
+  await expect.poll(() => b.epochOf('large')).toBeGreaterThan(epoch);
+  expect(value.equals(storeB.get(keySlot('large'), 'large') as Uint8Array)).toBe(true);
+  expect(() => a.publish('all', '')).toThrow('closed');
+});
+
+it('does not join with another secret, and says where to look', async () => {
+  const a = await start({ secret: randomBytes(32).toString('hex') });
+  const b = await start({
+    secret: randomBytes(32).toString('hex'),
+    seeds: [a.self.address],
+    nodeTimeoutMs: 500,
+  });
+  expect((await once(b, 'warning'))[0].message).toMatch(`no answer from ${a.self.address}`);
+  await b.leave();
+  await expect(b.ready()).rejects.toMatchObject({ code: 'CLOSED' });
+});
+
+it('refuses a folder or a port in use, and a damaged file', async () => {
+  const [dir, other] = [folder(), folder()];
+  const member = await start({ dir });
+  await expect(start({ dir })).rejects.toMatchObject({ code: 'LOCKED' });
+  await expect(start({ dir: other, port: member.self.port })).rejects.toMatchObject({
+    code: 'EADDRINUSE',
+  });
+  const path = join(other, 'member.json');
+  const text = readFileSync(path, 'utf8');
+  for (const damaged of ['', text.slice(0, 50), text.replace('"run":1', '"run":0')]) {
+    writeFileSync(path, damaged);
+    await expect(start({ dir: other })).rejects.toMatchObject({ code: 'BAD_STATE_FILE' });
+    expect(readFileSync(path, 'utf8')).toBe(damaged);
+  }
+});
+
+it('continues from a file of format 1, with a greater epoch', async () => {
+  const dir = folder();
+  copyFileSync(new URL('format-1.txt', import.meta.url), join(dir, 'member.json'));
+  const member = await start({ dir });
+  await member.ready();
+  expect(member.epochOf('key')).toBe(3);
+});
+
+it('outlasts wrong arguments, and a client that has the wrong port', async () => {
+  const member = await start();
+  expect(() => member.owns(42 as never)).toThrow('key must be a string');
+  expect(() => member.publish('a', 'b', member.ownerOf('unknown yet'))).toThrow('receiver');
+  expect(() => member.publish('a', new Uint8Array(2 ** 24))).toThrow('16 MiB');
+  await once(
+    connect(member.self.port, '127.0.0.1').end('GET / HTTP/1.1\r\n\r\n').resume(),
+    'close',
+  );
+  await member.ready();
+  expect(member.owns('')).toBe(true);
+});
+
+it.each(['', 'null\n', '{"kind":"later"}\n', '{"kind":"want","move":"1.0","index":-1}\n'])(
+  'ignores the packet %j',
+  (text) => {
+    expect(decodePacket(Buffer.from(text))).toBeNull();
+  },
+);
