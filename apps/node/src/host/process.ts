@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { arch, machine, release, totalmem, type } from 'node:os';
+import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { memoryBudgetBytes } from '@slotmesh/io';
 import type { HostProcess, ProcessFacts } from '@slotmesh/server';
