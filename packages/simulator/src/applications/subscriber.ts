@@ -64,7 +64,8 @@ export class Subscriber {
     else {
       const message = String(items.at(-1));
       const mayRepeat = this.subscription.isProxied && !this.isSettled;
-      if (this.received.has(message)) {
+      // The events of one key have the same text.
+      if (this.received.has(message) && !this.subscription.channel.startsWith('__key')) {
         if (mayRepeat) this.#parts.world.history.tally.excuse('C16', 'moving-subscription');
         else this.#parts.fail('C16', `${this.name} gets ${message} twice`);
       }

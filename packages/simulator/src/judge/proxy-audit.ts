@@ -119,6 +119,7 @@ function* auditPublish(parts: Surroundings): Story {
   const { world, proxy, fail } = parts;
   const subscription = { command: 'SUBSCRIBE', channel: 'counted', isProxied: true } as const;
   const listener = new Subscriber(parts, subscription, world.dice('audit/publish'));
+  listener.isSettled = true;
   yield eventually(parts, 'C18', () => (listener.isSubscribed ? null : 'no subscription'));
   for (let i = 0; i < PUBLISHERS; i++) {
     const [count] = yield* ask(parts, proxy, [['PUBLISH', 'counted', `${i}`]]);
