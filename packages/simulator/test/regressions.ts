@@ -12,7 +12,7 @@ export interface Regression {
   readonly what: string;
 }
 
-export const REGRESSIONS: readonly Regression[] = [
+const BUGS: readonly Regression[] = [
   {
     seed: 141,
     settings: {
@@ -68,6 +68,10 @@ export const REGRESSIONS: readonly Regression[] = [
     settings: { judge: 'disk' },
     what: 'P9: a primary ended its step-down while the replica that was ahead restarted',
   },
+];
+
+/** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
+const FALSE_ALARMS: readonly Regression[] = [
   {
     seed: 383,
     settings: { judge: 'durable' },
@@ -119,3 +123,5 @@ export const REGRESSIONS: readonly Regression[] = [
     what: 'C1: the model ran the slow script of a replaced primary on the data of its successor',
   },
 ];
+
+export const REGRESSIONS: readonly Regression[] = [...BUGS, ...FALSE_ALARMS];
