@@ -6,5 +6,8 @@ export default defineConfig({
   input: 'dist/index.js',
   platform: 'node',
   treeshake: { moduleSideEffects: false },
-  output: { dir: 'dist/program', cleanDir: true, comments: false },
+  output: [
+    { dir: 'dist/program', cleanDir: true, comments: false },
+    { dir: 'dist/commonjs', format: 'cjs', comments: false },
+  ],
 });
