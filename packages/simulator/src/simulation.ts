@@ -117,7 +117,7 @@ export class Simulation {
 
   result(): RunResult {
     const { world } = this;
-    const { commands, lostWrites, writeOverlapMs, writes } = world.history;
+    const { commands, losses: lostWrites, writeOverlapMs, writes } = world.history;
     const { outcomes } = this.#run;
     return {
       options: this.#options,

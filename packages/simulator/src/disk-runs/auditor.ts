@@ -376,7 +376,7 @@ export class Auditor implements Observer {
       if (write.excuse === null) this.breach('P10', null, `${write} is lost`);
       else {
         this.#excuse('P10', write.excuse);
-        countUp<string>(world.history.lostWrites, write.excuse);
+        countUp(world.history.losses, write.excuse);
       }
     }
   }

@@ -10,7 +10,7 @@ import { Guarantees } from './guarantees.ts';
 import { LeaseRecord } from './lease-record.ts';
 import { ReplicationHistories } from './replication-histories.ts';
 import { Tally } from './tally.ts';
-import { type LossCause, Writes } from './writes.ts';
+import { Writes } from './writes.ts';
 
 /** A world together with its history. */
 export interface RecordedWorld extends World {
@@ -58,7 +58,7 @@ export class History {
   /** Elections that were started. */
   electionCount = 0;
   /** Acknowledged writes that are gone, by cause; counted at rest. */
-  readonly lostWrites: Map<LossCause, number> = new Map();
+  readonly losses: Map<string, number> = new Map();
   /** Without a lease: the longest time during which two nodes both acknowledged writes to one slot, ms. */
   writeOverlapMs = 0;
 
@@ -79,6 +79,13 @@ export class History {
       this.writes.keep(owner, slots, 'admin'),
     );
     this.writes = new Writes(world, this);
+  }
+
+  /** @deprecated Use {@link losses}, which has the causes of moving slots and disks too. */
+  get lostWrites(): Map<'async' | 'minority' | 'durability' | 'admin' | 'misled', number> {
+    const causes = ['async', 'minority', 'durability', 'admin', 'misled'] as const;
+    const counted = causes.filter((cause) => this.losses.has(cause));
+    return new Map(counted.map((cause) => [cause, this.losses.get(cause) ?? 0]));
   }
 
   /**

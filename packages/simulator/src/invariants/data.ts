@@ -148,15 +148,15 @@ export const DATA_RULES: readonly Invariant[] = [
     source: 'cluster specification, "Write safety"; valkey#885, valkey#4317',
     assumes: ['disk', 'bus'],
     watch(world) {
-      const { writes, contestedSlots, lostWrites, tally } = world.history;
+      const { writes, contestedSlots, losses, tally } = world.history;
       return {
         noticed: () => writes.takeFault(),
         executed: () => writes.takeFault(),
         acknowledged: () => writes.takeFault(),
         atRest() {
           // Each rest counts all losses anew.
-          for (const cause of lostWrites.keys()) tally.excused.delete(`C3 ${cause}`);
-          lostWrites.clear();
+          for (const cause of losses.keys()) tally.excused.delete(`C3 ${cause}`);
+          losses.clear();
           for (const write of writes.all()) {
             const { kind, value, slot, position } = write;
             const owner = ownerOf(world, slot);
@@ -165,7 +165,7 @@ export const DATA_RULES: readonly Invariant[] = [
             if (owner === undefined || hasHappened(owner, write) || isDeleted) continue;
             const cause = write.lost ?? (contestedSlots.has(slot) ? 'admin' : null);
             if (cause !== null) {
-              countUp(lostWrites, cause);
+              countUp(losses, cause);
               tally.excuse('C3', cause);
               continue;
             }
