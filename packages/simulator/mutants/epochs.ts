@@ -32,7 +32,7 @@ export const EPOCHS: readonly Mutant[] = [
       },
     ],
     options: operated(300, 'bumpepoch'),
-    foundBy: ['P10'],
+    foundBy: ['A7b'],
     seedsMean: 1,
     seedsMax: 10,
   },

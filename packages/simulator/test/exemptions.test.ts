@@ -53,3 +53,9 @@ test('the manual lists exactly the losses that the judges permit', () => {
   const permitted = ROWS.filter(([, { isLoss }]) => isLoss).map(([name]) => name);
   expect(listed.sort()).toEqual(permitted.sort());
 });
+
+test('no two rules share an id, and with it their counts', () => {
+  const ids = [...REGISTRY.invariants, ...DURABLE_INVARIANTS].map(({ id }) => id);
+  ids.push(...Object.values(JUDGES).flatMap((judge) => Object.keys(judge.rules)));
+  expect(ids.filter((id, i) => ids.indexOf(id) !== i)).toEqual([]);
+});

@@ -207,7 +207,7 @@ export const EPOCH_RULES: readonly Invariant[] = [
   // If two primaries have one config epoch, the one with the smaller id takes the next epoch, and the other one keeps it. Each decides
   // alone, so all servers need the same rule, redis-server included. Otherwise both change their epoch for ever, or neither.
   {
-    id: 'P10',
+    id: 'A7b',
     title: 'Of two primaries with one config epoch the one with the smaller id takes another',
     source: 'cluster specification, "Config epochs conflicts resolution algorithm"',
     watch: () => ({
