@@ -8,7 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 /** The newest V8 that is known to have all flags below. V8 renames and removes flags without notice. */
 const V8_MAJOR_KNOWN = 14;
 
-/** Flags of V8 that take effect in a running process. */
+/** Flags of V8 that take effect in a running process. Compaction stays on: without it, gaps make the heap of a busy node grow and grow. */
 const COLLECTOR_FLAGS = [
   // By default, garbage collections flush the bytecode of idle functions, and optimized code for classes without instances.
   // The next commands would wait some milliseconds for recompilation.
@@ -20,8 +20,6 @@ const COLLECTOR_FLAGS = [
   '--no-parallel-scavenge',
   '--no-parallel-compaction',
   '--no-parallel-pointer-update',
-  // Compaction can make a collection take ten milliseconds. The heap is small, so fragmentation does not matter.
-  '--no-compact',
   // The heap is small, and buffers count towards its limit. By default every 8 MB of short-lived buffers would cause a full collection.
   '--heap-growing-percent=300',
 ];
