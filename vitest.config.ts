@@ -45,7 +45,7 @@ export default defineConfig({
   test: {
     projects: Object.entries(TIERS).map(([name, tier]) => ({
       resolve,
-      test: { name, ...tier, ...shared },
+      test: { name, ...shared, ...tier },
     })),
     globalSetup: ['scripts/testing/global-setup.ts'],
     maxWorkers: availableParallelism(),

@@ -99,6 +99,7 @@ export const TIERS: Readonly<Record<'quick' | 'long' | 'failover', ProjectConfig
     include: ALL,
     exclude: [...LONG, ...FAILOVER, ...(UNSUPPORTED[process.platform] ?? [])],
   },
-  long: { include: LONG, exclude: FAILOVER },
+  // A test may share the cores with two searches of the simulator.
+  long: { include: LONG, exclude: FAILOVER, testTimeout: 300_000 },
   failover: { include: FAILOVER, maxWorkers: 1, sequence: { groupOrder: 1 } },
 };
