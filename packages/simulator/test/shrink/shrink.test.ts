@@ -133,8 +133,9 @@ describe('the shrinker', () => {
       }),
     };
     const registry = { ...REGISTRY, invariants: [broken] };
+    const base = { configured: false };
     const settings = { nodes: 6, faults: ['crash', 'pause', 'reset'], operators: ['move', 'meet'] };
-    const run = (tried: Settings): Attempt => attempt(4, tried, { registry });
+    const run = (tried: Settings): Attempt => attempt(4, tried, { registry, base });
     const first = run({ ...settings, faultyMs: 60_000 });
     expect(first.failure?.invariant).toBe('X1');
     const steps = [...shrink({ settings, first, run, attemptsMax: 200 })];
