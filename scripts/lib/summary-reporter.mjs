@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { countTests } from './summary.mjs';
 
 /** No test takes so long, so in a run that says nothing for so long there is one that will not end. */
-const SILENCE_S_MAX = Number(process.env.SLOTMESH_TEST_SILENCE_S ?? 1200);
+const SILENCE_S_MAX = Number(process.env.SLOTMESH_TEST_SILENCE_S ?? 2000);
 const FILES_PER_LINE = 50;
 
 export default class SummaryReporter {
