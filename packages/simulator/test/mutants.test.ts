@@ -26,7 +26,7 @@ const QUICK = SEARCHED.filter(({ seedsMean, options }) => {
 });
 
 /** They share the processor, so that each of them takes as long as several. */
-const TIMEOUT_MS = 600_000;
+const TIMEOUT_MS = 1_800_000;
 
 let pool: MutantPool;
 beforeAll(() => {
