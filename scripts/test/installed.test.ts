@@ -173,7 +173,10 @@ describe('the examples of the READMEs', () => {
 
   it('run in a browser', async ({ skip }) => {
     needProgram('chromium', findBrowser() !== null, skip);
-    const files = pure().map((name) => join(project, 'commonjs', `${name}.ts`));
+    // A package with a folder `node` has pure rules, but its entry opens sockets.
+    const files = pure()
+      .filter((name) => LAYERS.get(name)?.impureFolder !== 'node')
+      .map((name) => join(project, 'commonjs', `${name}.ts`));
     const bundle = await bundleExamples(files, 'examples');
     const seen = runInBrowser(bundle, "examples.finished.then(() => 'finished')");
     expect(seen).toBe('finished');
