@@ -100,10 +100,12 @@ export function takeOverAfterLoss(world: RecordedWorld): void {
  * then turns the mode off, and assigns them again.
  */
 export function fixDroppedSlots(world: RecordedWorld): void {
-  const recorded = chosenRecords(world).flatMap(({ phase, slots }) =>
-    phase === 'off' ? [] : [slots],
+  // A slot belongs to the highest record that lists it, also if that one has ended.
+  const recorded = chosenRecords(world).reduceRight(
+    (lower, { phase, slots }) => (phase === 'off' ? lower.difference(slots) : lower.union(slots)),
+    SlotSet.EMPTY,
   );
-  const taken = [...world.nodes.map(ownSlots), ...recorded];
+  const taken = [...world.nodes.map(ownSlots), recorded];
   const dropped = taken.reduce((rest, slots) => rest.difference(slots), SlotSet.ALL);
   if (dropped.count === 0) return;
   const leaders = world.liveNodes().filter((node) => machineOf(node).isLeading);
