@@ -109,6 +109,13 @@ export async function follow(
     const replicas = await primary.text('INFO', 'replication');
     assert.match(replicas, /state=online/);
     assert.doesNotMatch(replicas, /,state=(?!online)/);
+    // Redis can know a new member before it knows that member's slots.
+    const [told, learned] = await Promise.all(
+      [primary, replica].map(
+        async (one) => (await clusterNodes(one)).find((node) => node.id === primaryId)?.slots,
+      ),
+    );
+    assert.deepEqual(learned, told, 'the replica does not know the slots of its primary');
     for (const member of cluster) {
       const line = (await clusterNodes(member)).find((node) => node.id === id);
       assert.equal(line?.primaryId, primaryId, `${member.address} does not know that`);
