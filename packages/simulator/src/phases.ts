@@ -138,7 +138,7 @@ export class Phases {
     const isRewound = world.history.rewound.size > 0;
     repair(world);
     if (isRewound) {
-      // The nodes have to hear of each other first.
+      // The nodes have to discover each other first.
       yield boundMs;
       bringForward(world);
     }

@@ -1,4 +1,4 @@
-// The globals that test runners replace or remove: fake timers stand still, and jsdom has its own Uint8Array and no TextEncoder.
+// The globals that test runners replace or remove: fake timers do not advance, and jsdom has its own Uint8Array and no TextEncoder.
 // In the bundles of `slotmesh` and `slotmesh/testing`, every module gets these in place of the globals: see rolldown.config.js.
 
 import { Buffer } from 'node:buffer';

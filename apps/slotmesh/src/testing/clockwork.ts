@@ -81,7 +81,7 @@ export class Clockwork {
     return TRIPS_PER_COMMAND * Math.max(0, ...this.#delaysMs.values());
   }
 
-  /** Serves what clients of this process have sent, and what they send in response, while time stands still. */
+  /** Serves what clients of this process have sent, and what they send in response, without advancing virtual time. */
   async #drain(): Promise<void> {
     const { time } = this.#servers;
     this.#begin();
