@@ -113,13 +113,6 @@
  * @packageDocumentation
  */
 
-export { type AdminCommand, type AdminOptions, ClusterAdmin } from './admin/admin.ts';
-export { type DurableState, durableStateOf } from './admin/durable-state.ts';
-export { AdminError, type AdminErrorCode } from './admin/errors.ts';
-export type { NodeName } from './admin/node-names.ts';
-export type { AdminPlan } from './admin/steps.ts';
-export type { NodeReport, SurveyedNode } from './admin/survey.ts';
-export type { AdminRequest, AdminTask, Download } from './admin/task.ts';
 export {
   KeyBatchError,
   KeyBatchReader,
@@ -135,7 +128,6 @@ export type {
   SlotExportState,
   SlotSource,
 } from './atomic/slot-export-contract.ts';
-export type { BackupFile, BackupFolder } from './backup/manifest.ts';
 export { MigrationCoordinator } from './coordinator/coordinator.ts';
 export { MigrationError, type MigrationErrorCode } from './coordinator/errors.ts';
 export type { CoordinatorOptions } from './coordinator/limits.ts';
@@ -153,8 +145,16 @@ export {
   type NodeCall,
   NoReply,
 } from './coordinator/task.ts';
-export { checkHealth, type HealthOptions } from './health/check-health.ts';
-export type { Finding, FindingCode } from './health/finding.ts';
+export { type AdminCommand, type AdminOptions, ClusterAdmin } from './operator/admin/admin.ts';
+export { type DurableState, durableStateOf } from './operator/admin/durable-state.ts';
+export { AdminError, type AdminErrorCode } from './operator/admin/errors.ts';
+export type { NodeName } from './operator/admin/node-names.ts';
+export type { AdminPlan } from './operator/admin/steps.ts';
+export type { NodeReport, SurveyedNode } from './operator/admin/survey.ts';
+export type { AdminRequest, AdminTask, Download } from './operator/admin/task.ts';
+export type { BackupFile, BackupFolder } from './operator/backup/manifest.ts';
+export { checkHealth, type HealthOptions } from './operator/health/check-health.ts';
+export type { Finding, FindingCode } from './operator/health/finding.ts';
 export type { Balance, NodeShare } from './plan/balance.ts';
 export { type ClusterView, clusterViewOf, type KnownNode } from './plan/cluster-view.ts';
 export { PlanError, type PlanErrorCode } from './plan/errors.ts';

@@ -1,7 +1,7 @@
 import { keyForSlot, SlotSet } from '@slotmesh/crc16-slots';
 import { describe, expect, it } from 'vitest';
-import { SyncAnswer } from '../../src/backup/sync-answer.ts';
 import type { BackupFile, BackupFolder } from '../../src/index.ts';
+import { SyncAnswer } from '../../src/operator/backup/sync-answer.ts';
 import { Killed, LIBRARY, Site } from './site.ts';
 
 class Folder implements BackupFolder {

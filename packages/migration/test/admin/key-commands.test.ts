@@ -4,7 +4,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { type RdbPendingEntry, type RdbValue, RdbWriter } from '@slotmesh/rdb';
 import { latin1 } from '@slotmesh/resp';
 import { expect, it } from 'vitest';
-import { type CommandBatch, KeyCommands } from '../../src/backup/key-commands.ts';
+import { type CommandBatch, KeyCommands } from '../../src/operator/backup/key-commands.ts';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 

@@ -1,7 +1,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { expect, it } from 'vitest';
-import { layOut } from '../../src/admin/layout.ts';
-import type { LiveNode } from '../../src/admin/survey.ts';
+import { layOut } from '../../src/operator/admin/layout.ts';
+import type { LiveNode } from '../../src/operator/admin/survey.ts';
 
 /** `a b/8.8`: a node on host a, and one of Redis 8.8 on host b. */
 function shardsOf(nodes: string, shardCount: number): string[][] {

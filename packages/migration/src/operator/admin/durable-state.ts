@@ -1,6 +1,6 @@
 // What a node reports about the durable writes of its shard.
 
-import type { Info } from '../coordinator/replies.ts';
+import type { Info } from '../../coordinator/replies.ts';
 import { refuse } from './errors.ts';
 import type { SurveyedNode } from './survey.ts';
 

@@ -1,9 +1,9 @@
 // Adds an empty node to a cluster, as a primary without slots or as a replica.
 
-import { addressText, type ClusterAccess } from '../coordinator/cluster-access.ts';
-import { compareLibraries } from '../coordinator/libraries.ts';
-import type { Run } from '../coordinator/run.ts';
-import type { ClusterTask, NodeAddress } from '../coordinator/task.ts';
+import { addressText, type ClusterAccess } from '../../coordinator/cluster-access.ts';
+import { compareLibraries } from '../../coordinator/libraries.ts';
+import type { Run } from '../../coordinator/run.ts';
+import type { ClusterTask, NodeAddress } from '../../coordinator/task.ts';
 import {
   awaitAgreement,
   awaitSync,

@@ -1,7 +1,7 @@
 // The tasks of a `ClusterAdmin` are those of a coordinator, and may also ask for answers that are not RESP.
 
 import type { CommandArgument } from '@slotmesh/resp';
-import type { ClusterAnswer, ClusterRequest, NodeAddress } from '../coordinator/task.ts';
+import type { ClusterAnswer, ClusterRequest, NodeAddress } from '../../coordinator/task.ts';
 
 /** An answer that is read as bytes, on a connection of its own. */
 export interface Download {

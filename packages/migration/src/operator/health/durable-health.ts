@@ -1,9 +1,9 @@
 // What is wrong with the durable writes of a cluster.
 
+import { count } from '../../plan/wording.ts';
 import { durableStateOf, isDurable } from '../admin/durable-state.ts';
 import { listOf } from '../admin/node-names.ts';
 import { isLive, ownersOf, type SurveyedNode } from '../admin/survey.ts';
-import { count } from '../plan/wording.ts';
 import type { Finding } from './finding.ts';
 
 export function durableFindings(nodes: readonly SurveyedNode[]): Finding[] {

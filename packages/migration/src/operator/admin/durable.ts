@@ -1,11 +1,11 @@
 // Turns durable writes on or off in all shards, and has a shard that is down continue without writes that are lost.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { addressText, type ClusterAccess } from '../coordinator/cluster-access.ts';
-import { errorOf } from '../coordinator/reply-errors.ts';
-import type { Run } from '../coordinator/run.ts';
-import type { ClusterTask } from '../coordinator/task.ts';
-import { briefly } from '../plan/wording.ts';
+import { addressText, type ClusterAccess } from '../../coordinator/cluster-access.ts';
+import { errorOf } from '../../coordinator/reply-errors.ts';
+import type { Run } from '../../coordinator/run.ts';
+import type { ClusterTask } from '../../coordinator/task.ts';
+import { briefly } from '../../plan/wording.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { durableStateOf, isDurable } from './durable-state.ts';
 import { refuse } from './errors.ts';

@@ -1,11 +1,11 @@
 // Forms a cluster of empty nodes.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
-import { keyCountOf } from '../coordinator/replies.ts';
-import type { Run } from '../coordinator/run.ts';
-import type { ClusterTask } from '../coordinator/task.ts';
-import { ownEntryOf } from '../plan/cluster-view.ts';
-import { briefly, count } from '../plan/wording.ts';
+import { keyCountOf } from '../../coordinator/replies.ts';
+import type { Run } from '../../coordinator/run.ts';
+import type { ClusterTask } from '../../coordinator/task.ts';
+import { ownEntryOf } from '../../plan/cluster-view.ts';
+import { briefly, count } from '../../plan/wording.ts';
 import {
   awaitAgreement,
   awaitSync,

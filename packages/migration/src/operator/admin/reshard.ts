@@ -1,24 +1,24 @@
 // The plans of `rebalance`, `move` and `fix`, and the loop that keeps a cluster balanced.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import { slotsInFlight } from '../coordinator/atomic-dialects.ts';
-import type { ClusterAccess } from '../coordinator/cluster-access.ts';
-import { MigrationError } from '../coordinator/errors.ts';
-import { moveAll } from '../coordinator/moves.ts';
-import { openSlotsOf, repairCluster, viewsWithAllKeys } from '../coordinator/repair.ts';
-import type { MigrationResult, Run } from '../coordinator/run.ts';
-import { readSlotLoads } from '../coordinator/slot-loads.ts';
-import type { SlotMove } from '../coordinator/slot-mover.ts';
-import type { ClusterTask } from '../coordinator/task.ts';
-import { type FixOptions, planFix } from '../plan/fix.ts';
+import { slotsInFlight } from '../../coordinator/atomic-dialects.ts';
+import type { ClusterAccess } from '../../coordinator/cluster-access.ts';
+import { MigrationError } from '../../coordinator/errors.ts';
+import { moveAll } from '../../coordinator/moves.ts';
+import { openSlotsOf, repairCluster, viewsWithAllKeys } from '../../coordinator/repair.ts';
+import type { MigrationResult, Run } from '../../coordinator/run.ts';
+import { readSlotLoads } from '../../coordinator/slot-loads.ts';
+import type { SlotMove } from '../../coordinator/slot-mover.ts';
+import type { ClusterTask } from '../../coordinator/task.ts';
+import { type FixOptions, planFix } from '../../plan/fix.ts';
 import {
   measureBalance,
   planRebalance,
   type RebalanceInput,
   type RebalanceOptions,
-} from '../plan/rebalance.ts';
-import { RebalanceTrigger } from '../plan/rebalance-trigger.ts';
-import { briefly } from '../plan/wording.ts';
+} from '../../plan/rebalance.ts';
+import { RebalanceTrigger } from '../../plan/rebalance-trigger.ts';
+import { briefly } from '../../plan/wording.ts';
 import { requireMovable } from './durable-state.ts';
 import { AdminError, refuse } from './errors.ts';
 import { findNode, type NodeName } from './node-names.ts';

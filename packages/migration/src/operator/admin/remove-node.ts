@@ -3,15 +3,15 @@
 // The reset comes before FORGET. A node that still knows the cluster would gossip itself back after a minute, and a
 // second run finds a node by its id only while the cluster lists it.
 
-import { addressText } from '../coordinator/cluster-access.ts';
-import { moveAll } from '../coordinator/moves.ts';
-import { openSlotsOf } from '../coordinator/repair.ts';
-import type { Run } from '../coordinator/run.ts';
-import { readsKeysOf } from '../coordinator/server-kind.ts';
-import { readSlotLoads } from '../coordinator/slot-loads.ts';
-import type { ClusterTask } from '../coordinator/task.ts';
-import { planRebalance } from '../plan/rebalance.ts';
-import { briefly, count } from '../plan/wording.ts';
+import { addressText } from '../../coordinator/cluster-access.ts';
+import { moveAll } from '../../coordinator/moves.ts';
+import { openSlotsOf } from '../../coordinator/repair.ts';
+import type { Run } from '../../coordinator/run.ts';
+import { readsKeysOf } from '../../coordinator/server-kind.ts';
+import { readSlotLoads } from '../../coordinator/slot-loads.ts';
+import type { ClusterTask } from '../../coordinator/task.ts';
+import { planRebalance } from '../../plan/rebalance.ts';
+import { briefly, count } from '../../plan/wording.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { replicate } from './create.ts';
 import { requireMovable } from './durable-state.ts';

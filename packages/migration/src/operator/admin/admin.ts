@@ -1,14 +1,14 @@
 // Everything that an operator does to a cluster, as tasks without a connection or a clock.
 
 import type { CommandArgument } from '@slotmesh/resp';
+import type { CoordinatorOptions } from '../../coordinator/limits.ts';
+import { viewsWithAllKeys } from '../../coordinator/repair.ts';
+import { Run } from '../../coordinator/run.ts';
+import { type ClusterReply, type ClusterTask, NoReply } from '../../coordinator/task.ts';
+import { type FixOptions, withoutKeys } from '../../plan/fix.ts';
 import { backup } from '../backup/backup.ts';
 import type { BackupFolder } from '../backup/manifest.ts';
 import { restore } from '../backup/restore.ts';
-import type { CoordinatorOptions } from '../coordinator/limits.ts';
-import { viewsWithAllKeys } from '../coordinator/repair.ts';
-import { Run } from '../coordinator/run.ts';
-import { type ClusterReply, type ClusterTask, NoReply } from '../coordinator/task.ts';
-import { type FixOptions, withoutKeys } from '../plan/fix.ts';
 import { type AddNodeRequest, addNode } from './add-node.ts';
 import { create } from './create.ts';
 import { acceptLoss, type DurableRequest, switchDurable } from './durable.ts';

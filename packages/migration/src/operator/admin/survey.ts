@@ -1,16 +1,16 @@
 // Reads the nodes of a cluster into plain data. Plans and findings are pure functions of it.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { addressText, type ClusterAccess } from '../coordinator/cluster-access.ts';
-import { MigrationError } from '../coordinator/errors.ts';
-import { LIST_LIBRARIES, type Libraries, librariesOf } from '../coordinator/libraries.ts';
-import { openSlotsOf } from '../coordinator/repair.ts';
-import { fieldsOf, type Info, infoOf, isFailure, textOf } from '../coordinator/replies.ts';
-import { errorOf } from '../coordinator/reply-errors.ts';
-import type { ClusterReply, ClusterTask, NodeAddress } from '../coordinator/task.ts';
-import { type ClusterView, clusterViewOf, ownEntryOf } from '../plan/cluster-view.ts';
-import { slotsToCount } from '../plan/fix.ts';
-import { briefly } from '../plan/wording.ts';
+import { addressText, type ClusterAccess } from '../../coordinator/cluster-access.ts';
+import { MigrationError } from '../../coordinator/errors.ts';
+import { LIST_LIBRARIES, type Libraries, librariesOf } from '../../coordinator/libraries.ts';
+import { openSlotsOf } from '../../coordinator/repair.ts';
+import { fieldsOf, type Info, infoOf, isFailure, textOf } from '../../coordinator/replies.ts';
+import { errorOf } from '../../coordinator/reply-errors.ts';
+import type { ClusterReply, ClusterTask, NodeAddress } from '../../coordinator/task.ts';
+import { type ClusterView, clusterViewOf, ownEntryOf } from '../../plan/cluster-view.ts';
+import { slotsToCount } from '../../plan/fix.ts';
+import { briefly } from '../../plan/wording.ts';
 import { AdminError } from './errors.ts';
 
 /** What a node says about itself. */

@@ -1,8 +1,8 @@
 // Finds the node that an operator has named.
 
-import type { ClusterAccess } from '../coordinator/cluster-access.ts';
-import { isFailure, textOf } from '../coordinator/replies.ts';
-import type { ClusterTask } from '../coordinator/task.ts';
+import type { ClusterAccess } from '../../coordinator/cluster-access.ts';
+import { isFailure, textOf } from '../../coordinator/replies.ts';
+import type { ClusterTask } from '../../coordinator/task.ts';
 import { AdminError } from './errors.ts';
 import type { SurveyedNode } from './survey.ts';
 

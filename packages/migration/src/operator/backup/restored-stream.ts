@@ -14,7 +14,7 @@ import {
   RELEASED_CONSUMER,
 } from '@slotmesh/rdb';
 import { type CommandArgument, latin1 } from '@slotmesh/resp';
-import type { Command } from '../coordinator/cluster-access.ts';
+import type { Command } from '../../coordinator/cluster-access.ts';
 
 const GATHERED_BYTES_MAX = 8 * 1024 * 1024;
 /** Fields, values, groups, consumers and pending entries. Each is an object of some hundred bytes on the JavaScript heap. */

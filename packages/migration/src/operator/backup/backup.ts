@@ -6,17 +6,17 @@
 // rule decides which files of an interrupted run are kept.
 
 import { RdbError } from '@slotmesh/rdb';
+import { isFailure, keyCountOf } from '../../coordinator/replies.ts';
+import type { Run } from '../../coordinator/run.ts';
+import { type ClusterTask, NoReply } from '../../coordinator/task.ts';
+import { ownEntryOf } from '../../plan/cluster-view.ts';
+import { slotsToCount } from '../../plan/fix.ts';
+import { briefly } from '../../plan/wording.ts';
 import { AdminError, refuse } from '../admin/errors.ts';
 import { listOf } from '../admin/node-names.ts';
 import type { Operation, Stages, Step } from '../admin/steps.ts';
 import { isLive, type LiveNode, ownersOf, survey, surveyWhole } from '../admin/survey.ts';
 import type { AdminTask, Download } from '../admin/task.ts';
-import { isFailure, keyCountOf } from '../coordinator/replies.ts';
-import type { Run } from '../coordinator/run.ts';
-import { type ClusterTask, NoReply } from '../coordinator/task.ts';
-import { ownEntryOf } from '../plan/cluster-view.ts';
-import { slotsToCount } from '../plan/fix.ts';
-import { briefly } from '../plan/wording.ts';
 import {
   type BackupFolder,
   MANIFEST_FILE,

@@ -1,7 +1,7 @@
 // Promotes a replica. The request names the wanted result and not a swap, so a second run does not undo the first.
 
-import type { Run } from '../coordinator/run.ts';
-import type { ClusterTask } from '../coordinator/task.ts';
+import type { Run } from '../../coordinator/run.ts';
+import type { ClusterTask } from '../../coordinator/task.ts';
 import { awaitAgreement, awaitSync, isInSync, isServing, mayFollow } from './agreement.ts';
 import { isDurable } from './durable-state.ts';
 import { refuse } from './errors.ts';

@@ -18,7 +18,7 @@ import {
   type RdbTime,
 } from '@slotmesh/rdb';
 import { type CommandArgument, formatDouble } from '@slotmesh/resp';
-import type { Command } from '../coordinator/cluster-access.ts';
+import type { Command } from '../../coordinator/cluster-access.ts';
 import { RestoredStream } from './restored-stream.ts';
 
 /** A command that writes a key. */

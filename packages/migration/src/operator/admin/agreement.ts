@@ -1,8 +1,8 @@
 // Whether the nodes have the same picture of their cluster, and the steps that wait for it.
 
-import { canFollow, type ServerKind, serverKindOf } from '../coordinator/server-kind.ts';
-import { ownEntryOf } from '../plan/cluster-view.ts';
-import { briefly } from '../plan/wording.ts';
+import { canFollow, type ServerKind, serverKindOf } from '../../coordinator/server-kind.ts';
+import { ownEntryOf } from '../../plan/cluster-view.ts';
+import { briefly } from '../../plan/wording.ts';
 import type { Call, Stages, Step } from './steps.ts';
 import { isLive, knows, type LiveNode, type SurveyedNode } from './survey.ts';
 

@@ -1,12 +1,12 @@
 // Decides what is wrong with a cluster. This file has the rules about several nodes, and `node-health.ts` those about one.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { compareLibraries } from '../../coordinator/libraries.ts';
+import { groupSteps, planFix } from '../../plan/fix.ts';
+import { briefly, count } from '../../plan/wording.ts';
 import { isInSync, isServing, misconceptionOf } from '../admin/agreement.ts';
 import { listOf } from '../admin/node-names.ts';
 import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from '../admin/survey.ts';
-import { compareLibraries } from '../coordinator/libraries.ts';
-import { groupSteps, planFix } from '../plan/fix.ts';
-import { briefly, count } from '../plan/wording.ts';
 import { durableFindings } from './durable-health.ts';
 import type { Finding } from './finding.ts';
 import { nodeFindings } from './node-health.ts';

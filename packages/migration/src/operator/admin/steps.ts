@@ -3,12 +3,12 @@
 // A step is listed until its effect shows on the nodes. So nothing has to be saved: a run that was interrupted, a command
 // whose reply was lost and a failover in between all lead to a shorter list.
 
-import { addressText, type Command } from '../coordinator/cluster-access.ts';
-import { MigrationError } from '../coordinator/errors.ts';
-import { errorOf } from '../coordinator/reply-errors.ts';
-import { pollDelayMs } from '../coordinator/retry.ts';
-import type { MigrationResult, Run } from '../coordinator/run.ts';
-import type { NodeAddress } from '../coordinator/task.ts';
+import { addressText, type Command } from '../../coordinator/cluster-access.ts';
+import { MigrationError } from '../../coordinator/errors.ts';
+import { errorOf } from '../../coordinator/reply-errors.ts';
+import { pollDelayMs } from '../../coordinator/retry.ts';
+import type { MigrationResult, Run } from '../../coordinator/run.ts';
+import type { NodeAddress } from '../../coordinator/task.ts';
 import { AdminError } from './errors.ts';
 import type { LiveNode } from './survey.ts';
 import type { AdminTask } from './task.ts';

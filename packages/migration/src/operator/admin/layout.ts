@@ -1,6 +1,6 @@
 // Places primaries and replicas so that the loss of one machine takes no whole shard.
 
-import { formatOf } from '../coordinator/server-kind.ts';
+import { formatOf } from '../../coordinator/server-kind.ts';
 import { kindOf, mayFollow } from './agreement.ts';
 import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from './survey.ts';
 
