@@ -26,7 +26,7 @@ const LONG = [
   'packages/commands/test/sizes.test.ts',
   'packages/keyspace/test/memory.test.ts',
   'packages/commands/src/**/{large-values,memory-limit,results,script-memory,slot-reader,dataset-commands}.test.ts',
-  'packages/commands/src/streams/{replication,streams}.test.ts',
+  'packages/commands/src/types/streams/{replication,streams}.test.ts',
   'packages/proxy-core/test/sizes.test.ts',
   // Many random cases
   'packages/commands/test/{edges,sorted-sets,touch-oracle}.test.ts',

@@ -44,13 +44,12 @@
  *
  * Some 20,000 commands, most of them wrong in some way, run here and on Valkey 9.1: in RESP2 and RESP3, alone, with a
  * password and in cluster mode. The replies are compared byte by byte, INFO by its sections and names.
- * `propagation/propagation.test.ts` attaches to that server as a replica and compares the two replication streams command by
+ * `services/propagation/propagation.test.ts` attaches to that server as a replica and compares the two replication streams command by
  * command. Then our replica executes both, and DEBUG DIGEST must be that of the real primary.
  *
  * @packageDocumentation
  */
 
-export { newUsers } from './acl/new-users.ts';
 export { DatasetCheck } from './dataset/check.ts';
 export { type DatasetCommandSink, DatasetCommands } from './dataset/dataset-commands.ts';
 export {
@@ -81,7 +80,9 @@ export {
 } from './deprecated/processor.ts';
 export { CommandBatch, PendingCommand } from './engine/batch.ts';
 export type { CommandWatcher } from './engine/command-watcher.ts';
+export type { Replay, ReplaySource } from './engine/replay.ts';
 export type { SlotReader } from './migration/slot-reader.ts';
+export { newUsers } from './new-users.ts';
 export type { AppendOnlyFacts, AppendOnlyPort } from './ports/append-only-port.ts';
 export type { ClusterEvent, ClusterEvents } from './ports/cluster-port.ts';
 export type {
@@ -126,8 +127,9 @@ export type {
   KeyTransferRequest,
   TransferPort,
 } from './ports/transfer-port.ts';
-export type { Replay, ReplaySource } from './propagation/replay.ts';
 export { isCommandName } from './served-commands.ts';
+export { ServerStats } from './services/statistics/stats.ts';
+export { REDIS_VERSION } from './services/version.ts';
 export { ClientRegistry } from './sessions/client-registry.ts';
 export {
   type ReplyMode,
@@ -135,5 +137,3 @@ export {
   type SessionOptions,
   type SessionTransport,
 } from './sessions/session.ts';
-export { ServerStats } from './statistics/stats.ts';
-export { REDIS_VERSION } from './version.ts';

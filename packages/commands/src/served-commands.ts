@@ -1,31 +1,31 @@
 // The commands that this server runs: those of the command table that are not planned, each with its handler.
 
 import { COMMANDS, type CommandFacts, CommandTable } from '@slotmesh/command-table';
-import { ACL } from './acl/index.ts';
-import { BITMAPS } from './bitmaps/index.ts';
-import { CLIENT } from './client/index.ts';
-import { CLUSTER } from './cluster/index.ts';
-import { CONNECTION } from './connection/index.ts';
 import { DUMPS } from './dataset/index.ts';
 import type { CommandHandler } from './engine/command-handler.ts';
 import { replyWithHelp } from './engine/help.ts';
 import type { ServedCommands } from './engine/processor.ts';
-import { EXPIRY } from './expiry/index.ts';
-import { GEO } from './geo/index.ts';
-import { HASHES } from './hashes/index.ts';
-import { HYPERLOGLOG } from './hyperloglog/index.ts';
-import { KEYS } from './keys/index.ts';
-import { LISTS } from './lists/index.ts';
-import { MONITORING } from './monitoring/index.ts';
-import { PUBSUB } from './pubsub/index.ts';
-import { REPLICATION } from './replication/index.ts';
+import { CLIENT } from './generic/client/index.ts';
+import { CONNECTION } from './generic/connection/index.ts';
+import { EXPIRY } from './generic/expiry/index.ts';
+import { KEYS } from './generic/keys/index.ts';
+import { PUBSUB } from './generic/pubsub/index.ts';
+import { TRANSACTIONS } from './generic/transactions/index.ts';
+import { ACL } from './operators/acl/index.ts';
+import { CLUSTER } from './operators/cluster/index.ts';
+import { MONITORING } from './operators/monitoring/index.ts';
+import { REPLICATION } from './operators/replication/index.ts';
+import { SERVER } from './operators/server/index.ts';
 import { SCRIPTING } from './scripting/index.ts';
-import { SERVER } from './server/index.ts';
-import { SETS } from './sets/index.ts';
-import { SORTED_SETS } from './sorted-sets/index.ts';
-import { STREAMS } from './streams/index.ts';
-import { STRINGS } from './strings/index.ts';
-import { TRANSACTIONS } from './transactions/index.ts';
+import { HASHES } from './types/hashes/index.ts';
+import { LISTS } from './types/lists/index.ts';
+import { SETS } from './types/sets/index.ts';
+import { GEO } from './types/sorted-sets/geo/index.ts';
+import { SORTED_SETS } from './types/sorted-sets/index.ts';
+import { STREAMS } from './types/streams/index.ts';
+import { BITMAPS } from './types/strings/bitmaps/index.ts';
+import { HYPERLOGLOG } from './types/strings/hyperloglog/index.ts';
+import { STRINGS } from './types/strings/index.ts';
 
 const HANDLERS: ReadonlyMap<string, CommandHandler> = new Map(
   Object.entries({

@@ -149,7 +149,7 @@ export const CLIENTS: readonly Mutant[] = [
       'A replica does not learn how many entries a group has read, so the lag is wrong after a failover.',
     edits: [
       {
-        file: 'commands/src/streams/propagate-group.ts',
+        file: 'commands/src/types/streams/propagate-group.ts',
         find: ".word('ENTRIESREAD').integer(groups.entriesRead)",
         replace: ".word('ENTRIESREAD').integer(0)",
       },
@@ -162,7 +162,7 @@ export const CLIENTS: readonly Mutant[] = [
     breaks: 'CLUSTER INFO says ok while the node refuses writes.',
     edits: [
       {
-        file: 'commands/src/cluster/cluster-views.ts',
+        file: 'commands/src/operators/cluster/cluster-views.ts',
         find: 'cluster.mayWrite?.() === false',
         replace: 'false',
       },

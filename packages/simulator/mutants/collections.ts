@@ -10,7 +10,7 @@ export const COLLECTIONS: readonly Mutant[] = [
     breaks: 'Replicas get SPOP as the client sent it, and remove other members.',
     edits: [
       {
-        file: 'commands/src/sets/random-members.ts',
+        file: 'commands/src/types/sets/random-members.ts',
         find: "const removal = context.isPropagated ? context.propagateAs('SREM').argument(args, 1) : null;",
         replace: 'const removal = null;',
       },

@@ -11,7 +11,7 @@ export const CONFIGURATION: readonly Mutant[] = [
     breaks: 'A node with rename-command refuses the true names in its own append-only file.',
     edits: [
       {
-        file: 'commands/src/propagation/replay.ts',
+        file: 'commands/src/engine/replay.ts',
         find: 'batch, this.#server.names.forStreams',
         replace: 'batch, this.#server.table',
       },

@@ -5,7 +5,7 @@ import type { Edit, Mutant } from './mutant.ts';
 
 const RULES = 'durability/src';
 const SERVER = 'server/src/durable';
-const REPLIES = 'commands/src/propagation/durable-replies.ts';
+const REPLIES = 'commands/src/services/propagation/durable-replies.ts';
 
 /** Runs with these faults alone, each about every two seconds. The first shard has two replicas. */
 function runs(...names: string[]): Partial<SimulationOptions> {
@@ -245,7 +245,7 @@ const ROWS: readonly Row[] = [
     breaks: 'The target of a move says that it is prepared before its members have the keys.',
     edits: [
       {
-        file: 'commands/src/cluster/sync-slots.ts',
+        file: 'commands/src/operators/cluster/sync-slots.ts',
         find: 'session.awaitedOffset = (server.replication?.offset ?? 0) + 1;',
         replace: '',
       },

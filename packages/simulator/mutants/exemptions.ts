@@ -132,7 +132,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     breaks: 'A transaction runs although another client has changed a watched key.',
     edits: [
       {
-        file: 'commands/src/transactions/transactions.ts',
+        file: 'commands/src/generic/transactions/transactions.ts',
         find: 'session.watchBroken ||',
         // The model has no cluster, and keeps the rule.
         replace: '(session.watchBroken && context.server.ports.cluster === null) ||',

@@ -58,7 +58,7 @@ export const MIGRATION: readonly Mutant[] = [
     breaks: 'A target that has become a replica still stores what the source sends.',
     edits: [
       {
-        file: 'commands/src/cluster/sync-slots.ts',
+        file: 'commands/src/operators/cluster/sync-slots.ts',
         find: 'slotImports.endImpossible();',
         replace: '',
       },
@@ -101,7 +101,7 @@ export const MIGRATION: readonly Mutant[] = [
     breaks: 'MIGRATE deletes keys although the target has not confirmed them.',
     edits: [
       {
-        file: 'commands/src/migration/migrate.ts',
+        file: 'commands/src/generic/keys/migrate.ts',
         find: 'keys.filter((_, i) => outcome.isStored[i])',
         replace: 'keys',
       },
@@ -141,7 +141,7 @@ export const MIGRATION: readonly Mutant[] = [
     breaks: 'Replicas go on with a SETSLOT that their primary has refused.',
     edits: [
       {
-        file: 'commands/src/cluster/set-slot.ts',
+        file: 'commands/src/operators/cluster/set-slot.ts',
         find: 'sendSlot(server, change.slot)',
         replace: 'undefined',
       },
@@ -168,7 +168,7 @@ export const MIGRATION: readonly Mutant[] = [
     breaks: 'A replica that is elected does not know that the slot is on its way.',
     edits: [
       {
-        file: 'commands/src/cluster/set-slot.ts',
+        file: 'commands/src/operators/cluster/set-slot.ts',
         find: 'const replicas = server.replication?.slotFollowerCount ?? 0;',
         replace: 'const replicas = 0;',
       },

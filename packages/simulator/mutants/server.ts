@@ -37,7 +37,7 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'A CLUSTER command in a transaction is answered before nodes.conf is on the disk.',
     edits: [
       {
-        file: 'commands/src/cluster/cluster.ts',
+        file: 'commands/src/operators/cluster/cluster.ts',
         find: "context.session.awaitsSave = 'changed';",
         replace:
           "if (context.session.transaction === null) context.session.awaitsSave = 'changed';",

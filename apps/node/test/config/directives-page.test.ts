@@ -41,7 +41,7 @@ it('a directive counts as used where the server reads it, and only there', () =>
   const sources = [
     ...filesBelow('apps/node/src/'),
     ...filesBelow('packages/server/src/'),
-    join(ROOT, 'packages/commands/src/engine/settings.ts'),
+    join(ROOT, 'packages/commands/src/services/settings.ts'),
   ]
     .filter((path) => !path.includes('/config/table/'))
     .map((path) => readFileSync(path, 'utf8'))

@@ -3,10 +3,10 @@
 import { BufferCell, type Collections } from '@slotmesh/collections';
 import { type Database, NO_EXPIRY, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
-import { importNote } from '../propagation/import-notes.ts';
 import { CollectionCommands } from './collections/collection-commands.ts';
 import { STRING_BYTES_MAX } from './collections/slices.ts';
 import { BYTES_PER_ENTRY, DatasetWalk } from './dataset-walk.ts';
+import { importNote } from './import-notes.ts';
 import type { EntryBytes, KeptEntry } from './kept-entries.ts';
 import { LongCommand } from './long-command.ts';
 import type { DatasetWriterOptions } from './writer.ts';

@@ -6,17 +6,17 @@ import { DumpWriter, RdbError, type RdbString, RdbType, visitDumpPayload } from 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../data/errors.ts';
+import { exactTime } from '../data/expiry-time.ts';
+import { deleteKey, findForRead, findForWrite, propagateDeletion } from '../data/lookup.ts';
 import type { CommandContext } from '../engine/context.ts';
-import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../engine/errors.ts';
-import { exactTime } from '../engine/expiry-time.ts';
-import { deleteKey, findForRead, findForWrite, propagateDeletion } from '../engine/lookup.ts';
-import { payloadErrorOf } from '../engine/payload-errors.ts';
+import { refuseAsNode } from '../engine/node-commands.ts';
 import type { ServerState } from '../engine/server-state.ts';
-import { KeyEventClass } from '../notifications/key-events.ts';
-import { refuseAsNode } from '../sessions/node-commands.ts';
+import { KeyEventClass } from '../services/notifications/key-events.ts';
 import { CollectionWriter } from './collections/collection-writer.ts';
 import { type DataFormat, rdbVersionOf } from './data-format.ts';
 import { DATASET_LIMITS } from './limits.ts';
+import { payloadErrorOf } from './payload-errors.ts';
 import { fieldTimeCommands, isPortable, portablePayload } from './portable-restore.ts';
 
 const BUSY_KEY = 'BUSYKEY Target key name already exists.';

@@ -4,8 +4,8 @@ import { KeyProbe } from '@slotmesh/arena';
 import { MemoryBudget } from '@slotmesh/machine';
 import { type Arguments, CommandDecoder } from '@slotmesh/resp';
 import { CommandProcessor } from '../command-processor.ts';
-import { Pushes } from '../notifications/pushes.ts';
-import { PubSub } from '../notifications/subscriptions.ts';
+import { Pushes } from '../services/notifications/pushes.ts';
+import { PubSub } from '../services/notifications/subscriptions.ts';
 import type { Session } from '../sessions/session.ts';
 import { completePorts, overlay, type Ports } from './ports.ts';
 

@@ -6,10 +6,10 @@
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { DATABASE_FULL, DEBUG_REFUSED, NO_AUTH, OUT_OF_MEMORY } from '../data/errors.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { Session } from '../sessions/session.ts';
 import type { Transaction } from '../sessions/transaction.ts';
-import { DATABASE_FULL, DEBUG_REFUSED, NO_AUTH, OUT_OF_MEMORY } from './errors.ts';
 import type { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
 import { busyRefusal, stateRefusal, writeRefusal } from './state-checks.ts';

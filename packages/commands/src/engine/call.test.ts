@@ -6,7 +6,7 @@ import { testCluster } from '../../test/support/cluster-node.ts';
 import { replicating } from '../../test/support/replicating.ts';
 import { type TestCommandSpec, withCommands } from '../../test/support/test-commands.ts';
 import { TestNode, text } from '../../test/support/test-node.ts';
-import { KeyEventClass } from '../notifications/key-events.ts';
+import { KeyEventClass } from '../services/notifications/key-events.ts';
 import type { CommandContext } from './context.ts';
 
 const FAILED =

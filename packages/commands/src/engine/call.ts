@@ -9,14 +9,19 @@ import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import { ArenaFullError, type ExpiredKeys } from '@slotmesh/keyspace';
 import { OverBudgetError } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
-import { isBlocking } from '../blocking/waits.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
-import { sinksOf } from '../propagation/propagation.ts';
+import {
+  COMMAND_FAILED,
+  DATABASE_FULL,
+  FailedOrderError,
+  HalfChangedError,
+} from '../data/errors.ts';
+import { isBlocking } from '../services/blocking/waits.ts';
+import { sinksOf } from '../services/propagation/propagation.ts';
 import type { Session } from '../sessions/session.ts';
 import { requireRoom } from './capacity.ts';
 import type { CommandHandler } from './command-handler.ts';
 import { type CommandCaller, CommandContext } from './context.ts';
-import { COMMAND_FAILED, DATABASE_FULL, FailedOrderError, HalfChangedError } from './errors.ts';
 import { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
 

@@ -9,14 +9,18 @@ import {
   type ValueKind,
 } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { UNTIL_SCRIPT_GOES_ON, WaitForKeys, WaitForRemainingReplicas } from '../blocking/waits.ts';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
-import { KeyEventClass } from '../notifications/key-events.ts';
-import { Sink } from '../propagation/change-feed.ts';
+import { FailedOrderError } from '../data/errors.ts';
+import {
+  UNTIL_SCRIPT_GOES_ON,
+  WaitForKeys,
+  WaitForRemainingReplicas,
+} from '../services/blocking/waits.ts';
+import { KeyEventClass } from '../services/notifications/key-events.ts';
+import { Sink } from '../services/propagation/change-feed.ts';
 import type { Session } from '../sessions/session.ts';
-import { FailedOrderError } from './errors.ts';
 import type { Gate } from './gate.ts';
 import type { ServerState } from './server-state.ts';
 

@@ -16,14 +16,18 @@
 import { type Command, CommandFlag, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
-import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS, type WaitForKeys } from '../blocking/waits.ts';
 import { sameBytes } from '../bytes/bytes.ts';
+import { OUT_OF_MEMORY, READ_ONLY_REPLICA, TRY_AGAIN } from '../data/errors.ts';
 import { NONE } from '../names/columns.ts';
 import { NameTable } from '../names/name-table.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
+import {
+  UNTIL_KEYS_ARRIVE,
+  UNTIL_PAUSE_ENDS,
+  type WaitForKeys,
+} from '../services/blocking/waits.ts';
+import { databaseAfter, targetDatabase } from '../services/named-databases.ts';
 import type { Session, Wait } from '../sessions/session.ts';
-import { OUT_OF_MEMORY, READ_ONLY_REPLICA, TRY_AGAIN } from './errors.ts';
-import { databaseAfter, targetDatabase } from './named-databases.ts';
 import { CommandRoute, redirectionText } from './routing.ts';
 import type { ServerState } from './server-state.ts';
 import { busyText, isStale, writeRefusal } from './state-checks.ts';

@@ -1,10 +1,10 @@
 // Clients that wait for keys: served when a key has changed, and sent to another node when this one no longer serves the key.
-// Who waits, and in which order, is known to blocking/waiting-clients.ts.
+// Who waits, and in which order, is known to services/blocking/waiting-clients.ts.
 
 import { keySlot } from '@slotmesh/crc16-slots';
-import type { AwaitedKey } from '../blocking/awaited-keys.ts';
-import type { KeyServer } from '../blocking/waiting-clients.ts';
-import type { WaitForKeys } from '../blocking/waits.ts';
+import type { AwaitedKey } from '../services/blocking/awaited-keys.ts';
+import type { KeyServer } from '../services/blocking/waiting-clients.ts';
+import type { WaitForKeys } from '../services/blocking/waits.ts';
 import type { Session, Wait } from '../sessions/session.ts';
 import type { Calls } from './call.ts';
 import type { ServerState } from './server-state.ts';

@@ -4,12 +4,12 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1 } from '../bytes/bytes.ts';
-import { slotFlushesOf } from '../replication/slot-flushes.ts';
+import { NOT_SAVED, notAppended } from '../data/errors.ts';
 import type { Session } from '../sessions/session.ts';
 import type { Transaction } from '../sessions/transaction.ts';
 import type { Calls } from './call.ts';
-import { NOT_SAVED, notAppended } from './errors.ts';
 import type { ServerState } from './server-state.ts';
+import { slotFlushesOf } from './slot-flushes.ts';
 import { unknownCommandText } from './unknown-command.ts';
 
 /** What an error begins with. */

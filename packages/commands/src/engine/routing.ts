@@ -8,13 +8,13 @@ import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { clientAddress, clientPort, preferredEndpoint, type ViewOptions } from '@slotmesh/topology';
+import { CROSS_SLOT, TRY_AGAIN } from '../data/errors.ts';
 import type { KeysInTransit } from '../migration/keys-in-transit.ts';
 import type { NameSet } from '../names/name-table.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
+import { databaseAfter, targetDatabase } from '../services/named-databases.ts';
 import type { Session } from '../sessions/session.ts';
 import { Transaction } from '../sessions/transaction.ts';
-import { CROSS_SLOT, TRY_AGAIN } from './errors.ts';
-import { databaseAfter, targetDatabase } from './named-databases.ts';
 
 const OPEN = 0x7b; // {
 const CLOSE = 0x7d; // }

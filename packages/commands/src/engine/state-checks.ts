@@ -1,8 +1,6 @@
 // What the state of the server forbids: its role, the link to its primary, loading, failed writes to the disk, too few replicas.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
-import { isRedirected } from '../blocking/pause.ts';
-import type { Session } from '../sessions/session.ts';
 import {
   BUSY_FUNCTION,
   BUSY_SCRIPT,
@@ -13,7 +11,9 @@ import {
   PRIMARY_DOWN,
   READ_ONLY_REPLICA,
   TORN_DATA,
-} from './errors.ts';
+} from '../data/errors.ts';
+import { isRedirected } from '../services/blocking/pause.ts';
+import type { Session } from '../sessions/session.ts';
 import type { ServerState } from './server-state.ts';
 
 /** Flags of the command; EXEC has those of its queued commands as well. */

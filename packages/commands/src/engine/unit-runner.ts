@@ -6,9 +6,9 @@
 
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
-import { UNTIL_SCRIPT_GOES_ON } from '../blocking/waits.ts';
 import type { ArgumentQueue } from '../bytes/argument-queue.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
+import { UNTIL_SCRIPT_GOES_ON } from '../services/blocking/waits.ts';
 import type { Session } from '../sessions/session.ts';
 import type { Transaction } from '../sessions/transaction.ts';
 import type { Calls } from './call.ts';

@@ -15,9 +15,9 @@ import {
   isPortable,
   portablePayload,
 } from '../dataset/portable-restore.ts';
-import type { CommandNames } from '../engine/command-names.ts';
-import type { ChangeFeed } from '../propagation/change-feed.ts';
-import type { Propagation } from '../propagation/propagation.ts';
+import type { CommandNames } from '../services/command-names.ts';
+import type { ChangeFeed } from '../services/propagation/change-feed.ts';
+import type { Propagation } from '../services/propagation/propagation.ts';
 import { keyName, slotOfName } from '../sessions/sessions-by-name.ts';
 
 export interface KeyPlace {

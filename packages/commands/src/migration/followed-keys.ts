@@ -18,9 +18,9 @@ import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { CollectionCommands } from '../dataset/collections/collection-commands.ts';
 import { LongCommand } from '../dataset/long-command.ts';
-import { targetDatabase } from '../engine/named-databases.ts';
 import type { ServerState } from '../engine/server-state.ts';
-import type { ChangeListener } from '../propagation/change-feed.ts';
+import { targetDatabase } from '../services/named-databases.ts';
+import type { ChangeListener } from '../services/propagation/change-feed.ts';
 import { keyName, slotOfName } from '../sessions/sessions-by-name.ts';
 import { stringCommands } from './large-strings.ts';
 

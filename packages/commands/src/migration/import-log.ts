@@ -1,8 +1,8 @@
 // Atomic migrations to this node or its primary that are over. CLUSTER GETSLOTMIGRATIONS still shows them.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import type { Settings } from '../engine/settings.ts';
 import type { SlotMigrationFacts } from '../ports/slot-export-port.ts';
+import type { Settings } from '../services/settings.ts';
 
 export class ImportLog {
   readonly #settings: Settings;

@@ -8,11 +8,11 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Topology } from '@slotmesh/topology';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
+import { importNote } from '../dataset/import-notes.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { SlotMigrationFacts } from '../ports/slot-export-port.ts';
-import { type ChangeFeed, Sink } from '../propagation/change-feed.ts';
-import { importNote } from '../propagation/import-notes.ts';
-import type { Propagation } from '../propagation/propagation.ts';
+import { type ChangeFeed, Sink } from '../services/propagation/change-feed.ts';
+import type { Propagation } from '../services/propagation/propagation.ts';
 import { type ImportLog, newImportFacts } from './import-log.ts';
 
 const INHERITED = 'A failover occurred during slot import, or the target has restarted';

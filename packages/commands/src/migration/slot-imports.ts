@@ -5,12 +5,11 @@ import type { Slabs } from '@slotmesh/arena';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { KeyBatchError } from '@slotmesh/migration';
 import { NO_NODE } from '@slotmesh/topology';
-import type { LeavingSlots } from '../engine/leaving-slots.ts';
-import type { Settings } from '../engine/settings.ts';
-import type { KeyEvents, KeyObserver } from '../notifications/key-events.ts';
 import type { ClusterPort } from '../ports/cluster-port.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { SlotMigrationFacts } from '../ports/slot-export-port.ts';
+import type { KeyEvents, KeyObserver } from '../services/notifications/key-events.ts';
+import type { Settings } from '../services/settings.ts';
 import type { Session } from '../sessions/session.ts';
 import {
   type ArrivingKeys,
@@ -19,6 +18,7 @@ import {
   type RepeatCommand,
 } from './batch-loader.ts';
 import { type ImportLog, newImportFacts } from './import-log.ts';
+import type { LeavingSlots } from './leaving-slots.ts';
 import type { ShardImports } from './shard-imports.ts';
 
 /** Messages begin with the words of Valkey 9, which tools look for. These say that the cause is at the source. */

@@ -9,7 +9,7 @@ import { KeyBatchWriter, type SlotSource } from '@slotmesh/migration';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 import { dumpOfCollection, dumpOfFound } from '../dataset/dumps.ts';
 import type { ServerState } from '../engine/server-state.ts';
-import type { KeyObserver } from '../notifications/key-events.ts';
+import type { KeyObserver } from '../services/notifications/key-events.ts';
 import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';
 import { ChangedKeys } from './changed-keys.ts';
 import { COMMANDS_BYTES, FollowedKeys } from './followed-keys.ts';

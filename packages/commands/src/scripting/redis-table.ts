@@ -12,7 +12,7 @@ import {
 } from '@slotmesh/lua';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import type { ServerState } from '../engine/server-state.ts';
-import { Sink } from '../propagation/change-feed.ts';
+import { Sink } from '../services/propagation/change-feed.ts';
 import { errorText } from './reply-values.ts';
 import type { ScriptCalls } from './script-calls.ts';
 import { LINE_LENGTH_MAX, textBeforeZero } from './value-replies.ts';

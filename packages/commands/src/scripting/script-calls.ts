@@ -10,14 +10,14 @@ import {
   memoryTaken,
 } from '@slotmesh/lua';
 import type { Arguments } from '@slotmesh/resp';
-import { DENIED_IN_SCRIPT } from '../acl/access.ts';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import type { PendingCommand } from '../engine/batch.ts';
 import { type CommandContext, writeError } from '../engine/context.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { ScriptRights } from '../engine/unit.ts';
 import { unknownCommandText } from '../engine/unknown-command.ts';
-import { Sink } from '../propagation/change-feed.ts';
+import { DENIED_IN_SCRIPT } from '../services/access.ts';
+import { Sink } from '../services/propagation/change-feed.ts';
 import { innerSession } from '../sessions/inner-session.ts';
 import type { Session } from '../sessions/session.ts';
 import { CallArguments, CallSite } from './call-arguments.ts';

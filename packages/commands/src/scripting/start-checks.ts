@@ -2,8 +2,8 @@
 
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf } from '../bytes/bytes.ts';
+import { NOT_AN_INTEGER, PRIMARY_DOWN } from '../data/errors.ts';
 import type { CommandContext } from '../engine/context.ts';
-import { NOT_AN_INTEGER, PRIMARY_DOWN } from '../engine/errors.ts';
 import { isStale } from '../engine/state-checks.ts';
 import { ScriptFlag } from './script-flags.ts';
 import { FIRST_KEY } from './script-runner.ts';

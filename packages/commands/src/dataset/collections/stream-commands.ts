@@ -10,7 +10,7 @@ import {
 } from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
-import { addId } from '../../streams/ids.ts';
+import { addId } from '../../types/streams/ids.ts';
 import { SLICE_ELEMENTS } from './slices.ts';
 
 /** Has a reader of its own, because commands work with other streams meanwhile. */

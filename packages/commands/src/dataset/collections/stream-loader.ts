@@ -16,7 +16,7 @@ import type {
   RdbStreamId,
   RdbTime,
 } from '@slotmesh/rdb';
-import { positionOf } from '../../streams/read-counter.ts';
+import { positionOf } from '../../types/streams/read-counter.ts';
 
 const HALF_ID_BYTES = 8;
 

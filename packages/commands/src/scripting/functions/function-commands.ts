@@ -3,11 +3,11 @@
 import { functionPayload, parseFunctionPayload, RdbError } from '@slotmesh/rdb';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { copyOf, isWord, latin1, latin1Bytes, latin1Of, printedOf } from '../../bytes/bytes.ts';
+import { patternAt } from '../../data/argument-readers.ts';
+import { payloadErrorOf } from '../../dataset/payload-errors.ts';
 import { hasPortableFooter } from '../../dataset/portable-restore.ts';
-import { patternAt } from '../../engine/argument-readers.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
-import { payloadErrorOf } from '../../engine/payload-errors.ts';
 import { LoadTime } from '../script-engine.ts';
 import { SCRIPT_FLAG_NAMES } from '../script-flags.ts';
 import { scriptsOf } from '../scripts.ts';

@@ -4,7 +4,7 @@
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import type { ServerState } from '../../engine/server-state.ts';
 import type { DefinitionStore } from '../../ports/definitions-port.ts';
-import { ANY_DATABASE } from '../../propagation/change-feed.ts';
+import { ANY_DATABASE } from '../../services/propagation/change-feed.ts';
 import { LoadTime } from '../script-engine.ts';
 import { scriptsOf } from '../scripts.ts';
 import { Libraries, type Library } from './libraries.ts';

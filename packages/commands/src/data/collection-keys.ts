@@ -1,0 +1,65 @@
+// Hot path: how commands find the collections of their keys, and what follows from changes; bench in bench/execute.bench.ts.
+
+import { NO_EXPIRY, type ValueKind } from '@slotmesh/keyspace';
+import type { Arguments } from '@slotmesh/resp';
+import type { CommandContext } from '../engine/context.ts';
+import { KeyEventClass } from '../services/notifications/key-events.ts';
+import { WRONG_TYPE } from './errors.ts';
+import { deleteKey, findForRead, findForWrite } from './lookup.ts';
+
+/**
+ * Looks up the collection of argument `i` for a command that answers with what it finds. `database.foundCell` is its value. False if the
+ * key does not exist. Null if it holds another type: the client has got the error.
+ */
+export function findCollectionForRead(
+  context: CommandContext,
+  args: Arguments,
+  i: number,
+  kind: ValueKind,
+): boolean | null {
+  return findForRead(context, args, i) ? isOfKind(context, kind) : false;
+}
+
+/** Like {@link findCollectionForRead}, for a command that is about to change the collection. */
+export function findCollectionForWrite(
+  context: CommandContext,
+  args: Arguments,
+  i: number,
+  kind: ValueKind,
+): boolean | null {
+  return findForWrite(context, args, i) ? isOfKind(context, kind) : false;
+}
+
+function isOfKind(context: CommandContext, kind: ValueKind): true | null {
+  if (context.database.foundKind === kind) return true;
+  context.error(WRONG_TYPE);
+  return null;
+}
+
+/** Stores the collection that the command has built in `Collections.draft` under the key of argument `i`. */
+export function storeDraft(
+  context: CommandContext,
+  args: Arguments,
+  i: number,
+  kind: ValueKind,
+): void {
+  const { draft } = context.server.keyspace.collections;
+  const { buffer, starts, ends } = args;
+  const { bytes, start, end } = draft;
+  context.creating(args, i);
+  const { database, slot } = context;
+  database.setCollection(slot, buffer, starts[i], ends[i], kind, bytes, start, end, NO_EXPIRY);
+  draft.clear();
+}
+
+/** Elements of the collection of argument `i` have been removed. Deletes the key if none are left. */
+export function elementsRemoved(
+  context: CommandContext,
+  args: Arguments,
+  i: number,
+  { eventClass, event, isEmpty }: { eventClass: number; event: string; isEmpty: boolean },
+): void {
+  if (isEmpty) deleteKey(context, args, i);
+  context.changed(args, i, eventClass, event);
+  if (isEmpty) context.noted(args, i, KeyEventClass.generic, 'del');
+}

@@ -1,0 +1,151 @@
+// CONFIG: the directives, which the app owns, behind glob patterns and all-or-nothing changes.
+
+import type { GlobPattern } from '@slotmesh/keyspace';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { latin1Bytes } from '../../bytes/bytes.ts';
+import { patternAt } from '../../data/argument-readers.ts';
+import { LOADING, SYNTAX_ERROR } from '../../data/errors.ts';
+import type { CommandContext } from '../../engine/context.ts';
+import { awaitDefinitions } from '../../engine/definitions.ts';
+
+/** A BOM at the start of a value is part of it. */
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
+const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true });
+
+function isText(args: Arguments, i: number): boolean {
+  try {
+    STRICT_UTF8.decode(args.buffer.subarray(args.starts[i], args.ends[i]));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function textOf(args: Arguments, i: number): string {
+  return UTF8.decode(args.buffer.subarray(args.starts[i], args.ends[i]));
+}
+
+export function configGetCommand(
+  context: CommandContext,
+  args: Arguments,
+  reply: ReplyWriter,
+): void {
+  const entries = new Map(context.server.ports.config.entries());
+  /** By lower-case name, so that nothing is shown twice. A name that was asked for is shown as it was written. */
+  const found = new Map<string, readonly [shown: string, value: string]>();
+  for (let i = 2; i < args.count; i++) {
+    const word = textOf(args, i);
+    if (isGlob(word)) {
+      const pattern = patternAt(context, args, i, { ignoreCase: true });
+      if (pattern === null) return;
+      addMatches(found, entries, pattern);
+    } else {
+      const name = word.toLowerCase();
+      const value = entries.get(name) ?? context.server.ports.config.hiddenValue?.(name);
+      if (value !== undefined && !found.has(name)) found.set(name, [word, value]);
+    }
+  }
+  reply.map(found.size);
+  for (const [shown, value] of [...found.values()].sort(byName)) {
+    reply.text(shown);
+    reply.text(value);
+  }
+}
+
+function byName([a]: readonly string[], [b]: readonly string[]): number {
+  return a < b ? -1 : 1;
+}
+
+function isGlob(word: string): boolean {
+  return word.includes('*') || word.includes('?') || word.includes('[');
+}
+
+function addMatches(
+  found: Map<string, readonly [shown: string, value: string]>,
+  entries: ReadonlyMap<string, string>,
+  pattern: GlobPattern,
+): void {
+  for (const [name, value] of entries) {
+    if (!found.has(name) && pattern.matches(latin1Bytes(name))) found.set(name, [name, value]);
+  }
+}
+
+export function configSetCommand(
+  context: CommandContext,
+  args: Arguments,
+  reply: ReplyWriter,
+): void {
+  if (args.count % 2 === 1) {
+    context.error(SYNTAX_ERROR);
+    return;
+  }
+  const pairs: [name: string, value: string][] = [];
+  for (let i = 2; i < args.count; i += 2) pairs.push([textOf(args, i), textOf(args, i + 1)]);
+  // The files that are being loaded must stay where they are.
+  if (context.server.isLoading && pairs.some(([name]) => name.toLowerCase() === 'dir')) {
+    context.error(LOADING);
+    return;
+  }
+  // Directives hold text. Decoding would change other bytes, and a changed password locks its clients out.
+  const binary = pairs.find((_, i) => !isText(args, 3 + 2 * i));
+  const outcome =
+    binary === undefined
+      ? context.server.ports.config.set(pairs, context.session.isLocal)
+      : ({ kind: 'failed', name: binary[0], reason: 'the value is not UTF-8 text' } as const);
+  switch (outcome.kind) {
+    case 'ok':
+      context.server.readSettings();
+      if (pairs.some(([name]) => /^requirepass$/i.test(name))) awaitDefinitions(context, 'users');
+      reply.simple('OK');
+      return;
+    case 'unknown':
+      context.error(`ERR Unknown option or number of arguments for CONFIG SET - '${outcome.name}'`);
+      return;
+    case 'failed':
+      context.error(
+        `ERR CONFIG SET failed (possibly related to argument '${outcome.name}') - ${outcome.reason}`,
+      );
+  }
+}
+
+export function configRewriteCommand(
+  context: CommandContext,
+  _args: Arguments,
+  reply: ReplyWriter,
+): void {
+  rewriteConfig(context, reply, false);
+}
+
+export function rewriteConfig(
+  context: CommandContext,
+  reply: ReplyWriter,
+  withDefaults: boolean,
+): void {
+  const outcome = context.server.ports.config.rewrite(withDefaults);
+  switch (outcome.kind) {
+    case 'ok':
+      reply.simple('OK');
+      return;
+    case 'noFile':
+      context.error('ERR The server is running without a config file');
+      return;
+    case 'failed':
+      context.error(`ERR Rewriting config file: ${outcome.reason}`);
+  }
+}
+
+export function configResetstatCommand(
+  context: CommandContext,
+  _args: Arguments,
+  reply: ReplyWriter,
+): void {
+  context.server.stats.reset();
+  context.server.observer.restartSampling();
+  context.server.slotStats?.reset();
+  context.server.memory.resetCounts();
+  context.server.ports.keyspace.resetCounts();
+  context.server.outsideCounters.reset();
+  context.server.ports.server.resetStats();
+  context.server.ports.cluster?.resetStats?.();
+  reply.simple('OK');
+}

@@ -1,0 +1,41 @@
+import type { FamilyHandlers } from '../../engine/command-handler.ts';
+import {
+  saddCommand,
+  scardCommand,
+  sismemberCommand,
+  smembersCommand,
+  smismemberCommand,
+  smoveCommand,
+  sremCommand,
+  sscanCommand,
+} from './members.ts';
+import { spopCommand, srandmemberCommand } from './random-members.ts';
+import {
+  sdiffCommand,
+  sdiffstoreCommand,
+  sinterCommand,
+  sintercardCommand,
+  sinterstoreCommand,
+  sunionCommand,
+  sunionstoreCommand,
+} from './set-operations.ts';
+
+export const SETS: FamilyHandlers<'sets'> = {
+  sadd: saddCommand,
+  srem: sremCommand,
+  sismember: sismemberCommand,
+  smismember: smismemberCommand,
+  smembers: smembersCommand,
+  scard: scardCommand,
+  smove: smoveCommand,
+  spop: spopCommand,
+  srandmember: srandmemberCommand,
+  sinter: sinterCommand,
+  sinterstore: sinterstoreCommand,
+  sintercard: sintercardCommand,
+  sunion: sunionCommand,
+  sunionstore: sunionstoreCommand,
+  sdiff: sdiffCommand,
+  sdiffstore: sdiffstoreCommand,
+  sscan: sscanCommand,
+};

@@ -1,0 +1,221 @@
+// SINTER, SUNION, SDIFF, and the commands that store or count what they find.
+
+import { BufferCell, type Sets } from '@slotmesh/collections';
+import { ValueKind } from '@slotmesh/keyspace';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { integerOf, isWord, parseInteger } from '../../bytes/bytes.ts';
+import { findCollectionForRead, storeDraft } from '../../data/collection-keys.ts';
+import { SYNTAX_ERROR } from '../../data/errors.ts';
+import { deleteKey } from '../../data/lookup.ts';
+import { CollectedReplies } from '../../data/results/collected-replies.ts';
+import { subtractsByRemoval } from '../../data/results/difference.ts';
+import { requireWorkingMemory } from '../../data/results/working-memory.ts';
+import type { CommandHandler } from '../../engine/command-handler.ts';
+import type { CommandContext } from '../../engine/context.ts';
+import { KeyEventClass } from '../../services/notifications/key-events.ts';
+import { dropResult } from '../sorted-sets/results.ts';
+import { writeMember, writeMembers } from './members.ts';
+
+/** Gets the members of a result one after the other, as the current one of a set. Returns whether it wants more. */
+type MemberVisitor = (from: Sets) => boolean;
+/** Finds the members of a result. `sources` holds the values of the keys, null for those that do not exist. */
+type Operation = (
+  context: CommandContext,
+  sources: readonly Source[],
+  visit: MemberVisitor,
+) => void;
+type Source = SourceCell | null;
+
+class SourceCell extends BufferCell {
+  /** Number of members. */
+  count = 0;
+}
+
+/** What a source takes on the JavaScript heap, with its places in arrays. */
+const SOURCE_BYTES = 104;
+
+/** The values of arguments `from` up to `end`. Null: one of them is no set, and the client has got the error. */
+function sourcesOf(
+  context: CommandContext,
+  args: Arguments,
+  from: number,
+  end: number,
+): Source[] | null {
+  const { database } = context;
+  const { sets } = context.server.keyspace.collections;
+  requireWorkingMemory(context, (end - from) * SOURCE_BYTES);
+  const sources: Source[] = [];
+  for (let i = from; i < end; i++) {
+    const exists = findCollectionForRead(context, args, i, ValueKind.set);
+    if (exists === null) return null;
+    const source = exists ? new SourceCell() : null;
+    sources.push(source);
+    if (source === null) continue;
+    // Nothing is written before the last member has been read, so the values stay where they are.
+    source.show(database.foundBytes, database.foundStart, database.foundEnd);
+    sets.open(source);
+    source.count = sets.count;
+  }
+  return sources;
+}
+
+/** Looks the members of the smallest set up in all others. */
+const intersect: Operation = (context, sources, visit) => {
+  const { sets, otherSets } = context.server.keyspace.collections;
+  if (sources.includes(null)) return;
+  const others = (sources as readonly SourceCell[]).slice().sort((a, b) => a.count - b.count);
+  sets.open(others.shift() as SourceCell);
+  const isInAll = (): boolean =>
+    others.every((cell) => {
+      otherSets.open(cell);
+      return otherSets.has(sets.memberBytes, sets.memberStart, sets.memberEnd);
+    });
+  for (let more = sets.seek(0); more; more = sets.next()) if (isInAll() && !visit(sets)) return;
+};
+
+const subtract: Operation = (context, sources, visit) => {
+  const [first] = sources;
+  if (first === null) return;
+  const others = subtrahendsOf(sources);
+  const { sets, otherSets } = context.server.keyspace.collections;
+  sets.open(first);
+  const isInAny = (): boolean =>
+    others.some((cell) => {
+      otherSets.open(cell);
+      return otherSets.has(sets.memberBytes, sets.memberStart, sets.memberEnd);
+    });
+  for (let more = sets.seek(0); more; more = sets.next()) if (!isInAny() && !visit(sets)) return;
+};
+
+function subtrahendsOf(sources: readonly Source[]): SourceCell[] {
+  return sources.filter((cell, i): cell is SourceCell => i > 0 && cell !== null);
+}
+
+function needsRemoval(operation: Operation, sources: readonly Source[]): boolean {
+  return (
+    operation === subtract && subtractsByRemoval(sources[0]?.count ?? 0, subtrahendsOf(sources))
+  );
+}
+
+/** Visits members of several sets several times. */
+const unite: Operation = (context, sources, visit) => {
+  const { sets } = context.server.keyspace.collections;
+  for (const cell of sources) {
+    if (cell === null) continue;
+    sets.open(cell);
+    for (let more = sets.seek(0); more; more = sets.next()) if (!visit(sets)) return;
+  }
+};
+
+function findsIntegersOnly(context: CommandContext, sources: readonly Source[]): boolean {
+  let isInteger = true;
+  intersect(context, sources, ({ memberBytes, memberStart, memberEnd }) => {
+    isInteger = parseInteger(memberBytes, memberStart, memberEnd) !== null;
+    return isInteger;
+  });
+  return isInteger;
+}
+
+/** Adds what an operation finds to a new set in `Collections.draft`. */
+function buildResult(
+  context: CommandContext,
+  operation: Operation,
+  sources: readonly Source[],
+): Sets {
+  const { setResult, draft } = context.server.keyspace.collections;
+  setResult.create(draft);
+  // An intersection keeps the order of its smallest set, unless it has integers only.
+  if (operation === intersect && !findsIntegersOnly(context, sources)) setResult.expect(0, false);
+  const add: MemberVisitor = ({ memberBytes, memberStart, memberEnd }) => {
+    setResult.add(memberBytes, memberStart, memberEnd);
+    return true;
+  };
+  if (needsRemoval(operation, sources)) {
+    unite(context, [sources[0]], add);
+    unite(context, subtrahendsOf(sources), ({ memberBytes, memberStart, memberEnd }) => {
+      setResult.remove(memberBytes, memberStart, memberEnd);
+      return setResult.count > 0;
+    });
+  } else operation(context, sources, add);
+  return setResult;
+}
+
+function replyCommand(operation: Operation): CommandHandler {
+  return (context, args, reply) => {
+    const sources = sourcesOf(context, args, 1, args.count);
+    if (sources === null) return;
+    if (operation === unite || needsRemoval(operation, sources)) {
+      const result = buildResult(context, operation, sources);
+      reply.set(result.count);
+      writeMembers(result, reply);
+      dropResult(context);
+      return;
+    }
+    const members = new CollectedReplies(reply);
+    operation(context, sources, (sets) => {
+      writeMember(sets, members.writer);
+      members.count++;
+      return true;
+    });
+    members.end('set');
+  };
+}
+
+export const sinterCommand: CommandHandler = replyCommand(intersect);
+export const sunionCommand: CommandHandler = replyCommand(unite);
+export const sdiffCommand: CommandHandler = replyCommand(subtract);
+
+function storeCommand(operation: Operation, event: string): CommandHandler {
+  return (context, args, reply) => {
+    const sources = sourcesOf(context, args, 2, args.count);
+    if (sources === null) return;
+    const { count } = buildResult(context, operation, sources);
+    if (count > 0) {
+      storeDraft(context, args, 1, ValueKind.set);
+      context.changed(args, 1, KeyEventClass.set, event);
+    } else {
+      dropResult(context);
+      if (deleteKey(context, args, 1)) context.changed(args, 1, KeyEventClass.generic, 'del');
+    }
+    reply.integer(count);
+  };
+}
+
+export const sinterstoreCommand: CommandHandler = storeCommand(intersect, 'sinterstore');
+export const sunionstoreCommand: CommandHandler = storeCommand(unite, 'sunionstore');
+export const sdiffstoreCommand: CommandHandler = storeCommand(subtract, 'sdiffstore');
+
+export function sintercardCommand(
+  context: CommandContext,
+  args: Arguments,
+  reply: ReplyWriter,
+): void {
+  const keyCount = integerOf(args, 1);
+  if (keyCount === null || keyCount < 1) {
+    context.error('ERR numkeys should be greater than 0');
+    return;
+  }
+  if (keyCount > args.count - 2) {
+    context.error("ERR Number of keys can't be greater than number of args");
+    return;
+  }
+  const end = 2 + Number(keyCount);
+  let limit: number | bigint = 0;
+  for (let i = end; i < args.count; i += 2) {
+    if (!isWord(args, i, 'LIMIT') || i + 1 === args.count) {
+      context.error(SYNTAX_ERROR);
+      return;
+    }
+    const given = integerOf(args, i + 1);
+    if (given === null || given < 0) {
+      context.error("ERR LIMIT can't be negative");
+      return;
+    }
+    limit = given;
+  }
+  const sources = sourcesOf(context, args, 2, end);
+  if (sources === null) return;
+  let count = 0;
+  intersect(context, sources, () => ++count !== limit);
+  reply.integer(count);
+}

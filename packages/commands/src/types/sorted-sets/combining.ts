@@ -1,0 +1,321 @@
+// Unions, intersections and differences of sorted sets. Members of plain sets have the score 1.
+
+import { BufferCell, type SortedSets } from '@slotmesh/collections';
+import { ValueKind } from '@slotmesh/keyspace';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { integerOf, isWord } from '../../bytes/bytes.ts';
+import { parseDouble } from '../../bytes/doubles.ts';
+import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../data/errors.ts';
+import { findForRead } from '../../data/lookup.ts';
+import { subtractsByRemoval } from '../../data/results/difference.ts';
+import { requireWorkingMemory } from '../../data/results/working-memory.ts';
+import type { CommandHandler } from '../../engine/command-handler.ts';
+import type { CommandContext } from '../../engine/context.ts';
+import { beginResult, dropResult, propagateResult, storeResult, writeMembers } from './results.ts';
+
+type Operation = 'union' | 'inter' | 'diff';
+
+/** One of the sets. */
+class Operand extends BufferCell {
+  isSorted = true;
+  /** 0 if the key does not exist. */
+  count = 0;
+  weight = 1;
+  /** False with AGGREGATE COUNT: each member has the score 1, as in a plain set. */
+  hasScores = true;
+}
+
+/** What an operand takes on the JavaScript heap, with its places in arrays. */
+const OPERAND_BYTES = 128;
+
+/** Reads the members of both types. */
+interface MemberSource {
+  readonly memberBytes: Uint8Array;
+  readonly memberStart: number;
+  readonly memberEnd: number;
+}
+
+/** Gets the current member of `source` and its score. Returns whether it wants more. */
+type MemberVisitor = (source: MemberSource, score: number) => boolean;
+
+interface CombineOptions {
+  /** Joins the scores of a member. */
+  aggregate: (a: number, b: number) => number;
+  /** COUNT is among the options, even if a later AGGREGATE overrides it. Redis 7.0 would refuse the command. */
+  namesCount: boolean;
+  withScores: boolean;
+  limit: number;
+}
+
+const AGGREGATES: readonly (readonly [string, CombineOptions['aggregate']])[] = [
+  ['SUM', sum],
+  ['MIN', lower],
+  ['MAX', higher],
+  ['COUNT', sum],
+];
+
+/** Infinities that cancel each other out give 0. */
+function sum(a: number, b: number): number {
+  const result = a + b;
+  return Number.isNaN(result) ? 0 : result;
+}
+
+/** Unlike `Math.min`, this leaves `a` if `b` is no number: an infinity with the weight 0. */
+function lower(a: number, b: number): number {
+  if (b < a) return b;
+  return a;
+}
+
+/** See {@link lower}. */
+function higher(a: number, b: number): number {
+  if (b > a) return b;
+  return a;
+}
+
+function weighted(score: number, weight: number): number {
+  const result = score * weight;
+  return Number.isNaN(result) ? 0 : result;
+}
+
+/** ZUNION, ZINTER and ZDIFF. */
+export function combineCommand(operation: Operation): CommandHandler {
+  return (context, args, reply) => {
+    const given = readOperands(context, args, 1, operation, 'members');
+    if (given === null) return;
+    const result = beginResult(context, false);
+    combine(context, operation, given.operands, given.options.aggregate, result);
+    writeMembers(reply, result, 0, result.count, { withScores: given.options.withScores });
+    dropResult(context);
+  };
+}
+
+/** ZUNIONSTORE, ZINTERSTORE and ZDIFFSTORE. */
+export function storeCommand(operation: Operation): CommandHandler {
+  return (context, args, reply) => {
+    const given = readOperands(context, args, 2, operation, 'stored');
+    if (given === null) return;
+    const result = beginResult(context);
+    combine(context, operation, given.operands, given.options.aggregate, result);
+    storeResult(context, args, 1, `z${operation}store`, reply);
+    if (given.options.namesCount) propagateResult(context, args, 1);
+  };
+}
+
+export function zintercardCommand(
+  context: CommandContext,
+  args: Arguments,
+  reply: ReplyWriter,
+): void {
+  const given = readOperands(context, args, 1, 'inter', 'count');
+  if (given === null) return;
+  const limit = given.options.limit || Number.POSITIVE_INFINITY;
+  let count = 0;
+  forEachCommon(context, given.operands, sum, () => ++count < limit);
+  reply.integer(count);
+}
+
+// ---- the operations ------------------------------------------------------------------------------------------------
+
+function combine(
+  context: CommandContext,
+  operation: Operation,
+  operands: readonly Operand[],
+  aggregate: CombineOptions['aggregate'],
+  result: SortedSets,
+): void {
+  if (operation === 'union') unite(context, operands, aggregate, result);
+  else if (operation === 'diff') subtract(context, operands, result);
+  else {
+    forEachCommon(context, operands, aggregate, (source, score) => {
+      result.find(source.memberBytes, source.memberStart, source.memberEnd);
+      result.set(score);
+      return true;
+    });
+  }
+}
+
+/** The smallest sets come first. The order decides how sums of fractions are rounded. */
+function bySize(operands: readonly Operand[]): Operand[] {
+  return [...operands].sort((a, b) => a.count - b.count);
+}
+
+function unite(
+  context: CommandContext,
+  operands: readonly Operand[],
+  aggregate: CombineOptions['aggregate'],
+  result: SortedSets,
+): void {
+  for (const operand of bySize(operands)) {
+    forEachMember(context, operand, (source, score) => {
+      const added = weighted(score, operand.weight);
+      const isFound = result.find(source.memberBytes, source.memberStart, source.memberEnd);
+      result.set(isFound ? aggregate(result.score, added) : added);
+      return true;
+    });
+  }
+}
+
+function subtract(context: CommandContext, operands: readonly Operand[], result: SortedSets): void {
+  const [first] = operands;
+  const others = operands.filter(({ count }, i) => i > 0 && count > 0);
+  const removes = subtractsByRemoval(first.count, others);
+  forEachMember(context, first, (source, score) => {
+    if (!removes && others.some((other) => scoreIn(context, other, source) !== null)) return true;
+    result.find(source.memberBytes, source.memberStart, source.memberEnd);
+    result.set(score);
+    return true;
+  });
+  if (!removes) return;
+  for (const other of others) {
+    forEachMember(context, other, ({ memberBytes, memberStart, memberEnd }) => {
+      if (result.find(memberBytes, memberStart, memberEnd)) result.remove();
+      return result.count > 0;
+    });
+  }
+}
+
+/** Visits the members that all sets have, with their joined scores, until `visit` returns false. */
+function forEachCommon(
+  context: CommandContext,
+  operands: readonly Operand[],
+  aggregate: CombineOptions['aggregate'],
+  visit: MemberVisitor,
+): void {
+  const others = bySize(operands);
+  const smallest = others.shift() as Operand;
+  forEachMember(context, smallest, (source, ownScore) => {
+    let score = weighted(ownScore, smallest.weight);
+    for (const other of others) {
+      const otherScore = scoreIn(context, other, source);
+      if (otherScore === null) return true;
+      score = aggregate(score, otherScore * other.weight);
+    }
+    return visit(source, score);
+  });
+}
+
+/** Visits the members of a set until `visit` returns false. */
+function forEachMember(context: CommandContext, operand: Operand, visit: MemberVisitor): void {
+  const { count, isSorted, hasScores } = operand;
+  if (count === 0) return;
+  const { otherSortedSets, otherSets } = context.server.keyspace.collections;
+  if (isSorted) {
+    otherSortedSets.open(operand);
+    let more = otherSortedSets.seek(0);
+    while (more && visit(otherSortedSets, hasScores ? otherSortedSets.score : 1))
+      more = otherSortedSets.next();
+  } else {
+    otherSets.open(operand);
+    let more = otherSets.seek(0);
+    while (more && visit(otherSets, 1)) more = otherSets.next();
+  }
+}
+
+/** The score that a set has for the current member of another one. Null if it does not have the member. */
+function scoreIn(
+  context: CommandContext,
+  operand: Operand,
+  { memberBytes, memberStart, memberEnd }: MemberSource,
+): number | null {
+  const { count, isSorted, hasScores } = operand;
+  if (count === 0) return null;
+  const { sortedSets, sets } = context.server.keyspace.collections;
+  if (!isSorted) {
+    sets.open(operand);
+    return sets.has(memberBytes, memberStart, memberEnd) ? 1 : null;
+  }
+  sortedSets.open(operand);
+  if (!sortedSets.find(memberBytes, memberStart, memberEnd)) return null;
+  return hasScores ? sortedSets.score : 1;
+}
+
+// ---- arguments -----------------------------------------------------------------------------------------------------
+
+/** Reads the keys, whose number is argument `countAt`, and the options behind them. Null: the client has got the error. */
+function readOperands(
+  context: CommandContext,
+  args: Arguments,
+  countAt: number,
+  operation: Operation,
+  wanted: 'members' | 'stored' | 'count',
+): { operands: Operand[]; options: CombineOptions } | null {
+  const count = integerOf(args, countAt);
+  let problem: string | null = null;
+  if (count === null) problem = NOT_AN_INTEGER;
+  else if (count < 1) {
+    problem = `ERR at least 1 input key is needed for '${context.command.fullName}' command`;
+  } else if (count > args.count - countAt - 1) problem = SYNTAX_ERROR;
+  if (problem === null) requireWorkingMemory(context, Number(count) * OPERAND_BYTES);
+  const operands: Operand[] = [];
+  const end = countAt + 1 + Number(count);
+  for (let i = countAt + 1; problem === null && i < end; i++) {
+    const operand = operandAt(context, args, i);
+    if (operand === null) problem = WRONG_TYPE;
+    else operands.push(operand);
+  }
+  const options = { aggregate: sum, namesCount: false, withScores: false, limit: 0 };
+  let hasScores = true;
+  const canWeight = operation !== 'diff' && wanted !== 'count';
+  for (let i = end; problem === null && i < args.count; i++) {
+    const left = args.count - i - 1;
+    if (canWeight && left >= operands.length && isWord(args, i, 'WEIGHTS')) {
+      problem = readWeights(context, args, i + 1, operands);
+      i += operands.length;
+    } else if (canWeight && left >= 1 && isWord(args, i, 'AGGREGATE')) {
+      i++;
+      const found = AGGREGATES.find(([word]) => isWord(args, i, word));
+      if (found === undefined) problem = SYNTAX_ERROR;
+      else options.aggregate = found[1];
+      const isCount = isWord(args, i, 'COUNT');
+      options.namesCount ||= isCount;
+      hasScores = !isCount;
+    } else if (wanted === 'members' && isWord(args, i, 'WITHSCORES')) options.withScores = true;
+    else if (wanted === 'count' && left >= 1 && isWord(args, i, 'LIMIT')) {
+      const limit = integerOf(args, ++i);
+      if (limit === null || limit < 0) problem = "ERR LIMIT can't be negative";
+      else options.limit = Number(limit);
+    } else problem = SYNTAX_ERROR;
+  }
+  for (const operand of operands) operand.hasScores = hasScores;
+  if (problem === null) return { operands, options };
+  context.error(problem);
+  return null;
+}
+
+function readWeights(
+  context: CommandContext,
+  args: Arguments,
+  from: number,
+  operands: readonly Operand[],
+): string | null {
+  for (const [i, operand] of operands.entries()) {
+    const weight = parseDouble(
+      args.buffer,
+      args.starts[from + i],
+      args.ends[from + i],
+      context.session.isPrimaryLink,
+    );
+    if (weight === null) return 'ERR weight value is not a float';
+    operand.weight = weight;
+  }
+  return null;
+}
+
+/** Null if the key holds another type. */
+function operandAt(context: CommandContext, args: Arguments, i: number): Operand | null {
+  const { database } = context;
+  const operand = new Operand();
+  if (!findForRead(context, args, i)) return operand;
+  const { foundKind, foundBytes, foundStart, foundEnd } = database;
+  const isSorted = foundKind === ValueKind.zset;
+  if (!isSorted && foundKind !== ValueKind.set) return null;
+
+  // No key changes before the result is complete, so the value stays where it is.
+  operand.show(foundBytes, foundStart, foundEnd);
+  const { sortedSets, sets } = context.server.keyspace.collections;
+  const opened = isSorted ? sortedSets : sets;
+  opened.open(operand);
+  operand.isSorted = isSorted;
+  operand.count = opened.count;
+  return operand;
+}

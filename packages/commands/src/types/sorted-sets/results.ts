@@ -1,0 +1,104 @@
+// Sorted sets that a command builds from others, to store or to return them.
+
+import { releaseTrees, type SortedSets } from '@slotmesh/collections';
+import { ValueKind } from '@slotmesh/keyspace';
+import { type Arguments, formatDouble, type ReplyWriter } from '@slotmesh/resp';
+import { storeDraft } from '../../data/collection-keys.ts';
+import { deleteKey } from '../../data/lookup.ts';
+import { sendReplacement } from '../../data/plain-commands.ts';
+import type { CommandContext } from '../../engine/context.ts';
+import { KeyEventClass } from '../../services/notifications/key-events.ts';
+import { openForWrite } from './lookup.ts';
+
+const MEMBERS_PER_COMMAND = 512;
+
+/** Begins an empty sorted set without a key. {@link storeResult} must follow if `isStored`, else {@link dropResult}. */
+export function beginResult(context: CommandContext, isStored = true): SortedSets {
+  const { sortedSetResult, draft } = context.server.keyspace.collections;
+  sortedSetResult.keepsNegativeZero = !isStored;
+  sortedSetResult.create(draft);
+  return sortedSetResult;
+}
+
+/** Frees the set or sorted set that the command has built. */
+export function dropResult(context: CommandContext): void {
+  const { blocks, draft } = context.server.keyspace.collections;
+  releaseTrees(blocks, draft.bytes, draft.start);
+  draft.clear();
+}
+
+/** Stores the sorted set that the command has built under the key of argument `i`, and replies with the number of its members. */
+export function storeResult(
+  context: CommandContext,
+  args: Arguments,
+  i: number,
+  event: string,
+  reply: ReplyWriter,
+): void {
+  const { count } = context.server.keyspace.collections.sortedSetResult;
+  if (count === 0) {
+    dropResult(context);
+    storeNothing(context, args, i, reply);
+    return;
+  }
+  storeDraft(context, args, i, ValueKind.zset);
+  context.changed(args, i, KeyEventClass.sortedSet, event);
+  reply.integer(count);
+}
+
+/** Replicas get the result that was stored under the key of argument `i`, in the place of a command that they may not know. */
+export function propagateResult(context: CommandContext, args: Arguments, i: number): void {
+  if (!context.isPropagated || !context.dirty) return;
+  context.propagateAs('DEL').argument(args, i);
+  sendReplacement(context);
+  const sets = openForWrite(context, args, i);
+  if (!sets) return;
+  let more = sets.seek(0);
+  while (more) {
+    const add = context.propagateAs('ZADD').argument(args, i);
+    for (let count = 0; more && count < MEMBERS_PER_COMMAND; count++, more = sets.next()) {
+      add.word(formatDouble(sets.score)).bytes(sets.memberBytes, sets.memberStart, sets.memberEnd);
+    }
+    sendReplacement(context);
+  }
+}
+
+/** A result without members deletes the key. */
+export function storeNothing(
+  context: CommandContext,
+  args: Arguments,
+  i: number,
+  reply: ReplyWriter,
+): void {
+  if (deleteKey(context, args, i)) context.changed(args, i, KeyEventClass.generic, 'del');
+  reply.integer(0);
+}
+
+export interface MemberFormat {
+  readonly isReverse?: boolean;
+  readonly withScores?: boolean;
+  /** Each member and its score are an array. That is the default in RESP3. */
+  readonly isNested?: boolean;
+}
+
+/** Writes `count` members of an open sorted set from a position on as an array. */
+export function writeMembers(
+  reply: ReplyWriter,
+  sets: SortedSets,
+  from: number,
+  count: number,
+  format: MemberFormat,
+): void {
+  const { isReverse = false, withScores = false } = format;
+  const isNested = format.isNested ?? (withScores && reply.protocol === 3);
+  reply.array(withScores && !isNested ? 2 * count : count);
+  if (count > 0) sets.seek(from);
+  for (let left = count; left > 0; left--) {
+    if (isNested) reply.array(2);
+    reply.bulk(sets.memberBytes, sets.memberStart, sets.memberEnd);
+    if (withScores) reply.double(sets.score);
+    if (left === 1) break;
+    if (isReverse) sets.previous();
+    else sets.next();
+  }
+}

@@ -1,0 +1,104 @@
+// PFADD, PFCOUNT and PFMERGE.
+
+import { HyperLogLog, REGISTER_COUNT } from '@slotmesh/collections';
+import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { findForRead, findForWrite } from '../../../data/lookup.ts';
+import type { CommandContext } from '../../../engine/context.ts';
+import { KeyEventClass } from '../../../services/notifications/key-events.ts';
+import { answerDamage, guarded, openFound } from './lookup.ts';
+
+/** Creates an empty HyperLogLog, which the keyspace then has found. */
+function create(context: CommandContext, args: Arguments): void {
+  const { database, slot, nowMs, server } = context;
+  const { buffer, starts, ends } = args;
+  context.creating(args, 1);
+  database.reshape(slot, buffer, starts[1], ends[1], HyperLogLog.EMPTY_BYTES, nowMs);
+  server.keyspace.collections.hyperLogLog.create(database.foundCell);
+}
+
+export function pfaddCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  const exists = findForWrite(context, args, 1);
+  if (!exists) create(context, args);
+  const hyperLogLog = openFound(context);
+  if (hyperLogLog === null) return;
+  const { buffer, starts, ends, count } = args;
+  let hasChanged = !exists;
+  try {
+    for (let i = 2; i < count; i++) {
+      if (hyperLogLog.add(buffer, starts[i], ends[i])) hasChanged = true;
+    }
+  } catch (thrown) {
+    answerDamage(context, thrown);
+    return;
+  }
+  if (hasChanged) {
+    hyperLogLog.markOutdated();
+    context.changed(args, 1, KeyEventClass.string, 'pfadd');
+  }
+  reply.integer(hasChanged ? 1 : 0);
+}
+
+export function pfcountCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  // Storing the number would change the value, which the clients of a replica must not do.
+  if (args.count > 2 || (context.server.isReplica && !context.session.isPrimaryLink)) {
+    countTogether(context, args, reply);
+    return;
+  }
+  if (!findForRead(context, args, 1)) {
+    reply.integer(0);
+    return;
+  }
+  const hyperLogLog = openFound(context);
+  if (hyperLogLog === null) return;
+  if (hyperLogLog.isCounted) {
+    reply.integer(hyperLogLog.storedCount);
+    return;
+  }
+  guarded(context, () => {
+    reply.integer(hyperLogLog.count());
+    // The stored number is part of the value, so replicas count as well.
+    context.dirty = true;
+    const { keyEvents } = context.server;
+    const { session } = context;
+    const { buffer, starts, ends } = args;
+    if (keyEvents.isObserved) {
+      keyEvents.touched(session.database, buffer, starts[1], ends[1], session);
+    }
+  });
+}
+
+/** Counts what several HyperLogLogs have seen together, and changes none of them. */
+function countTogether(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  guarded(context, () => {
+    const registers = new Uint8Array(REGISTER_COUNT);
+    for (let i = 1; i < args.count; i++) {
+      if (!findForRead(context, args, i)) continue;
+      const hyperLogLog = openFound(context);
+      if (hyperLogLog === null) return;
+      hyperLogLog.mergeInto(registers);
+    }
+    reply.integer(context.server.keyspace.collections.hyperLogLog.countOf(registers));
+  });
+}
+
+export function pfmergeCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  guarded(context, () => {
+    const registers = new Uint8Array(REGISTER_COUNT);
+    let isDense = false;
+    for (let i = 1; i < args.count; i++) {
+      if (!findForRead(context, args, i)) continue;
+      const source = openFound(context);
+      if (source === null) return;
+      source.mergeInto(registers);
+      isDense ||= source.isDense;
+    }
+    if (!findForWrite(context, args, 1)) create(context, args);
+    const target = openFound(context);
+    if (target === null) return;
+    if (isDense) target.makeDense();
+    target.merge(registers);
+    target.markOutdated();
+    context.changed(args, 1, KeyEventClass.string, 'pfadd');
+    reply.simple('OK');
+  });
+}
