@@ -15,7 +15,7 @@ const resolve = {
     { find: '@slotmesh/dashboard', replacement: `${root}apps/dashboard/src/index.ts` },
     { find: 'slotmesh/testing', replacement: `${root}apps/slotmesh/src/testing/index.ts` },
     { find: /^slotmesh$/, replacement: `${root}apps/slotmesh/src/index.ts` },
-    { find: /^@slotmesh\/([a-z0-9-]+)$/, replacement: `${root}packages/$1/src/index.ts` },
+    { find: /^@slotmesh\/([\w-]+)(\/\w+)?$/, replacement: `${root}packages/$1/src$2/index.ts` },
   ],
 };
 

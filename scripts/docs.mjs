@@ -7,6 +7,8 @@ import { install, packageDirectories } from './lib/workspace.mjs';
 
 /** They have a folder of their own, because TypeDoc needs an older compiler than we do. */
 const TOOLS = ['typedoc@0.28.20', 'typescript@6.0.3'];
+/** Folders of `src` with an index for users. The entry `internal` is for our other packages. */
+const PUBLIC_ENTRIES = ['.', 'testing', 'operator'];
 
 await launch(async () => {
   const env = await install();
@@ -19,9 +21,9 @@ await launch(async () => {
     if (code !== 0) throw new Failure('TypeDoc could not be installed: see above', code);
   }
   const entries = packageDirectories().flatMap((directory) =>
-    [`${directory}/src/index.ts`, `${directory}/src/testing/index.ts`]
-      .map((path) => join(root, path))
-      .filter((path) => existsSync(path)),
+    PUBLIC_ENTRIES.map((entry) => join(root, directory, 'src', entry, 'index.ts')).filter((path) =>
+      existsSync(path),
+    ),
   );
   const config = join(tools, 'typedoc.json');
   const tsconfig = join(tools, 'tsconfig.json');

@@ -2,16 +2,14 @@
 
 import { posix } from 'node:path';
 import type { Finding } from './finding.ts';
-import { isNode, type SourceFile, type SyntaxNode } from './source.ts';
+import { isEntry, isNode, type SourceFile, type SyntaxNode } from './source.ts';
 import type { Package } from './workspace.ts';
 
 /** Finds names that an index exports and that have no doc comment where they are declared. */
 export function checkComments(packages: readonly Package[]): Finding[] {
   return packages.flatMap(({ sources }) => {
     const files = new Map(sources.map((file) => [file.path, file]));
-    return sources
-      .filter(({ path }) => /\/src\/(testing\/)?index\.ts$/.test(path))
-      .flatMap((index) => checkIndex(index, files));
+    return sources.filter(({ path }) => isEntry(path)).flatMap((index) => checkIndex(index, files));
   });
 }
 

@@ -2,14 +2,11 @@
 
 import { firstTsBlock } from './examples.ts';
 import type { Finding } from './finding.ts';
-import { findingAt, type SourceFile, walk } from './source.ts';
+import { findingAt, isEntry, type SourceFile, walk } from './source.ts';
 import type { Package } from './workspace.ts';
 
 /** A file is around 400 lines; one that is longer than this holds two things. */
 export const FILE_LINES_MAX = 600;
-
-/** The files that a package's manifest exports. */
-const PUBLIC_INDEX = /^\w+\/[\w-]+\/src\/(testing\/)?index\.ts$/;
 
 /** How a README installs packages, as long as no registry has them. */
 const INSTALL = 'node ../slotmesh/scripts/add.mjs';
@@ -69,7 +66,7 @@ function checkExports(file: SourceFile): Finding[] {
       findings.push(findingAt(file, node, 'export *: a table of contents lists names'));
     }
   });
-  if (!PUBLIC_INDEX.test(file.path)) return findings;
+  if (!isEntry(file.path)) return findings;
   for (const node of file.program.body as (typeof file.program)[]) {
     const lists = node.type === 'ExportNamedDeclaration' && node.declaration === null;
     if (lists || node.type === 'ExportAllDeclaration') continue;

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import type { Finding } from './finding.ts';
-import type { Import, SourceFile } from './source.ts';
+import { type Import, packageOf, type SourceFile } from './source.ts';
 import type { Package } from './workspace.ts';
 
 /** A row of the table. */
@@ -231,16 +231,15 @@ function importProblem(
       ? `'${specifier}' in a pure package: only apps and io import node:`
       : null;
   }
-  if (!specifier.startsWith(SCOPE)) {
-    if (!layer.outside?.includes(specifier)) {
+  const name = packageOf(specifier);
+  if (!name.startsWith(SCOPE)) {
+    if (!layer.outside?.includes(name)) {
       return `'${specifier}' is a dependency outside the workspace`;
     }
-  } else if (!layer.imports.includes(layerOfName(specifier, layers))) {
+  } else if (!layer.imports.includes(layerOfName(name, layers))) {
     return `${one.layer} may not import '${specifier}'`;
   }
-  return one.dependencies.includes(specifier)
-    ? null
-    : `package.json does not declare '${specifier}'`;
+  return one.dependencies.includes(name) ? null : `package.json does not declare '${name}'`;
 }
 
 function checkDeclarations(
@@ -250,7 +249,7 @@ function checkDeclarations(
 ): Finding[] {
   const findings: Finding[] = [];
   const imported = new Set(
-    one.sources.flatMap((file) => file.imports.map(({ specifier }) => specifier)),
+    one.sources.flatMap((file) => file.imports.map(({ specifier }) => packageOf(specifier))),
   );
   const complain = (file: string, message: string): void => {
     findings.push({ file: `${one.directory}/${file}`, line: 0, message });

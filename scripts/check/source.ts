@@ -30,6 +30,16 @@ export interface SourceFile {
   lineOf(node: SyntaxNode): number;
 }
 
+/** Whether a file lists the names of an entry: `src/index.ts` those of the package, `src/testing/index.ts` those of `./testing`. */
+export function isEntry(path: string): boolean {
+  return /\/src\/((testing|operator|internal)\/)?index\.ts$/.test(path);
+}
+
+/** The package that a specifier names: `@slotmesh/gossip` for `@slotmesh/gossip/internal`. */
+export function packageOf(specifier: string): string {
+  return specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
+}
+
 /** Parses a file; throws with path and line where it is not TypeScript. */
 export function parseSource(path: string, text: string): SourceFile {
   const { program, errors } = parseSync(path, text, { lang: 'ts', sourceType: 'module' });

@@ -16,15 +16,15 @@ const OPTIONS = /** @type {const} */ ({
 const APPS = ['node', 'cluster', 'proxy', 'dashboard'];
 
 /**
- * Where one of our packages lies as source; any other specifier is returned as it is.
+ * The source of an entry of one of our packages; any other specifier is returned as it is.
  * @param {string} specifier
  * @param {{ parentURL?: string | undefined }} [importer] a built module keeps the built packages
  */
 export function resolveSource(specifier, importer = {}) {
-  const match = /^@slotmesh\/([a-z0-9-]+)$/.exec(specifier);
+  const match = /^@slotmesh\/([a-z0-9-]+)(\/[a-z]+)?$/.exec(specifier);
   if (match === null || /\/dist\/.*\.js$/.test(importer.parentURL ?? '')) return specifier;
   const folder = `${APPS.includes(match[1]) ? 'apps' : 'packages'}/${match[1]}`;
-  return new URL(`${folder}/src/index.ts`, root).href;
+  return new URL(`${folder}/src${match[2] ?? ''}/index.ts`, root).href;
 }
 
 /** @type {import('node:module').ResolveHook} */

@@ -46,6 +46,7 @@ describe('the TypeScript runner', () => {
   it('finds our packages as sources, and leaves others alone', () => {
     expect(resolveSource('@slotmesh/resp')).toMatch(/\/packages\/resp\/src\/index\.ts$/);
     expect(resolveSource('@slotmesh/node')).toMatch(/\/apps\/node\/src\/index\.ts$/);
+    expect(resolveSource('@slotmesh/migration/operator')).toMatch(/\/src\/operator\/index\.ts$/);
     expect(resolveSource('redis-parser')).toBe('redis-parser');
     const built = { parentURL: 'file:///packages/rdb/dist/index.js' };
     expect(resolveSource('@slotmesh/resp', built)).toBe('@slotmesh/resp');

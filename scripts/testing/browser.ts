@@ -23,7 +23,7 @@ export async function bundle(packageName: string, name: string): Promise<Bundle>
     ...{ root, configFile: false, logLevel: 'error' },
     resolve: {
       alias: [
-        { find: /^@slotmesh\/([a-z0-9-]+)$/, replacement: `${root}packages/$1/src/index.ts` },
+        { find: /^@slotmesh\/([\w-]+)(\/\w+)?$/, replacement: `${root}packages/$1/src$2/index.ts` },
       ],
     },
     build: {

@@ -53,9 +53,7 @@
  *
  * ## Operations
  *
- * `ClusterAdmin` has the commands of `slotmesh-cluster`. `plan` reads the nodes and returns the steps that are missing, and the
- * plan's `start` does them. After each step it reads the nodes again, so it needs no memory of an earlier run. `backup` also
- * yields downloads, and uses the files of a `BackupFolder`. `checkHealth` turns the result of `survey` into findings.
+ * Import `ClusterAdmin` and `checkHealth` from `@slotmesh/migration/operator`, whose [index](operator/index.ts) describes them.
  *
  * ## Slots that move as a whole
  *

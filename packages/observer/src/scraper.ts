@@ -1,7 +1,8 @@
 // The metrics of the whole cluster for Prometheus. Each scrape reads the nodes, so it needs no watch and is never stale.
 
 import { addServer, type MetricFamily, MetricsPage, parseInfo } from '@slotmesh/metrics';
-import type { ClusterTask, SurveyedNode } from '@slotmesh/migration';
+import type { ClusterTask } from '@slotmesh/migration';
+import type { SurveyedNode } from '@slotmesh/migration/operator';
 import type { Access } from './nodes/link.ts';
 import { type AddressBook, Membership, SURVEY_REPLY_MS_MAX } from './nodes/membership.ts';
 import { failureOf, textOf } from './nodes/replies.ts';

@@ -32,7 +32,9 @@ const TYPES = new Set(['TSInterfaceDeclaration', 'TSTypeAliasDeclaration']);
 export function recordApi(root: string, opaque: readonly string[] = []): Guarantee[] {
   const entries = readEntries(root);
   const declarations = new Declarations(entries);
-  const exports = [...entries.keys()].flatMap((scope) =>
+  // An entry `internal` is for our other packages, and promises nothing.
+  const scopes = [...entries.keys()].filter((entry) => !entry.endsWith('/internal'));
+  const exports = scopes.flatMap((scope) =>
     declarations.exportsOf(scope).map((one) => ({ scope, ...one })),
   );
   const where = (test: (one: (typeof exports)[number]) => boolean): Declaration[] =>

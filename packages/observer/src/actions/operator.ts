@@ -2,13 +2,8 @@
 //
 // A pause is a cancellation that keeps the plan: a migration keeps no state, so the same moves can begin again.
 
-import {
-  type AdminOptions,
-  type AdminTask,
-  ClusterAdmin,
-  MigrationCoordinator,
-  type SlotMove,
-} from '@slotmesh/migration';
+import { MigrationCoordinator, type SlotMove } from '@slotmesh/migration';
+import { type AdminOptions, type AdminTask, ClusterAdmin } from '@slotmesh/migration/operator';
 import type { Access } from '../nodes/link.ts';
 import type { AddressBook } from '../nodes/membership.ts';
 import { TaskRunner } from '../nodes/task-runner.ts';

@@ -1,6 +1,7 @@
 // Pauses, resumes or cancels the atomic migrations from one node, whichever tool has begun them.
 
-import type { ClusterAdmin, ClusterTask, SurveyedNode } from '@slotmesh/migration';
+import type { ClusterTask } from '@slotmesh/migration';
+import type { ClusterAdmin, SurveyedNode } from '@slotmesh/migration/operator';
 import type { Command } from '../nodes/link.ts';
 import { failureOf, fieldsOf, listOf, textOf } from '../nodes/replies.ts';
 import { listMigrationsOn } from '../watch/migrations.ts';

@@ -1,11 +1,7 @@
 // Finds the members of the cluster as `slotmesh check` does, and remembers them, so that the seeds may go away.
 
-import {
-  ClusterAdmin,
-  type ClusterTask,
-  type NodeAddress,
-  type SurveyedNode,
-} from '@slotmesh/migration';
+import type { ClusterTask, NodeAddress } from '@slotmesh/migration';
+import { ClusterAdmin, type SurveyedNode } from '@slotmesh/migration/operator';
 import { addressText } from './replies.ts';
 
 /** A hanging node delays a scrape by this time. Prometheus waits for ten seconds by default. */

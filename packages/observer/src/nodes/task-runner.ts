@@ -1,6 +1,7 @@
 // Runs the generators of `@slotmesh/migration`, and the observer's own, on a host's connections and timers.
 
-import type { AdminRequest, AdminTask, ClusterReply, NodeCall } from '@slotmesh/migration';
+import type { ClusterReply, NodeCall } from '@slotmesh/migration';
+import type { AdminRequest, AdminTask } from '@slotmesh/migration/operator';
 import { type Access, Link } from './link.ts';
 import { addressText } from './replies.ts';
 

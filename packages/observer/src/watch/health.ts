@@ -1,6 +1,7 @@
 // The findings of `slotmesh check`, for replies that were not read at one moment.
 
-import { checkHealth, type Finding, type FindingCode, slotsToCount } from '@slotmesh/migration';
+import { slotsToCount } from '@slotmesh/migration';
+import { checkHealth, type Finding, type FindingCode } from '@slotmesh/migration/operator';
 import type { Health } from '../view/view.ts';
 import { isLive, type Member } from './members.ts';
 

@@ -1,6 +1,7 @@
 // The nodes, shards, migrations and loads of the view, from a survey and the latest replies of its nodes.
 
-import { durableStateOf, keyCountOf, type SurveyedNode } from '@slotmesh/migration';
+import { keyCountOf } from '@slotmesh/migration';
+import { durableStateOf, type SurveyedNode } from '@slotmesh/migration/operator';
 import { type Info, numberOf } from '../nodes/replies.ts';
 import { rangesOf } from '../view/slot-range.ts';
 import type {

@@ -2,18 +2,20 @@
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import {
-  type AdminCommand,
-  AdminError,
-  type AdminOptions,
-  type AdminTask,
-  ClusterAdmin,
   type ClusterReply,
-  checkHealth,
   MigrationCoordinator,
   MigrationError,
   type MigrationResult,
   PlanError,
 } from '@slotmesh/migration';
+import {
+  type AdminCommand,
+  AdminError,
+  type AdminOptions,
+  type AdminTask,
+  ClusterAdmin,
+  checkHealth,
+} from '@slotmesh/migration/operator';
 import { notPossible } from '../errors.ts';
 import type { Node } from '../world/node.ts';
 import type { World } from '../world/world.ts';

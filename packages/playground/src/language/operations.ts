@@ -1,6 +1,7 @@
 // The actions of operators and applications.
 
-import type { AdminCommand, ClusterReply } from '@slotmesh/migration';
+import type { ClusterReply } from '@slotmesh/migration';
+import type { AdminCommand } from '@slotmesh/migration/operator';
 import { isFailure } from '../clients/connections.ts';
 import { consoleText } from '../clients/reply-text.ts';
 import { notPossible } from '../errors.ts';
