@@ -92,6 +92,14 @@ export interface DurabilityFacts {
   reachableNodes(): readonly string[];
   /** Whether a node has failed, or has left the cluster. */
   isGone(node: string): boolean;
+  /** Where a node runs, if that is known. Keepers are spread over hosts and zones. */
+  placeOf?(node: string): Place | undefined;
+}
+
+/** Nodes with the same host, or the same zone, can be lost together. An empty name is not known, and equals no other. */
+export interface Place {
+  readonly host: string;
+  readonly zone: string;
 }
 
 /** They may be replaced while the node runs. */

@@ -25,6 +25,7 @@ export type {
   DurabilityMessage,
   DurabilityOptions,
   DurableRole,
+  Place,
   Register,
   Stall,
 } from './contract.ts';

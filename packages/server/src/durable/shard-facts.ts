@@ -1,7 +1,7 @@
 // What the rules of durable writes ask, answered from the cluster's table and from replication.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import type { DurabilityFacts, Member } from '@slotmesh/durability';
+import type { DurabilityFacts, Member, Place } from '@slotmesh/durability';
 import { type LinkId, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { DataIdentity } from './data-identity.ts';
 import type { DurableParts } from './parts.ts';
@@ -13,6 +13,8 @@ export class ShardFacts implements DurabilityFacts {
   readonly #identity: DataIdentity;
   /** The nodes that were reachable at the last {@link look}, with their links. */
   #links = new Map<string, LinkId>();
+  /** The places of all nodes at the last {@link look}. The rules ask for them in every batch. */
+  #places = new Map<string, Place>();
 
   constructor(parts: DurableParts, identity: DataIdentity) {
     this.#parts = parts;
@@ -29,6 +31,11 @@ export class ShardFacts implements DurabilityFacts {
     const nodes = [...topology.nodes()]
       .filter((node) => node !== self && core.reachesOwnKind(node) && !this.#isFailing(node))
       .sort((a, b) => isNear(a) - isNear(b));
+    this.#places = new Map();
+    for (const node of topology.nodes()) {
+      const zone = topology.labelsOf(node).availabilityZone;
+      this.#places.set(topology.idOf(node), { host: hostOf(node), zone });
+    }
     const former = this.#links;
     this.#links = new Map(nodes.map((node) => [topology.idOf(node), topology.outboundLink(node)]));
     return [...this.#links].filter(([id, link]) => former.get(id) !== link).map(([id]) => id);
@@ -123,6 +130,10 @@ export class ShardFacts implements DurabilityFacts {
     const { topology } = this.#parts.cluster;
     const node = topology.find(id);
     return node === NO_NODE || topology.isFail(node);
+  }
+
+  placeOf(id: string): Place | undefined {
+    return this.#places.get(id);
   }
 
   /** Whether a primary that has stepped down has this node's config epoch. It takes no other one, so the two could claim the same slots for ever. */
