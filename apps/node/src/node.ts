@@ -5,7 +5,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { type Listener, Logger, type LogLevel, listenUnix, logWriter } from '@slotmesh/io';
-import { errorText, Server, StartError } from '@slotmesh/server';
+import { type ElectionPolicy, errorText, Server, StartError } from '@slotmesh/server';
 import type { Config } from './config/config.ts';
 import { backlogMax, warnOfBacklog } from './host/backlog.ts';
 import { descriptorsMax, limitClients } from './host/descriptors.ts';
@@ -36,6 +36,8 @@ export interface NodeOptions {
   readonly onListening?: (node: Node) => void;
   /** Log the logo in place of the line about the port. */
   readonly showsLogo?: boolean;
+  /** An election strategy of your own: see `ServerOptions`. */
+  readonly electionPolicy?: ElectionPolicy;
   /** @deprecated Use the directive `slotmesh-writable-delay-ms`. */
   readonly writableDelayMs?: number;
 }
@@ -70,6 +72,7 @@ export class Node {
       config,
       log: this.log,
       configFile,
+      electionPolicy: options.electionPolicy,
       onShutdown: () => {
         this.#removeFiles();
         options.onEnd?.(null);

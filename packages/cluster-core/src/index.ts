@@ -21,6 +21,7 @@
 // Part of ClusterInput and ClusterEffect.
 export type { BusMessage } from '@slotmesh/cluster-bus';
 export type {
+  ElectionPolicy,
   ElectionStrategy,
   FailoverMode,
   FailoverNotice,

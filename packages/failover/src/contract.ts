@@ -2,8 +2,8 @@
 // `changed` at once, by gossip. The caller carries out the rest.
 
 import type { BareMessage } from '@slotmesh/cluster-bus';
-import type { Millis } from '@slotmesh/machine';
-import type { NodeAddress, NodeIndex } from '@slotmesh/topology';
+import type { Millis, Random } from '@slotmesh/machine';
+import type { NodeAddress, NodeIndex, Topology } from '@slotmesh/topology';
 
 /** Events for the machine. The table is up to date before the event. */
 export type FailoverInput =
@@ -130,6 +130,8 @@ export type FailoverNotice =
       readonly offset: number;
     }
   | { readonly kind: 'electionRankUpdated'; readonly rank: number; readonly addedMs: number }
+  /** `electionPolicy` has thrown, or has returned no valid time. The preset decides until this node's role changes. */
+  | { readonly kind: 'electionPolicyFailed'; readonly reason: string }
   | { readonly kind: 'electionStarted'; readonly epoch: number }
   | { readonly kind: 'electionWon' }
   | { readonly kind: 'configEpochTaken'; readonly configEpoch: number }
@@ -220,9 +222,42 @@ export interface FailoverOptions {
    * Valkey 9.
    */
   readonly electionStrategy: ElectionStrategy;
+  /** A strategy of your own. The preset of `electionStrategy` then applies only if this one fails. */
+  readonly electionPolicy?: ElectionPolicy | undefined;
   /** Voters respect the write leases of primaries. Off = they vote as Redis and Valkey do. */
   readonly lease: boolean;
 }
 
-/** How replicas agree on who asks for votes first: as in Redis, or as in Valkey 9. */
+/** The name of a preset of {@link ElectionPolicy}: the strategy of Redis, or that of Valkey 9. */
 export type ElectionStrategy = 'redis' | 'valkey9';
+
+/**
+ * An election strategy: which replica of a failed primary asks for votes first, and when. It decides neither who may stand nor who gets
+ * a vote, so no strategy can give a shard two primaries. A manual failover does not use it.
+ */
+export interface ElectionPolicy {
+  /** Called when an election is planned, and after each batch until the replica asks for votes. */
+  rank(candidate: Candidate, nowMs: Millis): Rank;
+  /** How long the replica waits before it asks for votes; 0 or more. Called once for each election. */
+  delayMs(candidate: Candidate, rank: Rank, random: Random): number;
+  /** How much longer it waits, because its rank has changed meanwhile; negative: shorter. 0 or missing: the former rank stays. */
+  shiftMs?(candidate: Candidate, before: Rank, after: Rank): number;
+  /** A request may arrive before the news of the failure, so voters keep it. They do so anyway with the option `lease`. */
+  readonly asksEarly?: boolean;
+}
+
+/** The replica whose primary has failed: `topology.self`. A strategy must not change the table. */
+export interface Candidate {
+  readonly topology: Topology;
+  readonly options: FailoverOptions;
+  /** Its replication offset. Those of the other replicas are in the table. */
+  readonly offset: number;
+}
+
+/** The place of a replica among those that could replace a failed primary. 0 goes first. */
+export interface Rank {
+  /** Replicas of the same primary that go first. */
+  readonly own: number;
+  /** Failed primaries whose replicas go first (Valkey 9); 0 with Redis's strategy. */
+  readonly shard: number;
+}

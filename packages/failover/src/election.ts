@@ -15,14 +15,17 @@ import {
   voteValidityMs,
 } from '@slotmesh/topology';
 import type {
+  Candidate,
+  ElectionPolicy,
   FailoverEffect,
   FailoverFacts,
   FailoverObstacle,
   FailoverOptions,
+  Rank,
 } from './contract.ts';
 import { dataAgeMaxMs, electionRetryMs, LATE_VOTES_MS } from './limits.ts';
 import type { ManualFailover } from './manual-failover.ts';
-import { electionDelayMs, type Rank, rankDelayMs, rankOf } from './rank.ts';
+import { electionPresets } from './rank.ts';
 
 /** The same obstacle is reported again after this time ... */
 const OBSTACLE_REPEAT_MS = 10_000;
@@ -65,6 +68,7 @@ export class Election {
   readonly #random: Random;
   readonly #manual: ManualFailover;
   #attempt: Attempt | null = null;
+  #hasPolicyFailed = false;
   /** Until when the data were complete under an earlier primary of this shard. Null: unknown, or of another shard. */
   #inheritedMs: Millis | null = null;
   #obstacle: FailoverObstacle | null = null;
@@ -81,6 +85,7 @@ export class Election {
   reset(): void {
     this.#inheritedMs = null;
     this.#attempt = null;
+    this.#hasPolicyFailed = false;
     this.#obstacle = null;
   }
 
@@ -265,7 +270,7 @@ export class Election {
     const manualEndMs = this.#manual.canStart ? this.#manual.endMs : 0;
     const former = this.#attempt;
     if (former?.manualEndMs === manualEndMs && !this.#isOver(nowMs, options, former)) return former;
-    const attempt = this.#plan(nowMs, options, manualEndMs);
+    const attempt = this.#plan(nowMs, options, manualEndMs, effects);
     this.#attempt = attempt;
     effects.push({
       kind: 'notice',
@@ -305,7 +310,12 @@ export class Election {
     return false;
   }
 
-  #plan(nowMs: Millis, options: FailoverOptions, manualEndMs: Millis): Attempt {
+  #plan(
+    nowMs: Millis,
+    options: FailoverOptions,
+    manualEndMs: Millis,
+    effects: EffectSink<FailoverEffect>,
+  ): Attempt {
     const none = {
       manualEndMs,
       epoch: 0,
@@ -314,29 +324,58 @@ export class Election {
       overtakenMs: null,
     };
     if (manualEndMs !== 0) return { startMs: nowMs, rank: { own: 0, shard: 0 }, ...none };
-    const offset = this.#facts.replicationOffset();
-    const rank = rankOf(this.#topology, options, offset, nowMs);
-    const delayMs = electionDelayMs(this.#topology, options, offset, rank, this.#random);
-    return { startMs: nowMs + delayMs, rank, ...none };
+    return this.#askPolicy(options, effects, (policy, candidate) => {
+      const rank = policy.rank(candidate, nowMs);
+      const delayMs = policy.delayMs(candidate, rank, this.#random);
+      if (!Number.isFinite(delayMs) || delayMs < 0)
+        throw new RangeError(`delayMs returned ${delayMs}`);
+      return { startMs: nowMs + delayMs, rank: { own: rank.own, shard: rank.shard }, ...none };
+    });
   }
 
-  /**
-   * Updates the rank with the offsets that have arrived meanwhile. With Redis's strategy a rank
-   * only gets worse.
-   */
+  /** Updates the rank with the offsets that have arrived meanwhile. */
   #updateRank(
     nowMs: Millis,
     options: FailoverOptions,
     attempt: Attempt,
     effects: EffectSink<FailoverEffect>,
   ): void {
-    const rank = rankOf(this.#topology, options, this.#facts.replicationOffset(), nowMs);
-    const addedMs = rankDelayMs(options, rank) - rankDelayMs(options, attempt.rank);
-    if (addedMs === 0 || (addedMs < 0 && options.electionStrategy === 'redis')) return;
+    const { rank, addedMs } = this.#askPolicy(options, effects, (policy, candidate) => {
+      const { own, shard } = policy.rank(candidate, nowMs);
+      const addedMs = policy.shiftMs?.(candidate, attempt.rank, { own, shard }) ?? 0;
+      if (!Number.isFinite(addedMs)) throw new RangeError(`shiftMs returned ${addedMs}`);
+      return { rank: { own, shard }, addedMs };
+    });
+    if (addedMs === 0) return;
     attempt.rank = rank;
     attempt.startMs += addedMs;
     const notice = { kind: 'electionRankUpdated', rank: rank.own, addedMs } as const;
     effects.push({ kind: 'notice', notice });
+  }
+
+  /** A bug in the user's strategy must not leave the shard without a primary, so the preset then takes its place. */
+  #askPolicy<Answer>(
+    options: FailoverOptions,
+    effects: EffectSink<FailoverEffect>,
+    ask: (policy: ElectionPolicy, candidate: Candidate) => Answer,
+  ): Answer {
+    const candidate = {
+      topology: this.#topology,
+      options,
+      offset: this.#facts.replicationOffset(),
+    };
+    if (options.electionPolicy !== undefined && !this.#hasPolicyFailed) {
+      try {
+        return ask(options.electionPolicy, candidate);
+      } catch (error) {
+        this.#hasPolicyFailed = true;
+        effects.push({
+          kind: 'notice',
+          notice: { kind: 'electionPolicyFailed', reason: String(error) },
+        });
+      }
+    }
+    return ask(electionPresets[options.electionStrategy], candidate);
   }
 
   #askForVotes(attempt: Attempt, epoch: number, effects: EffectSink<FailoverEffect>): void {

@@ -34,6 +34,7 @@
  * | drops an election that was won if the primary has a greater config epoch by then | its slots would have no owner | – |
  * | tells other nodes that it sees its primary as failed, as Valkey 9 does | Valkey's best replica does not have to wait then | – |
  * | `electionStrategy: 'valkey9'` uses the delays of Valkey 9 instead of Redis's | | itself |
+ * | ranks and delays replicas by a strategy of your own, an `ElectionPolicy` | for example, to prefer a zone | `electionPolicy` |
  *
  * **Operators and roles**
  *
@@ -49,6 +50,8 @@
  */
 
 export type {
+  Candidate,
+  ElectionPolicy,
   ElectionStrategy,
   FailoverEffect,
   FailoverFacts,
@@ -58,10 +61,11 @@ export type {
   FailoverNotice,
   FailoverObstacle,
   FailoverOptions,
+  Rank,
   RoleEffect,
   VoteRefusal,
 } from './contract.ts';
 export { factsWithoutData, failoverDefaults } from './defaults.ts';
 export { Failover, type FailoverParts } from './failover.ts';
-export { electionDelayMs, type Rank, rankOf } from './rank.ts';
+export { electionDelayMs, electionPresets, rankOf } from './rank.ts';
 export { decideVote, type VoteRequest, type VoterTimes } from './vote-decision.ts';

@@ -1,25 +1,54 @@
-// Which replica of a failed primary asks for votes first, and when. The one with the most data has
-// the best rank. The delay per rank depends on the strategy: Redis's, or that of Valkey 9.
+// Which replica of a failed primary asks for votes first, and when: the election strategies of Redis
+// and of Valkey 9. In both, the replica with the most data has the best rank.
 
 import type { Random } from '@slotmesh/machine';
 import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
-import type { FailoverOptions } from './contract.ts';
+import type { ElectionPolicy, ElectionStrategy, FailoverOptions, Rank } from './contract.ts';
 import { ELECTION_DELAY_MS, ELECTION_JITTER_MS, RANK_DELAY_MS } from './limits.ts';
 
-/** The place of a replica among those that could replace a failed primary. 0 goes first. */
-export interface Rank {
-  /** Replicas of the same primary that go first. */
-  readonly own: number;
-  /** Failed primaries whose replicas go first (Valkey 9); 0 with Redis's strategy. */
-  readonly shard: number;
-}
+/** With equal offsets Redis relies on the random delay. A rank only gets worse. */
+const redis: Required<ElectionPolicy> = {
+  asksEarly: false,
+  rank({ topology, offset }) {
+    const ahead = siblings(topology).filter((node) => topology.offsetOf(node) > offset);
+    return { own: ahead.length, shard: 0 };
+  },
+  delayMs(_candidate, rank, random) {
+    return ELECTION_DELAY_MS + random.below(ELECTION_JITTER_MS) + rank.own * RANK_DELAY_MS;
+  },
+  shiftMs: (_candidate, before, after) => Math.max(after.own - before.own, 0) * RANK_DELAY_MS,
+};
 
-/** The other replicas of this replica's primary that may be elected. */
-function siblings(topology: Topology): NodeIndex[] {
-  const { self } = topology;
-  return topology
-    .replicasOf(topology.primaryOf(self))
-    .filter((node) => node !== self && !topology.hasStatus(node, StatusBit.noFailover));
+/** With equal offsets the smaller id goes first. The best replica does not wait once its rank is certain. */
+const valkey9: Required<ElectionPolicy> = {
+  asksEarly: true,
+  rank({ topology, options, offset }, nowMs) {
+    const ownId = topology.idOf(topology.self);
+    const ahead = siblings(topology).filter((node) => {
+      const other = topology.offsetOf(node);
+      return other > offset || (other === offset && topology.idOf(node) < ownId);
+    });
+    return { own: ahead.length, shard: failedPrimariesBefore(topology, options, nowMs) };
+  },
+  delayMs({ topology, options, offset }, rank, random) {
+    const isBest = offset !== 0 && rank.own === 0 && rank.shard === 0;
+    if (isBest && allSiblingsSeeFailure(topology)) return 0;
+    const unitMs = valkeyUnitMs(options);
+    // A replica without data should go last.
+    const emptyMs = offset === 0 ? ELECTION_DELAY_MS : 0;
+    return unitMs + random.below(Math.max(unitMs, 1)) + valkeyRankMs(options, rank) + emptyMs;
+  },
+  shiftMs: ({ options }, before, after) =>
+    valkeyRankMs(options, after) - valkeyRankMs(options, before),
+};
+
+/** The strategies that `electionStrategy` names. A strategy of your own may build on them. */
+export const electionPresets: Readonly<Record<ElectionStrategy, Required<ElectionPolicy>>> =
+  Object.freeze({ redis: Object.freeze(redis), valkey9: Object.freeze(valkey9) });
+
+/** The strategy that these options choose. */
+export function policyOf(options: FailoverOptions): ElectionPolicy {
+  return options.electionPolicy ?? electionPresets[options.electionStrategy];
 }
 
 /** The rank of this replica. `offset`: its own replication offset. */
@@ -29,14 +58,26 @@ export function rankOf(
   offset: number,
   nowMs: number,
 ): Rank {
-  const isValkey = options.electionStrategy === 'valkey9';
-  const ownId = topology.idOf(topology.self);
-  const own = siblings(topology).filter((node) => {
-    const other = topology.offsetOf(node);
-    // With equal offsets Redis relies on the random delay. In Valkey 9 the smaller id goes first.
-    return other > offset || (isValkey && other === offset && topology.idOf(node) < ownId);
-  }).length;
-  return { own, shard: isValkey ? failedPrimariesBefore(topology, options, nowMs) : 0 };
+  return policyOf(options).rank({ topology, options, offset }, nowMs);
+}
+
+/** How long a replica with this rank waits. Random, so each call gives another value. */
+export function electionDelayMs(
+  topology: Topology,
+  options: FailoverOptions,
+  offset: number,
+  rank: Rank,
+  random: Random,
+): number {
+  return policyOf(options).delayMs({ topology, options, offset }, rank, random);
+}
+
+/** The other replicas of this replica's primary that may be elected. */
+function siblings(topology: Topology): NodeIndex[] {
+  const { self } = topology;
+  return topology
+    .replicasOf(topology.primaryOf(self))
+    .filter((node) => node !== self && !topology.hasStatus(node, StatusBit.noFailover));
 }
 
 /**
@@ -67,28 +108,7 @@ function hasReplica(topology: Topology, primary: NodeIndex): boolean {
   return false;
 }
 
-/** How long a replica with this rank waits. Random, so each call gives another value. */
-export function electionDelayMs(
-  topology: Topology,
-  options: FailoverOptions,
-  offset: number,
-  rank: Rank,
-  random: Random,
-): number {
-  if (options.electionStrategy === 'redis') {
-    return ELECTION_DELAY_MS + random.below(ELECTION_JITTER_MS) + rank.own * RANK_DELAY_MS;
-  }
-  if (offset !== 0 && rank.own === 0 && rank.shard === 0 && allSiblingsSeeFailure(topology))
-    return 0;
-  const unitMs = valkeyUnitMs(options);
-  // A replica without data should go last.
-  const emptyMs = offset === 0 ? ELECTION_DELAY_MS : 0;
-  return unitMs + random.below(Math.max(unitMs, 1)) + rankDelayMs(options, rank) + emptyMs;
-}
-
-/** The part of the delay that depends on the rank. */
-export function rankDelayMs(options: FailoverOptions, rank: Rank): number {
-  if (options.electionStrategy === 'redis') return rank.own * RANK_DELAY_MS;
+function valkeyRankMs(options: FailoverOptions, rank: Rank): number {
   return valkeyUnitMs(options) * (2 * rank.own + rank.shard);
 }
 

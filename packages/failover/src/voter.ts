@@ -10,6 +10,7 @@ import { type BareMessage, MessageFlag } from '@slotmesh/cluster-bus';
 import type { EffectSink, Millis } from '@slotmesh/machine';
 import { type NodeIndex, type Topology, voteValidityMs } from '@slotmesh/topology';
 import type { FailoverEffect, FailoverOptions, VoteRefusal } from './contract.ts';
+import { policyOf } from './rank.ts';
 import { decideVote, type VoteRequest } from './vote-decision.ts';
 
 interface PendingRequest {
@@ -53,7 +54,7 @@ export class Voter {
     const refusal = this.#answer(nowMs, options, request, effects);
     if (refusal === null || refusal.reason === 'notAVoter') return;
     const id = this.#topology.idOf(candidate);
-    const mayDefer = options.lease || options.electionStrategy === 'valkey9';
+    const mayDefer = options.lease || policyOf(options).asksEarly;
     const isDeferred = mayDefer && TEMPORARY.has(refusal.reason);
     if (isDeferred) {
       // The candidate's time started before its request arrived.

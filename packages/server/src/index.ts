@@ -14,7 +14,7 @@
  * @packageDocumentation
  */
 
-export type { BusCodec } from '@slotmesh/cluster-core';
+export type { BusCodec, ElectionPolicy } from '@slotmesh/cluster-core';
 export { quoteArgument, splitArguments } from '@slotmesh/conf-file';
 export type { DirectClient } from './clients/client.ts';
 export type { ClusterNode } from './cluster/cluster-node.ts';

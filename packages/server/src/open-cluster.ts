@@ -28,7 +28,7 @@ interface ClusterSurroundings {
 /** nodes.conf is closed again if a step fails, also if `opened` throws. @throws StartError */
 export function openCluster(
   { server, runId, upkeep, appendOnly, barrier }: ClusterSurroundings,
-  { host, config, log, instruments = {} }: ServerOptions,
+  { host, config, log, electionPolicy, instruments = {} }: ServerOptions,
   opened: (cluster: ClusterNode) => void,
 ): void {
   const busPort = busPortOf(config);
@@ -79,6 +79,7 @@ export function openCluster(
         isMember: () => server.cluster?.durable?.isMember ?? null,
         hasDurableWrites: () => server.cluster?.durable?.holdsReplies ?? false,
       },
+      electionPolicy,
       instruments,
       deliver: ({ sharded, channel, message }) =>
         server.processor.deliver(sharded, channel, message),

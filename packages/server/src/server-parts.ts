@@ -1,5 +1,6 @@
 // What a server is started with, and the parts of it that its wiring uses: the ports of commands, the start, and changes of its role.
 
+import type { ElectionPolicy } from '@slotmesh/cluster-core';
 import type { CommandProcessor, ShutdownRequest } from '@slotmesh/commands';
 import type { Keyspace } from '@slotmesh/keyspace';
 import type { Clients } from './clients/clients.ts';
@@ -28,6 +29,8 @@ export interface ServerOptions {
   readonly onShutdown?: () => void;
   /** The server has ended for DEBUG RESTART or CRASH-AND-RECOVER: start a new one after this delay. If missing, both fail. */
   readonly onRestart?: (delayMs: number) => void;
+  /** An election strategy of your own. That of `slotmesh-election-strategy` then applies only if this one fails. */
+  readonly electionPolicy?: ElectionPolicy | undefined;
   readonly instruments?: Instruments;
 }
 

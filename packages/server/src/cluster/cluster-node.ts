@@ -7,6 +7,7 @@ import {
   ClusterBus,
   ClusterCore,
   type ClusterInput,
+  type ElectionPolicy,
   type LocalFacts,
   type OperatorCommand,
   type OperatorOutcome,
@@ -74,6 +75,7 @@ export interface ClusterNodeParts {
   /** The replies that wait for that file. */
   readonly waits: PositionWaits;
   readonly facts: LocalFacts;
+  readonly electionPolicy?: ElectionPolicy | undefined;
   readonly instruments: Instruments;
   /** Messages for the subscribers here, and slots that are served elsewhere now. */
   readonly deliver: OutboxActions['deliver'];
@@ -116,7 +118,7 @@ export class ClusterNode implements ClusterPort, Stage {
       secrets: secretRandom(host),
       facts,
       nowMs: clocks.clusterNow(),
-      options: clusterOptions(config),
+      options: { ...clusterOptions(config), electionPolicy: parts.electionPolicy },
       savesInBackground: true,
       ...(instruments.shareEntry !== undefined && { shareEntry: instruments.shareEntry }),
     });

@@ -159,6 +159,11 @@ function wordFailover(
         'notice',
         `Start of election delayed for ${notice.delayMs} milliseconds (rank #${notice.rank}, primary rank #${notice.shardRank ?? 0}, offset ${notice.offset}).`,
       ];
+    case 'electionPolicyFailed':
+      return [
+        'warning',
+        `The election policy has failed, so slotmesh-election-strategy applies: ${notice.reason}`,
+      ];
     case 'electionRankUpdated':
       return [
         'notice',

@@ -14,6 +14,7 @@ import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/load.ts';
 import type { Host } from '../../src/host.ts';
 import { Server } from '../../src/server.ts';
+import type { ServerOptions } from '../../src/server-parts.ts';
 import { plain } from './moving.ts';
 import { recordedLog } from './surroundings.ts';
 
@@ -43,10 +44,12 @@ export class Machines {
   readonly #machines: Machine[];
   readonly #configs: readonly string[];
   readonly #clients = new VirtualProcess(this.time);
+  readonly #options: Partial<ServerOptions>;
   #starts = 0;
 
   /** Starts machine `i` at 10.0.0.`i`, and forms a cluster. Machine `primaries + i` replicates machine `i`. */
-  constructor(configs: readonly string[], primaries: number) {
+  constructor(configs: readonly string[], primaries: number, options: Partial<ServerOptions> = {}) {
+    this.#options = options;
     this.#configs = configs;
     this.#machines = configs.map(() => new Machine());
     for (const i of configs.keys()) this.start(i, `10.0.0.${i}`);
@@ -96,7 +99,7 @@ export class Machines {
     const config = new Config();
     loadConfigText(config, `${COMMON}\n${this.#configs[i]}`);
     const { log, lines } = recordedLog();
-    const server = new Server({ host, config, log });
+    const server = new Server({ host, config, log, ...this.#options });
     Object.assign(machine, { address, process, server, lines });
     process.soon(() => server.start(() => undefined));
     this.time.advance(0);
