@@ -2,8 +2,7 @@
 
 import { NO_EXPIRY, type ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
-import type { CommandContext } from '../engine/context.ts';
-import { KeyEventClass } from '../services/notifications/key-events.ts';
+import { type DataContext, KeyEventClass } from './context.ts';
 import { WRONG_TYPE } from './errors.ts';
 import { deleteKey, findForRead, findForWrite } from './lookup.ts';
 
@@ -12,7 +11,7 @@ import { deleteKey, findForRead, findForWrite } from './lookup.ts';
  * key does not exist. Null if it holds another type: the client has got the error.
  */
 export function findCollectionForRead(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   kind: ValueKind,
@@ -22,7 +21,7 @@ export function findCollectionForRead(
 
 /** Like {@link findCollectionForRead}, for a command that is about to change the collection. */
 export function findCollectionForWrite(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   kind: ValueKind,
@@ -30,7 +29,7 @@ export function findCollectionForWrite(
   return findForWrite(context, args, i) ? isOfKind(context, kind) : false;
 }
 
-function isOfKind(context: CommandContext, kind: ValueKind): true | null {
+function isOfKind(context: DataContext, kind: ValueKind): true | null {
   if (context.database.foundKind === kind) return true;
   context.error(WRONG_TYPE);
   return null;
@@ -38,12 +37,12 @@ function isOfKind(context: CommandContext, kind: ValueKind): true | null {
 
 /** Stores the collection that the command has built in `Collections.draft` under the key of argument `i`. */
 export function storeDraft(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   kind: ValueKind,
 ): void {
-  const { draft } = context.server.keyspace.collections;
+  const { draft } = context.collections;
   const { buffer, starts, ends } = args;
   const { bytes, start, end } = draft;
   context.creating(args, i);
@@ -54,7 +53,7 @@ export function storeDraft(
 
 /** Elements of the collection of argument `i` have been removed. Deletes the key if none are left. */
 export function elementsRemoved(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   { eventClass, event, isEmpty }: { eventClass: number; event: string; isEmpty: boolean },

@@ -4,10 +4,9 @@
 import { Form, formOf, isLarge, scanPositionOf } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { unsignedOf } from '../bytes/bytes.ts';
-import type { CommandHandler } from '../engine/command-handler.ts';
-import type { CommandContext } from '../engine/context.ts';
-import { scanOptions, writeScan } from '../generic/keys/scan.ts';
+import type { DataContext, DataHandler } from './context.ts';
 import { CollectedReplies } from './results/collected-replies.ts';
+import { scanOptions, writeScan } from './scan-options.ts';
 
 const POSITION_MAX = 2 ** 32 - 1;
 const NO_POSITION = -1;
@@ -22,7 +21,7 @@ interface Scannable {
 
 export interface ScanParts<Collection extends Scannable> {
   /** Opens the collection of argument 1. False if the key does not exist, null if the client has got an error. */
-  readonly open: (context: CommandContext, args: Arguments) => Collection | false | null;
+  readonly open: (context: DataContext, args: Arguments) => Collection | false | null;
   /** Calls `use` with the current field or member. */
   readonly withName: <Result>(collection: Collection, use: NameUser<Result>) => Result;
   /** Writes its value or score. */
@@ -31,7 +30,7 @@ export interface ScanParts<Collection extends Scannable> {
 
 export function collectionScanCommand<Collection extends Scannable>(
   parts: ScanParts<Collection>,
-): CommandHandler {
+): DataHandler {
   return (context, args, reply) => {
     const cursor = unsignedOf(args, 2);
     if (cursor === null) {
@@ -61,7 +60,7 @@ export function collectionScanCommand<Collection extends Scannable>(
       visit: () => parts.withName(collection, addMatch),
     };
     const { bytes, start } = context.database.foundCell;
-    const { probe } = context.server.keyspace.collections;
+    const { probe } = context.collections;
     const positionOf: NameUser<number> = (name, from, to) => scanPositionOf(probe, name, from, to);
     const isUnordered = isLarge(bytes, start) && formOf(bytes, start) !== Form.trees;
     const next = isUnordered

@@ -3,7 +3,7 @@
 import type { ExpiryTime } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf } from '../bytes/bytes.ts';
-import type { CommandContext } from '../engine/context.ts';
+import type { DataContext } from './context.ts';
 import { NOT_AN_INTEGER } from './errors.ts';
 
 export interface TimeUnit {
@@ -27,7 +27,7 @@ const INT64_MIN = -9_223_372_036_854_775_808n;
  * does not fit in 64 bits, or if it has to be positive and is not.
  */
 export function expiryOf(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   unit: TimeUnit,

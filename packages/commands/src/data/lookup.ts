@@ -3,14 +3,12 @@
 
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
-import type { CommandContext } from '../engine/context.ts';
-import { KeyEventClass } from '../services/notifications/key-events.ts';
+import { type DataContext, KeyEventClass } from './context.ts';
 import { WRONG_TYPE } from './errors.ts';
 
 /** Looks argument `i` up for a command that answers with what it finds, and counts whether it was there. */
-export function findForRead(context: CommandContext, args: Arguments, i: number): boolean {
-  const { database, slot, nowMs } = context;
-  const { stats } = context.server;
+export function findForRead(context: DataContext, args: Arguments, i: number): boolean {
+  const { database, slot, nowMs, stats } = context;
   if (database.find(slot, args.buffer, args.starts[i], args.ends[i], nowMs)) {
     stats.keyspaceHits++;
     return true;
@@ -21,7 +19,7 @@ export function findForRead(context: CommandContext, args: Arguments, i: number)
 }
 
 /** Looks argument `i` up for a command that is about to change it. */
-export function findForWrite(context: CommandContext, args: Arguments, i: number): boolean {
+export function findForWrite(context: DataContext, args: Arguments, i: number): boolean {
   const { database, slot, nowMs } = context;
   return database.find(slot, args.buffer, args.starts[i], args.ends[i], nowMs);
 }
@@ -31,7 +29,7 @@ export function findForWrite(context: CommandContext, args: Arguments, i: number
  * nothing else is answered then.
  */
 export function findStringForRead(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
 ): boolean | null {
@@ -40,21 +38,21 @@ export function findStringForRead(
 
 /** As {@link findForWrite}, for a command on strings, with null as in {@link findStringForRead}. */
 export function findStringForWrite(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
 ): boolean | null {
   return findForWrite(context, args, i) ? isString(context) : false;
 }
 
-function isString(context: CommandContext): true | null {
+function isString(context: DataContext): true | null {
   if (context.database.foundKind === ValueKind.string) return true;
   context.error(WRONG_TYPE);
   return null;
 }
 
 /** As {@link findForRead}, for a command that looks at a key without using it: no access is noted. */
-export function peekForRead(context: CommandContext, args: Arguments, i: number): boolean {
+export function peekForRead(context: DataContext, args: Arguments, i: number): boolean {
   const { database } = context;
   const { touchOnFind } = database;
   database.touchOnFind = false;
@@ -64,24 +62,24 @@ export function peekForRead(context: CommandContext, args: Arguments, i: number)
 }
 
 /** Deletes argument `i`; true if it was there. */
-export function deleteKey(context: CommandContext, args: Arguments, i: number): boolean {
+export function deleteKey(context: DataContext, args: Arguments, i: number): boolean {
   const { database, slot, nowMs } = context;
   return database.delete(slot, args.buffer, args.starts[i], args.ends[i], nowMs);
 }
 
 /** Deletes argument 1, which was given an expiry that is over already. Not on a replica: its primary says when keys go. */
-export function deleteOutdated(context: CommandContext, args: Arguments): void {
+export function deleteOutdated(context: DataContext, args: Arguments): void {
   deleteKey(context, args, 1);
   context.changed(args, 1, KeyEventClass.expired, 'expired');
-  context.server.stats.outdatedKeys++;
+  context.stats.outdatedKeys++;
   if (!context.isPropagated) return;
-  const { unlinksExpired } = context.server.settings;
+  const { unlinksExpired } = context.settings;
   context.propagateAs(unlinksExpired ? 'UNLINK' : 'DEL').argument(args, 1);
 }
 
 /** Replicas get the deletion of argument 1 in place of a command that has deleted it as a side effect. */
-export function propagateDeletion(context: CommandContext, args: Arguments): void {
+export function propagateDeletion(context: DataContext, args: Arguments): void {
   if (!context.isPropagated) return;
-  const { unlinksImplicitly } = context.server.settings;
+  const { unlinksImplicitly } = context.settings;
   context.propagateAs(unlinksImplicitly ? 'UNLINK' : 'DEL').argument(args, 1);
 }

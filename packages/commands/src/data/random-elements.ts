@@ -1,7 +1,7 @@
 // The replies of SRANDMEMBER and HRANDFIELD. Every choice of elements has the same probability.
 
 import type { ReplyWriter } from '@slotmesh/resp';
-import type { CommandContext } from '../engine/context.ts';
+import type { DataContext } from './context.ts';
 import { OUT_OF_RANGE } from './errors.ts';
 import { forEachRandomPosition, randomBelow } from './random-choice.ts';
 
@@ -20,7 +20,7 @@ interface Seekable {
 
 /** Writes an array of random elements of the open collection, or an empty one if there is no collection. With a negative count, elements may repeat. */
 export function writeRandomElements<Collection extends Seekable>(
-  context: CommandContext,
+  context: DataContext,
   reply: ReplyWriter,
   collection: Collection | false,
   {
@@ -33,7 +33,7 @@ export function writeRandomElements<Collection extends Seekable>(
     readonly repliesPerElement?: number;
   },
 ): void {
-  const { random } = context.server.ports;
+  const { random } = context;
   if (collection === false || count === 0) reply.array(0);
   else if (count >= collection.count) {
     reply.array(collection.count * repliesPerElement);
@@ -55,13 +55,13 @@ export function writeRandomElements<Collection extends Seekable>(
 
 /** Such a reply can be much larger than the data, so it has to fit into the budget. A lower limit for the client's output applies first. */
 function writeRepeated(
-  context: CommandContext,
+  context: DataContext,
   reply: ReplyWriter,
   count: number,
   repliesPerElement: number,
   writeOne: () => void,
 ): void {
-  const { budget } = context.server;
+  const { budget } = context;
   const bytesMax = Math.max(budget.leftBytes, FREE_REPLY_BYTES);
   const before = reply.length;
   const replies = count * repliesPerElement;

@@ -6,6 +6,7 @@ import type { Database } from '@slotmesh/keyspace';
 import type { InfoField } from '@slotmesh/metrics';
 import type { Arguments, CommandDecoder } from '@slotmesh/resp';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
+import { writeError } from '../data/context.ts';
 import { EXEC_ABORT } from '../data/errors.ts';
 import type { CodeLoad } from '../dataset/code-load.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
@@ -32,7 +33,6 @@ import { CommandBatch, type PendingCommand } from './batch.ts';
 import { Calls } from './call.ts';
 import { ClientEviction } from './client-eviction.ts';
 import type { CommandHandler } from './command-handler.ts';
-import { writeError } from './context.ts';
 import type { Gate } from './gate.ts';
 import { KeyWaits } from './key-waits.ts';
 import { LookAhead } from './look-ahead.ts';
@@ -82,7 +82,12 @@ export class Processor {
   constructor(ports: Ports, commands: ServedCommands) {
     const server = new ServerState(ports, commands.table, (state) => new Scripts(state));
     server.keyspace.onFieldsDue = (database, slot, key, nowMs, limit) =>
-      deleteExpiredFields(server, server.keyspace.databases[database], { slot, key, nowMs, limit });
+      deleteExpiredFields(server.dataset, server.keyspace.databases[database], {
+        slot,
+        key,
+        nowMs,
+        limit,
+      });
     this.#ports = ports;
     this.#server = server;
     this.clients = server.clients;

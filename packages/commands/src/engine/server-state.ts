@@ -3,7 +3,7 @@
 import type { KeyProbe } from '@slotmesh/arena';
 import type { CommandTable } from '@slotmesh/command-table';
 import { keySlot, SlotSet } from '@slotmesh/crc16-slots';
-import type { Database, ExpiredKeys, Keyspace, RemovalCause } from '@slotmesh/keyspace';
+import type { Database, ExpiredKeys, Keyspace } from '@slotmesh/keyspace';
 import { MemoryBudget } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
 import { copyOf } from '../bytes/bytes.ts';
@@ -47,6 +47,7 @@ import { ServerStats } from '../services/statistics/stats.ts';
 import { ClientBudget } from '../sessions/client-budget.ts';
 import { ClientRegistry } from '../sessions/client-registry.ts';
 import type { Session } from '../sessions/session.ts';
+import { Dataset } from './dataset.ts';
 import type { ScriptHost } from './script-host.ts';
 
 const ENDED_BY_ROLE = 'ERR the script was ended, because this server has become a replica';
@@ -65,6 +66,7 @@ export class ServerState {
   readonly probe: KeyProbe;
   /** By their numbers: SWAPDB swaps those. */
   readonly databases: Database[];
+  readonly dataset: Dataset;
   readonly settings: Settings = new Settings();
   readonly replication: ReplicationPort | null;
   readonly appendOnly: AppendOnlyPort | null;
@@ -174,8 +176,7 @@ export class ServerState {
     this.watchedKeys = new WatchedKeys(this, () => ports.cluster !== null);
     this.tracking = new Tracking(this.clients, this.pushes, this);
     this.keyEvents = new KeyEvents(this);
-    this.keyspace.onRemoval = (cause, database, _slot, bytes, start, end) =>
-      this.#keyRemoved(cause, this.keyspace.databases[database], bytes, start, end);
+    this.dataset = new Dataset(this);
     this.scripts = makeScripts(this);
     this.readSettings();
     this.stateChanged();
@@ -478,31 +479,5 @@ export class ServerState {
     if (command.count > 1 && this.feed.isActive)
       this.propagation.without(number, command, this.callDepth === 0);
     if (tracking.isActive) tracking.flush();
-  }
-
-  /** A key is about to be deleted because it has expired or because memory is short. */
-  #keyRemoved(
-    cause: RemovalCause,
-    database: Database,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): void {
-    const { keyEvents, feed, undo } = this;
-    if (undo.isOpen && !undo.has(this.databases.indexOf(database), bytes, start, end)) {
-      undo.bypass(() => this.#keyRemoved(cause, database, bytes, start, end));
-      return;
-    }
-    if (cause === 'evicted') this.keysInTransit.evicted(bytes, start, end);
-    if (!keyEvents.isObserved && !feed.isActive) return;
-    const number = this.databases.indexOf(database);
-    if (feed.isActive) {
-      const { unlinksExpired, unlinksEvicted } = this.settings;
-      const word = (cause === 'expired' ? unlinksExpired : unlinksEvicted) ? 'UNLINK' : 'DEL';
-      const isAlone = cause === 'evicted' || this.callDepth === 0 || this.isWalkingKeys;
-      this.propagation.removed(word, number, bytes, start, end, isAlone);
-    }
-    keyEvents.publish(number, bytes, start, end, KeyEventClass[cause], cause);
-    keyEvents.touched(number, bytes, start, end, null, cause === 'expired');
   }
 }

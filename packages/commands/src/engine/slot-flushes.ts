@@ -5,7 +5,7 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import { slotAt } from '../operators/cluster/cluster-keys.ts';
+import { slotAt } from '../data/argument-readers.ts';
 
 /** The commands to run in place of `args`, each valid until the next. Null if it is neither command, or has an unknown form. */
 export function slotFlushesOf(args: Arguments): Iterable<Arguments> | null {

@@ -11,8 +11,9 @@ import {
 } from '@slotmesh/lua';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
+import { writeError } from '../data/context.ts';
 import type { PendingCommand } from '../engine/batch.ts';
-import { type CommandContext, writeError } from '../engine/context.ts';
+import type { CommandContext } from '../engine/context.ts';
 import type { ServerState } from '../engine/server-state.ts';
 import { ScriptRights } from '../engine/unit.ts';
 import { unknownCommandText } from '../engine/unknown-command.ts';

@@ -13,7 +13,8 @@
 import { LuaTable, type LuaValue } from '@slotmesh/lua';
 import type { ReplyWriter } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
-import { type CommandContext, writeError } from '../engine/context.ts';
+import { writeError } from '../data/context.ts';
+import type { CommandContext } from '../engine/context.ts';
 
 /**
  * redis-server gives up where its Lua stack is full. These are the slots that it has there and those that a value takes, so both

@@ -5,7 +5,6 @@ import { type Arguments, isSpace, type ReplyWriter } from '@slotmesh/resp';
 import { parseDouble } from '../../bytes/doubles.ts';
 import { WRONG_TYPE } from '../../data/errors.ts';
 import { deleteKey, findForRead } from '../../data/lookup.ts';
-import { sendReplacement } from '../../data/plain-commands.ts';
 import { type Compare, indexes, sortedIndexes } from '../../data/results/index-order.ts';
 import { requireWorkingMemory } from '../../data/results/working-memory.ts';
 import type { CommandContext } from '../../engine/context.ts';
@@ -193,12 +192,12 @@ function storeResult(
 function propagateList(context: CommandContext, args: Arguments, i: number, texts: TextList): void {
   if (!context.isPropagated || !context.dirty) return;
   context.propagateAs('DEL').argument(args, i);
-  sendReplacement(context);
+  context.sendReplacement();
   for (let from = 0; from < texts.count; from += ELEMENTS_PER_COMMAND) {
     const push = context.propagateAs('RPUSH').argument(args, i);
     const end = Math.min(texts.count, from + ELEMENTS_PER_COMMAND);
     for (let j = from; j < end; j++) push.bytes(texts.buffer, texts.starts[j], texts.ends[j]);
-    sendReplacement(context);
+    context.sendReplacement();
   }
 }
 

@@ -1,9 +1,8 @@
 // CLUSTER's commands on the keys of slots. Counts and lists are those of the client's database. FLUSHSLOT empties all databases.
 
-import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { Database } from '@slotmesh/keyspace';
-import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
+import { slotAt } from '../../data/argument-readers.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { ServerState } from '../../engine/server-state.ts';
@@ -12,12 +11,6 @@ import { inCluster } from './cluster-views.ts';
 
 /** Keys that are looked up at a time. */
 const KEYS_PER_STEP = 1024;
-
-/** The slot that an argument names, -1 if it names none: nothing is answered then. */
-export function slotAt(args: Arguments, i: number): number {
-  const slot = integerOf(args, i);
-  return slot === null || slot < 0 || slot >= SLOT_COUNT ? -1 : Number(slot);
-}
 
 export const clusterCountkeysinslotCommand: CommandHandler = inCluster(
   (_cluster, context, args, reply) => {

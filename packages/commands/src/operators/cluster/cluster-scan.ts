@@ -10,15 +10,11 @@ import { NO_NODE, type Topology } from '@slotmesh/topology';
 import { latin1Of } from '../../bytes/bytes.ts';
 import { CLUSTER_DISABLED } from '../../data/errors.ts';
 import { CollectedReplies } from '../../data/results/collected-replies.ts';
+import { type ScanOptions, scanOptions, writeScan } from '../../data/scan-options.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { redirectionText } from '../../engine/routing.ts';
 import { slotOfPattern } from '../../generic/keys/pattern-slot.ts';
-import {
-  collectMatches,
-  type ScanOptions,
-  scanOptions,
-  writeScan,
-} from '../../generic/keys/scan.ts';
+import { collectMatches } from '../../generic/keys/scan.ts';
 
 const END = '0';
 const AT_TARGET = 't';

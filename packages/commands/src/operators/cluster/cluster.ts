@@ -4,12 +4,12 @@ import type { FailoverMode, OperatorCommand } from '@slotmesh/cluster-core';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { StatusBit } from '@slotmesh/topology';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
+import { slotAt } from '../../data/argument-readers.ts';
 import { CLUSTER_DISABLED, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { replyWithHelp } from '../../engine/help.ts';
 import type { ClusterPort } from '../../ports/cluster-port.ts';
-import { slotAt } from './cluster-keys.ts';
 import { inCluster } from './cluster-views.ts';
 
 /** The bus port lies this far above the client port, where nothing else is said. */

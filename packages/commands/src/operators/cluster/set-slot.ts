@@ -5,13 +5,13 @@ import type { SetSlot } from '@slotmesh/cluster-core';
 import type { Arguments } from '@slotmesh/resp';
 import { NO_NODE } from '@slotmesh/topology';
 import { integerOf, isWord, printedOf } from '../../bytes/bytes.ts';
+import { slotAt } from '../../data/argument-readers.ts';
 import { NO_REPLICAS } from '../../data/errors.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { noteInStream, sendSlot } from '../../migration/open-slots.ts';
 import type { ClusterPort } from '../../ports/cluster-port.ts';
 import { order } from './cluster.ts';
-import { slotAt } from './cluster-keys.ts';
 import { inCluster } from './cluster-views.ts';
 
 const UNKNOWN_ACTION =

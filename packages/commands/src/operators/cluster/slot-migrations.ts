@@ -5,6 +5,7 @@ import { type SlotRange, SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { NO_NODE } from '@slotmesh/topology';
 import { integerOf, isWord, printedOf } from '../../bytes/bytes.ts';
+import { slotAt } from '../../data/argument-readers.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
@@ -14,7 +15,6 @@ import type {
   SlotExportStep,
   SlotMigrationFacts,
 } from '../../ports/slot-export-port.ts';
-import { slotAt } from './cluster-keys.ts';
 import { inCluster } from './cluster-views.ts';
 
 const NONE = 'ERR No migrations ongoing';

@@ -4,10 +4,10 @@ import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { type Topology, topPrimaryOf } from '@slotmesh/topology';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
+import { slotAt } from '../../data/argument-readers.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
-import { slotAt } from './cluster-keys.ts';
 import { inCluster } from './cluster-views.ts';
 
 const LIMIT_MAX = SLOT_COUNT;

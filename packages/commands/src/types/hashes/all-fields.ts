@@ -5,11 +5,10 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
 import { signedCountAt } from '../../data/argument-readers.ts';
 import { collectionScanCommand } from '../../data/collection-scan.ts';
+import type { DataContext, DataHandler } from '../../data/context.ts';
 import { OUT_OF_RANGE, SYNTAX_ERROR } from '../../data/errors.ts';
 import { randomBelow } from '../../data/random-choice.ts';
 import { writeRandomElements } from '../../data/random-elements.ts';
-import type { CommandHandler } from '../../engine/command-handler.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { openHashForRead } from './open-hash.ts';
 
 const INT64_MAX = 2 ** 63;
@@ -27,7 +26,7 @@ function writeBoth(hashes: Hashes, reply: ReplyWriter): void {
   writeValue(hashes, reply);
 }
 
-export function hgetallCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hgetallCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const hashes = openHashForRead(context, args);
   if (hashes === null) return;
   reply.map(hashes === false ? 0 : hashes.count);
@@ -42,7 +41,7 @@ function writeAll(
   for (let more = hashes.seek(0); more; more = hashes.next()) write(hashes, reply);
 }
 
-function listCommand(write: (hashes: Hashes, reply: ReplyWriter) => void): CommandHandler {
+function listCommand(write: (hashes: Hashes, reply: ReplyWriter) => void): DataHandler {
   return (context, args, reply) => {
     const hashes = openHashForRead(context, args);
     if (hashes === null) return;
@@ -51,20 +50,16 @@ function listCommand(write: (hashes: Hashes, reply: ReplyWriter) => void): Comma
   };
 }
 
-export const hkeysCommand: CommandHandler = listCommand(writeField);
-export const hvalsCommand: CommandHandler = listCommand(writeValue);
+export const hkeysCommand: DataHandler = listCommand(writeField);
+export const hvalsCommand: DataHandler = listCommand(writeValue);
 
-export const hscanCommand: CommandHandler = collectionScanCommand({
+export const hscanCommand: DataHandler = collectionScanCommand({
   open: openHashForRead,
   withName: (hashes: Hashes, use) => use(hashes.fieldBytes, hashes.fieldStart, hashes.fieldEnd),
   writeValue,
 });
 
-export function hrandfieldCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function hrandfieldCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const count = args.count > 2 ? signedCountAt(context, args, 2) : 1;
   if (count === null) return;
   const withValues = args.count === 4 && isWord(args, 3, 'WITHVALUES');
@@ -83,7 +78,7 @@ export function hrandfieldCommand(
   if (args.count === 2) {
     if (hashes === false) reply.null();
     else {
-      hashes.seek(randomBelow(context.server.ports.random, hashes.count));
+      hashes.seek(randomBelow(context.random, hashes.count));
       writeField(hashes, reply);
     }
   } else if (!withValues) {

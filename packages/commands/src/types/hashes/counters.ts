@@ -12,8 +12,8 @@ import {
   writeInteger,
 } from '../../bytes/bytes.ts';
 import { LongDouble } from '../../bytes/long-double.ts';
+import type { DataContext } from '../../data/context.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER } from '../../data/errors.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { sumOf } from '../strings/counters.ts';
 import { setField } from './fields.ts';
 import { openHashForWrite } from './open-hash.ts';
@@ -26,7 +26,7 @@ function findField(found: Hashes | false, args: Arguments): found is Hashes {
   return found !== false && found.find(args.buffer, args.starts[2], args.ends[2]);
 }
 
-export function hincrbyCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hincrbyCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const by = integerOf(args, 3);
   if (by === null) {
     context.error(NOT_AN_INTEGER);
@@ -53,7 +53,7 @@ export function hincrbyCommand(context: CommandContext, args: Arguments, reply: 
 }
 
 export function hincrbyfloatCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {

@@ -4,6 +4,7 @@ import type { Hashes } from '@slotmesh/collections';
 import { NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
+import { type DataContext, type DataHandler, KeyEventClass } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
 import { allows, conditionsOf } from '../../data/expiry-conditions.ts';
 import {
@@ -14,9 +15,6 @@ import {
   UNIX_SECONDS,
 } from '../../data/expiry-time.ts';
 import { NumberList } from '../../data/results/number-list.ts';
-import type { CommandHandler } from '../../engine/command-handler.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import {
   EXPIRY_OPTIONS,
   expiryUnitOf,
@@ -53,7 +51,7 @@ const OPTIONS_OF_HSETEX =
 
 /** The time of EX, PX, EXAT or PXAT; 0 without one. Null: the client has got the error. */
 function givenTime(
-  context: CommandContext,
+  context: DataContext,
   { options: { options, expiryAt }, words }: FieldArguments<GivenOptions>,
 ): number | null {
   return expiryAt === 0 ? 0 : fieldTimeAt(context, words, expiryAt, expiryUnitOf(options));
@@ -64,7 +62,7 @@ function find(hashes: Hashes | false, args: Arguments, i: number): hashes is Has
 }
 
 /** Whether a field is deleted that gets this time. On a replica it waits for the primary's HDEL. */
-function isOver(context: CommandContext, timeMs: number): boolean {
+function isOver(context: DataContext, timeMs: number): boolean {
   return timeMs !== 0 && timeMs <= context.nowMs && context.deletesExpired;
 }
 
@@ -72,7 +70,7 @@ function isOver(context: CommandContext, timeMs: number): boolean {
 
 /** The fields of arguments `changed` have got this expiry, 0 = none. `beforeMs` is what `nextExpiryMs` was before. */
 function fieldsTimed(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   hashes: Hashes,
   { changed, timeMs, beforeMs }: { changed: NumberList; timeMs: number; beforeMs: number },
@@ -88,13 +86,13 @@ function fieldsTimed(
 
 /** The fields of arguments `removed` have been deleted. */
 function fieldsDeleted(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   hashes: Hashes,
   removed: NumberList,
   event: 'hdel' | 'hexpired',
 ): void {
-  if (event === 'hexpired') context.server.stats.expiredFields += removed.length;
+  if (event === 'hexpired') context.stats.expiredFields += removed.length;
   fieldsRemoved(context, args, hashes, event);
   if (!context.isPropagated) return;
   const command = context.propagateAs('HDEL').argument(args, 1);
@@ -103,7 +101,7 @@ function fieldsDeleted(
 
 // ---- HEXPIRE and its kin -------------------------------------------------------------------------------------------
 
-function expireCommand(unit: TimeUnit): CommandHandler {
+function expireCommand(unit: TimeUnit): DataHandler {
   return (context, args, reply) => {
     const fields = fieldArgumentsOf(context, args, 3, 1, (words) => conditionsOf(words, 0));
     if (fields === null) return;
@@ -114,13 +112,13 @@ function expireCommand(unit: TimeUnit): CommandHandler {
   };
 }
 
-export const hexpireCommand: CommandHandler = expireCommand(SECONDS);
-export const hpexpireCommand: CommandHandler = expireCommand(MILLISECONDS);
-export const hexpireatCommand: CommandHandler = expireCommand(UNIX_SECONDS);
-export const hpexpireatCommand: CommandHandler = expireCommand(UNIX_MILLISECONDS);
+export const hexpireCommand: DataHandler = expireCommand(SECONDS);
+export const hpexpireCommand: DataHandler = expireCommand(MILLISECONDS);
+export const hexpireatCommand: DataHandler = expireCommand(UNIX_SECONDS);
+export const hpexpireatCommand: DataHandler = expireCommand(UNIX_MILLISECONDS);
 
 function expireFields(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   hashes: Hashes | false,
@@ -148,7 +146,7 @@ function expireFields(
 
 // ---- HTTL and its kin ----------------------------------------------------------------------------------------------
 
-function timeCommand(unit: TimeUnit): CommandHandler {
+function timeCommand(unit: TimeUnit): DataHandler {
   return (context, args, reply) => {
     const fields = plainFieldsOf(context, args, SYNTAX_ERROR);
     const hashes = fields && openHashForRead(context, args);
@@ -166,16 +164,12 @@ function timeCommand(unit: TimeUnit): CommandHandler {
   };
 }
 
-export const httlCommand: CommandHandler = timeCommand(SECONDS);
-export const hpttlCommand: CommandHandler = timeCommand(MILLISECONDS);
-export const hexpiretimeCommand: CommandHandler = timeCommand(UNIX_SECONDS);
-export const hpexpiretimeCommand: CommandHandler = timeCommand(UNIX_MILLISECONDS);
+export const httlCommand: DataHandler = timeCommand(SECONDS);
+export const hpttlCommand: DataHandler = timeCommand(MILLISECONDS);
+export const hexpiretimeCommand: DataHandler = timeCommand(UNIX_SECONDS);
+export const hpexpiretimeCommand: DataHandler = timeCommand(UNIX_MILLISECONDS);
 
-export function hpersistCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function hpersistCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const fields = plainFieldsOf(context, args, BAD_COUNT);
   const hashes = fields && openHashForWrite(context, args);
   if (hashes === null || fields === null) return;
@@ -209,7 +203,7 @@ function writeValue(
   return exists;
 }
 
-export function hgetdelCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hgetdelCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const fields = plainFieldsOf(context, args, BAD_COUNT);
   const hashes = fields && openHashForWrite(context, args);
   if (hashes === null || fields === null) return;
@@ -223,7 +217,7 @@ export function hgetdelCommand(context: CommandContext, args: Arguments, reply: 
   if (hashes !== false && removed.length > 0) fieldsDeleted(context, args, hashes, removed, 'hdel');
 }
 
-export function hgetexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hgetexCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const fields = fieldArgumentsOf(
     context,
     args,
@@ -233,7 +227,7 @@ export function hgetexCommand(context: CommandContext, args: Arguments, reply: R
   );
   if (fields === null) return;
   const hashes = openHashForWrite(context, args);
-  context.server.stats[hashes === false ? 'keyspaceMisses' : 'keyspaceHits']++;
+  context.stats[hashes === false ? 'keyspaceMisses' : 'keyspaceHits']++;
   if (hashes === null) return;
   const timeMs = givenTime(context, fields);
   if (timeMs === null) return;
@@ -253,7 +247,7 @@ export function hgetexCommand(context: CommandContext, args: Arguments, reply: R
   else fieldsTimed(context, args, hashes, { changed, timeMs, beforeMs });
 }
 
-export function hsetexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hsetexCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const fields = fieldArgumentsOf(
     context,
     args,
@@ -280,13 +274,13 @@ export function hsetexCommand(context: CommandContext, args: Arguments, reply: R
 }
 
 function setFields(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   found: Hashes | false,
   { first, end }: FieldRange,
   { timeMs, keepsTime }: { readonly timeMs: number; readonly keepsTime: boolean },
 ): void {
-  const { hashes, draft } = context.server.keyspace.collections;
+  const { hashes, draft } = context.collections;
   const expires = timeMs !== 0;
   const isDeleted = isOver(context, timeMs);
   if (found === false) hashes.create(draft);
@@ -320,9 +314,9 @@ function setFields(
 }
 
 /** Replicas still have the expired field of argument `i`. KEEPTTL would keep its time there. */
-function persistAtReplicas(context: CommandContext, args: Arguments, i: number): void {
+function persistAtReplicas(context: DataContext, args: Arguments, i: number): void {
   if (!context.isPropagated) return;
   const command = new CommandBuffer().begin('HPERSIST').argument(args, 1);
   command.word('FIELDS').integer(1).argument(args, i);
-  context.server.propagation.without(context.session.database, command, false);
+  context.propagateExpiry(command);
 }

@@ -3,9 +3,9 @@
 
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
+import type { DataContext } from '../../data/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import type { TimeUnit } from '../../data/expiry-time.ts';
-import type { CommandContext } from '../../engine/context.ts';
 
 /** The latest time at which a field can expire, in Unix milliseconds. */
 const TIME_MAX: number = 2 ** 46 - 1;
@@ -26,7 +26,7 @@ export interface FieldArguments<Options> extends FieldRange {
 
 /** The time that argument `i` means. Null: the client has got the error. */
 export function fieldTimeAt(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   unit: TimeUnit,
@@ -48,7 +48,7 @@ export function fieldTimeAt(
 
 /** Reads the arguments from `from` on. `read` returns the options, or an error. Null: the client has got the error. */
 export function fieldArgumentsOf<Options>(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   from: number,
   wordsPerField: 1 | 2,
@@ -88,7 +88,7 @@ function wordsOf(args: Arguments, from: number, to: number, rest: number): Argum
 
 /** For commands that take `FIELDS count field...` and nothing else. Null: the client has got the error. */
 export function plainFieldsOf(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   countError: string,
 ): FieldRange | null {

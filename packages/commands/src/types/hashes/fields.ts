@@ -2,27 +2,27 @@
 
 import type { Hashes } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import type { CommandContext } from '../../engine/context.ts';
+import type { DataContext } from '../../data/context.ts';
 import { fieldsRemoved, fieldsWritten, openHashForRead, openHashForWrite } from './open-hash.ts';
 
-export function hsetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hsetCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const added = setFields(context, args);
   if (added !== null) reply.integer(added);
 }
 
-export function hmsetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hmsetCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (setFields(context, args) !== null) reply.simple('OK');
 }
 
 /** Returns how many fields are new. Null: the client has got the error. */
-function setFields(context: CommandContext, args: Arguments): number | null {
+function setFields(context: DataContext, args: Arguments): number | null {
   if (args.count % 2 === 1) {
     context.arityError();
     return null;
   }
   const found = openHashForWrite(context, args);
   if (found === null) return null;
-  const { hashes, draft } = context.server.keyspace.collections;
+  const { hashes, draft } = context.collections;
   const added =
     found === false
       ? hashes.createOf(draft, args, 2, args.count)
@@ -31,7 +31,7 @@ function setFields(context: CommandContext, args: Arguments): number | null {
   return added;
 }
 
-export function hsetnxCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hsetnxCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const { buffer, starts, ends } = args;
   const found = openHashForWrite(context, args);
   if (found === null) return;
@@ -48,7 +48,7 @@ export function hsetnxCommand(context: CommandContext, args: Arguments, reply: R
 
 /** Stores a value for the field of argument 2 in the hash of argument 1, which is open if it exists. The field keeps its expiry. */
 export function setField(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   found: Hashes | false,
   value: {
@@ -58,7 +58,7 @@ export function setField(
     readonly event: string;
   },
 ): void {
-  const { hashes, draft } = context.server.keyspace.collections;
+  const { hashes, draft } = context.collections;
   if (found === false) hashes.create(draft);
   hashes.find(args.buffer, args.starts[2], args.ends[2]);
   const { hasExpired } = hashes;
@@ -71,12 +71,12 @@ export function setField(
   }
 }
 
-export function hgetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hgetCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const hashes = openHashForRead(context, args);
   if (hashes !== null) writeFieldValue(hashes, args, 2, reply);
 }
 
-export function hmgetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hmgetCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const hashes = openHashForRead(context, args);
   if (hashes === null) return;
   reply.array(args.count - 2);
@@ -95,7 +95,7 @@ function writeFieldValue(
   } else reply.null();
 }
 
-export function hdelCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hdelCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const hashes = openHashForWrite(context, args);
   if (hashes === null) return;
   let removed = 0;
@@ -108,19 +108,19 @@ export function hdelCommand(context: CommandContext, args: Arguments, reply: Rep
   reply.integer(removed);
 }
 
-export function hexistsCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hexistsCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const hashes = openHashForRead(context, args);
   if (hashes === null) return;
   reply.integer(hashes !== false && hashes.find(args.buffer, args.starts[2], args.ends[2]) ? 1 : 0);
 }
 
 /** As in Valkey, expired fields count until they are deleted. */
-export function hlenCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hlenCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const hashes = openHashForRead(context, args);
   if (hashes !== null) reply.integer(hashes === false ? 0 : hashes.storedCount);
 }
 
-export function hstrlenCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function hstrlenCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const hashes = openHashForRead(context, args);
   if (hashes === null) return;
   const exists = hashes !== false && hashes.find(args.buffer, args.starts[2], args.ends[2]);

@@ -1,4 +1,4 @@
-import type { FamilyHandlers } from '../../engine/command-handler.ts';
+import type { DataHandlers } from '../../data/context.ts';
 import {
   hgetallCommand,
   hkeysCommand,
@@ -33,7 +33,7 @@ import {
   hstrlenCommand,
 } from './fields.ts';
 
-export const HASHES: FamilyHandlers<'hashes'> = {
+export const HASHES: DataHandlers<'hashes'> = {
   hset: hsetCommand,
   hmset: hmsetCommand,
   hsetnx: hsetnxCommand,

@@ -10,37 +10,35 @@ import {
   findCollectionForWrite,
   storeDraft,
 } from '../../data/collection-keys.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { deleteExpiredFields } from './expired-fields.ts';
 
 /** Expired fields that a command deletes when it opens a hash. It helps the timer, which deletes the others; they are hidden until then. */
 const DELETED_PER_COMMAND = 100;
 
 /** Opens the hash of argument 1 to read it. False if the key does not exist, null if the client has got an error. */
-export function openHashForRead(context: CommandContext, args: Arguments): Hashes | false | null {
+export function openHashForRead(context: DataContext, args: Arguments): Hashes | false | null {
   const exists = findCollectionForRead(context, args, 1, ValueKind.hash);
   return exists === true ? openFoundHash(context, args) : exists;
 }
 
 /** Like {@link openHashForRead}, for a command that is about to change the hash. */
-export function openHashForWrite(context: CommandContext, args: Arguments): Hashes | false | null {
+export function openHashForWrite(context: DataContext, args: Arguments): Hashes | false | null {
   const exists = findCollectionForWrite(context, args, 1, ValueKind.hash);
   return exists === true ? openFoundHash(context, args) : exists;
 }
 
-function openFoundHash(context: CommandContext, args: Arguments): Hashes | false {
-  const { database, nowMs, server } = context;
-  const { expiredKeys, collections } = server.keyspace;
-  const { hashes } = collections;
+function openFoundHash(context: DataContext, args: Arguments): Hashes | false {
+  const { database, nowMs } = context;
+  const { hashes } = context.collections;
   // Commands of the primary find what the primary has found.
-  const visibleFromMs = expiredKeys === 'keep' ? 0 : nowMs;
+  const visibleFromMs = context.isReplayed ? 0 : nowMs;
   hashes.open(database.foundCell, visibleFromMs);
   if (!hashes.hidesFields) return hashes;
-  if (expiredKeys === 'delete' && server.activeExpire) {
+  if (context.expiry.deletesElements) {
     const key = copyOf(args, 1);
-    const { slot } = context;
-    deleteExpiredFields(server, database, { slot, key, nowMs, limit: DELETED_PER_COMMAND });
+    const { slot, expiry } = context;
+    deleteExpiredFields(expiry, database, { slot, key, nowMs, limit: DELETED_PER_COMMAND });
     if (!database.find(slot, key, 0, key.length, nowMs)) return false;
     hashes.open(database.foundCell, visibleFromMs);
   }
@@ -49,7 +47,7 @@ function openFoundHash(context: CommandContext, args: Arguments): Hashes | false
 
 /** To be called after {@link Hashes.expire}. `beforeMs` is what `nextExpiryMs` was before. */
 export function scheduleFields(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   hashes: Hashes,
   beforeMs: number,
@@ -61,7 +59,7 @@ export function scheduleFields(
 
 /** A command has written fields: of the open hash, or of a new one in `Collections.draft` if none was `found`. */
 export function fieldsWritten(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   found: Hashes | false,
   event: string,
@@ -69,7 +67,7 @@ export function fieldsWritten(
   if (found === false) storeDraft(context, args, 1, ValueKind.hash);
   else cancelUnusedTimer(context, args, found);
   if (found !== false && found.overwrittenCount > 0) {
-    context.server.stats.expiredFields += found.overwrittenCount;
+    context.stats.expiredFields += found.overwrittenCount;
     context.noted(args, 1, KeyEventClass.hash, 'hexpired');
   }
   context.changed(args, 1, KeyEventClass.hash, event);
@@ -77,7 +75,7 @@ export function fieldsWritten(
 
 /** A command has removed fields. Deletes the key if none are left; expired ones keep it until they are deleted. */
 export function fieldsRemoved(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   hashes: Hashes,
   event: string,
@@ -87,7 +85,7 @@ export function fieldsRemoved(
   elementsRemoved(context, args, 1, { eventClass: KeyEventClass.hash, event, isEmpty });
 }
 
-function cancelUnusedTimer(context: CommandContext, args: Arguments, hashes: Hashes): void {
+function cancelUnusedTimer(context: DataContext, args: Arguments, hashes: Hashes): void {
   const beforeMs = hashes.clearUnusedExpiry();
   if (beforeMs !== 0) scheduleFields(context, args, hashes, beforeMs);
 }

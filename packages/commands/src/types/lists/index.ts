@@ -1,4 +1,4 @@
-import type { FamilyHandlers } from '../../engine/command-handler.ts';
+import type { DataHandlers } from '../../data/context.ts';
 import {
   lindexCommand,
   linsertCommand,
@@ -23,7 +23,7 @@ import {
   rpopCommand,
 } from './pops.ts';
 
-export const LISTS: FamilyHandlers<'lists'> = {
+export const LISTS: DataHandlers<'lists'> = {
   lpush: lpushCommand,
   rpush: rpushCommand,
   lpushx: lpushxCommand,

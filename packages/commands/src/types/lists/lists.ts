@@ -3,12 +3,11 @@
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
 import { countAt, signedCountAt } from '../../data/argument-readers.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import { replyWithRun } from '../../data/listpack-replies.ts';
 import { deleteKey } from '../../data/lookup.ts';
 import { NumberList } from '../../data/results/number-list.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { createList, listOf, openForRead, openForWrite } from './open-list.ts';
 
 const RANK_IS_ZERO =
@@ -17,24 +16,24 @@ const RANK_IS_ZERO =
 
 // ---- adding ------------------------------------------------------------------------------------------------------
 
-export function lpushCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lpushCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   push(context, args, reply, true, false);
 }
 
-export function rpushCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function rpushCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   push(context, args, reply, false, false);
 }
 
-export function lpushxCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lpushxCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   push(context, args, reply, true, true);
 }
 
-export function rpushxCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function rpushxCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   push(context, args, reply, false, true);
 }
 
 function push(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   atFront: boolean,
@@ -55,7 +54,7 @@ function push(
   context.changed(args, 1, KeyEventClass.list, atFront ? 'lpush' : 'rpush');
 }
 
-export function linsertCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function linsertCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const isBehind = isWord(args, 2, 'AFTER');
   if (!isBehind && !isWord(args, 2, 'BEFORE')) {
     context.error(SYNTAX_ERROR);
@@ -82,12 +81,12 @@ export function linsertCommand(context: CommandContext, args: Arguments, reply: 
 
 // ---- reading -----------------------------------------------------------------------------------------------------
 
-export function llenCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function llenCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const found = openForRead(context, args, 1);
   if (found !== null) reply.integer(found ? listOf(context).length : 0);
 }
 
-export function lindexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lindexCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const found = openForRead(context, args, 1);
   if (found === null) return;
   const isThere = found && passElement(context, args, 2);
@@ -101,7 +100,7 @@ export function lindexCommand(context: CommandContext, args: Arguments, reply: R
  * Passes the element at the position that argument `i` gives. Returns false if there is none, and null if the argument is no
  * integer: the client has got the error then.
  */
-function passElement(context: CommandContext, args: Arguments, i: number): boolean | null {
+function passElement(context: DataContext, args: Arguments, i: number): boolean | null {
   const list = listOf(context);
   const position = integerOf(args, i);
   if (position === null) {
@@ -126,7 +125,7 @@ function rangeOf(first: number | bigint, last: number | bigint, length: number):
   return start < end ? { start, end } : { start: 0, end: 0 };
 }
 
-export function lrangeCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lrangeCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const first = integerOf(args, 2);
   const last = integerOf(args, 3);
   if (first === null || last === null) {
@@ -145,7 +144,7 @@ export function lrangeCommand(context: CommandContext, args: Arguments, reply: R
 
 /** Replies with `count` elements: those behind a position, or from that position backwards. */
 export function replyWithElements(
-  context: CommandContext,
+  context: DataContext,
   reply: ReplyWriter,
   position: number,
   count: number,
@@ -178,7 +177,7 @@ interface Search {
   maxlen: number;
 }
 
-export function lposCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lposCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const search = searchOf(context, args);
   if (search === null) return;
   const { count } = search;
@@ -195,7 +194,7 @@ export function lposCommand(context: CommandContext, args: Arguments, reply: Rep
 }
 
 function positionsOf(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   { rank, count, maxlen }: Search,
 ): NumberList {
@@ -216,7 +215,7 @@ function positionsOf(
   return positions;
 }
 
-function searchOf(context: CommandContext, args: Arguments): Search | null {
+function searchOf(context: DataContext, args: Arguments): Search | null {
   const search: Search = { rank: 1, count: null, maxlen: 0 };
   for (let i = 3; i < args.count; i += 2) {
     let value: number | null = null;
@@ -236,7 +235,7 @@ function searchOf(context: CommandContext, args: Arguments): Search | null {
   return search;
 }
 
-function rankAt(context: CommandContext, args: Arguments, i: number): number | null {
+function rankAt(context: DataContext, args: Arguments, i: number): number | null {
   const rank = signedCountAt(context, args, i);
   if (rank !== 0) return rank;
   context.error(RANK_IS_ZERO);
@@ -245,7 +244,7 @@ function rankAt(context: CommandContext, args: Arguments, i: number): number | n
 
 // ---- changing and removing ---------------------------------------------------------------------------------------
 
-export function lsetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lsetCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const found = openForWrite(context, args, 1);
   if (found === null) return;
   if (!found) {
@@ -263,7 +262,7 @@ export function lsetCommand(context: CommandContext, args: Arguments, reply: Rep
   reply.simple('OK');
 }
 
-export function lremCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lremCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const wanted = signedCountAt(context, args, 2);
   if (wanted === null) return;
   const found = openForWrite(context, args, 1);
@@ -284,7 +283,7 @@ export function lremCommand(context: CommandContext, args: Arguments, reply: Rep
   reply.integer(removed);
 }
 
-export function ltrimCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function ltrimCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const first = integerOf(args, 2);
   const last = integerOf(args, 3);
   if (first === null || last === null) {

@@ -5,10 +5,8 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { sameBytes } from '../../bytes/bytes.ts';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import { deadlineAt } from '../../data/argument-readers.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
-import { Sink } from '../../services/propagation/change-feed.ts';
 import { createList, listOf, openForWrite, removeEnd } from './open-list.ts';
 import { isFrontAt } from './pops.ts';
 
@@ -23,20 +21,16 @@ const RIGHT_TO_LEFT: Move = { fromFront: false, toFront: true };
 const moved = new CommandBuffer();
 const half = new CommandBuffer();
 
-export function lmoveCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lmoveCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const move = moveAt(context, args);
   if (move !== null && !moveElement(context, args, reply, move)) reply.null();
 }
 
-export function rpoplpushCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function rpoplpushCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!moveElement(context, args, reply, RIGHT_TO_LEFT)) reply.null();
 }
 
-export function blmoveCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function blmoveCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const move = moveAt(context, args);
   if (move === null || !moveOrBlock(context, args, reply, move, 5)) return;
   if (!context.isPropagated) return;
@@ -44,17 +38,13 @@ export function blmoveCommand(context: CommandContext, args: Arguments, reply: R
   for (let i = 1; i <= 4; i++) command.argument(args, i);
 }
 
-export function brpoplpushCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function brpoplpushCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!moveOrBlock(context, args, reply, RIGHT_TO_LEFT, 3) || !context.isPropagated) return;
   context.propagateAs('RPOPLPUSH').argument(args, 1).argument(args, 2);
 }
 
 /** Reads arguments 3 and 4, which are `LEFT` or `RIGHT`. Null: the client has got an error. */
-function moveAt(context: CommandContext, args: Arguments): Move | null {
+function moveAt(context: DataContext, args: Arguments): Move | null {
   const fromFront = isFrontAt(args, 3);
   const toFront = isFrontAt(args, 4);
   if (fromFront !== null && toFront !== null) return { fromFront, toFront };
@@ -64,7 +54,7 @@ function moveAt(context: CommandContext, args: Arguments): Move | null {
 
 /** Returns whether an element was moved. */
 function moveOrBlock(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   move: Move,
@@ -80,7 +70,7 @@ function moveOrBlock(
 
 /** Moves an element from the list of argument 1 to that of argument 2. Returns false if there is none: nothing is answered then. */
 function moveElement(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   { fromFront, toFront }: Move,
@@ -111,17 +101,15 @@ function moveElement(
     openForWrite(context, args, 1);
     removeEnd(context, args, 1, fromFront, 1);
   }
-  if (context.server.feed.hasListeners) feedHalves(context, args, { fromFront, toFront });
+  if (context.isFollowed) feedHalves(context, args, { fromFront, toFront });
   reply.bulk(moved.buffer, moved.starts[0], moved.ends[0]);
   return true;
 }
 
 /** A migration gets the move as a push and a pop, because its target may have only one of the two lists. */
-function feedHalves({ server, session }: CommandContext, args: Arguments, move: Move): void {
-  const feed = (): void => server.propagation.add(session.database, half, false, Sink.migration);
+function feedHalves(context: DataContext, args: Arguments, move: Move): void {
   half.begin(move.toFront ? 'LPUSH' : 'RPUSH');
-  half.argument(args, 2).argument(moved, 0);
-  feed();
-  half.begin(move.fromFront ? 'LPOP' : 'RPOP').argument(args, 1);
-  feed();
+  context.propagateToMigration(half.argument(args, 2).argument(moved, 0));
+  half.begin(move.fromFront ? 'LPOP' : 'RPOP');
+  context.propagateToMigration(half.argument(args, 1));
 }

@@ -8,34 +8,33 @@ import {
   findCollectionForRead,
   findCollectionForWrite,
 } from '../../data/collection-keys.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 
 /** The object that reads and changes the list that was opened last. */
-export function listOf(context: CommandContext): List {
-  return context.server.keyspace.collections.list;
+export function listOf(context: DataContext): List {
+  return context.collections.list;
 }
 
 /**
  * Opens the list of argument `i` to answer with its elements. Returns false if the key does not exist, and null if it holds
  * something else: the client has got the error then.
  */
-export function openForRead(context: CommandContext, args: Arguments, i: number): boolean | null {
+export function openForRead(context: DataContext, args: Arguments, i: number): boolean | null {
   return openFound(context, findCollectionForRead(context, args, i, ValueKind.list));
 }
 
 /** As {@link openForRead}, for a command that is about to change the list. */
-export function openForWrite(context: CommandContext, args: Arguments, i: number): boolean | null {
+export function openForWrite(context: DataContext, args: Arguments, i: number): boolean | null {
   return openFound(context, findCollectionForWrite(context, args, i, ValueKind.list));
 }
 
-function openFound(context: CommandContext, exists: boolean | null): boolean | null {
+function openFound(context: DataContext, exists: boolean | null): boolean | null {
   if (exists) listOf(context).open(context.database.foundCell);
   return exists;
 }
 
 /** Creates a list without elements under the key of argument `i`, which does not exist. */
-export function createList(context: CommandContext, args: Arguments, i: number): void {
+export function createList(context: DataContext, args: Arguments, i: number): void {
   const { database, slot } = context;
   context.creating(args, i);
   database.createCollection(slot, args.buffer, args.starts[i], args.ends[i], ValueKind.list, 1);
@@ -47,7 +46,7 @@ export function createList(context: CommandContext, args: Arguments, i: number):
  * the length.
  */
 export function removeEnd(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   atFront: boolean,
@@ -61,7 +60,7 @@ export function removeEnd(
 
 /** As {@link removeEnd}, for the first or the last element, after it has been passed. */
 export function removePassed(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   atFront: boolean,
@@ -74,7 +73,7 @@ export function removePassed(
 
 /** Deletes the key if `isAll`, and reports the change. */
 function finishPop(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   atFront: boolean,

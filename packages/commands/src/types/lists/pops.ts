@@ -6,20 +6,20 @@ import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
 import { countAt, deadlineAt } from '../../data/argument-readers.ts';
+import type { DataContext } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { replyWithElements } from './lists.ts';
 import { listOf, openForWrite, removeEnd, removePassed } from './open-list.ts';
 
-export function lpopCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lpopCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   pop(context, args, reply, true);
 }
 
-export function rpopCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function rpopCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   pop(context, args, reply, false);
 }
 
-function pop(context: CommandContext, args: Arguments, reply: ReplyWriter, atFront: boolean): void {
+function pop(context: DataContext, args: Arguments, reply: ReplyWriter, atFront: boolean): void {
   if (args.count > 3) {
     context.arityError();
     return;
@@ -40,7 +40,7 @@ function pop(context: CommandContext, args: Arguments, reply: ReplyWriter, atFro
 
 /** Pops an element of the open list, which is that of argument `i`. */
 function popOne(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   i: number,
@@ -55,7 +55,7 @@ function popOne(
 
 /** As {@link popOne}, for up to `count` elements. Returns how many it has popped. */
 function popSeveral(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   i: number,
@@ -83,7 +83,7 @@ interface Pop {
 
 /** Returns false if none of the keys exists: nothing is answered then. */
 function popFirst(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   { firstKey, lastKey, atFront, count }: Pop,
@@ -107,7 +107,7 @@ function popFirst(
 }
 
 function popOrBlock(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   pop: Pop,
@@ -119,28 +119,28 @@ function popOrBlock(
   else context.blockOnKeys(args, pop.firstKey, pop.lastKey, ValueKind.list, deadlineMs);
 }
 
-export function blpopCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function blpopCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const pop: Pop = { firstKey: 1, lastKey: args.count - 2, atFront: true, count: null };
   popOrBlock(context, args, reply, pop, args.count - 1);
 }
 
-export function brpopCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function brpopCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const pop: Pop = { firstKey: 1, lastKey: args.count - 2, atFront: false, count: null };
   popOrBlock(context, args, reply, pop, args.count - 1);
 }
 
-export function lmpopCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lmpopCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const pop = popAt(context, args, 1);
   if (pop !== null && !popFirst(context, args, reply, pop)) reply.nullArray();
 }
 
-export function blmpopCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function blmpopCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const pop = popAt(context, args, 2);
   if (pop !== null) popOrBlock(context, args, reply, pop, 1);
 }
 
 /** Reads `numkeys key... LEFT|RIGHT [COUNT count]` from argument `i` on. Null: the client has got an error. */
-function popAt(context: CommandContext, args: Arguments, i: number): Pop | null {
+function popAt(context: DataContext, args: Arguments, i: number): Pop | null {
   const keys = countAt(context, args, i, 1, 'ERR numkeys should be greater than 0');
   if (keys === null) return null;
   const lastKey = i + keys;

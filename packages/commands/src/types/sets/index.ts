@@ -1,4 +1,4 @@
-import type { FamilyHandlers } from '../../engine/command-handler.ts';
+import type { DataHandlers } from '../../data/context.ts';
 import {
   saddCommand,
   scardCommand,
@@ -20,7 +20,7 @@ import {
   sunionstoreCommand,
 } from './set-operations.ts';
 
-export const SETS: FamilyHandlers<'sets'> = {
+export const SETS: DataHandlers<'sets'> = {
   sadd: saddCommand,
   srem: sremCommand,
   sismember: sismemberCommand,

@@ -11,13 +11,11 @@ import {
   storeDraft,
 } from '../../data/collection-keys.ts';
 import { collectionScanCommand } from '../../data/collection-scan.ts';
-import type { CommandHandler } from '../../engine/command-handler.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
+import { type DataContext, type DataHandler, KeyEventClass } from '../../data/context.ts';
 
 /** Opens the set of argument `i` to read it. False if the key does not exist, null if the client has got an error. */
 export function openSetForRead(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
 ): Sets | false | null {
@@ -27,7 +25,7 @@ export function openSetForRead(
 
 /** Like {@link openSetForRead}, for a command that is about to change the set. */
 export function openSetForWrite(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
 ): Sets | false | null {
@@ -35,27 +33,27 @@ export function openSetForWrite(
   return exists === true ? openFoundSet(context) : exists;
 }
 
-function openFoundSet(context: CommandContext): Sets {
-  const { sets } = context.server.keyspace.collections;
+function openFoundSet(context: DataContext): Sets {
+  const { sets } = context.collections;
   sets.open(context.database.foundCell);
   return sets;
 }
 
-export function saddCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function saddCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const found = openSetForWrite(context, args, 1);
   if (found !== null) reply.integer(addMembers(context, args, 1, found, 2, args.count));
 }
 
 /** Adds arguments `from` up to `end` to the set of argument `i`, which is open if it exists. Returns how many are new. */
 function addMembers(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   found: Sets | false,
   from: number,
   end: number,
 ): number {
-  const { sets, draft } = context.server.keyspace.collections;
+  const { sets, draft } = context.collections;
   if (found === false) sets.create(draft);
   const { buffer, starts, ends } = args;
   if (end - from > 1) sets.expect(end - from, found !== false || integerOf(args, from) !== null);
@@ -66,7 +64,7 @@ function addMembers(
   return added;
 }
 
-export function sremCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function sremCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openSetForWrite(context, args, 1);
   if (sets === null) return;
   const { buffer, starts, ends } = args;
@@ -80,7 +78,7 @@ export function sremCommand(context: CommandContext, args: Arguments, reply: Rep
 
 /** Members of the open set of argument 1 have been removed. */
 export function membersRemoved(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   sets: Sets,
   event: string,
@@ -89,21 +87,13 @@ export function membersRemoved(
   elementsRemoved(context, args, 1, { eventClass: KeyEventClass.set, event, isEmpty });
 }
 
-export function sismemberCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function sismemberCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openSetForRead(context, args, 1);
   if (sets === null) return;
   reply.integer(sets !== false && sets.has(args.buffer, args.starts[2], args.ends[2]) ? 1 : 0);
 }
 
-export function smismemberCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function smismemberCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openSetForRead(context, args, 1);
   if (sets === null) return;
   const { buffer, starts, ends, count } = args;
@@ -113,16 +103,12 @@ export function smismemberCommand(
   }
 }
 
-export function scardCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function scardCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openSetForRead(context, args, 1);
   if (sets !== null) reply.integer(sets === false ? 0 : sets.count);
 }
 
-export function smembersCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function smembersCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openSetForRead(context, args, 1);
   if (sets === null) return;
   reply.set(sets === false ? 0 : sets.count);
@@ -138,7 +124,7 @@ export function writeMember(sets: Sets, reply: ReplyWriter): void {
   reply.bulk(sets.memberBytes, sets.memberStart, sets.memberEnd);
 }
 
-export function smoveCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function smoveCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const { buffer, starts, ends } = args;
   const exists = findCollectionForWrite(context, args, 1, ValueKind.set);
   if (exists === null) return;
@@ -157,7 +143,7 @@ export function smoveCommand(context: CommandContext, args: Arguments, reply: Re
   reply.integer(1);
 }
 
-export const sscanCommand: CommandHandler = collectionScanCommand({
+export const sscanCommand: DataHandler = collectionScanCommand({
   open: (context, args) => openSetForRead(context, args, 1),
   withName: (sets: Sets, use) => use(sets.memberBytes, sets.memberStart, sets.memberEnd),
 });

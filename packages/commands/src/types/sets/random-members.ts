@@ -4,12 +4,11 @@ import type { Sets } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf } from '../../bytes/bytes.ts';
 import { signedCountAt } from '../../data/argument-readers.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
 import { deleteKey, propagateDeletion } from '../../data/lookup.ts';
 import { randomBelow } from '../../data/random-choice.ts';
 import { writeRandomElements } from '../../data/random-elements.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import {
   membersRemoved,
   openSetForRead,
@@ -18,7 +17,7 @@ import {
   writeMembers,
 } from './members.ts';
 
-export function spopCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function spopCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const hasCount = args.count > 2;
   const count = hasCount ? poppedCount(context, args) : 1;
   if (count === null) return;
@@ -35,7 +34,7 @@ export function spopCommand(context: CommandContext, args: Arguments, reply: Rep
 }
 
 /** Null: the client has got the error. */
-function poppedCount(context: CommandContext, args: Arguments): number | null {
+function poppedCount(context: DataContext, args: Arguments): number | null {
   const count = integerOf(args, 2);
   if (args.count > 3) context.error(SYNTAX_ERROR);
   else if (count === null || count < 0) {
@@ -44,7 +43,7 @@ function poppedCount(context: CommandContext, args: Arguments): number | null {
   return null;
 }
 
-function popAll(context: CommandContext, args: Arguments, sets: Sets, reply: ReplyWriter): void {
+function popAll(context: DataContext, args: Arguments, sets: Sets, reply: ReplyWriter): void {
   writeMembers(sets, reply);
   deleteKey(context, args, 1);
   context.changed(args, 1, KeyEventClass.set, 'spop');
@@ -53,13 +52,13 @@ function popAll(context: CommandContext, args: Arguments, sets: Sets, reply: Rep
 }
 
 function popSome(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   sets: Sets,
   count: number,
   reply: ReplyWriter,
 ): void {
-  const { random } = context.server.ports;
+  const { random } = context;
   // Another server would choose other members.
   const removal = context.isPropagated ? context.propagateAs('SREM').argument(args, 1) : null;
   for (let i = 0; i < count; i++) {
@@ -72,11 +71,11 @@ function popSome(
 }
 
 export function srandmemberCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const { random } = context.server.ports;
+  const { random } = context;
   if (args.count > 3) {
     context.error(SYNTAX_ERROR);
     return;

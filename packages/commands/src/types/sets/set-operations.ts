@@ -5,25 +5,19 @@ import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, parseInteger } from '../../bytes/bytes.ts';
 import { findCollectionForRead, storeDraft } from '../../data/collection-keys.ts';
+import { type DataContext, type DataHandler, KeyEventClass } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
 import { deleteKey } from '../../data/lookup.ts';
 import { CollectedReplies } from '../../data/results/collected-replies.ts';
 import { subtractsByRemoval } from '../../data/results/difference.ts';
 import { requireWorkingMemory } from '../../data/results/working-memory.ts';
-import type { CommandHandler } from '../../engine/command-handler.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { dropResult } from '../sorted-sets/results.ts';
 import { writeMember, writeMembers } from './members.ts';
 
 /** Gets the members of a result one after the other, as the current one of a set. Returns whether it wants more. */
 type MemberVisitor = (from: Sets) => boolean;
 /** Finds the members of a result. `sources` holds the values of the keys, null for those that do not exist. */
-type Operation = (
-  context: CommandContext,
-  sources: readonly Source[],
-  visit: MemberVisitor,
-) => void;
+type Operation = (context: DataContext, sources: readonly Source[], visit: MemberVisitor) => void;
 type Source = SourceCell | null;
 
 class SourceCell extends BufferCell {
@@ -36,13 +30,13 @@ const SOURCE_BYTES = 104;
 
 /** The values of arguments `from` up to `end`. Null: one of them is no set, and the client has got the error. */
 function sourcesOf(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   from: number,
   end: number,
 ): Source[] | null {
   const { database } = context;
-  const { sets } = context.server.keyspace.collections;
+  const { sets } = context.collections;
   requireWorkingMemory(context, (end - from) * SOURCE_BYTES);
   const sources: Source[] = [];
   for (let i = from; i < end; i++) {
@@ -61,7 +55,7 @@ function sourcesOf(
 
 /** Looks the members of the smallest set up in all others. */
 const intersect: Operation = (context, sources, visit) => {
-  const { sets, otherSets } = context.server.keyspace.collections;
+  const { sets, otherSets } = context.collections;
   if (sources.includes(null)) return;
   const others = (sources as readonly SourceCell[]).slice().sort((a, b) => a.count - b.count);
   sets.open(others.shift() as SourceCell);
@@ -77,7 +71,7 @@ const subtract: Operation = (context, sources, visit) => {
   const [first] = sources;
   if (first === null) return;
   const others = subtrahendsOf(sources);
-  const { sets, otherSets } = context.server.keyspace.collections;
+  const { sets, otherSets } = context.collections;
   sets.open(first);
   const isInAny = (): boolean =>
     others.some((cell) => {
@@ -99,7 +93,7 @@ function needsRemoval(operation: Operation, sources: readonly Source[]): boolean
 
 /** Visits members of several sets several times. */
 const unite: Operation = (context, sources, visit) => {
-  const { sets } = context.server.keyspace.collections;
+  const { sets } = context.collections;
   for (const cell of sources) {
     if (cell === null) continue;
     sets.open(cell);
@@ -107,7 +101,7 @@ const unite: Operation = (context, sources, visit) => {
   }
 };
 
-function findsIntegersOnly(context: CommandContext, sources: readonly Source[]): boolean {
+function findsIntegersOnly(context: DataContext, sources: readonly Source[]): boolean {
   let isInteger = true;
   intersect(context, sources, ({ memberBytes, memberStart, memberEnd }) => {
     isInteger = parseInteger(memberBytes, memberStart, memberEnd) !== null;
@@ -117,12 +111,8 @@ function findsIntegersOnly(context: CommandContext, sources: readonly Source[]):
 }
 
 /** Adds what an operation finds to a new set in `Collections.draft`. */
-function buildResult(
-  context: CommandContext,
-  operation: Operation,
-  sources: readonly Source[],
-): Sets {
-  const { setResult, draft } = context.server.keyspace.collections;
+function buildResult(context: DataContext, operation: Operation, sources: readonly Source[]): Sets {
+  const { setResult, draft } = context.collections;
   setResult.create(draft);
   // An intersection keeps the order of its smallest set, unless it has integers only.
   if (operation === intersect && !findsIntegersOnly(context, sources)) setResult.expect(0, false);
@@ -140,7 +130,7 @@ function buildResult(
   return setResult;
 }
 
-function replyCommand(operation: Operation): CommandHandler {
+function replyCommand(operation: Operation): DataHandler {
   return (context, args, reply) => {
     const sources = sourcesOf(context, args, 1, args.count);
     if (sources === null) return;
@@ -161,11 +151,11 @@ function replyCommand(operation: Operation): CommandHandler {
   };
 }
 
-export const sinterCommand: CommandHandler = replyCommand(intersect);
-export const sunionCommand: CommandHandler = replyCommand(unite);
-export const sdiffCommand: CommandHandler = replyCommand(subtract);
+export const sinterCommand: DataHandler = replyCommand(intersect);
+export const sunionCommand: DataHandler = replyCommand(unite);
+export const sdiffCommand: DataHandler = replyCommand(subtract);
 
-function storeCommand(operation: Operation, event: string): CommandHandler {
+function storeCommand(operation: Operation, event: string): DataHandler {
   return (context, args, reply) => {
     const sources = sourcesOf(context, args, 2, args.count);
     if (sources === null) return;
@@ -181,15 +171,11 @@ function storeCommand(operation: Operation, event: string): CommandHandler {
   };
 }
 
-export const sinterstoreCommand: CommandHandler = storeCommand(intersect, 'sinterstore');
-export const sunionstoreCommand: CommandHandler = storeCommand(unite, 'sunionstore');
-export const sdiffstoreCommand: CommandHandler = storeCommand(subtract, 'sdiffstore');
+export const sinterstoreCommand: DataHandler = storeCommand(intersect, 'sinterstore');
+export const sunionstoreCommand: DataHandler = storeCommand(unite, 'sunionstore');
+export const sdiffstoreCommand: DataHandler = storeCommand(subtract, 'sdiffstore');
 
-export function sintercardCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function sintercardCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const keyCount = integerOf(args, 1);
   if (keyCount === null || keyCount < 1) {
     context.error('ERR numkeys should be greater than 0');

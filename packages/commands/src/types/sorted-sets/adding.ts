@@ -6,10 +6,9 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
 import { parseDouble } from '../../bytes/doubles.ts';
 import { storeDraft } from '../../data/collection-keys.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NOT_A_FLOAT, SYNTAX_ERROR } from '../../data/errors.ts';
 import { NumberList } from '../../data/results/number-list.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { openForWrite } from './lookup.ts';
 
 const Option = { nx: 1, xx: 2, gt: 4, lt: 8, ch: 16, incr: 32 } as const;
@@ -25,16 +24,16 @@ const LETTERS_FROM = 0x41;
 /** One list serves all commands. */
 const SCORES = new NumberList();
 
-export function zaddCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function zaddCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   add(context, args, reply, 0);
 }
 
-export function zincrbyCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function zincrbyCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   add(context, args, reply, Option.incr);
 }
 
 function add(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   givenOptions: number,
@@ -54,12 +53,7 @@ function add(
   const scores = SCORES;
   scores.clear();
   for (let i = first; i < args.count; i += 2) {
-    const score = parseDouble(
-      args.buffer,
-      args.starts[i],
-      args.ends[i],
-      context.session.isPrimaryLink,
-    );
+    const score = parseDouble(args.buffer, args.starts[i], args.ends[i], context.isFromPrimary);
     if (score === null) {
       context.error(NOT_A_FLOAT);
       return;
@@ -76,7 +70,7 @@ function add(
       return;
     }
     // A new key gets its value in one piece.
-    const { sortedSets, draft } = context.server.keyspace.collections;
+    const { sortedSets, draft } = context.collections;
     sortedSets.create(draft);
     sets = sortedSets;
   }
@@ -86,7 +80,7 @@ function add(
 
 /** Adds the members of argument `first` and every second one behind it. */
 function addAll(
-  context: CommandContext,
+  context: DataContext,
   sets: SortedSets,
   args: Arguments,
   reply: ReplyWriter,
@@ -115,7 +109,7 @@ function addAll(
 
 /** Adds `by` to the score of the member of argument `i`. */
 function increment(
-  context: CommandContext,
+  context: DataContext,
   sets: SortedSets,
   args: Arguments,
   reply: ReplyWriter,
@@ -143,12 +137,12 @@ function increment(
 
 /** Stores the sorted set if the key is new, and reports the change. */
 function scoresChanged(
-  context: CommandContext,
+  context: DataContext,
   sets: SortedSets,
   args: Arguments,
   event: string,
 ): void {
-  const { draft } = context.server.keyspace.collections;
+  const { draft } = context.collections;
   if (sets.cell === draft) storeDraft(context, args, 1, ValueKind.zset);
   context.changed(args, 1, KeyEventClass.sortedSet, event);
 }

@@ -5,12 +5,11 @@ import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
 import { parseDouble } from '../../bytes/doubles.ts';
+import type { DataContext, DataHandler } from '../../data/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../data/errors.ts';
 import { findForRead } from '../../data/lookup.ts';
 import { subtractsByRemoval } from '../../data/results/difference.ts';
 import { requireWorkingMemory } from '../../data/results/working-memory.ts';
-import type { CommandHandler } from '../../engine/command-handler.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { beginResult, dropResult, propagateResult, storeResult, writeMembers } from './results.ts';
 
 type Operation = 'union' | 'inter' | 'diff';
@@ -78,7 +77,7 @@ function weighted(score: number, weight: number): number {
 }
 
 /** ZUNION, ZINTER and ZDIFF. */
-export function combineCommand(operation: Operation): CommandHandler {
+export function combineCommand(operation: Operation): DataHandler {
   return (context, args, reply) => {
     const given = readOperands(context, args, 1, operation, 'members');
     if (given === null) return;
@@ -90,7 +89,7 @@ export function combineCommand(operation: Operation): CommandHandler {
 }
 
 /** ZUNIONSTORE, ZINTERSTORE and ZDIFFSTORE. */
-export function storeCommand(operation: Operation): CommandHandler {
+export function storeCommand(operation: Operation): DataHandler {
   return (context, args, reply) => {
     const given = readOperands(context, args, 2, operation, 'stored');
     if (given === null) return;
@@ -101,11 +100,7 @@ export function storeCommand(operation: Operation): CommandHandler {
   };
 }
 
-export function zintercardCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function zintercardCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const given = readOperands(context, args, 1, 'inter', 'count');
   if (given === null) return;
   const limit = given.options.limit || Number.POSITIVE_INFINITY;
@@ -117,7 +112,7 @@ export function zintercardCommand(
 // ---- the operations ------------------------------------------------------------------------------------------------
 
 function combine(
-  context: CommandContext,
+  context: DataContext,
   operation: Operation,
   operands: readonly Operand[],
   aggregate: CombineOptions['aggregate'],
@@ -140,7 +135,7 @@ function bySize(operands: readonly Operand[]): Operand[] {
 }
 
 function unite(
-  context: CommandContext,
+  context: DataContext,
   operands: readonly Operand[],
   aggregate: CombineOptions['aggregate'],
   result: SortedSets,
@@ -155,7 +150,7 @@ function unite(
   }
 }
 
-function subtract(context: CommandContext, operands: readonly Operand[], result: SortedSets): void {
+function subtract(context: DataContext, operands: readonly Operand[], result: SortedSets): void {
   const [first] = operands;
   const others = operands.filter(({ count }, i) => i > 0 && count > 0);
   const removes = subtractsByRemoval(first.count, others);
@@ -176,7 +171,7 @@ function subtract(context: CommandContext, operands: readonly Operand[], result:
 
 /** Visits the members that all sets have, with their joined scores, until `visit` returns false. */
 function forEachCommon(
-  context: CommandContext,
+  context: DataContext,
   operands: readonly Operand[],
   aggregate: CombineOptions['aggregate'],
   visit: MemberVisitor,
@@ -195,10 +190,10 @@ function forEachCommon(
 }
 
 /** Visits the members of a set until `visit` returns false. */
-function forEachMember(context: CommandContext, operand: Operand, visit: MemberVisitor): void {
+function forEachMember(context: DataContext, operand: Operand, visit: MemberVisitor): void {
   const { count, isSorted, hasScores } = operand;
   if (count === 0) return;
-  const { otherSortedSets, otherSets } = context.server.keyspace.collections;
+  const { otherSortedSets, otherSets } = context.collections;
   if (isSorted) {
     otherSortedSets.open(operand);
     let more = otherSortedSets.seek(0);
@@ -213,13 +208,13 @@ function forEachMember(context: CommandContext, operand: Operand, visit: MemberV
 
 /** The score that a set has for the current member of another one. Null if it does not have the member. */
 function scoreIn(
-  context: CommandContext,
+  context: DataContext,
   operand: Operand,
   { memberBytes, memberStart, memberEnd }: MemberSource,
 ): number | null {
   const { count, isSorted, hasScores } = operand;
   if (count === 0) return null;
-  const { sortedSets, sets } = context.server.keyspace.collections;
+  const { sortedSets, sets } = context.collections;
   if (!isSorted) {
     sets.open(operand);
     return sets.has(memberBytes, memberStart, memberEnd) ? 1 : null;
@@ -233,7 +228,7 @@ function scoreIn(
 
 /** Reads the keys, whose number is argument `countAt`, and the options behind them. Null: the client has got the error. */
 function readOperands(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   countAt: number,
   operation: Operation,
@@ -283,7 +278,7 @@ function readOperands(
 }
 
 function readWeights(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   from: number,
   operands: readonly Operand[],
@@ -293,7 +288,7 @@ function readWeights(
       args.buffer,
       args.starts[from + i],
       args.ends[from + i],
-      context.session.isPrimaryLink,
+      context.isFromPrimary,
     );
     if (weight === null) return 'ERR weight value is not a float';
     operand.weight = weight;
@@ -302,7 +297,7 @@ function readWeights(
 }
 
 /** Null if the key holds another type. */
-function operandAt(context: CommandContext, args: Arguments, i: number): Operand | null {
+function operandAt(context: DataContext, args: Arguments, i: number): Operand | null {
   const { database } = context;
   const operand = new Operand();
   if (!findForRead(context, args, i)) return operand;
@@ -312,7 +307,7 @@ function operandAt(context: CommandContext, args: Arguments, i: number): Operand
 
   // No key changes before the result is complete, so the value stays where it is.
   operand.show(foundBytes, foundStart, foundEnd);
-  const { sortedSets, sets } = context.server.keyspace.collections;
+  const { sortedSets, sets } = context.collections;
   const opened = isSorted ? sortedSets : sets;
   opened.open(operand);
   operand.isSorted = isSorted;

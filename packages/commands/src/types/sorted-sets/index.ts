@@ -1,4 +1,4 @@
-import type { FamilyHandlers } from '../../engine/command-handler.ts';
+import type { DataHandlers } from '../../data/context.ts';
 import { zaddCommand, zincrbyCommand } from './adding.ts';
 import { combineCommand, storeCommand, zintercardCommand } from './combining.ts';
 import {
@@ -12,7 +12,7 @@ import { blockingPopCommand, multiplePopCommand, popCommand } from './popping.ts
 import { countCommand, rangeCommand, removeRangeCommand, zrangestoreCommand } from './ranges.ts';
 import { zrandmemberCommand, zscanCommand } from './sampling.ts';
 
-export const SORTED_SETS: FamilyHandlers<'sortedSets'> = {
+export const SORTED_SETS: DataHandlers<'sortedSets'> = {
   zadd: zaddCommand,
   zincrby: zincrbyCommand,
   zrem: zremCommand,

@@ -8,12 +8,11 @@ import {
   findCollectionForRead,
   findCollectionForWrite,
 } from '../../data/collection-keys.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 
 /** Opens the sorted set of argument `i` to read it. False if the key does not exist, null if the client has got an error. */
 export function openForRead(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
 ): SortedSets | false | null {
@@ -23,7 +22,7 @@ export function openForRead(
 
 /** Like {@link openForRead}, for a command that is about to change the sorted set. */
 export function openForWrite(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
 ): SortedSets | false | null {
@@ -31,19 +30,19 @@ export function openForWrite(
   return exists === true ? openFound(context) : exists;
 }
 
-function openFound(context: CommandContext): SortedSets {
-  const { sortedSets } = context.server.keyspace.collections;
+function openFound(context: DataContext): SortedSets {
+  const { sortedSets } = context.collections;
   sortedSets.open(context.database.foundCell);
   return sortedSets;
 }
 
 /** Members of the open sorted set have been removed. Deletes the key of argument `i` if none are left. */
 export function membersRemoved(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   event: string,
 ): void {
-  const isEmpty = context.server.keyspace.collections.sortedSets.count === 0;
+  const isEmpty = context.collections.sortedSets.count === 0;
   elementsRemoved(context, args, i, { eventClass: KeyEventClass.sortedSet, event, isEmpty });
 }

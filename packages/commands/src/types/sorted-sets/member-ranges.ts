@@ -4,8 +4,8 @@ import type { SortedSets } from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf, printedOf } from '../../bytes/bytes.ts';
 import { doubleOf, parseDouble } from '../../bytes/doubles.ts';
+import type { DataContext } from '../../data/context.ts';
 import { NOT_AN_INTEGER } from '../../data/errors.ts';
-import type { CommandContext } from '../../engine/context.ts';
 
 const OPEN = 0x28;
 const CLOSED = 0x5b;
@@ -24,7 +24,7 @@ export type RangeKind = 'rank' | 'score' | 'name';
 
 /** The range between two arguments. Null: the client has got the error. */
 export function rangeBetween(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   low: number,
   high: number,
@@ -59,7 +59,7 @@ class RankRange implements MemberRange {
 }
 
 function rankRange(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   low: number,
   high: number,
@@ -96,13 +96,13 @@ interface ScoreBound {
 }
 
 function scoreRange(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   low: number,
   high: number,
 ): MemberRange | null {
-  const from = scoreBound(args, low, context.session.isPrimaryLink);
-  const to = scoreBound(args, high, context.session.isPrimaryLink);
+  const from = scoreBound(args, low, context.isFromPrimary);
+  const to = scoreBound(args, high, context.isFromPrimary);
   if (from !== null && to !== null) return new ScoreRange(from, to);
   context.error('ERR min or max is not a float');
   return null;
@@ -152,7 +152,7 @@ class NameRange implements MemberRange {
 }
 
 function nameRange(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   low: number,
   high: number,

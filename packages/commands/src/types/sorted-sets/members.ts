@@ -3,22 +3,21 @@
 import type { SortedSets } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
+import type { DataContext, DataHandler } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
-import type { CommandHandler } from '../../engine/command-handler.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { membersRemoved, openForRead, openForWrite } from './lookup.ts';
 
-export function zcardCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function zcardCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openForRead(context, args, 1);
   if (sets !== null) reply.integer(sets === false ? 0 : sets.count);
 }
 
-export function zscoreCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function zscoreCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openForRead(context, args, 1);
   if (sets !== null) replyWithScore(sets, args, 2, reply);
 }
 
-export function zmscoreCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function zmscoreCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openForRead(context, args, 1);
   if (sets === null) return;
   reply.array(args.count - 2);
@@ -37,7 +36,7 @@ function replyWithScore(
 }
 
 /** ZRANK and ZREVRANK. */
-export function rankCommand(isReverse: boolean): CommandHandler {
+export function rankCommand(isReverse: boolean): DataHandler {
   return (context, args, reply) => {
     const withScore = args.count > 3;
     if (args.count > 4) return context.arityError();
@@ -54,7 +53,7 @@ export function rankCommand(isReverse: boolean): CommandHandler {
   };
 }
 
-export function zremCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function zremCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openForWrite(context, args, 1);
   if (sets === null) return;
   let removed = 0;

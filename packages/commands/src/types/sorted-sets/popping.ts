@@ -5,16 +5,15 @@ import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
 import { countAt, deadlineAt } from '../../data/argument-readers.ts';
+import type { DataContext, DataHandler } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
-import type { CommandHandler } from '../../engine/command-handler.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { membersRemoved, openForWrite } from './lookup.ts';
 import { writeMembers } from './results.ts';
 
 type End = 'min' | 'max';
 
 /** ZPOPMIN and ZPOPMAX. */
-export function popCommand(end: End): CommandHandler {
+export function popCommand(end: End): DataHandler {
   return (context, args, reply) => {
     if (args.count > 3) {
       context.error(SYNTAX_ERROR);
@@ -33,7 +32,7 @@ export function popCommand(end: End): CommandHandler {
 
 /** Removes members of the sorted set of argument `i`, and writes them with their scores. */
 function pop(
-  context: CommandContext,
+  context: DataContext,
   sets: SortedSets,
   args: Arguments,
   i: number,
@@ -53,7 +52,7 @@ function pop(
 }
 
 /** BZPOPMIN and BZPOPMAX. */
-export function blockingPopCommand(end: End): CommandHandler {
+export function blockingPopCommand(end: End): DataHandler {
   return (context, args, reply) => {
     const last = args.count - 2;
     const deadlineMs = deadlineAt(context, args, last + 1);
@@ -64,7 +63,7 @@ export function blockingPopCommand(end: End): CommandHandler {
       wait(context, args, 1, last, deadlineMs, reply);
       return;
     }
-    const { sortedSets: sets } = context.server.keyspace.collections;
+    const { sortedSets: sets } = context.collections;
     reply.array(3);
     reply.bulk(args.buffer, args.starts[found], args.ends[found]);
     sets.seek(end === 'max' ? sets.count - 1 : 0);
@@ -79,7 +78,7 @@ export function blockingPopCommand(end: End): CommandHandler {
 }
 
 /** ZMPOP and BZMPOP. The number of keys is argument `keysAt`. */
-export function multiplePopCommand(keysAt: 1 | 2): CommandHandler {
+export function multiplePopCommand(keysAt: 1 | 2): DataHandler {
   return (context, args, reply) => {
     const options = readOptions(context, args, keysAt);
     if (options === null) return;
@@ -95,7 +94,7 @@ export function multiplePopCommand(keysAt: 1 | 2): CommandHandler {
       else reply.nullArray();
       return;
     }
-    const { sortedSets: sets } = context.server.keyspace.collections;
+    const { sortedSets: sets } = context.collections;
     const count = Math.min(limit, sets.count);
     reply.array(2);
     reply.bulk(args.buffer, args.starts[found], args.ends[found]);
@@ -114,7 +113,7 @@ interface PopOptions {
 }
 
 /** Reads the arguments from the number of keys, argument `at`, to the end. Null: the client has got the error. */
-function readOptions(context: CommandContext, args: Arguments, at: number): PopOptions | null {
+function readOptions(context: DataContext, args: Arguments, at: number): PopOptions | null {
   const keys = countAt(context, args, at, 1, 'ERR numkeys should be greater than 0');
   if (keys === null) return null;
   const last = at + keys;
@@ -135,7 +134,7 @@ function readOptions(context: CommandContext, args: Arguments, at: number): PopO
  * the key holds another type, and the client has got the error.
  */
 function openFirst(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   first: number,
   last: number,
@@ -150,7 +149,7 @@ function openFirst(
 
 /** Waits for one of the keys. Commands inside another one do not wait. */
 function wait(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   first: number,
   last: number,

@@ -3,9 +3,8 @@
 import type { SortedSets } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
+import type { DataContext, DataHandler } from '../../data/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
-import type { CommandHandler } from '../../engine/command-handler.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { membersRemoved, openForRead, openForWrite } from './lookup.ts';
 import { type MemberRange, type RangeKind, rangeBetween } from './member-ranges.ts';
 import { beginResult, storeNothing, storeResult, writeMembers } from './results.ts';
@@ -21,7 +20,7 @@ interface RangeOptions {
 }
 
 /** ZRANGE. Older commands have their kind and direction in the name. */
-export function rangeCommand(kind: RangeKind | null, isReverse: boolean | null): CommandHandler {
+export function rangeCommand(kind: RangeKind | null, isReverse: boolean | null): DataHandler {
   return (context, args, reply) => {
     const options = { kind, isReverse, withScores: false, offset: 0, limit: -1 };
     const range = readRange(context, args, 1, options);
@@ -42,7 +41,7 @@ export function rangeCommand(kind: RangeKind | null, isReverse: boolean | null):
 }
 
 export function zrangestoreCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
@@ -67,7 +66,7 @@ export function zrangestoreCommand(
 
 /** Reads the range and the options behind the key of argument `at`. Null: the client has got the error. */
 function readRange(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   at: number,
   options: RangeOptions,
@@ -135,7 +134,7 @@ function locate(range: MemberRange, sets: SortedSets, options: RangeOptions): vo
 }
 
 /** ZCOUNT and ZLEXCOUNT. */
-export function countCommand(kind: RangeKind): CommandHandler {
+export function countCommand(kind: RangeKind): DataHandler {
   return (context, args, reply) => {
     const range = rangeBetween(context, args, 2, 3, kind);
     if (range === null) return;
@@ -147,7 +146,7 @@ export function countCommand(kind: RangeKind): CommandHandler {
 }
 
 /** ZREMRANGEBYRANK, ZREMRANGEBYSCORE and ZREMRANGEBYLEX. */
-export function removeRangeCommand(kind: RangeKind, event: string): CommandHandler {
+export function removeRangeCommand(kind: RangeKind, event: string): DataHandler {
   return (context, args, reply) => {
     const range = rangeBetween(context, args, 2, 3, kind);
     if (range === null) return;

@@ -4,38 +4,36 @@ import { releaseTrees, type SortedSets } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import { type Arguments, formatDouble, type ReplyWriter } from '@slotmesh/resp';
 import { storeDraft } from '../../data/collection-keys.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { deleteKey } from '../../data/lookup.ts';
-import { sendReplacement } from '../../data/plain-commands.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { openForWrite } from './lookup.ts';
 
 const MEMBERS_PER_COMMAND = 512;
 
 /** Begins an empty sorted set without a key. {@link storeResult} must follow if `isStored`, else {@link dropResult}. */
-export function beginResult(context: CommandContext, isStored = true): SortedSets {
-  const { sortedSetResult, draft } = context.server.keyspace.collections;
+export function beginResult(context: DataContext, isStored = true): SortedSets {
+  const { sortedSetResult, draft } = context.collections;
   sortedSetResult.keepsNegativeZero = !isStored;
   sortedSetResult.create(draft);
   return sortedSetResult;
 }
 
 /** Frees the set or sorted set that the command has built. */
-export function dropResult(context: CommandContext): void {
-  const { blocks, draft } = context.server.keyspace.collections;
+export function dropResult(context: DataContext): void {
+  const { blocks, draft } = context.collections;
   releaseTrees(blocks, draft.bytes, draft.start);
   draft.clear();
 }
 
 /** Stores the sorted set that the command has built under the key of argument `i`, and replies with the number of its members. */
 export function storeResult(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   event: string,
   reply: ReplyWriter,
 ): void {
-  const { count } = context.server.keyspace.collections.sortedSetResult;
+  const { count } = context.collections.sortedSetResult;
   if (count === 0) {
     dropResult(context);
     storeNothing(context, args, i, reply);
@@ -47,10 +45,10 @@ export function storeResult(
 }
 
 /** Replicas get the result that was stored under the key of argument `i`, in the place of a command that they may not know. */
-export function propagateResult(context: CommandContext, args: Arguments, i: number): void {
+export function propagateResult(context: DataContext, args: Arguments, i: number): void {
   if (!context.isPropagated || !context.dirty) return;
   context.propagateAs('DEL').argument(args, i);
-  sendReplacement(context);
+  context.sendReplacement();
   const sets = openForWrite(context, args, i);
   if (!sets) return;
   let more = sets.seek(0);
@@ -59,13 +57,13 @@ export function propagateResult(context: CommandContext, args: Arguments, i: num
     for (let count = 0; more && count < MEMBERS_PER_COMMAND; count++, more = sets.next()) {
       add.word(formatDouble(sets.score)).bytes(sets.memberBytes, sets.memberStart, sets.memberEnd);
     }
-    sendReplacement(context);
+    context.sendReplacement();
   }
 }
 
 /** A result without members deletes the key. */
 export function storeNothing(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   reply: ReplyWriter,

@@ -5,18 +5,17 @@ import { type Arguments, formatDouble, type ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
 import { signedCountAt } from '../../data/argument-readers.ts';
 import { collectionScanCommand } from '../../data/collection-scan.ts';
+import type { DataContext, DataHandler } from '../../data/context.ts';
 import { OUT_OF_RANGE, SYNTAX_ERROR } from '../../data/errors.ts';
 import { randomBelow } from '../../data/random-choice.ts';
 import { writeRandomElements } from '../../data/random-elements.ts';
-import type { CommandHandler } from '../../engine/command-handler.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { openForRead } from './lookup.ts';
 
 /** With scores, a reply has two elements per member. */
 const COUNT_WITH_SCORES_MAX = 2 ** 62;
 
 export function zrandmemberCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
@@ -28,12 +27,12 @@ export function zrandmemberCommand(
   if (sets === null) return;
   if (sets === false) reply.null();
   else {
-    sets.seek(randomBelow(context.server.ports.random, sets.count));
+    sets.seek(randomBelow(context.random, sets.count));
     writeMember(sets, reply);
   }
 }
 
-function randomMembers(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+function randomMembers(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const count = signedCountAt(context, args, 2);
   if (count === null) return;
   const withScores = args.count === 4 && isWord(args, 3, 'WITHSCORES');
@@ -63,7 +62,7 @@ function writeMember(sets: SortedSets, reply: ReplyWriter): void {
   reply.bulk(sets.memberBytes, sets.memberStart, sets.memberEnd);
 }
 
-export const zscanCommand: CommandHandler = collectionScanCommand<SortedSets>({
+export const zscanCommand: DataHandler = collectionScanCommand<SortedSets>({
   open: (context, args) => openForRead(context, args, 1),
   withName: (sets, use) => use(sets.memberBytes, sets.memberStart, sets.memberEnd),
   // A string, unlike the scores of other commands.

@@ -4,10 +4,8 @@ import { type Int64, StreamId, type Streams } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
-import { sendReplacement } from '../../data/plain-commands.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { takesProducers } from './idempotence.ts';
 import { addId, idAt, newIdAt, replyWithId } from './ids.ts';
@@ -48,7 +46,7 @@ class TrimOptions {
 const OPTIONS = new TrimOptions();
 const ID = new StreamId();
 
-export function xaddCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xaddCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!readOptions(context, args, true)) return;
   const { idAt: at, idMode, thresholdAt, mayCreate } = OPTIONS;
   const fields = args.count - at - 1;
@@ -83,7 +81,7 @@ export function xaddCommand(context: CommandContext, args: Arguments, reply: Rep
   streams.append(ID, args, at + 1, args.count);
   if (OPTIONS.policy !== null && context.isPropagated) {
     addId(context.propagateStart(args, 2), ID).argumentsFrom(args, at + 1);
-    sendReplacement(context);
+    context.sendReplacement();
   }
   const removed = thresholdAt > 0 ? trim(context, args) : 0;
   saveStream(context, args, 1);
@@ -97,7 +95,7 @@ export function xaddCommand(context: CommandContext, args: Arguments, reply: Rep
 }
 
 /** Creates and opens an empty stream at argument `i`, where no key is. */
-export function createStream(context: CommandContext, args: Arguments, i: number): void {
+export function createStream(context: DataContext, args: Arguments, i: number): void {
   const { database, slot } = context;
   const { buffer, starts, ends } = args;
   database.createCollection(slot, buffer, starts[i], ends[i], ValueKind.stream, 0);
@@ -128,7 +126,7 @@ function hasSameMs(a: StreamId, b: StreamId): boolean {
   return a.msLow === b.msLow && a.msHigh === b.msHigh;
 }
 
-export function xtrimCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xtrimCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!readOptions(context, args, false)) return;
   const isOpen = openForWrite(context, args, 1);
   if (isOpen === null) return;
@@ -147,7 +145,7 @@ export function xtrimCommand(context: CommandContext, args: Arguments, reply: Re
   reply.integer(removed);
 }
 
-function trim(context: CommandContext, args: Arguments): number {
+function trim(context: DataContext, args: Arguments): number {
   const { isByLength, lengthMax, minId, isApproximate, limit, policy } = OPTIONS;
   const rule = { lengthMax, minId: isByLength ? null : minId, isApproximate, limit };
   if (policy === null || policy === 'KEEPREF') return streamsOf(context).trim(rule);
@@ -155,14 +153,14 @@ function trim(context: CommandContext, args: Arguments): number {
 }
 
 /** The last of the plain commands that replicas get for a command with a policy. */
-function propagateLength(context: CommandContext, args: Arguments, removed: number): void {
+function propagateLength(context: DataContext, args: Arguments, removed: number): void {
   context.dirty = removed > 0;
   if (!context.isPropagated) return;
   context.propagateAs('XTRIM').argument(args, 1).word('MAXLEN').integer(streamsOf(context).length);
 }
 
 /** Sends the command to replicas with the id that the entry has got, and with the exact limit that `~` has led to. */
-function propagate(context: CommandContext, args: Arguments, streams: Streams): void {
+function propagate(context: DataContext, args: Arguments, streams: Streams): void {
   const { thresholdAt, isApproximate, isByLength, idAt: at, idMode } = OPTIONS;
   const command = context.propagateStart(args, 1);
   for (let i = 1; i < args.count; i++) {
@@ -181,7 +179,7 @@ function propagate(context: CommandContext, args: Arguments, streams: Streams): 
 // ---- options -----------------------------------------------------------------------------------------------------
 
 /** Reads the options into {@link OPTIONS}, and the id of XADD into {@link ID}. False: the client has got an error. */
-function readOptions(context: CommandContext, args: Arguments, isAdd: boolean): boolean {
+function readOptions(context: DataContext, args: Arguments, isAdd: boolean): boolean {
   const options = OPTIONS;
   options.thresholdAt = 0;
   options.isApproximate = false;
@@ -229,7 +227,7 @@ function readOptions(context: CommandContext, args: Arguments, isAdd: boolean): 
 }
 
 /** Reads MAXLEN or MINID, which stands at argument `i`. */
-function readThreshold(context: CommandContext, args: Arguments, i: number): boolean {
+function readThreshold(context: DataContext, args: Arguments, i: number): boolean {
   const options = OPTIONS;
   if (options.thresholdAt > 0) {
     context.error('ERR syntax error, MAXLEN and MINID options at the same time are not compatible');
@@ -252,7 +250,7 @@ function readThreshold(context: CommandContext, args: Arguments, i: number): boo
 }
 
 /** Sets how many entries may be removed. Returns an error if LIMIT does not fit the other options. */
-function readLimit(context: CommandContext, given: Int64 | null, isAdd: boolean): string | null {
+function readLimit(context: DataContext, given: Int64 | null, isAdd: boolean): string | null {
   const { thresholdAt, isApproximate } = OPTIONS;
   // A change that is repeated has the exact threshold, and the old LIMIT with it.
   const limit = context.isReplayed ? 0 : given;
@@ -269,8 +267,8 @@ function readLimit(context: CommandContext, given: Int64 | null, isAdd: boolean)
   return null;
 }
 
-function defaultLimit(context: CommandContext): number {
-  const { streamNodeMaxEntries } = context.server.keyspace.collections.limits;
+function defaultLimit(context: DataContext): number {
+  const { streamNodeMaxEntries } = context.collections.limits;
   const limit = NODES_MAX * streamNodeMaxEntries;
   return limit > 0 ? Math.min(limit, LIMIT_MAX) : LIMIT_IF_UNLIMITED;
 }

@@ -1,8 +1,7 @@
 // Hot path: the consumer in whose name a client reads or claims entries; bench in apps/node/bench/streams.bench.ts.
 
 import { type Int64, plus } from '@slotmesh/collections';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { streamsOf } from './find-stream.ts';
 import { type GroupArguments, propagateConsumer } from './propagate-group.ts';
 
@@ -12,11 +11,7 @@ export const DELIVERY_COUNT_MAX: bigint = 2n ** 63n - 1n;
  * Selects the consumer whose name follows that of the group, and notes that it was seen. Creates it if it does not exist. `isActive`: it gets
  * entries that it has to acknowledge.
  */
-export function useConsumer(
-  context: CommandContext,
-  names: GroupArguments,
-  isActive: boolean,
-): void {
+export function useConsumer(context: DataContext, names: GroupArguments, isActive: boolean): void {
   const { groups } = streamsOf(context);
   const { nowMs } = context;
   const { args, key, group } = names;

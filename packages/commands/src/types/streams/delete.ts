@@ -4,9 +4,8 @@ import { StreamId } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
 import { countAt } from '../../data/argument-readers.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { findGroup, openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { idAt } from './ids.ts';
 import {
@@ -26,16 +25,16 @@ const KEY = 1;
 const GROUP = 2;
 const ID = new StreamId();
 
-export function xdelexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xdelexCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   deleteEntries(context, args, reply, false);
 }
 
-export function xackdelCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xackdelCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   deleteEntries(context, args, reply, true);
 }
 
 function deleteEntries(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   acknowledges: boolean,
@@ -76,7 +75,7 @@ interface DeleteOptions {
 }
 
 /** Null: the client has got an error. */
-function optionsOf(context: CommandContext, args: Arguments, from: number): DeleteOptions | null {
+function optionsOf(context: DataContext, args: Arguments, from: number): DeleteOptions | null {
   let policy: ReferencePolicy | null = null;
   let first = 0;
   let end = 0;

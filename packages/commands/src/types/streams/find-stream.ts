@@ -5,27 +5,27 @@ import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { printedOf } from '../../bytes/bytes.ts';
 import { findCollectionForRead, findCollectionForWrite } from '../../data/collection-keys.ts';
-import type { CommandContext } from '../../engine/context.ts';
+import type { DataContext } from '../../data/context.ts';
 
 /** The object that reads and changes streams, one at a time. */
-export function streamsOf(context: CommandContext): Streams {
-  return context.server.keyspace.collections.streams;
+export function streamsOf(context: DataContext): Streams {
+  return context.collections.streams;
 }
 
 /**
  * Opens the stream at argument `i`, and counts whether it was there. False: the key does not exist. Null: it holds something else, and the
  * client has got the error.
  */
-export function openForRead(context: CommandContext, args: Arguments, i: number): boolean | null {
+export function openForRead(context: DataContext, args: Arguments, i: number): boolean | null {
   return openFound(context, findCollectionForRead(context, args, i, ValueKind.stream));
 }
 
 /** As {@link openForRead}, for a command that is about to change the stream. */
-export function openForWrite(context: CommandContext, args: Arguments, i: number): boolean | null {
+export function openForWrite(context: DataContext, args: Arguments, i: number): boolean | null {
   return openFound(context, findCollectionForWrite(context, args, i, ValueKind.stream));
 }
 
-function openFound(context: CommandContext, exists: boolean | null): boolean | null {
+function openFound(context: DataContext, exists: boolean | null): boolean | null {
   if (exists) streamsOf(context).open(context.database.foundCell);
   return exists;
 }
@@ -34,21 +34,15 @@ function openFound(context: CommandContext, exists: boolean | null): boolean | n
  * Stores the changes of the open stream, which is at argument `i`. Changes of its groups do not count as changes of the key for clients, but
  * a slot migration that has copied the key must send it again.
  */
-export function saveStream(
-  context: CommandContext,
-  { buffer, starts, ends }: Arguments,
-  i: number,
-): void {
+export function saveStream(context: DataContext, args: Arguments, i: number): void {
   const streams = streamsOf(context);
   if (!streams.hasChanges) return;
   streams.save();
-  const { keyEvents } = context.server;
-  if (keyEvents.isObserved)
-    keyEvents.touchedQuietly(context.session.database, buffer, starts[i], ends[i]);
+  context.touchedQuietly(args, i);
 }
 
 /** Selects the group that argument `i` names, in the open stream. */
-export function findGroup(context: CommandContext, args: Arguments, i: number): boolean {
+export function findGroup(context: DataContext, args: Arguments, i: number): boolean {
   return streamsOf(context).groups.find(args.buffer, args.starts[i], args.ends[i]);
 }
 
@@ -57,7 +51,7 @@ export function findGroup(context: CommandContext, args: Arguments, i: number): 
  * the error. `open` is {@link openForWrite} where the look-up has been counted already.
  */
 export function openGroup(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   key: number,
   open: typeof openForRead = openForRead,

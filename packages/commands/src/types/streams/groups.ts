@@ -2,10 +2,9 @@
 
 import { type Int64, StreamId, UNKNOWN_READ } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { integerOf, isWord, latin1, latin1Of, printedOf } from '../../bytes/bytes.ts';
+import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NOT_AN_INTEGER } from '../../data/errors.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { createStream } from './add.ts';
 import { findGroup, openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { idAt, RANGE_START } from './ids.ts';
@@ -19,7 +18,7 @@ const CREATE_ARGUMENTS_MAX = 8;
 const SETID_ARGUMENTS_MAX = 7;
 
 export function xgroupCreateCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
@@ -49,7 +48,7 @@ export function xgroupCreateCommand(
 }
 
 export function xgroupSetidCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
@@ -68,7 +67,7 @@ export function xgroupSetidCommand(
 }
 
 function setPosition(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   id: StreamId,
   entriesRead: Int64,
@@ -82,7 +81,7 @@ function setPosition(
 }
 
 export function xgroupDestroyCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
@@ -97,14 +96,12 @@ export function xgroupDestroyCommand(
   saveStream(context, args, KEY);
   noteChange(context, args, 'xgroup-destroy');
   // Clients that wait for entries of the group get an error.
-  const { buffer, starts, ends } = args;
-  const key = latin1(buffer, starts[KEY], ends[KEY]);
-  context.server.waiting.keyChanged(context.session.database, key);
+  context.wakeClients(args, KEY);
   reply.integer(1);
 }
 
 export function xgroupCreateconsumerCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
@@ -123,7 +120,7 @@ export function xgroupCreateconsumerCommand(
 }
 
 export function xgroupDelconsumerCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
@@ -143,13 +140,13 @@ export function xgroupDelconsumerCommand(
 }
 
 /** Tells replicas and subscribers. As in Redis, transactions that watch the key go on. */
-function noteChange(context: CommandContext, args: Arguments, event: string): void {
+function noteChange(context: DataContext, args: Arguments, event: string): void {
   context.dirty = true;
   context.noted(args, KEY, KeyEventClass.stream, event);
 }
 
 /** Opens the stream and selects the group. If one of them does not exist, the client has got the error. */
-function openExisting(context: CommandContext, args: Arguments): boolean {
+function openExisting(context: DataContext, args: Arguments): boolean {
   const isOpen = openForWrite(context, args, KEY);
   if (isOpen === null || (!isOpen && refuseWithoutKey(context))) return false;
   if (findGroup(context, args, GROUP)) return true;
@@ -158,7 +155,7 @@ function openExisting(context: CommandContext, args: Arguments): boolean {
   return false;
 }
 
-function refuseWithoutKey(context: CommandContext): true {
+function refuseWithoutKey(context: DataContext): true {
   context.error(
     'ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use ' +
       'the MKSTREAM option to create an empty stream automatically.',
@@ -172,11 +169,7 @@ interface GroupOptions {
 }
 
 /** The options of CREATE and SETID. Null: the client has got an error. */
-function optionsOf(
-  context: CommandContext,
-  args: Arguments,
-  isCreate: boolean,
-): GroupOptions | null {
+function optionsOf(context: DataContext, args: Arguments, isCreate: boolean): GroupOptions | null {
   let makesStream = false;
   let entriesRead: Int64 = UNKNOWN_READ;
   for (let i = OPTIONS_AT; i < args.count; i++) {

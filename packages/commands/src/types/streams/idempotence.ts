@@ -5,20 +5,16 @@
 // are taken, and the ids are dropped.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import type { CommandContext } from '../../engine/context.ts';
+import type { DataContext } from '../../data/context.ts';
 
 /** Whether a command with an idempotent producer may run. If not, the client has got the error. */
-export function takesProducers(context: CommandContext): boolean {
-  if (context.session.isPrimaryLink) return true;
+export function takesProducers(context: DataContext): boolean {
+  if (context.isFromPrimary) return true;
   context.error('ERR idempotent producers (IDMP, IDMPAUTO) are not supported by this server');
   return false;
 }
 
 /** XCFGSET and XIDMPRECORD. */
-export function producerCommand(
-  context: CommandContext,
-  _args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function producerCommand(context: DataContext, _args: Arguments, reply: ReplyWriter): void {
   if (takesProducers(context)) reply.simple('OK');
 }

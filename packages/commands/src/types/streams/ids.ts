@@ -4,7 +4,7 @@ import type { Int64, StreamId } from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';
 import { integerLength, latin1, writeInteger } from '../../bytes/bytes.ts';
 import type { CommandBuffer } from '../../bytes/command-buffer.ts';
-import type { CommandContext } from '../../engine/context.ts';
+import type { DataContext } from '../../data/context.ts';
 import type { ElementWriter } from './open-array.ts';
 
 const INVALID_ID = 'ERR Invalid stream ID specified as stream command argument';
@@ -35,7 +35,7 @@ export const RANGE_END: IdForm = { missing: 'max', hasEnds: true };
 
 /** Reads the id of argument `i`. If it is wrong, answers with an error and returns false. */
 export function idAt(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   id: StreamId,
@@ -53,7 +53,7 @@ export function isId(args: Arguments, i: number, id: StreamId): boolean {
 
 /** Reads the first id of a range. It may begin with `(`: then the range begins behind it. */
 export function rangeStartAt(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   id: StreamId,
@@ -67,7 +67,7 @@ export function rangeStartAt(
 
 /** Reads the last id of a range. It may begin with `(`: then the range ends before it. */
 export function rangeEndAt(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   id: StreamId,
@@ -84,7 +84,7 @@ function isExclusive({ buffer, starts, ends }: Arguments, i: number): boolean {
 }
 
 function exclusiveIdAt(
-  context: CommandContext,
+  context: DataContext,
   { buffer, starts, ends }: Arguments,
   i: number,
   id: StreamId,
@@ -100,7 +100,7 @@ function exclusiveIdAt(
  * client has got the error.
  */
 export function newIdAt(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   id: StreamId,

@@ -1,4 +1,4 @@
-import type { FamilyHandlers } from '../../engine/command-handler.ts';
+import type { DataHandlers } from '../../data/context.ts';
 import { xaddCommand, xtrimCommand } from './add.ts';
 import { xackdelCommand, xdelexCommand } from './delete.ts';
 import {
@@ -21,7 +21,7 @@ import {
 import { xreadCommand, xreadgroupCommand } from './read.ts';
 import { xnackCommand } from './release.ts';
 
-export const STREAMS: FamilyHandlers<'streams'> = {
+export const STREAMS: DataHandlers<'streams'> = {
   xadd: xaddCommand,
   xtrim: xtrimCommand,
   xlen: xlenCommand,

@@ -3,8 +3,8 @@
 import { StreamId, type Streams, UNKNOWN_READ } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
+import type { DataContext } from '../../data/context.ts';
 import { NO_SUCH_KEY, NOT_AN_INTEGER } from '../../data/errors.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { findGroup, openForRead, streamsOf } from './find-stream.ts';
 import { replyWithId } from './ids.ts';
 import { OpenArray } from './open-array.ts';
@@ -19,14 +19,14 @@ const PENDING = new OpenArray();
 const FIRST = new StreamId();
 const LAST = new StreamId().toMax();
 
-function openExisting(context: CommandContext, args: Arguments): boolean {
+function openExisting(context: DataContext, args: Arguments): boolean {
   const isOpen = openForRead(context, args, KEY);
   if (isOpen === false) context.error(NO_SUCH_KEY);
   return isOpen === true;
 }
 
 export function xinfoStreamCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
@@ -176,7 +176,7 @@ function replyWithOwned(
 }
 
 export function xinfoGroupsCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {
@@ -199,7 +199,7 @@ export function xinfoGroupsCommand(
 }
 
 export function xinfoConsumersCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {

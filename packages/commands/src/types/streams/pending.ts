@@ -3,9 +3,9 @@
 import { type Int64, plus, StreamId, type Streams } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Bytes, printedOf } from '../../bytes/bytes.ts';
+import type { DataContext } from '../../data/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import { findForRead } from '../../data/lookup.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { deliveredAgain, useConsumer } from './consumers.ts';
 import {
   findGroup,
@@ -29,7 +29,7 @@ const ID = new StreamId();
 const LAST = new StreamId();
 const ELEMENTS = new OpenArray();
 
-export function xackCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xackCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const isOpen = openForRead(context, args, KEY);
   if (isOpen === null) return;
   if (!isOpen || !findGroup(context, args, GROUP)) {
@@ -54,11 +54,7 @@ export function xackCommand(context: CommandContext, args: Arguments, reply: Rep
 
 // ---- XPENDING ----------------------------------------------------------------------------------------------------
 
-export function xpendingCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function xpendingCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (args.count === 3) {
     if (openGroup(context, args, KEY)) replyWithSummary(reply, streamsOf(context));
     return;
@@ -153,7 +149,7 @@ interface PendingFilter {
 
 /** Answers with the pending entries from {@link ID} to {@link LAST}. */
 function replyWithPending(
-  context: CommandContext,
+  context: DataContext,
   reply: ReplyWriter,
   { consumer, minIdleMs, count }: PendingFilter,
 ): void {
@@ -189,7 +185,7 @@ interface Claim {
   readonly isJustId: boolean;
 }
 
-export function xclaimCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xclaimCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!openGroup(context, args, KEY)) return;
   const minIdleMs = integerOf(args, 4);
   if (minIdleMs === null) {
@@ -208,7 +204,7 @@ export function xclaimCommand(context: CommandContext, args: Arguments, reply: R
   if (isLastIdNew) {
     groups.change();
     // Redis 7.0 replicates XREADGROUP as one XCLAIM for each entry, and leaves out the number of entries read.
-    if (context.session.isPrimaryLink && isNextEntry(streams, options.lastId)) {
+    if (context.isFromPrimary && isNextEntry(streams, options.lastId)) {
       countRead(streams, options.lastId);
     }
     groups.lastId.copy(options.lastId);
@@ -238,13 +234,13 @@ function isNextEntry(streams: Streams, id: StreamId): boolean {
 }
 
 /** Whether the current pending entry was delivered less than `minIdleMs` ago. */
-function isYoung(context: CommandContext, minIdleMs: Int64): boolean {
+function isYoung(context: DataContext, minIdleMs: Int64): boolean {
   const { deliveredAtMs } = streamsOf(context).groups;
   return minIdleMs > 0 && context.nowMs - Number(deliveredAtMs) < minIdleMs;
 }
 
 /** The current pending entry was deleted from the stream: no consumer can claim it. For `idAt` see {@link propagateClaim}. */
-function removeGone(context: CommandContext, names: GroupArguments, idAt: number): void {
+function removeGone(context: DataContext, names: GroupArguments, idAt: number): void {
   const { groups } = streamsOf(context);
   propagateClaim(context, names, ID, idAt);
   groups.findPending(ID);
@@ -253,7 +249,7 @@ function removeGone(context: CommandContext, names: GroupArguments, idAt: number
 
 /** Gives the entry {@link ID}, which is the current one of the stream, to the consumer, and answers with it. */
 function claim(
-  context: CommandContext,
+  context: DataContext,
   names: GroupArguments,
   elements: OpenArray,
   { deliveredAtMs, deliveryCount, isJustId }: Claim,
@@ -279,11 +275,7 @@ interface ClaimOptions extends Claim {
 }
 
 /** The options of XCLAIM from argument `first` on. Null: the client has got an error. */
-function claimOptionsOf(
-  context: CommandContext,
-  args: Arguments,
-  first: number,
-): ClaimOptions | null {
+function claimOptionsOf(context: DataContext, args: Arguments, first: number): ClaimOptions | null {
   const lastId = new StreamId();
   let deliveredAtMs: Int64 | null = null;
   let deliveryCount: Int64 | null = null;
@@ -339,11 +331,7 @@ const ATTEMPTS = 10;
 const COUNT_MAX = 2n ** 63n / 16n;
 const DELETED = new OpenArray();
 
-export function xautoclaimCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function xautoclaimCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   // redis-server counts a hit or a miss also if other arguments are wrong.
   findForRead(context, args, KEY);
   const minIdleMs = integerOf(args, 4);

@@ -6,7 +6,7 @@
 import type { StreamId } from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
-import type { CommandContext } from '../../engine/context.ts';
+import type { DataContext } from '../../data/context.ts';
 import { streamsOf } from './find-stream.ts';
 import { addId } from './ids.ts';
 
@@ -24,7 +24,7 @@ export interface GroupArguments {
  * has named the entry, argument `idAt` is its id, else 0.
  */
 export function propagateClaim(
-  context: CommandContext,
+  context: DataContext,
   { args, key, group }: GroupArguments,
   id: StreamId,
   idAt = 0,
@@ -40,30 +40,23 @@ export function propagateClaim(
   COMMAND.word('TIME').integer(groups.deliveredAtMs);
   COMMAND.word('RETRYCOUNT').integer(groups.deliveryCount);
   COMMAND.word('FORCE').word('JUSTID').word('LASTID');
-  send(context, addId(COMMAND, groups.lastId));
+  context.propagate(addId(COMMAND, groups.lastId));
 }
 
 /** The group has read up to another id. XCLAIM carries the id too, but not the number of entries read. */
-export function propagateLastId(
-  context: CommandContext,
-  { args, key, group }: GroupArguments,
-): void {
+export function propagateLastId(context: DataContext, { args, key, group }: GroupArguments): void {
   if (!context.isPropagated) return;
   const { groups } = streamsOf(context);
   COMMAND.begin('XGROUP').word('SETID').argument(args, key).argument(args, group);
-  send(context, addId(COMMAND, groups.lastId).word('ENTRIESREAD').integer(groups.entriesRead));
+  context.propagate(addId(COMMAND, groups.lastId).word('ENTRIESREAD').integer(groups.entriesRead));
 }
 
 /** The group has a new consumer, whose name follows that of the group. */
 export function propagateConsumer(
-  context: CommandContext,
+  context: DataContext,
   { args, key, group }: GroupArguments,
 ): void {
   if (!context.isPropagated) return;
   COMMAND.begin('XGROUP').word('CREATECONSUMER').argument(args, key).argument(args, group);
-  send(context, COMMAND.argument(args, group + 1));
-}
-
-function send(context: CommandContext, command: CommandBuffer): void {
-  context.server.propagation.add(context.session.database, command, false);
+  context.propagate(COMMAND.argument(args, group + 1));
 }

@@ -4,10 +4,9 @@ import { type Int64, StreamId, treeCount } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../data/errors.ts';
 import { findForRead } from '../../data/lookup.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { openForRead, openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { idAt, rangeEndAt, rangeStartAt } from './ids.ts';
 import { replyWithRange, replyWithRangeBack } from './reply-entries.ts';
@@ -16,24 +15,20 @@ const FIRST = new StreamId();
 const LAST = new StreamId();
 const NO_COUNT = -1;
 
-export function xrangeCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xrangeCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!rangeStartAt(context, args, 2, FIRST) || !rangeEndAt(context, args, 3, LAST)) return;
   const count = openRange(context, args, reply);
   if (count !== null) replyWithRange(reply, streamsOf(context), FIRST, LAST, count);
 }
 
-export function xrevrangeCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function xrevrangeCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!rangeStartAt(context, args, 3, FIRST) || !rangeEndAt(context, args, 2, LAST)) return;
   const count = openRange(context, args, reply);
   if (count !== null) replyWithRangeBack(reply, streamsOf(context), FIRST, LAST, count);
 }
 
 /** Reads the options and opens the stream. Returns how many entries are wanted, 0 = all. Null: the client has got its reply. */
-function openRange(context: CommandContext, args: Arguments, reply: ReplyWriter): number | null {
+function openRange(context: DataContext, args: Arguments, reply: ReplyWriter): number | null {
   let count = NO_COUNT;
   for (let i = 4; i < args.count; i += 2) {
     if (!isWord(args, i, 'COUNT') || i + 1 === args.count) {
@@ -54,14 +49,14 @@ function openRange(context: CommandContext, args: Arguments, reply: ReplyWriter)
   return null;
 }
 
-export function xlenCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xlenCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const { database } = context;
   if (!findForRead(context, args, 1)) reply.integer(0);
   else if (database.foundKind !== ValueKind.stream) context.error(WRONG_TYPE);
   else reply.integer(treeCount(database.foundBytes, database.foundStart));
 }
 
-export function xdelCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xdelCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const isOpen = openForWrite(context, args, 1);
   if (isOpen === null) return;
   if (!isOpen) {
@@ -81,7 +76,7 @@ export function xdelCommand(context: CommandContext, args: Arguments, reply: Rep
   reply.integer(count);
 }
 
-export function xsetidCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xsetidCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const id = new StreamId();
   const deletedId = new StreamId();
   if (!idAt(context, args, 2, id)) return;
@@ -129,11 +124,7 @@ export function xsetidCommand(context: CommandContext, args: Arguments, reply: R
 }
 
 /** Why the open stream cannot have this last id, or this number of entries added. */
-function problemOf(
-  context: CommandContext,
-  id: StreamId,
-  entriesAdded: Int64 | null,
-): string | null {
+function problemOf(context: DataContext, id: StreamId, entriesAdded: Int64 | null): string | null {
   const streams = streamsOf(context);
   if (id.compare(streams.maxDeletedId) < 0) {
     return 'ERR The ID specified in XSETID is smaller than current max_deleted_entry_id';

@@ -6,9 +6,8 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, printedOf } from '../../bytes/bytes.ts';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import { timeoutAt } from '../../data/argument-readers.ts';
+import type { DataContext } from '../../data/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { WaitForKeys } from '../../services/blocking/waits.ts';
 import { deliveredAgain, useConsumer } from './consumers.ts';
 import { findGroup, openForRead, openForWrite, saveStream, streamsOf } from './find-stream.ts';
 import { findIdleEntries, IdleEntries } from './idle-entries.ts';
@@ -58,25 +57,21 @@ const NO_ENTRIES = new IdleEntries();
 const STREAMS = new OpenArray();
 const ENTRIES = new OpenArray();
 
-export function xreadCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xreadCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (readOptions(context, args, false)) read(context, args, reply);
 }
 
-export function xreadgroupCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function xreadgroupCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (readOptions(context, args, true)) read(context, args, reply);
 }
 
-function read(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+function read(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const { first, count, deadlineMs } = OPTIONS;
   for (let i = first; i < first + count; i++) if (!checkStream(context, args, i)) return;
   STREAMS.begin(reply);
   for (let i = first; i < first + count; i++) {
     // A single stream is still open, with its group. Redis looks it up again and counts that.
-    if (count === 1 && OPTIONS.isOpen) context.server.stats.keyspaceHits++;
+    if (count === 1 && OPTIONS.isOpen) context.stats.keyspaceHits++;
     else if (!openForRead(context, args, i)) continue;
     OPTIONS.key = i;
     if (OPTIONS.group === 0) readEntries(context, args, reply);
@@ -91,7 +86,7 @@ function read(context: CommandContext, args: Arguments, reply: ReplyWriter): voi
 }
 
 /** Whether the stream at argument `i` can be read as the client wants it. If not, the client has got the error. */
-function checkStream(context: CommandContext, args: Arguments, i: number): boolean {
+function checkStream(context: DataContext, args: Arguments, i: number): boolean {
   const { count, group } = OPTIONS;
   const isOpen = openForRead(context, args, i);
   if (isOpen === null) return false;
@@ -129,7 +124,7 @@ function isAtEnd(args: Arguments, i: number): boolean {
 }
 
 /** Blocks the client. `$` and `+` mean the last id of now, also when the command runs again. */
-function wait(context: CommandContext, args: Arguments, deadlineMs: number): void {
+function wait(context: DataContext, args: Arguments, deadlineMs: number): void {
   const { first, count, group } = OPTIONS;
   const command = new CommandBuffer();
   // Unlike `openForRead`, `openForWrite` counts no further hit or miss.
@@ -138,10 +133,8 @@ function wait(context: CommandContext, args: Arguments, deadlineMs: number): voi
     else addId(command, openForWrite(context, args, i - count) ? streamsOf(context).lastId : ZERO);
   }
   const last = first + count - 1;
-  context.blockOnKeys(command, first, last, ValueKind.stream, deadlineMs, group > 0);
-  const { waitsFor } = context.session;
-  if (OPTIONS.minIdleMs !== null && waitsFor instanceof WaitForKeys)
-    waitsFor.retryAtMs = OPTIONS.claimableAtMs;
+  const retryAtMs = OPTIONS.minIdleMs === null ? undefined : OPTIONS.claimableAtMs;
+  context.blockOnKeys(command, first, last, ValueKind.stream, deadlineMs, group > 0, retryAtMs);
 }
 
 // ---- one stream --------------------------------------------------------------------------------------------------
@@ -156,7 +149,7 @@ function addKey(args: Arguments, protocol: 2 | 3): void {
 }
 
 /** XREAD of the open stream. Adds nothing if there are no entries for the client. */
-function readEntries(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+function readEntries(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const id = OPTIONS.key + OPTIONS.count;
   if (isSign(args, id, LATEST)) return;
   const streams = streamsOf(context);
@@ -170,7 +163,7 @@ function readEntries(context: CommandContext, args: Arguments, reply: ReplyWrite
 }
 
 /** XREADGROUP of the open stream. */
-function readAsGroup(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+function readAsGroup(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const { key, count, group } = OPTIONS;
   const streams = streamsOf(context);
   if (count > 1) findGroup(context, args, group);
@@ -195,7 +188,7 @@ function readAsGroup(context: CommandContext, args: Arguments, reply: ReplyWrite
 }
 
 /** The pending entries that CLAIM takes. */
-function idleEntries({ nowMs }: CommandContext, streams: Streams): IdleEntries {
+function idleEntries({ nowMs }: DataContext, streams: Streams): IdleEntries {
   const { minIdleMs } = OPTIONS;
   if (minIdleMs === null) return NO_ENTRIES;
   const { entries, nextDeliveredAtMs } = findIdleEntries(
@@ -212,7 +205,7 @@ function idleEntries({ nowMs }: CommandContext, streams: Streams): IdleEntries {
 }
 
 /** Gives idle entries to the current consumer and answers with them. Then goes back to the entry {@link FIRST}. */
-function claim(context: CommandContext, streams: Streams, idle: IdleEntries): void {
+function claim(context: DataContext, streams: Streams, idle: IdleEntries): void {
   const { groups } = streams;
   const id = new StreamId();
   for (let i = 0; i < idle.length; i++) {
@@ -228,7 +221,7 @@ function claim(context: CommandContext, streams: Streams, idle: IdleEntries): vo
 }
 
 /** Answers with entries that the group has not read, from the current one on. */
-function deliver(context: CommandContext, streams: Streams): void {
+function deliver(context: DataContext, streams: Streams): void {
   const { isAcknowledged, entries, minIdleMs } = OPTIONS;
   const { groups, entry } = streams;
   const { consumer } = groups;
@@ -247,7 +240,7 @@ function deliver(context: CommandContext, streams: Streams): void {
 }
 
 /** Answers with entries that the consumer has got before and has not acknowledged, from {@link FIRST} on. */
-function repeat(context: CommandContext, streams: Streams): void {
+function repeat(context: DataContext, streams: Streams): void {
   const { entries } = OPTIONS;
   const { groups } = streams;
   const { consumer, pendingId } = groups;
@@ -270,7 +263,7 @@ function repeat(context: CommandContext, streams: Streams): void {
 // ---- options -----------------------------------------------------------------------------------------------------
 
 /** Reads the options into {@link OPTIONS}. False: the client has got an error. */
-function readOptions(context: CommandContext, args: Arguments, isGroup: boolean): boolean {
+function readOptions(context: DataContext, args: Arguments, isGroup: boolean): boolean {
   const options = OPTIONS;
   options.args = args;
   options.first = 0;
@@ -329,7 +322,7 @@ function readOptions(context: CommandContext, args: Arguments, isGroup: boolean)
   return false;
 }
 
-function refuseOption(context: CommandContext, option: string): false {
+function refuseOption(context: DataContext, option: string): false {
   context.error(
     `ERR The ${option} option is only supported by XREADGROUP. You called XREAD instead.`,
   );

@@ -5,8 +5,7 @@
 import { StreamId, type Streams, type TrimRule } from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
-import { sendReplacement } from '../../data/plain-commands.ts';
-import type { CommandContext } from '../../engine/context.ts';
+import type { DataContext } from '../../data/context.ts';
 import { streamsOf } from './find-stream.ts';
 import { addId } from './ids.ts';
 
@@ -30,7 +29,7 @@ export function policyAt(args: Arguments, i: number): ReferencePolicy | null {
 
 /** Applies a policy to an entry that is about to be removed. False: the entry has to stay. Selects other groups. */
 export function mayRemove(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   policy: ReferencePolicy,
   id: StreamId,
@@ -44,7 +43,7 @@ export function mayRemove(
 }
 
 /** Acknowledges an entry in the current group. False if it is not pending there. */
-export function acknowledge(context: CommandContext, args: Arguments, id: StreamId): boolean {
+export function acknowledge(context: DataContext, args: Arguments, id: StreamId): boolean {
   const { groups } = streamsOf(context);
   if (!groups.findPending(id)) return false;
   groups.removePending();
@@ -53,17 +52,17 @@ export function acknowledge(context: CommandContext, args: Arguments, id: Stream
     groups.showName();
     const command = context.propagateAs('XACK').argument(args, KEY);
     addId(command.bytes(groups.nameBytes, groups.nameStart, groups.nameEnd), id);
-    sendReplacement(context);
+    context.sendReplacement();
   }
   return true;
 }
 
 /** Removes an entry as XDEL does. False if there is none. */
-export function removeEntry(context: CommandContext, args: Arguments, id: StreamId): boolean {
+export function removeEntry(context: DataContext, args: Arguments, id: StreamId): boolean {
   if (!streamsOf(context).remove(id)) return false;
   if (context.isPropagated) {
     addId(context.propagateAs('XDEL').argument(args, KEY), id);
-    sendReplacement(context);
+    context.sendReplacement();
   }
   return true;
 }
@@ -73,7 +72,7 @@ export function removeEntry(context: CommandContext, args: Arguments, id: Stream
  * with the first node that the rule would not remove as a whole. The caller has to send replicas an XTRIM to the new length.
  */
 export function trimReferenced(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   policy: ReferencePolicy,
   rule: TrimRule,

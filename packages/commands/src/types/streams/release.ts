@@ -6,9 +6,9 @@
 import { type Int64, plus, StreamId, type Streams } from '@slotmesh/collections';
 import { RELEASED_CONSUMER } from '@slotmesh/rdb';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { integerOf, isWord, latin1Bytes, latin1Of, printedOf } from '../../bytes/bytes.ts';
+import { integerOf, isWord, latin1Bytes, printedOf } from '../../bytes/bytes.ts';
+import type { DataContext } from '../../data/context.ts';
 import { NOT_AN_INTEGER } from '../../data/errors.ts';
-import type { CommandContext } from '../../engine/context.ts';
 import { DELIVERY_COUNT_MAX } from './consumers.ts';
 import { openForWrite, openGroup, saveStream, streamsOf } from './find-stream.ts';
 import { idAt } from './ids.ts';
@@ -32,7 +32,7 @@ export function visibleConsumerCount(streams: Streams): number {
   return streams.groups.consumerCount - (releasedOwner(streams) === NO_CONSUMER ? 0 : 1);
 }
 
-export function xnackCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function xnackCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const options = openGroup(context, args, KEY, openForWrite) ? optionsOf(context, args) : null;
   if (options === null) return;
   const { first, end, isForced } = options;
@@ -60,8 +60,7 @@ export function xnackCommand(context: CommandContext, args: Arguments, reply: Re
   }
   saveStream(context, args, KEY);
   // Clients that wait with XREADGROUP CLAIM can have the entries.
-  if (released > 0)
-    context.server.waiting.keyChanged(context.session.database, latin1Of(args, KEY));
+  if (released > 0) context.wakeClients(args, KEY);
   reply.integer(released);
 }
 
@@ -83,7 +82,7 @@ interface ReleaseOptions {
 }
 
 /** Null: the client has got an error. */
-function optionsOf(context: CommandContext, args: Arguments): ReleaseOptions | null {
+function optionsOf(context: DataContext, args: Arguments): ReleaseOptions | null {
   const refuse = (problem: string): null => {
     context.error(problem);
     return null;

@@ -4,11 +4,10 @@ import { type ExpiryTime, NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord, latin1, latin1Bytes, parseInteger } from '../../bytes/bytes.ts';
 import { LongDouble } from '../../bytes/long-double.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import { expiryOf } from '../../data/expiry-time.ts';
 import { deleteOutdated, findStringForWrite } from '../../data/lookup.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { EXPIRY_OPTIONS, expiryUnitOf, optionAt, SetOption } from './set-options.ts';
 
 /** Integers of 64 bits, or the floats of INCRBYFLOAT. */
@@ -83,7 +82,7 @@ class IncrementOptions {
   keepsExpiry = false;
 }
 
-export function increxCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function increxCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const options = readOptions(context, args);
   if (options === null) return;
   const { by } = options;
@@ -92,7 +91,7 @@ export function increxCommand(context: CommandContext, args: Arguments, reply: R
 }
 
 function increment<Value>(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   options: IncrementOptions,
@@ -129,7 +128,7 @@ function increment<Value>(
 
 /** The key has just been looked up. */
 function store(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   options: IncrementOptions,
   { exists, text, event }: { exists: boolean; text: string; event: string },
@@ -159,7 +158,7 @@ function store(
 // ---- options -----------------------------------------------------------------------------------------------------
 
 /** Null: the client has got an error. */
-function readOptions(context: CommandContext, args: Arguments): IncrementOptions | null {
+function readOptions(context: DataContext, args: Arguments): IncrementOptions | null {
   const options = new IncrementOptions();
   let lifetime = 0;
   let expiryAt = 0;
@@ -194,11 +193,7 @@ function readOptions(context: CommandContext, args: Arguments): IncrementOptions
 }
 
 /** The number behind BYINT or BYFLOAT. Null: the client has got an error. */
-function incrementAt(
-  context: CommandContext,
-  args: Arguments,
-  i: number,
-): bigint | LongDouble | null {
+function incrementAt(context: DataContext, args: Arguments, i: number): bigint | LongDouble | null {
   if (isWord(args, i - 1, 'BYINT')) return numberAt(context, args, i, INTEGERS, 'Increment');
   const by = numberAt(context, args, i, FLOATS, 'Increment');
   return by === null || by.isFinite
@@ -207,7 +202,7 @@ function incrementAt(
 }
 
 function boundsOf<Value>(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   { lowerAt, upperAt }: IncrementOptions,
   numbers: Arithmetic<Value>,
@@ -222,7 +217,7 @@ function boundsOf<Value>(
 }
 
 function numberAt<Value>(
-  context: CommandContext,
+  context: DataContext,
   { buffer, starts, ends }: Arguments,
   i: number,
   numbers: Arithmetic<Value>,
@@ -234,7 +229,7 @@ function numberAt<Value>(
   );
 }
 
-function refuse(context: CommandContext, problem: string): null {
+function refuse(context: DataContext, problem: string): null {
   context.error(problem);
   return null;
 }

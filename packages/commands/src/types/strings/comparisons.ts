@@ -4,14 +4,13 @@ import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Of } from '../../bytes/bytes.ts';
 import { xxh3 } from '../../bytes/xxh3.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import {
   deleteKey,
   findForWrite,
   findStringForRead,
   findStringForWrite,
 } from '../../data/lookup.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { COMPARISONS, optionAt, SetOption } from './set-options.ts';
 
 const DIGEST_LENGTH = 16;
@@ -23,7 +22,7 @@ const BY_DIGEST = SetOption.ifDigestEqual | SetOption.ifDigestNotEqual;
  * client has got an error.
  */
 export function meetsComparison(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   options: number,
   i: number,
@@ -40,7 +39,7 @@ export function meetsComparison(
 }
 
 function equalsFound(
-  { database }: CommandContext,
+  { database }: DataContext,
   { buffer, starts, ends }: Arguments,
   i: number,
 ): boolean {
@@ -53,22 +52,22 @@ function equalsFound(
   return true;
 }
 
-function digestOfFound({ database }: CommandContext): string {
+function digestOfFound({ database }: DataContext): string {
   const hash = xxh3(database.foundBytes, database.foundStart, database.foundEnd);
   return hash.toString(16).padStart(DIGEST_LENGTH, '0');
 }
 
-export function digestCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function digestCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const exists = findStringForRead(context, args, 1);
   if (exists) reply.text(digestOfFound(context));
   else if (exists === false) reply.null();
 }
 
-export function delifeqCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function delifeqCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   deleteIf(context, args, reply, meetsComparison(context, args, SetOption.ifEqual, 2));
 }
 
-export function delexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function delexCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (args.count !== 2 && args.count !== 4) {
     context.arityError();
     return;
@@ -88,7 +87,7 @@ export function delexCommand(context: CommandContext, args: Arguments, reply: Re
 
 /** `isMet` is null if the client has got an error. */
 function deleteIf(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   isMet: boolean | null,

@@ -10,41 +10,35 @@ import {
   writeInteger,
 } from '../../bytes/bytes.ts';
 import { LongDouble } from '../../bytes/long-double.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER } from '../../data/errors.ts';
 import { findStringForWrite } from '../../data/lookup.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 
 const INT64_MAX = 9_223_372_036_854_775_807n;
 const INT64_MIN = -9_223_372_036_854_775_808n;
 
-export function incrCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function incrCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   add(context, args, reply, 1);
 }
 
-export function decrCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function decrCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   add(context, args, reply, -1);
 }
 
-export function incrbyCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function incrbyCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const by = integerOf(args, 2);
   if (by === null) context.error(NOT_AN_INTEGER);
   else add(context, args, reply, by);
 }
 
-export function decrbyCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function decrbyCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const by = integerOf(args, 2);
   if (by === null) context.error(NOT_AN_INTEGER);
   else if (by === INT64_MIN) context.error('ERR decrement would overflow');
   else add(context, args, reply, -by);
 }
 
-function add(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-  by: number | bigint,
-): void {
+function add(context: DataContext, args: Arguments, reply: ReplyWriter, by: number | bigint): void {
   const { database } = context;
   let value: number | bigint | null = 0;
   const exists = findStringForWrite(context, args, 1);
@@ -80,7 +74,7 @@ export function sumOf(a: number | bigint, b: number | bigint): number | bigint |
 
 /** In the place of the value; where there is one it has just been found. */
 function storeDigits(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   exists: boolean,
   value: number | bigint,
@@ -96,7 +90,7 @@ function storeDigits(
 }
 
 export function incrbyfloatCommand(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
 ): void {

@@ -1,4 +1,4 @@
-import type { FamilyHandlers } from '../../engine/command-handler.ts';
+import type { DataHandlers } from '../../data/context.ts';
 import { increxCommand } from './bounded-counters.ts';
 import { delexCommand, delifeqCommand, digestCommand } from './comparisons.ts';
 import {
@@ -28,7 +28,7 @@ import {
 } from './string-values.ts';
 import { getCommand, mgetCommand, msetCommand, setCommand } from './strings.ts';
 
-export const STRINGS: FamilyHandlers<'strings'> = {
+export const STRINGS: DataHandlers<'strings'> = {
   get: getCommand,
   set: setCommand,
   mget: mgetCommand,

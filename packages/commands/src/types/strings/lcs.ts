@@ -3,9 +3,9 @@
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
+import type { DataContext } from '../../data/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import { findForRead } from '../../data/lookup.ts';
-import type { CommandContext } from '../../engine/context.ts';
 
 const CELL_BYTES = 4;
 
@@ -23,7 +23,7 @@ interface Match {
   readonly length: number;
 }
 
-export function lcsCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function lcsCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const first = valueAt(context, args, 1);
   const second = valueAt(context, args, 2);
   if (first === null || second === null) {
@@ -37,7 +37,7 @@ export function lcsCommand(context: CommandContext, args: Arguments, reply: Repl
     return;
   }
   const tableBytes = (first.length + 1) * (second.length + 1) * CELL_BYTES;
-  if (tableBytes > context.server.settings.stringBytesMax) {
+  if (tableBytes > context.settings.stringBytesMax) {
     context.error('ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len');
     return;
   }
@@ -53,14 +53,14 @@ export function lcsCommand(context: CommandContext, args: Arguments, reply: Repl
 }
 
 /** A copy: looking up the other key ends what is known of this one. Null where there is no string. */
-function valueAt(context: CommandContext, args: Arguments, i: number): Uint8Array | null {
+function valueAt(context: DataContext, args: Arguments, i: number): Uint8Array | null {
   if (!findForRead(context, args, i)) return new Uint8Array(0);
   const { foundBytes, foundStart, foundEnd, foundKind } = context.database;
   if (foundKind !== ValueKind.string) return null;
   return foundBytes.slice(foundStart, foundEnd);
 }
 
-function lcsOptions(context: CommandContext, args: Arguments): LcsOptions | null {
+function lcsOptions(context: DataContext, args: Arguments): LcsOptions | null {
   const options = { length: false, ranges: false, matchLengths: false, matchLengthMin: 0 };
   for (let i = 3; i < args.count; i++) {
     if (isWord(args, i, 'IDX')) options.ranges = true;

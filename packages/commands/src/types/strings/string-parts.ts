@@ -3,20 +3,19 @@
 import { NO_EXPIRY, writeBytes } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf } from '../../bytes/bytes.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NOT_AN_INTEGER, STRING_TOO_LONG } from '../../data/errors.ts';
 import { findStringForRead, findStringForWrite } from '../../data/lookup.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { setArgument } from './strings.ts';
 
-export function strlenCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function strlenCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const { database } = context;
   const found = findStringForRead(context, args, 1);
   if (found === null) return;
   reply.integer(found ? database.foundEnd - database.foundStart : 0);
 }
 
-export function appendCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function appendCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const { database } = context;
   const { buffer, starts, ends } = args;
   const added = ends[2] - starts[2];
@@ -37,11 +36,7 @@ export function appendCommand(context: CommandContext, args: Arguments, reply: R
   reply.integer(before + added);
 }
 
-export function setrangeCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function setrangeCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const offset = integerOf(args, 2);
   if (offset === null) {
     context.error(NOT_AN_INTEGER);
@@ -73,7 +68,7 @@ export function setrangeCommand(
 
 /** Writes `bytes[from, to)` into the string of argument `key` at `offset`, making it longer if need be. */
 function writeAt(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   key: number,
   offset: number,
@@ -97,11 +92,7 @@ function writeAt(
   writeBytes(database.foundBytes, database.foundStart + offset, bytes, from, to);
 }
 
-export function getrangeCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function getrangeCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const first = integerOf(args, 2);
   const last = first === null ? null : integerOf(args, 3);
   if (first === null || last === null) {

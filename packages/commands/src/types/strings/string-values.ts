@@ -3,34 +3,32 @@
 import { type ExpiryTime, NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf } from '../../bytes/bytes.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
 import { expiryOf, MILLISECONDS, SECONDS, type TimeUnit } from '../../data/expiry-time.ts';
 import { deleteKey, deleteOutdated, findForWrite, findStringForRead } from '../../data/lookup.ts';
-import { sendReplacement } from '../../data/plain-commands.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { EXPIRY_OPTIONS, expiryUnitOf, optionsOf, SetOption } from './set-options.ts';
 import { propagateExpiring, setArgument } from './strings.ts';
 
 const OPTIONS_OF_MSETEX = EXPIRY_OPTIONS | SetOption.nx | SetOption.xx | SetOption.keepTtl;
 const INT32_MAX = 2 ** 31 - 1;
 
-export function setnxCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function setnxCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const exists = findForWrite(context, args, 1);
   if (!exists) setArgument(context, args, 1, 2, NO_EXPIRY);
   reply.integer(exists ? 0 : 1);
 }
 
-export function setexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function setexCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   storeExpiring(context, args, reply, SECONDS);
 }
 
-export function psetexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function psetexCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   storeExpiring(context, args, reply, MILLISECONDS);
 }
 
 function storeExpiring(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   unit: TimeUnit,
@@ -43,18 +41,14 @@ function storeExpiring(
   reply.simple('OK');
 }
 
-export function getsetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function getsetCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (replyWithFound(context, args, reply) === null) return;
   setArgument(context, args, 1, 2, NO_EXPIRY);
   if (context.isPropagated) context.propagateAs('SET').argumentsFrom(args, 1);
 }
 
 /** False where there is nothing, null where there is no string. */
-function replyWithFound(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): boolean | null {
+function replyWithFound(context: DataContext, args: Arguments, reply: ReplyWriter): boolean | null {
   const found = findStringForRead(context, args, 1);
   if (found === null) return null;
   const { database } = context;
@@ -64,14 +58,14 @@ function replyWithFound(
   return found;
 }
 
-export function getdelCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function getdelCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!replyWithFound(context, args, reply)) return;
   deleteKey(context, args, 1);
   context.changed(args, 1, KeyEventClass.generic, 'del');
   if (context.isPropagated) context.propagateAs('DEL').argument(args, 1);
 }
 
-export function getexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function getexCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const parsed = optionsOf(args, 2, EXPIRY_OPTIONS | SetOption.persist);
   if (parsed === null) {
     context.error(SYNTAX_ERROR);
@@ -102,7 +96,7 @@ export function getexCommand(context: CommandContext, args: Arguments, reply: Re
   }
 }
 
-export function msetnxCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function msetnxCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (args.count % 2 === 0) {
     context.arityError();
     return;
@@ -117,7 +111,7 @@ export function msetnxCommand(context: CommandContext, args: Arguments, reply: R
   reply.integer(1);
 }
 
-export function msetexCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function msetexCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const count = integerOf(args, 1);
   if (count === null || count < 1 || count > INT32_MAX) {
     context.error('ERR invalid numkeys value or out of range');
@@ -149,7 +143,7 @@ export function msetexCommand(context: CommandContext, args: Arguments, reply: R
       .argument(args, i)
       .argument(args, i + 1);
     if (expireAtMs !== NO_EXPIRY) set.word('PXAT').integer(expireAtMs);
-    sendReplacement(context);
+    context.sendReplacement();
   }
   reply.integer(1);
 }

@@ -3,36 +3,34 @@
 import { type ExpiryTime, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
+import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../data/errors.ts';
 import { expiryOf } from '../../data/expiry-time.ts';
 import { deleteOutdated, findForWrite } from '../../data/lookup.ts';
-import type { CommandContext } from '../../engine/context.ts';
-import { KeyEventClass } from '../../services/notifications/key-events.ts';
 import { meetsComparison } from './comparisons.ts';
 import { COMPARISONS, EXPIRY_OPTIONS, expiryUnitOf, optionsOf, SetOption } from './set-options.ts';
 
 const PRESENCE = SetOption.nx | SetOption.xx;
 const OPTIONS_OF_SET = EXPIRY_OPTIONS | COMPARISONS | PRESENCE | SetOption.get | SetOption.keepTtl;
 
-export function getCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function getCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!replyWithValue(context, args, 1, reply)) context.error(WRONG_TYPE);
 }
 
-export function mgetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function mgetCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   reply.array(args.count - 1);
   for (let i = 1; i < args.count; i++) if (!replyWithValue(context, args, i, reply)) reply.null();
 }
 
 /** False where the key holds no string: nothing is answered then. */
 function replyWithValue(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   reply: ReplyWriter,
 ): boolean {
   // As findForRead does it, written out: a call less for the command that is sent most.
-  const { database } = context;
-  const { stats } = context.server;
+  const { database, stats } = context;
   if (!database.find(context.slot, args.buffer, args.starts[i], args.ends[i], context.nowMs)) {
     stats.keyspaceMisses++;
     context.missed(args, i);
@@ -45,7 +43,7 @@ function replyWithValue(
   return true;
 }
 
-export function msetCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function msetCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (args.count % 2 === 0) {
     context.arityError();
     return;
@@ -56,7 +54,7 @@ export function msetCommand(context: CommandContext, args: Arguments, reply: Rep
 
 /** Stores the string of argument `value` under the key of argument `key`. */
 export function setArgument(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   key: number,
   value: number,
@@ -77,11 +75,11 @@ export function setArgument(
   context.changed(args, key, KeyEventClass.string, event);
 }
 
-export function setCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function setCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const parsed = optionsOf(args, 3, OPTIONS_OF_SET);
   // Redis takes NX or XX behind a comparison, and sends the command to its replicas like that.
   const isMixed = parsed !== null && parsed.comparedAt > 0 && (parsed.options & PRESENCE) !== 0;
-  if (parsed === null || (isMixed && !context.session.isPrimaryLink)) {
+  if (parsed === null || (isMixed && !context.isFromPrimary)) {
     context.error(SYNTAX_ERROR);
     return;
   }
@@ -122,7 +120,7 @@ export function setCommand(context: CommandContext, args: Arguments, reply: Repl
 
 /** A time to live becomes a time, and GET is left out: a replica answers nobody. So is a comparison, which a replica may not know. */
 function propagateSet(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   options: number,
   expireAtMs: ExpiryTime,
@@ -141,7 +139,7 @@ function propagateSet(
 
 /** SET of the key of argument 1 to argument `value`, until that time. */
 export function propagateExpiring(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   value: number,
   expireAtMs: ExpiryTime,

@@ -3,8 +3,8 @@
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord, latin1Bytes } from '../../../bytes/bytes.ts';
 import { parseDouble } from '../../../bytes/doubles.ts';
+import type { DataContext } from '../../../data/context.ts';
 import { NOT_A_FLOAT } from '../../../data/errors.ts';
-import type { CommandContext } from '../../../engine/context.ts';
 import { LATITUDE_MAX, LONGITUDE_MAX, type Position } from './geohash.ts';
 
 const METERS: readonly (readonly [word: string, meters: number])[] = [
@@ -19,7 +19,7 @@ const POSITION_DECIMALS = 17;
 const DISTANCE_DECIMALS = 4;
 
 /** The longitude and the latitude in argument `i` and the next one. Null: the client has got the error. */
-export function positionAt(context: CommandContext, args: Arguments, i: number): Position | null {
+export function positionAt(context: DataContext, args: Arguments, i: number): Position | null {
   const longitude = numberAt(context, args, i);
   const latitude = longitude === null ? null : numberAt(context, args, i + 1);
   if (longitude === null || latitude === null) return null;
@@ -33,23 +33,18 @@ export function positionAt(context: CommandContext, args: Arguments, i: number):
 
 /** The number in argument `i`. Null: the client has got the error. */
 export function numberAt(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   problem: string = NOT_A_FLOAT,
 ): number | null {
-  const value = parseDouble(
-    args.buffer,
-    args.starts[i],
-    args.ends[i],
-    context.session.isPrimaryLink,
-  );
+  const value = parseDouble(args.buffer, args.starts[i], args.ends[i], context.isFromPrimary);
   if (value === null) context.error(problem);
   return value;
 }
 
 /** The meters of the unit in argument `i`. Null: the client has got the error. */
-export function unitAt(context: CommandContext, args: Arguments, i: number): number | null {
+export function unitAt(context: DataContext, args: Arguments, i: number): number | null {
   for (const [word, meters] of METERS) if (isWord(args, i, word)) return meters;
   context.error('ERR unsupported unit provided. please use M, KM, FT, MI');
   return null;

@@ -1,8 +1,8 @@
-import type { FamilyHandlers } from '../../../engine/command-handler.ts';
+import type { DataHandlers } from '../../../data/context.ts';
 import { geoaddCommand, geodistCommand, geohashCommand, geoposCommand } from './positions.ts';
 import { searchCommand } from './search.ts';
 
-export const GEO: FamilyHandlers<'geo'> = {
+export const GEO: DataHandlers<'geo'> = {
   geoadd: geoaddCommand,
   geopos: geoposCommand,
   geodist: geodistCommand,

@@ -3,8 +3,8 @@
 import type { SortedSets } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../../bytes/bytes.ts';
+import type { DataContext } from '../../../data/context.ts';
 import { SYNTAX_ERROR } from '../../../data/errors.ts';
-import type { CommandContext } from '../../../engine/context.ts';
 import { zaddCommand } from '../adding.ts';
 import { openForRead } from '../lookup.ts';
 import { positionAt, unitAt, writeDistance, writePosition } from './arguments.ts';
@@ -12,7 +12,7 @@ import { distanceBetween } from './distance.ts';
 import { cellAt, geohashOf, type Position, positionOf, STEPS_MAX, scoreOf } from './geohash.ts';
 
 /** Runs ZADD with the positions as scores. Replicas get that command. */
-export function geoaddCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function geoaddCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   let first = 2;
   let hasNx = false;
   let hasXx = false;
@@ -35,7 +35,7 @@ export function geoaddCommand(context: CommandContext, args: Arguments, reply: R
   zaddCommand(context, zadd, reply);
 }
 
-export function geoposCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function geoposCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openForRead(context, args, 1);
   if (sets === null) return;
   reply.array(args.count - 2);
@@ -46,7 +46,7 @@ export function geoposCommand(context: CommandContext, args: Arguments, reply: R
   }
 }
 
-export function geohashCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function geohashCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openForRead(context, args, 1);
   if (sets === null) return;
   reply.array(args.count - 2);
@@ -57,7 +57,7 @@ export function geohashCommand(context: CommandContext, args: Arguments, reply: 
   }
 }
 
-export function geodistCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function geodistCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (args.count > 5) {
     context.error(SYNTAX_ERROR);
     return;

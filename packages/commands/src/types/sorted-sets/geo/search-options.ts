@@ -3,9 +3,9 @@
 import type { SortedSets } from '@slotmesh/collections';
 import type { Arguments } from '@slotmesh/resp';
 import { integerOf, isWord, printedOf } from '../../../bytes/bytes.ts';
+import type { DataContext } from '../../../data/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../../data/errors.ts';
 import { requireWorkingMemory } from '../../../data/results/working-memory.ts';
-import type { CommandContext } from '../../../engine/context.ts';
 import { numberAt, positionAt, unitAt } from './arguments.ts';
 import type { Position } from './geohash.ts';
 import { centerOfPolygon } from './polygon.ts';
@@ -49,19 +49,14 @@ export class SearchOptions {
   /** Distances become the scores of the result. */
   storesDistance = false;
 
-  readonly #context: CommandContext;
+  readonly #context: DataContext;
   readonly #args: Arguments;
   readonly #form: SearchForm;
   readonly #sets: SortedSets | false;
   #centerKind: SearchForm['center'] = null;
 
   /** `sets` is false if the sorted set does not exist. */
-  constructor(
-    context: CommandContext,
-    args: Arguments,
-    form: SearchForm,
-    sets: SortedSets | false,
-  ) {
+  constructor(context: DataContext, args: Arguments, form: SearchForm, sets: SortedSets | false) {
     this.#context = context;
     this.#args = args;
     this.#form = form;

@@ -2,10 +2,9 @@
 
 import type { SortedSets } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import type { DataContext, DataHandler } from '../../../data/context.ts';
 import { indexes, sortedIndexes } from '../../../data/results/index-order.ts';
 import { NumberList } from '../../../data/results/number-list.ts';
-import type { CommandHandler } from '../../../engine/command-handler.ts';
-import type { CommandContext } from '../../../engine/context.ts';
 import { openForRead } from '../lookup.ts';
 import { beginResult, propagateResult, storeNothing, storeResult } from '../results.ts';
 import { writeDistance, writePosition } from './arguments.ts';
@@ -28,7 +27,7 @@ interface Found extends Matches {
   readonly order: Int32Array;
 }
 
-export function searchCommand(form: SearchForm): CommandHandler {
+export function searchCommand(form: SearchForm): DataHandler {
   return (context, args, reply) => {
     const sets = openForRead(context, args, form.source);
     if (sets === null) return;
@@ -114,7 +113,7 @@ function replyWith(
 }
 
 function store(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   { sets, order, ranks }: Found,

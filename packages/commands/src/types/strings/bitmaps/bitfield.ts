@@ -2,11 +2,10 @@
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, parseInteger } from '../../../bytes/bytes.ts';
+import { type DataContext, KeyEventClass } from '../../../data/context.ts';
 import { BIT_OFFSET_ERROR, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../../data/errors.ts';
 import { findStringForRead, findStringForWrite } from '../../../data/lookup.ts';
 import { requireWorkingMemory } from '../../../data/results/working-memory.ts';
-import type { CommandContext } from '../../../engine/context.ts';
-import { KeyEventClass } from '../../../services/notifications/key-events.ts';
 import { bitOffsetOf } from './bits.ts';
 
 const LOWER_I = 0x69;
@@ -31,24 +30,16 @@ interface FieldOperation {
 /** What an operation takes on the JavaScript heap for each of its arguments. */
 const BYTES_PER_ARGUMENT = 56;
 
-export function bitfieldCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function bitfieldCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   execute(context, args, reply, false);
 }
 
-export function bitfieldRoCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function bitfieldRoCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   execute(context, args, reply, true);
 }
 
 function execute(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   reply: ReplyWriter,
   readOnly: boolean,
@@ -163,7 +154,7 @@ function writeField(field: Uint8Array, offset: number, { bits }: FieldType, valu
 }
 
 /** All operations, checked before the first is carried out; null: the client has been told what is wrong. */
-function operationsOf(context: CommandContext, args: Arguments): FieldOperation[] | null {
+function operationsOf(context: DataContext, args: Arguments): FieldOperation[] | null {
   const operations: FieldOperation[] = [];
   let overflow: Overflow = 'WRAP';
   for (let i = 2; i < args.count; ) {
@@ -198,7 +189,7 @@ function kindAt(args: Arguments, i: number, more: number): FieldOperation['kind'
 }
 
 function operationAt(
-  context: CommandContext,
+  context: DataContext,
   args: Arguments,
   i: number,
   kind: FieldOperation['kind'],

@@ -2,14 +2,13 @@
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../../bytes/bytes.ts';
+import { type DataContext, KeyEventClass } from '../../../data/context.ts';
 import { BIT_OFFSET_ERROR, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../../data/errors.ts';
 import { findStringForRead, findStringForWrite } from '../../../data/lookup.ts';
-import type { CommandContext } from '../../../engine/context.ts';
-import { KeyEventClass } from '../../../services/notifications/key-events.ts';
 import { byteRange } from '../string-parts.ts';
 import { bitOffsetOf, countBitRange, findBit } from './bits.ts';
 
-export function setbitCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function setbitCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const offset = bitOffsetOf(args, 2, context.stringBytesMax);
   if (offset === null) {
     context.error(BIT_OFFSET_ERROR);
@@ -45,7 +44,7 @@ export function setbitCommand(context: CommandContext, args: Arguments, reply: R
   reply.integer(before);
 }
 
-export function getbitCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function getbitCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const offset = bitOffsetOf(args, 2, context.stringBytesMax);
   if (offset === null) {
     context.error(BIT_OFFSET_ERROR);
@@ -61,7 +60,7 @@ export function getbitCommand(context: CommandContext, args: Arguments, reply: R
 }
 
 /** Whether argument `i` says that a range counts bits, not bytes; null: it says neither, and the client knows. */
-function countsBits(context: CommandContext, args: Arguments, i: number): boolean | null {
+function countsBits(context: DataContext, args: Arguments, i: number): boolean | null {
   if (i >= args.count || isWord(args, i, 'BYTE')) return false;
   if (isWord(args, i, 'BIT')) return true;
   context.error(SYNTAX_ERROR);
@@ -69,7 +68,7 @@ function countsBits(context: CommandContext, args: Arguments, i: number): boolea
 }
 
 /** The integer of argument `i`; null: it is none, and the client has been told so. */
-function numberAt(context: CommandContext, args: Arguments, i: number): number | null {
+function numberAt(context: DataContext, args: Arguments, i: number): number | null {
   const value = integerOf(args, i);
   if (value !== null) return Number(value);
   context.error(NOT_AN_INTEGER);
@@ -84,7 +83,7 @@ interface GivenRange {
 }
 
 /** Reads a range from argument `i` on. Null: the client has got the error. */
-function rangeAt(context: CommandContext, args: Arguments, i: number): GivenRange | null {
+function rangeAt(context: DataContext, args: Arguments, i: number): GivenRange | null {
   if (args.count > i + 3) {
     context.error(SYNTAX_ERROR);
     return null;
@@ -97,11 +96,7 @@ function rangeAt(context: CommandContext, args: Arguments, i: number): GivenRang
   return last === null ? null : { first, last, isBits };
 }
 
-export function bitcountCommand(
-  context: CommandContext,
-  args: Arguments,
-  reply: ReplyWriter,
-): void {
+export function bitcountCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const given = rangeAt(context, args, 2);
   if (given === null) return;
   const found = findStringForRead(context, args, 1);
@@ -126,7 +121,7 @@ function bitRange(
   return range === null ? null : { start: range.start * 8, end: range.end * 8 };
 }
 
-export function bitposCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function bitposCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const bit = numberAt(context, args, 2);
   if (bit === null) return;
   if (bit !== 0 && bit !== 1) {

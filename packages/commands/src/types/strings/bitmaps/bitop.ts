@@ -3,10 +3,9 @@
 import { NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../../bytes/bytes.ts';
+import { type DataContext, KeyEventClass } from '../../../data/context.ts';
 import { SYNTAX_ERROR } from '../../../data/errors.ts';
 import { deleteKey, findStringForRead } from '../../../data/lookup.ts';
-import type { CommandContext } from '../../../engine/context.ts';
-import { KeyEventClass } from '../../../services/notifications/key-events.ts';
 import { combineBits, invertBits } from './bits.ts';
 
 /** Operations on the first string and the union of all others. */
@@ -19,7 +18,7 @@ type Operation = (typeof OPERATIONS)[number];
 const isAmong = (list: readonly Operation[], operation: Operation): boolean =>
   list.includes(operation);
 
-export function bitopCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function bitopCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const operation = OPERATIONS.find((word) => isWord(args, 1, word));
   if (operation === undefined) {
     context.error(SYNTAX_ERROR);
@@ -52,11 +51,7 @@ export function bitopCommand(context: CommandContext, args: Arguments, reply: Re
 }
 
 /** As long as the longest of the strings; null where one is none, and the client has been told so. */
-function combine(
-  context: CommandContext,
-  args: Arguments,
-  operation: Operation,
-): Uint8Array | null {
+function combine(context: DataContext, args: Arguments, operation: Operation): Uint8Array | null {
   const { database } = context;
   let result: Uint8Array = new Uint8Array(0);
   /** The first string, for operations with a union. For ONE, the bits that several strings have. */

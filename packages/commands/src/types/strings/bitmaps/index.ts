@@ -1,9 +1,9 @@
-import type { FamilyHandlers } from '../../../engine/command-handler.ts';
+import type { DataHandlers } from '../../../data/context.ts';
 import { bitfieldCommand, bitfieldRoCommand } from './bitfield.ts';
 import { bitcountCommand, bitposCommand, getbitCommand, setbitCommand } from './bitmaps.ts';
 import { bitopCommand } from './bitop.ts';
 
-export const BITMAPS: FamilyHandlers<'bitmaps'> = {
+export const BITMAPS: DataHandlers<'bitmaps'> = {
   setbit: setbitCommand,
   getbit: getbitCommand,
   bitcount: bitcountCommand,

@@ -2,21 +2,20 @@
 
 import { HyperLogLog, REGISTER_COUNT } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { type DataContext, KeyEventClass } from '../../../data/context.ts';
 import { findForRead, findForWrite } from '../../../data/lookup.ts';
-import type { CommandContext } from '../../../engine/context.ts';
-import { KeyEventClass } from '../../../services/notifications/key-events.ts';
 import { answerDamage, guarded, openFound } from './lookup.ts';
 
 /** Creates an empty HyperLogLog, which the keyspace then has found. */
-function create(context: CommandContext, args: Arguments): void {
-  const { database, slot, nowMs, server } = context;
+function create(context: DataContext, args: Arguments): void {
+  const { database, slot, nowMs, collections } = context;
   const { buffer, starts, ends } = args;
   context.creating(args, 1);
   database.reshape(slot, buffer, starts[1], ends[1], HyperLogLog.EMPTY_BYTES, nowMs);
-  server.keyspace.collections.hyperLogLog.create(database.foundCell);
+  collections.hyperLogLog.create(database.foundCell);
 }
 
-export function pfaddCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function pfaddCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const exists = findForWrite(context, args, 1);
   if (!exists) create(context, args);
   const hyperLogLog = openFound(context);
@@ -38,9 +37,9 @@ export function pfaddCommand(context: CommandContext, args: Arguments, reply: Re
   reply.integer(hasChanged ? 1 : 0);
 }
 
-export function pfcountCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function pfcountCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   // Storing the number would change the value, which the clients of a replica must not do.
-  if (args.count > 2 || (context.server.isReplica && !context.session.isPrimaryLink)) {
+  if (args.count > 2 || context.isAtReplica) {
     countTogether(context, args, reply);
     return;
   }
@@ -57,18 +56,12 @@ export function pfcountCommand(context: CommandContext, args: Arguments, reply: 
   guarded(context, () => {
     reply.integer(hyperLogLog.count());
     // The stored number is part of the value, so replicas count as well.
-    context.dirty = true;
-    const { keyEvents } = context.server;
-    const { session } = context;
-    const { buffer, starts, ends } = args;
-    if (keyEvents.isObserved) {
-      keyEvents.touched(session.database, buffer, starts[1], ends[1], session);
-    }
+    context.touched(args, 1);
   });
 }
 
 /** Counts what several HyperLogLogs have seen together, and changes none of them. */
-function countTogether(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+function countTogether(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   guarded(context, () => {
     const registers = new Uint8Array(REGISTER_COUNT);
     for (let i = 1; i < args.count; i++) {
@@ -77,11 +70,11 @@ function countTogether(context: CommandContext, args: Arguments, reply: ReplyWri
       if (hyperLogLog === null) return;
       hyperLogLog.mergeInto(registers);
     }
-    reply.integer(context.server.keyspace.collections.hyperLogLog.countOf(registers));
+    reply.integer(context.collections.hyperLogLog.countOf(registers));
   });
 }
 
-export function pfmergeCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function pfmergeCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   guarded(context, () => {
     const registers = new Uint8Array(REGISTER_COUNT);
     let isDense = false;

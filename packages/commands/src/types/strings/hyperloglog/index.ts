@@ -1,8 +1,8 @@
-import type { FamilyHandlers } from '../../../engine/command-handler.ts';
+import type { DataHandlers } from '../../../data/context.ts';
 import { pfaddCommand, pfcountCommand, pfmergeCommand } from './hyperloglog.ts';
 import { pfdebugCommand, pfselftestCommand } from './inspection.ts';
 
-export const HYPERLOGLOG: FamilyHandlers<'hyperloglog'> = {
+export const HYPERLOGLOG: DataHandlers<'hyperloglog'> = {
   pfadd: pfaddCommand,
   pfcount: pfcountCommand,
   pfmerge: pfmergeCommand,

@@ -3,11 +3,11 @@
 import { BufferCell, HyperLogLog, REGISTER_COUNT } from '@slotmesh/collections';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord, latin1Bytes, printedOf } from '../../../bytes/bytes.ts';
+import type { DataContext } from '../../../data/context.ts';
 import { findForWrite } from '../../../data/lookup.ts';
-import type { CommandContext } from '../../../engine/context.ts';
 import { guarded, openFound } from './lookup.ts';
 
-export function pfdebugCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+export function pfdebugCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   if (!findForWrite(context, args, 2)) {
     context.error('ERR The specified key does not exist');
     return;
@@ -41,16 +41,16 @@ const ERRORS_MAX = 6;
 
 /** Adds elements to a HyperLogLog that begins sparse and to a dense one, and compares the estimates with the truth. */
 export function pfselftestCommand(
-  context: CommandContext,
+  context: DataContext,
   _args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const { limits } = context.server.keyspace.collections;
+  const { limits } = context.collections;
   const [sparse, dense] = [new HyperLogLog(limits), new HyperLogLog(limits)];
   sparse.create(new BufferCell());
   dense.create(new BufferCell());
   dense.makeDense();
-  const seed = context.server.ports.random();
+  const seed = context.random();
   for (let count = 1, next = 1; count <= TESTED_ELEMENTS; count++) {
     const element = latin1Bytes(`${seed}:${count}`);
     const isNew = sparse.add(element, 0, element.length);
