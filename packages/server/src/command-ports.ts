@@ -5,13 +5,13 @@ import { CommandNotices } from './clients/command-notices.ts';
 import { noTraffic } from './clients/traffic.ts';
 import { AclFile } from './config/acl-file.ts';
 import { rewriteConfigFile } from './config/rewrite.ts';
-import { errorText } from './error-text.ts';
 import type { KeyTransfers } from './migration/key-transfers.ts';
 import { notReadyReason } from './monitoring.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
-import { type Shutdown, shutdownRequest } from './persistence/shutdown.ts';
-import { newRandom } from './random.ts';
+import { errorText } from './runtime/error-text.ts';
+import { newRandom } from './runtime/random.ts';
 import type { ServerOptions, ServerParts } from './server-parts.ts';
+import { type Shutdown, shutdownRequest } from './shutdown.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
 import type { TrafficRates } from './upkeep/traffic-rates.ts';
 

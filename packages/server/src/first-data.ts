@@ -1,11 +1,11 @@
 // The data that a server starts with: those of the append-only file or of the RDB file, and the replication history that they belong to.
 
-import { primaryAddress } from './config/special-kinds.ts';
-import type { Host, Log } from './host.ts';
+import { primaryAddress } from './config/table/special-kinds.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { LoadedData } from './persistence/persistence.ts';
+import type { Host, Log } from './runtime/host.ts';
+import type { StartError } from './runtime/start-error.ts';
 import type { ServerParts, Started } from './server-parts.ts';
-import type { StartError } from './start-error.ts';
 
 /** For this long, clients wait for the append-only file to open. After that they get LOADING. */
 const DEFERRED_MS = 500;

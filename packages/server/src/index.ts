@@ -1,7 +1,7 @@
 /**
  * ## What a host does
  *
- * `src/host.ts` is the interface: time, connections, files, random bytes, and facts about the process. A host
+ * `src/runtime/host.ts` is the interface: time, connections, files, random bytes, and facts about the process. A host
  *
  * - calls the server from its event loop only, never from inside a call that the server has made;
  * - keeps the order of the bytes within a connection, and calls `onDrained` when the other side has caught up;
@@ -20,7 +20,6 @@ export type { DirectClient } from './clients/client.ts';
 export type { ClusterNode } from './cluster/cluster-node.ts';
 export { BUS_PORT_OFFSET } from './cluster/cluster-options.ts';
 export { Config, type Directories } from './config/config.ts';
-export { type Directive, DirectiveError } from './config/directive.ts';
 export {
   ConfigFileError,
   type ConfigSource,
@@ -30,9 +29,10 @@ export {
   type ReadIncluded,
   type ReadIncludedFiles,
 } from './config/load.ts';
+export { type Directive, DirectiveError } from './config/table/directive.ts';
 export { findDirective } from './config/table/index.ts';
-export { errorText } from './error-text.ts';
-export { endsProcess, Guard } from './guard.ts';
+export { errorText } from './runtime/error-text.ts';
+export { endsProcess, Guard } from './runtime/guard.ts';
 export type {
   AppendFile,
   ByteSource,
@@ -63,14 +63,14 @@ export type {
   TemporaryFile,
   Timer,
   TlsPeer,
-} from './host.ts';
+} from './runtime/host.ts';
 export type {
   ClusterWatcher,
   DataWatcher,
   Instruments,
   ServedCommand,
-} from './instruments.ts';
-export { shutdownRequest } from './persistence/shutdown.ts';
+} from './runtime/instruments.ts';
+export { StartError } from './runtime/start-error.ts';
 export { Server } from './server.ts';
 export type { ServerOptions, ServerState, Started } from './server-parts.ts';
-export { StartError } from './start-error.ts';
+export { shutdownRequest } from './shutdown.ts';

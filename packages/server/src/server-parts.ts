@@ -4,19 +4,19 @@ import type { ElectionPolicy } from '@slotmesh/cluster-core';
 import type { CommandProcessor, ShutdownRequest } from '@slotmesh/commands';
 import type { Keyspace } from '@slotmesh/keyspace';
 import type { Clients } from './clients/clients.ts';
-import type { Clocks } from './clocks.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import type { Config } from './config/config.ts';
-import type { Guard } from './guard.ts';
-import type { Heartbeat } from './heartbeat.ts';
-import type { Host, Log } from './host.ts';
-import type { Instruments } from './instruments.ts';
 import type { SlotExports } from './migration/slot-exports.ts';
 import type { Persistence } from './persistence/persistence.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
+import type { Clocks } from './runtime/clocks.ts';
+import type { Guard } from './runtime/guard.ts';
+import type { Heartbeat } from './runtime/heartbeat.ts';
+import type { Host, Log } from './runtime/host.ts';
+import type { Instruments } from './runtime/instruments.ts';
+import type { StartError } from './runtime/start-error.ts';
+import type { Turn } from './runtime/turn.ts';
 import type { LinkSecurity } from './security/link-security.ts';
-import type { StartError } from './start-error.ts';
-import type { Turn } from './turn.ts';
 
 /** What a server needs to start. */
 export interface ServerOptions {

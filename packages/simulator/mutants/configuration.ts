@@ -84,7 +84,7 @@ export const CONFIGURATION: readonly Mutant[] = [
     breaks: 'A node shuts down without saving its keys.',
     edits: [
       {
-        file: 'server/src/persistence/shutdown.ts',
+        file: 'server/src/shutdown.ts',
         find: '!this.saves(request) || persistence.isLoading',
         replace: 'true',
       },

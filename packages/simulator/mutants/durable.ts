@@ -231,7 +231,7 @@ const ROWS: readonly Row[] = [
     breaks: "A message for the primary's own subscriber does not wait for the members.",
     edits: [
       {
-        file: 'server/src/durability/reply-barrier.ts',
+        file: 'server/src/replies/reply-barrier.ts',
         find: 'this.members?.notePush(session);',
         replace: '',
       },

@@ -54,7 +54,7 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'A change of the cluster is confirmed although its save has failed.',
     edits: [
       {
-        file: 'server/src/durability/position-waits.ts',
+        file: 'server/src/replies/position-waits.ts',
         find: 'if (hasChanged) replies.refuse();',
         replace: 'if (false) replies.refuse();',
       },
@@ -70,7 +70,7 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'A save counts for changes that were made while it was written.',
     edits: [
       {
-        file: 'server/src/durability/replaced-file.ts',
+        file: 'server/src/runtime/replaced-file.ts',
         find: 'this.savedPosition = position;',
         replace: 'this.savedPosition = position = this.position;',
       },
@@ -226,7 +226,7 @@ export const SERVER: readonly Mutant[] = [
     breaks: 'A server that ends still acknowledges writes, which its last data file does not have.',
     edits: [
       {
-        file: 'server/src/persistence/shutdown.ts',
+        file: 'server/src/shutdown.ts',
         find: "processor.pauseWrites('shutdown');",
         replace: '',
       },

@@ -88,7 +88,7 @@ export const STORAGE: readonly Mutant[] = [
     breaks: 'A save that fails is taken for one that works.',
     edits: [
       {
-        file: 'server/src/durability/replaced-file.ts',
+        file: 'server/src/runtime/replaced-file.ts',
         find: 'this.failure = failure;',
         replace: 'this.failure = failure = null;',
       },

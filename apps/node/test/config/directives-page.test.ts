@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import type { Directive } from '../../../../packages/server/src/config/directive.ts';
+import type { Directive } from '../../../../packages/server/src/config/table/directive.ts';
 import { DIRECTIVES } from '../../../../packages/server/src/config/table/index.ts';
 import { MEANINGS } from '../../../../packages/server/src/config/table/meanings.ts';
 import { WITHOUT_EFFECT } from '../../../../packages/server/src/config/table/without-effect.ts';

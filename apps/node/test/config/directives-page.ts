@@ -1,6 +1,6 @@
 // Generates docs/configuration.md from the table of directives. A test compares the two; with UPDATE_DOCS=1 it writes the page.
 
-import type { Directive } from '../../../../packages/server/src/config/directive.ts';
+import type { Directive } from '../../../../packages/server/src/config/table/directive.ts';
 import {
   DIRECTIVES,
   RETIRED_DIRECTIVES,

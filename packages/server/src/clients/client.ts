@@ -14,12 +14,12 @@ import {
   type SessionTransport,
 } from '@slotmesh/commands';
 import { CommandDecoder, type CommandLimits, ProtocolError, ReplyWriter } from '@slotmesh/resp';
-import type { Clocks } from '../clocks.ts';
-import { HeldOutput } from '../durability/held-output.ts';
-import type { HeldReplies } from '../durability/position-waits.ts';
-import type { ReplyBarrier } from '../durability/reply-barrier.ts';
-import type { Connection, ConnectionHandler, HostTime } from '../host.ts';
-import type { Output } from '../turn.ts';
+import { HeldOutput } from '../replies/held-output.ts';
+import type { HeldReplies } from '../replies/position-waits.ts';
+import type { ReplyBarrier } from '../replies/reply-barrier.ts';
+import type { Clocks } from '../runtime/clocks.ts';
+import type { Connection, ConnectionHandler, HostTime } from '../runtime/host.ts';
+import type { Output } from '../runtime/turn.ts';
 import { KeptInput } from './kept-input.ts';
 import { type OutputLimits, OutputMeter } from './output-meter.ts';
 import type { Traffic } from './traffic.ts';

@@ -7,14 +7,14 @@ import {
   DEFAULT_COMMAND_LIMITS,
   UNAUTHENTICATED_COMMAND_LIMITS,
 } from '@slotmesh/resp';
-import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
-import type { ReplyBarrier } from '../durability/reply-barrier.ts';
-import type { Heartbeat } from '../heartbeat.ts';
-import type { Connection, ConnectionHandler, HostTime, Log } from '../host.ts';
+import type { ReplyBarrier } from '../replies/reply-barrier.ts';
+import type { Clocks } from '../runtime/clocks.ts';
+import type { Heartbeat } from '../runtime/heartbeat.ts';
+import type { Connection, ConnectionHandler, HostTime, Log } from '../runtime/host.ts';
+import type { Output, Turn } from '../runtime/turn.ts';
 import { userNamesOf } from '../security/certificate-user.ts';
 import type { LinkSecurity } from '../security/link-security.ts';
-import type { Output, Turn } from '../turn.ts';
 import { addressText, isLoopback } from './address.ts';
 import {
   Client,

@@ -1,8 +1,8 @@
 // Log lines about commands and the clients that sent them.
 
 import type { CommandFailure, Session } from '@slotmesh/commands';
-import type { HostTime, Log } from '../host.ts';
-import { RepeatFilter } from '../repeat-filter.ts';
+import type { HostTime, Log } from '../runtime/host.ts';
+import { RepeatFilter } from '../runtime/repeat-filter.ts';
 
 export class CommandNotices {
   readonly #log: Log;

@@ -1,7 +1,7 @@
 // How much output may wait for a client that does not read it. Above the hard limit the connection is closed at once, above the
 // soft limit when the output stays there for some time. client-output-buffer-limit gives both.
 
-import type { HostTime } from '../host.ts';
+import type { HostTime } from '../runtime/host.ts';
 
 /** 0 = no limit. */
 export interface OutputLimits {

@@ -27,19 +27,19 @@ import type {
   NodeIndex,
   Topology,
 } from '@slotmesh/topology';
-import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
 import type { DefinitionSync } from '../definitions/definition-sync.ts';
-import type { HeldReplies, PositionWaits } from '../durability/position-waits.ts';
-import { fileFailureText } from '../error-text.ts';
-import type { Guard } from '../guard.ts';
-import type { Heartbeat } from '../heartbeat.ts';
-import type { Connection, FileFailure, Host, Log } from '../host.ts';
-import type { Instruments } from '../instruments.ts';
-import { OutputQueue } from '../output-queue.ts';
-import { secretRandom } from '../random.ts';
-import { RepeatFilter } from '../repeat-filter.ts';
-import type { Stage, Turn } from '../turn.ts';
+import type { HeldReplies, PositionWaits } from '../replies/position-waits.ts';
+import type { Clocks } from '../runtime/clocks.ts';
+import { fileFailureText } from '../runtime/error-text.ts';
+import type { Guard } from '../runtime/guard.ts';
+import type { Heartbeat } from '../runtime/heartbeat.ts';
+import type { Connection, FileFailure, Host, Log } from '../runtime/host.ts';
+import type { Instruments } from '../runtime/instruments.ts';
+import { OutputQueue } from '../runtime/output-queue.ts';
+import { secretRandom } from '../runtime/random.ts';
+import { RepeatFilter } from '../runtime/repeat-filter.ts';
+import type { Stage, Turn } from '../runtime/turn.ts';
 import { CLUSTER_OPTION_NAMES, clusterOptions } from './cluster-options.ts';
 import { Departure } from './departure.ts';
 import type { DurableHooks } from './durable-hooks.ts';

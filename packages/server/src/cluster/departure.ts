@@ -3,7 +3,7 @@
 
 import type { ClusterCore, OperatorCommand } from '@slotmesh/cluster-core';
 import type { ShutdownRequest } from '@slotmesh/commands';
-import type { Log } from '../host.ts';
+import type { Log } from '../runtime/host.ts';
 
 export interface DepartureParts {
   readonly core: ClusterCore;

@@ -3,7 +3,7 @@
 
 import type { ClusterNotice } from '@slotmesh/cluster-core';
 import type { ClusterEvent, ClusterEvents } from '@slotmesh/commands';
-import type { HostTime } from '../host.ts';
+import type { HostTime } from '../runtime/host.ts';
 import { wordNotice } from './notices.ts';
 
 /** Enough for the failure reports and votes of several failovers among a hundred nodes. */

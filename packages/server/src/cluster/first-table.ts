@@ -9,10 +9,10 @@ import {
   toTopology,
 } from '@slotmesh/nodes-conf';
 import { EPOCH_MAX, Topology } from '@slotmesh/topology';
-import { errorText, fileFailureText } from '../error-text.ts';
-import type { FileFailure, Host, Log } from '../host.ts';
-import { newId } from '../random.ts';
-import { StartError } from '../start-error.ts';
+import { errorText, fileFailureText } from '../runtime/error-text.ts';
+import type { FileFailure, Host, Log } from '../runtime/host.ts';
+import { newId } from '../runtime/random.ts';
+import { StartError } from '../runtime/start-error.ts';
 import { TableFile } from './table-file.ts';
 
 /** No cluster comes this close to the last epoch by itself: the epochs were forged. */

@@ -9,7 +9,7 @@ import type {
 } from '@slotmesh/cluster-core';
 import { unreachable } from '@slotmesh/machine';
 import { NO_NODE, type NodeAddress, type Topology } from '@slotmesh/topology';
-import type { LogLevel } from '../host.ts';
+import type { LogLevel } from '../runtime/host.ts';
 
 /** Makes the text for a node from its id. */
 type Namer = (id: string) => string;

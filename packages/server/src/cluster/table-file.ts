@@ -6,8 +6,8 @@
 import type { Random } from '@slotmesh/machine';
 import { formatNodesConf, fromTopology } from '@slotmesh/nodes-conf';
 import type { Topology } from '@slotmesh/topology';
-import { type FileOwner, ReplacedFile } from '../durability/replaced-file.ts';
-import type { FileLock, Host } from '../host.ts';
+import type { FileLock, Host } from '../runtime/host.ts';
+import { type FileOwner, ReplacedFile } from '../runtime/replaced-file.ts';
 
 /** What the file reports. */
 export interface TableFileListener extends Omit<FileOwner, 'content'> {

@@ -2,7 +2,7 @@
 // nothing more in production.
 
 import type { Route, RouteRequest } from '@slotmesh/cluster-core';
-import type { ClusterWatcher } from '../instruments.ts';
+import type { ClusterWatcher } from '../runtime/instruments.ts';
 import { ClusterNode, type ClusterNodeParts } from './cluster-node.ts';
 
 export class WatchedClusterNode extends ClusterNode {

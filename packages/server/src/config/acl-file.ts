@@ -6,9 +6,9 @@
 
 import { AclError, DEFAULT_USER, formatAclFile, parseAclFile, type User } from '@slotmesh/acl';
 import type { AclFilePort } from '@slotmesh/commands';
-import { errorText, fileFailureText } from '../error-text.ts';
+import { errorText, fileFailureText } from '../runtime/error-text.ts';
+import { StartError } from '../runtime/start-error.ts';
 import type { ServerOptions } from '../server-parts.ts';
-import { StartError } from '../start-error.ts';
 import { bytesOfText } from './declared-users.ts';
 
 const OVERRIDES = 'slotmesh-requirepass-overrides-aclfile';

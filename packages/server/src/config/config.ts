@@ -5,8 +5,8 @@ import type { ConfigSetOutcome } from '@slotmesh/commands';
 import { splitArguments } from '@slotmesh/conf-file';
 import { DeclaredUsers } from './declared-users.ts';
 import { DefaultUser } from './default-user.ts';
-import { type Directive, DirectiveError, type FileContext } from './directive.ts';
 import { RenamedCommands } from './renamed-commands.ts';
+import { type Directive, DirectiveError, type FileContext } from './table/directive.ts';
 import { DIRECTIVES, findDirective } from './table/index.ts';
 
 /** Carries a change out. Gives why that is not possible, or null. After a failure it is called again with the old values. */

@@ -7,7 +7,7 @@ import { AclError, DEFAULT_USER, type User, type Users } from '@slotmesh/acl';
 import { newUsers } from '@slotmesh/commands';
 import { encodeText, quoteIfNeeded } from '@slotmesh/conf-file';
 import { latin1 } from '@slotmesh/resp';
-import { DirectiveError } from './directive.ts';
+import { DirectiveError } from './table/directive.ts';
 
 /** The directives that the declared users depend on. */
 const INPUTS = [

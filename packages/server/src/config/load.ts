@@ -10,7 +10,7 @@ import {
   syntaxAdvice,
 } from '@slotmesh/conf-file';
 import type { Config } from './config.ts';
-import { type Directive, DirectiveError, UnsupportedValueError } from './directive.ts';
+import { type Directive, DirectiveError, UnsupportedValueError } from './table/directive.ts';
 import { findDirective, RETIRED_DIRECTIVES } from './table/index.ts';
 
 /** A line that is not accepted. The message starts with what redis-server 7.0 prints after the line. */

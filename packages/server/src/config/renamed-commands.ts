@@ -1,7 +1,7 @@
 // The `rename-command` lines of a configuration.
 
 import { isCommandName } from '@slotmesh/commands';
-import { DirectiveError } from './directive.ts';
+import { DirectiveError } from './table/directive.ts';
 
 export class RenamedCommands {
   readonly #names = new Map<string, string>();

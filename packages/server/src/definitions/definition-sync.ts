@@ -11,14 +11,14 @@ import type { NodeIndex, Topology } from '@slotmesh/topology';
 import { type LinkId, NO_NODE, StatusBit } from '@slotmesh/topology';
 import { MODULE_ID, senderOf } from '../cluster/module-messages.ts';
 import type { Config } from '../config/config.ts';
-import type { HeldReplies } from '../durability/position-waits.ts';
-import { ReplacedFile } from '../durability/replaced-file.ts';
-import { fileFailureText } from '../error-text.ts';
-import type { Guard } from '../guard.ts';
-import type { Heartbeat } from '../heartbeat.ts';
-import type { Host, Log } from '../host.ts';
-import { newRandom } from '../random.ts';
-import { StartError } from '../start-error.ts';
+import type { HeldReplies } from '../replies/position-waits.ts';
+import { fileFailureText } from '../runtime/error-text.ts';
+import type { Guard } from '../runtime/guard.ts';
+import type { Heartbeat } from '../runtime/heartbeat.ts';
+import type { Host, Log } from '../runtime/host.ts';
+import { newRandom } from '../runtime/random.ts';
+import { ReplacedFile } from '../runtime/replaced-file.ts';
+import { StartError } from '../runtime/start-error.ts';
 import type { Entry } from './entries.ts';
 import {
   type DefinitionMessage,

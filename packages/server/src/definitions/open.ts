@@ -1,8 +1,8 @@
 // Connects the definitions that a cluster keeps equal to the parts of a server. Any peer on the bus could create a user,
 // so the bus has to be protected for as long as one of the settings is on.
 
+import { StartError } from '../runtime/start-error.ts';
 import type { ServerOptions, ServerParts } from '../server-parts.ts';
-import { StartError } from '../start-error.ts';
 import { DefinitionSync, SYNC_DIRECTIVES } from './definition-sync.ts';
 import { UserStore } from './user-store.ts';
 

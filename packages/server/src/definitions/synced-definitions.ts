@@ -2,10 +2,10 @@
 // has loaded. The table is the truth. A command records its change there first, and the store follows the table whenever it may.
 
 import type { DefinitionKind, DefinitionStore, SharedDefinitions } from '@slotmesh/commands';
-import type { HeldReplies } from '../durability/position-waits.ts';
-import type { ReplacedFile } from '../durability/replaced-file.ts';
-import { fileFailureText } from '../error-text.ts';
-import type { FileFailure, Host, Log } from '../host.ts';
+import type { HeldReplies } from '../replies/position-waits.ts';
+import { fileFailureText } from '../runtime/error-text.ts';
+import type { FileFailure, Host, Log } from '../runtime/host.ts';
+import type { ReplacedFile } from '../runtime/replaced-file.ts';
 import { type Changes, compareEntries, type Entry, EntryTable, ID_BYTES } from './entries.ts';
 import { Exchange, type Send } from './exchange.ts';
 import { type DefinitionMessage, formatFile } from './formats.ts';

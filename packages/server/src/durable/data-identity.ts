@@ -6,7 +6,7 @@
 // - Under `appendfsync always`. The node acknowledges only what it has synced for as long as the id is in nodes.conf.
 
 import type { LoadedData } from '../persistence/persistence.ts';
-import { newId } from '../random.ts';
+import { newId } from '../runtime/random.ts';
 import type { DurableParts } from './parts.ts';
 import type { KeptId } from './saved-state.ts';
 

@@ -22,7 +22,7 @@ import { type LinkId, NO_NODE } from '@slotmesh/topology';
 import type { DurableHooks } from '../cluster/durable-hooks.ts';
 import { MODULE_ID, ModuleType, senderOf } from '../cluster/module-messages.ts';
 import type { LoadedData } from '../persistence/persistence.ts';
-import { StartError, unsavedTable } from '../start-error.ts';
+import { StartError, unsavedTable } from '../runtime/start-error.ts';
 import { type Acknowledges, DataIdentity, newDataId } from './data-identity.ts';
 import { EmptyShard } from './empty-shard.ts';
 import { MemberWaits } from './member-waits.ts';

@@ -5,8 +5,8 @@
 
 import type { Session } from '@slotmesh/commands';
 import { SyncedOffset } from '@slotmesh/replication';
-import { type HeldReplies, PositionWaits } from '../durability/position-waits.ts';
-import type { MemberProgress } from '../durability/reply-barrier.ts';
+import { type HeldReplies, PositionWaits } from '../replies/position-waits.ts';
+import type { MemberProgress } from '../replies/reply-barrier.ts';
 import type { Acknowledges } from './data-identity.ts';
 import type { DurableParts } from './parts.ts';
 

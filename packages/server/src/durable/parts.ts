@@ -2,10 +2,10 @@
 
 import type { Durability } from '@slotmesh/durability';
 import type { ClusterNode } from '../cluster/cluster-node.ts';
-import type { ReplyBarrier } from '../durability/reply-barrier.ts';
-import type { Host, Log } from '../host.ts';
 import type { AppendOnly } from '../persistence/aof/append-only.ts';
+import type { ReplyBarrier } from '../replies/reply-barrier.ts';
 import type { RoleChanges } from '../role-changes.ts';
+import type { Host, Log } from '../runtime/host.ts';
 import type { ServerParts } from '../server-parts.ts';
 
 /** The owner of the rules. It replaces them at CLUSTER RESET. */

@@ -2,7 +2,7 @@
 // small steps. Several clients may send keys to the same server at once: each transfer has a connection of its own.
 
 import type { KeyTransferOutcome, KeyTransferRequest, TransferPort } from '@slotmesh/commands';
-import type { Host } from '../host.ts';
+import type { Host } from '../runtime/host.ts';
 import { TargetConnection } from './target-connection.ts';
 
 const IDLE_CONNECTIONS_MAX = 64;

@@ -3,7 +3,7 @@
 import { type CommandProcessor, Session } from '@slotmesh/commands';
 import { ReplyWriter } from '@slotmesh/resp';
 import { addressText } from '../clients/address.ts';
-import type { Connection } from '../host.ts';
+import type { Connection } from '../runtime/host.ts';
 
 export interface ListingParts {
   readonly processor: CommandProcessor;

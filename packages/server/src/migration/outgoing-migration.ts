@@ -7,7 +7,7 @@ import { ProtocolError } from '@slotmesh/resp';
 import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
 import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { Config } from '../config/config.ts';
-import type { Connection, ConnectionHandler, Host, Timer } from '../host.ts';
+import type { Connection, ConnectionHandler, Host, Timer } from '../runtime/host.ts';
 import { replicationPort } from '../security/node-ports.ts';
 
 const RECONNECT_MS = 500;

@@ -5,9 +5,9 @@ import type { SlotExportPort, SlotExportStep, SlotMigrationFacts } from '@slotme
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Handover } from '@slotmesh/topology';
 import type { Config } from '../config/config.ts';
-import type { Heartbeat } from '../heartbeat.ts';
-import type { Host, Log } from '../host.ts';
-import { newId } from '../random.ts';
+import type { Heartbeat } from '../runtime/heartbeat.ts';
+import type { Host, Log } from '../runtime/host.ts';
+import { newId } from '../runtime/random.ts';
 import {
   MIGRATION_DIRECTIVES,
   OutgoingMigration,

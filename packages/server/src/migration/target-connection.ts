@@ -3,7 +3,7 @@
 import type { KeyTransferOutcome, KeyTransferRequest } from '@slotmesh/commands';
 import { KeyTransfer, NEW_CONNECTION, type TargetState } from '@slotmesh/migration';
 import { ProtocolError } from '@slotmesh/resp';
-import type { Connection, ConnectionHandler, Host, Timer } from '../host.ts';
+import type { Connection, ConnectionHandler, Host, Timer } from '../runtime/host.ts';
 
 /** The words of redis-server. */
 const FAILURES = {

@@ -2,7 +2,7 @@
 // loaded in slices, and clients are told meanwhile that the server is loading.
 
 import type { DatasetLoader } from '@slotmesh/commands';
-import type { HostTime, PieceReader } from '../host.ts';
+import type { HostTime, PieceReader } from '../runtime/host.ts';
 import type { KeyPace } from './key-pace.ts';
 
 /**

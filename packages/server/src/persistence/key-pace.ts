@@ -2,7 +2,7 @@
 // sleeps: the work pauses between its slices until its keys have taken their time.
 
 import type { Config } from '../config/config.ts';
-import type { HostTime } from '../host.ts';
+import type { HostTime } from '../runtime/host.ts';
 
 /** A pause is cut into parts, so that a changed delay and a cancellation take effect soon. */
 const PAUSE_MS_MAX = 10;

@@ -15,11 +15,11 @@ import {
 } from '@slotmesh/commands';
 import type { Database, Keyspace } from '@slotmesh/keyspace';
 import type { SavedHistory, SnapshotContent } from '@slotmesh/replication';
-import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
-import { errorText, fileFailureText } from '../error-text.ts';
-import type { Host, Log } from '../host.ts';
-import { StartError } from '../start-error.ts';
+import type { Clocks } from '../runtime/clocks.ts';
+import { errorText, fileFailureText } from '../runtime/error-text.ts';
+import type { Host, Log } from '../runtime/host.ts';
+import { StartError } from '../runtime/start-error.ts';
 
 import { FileLoad, LOADED_AT_ONCE_BYTES } from './file-load.ts';
 import { KeyPace, keyDelayMs } from './key-pace.ts';

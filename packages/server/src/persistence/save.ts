@@ -1,7 +1,7 @@
 // One save of the data file: its bytes, and the callers that wait for its end.
 
 import type { DatasetWriter } from '@slotmesh/commands';
-import type { ByteSource, Host } from '../host.ts';
+import type { ByteSource, Host } from '../runtime/host.ts';
 import { SnapshotSource } from './snapshot-source.ts';
 
 /** A save that is under way. */

@@ -2,7 +2,7 @@
 // writers hurry by themselves. Above it the oldest snapshot is given up, because it holds the most.
 
 import type { SnapshotMemory } from '@slotmesh/keyspace';
-import type { HostTime, Log } from '../host.ts';
+import type { HostTime, Log } from '../runtime/host.ts';
 
 /** The memory of a snapshot is freed in the background. The next one is not given up before that. */
 const FREEING_MS = 1000;

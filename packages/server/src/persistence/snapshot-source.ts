@@ -2,7 +2,7 @@
 // millisecond, however large the data set or a value is. While snapshots hold much memory, a call does the work of several slices.
 
 import type { DatasetWriter } from '@slotmesh/commands';
-import type { ByteSource, HostTime, PieceReader, TakePiece } from '../host.ts';
+import type { ByteSource, HostTime, PieceReader, TakePiece } from '../runtime/host.ts';
 import { KeyPace } from './key-pace.ts';
 
 const SLICE_MS = 0.5;

@@ -15,7 +15,7 @@ import type {
   ReplicationFacts,
 } from '@slotmesh/commands';
 import type { PrimaryAddress, ReplicationNotice } from '@slotmesh/replication';
-import type { HostTime, Log } from '../host.ts';
+import type { HostTime, Log } from '../runtime/host.ts';
 import { printable } from './notices.ts';
 
 /** What a failover asks of `NodeReplication`. */

@@ -21,8 +21,8 @@ import {
 } from '@slotmesh/replication';
 import type { Arguments } from '@slotmesh/resp';
 import { hostOf } from '../clients/address.ts';
-import { fileFailureText } from '../error-text.ts';
-import type { Stage } from '../turn.ts';
+import { fileFailureText } from '../runtime/error-text.ts';
+import type { Stage } from '../runtime/turn.ts';
 import { Failover } from './failover.ts';
 import { wordReplication } from './notices.ts';
 import { ReplicaConnections } from './replica-connections.ts';

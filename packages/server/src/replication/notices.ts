@@ -7,7 +7,7 @@ import type {
   ReplicaDrop,
   ReplicationNotice,
 } from '@slotmesh/replication';
-import type { LogLevel } from '../host.ts';
+import type { LogLevel } from '../runtime/host.ts';
 
 const REASON_LENGTH_MAX = 400;
 

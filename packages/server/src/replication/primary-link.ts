@@ -1,9 +1,9 @@
 // The connection to this server's primary. At most one is open, for as long as the rules of replication want it.
 
 import type { PrimaryAddress } from '@slotmesh/replication';
-import type { Connection, ConnectionHandler, Host, Timer } from '../host.ts';
-import { OutputQueue } from '../output-queue.ts';
-import type { Turn } from '../turn.ts';
+import type { Connection, ConnectionHandler, Host, Timer } from '../runtime/host.ts';
+import { OutputQueue } from '../runtime/output-queue.ts';
+import type { Turn } from '../runtime/turn.ts';
 
 export interface PrimaryLinkListener {
   linkUp(link: number): void;

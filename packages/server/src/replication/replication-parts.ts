@@ -2,14 +2,14 @@
 
 import type { AppendOnlyPort } from '@slotmesh/commands';
 import type { Random } from '@slotmesh/machine';
-import type { Clocks } from '../clocks.ts';
 import type { Config } from '../config/config.ts';
-import type { Guard } from '../guard.ts';
-import type { Heartbeat } from '../heartbeat.ts';
-import type { Host, HostTime, Log } from '../host.ts';
-import type { DataWatcher } from '../instruments.ts';
 import type { Persistence } from '../persistence/persistence.ts';
-import type { Turn } from '../turn.ts';
+import type { Clocks } from '../runtime/clocks.ts';
+import type { Guard } from '../runtime/guard.ts';
+import type { Heartbeat } from '../runtime/heartbeat.ts';
+import type { Host, HostTime, Log } from '../runtime/host.ts';
+import type { DataWatcher } from '../runtime/instruments.ts';
+import type { Turn } from '../runtime/turn.ts';
 import type { ReplicationSurroundings } from './replication-options.ts';
 
 export interface NodeReplicationParts extends ReplicationSurroundings {

@@ -2,8 +2,8 @@
 // chunk can unpack to 88 times its size.
 
 import type { DatasetLoader } from '@slotmesh/commands';
-import type { HostTime } from '../host.ts';
 import { pieceBytes, SLICE_MS } from '../persistence/file-load.ts';
+import type { HostTime } from '../runtime/host.ts';
 
 export interface SnapshotFeederParts {
   readonly time: HostTime;

@@ -5,10 +5,10 @@
 // A snapshot that would replace keys is checked while it arrives. If this server cannot load it, the old data stay.
 
 import type { DatasetCheck, DatasetLoader } from '@slotmesh/commands';
-import type { Host, TemporaryFile } from '../host.ts';
 import { FileLoad, LOADED_AT_ONCE_BYTES } from '../persistence/file-load.ts';
 import type { Persistence } from '../persistence/persistence.ts';
 import { streamDbOf } from '../persistence/saved-history.ts';
+import type { Host, TemporaryFile } from '../runtime/host.ts';
 import { SnapshotFeeder, type SnapshotFeederParts } from './snapshot-feeder.ts';
 
 /** Bytes that may wait for the disk before the link is not read any more. */

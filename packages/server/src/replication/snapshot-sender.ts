@@ -3,8 +3,8 @@
 
 import type { DatasetWriter } from '@slotmesh/commands';
 import type { ReplicationInput, SnapshotContent } from '@slotmesh/replication';
-import type { Host, HostTime, PieceReader, TemporaryFile } from '../host.ts';
 import { SnapshotReader, SnapshotSource } from '../persistence/snapshot-source.ts';
+import type { Host, HostTime, PieceReader, TemporaryFile } from '../runtime/host.ts';
 
 /** Bytes that may wait for the disk before the snapshot goes on. */
 const UNWRITTEN_BYTES_MAX = 8 * 1024 * 1024;

@@ -3,8 +3,8 @@
 
 import { QUEUE_BUFFERS } from '@slotmesh/keyspace';
 import type { ParkedBlock } from '@slotmesh/replication';
-import { fileFailureText } from '../error-text.ts';
-import type { Log, TemporaryFile } from '../host.ts';
+import { fileFailureText } from '../runtime/error-text.ts';
+import type { Log, TemporaryFile } from '../runtime/host.ts';
 
 /** Smaller blocks are not worth a file. The blocks of a long stream are larger, and grow with it, so there are few files. */
 const FILE_BYTES_MIN: number = 512 * 1024;

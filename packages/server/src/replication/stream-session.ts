@@ -12,10 +12,10 @@ import {
   ProtocolError,
   ReplyWriter,
 } from '@slotmesh/resp';
-import type { Clocks } from '../clocks.ts';
-import { errorText } from '../error-text.ts';
-import type { Guard } from '../guard.ts';
-import type { HostTime } from '../host.ts';
+import type { Clocks } from '../runtime/clocks.ts';
+import { errorText } from '../runtime/error-text.ts';
+import type { Guard } from '../runtime/guard.ts';
+import type { HostTime } from '../runtime/host.ts';
 
 /** Twice as long as the slice of a client, so that a replica keeps up with its primary while clients read from it. */
 const SLICE_MS = 2;

@@ -3,7 +3,7 @@
 import type { CommandProcessor } from '@slotmesh/commands';
 import { assert, unreachable } from '@slotmesh/machine';
 import type { Replication, ReplicationEffect, ReplicationInput } from '@slotmesh/replication';
-import { fileFailureText } from '../error-text.ts';
+import { fileFailureText } from '../runtime/error-text.ts';
 import { printable } from './notices.ts';
 import { PrimaryLink, type PrimaryLinkListener } from './primary-link.ts';
 import type { NodeReplicationParts } from './replication-parts.ts';

@@ -2,7 +2,7 @@
 
 import { latin1 } from '@slotmesh/resp';
 import type { Config } from '../config/config.ts';
-import type { TlsPeer } from '../host.ts';
+import type { TlsPeer } from '../runtime/host.ts';
 
 /** In the order of the certificate. Like all names of users, they have one character per byte of their UTF-8 form. */
 export function userNamesOf(peer: TlsPeer, config: Config): string[] {

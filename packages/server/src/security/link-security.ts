@@ -10,12 +10,12 @@
 
 import type { TlsFacts } from '@slotmesh/commands';
 import type { Config } from '../config/config.ts';
-import { DirectiveError } from '../config/directive.ts';
+import { DirectiveError } from '../config/table/directive.ts';
 import { CERTIFICATE_OPTION_NAMES } from '../config/table/tls.ts';
-import { errorText } from '../error-text.ts';
-import type { Connection, ConnectionTarget, Host, Log, Service, Timer } from '../host.ts';
-import { RepeatFilter } from '../repeat-filter.ts';
-import { StartError } from '../start-error.ts';
+import { errorText } from '../runtime/error-text.ts';
+import type { Connection, ConnectionTarget, Host, Log, Service, Timer } from '../runtime/host.ts';
+import { RepeatFilter } from '../runtime/repeat-filter.ts';
+import { StartError } from '../runtime/start-error.ts';
 import { NodeLinks } from './node-links.ts';
 import { clusterPortsProblem } from './node-ports.ts';
 import { NO_SECRET, NO_SECRETS, parseSecrets, type Secrets } from './secrets.ts';

@@ -7,7 +7,7 @@ import type {
   ConnectionHandler,
   ConnectionTarget,
   HostNetwork,
-} from '../host.ts';
+} from '../runtime/host.ts';
 import { NO_SECRET, type Secrets } from './secrets.ts';
 
 /** An outgoing TLS link has ended with an error of TLS, or before its handshake had finished. */

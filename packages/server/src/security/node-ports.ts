@@ -3,7 +3,7 @@
 
 import { clientPort, type NodeAddress } from '@slotmesh/topology';
 import type { Config } from '../config/config.ts';
-import type { Service } from '../host.ts';
+import type { Service } from '../runtime/host.ts';
 
 /** The first port of this node, on which it listens. */
 export function firstPort(config: Config): number {

@@ -2,7 +2,7 @@
 // No error quotes the file.
 
 import { decodeText, statementsOf } from '@slotmesh/conf-file';
-import { DirectiveError } from '../config/directive.ts';
+import { DirectiveError } from '../config/table/directive.ts';
 
 /** Stands for links without protection, so that a cluster gets its first secret by the steps that change one. */
 export const NO_SECRET = 'none';

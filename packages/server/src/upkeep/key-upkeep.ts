@@ -4,8 +4,8 @@
 
 import type { UpkeepFacts } from '@slotmesh/commands';
 import type { Keyspace } from '@slotmesh/keyspace';
-import type { Guard } from '../guard.ts';
-import type { HostTime, Timer } from '../host.ts';
+import type { Guard } from '../runtime/guard.ts';
+import type { HostTime, Timer } from '../runtime/host.ts';
 
 /** Keys per slice; each takes one to two microseconds. */
 const KEYS_PER_SLICE = 400;

@@ -1,6 +1,6 @@
 // Traffic per second, as INFO prints it: over the last second or so.
 
-import type { HostTime } from '../host.ts';
+import type { HostTime } from '../runtime/host.ts';
 
 /** Counts that only grow. */
 export interface TrafficCounts {

@@ -1,7 +1,7 @@
 // SHUTDOWN with FAILOVER and SAFE. The scripts of the simulator have the choice of the successor, and late messages.
 
 import { expect, it } from 'vitest';
-import { shutdownRequest } from '../../src/persistence/shutdown.ts';
+import { shutdownRequest } from '../../src/shutdown.ts';
 import { Machines } from '../support/machines.ts';
 import { keyOf } from '../support/moving.ts';
 

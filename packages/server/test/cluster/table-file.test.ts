@@ -3,7 +3,7 @@ import { parseNodesConf } from '@slotmesh/nodes-conf';
 import { Topology } from '@slotmesh/topology';
 import { describe, expect, it } from 'vitest';
 import { TableFile } from '../../src/cluster/table-file.ts';
-import type { Host } from '../../src/host.ts';
+import type { Host } from '../../src/runtime/host.ts';
 import { ControlledFiles, DISK_FULL } from '../support/controlled-files.ts';
 import { surroundings } from '../support/surroundings.ts';
 

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { Config } from '../../src/config/config.ts';
 import { checkConfig, loadConfigText } from '../../src/config/load.ts';
 import { rewriteConfigText } from '../../src/config/rewrite.ts';
-import { primaryAddress } from '../../src/config/special-kinds.ts';
 import { DIRECTIVES } from '../../src/config/table/index.ts';
+import { primaryAddress } from '../../src/config/table/special-kinds.ts';
 
 const TEXTS = ['', ' ', 'a b', '-a"b', "-a'b", '"a"', 'a\nport 1', 'a\\', '#', 'é', 'a\0b', 'a  b'];
 const NUMBERS = ['0', '-1', '0.0000001', '9223372036854775807', '1gb', '100%', '1 1', '1 2 3'];

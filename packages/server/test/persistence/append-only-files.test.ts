@@ -1,7 +1,7 @@
 // The folder of the append-only file through starts, rewrites and ends.
 
 import { describe, expect, it } from 'vitest';
-import { shutdownRequest } from '../../src/persistence/shutdown.ts';
+import { shutdownRequest } from '../../src/shutdown.ts';
 import {
   appending,
   FOLDER,

@@ -3,7 +3,7 @@
 import { MemoryClient } from '@slotmesh/memory-host';
 import type { Reply } from '@slotmesh/resp';
 import { describe, expect, it } from 'vitest';
-import type { FileFailure } from '../../src/host.ts';
+import type { FileFailure } from '../../src/runtime/host.ts';
 import { appending, holding, kill } from '../support/appending.ts';
 import type { LoneServer } from '../support/lone-server.ts';
 import { keyOf, Moving, plain, SOURCE, TARGET } from '../support/moving.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { ConnectionHandler, Host } from '../../src/host.ts';
 import { PrimaryLink } from '../../src/replication/primary-link.ts';
-import { Turn } from '../../src/turn.ts';
+import type { ConnectionHandler, Host } from '../../src/runtime/host.ts';
+import { Turn } from '../../src/runtime/turn.ts';
 import { StubConnection } from '../support/stub-connection.ts';
 import { surroundings } from '../support/surroundings.ts';
 

@@ -1,6 +1,6 @@
 // A server with an append-only file on a disk whose operations a test can hold or fail.
 
-import type { FileFailure } from '../../src/host.ts';
+import type { FileFailure } from '../../src/runtime/host.ts';
 import { LoneServer } from './lone-server.ts';
 
 export const FOLDER = '/appendonlydir';

@@ -1,7 +1,7 @@
 // A disk that is as slow, or as broken, as a test wants it to be.
 
 import { type MemoryDisk, MemoryFiles, newDisk } from '@slotmesh/memory-host';
-import type { FileFailure, HostFiles, HostTime } from '../../src/host.ts';
+import type { FileFailure, HostFiles, HostTime } from '../../src/runtime/host.ts';
 
 export const DISK_FULL: FileFailure = { code: 'ENOSPC', step: 'write' };
 

@@ -1,7 +1,13 @@
 // What the folders of every host have to do.
 
 import { expect, it } from 'vitest';
-import type { AppendFile, FileDone, FileFailure, HostFiles, HostFolders } from '../../src/host.ts';
+import type {
+  AppendFile,
+  FileDone,
+  FileFailure,
+  HostFiles,
+  HostFolders,
+} from '../../src/runtime/host.ts';
 
 export interface FoldersUnderTest {
   readonly host: { readonly files: HostFiles };

@@ -8,7 +8,7 @@ import type {
   FileFailure,
   Host,
   PieceReader,
-} from '../../src/host.ts';
+} from '../../src/runtime/host.ts';
 import { testFolders } from './folders-suite.ts';
 
 export interface HostUnderTest {

@@ -10,7 +10,7 @@ import {
 } from '@slotmesh/memory-host';
 import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/load.ts';
-import type { ConnectionHandler, Host } from '../../src/host.ts';
+import type { ConnectionHandler, Host } from '../../src/runtime/host.ts';
 import { Server } from '../../src/server.ts';
 import type { Started } from '../../src/server-parts.ts';
 import { ControlledFiles } from './controlled-files.ts';

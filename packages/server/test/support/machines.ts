@@ -12,7 +12,7 @@ import {
 import type { Reply } from '@slotmesh/resp';
 import { Config } from '../../src/config/config.ts';
 import { loadConfigText } from '../../src/config/load.ts';
-import type { Host } from '../../src/host.ts';
+import type { Host } from '../../src/runtime/host.ts';
 import { Server } from '../../src/server.ts';
 import type { ServerOptions } from '../../src/server-parts.ts';
 import { plain } from './moving.ts';

@@ -3,7 +3,7 @@
 import { VirtualProcess } from '@slotmesh/memory-host';
 import { RdbWriter } from '@slotmesh/rdb';
 import { CommandDecoder, encodeCommands } from '@slotmesh/resp';
-import type { Connection } from '../../src/host.ts';
+import type { Connection } from '../../src/runtime/host.ts';
 import { LoneServer } from './lone-server.ts';
 
 const ADDRESS = '192.0.2.11';

@@ -1,4 +1,4 @@
-import type { Connection } from '../../src/host.ts';
+import type { Connection } from '../../src/runtime/host.ts';
 
 /** A connection that keeps what is written. The test says what the system has not taken yet. */
 export class StubConnection implements Connection {

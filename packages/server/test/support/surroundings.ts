@@ -1,8 +1,8 @@
 // What parts of a server need to be tested alone: virtual time, and a log that can be read.
 
 import { VirtualProcess, VirtualTime } from '@slotmesh/memory-host';
-import { Guard } from '../../src/guard.ts';
-import type { Log } from '../../src/host.ts';
+import { Guard } from '../../src/runtime/guard.ts';
+import type { Log } from '../../src/runtime/host.ts';
 
 /** A log that keeps its lines of all levels. */
 export function recordedLog(): { readonly log: Log; readonly lines: string[] } {

@@ -1,6 +1,6 @@
 // The cluster and replication.
 
-import { type Directive, directive } from '../directive.ts';
+import { type Directive, directive } from './directive.ts';
 import {
   bool,
   choice,
@@ -12,8 +12,8 @@ import {
   text,
   textOrEmpty,
   ULONG_MAX,
-} from '../kinds.ts';
-import { replicaOf } from '../special-kinds.ts';
+} from './kinds.ts';
+import { replicaOf } from './special-kinds.ts';
 
 const fixed = true;
 const used = true;

@@ -1,6 +1,6 @@
 // Values, memory and persistence.
 
-import { type Directive, directive } from '../directive.ts';
+import { type Directive, directive } from './directive.ts';
 import {
   bool,
   choice,
@@ -10,8 +10,8 @@ import {
   memory,
   textOrEmpty,
   ULONG_MAX,
-} from '../kinds.ts';
-import { keyspaceEvents, oomScores, percentiles, savePoints } from '../special-kinds.ts';
+} from './kinds.ts';
+import { keyspaceEvents, oomScores, percentiles, savePoints } from './special-kinds.ts';
 
 const fixed = true;
 const hidden = true;

@@ -1,8 +1,8 @@
 // Every directive that is known, in the order in which CONFIG GET lists them.
 
-import type { Directive } from '../directive.ts';
 import { CLUSTER_DIRECTIVES, REPLICATION_DIRECTIVES } from './cluster.ts';
 import { DATA_DIRECTIVES } from './data.ts';
+import type { Directive } from './directive.ts';
 import { NEWER_REDIS_DIRECTIVES } from './newer-redis.ts';
 import { SERVER_DIRECTIVES } from './server.ts';
 import { TLS_DIRECTIVES } from './tls.ts';

@@ -1,8 +1,8 @@
 // What Redis 7.2 to 8.8 added and neither Redis 7.0 nor Valkey knows; none of it is written into a file unless it was there or differs
 // from its standard value.
 
-import { type Directive, directive } from '../directive.ts';
-import { bool, INT_MAX, integer, LONG_MAX, memory } from '../kinds.ts';
+import { type Directive, directive } from './directive.ts';
+import { bool, INT_MAX, integer, LONG_MAX, memory } from './kinds.ts';
 
 const used = true;
 

@@ -1,7 +1,7 @@
 // The process, its connections, its log and its limits.
 
 import { REDIS_VERSION } from '@slotmesh/commands';
-import { type Directive, directive } from '../directive.ts';
+import { type Directive, directive } from './directive.ts';
 import {
   bool,
   choice,
@@ -16,8 +16,8 @@ import {
   text,
   textOrEmpty,
   UINT_MAX,
-} from '../kinds.ts';
-import { bindAddresses, outputBufferLimits, shutdownFlags } from '../special-kinds.ts';
+} from './kinds.ts';
+import { bindAddresses, outputBufferLimits, shutdownFlags } from './special-kinds.ts';
 
 const fixed = true;
 const used = true;

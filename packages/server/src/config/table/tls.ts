@@ -1,7 +1,7 @@
 // TLS with certificates, and the shared secret.
 
-import { type Directive, directive } from '../directive.ts';
-import { bool, choice, INT_MAX, integer, text } from '../kinds.ts';
+import { type Directive, directive } from './directive.ts';
+import { bool, choice, INT_MAX, integer, text } from './kinds.ts';
 
 const fixed = true;
 const used = true;

@@ -2,7 +2,7 @@
 // there or differs from its standard value.
 
 import { normalizeIp } from '@slotmesh/cluster-core';
-import { type Directive, directive } from '../directive.ts';
+import { type Directive, directive } from './directive.ts';
 import {
   bool,
   choice,
@@ -14,7 +14,7 @@ import {
   text,
   textOrEmpty,
   UINT_MAX,
-} from '../kinds.ts';
+} from './kinds.ts';
 
 const fixed = true;
 const hidden = true;

@@ -4,10 +4,10 @@
 import type { AofHistory } from '@slotmesh/aof';
 import type { AppendOnlyFacts, AppendOnlyPort } from '@slotmesh/commands';
 import type { Config } from '../../config/config.ts';
-import { errorText, fileFailureText } from '../../error-text.ts';
-import { endsProcess } from '../../guard.ts';
-import type { Host, HostTime } from '../../host.ts';
-import { StartError } from '../../start-error.ts';
+import { errorText, fileFailureText } from '../../runtime/error-text.ts';
+import { endsProcess } from '../../runtime/guard.ts';
+import type { Host, HostTime } from '../../runtime/host.ts';
+import { StartError } from '../../runtime/start-error.ts';
 import type { LoadedData, Persistence } from '../persistence.ts';
 import { Folder } from './folder.ts';
 import { FolderLock } from './folder-lock.ts';

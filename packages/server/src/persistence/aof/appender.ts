@@ -6,7 +6,7 @@
 
 import type { AofHistory, AofWriter, SealFacts } from '@slotmesh/aof';
 import type { Arguments } from '@slotmesh/resp';
-import type { AppendFile, FileDone, FileFailure, HostTime } from '../../host.ts';
+import type { AppendFile, FileDone, FileFailure, HostTime } from '../../runtime/host.ts';
 
 const RETRY_MS = 1000;
 /** An idle file follows the replication offset at most this often. */

@@ -3,8 +3,8 @@
 import { AofWriter, BASE_FIELDS } from '@slotmesh/aof';
 import type { DatasetCommandSink, DatasetCommands } from '@slotmesh/commands';
 import type { Arguments } from '@slotmesh/resp';
-import type { ByteSource, Host, HostTime } from '../../host.ts';
-import { newSeed } from '../../random.ts';
+import type { ByteSource, Host, HostTime } from '../../runtime/host.ts';
+import { newSeed } from '../../runtime/random.ts';
 import type { Persistence } from '../persistence.ts';
 import { type SlicedWriter, SnapshotSource } from '../snapshot-source.ts';
 

@@ -1,8 +1,8 @@
 // Keeps a second server out of the same append-only files: both would write to the same places.
 
 import type { Config } from '../../config/config.ts';
-import { errorText } from '../../error-text.ts';
-import type { FileFailure, FileLock, HostFiles } from '../../host.ts';
+import { errorText } from '../../runtime/error-text.ts';
+import type { FileFailure, FileLock, HostFiles } from '../../runtime/host.ts';
 
 /** FNV-1a, as eight hexadecimal digits. */
 function shortHash(text: string): string {

@@ -2,8 +2,8 @@
 
 import { type AofFile, formatManifest, type Manifest, parseManifest } from '@slotmesh/aof';
 import type { Config } from '../../config/config.ts';
-import { fileFailureText } from '../../error-text.ts';
-import type { AppendFile, ByteSource, HostFiles, HostFolders, Log } from '../../host.ts';
+import { fileFailureText } from '../../runtime/error-text.ts';
+import type { AppendFile, ByteSource, HostFiles, HostFolders, Log } from '../../runtime/host.ts';
 import { type Steps, waitFor } from './steps.ts';
 
 const EMPTY: Manifest = { base: null, incrementals: [], history: [] };

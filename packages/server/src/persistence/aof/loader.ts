@@ -11,8 +11,8 @@ import {
 } from '@slotmesh/aof';
 import type { DatasetLoader, Replay } from '@slotmesh/commands';
 import type { Config } from '../../config/config.ts';
-import { fileFailureText } from '../../error-text.ts';
-import type { FileReader, Host, Log } from '../../host.ts';
+import { fileFailureText } from '../../runtime/error-text.ts';
+import type { FileReader, Host, Log } from '../../runtime/host.ts';
 import type { Persistence } from '../persistence.ts';
 import { nextChunk, type Steps, waitFor } from './steps.ts';
 import { UNSYNCED_BYTES_MAX } from './write-path.ts';

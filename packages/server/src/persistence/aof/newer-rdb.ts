@@ -4,7 +4,7 @@
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { latin1 } from '@slotmesh/resp';
 import type { Config } from '../../config/config.ts';
-import type { HostFiles } from '../../host.ts';
+import type { HostFiles } from '../../runtime/host.ts';
 import type { LoadedFile } from './loader.ts';
 import { nextChunk, type Steps } from './steps.ts';
 

@@ -3,9 +3,9 @@
 
 import { type AofHistory, AofWriter } from '@slotmesh/aof';
 import type { Config } from '../../config/config.ts';
-import { fileFailureText } from '../../error-text.ts';
-import type { AppendFile, Host, Log } from '../../host.ts';
-import { newSeed } from '../../random.ts';
+import { fileFailureText } from '../../runtime/error-text.ts';
+import type { AppendFile, Host, Log } from '../../runtime/host.ts';
+import { newSeed } from '../../runtime/random.ts';
 import type { AppenderStart } from './appender.ts';
 import type { Folder } from './folder.ts';
 import type { ListedFile, LoadedFile, Loader } from './loader.ts';

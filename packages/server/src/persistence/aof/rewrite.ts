@@ -13,8 +13,8 @@
 
 import { type AofFile, AofWriter } from '@slotmesh/aof';
 import type { CommandProcessor } from '@slotmesh/commands';
-import type { AppendFile, Host, HostTime } from '../../host.ts';
-import { newSeed } from '../../random.ts';
+import type { AppendFile, Host, HostTime } from '../../runtime/host.ts';
+import { newSeed } from '../../runtime/random.ts';
 import type { Persistence } from '../persistence.ts';
 import type { Appender } from './appender.ts';
 import { BaseSource } from './base-source.ts';

@@ -1,7 +1,7 @@
 // Work that waits for the disk, written as generators: `yield*` stands where other code has `await`. Promises would run outside of
 // the host's event loop, so virtual time could not drive them.
 
-import type { FileReader } from '../../host.ts';
+import type { FileReader } from '../../runtime/host.ts';
 
 /** Starts something, and calls `done` once: with null, or with why it has failed. */
 type Wait = (done: (failure: unknown) => void) => void;

@@ -9,13 +9,13 @@
 import type { AofHistory } from '@slotmesh/aof';
 import type { CommandProcessor, ReplicationFeed } from '@slotmesh/commands';
 import type { Arguments } from '@slotmesh/resp';
-import type { Clocks } from '../../clocks.ts';
-import { type HeldReplies, PositionWaits } from '../../durability/position-waits.ts';
-import type { FileProgress } from '../../durability/reply-barrier.ts';
-import { errorText, fileFailureText } from '../../error-text.ts';
-import type { Heartbeat } from '../../heartbeat.ts';
-import type { HostTime, Log } from '../../host.ts';
-import type { Stage, Turn } from '../../turn.ts';
+import { type HeldReplies, PositionWaits } from '../../replies/position-waits.ts';
+import type { FileProgress } from '../../replies/reply-barrier.ts';
+import type { Clocks } from '../../runtime/clocks.ts';
+import { errorText, fileFailureText } from '../../runtime/error-text.ts';
+import type { Heartbeat } from '../../runtime/heartbeat.ts';
+import type { HostTime, Log } from '../../runtime/host.ts';
+import type { Stage, Turn } from '../../runtime/turn.ts';
 import { Appender, type AppenderOwner, type AppenderStart } from './appender.ts';
 import { type Steps, waitFor } from './steps.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Heartbeat } from '../src/heartbeat.ts';
-import { surroundings } from './support/surroundings.ts';
+import { Heartbeat } from '../../src/runtime/heartbeat.ts';
+import { surroundings } from '../support/surroundings.ts';
 
 describe('Heartbeat', () => {
   /** A heartbeat with one listener. */

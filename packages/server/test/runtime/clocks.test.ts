@@ -1,6 +1,6 @@
 import { UNIX_START_MS, VirtualProcess, VirtualTime } from '@slotmesh/memory-host';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { Clocks } from '../src/clocks.ts';
+import { Clocks } from '../../src/runtime/clocks.ts';
 
 describe('Clocks', () => {
   let time: VirtualTime;

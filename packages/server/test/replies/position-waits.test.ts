@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { PositionWaits } from '../../src/durability/position-waits.ts';
+import { PositionWaits } from '../../src/replies/position-waits.ts';
 
 /** A barrier that holds replies at positions 1, 2 and 3. Only the reply at 2 shows the state; the others acknowledge a change. */
 function barrier() {

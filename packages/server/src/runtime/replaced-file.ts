@@ -5,8 +5,8 @@
 // and again.
 
 import type { Random } from '@slotmesh/machine';
-import { Backoff } from '../backoff.ts';
-import type { FileFailure, Host, ReplaceOptions, Timer } from '../host.ts';
+import { Backoff } from './backoff.ts';
+import type { FileFailure, Host, ReplaceOptions, Timer } from './host.ts';
 
 const RETRY = { baseMs: 250, maxMs: 10_000 };
 

@@ -1,7 +1,7 @@
 import { seededRandom } from '@slotmesh/machine';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Backoff } from '../src/backoff.ts';
+import { Backoff } from '../../src/runtime/backoff.ts';
 
 it('grows to its bound, never above it and never below half of it', () => {
   fc.assert(

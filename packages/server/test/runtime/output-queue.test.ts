@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { OutputQueue } from '../src/output-queue.ts';
-import { Turn } from '../src/turn.ts';
-import { StubConnection } from './support/stub-connection.ts';
-import { surroundings } from './support/surroundings.ts';
+import { OutputQueue } from '../../src/runtime/output-queue.ts';
+import { Turn } from '../../src/runtime/turn.ts';
+import { StubConnection } from '../support/stub-connection.ts';
+import { surroundings } from '../support/surroundings.ts';
 
 function queue() {
   const { time, hostTime, guard } = surroundings();

@@ -1,6 +1,6 @@
 import { AssertionError } from '@slotmesh/machine';
 import { expect, test } from 'vitest';
-import { surroundings } from './support/surroundings.ts';
+import { surroundings } from '../support/surroundings.ts';
 
 test('an error costs what was being done, and is logged once a minute with its stack', () => {
   const { guard, lines, time } = surroundings();

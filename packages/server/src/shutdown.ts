@@ -2,11 +2,11 @@
 // be. An end that would lose data is called off, unless the request insists.
 
 import type { CommandProcessor, ShutdownRequest } from '@slotmesh/commands';
-import type { Config } from '../config/config.ts';
-import type { HostTime, Log } from '../host.ts';
-import type { NodeReplication } from '../replication/node-replication.ts';
-import type { AppendOnly } from './aof/append-only.ts';
-import type { Persistence } from './persistence.ts';
+import type { Config } from './config/config.ts';
+import type { AppendOnly } from './persistence/aof/append-only.ts';
+import type { Persistence } from './persistence/persistence.ts';
+import type { NodeReplication } from './replication/node-replication.ts';
+import type { HostTime, Log } from './runtime/host.ts';
 
 /** Between two looks at the replicas. */
 const POLL_MS = 20;

@@ -1,7 +1,7 @@
 import { AssertionError } from '@slotmesh/machine';
 import { describe, expect, it } from 'vitest';
-import { type Output, type Stage, Turn } from '../src/turn.ts';
-import { surroundings } from './support/surroundings.ts';
+import { type Output, type Stage, Turn } from '../../src/runtime/turn.ts';
+import { surroundings } from '../support/surroundings.ts';
 
 /** A turn with two stages, and what has happened in which order. */
 function turnWithStages() {

@@ -8,7 +8,7 @@
 //   5. Everything else that was written leaves: replies, and messages of the cluster.
 //
 // So replicas have a write before its client has the reply, and a node that is killed loses next to nothing that it has acknowledged.
-// Replies that acknowledge something durable wait longer, until it is on the disk: see durability/reply-barrier.ts.
+// Replies that acknowledge something durable wait longer, until it is on the disk: see replies/reply-barrier.ts.
 //
 // Long replies leave before the turn is over. The client calls `settle` first, so that the order is the same.
 
