@@ -136,7 +136,7 @@ export const CLIENTS: readonly Mutant[] = [
     edits: [
       {
         file: 'commands/src/migration/slot-imports.ts',
-        find: 'this.#server.shardImports.announce(request, request.sourceId);',
+        find: 'this.#moves.shardImports.announce(request, request.sourceId);',
         replace: '',
       },
     ],

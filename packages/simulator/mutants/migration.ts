@@ -43,7 +43,7 @@ export const MIGRATION: readonly Mutant[] = [
     edits: [
       {
         file: 'commands/src/migration/slot-imports.ts',
-        find: "if (state !== 'success' && !this.#server.isReplica) {",
+        find: "if (state !== 'success') {",
         replace: 'if (false) {',
       },
     ],
@@ -142,7 +142,7 @@ export const MIGRATION: readonly Mutant[] = [
     edits: [
       {
         file: 'commands/src/operators/cluster/set-slot.ts',
-        find: 'sendSlot(server, change.slot)',
+        find: 'server.moves.openSlots.sendSlot(change.slot)',
         replace: 'undefined',
       },
     ],

@@ -5,21 +5,19 @@
 
 import type { Collections } from '@slotmesh/collections';
 import type { Command, Family, ServedCommand } from '@slotmesh/command-table';
-import { type Database, type Keyspace, VALUE_BYTES_MAX, type ValueKind } from '@slotmesh/keyspace';
+import { type Database, VALUE_BYTES_MAX, type ValueKind } from '@slotmesh/keyspace';
 import type { MemoryBudget } from '@slotmesh/machine';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Bytes, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
 import type { Ports } from '../ports/ports.ts';
-import type { WaitingClients } from '../services/blocking/waiting-clients.ts';
 import { WaitForKeys } from '../services/blocking/waits.ts';
-import { KeyEventClass, type KeyEvents } from '../services/notifications/key-events.ts';
-import { type ChangeFeed, Sink } from '../services/propagation/change-feed.ts';
-import type { Propagation } from '../services/propagation/propagation.ts';
+import { KeyEventClass } from '../services/notifications/key-events.ts';
+import { Sink } from '../services/propagation/change-feed.ts';
+import type { Services } from '../services/services.ts';
 import type { Settings } from '../services/settings.ts';
 import type { ServerStats } from '../services/statistics/stats.ts';
-import type { ClientBudget } from '../sessions/client-budget.ts';
 import type { Session } from '../sessions/session.ts';
 
 export { KeyEventClass };
@@ -52,20 +50,8 @@ export interface ElementExpiry {
 }
 
 /** The parts of the server that a context reports to. */
-interface ContextParts {
-  readonly ports: Ports;
-  readonly keyspace: Keyspace;
+interface ContextParts extends Services {
   readonly dataset: ElementExpiry;
-  readonly isReplica: boolean;
-  readonly settings: Settings;
-  readonly stats: ServerStats;
-  readonly budget: MemoryBudget;
-  readonly clientBudget: ClientBudget;
-  readonly keyEvents: KeyEvents;
-  readonly feed: ChangeFeed;
-  readonly propagation: Propagation;
-  readonly waiting: WaitingClients;
-  streamFailed(link: Session, command: string, error: string): void;
 }
 
 const CR = 0x0d;
@@ -127,7 +113,7 @@ export class DataContext {
 
   /** A client of a replica has sent the command. */
   get isAtReplica(): boolean {
-    return this.server.isReplica && !this.isFromPrimary;
+    return this.server.availability.isReplica && !this.isFromPrimary;
   }
 
   /**
@@ -140,7 +126,7 @@ export class DataContext {
 
   /** Whether an expiry in the past deletes its key at once. */
   get deletesExpired(): boolean {
-    return !this.server.isReplica && !this.settings.isImporting && !this.isReplayed;
+    return !this.server.availability.isReplica && !this.settings.isImporting && !this.isReplayed;
   }
 
   // ---- what a handler tells about its keys -----------------------------------------------------------------------

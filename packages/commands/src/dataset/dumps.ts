@@ -209,7 +209,8 @@ function loadValue(context: CommandContext, args: Arguments): RdbString | null |
     // Redis 8 leaves the checksum out of the payloads of its atomic migration, which the replicas of the target get as well.
     const options = {
       limits: DATASET_LIMITS,
-      isChecksumOptional: context.session.isPrimaryLink || context.server.isChecksumOptional,
+      isChecksumOptional:
+        context.session.isPrimaryLink || context.server.dataset.isChecksumOptional,
     };
     const value = visitDumpPayload(args.buffer, args.starts[3], args.ends[3], loader, options);
     if (value?.type === 'string') return value;

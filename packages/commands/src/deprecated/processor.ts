@@ -4,13 +4,13 @@ import { KeyProbe } from '@slotmesh/arena';
 import { MemoryBudget } from '@slotmesh/machine';
 import { type Arguments, CommandDecoder } from '@slotmesh/resp';
 import { CommandProcessor } from '../command-processor.ts';
+import type { CommandWatcher } from '../engine/command-watcher.ts';
 import { Pushes } from '../services/notifications/pushes.ts';
 import { PubSub } from '../services/notifications/subscriptions.ts';
 import type { Session } from '../sessions/session.ts';
 import { completePorts, overlay, type Ports } from './ports.ts';
 
 type Purpose = Parameters<CommandProcessor['resumeWrites']>[0];
-type AfterFirst<List> = List extends [unknown, ...infer Rest] ? Rest : never;
 
 const DELETED_PER_STEP = 1000;
 
@@ -19,11 +19,11 @@ export class PublicProcessor extends CommandProcessor {
   /** Work that a host without `later` or `resume` cannot schedule. */
   readonly #tasks: (() => void)[];
 
-  constructor(ports: Ports, ...rest: AfterFirst<ConstructorParameters<typeof CommandProcessor>>) {
+  constructor(ports: Ports, watcher?: CommandWatcher) {
     const tasks: (() => void)[] = [];
     super(
       completePorts(ports, (task) => tasks.push(task)),
-      ...rest,
+      watcher,
     );
     this.#tasks = tasks;
   }

@@ -8,6 +8,7 @@ import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { DATABASE_FULL, DEBUG_REFUSED, NO_AUTH, OUT_OF_MEMORY } from '../data/errors.ts';
 import type { Ports } from '../ports/ports.ts';
+import type { Availability } from '../services/availability.ts';
 import type { Session } from '../sessions/session.ts';
 import type { Transaction } from '../sessions/transaction.ts';
 import type { Gate } from './gate.ts';
@@ -20,12 +21,14 @@ const KEYSPACE_FLAGS = CommandFlag.write | CommandFlag.readonly | CommandFlag.ma
 
 export class Admission {
   readonly #server: ServerState;
+  readonly #availability: Availability;
   readonly #ports: Ports;
   readonly #gate: Gate;
 
   constructor(server: ServerState, gate: Gate) {
     this.#gate = gate;
     this.#server = server;
+    this.#availability = server.availability;
     this.#ports = server.ports;
   }
 
@@ -52,7 +55,11 @@ export class Admission {
     }
     const redirection = this.#gate.redirection(session, command, args, keySlot);
     if (redirection !== null) return redirection;
-    if (session.transaction !== null || server.limitsMemory || server.isRestricted) {
+    if (
+      session.transaction !== null ||
+      server.dataset.limitsMemory ||
+      this.#availability.isRestricted
+    ) {
       const refusal = this.#rareRefusal(session, command);
       if (refusal !== null) return refusal;
     }
@@ -66,7 +73,7 @@ export class Admission {
         '(P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context'
       );
     }
-    if (server.isRestricted) {
+    if (this.#availability.isRestricted) {
       const refusal = stateRefusal(server, session, command) ?? busyRefusal(server, command);
       if (refusal !== null) return refusal;
     }
@@ -100,9 +107,9 @@ export class Admission {
   /** Of clients in a transaction, and if `maxmemory` is set or the server's state forbids something. */
   #rareRefusal(session: Session, command: Command): string | null {
     const server = this.#server;
-    if (server.limitsMemory && this.#isOutOfMemory(session, command)) return OUT_OF_MEMORY;
+    if (server.dataset.limitsMemory && this.#isOutOfMemory(session, command)) return OUT_OF_MEMORY;
     if (this.#isTransactionTooLarge(session, command)) return DATABASE_FULL;
-    return server.isRestricted ? writeRefusal(server, session, command) : null;
+    return this.#availability.isRestricted ? writeRefusal(server, session, command) : null;
   }
 
   /** A transaction that the keyspace has no room for is refused as a whole. capacity.ts refuses single commands. */
@@ -115,7 +122,7 @@ export class Admission {
   /** Evicts keys as the policy says. True if the command needs memory, and there is none. */
   #isOutOfMemory(session: Session, command: Command): boolean {
     const server = this.#server;
-    if (!server.mayEvict || server.keyspace.ensureRoom(server.nowMs)) return false;
+    if (!this.#availability.mayEvict || server.keyspace.ensureRoom(server.nowMs)) return false;
     const { transaction } = session;
     const isExec = (command.flags & CommandFlag.exec) !== 0;
     const flags = isExec ? command.flags | (transaction?.flags ?? 0) : command.flags;

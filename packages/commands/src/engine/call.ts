@@ -76,7 +76,7 @@ export class Calls implements CommandCaller {
       const elapsedUs = ports.clock.monotonicUs() - startUs;
       if (elapsedUs >= LONG_WORK_US && !context.isInner) ports.cluster?.worked?.(elapsedUs / 1000);
       // A script that was paused goes on later.
-      if (!this.#server.isBusy) tookUs = elapsedUs;
+      if (!this.#server.availability.isBusy) tookUs = elapsedUs;
     }
     if (session.waitsFor !== null && isBlocking(session.waitsFor)) {
       const countInSlot = slotStats?.postpone(context, args, tookUs);
@@ -111,7 +111,7 @@ export class Calls implements CommandCaller {
   /** Returns the context of the call, which stays as it is until the next call. */
   #run(session: Session, command: Command, args: Arguments, slot: number): CommandContext {
     const server = this.#server;
-    const { keyspace, slotStats } = server;
+    const { keyspace, slotStats, availability } = server;
     const depth = server.callDepth;
     if (slotStats !== null && depth === 0) slotStats.begin(session);
     const context = this.#contexts[depth] ?? this.#addContext();
@@ -120,8 +120,8 @@ export class Calls implements CommandCaller {
     context.command = command;
     context.database = database;
     context.slot = slot < 0 ? this.#slotOf(command, args) : slot;
-    const { leavingSlots } = server;
-    if (leavingSlots.isActive && command.keys.length > 0 && server.replaySession === null) {
+    const { leavingSlots } = server.moves;
+    if (leavingSlots.isActive && command.keys.length > 0 && availability.replaySession === null) {
       leavingSlots.arrive(context.slot);
     }
     context.nowMs = server.nowMs;
@@ -135,7 +135,7 @@ export class Calls implements CommandCaller {
     const changes = keyspace.changeCount - keyspace.expiredCount;
     const { touchOnFind } = database;
     if (session.noTouch) database.touchOnFind = false;
-    if (server.standingExpiry !== 'delete' || session.isPrimaryLink) {
+    if (availability.standingExpiry !== 'delete' || session.isPrimaryLink) {
       keyspace.expiredKeys = this.#expiryFor(session, command);
     }
     server.callDepth = depth + 1;
@@ -144,17 +144,17 @@ export class Calls implements CommandCaller {
       const isWrite = (command.flags & CommandFlag.write) !== 0;
       if (isWrite) requireRoom(context, args, changes !== this.#outerChanges);
       this.#handlers[command.id]!(context, args, reply);
-      if (isWrite && server.isReplica && !session.isPrimaryLink) {
-        server.localExpiries.written(session.database, command, args);
+      if (isWrite && availability.isReplica && !session.isPrimaryLink) {
+        server.dataset.localExpiries.written(session.database, command, args);
       }
     } catch (error) {
       this.#answerException(context, error, before, changes);
     } finally {
       server.callDepth = depth;
       database.touchOnFind = touchOnFind;
-      keyspace.expiredKeys = depth === 0 ? server.standingExpiry : this.#expiryAt(depth - 1);
+      keyspace.expiredKeys = depth === 0 ? availability.standingExpiry : this.#expiryAt(depth - 1);
     }
-    if (server.undo.isOpen && depth === 0 && !server.isBusy) server.undo.commit();
+    if (server.undo.isOpen && depth === 0 && !availability.isBusy) server.undo.commit();
     if (server.feed.isActive) this.#propagate(context, args);
     return context;
   }
@@ -178,7 +178,8 @@ export class Calls implements CommandCaller {
    */
   #expiryFor(session: Session, command: Command): ExpiredKeys {
     if (session.isPrimaryLink) return 'keep';
-    const { isReplica, settings, standingExpiry } = this.#server;
+    const { settings, availability } = this.#server;
+    const { isReplica, standingExpiry } = availability;
     const isImporting = settings.isImporting && !isReplica;
     if (isImporting && (session.caller ?? session).isImportSource) return 'keep';
     const deletes = isReplica ? !settings.replicaReadOnly : isImporting;
@@ -266,7 +267,7 @@ export class Calls implements CommandCaller {
     session.reply.truncate(before);
     // A command of the primary must not be left out: the link breaks, and the stream begins again with that command.
     const text = refusal ?? COMMAND_FAILED;
-    if (session.isPrimaryLink && session !== server.replaySession) {
+    if (session.isPrimaryLink && session !== server.availability.replaySession) {
       server.replication?.streamFailed(null, text);
     } else context.error(text);
   }

@@ -119,11 +119,11 @@ export class CommandContext extends DataContext {
 
   /** Runs `walk`, which meets keys of any slot. The expired ones have nothing in common, so replicas get no transaction of their deletions. */
   walkingKeys<T>(walk: () => T): T {
-    this.server.isWalkingKeys = !this.isInner;
+    this.server.dataset.isWalkingKeys = !this.isInner;
     try {
       return walk();
     } finally {
-      this.server.isWalkingKeys = false;
+      this.server.dataset.isWalkingKeys = false;
     }
   }
 

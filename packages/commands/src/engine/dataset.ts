@@ -1,45 +1,108 @@
-// The owner of the data as a whole. It reports what disappears without a command that names it.
+// The owner of the data as a whole: it empties them, decides when keys expire and are evicted, and reports those that do.
 
 import type { Collections } from '@slotmesh/collections';
-import type { Database, Keyspace, RemovalCause } from '@slotmesh/keyspace';
+import type { Database, RemovalCause } from '@slotmesh/keyspace';
+import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { ElementExpiry } from '../data/context.ts';
-import type { KeysInTransit } from '../migration/keys-in-transit.ts';
-import { KeyEventClass, type KeyEvents } from '../services/notifications/key-events.ts';
-import type { ChangeFeed } from '../services/propagation/change-feed.ts';
-import type { Propagation } from '../services/propagation/propagation.ts';
-import type { UndoLog } from '../services/propagation/undo-log.ts';
-import type { Settings } from '../services/settings.ts';
-import type { ServerStats } from '../services/statistics/stats.ts';
+import type { SlotMoves } from '../migration/slot-moves.ts';
+import { LocalExpiries } from '../services/local-expiries.ts';
+import { KeyEventClass } from '../services/notifications/key-events.ts';
+import { Sink } from '../services/propagation/change-feed.ts';
+import type { Services } from '../services/services.ts';
+import type { ScriptHost } from './script-host.ts';
 
-interface DatasetParts {
-  readonly keyspace: Keyspace;
-  readonly databases: Database[];
-  readonly settings: Settings;
-  readonly stats: ServerStats;
-  readonly keyEvents: KeyEvents;
-  readonly feed: ChangeFeed;
-  readonly propagation: Propagation;
-  readonly undo: UndoLog;
-  readonly keysInTransit: KeysInTransit;
-  readonly callDepth: number;
-  readonly activeExpire: boolean;
-  readonly isWalkingKeys: boolean;
+interface DatasetParts extends Services {
+  readonly moves: SlotMoves;
+  readonly scripts: ScriptHost;
+  stopScript(error: string): void;
 }
 
 export class Dataset implements ElementExpiry {
   readonly collections: Collections;
+  readonly localExpiries: LocalExpiries;
+  /** `maxmemory` is set. */
+  limitsMemory = false;
+  /** DEBUG SET-ACTIVE-EXPIRE. */
+  activeExpire = true;
+  /** See `CommandContext.walkingKeys`. */
+  isWalkingKeys = false;
+  /** DEBUG SET-SKIP-CHECKSUM-VALIDATION. */
+  isChecksumOptional = false;
   readonly #server: DatasetParts;
 
   constructor(server: DatasetParts) {
     const { keyspace } = server;
     this.#server = server;
     this.collections = keyspace.collections;
+    this.localExpiries = new LocalExpiries(server);
     keyspace.onRemoval = (cause, database, _slot, bytes, start, end) =>
       this.#keyRemoved(cause, keyspace.databases[database], bytes, start, end);
   }
 
+  /** By their numbers: SWAPDB swaps those. */
+  get databases(): readonly Database[] {
+    return this.#server.databases;
+  }
+
+  /** The scripts and libraries of functions, which files hold beside the keys. */
+  get code(): ScriptHost {
+    return this.#server.scripts;
+  }
+
+  readSettings(): void {
+    const { keyspace, settings } = this.#server;
+    keyspace.memoryLimit = settings.memory;
+    Object.assign(this.collections.limits, settings.collections);
+    this.limitsMemory = settings.memory.maxMemoryBytes > 0;
+  }
+
+  /** Deletes all keys, because other data are to take their place. Neither replicas nor the append-only file learn of it. */
+  empty(): void {
+    const { keyspace, keyEvents, moves, tracking } = this.#server;
+    this.#server.stopScript('ERR the script was ended, because all data are replaced');
+    for (const database of keyspace.databases) database.clear();
+    keyEvents.flushed(-1);
+    moves.shardImports.replace([]);
+    tracking.flush();
+  }
+
+  /** As {@link empty}, but no other data follow, so the append-only file gets FLUSHALL. */
+  discard(): void {
+    const { feed, propagation, moves, callDepth } = this.#server;
+    moves.shardImports.abandon();
+    this.empty();
+    if (!feed.isActive) return;
+    propagation.add(0, new CommandBuffer().begin('FLUSHALL'), false, Sink.file);
+    if (callDepth === 0) propagation.end();
+  }
+
+  /** This replica has loaded a snapshot of its primary. */
+  snapshotLoaded(): void {
+    this.#server.keyEvents.loaded();
+  }
+
+  // ---- expiry and eviction ---------------------------------------------------------------------------------------
+
+  /** Evicts keys if data take more than `maxmemory`, without a command that needs room; true if there is more to do. */
+  evictKeys(): boolean {
+    const { availability, keyspace, ports } = this.#server;
+    if (!this.limitsMemory || !availability.mayEvict || availability.isBusy) return false;
+    const evicted = keyspace.evictedCount;
+    keyspace.ensureRoom(ports.clock.wallMs());
+    return keyspace.evictedCount !== evicted;
+  }
+
+  /**
+   * Whether the host's expire cycle is to run: not on a replica, while clients are paused or a script is, or after DEBUG
+   * SET-ACTIVE-EXPIRE 0. Commands never find an expired key, whether the cycle runs or not.
+   */
+  get expiresKeys(): boolean {
+    const { standingExpiry, isBusy } = this.#server.availability;
+    return this.activeExpire && standingExpiry === 'delete' && !isBusy;
+  }
+
   get deletesElements(): boolean {
-    return this.#server.keyspace.expiredKeys === 'delete' && this.#server.activeExpire;
+    return this.#server.keyspace.expiredKeys === 'delete' && this.activeExpire;
   }
 
   elementsExpired(
@@ -69,14 +132,13 @@ export class Dataset implements ElementExpiry {
       undo.bypass(() => this.#keyRemoved(cause, database, bytes, start, end));
       return;
     }
-    if (cause === 'evicted') this.#server.keysInTransit.evicted(bytes, start, end);
+    if (cause === 'evicted') this.#server.moves.keysInTransit.evicted(bytes, start, end);
     if (!keyEvents.isObserved && !feed.isActive) return;
     const number = this.#server.databases.indexOf(database);
     if (feed.isActive) {
       const { unlinksExpired, unlinksEvicted } = this.#server.settings;
       const word = (cause === 'expired' ? unlinksExpired : unlinksEvicted) ? 'UNLINK' : 'DEL';
-      const isAlone =
-        cause === 'evicted' || this.#server.callDepth === 0 || this.#server.isWalkingKeys;
+      const isAlone = cause === 'evicted' || this.#server.callDepth === 0 || this.isWalkingKeys;
       this.#server.propagation.removed(word, number, bytes, start, end, isAlone);
     }
     keyEvents.publish(number, bytes, start, end, KeyEventClass[cause], cause);

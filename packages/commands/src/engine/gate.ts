@@ -60,7 +60,7 @@ export class Gate {
 
   constructor(server: ServerState) {
     this.#server = server;
-    this.#route = new CommandRoute(server.databases, server.keysInTransit);
+    this.#route = new CommandRoute(server.databases, server.moves.keysInTransit);
   }
 
   // ---- commands of clients ---------------------------------------------------------------------------------------
@@ -106,7 +106,7 @@ export class Gate {
     if (!hasKeys) return null;
     const route = cluster.route(request);
     // A paused script may have deleted the key, and create it again.
-    if (route.kind === 'ask' && server.isBusy) return busyText(server);
+    if (route.kind === 'ask' && server.availability.isBusy) return busyText(server);
     if (route.kind === 'ask') this.#awaitAbsence(session);
     if (route.kind !== 'serve') return redirectionText(route, cluster, session);
     this.slot = request.slot;
@@ -145,7 +145,8 @@ export class Gate {
   }
 
   #isHeld(command: Command, args: Arguments): boolean {
-    const { keysInTransit, ports } = this.#server;
+    const { ports } = this.#server;
+    const { keysInTransit } = this.#server.moves;
     const { flags } = command;
     // Outside of a cluster there is no undo log, so a script waits for all keys.
     if ((flags & CommandFlag.script) !== 0 && ports.cluster === null) return true;
@@ -164,7 +165,8 @@ export class Gate {
   /** What stops the command of a blocked client now that `key` has changed: an error, or what it has to wait for. Null: it may run. */
   woken(session: Session, wait: WaitForKeys, key: Uint8Array): string | Wait | null {
     const { command, args } = wait;
-    const { access, keysInTransit, pause, ports, stats, waiting, nowMs } = this.#server;
+    const { access, pause, ports, stats, waiting, nowMs } = this.#server;
+    const { keysInTransit } = this.#server.moves;
     const { cluster } = ports;
     const refusal = session.rights && access.refusal(session, session.rights, command, args);
     if (refusal !== null) {
@@ -209,7 +211,8 @@ export class Gate {
   /** To be called before a script or an EXEC runs that has just passed {@link redirection}. */
   beginUnit(session: Session, command: Command, args: Arguments): void {
     const { unit } = this;
-    const { ports, keysInTransit, undo, databases, probe } = this.#server;
+    const { ports, undo, databases, probe } = this.#server;
+    const { keysInTransit } = this.#server.moves;
     const { cluster } = ports;
     unit.begin(session.asking);
     if (cluster === null) return;
@@ -259,7 +262,8 @@ export class Gate {
   ): string | null {
     const { unit } = this;
     const { flags } = command;
-    const { ports, isRestricted } = this.#server;
+    const { ports } = this.#server;
+    const { isRestricted } = this.#server.availability;
     const { cluster } = ports;
     this.slot = cluster === null ? 0 : -1;
     if (session.rights !== null) {
@@ -382,7 +386,8 @@ export class Gate {
     settledKeys: NameTable,
     script: ScriptRights | null,
   ): string | null {
-    const { keysInTransit, leavingSlots, undo, nowMs, databases } = this.#server;
+    const { undo, nowMs, databases } = this.#server;
+    const { keysInTransit, leavingSlots } = this.#server.moves;
     const { flags } = command;
     if (!keysInTransit.isEmpty && this.#isHeld(command, args)) {
       return this.#withdraw(UNTIL_KEYS_ARRIVE, IN_TRANSIT);

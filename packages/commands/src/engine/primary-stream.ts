@@ -85,7 +85,8 @@ export class PrimaryStream {
 
   /** Why writes may not be applied, unless `replica-ignore-disk-write-errors` says so; null if they may. */
   get #diskRefusal(): string | null {
-    const { isUnsaved, fileFailure, settings } = this.#server;
+    const { settings } = this.#server;
+    const { isUnsaved, fileFailure } = this.#server.availability;
     if (settings.replicaIgnoresUnsaved) return null;
     if (isUnsaved && settings.stopsWritesUnsaved) return NOT_SAVED;
     return fileFailure === null ? null : notAppended(fileFailure);

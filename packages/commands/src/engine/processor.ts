@@ -2,44 +2,35 @@
 
 import { type Command, CommandFlag, type CommandTable } from '@slotmesh/command-table';
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import type { Database } from '@slotmesh/keyspace';
-import type { InfoField } from '@slotmesh/metrics';
 import type { Arguments, CommandDecoder } from '@slotmesh/resp';
-import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { writeError } from '../data/context.ts';
 import { EXEC_ABORT } from '../data/errors.ts';
-import type { CodeLoad } from '../dataset/code-load.ts';
-import type { NamedSlots } from '../dataset/import-fields.ts';
-import { closeOpenSlots, sendOpenSlots } from '../migration/open-slots.ts';
+import type { SlotMoves } from '../migration/slot-moves.ts';
 import { SlotReader } from '../migration/slot-reader.ts';
-import { allStatistics } from '../operators/server/info.ts';
-import type { DefinitionStore } from '../ports/definitions-port.ts';
 import type { Ports } from '../ports/ports.ts';
-import { LibraryStore } from '../scripting/functions/library-store.ts';
-import { Scripts } from '../scripting/scripts.ts';
+import type { Availability } from '../services/availability.ts';
 import type { PauseMode } from '../services/blocking/pause.ts';
 import { UNTIL_KEYS_ARRIVE, UNTIL_PAUSE_ENDS } from '../services/blocking/waits.ts';
 import { databaseAfter } from '../services/named-databases.ts';
 import type { KeyObserver } from '../services/notifications/key-events.ts';
 import type { PubSub } from '../services/notifications/subscriptions.ts';
-import { Sink } from '../services/propagation/change-feed.ts';
 import type { ServerStats } from '../services/statistics/stats.ts';
 import type { ClientRegistry } from '../sessions/client-registry.ts';
 import { applyReplyMode } from '../sessions/reply-mode.ts';
 import type { Session } from '../sessions/session.ts';
-import { deleteExpiredFields } from '../types/hashes/expired-fields.ts';
 import { Admission } from './admission.ts';
 import { CommandBatch, type PendingCommand } from './batch.ts';
 import { Calls } from './call.ts';
 import { ClientEviction } from './client-eviction.ts';
 import type { CommandHandler } from './command-handler.ts';
+import type { Dataset } from './dataset.ts';
 import type { Gate } from './gate.ts';
 import { KeyWaits } from './key-waits.ts';
 import { LookAhead } from './look-ahead.ts';
 import { PrimaryStream } from './primary-stream.ts';
 import { FileReplay, type Replay } from './replay.ts';
 import { ServedSlots } from './served-slots.ts';
-import { ServerState } from './server-state.ts';
+import type { ServerState } from './server-state.ts';
 import { UnitRunner } from './unit-runner.ts';
 import { isHttp } from './unknown-command.ts';
 
@@ -59,13 +50,19 @@ export interface ServedCommands {
   readonly handlers: readonly (CommandHandler | null)[];
 }
 
-/** Executes the commands of all sessions of a server. */
+/** Executes the commands of all sessions of a server. command-processor.ts gives it its commands and its scripts. */
 export class Processor {
   /** What {@link readBatch} has read. */
   readonly batch: CommandBatch = new CommandBatch();
   readonly clients: ClientRegistry;
   readonly pubsub: PubSub;
   readonly stats: ServerStats;
+  /** @internal */
+  readonly dataset: Dataset;
+  /** @internal */
+  readonly moves: SlotMoves;
+  /** @internal */
+  readonly availability: Availability;
 
   readonly #ports: Ports;
   readonly #server: ServerState;
@@ -79,21 +76,16 @@ export class Processor {
   readonly #units: UnitRunner;
   readonly #servedSlots: ServedSlots;
 
-  constructor(ports: Ports, commands: ServedCommands) {
-    const server = new ServerState(ports, commands.table, (state) => new Scripts(state));
-    server.keyspace.onFieldsDue = (database, slot, key, nowMs, limit) =>
-      deleteExpiredFields(server.dataset, server.keyspace.databases[database], {
-        slot,
-        key,
-        nowMs,
-        limit,
-      });
-    this.#ports = ports;
+  constructor(server: ServerState, handlers: ServedCommands['handlers']) {
+    this.#ports = server.ports;
     this.#server = server;
     this.clients = server.clients;
     this.pubsub = server.pubsub;
     this.stats = server.stats;
-    this.#calls = new Calls(server, commands.handlers);
+    this.dataset = server.dataset;
+    this.moves = server.moves;
+    this.availability = server.availability;
+    this.#calls = new Calls(server, handlers);
     this.#gate = this.#calls.gate;
     this.#admission = new Admission(server, this.#gate);
     this.#lookAhead = new LookAhead(server);
@@ -199,7 +191,7 @@ export class Processor {
     }
     const nowMs = this.#ports.clock.wallMs();
     // Routing and WATCH look keys up while a script is paused. They must not expire a key that the script still sees.
-    server.nowMs = server.isBusy ? (server.scripts.paused?.nowMs ?? nowMs) : nowMs;
+    server.nowMs = this.availability.isBusy ? (server.scripts.paused?.nowMs ?? nowMs) : nowMs;
     session.lastCommandAtMs = nowMs;
     session.lastCommand = command === null ? 'NULL' : command.fullName;
     try {
@@ -208,7 +200,7 @@ export class Processor {
     } finally {
       server.pushes.end();
     }
-    if (server.waiting.hasChangedKeys && !server.isBusy) this.#keyWaits.serve();
+    if (server.waiting.hasChangedKeys && !this.availability.isBusy) this.#keyWaits.serve();
   }
 
   /** A reply would corrupt the stream that a replica reads, so the replica is disconnected instead. */
@@ -225,7 +217,8 @@ export class Processor {
     const server = this.#server;
     const isScript = named !== null && (named.flags & CommandFlag.script) !== 0;
     const command = isScript ? server.scripts.declared(named, args) : named;
-    const { pause, tracking, keysInTransit } = server;
+    const { pause, tracking } = server;
+    const { keysInTransit } = this.moves;
     const { asking } = session;
 
     const refusal = this.#admission.refuse(session, command, args, keySlot);
@@ -317,9 +310,9 @@ export class Processor {
    * replica, its clients stop waiting.
    */
   stateChanged(): void {
-    const { isDemoted } = this.#server;
+    const { isDemoted } = this.availability;
     this.#server.stateChanged();
-    if (this.#server.isDemoted && !isDemoted) this.#keyWaits.redirect();
+    if (this.availability.isDemoted && !isDemoted) this.#keyWaits.redirect();
   }
 
   /** @deprecated Use {@link stateChanged}. */
@@ -327,25 +320,10 @@ export class Processor {
     this.stateChanged();
   }
 
-  /** This replica has loaded a snapshot of its primary. */
-  snapshotLoaded(): void {
-    this.#server.keyEvents.loaded();
-  }
-
-  /** This replica has the data of its primary, and follows the stream from now on. */
-  streamBegins(): void {
-    closeOpenSlots(this.#server);
-  }
-
-  /** A replica has its data, or has had them before, and follows the stream from now on. */
-  replicaOnline(): void {
-    sendOpenSlots(this.#server);
-  }
-
   /** A replica has acknowledged more of the stream: clients that wait for that are answered. */
   replicasAcknowledged(): void {
     // CLUSTER SETSLOT takes effect then, which a paused script must not see.
-    if (!this.#server.isBusy) this.#server.waiting.replicasAcknowledged();
+    if (!this.availability.isBusy) this.#server.waiting.replicasAcknowledged();
   }
 
   /** Holds back commands that write, until then or {@link resumeWrites} for the same purpose. */
@@ -367,111 +345,8 @@ export class Processor {
     this.#server.pause.begin(mode, this.#ports.clock.wallMs(), untilMs, purpose);
   }
 
-  /** Whether writes to a slot wait, because its migration is about to end. */
-  holdsSlot(slot: number): boolean {
-    return this.#server.keysInTransit.holdsSlot(slot);
-  }
-
   resumeWrites(purpose: WritePause): void {
     this.#server.pause.end(purpose);
-  }
-
-  /** By their numbers: SWAPDB swaps those. */
-  get databases(): readonly Database[] {
-    return this.#server.databases;
-  }
-
-  /** The code of the libraries of functions, a character per byte. */
-  get functionCodes(): readonly string[] {
-    return this.#server.scripts.libraryCodes;
-  }
-
-  /** Takes these libraries in place of those that there are. Returns why that is not possible, or null. */
-  replaceFunctions(codes: readonly string[]): string | null {
-    return this.#server.scripts.replaceLibraries(codes);
-  }
-
-  /** The libraries, for a cluster that keeps them equal on all nodes. */
-  libraryStore(): DefinitionStore {
-    return new LibraryStore(this.#server);
-  }
-
-  /** The code of the scripts of SCRIPT LOAD, a character per byte. */
-  get scriptCodes(): readonly string[] {
-    return this.#server.scripts.scriptCodes;
-  }
-
-  /** Loads scripts as SCRIPT LOAD does. Those that do not compile are left out. */
-  addScripts(codes: readonly string[]): void {
-    this.#server.scripts.addScripts(codes);
-  }
-
-  /** For the option `code` of a `DatasetLoader`. */
-  loadCode(): CodeLoad {
-    return this.#server.scripts.loadCode();
-  }
-
-  /** Atomic migrations to this shard that are under way. An RDB file names them, because it has their keys. */
-  get slotImports(): readonly NamedSlots[] {
-    return this.#server.shardImports.list();
-  }
-
-  /** The slots whose keys a source is sending to this node. */
-  get receivedSlots(): SlotSet {
-    return this.#server.slotImports.slots;
-  }
-
-  /** The data are those of a file that names these migrations. */
-  replaceSlotImports(imports: readonly NamedSlots[]): void {
-    this.#server.shardImports.replace(imports);
-  }
-
-  /** Deletes all keys, because other data are to take their place. Neither replicas nor the append-only file learn of it. */
-  emptyData(): void {
-    this.#server.stopScript('ERR the script was ended, because all data are replaced');
-    for (const database of this.#ports.keyspace.databases) database.clear();
-    this.#server.keyEvents.flushed(-1);
-    this.#server.shardImports.replace([]);
-    this.#server.tracking.flush();
-  }
-
-  /** As {@link emptyData}, but no other data follow, so the append-only file gets FLUSHALL. */
-  discardData(): void {
-    const { feed, propagation, shardImports, callDepth } = this.#server;
-    shardImports.abandon();
-    this.emptyData();
-    if (!feed.isActive) return;
-    propagation.add(0, new CommandBuffer().begin('FLUSHALL'), false, Sink.file);
-    if (callDepth === 0) propagation.end();
-  }
-
-  /** Deletes all keys of slots that another node serves now: at once, or by {@link deleteLeavingKeys} if replicas or the file need a DEL for each key. */
-  leaveSlots(slots: readonly number[]): void {
-    const server = this.#server;
-    server.whenIdle(() => {
-      server.nowMs = this.#ports.clock.wallMs();
-      if (server.feed.isActive || server.replaySession !== null) server.leavingSlots.add(slots);
-      else for (const slot of slots) server.deleteSlot(slot);
-    });
-  }
-
-  /** Deletes about `limit` keys of the slots of {@link leaveSlots}, and returns how many. 0: there are none. */
-  deleteLeavingKeys(limit: number): number {
-    const server = this.#server;
-    if (!server.leavingSlots.isActive || server.isBusy || server.replaySession !== null) return 0;
-    server.nowMs = this.#ports.clock.wallMs();
-    return server.leavingSlots.deleteSome(limit);
-  }
-
-  /** With durable writes: commands on these slots wait from now on, and so do writes that name no key. The others that wait try again. */
-  withholdSlots(slots: SlotSet): void {
-    this.#server.keysInTransit.withhold(slots);
-    this.#server.waiting.release('transit');
-  }
-
-  /** With durable writes: this node has claimed slots of its shard's record. The keys of those that were migrating to it become visible. */
-  slotsTaken(slots: SlotSet): void {
-    this.#server.whenIdle(() => this.#server.slotImports.taken(slots));
   }
 
   /** Reads the keys of slots that move to another node. To be closed. */
@@ -510,13 +385,15 @@ export class Processor {
     server.nowMs = nowMs;
     server.pause.tick(nowMs);
     this.#units.confirm();
-    if (!server.isBusy) {
+    if (!this.availability.isBusy) {
       server.waiting.expire(nowMs);
       if (server.pause.mode === null) server.waiting.markDue(nowMs);
-      if (server.waiting.hasChangedKeys && !server.isLoading) this.#keyWaits.serve();
+      if (server.waiting.hasChangedKeys && !this.availability.isLoading) this.#keyWaits.serve();
       if (server.waiting.keyCount > 0) this.#keyWaits.redirect();
-      server.slotImports.endImpossible();
-      if (server.localExpiries.size > 0 && !server.isLoading) server.localExpiries.sweep();
+      this.moves.slotImports.endImpossible();
+      const { localExpiries, activeExpire } = this.dataset;
+      if (localExpiries.size > 0 && activeExpire && !this.availability.isLoading)
+        localExpiries.sweep();
       if (server.tracking.isActive) server.tracking.flush();
       if (server.callDepth === 0) server.shrinkNames();
     }
@@ -532,45 +409,9 @@ export class Processor {
     if (this.#server.settings.clientMemoryMax !== 0) this.#clientEviction.check(session);
   }
 
-  /** Evicts keys if data take more than `maxmemory`, without a command that needs room; true if there is more to do. */
-  evictKeys(): boolean {
-    const { limitsMemory, mayEvict, keyspace, isBusy } = this.#server;
-    if (!limitsMemory || !mayEvict || isBusy) return false;
-    const evicted = keyspace.evictedCount;
-    keyspace.ensureRoom(this.#ports.clock.wallMs());
-    return keyspace.evictedCount !== evicted;
-  }
-
-  /**
-   * Whether the host's expire cycle is to run: not on a replica, while clients are paused or a script is, or after DEBUG
-   * SET-ACTIVE-EXPIRE 0. Commands never find an expired key, whether the cycle runs or not.
-   */
-  get expiresKeys(): boolean {
-    const { activeExpire, standingExpiry, isBusy } = this.#server;
-    return activeExpire && standingExpiry === 'delete' && !isBusy;
-  }
-
-  /**
-   * Calls a task when no script is paused: now, or as soon as the script is over. A paused script may have changed a part of what it is
-   * going to change, so no snapshot may begin and no other command may change the data meanwhile.
-   */
-  whenIdle(task: () => void): void {
-    this.#server.whenIdle(task);
-  }
-
   /** Reports work between commands to LATENCY. */
   noteLatency(event: string, milliseconds: number): void {
     this.#server.observer.noteLatency(event, milliseconds);
-  }
-
-  /** All that INFO and CLUSTER INFO show. May be called between any two commands, also while data are loaded or a script is paused. */
-  statistics(): InfoField[] {
-    return allStatistics(this.#server);
-  }
-
-  /** A script is paused. Only then is a MULTI in the feeds without its EXEC between two commands. */
-  get isBusy(): boolean {
-    return this.#server.isBusy;
   }
 
   /**
@@ -579,8 +420,8 @@ export class Processor {
    */
   endScript(saves = false, then: () => void = () => undefined): void {
     const server = this.#server;
-    if (saves && server.isBusy && this.#gate.unit.hasWritten) {
-      server.whenIdle(then);
+    if (saves && this.availability.isBusy && this.#gate.unit.hasWritten) {
+      this.availability.whenIdle(then);
       return;
     }
     server.stopScript('ERR the script was ended, because the server is shutting down');

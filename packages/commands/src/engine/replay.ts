@@ -105,7 +105,7 @@ export class FileReplay implements Replay {
     this.#server = server;
     this.#calls = calls;
     this.#lookAhead = lookAhead;
-    server.setReplaying(this.#session);
+    server.availability.setReplaying(this.#session);
   }
 
   get isPaused(): boolean {
@@ -200,7 +200,7 @@ export class FileReplay implements Replay {
 
   #readNote(args: Arguments): void {
     const imports = importsOfNote(args);
-    if (imports !== null) this.#server.shardImports.replace(imports);
+    if (imports !== null) this.#server.moves.shardImports.replace(imports);
   }
 
   #frame({ fullName }: Command): ReplayOutcome {
@@ -232,7 +232,7 @@ export class FileReplay implements Replay {
   #continueScript({ command, args }: PausedScript): ReplayOutcome {
     this.#paused = null;
     this.#calls.callAgain(this.#session, command, args);
-    if (!this.#server.isBusy) this.#server.runIdleTasks();
+    if (!this.#server.availability.isBusy) this.#server.availability.runIdleTasks();
     return this.#ended(command, args, false);
   }
 
@@ -241,7 +241,7 @@ export class FileReplay implements Replay {
     const session = this.#session;
     const { reply } = session;
     if (session.waitsFor !== null) server.waiting.cancel(session);
-    if (server.isBusy) {
+    if (server.availability.isBusy) {
       this.#paused = { command, args, nowMs: server.nowMs };
       return 'ok';
     }
@@ -266,7 +266,8 @@ export class FileReplay implements Replay {
 
   close(): void {
     this.#queue = null;
-    if (this.#server.replaySession === this.#session) this.#server.setReplaying(null);
+    if (this.#server.availability.replaySession === this.#session)
+      this.#server.availability.setReplaying(null);
   }
 }
 

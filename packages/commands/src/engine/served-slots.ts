@@ -36,7 +36,7 @@ export class ServedSlots {
     this.#migrating = new Set(migrating);
     if (lost.count === 0 && opened.length === 0) return;
     // The reply of a paused script has to precede the invalidation of what it has read.
-    server.whenIdle(() => this.#notify(lost, SlotSet.from(opened)));
+    server.availability.whenIdle(() => this.#notify(lost, SlotSet.from(opened)));
   }
 
   #notify(lost: SlotSet, opened: SlotSet): void {

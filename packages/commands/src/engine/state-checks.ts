@@ -35,17 +35,18 @@ export function writeRefusal(
   session: Session,
   command: Command,
 ): string | null {
-  const { settings, replication, isReplica } = server;
+  const { settings, replication, availability } = server;
+  const { isReplica, isUnsaved, fileFailure } = availability;
   const flags = flagsOf(session, command);
   if (isReplica && server.ports.cluster === null && isRedirected(session, flags)) {
     // During a FAILOVER it is not known yet which server is the primary, and the pause holds the command back.
-    return server.isDemoted ? server.redirection : null;
+    return availability.isDemoted ? availability.redirection : null;
   }
   const writes = (flags & CommandFlag.write) !== 0;
   // PING fails as well, so that monitoring notices.
   const isTold = writes || command.fullName === 'ping';
-  if (server.isUnsaved && isTold && settings.stopsWritesUnsaved && !isReplica) return NOT_SAVED;
-  if (server.fileFailure !== null && isTold) return notAppended(server.fileFailure);
+  if (isUnsaved && isTold && settings.stopsWritesUnsaved && !isReplica) return NOT_SAVED;
+  if (fileFailure !== null && isTold) return notAppended(fileFailure);
   if (!writes) return null;
   if (!isReplica && (replication?.goodReplicaCount ?? 0) < settings.replicasToWrite) {
     return NO_REPLICAS;
@@ -54,8 +55,8 @@ export function writeRefusal(
 }
 
 /** Whether this replica may not serve its data, because the link to its primary is down. */
-export function isStale({ isReplica, replication, settings }: ServerState): boolean {
-  if (!isReplica || replication?.isLinkUp === true) return false;
+export function isStale({ availability, replication, settings }: ServerState): boolean {
+  if (!availability.isReplica || replication?.isLinkUp === true) return false;
   return !settings.servesStaleData || replication?.isTorn === true;
 }
 
@@ -68,14 +69,14 @@ export function stateRefusal(
   if (isStale(server) && lacks(session, command, CommandFlag.stale)) {
     return server.replication?.isTorn === true ? TORN_DATA : PRIMARY_DOWN;
   }
-  const isStarting = server.isLoading || server.isComparing;
+  const isStarting = server.availability.isLoading || server.availability.isComparing;
   if (isStarting && lacks(session, command, CommandFlag.loading)) return LOADING;
   return server.durableReplies?.refusal(command) ?? null;
 }
 
 /** While a script is paused, only what can end it may run, and what changes nothing but the client's own state. */
 export function busyRefusal(server: ServerState, command: Command): string | null {
-  if (!server.isBusy || (command.flags & CommandFlag.allowBusy) !== 0) return null;
+  if (!server.availability.isBusy || (command.flags & CommandFlag.allowBusy) !== 0) return null;
   return busyText(server);
 }
 

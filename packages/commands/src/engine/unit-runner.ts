@@ -9,6 +9,7 @@ import type { Arguments } from '@slotmesh/resp';
 import type { ArgumentQueue } from '../bytes/argument-queue.ts';
 import { KeptArguments } from '../bytes/kept-arguments.ts';
 import { writeError } from '../data/context.ts';
+import type { Availability } from '../services/availability.ts';
 import { UNTIL_SCRIPT_GOES_ON } from '../services/blocking/waits.ts';
 import type { Session } from '../sessions/session.ts';
 import type { Transaction } from '../sessions/transaction.ts';
@@ -33,6 +34,7 @@ interface UnconfirmedReply {
 
 export class UnitRunner {
   readonly #server: ServerState;
+  readonly #availability: Availability;
   readonly #calls: Calls;
   readonly #gate: Gate;
   readonly #keyWaits: KeyWaits;
@@ -46,6 +48,7 @@ export class UnitRunner {
 
   constructor(server: ServerState, calls: Calls, keyWaits: KeyWaits) {
     this.#server = server;
+    this.#availability = server.availability;
     this.#calls = calls;
     this.#gate = calls.gate;
     this.#keyWaits = keyWaits;
@@ -64,14 +67,15 @@ export class UnitRunner {
     this.#watches = mayWait ? this.#server.watchedKeys.save(session) : null;
     this.#calls.call(session, command, args, gate.slot);
     const hasRun = this.#endPart(session, args, before);
-    if (this.#server.isBusy) this.#goOnLater(session, command, new KeptArguments(args), flags);
+    if (this.#availability.isBusy)
+      this.#goOnLater(session, command, new KeptArguments(args), flags);
     return hasRun;
   }
 
   /** The reply of this part begins after `before` bytes. False if the unit is held back. */
   #endPart(session: Session, args: Arguments, before: number): boolean {
     const { unit } = this.#gate;
-    if (this.#server.isBusy) {
+    if (this.#availability.isBusy) {
       unit.wasPaused = true;
       this.#setAside(session, before);
       return true;
@@ -122,7 +126,8 @@ export class UnitRunner {
   // ---- the reply -------------------------------------------------------------------------------------------------
 
   #acknowledge(session: Session, before: number): void {
-    const { ports, waiting, isReplica, settings } = this.#server;
+    const { ports, waiting, settings } = this.#server;
+    const { isReplica } = this.#availability;
     const { unit } = this.#gate;
     if (!unit.wasPaused && (ports.cluster?.mayWrite?.() ?? true)) return;
     const slots = unit.hasWritten ? unit.writtenSlots : [];
@@ -196,9 +201,9 @@ export class UnitRunner {
     } finally {
       pushes.end();
     }
-    if (server.isBusy) return true;
+    if (this.#availability.isBusy) return true;
     if (waiting.hasChangedKeys) this.#keyWaits.serve();
-    server.runIdleTasks();
+    this.#availability.runIdleTasks();
     waiting.replicasAcknowledged();
     return false;
   }

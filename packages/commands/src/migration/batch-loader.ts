@@ -2,7 +2,7 @@
 
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
-import { type Database, NO_EXPIRY } from '@slotmesh/keyspace';
+import { NO_EXPIRY } from '@slotmesh/keyspace';
 import { KeyBatchError, KeyBatchReader, type KeyBatchVisitor } from '@slotmesh/migration';
 import { RdbError, type RdbRange, visitDumpPayload } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
@@ -15,10 +15,9 @@ import {
   isPortable,
   portablePayload,
 } from '../dataset/portable-restore.ts';
-import type { CommandNames } from '../services/command-names.ts';
-import type { ChangeFeed } from '../services/propagation/change-feed.ts';
-import type { Propagation } from '../services/propagation/propagation.ts';
+import type { Services } from '../services/services.ts';
 import { keyName, slotOfName } from '../sessions/sessions-by-name.ts';
+import type { LeavingSlots } from './leaving-slots.ts';
 
 export interface KeyPlace {
   readonly database: number;
@@ -29,15 +28,7 @@ export interface KeyPlace {
 export type RepeatCommand = (command: Command, args: Arguments, place: KeyPlace) => string | null;
 
 /** The server's parts that a batch changes. */
-export interface LoadingServer extends ConvertingServer {
-  readonly names: CommandNames;
-  readonly databases: readonly Database[];
-  readonly feed: ChangeFeed;
-  readonly propagation: Propagation;
-  /** Wall clock, Unix milliseconds. */
-  readonly nowMs: number;
-  deleteSlot(slot: number): number;
-}
+export type LoadingServer = Services & ConvertingServer;
 
 /** The keys of a migration, as far as they have come. */
 export interface ArrivingKeys {
@@ -51,6 +42,7 @@ const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 export class BatchLoader implements KeyBatchVisitor {
   readonly #server: LoadingServer;
+  readonly #leavingSlots: LeavingSlots;
   /** The migration and the batch that are being loaded. */
   #migration!: ArrivingKeys;
   #bytes: Uint8Array = NO_BYTES;
@@ -60,8 +52,9 @@ export class BatchLoader implements KeyBatchVisitor {
   readonly #command = new CommandBuffer();
   readonly #found = new FoundKeys();
 
-  constructor(server: LoadingServer) {
+  constructor(server: LoadingServer, leavingSlots: LeavingSlots) {
     this.#server = server;
+    this.#leavingSlots = leavingSlots;
   }
 
   /** Loads the batch in `bytes[start, end)`. @throws KeyBatchError */
@@ -93,7 +86,7 @@ export class BatchLoader implements KeyBatchVisitor {
   removeSlot(slot: number): void {
     const { slots, followed } = this.#migration;
     if (!slots.has(slot)) return;
-    this.#server.deleteSlot(slot);
+    this.#leavingSlots.deleteSlot(slot);
     for (const name of followed) if (slotOfName(name) === slot) followed.delete(name);
   }
 

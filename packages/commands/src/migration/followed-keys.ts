@@ -105,7 +105,7 @@ export class FollowedKeys implements ChangeListener {
 
   /** Follows a key that the target has as it is now. The batch has selected its database. */
   follow(batch: KeyBatchWriter, database: number, key: Uint8Array): void {
-    if (this.#names.size === 0) this.#server.listen(this, true);
+    if (this.#names.size === 0) this.#server.feed.listen(this, true);
     this.#names.add(keyName(database, latin1(key)));
     batch.followKey(key, 0, key.length);
   }
@@ -301,6 +301,6 @@ export class FollowedKeys implements ChangeListener {
     this.waiting.clear();
     this.isUpToDate = true;
     this.#server.keyspace.snapshotMemory?.holders.delete(this.#strings);
-    this.#server.listen(this, false);
+    this.#server.feed.listen(this, false);
   }
 }

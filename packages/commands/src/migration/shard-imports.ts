@@ -9,37 +9,32 @@ import type { Topology } from '@slotmesh/topology';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { NamedSlots } from '../dataset/import-fields.ts';
 import { importNote } from '../dataset/import-notes.ts';
-import type { Ports } from '../ports/ports.ts';
 import type { SlotMigrationFacts } from '../ports/slot-export-port.ts';
-import { type ChangeFeed, Sink } from '../services/propagation/change-feed.ts';
-import type { Propagation } from '../services/propagation/propagation.ts';
+import { Sink } from '../services/propagation/change-feed.ts';
+import type { Services } from '../services/services.ts';
 import { type ImportLog, newImportFacts } from './import-log.ts';
+import type { LeavingSlots } from './leaving-slots.ts';
 
 const INHERITED = 'A failover occurred during slot import, or the target has restarted';
 const LEFT = 'This node has left the shard of the target';
 
-/** What {@link ShardImports} need of the server. */
-export interface AnnouncingServer {
-  readonly ports: Ports;
-  readonly feed: ChangeFeed;
-  readonly propagation: Propagation;
-  readonly leavingSlots: { readonly slots: SlotSet };
-  readonly isReplica: boolean;
-  readonly isLoading: boolean;
-  readonly callDepth: number;
+/** The parts of slot-moves.ts that {@link ShardImports} use. */
+export interface ImportParts {
+  readonly leavingSlots: LeavingSlots;
   readonly importLog: ImportLog;
-  /** Hides the keys of {@link ShardImports.slots} from clients. */
   hideSlots(): void;
 }
 
 export class ShardImports {
   /** The slots of all these migrations. */
   slots: SlotSet = SlotSet.EMPTY;
-  readonly #server: AnnouncingServer;
+  readonly #server: Services;
+  readonly #moves: ImportParts;
   readonly #byName = new Map<string, SlotMigrationFacts>();
 
-  constructor(server: AnnouncingServer) {
+  constructor(server: Services, moves: ImportParts) {
     this.#server = server;
+    this.#moves = moves;
   }
 
   /** For an RDB file. */
@@ -79,9 +74,10 @@ export class ShardImports {
   }
 
   #note({ name, slots }: NamedSlots): void {
-    const { importLog, ports, isReplica } = this.#server;
+    const { ports, availability } = this.#server;
+    const { importLog } = this.#moves;
     // This node is back in the shard.
-    if (isReplica && importLog.find(name)?.message === LEFT) importLog.remove(name);
+    if (availability.isReplica && importLog.find(name)?.message === LEFT) importLog.remove(name);
     const nowMs = ports.clock.wallMs();
     this.#byName.set(name, newImportFacts(name, slots, 'occurring-on-primary', nowMs));
   }
@@ -99,9 +95,9 @@ export class ShardImports {
   finish(name: string, isSuccess: boolean, message: string): void {
     const facts = this.#byName.get(name);
     if (facts === undefined) return;
-    const { importLog, ports } = this.#server;
+    const updatedAtMs = this.#server.ports.clock.wallMs();
     const state = isSuccess ? 'success' : 'failed';
-    importLog.add({ ...facts, state, message, updatedAtMs: ports.clock.wallMs() });
+    this.#moves.importLog.add({ ...facts, state, message, updatedAtMs });
     this.#byName.delete(name);
     this.#changed();
     this.#noteInFile();
@@ -116,7 +112,8 @@ export class ShardImports {
    * A replica waits for the end in its stream. Its table may be behind, and say that the shard still owns slots that are coming back.
    */
   settle(topology: Topology, isReceived: (name: string) => boolean): void {
-    const { isReplica, isLoading, leavingSlots, importLog } = this.#server;
+    const { isReplica, isLoading } = this.#server.availability;
+    const { leavingSlots, importLog } = this.#moves;
     if (isLoading || isReplica) return;
     for (const { name, slots } of this.#byName.values()) {
       if (isReceived(name)) continue;
@@ -135,7 +132,7 @@ export class ShardImports {
   #changed(): void {
     this.slots = SlotSet.EMPTY;
     for (const { slots } of this.#byName.values()) this.slots = this.slots.union(slots);
-    this.#server.hideSlots();
+    this.#moves.hideSlots();
   }
 
   #noteInFile(): void {
@@ -144,8 +141,9 @@ export class ShardImports {
   }
 
   #send(command: CommandBuffer): void {
-    const { isReplica, feed, propagation, callDepth } = this.#server;
-    if (!isReplica && feed.isActive) propagation.afterUnit(Sink.replicas, command, callDepth === 0);
+    const { availability, feed, propagation, callDepth } = this.#server;
+    if (availability.isReplica || !feed.isActive) return;
+    propagation.afterUnit(Sink.replicas, command, callDepth === 0);
   }
 }
 

@@ -6,10 +6,9 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { KeyBatchError } from '@slotmesh/migration';
 import { NO_NODE } from '@slotmesh/topology';
 import type { ClusterPort } from '../ports/cluster-port.ts';
-import type { Ports } from '../ports/ports.ts';
 import type { SlotMigrationFacts } from '../ports/slot-export-port.ts';
-import type { KeyEvents, KeyObserver } from '../services/notifications/key-events.ts';
-import type { Settings } from '../services/settings.ts';
+import type { KeyObserver } from '../services/notifications/key-events.ts';
+import type { Services } from '../services/services.ts';
 import type { Session } from '../sessions/session.ts';
 import {
   type ArrivingKeys,
@@ -17,9 +16,8 @@ import {
   type LoadingServer,
   type RepeatCommand,
 } from './batch-loader.ts';
-import { type ImportLog, newImportFacts } from './import-log.ts';
-import type { LeavingSlots } from './leaving-slots.ts';
-import type { ShardImports } from './shard-imports.ts';
+import { newImportFacts } from './import-log.ts';
+import type { ImportParts, ShardImports } from './shard-imports.ts';
 
 /** Messages begin with the words of Valkey 9, which tools look for. These say that the cause is at the source. */
 export const SOURCE_LEFT = 'Connection lost to source';
@@ -29,18 +27,7 @@ const DELETED_AT_ONCE_MAX = 5000;
 /** What a batch in parts has beside its long element. */
 const OTHER_BYTES_MAX = 256 * 1024;
 
-/** What the server that receives the slots has to offer. */
-export interface ImportingServer extends LoadingServer {
-  readonly ports: Ports;
-  readonly keyEvents: KeyEvents;
-  readonly shardImports: ShardImports;
-  readonly importLog: ImportLog;
-  readonly leavingSlots: LeavingSlots;
-  readonly settings: Settings;
-  readonly isReplica: boolean;
-  /** Hides the keys of {@link SlotImports.slots} from clients. */
-  hideSlots(): void;
-}
+type Moves = ImportParts & { readonly shardImports: ShardImports };
 
 type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
 
@@ -74,20 +61,22 @@ export interface ReceivedBatch {
 }
 
 export class SlotImports implements KeyObserver {
-  readonly #server: ImportingServer;
+  readonly #server: Services;
+  readonly #moves: Moves;
   readonly #active = new Set<SlotImport>();
   /** Why the last migration of a connection has failed. */
   readonly #failures = new WeakMap<Session, string>();
   readonly #loader: BatchLoader;
 
-  constructor(server: ImportingServer) {
+  constructor(server: LoadingServer, moves: Moves) {
     this.#server = server;
-    this.#loader = new BatchLoader(server);
+    this.#moves = moves;
+    this.#loader = new BatchLoader(server, moves.leavingSlots);
   }
 
   /** Those that are under way, also at this node's primary, and then those that are over. Newest first. */
   list(): readonly SlotMigrationFacts[] {
-    const { shardImports, importLog } = this.#server;
+    const { shardImports, importLog } = this.#moves;
     const atPrimary = shardImports
       .facts()
       .filter(({ name }) => !this.isRunning(name) && importLog.find(name) === undefined);
@@ -111,7 +100,7 @@ export class SlotImports implements KeyObserver {
 
   /** Whether many keys of these slots are still being deleted in slices. {@link begin} would delete them in one step. */
   isDeleting(slots: SlotSet): boolean {
-    return this.#areSlowToDelete(this.#server.leavingSlots.slots.intersection(slots));
+    return this.#areSlowToDelete(this.#moves.leavingSlots.slots.intersection(slots));
   }
 
   #areSlowToDelete(slots: SlotSet): boolean {
@@ -155,14 +144,14 @@ export class SlotImports implements KeyObserver {
       }
     }
     const { topology } = cluster;
-    for (const slot of request.slots) this.#server.deleteSlot(slot);
+    for (const slot of request.slots) this.#moves.leavingSlots.deleteSlot(slot);
     session.migrationLink = 'import';
     this.#active.add({
       ...newImportFacts(request.name, request.slots, 'receiving-snapshot', nowMs),
       ...{ sourceId: request.sourceId, targetId: topology.idOf(topology.self) },
       ...{ session, takeUntilMs: 0, lastBatch: 0, joined: null, followed: new Set<string>() },
     });
-    this.#server.shardImports.announce(request, request.sourceId);
+    this.#moves.shardImports.announce(request, request.sourceId);
     this.#hide();
     return 'OK';
   }
@@ -221,8 +210,8 @@ export class SlotImports implements KeyObserver {
     this.#detach(migration);
     migration.followed.clear();
     this.#dropJoined(migration);
-    this.#server.importLog.add(migration);
-    if (state === 'success' || !this.#server.shardImports.isUndecided(migration.slots)) {
+    this.#moves.importLog.add(migration);
+    if (state === 'success' || !this.#moves.shardImports.isUndecided(migration.slots)) {
       this.#finishInShard(migration, state);
     }
     this.#hide();
@@ -230,16 +219,16 @@ export class SlotImports implements KeyObserver {
 
   #finishInShard({ name, slots, message }: SlotImport, state: 'success' | 'failed'): void {
     // The primary of a replica deletes the keys, and the replica follows.
-    if (state !== 'success' && !this.#server.isReplica) {
+    if (this.#server.availability.isReplica) return;
+    if (state !== 'success') {
       if (this.#areSlowToDelete(slots)) {
         // The replicas hide the keys until all are gone: see `ShardImports.settle`.
-        this.#server.leavingSlots.add(slots);
+        this.#moves.leavingSlots.add(slots);
         return;
       }
-      for (const slot of slots) this.#server.deleteSlot(slot);
+      for (const slot of slots) this.#moves.leavingSlots.deleteSlot(slot);
     }
-    if (!this.#server.isReplica)
-      this.#server.shardImports.finish(name, state === 'success', message);
+    this.#moves.shardImports.finish(name, state === 'success', message);
   }
 
   /** The record of a shard with durable writes has got these slots, so their migrations have succeeded. */
@@ -254,7 +243,7 @@ export class SlotImports implements KeyObserver {
   }
 
   #hide(): void {
-    this.#server.hideSlots();
+    this.#moves.hideSlots();
     this.#server.keyEvents.observe(this, this.#active.size > 0);
   }
 
@@ -283,18 +272,18 @@ export class SlotImports implements KeyObserver {
 
   /** Ends migrations whose source is gone, or no longer owns the slots. */
   endImpossible(): void {
-    const { nowMs, isReplica, ports, settings } = this.#server;
+    const { nowMs, availability, ports, settings } = this.#server;
     const topology = ports.cluster?.topology;
     if (topology === undefined) return;
     for (const one of this.#active) {
       const source = topology.find(one.sourceId);
-      if (isReplica) this.end(one, 'failed', 'A failover occurred during slot import');
+      if (availability.isReplica) this.end(one, 'failed', 'A failover occurred during slot import');
       else if (source === NO_NODE || !topology.slotsOf(source).includes(one.slots)) {
         this.end(one, 'failed', 'Slots are no longer owned by source node');
       } else if (nowMs - one.heardAtMs > settings.replicationTimeoutMs) {
         this.end(one, 'failed', 'Timed out after too long with no interaction');
       }
     }
-    this.#server.shardImports.settle(topology, (name) => this.isRunning(name));
+    this.#moves.shardImports.settle(topology, (name) => this.isRunning(name));
   }
 }

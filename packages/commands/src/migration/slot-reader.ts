@@ -76,7 +76,7 @@ export class SlotReader implements SlotSource, KeyObserver {
   // ---- what is left ------------------------------------------------------------------------------------------------
 
   get isBusy(): boolean {
-    return this.#server.isBusy;
+    return this.#server.availability.isBusy;
   }
 
   get isCopied(): boolean {
@@ -296,16 +296,17 @@ export class SlotReader implements SlotSource, KeyObserver {
   // ---- clients -----------------------------------------------------------------------------------------------------
 
   holdWrites(): void {
-    this.#server.keysInTransit.holdSlots(this.#slots);
+    this.#server.moves.keysInTransit.holdSlots(this.#slots);
   }
 
   /** The target may take the slots from now on. Reads wait as well, until {@link releaseWrites}. */
   holdReads(): void {
-    this.#server.keysInTransit.grantSlots(this.#slots);
+    this.#server.moves.keysInTransit.grantSlots(this.#slots);
   }
 
   releaseWrites(): void {
-    const { keysInTransit, waiting } = this.#server;
+    const { waiting } = this.#server;
+    const { keysInTransit } = this.#server.moves;
     if (keysInTransit.releaseSlots(this.#slots)) waiting.release('transit');
   }
 }

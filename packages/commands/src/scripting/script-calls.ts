@@ -121,7 +121,9 @@ export class ScriptCalls {
   /** `context` and `args` are those of the command that runs the script, `flags` are `ScriptFlag` bits. */
   begin(context: CommandContext, args: Arguments, flags: number, start: ScriptStart): void {
     const { session: caller } = context;
-    const { limitsMemory, mayEvict, keyspace, nowMs, settings } = this.#server;
+    const { keyspace, nowMs, settings } = this.#server;
+    const { mayEvict } = this.#server.availability;
+    const { limitsMemory } = this.#server.dataset;
     const { isReadOnly, keyCount } = start;
     const isOldStyle = (flags & ScriptFlag.isOldStyle) !== 0;
     this.#context = context;
@@ -137,7 +139,7 @@ export class ScriptCalls {
     this.#isObeyed = caller.isPrimaryLink;
     this.#hasEffects = false;
     // The stream of the primary is not held up, so its scripts run in one part.
-    const isOfStream = this.#isObeyed && caller !== this.#server.replaySession;
+    const isOfStream = this.#isObeyed && caller !== this.#server.availability.replaySession;
     this.#isInParts = isOfStream || settings.busyThresholdMs <= 0;
     this.#isLogged = !this.#isInParts;
     this.#trace = 0;

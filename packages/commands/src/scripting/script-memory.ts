@@ -105,7 +105,7 @@ export class ScriptMemory {
 
   /** Frees what scripts have left behind if that is too much. To be called before a script or a function is taken to run. */
   cleanUp(): void {
-    if (!this.#isCleanUpDue || this.#server.isBusy) return;
+    if (!this.#isCleanUpDue || this.#server.availability.isBusy) return;
     this.#isCleanUpDue = false;
     const { limitBytes, usedBytes } = this.#server.budget;
     const isTooMuch = (): boolean => this.#exceeds(this.liveBytes(), LEFT_BEHIND_SHARE);

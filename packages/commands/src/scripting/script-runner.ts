@@ -227,7 +227,7 @@ export class ScriptRunner {
 
   #pause(context: CommandContext): void {
     this.calls.pause();
-    this.#server.setBusy(true);
+    this.#server.availability.setBusy(true);
     // EXEC waits for the scripts in it.
     if (!context.isInner) context.waitForScript();
   }
@@ -259,7 +259,8 @@ export class ScriptRunner {
 
   #endLong(context: CommandContext): void {
     const { task, startedUs, args } = this.long as LongScript;
-    const { observer, ports, isBusy } = this.#server;
+    const { observer, ports } = this.#server;
+    const { isBusy } = this.#server.availability;
     const tookUs = ports.clock.monotonicUs() - startedUs;
     task.runnable.isSlow = tookUs >= this.#limitUs;
     // The first part was not timed, because the command was not over.
@@ -270,7 +271,7 @@ export class ScriptRunner {
   #end(): void {
     this.long = null;
     this.running = null;
-    this.#server.setBusy(false);
+    this.#server.availability.setBusy(false);
     this.calls.end();
     this.#memory.end();
   }

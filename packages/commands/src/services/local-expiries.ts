@@ -1,37 +1,23 @@
 // Keys that clients of a writable replica have written with an expiry. A replica leaves expiry to its primary, but the primary does not
 // know these keys. So the replica deletes them itself.
 
-import type { KeyProbe } from '@slotmesh/arena';
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
-import { type Database, type ExpiredKeys, type Keyspace, NO_EXPIRY } from '@slotmesh/keyspace';
+import { type ExpiredKeys, NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import { NameQueue } from '../names/name-queue.ts';
-import type { Ports } from '../ports/ports.ts';
-import type { Pause } from './blocking/pause.ts';
+import type { Services } from './services.ts';
 
 /** Keys that one sweep looks at. */
 const SWEPT_MAX = 1000;
 
-/** The server's parts that a sweep uses. */
-interface ExpiringServer {
-  readonly ports: Ports;
-  readonly probe: KeyProbe;
-  readonly keyspace: Keyspace;
-  readonly databases: readonly Database[];
-  readonly pause: Pause;
-  readonly isReplica: boolean;
-  readonly activeExpire: boolean;
-  readonly nowMs: number;
-}
-
 export class LocalExpiries {
-  readonly #server: ExpiringServer;
+  readonly #server: Services;
   /** Tagged with their databases. The key that was looked at longest ago comes first. */
   readonly #keys: NameQueue;
   readonly #found = new FoundKeys();
 
-  constructor(server: ExpiringServer) {
+  constructor(server: Services) {
     this.#server = server;
     this.#keys = new NameQueue(server.probe);
   }
@@ -51,10 +37,10 @@ export class LocalExpiries {
 
   /** Deletes some expired keys, and forgets those that are gone or do not expire any more. To be called between commands. */
   sweep(): void {
-    const { isReplica, activeExpire, pause } = this.#server;
-    if (!activeExpire || pause.mode !== null) return;
+    const { availability, pause } = this.#server;
+    if (pause.mode !== null) return;
     // A primary deletes all expired keys anyway.
-    if (!isReplica) this.#keys.clear();
+    if (!availability.isReplica) this.#keys.clear();
     for (let left = Math.min(this.size, SWEPT_MAX); left > 0; left--) {
       const { tag, bytes } = this.#keys.take()!;
       this.#keepIfExpiring(tag, bytes, 'delete');

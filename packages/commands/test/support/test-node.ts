@@ -3,7 +3,8 @@
 import { createHash } from 'node:crypto';
 import { MemoryKeyspace } from '@slotmesh/keyspace';
 import { CommandDecoder, encodeCommand, ReplyWriter } from '@slotmesh/resp';
-import { Processor, type ServedCommands } from '../../src/engine/processor.ts';
+import { CommandProcessor } from '../../src/command-processor.ts';
+import type { ServedCommands } from '../../src/engine/processor.ts';
 import {
   type AppendOnlyPort,
   type ClusterPort,
@@ -101,7 +102,7 @@ export class TestNode {
   /** What the ports were asked to do, in order. */
   readonly calls: string[] = [];
   readonly keyspace: MemoryKeyspace;
-  readonly processor: Processor;
+  readonly processor: CommandProcessor;
   readonly ports: Ports;
   #nextId = 1;
   #seed = 1;
@@ -163,8 +164,9 @@ export class TestNode {
       persistence: options.persistence ?? null,
       appendOnly: options.appendOnly ?? null,
     };
-    this.processor = new Processor(
-      this.ports as ConstructorParameters<typeof Processor>[0],
+    this.processor = new CommandProcessor(
+      this.ports as ConstructorParameters<typeof CommandProcessor>[0],
+      undefined,
       options.commands ?? SERVED_COMMANDS,
     );
   }

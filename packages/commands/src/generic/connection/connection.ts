@@ -177,7 +177,7 @@ function replyWithGreeting(context: CommandContext, reply: ReplyWriter): void {
   reply.text('mode');
   reply.text(cluster === null ? 'standalone' : 'cluster');
   reply.text('role');
-  reply.text(context.server.seemsReplica ? 'replica' : 'master');
+  reply.text(context.server.availability.seemsReplica ? 'replica' : 'master');
   reply.text('modules');
   reply.array(0);
   if (availabilityZone === '') return;

@@ -69,7 +69,7 @@ export function migrateCommand(context: CommandContext, args: Arguments, reply: 
     return;
   }
   const source = session.database;
-  for (const key of keys) server.keysInTransit.add(key);
+  for (const key of keys) server.moves.keysInTransit.add(key);
   server.waiting.block(session, UNTIL_TRANSFERRED);
   const target = {
     host: latin1Of(args, 1),
@@ -90,7 +90,7 @@ export function migrateCommand(context: CommandContext, args: Arguments, reply: 
   const end = (outcome: KeyTransferOutcome): void => {
     const moved = options.copy ? [] : keys.filter((_, i) => outcome.isStored[i]);
     const error = finish(server, source, moved, explained(outcome, largePayloads));
-    for (const key of keys) server.keysInTransit.remove(key);
+    for (const key of keys) server.moves.keysInTransit.remove(key);
     server.filePositions?.awaitAll(session);
     session.replicationOffset = server.replication?.offset ?? 0;
     server.waiting.answer(session, () => {
@@ -103,7 +103,9 @@ export function migrateCommand(context: CommandContext, args: Arguments, reply: 
     server.waiting.release('transit');
   };
   // A paused script must not see keys disappear.
-  sendKeys(transfers, target, restoreCommandIn, (outcome) => server.whenIdle(() => end(outcome)));
+  sendKeys(transfers, target, restoreCommandIn, (outcome) =>
+    server.availability.whenIdle(() => end(outcome)),
+  );
 }
 
 /** Valkey 9 refuses hashes with fields that expire in the format of Redis. Values that were refused are sent again in Valkey's format. */
@@ -149,8 +151,8 @@ function finish(
   { error }: KeyTransferOutcome,
 ): string | null {
   if (moved.length === 0) return error;
-  if (server.isReplica) return BECAME_REPLICA;
-  server.deleteMoved(database, moved.map(latin1Bytes));
+  if (server.availability.isReplica) return BECAME_REPLICA;
+  server.moves.leavingSlots.deleteMoved(database, moved.map(latin1Bytes));
   return error;
 }
 

@@ -74,7 +74,7 @@ function runQueue(context: CommandContext, queued: QueuedCommands): void {
     }
     if (isObeyed) continue;
     if (gate.unit.withdrawal !== null) return;
-    if (!server.isBusy) continue;
+    if (!server.availability.isBusy) continue;
     server.scripts.keepRest(queued);
     context.waitForScript();
     return;

@@ -78,12 +78,12 @@ export const clusterFlushslotCommand: CommandHandler = inCluster(
     }
     const { server } = context;
     // The source would not send the keys again.
-    if (server.slotImports.slots.has(slot)) {
+    if (server.moves.slotImports.slots.has(slot)) {
       context.error('ERR The slot is on its way to this node');
       return;
     }
     publishDeletions(server, slot);
-    server.deleteSlot(slot);
+    server.moves.leavingSlots.deleteSlot(slot);
     reply.simple('OK');
   },
 );

@@ -23,7 +23,7 @@ export function followSyncSlots({ server }: CommandContext, args: Arguments): vo
   // A replica outside of the cluster has no slots to hide.
   if (server.ports.cluster === null) return;
   const step = printedOf(args, 2).toUpperCase();
-  const { shardImports } = server;
+  const { shardImports } = server.moves;
   if (step === 'ESTABLISH') {
     const { slots } = slotRangesAt(args, valueAt(args, 'SLOTSRANGE'));
     shardImports.add({ name: latin1Of(args, valueAt(args, 'NAME')), slots });

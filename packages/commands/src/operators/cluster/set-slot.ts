@@ -9,7 +9,6 @@ import { slotAt } from '../../data/argument-readers.ts';
 import { NO_REPLICAS } from '../../data/errors.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
-import { noteInStream, sendSlot } from '../../migration/open-slots.ts';
 import type { ClusterPort } from '../../ports/cluster-port.ts';
 import { order } from './cluster.ts';
 import { inCluster } from './cluster-views.ts';
@@ -26,11 +25,11 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
   const timeoutMs = timeoutOf(context, args);
   if (timeoutMs === null) return;
   // The new owner's claim of the last slot has made this node a replica while the command waited.
-  if (context.isRepeated && server.isReplica && isDone(cluster, change)) {
+  if (context.isRepeated && server.availability.isReplica && isDone(cluster, change)) {
     reply.simple('OK');
     return;
   }
-  if (session.isPrimaryLink) noteInStream(server, change.slot, change.state);
+  if (session.isPrimaryLink) server.moves.openSlots.noteInStream(change.slot, change.state);
   const refusal = session.isPrimaryLink ? null : atomicObstacle(context, change);
   if (refusal !== null) {
     context.error(refusal);
@@ -47,7 +46,7 @@ export const clusterSetslotCommand: CommandHandler = inCluster((cluster, context
   if (!trial.ok) context.error(trial.text);
   else {
     const deadlineMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowMs + timeoutMs;
-    const ended = (): void => sendSlot(server, change.slot);
+    const ended = (): void => server.moves.openSlots.sendSlot(change.slot);
     const obstacle = watchImport(cluster, change);
     context.replicateFirst(args, replicas, { deadlineMs, refusal: NO_REPLICAS, ended, obstacle });
   }
@@ -66,7 +65,7 @@ function watchImport(cluster: ClusterPort, change: SetSlot): () => string | null
 /** Two migrations of one slot would each take a part of its keys. Valkey refuses every SETSLOT then; here a slot can still be closed. */
 function atomicObstacle({ server }: CommandContext, { state }: SetSlot): string | null {
   if (state !== 'importing' && state !== 'migrating') return null;
-  if (!server.slotImports.isEmpty) return 'ERR Slot import in progress.';
+  if (!server.moves.slotImports.isEmpty) return 'ERR Slot import in progress.';
   return (server.ports.exports?.slots.count ?? 0) > 0 ? 'ERR Slot export in progress.' : null;
 }
 

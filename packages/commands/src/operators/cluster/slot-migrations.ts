@@ -194,7 +194,7 @@ export function debugSlotMigration(
 
 export const clusterGetslotmigrationsCommand: CommandHandler = inCluster(
   (_cluster, { server, nowMs }, _args, reply) => {
-    const all = [...(server.ports.exports?.list() ?? []), ...server.slotImports.list()];
+    const all = [...(server.ports.exports?.list() ?? []), ...server.moves.slotImports.list()];
     all.sort((a, b) => b.createdAtMs - a.createdAtMs);
     reply.array(all.length);
     for (const facts of all) {

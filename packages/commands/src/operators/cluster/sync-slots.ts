@@ -87,7 +87,7 @@ const fromSource: CommandHandler = inCluster((cluster, context, args, reply) => 
     answeringRefusals(context, () => establish(cluster, context, args, reply));
     return;
   }
-  const { slotImports } = context.server;
+  const { slotImports } = context.server.moves;
   // This node may have become a replica a moment ago.
   slotImports.endImpossible();
   const migration = slotImports.of(context.session);
@@ -129,7 +129,8 @@ function establish(
     i += 2;
   }
   const { topology } = cluster;
-  const { slotImports, importLog, databases } = context.server;
+  const { databases } = context.server;
+  const { slotImports, importLog } = context.server.moves;
   const refusal = refusalOfMigrations(cluster);
   if (refusal !== null && topology.isReplica(topology.self)) throw new SlotArgumentError(refusal);
   if (slots === null || name === '') throw new SlotArgumentError(SYNTAX_ERROR);
@@ -173,8 +174,8 @@ function establish(
 /** `KEYS number batch`, or `PART number length part` for a batch of that length. */
 function keys({ context, args, reply, migration }: StepCall): void {
   const { server, nowMs } = context;
-  if (server.limitsMemory && !server.keyspace.ensureRoom(nowMs)) {
-    server.slotImports.end(migration, 'failed', 'Ran out of memory (OOM) during slot import');
+  if (server.dataset.limitsMemory && !server.keyspace.ensureRoom(nowMs)) {
+    server.moves.slotImports.end(migration, 'failed', 'Ran out of memory (OOM) during slot import');
     context.error(OUT_OF_MEMORY);
     return;
   }
@@ -197,12 +198,12 @@ function keys({ context, args, reply, migration }: StepCall): void {
       end: args.ends[last],
       wholeBytes,
     };
-    server.slotImports.receive(migration, batch, (...call) => repeat(context, ...call));
+    server.moves.slotImports.receive(migration, batch, (...call) => repeat(context, ...call));
     reply.simple('OK');
   } catch (thrown) {
     // The rest of the batch is missing. If the source sent it again, it would count as received.
     const isOfBatch = thrown instanceof KeyBatchError;
-    server.slotImports.end(migration, 'failed', isOfBatch ? thrown.message : NOT_STORED);
+    server.moves.slotImports.end(migration, 'failed', isOfBatch ? thrown.message : NOT_STORED);
     if (!isOfBatch) throw thrown;
     context.error(`ERR ${thrown.message}`);
   }
@@ -252,7 +253,11 @@ function advance({ nowMs }: CommandContext, migration: SlotImport, state: string
 }
 
 function cancel({ context, reply, migration }: StepCall): void {
-  context.server.slotImports.end(migration, 'failed', `${SOURCE_LEFT}: it has ended the migration`);
+  context.server.moves.slotImports.end(
+    migration,
+    'failed',
+    `${SOURCE_LEFT}: it has ended the migration`,
+  );
   reply.simple('OK');
 }
 
@@ -333,5 +338,5 @@ function take({ cluster, context, args, reply, migration }: StepCall): void {
     sourceId,
     sourceEpoch: Number(sourceEpoch),
   });
-  if (!context.failed) server.slotImports.end(migration, 'success', '');
+  if (!context.failed) server.moves.slotImports.end(migration, 'success', '');
 }

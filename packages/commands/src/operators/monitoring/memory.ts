@@ -122,7 +122,7 @@ export function memoryDoctorCommand(
   const { used, peak, clients, replicas, notCounted } = context.server.memory.measure();
   const { memoryResident, heapHeld } = context.server.ports.server.facts();
   const { maxMemoryBytes } = context.server.ports.keyspace.memoryLimit;
-  const replicaCount = context.server.replicationFacts.replicas.length;
+  const replicaCount = context.server.availability.replicationFacts.replicas.length;
   const clientCount = context.server.clients.size - replicaCount;
   const lines: string[] = [];
   if (used < DIAGNOSED_BYTES_MIN) {

@@ -40,8 +40,8 @@ function start(context: CommandContext, args: Arguments): string | null {
   const request = readRequest(args);
   if (typeof request === 'string') return request;
   if (isFailingOver(server)) return 'ERR FAILOVER already in progress.';
-  if (server.isReplica) return 'ERR FAILOVER is not valid when server is a replica.';
-  if (failover === undefined || server.replicationFacts.replicas.length === 0) {
+  if (server.availability.isReplica) return 'ERR FAILOVER is not valid when server is a replica.';
+  if (failover === undefined || server.availability.replicationFacts.replicas.length === 0) {
     return 'ERR FAILOVER requires connected replicas.';
   }
   if (request.isForced && (request.target === null || request.timeoutMs === FOREVER_MS)) {

@@ -30,7 +30,7 @@ export function replicaofCommand(
     return;
   }
   if (isWord(args, 1, 'NO') && isWord(args, 2, 'ONE')) {
-    if (context.server.isReplica) context.ordering(() => replication?.followNobody());
+    if (context.server.availability.isReplica) context.ordering(() => replication?.followNobody());
     reply.simple('OK');
     return;
   }
@@ -56,7 +56,7 @@ export function replicaofCommand(
 export const slaveofCommand: typeof replicaofCommand = replicaofCommand;
 
 export function roleCommand(context: CommandContext, _args: Arguments, reply: ReplyWriter): void {
-  const facts = context.server.replicationFacts;
+  const facts = context.server.availability.replicationFacts;
   const { primaryLink } = facts;
   if (primaryLink !== null) {
     reply.array(5);

@@ -19,7 +19,8 @@ const NO_AOF = 'ERR WAITAOF cannot be used when numlocal is set but appendonly i
 
 export function waitCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const { session, nowMs } = context;
-  const { replication, isReplica, waiting } = context.server;
+  const { replication, waiting } = context.server;
+  const { isReplica } = context.server.availability;
   if (isReplica) {
     context.error(ON_REPLICA);
     return;
@@ -58,7 +59,8 @@ export function waitaofCommand(context: CommandContext, args: Arguments, reply: 
   const count = countAt(context, args, 2, 0, 'ERR value is out of range, must be positive');
   const timeoutMs = count === null ? null : timeoutAt(context, args, 3);
   if (count === null || timeoutMs === null) return;
-  const { isReplica, waiting, replication, appendOnly, stats } = context.server;
+  const { waiting, replication, appendOnly, stats } = context.server;
+  const { isReplica } = context.server.availability;
   const lacksFile = (): boolean => local === 1 && appendOnly?.isOn !== true;
   if (isReplica || lacksFile()) {
     context.error(isReplica ? AOF_ON_REPLICA : NO_AOF);

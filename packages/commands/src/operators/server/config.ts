@@ -82,7 +82,10 @@ export function configSetCommand(
   const pairs: [name: string, value: string][] = [];
   for (let i = 2; i < args.count; i += 2) pairs.push([textOf(args, i), textOf(args, i + 1)]);
   // The files that are being loaded must stay where they are.
-  if (context.server.isLoading && pairs.some(([name]) => name.toLowerCase() === 'dir')) {
+  if (
+    context.server.availability.isLoading &&
+    pairs.some(([name]) => name.toLowerCase() === 'dir')
+  ) {
     context.error(LOADING);
     return;
   }

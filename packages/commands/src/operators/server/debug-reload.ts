@@ -50,8 +50,13 @@ function snapshotOf({ databases, keyspace, scripts }: ServerState): Uint8Array[]
 
 /** Checks the file first, so that the data stay if it is damaged. */
 function loadDataFile(context: CommandContext): string | null {
-  const { ports, databases, keyEvents, isReplica, appendOnly, replication } = context.server;
-  if (isReplica || context.server.replicationFacts.replicas.length > 0 || appendOnly?.isOn) {
+  const { ports, databases, keyEvents, appendOnly, replication } = context.server;
+  const { isReplica } = context.server.availability;
+  if (
+    isReplica ||
+    context.server.availability.replicationFacts.replicas.length > 0 ||
+    appendOnly?.isOn
+  ) {
     return 'ERR DEBUG RELOAD NOSAVE would leave replicas or the append-only file with other data';
   }
   try {

@@ -173,7 +173,7 @@ function clusterOption(name: 'noReconnection' | 'noRandomPing'): Subcommand {
 }
 
 function setActiveExpire(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  context.server.activeExpire = isOn(args, 2);
+  context.server.dataset.activeExpire = isOn(args, 2);
   reply.simple('OK');
 }
 
@@ -183,7 +183,7 @@ function pauseTimers(context: CommandContext, args: Arguments, reply: ReplyWrite
 }
 
 function setChecksumOptional(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
-  context.server.isChecksumOptional = isOn(args, 2);
+  context.server.dataset.isChecksumOptional = isOn(args, 2);
   reply.simple('OK');
 }
 

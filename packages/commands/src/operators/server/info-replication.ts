@@ -9,10 +9,10 @@ import type { InfoFields, InfoSource } from './info-sections.ts';
 type Fields = InfoField[];
 
 export function replicationSection({ server }: InfoSource): InfoFields {
-  const facts = server.replicationFacts;
+  const facts = server.availability.replicationFacts;
   const { settings, replication } = server;
   const { primaryLink, replicas, backlog } = facts;
-  const fields: Fields = [['role', server.seemsReplica ? 'slave' : 'master']];
+  const fields: Fields = [['role', server.availability.seemsReplica ? 'slave' : 'master']];
   if (primaryLink !== null) {
     fields.push(...primaryFields(primaryLink));
     fields.push(['slave_priority', settings.replicaPriority]);
@@ -32,7 +32,10 @@ export function replicationSection({ server }: InfoSource): InfoFields {
     ['master_failover_state', replication?.failover?.state ?? 'no-failover'],
     ['master_replid', facts.id],
     ['master_replid2', facts.secondId],
-    ['master_repl_offset', replication === null ? server.busOffset : facts.offset],
+    [
+      'master_repl_offset',
+      replication === null ? (server.ports.cluster?.replicationOffset ?? 0) : facts.offset,
+    ],
     ['second_repl_offset', facts.secondOffset],
     ['repl_backlog_active', backlog.isActive ? 1 : 0],
     ['repl_backlog_size', backlog.sizeBytes],
@@ -96,7 +99,7 @@ export function persistenceSection({ server, facts, nowMs }: InfoSource): InfoFi
   const file = server.appendOnly?.facts() ?? NO_APPEND_ONLY_FACTS;
   const isAppending = server.appendOnly?.isOn === true;
   const counts = server.outsideCounters.sinceReset();
-  const { primaryLink, isMakingSnapshot } = server.replicationFacts;
+  const { primaryLink, isMakingSnapshot } = server.availability.replicationFacts;
   // The old data are served while a snapshot arrives.
   const isSwapping =
     server.settings.swapsData && primaryLink?.state === 'sync' && saved.loading === null;
@@ -128,7 +131,7 @@ export function persistenceSection({ server, facts, nowMs }: InfoSource): InfoFi
     ['aof_last_bgrewrite_status', file.lastRewriteOk ? 'ok' : 'err'],
     ['aof_rewrites', counts.rewrites],
     ['aof_rewrites_consecutive_failures', file.consecutiveRewriteFailures],
-    ['aof_last_write_status', server.fileFailure === null ? 'ok' : 'err'],
+    ['aof_last_write_status', server.availability.fileFailure === null ? 'ok' : 'err'],
     ['aof_last_cow_size', 0],
     ['module_fork_in_progress', 0],
     ['module_fork_last_cow_size', 0],

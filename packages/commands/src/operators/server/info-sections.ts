@@ -99,11 +99,11 @@ const PAUSE_REASONS: Readonly<Record<PausePurpose, string>> = {
   disk: 'slow_disk',
 };
 
-function pauseFields({ pause, keysInTransit }: ServerState, nowMs: number): InfoFields {
+function pauseFields({ pause, moves }: ServerState, nowMs: number): InfoFields {
   const { decisive } = pause;
   // Only writes to the slots that move wait.
-  const otherReason = keysInTransit.holdsSlots ? 'slot_migration_in_progress' : 'none';
-  const mode = pause.mode ?? (keysInTransit.holdsSlots ? 'write' : null);
+  const otherReason = moves.keysInTransit.holdsSlots ? 'slot_migration_in_progress' : 'none';
+  const mode = pause.mode ?? (moves.keysInTransit.holdsSlots ? 'write' : null);
   const leftMs = Math.min((decisive?.endMs ?? nowMs) - nowMs, Number.MAX_SAFE_INTEGER);
   return [
     ['paused_reason', decisive === null ? otherReason : PAUSE_REASONS[decisive.purpose]],
@@ -224,7 +224,7 @@ export function statsSection({ server, facts, nowMs }: InfoSource): InfoFields {
     ['latest_fork_usec', 0],
     ['total_forks', 0],
     ['migrate_cached_sockets', server.ports.transfers?.idleCount ?? 0],
-    ['slave_expires_tracked_keys', server.localExpiries.size],
+    ['slave_expires_tracked_keys', server.dataset.localExpiries.size],
     // Each entry that compaction moves is a key with its value.
     ['active_defrag_hits', upkeep.compactedEntries],
     ['active_defrag_misses', 0],

@@ -24,15 +24,15 @@ export function slotmeshSection({ server }: InfoSource): InfoFields {
   return cluster === null ? fields : [...fields, ...clusterFields(server, cluster)];
 }
 
-function clusterFields({ ports, slotImports }: ServerState, cluster: ClusterPort): InfoFields {
+function clusterFields({ ports, moves }: ServerState, cluster: ClusterPort): InfoFields {
   const { topology, saveError = null, holdsLease = null } = cluster;
   const { self, migratingSlots, importingSlots } = topology;
   const fields: InfoField[] = [
     ['slots_owned', topology.slotsOf(self).count],
     ['slots_migrating', migratingSlots.size + (ports.exports?.slots.count ?? 0)],
-    ['slots_importing', importingSlots.size + slotImports.slots.count],
+    ['slots_importing', importingSlots.size + moves.slotImports.slots.count],
     ['migrations_export', migrationFields(ports.exports?.list() ?? [])],
-    ['migrations_import', migrationFields(slotImports.list())],
+    ['migrations_import', migrationFields(moves.slotImports.list())],
     ['config_save_failing', saveError === null ? 0 : 1],
   ];
   if (holdsLease !== null) fields.push(['write_lease_held', holdsLease ? 1 : 0]);

@@ -69,7 +69,7 @@ export function shutdownCommand(
     context.error('ERR SHUTDOWN FAILOVER is only supported in cluster mode.');
     return;
   }
-  if (context.server.isBusy && (options & NOSAVE) === 0) {
+  if (context.server.availability.isBusy && (options & NOSAVE) === 0) {
     context.error(busyText(context.server));
     return;
   }

@@ -17,7 +17,8 @@ export class LibraryStore implements DefinitionStore {
   }
 
   get isWritable(): boolean {
-    const { seemsReplica, isLoading, isBusy, callDepth, pause, fileFailure } = this.#server;
+    const { callDepth, pause } = this.#server;
+    const { seemsReplica, isLoading, isBusy, fileFailure } = this.#server.availability;
     const isIdle = !isLoading && !isBusy && callDepth === 0;
     return isIdle && !seemsReplica && pause.mode === null && fileFailure === null;
   }
