@@ -17,6 +17,8 @@ import { Scripts } from './scripting/scripts.ts';
 import { SERVED_COMMANDS } from './served-commands.ts';
 import { deleteExpiredFields } from './types/hashes/expired-fields.ts';
 
+const DELETED_PER_STEP = 1000;
+
 /** Executes the commands of all sessions of a server. */
 export class CommandProcessor extends Processor {
   readonly #server: ServerState;
@@ -134,6 +136,14 @@ export class CommandProcessor extends Processor {
   /** Deletes about `limit` keys of the slots of {@link leaveSlots}, and returns how many. 0: there are none. */
   deleteLeavingKeys(limit: number): number {
     return this.moves.leavingSlots.deleteSome(limit);
+  }
+
+  /** @deprecated Use {@link leaveSlots} and {@link deleteLeavingKeys}. Returns the number of deleted keys. */
+  deleteSlot(slot: number): number {
+    const count = this.databases.reduce((sum, database) => sum + database.countInSlot(slot), 0);
+    this.leaveSlots([slot]);
+    while (this.deleteLeavingKeys(DELETED_PER_STEP) > 0);
+    return count;
   }
 
   /** With durable writes: commands on these slots wait from now on. */

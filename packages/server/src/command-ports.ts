@@ -1,6 +1,7 @@
 // What commands ask of the server: its clock, configuration, statistics, and its other parts.
 
-import type { AclFilePort, Ports } from '@slotmesh/commands';
+import type { AclFilePort } from '@slotmesh/commands';
+import type { Ports } from '@slotmesh/commands/internal';
 import { CommandNotices } from './clients/command-notices.ts';
 import { noTraffic } from './clients/traffic.ts';
 import { AclFile } from './config/acl-file.ts';

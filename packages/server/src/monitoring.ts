@@ -16,7 +16,7 @@ export function notReadyReason(server: ServerParts): string | null {
   if (state === 'stopping' || state === 'over') return 'the server is shutting down';
   if (state !== 'running' || persistence.isLoading) return 'the data are being loaded';
   if (cluster?.definitions?.isComparing) return 'users and functions are being compared';
-  if (processor.isBusy) return 'a slow script is running';
+  if (processor.availability.isBusy) return 'a slow script is running';
   if (cluster?.topology.clusterState === 'fail') return 'the cluster is down';
   if (cluster?.durable?.isDown) return 'the writes of this shard cannot become durable';
   if (cluster?.holdsLease === false) return 'this primary has no write lease';

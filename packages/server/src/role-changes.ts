@@ -52,7 +52,7 @@ export class RoleChanges {
     log.notice(
       `Deleting keys in dirty slot ${filled[0]}${more}: ${count} keys are served elsewhere now`,
     );
-    server.processor.leaveSlots(filled);
+    server.processor.moves.leave(filled);
     upkeep.run();
   }
 
@@ -80,7 +80,7 @@ export class RoleChanges {
         break;
       case 'emptyData':
         this.#parts.watcher?.deleting('all');
-        processor.discardData();
+        processor.dataset.discard();
         // Replicas with the old data must not continue from here.
         replication.changeId();
         break;

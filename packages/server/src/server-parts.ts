@@ -1,7 +1,8 @@
 // What a server is started with, and the parts of it that its wiring uses: the ports of commands, the start, and changes of its role.
 
 import type { ElectionPolicy } from '@slotmesh/cluster-core';
-import type { CommandProcessor, ShutdownRequest } from '@slotmesh/commands';
+import type { ShutdownRequest } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { Keyspace } from '@slotmesh/keyspace';
 import type { Clients } from './clients/clients.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';

@@ -2,7 +2,8 @@
 // and no connection of its own: its host provides them (host.ts), so the same code runs in a process, in a browser, and in the
 // simulator. Results come by callbacks.
 
-import { CommandProcessor, type Ports, type ShutdownRequest } from '@slotmesh/commands';
+import type { ShutdownRequest } from '@slotmesh/commands';
+import { CommandProcessor, type Ports } from '@slotmesh/commands/internal';
 import { type Keyspace, MemoryKeyspace } from '@slotmesh/keyspace';
 import { Clients } from './clients/clients.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
@@ -106,10 +107,10 @@ export class Server implements ServerParts {
       log,
       clocks: this.clocks,
       keyspace: this.keyspace,
-      databases: () => this.processor.databases,
+      databases: () => this.processor.dataset.databases,
       bySlot: isCluster,
-      lua: () => this.processor,
-      migrations: () => this.processor,
+      lua: () => this.processor.dataset.code,
+      migrations: () => this.processor.moves.shardImports,
       path: () => this.path('dbfilename'),
       isTorn: () => this.replication.isTorn,
       savedHistory: () => this.replication.savedHistory(),
@@ -214,11 +215,11 @@ export class Server implements ServerParts {
       time: host.time,
       keyspace: this.keyspace,
       guard: this.guard,
-      expires: () => this.processor.expiresKeys,
+      expires: () => this.processor.dataset.expiresKeys,
       expired: (tookMs) => this.processor.noteLatency('expire-cycle', tookMs),
-      evict: () => this.processor.evictKeys(),
+      evict: () => this.processor.dataset.evictKeys(),
       limitGarbage: (bytes) => host.process.limitGarbage?.(bytes),
-      deleteLeavingKeys: (limit) => this.processor.deleteLeavingKeys(limit),
+      deleteLeavingKeys: (limit) => this.processor.moves.leavingSlots.deleteSome(limit),
     });
     this.clients = new Clients({
       config,
@@ -388,7 +389,7 @@ export class Server implements ServerParts {
     guard.run('ending pauses and waits', () => this.processor.tick());
     this.#upkeep.beat();
     guard.run('looking after the append-only file', () => this.#appendOnly.tick());
-    if (!this.processor.isBusy) {
+    if (!this.processor.availability.isBusy) {
       guard.run('looking whether the data is to be saved', () => this.persistence.tick());
     }
     const nowMs = this.#host.time.monotonicMs();

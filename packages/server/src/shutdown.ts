@@ -1,7 +1,8 @@
 // How a server ends in good order: writes stop, replicas get what they have not received yet, and the data are saved if they are to
 // be. An end that would lose data is called off, unless the request insists.
 
-import type { CommandProcessor, ShutdownRequest } from '@slotmesh/commands';
+import type { ShutdownRequest } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { Config } from './config/config.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { Persistence } from './persistence/persistence.ts';

@@ -41,7 +41,7 @@ const REDIRECTION = /^(MOVED|ASK|REDIRECT|TRYAGAIN|CROSSSLOT|CLUSTERDOWN) /;
 const UNIT = CommandFlag.script | CommandFlag.exec;
 
 /** Why the host holds writes back. `disk`: too many bytes wait for the append-only file. */
-type WritePause = 'failover' | 'shutdown' | 'disk';
+export type WritePause = 'failover' | 'shutdown' | 'disk';
 
 /** The commands that a server runs. */
 export interface ServedCommands {
@@ -327,8 +327,12 @@ export class Processor {
   }
 
   /** Holds back commands that write, until then or {@link resumeWrites} for the same purpose. */
-  pauseWrites(purpose: WritePause, untilMs: number = Number.POSITIVE_INFINITY): void {
-    this.#pause('write', untilMs, purpose);
+  pauseWrites(purpose: WritePause, untilMs?: number): void;
+  /** @deprecated Use `pauseWrites('failover', untilMs)`. */
+  pauseWrites(untilMs: number): void;
+  pauseWrites(first: WritePause | number, untilMs: number = Number.POSITIVE_INFINITY): void {
+    if (typeof first === 'number') this.#pause('write', first, 'failover');
+    else this.#pause('write', untilMs, first);
   }
 
   /** As {@link pauseWrites} for a manual failover, but reads of keys wait too: the replica may have taken over, and changed them. */
@@ -345,7 +349,10 @@ export class Processor {
     this.#server.pause.begin(mode, this.#ports.clock.wallMs(), untilMs, purpose);
   }
 
-  resumeWrites(purpose: WritePause): void {
+  resumeWrites(purpose: WritePause): void;
+  /** @deprecated Use `resumeWrites('failover')`. */
+  resumeWrites(): void;
+  resumeWrites(purpose: WritePause = 'failover'): void {
     this.#server.pause.end(purpose);
   }
 

@@ -7,12 +7,8 @@
 // No client holds up the others: when its commands have taken their time in a turn, the rest of them runs in the next one, and the
 // connection is not read before that.
 
-import {
-  type CommandBatch,
-  type CommandProcessor,
-  Session,
-  type SessionTransport,
-} from '@slotmesh/commands';
+import { type CommandBatch, Session, type SessionTransport } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import { CommandDecoder, type CommandLimits, ProtocolError, ReplyWriter } from '@slotmesh/resp';
 import { HeldOutput } from '../replies/held-output.ts';
 import type { HeldReplies } from '../replies/position-waits.ts';

@@ -1,6 +1,7 @@
 // The clients of a server: who may connect, what each of them may cost, and which have been idle for too long.
 
-import type { AuthPort, CommandProcessor, Session } from '@slotmesh/commands';
+import type { Session } from '@slotmesh/commands';
+import type { AuthPort, CommandProcessor } from '@slotmesh/commands/internal';
 import { VALUE_BYTES_MAX } from '@slotmesh/keyspace';
 import {
   type CommandLimits,

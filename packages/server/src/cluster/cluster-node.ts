@@ -15,7 +15,7 @@ import {
   type Route,
   type RouteRequest,
 } from '@slotmesh/cluster-core';
-import type { ClusterPort } from '@slotmesh/commands';
+import type { ClusterPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Random } from '@slotmesh/machine';
 import type { SaveState } from '@slotmesh/migration';

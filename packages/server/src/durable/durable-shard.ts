@@ -159,7 +159,8 @@ export class DurableShard implements DurableHooks {
     if (this.machine.record === null) return;
     const { processor, replication } = this.#parts.server;
     // A script that is cut off leaves a part of its writes.
-    const isTorn = effect.kind === 'follow' && replication.role === 'primary' && processor.isBusy;
+    const isTorn =
+      effect.kind === 'follow' && replication.role === 'primary' && processor.availability.isBusy;
     if (effect.kind === 'emptyData' || isTorn) this.dataDiscarded();
     if (effect.kind === 'follow') this.#protocol.hurry();
     this.settle();

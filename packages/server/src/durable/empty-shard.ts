@@ -52,7 +52,7 @@ export class EmptyShard {
     const { clocks, processor } = this.#parts.server;
     const isIdle = machine.record?.slots.count === 0 && machine.moves?.isIdle === true;
     const isAwaiting = clocks.clusterNow() - this.#calledMs < SOURCE_AWAY_MS_MAX;
-    if (isIdle && !isAwaiting && processor.receivedSlots.count === 0) machine.end();
+    if (isIdle && !isAwaiting && processor.moves.slotImports.slots.count === 0) machine.end();
   }
 
   /** The members wait for different times, so that they rarely compete. */

@@ -95,7 +95,8 @@ export class MemberWaits implements MemberProgress {
     if (acknowledges !== 'synced' || safeOffset < 0) return safeOffset;
     const { server, appendOnly } = this.#parts;
     // A file that ends inside a transaction has none of it.
-    if (!server.processor.isBusy) this.#synced.update(appendOnly, server.replication.offset);
+    if (!server.processor.availability.isBusy)
+      this.#synced.update(appendOnly, server.replication.offset);
     return Math.min(safeOffset, this.#synced.offset);
   }
 

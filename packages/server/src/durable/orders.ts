@@ -67,7 +67,7 @@ export function startRefusal({ cluster, server, facts }: OrderParts): string | n
   if (setting !== null) return `Durable writes ${setting}`;
   const { migratingSlots, importingSlots } = cluster.topology;
   const movingCount = migratingSlots.size + importingSlots.size + server.exports.slots.count;
-  if (movingCount > 0 || server.processor.slotImports.length > 0) {
+  if (movingCount > 0 || server.processor.moves.shardImports.list().length > 0) {
     return 'Durable writes cannot start while slots are moving';
   }
   const reachable = facts.reachableNodes();

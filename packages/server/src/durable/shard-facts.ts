@@ -87,7 +87,7 @@ export class ShardFacts implements DurabilityFacts {
   }
 
   isStreamHeld(): boolean {
-    return this.#parts.server.processor.isBusy;
+    return this.#parts.server.processor.availability.isBusy;
   }
 
   replicas(): string[] {

@@ -94,10 +94,10 @@ export class SlotMoves implements DurableMovePort {
     const { record, moves, withheld, holdsReplies, isDown } = this.#owner.machine;
     const { processor } = this.#parts.server;
     // A candidate may have inherited the keys of a move that it does not know of. FLUSHALL must not delete them.
-    const inherited = holdsReplies && moves === null ? processor.slotImports : [];
+    const inherited = holdsReplies && moves === null ? processor.moves.shardImports.list() : [];
     const slots = inherited.reduce((all, one) => all.union(one.slots), withheld);
     if (slots !== this.#withheld || (isDown && !this.#wasDown && slots.count > 0)) {
-      if (slots.count > 0 || this.#withheld.count > 0) processor.withholdSlots(slots);
+      if (slots.count > 0 || this.#withheld.count > 0) processor.moves.withhold(slots);
       this.#withheld = slots;
     }
     this.#wasDown = isDown;
@@ -113,7 +113,7 @@ export class SlotMoves implements DurableMovePort {
     const { topology } = cluster;
     const kept = this.#keptSlots(record, moves)
       .union(topology.slotsOf(topology.self))
-      .union(server.processor.receivedSlots);
+      .union(server.processor.moves.slotImports.slots);
     const strays = [...SlotSet.ALL.difference(kept)].filter((slot) =>
       server.keyspace.databases.some((database) => database.countInSlot(slot) > 0),
     );
@@ -126,7 +126,7 @@ export class SlotMoves implements DurableMovePort {
     const { cluster, server, log } = this.#parts;
     log.notice(`Durable writes: claiming the slots ${slots}, which the shard's record has`);
     cluster.claimSlots(slots);
-    server.processor.slotsTaken(cluster.topology.slotsOf(cluster.topology.self));
+    server.processor.moves.taken(cluster.topology.slotsOf(cluster.topology.self));
   }
 
   /** Clients are sent to the leader of the record that has the slots. */

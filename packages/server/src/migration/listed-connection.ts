@@ -1,6 +1,7 @@
 // The connection of an atomic migration to its target, as an entry of CLIENT LIST with the flag E. No command runs in this session.
 
-import { type CommandProcessor, Session } from '@slotmesh/commands';
+import { Session } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import { ReplyWriter } from '@slotmesh/resp';
 import { addressText } from '../clients/address.ts';
 import type { Connection } from '../runtime/host.ts';

@@ -1,7 +1,7 @@
 // Loads a data file into the keyspace. A small file is loaded in one go, so that no client gets a LOADING error. A large one is
 // loaded in slices, and clients are told meanwhile that the server is loading.
 
-import type { DatasetLoader } from '@slotmesh/commands';
+import type { DatasetLoader } from '@slotmesh/commands/internal';
 import type { HostTime, PieceReader } from '../runtime/host.ts';
 import type { KeyPace } from './key-pace.ts';
 

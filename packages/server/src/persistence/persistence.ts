@@ -2,17 +2,19 @@
 // written in slices while clients are served, and holds the data as they were when it began: there is no fork, and no client waits.
 
 import {
-  type CommandProcessor,
   DatasetCheck,
   DatasetCommands,
-  DatasetLoader,
-  DatasetWriter,
   type LoadingFacts,
-  type PersistenceFacts,
-  type PersistencePort,
   REDIS_VERSION,
   type SaveOutcome,
 } from '@slotmesh/commands';
+import {
+  type CommandProcessor,
+  DatasetLoader,
+  DatasetWriter,
+  type PersistenceFacts,
+  type PersistencePort,
+} from '@slotmesh/commands/internal';
 import type { Database, Keyspace } from '@slotmesh/keyspace';
 import type { SavedHistory, SnapshotContent } from '@slotmesh/replication';
 import type { Config } from '../config/config.ts';
@@ -38,7 +40,10 @@ const SUCCESS = {
 };
 
 /** The Lua code of a server, which files hold beside the keys. */
-export type LuaCode = Pick<CommandProcessor, 'functionCodes' | 'scriptCodes' | 'loadCode'>;
+export type LuaCode = Pick<
+  CommandProcessor['dataset']['code'],
+  'libraryCodes' | 'scriptCodes' | 'loadCode'
+>;
 
 export interface PersistenceParts {
   readonly host: Host;
@@ -51,7 +56,7 @@ export interface PersistenceParts {
   readonly bySlot: boolean;
   readonly lua: () => LuaCode;
   /** Files name the migrations whose keys they have. */
-  readonly migrations: () => Pick<CommandProcessor, 'slotImports' | 'replaceSlotImports'>;
+  readonly migrations: () => Pick<CommandProcessor['moves']['shardImports'], 'list' | 'replace'>;
   /** The data file, absolute; '' = none. */
   readonly path: () => string;
   /** The replication history that a snapshot taken now belongs to. */
@@ -131,7 +136,7 @@ export class Persistence implements PersistencePort {
       keepsExpired,
       nowMs: clocks.wallMs(),
       code: lua().loadCode(),
-      takeSlotImports: (imports) => this.#parts.migrations().replaceSlotImports(imports),
+      takeSlotImports: (imports) => this.#parts.migrations().replace(imports),
     });
     return this.#loader;
   }
@@ -282,9 +287,9 @@ export class Persistence implements PersistencePort {
   openCommands(): DatasetCommands {
     const { keyspace, databases, lua, migrations } = this.#parts;
     const commands = new DatasetCommands(databases(), keyspace.collections, {
-      functions: lua().functionCodes,
+      functions: lua().libraryCodes,
       scripts: lua().scriptCodes,
-      slotImports: migrations().slotImports,
+      slotImports: migrations().list(),
       memory: keyspace.snapshotMemory,
     });
     return this.#bound.watch(REWRITE, commands);
@@ -297,9 +302,9 @@ export class Persistence implements PersistencePort {
   ): DatasetWriter {
     const { config, keyspace, databases, lua } = this.#parts;
     return new DatasetWriter(content.data ? databases() : [], keyspace.collections, {
-      functions: content.functions ? lua().functionCodes : [],
+      functions: content.functions ? lua().libraryCodes : [],
       scripts: content.data ? lua().scriptCodes : [],
-      slotImports: this.#parts.migrations().slotImports,
+      slotImports: this.#parts.migrations().list(),
       format: content.format,
       compression: config.isOn('rdbcompression'),
       checksum,

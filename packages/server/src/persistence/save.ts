@@ -1,6 +1,6 @@
 // One save of the data file: its bytes, and the callers that wait for its end.
 
-import type { DatasetWriter } from '@slotmesh/commands';
+import type { DatasetWriter } from '@slotmesh/commands/internal';
 import type { ByteSource, Host } from '../runtime/host.ts';
 import { SnapshotSource } from './snapshot-source.ts';
 

@@ -1,7 +1,7 @@
 // A snapshot of the data set as bytes, made in slices between the commands of clients. No slice takes longer than about half a
 // millisecond, however large the data set or a value is. While snapshots hold much memory, a call does the work of several slices.
 
-import type { DatasetWriter } from '@slotmesh/commands';
+import type { DatasetWriter } from '@slotmesh/commands/internal';
 import type { ByteSource, HostTime, PieceReader, TakePiece } from '../runtime/host.ts';
 import { KeyPace } from './key-pace.ts';
 

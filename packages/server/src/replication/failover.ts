@@ -7,13 +7,13 @@
 // The steps are those of Redis and Valkey, so either of the two servers may be one of these.
 
 import type {
-  CommandProcessor,
   FailoverPort,
   FailoverRequest,
   FailoverState,
   ReplicaFacts,
   ReplicationFacts,
 } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { PrimaryAddress, ReplicationNotice } from '@slotmesh/replication';
 import type { HostTime, Log } from '../runtime/host.ts';
 import { printable } from './notices.ts';
@@ -75,7 +75,7 @@ export class Failover implements FailoverPort {
     if (this.state !== 'waiting-for-sync') return;
     const { time, log, replication, processor } = this.#parts;
     // A script that is paused may have written more than the stream has.
-    const isAtRest = !processor().isBusy;
+    const isAtRest = !processor().availability.isBusy;
     const synced = this.#candidates(this.#target).find(
       ({ state, offset }) => state === 'online' && offset === replication.offset,
     );

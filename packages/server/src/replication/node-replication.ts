@@ -1,13 +1,8 @@
 // Replication of this server: the rules of the replication package, with connections, the keyspace and files around them, and what
 // commands and the cluster's rules ask of it. What the commands of one turn have written goes to the replicas at its end.
 
-import type {
-  CommandProcessor,
-  ReplicationFacts,
-  ReplicationFeed,
-  ReplicationPort,
-  Session,
-} from '@slotmesh/commands';
+import type { ReplicationFacts, ReplicationFeed, Session } from '@slotmesh/commands';
+import type { CommandProcessor, ReplicationPort } from '@slotmesh/commands/internal';
 import type { Millis } from '@slotmesh/machine';
 import {
   type Membership,
@@ -273,8 +268,8 @@ export class NodeReplication implements ReplicationPort, Stage {
     watcher?.replicationNoticed(notice);
     const { kind } = notice;
     if (kind === 'replicaOnline' || kind === 'partialSyncGranted') {
-      this.#processor.replicaOnline();
-    } else if (kind === 'partialSyncAccepted') this.#processor.streamBegins();
+      this.#processor.moves.openSlots.sendAll();
+    } else if (kind === 'partialSyncAccepted') this.#processor.moves.openSlots.closeAll();
     if (notice.kind === 'linkDropped' && notice.why === 'retryLater') {
       this.#primaryHistoryId = historyInRefusal(notice.reply);
     }
@@ -288,7 +283,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   /** A script that is paused has to be over first. */
   #startSnapshot(snapshot: number, framing: 'eof' | 'length', content: SnapshotContent): void {
     this.#awaitedSnapshot = snapshot;
-    this.#processor.whenIdle(() => {
+    this.#processor.availability.whenIdle(() => {
       if (this.#awaitedSnapshot !== snapshot) return;
       this.#awaitedSnapshot = 0;
       this.#sender.start(snapshot, framing, content);

@@ -1,7 +1,7 @@
 // Passes the chunks of a snapshot to its loader or its check, in slices. A socket can deliver megabytes in one turn, and a compressed
 // chunk can unpack to 88 times its size.
 
-import type { DatasetLoader } from '@slotmesh/commands';
+import type { DatasetLoader } from '@slotmesh/commands/internal';
 import { pieceBytes, SLICE_MS } from '../persistence/file-load.ts';
 import type { HostTime } from '../runtime/host.ts';
 

@@ -1,7 +1,7 @@
 // The snapshot that begins a full synchronization, at the primary: made in slices while clients are served, and no faster than the
 // replicas read. Replicas that must know its length beforehand are sent it from a file.
 
-import type { DatasetWriter } from '@slotmesh/commands';
+import type { DatasetWriter } from '@slotmesh/commands/internal';
 import type { ReplicationInput, SnapshotContent } from '@slotmesh/replication';
 import { SnapshotReader, SnapshotSource } from '../persistence/snapshot-source.ts';
 import type { Host, HostTime, PieceReader, TemporaryFile } from '../runtime/host.ts';

@@ -4,7 +4,8 @@
 // A primary under load may send more than this server can execute between two clients. So the stream runs in slices: what has been
 // received and not executed when a slice ends follows in the next turn, and the link is not read before that.
 
-import { type CommandProcessor, Session, type SessionTransport } from '@slotmesh/commands';
+import { Session, type SessionTransport } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import { PrimaryStream } from '@slotmesh/replication';
 import {
   type CommandLimits,

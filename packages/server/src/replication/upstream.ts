@@ -1,6 +1,6 @@
 // This server as a replica: the connection to its primary, and the snapshot and the stream that arrive on it.
 
-import type { CommandProcessor } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import { assert, unreachable } from '@slotmesh/machine';
 import type { Replication, ReplicationEffect, ReplicationInput } from '@slotmesh/replication';
 import { fileFailureText } from '../runtime/error-text.ts';
@@ -51,8 +51,8 @@ export class Upstream implements PrimaryLinkListener {
       persistence,
       dataPath,
       loaded: (load, streamDb) => {
-        owner.processor().snapshotLoaded();
-        owner.processor().streamBegins();
+        owner.processor().dataset.snapshotLoaded();
+        owner.processor().moves.openSlots.closeAll();
         owner.input({ kind: 'loaded', load, streamDb });
         parts.watcher?.loaded();
       },
@@ -64,7 +64,7 @@ export class Upstream implements PrimaryLinkListener {
       loading: () => log.notice('PRIMARY <-> REPLICA sync: Loading DB in memory'),
       empty: () => {
         parts.dataReplaced();
-        owner.processor().emptyData();
+        owner.processor().dataset.empty();
         parts.watcher?.emptied();
       },
     });
@@ -175,13 +175,13 @@ export class Upstream implements PrimaryLinkListener {
 
   /** A script that is paused must not see the data change. The primary's link is not read until it is over. */
   #applyWhenIdle(bytes: Uint8Array): void {
-    if (!this.#owner.processor().isBusy) {
+    if (!this.#owner.processor().availability.isBusy) {
       this.#apply(bytes);
       return;
     }
     const stream = this.#stream;
     this.#link.setReading(false);
-    this.#owner.processor().whenIdle(() => {
+    this.#owner.processor().availability.whenIdle(() => {
       if (this.#stream !== stream) return;
       this.#link.setReading(true);
       this.#apply(bytes);

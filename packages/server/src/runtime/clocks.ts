@@ -7,7 +7,7 @@
 // Commands that may take long are timed one by one. The end of such a command is the time for those that follow, and the start of the next
 // one if that is timed as well.
 
-import type { ClockPort } from '@slotmesh/commands';
+import type { ClockPort } from '@slotmesh/commands/internal';
 import type { Millis } from '@slotmesh/machine';
 import type { HostTime } from './host.ts';
 

@@ -416,7 +416,9 @@ export class AppendOnly implements AppendOnlyPort {
 
   *#reloadSteps(): Steps {
     const { host, config, log, persistence, processor } = this.#parts;
-    yield* waitFor((done) => host.time.soon(() => processor().whenIdle(() => done(null))));
+    yield* waitFor((done) =>
+      host.time.soon(() => processor().availability.whenIdle(() => done(null))),
+    );
     persistence.beginLoading(0);
     yield* this.#syncAll();
     this.feed.retire();
@@ -424,8 +426,8 @@ export class AppendOnly implements AppendOnlyPort {
     const recovery = new Recovery({ host, config, log, folder: this.#openFolder() });
     const files = recovery.findFiles();
     if (files.length === 0) throw new Error('there is no append-only file');
-    processor().emptyData();
-    processor().replaceFunctions([]);
+    processor().dataset.empty();
+    processor().dataset.code.replaceLibraries([]);
     try {
       yield* this.#load(recovery, files);
     } catch (error) {

@@ -9,7 +9,8 @@ import {
   BASE_FIELDS,
   beginsWithRdb,
 } from '@slotmesh/aof';
-import type { DatasetLoader, Replay } from '@slotmesh/commands';
+import type { Replay } from '@slotmesh/commands';
+import type { DatasetLoader } from '@slotmesh/commands/internal';
 import type { Config } from '../../config/config.ts';
 import { fileFailureText } from '../../runtime/error-text.ts';
 import type { FileReader, Host, Log } from '../../runtime/host.ts';

@@ -12,7 +12,7 @@
 // stay valid, with the old data, until step 4.
 
 import { type AofFile, AofWriter } from '@slotmesh/aof';
-import type { CommandProcessor } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { AppendFile, Host, HostTime } from '../../runtime/host.ts';
 import { newSeed } from '../../runtime/random.ts';
 import type { Persistence } from '../persistence.ts';
@@ -88,7 +88,7 @@ export class Rewrite {
     const { folder, processor } = this.#parts;
     const file = next && (yield* folder.openAppend(folder.pathOf(next.name), 0));
     try {
-      yield* waitFor((done) => processor.whenIdle(() => done(null)));
+      yield* waitFor((done) => processor.availability.whenIdle(() => done(null)));
       this.#endIfCancelled();
       return file;
     } catch (error) {

@@ -7,7 +7,8 @@
 // Only the clients that wait for a reply notice a slow disk. If too many bytes wait, writes are paused.
 
 import type { AofHistory } from '@slotmesh/aof';
-import type { CommandProcessor, ReplicationFeed } from '@slotmesh/commands';
+import type { ReplicationFeed } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { type HeldReplies, PositionWaits } from '../../replies/position-waits.ts';
 import type { FileProgress } from '../../replies/reply-barrier.ts';

@@ -1,0 +1,9 @@
+// For the other packages of slotmesh: the root exports these names with adapters for earlier releases. This entry may change in any release.
+
+export { CommandProcessor } from '../command-processor.ts';
+export { DatasetLoader } from '../dataset/loader.ts';
+export { DatasetWriter } from '../dataset/writer.ts';
+export type { ClusterPort } from '../ports/cluster-port.ts';
+export type { PersistenceFacts, PersistencePort } from '../ports/persistence-port.ts';
+export type { AuthPort, ClockPort, Ports, ServerFacts, ServerPort } from '../ports/ports.ts';
+export type { ReplicationPort } from '../ports/replication-port.ts';
