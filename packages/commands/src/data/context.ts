@@ -63,7 +63,7 @@ export class DataContext {
   protected session!: Session;
   /** Open the values that `database` finds. */
   readonly collections: Collections;
-  readonly settings: Readonly<Settings>;
+  readonly settings: Omit<Settings, 'read'>;
   readonly stats: Pick<
     ServerStats,
     'keyspaceHits' | 'keyspaceMisses' | 'outdatedKeys' | 'expiredFields'

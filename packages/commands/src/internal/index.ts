@@ -1,5 +1,6 @@
 // For the other packages of slotmesh: the root exports these names with adapters for earlier releases. This entry may change in any release.
 
+export { DEFAULT_COLLECTION_LIMITS } from '@slotmesh/collections';
 export { CommandProcessor } from '../command-processor.ts';
 export { DatasetLoader } from '../dataset/loader.ts';
 export { DatasetWriter } from '../dataset/writer.ts';
@@ -7,3 +8,4 @@ export type { ClusterPort } from '../ports/cluster-port.ts';
 export type { PersistenceFacts, PersistencePort } from '../ports/persistence-port.ts';
 export type { AuthPort, ClockPort, Ports, ServerFacts, ServerPort } from '../ports/ports.ts';
 export type { ReplicationPort } from '../ports/replication-port.ts';
+export { SETTING_DEFAULTS } from '../services/settings.ts';

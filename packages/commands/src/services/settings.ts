@@ -1,9 +1,9 @@
 // The directives that commands look at while they run, as numbers: read anew after each CONFIG SET.
 
-import { type CollectionLimits, DEFAULT_COLLECTION_LIMITS } from '@slotmesh/collections';
+import { type CollectionLimits, DEFAULT_COLLECTION_LIMITS as LIMITS } from '@slotmesh/collections';
 import {
-  DEFAULT_MEMORY_LIMIT,
   type EvictionPolicy,
+  DEFAULT_MEMORY_LIMIT as MEMORY,
   type MemoryLimit,
   VALUE_BYTES_MAX,
 } from '@slotmesh/keyspace';
@@ -11,11 +11,46 @@ import { keyEventClasses } from './notifications/key-events.ts';
 import type { CommandLogType } from './statistics/command-log.ts';
 import { REDIS_VERSION } from './version.ts';
 
+/** The server's table of directives takes these from here, and the others of this file from `keyspace` and `collections`. */
+export const SETTING_DEFAULTS = {
+  'proto-max-bulk-len': 536_870_912,
+  'client-query-buffer-limit': 1_073_741_824,
+  'maxmemory-clients': 0,
+  'busy-reply-threshold': 5000,
+  'tracking-table-max-keys': 1_000_000,
+  'acllog-max-len': 128,
+  'slowlog-log-slower-than': 10_000,
+  'slowlog-max-len': 128,
+  'slowlog-entry-max-argc': 32,
+  'slowlog-entry-max-string-len': 128,
+  'commandlog-request-larger-than': 1_048_576,
+  'commandlog-reply-larger-than': 1_048_576,
+  'commandlog-large-request-max-len': 128,
+  'commandlog-large-reply-max-len': 128,
+  'latency-monitor-threshold': 0,
+  'latency-tracking': 'yes',
+  'latency-tracking-info-percentiles': '50 99 99.9',
+  'cluster-slot-stats-enabled': 'no',
+  'cluster-slot-migration-log-max-len': 1000,
+  rdbcompression: 'yes',
+  'stop-writes-on-bgsave-error': 'yes',
+  'import-mode': 'no',
+  'repl-timeout': 60,
+  'min-replicas-to-write': 0,
+  'min-replicas-max-lag': 10,
+  'replica-read-only': 'yes',
+  'replica-serve-stale-data': 'yes',
+  'replica-ignore-maxmemory': 'yes',
+  'replica-ignore-disk-write-errors': 'yes',
+  'replica-priority': 100,
+  'replica-announced': 'yes',
+} as const;
+
+type Name = keyof typeof SETTING_DEFAULTS;
+type Entries = Iterable<readonly [name: string, value: string]>;
+
 /** A command without a loop takes so long only where the whole process stands still. */
 const SLOW_ENOUGH_US = 10_000;
-
-const LARGE_BYTES = 1024 * 1024;
-const LOG_ENTRIES_MAX = 128;
 
 /** A smaller limit would let no client in to correct it. */
 const CLIENT_MEMORY_MIN = 128 * 1024;
@@ -30,178 +65,143 @@ function clientMemoryMax(value: string, maxMemoryBytes: number): number {
   return Math.max(CLIENT_MEMORY_MIN, bytes);
 }
 
-export class Settings {
-  /** `slotmesh-announced-version`: the Redis version that clients and scripts see. Files keep the built-in one. */
-  announcedVersion: string = REDIS_VERSION;
-  /** `proto-max-bulk-len`: no string may become longer. */
-  stringBytesMax: number = 512 * 1024 * 1024;
-  /** `client-query-buffer-limit`: also the most that a client may queue after MULTI. */
-  queuedBytesMax: number = 2 ** 30;
-  /** `repl-timeout`: the target fails an atomic migration whose source is silent for this long. */
-  replicationTimeoutMs = 60_000;
-  /** `cluster-slot-migration-log-max-len`. */
-  migrationLogMax = 1000;
-  /** `notify-keyspace-events` as bits. */
-  keyEventClasses = 0;
-  /** `slowlog-log-slower-than`, microseconds; negative = nothing is logged. */
-  slowUs = 10_000;
-  /** `acllog-max-len`. */
-  aclLogMax = 128;
-  /** `commandlog-request-larger-than` and `commandlog-reply-larger-than`. */
-  largeRequestBytes: number = LARGE_BYTES;
-  largeReplyBytes: number = LARGE_BYTES;
-  /** `slowlog-max-len` and the other `commandlog-*-max-len`. */
-  logEntriesMax: Readonly<Record<CommandLogType, number>> = {
-    slow: LOG_ENTRIES_MAX,
-    'large-request': LOG_ENTRIES_MAX,
-    'large-reply': LOG_ENTRIES_MAX,
+/** A negative limit is none. */
+const limitOf = (bytes: number): number => (bytes < 0 ? Number.POSITIVE_INFINITY : bytes);
+
+/** Reads directives as CONFIG GET prints them. One that the host does not have gets its default. */
+class Directives {
+  readonly #values: ReadonlyMap<string, string>;
+
+  constructor(entries: Entries = []) {
+    this.#values = new Map(entries);
+  }
+
+  /** For a directive whose default is not in {@link SETTING_DEFAULTS}. */
+  protected textOr(name: string, standard = ''): string {
+    return this.#values.get(name) ?? standard;
+  }
+
+  protected numberOr(name: string, standard: number): number {
+    return Number(this.textOr(name) || standard);
+  }
+
+  protected text(name: Name): string {
+    return this.textOr(name, String(SETTING_DEFAULTS[name]));
+  }
+
+  protected number(name: Name): number {
+    return this.numberOr(name, Number(SETTING_DEFAULTS[name]));
+  }
+
+  protected isOn(name: Name): boolean {
+    return this.text(name) === 'yes';
+  }
+}
+
+export class Settings extends Directives {
+  /** The Redis version that clients and scripts see. Files keep the built-in one. */
+  readonly announcedVersion: string = this.textOr('slotmesh-announced-version', REDIS_VERSION);
+  /** No string may become longer. */
+  readonly stringBytesMax: number = Math.min(this.number('proto-max-bulk-len'), VALUE_BYTES_MAX);
+  /** Also the most that a client may queue after MULTI. */
+  readonly queuedBytesMax: number = this.number('client-query-buffer-limit');
+  /** The target fails an atomic migration whose source is silent for this long. */
+  readonly replicationTimeoutMs: number = this.number('repl-timeout') * 1000;
+  readonly migrationLogMax: number = this.number('cluster-slot-migration-log-max-len');
+  /** As bits. */
+  readonly keyEventClasses: number = keyEventClasses(this.textOr('notify-keyspace-events'));
+  /** Negative = nothing is logged. */
+  readonly slowUs: number = this.number('slowlog-log-slower-than');
+  readonly aclLogMax: number = this.number('acllog-max-len');
+  readonly largeRequestBytes: number = limitOf(this.number('commandlog-request-larger-than'));
+  readonly largeReplyBytes: number = limitOf(this.number('commandlog-reply-larger-than'));
+  readonly logEntriesMax: Readonly<Record<CommandLogType, number>> = {
+    slow: this.number('slowlog-max-len'),
+    'large-request': this.number('commandlog-large-request-max-len'),
+    'large-reply': this.number('commandlog-large-reply-max-len'),
   };
-  /** `slowlog-entry-max-argc`: of a longer command, this many arguments are kept. */
-  slowArgumentsMax = 32;
-  /** `slowlog-entry-max-string-len`: of a longer argument, this many bytes are kept. */
-  slowArgumentBytesMax = 128;
-  /** `busy-reply-threshold`, milliseconds; 0 = scripts are never interrupted. */
-  busyThresholdMs = 5000;
-  /** `latency-monitor-threshold`, milliseconds; 0 = off. */
-  latencyThresholdMs = 0;
-  /** `latency-tracking`: times of commands are counted by size. */
-  tracksLatency = true;
-  /** `cluster-slot-stats-enabled`. */
-  countsBySlot = false;
-  /** `latency-tracking-info-percentiles`. */
-  latencyPercentiles: readonly number[] = [50, 99, 99.9];
-  /** `tracking-table-max-keys`, 0 = no limit. */
-  trackedKeysMax = 1_000_000;
-  /** `rdbcompression`: payloads of DUMP and files are compressed. */
-  compressesDumps = true;
-  /** `maxmemory` and what belongs to it. */
-  memory: MemoryLimit = DEFAULT_MEMORY_LIMIT;
+  /** Of a longer command, this many arguments are kept. */
+  readonly slowArgumentsMax: number = this.number('slowlog-entry-max-argc');
+  /** Of a longer argument, this many bytes are kept. */
+  readonly slowArgumentBytesMax: number = this.number('slowlog-entry-max-string-len');
+  /** 0 = scripts are never interrupted. */
+  readonly busyThresholdMs: number = this.number('busy-reply-threshold');
+  /** 0 = off. */
+  readonly latencyThresholdMs: number = this.number('latency-monitor-threshold');
+  /** Times of commands are counted by size. */
+  readonly tracksLatency: boolean = this.isOn('latency-tracking');
+  readonly countsBySlot: boolean = this.isOn('cluster-slot-stats-enabled');
+  readonly latencyPercentiles: readonly number[] = this.text('latency-tracking-info-percentiles')
+    .split(' ')
+    .filter(Boolean)
+    .map(Number);
+  /** 0 = no limit. */
+  readonly trackedKeysMax: number = this.number('tracking-table-max-keys');
+  /** Payloads of DUMP and files are compressed. */
+  readonly compressesDumps: boolean = this.isOn('rdbcompression');
+  /** A primary neither expires nor evicts keys, because the source of the import does. */
+  readonly isImporting: boolean = this.isOn('import-mode');
 
-  /** `hash-max-listpack-entries` and the other directives about collections. */
-  collections: Readonly<Required<CollectionLimits>> = DEFAULT_COLLECTION_LIMITS;
+  readonly memory: MemoryLimit = {
+    maxMemoryBytes: this.numberOr('maxmemory', MEMORY.maxMemoryBytes),
+    policy: this.textOr('maxmemory-policy', MEMORY.policy) as EvictionPolicy,
+    keepsKeys: this.isImporting,
+    samples: this.numberOr('maxmemory-samples', MEMORY.samples),
+    lfuLogFactor: this.numberOr('lfu-log-factor', MEMORY.lfuLogFactor),
+    lfuDecayMinutes: this.numberOr('lfu-decay-time', MEMORY.lfuDecayMinutes),
+  };
+  readonly collections: Readonly<Required<CollectionLimits>> = {
+    hashMaxListpackEntries: this.numberOr(
+      'hash-max-listpack-entries',
+      LIMITS.hashMaxListpackEntries,
+    ),
+    hashMaxListpackValue: this.numberOr('hash-max-listpack-value', LIMITS.hashMaxListpackValue),
+    setMaxIntsetEntries: this.numberOr('set-max-intset-entries', LIMITS.setMaxIntsetEntries),
+    setMaxListpackEntries: this.numberOr('set-max-listpack-entries', LIMITS.setMaxListpackEntries),
+    setMaxListpackValue: this.numberOr('set-max-listpack-value', LIMITS.setMaxListpackValue),
+    zsetMaxListpackEntries: this.numberOr(
+      'zset-max-listpack-entries',
+      LIMITS.zsetMaxListpackEntries,
+    ),
+    zsetMaxListpackValue: this.numberOr('zset-max-listpack-value', LIMITS.zsetMaxListpackValue),
+    listMaxListpackSize: this.numberOr('list-max-listpack-size', LIMITS.listMaxListpackSize),
+    streamNodeMaxBytes: this.numberOr('stream-node-max-bytes', LIMITS.streamNodeMaxBytes),
+    streamNodeMaxEntries: this.numberOr('stream-node-max-entries', LIMITS.streamNodeMaxEntries),
+    hllSparseMaxBytes: this.numberOr('hll-sparse-max-bytes', LIMITS.hllSparseMaxBytes),
+  };
+  /** In bytes, 0 = no limit. */
+  readonly clientMemoryMax: number = clientMemoryMax(
+    this.text('maxmemory-clients'),
+    this.memory.maxMemoryBytes,
+  );
 
-  /** `maxmemory-clients` in bytes, 0 = no limit. */
-  clientMemoryMax = 0;
-
-  /** `min-replicas-to-write`, 0 where `min-replicas-max-lag` is 0: how many good replicas a write needs. */
-  replicasToWrite = 0;
-  /** `replica-read-only`. */
-  replicaReadOnly = true;
-  /** `replica-serve-stale-data`. */
-  servesStaleData = true;
-  /** `replica-ignore-maxmemory`: a replica evicts what its primary evicts, and nothing else. */
-  replicaIgnoresLimit = true;
-  /** `repl-diskless-load` is `swapdb`, for INFO. */
-  swapsData = false;
-  /** `replica-priority` and `replica-announced`, for INFO. */
-  replicaPriority = 100;
-  replicaAnnounced = true;
-  /** `stop-writes-on-bgsave-error`. */
-  stopsWritesUnsaved = true;
-  /** `replica-ignore-disk-write-errors`: a replica applies its primary's writes although it cannot save. */
-  replicaIgnoresUnsaved = true;
-  /** `lazyfree-lazy-expire` and `lazyfree-lazy-eviction`: by which word replicas hear of a key that goes by itself. */
-  unlinksExpired = false;
-  unlinksEvicted = false;
-  /** `lazyfree-lazy-server-del`: the same for a key that a command deletes as a side effect. */
-  unlinksImplicitly = false;
-  /** `import-mode`: a primary neither expires nor evicts keys, because the source of the import does. */
-  isImporting = false;
+  /** How many good replicas a write needs. */
+  readonly replicasToWrite: number =
+    this.number('min-replicas-max-lag') > 0 ? this.number('min-replicas-to-write') : 0;
+  readonly replicaReadOnly: boolean = this.isOn('replica-read-only');
+  readonly servesStaleData: boolean = this.isOn('replica-serve-stale-data');
+  /** A replica evicts what its primary evicts, and nothing else. */
+  readonly replicaIgnoresLimit: boolean = this.isOn('replica-ignore-maxmemory');
+  /** These three are for INFO. */
+  readonly swapsData: boolean = this.textOr('repl-diskless-load') === 'swapdb';
+  readonly replicaPriority: number = this.number('replica-priority');
+  readonly replicaAnnounced: boolean = this.isOn('replica-announced');
+  readonly stopsWritesUnsaved: boolean = this.isOn('stop-writes-on-bgsave-error');
+  /** A replica applies its primary's writes although it cannot save. */
+  readonly replicaIgnoresUnsaved: boolean = this.isOn('replica-ignore-disk-write-errors');
+  /** Replicas get UNLINK for a key that expires or is evicted. With a host that lacks the directive they get DEL. */
+  readonly unlinksExpired: boolean = this.textOr('lazyfree-lazy-expire') === 'yes';
+  readonly unlinksEvicted: boolean = this.textOr('lazyfree-lazy-eviction') === 'yes';
+  /** The same for a key that a command deletes as a side effect. */
+  readonly unlinksImplicitly: boolean = this.textOr('lazyfree-lazy-server-del') === 'yes';
 
   /** Fast commands are timed one by one too: somebody wants to see times that sampling would miss. */
   get timesEveryCall(): boolean {
     return (this.slowUs >= 0 && this.slowUs < SLOW_ENOUGH_US) || this.latencyThresholdMs > 0;
   }
 
-  /** Directives that are not there keep the values above. */
-  read(entries: Iterable<readonly [name: string, value: string]>): void {
-    const values = new Map(entries);
-    const number = (name: string, standard: number): number => {
-      const value = values.get(name);
-      return value === undefined || value === '' ? standard : Number(value);
-    };
-    this.stringBytesMax = Math.min(
-      number('proto-max-bulk-len', this.stringBytesMax),
-      VALUE_BYTES_MAX,
-    );
-    this.announcedVersion = values.get('slotmesh-announced-version') ?? REDIS_VERSION;
-    this.queuedBytesMax = number('client-query-buffer-limit', this.queuedBytesMax);
-    this.keyEventClasses = keyEventClasses(values.get('notify-keyspace-events') ?? '');
-    this.slowUs = number('slowlog-log-slower-than', this.slowUs);
-    this.aclLogMax = number('acllog-max-len', this.aclLogMax);
-    const largeBytes = (name: string): number => {
-      const bytes = number(name, LARGE_BYTES);
-      return bytes < 0 ? Number.POSITIVE_INFINITY : bytes;
-    };
-    this.largeRequestBytes = largeBytes('commandlog-request-larger-than');
-    this.largeReplyBytes = largeBytes('commandlog-reply-larger-than');
-    this.logEntriesMax = {
-      slow: number('slowlog-max-len', LOG_ENTRIES_MAX),
-      'large-request': number('commandlog-large-request-max-len', LOG_ENTRIES_MAX),
-      'large-reply': number('commandlog-large-reply-max-len', LOG_ENTRIES_MAX),
-    };
-    this.replicationTimeoutMs = number('repl-timeout', 60) * 1000;
-    this.migrationLogMax = number('cluster-slot-migration-log-max-len', this.migrationLogMax);
-    this.slowArgumentsMax = number('slowlog-entry-max-argc', this.slowArgumentsMax);
-    this.slowArgumentBytesMax = number('slowlog-entry-max-string-len', this.slowArgumentBytesMax);
-    this.busyThresholdMs = number('busy-reply-threshold', this.busyThresholdMs);
-    this.latencyThresholdMs = number('latency-monitor-threshold', this.latencyThresholdMs);
-    this.tracksLatency = (values.get('latency-tracking') ?? 'yes') === 'yes';
-    this.trackedKeysMax = number('tracking-table-max-keys', this.trackedKeysMax);
-    this.compressesDumps = (values.get('rdbcompression') ?? 'yes') === 'yes';
-    this.isImporting = values.get('import-mode') === 'yes';
-    const { memory } = this;
-    this.memory = {
-      maxMemoryBytes: number('maxmemory', memory.maxMemoryBytes),
-      policy: (values.get('maxmemory-policy') ?? memory.policy) as EvictionPolicy,
-      keepsKeys: this.isImporting,
-      samples: number('maxmemory-samples', memory.samples),
-      lfuLogFactor: number('lfu-log-factor', memory.lfuLogFactor),
-      lfuDecayMinutes: number('lfu-decay-time', memory.lfuDecayMinutes),
-    };
-    const { collections } = this;
-    this.collections = {
-      hashMaxListpackEntries: number(
-        'hash-max-listpack-entries',
-        collections.hashMaxListpackEntries,
-      ),
-      hashMaxListpackValue: number('hash-max-listpack-value', collections.hashMaxListpackValue),
-      setMaxIntsetEntries: number('set-max-intset-entries', collections.setMaxIntsetEntries),
-      setMaxListpackEntries: number('set-max-listpack-entries', collections.setMaxListpackEntries),
-      setMaxListpackValue: number('set-max-listpack-value', collections.setMaxListpackValue),
-      zsetMaxListpackEntries: number(
-        'zset-max-listpack-entries',
-        collections.zsetMaxListpackEntries,
-      ),
-      zsetMaxListpackValue: number('zset-max-listpack-value', collections.zsetMaxListpackValue),
-      listMaxListpackSize: number('list-max-listpack-size', collections.listMaxListpackSize),
-      streamNodeMaxBytes: number('stream-node-max-bytes', collections.streamNodeMaxBytes),
-      streamNodeMaxEntries: number('stream-node-max-entries', collections.streamNodeMaxEntries),
-      hllSparseMaxBytes: number('hll-sparse-max-bytes', collections.hllSparseMaxBytes),
-    };
-    this.clientMemoryMax = clientMemoryMax(
-      values.get('maxmemory-clients') ?? '0',
-      this.memory.maxMemoryBytes,
-    );
-    const isOn = (name: string, standard: boolean): boolean =>
-      (values.get(name) ?? (standard ? 'yes' : 'no')) === 'yes';
-    this.replicasToWrite =
-      number('min-replicas-max-lag', 10) > 0 ? number('min-replicas-to-write', 0) : 0;
-    this.replicaReadOnly = isOn('replica-read-only', true);
-    this.servesStaleData = isOn('replica-serve-stale-data', true);
-    this.replicaIgnoresLimit = isOn('replica-ignore-maxmemory', true);
-    this.swapsData = values.get('repl-diskless-load') === 'swapdb';
-    this.replicaPriority = number('replica-priority', 100);
-    this.replicaAnnounced = isOn('replica-announced', true);
-    this.stopsWritesUnsaved = isOn('stop-writes-on-bgsave-error', true);
-    this.replicaIgnoresUnsaved = isOn('replica-ignore-disk-write-errors', true);
-    this.unlinksExpired = isOn('lazyfree-lazy-expire', false);
-    this.unlinksImplicitly = isOn('lazyfree-lazy-server-del', false);
-    this.unlinksEvicted = isOn('lazyfree-lazy-eviction', false);
-    this.countsBySlot = isOn('cluster-slot-stats-enabled', false);
-    const percentiles = values.get('latency-tracking-info-percentiles');
-    if (percentiles !== undefined) {
-      this.latencyPercentiles = percentiles.split(' ').filter(Boolean).map(Number);
-    }
+  /** Changes this object in place, because the services keep it. */
+  read(entries: Entries): void {
+    Object.assign(this, new Settings(entries));
   }
 }

@@ -1,5 +1,6 @@
 // The cluster and replication.
 
+import { SETTING_DEFAULTS as DEFAULTS } from '@slotmesh/commands/internal';
 import { type Directive, directive } from './directive.ts';
 import {
   bool,
@@ -91,26 +92,45 @@ export const REPLICATION_DIRECTIVES: readonly Directive[] = [
   directive('replicaof', replicaOf(), { used, fixed, alias: 'slaveof' }),
   directive('masteruser', text(), { used, alias: 'primaryuser' }),
   directive('masterauth', text(), { used, alias: 'primaryauth' }),
-  directive('replica-serve-stale-data', bool('yes'), { used, alias: 'slave-serve-stale-data' }),
-  directive('replica-read-only', bool('yes'), { used, alias: 'slave-read-only' }),
-  directive('replica-ignore-maxmemory', bool('yes'), { used, alias: 'slave-ignore-maxmemory' }),
-  directive('replica-ignore-disk-write-errors', bool('yes'), { used }),
+  directive('replica-serve-stale-data', bool(DEFAULTS['replica-serve-stale-data']), {
+    used,
+    alias: 'slave-serve-stale-data',
+  }),
+  directive('replica-read-only', bool(DEFAULTS['replica-read-only']), {
+    used,
+    alias: 'slave-read-only',
+  }),
+  directive('replica-ignore-maxmemory', bool(DEFAULTS['replica-ignore-maxmemory']), {
+    used,
+    alias: 'slave-ignore-maxmemory',
+  }),
+  directive(
+    'replica-ignore-disk-write-errors',
+    bool(DEFAULTS['replica-ignore-disk-write-errors']),
+    { used },
+  ),
   directive('replica-lazy-flush', bool('yes'), { alias: 'slave-lazy-flush' }),
-  directive('replica-priority', integer(100, 0, INT_MAX), { used, alias: 'slave-priority' }),
-  directive('replica-announced', bool('yes'), { used }),
+  directive('replica-priority', integer(DEFAULTS['replica-priority'], 0, INT_MAX), {
+    used,
+    alias: 'slave-priority',
+  }),
+  directive('replica-announced', bool(DEFAULTS['replica-announced']), { used }),
   directive('replica-announce-ip', text(), { used, alias: 'slave-announce-ip' }),
   directive('replica-announce-port', integer(0, 0, PORT_MAX), {
     used,
     alias: 'slave-announce-port',
   }),
-  directive('min-replicas-to-write', integer(0, 0, INT_MAX), {
+  directive('min-replicas-to-write', integer(DEFAULTS['min-replicas-to-write'], 0, INT_MAX), {
     used,
     alias: 'min-slaves-to-write',
   }),
-  directive('min-replicas-max-lag', integer(10, 0, INT_MAX), { used, alias: 'min-slaves-max-lag' }),
+  directive('min-replicas-max-lag', integer(DEFAULTS['min-replicas-max-lag'], 0, INT_MAX), {
+    used,
+    alias: 'min-slaves-max-lag',
+  }),
   directive('repl-backlog-size', clamped(memory(1 << 20, 1, LONG_MAX), 16_384, LONG_MAX), { used }),
   directive('repl-backlog-ttl', integer(3600, 0, LONG_MAX), { used }),
-  directive('repl-timeout', integer(60, 1, INT_MAX), { used }),
+  directive('repl-timeout', integer(DEFAULTS['repl-timeout'], 1, INT_MAX), { used }),
   directive('repl-ping-replica-period', integer(10, 1, INT_MAX), {
     used,
     alias: 'repl-ping-slave-period',

@@ -1,5 +1,10 @@
 // Values, memory and persistence.
 
+import {
+  SETTING_DEFAULTS as DEFAULTS,
+  DEFAULT_COLLECTION_LIMITS as LIMITS,
+} from '@slotmesh/commands/internal';
+import { DEFAULT_MEMORY_LIMIT as MEMORY } from '@slotmesh/keyspace';
 import { type Directive, directive } from './directive.ts';
 import {
   bool,
@@ -38,14 +43,14 @@ export const DATA_DIRECTIVES: readonly Directive[] = [
     used,
     guarded: true,
   }),
-  directive('rdbcompression', bool('yes'), { used }),
+  directive('rdbcompression', bool(DEFAULTS.rdbcompression), { used }),
   directive('rdbchecksum', bool('yes'), { used, fixed }),
   directive('rdb-del-sync-files', bool('no')),
   directive('rdb-save-incremental-fsync', bool('yes')),
   directive('rdb-key-save-delay', integer(0, -INT_MAX - 1n, INT_MAX), { hidden, used }),
   directive('key-load-delay', integer(0, -INT_MAX - 1n, INT_MAX), { hidden, used }),
   directive('loading-process-events-interval-bytes', integer(2 << 20, 1024, INT_MAX), { hidden }),
-  directive('stop-writes-on-bgsave-error', bool('yes'), { used }),
+  directive('stop-writes-on-bgsave-error', bool(DEFAULTS['stop-writes-on-bgsave-error']), { used }),
   directive('sanitize-dump-payload', choice('no', ['no', 'yes', 'clients'])),
   directive('appendonly', bool('no'), { used }),
   directive(
@@ -69,10 +74,10 @@ export const DATA_DIRECTIVES: readonly Directive[] = [
   directive('aof-disable-auto-gc', bool('no'), { used }),
   directive('slotmesh-aof-history-seconds', integer(0, 0, INT_MAX), { used }),
 
-  directive('maxmemory', memory(0, 0, ULONG_MAX), { used }),
+  directive('maxmemory', memory(MEMORY.maxMemoryBytes, 0, ULONG_MAX), { used }),
   directive(
     'maxmemory-policy',
-    choice('noeviction', [
+    choice(MEMORY.policy, [
       'volatile-lru',
       'volatile-lfu',
       'volatile-random',
@@ -84,10 +89,10 @@ export const DATA_DIRECTIVES: readonly Directive[] = [
     ]),
     { used },
   ),
-  directive('maxmemory-samples', integer(5, 1, INT_MAX), { used }),
+  directive('maxmemory-samples', integer(MEMORY.samples, 1, INT_MAX), { used }),
   directive('maxmemory-eviction-tenacity', integer(10, 0, 100)),
-  directive('lfu-log-factor', integer(10, 0, INT_MAX), { used }),
-  directive('lfu-decay-time', integer(1, 0, INT_MAX), { used }),
+  directive('lfu-log-factor', integer(MEMORY.lfuLogFactor, 0, INT_MAX), { used }),
+  directive('lfu-decay-time', integer(MEMORY.lfuDecayMinutes, 0, INT_MAX), { used }),
   directive('lazyfree-lazy-eviction', bool('yes'), { used }),
   directive('lazyfree-lazy-expire', bool('yes'), { used }),
   directive('lazyfree-lazy-server-del', bool('yes'), { used }),
@@ -105,35 +110,41 @@ export const DATA_DIRECTIVES: readonly Directive[] = [
   directive('oom-score-adj', choice('no', ['no', 'yes', 'relative', 'absolute'])),
   directive('oom-score-adj-values', oomScores('0 200 800')),
 
-  directive('hash-max-listpack-entries', integer(512, 0, LONG_MAX), {
+  directive('hash-max-listpack-entries', integer(LIMITS.hashMaxListpackEntries, 0, LONG_MAX), {
     used,
     alias: 'hash-max-ziplist-entries',
   }),
-  directive('hash-max-listpack-value', memory(64, 0, LONG_MAX), {
+  directive('hash-max-listpack-value', memory(LIMITS.hashMaxListpackValue, 0, LONG_MAX), {
     used,
     alias: 'hash-max-ziplist-value',
   }),
-  directive('list-max-listpack-size', integer(-2, -INT_MAX - 1n, INT_MAX), {
+  directive('list-max-listpack-size', integer(LIMITS.listMaxListpackSize, -INT_MAX - 1n, INT_MAX), {
     used,
     alias: 'list-max-ziplist-size',
   }),
   directive('list-compress-depth', integer(0, 0, INT_MAX)),
-  directive('set-max-intset-entries', integer(512, 0, LONG_MAX), { used }),
-  directive('zset-max-listpack-entries', integer(128, 0, LONG_MAX), {
+  directive('set-max-intset-entries', integer(LIMITS.setMaxIntsetEntries, 0, LONG_MAX), { used }),
+  directive('zset-max-listpack-entries', integer(LIMITS.zsetMaxListpackEntries, 0, LONG_MAX), {
     used,
     alias: 'zset-max-ziplist-entries',
   }),
-  directive('zset-max-listpack-value', memory(64, 0, LONG_MAX), {
+  directive('zset-max-listpack-value', memory(LIMITS.zsetMaxListpackValue, 0, LONG_MAX), {
     used,
     alias: 'zset-max-ziplist-value',
   }),
-  directive('hll-sparse-max-bytes', memory(3000, 0, LONG_MAX), { used }),
-  directive('stream-node-max-bytes', memory(4096, 0, LONG_MAX), { used }),
-  directive('stream-node-max-entries', integer(100, 0, LONG_MAX), { used }),
-  directive('tracking-table-max-keys', integer(1_000_000, 0, LONG_MAX), { used }),
-  directive('notify-keyspace-events', keyspaceEvents(), { used }),
-  directive('latency-tracking-info-percentiles', percentiles('50 99 99.9'), {
+  directive('hll-sparse-max-bytes', memory(LIMITS.hllSparseMaxBytes, 0, LONG_MAX), { used }),
+  directive('stream-node-max-bytes', memory(LIMITS.streamNodeMaxBytes, 0, LONG_MAX), { used }),
+  directive('stream-node-max-entries', integer(LIMITS.streamNodeMaxEntries, 0, LONG_MAX), { used }),
+  directive('tracking-table-max-keys', integer(DEFAULTS['tracking-table-max-keys'], 0, LONG_MAX), {
     used,
-    alwaysWritten: true,
   }),
+  directive('notify-keyspace-events', keyspaceEvents(), { used }),
+  directive(
+    'latency-tracking-info-percentiles',
+    percentiles(DEFAULTS['latency-tracking-info-percentiles']),
+    {
+      used,
+      alwaysWritten: true,
+    },
+  ),
 ];

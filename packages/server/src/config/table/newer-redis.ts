@@ -1,14 +1,21 @@
 // What Redis 7.2 to 8.8 added and neither Redis 7.0 nor Valkey knows; none of it is written into a file unless it was there or differs
 // from its standard value.
 
+import { SETTING_DEFAULTS as DEFAULTS } from '@slotmesh/commands/internal';
 import { type Directive, directive } from './directive.ts';
 import { bool, INT_MAX, integer, LONG_MAX, memory } from './kinds.ts';
 
 const used = true;
 
 export const NEWER_REDIS_DIRECTIVES: readonly Directive[] = [
-  directive('slowlog-entry-max-argc', integer(32, 2, INT_MAX), { used }),
-  directive('slowlog-entry-max-string-len', integer(128, 1, LONG_MAX), { used }),
+  directive('slowlog-entry-max-argc', integer(DEFAULTS['slowlog-entry-max-argc'], 2, INT_MAX), {
+    used,
+  }),
+  directive(
+    'slowlog-entry-max-string-len',
+    integer(DEFAULTS['slowlog-entry-max-string-len'], 1, LONG_MAX),
+    { used },
+  ),
   directive('aof-load-corrupt-tail-max-size', integer(0, 0, LONG_MAX), { used: true }),
   directive('array-slice-size', integer(4096, 256, 65_536)),
   directive('array-sparse-kmax', integer(10, 0, 256)),

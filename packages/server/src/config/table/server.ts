@@ -1,6 +1,7 @@
 // The process, its connections, its log and its limits.
 
 import { REDIS_VERSION } from '@slotmesh/commands';
+import { SETTING_DEFAULTS as DEFAULTS } from '@slotmesh/commands/internal';
 import { type Directive, directive } from './directive.ts';
 import {
   bool,
@@ -63,14 +64,20 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
     outputBufferLimits('normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60'),
     { used },
   ),
-  directive('client-query-buffer-limit', memory(1n << 30n, 1 << 20, LONG_MAX), { used }),
-  directive('proto-max-bulk-len', memory(1n << 29n, 1 << 20, LONG_MAX), { used }),
-  directive('maxmemory-clients', memoryOrPercent(0), { used }),
+  directive(
+    'client-query-buffer-limit',
+    memory(DEFAULTS['client-query-buffer-limit'], 1 << 20, LONG_MAX),
+    { used },
+  ),
+  directive('proto-max-bulk-len', memory(DEFAULTS['proto-max-bulk-len'], 1 << 20, LONG_MAX), {
+    used,
+  }),
+  directive('maxmemory-clients', memoryOrPercent(DEFAULTS['maxmemory-clients']), { used }),
 
   directive('requirepass', text(), { used }),
   directive('aclfile', textOrEmpty(''), { fixed, used }),
   directive('slotmesh-requirepass-overrides-aclfile', bool('no'), { fixed, used }),
-  directive('acllog-max-len', integer(128, 0, LONG_MAX), { used }),
+  directive('acllog-max-len', integer(DEFAULTS['acllog-max-len'], 0, LONG_MAX), { used }),
   directive('acl-pubsub-default', choice('resetchannels', ['allchannels', 'resetchannels']), {
     used,
   }),
@@ -116,15 +123,22 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   directive('bio_cpulist', text(), { fixed, alias: 'bio-cpulist' }),
   directive('aof_rewrite_cpulist', text(), { fixed, alias: 'aof-rewrite-cpulist' }),
   directive('bgsave_cpulist', text(), { fixed, alias: 'bgsave-cpulist' }),
-  directive('slowlog-log-slower-than', integer(10_000, -1, LONG_MAX), {
+  directive('slowlog-log-slower-than', integer(DEFAULTS['slowlog-log-slower-than'], -1, LONG_MAX), {
     used,
     alias: 'commandlog-execution-slower-than',
   }),
-  directive('slowlog-max-len', integer(128, 0, LONG_MAX), {
+  directive('slowlog-max-len', integer(DEFAULTS['slowlog-max-len'], 0, LONG_MAX), {
     used,
     alias: 'commandlog-slow-execution-max-len',
   }),
-  directive('latency-monitor-threshold', integer(0, 0, LONG_MAX), { used }),
-  directive('latency-tracking', bool('yes'), { used }),
-  directive('busy-reply-threshold', integer(5_000, 0, LONG_MAX), { used, alias: 'lua-time-limit' }),
+  directive(
+    'latency-monitor-threshold',
+    integer(DEFAULTS['latency-monitor-threshold'], 0, LONG_MAX),
+    { used },
+  ),
+  directive('latency-tracking', bool(DEFAULTS['latency-tracking']), { used }),
+  directive('busy-reply-threshold', integer(DEFAULTS['busy-reply-threshold'], 0, LONG_MAX), {
+    used,
+    alias: 'lua-time-limit',
+  }),
 ];

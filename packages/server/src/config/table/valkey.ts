@@ -2,6 +2,10 @@
 // there or differs from its standard value.
 
 import { normalizeIp } from '@slotmesh/cluster-core';
+import {
+  SETTING_DEFAULTS as DEFAULTS,
+  DEFAULT_COLLECTION_LIMITS as LIMITS,
+} from '@slotmesh/commands/internal';
 import { type Directive, directive } from './directive.ts';
 import {
   bool,
@@ -41,17 +45,35 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('availability-zone', textOrEmpty('', zone), { used }),
   directive('cluster-ping-interval', integer(0, 0, LONG_MAX), { hidden, used }),
   directive('cluster-message-gossip-perc', integer(10, 1, 100), { hidden, used }),
-  directive('cluster-slot-stats-enabled', bool('no'), { used }),
+  directive('cluster-slot-stats-enabled', bool(DEFAULTS['cluster-slot-stats-enabled']), { used }),
   directive('cluster-manual-failover-timeout', integer(5_000, 1, INT_MAX), { used }),
   directive('cluster-announce-client-ipv4', text('', ipAddress(4)), { used }),
   directive('cluster-announce-client-ipv6', text('', ipAddress(6)), { used }),
-  directive('commandlog-request-larger-than', integer(1 << 20, -1, LONG_MAX), { used }),
-  directive('commandlog-large-request-max-len', integer(128, 0, LONG_MAX), { used }),
-  directive('commandlog-reply-larger-than', integer(1 << 20, -1, LONG_MAX), { used }),
-  directive('commandlog-large-reply-max-len', integer(128, 0, LONG_MAX), { used }),
+  directive(
+    'commandlog-request-larger-than',
+    integer(DEFAULTS['commandlog-request-larger-than'], -1, LONG_MAX),
+    { used },
+  ),
+  directive(
+    'commandlog-large-request-max-len',
+    integer(DEFAULTS['commandlog-large-request-max-len'], 0, LONG_MAX),
+    { used },
+  ),
+  directive(
+    'commandlog-reply-larger-than',
+    integer(DEFAULTS['commandlog-reply-larger-than'], -1, LONG_MAX),
+    { used },
+  ),
+  directive(
+    'commandlog-large-reply-max-len',
+    integer(DEFAULTS['commandlog-large-reply-max-len'], 0, LONG_MAX),
+    { used },
+  ),
   directive('active-defrag-cycle-us', integer(500, 0, 100_000)),
-  directive('set-max-listpack-entries', integer(128, 0, LONG_MAX), { used }),
-  directive('set-max-listpack-value', integer(64, 0, LONG_MAX), { used }),
+  directive('set-max-listpack-entries', integer(LIMITS.setMaxListpackEntries, 0, LONG_MAX), {
+    used,
+  }),
+  directive('set-max-listpack-value', integer(LIMITS.setMaxListpackValue, 0, LONG_MAX), { used }),
   directive('max-new-connections-per-cycle', integer(10, 1, 1000)),
   directive('max-new-tls-connections-per-cycle', integer(1, 1, 1000), { used }),
   directive('prefetch-batch-max-size', integer(16, 0, 128)),
@@ -61,7 +83,7 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('min-string-size-avoid-copy-reply', integer(16_384, 0, INT_MAX), { hidden }),
   directive('min-string-size-avoid-copy-reply-threaded', integer(65_536, 0, INT_MAX), { hidden }),
   directive('dual-channel-replication-enabled', bool('no')),
-  directive('import-mode', bool('no'), { used }),
+  directive('import-mode', bool(DEFAULTS['import-mode']), { used }),
   directive('rdb-version-check', choice('strict', ['strict', 'relaxed'])),
   directive('extended-redis-compatibility', bool('no')),
   directive('hide-user-data-from-log', bool('yes')),
@@ -88,7 +110,11 @@ export const VALKEY_DIRECTIVES: readonly Directive[] = [
   directive('cluster-announce-client-tls-port', integer(0, 0, 65_535), { used }),
   directive('cluster-config-save-behavior', choice('sync', ['sync', 'best-effort'])),
   directive('cluster-databases', integer(1, 1, INT_MAX), { fixed, used }),
-  directive('cluster-slot-migration-log-max-len', integer(1000, 0, LONG_MAX), { used }),
+  directive(
+    'cluster-slot-migration-log-max-len',
+    integer(DEFAULTS['cluster-slot-migration-log-max-len'], 0, LONG_MAX),
+    { used },
+  ),
   directive('hash-seed', text(), { fixed, used }),
   directive('mptcp', bool('no'), { fixed }),
   directive('repl-mptcp', bool('no'), { fixed }),
