@@ -12,6 +12,7 @@ import { checkDeprecated } from './deprecated.ts';
 import { linkPackages, toolsOf, writeExamples } from './examples.ts';
 import { checkFiles, checkLength } from './files.ts';
 import { type Finding, formatFinding } from './finding.ts';
+import { checkFolders } from './folders.ts';
 import { checkLayers } from './layers.ts';
 import { checkManifests, fixManifests } from './manifests.ts';
 import { checkMarkdown, readTree } from './markdown.ts';
@@ -36,6 +37,7 @@ function checkSources(): boolean {
   const tooling = [...readCode(root, 'scripts')].flatMap(([path, text]) => checkLength(path, text));
   return [
     report('layers', checkLayers(packages)),
+    report('folders', checkFolders(packages)),
     report('cycles', checkCycles(packages)),
     report('purity', checkPurity(packages)),
     report('files', [...checkFiles(packages), ...tooling]),

@@ -5,6 +5,7 @@ import { checkComments } from '../check/comments.ts';
 import { checkCycles, findCycles } from '../check/cycles.ts';
 import { checkFiles, FILE_LINES_MAX } from '../check/files.ts';
 import { formatFinding } from '../check/finding.ts';
+import { checkFolders } from '../check/folders.ts';
 import { checkLayers, LAYERS, type Layer } from '../check/layers.ts';
 import { checkPurity } from '../check/purity.ts';
 import { parseSource } from '../check/source.ts';
@@ -311,6 +312,47 @@ describe('comments', () => {
     expect(check(files)).toEqual([
       'packages/low/src/a.ts:4: B is public and has no doc comment',
       'packages/low/src/d/d.ts:2: d is public and has no doc comment',
+    ]);
+  });
+});
+
+describe('the order of folders', () => {
+  const check = (files: Record<string, string>, low: string[] = []): string[] => {
+    const orders = new Map([['packages/low', { low, high: ['low'] }]]);
+    return checkFolders([makePackage('packages/low', files)], orders).map(formatFinding);
+  };
+
+  it('lets imports go down, and the files of src import everything', () => {
+    const files = {
+      'index.ts': "import './high/a.ts';",
+      'high/a.ts': "import '../low/a.ts'; import './one/a.ts';",
+      'high/one/a.ts': "import '../two/a.ts';",
+    };
+    expect(check(files)).toEqual([]);
+  });
+
+  it('finds an import that goes up, also of a type or through a file of src', () => {
+    const text = "import type { A } from '../high/a.ts';\nimport '../wiring.ts';";
+    expect(check({ 'low/a.ts': text })).toEqual([
+      'packages/low/src/low/a.ts:1: low may not import high',
+      'packages/low/src/low/a.ts:2: low may not import wiring.ts',
+    ]);
+  });
+
+  it('finds a folder without a row', () => {
+    expect(check({ 'new/a.ts': '' })).toEqual([
+      'packages/low/src/new/a.ts: new has no row in scripts/check/folders.ts',
+    ]);
+  });
+
+  it('finds a cycle of subfolders, and one in the table', () => {
+    const files = {
+      'high/one/a.ts': "import '../two/a.ts';",
+      'high/two/b.ts': "import '../one/b.ts';",
+    };
+    expect(check(files, ['high'])).toEqual([
+      'packages/low/src/low: folders import each other: low -> high -> low',
+      'packages/low/src/high/one: folders import each other: high/one -> high/two -> high/one',
     ]);
   });
 });

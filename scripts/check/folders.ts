@@ -1,0 +1,96 @@
+// Which folder of a large package may import which, as layers.ts says it for packages. Imports of types count as well.
+//
+// The files directly in `src` put the package together, so they may import every folder. One level down there is no table: the
+// subfolders of a folder must not form a cycle.
+
+import { posix } from 'node:path';
+import { findCycles } from './cycles.ts';
+import type { Finding } from './finding.ts';
+import type { Package } from './workspace.ts';
+
+/** The folders of a package from the bottom to the top, each with those that it may import. */
+export type FolderOrder = Readonly<Record<string, readonly string[]>>;
+
+const SERVICES = ['bytes', 'names', 'sessions', 'ports', 'services'];
+const ENGINE = [...SERVICES, 'data', 'dataset', 'migration', 'engine'];
+
+/** By the directory of a package. docs/internals/data.md says what the folders of `commands` hold. */
+export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map([
+  [
+    'packages/commands',
+    {
+      bytes: [],
+      names: ['bytes'],
+      sessions: ['bytes', 'names'],
+      ports: ['sessions'],
+      services: ['bytes', 'names', 'sessions', 'ports'],
+      data: SERVICES,
+      types: ['bytes', 'data'],
+      dataset: [...SERVICES, 'data'],
+      migration: [...SERVICES, 'data', 'dataset'],
+      engine: [...SERVICES, 'data', 'dataset', 'migration'],
+      scripting: ENGINE,
+      generic: ENGINE,
+      operators: [...ENGINE, 'scripting', 'generic'],
+    },
+  ],
+]);
+
+/** Imports that still break the table, as a file and the folder that it imports. Add none. */
+const KNOWN_BREAKS: ReadonlySet<string> = new Set([
+  'packages/commands/src/sessions/session.ts ports',
+  'packages/commands/src/dataset/dumps.ts engine',
+  'packages/commands/src/dataset/index.ts engine',
+  'packages/commands/src/dataset/collections/stream-commands.ts types',
+  'packages/commands/src/dataset/collections/stream-loader.ts types',
+  'packages/commands/src/migration/followed-keys.ts engine',
+  'packages/commands/src/migration/slot-reader.ts engine',
+]);
+
+/** Like the files directly in `src`, these are above all folders of a table. */
+const ENTRIES: ReadonlySet<string> = new Set(['deprecated', 'internal']);
+
+export function checkFolders(
+  packages: readonly Package[],
+  orders: ReadonlyMap<string, FolderOrder> = FOLDERS,
+): Finding[] {
+  return packages.flatMap((one) => {
+    const order = orders.get(one.directory);
+    return order === undefined ? [] : checkPackage(one, new Map(Object.entries(order)));
+  });
+}
+
+function checkPackage(one: Package, order: ReadonlyMap<string, readonly string[]>): Finding[] {
+  const findings: Finding[] = [];
+  const src = `${one.directory}/src`;
+  const graph = new Map(order);
+  for (const { path: file, imports } of one.sources) {
+    const from = posix.relative(src, file).split('/');
+    if (from.length === 1 || ENTRIES.has(from[0])) continue;
+    const allowed = order.get(from[0]);
+    if (allowed === undefined) {
+      findings.push({
+        file,
+        line: 0,
+        message: `${from[0]} has no row in scripts/check/folders.ts`,
+      });
+      continue;
+    }
+    for (const { specifier, line } of imports) {
+      if (!specifier.startsWith('.')) continue;
+      const to = posix.join(...from.slice(0, -1), specifier).split('/');
+      if (to[0] !== from[0]) {
+        if (allowed.includes(to[0]) || KNOWN_BREAKS.has(`${file} ${to[0]}`)) continue;
+        findings.push({ file, line, message: `${from[0]} may not import ${to[0]}` });
+      } else if (from.length > 2 && to.length > 2 && from[1] !== to[1]) {
+        const subfolder = `${from[0]}/${from[1]}`;
+        graph.set(subfolder, [...(graph.get(subfolder) ?? []), `${to[0]}/${to[1]}`]);
+      }
+    }
+  }
+  for (const way of findCycles(graph)) {
+    const message = `folders import each other: ${way.join(' -> ')}`;
+    findings.push({ file: `${src}/${way[0]}`, line: 0, message });
+  }
+  return findings;
+}
