@@ -30,7 +30,7 @@ export function loadFirstData(parts: FirstDataParts, done: Started): void {
     if (error === null && server.state === 'starting') {
       parts.loaded?.();
       replication.start(loaded?.history ?? null, isReplica);
-      if (cluster?.durable?.dataLoaded(loaded)) cluster.dataLoaded(false);
+      if (persistence.guarantor?.dataLoaded(loaded)) cluster?.dataLoaded(false);
       else cluster?.dataLoaded(!hasData(server, loaded), loaded?.mayBeBehind);
       if (topology !== undefined) server.exports.resume();
       if (topology === undefined && primary) replication.follow(primary.host, primary.port);

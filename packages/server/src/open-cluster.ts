@@ -4,7 +4,9 @@ import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
 import { BUS_PORT_OFFSET, busPortOf } from './cluster/cluster-options.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
+import { DefinitionSync, type DefinitionSyncParts } from './definitions/definition-sync.ts';
 import { DurableShard } from './durable/durable-shard.ts';
+import type { DurableParts } from './durable/parts.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
 import type { ReplyBarrier } from './replies/reply-barrier.ts';
 import { RoleChanges } from './role-changes.ts';
@@ -25,7 +27,16 @@ interface ClusterSurroundings {
   readonly barrier: ReplyBarrier;
 }
 
-/** nodes.conf is closed again if a step fails, also if `opened` throws. @throws StartError */
+/** The one place where features of the cluster plug in. @throws StartError */
+function addFeatures(parts: DurableParts & DefinitionSyncParts): void {
+  const { cluster } = parts;
+  cluster.durable = cluster.features.add(new DurableShard(parts));
+  const definitions = cluster.features.add(new DefinitionSync(parts));
+  cluster.definitions = definitions;
+  definitions.open();
+}
+
+/** From the call of `opened` on, the caller has to close the node. @throws StartError */
 export function openCluster(
   { server, runId, upkeep, appendOnly, barrier }: ClusterSurroundings,
   { host, config, log, electionPolicy, instruments = {} }: ServerOptions,
@@ -39,6 +50,8 @@ export function openCluster(
   }
   const path = server.path('cluster-config-file');
   const file = openTableFile(host, path, newRandom(host), config.isOn('tls-cluster'));
+  const roles = new RoleChanges({ server, upkeep, log, watcher: instruments.data });
+  let cluster: ClusterNode;
   try {
     const topology = firstTable(
       host,
@@ -47,7 +60,6 @@ export function openCluster(
       { port: firstPort(config), busPort },
       log,
     );
-    const roles = new RoleChanges({ server, upkeep, log, watcher: instruments.data });
     const { feed } = appendOnly;
     // If such a replica were elected, a crash would bring it back as a primary with data of any age.
     const lacksBase = (): boolean => feed.hasOtherData && server.replication.role === 'replica';
@@ -66,7 +78,7 @@ export function openCluster(
       random: newRandom(host),
       topology,
       file,
-      waits: barrier.table,
+      barrier,
       facts: {
         keyCountInSlot: (slot) =>
           sumOver(server.keyspace, (database) => database.countInSlot(slot)),
@@ -88,13 +100,12 @@ export function openCluster(
       settled: () => server.processor.clusterChanged(),
     };
     const watcher = instruments.cluster;
-    const cluster =
+    cluster =
       watcher === undefined ? new ClusterNode(parts) : new WatchedClusterNode(parts, watcher);
-    const durableParts = { server, cluster, host, log, barrier, appendOnly, roles };
-    cluster.durable = new DurableShard(durableParts, file.loadedDurable);
-    opened(cluster);
   } catch (error) {
     file.close(false, () => undefined);
     throw error;
   }
+  opened(cluster);
+  addFeatures({ server, cluster, host, log, file, barrier, appendOnly, roles });
 }

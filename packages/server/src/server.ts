@@ -11,7 +11,7 @@ import { busPortOf } from './cluster/cluster-options.ts';
 import { commandPorts } from './command-ports.ts';
 import { AclFile } from './config/acl-file.ts';
 import type { Config } from './config/config.ts';
-import { openDefinitions } from './definitions/open.ts';
+import { checkSyncSettings } from './definitions/settings.ts';
 import { loadFirstData } from './first-data.ts';
 import { KeyTransfers } from './migration/key-transfers.ts';
 import { listConnection } from './migration/listed-connection.ts';
@@ -63,7 +63,7 @@ export class Server implements ServerParts {
   readonly #runId: string;
   readonly #aclFile: AclFile | null;
   readonly #appendOnly: AppendOnly;
-  readonly #barrier: ReplyBarrier;
+  readonly #barrier = new ReplyBarrier();
   readonly #upkeep: KeyUpkeep;
   readonly #rates: TrafficRates;
   readonly #shutdown: Shutdown;
@@ -125,30 +125,19 @@ export class Server implements ServerParts {
       heartbeat: this.heartbeat,
       persistence: this.persistence,
       processor: () => this.processor,
-      waits: () => this.#barrier.file,
       history: () => this.replication.savedHistory(),
       isReplica: () => this.replication.role === 'replica',
-      isTorn: () => this.replication.isTorn || this.#cluster?.durable?.isFormerIdSaved === true,
+      isTorn: () => this.replication.isTorn,
       isTakingOver: () => this.#cluster?.core.isTakingOver ?? false,
       withholdsData: () => this.#cluster?.core.withholdsData ?? false,
-      missing: (done) => {
-        const durable = this.#cluster?.durable;
-        if (durable) durable.appendFileMissing(done);
-        else done(null);
-      },
       synced: () => {
         this.processor.fileSynced();
         this.replication.fileSynced();
-        this.#cluster?.durable?.fileSynced();
+        this.persistence.guarantor?.fileSynced();
       },
       snapshotTime: instruments.snapshotTime ?? host.time,
     });
-    this.#barrier = new ReplyBarrier({
-      holdUnsaved: (replies, hasChanged) =>
-        this.#cluster?.holdUnsaved(replies, hasChanged) ?? false,
-      holdDefinitions: (replies, kinds) => this.#cluster?.definitions?.hold(replies, kinds) ?? 0,
-      file: this.#appendOnly.feed,
-    });
+    this.#barrier.add(this.#appendOnly.feed);
     this.replication = new NodeReplication({
       host: this.security.hostFor('tls-replication'),
       config,
@@ -161,7 +150,7 @@ export class Server implements ServerParts {
       persistence: this.persistence,
       appendOnly: this.#appendOnly,
       dataReplaced: () => {
-        this.#cluster?.durable?.dataDiscarded();
+        this.persistence.guarantor?.dataDiscarded();
         this.#appendOnly.dataReplaced();
       },
       dataPath: () => this.path('dbfilename') || host.files.resolve(config.text('dir'), 'dump.rdb'),
@@ -303,8 +292,8 @@ export class Server implements ServerParts {
     try {
       this.#aclFile?.loadAtStart();
       this.security.start();
+      checkSyncSettings(this.config, this.security);
       if (this.config.isOn('cluster-enabled')) this.#startCluster();
-      openDefinitions(this, this.#options);
       this.#listen();
       loading?.();
       const parts = {
@@ -453,7 +442,7 @@ export class Server implements ServerParts {
   #release(gently: boolean, done: () => void): void {
     const hasStarted = this.heartbeat.has(this.#housekeeping);
     this.heartbeat.remove(this.#housekeeping);
-    this.#cluster?.durable?.close(gently && hasStarted);
+    for (const feature of this.#cluster?.features.all ?? []) feature.stop?.(gently && hasStarted);
     this.#upkeep.stop();
     this.security.close();
     this.#appendOnly.close();

@@ -189,9 +189,9 @@ const ROWS: readonly Row[] = [
     breaks: 'A published message leaves at once, and announces a write that may be lost.',
     edits: [
       {
-        file: 'server/src/cluster/cluster-node.ts',
-        find: 'if (!this.durable?.holdsReplies) this.#input(input);',
-        replace: 'if (true) this.#input(input);',
+        file: `${SERVER}/durable-shard.ts`,
+        find: 'if (!this.holdsReplies) return false;',
+        replace: 'if (true) return false;',
       },
     ],
     options: runs('link-cut'),
@@ -231,9 +231,9 @@ const ROWS: readonly Row[] = [
     breaks: "A message for the primary's own subscriber does not wait for the members.",
     edits: [
       {
-        file: 'server/src/replies/reply-barrier.ts',
-        find: 'this.members?.notePush(session);',
-        replace: '',
+        file: `${SERVER}/member-waits.ts`,
+        find: 'if (!this.#shard.holdsReplies) return;',
+        replace: 'if (true) return;',
       },
     ],
     options: runs('link-cut'),

@@ -22,7 +22,7 @@ export const SERVER: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/cluster/cluster-node.ts',
-        find: 'this.#parts.waits.hold(replies, this.#parts.file.position, hasChanged); return true;',
+        find: 'this.#waits.hold(replies, this.#parts.file.position, hasChanged); return true;',
         replace: 'return false;',
       },
     ],

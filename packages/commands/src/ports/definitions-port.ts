@@ -1,9 +1,9 @@
 // Users and libraries of functions that are the same on all nodes (`cluster-sync-users`, `cluster-sync-functions`).
 
 import type { InfoField } from '@slotmesh/metrics';
+import type { DefinitionKind } from '../sessions/session.ts';
 
-/** The kinds of definitions that a cluster can keep equal. */
-export type DefinitionKind = 'users' | 'functions';
+export type { DefinitionKind };
 
 /** The definitions of one kind that the cluster keeps equal. Names and texts have a character per byte. */
 export interface SharedDefinitions {

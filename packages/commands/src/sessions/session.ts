@@ -6,9 +6,11 @@ import type { Command } from '@slotmesh/command-table';
 import type { ReplyWriter } from '@slotmesh/resp';
 import type { KeptArguments } from '../bytes/kept-arguments.ts';
 import { type NameKind, noNames, type OwnNames } from '../names/own-names.ts';
-import type { DefinitionKind } from '../ports/definitions-port.ts';
 import type { TrackingState } from './tracking-state.ts';
 import type { Transaction, Watch } from './transaction.ts';
+
+/** The kinds of definitions that a cluster can keep equal. */
+export type DefinitionKind = 'users' | 'functions';
 
 /** What a session asks of the connection that carries it. Implemented by the host. */
 export interface SessionTransport {
@@ -145,6 +147,12 @@ export class Session {
   noTouch = false;
   /** Set by QUIT, by CLIENT KILL of the client itself, and by the host: send `reply`, then close; execute nothing more. */
   closeAfterReply = false;
+  /** Set when the transport was told to close: later input is not executed. */
+  closed = false;
+
+  // What the replies wait for: one position in each source. The sources are nodes.conf, the append-only file, the members of a shard
+  // with durable writes, and the definitions that the cluster keeps equal.
+
   /**
    * Set by commands whose reply acknowledges or shows something that has to be on the disk first, such as the cluster's
    * table. The host then saves before it sends what is in `reply`, and clears this field.
@@ -164,8 +172,6 @@ export class Session {
   awaitedOffset = 0;
   /** Set by commands that change users or libraries which the cluster keeps equal. The host holds the reply, and clears this field. */
   awaitedDefinitions: Set<DefinitionKind> | null = null;
-  /** Set when the transport was told to close: later input is not executed. */
-  closed = false;
 
   /** Between MULTI and EXEC; else null. */
   transaction: Transaction | null = null;

@@ -370,7 +370,7 @@ export class Client implements DirectClient, SessionTransport, Output, HeldRepli
   #throttle(): void {
     const isFull =
       this.#held.waitingParts > HELD_PARTS_MAX ||
-      (this.#held.length > HELD_BYTES_MAX && this.#owner.barrier.members !== null);
+      (this.#held.length > HELD_BYTES_MAX && this.#owner.barrier.limitsBytes);
     if (isFull === this.#isThrottled) return;
     this.#isThrottled = isFull;
     this.#postpone();

@@ -15,21 +15,24 @@ import {
   type Route,
   type RouteRequest,
 } from '@slotmesh/cluster-core';
+import type { DefinitionsPort, DurablePort, Session } from '@slotmesh/commands';
 import type { ClusterPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import type { Durability } from '@slotmesh/durability';
 import type { Random } from '@slotmesh/machine';
-import type { SaveState } from '@slotmesh/migration';
-import type {
-  BusTypeCount,
-  EndpointType,
-  LinkFacts,
-  LinkId,
-  NodeIndex,
-  Topology,
+import type { SaveState, SlotCommit } from '@slotmesh/migration';
+import {
+  type BusTypeCount,
+  type EndpointType,
+  type LinkFacts,
+  type LinkId,
+  NO_NODE,
+  type NodeIndex,
+  type Topology,
 } from '@slotmesh/topology';
 import type { Config } from '../config/config.ts';
-import type { DefinitionSync } from '../definitions/definition-sync.ts';
-import type { HeldReplies, PositionWaits } from '../replies/position-waits.ts';
+import { type HeldReplies, PositionWaits } from '../replies/position-waits.ts';
+import type { ReplyBarrier } from '../replies/reply-barrier.ts';
 import type { Clocks } from '../runtime/clocks.ts';
 import { fileFailureText } from '../runtime/error-text.ts';
 import type { Guard } from '../runtime/guard.ts';
@@ -42,8 +45,8 @@ import { RepeatFilter } from '../runtime/repeat-filter.ts';
 import type { Stage, Turn } from '../runtime/turn.ts';
 import { CLUSTER_OPTION_NAMES, clusterOptions } from './cluster-options.ts';
 import { Departure } from './departure.ts';
-import type { DurableHooks } from './durable-hooks.ts';
 import { EventFeed } from './event-feed.ts';
+import { Features, MODULE_ID } from './features.ts';
 import { namesIn, wordNotice } from './notices.ts';
 import { Outbox, type OutboxActions } from './outbox.ts';
 import type { TableFile } from './table-file.ts';
@@ -72,8 +75,7 @@ export interface ClusterNodeParts {
   readonly random: Random;
   readonly topology: Topology;
   readonly file: TableFile;
-  /** The replies that wait for that file. */
-  readonly waits: PositionWaits;
+  readonly barrier: ReplyBarrier;
   readonly facts: LocalFacts;
   readonly electionPolicy?: ElectionPolicy | undefined;
   readonly instruments: Instruments;
@@ -85,6 +87,17 @@ export interface ClusterNodeParts {
   readonly settled?: () => void;
 }
 
+/** What commands, elections, migrations and hosts ask durable writes. */
+interface DurableWrites extends DurablePort {
+  /** The rules, to be read only. */
+  readonly machine: Durability;
+  readonly dataId: string;
+  /** Whether this replica has every acknowledged write. Null while nothing is promised. */
+  readonly isMember: boolean | null;
+  /** What hands these slots over; undefined while the mode is off. */
+  commitOf(name: string, slots: SlotSet): SlotCommit | undefined;
+}
+
 /** A server as a node of a cluster. */
 export class ClusterNode implements ClusterPort, Stage {
   readonly bus: ClusterBus<Connection>;
@@ -92,13 +105,16 @@ export class ClusterNode implements ClusterPort, Stage {
   readonly departure: Departure;
   readonly events: EventFeed;
   readonly runId: string;
-  /** Set once, before the bus listens. */
-  definitions: DefinitionSync | null = null;
-  durable: DurableHooks | null = null;
+  readonly features: Features;
+  /** The features that commands ask. Set once, before the bus listens. */
+  definitions: DefinitionsPort | null = null;
+  durable: DurableWrites | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;
   readonly #outbox: Outbox;
+  /** The replies that wait for nodes.conf. */
+  readonly #waits = new PositionWaits();
   readonly #saveFailures: RepeatFilter;
   readonly #tick = (): void => this.#onBeat();
   /** Changes of the role wait until the data are loaded, because replication starts with their history. Null afterwards. */
@@ -112,6 +128,7 @@ export class ClusterNode implements ClusterPort, Stage {
     const { host, config, log, clocks, turn, topology, random, facts, instruments } = parts;
     this.#saveFailures = new RepeatFilter(host.time);
     this.events = new EventFeed(parts.runId, host.time);
+    this.features = new Features(topology, parts.guard);
     this.core = new ClusterCore({
       topology,
       random,
@@ -167,7 +184,7 @@ export class ClusterNode implements ClusterPort, Stage {
         log[level](line);
       },
       role: (effect) => {
-        this.durable?.beforeRole(effect);
+        for (const feature of this.features.all) feature.beforeRole?.(effect);
         if (this.#earlyRoles === null) parts.role(effect);
         else this.#earlyRoles.push(effect);
       },
@@ -179,9 +196,14 @@ export class ClusterNode implements ClusterPort, Stage {
     });
     parts.file.follow(topology, {
       saving: () => this.core.step(clocks.clusterNow(), { kind: 'saving' }, this.#outbox),
-      savingDurable: () => this.durable?.beginSave() ?? '',
+      additions: () => this.features.all.map((feature) => feature.saving?.()),
       saved: (position) => this.#saved(position),
       failed: (failure) => this.#saveFailed(failure),
+    });
+    // This source may settle the rules, which moves what the others wait for.
+    parts.barrier.addFirst({
+      isAwaited: (session) => session.awaitsSave !== 'nothing',
+      hold: (replies, session) => this.#holdFor(session, replies),
     });
     turn.setStage('cluster', this);
   }
@@ -204,7 +226,7 @@ export class ClusterNode implements ClusterPort, Stage {
     this.saveThen((failure) => {
       if (failure === null && !this.#isClosed) {
         this.#parts.heartbeat.add("looking after the cluster's rules", this.#tick);
-        this.definitions?.start();
+        for (const feature of this.features.all) feature.start?.();
       }
       done(failure);
     });
@@ -212,8 +234,12 @@ export class ClusterNode implements ClusterPort, Stage {
 
   /** Saves the table. `done` gets null when it is on the disk, or why it cannot be saved. */
   saveThen(done: (failure: FileFailure | null) => void): void {
-    const { file, waits } = this.#parts;
-    waits.hold({ release: () => done(null), refuse: () => done(file.failure) }, file.save(), true);
+    const { file } = this.#parts;
+    this.#waits.hold(
+      { release: () => done(null), refuse: () => done(file.failure) },
+      file.save(),
+      true,
+    );
   }
 
   /** Ends the node. With `saves`, the table is written once more. */
@@ -222,17 +248,14 @@ export class ClusterNode implements ClusterPort, Stage {
     this.#parts.heartbeat.remove(this.#tick);
     this.#outbox.dropPromises();
     this.bus.close();
-    // The lock on nodes.conf also protects the files of definitions.
-    const closeTable = (): void => this.#parts.file.close(saves, done);
-    if (this.definitions === null) closeTable();
-    else this.definitions.close(closeTable);
+    this.features.close(() => this.#parts.file.close(saves, done));
   }
 
   #onBeat(): void {
     if (this.#awaitsAnswer()) this.#parts.heartbeat.noteEvent();
     // Before the tick, which ends a stall of this process.
     this.events.noteLease(this.holdsLease);
-    this.durable?.tick();
+    this.features.tick();
     this.#input({ kind: 'tick' });
   }
 
@@ -271,10 +294,10 @@ export class ClusterNode implements ClusterPort, Stage {
       this.#hasFailedToSave = false;
       log.warning(`Cluster config file ${file.path} can be saved again`);
     }
-    this.durable?.endSave();
+    for (const feature of this.features.all) feature.saved?.();
     this.#input({ kind: 'saved' });
     this.#outbox.saved(position);
-    this.#parts.waits.saved(position);
+    this.#waits.saved(position);
   }
 
   #saveFailed(failure: FileFailure): void {
@@ -282,13 +305,19 @@ export class ClusterNode implements ClusterPort, Stage {
     const reason = fileFailureText(failure);
     this.#hasFailedToSave = true;
     this.#outbox.dropPromises();
-    this.#parts.waits.failed();
+    this.#waits.failed();
     this.#input({ kind: 'saveFailed', reason });
     if (!this.#saveFailures.passes('save')) return;
     log.warning(
       `Can't update cluster config file ${file.path}: ${reason}. ` +
         'Until it can be saved this node serves its clients, but gives no votes and takes no changes of the cluster.',
     );
+  }
+
+  #holdFor(session: Session, replies: HeldReplies): number {
+    const hasChanged = session.awaitsSave === 'changed';
+    session.awaitsSave = 'nothing';
+    return Number(this.holdUnsaved(replies, hasChanged));
   }
 
   /**
@@ -303,7 +332,7 @@ export class ClusterNode implements ClusterPort, Stage {
       if (hasChanged) this.#parts.host.time.soon(() => replies.refuse());
       return hasChanged;
     }
-    this.#parts.waits.hold(replies, this.#parts.file.position, hasChanged);
+    this.#waits.hold(replies, this.#parts.file.position, hasChanged);
     return true;
   }
 
@@ -333,9 +362,7 @@ export class ClusterNode implements ClusterPort, Stage {
       guard.caught("carrying out the cluster's rules", error);
     }
     if (input.kind === 'message' && input.message.kind === 'module') {
-      const { link, message } = input;
-      guard.run('comparing users and functions', () => this.definitions?.receive(link, message));
-      guard.run('keeping the records of shards', () => this.durable?.receive(link, message));
+      this.features.receive(input.link, input.message);
     }
     // New nodes are connected to at the next beats, and a cluster that is down recovers at one.
     const { linkedCount, size, clusterState } = this.topology;
@@ -356,8 +383,7 @@ export class ClusterNode implements ClusterPort, Stage {
     this.core.settle(this.#parts.clocks.clusterNow(), this.#outbox);
     this.#parts.instruments.cluster?.settled();
     this.#outbox.flush();
-    this.durable?.settle();
-    this.definitions?.clusterChanged();
+    for (const feature of this.features.all) feature.settle();
     this.#parts.settled?.();
     this.departure.settled();
   }
@@ -405,16 +431,16 @@ export class ClusterNode implements ClusterPort, Stage {
   execute(command: OperatorCommand): OperatorOutcome {
     const carryOut = (order: OperatorCommand): OperatorOutcome =>
       this.core.execute(this.#parts.clocks.clusterNow(), order, this.#outbox);
-    const outcome = this.durable?.execute(command, carryOut) ?? carryOut(command);
+    const outcome = this.features.execute(command, carryOut);
     this.#parts.instruments.cluster?.executed(command, outcome);
     this.settle();
     return outcome;
   }
 
   publish(sharded: boolean, channel: Uint8Array, message: Uint8Array): void {
-    const input = { kind: 'publish', sharded, channel, message } as const;
-    if (!this.durable?.holdsReplies) this.#input(input);
-    else this.durable.publish(channel.length + message.length, () => this.#input(input));
+    const send = (): void => this.#input({ kind: 'publish', sharded, channel, message });
+    const sizeBytes = channel.length + message.length;
+    if (!this.features.all.some((feature) => feature.holdPublished?.(sizeBytes, send))) send();
   }
 
   /** See `ClusterCore`. */
@@ -439,6 +465,14 @@ export class ClusterNode implements ClusterPort, Stage {
   follow(primary: NodeIndex): void {
     this.core.follow(this.#parts.clocks.clusterNow(), primary, this.#outbox);
     this.settle();
+  }
+
+  /** Sends a message of a feature. Returns false if that member is unknown, or cannot get one now. */
+  sendTo(member: string, type: number, payload: Uint8Array): boolean {
+    const node = this.topology.find(member);
+    if (node === NO_NODE) return false;
+    this.sendModule(node, { moduleId: MODULE_ID, type, payload });
+    return this.core.reachesOwnKind(node);
   }
 
   sendModule(node: NodeIndex, content: Omit<ModuleMessage, 'kind' | 'header'>): void {

@@ -4,7 +4,7 @@
 // changes of the cluster. This is safe for any length of time, because a crash brings back exactly what the other nodes were told.
 
 import type { Random } from '@slotmesh/machine';
-import { formatNodesConf, fromTopology } from '@slotmesh/nodes-conf';
+import { formatNodesConf, fromTopology, type NodesConf } from '@slotmesh/nodes-conf';
 import type { Topology } from '@slotmesh/topology';
 import type { FileLock, Host } from '../runtime/host.ts';
 import { type FileOwner, ReplacedFile } from '../runtime/replaced-file.ts';
@@ -13,8 +13,8 @@ import { type FileOwner, ReplacedFile } from '../runtime/replaced-file.ts';
 export interface TableFileListener extends Omit<FileOwner, 'content'> {
   /** The table is being formatted as it is now. */
   saving(): void;
-  /** So is the state of durable writes, which this returns; '' if there is none. */
-  savingDurable?(): string;
+  /** Returns what the file gets beside the table. */
+  additions?(): readonly (Partial<NodesConf> | undefined)[];
 }
 
 export class TableFile extends ReplacedFile {
@@ -46,11 +46,9 @@ export class TableFile extends ReplacedFile {
     this.attach({
       content: () => {
         listener.saving();
-        const durable = listener.savingDurable?.() ?? '';
+        const additions = listener.additions?.() ?? [];
         const conf = fromTopology(topology, { tlsCluster: this.tlsCluster });
-        return new TextEncoder().encode(
-          formatNodesConf(durable === '' ? conf : { ...conf, durable }),
-        );
+        return new TextEncoder().encode(formatNodesConf(Object.assign(conf, ...additions)));
       },
       saved: (position) => listener.saved(position),
       failed: (failure) => listener.failed(failure),

@@ -7,17 +7,24 @@
 import { AclError, DEFAULT_USER, formatAclFile, parseAclFile, type User } from '@slotmesh/acl';
 import type { AclFilePort } from '@slotmesh/commands';
 import { errorText, fileFailureText } from '../runtime/error-text.ts';
+import type { Host, Log } from '../runtime/host.ts';
 import { StartError } from '../runtime/start-error.ts';
-import type { ServerOptions } from '../server-parts.ts';
+import type { Config } from './config.ts';
 import { bytesOfText } from './declared-users.ts';
 
 const OVERRIDES = 'slotmesh-requirepass-overrides-aclfile';
 
+interface AclFileParts {
+  readonly host: Host;
+  readonly config: Config;
+  readonly log: Log;
+}
+
 export class AclFile implements AclFilePort {
-  readonly #options: ServerOptions;
+  readonly #options: AclFileParts;
   readonly #path: string;
 
-  constructor(options: ServerOptions, path: string) {
+  constructor(options: AclFileParts, path: string) {
     this.#options = options;
     this.#path = path;
   }

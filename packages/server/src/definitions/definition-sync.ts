@@ -1,17 +1,15 @@
 // Users and libraries of functions that are the same on all nodes: `cluster-sync-users` and `cluster-sync-functions`. This file turns
 // each kind on and off, and connects it to the bus. entries.ts has the rules, exchange.ts the protocol.
-//
-// The messages are those of a module. Only nodes of this project get them.
 
-import type { ModuleMessage } from '@slotmesh/cluster-bus';
-import type { ClusterCore } from '@slotmesh/cluster-core';
-import type { DefinitionKind, DefinitionStore, DefinitionsPort } from '@slotmesh/commands';
+import type { DefinitionKind, DefinitionStore, DefinitionsPort, Session } from '@slotmesh/commands';
+import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { InfoField } from '@slotmesh/metrics';
-import type { NodeIndex, Topology } from '@slotmesh/topology';
-import { type LinkId, NO_NODE, StatusBit } from '@slotmesh/topology';
-import { MODULE_ID, senderOf } from '../cluster/module-messages.ts';
+import { NO_NODE, StatusBit } from '@slotmesh/topology';
+import type { ClusterNode } from '../cluster/cluster-node.ts';
+import type { ClusterFeature } from '../cluster/features.ts';
 import type { Config } from '../config/config.ts';
 import type { HeldReplies } from '../replies/position-waits.ts';
+import type { ReplyBarrier, ReplySource } from '../replies/reply-barrier.ts';
 import { fileFailureText } from '../runtime/error-text.ts';
 import type { Guard } from '../runtime/guard.ts';
 import type { Heartbeat } from '../runtime/heartbeat.ts';
@@ -20,65 +18,66 @@ import { newRandom } from '../runtime/random.ts';
 import { ReplacedFile } from '../runtime/replaced-file.ts';
 import { StartError } from '../runtime/start-error.ts';
 import type { Entry } from './entries.ts';
-import {
-  type DefinitionMessage,
-  decodeMessage,
-  encodeMessage,
-  formatFile,
-  parseFile,
-} from './formats.ts';
+import { decodeMessage, encodeMessage, formatFile, parseFile } from './formats.ts';
+import { SYNC_DIRECTIVES } from './settings.ts';
 import { type Membership, SyncedDefinitions } from './synced-definitions.ts';
+import { UserStore } from './user-store.ts';
 
 /** The index of a kind is the type of its messages. */
 const DEFINITION_KINDS: readonly DefinitionKind[] = ['users', 'functions'];
-export const SYNC_DIRECTIVES: readonly string[] = ['cluster-sync-users', 'cluster-sync-functions'];
 
 /** A node that reaches no majority serves with the definitions that it has after this time, so that an operator can log in. */
 const COMPARE_MS_MAX = 5000;
 
-/** What the exchange needs of `ClusterNode`. */
-interface DefinitionCluster {
-  readonly topology: Topology;
-  readonly core: Pick<ClusterCore, 'withholdsData' | 'reachesOwnKind'>;
-  sendModule(node: NodeIndex, message: Omit<ModuleMessage, 'kind' | 'header'>): void;
-}
-
 export interface DefinitionSyncParts {
   readonly host: Host;
-  readonly config: Config;
   readonly log: Log;
-  readonly guard: Guard;
-  readonly heartbeat: Heartbeat;
-  readonly cluster: DefinitionCluster;
-  /** That of nodes.conf. */
-  readonly tablePath: string;
-  readonly stores: Readonly<Record<DefinitionKind, DefinitionStore>>;
-  /** {@link DefinitionSync.isComparing} has changed. */
-  readonly stateChanged: () => void;
+  readonly server: {
+    readonly config: Config;
+    readonly guard: Guard;
+    readonly heartbeat: Heartbeat;
+    readonly processor: CommandProcessor;
+    path(directive: string): string;
+  };
+  readonly cluster: ClusterNode;
+  readonly barrier: ReplyBarrier;
 }
 
-export class DefinitionSync implements DefinitionsPort, Membership {
+export class DefinitionSync implements ClusterFeature, ReplySource, DefinitionsPort, Membership {
+  readonly task = 'comparing users and functions';
+  readonly messageTypes: readonly number[] = [...DEFINITION_KINDS.keys()];
   isComparing = false;
   readonly #parts: DefinitionSyncParts;
+  readonly #config: Config;
+  /** That of nodes.conf. */
+  readonly #tablePath: string;
+  readonly #stores: Readonly<Record<DefinitionKind, DefinitionStore>>;
   readonly #synced = new Map<DefinitionKind, SyncedDefinitions>();
   /** A file outlasts the setting, so that it never has two writers. */
   readonly #files = new Map<DefinitionKind, ReplacedFile>();
-  readonly #onBeat = (): void => this.#update();
   #compareUntilMs: number = Number.POSITIVE_INFINITY;
   #isAwake = false;
   #isClosed = false;
 
   constructor(parts: DefinitionSyncParts) {
+    const { server, barrier } = parts;
     this.#parts = parts;
+    this.#config = server.config;
+    this.#tablePath = server.path('cluster-config-file');
+    this.#stores = {
+      users: new UserStore(server.config.users, () => this.shared('users')),
+      functions: server.processor.libraryStore(),
+    };
+    barrier.add(this);
   }
 
   // ---- life --------------------------------------------------------------------------------------------------------
 
   /** Reads the files, and loads their users. To be called before clients can connect. @throws StartError */
   open(): void {
-    const { config, log } = this.#parts;
+    const { log, server } = this.#parts;
     for (const kind of DEFINITION_KINDS) {
-      if (config.isOn(`cluster-sync-${kind}`)) this.#turnOn(kind, this.#read(kind));
+      if (this.#isOn(kind)) this.#turnOn(kind, this.#read(kind));
       else if (this.#isInUse(kind)) {
         log.warning(`cluster-sync-${kind} is no, so ${this.#pathOf(kind)} is emptied`);
         this.#turnOff(kind);
@@ -86,20 +85,16 @@ export class DefinitionSync implements DefinitionsPort, Membership {
     }
     this.isComparing = this.#synced.size > 0 && this.members().length > 0;
     for (const synced of this.#synced.values()) synced.update();
-    if (this.isComparing) this.#parts.stateChanged();
-    config.onChange(SYNC_DIRECTIVES, () => this.#settingsChanged());
+    if (this.isComparing) server.processor.stateChanged();
+    this.#config.onChange(SYNC_DIRECTIVES, () => this.#settingsChanged());
   }
 
-  /** The data are loaded, and the cluster's rules open links from now on. */
   start(): void {
     this.#compareUntilMs = this.#parts.host.time.monotonicMs() + COMPARE_MS_MAX;
-    this.#parts.heartbeat.add('comparing users and functions', this.#onBeat);
   }
 
-  /** Calls `done` when no file is being written. */
   close(done: () => void): void {
     this.#isClosed = true;
-    this.#parts.heartbeat.remove(this.#onBeat);
     let open = this.#files.size + 1;
     const closed = (): void => {
       if (--open === 0) done();
@@ -111,21 +106,25 @@ export class DefinitionSync implements DefinitionsPort, Membership {
   /** Another directive of the same CONFIG SET may still be refused, so nothing is turned off before the command is over. */
   #settingsChanged(): null {
     for (const kind of DEFINITION_KINDS) {
-      const isOn = this.#parts.config.isOn(`cluster-sync-${kind}`);
-      if (isOn && !this.#synced.has(kind)) this.#turnOn(kind, []);
+      if (this.#isOn(kind) && !this.#synced.has(kind)) this.#turnOn(kind, []);
     }
     this.#wake();
     return null;
   }
 
+  #isOn(kind: DefinitionKind): boolean {
+    return this.#config.isOn(`cluster-sync-${kind}`);
+  }
+
   #turnOn(kind: DefinitionKind, entries: readonly Entry[]): void {
-    const { host, log, stores, cluster } = this.#parts;
+    const { host, log, cluster } = this.#parts;
     const synced = new SyncedDefinitions({
-      ...{ kind, host, log, entries, store: stores[kind], file: this.#fileOf(kind) },
+      ...{ kind, host, log, entries, store: this.#stores[kind], file: this.#fileOf(kind) },
       // A write would move the offset by which such a primary compares itself with its replicas.
       mayApply: () => kind === 'users' || (!this.isComparing && !cluster.core.withholdsData),
       membership: this,
-      send: (member, message) => this.#send(kind, member, message),
+      send: (member, message) =>
+        cluster.sendTo(member, DEFINITION_KINDS.indexOf(kind), encodeMessage(message)),
       wake: () => this.#wake(),
     });
     this.#synced.set(kind, synced);
@@ -148,7 +147,7 @@ export class DefinitionSync implements DefinitionsPort, Membership {
   // ---- files -------------------------------------------------------------------------------------------------------
 
   #pathOf(kind: DefinitionKind): string {
-    return `${this.#parts.tablePath}.${kind}`;
+    return `${this.#tablePath}.${kind}`;
   }
 
   #fileOf(kind: DefinitionKind): ReplacedFile {
@@ -208,59 +207,47 @@ export class DefinitionSync implements DefinitionsPort, Membership {
     return this.#parts.cluster.core.reachesOwnKind(node);
   }
 
-  /** A batch of the cluster's rules is over. A reset, or a time as a replica, may be shorter than a beat. */
-  clusterChanged(): void {
+  /** A reset, or a time as a replica, may be shorter than a beat. */
+  settle(): void {
     if (this.#synced.size === 0) return;
     const { topology } = this.#parts.cluster;
     for (const synced of this.#synced.values()) synced.followMembership();
     if (topology.isReplica(topology.self)) this.#synced.get('functions')?.distrustStore();
   }
 
-  /** Takes a message after the cluster's rules have seen it. It counts only on a link that its sender has proven. */
-  receive(link: LinkId, module: ModuleMessage): void {
-    const { type, payload } = module;
-    const synced = type < DEFINITION_KINDS.length ? this.shared(DEFINITION_KINDS[type]) : null;
-    const member = senderOf(this.#parts.cluster.topology, link, module);
-    if (synced === null || member === null) return;
+  receive(member: string, type: number, payload: Uint8Array): void {
+    const synced = this.shared(DEFINITION_KINDS[type]);
+    if (synced === null) return;
     const message = decodeMessage(payload);
     if (message === null) this.#parts.log.verbose(`Bad message about definitions from ${member}`);
     else synced.receive(member, message);
     if (this.isComparing) this.#wake();
   }
 
-  #send(kind: DefinitionKind, member: string, message: DefinitionMessage): boolean {
-    const { cluster } = this.#parts;
-    const node = cluster.topology.find(member);
-    if (node === NO_NODE || !cluster.core.reachesOwnKind(node)) return false;
-    const type = DEFINITION_KINDS.indexOf(kind);
-    cluster.sendModule(node, { moduleId: MODULE_ID, type, payload: encodeMessage(message) });
-    return true;
-  }
-
   // ---- work --------------------------------------------------------------------------------------------------------
 
   #wake(): void {
     if (this.#isAwake) return;
-    const { host, guard, heartbeat } = this.#parts;
+    const { guard, heartbeat } = this.#parts.server;
     this.#isAwake = true;
     heartbeat.noteEvent();
-    host.time.soon(() => {
+    this.#parts.host.time.soon(() => {
       this.#isAwake = false;
-      guard.run('comparing users and functions', this.#onBeat);
+      guard.run(this.task, () => this.tick());
     });
   }
 
-  #update(): void {
+  tick(): void {
     if (this.#isClosed) return;
     for (const [kind, synced] of this.#synced) {
-      if (this.#parts.config.isOn(`cluster-sync-${kind}`)) synced.update();
+      if (this.#isOn(kind)) synced.update();
       else this.#turnOff(kind);
     }
     if (this.isComparing) this.#endComparison();
   }
 
   #endComparison(): void {
-    const { host, log, stateChanged } = this.#parts;
+    const { host, log, server } = this.#parts;
     const hasCompared = [...this.#synced.values()].every(({ exchange }) => exchange.hasCompared);
     if (!hasCompared) {
       if (host.time.monotonicMs() < this.#compareUntilMs) return;
@@ -268,20 +255,24 @@ export class DefinitionSync implements DefinitionsPort, Membership {
     }
     this.isComparing = false;
     for (const synced of this.#synced.values()) synced.update();
-    stateChanged();
+    server.processor.stateChanged();
   }
 
   // ---- what commands ask -------------------------------------------------------------------------------------------
 
   shared(kind: DefinitionKind): SyncedDefinitions | null {
-    return this.#parts.config.isOn(`cluster-sync-${kind}`)
-      ? (this.#synced.get(kind) ?? null)
-      : null;
+    return this.#isOn(kind) ? (this.#synced.get(kind) ?? null) : null;
   }
 
-  /** Has replies wait for the last change of these kinds. Returns how often they will be released or refused. */
-  hold(replies: HeldReplies, kinds: Iterable<DefinitionKind>): number {
-    const synced = [...kinds].flatMap((kind) => this.#synced.get(kind) ?? []);
+  isAwaited(session: Session): boolean {
+    return session.awaitedDefinitions !== null;
+  }
+
+  /** Has replies wait for the last change of each kind that the session has changed. */
+  hold(replies: HeldReplies, session: Session): number {
+    const kinds = [...(session.awaitedDefinitions ?? [])];
+    session.awaitedDefinitions = null;
+    const synced = kinds.flatMap((kind) => this.#synced.get(kind) ?? []);
     for (const one of synced) one.hold(replies);
     return synced.length;
   }

@@ -3,9 +3,8 @@
 //
 // A node that has never heard of a shard in this mode does nothing here.
 
-import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import type { OperatorCommand, OperatorOutcome, RoleEffect } from '@slotmesh/cluster-core';
-import type { DurableOrder } from '@slotmesh/commands';
+import type { DurableOrder, DurablePort } from '@slotmesh/commands';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import {
   Durability,
@@ -18,10 +17,9 @@ import {
 import { unreachable } from '@slotmesh/machine';
 import type { InfoField } from '@slotmesh/metrics';
 import type { SlotCommit } from '@slotmesh/migration';
-import { type LinkId, NO_NODE } from '@slotmesh/topology';
-import type { DurableHooks } from '../cluster/durable-hooks.ts';
-import { MODULE_ID, ModuleType, senderOf } from '../cluster/module-messages.ts';
-import type { LoadedData } from '../persistence/persistence.ts';
+import type { NodesConf } from '@slotmesh/nodes-conf';
+import type { ClusterFeature } from '../cluster/features.ts';
+import type { DataGuarantor, LoadedData } from '../persistence/persistence.ts';
 import { StartError, unsavedTable } from '../runtime/start-error.ts';
 import { type Acknowledges, DataIdentity, newDataId } from './data-identity.ts';
 import { EmptyShard } from './empty-shard.ts';
@@ -48,7 +46,11 @@ import { ShardFacts } from './shard-facts.ts';
 import { SlotMoves } from './slot-moves.ts';
 import { membersOnlyIn, stallOf, statusFields, wordChange } from './status.ts';
 
-export class DurableShard implements DurableHooks {
+const MESSAGE_TYPE = 2;
+
+export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort {
+  readonly task = 'keeping the records of shards';
+  readonly messageTypes: readonly number[] = [MESSAGE_TYPE];
   machine: Durability;
   readonly waits: MemberWaits;
   readonly moves: SlotMoves;
@@ -68,12 +70,12 @@ export class DurableShard implements DurableHooks {
   #isDue = false;
   #isClosed = false;
 
-  /** `saved` is the text in nodes.conf. @throws StartError */
-  constructor(parts: DurableParts, saved: string) {
-    const state = parseState(saved);
+  /** @throws StartError */
+  constructor(parts: DurableParts) {
+    const state = parseState(parts.file.loadedDurable);
     if (state === null) {
       throw new StartError(
-        `The pair slotmesh-durable in ${parts.server.path('cluster-config-file')} is damaged. Delete the file to start as a new node.`,
+        `The pair slotmesh-durable in ${parts.file.path} is damaged. Delete the file to start as a new node.`,
       );
     }
     this.#parts = parts;
@@ -85,6 +87,8 @@ export class DurableShard implements DurableHooks {
     this.#emptyShard = new EmptyShard(parts, this.#facts, this);
     this.moves = new SlotMoves(parts, this.#emptyShard, this);
     this.#watchSettings();
+    parts.barrier.add(this.waits);
+    parts.server.persistence.guarantor = this;
   }
 
   #newMachine(saved: readonly Register[]): Durability {
@@ -132,14 +136,12 @@ export class DurableShard implements DurableHooks {
       done(null);
       return;
     }
-    const { cluster, server } = this.#parts;
+    const { cluster, file } = this.#parts;
     this.#identity.renew();
-    cluster.saveThen((failure) =>
-      done(failure && unsavedTable(server.path('cluster-config-file'), failure)),
-    );
+    cluster.saveThen((failure) => done(failure && unsavedTable(file.path, failure)));
   }
 
-  close(isClean: boolean): void {
+  stop(isClean: boolean): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     if (this.holdsReplies) this.waits.abandon();
@@ -168,16 +170,17 @@ export class DurableShard implements DurableHooks {
 
   // ---- nodes.conf --------------------------------------------------------------------------------------------------
 
-  beginSave(): string {
+  saving(): Partial<NodesConf> {
     this.#step({ kind: 'saving' });
     this.#identity.beginSave();
-    return formatState({
+    const durable = formatState({
       registers: [...this.machine.registers.values()],
       kept: this.#identity.kept,
     });
+    return durable === '' ? {} : { durable };
   }
 
-  endSave(): void {
+  saved(): void {
     this.#step({ kind: 'saved' });
     this.#identity.endSave();
   }
@@ -199,11 +202,8 @@ export class DurableShard implements DurableHooks {
     this.#emptyShard.tick();
   }
 
-  receive(link: LinkId, module: ModuleMessage): void {
-    if (module.type !== ModuleType.durability) return;
-    const from = senderOf(this.#parts.cluster.topology, link, module);
-    if (from === null) return;
-    const message = parseMessage(new TextDecoder().decode(module.payload));
+  receive(from: string, _type: number, payload: Uint8Array): void {
+    const message = parseMessage(new TextDecoder().decode(payload));
     if (message === null) this.#parts.log.verbose(`Bad message about durable writes from ${from}`);
     else this.#step({ kind: 'message', from, message });
   }
@@ -212,8 +212,10 @@ export class DurableShard implements DurableHooks {
     if (this.holdsReplies) this.waits.advance();
   }
 
-  publish(sizeBytes: number, send: () => void): void {
+  holdPublished(sizeBytes: number, send: () => void): boolean {
+    if (!this.holdsReplies) return false;
     this.waits.publish(sizeBytes, send);
+    return true;
   }
 
   /** Hot path in the mode. */
@@ -253,13 +255,13 @@ export class DurableShard implements DurableHooks {
   #carryOut(effect: DurabilityEffect): void {
     const { cluster, server, log } = this.#parts;
     switch (effect.kind) {
-      case 'send': {
-        const node = cluster.topology.find(effect.to);
-        if (node === NO_NODE) break;
-        const payload = new TextEncoder().encode(formatMessage(effect.message));
-        cluster.sendModule(node, { moduleId: MODULE_ID, type: ModuleType.durability, payload });
+      case 'send':
+        cluster.sendTo(
+          effect.to,
+          MESSAGE_TYPE,
+          new TextEncoder().encode(formatMessage(effect.message)),
+        );
         break;
-      }
       case 'persist':
         cluster.save();
         break;
@@ -309,7 +311,7 @@ export class DurableShard implements DurableHooks {
     if (holdsReplies) server.replication.startCounting();
     this.holdsReplies = holdsReplies;
     this.isDown = isDown;
-    barrier.members = holdsReplies ? this.waits : null;
+    barrier.limitsBytes = holdsReplies;
     server.processor.stateChanged();
   }
 

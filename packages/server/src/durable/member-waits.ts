@@ -6,7 +6,7 @@
 import type { Session } from '@slotmesh/commands';
 import { SyncedOffset } from '@slotmesh/replication';
 import { type HeldReplies, PositionWaits } from '../replies/position-waits.ts';
-import type { MemberProgress } from '../replies/reply-barrier.ts';
+import type { ReplySource } from '../replies/reply-barrier.ts';
 import type { Acknowledges } from './data-identity.ts';
 import type { DurableParts } from './parts.ts';
 
@@ -15,12 +15,13 @@ const PUBLISHED_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The state of the rules. */
 export interface ShardProgress {
+  readonly holdsReplies: boolean;
   readonly safeOffset: number;
   readonly isDown: boolean;
   readonly acknowledges: Acknowledges;
 }
 
-export class MemberWaits implements MemberProgress {
+export class MemberWaits implements ReplySource {
   /** How many connections were closed, because their replies could not become safe. */
   closedCount = 0;
   readonly #parts: DurableParts;
@@ -42,6 +43,7 @@ export class MemberWaits implements MemberProgress {
   }
 
   notePush(session: Session): void {
+    if (!this.#shard.holdsReplies) return;
     const { replication } = this.#parts.server;
     // A replica's handshake must not wait for that replica.
     if (this.#shard.isDown || replication.isReplicaConnection(session)) return;
@@ -51,10 +53,17 @@ export class MemberWaits implements MemberProgress {
     session.awaitedOffset = Math.max(session.awaitedOffset, offset);
   }
 
-  hold(replies: HeldReplies, offset: number): boolean {
-    if (offset <= this.#releasedOffset || offset <= this.#safeOffset()) return false;
+  isAwaited(session: Session): boolean {
+    return session.awaitedOffset > 0;
+  }
+
+  hold(replies: HeldReplies, session: Session): number {
+    const offset = session.awaitedOffset;
+    session.awaitedOffset = 0;
+    if (!this.#shard.holdsReplies) return 0;
+    if (offset <= this.#releasedOffset || offset <= this.#safeOffset()) return 0;
     this.#replies.hold(replies, offset, true);
-    return true;
+    return 1;
   }
 
   /** Calls `send` when all writes so far are safe: the message may announce one of them. */

@@ -77,7 +77,22 @@ export interface LoadedData {
   readonly isAppended?: boolean;
 }
 
+/** A part that promises other nodes what the data and their files contain, as durable writes do. */
+export interface DataGuarantor {
+  /** A crash would bring a former promise back, so the present data must not reach the append-only file yet. */
+  readonly isFormerIdSaved: boolean;
+  /** Returns true if the guarantor decides whether this node has its shard's data, so that no offsets have to be compared. */
+  dataLoaded(data: LoadedData | null): boolean;
+  /** The start has found no append-only file. Calls `done` when it may create one, or with why it must not. */
+  appendFileMissing(done: (error: Error | null) => void): void;
+  /** The data are about to be replaced or deleted. */
+  dataDiscarded(): void;
+  /** More of the append-only file is on the disk. */
+  fileSynced(): void;
+}
+
 export class Persistence implements PersistencePort {
+  guarantor: DataGuarantor | null = null;
   /** The server is shutting down, so `rdb-key-save-delay` does not apply. */
   isEnding = false;
   /** The replication history in the last snapshot of a shutdown. A replica can still be promoted afterwards, which gives it a new one. */

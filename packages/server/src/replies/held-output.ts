@@ -1,4 +1,4 @@
-// The replies of one client that wait for the disk, in their order. Each part waits for its own position, so a client that never
+// The replies of one client that are held, in their order. Each part waits for its own position, so a client that never
 // stops sending still gets its earlier replies.
 
 import type { Session } from '@slotmesh/commands';
@@ -7,7 +7,7 @@ import type { ReplyBarrier } from './reply-barrier.ts';
 
 class Part implements HeldReplies {
   readonly pieces: Uint8Array[] = [];
-  /** The files that it still waits for. */
+  /** The sources that it still waits for. */
   holds = 0;
   readonly #client: HeldReplies;
 

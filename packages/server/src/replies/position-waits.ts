@@ -1,4 +1,4 @@
-// The replies that wait for one file. Its changes are numbered, and each position stands for everything up to it.
+// The replies that wait for one source. Its changes are numbered, and each position stands for everything up to it.
 
 /** Replies that wait. */
 export interface HeldReplies {

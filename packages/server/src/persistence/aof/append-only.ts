@@ -31,8 +31,6 @@ export interface AppendOnlyParts extends Omit<WritePathParts, 'time' | 'overflow
   readonly isTorn: () => boolean;
   /** Replicas may have more than the data that were loaded after a crash, so the next start must not take them for complete. */
   readonly withholdsData: () => boolean;
-  /** The start has found no file. It creates one when `done` is called with null. */
-  readonly missing: (done: (error: Error | null) => void) => void;
 }
 
 type Loaded = (error: StartError | null, loaded: LoadedData | null) => void;
@@ -230,7 +228,8 @@ export class AppendOnly implements AppendOnlyPort {
   }
 
   get #hasSoundData(): boolean {
-    return !this.#parts.persistence.isLoading && !this.#parts.isTorn();
+    const { isLoading, guarantor } = this.#parts.persistence;
+    return !isLoading && !this.#parts.isTorn() && !guarantor?.isFormerIdSaved;
   }
 
   /** Two snapshots at once would compete for the disk. */
@@ -349,7 +348,8 @@ export class AppendOnly implements AppendOnlyPort {
       yield* this.#load(recovery, files);
       return;
     }
-    yield* waitFor(this.#parts.missing);
+    const { guarantor } = persistence;
+    if (guarantor !== null) yield* waitFor((done) => guarantor.appendFileMissing(done));
     yield* recovery.setUnlistedAside();
     yield* waitFor((done) =>
       loadRdb((error, loaded) => {

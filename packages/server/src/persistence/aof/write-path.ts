@@ -7,11 +7,11 @@
 // Only the clients that wait for a reply notice a slow disk. If too many bytes wait, writes are paused.
 
 import type { AofHistory } from '@slotmesh/aof';
-import type { ReplicationFeed } from '@slotmesh/commands';
+import type { ReplicationFeed, Session } from '@slotmesh/commands';
 import type { CommandProcessor } from '@slotmesh/commands/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { type HeldReplies, PositionWaits } from '../../replies/position-waits.ts';
-import type { FileProgress } from '../../replies/reply-barrier.ts';
+import type { ReplySource } from '../../replies/reply-barrier.ts';
 import type { Clocks } from '../../runtime/clocks.ts';
 import { errorText, fileFailureText } from '../../runtime/error-text.ts';
 import type { Heartbeat } from '../../runtime/heartbeat.ts';
@@ -40,8 +40,6 @@ export interface WritePathParts {
   readonly turn: Turn;
   readonly heartbeat: Heartbeat;
   readonly processor: () => CommandProcessor;
-  /** The replies that wait for the file. */
-  readonly waits: () => PositionWaits;
   readonly history: () => AofHistory | null;
   readonly isReplica: () => boolean;
   /** This replica is about to replace its primary, and waits until it has synced everything. */
@@ -52,7 +50,7 @@ export interface WritePathParts {
   readonly overflowed: () => void;
 }
 
-export class WritePath implements ReplicationFeed, FileProgress, Stage, AppenderOwner {
+export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderOwner {
   readonly time: HostTime;
   readonly history: () => AofHistory | null;
   /** `appendonly yes`. */
@@ -77,6 +75,7 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   #released = 0;
   /** Files that get no more commands and are not closed yet, the oldest first. */
   readonly #retired: Appender[] = [];
+  readonly #waits = new PositionWaits();
   /** Replies that wait for an fsync under any policy, and the position of the last of them. */
   readonly #syncWaits = new PositionWaits();
   #urgentPosition = -1;
@@ -88,10 +87,6 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
     this.time = parts.time;
     this.history = parts.history;
     parts.turn.setStage('appendOnly', this);
-  }
-
-  get releasedPosition(): number {
-    return this.#isPromised ? this.#released : this.position;
   }
 
   get isPromised(): boolean {
@@ -160,15 +155,6 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
     if (oldest !== null) this.progressed(oldest);
   }
 
-  holdUnsynced(replies: HeldReplies, position: number): boolean {
-    if (!this.#isPromised || position <= this.syncedPosition) return false;
-    this.#syncWaits.hold(replies, position, true);
-    this.#urgentPosition = Math.max(this.#urgentPosition, position);
-    this.isPending = true;
-    this.#parts.turn.schedule();
-    return true;
-  }
-
   #pause(on: boolean): void {
     if (this.#isPaused === on) return;
     this.#isPaused = on;
@@ -177,6 +163,29 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
       log.warning('The disk is too slow for the append-only file: writes are paused');
       processor().pauseWrites('disk');
     } else processor().resumeWrites('disk');
+  }
+
+  // ---- replies -----------------------------------------------------------------------------------------------------
+
+  isAwaited({ awaitedPosition, awaitsSync }: Session): boolean {
+    return awaitsSync || (this.#isPromised && awaitedPosition > this.#released);
+  }
+
+  hold(replies: HeldReplies, session: Session): number {
+    const { awaitedPosition: position, awaitsSync } = session;
+    session.awaitsSync = false;
+    if (awaitsSync && this.#isPromised && position > this.syncedPosition) {
+      this.#syncWaits.hold(replies, position, true);
+      this.#urgentPosition = Math.max(this.#urgentPosition, position);
+      this.isPending = true;
+      this.#parts.turn.schedule();
+    } else if (this.isAwaited(session)) this.#waits.hold(replies, position, true);
+    else return 0;
+    return 1;
+  }
+
+  notePush(session: Session): void {
+    if (this.holdsReads && !session.isReplica) session.awaitedPosition = this.position;
   }
 
   // ---- files -------------------------------------------------------------------------------------------------------
@@ -234,7 +243,7 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
     this.#isPromised = false;
     this.failure = null;
     this.#pause(false);
-    this.#parts.waits().saved(this.position);
+    this.#waits.saved(this.position);
     this.#syncWaits.saved(this.position);
   }
 
@@ -270,7 +279,7 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
   #release(position: number): void {
     if (position <= this.#released) return;
     this.#released = position;
-    this.#parts.waits().saved(position);
+    this.#waits.saved(position);
   }
 
   /**
@@ -286,7 +295,7 @@ export class WritePath implements ReplicationFeed, FileProgress, Stage, Appender
     this.#syncWaits.failed();
     const oldest = this.retired ?? this.appender;
     if (oldest?.isListed && !this.#isLagging(oldest)) this.#release(this.position);
-    else this.#parts.waits().failed();
+    else this.#waits.failed();
   }
 
   #setFailure(failure: string | null): void {
