@@ -14,7 +14,9 @@ export type FolderOrder = Readonly<Record<string, readonly string[]>>;
 const SERVICES = ['bytes', 'names', 'sessions', 'ports', 'services'];
 const ENGINE = [...SERVICES, 'data', 'dataset', 'migration', 'engine'];
 
-/** By the directory of a package. docs/internals/data.md says what the folders of `commands` hold. */
+const BASE = ['runtime', 'config', 'replies', 'security'];
+
+/** By the directory of a package. data.md and node.md of docs/internals say what the folders hold. */
 export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map([
   [
     'packages/commands',
@@ -34,11 +36,27 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map([
       operators: [...ENGINE, 'scripting', 'generic'],
     },
   ],
+  [
+    'packages/server',
+    {
+      runtime: [],
+      replies: [],
+      config: ['runtime'],
+      security: ['runtime', 'config'],
+      upkeep: ['runtime'],
+      persistence: ['runtime', 'config', 'replies'],
+      clients: BASE,
+      cluster: BASE,
+      replication: [...BASE, 'clients', 'persistence'],
+      migration: [...BASE, 'clients', 'cluster'],
+      definitions: [...BASE, 'cluster'],
+      durable: [...BASE, 'cluster', 'persistence', 'replication', 'migration'],
+    },
+  ],
 ]);
 
 /** Imports that still break the table, as a file and the folder that it imports. Add none. */
 const KNOWN_BREAKS: ReadonlySet<string> = new Set([
-  'packages/commands/src/sessions/session.ts ports',
   'packages/commands/src/dataset/dumps.ts engine',
   'packages/commands/src/dataset/index.ts engine',
   'packages/commands/src/dataset/collections/stream-commands.ts types',

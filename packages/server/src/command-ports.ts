@@ -16,7 +16,6 @@ import { type Shutdown, shutdownRequest } from './shutdown.ts';
 import type { KeyUpkeep } from './upkeep/key-upkeep.ts';
 import type { TrafficRates } from './upkeep/traffic-rates.ts';
 
-/** The functions return parts that are made after the ports. */
 export interface CommandPortsParts {
   readonly server: ServerParts;
   readonly options: ServerOptions;
@@ -24,9 +23,10 @@ export interface CommandPortsParts {
   readonly aclFile: AclFilePort | null;
   readonly transfers: KeyTransfers;
   readonly appendOnly: AppendOnly;
+  /** It is made after the ports. */
   readonly shutdown: () => Shutdown;
-  readonly upkeep: () => KeyUpkeep;
-  readonly rates: () => TrafficRates;
+  readonly upkeep: KeyUpkeep;
+  readonly rates: TrafficRates;
 }
 
 export function commandPorts(parts: CommandPortsParts): Ports {
@@ -108,7 +108,7 @@ function facts({
   shutdown,
 }: CommandPortsParts): Omit<ReturnType<Ports['server']['facts']>, 'runId' | 'startedAtMs'> {
   const { traffic } = server.clients;
-  const { perSecond } = rates();
+  const { perSecond } = rates;
   return {
     ...options.host.process.facts(),
     tcpPort: server.port,
@@ -132,7 +132,7 @@ function facts({
     inputLimitCloses: traffic.inputLimitCloses,
     outputLimitCloses: traffic.outputLimitCloses,
     shutdownInMs: shutdown().waitLeftMs,
-    upkeep: upkeep().facts(),
+    upkeep: upkeep.facts(),
     inputBytesPerSecond: perSecond.inputBytes,
     outputBytesPerSecond: perSecond.outputBytes,
     commandsPerSecond: perSecond.commands,
@@ -143,8 +143,8 @@ function facts({
 
 function resetStats({ server, upkeep, rates }: CommandPortsParts): void {
   Object.assign(server.clients.traffic, noTraffic());
-  upkeep().resetCounts();
-  rates().reset();
+  upkeep.resetCounts();
+  rates.reset();
 }
 
 function restart(

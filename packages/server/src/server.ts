@@ -88,8 +88,14 @@ export class Server implements ServerParts {
     this.clocks = new Clocks(host.time);
     this.turn = new Turn(host.time, this.guard);
     this.heartbeat = new Heartbeat(host.time, this.guard, () => this.#idleIntervalMs());
+    const { guard, clocks, turn, heartbeat } = this;
+    const runtime = { host, time: host.time, config, log, guard, clocks, turn, heartbeat };
+    const snapshotTime = instruments.snapshotTime ?? host.time;
+    const withholdsData = (): boolean => this.#cluster?.core.withholdsData ?? false;
+
+    // Each part gets those that exist already. A function stands for a part that is made later.
     this.security = new LinkSecurity({
-      ...{ host, config, log },
+      ...runtime,
       secretsChanged: () => {
         host.network.listen(this.#services());
         this.clients.closeRefusedNodes();
@@ -102,10 +108,7 @@ export class Server implements ServerParts {
       hashKey: newHashKey(host, config.text('hash-seed')),
     });
     this.persistence = new Persistence({
-      host,
-      config,
-      log,
-      clocks: this.clocks,
+      ...runtime,
       keyspace: this.keyspace,
       databases: () => this.processor.dataset.databases,
       bySlot: isCluster,
@@ -117,36 +120,26 @@ export class Server implements ServerParts {
       changed: () => this.processor.stateChanged(),
     });
     this.#appendOnly = new AppendOnly({
-      host,
-      config,
-      log,
-      clocks: this.clocks,
-      turn: this.turn,
-      heartbeat: this.heartbeat,
+      ...runtime,
       persistence: this.persistence,
       processor: () => this.processor,
       history: () => this.replication.savedHistory(),
       isReplica: () => this.replication.role === 'replica',
       isTorn: () => this.replication.isTorn,
       isTakingOver: () => this.#cluster?.core.isTakingOver ?? false,
-      withholdsData: () => this.#cluster?.core.withholdsData ?? false,
+      withholdsData,
       synced: () => {
         this.processor.fileSynced();
         this.replication.fileSynced();
         this.persistence.guarantor?.fileSynced();
       },
-      snapshotTime: instruments.snapshotTime ?? host.time,
+      snapshotTime,
     });
     this.#barrier.add(this.#appendOnly.feed);
     this.replication = new NodeReplication({
+      ...runtime,
       host: this.security.hostFor('tls-replication'),
-      config,
-      log,
-      turn: this.turn,
-      heartbeat: this.heartbeat,
-      clocks: this.clocks,
       random: newRandom(host),
-      guard: this.guard,
       persistence: this.persistence,
       appendOnly: this.#appendOnly,
       dataReplaced: () => {
@@ -159,15 +152,15 @@ export class Server implements ServerParts {
         const topology = this.#cluster?.topology;
         return topology === undefined ? null : topology.idOf(topology.self);
       },
-      withholdsData: () => this.#cluster?.core.withholdsData ?? false,
+      withholdsData,
       nextClientId: () => this.clients.nextId(),
       watcher: instruments.data ?? null,
       streamBlockBytes: instruments.streamBlockBytes,
-      snapshotTime: instruments.snapshotTime ?? host.time,
+      snapshotTime,
     });
     this.#transfers = new KeyTransfers(this.security.hostFor('tls-cluster'));
     this.exports = new SlotExports({
-      ...{ config, log, heartbeat: this.heartbeat },
+      ...runtime,
       host: this.security.hostFor('tls-replication'),
       cluster: () => this.#cluster as ClusterNode,
       readSlots: (slots) => this.processor.readSlots(slots),
@@ -176,6 +169,22 @@ export class Server implements ServerParts {
         return listConnection({ ...entry, processor: this.processor }, connection, killed);
       },
     });
+    this.#upkeep = new KeyUpkeep({
+      ...runtime,
+      keyspace: this.keyspace,
+      expires: () => this.processor.dataset.expiresKeys,
+      expired: (tookMs) => this.processor.noteLatency('expire-cycle', tookMs),
+      evict: () => this.processor.dataset.evictKeys(),
+      limitGarbage: (bytes) => host.process.limitGarbage?.(bytes),
+      deleteLeavingKeys: (limit) => this.processor.moves.leavingSlots.deleteSome(limit),
+    });
+    this.#rates = new TrafficRates(host.time, () => ({
+      inputBytes: this.clients.traffic.inputBytes,
+      outputBytes: this.clients.traffic.outputBytes,
+      commands: this.processor.stats.commandsProcessed,
+      replicationInputBytes: this.replication.inputBytes,
+      replicationOutputBytes: this.replication.outputBytes,
+    }));
     this.#aclFile =
       config.text('aclfile') === '' ? null : new AclFile(options, this.path('aclfile'));
     this.#ports = commandPorts({
@@ -186,52 +195,28 @@ export class Server implements ServerParts {
       transfers: this.#transfers,
       appendOnly: this.#appendOnly,
       shutdown: () => this.#shutdown,
-      upkeep: () => this.#upkeep,
-      rates: () => this.#rates,
+      upkeep: this.#upkeep,
+      rates: this.#rates,
     });
     this.processor = new CommandProcessor(this.#ports, instruments.commands);
     this.replication.attach(this.processor);
     this.#shutdown = new Shutdown({
-      time: host.time,
-      config,
-      log,
+      ...runtime,
       processor: this.processor,
       persistence: this.persistence,
       appendOnly: this.#appendOnly,
       replication: this.replication,
     });
-    this.#upkeep = new KeyUpkeep({
-      time: host.time,
-      keyspace: this.keyspace,
-      guard: this.guard,
-      expires: () => this.processor.dataset.expiresKeys,
-      expired: (tookMs) => this.processor.noteLatency('expire-cycle', tookMs),
-      evict: () => this.processor.dataset.evictKeys(),
-      limitGarbage: (bytes) => host.process.limitGarbage?.(bytes),
-      deleteLeavingKeys: (limit) => this.processor.moves.leavingSlots.deleteSome(limit),
-    });
     this.clients = new Clients({
-      config,
+      ...runtime,
       processor: this.processor,
-      clocks: this.clocks,
-      time: host.time,
       auth: this.#ports.auth,
-      turn: this.turn,
       replicas: this.replication,
       barrier: this.#barrier,
       security: this.security,
       clusterConnections: () => this.#cluster?.connectionCount ?? null,
       memoryBudgetBytes: host.process.memoryBudgetBytes,
-      heartbeat: this.heartbeat,
-      log,
     });
-    this.#rates = new TrafficRates(host.time, () => ({
-      inputBytes: this.clients.traffic.inputBytes,
-      outputBytes: this.clients.traffic.outputBytes,
-      commands: this.processor.stats.commandsProcessed,
-      replicationInputBytes: this.replication.inputBytes,
-      replicationOutputBytes: this.replication.outputBytes,
-    }));
   }
 
   /** The port for clients: `port`, or `tls-port` if that is the only one. */
