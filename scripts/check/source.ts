@@ -1,6 +1,7 @@
 // A source file as the checks see it: its syntax tree, and what it imports. The tree comes from a real parser, so
 // comments and strings never look like code.
 
+import { posix } from 'node:path';
 import { parseSync } from 'vite';
 import type { Finding } from './finding.ts';
 
@@ -30,14 +31,17 @@ export interface SourceFile {
   lineOf(node: SyntaxNode): number;
 }
 
+/** The entries that a package may have besides its root. Each is a folder of `src` with an index. */
+const SUBPATH = /\/(testing|operator|internal)$/;
+
 /** Whether a file lists the names of an entry: `src/index.ts` those of the package, `src/testing/index.ts` those of `./testing`. */
 export function isEntry(path: string): boolean {
-  return /\/src\/((testing|operator|internal)\/)?index\.ts$/.test(path);
+  return path.endsWith('/index.ts') && posix.dirname(path).replace(SUBPATH, '').endsWith('/src');
 }
 
-/** The package that a specifier names: `@slotmesh/gossip` for `@slotmesh/gossip/internal`. */
+/** The package of an entry: `@slotmesh/gossip` for `@slotmesh/gossip/internal`. Any other specifier is returned as it is. */
 export function packageOf(specifier: string): string {
-  return specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
+  return specifier.replace(SUBPATH, '');
 }
 
 /** Parses a file; throws with path and line where it is not TypeScript. */
