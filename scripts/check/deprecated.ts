@@ -1,32 +1,33 @@
 // Adapters for earlier releases are in folders named `deprecated`. Current code does not use them, so each can be deleted alone.
+// Where an entry exports an adapter under the name of the real class, the other packages import the class from the entry `internal`.
 
 import { posix } from 'node:path';
 import type { Finding } from './finding.ts';
-import { findingAt, isNode, type SourceFile, type SyntaxNode } from './source.ts';
+import { findingAt, isEntry, isNode, type SourceFile, type SyntaxNode } from './source.ts';
 import type { Package } from './workspace.ts';
 
 /** Where a package meets its users: the lists of exports, and the simulator's command line. */
-const ENTRY = /\/src\/(index|testing\/index|cli\/main)\.ts$/;
+const meetsUsers = (path: string): boolean =>
+  (isEntry(path) && !path.includes('/internal/')) || path.endsWith('/src/cli/main.ts');
 
 const isAdapter = (path: string): boolean => path.includes('/deprecated/');
 
 /** `upgrading`: the text of docs/upgrading.md, which has to name everything that is deprecated. */
 export function checkDeprecated(packages: readonly Package[], upgrading: string): Finding[] {
-  const deprecated = new Map(
-    packages.map(({ name, sources }) => [
-      name,
-      sources.filter(({ path }) => isAdapter(path)).flatMap(deprecatedNames),
-    ]),
-  );
+  const adapters = new Map(packages.flatMap(adaptersByEntry));
   const documented = new Set(upgrading.match(/\w+/g));
-  const undocumented = [...deprecated].flatMap(([owner, names]) =>
-    names.filter((name) => !documented.has(name)).map((name) => `${name} of ${owner}`),
+  const undocumented = packages.flatMap(({ name: owner, sources }) =>
+    sources
+      .filter(({ path }) => isAdapter(path))
+      .flatMap(deprecatedNames)
+      .filter((name) => !documented.has(name))
+      .map((name) => `${name} of ${owner}`),
   );
   return [
     ...packages
       .flatMap(({ sources }) => sources)
-      .filter(({ path }) => !isAdapter(path) && !ENTRY.test(path))
-      .flatMap((file) => checkImports(file, deprecated)),
+      .filter(({ path }) => !isAdapter(path) && !meetsUsers(path))
+      .flatMap((file) => checkImports(file, adapters)),
     ...undocumented.map((name) => ({
       file: 'docs/upgrading.md',
       line: 0,
@@ -35,17 +36,54 @@ export function checkDeprecated(packages: readonly Package[], upgrading: string)
   ];
 }
 
-function checkImports(file: SourceFile, deprecated: ReadonlyMap<string, string[]>): Finding[] {
+/** What an entry exports from `deprecated`, by the exported name: something deprecated, or an adapter of something current. */
+type Adapters = ReadonlyMap<string, 'deprecated' | 'an adapter'>;
+
+/** By the specifier of each entry, such as `@slotmesh/node/testing`. */
+function adaptersByEntry({ name, sources }: Package): [string, Adapters][] {
+  const deprecated = sources.filter(({ path }) => isAdapter(path)).flatMap(deprecatedNames);
+  return sources
+    .filter(({ path }) => isEntry(path))
+    .map((entry) => [
+      name + posix.dirname(entry.path).replace(/^.*\/src/, ''),
+      new Map(
+        linksOf(entry)
+          .filter(({ from }) => isAdapter(from))
+          .flatMap(({ names }) => names)
+          .map(({ there, here }) => [
+            here,
+            deprecated.includes(there) ? 'deprecated' : 'an adapter',
+          ]),
+      ),
+    ]);
+}
+
+function checkImports(file: SourceFile, adapters: ReadonlyMap<string, Adapters>): Finding[] {
+  return linksOf(file).flatMap(({ node, from, names }) => {
+    if (isAdapter(from)) return [findingAt(file, node, `current code imports '${from}'`)];
+    return names.flatMap(({ there }) => {
+      const kind = adapters.get(from)?.get(there);
+      return kind === undefined ? [] : [findingAt(file, node, `${there} of ${from} is ${kind}`)];
+    });
+  });
+}
+
+/** An import or a re-export, with each name as the other module has it, and as this one has it. */
+interface Link {
+  readonly node: SyntaxNode;
+  readonly from: string;
+  readonly names: readonly { readonly there: string; readonly here: string }[];
+}
+
+function linksOf(file: SourceFile): Link[] {
   return (file.program.body as SyntaxNode[]).flatMap((node) => {
     if (!isNode(node.source)) return [];
-    const from = String(node.source.value);
-    if (from.startsWith('.') && isAdapter(posix.join(posix.dirname(file.path), from))) {
-      return [findingAt(file, node, `current code imports '${from}'`)];
-    }
-    return ((node.specifiers ?? []) as { imported?: SyntaxNode; local: SyntaxNode }[])
-      .map(({ imported, local }) => String((imported ?? local).name))
-      .filter((name) => deprecated.get(from)?.includes(name))
-      .map((name) => findingAt(file, node, `${name} of ${from} is deprecated`));
+    const specifiers = (node.specifiers ?? []) as Record<string, SyntaxNode>[];
+    const names = specifiers.map(({ imported, local, exported }) => ({
+      there: String((imported ?? local).name),
+      here: String((exported ?? local).name),
+    }));
+    return [{ node, from: String(node.source.value), names }];
   });
 }
 

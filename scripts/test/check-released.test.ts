@@ -220,14 +220,13 @@ it('lets an exception excuse one subject of one release, and only while it is br
   ]);
 });
 
+const sourcesOf = (name: string, files: Record<string, string>) =>
+  ({
+    name,
+    sources: Object.entries(files).map(([path, text]) => parseSource(`${name}/src/${path}`, text)),
+  }) as unknown as Package;
+
 it('keeps current code away from adapters, and has them documented', () => {
-  const sourcesOf = (name: string, files: Record<string, string>) =>
-    ({
-      name,
-      sources: Object.entries(files).map(([path, text]) =>
-        parseSource(`${name}/src/${path}`, text),
-      ),
-    }) as unknown as Package;
   const packages = [
     sourcesOf('a', {
       'index.ts': "export { old, both } from './deprecated/old.ts';",
@@ -240,7 +239,31 @@ it('keeps current code away from adapters, and has them documented', () => {
   ];
   expect(checkDeprecated(packages, '`older`').map(({ message }) => message)).toEqual([
     "current code imports './deprecated/old.ts'",
+    'both of a is an adapter',
     'old of a is deprecated',
     'does not list the deprecated old of a',
+  ]);
+});
+
+it('sees an adapter that is exported under the name of the real class', () => {
+  const packages = [
+    sourcesOf('a', {
+      'index.ts': `export { PublicCore as Core } from './deprecated/core.ts';
+        export { other } from './core.ts';`,
+      'testing/index.ts': "export { old as start } from '../deprecated/core.ts';",
+      'internal/index.ts': `export { Core } from '../core.ts';
+        export { old } from '../deprecated/core.ts';`,
+      'deprecated/core.ts': `export class PublicCore extends Core {}
+        /** @deprecated */ export const old = 1;`,
+    }),
+    sourcesOf('b', {
+      'right.ts': "import { other } from 'a'; import { Core } from 'a/internal';",
+      'wrong.ts': "import type { Core as Mine } from 'a'; export { start } from 'a/testing';",
+    }),
+  ];
+  expect(checkDeprecated(packages, 'old').map(({ file, message }) => [file, message])).toEqual([
+    ['a/src/internal/index.ts', "current code imports '../deprecated/core.ts'"],
+    ['b/src/wrong.ts', 'Core of a is an adapter'],
+    ['b/src/wrong.ts', 'start of a/testing is deprecated'],
   ]);
 });

@@ -4,7 +4,8 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
-import { type Listener, Logger, type LogLevel, listenUnix, logWriter } from '@slotmesh/io';
+import { type Listener, Logger, type LogLevel, logWriter } from '@slotmesh/io';
+import { listenUnix } from '@slotmesh/io/internal';
 import { type ElectionPolicy, errorText, Server, StartError } from '@slotmesh/server';
 import type { Config } from './config/config.ts';
 import { backlogMax, warnOfBacklog } from './host/backlog.ts';

@@ -2,13 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
-import {
-  Connection,
-  type Listener,
-  type Logger,
-  listenForSockets,
-  StatusServer,
-} from '@slotmesh/io';
+import { type Listener, type Logger, listenForSockets, StatusServer } from '@slotmesh/io';
+import { Connection } from '@slotmesh/io/internal';
 import { refuseClient } from '@slotmesh/proxy-core';
 import { resolveBind } from './host/resolve-bind.ts';
 import { loadTls } from './host/tls.ts';

@@ -5,12 +5,12 @@ import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { Failover, factsWithoutData } from '@slotmesh/failover';
 import {
-  Gossip,
   type IgnoredReason,
   isInbound,
   type MessageCounts,
   type ShareEntry,
 } from '@slotmesh/gossip';
+import { Gossip } from '@slotmesh/gossip/internal';
 import type { EffectSink, Millis, Random, StateMachine, WithDefaults } from '@slotmesh/machine';
 import {
   checkInvariants,
@@ -259,6 +259,11 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   /** Whether this primary started without all its data and leaves its place to its replicas. It then {@link withholdsData}. */
   get hasSteppedDown(): boolean {
     return this.#gossip.hasSteppedDown;
+  }
+
+  /** @deprecated Use {@link hasSteppedDown}. */
+  isSilent(_nowMs: Millis): boolean {
+    return this.hasSteppedDown;
   }
 
   /** Makes this primary step down until a replica has replaced it, however long that takes; or ends that. */

@@ -2,7 +2,7 @@
 // else goes to the caller.
 
 import type { FailoverEffect } from '@slotmesh/failover';
-import type { Gossip } from '@slotmesh/gossip';
+import type { Gossip } from '@slotmesh/gossip/internal';
 import type { EffectSink, Millis } from '@slotmesh/machine';
 import type { ClusterEffect } from './contract.ts';
 

@@ -6,7 +6,8 @@
 // voter do not extend it: if a network problem affects one direction only, they would arrive
 // forever.
 
-import { type Gossip, majorityAnsweredMs } from '@slotmesh/gossip';
+import { majorityAnsweredMs } from '@slotmesh/gossip';
+import type { Gossip } from '@slotmesh/gossip/internal';
 import type { Millis } from '@slotmesh/machine';
 import { CLOCK_RATE_SAFETY, type Topology } from '@slotmesh/topology';
 

@@ -1,5 +1,5 @@
 import type { Failover } from '@slotmesh/failover';
-import type { Gossip } from '@slotmesh/gossip';
+import type { Gossip } from '@slotmesh/gossip/internal';
 import type { Topology } from '@slotmesh/topology';
 import type { LocalFacts } from './contract.ts';
 import type { FailoverSink } from './failover-sink.ts';

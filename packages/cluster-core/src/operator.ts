@@ -3,7 +3,8 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Failover } from '@slotmesh/failover';
-import { type Gossip, normalizeIp } from '@slotmesh/gossip';
+import { normalizeIp } from '@slotmesh/gossip';
+import type { Gossip } from '@slotmesh/gossip/internal';
 import { type EffectSink, type Millis, unreachable } from '@slotmesh/machine';
 import { NO_NODE, type Topology } from '@slotmesh/topology';
 import type { ClusterEffect, LocalFacts, OperatorCommand, OperatorOutcome } from './contract.ts';

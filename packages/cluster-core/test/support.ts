@@ -3,7 +3,6 @@
 import { seededRandom } from '@slotmesh/machine';
 import { type NodeIndex, Topology } from '@slotmesh/topology';
 import {
-  ClusterCore,
   type ClusterEffect,
   type ClusterInput,
   type ClusterOptions,
@@ -11,6 +10,7 @@ import {
   type OperatorCommand,
   type OperatorOutcome,
 } from '../src/index.ts';
+import { ClusterCore } from '../src/internal/index.ts';
 
 export const NODE_TIMEOUT_MS = 2000;
 

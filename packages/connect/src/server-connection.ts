@@ -1,6 +1,8 @@
 // A client's connection to one server: opens the socket, logs in, sends commands and reads replies.
 
-import { type CloseReason, Connection, type ConnectionHandler, type TlsClient } from '@slotmesh/io';
+import type { ConnectionHandler, TlsClient } from '@slotmesh/io';
+import type { CloseReason } from '@slotmesh/io/internal';
+import { Connection } from '@slotmesh/io/internal';
 import {
   type CommandArgument,
   encodeCommands,

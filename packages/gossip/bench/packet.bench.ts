@@ -7,7 +7,8 @@ import { SlotSet } from '@slotmesh/crc16-slots';
 import { seededRandom } from '@slotmesh/machine';
 import { type LinkId, Topology } from '@slotmesh/topology';
 import { type BenchCase, formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
-import { Gossip, type GossipEffect, type GossipInput } from '../src/index.ts';
+import type { GossipEffect, GossipInput } from '../src/index.ts';
+import { Gossip } from '../src/internal/index.ts';
 
 const NOW_MS = 1_700_000_000_000;
 const LINK = 1 as LinkId;

@@ -10,13 +10,8 @@ import {
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { seededRandom } from '@slotmesh/machine';
 import { type LinkId, type NodeIndex, Topology } from '@slotmesh/topology';
-import {
-  Gossip,
-  type GossipEffect,
-  type GossipInput,
-  type GossipOptions,
-  type GossipParts,
-} from '../src/index.ts';
+import type { GossipEffect, GossipInput, GossipOptions, GossipParts } from '../src/index.ts';
+import { Gossip } from '../src/internal/index.ts';
 
 export const OPTIONS: GossipOptions = {
   nodeTimeoutMs: 2000,

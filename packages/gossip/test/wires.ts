@@ -4,7 +4,8 @@ import type { BusMessage } from '@slotmesh/cluster-bus';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { seededRandom } from '@slotmesh/machine';
 import { type LinkId, type NodeAddress, Topology } from '@slotmesh/topology';
-import { Gossip, type GossipEffect, type GossipInput, type GossipNotice } from '../src/index.ts';
+import type { GossipEffect, GossipInput, GossipNotice } from '../src/index.ts';
+import { Gossip } from '../src/internal/index.ts';
 import { id, OPTIONS, START_MS } from './support.ts';
 
 export function addressOf(host: string): NodeAddress {

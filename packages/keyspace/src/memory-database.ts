@@ -75,6 +75,11 @@ export class MemoryDatabase implements Database {
     if (this.#store.isBlank) this.#store = this.#newStore(false);
   }
 
+  /** For the deprecated constructors of `DatasetLoader` and `DatasetWriter`, which are given databases only. */
+  get collections(): Shared['collections'] {
+    return this.#shared.collections;
+  }
+
   get size(): number {
     return this.#walk.size;
   }

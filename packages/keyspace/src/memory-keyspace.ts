@@ -82,6 +82,7 @@ export class MemoryKeyspace implements Keyspace {
       capacity,
       blocks: this.collections.blocks,
       clock: new AccessClock(random),
+      collections: this.collections,
       emptied: new EmptiedStores(),
       probe: new KeyProbe(options.hashKey),
       expired: 0,

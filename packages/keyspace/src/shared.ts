@@ -1,5 +1,5 @@
 import type { ArenaCapacity, KeyProbe } from '@slotmesh/arena';
-import type { Blocks } from '@slotmesh/collections';
+import type { Blocks, Collections } from '@slotmesh/collections';
 import type { EmptiedStores } from './emptied-stores.ts';
 import type { AccessClock } from './entries/access-clock.ts';
 import type { ExpiredKeys, FieldExpirer, RemovalListener } from './keyspace.ts';
@@ -9,6 +9,7 @@ export interface Shared {
   readonly blocks: Blocks;
   readonly capacity: ArenaCapacity;
   readonly clock: AccessClock;
+  readonly collections: Collections;
   readonly emptied: EmptiedStores;
   readonly probe: KeyProbe;
   expired: number;

@@ -5,11 +5,11 @@ import type { BusMessage } from '@slotmesh/cluster-bus';
 import {
   BUS_CODEC,
   ClusterBus,
-  Gossip,
   type GossipEffect,
   type GossipInput,
   gossipDefaults,
 } from '@slotmesh/gossip';
+import { Gossip } from '@slotmesh/gossip/internal';
 import type { Millis } from '@slotmesh/machine';
 import {
   type LinkId,

@@ -5,12 +5,8 @@ import assert from 'node:assert/strict';
 import { seededRandom } from '@slotmesh/machine';
 import { CommandArguments, CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import { formatNs, interleave, table } from '../../../scripts/bench-kit.ts';
-import {
-  DEFAULT_REPLICATION_OPTIONS,
-  PrimaryStream,
-  Replication,
-  type ReplicationEffect,
-} from '../src/index.ts';
+import { DEFAULT_REPLICATION_OPTIONS, PrimaryStream } from '../src/index.ts';
+import { Replication, type ReplicationEffect } from '../src/internal/index.ts';
 
 const NOW_MS = 1_700_000_000_000;
 const NOWHERE = { push: () => 0 };

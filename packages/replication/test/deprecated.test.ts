@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
+import { Replication } from '../src/index.ts';
 import { OLD_ID, Solo } from './support/solo.ts';
 
+const adapter = () => new Solo({}, null, false, Replication);
+
 function primaryWithWait(timeoutMs: number): Solo {
-  const solo = new Solo();
+  const solo = adapter();
   solo.attach(3);
   solo.write('SET', 'a', '1');
   const { offset } = solo.machine;
@@ -29,9 +32,16 @@ it('ends a wait at its timeout, and when the primary becomes a replica', () => {
 });
 
 it('synchronizes with a scripted primary that does not answer REPLCONF version', () => {
-  const solo = new Solo();
+  const solo = adapter();
   solo.step({ kind: 'follow', address: { host: '10.0.0.1', port: 7000 } });
   solo.step({ kind: 'linkUp', link: 1 });
   solo.data(1, '+PONG\r\n+OK\r\n+OK\r\n');
   expect(solo.data(1, `+FULLRESYNC ${OLD_ID} 100\r\n`).join()).toContain('fullSyncStarted');
+});
+
+it('counts the machine of a server as an instance, but not as one of a subclass', () => {
+  class Mine extends Replication {}
+  const { machine } = new Solo();
+  expect([machine instanceof Replication, machine instanceof Mine]).toEqual([true, false]);
+  expect(new Solo({}, null, false, Mine).machine).toBeInstanceOf(Mine);
 });

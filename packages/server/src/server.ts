@@ -4,7 +4,8 @@
 
 import type { ShutdownRequest } from '@slotmesh/commands';
 import { CommandProcessor, type Ports } from '@slotmesh/commands/internal';
-import { type Keyspace, MemoryKeyspace } from '@slotmesh/keyspace';
+import type { Keyspace } from '@slotmesh/keyspace';
+import { MemoryKeyspace } from '@slotmesh/keyspace/internal';
 import { Clients } from './clients/clients.ts';
 import type { ClusterNode } from './cluster/cluster-node.ts';
 import { busPortOf } from './cluster/cluster-options.ts';

@@ -27,7 +27,6 @@
 
 export type { Census } from './census.ts';
 export { STATUS_LIMIT, StatusBit } from './columns.ts';
-export { PublicTopology as Topology } from './deprecated/topology.ts';
 export { countEpochSharers, EPOCH_MAX, epochAfter } from './epochs.ts';
 export { TopologyAssertionError, TopologyError } from './errors.ts';
 export type { NamedNode } from './id-hints.ts';
@@ -46,7 +45,7 @@ export {
 } from './node.ts';
 export { CLOCK_RATE_SAFETY, REPORT_VALIDITY_MULTIPLIER, voteValidityMs } from './timing.ts';
 export { topPrimaryOf } from './top-primary.ts';
-export { NODES_MAX } from './topology.ts';
+export { NODES_MAX, Topology } from './topology.ts';
 export {
   clientAddress,
   clientPort,

@@ -11,6 +11,15 @@ export class NodeTimes {
     this.#columns = columns;
   }
 
+  createdMs(node: NodeIndex): number {
+    return this.#columns.createdMs[node];
+  }
+
+  /** When the node was marked as failed. */
+  failTimeMs(node: NodeIndex): number {
+    return this.#columns.failTimeMs[node];
+  }
+
   /** When the pending PING was sent; 0 = no answer is pending. */
   pingSentMs(node: NodeIndex): number {
     return this.#columns.hot[node * HOT_FIELDS + Hot.pingSentMs];

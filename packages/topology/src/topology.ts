@@ -235,10 +235,6 @@ export class Topology extends NodeTimes {
     this.revision++;
   }
 
-  createdMs(node: NodeIndex): number {
-    return this.#columns.createdMs[node];
-  }
-
   isReplica(node: NodeIndex): boolean {
     return (this.#columns.status[node] & StatusBit.replica) !== 0;
   }
@@ -362,11 +358,6 @@ export class Topology extends NodeTimes {
     return this.setStatus(node, StatusBit.fail, false);
   }
 
-  /** When the node was marked as failed, in Unix milliseconds. */
-  failTimeMs(node: NodeIndex): number {
-    return this.#columns.failTimeMs[node];
-  }
-
   /** Notes that `reporter` sees `node` failing. Returns true if it had not reported that before. */
   addFailureReport(node: NodeIndex, reporter: NodeIndex, nowMs: number): boolean {
     let reports = this.#failureReports.get(node);
@@ -438,9 +429,7 @@ export class Topology extends NodeTimes {
     this.#columns.offset[node] = offset;
   }
 
-  /**
-   * The link that this node opened to `node`. {@link inboundLink} is the one that `node` opened.
-   */
+  /** The link that this node opened to `node`. {@link inboundLink} is the one that `node` opened. */
   outboundLink(node: NodeIndex): LinkId {
     return this.#columns.hot[node * HOT_FIELDS + Hot.outboundLink] as LinkId;
   }
@@ -592,6 +581,17 @@ export class Topology extends NodeTimes {
   image(): TopologyImage {
     return new TopologyImage(this, this.#columns);
   }
+
+  /** @deprecated Has no effect: remove the call. */
+  touch(_rows: Int32Array, _count: number): void {}
+
+  /** @deprecated Use `find` for each node. */
+  guess(nodes: readonly NamedNode[], rows: Int32Array): void {
+    for (const [i, { node }] of nodes.entries()) rows[i] = this.find(node);
+  }
+
+  /** @deprecated Has no effect: remove the call. */
+  keepSlots(_node: number, _same: SlotSet): void {}
 
   #require(node: NodeIndex): void {
     if (!this.has(node)) throw new TopologyError('NO_SUCH_NODE', `no node has index ${node}`);

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { Connection } from '@slotmesh/io';
+import { Connection } from '@slotmesh/io/internal';
 import type { ConnectionHandler, ConnectionTarget, HostNetwork, Service } from '@slotmesh/server';
 
 export const LOOPBACK = '127.0.0.1';

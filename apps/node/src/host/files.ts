@@ -9,12 +9,12 @@ import {
   FileError,
   FileLock,
   readSmallFile,
-  removeLeftovers,
   replaceFile,
   replaceFileSync,
   smallFileSystem,
   temporaryPath,
 } from '@slotmesh/io';
+import { removeLeftovers } from '@slotmesh/io/internal';
 import type {
   ByteSource,
   FileFailure,

@@ -1,7 +1,8 @@
 // The connections of a node: plain, with certificates, or with the shared secret. The server says which.
 
 import type { Socket } from 'node:net';
-import { Connection, listenForSockets, TlsClient } from '@slotmesh/io';
+import { listenForSockets, TlsClient } from '@slotmesh/io';
+import { Connection } from '@slotmesh/io/internal';
 import type {
   Config,
   ConnectionHandler,

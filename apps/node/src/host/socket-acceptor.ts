@@ -3,13 +3,13 @@
 import type { Socket } from 'node:net';
 import {
   type Accept,
-  Connection,
   TlsAcceptor,
   type TlsAcceptorOptions,
   type TlsMaterial,
   TlsServer,
   type TlsServerOptions,
 } from '@slotmesh/io';
+import { Connection } from '@slotmesh/io/internal';
 
 /** What a port demands. It is plain data, so it can be sent to a thread. */
 export type PortSecurity =

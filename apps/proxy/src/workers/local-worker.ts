@@ -1,7 +1,8 @@
 // The worker of this process: the logic of `@slotmesh/proxy-core` on real sockets.
 
 import type { Socket } from 'node:net';
-import { Connection, memoryBudgetBytes, TlsAcceptor, type TlsPeer } from '@slotmesh/io';
+import { memoryBudgetBytes, TlsAcceptor, type TlsPeer } from '@slotmesh/io';
+import { Connection } from '@slotmesh/io/internal';
 import {
   createProxyCore,
   type Peers,

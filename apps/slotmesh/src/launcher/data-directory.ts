@@ -11,13 +11,8 @@ import {
   rmSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import {
-  errorCode,
-  FileLock,
-  FileLockedError,
-  removeLeftovers,
-  replaceFileSync,
-} from '@slotmesh/io';
+import { errorCode, FileLock, FileLockedError, replaceFileSync } from '@slotmesh/io';
+import { removeLeftovers } from '@slotmesh/io/internal';
 import { errorText } from '@slotmesh/server';
 import { UsageError } from '../errors.ts';
 

@@ -1,4 +1,4 @@
-// The rules of a node, with their older members and the older order of a first batch.
+// The rules of a node, with the older order of a first batch.
 
 import type { EffectSink, Millis } from '@slotmesh/machine';
 import { ClusterCore } from '../cluster-core.ts';
@@ -10,27 +10,29 @@ export function recoverySilenceMsMax(nodeTimeoutMs: number): Millis {
   return recoveryWaitMsMax(nodeTimeoutMs);
 }
 
+/** The machines whose current batch has a tick. */
+const ticked = new WeakSet<ClusterCore>();
+
 /**
  * The rules of a cluster node. A batch is any number of `step`s and `execute`s, followed by one `settle`. Then the caller carries out the
  * effects of the batch, durable saves first.
  */
 export class PublicClusterCore extends ClusterCore {
-  #hasTicked = false;
-
-  /** @deprecated Use `hasSteppedDown`. */
-  isSilent(_nowMs: Millis): boolean {
-    return this.hasSteppedDown;
+  /** `ClusterNode.core` is an instance of the base class. It has this type as long as this class adds no member. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: `this` may be a program's subclass, which keeps the usual test
+    if (this !== PublicClusterCore) return super[Symbol.hasInstance](value);
+    return value instanceof ClusterCore;
   }
 
   override step(nowMs: Millis, input: ClusterInput, effects: EffectSink<ClusterEffect>): void {
-    if (input.kind === 'tick') this.#hasTicked = true;
+    if (input.kind === 'tick') ticked.add(this);
     super.step(nowMs, input, effects);
   }
 
   /** A node that is alone, and changes its state at a tick, reports that after its save: programs for fbea207 expect this order. */
   override settle(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {
-    const reportsLast = this.#hasTicked && this.topology.size === 1;
-    this.#hasTicked = false;
+    const reportsLast = ticked.delete(this) && this.topology.size === 1;
     if (!reportsLast) {
       super.settle(nowMs, effects);
       return;

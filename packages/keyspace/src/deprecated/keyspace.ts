@@ -1,30 +1,28 @@
 // The keyspace, whose databases also have their older members.
 
-import type { Collections } from '@slotmesh/collections';
 import { MemoryDatabase } from '../memory-database.ts';
 import { MemoryKeyspace } from '../memory-keyspace.ts';
 import type { Shared } from '../shared.ts';
 
 /** A `Keyspace` in the memory of this process. */
 export class PublicKeyspace extends MemoryKeyspace {
+  /** `Server.keyspace` is an instance of the base class. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: `this` may be a program's subclass, which keeps the usual test
+    if (this !== PublicKeyspace) return super[Symbol.hasInstance](value);
+    return value instanceof MemoryKeyspace;
+  }
+
   protected override createDatabase(
     number: number,
     slotCount: number,
     shared: Shared,
   ): MemoryDatabase {
-    return new PublicDatabase(this.collections, number, slotCount, shared);
+    return new PublicDatabase(number, slotCount, shared);
   }
 }
 
 class PublicDatabase extends MemoryDatabase {
-  /** For the older constructors of `DatasetLoader` and `DatasetWriter`, which are given databases only. */
-  readonly collections: Collections;
-
-  constructor(collections: Collections, ...rest: ConstructorParameters<typeof MemoryDatabase>) {
-    super(...rest);
-    this.collections = collections;
-  }
-
   get foundStructure(): null {
     return null;
   }

@@ -3,7 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { errorCode, FileLock, removeLeftovers, replaceFile } from '@slotmesh/io';
+import { errorCode, FileLock, replaceFile } from '@slotmesh/io';
+import { removeLeftovers } from '@slotmesh/io/internal';
 import { MemberError } from '../errors.ts';
 import { decodeState, encodeState } from '../formats.ts';
 import type { SavedState } from '../roster/messages.ts';

@@ -7,7 +7,6 @@ import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { normalizeIp } from '@slotmesh/gossip';
 import {
   type Accept,
-  Connection,
   type Listener,
   listenForSockets,
   replaceFile,
@@ -15,6 +14,7 @@ import {
   TlsClient,
   TlsServer,
 } from '@slotmesh/io';
+import { Connection } from '@slotmesh/io/internal';
 import type { MemberHost } from '../host.ts';
 import type { Settings } from '../options.ts';
 

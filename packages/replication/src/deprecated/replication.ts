@@ -2,7 +2,7 @@
 
 import type { EffectSink, Millis } from '@slotmesh/machine';
 import type * as current from '../contract.ts';
-import { Replication } from '../replication.ts';
+import { Replication, type ReplicationParts } from '../replication.ts';
 
 /** @deprecated Use `Replication.countAcked` and `Replication.requestAcks`. */
 export type WaitEnd = 'acked' | 'timeout' | 'demoted';
@@ -35,63 +35,86 @@ export type ReplicationEffect =
 const FULLRESYNC = new TextEncoder().encode('+FULLRESYNC ');
 const OK = new TextEncoder().encode('+OK\r\n');
 
+/** The state of a {@link PublicReplication} besides that of its base class. */
+interface Adapter {
+  readonly waits: Map<number, Wait & { readonly untilMs: Millis }>;
+  /** The link on which PSYNC is still to be sent; 0 = none. */
+  handshakeLink: number;
+}
+
+const adapters = new WeakMap<Replication, Adapter>();
+
 /** The replication machine. Time never goes back from one call to the next. */
 export class PublicReplication extends Replication {
-  readonly #waits = new Map<number, Wait & { readonly untilMs: Millis }>();
-  /** The link on which PSYNC is still to be sent; 0 = none. */
-  #handshakeLink = 0;
+  constructor(parts: ReplicationParts) {
+    super(parts);
+    adapters.set(this, { waits: new Map(), handshakeLink: 0 });
+  }
+
+  /** `SimNode.replication` is an instance of the base class. It has this type as long as this class adds no member. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    // biome-ignore lint/complexity/noThisInStatic: `this` may be a program's subclass, which keeps the usual test
+    if (this !== PublicReplication) return super[Symbol.hasInstance](value);
+    return value instanceof Replication;
+  }
 
   override step(
     nowMs: Millis,
     input: ReplicationInput,
     effects: EffectSink<ReplicationEffect>,
   ): void {
+    const adapter = adapters.get(this)!;
     if (input.kind === 'wait') {
       const untilMs = nowMs + (input.timeoutMs || Number.POSITIVE_INFINITY);
-      this.#waits.set(input.waiter, { ...input, untilMs });
+      adapter.waits.set(input.waiter, { ...input, untilMs });
       if (this.countAcked(input.offset) < input.count) this.requestAcks();
     } else if (input.kind === 'waitCancelled') {
-      this.#waits.delete(input.waiter);
-    } else if (input.kind === 'linkData' && input.link === this.#handshakeLink) {
-      this.#shakeHands(nowMs, input, effects);
+      adapter.waits.delete(input.waiter);
+    } else if (input.kind === 'linkData' && input.link === adapter.handshakeLink) {
+      const watched = untilPsync(adapter, effects);
+      // A scripted primary for fbea207 has no reply to REPLCONF version. A real one never sends FULLRESYNC before it is asked.
+      if (FULLRESYNC.every((byte, i) => input.bytes[i] === byte)) {
+        super.step(nowMs, { ...input, bytes: OK }, watched);
+      }
+      super.step(nowMs, input, watched);
     } else {
-      if (input.kind === 'linkUp') this.#handshakeLink = input.link;
+      if (input.kind === 'linkUp') adapter.handshakeLink = input.link;
       super.step(nowMs, input, effects);
     }
-    if (this.#waits.size > 0) this.#endWaits(nowMs, effects);
+    endWaits(this, nowMs, effects);
   }
 
   override settle(nowMs: Millis, effects: EffectSink<ReplicationEffect>): void {
     super.settle(nowMs, effects);
-    if (this.#waits.size > 0) this.#endWaits(nowMs, effects);
+    endWaits(this, nowMs, effects);
   }
+}
 
-  /** A scripted primary for fbea207 has no reply to REPLCONF version. A real one never sends FULLRESYNC before it is asked. */
-  #shakeHands(
-    nowMs: Millis,
-    input: Extract<current.ReplicationInput, { kind: 'linkData' }>,
-    effects: EffectSink<ReplicationEffect>,
-  ): void {
-    const watched: EffectSink<ReplicationEffect> = {
-      push: (effect) => {
-        if (isPsync(effect)) this.#handshakeLink = 0;
-        effects.push(effect);
-      },
-    };
-    if (FULLRESYNC.every((byte, i) => input.bytes[i] === byte)) {
-      super.step(nowMs, { ...input, bytes: OK }, watched);
-    }
-    super.step(nowMs, input, watched);
-  }
+/** Passes effects on, and ends the handshake when PSYNC is among them. */
+function untilPsync(
+  adapter: Adapter,
+  effects: EffectSink<ReplicationEffect>,
+): EffectSink<ReplicationEffect> {
+  return {
+    push: (effect) => {
+      if (isPsync(effect)) adapter.handshakeLink = 0;
+      effects.push(effect);
+    },
+  };
+}
 
-  #endWaits(nowMs: Millis, effects: EffectSink<ReplicationEffect>): void {
-    for (const { waiter, offset, count: wanted, untilMs } of this.#waits.values()) {
-      const count = this.isPrimary ? this.countAcked(offset) : 0;
-      if (this.isPrimary && count < wanted && nowMs < untilMs) continue;
-      const reason = !this.isPrimary ? 'demoted' : count >= wanted ? 'acked' : 'timeout';
-      this.#waits.delete(waiter);
-      effects.push({ kind: 'waitDone', waiter, count, reason });
-    }
+function endWaits(
+  machine: Replication,
+  nowMs: Millis,
+  effects: EffectSink<ReplicationEffect>,
+): void {
+  const { waits } = adapters.get(machine)!;
+  for (const { waiter, offset, count: wanted, untilMs } of waits.values()) {
+    const count = machine.isPrimary ? machine.countAcked(offset) : 0;
+    if (machine.isPrimary && count < wanted && nowMs < untilMs) continue;
+    const reason = !machine.isPrimary ? 'demoted' : count >= wanted ? 'acked' : 'timeout';
+    waits.delete(waiter);
+    effects.push({ kind: 'waitDone', waiter, count, reason });
   }
 }
 

@@ -5,13 +5,15 @@ import { seededRandom } from '@slotmesh/machine';
 import { CommandDecoder, encodeCommand } from '@slotmesh/resp';
 import {
   PrimaryStream,
-  Replication,
-  type ReplicationEffect,
-  type ReplicationInput,
   type ReplicationNotice,
   type ReplicationOptions,
   type SavedHistory,
 } from '../../src/index.ts';
+import {
+  Replication,
+  type ReplicationEffect,
+  type ReplicationInput,
+} from '../../src/internal/index.ts';
 import { argumentWords, bytes, commandArguments, text } from './bytes.ts';
 
 /** What the node does outside of itself. */

@@ -3,12 +3,13 @@
 import { seededRandom } from '@slotmesh/machine';
 import {
   DEFAULT_REPLICATION_OPTIONS,
-  Replication,
+  type Replication,
   type ReplicationEffect,
   type ReplicationInput,
   type ReplicationOptions,
   type SavedHistory,
 } from '../../src/index.ts';
+import * as internal from '../../src/internal/index.ts';
 import { bytes, commandArguments, text } from './bytes.ts';
 
 export const OLD_ID: string = 'a'.repeat(40);
@@ -37,8 +38,9 @@ export class Solo {
     options: Partial<ReplicationOptions> = {},
     saved: SavedHistory | null = null,
     startsAsReplica = false,
+    Machine: typeof Replication = internal.Replication,
   ) {
-    this.machine = new Replication({
+    this.machine = new Machine({
       options: { ...DEFAULT_REPLICATION_OPTIONS, disklessSyncDelayMs: 0, ...options },
       random: seededRandom(7),
       nowMs: this.now,

@@ -5,7 +5,6 @@ import type { ModuleMessage } from '@slotmesh/cluster-bus';
 import {
   BUS_CODEC,
   ClusterBus,
-  ClusterCore,
   type ClusterInput,
   type ElectionPolicy,
   type LocalFacts,
@@ -15,6 +14,7 @@ import {
   type Route,
   type RouteRequest,
 } from '@slotmesh/cluster-core';
+import { ClusterCore } from '@slotmesh/cluster-core/internal';
 import type { DefinitionsPort, DurablePort, Session } from '@slotmesh/commands';
 import type { ClusterPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';

@@ -1,7 +1,8 @@
 // The first step of a shutdown in a cluster. With FAILOVER a primary lets a replica take its place, and serves its clients until then.
 // With SAFE the shutdown is called off if the node still has slots.
 
-import type { ClusterCore, OperatorCommand } from '@slotmesh/cluster-core';
+import type { OperatorCommand } from '@slotmesh/cluster-core';
+import type { ClusterCore } from '@slotmesh/cluster-core/internal';
 import type { ShutdownRequest } from '@slotmesh/commands';
 import type { Log } from '../runtime/host.ts';
 

@@ -4,16 +4,18 @@
 import type { ReplicationFacts, ReplicationFeed, Session } from '@slotmesh/commands';
 import type { CommandProcessor, ReplicationPort } from '@slotmesh/commands/internal';
 import type { Millis } from '@slotmesh/machine';
+import type {
+  Membership,
+  ReplicaDrop,
+  ReplicationNotice,
+  SavedHistory,
+  SnapshotContent,
+} from '@slotmesh/replication';
 import {
-  type Membership,
-  type ReplicaDrop,
   Replication,
   type ReplicationEffect,
   type ReplicationInput,
-  type ReplicationNotice,
-  type SavedHistory,
-  type SnapshotContent,
-} from '@slotmesh/replication';
+} from '@slotmesh/replication/internal';
 import type { Arguments } from '@slotmesh/resp';
 import { hostOf } from '../clients/address.ts';
 import { fileFailureText } from '../runtime/error-text.ts';
@@ -254,8 +256,6 @@ export class NodeReplication implements ReplicationPort, Stage {
         break;
       case 'notice':
         this.#noticed(effect.notice);
-        break;
-      case 'waitDone': // Answers an input that the server never gives.
         break;
       default:
         this.#upstream.carryOut(effect);

@@ -2,7 +2,8 @@
 // replicas read. Replicas that must know its length beforehand are sent it from a file.
 
 import type { DatasetWriter } from '@slotmesh/commands/internal';
-import type { ReplicationInput, SnapshotContent } from '@slotmesh/replication';
+import type { SnapshotContent } from '@slotmesh/replication';
+import type { ReplicationInput } from '@slotmesh/replication/internal';
 import { SnapshotReader, SnapshotSource } from '../persistence/snapshot-source.ts';
 import type { Host, HostTime, PieceReader, TemporaryFile } from '../runtime/host.ts';
 

@@ -2,7 +2,11 @@
 
 import type { CommandProcessor } from '@slotmesh/commands/internal';
 import { assert, unreachable } from '@slotmesh/machine';
-import type { Replication, ReplicationEffect, ReplicationInput } from '@slotmesh/replication';
+import type {
+  Replication,
+  ReplicationEffect,
+  ReplicationInput,
+} from '@slotmesh/replication/internal';
 import { fileFailureText } from '../runtime/error-text.ts';
 import { printable } from './notices.ts';
 import { PrimaryLink, type PrimaryLinkListener } from './primary-link.ts';

@@ -4,15 +4,16 @@
 
 import type { BusMessage } from '@slotmesh/cluster-bus';
 import type {
-  ClusterCore,
   ClusterNotice,
   ClusterOptions,
   OperatorCommand,
   OperatorOutcome,
 } from '@slotmesh/cluster-core';
+import type { ClusterCore } from '@slotmesh/cluster-core/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { NodesConf } from '@slotmesh/nodes-conf';
-import type { Replication, ReplicationNotice } from '@slotmesh/replication';
+import type { ReplicationNotice } from '@slotmesh/replication';
+import type { Replication } from '@slotmesh/replication/internal';
 import type { Arguments, CommandArgument, Reply } from '@slotmesh/resp';
 import type { Instruments, ServedCommand } from '@slotmesh/server';
 import type { LinkId, Topology } from '@slotmesh/topology';

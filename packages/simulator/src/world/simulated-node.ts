@@ -1,15 +1,11 @@
 // A simulated machine: a place, clocks and disks, and the server that runs there most of the time. It is the server that ships.
 
-import type {
-  ClusterCore,
-  ClusterOptions,
-  OperatorCommand,
-  OperatorOutcome,
-} from '@slotmesh/cluster-core';
+import type { ClusterOptions, OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
+import type { ClusterCore } from '@slotmesh/cluster-core/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { emptyDataFile, MemoryProcess, newNodeId } from '@slotmesh/memory-host';
 import { type NodesConf, parseEditedNodesConf } from '@slotmesh/nodes-conf';
-import type { Replication } from '@slotmesh/replication';
+import type { Replication } from '@slotmesh/replication/internal';
 import type { Reply } from '@slotmesh/resp';
 import { type Host, Server } from '@slotmesh/server';
 import type { LinkId, Topology } from '@slotmesh/topology';

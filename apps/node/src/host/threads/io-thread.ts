@@ -3,7 +3,8 @@
 
 import type { Socket } from 'node:net';
 import { parentPort, workerData } from 'node:worker_threads';
-import { type Connection, receiveSockets } from '@slotmesh/io';
+import { receiveSockets } from '@slotmesh/io';
+import type { Connection } from '@slotmesh/io/internal';
 import { type PortSecurity, SocketAcceptor } from '../socket-acceptor.ts';
 import { Channel, type ChannelReceiver } from './channel.ts';
 import {

@@ -5,7 +5,7 @@
 // it has written to a replica, so that no reply overtakes the write that it acknowledges.
 
 import type { Socket } from 'node:net';
-import type { Connection } from '@slotmesh/io';
+import type { Connection } from '@slotmesh/io/internal';
 import { type Config, errorText, type Log, type Service } from '@slotmesh/server';
 import type { PortSecurity } from '../socket-acceptor.ts';
 import { awaitFence, FENCE_ID, reachFence } from './protocol.ts';

@@ -1,6 +1,6 @@
 // Hot path (per chunk). An I/O thread's side of a connection: copies bytes between its socket and the channel to the main thread.
 
-import type { Connection } from '@slotmesh/io';
+import type { Connection } from '@slotmesh/io/internal';
 import type { CloseReason, ConnectionHandler } from '@slotmesh/server';
 import type { Channel } from './channel.ts';
 import {
