@@ -3,9 +3,10 @@
 import { addServer, type MetricFamily, MetricsPage, parseInfo } from '@slotmesh/metrics';
 import type { ClusterTask } from '@slotmesh/migration';
 import type { SurveyedNode } from '@slotmesh/migration/operator';
+import { textOf } from '@slotmesh/resp/internal';
 import type { Access } from './nodes/link.ts';
 import { type AddressBook, Membership, SURVEY_REPLY_MS_MAX } from './nodes/membership.ts';
-import { failureOf, textOf } from './nodes/replies.ts';
+import { failureOf } from './nodes/replies.ts';
 import { TaskRunner } from './nodes/task-runner.ts';
 
 /** Other servers ignore the section `slotmesh`. */

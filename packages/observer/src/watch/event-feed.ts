@@ -1,8 +1,9 @@
 // Reads CLUSTER EVENTS, with which a node of slotmesh reports failures, votes and promotions at the time when they happened.
 
 import type { ClusterReply } from '@slotmesh/migration';
+import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
 import type { Command } from '../nodes/link.ts';
-import { fieldsOf, listOf, numberOf, textOf } from '../nodes/replies.ts';
+import { numberOf } from '../nodes/replies.ts';
 import type { Occurrence } from './timeline.ts';
 
 /** A node keeps as many. */

@@ -2,7 +2,8 @@
 
 import { keyCountOf } from '@slotmesh/migration';
 import { durableStateOf, type SurveyedNode } from '@slotmesh/migration/operator';
-import { type Info, numberOf } from '../nodes/replies.ts';
+import type { Info } from '@slotmesh/resp/internal';
+import { numberOf } from '../nodes/replies.ts';
 import { rangesOf } from '../view/slot-range.ts';
 import type {
   LoadRound,

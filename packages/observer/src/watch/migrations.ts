@@ -2,8 +2,9 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { ClusterReply, ClusterView } from '@slotmesh/migration';
+import { fieldsOf, listOf, textOf } from '@slotmesh/resp/internal';
 import type { Command } from '../nodes/link.ts';
-import { fieldsOf, listOf, numberOf, textOf } from '../nodes/replies.ts';
+import { numberOf } from '../nodes/replies.ts';
 import { rangesOf } from '../view/slot-range.ts';
 import type { MigrationView } from '../view/view.ts';
 import type { Product } from './server-name.ts';

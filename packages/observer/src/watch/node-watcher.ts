@@ -15,8 +15,9 @@ import {
   NoReply,
 } from '@slotmesh/migration';
 import { type Reply, ReplyError } from '@slotmesh/resp';
+import { fieldsOf, type Info, infoOf, textOf } from '@slotmesh/resp/internal';
 import type { Access, Command } from '../nodes/link.ts';
-import { failureOf, fieldsOf, type Info, infoOf, numberOf, textOf } from '../nodes/replies.ts';
+import { failureOf, numberOf } from '../nodes/replies.ts';
 import { TaskRunner } from '../nodes/task-runner.ts';
 import type { MigrationView } from '../view/view.ts';
 import { EventFeed } from './event-feed.ts';

@@ -1,6 +1,6 @@
 // Which server a node runs, from its INFO.
 
-import type { Info } from '../nodes/replies.ts';
+import type { Info } from '@slotmesh/resp/internal';
 
 export type Product = 'slotmesh' | 'Valkey' | 'Redis';
 

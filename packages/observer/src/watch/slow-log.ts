@@ -2,9 +2,10 @@
 
 import type { ClusterReply } from '@slotmesh/migration';
 import { CommandDecoder, encodeCommand, type Reply } from '@slotmesh/resp';
+import { listOf, textOf } from '@slotmesh/resp/internal';
 import type { SlotFinder } from '@slotmesh/router';
 import { CLIENT_NAME, type Command } from '../nodes/link.ts';
-import { listOf, numberOf, textOf } from '../nodes/replies.ts';
+import { numberOf } from '../nodes/replies.ts';
 import type { SlowCommand } from '../view/view.ts';
 
 /** Of a node that logs more in a round, the older ones are missed. */

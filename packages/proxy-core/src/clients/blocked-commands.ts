@@ -6,6 +6,7 @@
 
 import { isWord } from '@slotmesh/command-table';
 import { type Arguments, type CommandArgument, encodeCommand } from '@slotmesh/resp';
+import { fieldsOf } from '@slotmesh/resp/internal';
 import {
   type Blocking,
   isRepeatable,
@@ -16,7 +17,7 @@ import {
 import { concatBytes, startsWith } from '../bytes.ts';
 import { listArguments, textAt } from '../commands/arguments.ts';
 import { streamOptionsOf, timeoutOf } from '../commands/blocking.ts';
-import { decodeTextReply, fieldsOf } from '../commands/merge-replies.ts';
+import { decodeTextReply } from '../commands/merge-replies.ts';
 import { SplitPop } from '../cross-slot/split-pop.ts';
 import { callSlot } from '../nodes/call-slot.ts';
 import type { SharedCaller } from '../nodes/caller.ts';

@@ -1,6 +1,7 @@
 // INFO: the text of one node, in which figures of the whole cluster are sums over the primaries.
 
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { infoOf, textOf } from '@slotmesh/resp/internal';
 import type { Task } from '../task.ts';
 import { decodeReply, merge, sum } from './merge-replies.ts';
 import type { CommandRules, NodesCall, ProxyFacts } from './rule.ts';
@@ -26,7 +27,7 @@ function* info(call: NodesCall): Task<Uint8Array> {
   return merge(
     replies,
     (_values, writer) => {
-      const texts = replies.map((reply) => textOf(reply));
+      const texts = replies.map((reply) => textOf(decodeReply(reply)));
       writer.verbatim('txt', mergeInfo([withBudgetFields(texts[0]), ...texts.slice(1)], facts));
     },
     call.client.protocol,
@@ -45,12 +46,6 @@ function withBudgetFields(text: string): string {
   if (text.includes(`\n${BUDGET_FIELDS[0]}:`)) return text;
   const lines = BUDGET_FIELDS.map((name) => `${name}:0\r\n`).join('');
   return text.replace('# Memory\r\n', (heading) => heading + lines);
-}
-
-function textOf(reply: Uint8Array): string {
-  const value = decodeReply(reply);
-  if (value instanceof Uint8Array) return new TextDecoder().decode(value);
-  return (value as { readonly text: string }).text;
 }
 
 /** Fields that tell about the proxy. Clients see one server that is not part of a cluster. */
@@ -73,7 +68,7 @@ function* factsOf({ client, askWorkers }: NodesCall): Task<ReadonlyMap<string, s
 
 /** The first text with sums, and with the values of `facts`. */
 export function mergeInfo(texts: readonly string[], facts: ReadonlyMap<string, string>): string {
-  const nodes = texts.map(fieldsOf);
+  const nodes = texts.map((text) => infoOf(text));
   const total = (name: string) =>
     nodes.reduce((sum, fields) => sum + Number(fields.get(name) ?? 0), 0);
   const lines = texts[0].split('\r\n').map((line) => {
@@ -91,12 +86,6 @@ export function mergeInfo(texts: readonly string[], facts: ReadonlyMap<string, s
     .map((name) => `${name}:${keyspaceOf(nodes.flatMap((fields) => fields.get(name) ?? []))}\r\n`);
   const text = lines.filter((line) => !DATABASE.test(line)).join('\r\n');
   return text.replace(/# Keyspace\r\n/, (heading) => heading + databases.join(''));
-}
-
-function fieldsOf(text: string): ReadonlyMap<string, string> {
-  return new Map(
-    [...text.matchAll(/^([^#:\r\n]+):([^\r\n]*)/gm)].map(([, name, value]) => [name, value]),
-  );
 }
 
 /** `keys=3,expires=1,avg_ttl=1000`. The average counts keys that expire. */

@@ -157,15 +157,6 @@ export function decodeTextReply(bytes: Uint8Array): Reply {
   return decoder.next() ?? null;
 }
 
-/** The fields of a map that {@link decodeTextReply} has returned: in RESP2 a flat array. Other replies have none. */
-export function fieldsOf(reply: Reply): ReadonlyMap<string, Reply> {
-  if (reply instanceof Map) return reply as ReadonlyMap<string, Reply>;
-  const fields = new Map<string, Reply>();
-  const list: readonly Reply[] = Array.isArray(reply) ? reply : [];
-  for (let i = 0; i + 1 < list.length; i += 2) fields.set(String(list[i]), list[i + 1]);
-  return fields;
-}
-
 /** Decodes one whole reply. */
 export function decodeReply(bytes: Uint8Array): Reply {
   const decoder = new ReplyDecoder();

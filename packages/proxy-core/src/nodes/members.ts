@@ -1,8 +1,9 @@
 // All nodes of the cluster. The slot table lacks some: primaries without slots, and replicas that have received no write yet.
 
 import { encodeCommand, type Reply } from '@slotmesh/resp';
+import { fieldsOf } from '@slotmesh/resp/internal';
 import type { NodeAddress } from '@slotmesh/router';
-import { decodeTextReply, fieldsOf } from '../commands/merge-replies.ts';
+import { decodeTextReply } from '../commands/merge-replies.ts';
 import type { Task } from '../task.ts';
 import { callSlot, type Routing } from './call-slot.ts';
 

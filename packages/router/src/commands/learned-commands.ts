@@ -2,7 +2,8 @@
 
 import { type CommandFacts, CommandTable, type KeySpec } from '@slotmesh/command-table';
 import type { Reply } from '@slotmesh/resp';
-import { fieldsOf, listOf, textOf } from '../reply-fields.ts';
+import { textOf } from '@slotmesh/resp/internal';
+import { fieldsOf, listOf } from '../reply-fields.ts';
 
 /** Only the server can tell where the keys are. */
 const UNKNOWN: KeySpec = { kind: 'unspecified', flags: '' };

@@ -1,7 +1,8 @@
 // What one node says about its cluster, read from CLUSTER SLOTS or CLUSTER SHARDS (Redis 3.0 and 7.0 on, Valkey).
 
 import type { Reply } from '@slotmesh/resp';
-import { fieldsOf, listOf, textOf } from '../reply-fields.ts';
+import { textOf } from '@slotmesh/resp/internal';
+import { fieldsOf, listOf } from '../reply-fields.ts';
 
 /** Where a node accepts clients. */
 export interface NodeAddress {
