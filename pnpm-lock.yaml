@@ -141,6 +141,9 @@ importers:
       '@slotmesh/keyspace':
         specifier: workspace:^
         version: link:../../packages/keyspace
+      '@slotmesh/migration':
+        specifier: workspace:^
+        version: link:../../packages/migration
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../../packages/resp

@@ -133,7 +133,17 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['connect', outside('resp', 'conf-file', 'io')],
   [
     'apps/node',
-    outside('crc16-slots', 'resp', 'keyspace', 'commands', 'server', 'io', 'connect', 'conf-file'),
+    outside(
+      'crc16-slots',
+      'resp',
+      'keyspace',
+      'commands',
+      'migration',
+      'server',
+      'io',
+      'connect',
+      'conf-file',
+    ),
   ],
   ['apps/cluster', outside('crc16-slots', 'resp', 'migration', 'connect')],
   ['apps/proxy', outside('proxy-core', 'io', 'connect', 'conf-file')],

@@ -2,6 +2,7 @@
 // line alone are checked here, those between nodes in check.ts.
 
 import { SLOT_COUNT, type SlotRange, SlotSet } from '@slotmesh/crc16-slots';
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { NodesConfError, type NodesConfErrorCode } from './errors.ts';
 import { formatLineLabels, type LabelAudience, quote, readLineLabels } from './labels.ts';
 import {
@@ -15,8 +16,6 @@ import {
   parseDecimal,
 } from './nodes-conf.ts';
 
-/** Before 4.0 no line named the bus port. */
-const BUS_PORT_OFFSET = 10_000;
 const FIELDS_MIN = 8;
 
 /** What a line said, or null for a node in handshake, which is nobody yet and is not kept. */
@@ -60,6 +59,7 @@ class LineReader {
     const { node } = this;
     node.host = place.slice(0, Math.max(colon, 0));
     node.port = parseDecimal(port);
+    // Before Redis 4.0 no line named the bus port.
     node.busPort = busPort === undefined ? node.port + BUS_PORT_OFFSET : parseDecimal(busPort);
     const isAddress = colon >= 0 && more.length === 0 && isHost(node.host);
     if (!isAddress || !isPort(node.port) || !isPort(node.busPort)) {

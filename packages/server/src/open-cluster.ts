@@ -1,7 +1,8 @@
 // Makes a server a node of a cluster: opens nodes.conf, and connects the cluster's rules to the other parts of the server.
 
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
-import { BUS_PORT_OFFSET, busPortOf } from './cluster/cluster-options.ts';
+import { busPortOf } from './cluster/cluster-options.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
 import { DefinitionSync, type DefinitionSyncParts } from './definitions/definition-sync.ts';

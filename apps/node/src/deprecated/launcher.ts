@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { FileLock, replaceFileSync, type StartReport } from '@slotmesh/io';
 import { formCluster } from '../forming/form-cluster.ts';
 
@@ -19,7 +20,6 @@ Deprecated: use 'slotmesh cluster', which takes the same options and the same fo
 
 const NODE = fileURLToPath(new URL('../../bin/slotmesh-node', import.meta.url));
 const HOST = '127.0.0.1';
-const BUS_PORT_OFFSET = 10_000;
 const PORT_MAX = 65_535 - BUS_PORT_OFFSET;
 const NODES_MAX = 100;
 const FORM_TIMEOUT_MS = 60_000;

@@ -4,13 +4,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { findDirective, StartError } from '@slotmesh/server';
 import { Config } from '../config/config.ts';
 import { formCluster } from '../forming/form-cluster.ts';
 import { Node } from '../node.ts';
 
 const HOST = '127.0.0.1';
-const BUS_PORT_OFFSET = 10_000;
 /** Ports below those that the system hands to outgoing connections, bus ports included. */
 const PORT_MIN = 10_000;
 const PORT_LIMIT = 22_000;

@@ -5,6 +5,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { createTlsClient, type TlsSettings } from '@slotmesh/connect';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
+import { slotShare } from '@slotmesh/crc16-slots/internal';
+import { type ClusterView, clusterViewOf, type KnownNode } from '@slotmesh/migration';
+import { infoOf } from '@slotmesh/resp/internal';
 import { RespClient } from './resp-client.ts';
 
 /** Where a node listens. */
@@ -80,18 +83,12 @@ export async function formCluster(
   }
 }
 
-/** The slots of node `index` of `count`: as even as can be, in order. */
-export function slotShare(index: number, count: number): { start: number; end: number } {
-  const start = Math.round((index * SLOT_COUNT) / count);
-  return { start, end: Math.round(((index + 1) * SLOT_COUNT) / count) - 1 };
-}
-
 /**
  * Gives a new node its config epoch, and its slots if it is one of the first `primaries`. Nodes that become replicas later get
  * an epoch of their own too: nodes with equal epochs would have to settle that by gossip first, which takes seconds.
  */
 async function prepare(client: RespClient, index: number, primaries: number): Promise<void> {
-  const info = fields(await client.call('CLUSTER', 'INFO'));
+  const info = infoOf(await client.call('CLUSTER', 'INFO'));
   const isAlone = info.get('cluster_known_nodes') === '1';
   if (index < primaries && isAlone && info.get('cluster_slots_assigned') === '0') {
     const { start, end } = slotShare(index, primaries);
@@ -106,20 +103,19 @@ async function prepare(client: RespClient, index: number, primaries: number): Pr
 async function addReplicas(clients: readonly RespClient[], primaries: number): Promise<void> {
   const ids = await Promise.all(clients.map((client) => client.call('CLUSTER', 'MYID')));
   for (let i = primaries; i < clients.length; i++) {
-    const lines = nodeLines(await clients[i].call('CLUSTER', 'NODES'));
-    const lineOf = (id: string) => lines.find((line) => line[0] === id) as string[];
-    const [, , , primary, , , , , ...slots] = lineOf(ids[i]);
-    if (primary !== '-' || slots.length > 0) continue;
-    const planned = ids[i % primaries];
-    const actual = lineOf(planned)[3];
-    await clients[i].call('CLUSTER', 'REPLICATE', actual === '-' ? planned : actual);
+    const { nodes, importing } = await viewOf(clients[i]);
+    const entryOf = (id: string) => nodes.find((node) => node.id === id) as KnownNode;
+    const { primary, slots } = entryOf(ids[i]);
+    if (primary !== null || slots.count > 0 || importing.size > 0) continue;
+    const planned = entryOf(ids[i % primaries]);
+    await clients[i].call('CLUSTER', 'REPLICATE', planned.primary ?? planned.id);
   }
 }
 
 /** A replica that has not finished its synchronization; null if there is none. */
 async function unfollowed(clients: readonly RespClient[]): Promise<string | null> {
   for (const client of clients) {
-    const info = fields(await client.call('INFO', 'replication'));
+    const info = infoOf(await client.call('INFO', 'replication'));
     if (info.get('role') === 'slave' && info.get('master_link_status') !== 'up') {
       return `a replica does not have the data of the node on port ${info.get('master_port')} yet`;
     }
@@ -131,7 +127,7 @@ async function unfollowed(clients: readonly RespClient[]): Promise<string | null
 async function makeDurable(clients: readonly RespClient[]): Promise<string | null> {
   let problem: string | null = null;
   for (const client of clients) {
-    const info = fields(await client.call('INFO', 'slotmesh'));
+    const info = infoOf(await client.call('INFO', 'slotmesh'));
     if (!info.has('durable_mode') && info.get('slots_owned') !== '0') {
       // It refuses until the links to its replicas are proven.
       problem = await client
@@ -166,19 +162,19 @@ async function until(ask: () => Promise<string | null>, options: FormOptions): P
 
 /** Why these nodes do not yet serve all slots or agree on their owners; null if they do. */
 async function disagreement(clients: readonly RespClient[]): Promise<string | null> {
-  const views: string[][][] = [];
+  const views: ClusterView[] = [];
   for (const client of clients) {
-    const state = fields(await client.call('CLUSTER', 'INFO')).get('cluster_state');
+    const state = infoOf(await client.call('CLUSTER', 'INFO')).get('cluster_state');
     if (state !== 'ok') return `cluster_state:${state}`;
-    views.push(nodeLines(await client.call('CLUSTER', 'NODES')));
+    views.push(await viewOf(client));
   }
-  const running = new Set(views.map((lines) => lines.find(isMyself)?.[0]));
-  for (const lines of views) {
-    const known = lines.filter(([id, , flags]) => running.has(id) && !flags.includes('handshake'));
+  const running = new Set(views.map(({ self }) => self));
+  for (const { nodes } of views) {
+    const known = nodes.filter(({ id, flags }) => running.has(id) && !flags.includes('handshake'));
     if (known.length !== clients.length) {
       return `${known.length} of ${clients.length} nodes know each other`;
     }
-    const served = known.reduce((sum, [, , , , , , , , ...slots]) => sum + slotCount(slots), 0);
+    const served = known.reduce((sum, { slots }) => sum + slots.count, 0);
     if (served !== SLOT_COUNT) {
       return `${SLOT_COUNT - served} slots belong to nodes that do not run`;
     }
@@ -187,52 +183,24 @@ async function disagreement(clients: readonly RespClient[]): Promise<string | nu
   return isSame ? null : 'slots and epochs differ from node to node';
 }
 
-function isMyself([, , flags]: readonly string[]): boolean {
-  return flags.split(',').includes('myself');
-}
-
-/** Counts the slots in ranges such as `0-5460` and `7`. Open slots (`[...]`) are part of those ranges. */
-function slotCount(ranges: readonly string[]): number {
-  let count = 0;
-  for (const range of ranges) {
-    const [start, end = start] = range.split('-').map(Number);
-    if (!range.startsWith('[')) count += end - start + 1;
-  }
-  return count;
-}
-
-/** Ids, roles, epochs and slots of all nodes. Includes handshakes and failures, but not times and links. */
-function signature(lines: readonly string[][]): string {
-  return lines
-    .map(([id, , flags, primary, , , epoch, , ...slots]) =>
-      [id, flags.replace('myself,', ''), primary, epoch, ...slots].join(' '),
-    )
-    .sort()
-    .join('\n');
+/** Ids, roles, epochs and slots of all nodes, and the open slots. Includes handshakes and failures, but not times and links. */
+function signature({ nodes, migrating, importing }: ClusterView): string {
+  const lines = nodes.map(({ id, flags, primary, configEpoch, slots }) =>
+    [id, flags.filter((flag) => flag !== 'myself'), primary, configEpoch, slots].join(' '),
+  );
+  return [...lines.sort(), ...migrating, ...importing].join('\n');
 }
 
 async function describe(client: RespClient, nodes: readonly NodeEndpoint[]): Promise<FormedNode[]> {
-  const lines = nodeLines(await client.call('CLUSTER', 'NODES'));
+  const known = (await viewOf(client)).nodes;
   return nodes.map(({ port }) => {
-    const line = lines.find((one) => portOf(one) === port);
-    if (line === undefined) throw new Error(`no node of the cluster listens on port ${port}`);
-    const primary = lines.find(([id]) => id === line[3]);
-    const primaryPort = primary === undefined ? null : portOf(primary);
-    return { id: line[0], port, slots: line.slice(8).join(' '), primaryPort };
+    const node = known.find((one) => one.port === port);
+    if (node === undefined) throw new Error(`no node of the cluster listens on port ${port}`);
+    const primaryPort = known.find(({ id }) => id === node.primary)?.port ?? null;
+    return { id: node.id, port, slots: String(node.slots), primaryPort };
   });
 }
 
-function portOf([, address]: readonly string[]): number {
-  return Number(/:(\d+)@/.exec(address)?.[1]);
-}
-
-function nodeLines(text: string): string[][] {
-  return text
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => line.split(' '));
-}
-
-function fields(text: string): Map<string, string> {
-  return new Map(text.split('\r\n').map((line) => line.split(':', 2) as [string, string]));
+async function viewOf(client: RespClient): Promise<ClusterView> {
+  return clusterViewOf(await client.call('CLUSTER', 'NODES'));
 }

@@ -2,6 +2,7 @@
 
 import { type Address, ServerConnection, type TlsClient } from '@slotmesh/connect';
 import { loginCommands, ReplyError } from '@slotmesh/resp';
+import { textOf } from '@slotmesh/resp/internal';
 
 const REPLY_TIMEOUT_MS = 10_000;
 
@@ -25,7 +26,7 @@ export class RespClient {
   async call(...args: readonly (string | number)[]): Promise<string> {
     const reply = await this.#connection.call(args.map(String), REPLY_TIMEOUT_MS);
     if (reply instanceof ReplyError) throw new Error(reply.message);
-    return reply instanceof Uint8Array ? new TextDecoder().decode(reply) : String(reply);
+    return textOf(reply);
   }
 
   close(): void {

@@ -4,6 +4,7 @@
 
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { Dashboard } from '@slotmesh/dashboard';
 import { type FormedNode, formCluster } from '@slotmesh/node';
 import { UsageError } from '../errors.ts';
@@ -13,7 +14,6 @@ import { programOf } from '../process/programs.ts';
 import { ChildProgram } from './child-program.ts';
 import { type ClusterShape, DataDirectory, nodeCount } from './data-directory.ts';
 import {
-  BUS_PORT_OFFSET,
   checkNodes,
   DEFAULT_PORT,
   DEFAULT_PRIMARIES,

@@ -1,6 +1,7 @@
 // The command line of `slotmesh cluster`.
 
 import { resolve } from 'node:path';
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { UsageError } from '../errors.ts';
 import { DEFAULT_DASHBOARD_PORT } from '../ports.ts';
 
@@ -32,7 +33,6 @@ export const DEFAULT_PRIMARIES = 3;
 export const DEFAULT_REPLICAS = 1;
 export const DEFAULT_PORT = 7000;
 export const DEFAULT_PROXY_PORT = 7777;
-export const BUS_PORT_OFFSET = 10_000;
 /** More processes than that are no local cluster any more. */
 export const NODES_MAX = 100;
 /** A majority of three knows which nodes have a shard's data. */

@@ -1,11 +1,11 @@
 // CLUSTER: cluster clients see one node that owns every slot. So they send everything to the proxy.
 
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { ReplyWriter } from '@slotmesh/resp';
 import { integerAt } from './arguments.ts';
 import type { Client, CommandRule, CommandRules } from './rule.ts';
 
 const SLOT_MAX = 16_383;
-const BUS_PORT_OFFSET = 10_000;
 
 /** The command concerns the slot that is argument 2. */
 const ofSlot: CommandRule = {

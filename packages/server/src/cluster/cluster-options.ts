@@ -1,6 +1,7 @@
 // The directives that the cluster's rules follow, in the terms of the rules.
 
 import type { ClusterOptions, ElectionStrategy } from '@slotmesh/cluster-core';
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { Config } from '../config/config.ts';
 import { announcedPorts, firstPort } from '../security/node-ports.ts';
 
@@ -40,9 +41,6 @@ export const CLUSTER_OPTION_NAMES: readonly string[] = [
   'cluster-ping-interval',
   'cluster-message-gossip-perc',
 ];
-
-/** The port of the bus is this far above the port for clients, unless `cluster-port` is given. */
-export const BUS_PORT_OFFSET = 10_000;
 
 export function busPortOf(config: Config): number {
   return config.number('cluster-port') || firstPort(config) + BUS_PORT_OFFSET;

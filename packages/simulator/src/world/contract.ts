@@ -69,8 +69,7 @@ export interface World {
 /** The file in which a node keeps its table of the cluster. */
 export const NODES_FILE = 'nodes.conf';
 
-/** The bus of a node listens on its port plus this. */
-export const BUS_PORT_OFFSET = 10_000;
+export { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 
 /** An address in the simulated network. */
 export interface Place {

@@ -1,6 +1,7 @@
 // CLUSTER's orders. Arguments are read here; what an order means, and whether it may be carried out, is cluster-core's.
 
 import type { FailoverMode, OperatorCommand } from '@slotmesh/cluster-core';
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { StatusBit } from '@slotmesh/topology';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
@@ -12,8 +13,6 @@ import { replyWithHelp } from '../../engine/help.ts';
 import type { ClusterPort } from '../../ports/cluster-port.ts';
 import { inCluster } from './cluster-views.ts';
 
-/** The bus port lies this far above the client port, where nothing else is said. */
-const BUS_PORT_OFFSET = 10_000;
 const PORT_MAX = 65_535;
 /** An operator may set epochs up to here, which leaves the cluster as many again to count up. */
 const EPOCH_MAX: number = 2 ** 52;

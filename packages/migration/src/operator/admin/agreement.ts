@@ -1,5 +1,6 @@
 // Whether the nodes have the same picture of their cluster, and the steps that wait for it.
 
+import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { canFollow, type ServerKind, serverKindOf } from '../../coordinator/server-kind.ts';
 import { ownEntryOf } from '../../plan/cluster-view.ts';
 import { briefly } from '../../plan/wording.ts';
@@ -82,7 +83,6 @@ export function mixWarnings(nodes: readonly LiveNode[]): string[] {
 
 /** A node meets at most this many others. It learns of the rest by gossip, which takes seconds. */
 const MEETS_MAX = 12;
-const BUS_PORT_OFFSET = 10_000;
 
 /** The MEETs with which `node` introduces itself to those of `others` that it lacks, or that lack it. */
 export function meetings(node: LiveNode, others: readonly LiveNode[]): Call[] {

@@ -1,6 +1,7 @@
 // Forms a cluster of empty nodes.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
+import { slotShare } from '@slotmesh/crc16-slots/internal';
 import { keyCountOf } from '../../coordinator/replies.ts';
 import type { Run } from '../../coordinator/run.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
@@ -78,12 +79,12 @@ function isLoopback({ host }: LiveNode): boolean {
 
 function slotSteps(shards: readonly Shard[]): Step[] {
   return shards.flatMap(({ primary, replicas }, i) => {
-    const [start, next] = [i, i + 1].map((k) => Math.round((k * SLOT_COUNT) / shards.length));
-    const share = SlotSet.fromRanges([{ start, end: next - 1 }]);
+    const { start, end } = slotShare(i, shards.length);
+    const share = SlotSet.fromRanges([{ start, end }]);
     for (const replica of replicas) requireEmpty(replica);
     if (primary.slots.equals(share)) return [];
     requireEmpty(primary);
-    const command = ['CLUSTER', 'ADDSLOTSRANGE', String(start), String(next - 1)];
+    const command = ['CLUSTER', 'ADDSLOTSRANGE', String(start), String(end)];
     return [send(`Give slots ${share} to ${primary.name}`, primary, command)];
   });
 }

@@ -1,6 +1,6 @@
-import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { describe, expect, it } from 'vitest';
-import { slotShare } from '../../src/forming/form-cluster.ts';
+import { SLOT_COUNT } from '../src/index.ts';
+import { slotShare } from '../src/internal/index.ts';
 
 describe('slotShare', () => {
   it.each([1, 2, 3, 7, 10, 100])('gives every slot to one of %i nodes, evenly', (count) => {

@@ -1,0 +1,13 @@
+// Conventions that nodes and their tools have to agree on. They are here because every one of them depends on this package.
+
+import { SLOT_COUNT } from './key-slot.ts';
+import type { SlotRange } from './slot-set.ts';
+
+/** The port of the cluster bus is this far above the port for clients, unless another is given. */
+export const BUS_PORT_OFFSET = 10_000;
+
+/** The slots of primary `index` of `count` in a new cluster: as even as can be, in order. */
+export function slotShare(index: number, count: number): SlotRange {
+  const start = Math.round((index * SLOT_COUNT) / count);
+  return { start, end: Math.round(((index + 1) * SLOT_COUNT) / count) - 1 };
+}
