@@ -1,16 +1,32 @@
 // Mutants of the places where two features meet. Only a judge of what clients see finds them: docs/clients.md.
 
+import { COMMANDS } from '@slotmesh/command-table';
 import type { Edit, Mutant, SearchedMutant } from './mutant.ts';
+import { type Options, orders } from './settings.ts';
 
 const GATE = 'commands/src/engine/gate.ts';
 
-/** Nothing but the judge is set, so the search finds the mutant by itself. */
-export function seenByClients(
-  mutant: Pick<SearchedMutant, 'name' | 'breaks' | 'edits' | 'foundBy' | 'seedsMean'>,
-): Mutant {
+/** Unless it has options, nothing but the judge is set, so the search finds the mutant by itself. */
+export function seenByClients({
+  options,
+  ...mutant
+}: Omit<SearchedMutant, 'source' | 'options' | 'seedsMax'> & { options?: Options }): Mutant {
   const source = `rule ${mutant.foundBy[0]}`;
-  return { ...mutant, source, options: { judge: 'clients' }, seedsMax: 5 * mutant.seedsMean + 5 };
+  const seedsMax = 5 * mutant.seedsMean + 15;
+  return { ...mutant, source, options: { judge: 'clients', ...options }, seedsMax };
 }
+
+const SCRIPTS = { proxied: 0, scripts: 1, slowScripts: 0, types: ['string'] } as const;
+const ON_STREAMS = COMMANDS.flatMap(({ name, group }) => (group === 'stream' ? name : []));
+/** All applications use the proxy, and most of them wait for an entry of a stream. */
+const READERS = {
+  proxied: 8,
+  scripts: 0,
+  transactions: 0,
+  types: ['stream'],
+  without: ON_STREAMS.filter((name) => name !== 'xadd' && name !== 'xread'),
+} as const;
+const WAITERS = { ...READERS, without: ON_STREAMS.filter((name) => name !== 'xread') };
 
 /** The commands of a script do not wait for keys in flight. */
 const NO_INNER_HOLD: Edit = {
@@ -20,7 +36,11 @@ const NO_INNER_HOLD: Edit = {
 };
 
 const SLOT_READER = 'commands/src/migration/slot-reader.ts';
-const MOVING_DATABASES = { judge: 'clients', databases: 3 } as const;
+const MOVING_DATABASES = {
+  judge: 'clients',
+  databases: 3,
+  ...orders(100, 'migrate-slots'),
+} as const;
 
 export const CLIENTS: readonly Mutant[] = [
   {
@@ -52,8 +72,8 @@ export const CLIENTS: readonly Mutant[] = [
     ],
     options: MOVING_DATABASES,
     foundBy: ['C2', 'C1', 'C15'],
-    seedsMean: 12,
-    seedsMax: 65,
+    seedsMean: 3,
+    seedsMax: 30,
   },
   seenByClients({
     name: 'script-writes-to-held-slot',
@@ -71,7 +91,8 @@ export const CLIENTS: readonly Mutant[] = [
       },
     ],
     foundBy: ['C2', 'C17', 'C1'],
-    seedsMean: 15,
+    options: { ...orders(100, 'migrate-slots'), applications: SCRIPTS },
+    seedsMean: 2,
   }),
   seenByClients({
     name: 'script-writes-key-in-flight',
@@ -83,7 +104,8 @@ export const CLIENTS: readonly Mutant[] = [
       },
     ],
     foundBy: ['C2', 'C17', 'C1'],
-    seedsMean: 20,
+    options: { ...orders(100, 'reshard'), applications: SCRIPTS },
+    seedsMean: 2,
   }),
   seenByClients({
     name: 'redirected-after-publish',
@@ -92,7 +114,8 @@ export const CLIENTS: readonly Mutant[] = [
       { file: GATE, find: 'if (unit.hasEffects && !undo.isOpen) return refusal;', replace: '' },
     ],
     foundBy: ['C12'],
-    seedsMean: 15,
+    options: { ...orders(1000), applications: SCRIPTS },
+    seedsMean: 2,
   }),
   seenByClients({
     name: 'slow-script-is-cut',
@@ -106,7 +129,8 @@ export const CLIENTS: readonly Mutant[] = [
       },
     ],
     foundBy: ['C13'],
-    seedsMean: 10,
+    options: { ...orders(1000), applications: { ...SCRIPTS, slowScripts: 0.2 } },
+    seedsMean: 2,
   }),
   seenByClients({
     name: 'slot-leaves-without-invalidation',
@@ -208,7 +232,8 @@ export const CLIENTS: readonly Mutant[] = [
       },
     ],
     foundBy: ['C2', 'C14'],
-    seedsMean: 40,
+    options: { ...orders(100, 'migrate-slots'), applications: READERS },
+    seedsMean: 2,
   }),
   seenByClients({
     name: 'proxy-counts-blocked-time',
@@ -221,7 +246,8 @@ export const CLIENTS: readonly Mutant[] = [
       },
     ],
     foundBy: ['C14'],
-    seedsMean: 25,
+    options: { ...orders(1500, 'migrate-slots', 'failover'), applications: WAITERS },
+    seedsMean: 2,
   }),
   seenByClients({
     name: 'proxy-blocks-for-gone-client',
@@ -234,7 +260,8 @@ export const CLIENTS: readonly Mutant[] = [
       },
     ],
     foundBy: ['C14'],
-    seedsMean: 15,
+    options: { ...orders(1000), applications: WAITERS },
+    seedsMean: 2,
   }),
   seenByClients({
     name: 'proxy-events-of-one-node',

@@ -54,10 +54,8 @@ export const COLLECTIONS: readonly Mutant[] = [
         replace: '',
       },
     ],
-    options: COLLECTED,
-    foundBy: ['C6', 'A12', 'Q5'],
-    seedsMean: 3,
-    seedsMax: 20,
+    script: 'list-changes-during-a-snapshot',
+    foundBy: ['A12'],
   },
   {
     name: 'large-collections-stay',

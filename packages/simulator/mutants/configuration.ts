@@ -81,12 +81,12 @@ export const CONFIGURATION: readonly Mutant[] = [
   {
     name: 'final-save-is-skipped',
     source: 'rule Q9',
-    breaks: 'A node shuts down without saving its keys.',
+    breaks: 'A primary shuts down without saving its keys.',
     edits: [
       {
         file: 'server/src/shutdown.ts',
         find: '!this.saves(request) || persistence.isLoading',
-        replace: 'true',
+        replace: "replication.role !== 'replica' || !this.saves(request) || persistence.isLoading",
       },
     ],
     options: { judge: 'durable', configured: true, faults: [], faultyMs: 500 },

@@ -303,10 +303,8 @@ export const ELECTIONS: readonly Mutant[] = [
         replace: 'return null;',
       },
     ],
-    options: RESTARTED,
-    foundBy: ['C3'],
-    seedsMean: 21,
-    seedsMax: 90,
+    script: 'election-while-loading',
+    foundBy: ['transcript'],
   },
   {
     name: 'takeover-without-epoch',

@@ -1,14 +1,17 @@
 // Mutants just outside an exemption of `src/history/exemptions.ts`. Most strike only where the exemption has applied before, so a check
 // that never ends it would miss them.
 
-import type { Edit, Mutant, SearchedMutant } from './mutant.ts';
-import { CUT, type Options, REPLICATED, WRITTEN } from './settings.ts';
+import { LEASE } from './lease.ts';
+import { MIGRATION } from './migration.ts';
+import type { Edit, Mutant, ScriptedMutant, SearchedMutant } from './mutant.ts';
+import { REPLICATION } from './replication.ts';
+import { SERVER } from './server.ts';
+import { CUT, type Options, orders, WRITTEN } from './settings.ts';
 
 const OPERATOR = 'cluster-core/src/operator.ts';
-
-function orders(everyMs: number, ...actions: string[]): Options {
-  return { beyond: [], faults: [], operators: { actions, everyMs, stepMs: 2, interruption: 0 } };
-}
+const DURABILITY = 'durability/src/durability.ts';
+const FAILOVER = 'failover/src/failover.ts';
+const TRANSACTIONS = 'commands/src/generic/transactions/transactions.ts';
 
 /** Adds a statement in front of another one. */
 function before(file: string, find: string, added: string): Edit {
@@ -19,6 +22,11 @@ const NOTES_ADDED_SLOTS = before(
   OPERATOR,
   'return this.#addSlots(command.slots);',
   'this.#topology.added = [...(this.#topology.added ?? []), ...command.slots];',
+);
+const DELIVERS_TWICE = before(
+  'gossip/src/messages/publish.ts',
+  "context.push({ kind: 'deliver',",
+  'for (const _ of [1, 2])',
 );
 const READDED: Options = {
   ...WRITTEN,
@@ -80,35 +88,67 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     seedsMean: 2,
   },
   {
-    name: 'force-is-remembered',
-    breaks: 'After one forced failover, a node forces all later ones as well.',
+    name: 'restart-drops-loaded-keys',
+    breaks: 'A primary deletes its keys after it has loaded them from its file.',
     edits: [
       before(
-        OPERATOR,
-        'switch (command.kind) {',
-        "if (command.kind === 'failover') { if (command.mode !== 'graceful') this.forced = command; command = this.forced ?? command; }",
+        'server/src/first-data.ts',
+        'parts.loaded?.();',
+        'if (!isReplica && loaded?.history?.offset > 0) server.keyspace.databases[0].clear();',
+      ),
+    ],
+    options: { judge: 'clients', nodes: 2, voters: 1, ...orders(1000, 'shutdown') },
+    foundBy: ['C1'],
+    seedsMean: 3,
+  },
+  {
+    name: 'off-is-remembered',
+    breaks: 'A primary that has turned the mode off and on again does not wait for its members.',
+    edits: [
+      before(DURABILITY, 'this.#lag = new Lag(0);', 'this.wasOff ||= isTurnedOff;'),
+      {
+        file: DURABILITY,
+        find: '-1 : leader.safeOffset;',
+        replace: '-1 : this.wasOff && leader.safeOffset >= 0 ? Infinity : leader.safeOffset;',
+      },
+    ],
+    options: {
+      judge: 'durable',
+      nodes: 5,
+      voters: 3,
+      beyond: [],
+      operators: { actions: ['off-and-on'], everyMs: 2500, stepMs: 30, interruption: 0 },
+      faults: ['link-cut', 'lost-primary'].map((name) => ({ name, everyMs: 2000, options: {} })),
+    },
+    foundBy: ['N1', 'N2'],
+    seedsMean: 6,
+  },
+  {
+    name: 'paused-script-ends-transaction',
+    breaks: 'A transaction ends with a script that was paused, although its node stays a primary.',
+    edits: [
+      before(
+        TRANSACTIONS,
+        'if (isObeyed) continue;',
+        `if (context.isRepeated && !isObeyed && !server.isBusy && gate.unit.withdrawal === null) {
+          while (queued.next()) session.reply.simple('OK');
+          return;
+        }`,
       ),
     ],
     options: {
-      ...REPLICATED,
-      ...orders(1000, 'failover', 'failover-forced'),
-      clockRate: { min: 1, max: 1 },
-      delay: { minMs: 30, meanMs: 10 },
-      workloads: [{ name: 'writes', everyMs: 10, options: { slots: 3 } }],
+      judge: 'clients',
+      ...orders(1000),
+      busyThresholdMs: 100,
+      applications: { proxied: 0, transactions: 1, scripts: 0.7, slowScripts: 0.2 },
     },
-    foundBy: ['C5'],
-    seedsMean: 3,
+    foundBy: ['C13'],
+    seedsMean: 2,
   },
   {
     name: 'published-twice',
     breaks: 'A node delivers each published message twice. Addresses change before the first one.',
-    edits: [
-      before(
-        'gossip/src/messages/publish.ts',
-        "context.push({ kind: 'deliver',",
-        'for (const _ of [1, 2])',
-      ),
-    ],
+    edits: [DELIVERS_TWICE],
     options: { ...CUT, ...orders(1000, 'move'), faultyMs: 5000 },
     foundBy: ['B1'],
     seedsMean: 1,
@@ -129,23 +169,119 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
   },
   {
     name: 'watch-misses-changes',
-    breaks: 'A transaction runs although another client has changed a watched key.',
+    breaks: 'At a promoted replica, a transaction runs although a watched key has changed.',
     edits: [
-      {
-        file: 'commands/src/generic/transactions/transactions.ts',
-        find: 'session.watchBroken ||',
-        // The model has no cluster, and keeps the rule.
-        replace: '(session.watchBroken && context.server.ports.cluster === null) ||',
-      },
+      before(FAILOVER, 'topology.setConfigEpoch(self, epoch);', 'topology.wasPromoted = true;'),
+      before(
+        'commands/src/engine/processor.ts',
+        'if (!transaction.isBroken && !session.watchBroken) {',
+        'if (this.#server.ports.cluster?.topology.wasPromoted) session.watchBroken = false;',
+      ),
     ],
-    options: { judge: 'clients', ...orders(1000, 'failover-forced') },
+    options: {
+      judge: 'clients',
+      nodes: 4,
+      voters: 2,
+      ...orders(1000, 'failover-forced'),
+      applications: { transactions: 1, scripts: 0, types: ['string'] },
+    },
     foundBy: ['C2'],
     seedsMean: 3,
   },
 ];
 
-export const BESIDE_EXEMPTIONS: readonly Mutant[] = ROWS.map((row) => ({
-  ...row,
-  source: `rule ${row.foundBy[0]}`,
-  seedsMax: 8 * row.seedsMean,
-}));
+/** The bug of another mutant. */
+function editsOf(name: string): readonly Edit[] {
+  const others = [...LEASE, ...MIGRATION, ...REPLICATION, ...SERVER];
+  return (others.find((one) => one.name === name) as Mutant).edits;
+}
+
+/** In each script the exemption applies first, or nearly applies. */
+const SCRIPTED: readonly Required<Omit<ScriptedMutant, 'source'>>[] = [
+  {
+    name: 'force-is-remembered',
+    breaks: 'After one forced failover, a node forces all later ones as well.',
+    edits: [
+      before(
+        OPERATOR,
+        'switch (command.kind) {',
+        "if (command.kind === 'failover') { if (command.mode !== 'graceful') this.forced = command; command = this.forced ?? command; }",
+      ),
+    ],
+    script: 'failover-after-a-forced-one',
+    foundBy: ['C5'],
+  },
+  {
+    name: 'once-misled-keeps-keys',
+    breaks: 'A node that once copied a wrong primary keeps the keys of slots that it loses.',
+    edits: editsOf('keys-of-moved-slots-stay'),
+    script: 'after-a-wrong-primary',
+    foundBy: ['A14'],
+  },
+  {
+    name: 'added-slot-keeps-keys',
+    breaks: 'A node keeps the keys of a lost slot that an operator had deleted and added again.',
+    edits: editsOf('keys-of-moved-slots-stay'),
+    script: 'slot-released-and-added',
+    foundBy: ['A14'],
+  },
+  {
+    name: 'slots-return-without-keys',
+    breaks: 'A source that takes its slots back from a lost target deletes their keys.',
+    edits: [
+      before(
+        OPERATOR,
+        'this.#gossip.endHandover(command.slots, command.isTargetLost);',
+        "if (command.isTargetLost) effects.push({ kind: 'slotsLost', slots: [...command.slots], deleteKeys: true });",
+      ),
+    ],
+    script: 'target-lost-in-a-takeover',
+    foundBy: ['C3'],
+  },
+  {
+    name: 'new-lease-too-long',
+    breaks: 'A lease that CONFIG SET has turned on is open for longer than voters wait.',
+    edits: editsOf('lease-too-long'),
+    script: 'lease-turned-on',
+    foundBy: ['A10'],
+  },
+  {
+    name: 'successor-does-not-ask',
+    breaks: 'The successor of a source answers that a key does not exist which has moved.',
+    edits: editsOf('moved-keys-not-asked-for'),
+    script: 'open-slot-at-a-successor',
+    foundBy: ['M1'],
+  },
+  {
+    name: 'wait-counts-reloaded-replica',
+    breaks: 'WAIT counts a replica that has loaded the data of its primary, and has not answered.',
+    edits: editsOf('wait-counts-unanswered'),
+    script: 'wait-for-a-reloaded-replica',
+    foundBy: ['C4'],
+  },
+  {
+    name: 'winner-takes-next-epoch',
+    breaks: 'A winner takes the next free config epoch, and not the epoch of its election.',
+    edits: [
+      before(
+        FAILOVER,
+        "effects.push({ kind: 'notice', notice: { kind: 'electionWon' } });",
+        'epoch = 1 + Math.max(...[...topology.nodes()].map((row) => topology.configEpochOf(row)));',
+      ),
+    ],
+    script: 'two-elections-at-once',
+    foundBy: ['A5'],
+  },
+  {
+    name: 'unmoved-node-delivers-twice',
+    breaks: 'A node delivers a message twice, and only another node has changed its address.',
+    edits: [DELIVERS_TWICE],
+    script: 'publish-beside-a-moved-node',
+    foundBy: ['B1'],
+  },
+];
+
+export const BESIDE_EXEMPTIONS: readonly Mutant[] = [
+  ...ROWS.map((row) => ({ ...row, seedsMax: 8 * row.seedsMean })),
+  ...SCRIPTED,
+].map((row) => ({ ...row, source: `rule ${row.foundBy[0]}` }));

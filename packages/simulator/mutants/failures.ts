@@ -89,10 +89,8 @@ export const FAILURES: readonly Mutant[] = [
         replace: 'nodeTimeoutMs * 1e9',
       },
     ],
-    options: { ...CUT, faultyMs: 120_000 },
+    script: 'old-reports',
     foundBy: ['A15'],
-    seedsMean: 18.2,
-    seedsMax: 75,
   },
   {
     name: 'fail-never-cleared',

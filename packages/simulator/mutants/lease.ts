@@ -15,10 +15,8 @@ export const LEASE: readonly Mutant[] = [
         replace: 'topology.setPingAnswered(node, nowMs);',
       },
     ],
-    options: WRITTEN,
-    foundBy: ['A10', 'A11'],
-    seedsMean: 2.4,
-    seedsMax: 10,
+    script: 'late-answers',
+    foundBy: ['A10'],
   },
   {
     name: 'lease-of-a-minority',

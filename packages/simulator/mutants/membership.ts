@@ -49,10 +49,8 @@ export const MEMBERSHIP: readonly Mutant[] = [
         replace: 'const ttlS = Math.ceil((endMs - nowMs) / 1000);',
       },
     ],
-    options: operated(3000, 'forget'),
-    foundBy: ['L1'],
-    seedsMean: 6.2,
-    seedsMax: 25,
+    script: 'ban-runs-out',
+    foundBy: ['condition'],
   },
   {
     name: 'ghost-in-handshake',

@@ -47,10 +47,8 @@ export const MIGRATION: readonly Mutant[] = [
         replace: 'if (false) {',
       },
     ],
-    options: MIGRATED,
+    script: 'failed-migration',
     foundBy: ['A14'],
-    seedsMean: 15,
-    seedsMax: 60,
   },
   {
     name: 'replica-receives-slots',
@@ -64,8 +62,8 @@ export const MIGRATION: readonly Mutant[] = [
       },
     ],
     options: MIGRATED_IN_HANDOVERS,
-    foundBy: ['A12'],
-    seedsMean: 5.5,
+    foundBy: ['A12', 'C6'],
+    seedsMean: 5,
     seedsMax: 40,
   },
   {
@@ -243,9 +241,7 @@ export const MIGRATION: readonly Mutant[] = [
         replace: '',
       },
     ],
-    options: RESHARDED,
+    script: 'deletion-during-migrate',
     foundBy: ['C3'],
-    seedsMean: 2,
-    seedsMax: 20,
   },
 ];

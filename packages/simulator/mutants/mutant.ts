@@ -54,6 +54,8 @@ export interface SearchedMutant extends Bug {
 export interface ScriptedMutant extends Bug {
   /** Of `scripts/`: 's26-lost-meet'. What it expects does not come. */
   readonly script: string;
+  /** As for a search; also 'transcript' or 'condition' for what the script expects. Default: any of them. */
+  readonly foundBy?: readonly string[];
 }
 
 export type Mutant = SearchedMutant | ScriptedMutant;

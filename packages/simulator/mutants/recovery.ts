@@ -125,9 +125,7 @@ export const RECOVERY: readonly Mutant[] = [
         replace: 'topology.setStatus(node, StatusBit.meet, false); dirty.save = true;',
       },
     ],
-    options: { ...enduring('none'), nodes: 2, voters: 1, start: 'meet' },
-    foundBy: ['L6'],
-    seedsMean: 13,
-    seedsMax: 60,
+    script: 'handshake-cut',
+    foundBy: ['transcript'],
   },
 ];

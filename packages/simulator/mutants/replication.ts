@@ -48,10 +48,8 @@ export const REPLICATION: readonly Mutant[] = [
         replace: 'this.secondId = NO_ID; this.secondOffset = -1;',
       },
     ],
-    options: ELECTED,
+    script: 'two-histories',
     foundBy: ['A12', 'A13', 'Q5'],
-    seedsMean: 13,
-    seedsMax: 60,
   },
   {
     name: 'wait-counts-twice',

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { buildMutants, type MutantBuild } from './build.ts';
-import { isScripted, type Mutant, type ScriptedMutant, type SearchedMutant } from './mutant.ts';
+import type { Mutant, ScriptedMutant, SearchedMutant } from './mutant.ts';
 
 export interface Search {
   readonly firstSeed: number;
@@ -23,11 +23,11 @@ export interface Finding {
 
 const ASSERT = 'assert: ';
 
-/** Whether a check has found the mutant: for a search, one of those that the mutant names. */
+/** Whether a check has found the mutant: one of those that it names, if it names any. */
 export function isFound(mutant: Mutant, finding: Finding | null): boolean {
   const check = finding?.check ?? null;
   if (check === null) return false;
-  if (isScripted(mutant)) return true;
+  if (mutant.foundBy === undefined) return true;
   return mutant.foundBy.some((name) => {
     const [, message] = name.split(ASSERT);
     return message === undefined

@@ -59,10 +59,8 @@ export const SERVER: readonly Mutant[] = [
         replace: 'if (false) replies.refuse();',
       },
     ],
-    options: ORDERED,
+    script: 'order-that-cannot-be-saved',
     foundBy: ['D8'],
-    seedsMean: 6.3,
-    seedsMax: 30,
   },
   {
     name: 'save-counts-for-later-ones',

@@ -39,8 +39,6 @@ const STRANGERS: ActorSetting = {
   options: { nodes: 3, timeoutsMax: 2 },
 };
 
-const DAMAGE: ActorSetting = { name: 'damage', everyMs: 5000, options: { flip: 0.5 } };
-
 const COPIES: ActorSetting = {
   name: 'swapped-files',
   everyMs: 10_000,
@@ -91,8 +89,10 @@ export function operated(everyMs: number, ...actions: string[]): Options {
   };
 }
 
-/** Files are spoiled. */
-export const DAMAGED: Options = { ...SMALL, faults: [DAMAGE] };
+/** Operators at work, without faults. */
+export function orders(everyMs: number, ...actions: string[]): Options {
+  return { beyond: [], faults: [], operators: { actions, everyMs, stepMs: 2, interruption: 0 } };
+}
 
 /** Nodes are started from copies of others' files. */
 export const COPIED: Options = { ...SMALL, faults: [COPIES], beyond: ['disk'] };
@@ -259,10 +259,15 @@ export const MIGRATED_IN_CRASHES: Options = {
   faults: [CUTS, CRASHES, REPLICATION_CUTS],
 };
 
-/** The same, while operators hand primaries over. */
+/** Slots move as a whole between two shards, while operators hand primaries over. */
 export const MIGRATED_IN_HANDOVERS: Options = {
-  ...MIGRATED,
-  operators: { actions: ['migrate-slots', 'failover'], everyMs: 100, stepMs: 50, interruption: 0 },
+  ...REPLICATED,
+  ...orders(50, 'migrate-slots', 'failover'),
+  nodes: 4,
+  voters: 2,
+  faultyMs: 10_000,
+  delay: { minMs: 10, meanMs: 10 },
+  replication: { ...(REPLICATED.replication as SimulationOptions['replication']), replicas: 2 },
 };
 
 /** Slots move key by key while clients write and delete, operators hand primaries over, and connections break. */

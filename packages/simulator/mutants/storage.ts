@@ -1,7 +1,7 @@
 // Mutants of nodes.conf: how it is written, and what is made of it.
 
 import type { Mutant } from './mutant.ts';
-import { DAMAGED, operated, SAVING } from './settings.ts';
+import { operated, SAVING } from './settings.ts';
 
 export const STORAGE: readonly Mutant[] = [
   {
@@ -48,10 +48,8 @@ export const STORAGE: readonly Mutant[] = [
         replace: 'if (actual.length === found[1].length) return;',
       },
     ],
-    options: DAMAGED,
+    script: 'edited-file',
     foundBy: ['D1'],
-    seedsMean: 2.6,
-    seedsMax: 15,
   },
   {
     name: 'epoch-amnesia',

@@ -206,12 +206,12 @@ export class ClientRun {
   #startApplications(): void {
     const surroundings = this.#parts;
     const { world, model, wallMs } = surroundings;
-    const { mix, applications, proxied, thinkMs } = this.#setting;
+    const { mix, applications, thinkMs } = this.#setting;
     const dice = world.dice('workload');
     const values = new Values(dice, wallMs);
     const operations = new OperationMaker({ mix, dice, values, digests: model.digests });
     for (let i = 0; i < applications; i++) {
-      const own = { dice: world.dice(`application/${i}`), isProxied: i < proxied, thinkMs };
+      const own = { dice: world.dice(`application/${i}`), isProxied: i < mix.proxied, thinkMs };
       this.#applications.push(new Application({ surroundings, operations, values, ...own }));
     }
   }

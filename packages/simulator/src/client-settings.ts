@@ -3,7 +3,7 @@
 
 import { drawRenamed } from './configuration/draws.ts';
 import { drawActor, rowOf } from './driver.ts';
-import type { SimulationOptions } from './options.ts';
+import type { ApplicationSetting, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import type { Registry } from './registry.ts';
 import { TYPES } from './workload/catalog.ts';
@@ -14,10 +14,8 @@ export interface ClientSetting {
   /** Slots with keys. They are spread over the primaries. */
   readonly slots: number;
   readonly applications: number;
-  /** How many of them use the proxy. */
-  readonly proxied: number;
   readonly thinkMs: number;
-  readonly mix: Mix;
+  readonly mix: Mix & ApplicationSetting;
   /** Between two resets of connections of the applications or the proxy; 0 = there are none. */
   readonly resetEveryMs: number;
   readonly retrySeconds: number;
@@ -28,18 +26,20 @@ export function drawClients(options: SimulationOptions, dice: Dice): ClientSetti
   const applications = dice.between(4, 8);
   // Streams have the most state, and with lists and sorted sets they have the commands that block.
   const types = dice.sample([...TYPES, 'stream', 'stream', 'list'] as const, dice.between(1, 3));
+  const [slots, proxied] = [dice.between(1, 3), dice.between(0, applications)];
   return {
-    slots: dice.between(1, 3),
+    slots,
     applications,
-    proxied: dice.between(0, applications),
     thinkMs: dice.logarithmic(60, 250),
     mix: {
+      proxied,
       types: [...new Set(types)],
       transactions: dice.fraction() * 0.4,
       scripts: dice.fraction() * 0.6,
       slowScripts: dice.chance(0.3) ? dice.logarithmic(0.02, 0.1) : 0,
       slowMsMax: 0.6 * options.cluster.nodeTimeoutMs,
-      without: drawRenamed(options),
+      ...options.applications,
+      without: [...drawRenamed(options), ...(options.applications?.without ?? [])],
     },
     resetEveryMs: dice.chance(0.4) ? Math.round(dice.logarithmic(300, 3000)) : 0,
     retrySeconds: dice.pick([1, 1, 5]),

@@ -1,7 +1,8 @@
-// Everything that a run depends on, as plain data: two runs with equal options are equal. Usually they are drawn from a seed (swarm.ts),
+// Everything that a run depends on, as plain data: two runs with equal options are equal. Usually they are drawn from a seed (settings.ts),
 // and a few are set by hand.
 
 import type { ClusterOptions } from '@slotmesh/cluster-core';
+import type { CommandGroup } from '@slotmesh/command-table';
 import type { ReplicationOptions } from '@slotmesh/replication';
 
 /**
@@ -37,6 +38,19 @@ export interface OperatorSetting {
   readonly stepMs: number;
   /** Probability that a procedure is cut off after a step. */
   readonly interruption: number;
+}
+
+/** What the applications of the judge `clients` do. Shares are probabilities. */
+export interface ApplicationSetting {
+  /** How many use the proxy. */
+  readonly proxied: number;
+  readonly types: readonly CommandGroup[];
+  readonly transactions: number;
+  readonly scripts: number;
+  /** Of scripts. */
+  readonly slowScripts: number;
+  /** Names of commands that are not sent. */
+  readonly without?: readonly string[];
 }
 
 /** How nodes replicate. */
@@ -86,6 +100,8 @@ export interface SimulationOptions {
   readonly busyThresholdMs?: number;
   /** `cluster-databases`; default: 1. The applications of the judge `clients` have keys of each slot in all of them. */
   readonly databases?: number;
+  /** Replaces what the seed draws for the applications of the judge `clients`. */
+  readonly applications?: Partial<ApplicationSetting>;
   /** One way, ms: the least, and the mean of the exponential part. */
   readonly delay: { readonly minMs: number; readonly meanMs: number };
   /** Each node's clock runs at a rate between these. */

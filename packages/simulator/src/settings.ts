@@ -32,11 +32,22 @@ export function optionsOf(
   // Mostly nothing: the fewer checks a run leaves out, the more it is worth.
   const beyondDice = draw('beyond');
   const assumption = beyondDice.chance(0.15) ? [beyondDice.pick(ASSUMPTIONS)] : [];
-  const beyond = overrides.beyond ?? assumption;
+  const allowed = overrides.beyond ?? assumption;
   const clockDice = draw('clockRate');
   const spread = clockDice.chance(0.5) ? 0.001 : clockDice.logarithmic(0.001, 0.1);
   // Few of the faults, or most of them.
   const share = draw('faults').logarithmic(0.05, 0.7);
+  const faults = registry.faults
+    .filter(({ name, breaks }) => {
+      if (SECRET_FAULT_NAMES.includes(name)) return overrides.secret === true;
+      if (!draw(`fault/${name}`).chance(share)) return false;
+      return breaks === undefined || allowed.includes(breaks);
+    })
+    .map((fault) => drawActor(seed, 'fault', fault));
+  // A drawn assumption costs its checks only if a fault of the run breaks it.
+  const names = (overrides.faults ?? faults).map(({ name }) => name);
+  const isBroken = registry.faults.some(({ name, breaks }) => breaks && names.includes(name));
+  const beyond = overrides.beyond ?? (isBroken ? assumption : []);
   const drawn: SimulationOptions = {
     seed,
     nodes,
@@ -54,13 +65,7 @@ export function optionsOf(
     clockRate: { min: 1 - spread, max: 1 + spread },
     disk: { minMs: draw('disk').between(0, 5), meanMs: draw('disk mean').logarithmic(0.5, 50) },
     beyond,
-    faults: registry.faults
-      .filter(({ name, breaks }) => {
-        if (SECRET_FAULT_NAMES.includes(name)) return overrides.secret === true;
-        if (!draw(`fault/${name}`).chance(share)) return false;
-        return breaks === undefined || beyond.includes(breaks);
-      })
-      .map((fault) => drawActor(seed, 'fault', fault)),
+    faults,
     operators: drawOperators(draw('operators'), registry),
     workloads: registry.workloads
       .filter(({ name }) => draw(`workload/${name}`).chance(0.7))

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findMutant, MUTANTS } from '../mutants/index.ts';
-import { isScripted, type Mutant } from '../mutants/mutant.ts';
+import type { Mutant } from '../mutants/mutant.ts';
 import { DURABLE_INVARIANTS } from '../src/durable-writes/invariants.ts';
 import { EXEMPTIONS } from '../src/history/exemptions.ts';
 import { Tally } from '../src/history/tally.ts';
@@ -9,7 +9,7 @@ import { JUDGES } from '../src/judges.ts';
 import { REGISTRY } from '../src/registry.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
-const findersOf = (mutant: Mutant) => (isScripted(mutant) ? [] : mutant.foundBy);
+const findersOf = (mutant: Mutant) => mutant.foundBy ?? [];
 const ROWS = Object.entries(EXEMPTIONS);
 const CHECKS = readdirSync(new URL('../src', import.meta.url), {
   recursive: true,

@@ -8,8 +8,16 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildMutants } from '../mutants/build.ts';
 import { patched, withMutants } from '../mutants/edit.ts';
 import { findMutant, MUTANTS } from '../mutants/index.ts';
-import { isScripted, type Mutant, MutantError, type SearchedMutant } from '../mutants/mutant.ts';
+import {
+  type Edit,
+  isScripted,
+  type Mutant,
+  MutantError,
+  type SearchedMutant,
+} from '../mutants/mutant.ts';
 import { type Found, isFound, MutantPool } from '../mutants/search.ts';
+import { WIDER_EXEMPTIONS } from '../mutants/wider-exemptions.ts';
+import { EXEMPTIONS, type ExemptionName } from '../src/history/exemptions.ts';
 import './support/built.ts';
 import { THREADS } from './support/threads.ts';
 
@@ -25,12 +33,20 @@ const QUICK = SEARCHED.filter(({ seedsMean, options }) => {
   return seedsMean <= (options.judge !== undefined ? QUICK_SHORT_SEEDS_MEAN : QUICK_SEEDS_MEAN);
 });
 
+/** The scripted mutants of exemptions, each together with a wider exemption. */
+const HIDDEN = Object.entries(EXEMPTIONS).flatMap(([exemption, row]) => {
+  const mutant = findMutant(row.mutant);
+  if (!isScripted(mutant)) return [];
+  const edits = [...mutant.edits, WIDER_EXEMPTIONS[exemption as ExemptionName] as Edit];
+  return [{ ...mutant, name: exemption, edits }];
+});
+
 /** They share the processor, so that each of them takes as long as several. */
 const TIMEOUT_MS = 1_800_000;
 
 let pool: MutantPool;
 beforeAll(() => {
-  pool = new MutantPool(MUTANTS, THREADS);
+  pool = new MutantPool([...MUTANTS, ...HIDDEN], THREADS);
 });
 afterAll(() => pool.close());
 
@@ -69,6 +85,18 @@ describe('a script', () => {
   );
 });
 
+describe('a wider exemption', () => {
+  test.concurrent.each(HIDDEN)(
+    '$name would hide its mutant from the rule',
+    async (mutant) => {
+      const finding = await pool.play(mutant);
+      expect(finding?.check, finding?.message).not.toBeNull();
+      expect(isFound(mutant, finding), finding?.message).toBe(false);
+    },
+    TIMEOUT_MS,
+  );
+});
+
 describe('an exception that is no check', () => {
   test('finds no mutant', () => {
     const finding = { check: null, message: "Cannot read properties of null (reading 'x')" };
@@ -96,7 +124,7 @@ describe('the list', () => {
   });
 
   test('names what stands in the sources', () => {
-    for (const { edits } of MUTANTS) {
+    for (const { edits } of [...MUTANTS, ...HIDDEN]) {
       for (const edit of edits) {
         const source = readFileSync(join(home, '..', edit.file), 'utf8');
         expect(() => patched(source, edit), edit.file).not.toThrow();

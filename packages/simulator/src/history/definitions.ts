@@ -43,8 +43,8 @@ export class DefinitionRecord implements Observer {
 
   /** The confirmations that must hold among these nodes. */
   binding(nodes: readonly SimNode[]): [name: string, Confirmation][] {
-    return [...this.#confirmations].filter(([name, { by }]) => {
-      return !this.#doubts.get(name) && nodes.includes(by) && !this.#departed.has(by);
+    return [...this.#confirmations].filter(([name, { by, exists }]) => {
+      return (exists || !this.#doubts.get(name)) && nodes.includes(by) && !this.#departed.has(by);
     });
   }
 

@@ -108,17 +108,28 @@ export const CLIENT_RULES: readonly Invariant[] = [
         for (const [slot, turns] of slots) if (taken.has(slot)) turns.delete(node);
       };
       const { clockRate } = world.options;
-      let isPromised = clockRate.max / clockRate.min <= RATES_MAX;
+      const mayDrift = clockRate.max / clockRate.min > RATES_MAX;
+      /** When a node was last seen without the lease; null: that has no effect any more. */
+      let unleasedMs: number | null = null;
+      const lacksLease = ({ core }: SimNode) => !(core.options.lease && core.options.stallGuard);
       const exemptionOf = (slot: number): ExemptionName | null => {
         const { contestedSlots } = world.history;
         if (contestedSlots.has(slot)) return 'contested-slot';
         if (contestedSlots.forced.has(slot)) return 'forced-failover';
+        const isPromised = !mayDrift && unleasedMs === null;
         return !isPromised && contestedSlots.replaced.has(slot) ? 'no-lease' : null;
       };
       return {
+        ticking({ core }) {
+          if (unleasedMs === null) return;
+          const { nowMs, nodes, history } = world;
+          if (nodes.some((one) => one.life > 0 && lacksLease(one))) unleasedMs = nowMs;
+          // Votes that were given without the lease count for two node timeouts, and at least two seconds.
+          const isOver = nowMs > unleasedMs + 2 * core.options.nodeTimeoutMs + 2000;
+          if (isOver && history.contestedSlots.replaced.count === 0) unleasedMs = null;
+        },
         started(node) {
-          const { lease, stallGuard } = node.core.options;
-          isPromised &&= lease && stallGuard;
+          if (lacksLease(node)) unleasedMs = world.nowMs;
           // A target that ends before it has saved its claim comes back without the slots, and their source keeps them.
           for (const [slot, turns] of slots) if (!ownSlots(node).has(slot)) turns.delete(node);
         },
@@ -236,28 +247,32 @@ export const CLIENT_RULES: readonly Invariant[] = [
     id: 'C4',
     title: 'WAIT counts replicas that have what was written',
     source: 'the WAIT command',
-    watch: (world) => ({
-      waited(node, changes, position, replicas) {
-        const { streams, writes, tally } = world.history;
-        // Keys that clients have deleted since tell nothing.
-        const kept = changes.filter(
-          ({ kind, value }) => kind === 'remove' || !writes.isDeleted(value),
-        );
-        const others = [...world.nodes, ...world.strangers].filter(
-          (one) => one !== node && one.life > 0,
-        );
-        const those = others.filter(
-          (one) => streams.hasReached(one, position) || hasAll(one, kept),
-        );
-        // Writes before the first replica have no offset of their own.
-        if (those.length >= replicas || position.offset === 0) return null;
-        const emptied = others.filter(
-          (one) => !those.includes(one) && !one.replication.savedHistory(),
-        );
-        if (those.length + emptied.length >= replicas) return tally.excuse('C4', 'emptied-replica');
-        return `says that ${replicas} replicas are at ${position.offset}, and ${those.length} were`;
-      },
-    }),
+    watch(world) {
+      /** The nodes that have synchronized with each node. */
+      const followers = new Map<SimNode | null, Set<SimNode>>();
+      return {
+        replicationNoticed: (node) => getOrAdd(followers, node.source, () => new Set()).add(node),
+        waited(node, changes, position, replicas) {
+          const { streams, writes, tally } = world.history;
+          // Keys that clients have deleted since tell nothing.
+          const kept = changes.filter(
+            ({ kind, value }) => kind === 'remove' || !writes.isDeleted(value),
+          );
+          const those = [...world.nodes, ...world.strangers].filter((one) => {
+            if (one === node || one.life === 0) return false;
+            return streams.hasReached(one, position) || hasAll(one, kept);
+          });
+          // Writes before the first replica have no offset of their own.
+          if (those.length >= replicas || position.offset === 0) return null;
+          const emptied = [...(followers.get(node) ?? [])].filter(
+            (one) => !those.includes(one) && !one.replication.savedHistory(),
+          );
+          if (those.length + emptied.length >= replicas)
+            return tally.excuse('C4', 'emptied-replica');
+          return `says that ${replicas} replicas are at ${position.offset}, and ${those.length} were`;
+        },
+      };
+    },
   },
 
   // A primary serves everything that it has acknowledged itself. A replica may be behind, but its data are those that its primary had at

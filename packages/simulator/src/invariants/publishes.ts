@@ -3,7 +3,7 @@
 // shard.
 //
 // A node whose id or address has changed may be in a table twice for a while, and receive a message twice. It may also receive messages for
-// the node that it was. So "once" and "in the shard" are excused from the first such change until the cluster rests.
+// the node that it was. So "once" and "in the shard" are excused for that node, from its change until the cluster rests.
 //
 // Only messages of the workload `publishes` are checked, because each of them is unique. The list of safety rules has no rule for published
 // messages, so B1 is a name of its own.
@@ -23,24 +23,21 @@ interface Published {
   readonly expected: readonly SimNode[];
 }
 
-const ADDRESS_FAULTS: ReadonlySet<string> = new Set(['swap-addresses', 'relocate', 'strangers']);
-
 export const publishArrivesOnce: Invariant = {
   id: 'B1',
   title: 'What is published reaches a node once at most, and at rest every node that it should',
   source: 'cluster specification, "Publish/Subscribe"',
   assumes: ['tcp', 'bus'],
   watch(world) {
-    const mayStray = world.options.faults.some(({ name }) => ADDRESS_FAULTS.has(name));
     const messages = new Map<number, Published>();
     /** Connections that were open when the rest began. */
     let standing: readonly Connection[] | null = null;
     /** The id and address of each node. */
     const names = new Map<SimNode, string>();
-    let hasChanged = false;
+    const renamed = new Set<SimNode>();
     const learnName = (node: SimNode): void => {
       const name = `${node.id} ${node.place.host}:${node.place.port}`;
-      hasChanged ||= names.has(node) && names.get(node) !== name;
+      if ((names.get(node) ?? name) !== name) renamed.add(node);
       names.set(node, name);
     };
     return {
@@ -70,16 +67,15 @@ export const publishArrivesOnce: Invariant = {
         if (publication.sharded !== sharded)
           return `got a message of node ${by.index} as another kind`;
         if (node === by) return 'got a message that was published here back';
-        const unless = (isExempt: boolean, verdict: string): Verdict =>
-          isExempt && standing === null
+        const unlessRenamed = (verdict: string): Verdict =>
+          renamed.has(node) && standing === null
             ? world.history.tally.excuse('B1', 'renamed-node')
             : verdict;
-        if (reached.has(node)) return unless(hasChanged, `got a message of node ${by.index} twice`);
+        if (reached.has(node)) return unlessRenamed(`got a message of node ${by.index} twice`);
         reached.add(node);
         if (!sharded || shard.has(node) || areOneShard(node, by) || areOneShard(by, node))
           return null;
-        const stray = `got a message that node ${by.index} published to its shard`;
-        return unless(mayStray || hasChanged, stray);
+        return unlessRenamed(`got a message that node ${by.index} published to its shard`);
       },
       atRest() {
         standing ??= world.network

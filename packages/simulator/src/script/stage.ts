@@ -65,7 +65,7 @@ export class Stage {
   /** Decides what remains of unsynced writes. */
   readonly dice: Dice;
   readonly registry: Registry;
-  readonly #monitor: Monitor;
+  readonly monitor: Monitor;
   /** Operations of disks that a script waits for. */
   readonly #awaited = new Set<string>();
 
@@ -76,8 +76,8 @@ export class Stage {
       options = { ...options, ...change, cluster: { ...options.cluster, ...rules } };
     }
     this.world = registry.createWorld({ options });
-    this.#monitor = new Monitor(this.world, registry.invariants);
-    this.world.observe(this.#monitor.observer, this.#observer());
+    this.monitor = new Monitor(this.world, registry.invariants);
+    this.world.observe(this.monitor.observer, this.#observer());
     this.dice = this.world.dice('script');
     this.traffic = new Traffic(this.world.network, ({ action, from, to }, kind) => {
       this.transcript.add(action === 'drop' ? 'lost' : 'held', from, `${kind} to ${nameOf(to)}`);
@@ -217,7 +217,7 @@ export class Stage {
 
   /** Checks all invariants again, and that everything that the script ordered has happened. */
   end(): void {
-    this.#monitor.scanAll();
+    this.monitor.scanAll();
     const messages = this.traffic.orders.map(({ kind, from, to }) => {
       return `${kind} from ${nameOf(from)} to ${nameOf(to)}`;
     });

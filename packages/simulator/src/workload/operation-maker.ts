@@ -2,6 +2,7 @@
 // these forms, because a fault that needs two things to meet is found sooner where little else happens.
 
 import { type Command, CommandFlag, type CommandGroup } from '@slotmesh/command-table';
+import type { ApplicationSetting } from '../options.ts';
 import type { Dice } from '../random.ts';
 import { commandNamed, DATA_COMMANDS, isTypeless } from './catalog.ts';
 import { CommandMaker } from './command-maker.ts';
@@ -17,16 +18,8 @@ import { type Declaration, SOURCES, scriptName, scriptWords, workWords } from '.
 import type { DatabaseKeys } from './slot-keys.ts';
 import type { Values } from './values.ts';
 
-/** What the applications of a run do, and how often. Shares are probabilities. */
-export interface Mix {
-  readonly types: readonly CommandGroup[];
-  readonly transactions: number;
-  readonly scripts: number;
-  /** Of scripts. */
-  readonly slowScripts: number;
+export interface Mix extends Omit<ApplicationSetting, 'proxied'> {
   readonly slowMsMax: number;
-  /** Names of commands that are not sent. */
-  readonly without?: readonly string[];
 }
 
 export interface OperationMakerParts {

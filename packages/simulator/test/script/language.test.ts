@@ -132,7 +132,7 @@ describe('docs/scripts.md', () => {
 
   test('has the syntax of everything', () => {
     const all = [
-      ...Object.entries(COMMANDS).map(([name, { usage }]) => `${name} ${usage}`),
+      ...Object.entries(COMMANDS).map(([name, { usage }]) => `${name} ${usage}`.trim()),
       ...CONDITIONS.map(({ usage }) => `NODES ${usage}`),
       ...[WORLD_SETTINGS, FORGED_FIELDS].flatMap(Object.keys),
       ...EVENT_KINDS.map(({ name }) => name),
@@ -142,7 +142,8 @@ describe('docs/scripts.md', () => {
 
   test('has an example of every command', () => {
     for (const [name, { usage }] of Object.entries(COMMANDS)) {
-      const row = page.split('\n').find((line) => line.startsWith(`| \`${name} ${usage}\``));
+      const syntax = `${name} ${usage}`.trim();
+      const row = page.split('\n').find((line) => line.startsWith(`| \`${syntax}\``));
       const [, example] = /`([^`]+)` \|$/.exec(row ?? '') ?? [];
       expect(parseScript(example)[0].passes[0].statements[0].name).toBe(name);
     }

@@ -1,11 +1,11 @@
-// Orders that move slots to other nodes: key by key, or as a whole.
+// Orders whose replies take time: any command, and those that move slots to other nodes, key by key or as a whole.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { migrate, setSlot } from '../../operators/resharding.ts';
 import { type Commands, command } from '../command.ts';
-import { either, oneOf, phrase } from '../grammar.ts';
-import { NODE, SLOTS } from '../kinds.ts';
+import { either, flag, oneOf, phrase, several } from '../grammar.ts';
+import { NODE, SLOTS, text } from '../kinds.ts';
 import { nameOf } from '../names.ts';
 import type { Stage } from '../stage.ts';
 import { transcriptLine } from '../transcript.ts';
@@ -21,8 +21,8 @@ function order(stage: Stage, who: number, send: (take: (reply: Reply) => void) =
     answer = reply;
   });
   for (let ms = 0; answer === undefined && ms < REPLY_MS_MAX; ms++) world.run(1);
-  const text = answer instanceof ReplyError ? answer.message : `${answer ?? 'nothing'}`;
-  return text === 'OK' ? [] : [transcriptLine(nameOf(who), 'answers', ids.inText(text))];
+  const reply = answer instanceof ReplyError ? answer.message : `${answer ?? 'nothing'}`;
+  return reply === 'OK' ? [] : [transcriptLine(nameOf(who), 'answers', ids.inText(reply))];
 }
 
 const STATE = either<(stage: Stage) => readonly string[]>(
@@ -33,6 +33,10 @@ const STATE = either<(stage: Stage) => readonly string[]>(
 );
 
 export const SLOT_COMMANDS: Commands = {
+  send: command([NODE, several(text('WORD'))], (stage, who, words) => {
+    return order(stage, who, (take) => stage.live(who).send([words], take));
+  }),
+
   setslot: command([NODE, SLOTS, STATE], (stage, who, slots, stateOf) => {
     const node = stage.live(who);
     return slots.flatMap((slot) => {
@@ -40,11 +44,13 @@ export const SLOT_COMMANDS: Commands = {
     });
   }),
 
-  migrate: command([NODE, SLOTS, NODE], (stage, who, slots, whom) => {
+  migrate: command([NODE, SLOTS, NODE, flag('nowait')], (stage, who, slots, whom, isLeft) => {
     const [from, to] = [stage.live(who), stage.node(whom)];
     return slots.flatMap((slot) => {
-      const keys = from.data.keysOf(slot);
-      return order(stage, who, (take) => migrate(stage.world, keys, from, to, take));
+      return order(stage, who, (take) => {
+        migrate(stage.world, from.data.keysOf(slot), from, to, take);
+        if (isLeft) take('OK');
+      });
     });
   }),
 

@@ -3,7 +3,7 @@
 import { keySlot } from '@slotmesh/crc16-slots';
 import { NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
 import { routeAt } from '../../tables.ts';
-import type { SimNode } from '../../world/contract.ts';
+import type { Change, ClientRequest, SimNode } from '../../world/contract.ts';
 import { type Action, type Commands, command } from '../command.ts';
 import { CONDITION, healthOf } from '../conditions.ts';
 import {
@@ -115,6 +115,10 @@ const SELECTION = either<(former: Iterable<string>) => readonly string[]>(
   phrase([EVENTS], (names) => (former) => [...former, ...names]),
 );
 
+const WAITED = phrase(['wait', NUMBER], (replicas): Partial<ClientRequest> => {
+  return { wait: { replicas, timeoutMs: 1000 } };
+});
+
 export const OBSERVING_COMMANDS: Commands = {
   wait: command([WAIT], (stage, wait) => wait(stage)),
 
@@ -140,8 +144,23 @@ export const OBSERVING_COMMANDS: Commands = {
     return rows.map(([name, line]) => `  ${name.padEnd(8)}${line}`.trimEnd());
   }),
 
-  write: command([text('KEY'), NODE], (stage, key, who) => {
-    return [transcriptLine(nameOf(who), 'write', `${key}: ${write(stage, who, keySlot(key))}`)];
+  audit: command([], ({ monitor }) => {
+    monitor.atRest();
+  }),
+
+  write: command([text('KEY'), NODE, optional(WAITED, {})], (stage, key, who, wait) => {
+    const value = stage.world.history.writes.nextValue();
+    const reply = write(stage, who, { kind: 'add', slot: keySlot(key), value }, wait);
+    return [transcriptLine(nameOf(who), 'write', `${key}: ${reply}`)];
+  }),
+
+  delete: command([text('KEY'), NODE], (stage, key, who) => {
+    const slot = keySlot(key);
+    const [value] = stage.live(who).data.valuesOf(slot);
+    if (value === undefined) throw new ScriptError('NOT_POSSIBLE', `${nameOf(who)} has no ${key}`);
+    stage.world.history.writes.deletionSent(value);
+    const reply = write(stage, who, { kind: 'remove', slot, value });
+    return [transcriptLine(nameOf(who), 'delete', `${key}: ${reply}`)];
   }),
 
   read: command([text('KEY'), NODES], (stage, key, who) => {
@@ -153,8 +172,14 @@ export const OBSERVING_COMMANDS: Commands = {
 };
 
 /** Returns the reply. */
-function write(stage: Stage, who: number, slot: number): string {
+function write(
+  stage: Stage,
+  who: number,
+  change: Change,
+  more: Partial<ClientRequest> = {},
+): string {
   const { world, ids } = stage;
+  const { slot } = change;
   const node = stage.node(who);
   if (!node.isUp) return 'no connection';
   const route = routeAt(node, { slot, write: true });
@@ -163,8 +188,8 @@ function write(stage: Stage, who: number, slot: number): string {
     return route.reason === 'slotNotServed' ? 'down, slot not served' : 'down';
   }
   let answer = 'waits';
-  const changes = [{ kind: 'add', slot, value: world.history.writes.nextValue() }] as const;
-  node.request({ slot, changes, readonlyClient: false, asking: false }, ({ kind }) => {
+  const request = { slot, changes: [change], readonlyClient: false, asking: false, ...more };
+  node.request(request, ({ kind }) => {
     answer = kind;
   });
   world.run(0);
