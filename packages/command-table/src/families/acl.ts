@@ -1,14 +1,13 @@
 // Users and what they may do. Facts as Redis 7.0.15 gives them, words our own.
 
 import { arg, oneOf, token } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
+import type { Row } from '../row.ts';
 
 export const ACL = [
   {
     name: 'acl',
     arity: -2,
     since: '6.0.0',
-    group: 'server',
     summary: 'Handles users and their permissions',
     complexity: 'as the subcommand',
     subcommands: [
@@ -17,7 +16,6 @@ export const ACL = [
         arity: -2,
         flags: 'noscript loading stale',
         since: '6.0.0',
-        group: 'server',
         summary: 'Lists the categories of commands, or the commands in one',
         complexity: 'O(N), N commands',
         arguments: [arg('categoryname', 'string', { flags: 'optional' })],
@@ -28,7 +26,6 @@ export const ACL = [
         flags: 'admin noscript loading stale',
         tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '6.0.0',
-        group: 'server',
         summary: 'Deletes users',
         complexity: 'O(N), N users',
         arguments: [arg('username', 'string', { flags: 'multiple' })],
@@ -38,7 +35,6 @@ export const ACL = [
         arity: -4,
         flags: 'admin noscript loading stale',
         since: '7.0.0',
-        group: 'server',
         summary: 'Tells whether a user may execute a command',
         complexity: 'O(1)',
         arguments: [
@@ -52,7 +48,6 @@ export const ACL = [
         arity: -2,
         flags: 'noscript loading stale',
         since: '6.0.0',
-        group: 'server',
         summary: 'Makes a random password',
         complexity: 'O(1)',
         arguments: [arg('bits', 'integer', { flags: 'optional' })],
@@ -62,7 +57,6 @@ export const ACL = [
         arity: 3,
         flags: 'admin noscript loading stale',
         since: '6.0.0',
-        group: 'server',
         summary: 'Describes a user',
         complexity: 'O(N), N passwords',
         arguments: [arg('username')],
@@ -72,7 +66,6 @@ export const ACL = [
         arity: 2,
         flags: 'loading stale',
         since: '6.0.0',
-        group: 'server',
         summary: 'Prints the subcommands',
         complexity: 'O(1)',
       },
@@ -81,7 +74,6 @@ export const ACL = [
         arity: 2,
         flags: 'admin noscript loading stale',
         since: '6.0.0',
-        group: 'server',
         summary: 'Lists the users as lines of a configuration file',
         complexity: 'O(N), N users',
       },
@@ -90,7 +82,6 @@ export const ACL = [
         arity: 2,
         flags: 'admin noscript loading stale',
         since: '6.0.0',
-        group: 'server',
         summary: 'Reads the users from their file',
         complexity: 'O(N), N users',
       },
@@ -99,7 +90,6 @@ export const ACL = [
         arity: -2,
         flags: 'admin noscript loading stale',
         since: '6.0.0',
-        group: 'server',
         summary: 'Lists what was refused',
         complexity: 'O(N), N entries',
         arguments: [
@@ -114,7 +104,6 @@ export const ACL = [
         flags: 'admin noscript loading stale',
         tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '6.0.0',
-        group: 'server',
         summary: 'Writes the users to their file',
         complexity: 'O(N), N users',
       },
@@ -124,7 +113,6 @@ export const ACL = [
         flags: 'admin noscript loading stale',
         tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '6.0.0',
-        group: 'server',
         summary: 'Creates or changes a user',
         complexity: 'O(N), N rules',
         arguments: [arg('username'), arg('rule', 'string', { flags: 'optional multiple' })],
@@ -134,7 +122,6 @@ export const ACL = [
         arity: 2,
         flags: 'admin noscript loading stale',
         since: '6.0.0',
-        group: 'server',
         summary: 'Lists the names of the users',
         complexity: 'O(N), N users',
       },
@@ -143,10 +130,9 @@ export const ACL = [
         arity: 2,
         flags: 'noscript loading stale',
         since: '6.0.0',
-        group: 'server',
         summary: 'Tells the name of the user of this connection',
         complexity: 'O(1)',
       },
     ],
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];

@@ -1,18 +1,16 @@
 // Strings as sequences of bits. Facts as Redis 7.0.15 gives them, words our own.
 
 import { arg, block, key, oneOf, token } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
 import { keyAt, keyRange } from '../key-spec.ts';
+import type { Row } from '../row.ts';
 
 export const BITMAPS = [
   {
     name: 'setbit',
     arity: 4,
     flags: 'write denyoom',
-    categories: 'bitmap',
     keys: [keyAt(1, 'RW access update')],
     since: '2.2.0',
-    group: 'bitmap',
     summary: 'Sets or clears one bit of a string',
     complexity: 'O(1)',
     arguments: [key('key'), arg('offset', 'integer'), arg('value', 'integer')],
@@ -21,10 +19,8 @@ export const BITMAPS = [
     name: 'getbit',
     arity: 3,
     flags: 'readonly fast',
-    categories: 'bitmap',
     keys: [keyAt(1, 'RO access')],
     since: '2.2.0',
-    group: 'bitmap',
     summary: 'Returns one bit of a string',
     complexity: 'O(1)',
     arguments: [key('key'), arg('offset', 'integer')],
@@ -33,10 +29,8 @@ export const BITMAPS = [
     name: 'bitcount',
     arity: -2,
     flags: 'readonly',
-    categories: 'bitmap',
     keys: [keyAt(1, 'RO access')],
     since: '2.6.0',
-    group: 'bitmap',
     summary: 'Counts the set bits of a string',
     complexity: 'O(N), N bytes',
     arguments: [
@@ -59,10 +53,8 @@ export const BITMAPS = [
     name: 'bitpos',
     arity: -3,
     flags: 'readonly',
-    categories: 'bitmap',
     keys: [keyAt(1, 'RO access')],
     since: '2.8.7',
-    group: 'bitmap',
     summary: 'Finds the first bit that is set, or clear',
     complexity: 'O(N), N bytes',
     arguments: [
@@ -92,10 +84,8 @@ export const BITMAPS = [
     name: 'bitop',
     arity: -4,
     flags: 'write denyoom',
-    categories: 'bitmap',
     keys: [keyAt(2, 'OW update'), keyRange(3, -1, 'RO access')],
     since: '2.6.0',
-    group: 'bitmap',
     summary: 'Combines strings bit by bit',
     complexity: 'O(N), N bytes of the longest string',
     arguments: [
@@ -113,12 +103,10 @@ export const BITMAPS = [
     name: 'bitfield',
     arity: -2,
     flags: 'write denyoom',
-    categories: 'bitmap',
     keys: [
       keyAt(1, 'RW access update variable_flags', 'It is only read if all operations are GET'),
     ],
     since: '3.2.0',
-    group: 'bitmap',
     summary: 'Reads and changes integers of any width inside a string',
     complexity: 'O(1) an operation',
     arguments: [
@@ -155,10 +143,8 @@ export const BITMAPS = [
     name: 'bitfield_ro',
     arity: -2,
     flags: 'readonly fast',
-    categories: 'bitmap',
     keys: [keyAt(1, 'RO access')],
     since: '6.0.0',
-    group: 'bitmap',
     summary: 'Reads integers of any width inside a string',
     complexity: 'O(1) an operation',
     arguments: [
@@ -169,4 +155,4 @@ export const BITMAPS = [
       }),
     ],
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];

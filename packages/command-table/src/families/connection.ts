@@ -1,16 +1,14 @@
 // The connection itself. Facts as Redis 7.0.15 gives them, words our own.
 
 import { arg, block } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
+import type { Row } from '../row.ts';
 
 export const CONNECTION = [
   {
     name: 'hello',
     arity: -1,
     flags: 'noscript loading stale fast no_auth allow_busy',
-    categories: 'connection',
     since: '6.0.0',
-    group: 'connection',
     summary: 'Chooses the protocol, and may log in and name the connection',
     complexity: 'O(1)',
     arguments: [
@@ -32,9 +30,7 @@ export const CONNECTION = [
     name: 'auth',
     arity: -2,
     flags: 'noscript loading stale fast no_auth allow_busy',
-    categories: 'connection',
     since: '1.0.0',
-    group: 'connection',
     summary: 'Logs the connection in',
     complexity: 'O(1)',
     arguments: [arg('username', 'string', { since: '6.0.0', flags: 'optional' }), arg('password')],
@@ -43,10 +39,8 @@ export const CONNECTION = [
     name: 'ping',
     arity: -1,
     flags: 'fast',
-    categories: 'connection',
     tips: 'request_policy:all_shards response_policy:all_succeeded',
     since: '1.0.0',
-    group: 'connection',
     summary: 'Answers, to show that the server is there',
     complexity: 'O(1)',
     arguments: [arg('message', 'string', { flags: 'optional' })],
@@ -55,9 +49,7 @@ export const CONNECTION = [
     name: 'echo',
     arity: 2,
     flags: 'loading stale fast',
-    categories: 'connection',
     since: '1.0.0',
-    group: 'connection',
     summary: 'Answers with its argument',
     complexity: 'O(1)',
     arguments: [arg('message')],
@@ -66,9 +58,7 @@ export const CONNECTION = [
     name: 'select',
     arity: 2,
     flags: 'loading stale fast allow_busy',
-    categories: 'connection',
     since: '1.0.0',
-    group: 'connection',
     summary: 'Chooses the database of the connection',
     complexity: 'O(1)',
     arguments: [arg('index', 'integer')],
@@ -77,9 +67,7 @@ export const CONNECTION = [
     name: 'quit',
     arity: -1,
     flags: 'noscript loading stale fast no_auth allow_busy',
-    categories: 'connection',
     since: '1.0.0',
-    group: 'connection',
     summary: 'Closes the connection after the reply',
     complexity: 'O(1)',
   },
@@ -87,10 +75,8 @@ export const CONNECTION = [
     name: 'reset',
     arity: 1,
     flags: 'noscript loading stale fast no_auth allow_busy',
-    categories: 'connection',
     since: '6.2.0',
-    group: 'connection',
     summary: 'Puts the connection back into its first state',
     complexity: 'O(1)',
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];

@@ -1,19 +1,17 @@
 // Values as bytes that another server understands. Facts as Redis 7.0.15 gives them, words our own.
 
 import { arg, key, token } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
 import { keyAt } from '../key-spec.ts';
+import type { Row } from '../row.ts';
 
 export const DUMPS = [
   {
     name: 'dump',
     arity: 2,
     flags: 'readonly',
-    categories: 'keyspace',
     tips: 'nondeterministic_output',
     keys: [keyAt(1, 'RO access')],
     since: '2.6.0',
-    group: 'generic',
     summary: 'Returns a value as bytes that RESTORE takes',
     complexity: 'O(N), N bytes',
     arguments: [key('key')],
@@ -25,7 +23,6 @@ export const DUMPS = [
     categories: 'keyspace dangerous',
     keys: [keyAt(1, 'OW update')],
     since: '2.6.0',
-    group: 'generic',
     summary: 'Creates a key from the bytes that DUMP returned',
     complexity: 'O(N), N bytes',
     arguments: [
@@ -59,4 +56,4 @@ export const DUMPS = [
       arg('frequency', 'integer', { token: 'FREQ', since: '5.0.0', flags: 'optional' }),
     ],
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];

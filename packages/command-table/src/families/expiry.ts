@@ -1,18 +1,16 @@
 // Times to live. Facts as Redis 7.0.15 gives them, words our own.
 
 import { arg, key, oneOf, token } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
 import { keyAt } from '../key-spec.ts';
+import type { Row } from '../row.ts';
 
 export const EXPIRY = [
   {
     name: 'expire',
     arity: -3,
     flags: 'write fast',
-    categories: 'keyspace',
     keys: [keyAt(1, 'RW update')],
     since: '1.0.0',
-    group: 'generic',
     summary: 'Lets a key expire after a number of seconds',
     complexity: 'O(1)',
     arguments: [
@@ -29,10 +27,8 @@ export const EXPIRY = [
     name: 'pexpire',
     arity: -3,
     flags: 'write fast',
-    categories: 'keyspace',
     keys: [keyAt(1, 'RW update')],
     since: '2.6.0',
-    group: 'generic',
     summary: 'Lets a key expire after a number of milliseconds',
     complexity: 'O(1)',
     arguments: [
@@ -49,10 +45,8 @@ export const EXPIRY = [
     name: 'expireat',
     arity: -3,
     flags: 'write fast',
-    categories: 'keyspace',
     keys: [keyAt(1, 'RW update')],
     since: '1.2.0',
-    group: 'generic',
     summary: 'Lets a key expire at a Unix time in seconds',
     complexity: 'O(1)',
     arguments: [
@@ -69,10 +63,8 @@ export const EXPIRY = [
     name: 'pexpireat',
     arity: -3,
     flags: 'write fast',
-    categories: 'keyspace',
     keys: [keyAt(1, 'RW update')],
     since: '2.6.0',
-    group: 'generic',
     summary: 'Lets a key expire at a Unix time in milliseconds',
     complexity: 'O(1)',
     arguments: [
@@ -89,11 +81,9 @@ export const EXPIRY = [
     name: 'ttl',
     arity: 2,
     flags: 'readonly fast',
-    categories: 'keyspace',
     tips: 'nondeterministic_output',
     keys: [keyAt(1, 'RO access')],
     since: '1.0.0',
-    group: 'generic',
     summary: 'Tells in how many seconds a key expires',
     complexity: 'O(1)',
     arguments: [key('key')],
@@ -102,11 +92,9 @@ export const EXPIRY = [
     name: 'pttl',
     arity: 2,
     flags: 'readonly fast',
-    categories: 'keyspace',
     tips: 'nondeterministic_output',
     keys: [keyAt(1, 'RO access')],
     since: '2.6.0',
-    group: 'generic',
     summary: 'Tells in how many milliseconds a key expires',
     complexity: 'O(1)',
     arguments: [key('key')],
@@ -115,10 +103,8 @@ export const EXPIRY = [
     name: 'expiretime',
     arity: 2,
     flags: 'readonly fast',
-    categories: 'keyspace',
     keys: [keyAt(1, 'RO access')],
     since: '7.0.0',
-    group: 'generic',
     summary: 'Tells at which Unix time in seconds a key expires',
     complexity: 'O(1)',
     arguments: [key('key')],
@@ -127,10 +113,8 @@ export const EXPIRY = [
     name: 'pexpiretime',
     arity: 2,
     flags: 'readonly fast',
-    categories: 'keyspace',
     keys: [keyAt(1, 'RO access')],
     since: '7.0.0',
-    group: 'generic',
     summary: 'Tells at which Unix time in milliseconds a key expires',
     complexity: 'O(1)',
     arguments: [key('key')],
@@ -139,12 +123,10 @@ export const EXPIRY = [
     name: 'persist',
     arity: 2,
     flags: 'write fast',
-    categories: 'keyspace',
     keys: [keyAt(1, 'RW update')],
     since: '2.2.0',
-    group: 'generic',
     summary: 'Takes the expiry from a key',
     complexity: 'O(1)',
     arguments: [key('key')],
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];

@@ -1,8 +1,8 @@
 // Positions on the earth. Facts as Redis 7.0.15 gives them, words our own.
 
 import { arg, block, key, oneOf, token } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
 import { keyAt, keysAfter } from '../key-spec.ts';
+import type { Row } from '../row.ts';
 
 const UNIT = oneOf('unit', [
   token('m', 'M'),
@@ -47,10 +47,8 @@ export const GEO = [
     name: 'geoadd',
     arity: -5,
     flags: 'write denyoom',
-    categories: 'geo',
     keys: [keyAt(1, 'RW update')],
     since: '3.2.0',
-    group: 'geo',
     summary: 'Adds positions to a sorted set',
     complexity: 'O(M log(N)), M positions given, N members in the set',
     arguments: [
@@ -71,10 +69,8 @@ export const GEO = [
     name: 'geodist',
     arity: -4,
     flags: 'readonly',
-    categories: 'geo',
     keys: [keyAt(1, 'RO access')],
     since: '3.2.0',
-    group: 'geo',
     summary: 'Returns the distance between two members',
     complexity: 'O(1)',
     arguments: [
@@ -90,10 +86,8 @@ export const GEO = [
     name: 'geohash',
     arity: -2,
     flags: 'readonly',
-    categories: 'geo',
     keys: [keyAt(1, 'RO access')],
     since: '3.2.0',
-    group: 'geo',
     summary: 'Returns the positions of members as geohashes',
     complexity: 'O(N), N members given',
     arguments: [key('key'), arg('member', 'string', { flags: 'multiple' })],
@@ -102,10 +96,8 @@ export const GEO = [
     name: 'geopos',
     arity: -2,
     flags: 'readonly',
-    categories: 'geo',
     keys: [keyAt(1, 'RO access')],
     since: '3.2.0',
-    group: 'geo',
     summary: 'Returns the longitude and the latitude of members',
     complexity: 'O(N), N members given',
     arguments: [key('key'), arg('member', 'string', { flags: 'multiple' })],
@@ -114,14 +106,12 @@ export const GEO = [
     name: 'georadius',
     arity: -6,
     flags: 'write denyoom movablekeys',
-    categories: 'geo',
     keys: [
       keyAt(1, 'RO access'),
       keysAfter('STORE', 6, 'one', 'OW update'),
       keysAfter('STOREDIST', 6, 'one', 'OW update'),
     ],
     since: '3.2.0',
-    group: 'geo',
     summary: 'Returns or stores the members in a circle around a position',
     complexity: 'O(N + M log(M)), N members near the area, M in it',
     docFlags: 'deprecated',
@@ -151,10 +141,8 @@ export const GEO = [
     name: 'georadius_ro',
     arity: -6,
     flags: 'readonly',
-    categories: 'geo',
     keys: [keyAt(1, 'RO access')],
     since: '3.2.10',
-    group: 'geo',
     summary: 'Returns the members in a circle around a position',
     complexity: 'O(N + M log(M)), N members near the area, M in it',
     docFlags: 'deprecated',
@@ -182,14 +170,12 @@ export const GEO = [
     name: 'georadiusbymember',
     arity: -5,
     flags: 'write denyoom movablekeys',
-    categories: 'geo',
     keys: [
       keyAt(1, 'RO access'),
       keysAfter('STORE', 5, 'one', 'OW update'),
       keysAfter('STOREDIST', 5, 'one', 'OW update'),
     ],
     since: '3.2.0',
-    group: 'geo',
     summary: 'Returns or stores the members in a circle around a member',
     complexity: 'O(N + M log(M)), N members near the area, M in it',
     docFlags: 'deprecated',
@@ -215,10 +201,8 @@ export const GEO = [
     name: 'georadiusbymember_ro',
     arity: -5,
     flags: 'readonly',
-    categories: 'geo',
     keys: [keyAt(1, 'RO access')],
     since: '3.2.10',
-    group: 'geo',
     summary: 'Returns the members in a circle around a member',
     complexity: 'O(N + M log(M)), N members near the area, M in it',
     docFlags: 'deprecated',
@@ -242,10 +226,8 @@ export const GEO = [
     name: 'geosearch',
     arity: -7,
     flags: 'readonly',
-    categories: 'geo',
     keys: [keyAt(1, 'RO access')],
     since: '6.2.0',
-    group: 'geo',
     summary: 'Returns the members in a circle, a box or a polygon',
     complexity: 'O(N + M log(M)), N members near the area, M in it',
     arguments: [
@@ -264,10 +246,8 @@ export const GEO = [
     name: 'geosearchstore',
     arity: -8,
     flags: 'write denyoom',
-    categories: 'geo',
     keys: [keyAt(1, 'OW update'), keyAt(2, 'RO access')],
     since: '6.2.0',
-    group: 'geo',
     summary: 'Stores the members in a circle, a box or a polygon as another sorted set',
     complexity: 'O(N + M log(M)), N members near the area, M in it',
     arguments: [
@@ -283,4 +263,4 @@ export const GEO = [
       token('storedist', 'STOREDIST', { flags: 'optional' }),
     ],
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];

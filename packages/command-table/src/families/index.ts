@@ -1,6 +1,7 @@
 // Every command and subcommand, by family.
 
 import type { CommandFacts } from '../facts.ts';
+import { factsOf } from '../row.ts';
 import { ACL } from './acl.ts';
 import { BITMAPS } from './bitmaps.ts';
 import { CLIENT } from './client.ts';
@@ -29,35 +30,37 @@ import { TRANSACTIONS } from './transactions.ts';
  * tsconfig.json lets types of exports be inferred.
  */
 const FAMILIES = {
-  strings: STRINGS,
-  bitmaps: BITMAPS,
-  lists: LISTS,
-  hashes: HASHES,
-  sets: SETS,
-  sortedSets: SORTED_SETS,
-  streams: STREAMS,
-  geo: GEO,
-  hyperloglog: HYPERLOGLOG,
-  keys: KEYS,
-  expiry: EXPIRY,
-  dumps: DUMPS,
-  transactions: TRANSACTIONS,
-  pubsub: PUBSUB,
-  scripting: SCRIPTING,
-  connection: CONNECTION,
-  client: CLIENT,
-  acl: ACL,
-  server: SERVER,
-  replication: REPLICATION,
-  monitoring: MONITORING,
-  cluster: CLUSTER,
+  strings: { rows: STRINGS, group: 'string', categories: 'string' },
+  bitmaps: { rows: BITMAPS, group: 'bitmap', categories: 'bitmap' },
+  lists: { rows: LISTS, group: 'list', categories: 'list' },
+  hashes: { rows: HASHES, group: 'hash', categories: 'hash' },
+  sets: { rows: SETS, group: 'set', categories: 'set' },
+  sortedSets: { rows: SORTED_SETS, group: 'sorted-set', categories: 'sortedset' },
+  streams: { rows: STREAMS, group: 'stream', categories: 'stream' },
+  geo: { rows: GEO, group: 'geo', categories: 'geo' },
+  hyperloglog: { rows: HYPERLOGLOG, group: 'hyperloglog', categories: 'hyperloglog' },
+  keys: { rows: KEYS, group: 'generic', categories: 'keyspace' },
+  expiry: { rows: EXPIRY, group: 'generic', categories: 'keyspace' },
+  dumps: { rows: DUMPS, group: 'generic', categories: 'keyspace' },
+  transactions: { rows: TRANSACTIONS, group: 'transactions', categories: 'transaction' },
+  pubsub: { rows: PUBSUB, group: 'pubsub' },
+  scripting: { rows: SCRIPTING, group: 'scripting', categories: 'scripting' },
+  connection: { rows: CONNECTION, group: 'connection', categories: 'connection' },
+  client: { rows: CLIENT, group: 'connection', categories: 'connection' },
+  acl: { rows: ACL, group: 'server' },
+  server: { rows: SERVER, group: 'server' },
+  replication: { rows: REPLICATION, group: 'server' },
+  monitoring: { rows: MONITORING, group: 'server' },
+  cluster: { rows: CLUSTER, group: 'cluster' },
 } as const;
 
 /** The name of a family of commands, such as `strings`. */
 export type Family = keyof typeof FAMILIES;
 
 /** All commands of Redis 7.0.15, and later ones that this project's server has. */
-export const COMMANDS: readonly CommandFacts[] = Object.values(FAMILIES).flat();
+export const COMMANDS: readonly CommandFacts[] = Object.values(FAMILIES).flatMap(
+  ({ rows, ...defaults }) => rows.map((row) => factsOf(row, defaults)),
+);
 
 /** Full names of rows, such as `get` or `client|list`, but not of planned commands and of containers. */
 type ServedNames<Row> = Row extends { readonly isPlanned: true }
@@ -69,4 +72,6 @@ type ServedNames<Row> = Row extends { readonly isPlanned: true }
     : never;
 
 /** Full names of the commands of a family that a server of this project runs. */
-export type ServedCommand<Name extends Family> = ServedNames<(typeof FAMILIES)[Name][number]>;
+export type ServedCommand<Name extends Family> = ServedNames<
+  (typeof FAMILIES)[Name]['rows'][number]
+>;

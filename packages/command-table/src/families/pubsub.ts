@@ -1,8 +1,8 @@
 // Publish and subscribe. Facts as Redis 7.0.15 gives them, words our own.
 
 import { arg, block } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
 import { keyAt, keyRange } from '../key-spec.ts';
+import type { Row } from '../row.ts';
 
 export const PUBSUB = [
   {
@@ -10,7 +10,6 @@ export const PUBSUB = [
     arity: 3,
     flags: 'pubsub loading stale fast',
     since: '2.0.0',
-    group: 'pubsub',
     summary: 'Sends a message to the subscribers of a channel',
     complexity: 'O(N+M), N subscribers of the channel, M patterns',
     arguments: [arg('channel'), arg('message')],
@@ -20,7 +19,6 @@ export const PUBSUB = [
     arity: -2,
     flags: 'pubsub noscript loading stale',
     since: '2.0.0',
-    group: 'pubsub',
     summary: 'Starts listening to channels',
     complexity: 'O(N), N channels',
     arguments: [arg('channel', 'string', { flags: 'multiple' })],
@@ -30,7 +28,6 @@ export const PUBSUB = [
     arity: -1,
     flags: 'pubsub noscript loading stale',
     since: '2.0.0',
-    group: 'pubsub',
     summary: 'Stops listening to channels',
     complexity: 'O(N), N channels',
     arguments: [arg('channel', 'string', { flags: 'optional multiple' })],
@@ -40,7 +37,6 @@ export const PUBSUB = [
     arity: -2,
     flags: 'pubsub noscript loading stale',
     since: '2.0.0',
-    group: 'pubsub',
     summary: 'Starts listening to channels that match patterns',
     complexity: 'O(N), N patterns',
     arguments: [block('pattern', [arg('pattern', 'pattern')], { flags: 'multiple' })],
@@ -50,7 +46,6 @@ export const PUBSUB = [
     arity: -1,
     flags: 'pubsub noscript loading stale',
     since: '2.0.0',
-    group: 'pubsub',
     summary: 'Stops listening to patterns',
     complexity: 'O(N), N patterns',
     arguments: [arg('pattern', 'pattern', { flags: 'optional multiple' })],
@@ -61,7 +56,6 @@ export const PUBSUB = [
     flags: 'pubsub noscript loading stale',
     keys: [keyRange(1, -1, 'not_key')],
     since: '7.0.0',
-    group: 'pubsub',
     summary: 'Starts listening to channels of this shard',
     complexity: 'O(N), N channels',
     arguments: [arg('shardchannel', 'string', { flags: 'multiple' })],
@@ -72,7 +66,6 @@ export const PUBSUB = [
     flags: 'pubsub noscript loading stale',
     keys: [keyRange(1, -1, 'not_key')],
     since: '7.0.0',
-    group: 'pubsub',
     summary: 'Stops listening to channels of this shard',
     complexity: 'O(N), N channels',
     arguments: [arg('shardchannel', 'string', { flags: 'optional multiple' })],
@@ -83,7 +76,6 @@ export const PUBSUB = [
     flags: 'pubsub loading stale fast',
     keys: [keyAt(1, 'not_key')],
     since: '7.0.0',
-    group: 'pubsub',
     summary: 'Sends a message to the subscribers of a channel of this shard',
     complexity: 'O(N), N subscribers',
     arguments: [arg('shardchannel'), arg('message')],
@@ -92,7 +84,6 @@ export const PUBSUB = [
     name: 'pubsub',
     arity: -2,
     since: '2.8.0',
-    group: 'pubsub',
     summary: 'Looks into the subscriptions',
     complexity: 'as the subcommand',
     subcommands: [
@@ -101,7 +92,6 @@ export const PUBSUB = [
         arity: -2,
         flags: 'pubsub loading stale',
         since: '2.8.0',
-        group: 'pubsub',
         summary: 'Lists the channels that have subscribers',
         complexity: 'O(N), N channels',
         arguments: [arg('pattern', 'pattern', { flags: 'optional' })],
@@ -111,7 +101,6 @@ export const PUBSUB = [
         arity: 2,
         flags: 'loading stale',
         since: '6.2.0',
-        group: 'pubsub',
         summary: 'Prints the subcommands',
         complexity: 'O(1)',
       },
@@ -120,7 +109,6 @@ export const PUBSUB = [
         arity: 2,
         flags: 'pubsub loading stale',
         since: '2.8.0',
-        group: 'pubsub',
         summary: 'Counts the different patterns subscribed to',
         complexity: 'O(1)',
       },
@@ -129,7 +117,6 @@ export const PUBSUB = [
         arity: -2,
         flags: 'pubsub loading stale',
         since: '2.8.0',
-        group: 'pubsub',
         summary: 'Counts the subscribers of channels',
         complexity: 'O(N), N channels asked for',
         arguments: [arg('channel', 'string', { flags: 'optional multiple' })],
@@ -139,7 +126,6 @@ export const PUBSUB = [
         arity: -2,
         flags: 'pubsub loading stale',
         since: '7.0.0',
-        group: 'pubsub',
         summary: 'Lists the shard channels that have subscribers',
         complexity: 'O(N), N channels',
         arguments: [arg('pattern', 'pattern', { flags: 'optional' })],
@@ -149,11 +135,10 @@ export const PUBSUB = [
         arity: -2,
         flags: 'pubsub loading stale',
         since: '7.0.0',
-        group: 'pubsub',
         summary: 'Counts the subscribers of shard channels',
         complexity: 'O(N), N channels asked for',
         arguments: [arg('shardchannel', 'string', { flags: 'optional multiple' })],
       },
     ],
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];

@@ -1,7 +1,7 @@
 // Replication and persistence. Facts as Redis 7.0.15 gives them, words our own.
 
 import { arg, block, oneOf, token } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
+import type { Row } from '../row.ts';
 
 export const REPLICATION = [
   {
@@ -9,7 +9,6 @@ export const REPLICATION = [
     arity: 3,
     flags: 'admin noscript stale no_async_loading',
     since: '5.0.0',
-    group: 'server',
     summary: 'Makes the server a replica of another one, or a primary',
     complexity: 'O(1)',
     arguments: [
@@ -24,7 +23,6 @@ export const REPLICATION = [
     arity: 3,
     flags: 'admin noscript stale no_async_loading',
     since: '1.0.0',
-    group: 'server',
     summary: 'Makes the server a replica of another one, or a primary',
     complexity: 'O(1)',
     docFlags: 'deprecated',
@@ -43,7 +41,6 @@ export const REPLICATION = [
     flags: 'noscript loading stale fast',
     categories: 'admin dangerous',
     since: '2.8.12',
-    group: 'server',
     summary: 'Tells the role of the server and who replicates what',
     complexity: 'O(1)',
   },
@@ -52,7 +49,6 @@ export const REPLICATION = [
     arity: -1,
     flags: 'admin noscript stale',
     since: '6.2.0',
-    group: 'server',
     summary: 'Hands the role of primary over to a replica',
     complexity: 'O(1)',
     arguments: [
@@ -98,7 +94,6 @@ export const REPLICATION = [
     arity: -3,
     flags: 'admin noscript no_async_loading no_multi',
     since: '2.8.0',
-    group: 'server',
     summary: 'Attaches a replica, where it can be without sending it all data',
     arguments: [arg('replicationid'), arg('offset', 'integer')],
   },
@@ -107,7 +102,6 @@ export const REPLICATION = [
     arity: 1,
     flags: 'admin noscript no_async_loading no_multi',
     since: '1.0.0',
-    group: 'server',
     summary: 'Attaches a replica, sending it all data',
   },
   {
@@ -115,7 +109,6 @@ export const REPLICATION = [
     arity: -1,
     flags: 'admin noscript loading stale allow_busy',
     since: '3.0.0',
-    group: 'server',
     summary: 'Tells a primary about its replica',
     complexity: 'O(1)',
     docFlags: 'syscmd',
@@ -125,7 +118,6 @@ export const REPLICATION = [
     arity: 1,
     flags: 'admin noscript no_async_loading no_multi',
     since: '1.0.0',
-    group: 'server',
     summary: 'Writes all data to the disk, and answers then',
     complexity: 'O(N), N keys',
   },
@@ -134,7 +126,6 @@ export const REPLICATION = [
     arity: -1,
     flags: 'admin noscript no_async_loading',
     since: '1.0.0',
-    group: 'server',
     summary: 'Begins to write all data to the disk',
     complexity: 'O(1)',
     arguments: [
@@ -155,7 +146,6 @@ export const REPLICATION = [
     categories: 'admin dangerous',
     tips: 'nondeterministic_output',
     since: '1.0.0',
-    group: 'server',
     summary: 'Tells when data were written to the disk last',
     complexity: 'O(1)',
   },
@@ -164,8 +154,7 @@ export const REPLICATION = [
     arity: 1,
     flags: 'admin noscript no_async_loading',
     since: '1.0.0',
-    group: 'server',
     summary: 'Begins to write the append-only file anew, from the present data',
     complexity: 'O(1)',
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];

@@ -1,7 +1,7 @@
 // The server: data set, configuration, modules, the command table. Facts as Valkey 9.1 gives them, words our own.
 
 import { arg, block, oneOf, token } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
+import type { Row } from '../row.ts';
 
 export const SERVER = [
   {
@@ -11,7 +11,6 @@ export const SERVER = [
     categories: 'dangerous',
     tips: 'nondeterministic_output request_policy:all_shards response_policy:special',
     since: '1.0.0',
-    group: 'server',
     summary: 'Reports facts and counters of the server',
     complexity: 'O(1)',
     arguments: [arg('section', 'string', { flags: 'optional multiple' })],
@@ -23,7 +22,6 @@ export const SERVER = [
     categories: 'connection',
     tips: 'nondeterministic_output_order',
     since: '2.8.13',
-    group: 'server',
     summary: 'Describes the commands that the server knows',
     complexity: 'O(N), N commands',
     subcommands: [
@@ -33,7 +31,6 @@ export const SERVER = [
         flags: 'loading stale',
         categories: 'connection',
         since: '2.8.13',
-        group: 'server',
         summary: 'Counts the commands',
         complexity: 'O(1)',
       },
@@ -44,7 +41,6 @@ export const SERVER = [
         categories: 'connection',
         tips: 'nondeterministic_output_order',
         since: '7.0.0',
-        group: 'server',
         summary: 'Documents commands',
         complexity: 'O(N), N commands asked for',
         arguments: [arg('command-name', 'string', { flags: 'optional multiple' })],
@@ -55,7 +51,6 @@ export const SERVER = [
         flags: 'loading stale',
         categories: 'connection',
         since: '2.8.13',
-        group: 'server',
         summary: 'Finds the keys in a command',
         complexity: 'O(N), N arguments',
       },
@@ -65,7 +60,6 @@ export const SERVER = [
         flags: 'loading stale',
         categories: 'connection',
         since: '7.0.0',
-        group: 'server',
         summary: 'Finds the keys in a command, and what happens to them',
         complexity: 'O(N), N arguments',
       },
@@ -75,7 +69,6 @@ export const SERVER = [
         flags: 'loading stale',
         categories: 'connection',
         since: '5.0.0',
-        group: 'server',
         summary: 'Prints the subcommands',
         complexity: 'O(1)',
       },
@@ -86,7 +79,6 @@ export const SERVER = [
         categories: 'connection',
         tips: 'nondeterministic_output_order',
         since: '2.8.13',
-        group: 'server',
         summary: 'Describes commands for clients',
         complexity: 'O(N), N commands asked for',
         arguments: [arg('command-name', 'string', { flags: 'optional multiple' })],
@@ -98,7 +90,6 @@ export const SERVER = [
         categories: 'connection',
         tips: 'nondeterministic_output_order',
         since: '7.0.0',
-        group: 'server',
         summary: 'Lists the names of commands',
         complexity: 'O(N), N commands',
         arguments: [
@@ -119,7 +110,6 @@ export const SERVER = [
     name: 'config',
     arity: -2,
     since: '2.0.0',
-    group: 'server',
     summary: 'Reads and changes the configuration',
     complexity: 'as the subcommand',
     subcommands: [
@@ -128,7 +118,6 @@ export const SERVER = [
         arity: -3,
         flags: 'admin noscript loading stale',
         since: '2.0.0',
-        group: 'server',
         summary: 'Reads the directives that match patterns',
         complexity: 'O(N), N patterns',
         arguments: [block('parameter', [arg('parameter')], { flags: 'multiple' })],
@@ -138,7 +127,6 @@ export const SERVER = [
         arity: 2,
         flags: 'loading stale',
         since: '5.0.0',
-        group: 'server',
         summary: 'Prints the subcommands',
         complexity: 'O(1)',
       },
@@ -148,7 +136,6 @@ export const SERVER = [
         flags: 'admin noscript loading stale',
         tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '2.0.0',
-        group: 'server',
         summary: 'Puts the counters of INFO back to zero',
         complexity: 'O(1)',
       },
@@ -158,7 +145,6 @@ export const SERVER = [
         flags: 'admin noscript loading stale',
         tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '2.8.0',
-        group: 'server',
         summary: 'Writes the configuration into its file',
         complexity: 'O(1)',
       },
@@ -168,7 +154,6 @@ export const SERVER = [
         flags: 'admin noscript loading stale',
         tips: 'request_policy:all_nodes response_policy:all_succeeded',
         since: '2.0.0',
-        group: 'server',
         summary: 'Changes directives, all of them or none',
         complexity: 'O(N), N directives',
         arguments: [
@@ -182,7 +167,6 @@ export const SERVER = [
     arity: -1,
     flags: 'readonly fast',
     since: '5.0.0',
-    group: 'server',
     summary: 'Draws a picture and tells the version',
     complexity: 'O(1)',
     arguments: [arg('version', 'integer', { token: 'VERSION', flags: 'optional' })],
@@ -193,7 +177,6 @@ export const SERVER = [
     flags: 'loading stale fast',
     tips: 'nondeterministic_output',
     since: '2.6.0',
-    group: 'server',
     summary: 'Tells the time of the server',
     complexity: 'O(1)',
   },
@@ -202,7 +185,6 @@ export const SERVER = [
     arity: -1,
     flags: 'admin noscript loading stale no_multi allow_busy',
     since: '1.0.0',
-    group: 'server',
     summary: 'Ends the server',
     complexity: 'O(1), with saving O(N), N keys',
     arguments: [
@@ -221,7 +203,6 @@ export const SERVER = [
     arity: -2,
     flags: 'admin noscript loading stale',
     since: '1.0.0',
-    group: 'server',
     summary: 'Hooks for tests',
     complexity: 'as the subcommand',
     docFlags: 'syscmd',
@@ -230,7 +211,6 @@ export const SERVER = [
     name: 'module',
     arity: -2,
     since: '4.0.0',
-    group: 'server',
     summary: 'Handles modules, of which this server has none',
     complexity: 'as the subcommand',
     subcommands: [
@@ -239,7 +219,6 @@ export const SERVER = [
         arity: 2,
         flags: 'loading stale',
         since: '5.0.0',
-        group: 'server',
         summary: 'Prints the subcommands',
         complexity: 'O(1)',
       },
@@ -249,7 +228,6 @@ export const SERVER = [
         flags: 'admin noscript',
         tips: 'nondeterministic_output_order',
         since: '4.0.0',
-        group: 'server',
         summary: 'Lists the modules',
         complexity: 'O(N), N modules',
       },
@@ -258,7 +236,6 @@ export const SERVER = [
         arity: -3,
         flags: 'admin noscript no_async_loading',
         since: '4.0.0',
-        group: 'server',
         summary: 'Loads a module, which this server cannot',
         complexity: 'O(1)',
         arguments: [arg('path'), arg('arg', 'string', { flags: 'optional multiple' })],
@@ -268,7 +245,6 @@ export const SERVER = [
         arity: -3,
         flags: 'admin noscript no_async_loading',
         since: '7.0.0',
-        group: 'server',
         summary: 'Loads a module with its configuration, which this server cannot',
         complexity: 'O(1)',
         arguments: [
@@ -285,11 +261,10 @@ export const SERVER = [
         arity: 3,
         flags: 'admin noscript no_async_loading',
         since: '4.0.0',
-        group: 'server',
         summary: 'Unloads a module',
         complexity: 'O(1)',
         arguments: [arg('name')],
       },
     ],
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];

@@ -1,17 +1,15 @@
 // Transactions. Facts as Valkey 9.1 gives them, words our own.
 
 import { key } from '../arguments.ts';
-import type { CommandFacts } from '../facts.ts';
 import { keyRange } from '../key-spec.ts';
+import type { Row } from '../row.ts';
 
 export const TRANSACTIONS = [
   {
     name: 'multi',
     arity: 1,
     flags: 'noscript loading stale fast no_multi allow_busy',
-    categories: 'transaction',
     since: '1.2.0',
-    group: 'transactions',
     summary: 'Begins a transaction',
     complexity: 'O(1)',
   },
@@ -19,9 +17,7 @@ export const TRANSACTIONS = [
     name: 'exec',
     arity: 1,
     flags: 'noscript loading stale skip_commandlog',
-    categories: 'transaction',
     since: '1.2.0',
-    group: 'transactions',
     summary: 'Runs the commands of a transaction',
     complexity: 'as the commands',
   },
@@ -29,9 +25,7 @@ export const TRANSACTIONS = [
     name: 'discard',
     arity: 1,
     flags: 'noscript loading stale fast allow_busy',
-    categories: 'transaction',
     since: '2.0.0',
-    group: 'transactions',
     summary: 'Forgets the commands of a transaction',
     complexity: 'O(N), N commands queued',
   },
@@ -39,10 +33,8 @@ export const TRANSACTIONS = [
     name: 'watch',
     arity: -2,
     flags: 'noscript loading stale fast no_multi allow_busy',
-    categories: 'transaction',
     keys: [keyRange(1, -1, 'RO')],
     since: '2.2.0',
-    group: 'transactions',
     summary: 'Lets the next transaction run only if keys stay as they are',
     complexity: 'O(N), N keys',
     arguments: [key('key', { flags: 'multiple' })],
@@ -51,10 +43,8 @@ export const TRANSACTIONS = [
     name: 'unwatch',
     arity: 1,
     flags: 'noscript loading stale fast allow_busy',
-    categories: 'transaction',
     since: '2.2.0',
-    group: 'transactions',
     summary: 'Forgets the watched keys',
     complexity: 'O(N), N keys watched',
   },
-] as const satisfies readonly CommandFacts[];
+] as const satisfies readonly Row[];
