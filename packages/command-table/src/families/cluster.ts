@@ -4,6 +4,12 @@ import { arg, block, oneOf, token } from '../arguments.ts';
 import { keyAt } from '../key-spec.ts';
 import type { Row } from '../row.ts';
 
+const SLOT_RANGES = block(
+  'start-slot_end-slot',
+  [arg('start-slot', 'integer'), arg('end-slot', 'integer')],
+  { flags: 'multiple' },
+);
+
 export const CLUSTER = [
   {
     name: 'asking',
@@ -73,11 +79,7 @@ export const CLUSTER = [
         since: '7.0.0',
         summary: 'Takes ranges of slots that nobody has',
         complexity: 'O(N), N slots',
-        arguments: [
-          block('start-slot_end-slot', [arg('start-slot', 'integer'), arg('end-slot', 'integer')], {
-            flags: 'multiple',
-          }),
-        ],
+        arguments: [SLOT_RANGES],
       },
       {
         name: 'bumpepoch',
@@ -131,11 +133,7 @@ export const CLUSTER = [
         since: '7.0.0',
         summary: 'Gives ranges of slots up',
         complexity: 'O(N), N slots',
-        arguments: [
-          block('start-slot_end-slot', [arg('start-slot', 'integer'), arg('end-slot', 'integer')], {
-            flags: 'multiple',
-          }),
-        ],
+        arguments: [SLOT_RANGES],
       },
       {
         name: 'durable',

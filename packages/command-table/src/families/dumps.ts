@@ -4,6 +4,16 @@ import { arg, key, token } from '../arguments.ts';
 import { keyAt } from '../key-spec.ts';
 import type { Row } from '../row.ts';
 
+const RESTORE_ARGUMENTS = [
+  key('key'),
+  arg('ttl', 'integer'),
+  arg('serialized-value'),
+  token('replace', 'REPLACE', { since: '3.0.0', flags: 'optional' }),
+  token('absttl', 'ABSTTL', { since: '5.0.0', flags: 'optional' }),
+  arg('seconds', 'integer', { token: 'IDLETIME', since: '5.0.0', flags: 'optional' }),
+  arg('frequency', 'integer', { token: 'FREQ', since: '5.0.0', flags: 'optional' }),
+];
+
 export const DUMPS = [
   {
     name: 'dump',
@@ -25,15 +35,7 @@ export const DUMPS = [
     since: '2.6.0',
     summary: 'Creates a key from the bytes that DUMP returned',
     complexity: 'O(N), N bytes',
-    arguments: [
-      key('key'),
-      arg('ttl', 'integer'),
-      arg('serialized-value'),
-      token('replace', 'REPLACE', { since: '3.0.0', flags: 'optional' }),
-      token('absttl', 'ABSTTL', { since: '5.0.0', flags: 'optional' }),
-      arg('seconds', 'integer', { token: 'IDLETIME', since: '5.0.0', flags: 'optional' }),
-      arg('frequency', 'integer', { token: 'FREQ', since: '5.0.0', flags: 'optional' }),
-    ],
+    arguments: RESTORE_ARGUMENTS,
   },
   {
     name: 'restore-asking',
@@ -46,14 +48,6 @@ export const DUMPS = [
     summary: 'Is RESTORE after ASKING, in one: what a node sends that moves a slot',
     complexity: 'O(N), N bytes',
     docFlags: 'syscmd',
-    arguments: [
-      key('key'),
-      arg('ttl', 'integer'),
-      arg('serialized-value'),
-      token('replace', 'REPLACE', { since: '3.0.0', flags: 'optional' }),
-      token('absttl', 'ABSTTL', { since: '5.0.0', flags: 'optional' }),
-      arg('seconds', 'integer', { token: 'IDLETIME', since: '5.0.0', flags: 'optional' }),
-      arg('frequency', 'integer', { token: 'FREQ', since: '5.0.0', flags: 'optional' }),
-    ],
+    arguments: RESTORE_ARGUMENTS,
   },
 ] as const satisfies readonly Row[];

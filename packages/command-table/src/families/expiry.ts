@@ -4,6 +4,12 @@ import { arg, key, oneOf, token } from '../arguments.ts';
 import { keyAt } from '../key-spec.ts';
 import type { Row } from '../row.ts';
 
+const CONDITION = oneOf(
+  'condition',
+  [token('nx', 'NX'), token('xx', 'XX'), token('gt', 'GT'), token('lt', 'LT')],
+  { since: '7.0.0', flags: 'optional' },
+);
+
 export const EXPIRY = [
   {
     name: 'expire',
@@ -13,15 +19,7 @@ export const EXPIRY = [
     since: '1.0.0',
     summary: 'Lets a key expire after a number of seconds',
     complexity: 'O(1)',
-    arguments: [
-      key('key'),
-      arg('seconds', 'integer'),
-      oneOf(
-        'condition',
-        [token('nx', 'NX'), token('xx', 'XX'), token('gt', 'GT'), token('lt', 'LT')],
-        { since: '7.0.0', flags: 'optional' },
-      ),
-    ],
+    arguments: [key('key'), arg('seconds', 'integer'), CONDITION],
   },
   {
     name: 'pexpire',
@@ -31,15 +29,7 @@ export const EXPIRY = [
     since: '2.6.0',
     summary: 'Lets a key expire after a number of milliseconds',
     complexity: 'O(1)',
-    arguments: [
-      key('key'),
-      arg('milliseconds', 'integer'),
-      oneOf(
-        'condition',
-        [token('nx', 'NX'), token('xx', 'XX'), token('gt', 'GT'), token('lt', 'LT')],
-        { since: '7.0.0', flags: 'optional' },
-      ),
-    ],
+    arguments: [key('key'), arg('milliseconds', 'integer'), CONDITION],
   },
   {
     name: 'expireat',
@@ -49,15 +39,7 @@ export const EXPIRY = [
     since: '1.2.0',
     summary: 'Lets a key expire at a Unix time in seconds',
     complexity: 'O(1)',
-    arguments: [
-      key('key'),
-      arg('unix-time-seconds', 'unix-time'),
-      oneOf(
-        'condition',
-        [token('nx', 'NX'), token('xx', 'XX'), token('gt', 'GT'), token('lt', 'LT')],
-        { since: '7.0.0', flags: 'optional' },
-      ),
-    ],
+    arguments: [key('key'), arg('unix-time-seconds', 'unix-time'), CONDITION],
   },
   {
     name: 'pexpireat',
@@ -67,15 +49,7 @@ export const EXPIRY = [
     since: '2.6.0',
     summary: 'Lets a key expire at a Unix time in milliseconds',
     complexity: 'O(1)',
-    arguments: [
-      key('key'),
-      arg('unix-time-milliseconds', 'unix-time'),
-      oneOf(
-        'condition',
-        [token('nx', 'NX'), token('xx', 'XX'), token('gt', 'GT'), token('lt', 'LT')],
-        { since: '7.0.0', flags: 'optional' },
-      ),
-    ],
+    arguments: [key('key'), arg('unix-time-milliseconds', 'unix-time'), CONDITION],
   },
   {
     name: 'ttl',

@@ -41,6 +41,19 @@ const AREA = [
     ),
   ]),
 ] as const;
+const COUNT = block(
+  'count',
+  [arg('count', 'integer', { token: 'COUNT' }), token('any', 'ANY', { flags: 'optional' })],
+  { flags: 'optional' },
+);
+const RADIUS_COUNT = block(
+  'count',
+  [
+    arg('count', 'integer', { token: 'COUNT' }),
+    token('any', 'ANY', { since: '6.2.0', flags: 'optional' }),
+  ],
+  { flags: 'optional' },
+);
 
 export const GEO = [
   {
@@ -124,14 +137,7 @@ export const GEO = [
       arg('radius', 'double'),
       UNIT,
       ...WITH_OPTIONS,
-      block(
-        'count',
-        [
-          arg('count', 'integer', { token: 'COUNT' }),
-          token('any', 'ANY', { since: '6.2.0', flags: 'optional' }),
-        ],
-        { flags: 'optional' },
-      ),
+      RADIUS_COUNT,
       ORDER,
       key('key', { token: 'STORE', flags: 'optional', keySpec: 1 }),
       key('key', { token: 'STOREDIST', flags: 'optional', keySpec: 2 }),
@@ -155,14 +161,7 @@ export const GEO = [
       arg('radius', 'double'),
       UNIT,
       ...WITH_OPTIONS,
-      block(
-        'count',
-        [
-          arg('count', 'integer', { token: 'COUNT' }),
-          token('any', 'ANY', { since: '6.2.0', flags: 'optional' }),
-        ],
-        { flags: 'optional' },
-      ),
+      RADIUS_COUNT,
       ORDER,
     ],
   },
@@ -187,11 +186,7 @@ export const GEO = [
       arg('radius', 'double'),
       UNIT,
       ...WITH_OPTIONS,
-      block(
-        'count',
-        [arg('count', 'integer', { token: 'COUNT' }), token('any', 'ANY', { flags: 'optional' })],
-        { flags: 'optional' },
-      ),
+      COUNT,
       ORDER,
       key('key', { token: 'STORE', flags: 'optional', keySpec: 1 }),
       key('key', { token: 'STOREDIST', flags: 'optional', keySpec: 2 }),
@@ -214,11 +209,7 @@ export const GEO = [
       arg('radius', 'double'),
       UNIT,
       ...WITH_OPTIONS,
-      block(
-        'count',
-        [arg('count', 'integer', { token: 'COUNT' }), token('any', 'ANY', { flags: 'optional' })],
-        { flags: 'optional' },
-      ),
+      COUNT,
       ORDER,
     ],
   },
@@ -230,17 +221,7 @@ export const GEO = [
     since: '6.2.0',
     summary: 'Returns the members in a circle, a box or a polygon',
     complexity: 'O(N + M log(M)), N members near the area, M in it',
-    arguments: [
-      key('key'),
-      ...AREA,
-      ORDER,
-      block(
-        'count',
-        [arg('count', 'integer', { token: 'COUNT' }), token('any', 'ANY', { flags: 'optional' })],
-        { flags: 'optional' },
-      ),
-      ...WITH_OPTIONS,
-    ],
+    arguments: [key('key'), ...AREA, ORDER, COUNT, ...WITH_OPTIONS],
   },
   {
     name: 'geosearchstore',
@@ -255,11 +236,7 @@ export const GEO = [
       key('source', { keySpec: 1 }),
       ...AREA,
       ORDER,
-      block(
-        'count',
-        [arg('count', 'integer', { token: 'COUNT' }), token('any', 'ANY', { flags: 'optional' })],
-        { flags: 'optional' },
-      ),
+      COUNT,
       token('storedist', 'STOREDIST', { flags: 'optional' }),
     ],
   },

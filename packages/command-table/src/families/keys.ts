@@ -4,6 +4,12 @@ import { arg, block, key, oneOf, token } from '../arguments.ts';
 import { keyAt, keyRange, keysAfter, unspecifiedKeys } from '../key-spec.ts';
 import type { Row } from '../row.ts';
 
+const FLUSH_MODE = oneOf(
+  'async',
+  [token('async', 'ASYNC', { since: '4.0.0' }), token('sync', 'SYNC', { since: '6.2.0' })],
+  { flags: 'optional' },
+);
+
 export const KEYS = [
   {
     name: 'del',
@@ -94,13 +100,7 @@ export const KEYS = [
     group: 'server',
     summary: 'Removes every key of every database',
     complexity: 'O(N), N keys in all databases',
-    arguments: [
-      oneOf(
-        'async',
-        [token('async', 'ASYNC', { since: '4.0.0' }), token('sync', 'SYNC', { since: '6.2.0' })],
-        { flags: 'optional' },
-      ),
-    ],
+    arguments: [FLUSH_MODE],
   },
   {
     name: 'flushdb',
@@ -112,13 +112,7 @@ export const KEYS = [
     group: 'server',
     summary: 'Removes every key of the database',
     complexity: 'O(N), N keys in the database',
-    arguments: [
-      oneOf(
-        'async',
-        [token('async', 'ASYNC', { since: '4.0.0' }), token('sync', 'SYNC', { since: '6.2.0' })],
-        { flags: 'optional' },
-      ),
-    ],
+    arguments: [FLUSH_MODE],
   },
   {
     name: 'touch',

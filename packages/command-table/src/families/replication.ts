@@ -3,6 +3,11 @@
 import { arg, block, oneOf, token } from '../arguments.ts';
 import type { Row } from '../row.ts';
 
+const PRIMARY = oneOf('args', [
+  block('host-port', [arg('host'), arg('port', 'integer')]),
+  block('no-one', [token('no', 'NO'), token('one', 'ONE')]),
+]);
+
 export const REPLICATION = [
   {
     name: 'replicaof',
@@ -11,12 +16,7 @@ export const REPLICATION = [
     since: '5.0.0',
     summary: 'Makes the server a replica of another one, or a primary',
     complexity: 'O(1)',
-    arguments: [
-      oneOf('args', [
-        block('host-port', [arg('host'), arg('port', 'integer')]),
-        block('no-one', [token('no', 'NO'), token('one', 'ONE')]),
-      ]),
-    ],
+    arguments: [PRIMARY],
   },
   {
     name: 'slaveof',
@@ -28,12 +28,7 @@ export const REPLICATION = [
     docFlags: 'deprecated',
     deprecatedSince: '5.0.0',
     replacedBy: '`REPLICAOF`',
-    arguments: [
-      oneOf('args', [
-        block('host-port', [arg('host'), arg('port', 'integer')]),
-        block('no-one', [token('no', 'NO'), token('one', 'ONE')]),
-      ]),
-    ],
+    arguments: [PRIMARY],
   },
   {
     name: 'role',

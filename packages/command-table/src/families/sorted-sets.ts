@@ -23,6 +23,20 @@ const AGGREGATE = oneOf(
 );
 
 const WITH_SCORE = token('withscore', 'WITHSCORE', { since: '7.2.0', flags: 'optional' });
+const COMBINE_ARGUMENTS = [
+  arg('numkeys', 'integer'),
+  key('key', { flags: 'multiple' }),
+  WEIGHTS,
+  AGGREGATE,
+  WITH_SCORES,
+];
+const STORE_ARGUMENTS = [
+  key('destination'),
+  arg('numkeys', 'integer'),
+  key('key', { flags: 'multiple', keySpec: 1 }),
+  WEIGHTS,
+  AGGREGATE,
+];
 
 export const SORTED_SETS = [
   {
@@ -149,13 +163,7 @@ export const SORTED_SETS = [
     since: '6.2.0',
     summary: 'Returns the intersection of several sets',
     complexity: 'O(N K log(M)), N members in the smallest set, K sets, M members in the result',
-    arguments: [
-      arg('numkeys', 'integer'),
-      key('key', { flags: 'multiple' }),
-      WEIGHTS,
-      AGGREGATE,
-      WITH_SCORES,
-    ],
+    arguments: COMBINE_ARGUMENTS,
   },
   {
     name: 'zintercard',
@@ -179,13 +187,7 @@ export const SORTED_SETS = [
     since: '2.0.0',
     summary: 'Stores the intersection of several sets',
     complexity: 'O(N K log(M)), N members in the smallest set, K sets, M members in the result',
-    arguments: [
-      key('destination'),
-      arg('numkeys', 'integer'),
-      key('key', { flags: 'multiple', keySpec: 1 }),
-      WEIGHTS,
-      AGGREGATE,
-    ],
+    arguments: STORE_ARGUMENTS,
   },
   {
     name: 'zlexcount',
@@ -467,13 +469,7 @@ export const SORTED_SETS = [
     since: '6.2.0',
     summary: 'Returns the union of several sets',
     complexity: 'O(N log(M)), N members in all sets, M in the result',
-    arguments: [
-      arg('numkeys', 'integer'),
-      key('key', { flags: 'multiple' }),
-      WEIGHTS,
-      AGGREGATE,
-      WITH_SCORES,
-    ],
+    arguments: COMBINE_ARGUMENTS,
   },
   {
     name: 'zunionstore',
@@ -483,12 +479,6 @@ export const SORTED_SETS = [
     since: '2.0.0',
     summary: 'Stores the union of several sets',
     complexity: 'O(N log(M)), N members in all sets, M in the result',
-    arguments: [
-      key('destination'),
-      arg('numkeys', 'integer'),
-      key('key', { flags: 'multiple', keySpec: 1 }),
-      WEIGHTS,
-      AGGREGATE,
-    ],
+    arguments: STORE_ARGUMENTS,
   },
 ] as const satisfies readonly Row[];

@@ -13,6 +13,11 @@ const REFERENCES = oneOf(
 const IDS = block('ids', [arg('numids', 'integer'), arg('id', 'string', { flags: 'multiple' })], {
   token: 'IDS',
 });
+const KEYS_AND_IDS = block(
+  'streams',
+  [key('key', { flags: 'multiple' }), arg('id', 'string', { flags: 'multiple' })],
+  { token: 'STREAMS' },
+);
 
 export const STREAMS = [
   {
@@ -304,11 +309,7 @@ export const STREAMS = [
     arguments: [
       arg('count', 'integer', { token: 'COUNT', flags: 'optional' }),
       arg('milliseconds', 'integer', { token: 'BLOCK', flags: 'optional' }),
-      block(
-        'streams',
-        [key('key', { flags: 'multiple' }), arg('id', 'string', { flags: 'multiple' })],
-        { token: 'STREAMS' },
-      ),
+      KEYS_AND_IDS,
     ],
   },
   {
@@ -326,11 +327,7 @@ export const STREAMS = [
       arg('milliseconds', 'integer', { token: 'BLOCK', flags: 'optional' }),
       arg('min-idle-time', 'integer', { token: 'CLAIM', since: '8.4.0', flags: 'optional' }),
       token('noack', 'NOACK', { flags: 'optional' }),
-      block(
-        'streams',
-        [key('key', { flags: 'multiple' }), arg('id', 'string', { flags: 'multiple' })],
-        { token: 'STREAMS' },
-      ),
+      KEYS_AND_IDS,
     ],
   },
   {
