@@ -5,6 +5,8 @@ import { AofError } from './errors.ts';
 
 const LINE_BYTES_MAX = 1024;
 const INVALID = 'Invalid AOF manifest file format';
+/** A comment, so that other servers skip it. */
+const ROLLBACK_LINE = '# slotmesh: rolled back to an earlier point';
 
 /** A file in the folder of the manifest. */
 export interface AofFile {
@@ -18,6 +20,8 @@ export interface Manifest {
   readonly incrementals: readonly AofFile[];
   /** Files that a later base has replaced, the newest first. */
   readonly history: readonly AofFile[];
+  /** An operator has chosen to go back to these data, and no server has started from them yet. */
+  readonly isRollback?: boolean;
 }
 
 const WORD = /\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"']+))(?=\s|$)/y;
@@ -113,16 +117,21 @@ export function parseManifest(bytes: Uint8Array): Manifest {
   if (base === null && incrementals.length === 0) {
     throw new AofError('BAD_MANIFEST', 'Found an empty AOF manifest', 1);
   }
-  return { base, incrementals, history };
+  return {
+    base,
+    incrementals,
+    history,
+    ...(lines.includes(ROLLBACK_LINE) && { isRollback: true }),
+  };
 }
 
 /** Writes a manifest as Redis and Valkey do. */
-export function formatManifest({ base, incrementals, history }: Manifest): Uint8Array {
+export function formatManifest({ base, incrementals, history, isRollback }: Manifest): Uint8Array {
   const lines = (files: readonly AofFile[], type: string): string =>
     files
       .map((one) => `file ${quoteIfNeeded(one.name)} seq ${one.sequence} type ${type}\n`)
       .join('');
   const text =
     lines(base === null ? [] : [base], 'b') + lines(history, 'h') + lines(incrementals, 'i');
-  return new TextEncoder().encode(text);
+  return new TextEncoder().encode(isRollback ? `${ROLLBACK_LINE}\n${text}` : text);
 }

@@ -30,7 +30,13 @@ export function restore(path: string, to: string, limit: Limit): Outcome {
     const plan = planRestore(manifest, source, { until, stem, nowMs, seed: randomInt(2 ** 32) });
     if (plan.kind !== 'plan') throw new Failure(refusalText(plan, limit, shellWord(path)));
     const folderName = location.folderName ?? DEFAULT_FOLDER;
-    writeFolder(join(dir, folderName), plan, source);
+    // Without a limit the folder is only repaired, and a replica with later data should still win.
+    const isRollback = !('timeMs' in limit) || limit.timeMs < nowMs;
+    writeFolder(
+      join(dir, folderName),
+      { ...plan, manifest: { ...plan.manifest, isRollback } },
+      source,
+    );
     const start = ['slotmesh', '--dir', dir, '--appendonly', 'yes'];
     if (folderName !== DEFAULT_FOLDER) start.push('--appenddirname', folderName);
     if (stem !== DEFAULT_STEM) start.push('--appendfilename', stem);

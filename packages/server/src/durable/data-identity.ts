@@ -4,6 +4,8 @@
 //
 // - After a clean stop, with the offset that the data file must have. The start erases it before anything is acknowledged.
 // - Under `appendfsync always`. The node acknowledges only what it has synced for as long as the id is in nodes.conf.
+//
+// A primary also keeps its id when an operator has rolled its data back. It stays a member, and its replicas take the older data.
 
 import type { LoadedData } from '../persistence/persistence.ts';
 import { newId } from '../runtime/random.ts';
@@ -16,6 +18,8 @@ export type Acknowledges = 'applied' | 'synced' | 'nothing';
 export class DataIdentity {
   /** What the next save of nodes.conf writes. */
   kept: KeptId | null;
+  /** The id names data that were rolled back, and this node has not led with them yet. */
+  isRolledBack = false;
   readonly #parts: DurableParts;
   /** Drawn when it is first needed, so a node without the mode draws none. */
   #id: string | null;
@@ -70,9 +74,17 @@ export class DataIdentity {
     else if (kept.historyId !== null) this.#keep(null);
   }
 
+  /** Instead of {@link loaded}: the operator wants the loaded data to replace those that had this id. */
+  rolledBack(id: string): void {
+    this.#id = id;
+    this.isRolledBack = true;
+    this.#keep(null);
+  }
+
   /** The data are about to lose something that may have been acknowledged. */
   renew(): void {
     this.#id = null;
+    this.isRolledBack = false;
     this.#keep(null);
   }
 

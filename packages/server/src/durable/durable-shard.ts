@@ -124,7 +124,12 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   // ---- life --------------------------------------------------------------------------------------------------------
 
   dataLoaded(data: LoadedData | null): boolean {
-    this.#identity.loaded(data);
+    const listedId = data?.isRollback ? this.#facts.listedDataId(this.machine.liveRecords) : null;
+    if (listedId === null) this.#identity.loaded(data);
+    else {
+      this.#parts.log.warning('Durable writes: the shard goes back to the restored data');
+      this.#identity.rolledBack(listedId);
+    }
     this.#facts.isLoaded = true;
     this.settle();
     return this.machine.record?.phase === 'on';
@@ -163,7 +168,9 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     // A script that is cut off leaves a part of its writes.
     const isTorn =
       effect.kind === 'follow' && replication.role === 'primary' && processor.availability.isBusy;
-    if (effect.kind === 'emptyData' || isTorn) this.dataDiscarded();
+    // Another node has taken over with the later data, so the rollback must not win a later election.
+    const isOverruled = effect.kind === 'follow' && this.#identity.isRolledBack;
+    if (effect.kind === 'emptyData' || isTorn || isOverruled) this.dataDiscarded();
     if (effect.kind === 'follow') this.#protocol.hurry();
     this.settle();
   }
@@ -296,6 +303,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     const { cluster, server, barrier, log } = this.#parts;
     const { record, holdsReplies, isDown, role } = this.machine;
     this.#identity.update(record !== null);
+    if (role === 'leader') this.#identity.isRolledBack = false;
     if (record !== null) this.#protocol.update();
     this.moves.update();
     if (holdsReplies) this.waits.advance();

@@ -1,7 +1,7 @@
 // What the rules of durable writes ask, answered from the cluster's table and from replication.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import type { DurabilityFacts, Member, Place } from '@slotmesh/durability';
+import type { DurabilityFacts, Member, Place, ShardRecord } from '@slotmesh/durability';
 import { type LinkId, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { DataIdentity } from './data-identity.ts';
 import type { DurableParts } from './parts.ts';
@@ -112,6 +112,14 @@ export class ShardFacts implements DurabilityFacts {
     // A new replica of a primary without slots may not have its shard id yet.
     if (node === topology.primaryOf(topology.self)) return true;
     return topology.shardIdOf(node) === topology.shardIdOf(topology.self);
+  }
+
+  /** The data id under which the record of its slots lists this primary; null if there is none, or if this is a replica. */
+  listedDataId(records: readonly ShardRecord[]): string | null {
+    const { topology } = this.#parts.cluster;
+    const record = records.find(({ slots }) => slots.intersects(topology.slotsOf(topology.self)));
+    const self = topology.idOf(topology.self);
+    return record?.members.find(({ node }) => node === self)?.dataId ?? null;
   }
 
   /** A primary of this shard that has slots, or NO_NODE. */

@@ -75,6 +75,8 @@ export interface LoadedData {
   readonly mayBeBehind?: boolean;
   /** The data were loaded from the append-only file. */
   readonly isAppended?: boolean;
+  /** An operator has chosen to go back to these data. */
+  readonly isRollback?: boolean;
 }
 
 /** A part that promises other nodes what the data and their files contain, as durable writes do. */

@@ -384,7 +384,8 @@ export class AppendOnly implements AppendOnlyPort {
     const isAlways = config.text('appendfsync') === 'always';
     const mayBeBehind =
       !recovery.wasClosed && (!isAlways || config.isOn('no-appendfsync-on-rewrite'));
-    this.#loaded = { history: recovery.history, mayBeBehind, isAppended: true };
+    const isRollback = yield* recovery.takeRollback();
+    this.#loaded = { history: recovery.history, mayBeBehind, isAppended: true, isRollback };
     if (!this.isOn) return;
     const appender = this.feed.attach(yield* recovery.open());
     // CONFIG SET may have turned the file off meanwhile. Its seals would keep recording the current offset, without the commands.

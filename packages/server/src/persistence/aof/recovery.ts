@@ -89,6 +89,14 @@ export class Recovery {
     );
   }
 
+  /** Whether the files are those of a rollback. Only one start may act on that, so the mark is erased first. */
+  *takeRollback(): Steps<boolean> {
+    const { folder } = this.#parts;
+    const { isRollback = false, ...manifest } = folder.manifest;
+    if (isRollback) yield* folder.saveManifest(manifest);
+    return isRollback;
+  }
+
   get #last(): LoadedFile {
     return this.#files[this.#files.length - 1];
   }
