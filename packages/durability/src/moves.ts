@@ -33,6 +33,8 @@ export class Moves {
   #offer: Offer | null = null;
   /** A note that this target has agreed to, and has not proposed yet. */
   #agreed: Move | null = null;
+  /** Slots of no shard that this one is to take, and has not proposed yet. */
+  #adopted: SlotSet | null = null;
 
   constructor(context: Context, leader: Leading) {
     this.#context = context;
@@ -45,7 +47,7 @@ export class Moves {
   }
 
   get isIdle(): boolean {
-    return this.#offer === null && this.note === null;
+    return this.#offer === null && this.note === null && this.#adopted === null;
   }
 
   /** This shard as a party to a new move; null if it cannot begin one now. */
@@ -91,10 +93,20 @@ export class Moves {
     return target !== null;
   }
 
+  get mayAdopt(): boolean {
+    return this.#party !== null;
+  }
+
+  /** Takes slots that no live record has, without keys. Needs {@link mayAdopt}. A successor does not know of it until it is proposed. */
+  adopt(slots: SlotSet): void {
+    this.#adopted = slots;
+  }
+
   /** The next step of a move. The leader has to propose it. */
   takeChange(record: ShardRecord): Partial<ShardRecord> | null {
     const { move, lineage } = record;
     if (move?.source.lineage === lineage) return this.#finish(record, move);
+    if (this.#adopted !== null) return this.#takeAdopted(record, this.#adopted);
     const agreed = this.#agreed;
     this.#agreed = null;
     if (agreed !== null) return { move: agreed };
@@ -111,6 +123,18 @@ export class Moves {
     for (const node of new Set([other.leader, ...keepersOf(other)])) {
       for (const chosen of [record, other]) this.#context.send(node, { kind: 'tell', chosen });
     }
+  }
+
+  /** Another shard may have taken some of the slots since the order. */
+  #takeAdopted(record: ShardRecord, adopted: SlotSet): Partial<ShardRecord> {
+    const { registers } = this.#context;
+    this.#adopted = null;
+    const free = registers.live.reduce(
+      (rest, one) => rest.difference(registers.slotsOf(one)),
+      adopted,
+    );
+    const next = this.#nextEpoch(record);
+    return { ...next, slots: next.slots.union(free) };
   }
 
   #give(record: ShardRecord, { id, isReady }: Offer): Partial<ShardRecord> | null {

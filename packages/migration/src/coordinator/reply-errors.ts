@@ -74,7 +74,7 @@ const RULES: readonly ErrorRule[] = [
   {
     // Links are proven a moment after a start, and a new primary leads a moment after its election. An emptied shard ends the mode by itself.
     pattern:
-      /^ERR Durable writes (need (every node|\d+ reachable)|are switched at|cannot be turned off)|may have the last copy/,
+      /^ERR Durable writes (need (every node|\d+ reachable)|are switched at|take slots only|cannot be turned off)|may have the last copy/,
     code: 'NODE_BUSY',
     advice: "'check' says more",
   },

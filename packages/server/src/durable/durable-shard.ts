@@ -5,7 +5,7 @@
 
 import type { OperatorCommand, OperatorOutcome, RoleEffect } from '@slotmesh/cluster-core';
 import type { DurableOrder, DurablePort } from '@slotmesh/commands';
-import type { SlotSet } from '@slotmesh/crc16-slots';
+import { SlotSet } from '@slotmesh/crc16-slots';
 import {
   Durability,
   type DurabilityEffect,
@@ -30,6 +30,7 @@ import {
   type OrderParts,
   orderRefusal,
   orphanedRecords,
+  ownerlessRecords,
   startRefusal,
 } from './orders.ts';
 import type { DurableParts } from './parts.ts';
@@ -44,7 +45,7 @@ import {
 } from './settings.ts';
 import { ShardFacts } from './shard-facts.ts';
 import { SlotMoves } from './slot-moves.ts';
-import { membersOnlyIn, stallOf, statusFields, wordChange } from './status.ts';
+import { membersOnlyIn, ownerlessField, stallOf, statusFields, wordChange } from './status.ts';
 
 const MESSAGE_TYPE = 2;
 
@@ -350,7 +351,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   }
 
   fields(): InfoField[] {
-    return statusFields(this, this.#parts.server.config);
+    const ownerless = ownerlessField(ownerlessRecords(this.#orderParts));
+    return [...statusFields(this, this.#parts.server.config), ...ownerless];
   }
 
   // ---- operators ---------------------------------------------------------------------------------------------------
@@ -394,6 +396,12 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   ): OperatorOutcome {
     const refusal = commandRefusal(this.#orderParts, command);
     if (refusal !== null) return { ok: false, text: `ERR ${refusal}` };
+    if (command.kind === 'addSlots' && this.machine.moves !== null) {
+      // The slots are claimed when the record has them.
+      this.machine.moves.adopt(SlotSet.from(command.slots));
+      this.settle();
+      return { ok: true, text: 'OK' };
+    }
     const isLeaving = leavesShard(this.#orderParts, command);
     // A keeper that forgets its promises must not come back under the same id. A node that was away may not know that the mode is off.
     const dropsRecords = command.kind === 'reset' && this.machine.registers.size > 0;

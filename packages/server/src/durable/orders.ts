@@ -7,6 +7,7 @@ import {
   type Durability,
   type DurabilityFacts,
   KEEPER_COUNT,
+  type Member,
   type ShardRecord,
 } from '@slotmesh/durability';
 import { NO_NODE, StatusBit } from '@slotmesh/topology';
@@ -15,6 +16,8 @@ import { brokenSetting } from './settings.ts';
 
 const SLOTS_STAY =
   'With durable writes, slots only change their owner by CLUSTER MIGRATESLOTS. Use that, or CLUSTER DURABLE OFF first';
+const SLOTS_RECORDED =
+  "A shard with durable writes has these slots. Move them by CLUSTER MIGRATESLOTS, or run 'slotmesh recover' if that shard is lost";
 
 export interface OrderParts extends DurableParts {
   readonly machine: Durability;
@@ -42,23 +45,37 @@ export function orderRefusal(parts: OrderParts, order: DurableOrder): string | n
   if (machine.record === null) return 'Durable writes are off in this shard';
   // A leader whose keepers are lost can change its record in no other way.
   const leads = machine.isLeading && !machine.isDown && machine.proposal === null;
-  if (leads || followsLeader(parts)) {
+  if ((leads && reachesKeepers(parts)) || followsLeader(parts)) {
     return 'Durable writes have no loss to accept, because this shard has a leader';
   }
   const setting = brokenSetting(server.config);
   return setting === null ? null : `Durable writes ${setting}`;
 }
 
-/** The records of shards that the cluster has forgotten. A node without slots may not know the cluster yet, so it finds none. */
-export function orphanedRecords({ machine, cluster }: OrderParts): ShardRecord[] {
+function reachesKeepers({ machine, facts }: OrderParts): boolean {
+  const keepers = machine.record?.keepers ?? [];
+  const reachable = [facts.self().node, ...facts.reachableNodes()];
+  return keepers.filter((node) => reachable.includes(node)).length * 2 > keepers.length;
+}
+
+/** The records of shards that own none of their slots in gossip. A node without slots may not know the cluster yet, so it finds none. */
+export function ownerlessRecords({ machine, cluster }: OrderParts): ShardRecord[] {
   const { topology } = cluster;
   if (!topology.isVoter(topology.self)) return [];
+  const hasOwner = (slots: SlotSet): boolean => {
+    for (const slot of slots) if (topology.ownerOf(slot) !== NO_NODE) return true;
+    return false;
+  };
   return machine.liveRecords.filter(
     (record) =>
-      (record.slots.count > 0 || record.move !== null) &&
-      record.members.every(({ node }) => topology.find(node) === NO_NODE) &&
-      [...machine.slotsOf(record)].every((slot) => topology.ownerOf(slot) === NO_NODE),
+      (record.slots.count > 0 || record.move !== null) && !hasOwner(machine.slotsOf(record)),
   );
+}
+
+/** The records of shards that the cluster has forgotten. */
+export function orphanedRecords(parts: OrderParts): ShardRecord[] {
+  const isForgotten = ({ node }: Member): boolean => parts.cluster.topology.find(node) === NO_NODE;
+  return ownerlessRecords(parts).filter(({ members }) => members.every(isForgotten));
 }
 
 /** Why this primary cannot turn the mode on; null if it can. */
@@ -86,13 +103,49 @@ function moveRefusal(machine: Durability, slots: SlotSet): string | null {
   return isBound || machine.record !== null ? SLOTS_STAY : null;
 }
 
+/** Whether a record has one of these slots, or may get it by a move. */
+function isRecorded(machine: Durability, slots: SlotSet): boolean {
+  return machine.liveRecords.some(
+    (record) => machine.slotsOf(record).intersects(slots) || record.move?.slots.intersects(slots),
+  );
+}
+
+/** Slots that no record has and no node owns promise nothing, so a leader may take them into its record. */
+function additionRefusal({ machine, cluster }: OrderParts, slots: SlotSet): string | null {
+  if (isRecorded(machine, slots)) return SLOTS_RECORDED;
+  if (machine.record === null) return moveRefusal(machine, slots);
+  const owned = [...slots].find((slot) => cluster.topology.ownerOf(slot) !== NO_NODE);
+  if (owned !== undefined) return `Slot ${owned} is already busy`;
+  return machine.moves?.mayAdopt
+    ? null
+    : 'Durable writes take slots only at a leader that is not moving any. See CLUSTER DURABLE STATUS';
+}
+
+/** A node in the mode may clear its table of an owner that has failed or given the slots up, if no record has them. */
+function deletionRefusal(
+  { machine, cluster: { topology } }: OrderParts,
+  slots: SlotSet,
+): string | null {
+  const isStale = (slot: number): boolean => {
+    const owner = topology.ownerOf(slot);
+    if (owner === NO_NODE || owner === topology.self) return false;
+    return (
+      topology.relinquishedSlots.has(slot) || topology.isPfail(owner) || topology.isFail(owner)
+    );
+  };
+  const isAllowed =
+    machine.record !== null && !isRecorded(machine, slots) && [...slots].every(isStale);
+  return isAllowed ? null : moveRefusal(machine, slots);
+}
+
 /** Why the mode forbids another CLUSTER subcommand; null if it does not. */
 export function commandRefusal(parts: OrderParts, command: OperatorCommand): string | null {
   const { machine } = parts;
   switch (command.kind) {
     case 'addSlots':
+      return additionRefusal(parts, SlotSet.from(command.slots));
     case 'delSlots':
-      return moveRefusal(machine, SlotSet.from(command.slots));
+      return deletionRefusal(parts, SlotSet.from(command.slots));
     case 'flushSlots':
       return moveRefusal(machine, SlotSet.EMPTY);
     case 'takeSlots':

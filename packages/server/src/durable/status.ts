@@ -22,7 +22,7 @@ const CAUSES: Readonly<Record<Stall['cause'], (nodes: string) => string>> = {
   'min-replicas': (nodes) =>
     `Fewer replicas are in sync than min-replicas-to-write${nodes && `, waiting for ${nodes}`}`,
   'not-member': (nodes) =>
-    `This node may lack acknowledged writes. They were last on ${nodes}. If no such node returns with its data, CLUSTER DURABLE ACCEPT-LOSS continues without them`,
+    `This node may lack acknowledged writes. They were last on ${nodes}. If no such node returns with its data, 'slotmesh recover' or CLUSTER DURABLE ACCEPT-LOSS continues without them`,
   slots: () => 'This primary has slots of another shard with durable writes',
   starting: (nodes) => `Waiting for the shard to join${nodes && `: ${nodes}`}`,
 };
@@ -53,6 +53,7 @@ export function statusFields(shard: ShardState, config: Config): InfoField[] {
     ['durable_members', record.members.map(({ node }) => node).join(',')],
     ['durable_member_count', record.members.length],
     ['durable_keepers', record.keepers.join(',')],
+    ['durable_slots', String(shard.machine.slotsOf(record)).replaceAll(' ', ',')],
     ['durable_moving_slots', record.move?.slots.toString().replaceAll(' ', ',') ?? ''],
     ['durable_survives_crash', Number(shard.acknowledges === 'synced')],
     ['durable_waiting_replies', shard.waits.size],
@@ -62,6 +63,12 @@ export function statusFields(shard: ShardState, config: Config): InfoField[] {
     ['durable_closed_connections', shard.waits.closedCount],
     ['durable_members_dropped', shard.droppedCount],
   ];
+}
+
+/** Also where the mode is off: such a record keeps every primary from taking its slots. */
+export function ownerlessField(records: readonly ShardRecord[]): InfoField[] {
+  const shards = records.map(({ members }) => members.map(({ node }) => node).join(','));
+  return shards.length === 0 ? [] : [['durable_ownerless_shards', shards.join(';')]];
 }
 
 /** The nodes that are members of the first record and not of the second. */
