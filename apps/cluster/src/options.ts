@@ -45,6 +45,10 @@ const FLAGS = {
   'replica-of': TEXT,
   force: SWITCH,
   takeover: SWITCH,
+  durable: SWITCH,
+  'ignore-hosts': SWITCH,
+  keep: { type: 'string', multiple: true },
+  discard: { type: 'string', multiple: true },
   only: TEXT,
   strategy: TEXT,
   weight: { type: 'string', multiple: true },
@@ -101,16 +105,20 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
     'check',
     {
       // Those of a migration have no effect, and stay accepted.
-      flags: ['replicas', ...MIGRATING],
-      read: ({ values }) => ({ name: 'check', replicas: replicasOf(values) ?? 1 }),
+      flags: ['replicas', 'ignore-hosts', ...MIGRATING],
+      read: readCheck,
     },
   ],
   [
     'create',
     {
-      flags: ['replicas'],
+      flags: ['replicas', 'durable'],
       addresses: 'many',
-      read: ({ values }) => ({ name: 'create', replicas: replicasOf(values) ?? 0 }),
+      read: ({ values }) => ({
+        name: 'create',
+        replicas: replicasOf(values) ?? 0,
+        ...given('durable', values.durable),
+      }),
     },
   ],
   ['add-node', { flags: ['replica', 'replica-of'], addresses: 2, read: readAddNode }],
@@ -126,7 +134,8 @@ const COMMANDS: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>(
     },
   ],
   ['failover', { flags: ['from', 'force', 'takeover'], operandsMax: 1, read: readFailover }],
-  ['durable', { flags: [], operandsMax: 2, read: readDurable }],
+  ['durable', { flags: ['discard'], operandsMax: 2, read: readDurable }],
+  ['recover', { flags: ['keep', 'discard'], read: readRecover }],
   [
     'rebalance',
     {
@@ -249,6 +258,12 @@ function credentialsOf({ user, password }: Login) {
   return user === undefined ? { password } : { user, password };
 }
 
+/** A cluster that is meant to have no replicas outlasts the loss of no host. */
+function readCheck({ values }: CommandLine): ToolCommand {
+  const replicas = replicasOf(values) ?? 1;
+  return { name: 'check', replicas, hosts: replicas > 0 && !values['ignore-hosts'] };
+}
+
 async function readAddNode({ values, addresses }: CommandLine): Promise<ToolCommand> {
   const address = required(addresses[1], 'add-node needs ADDRESS and the address of the new node');
   const named = values['replica-of'];
@@ -269,12 +284,29 @@ async function readFailover({ values, addresses, operands }: CommandLine): Promi
   };
 }
 
-async function readDurable({ operands: [word, node] }: CommandLine): Promise<ToolCommand> {
-  if ((word === 'on' || word === 'off') && node === undefined)
-    return { name: 'durable', mode: word };
+async function readDurable({ values, operands: [word, node] }: CommandLine): Promise<ToolCommand> {
   if (word === 'accept-loss' && node !== undefined)
-    return { name: word, node: await resolveNodeName(node) };
-  throw new UsageError('durable needs ADDRESS and on, off, or accept-loss NODE');
+    return {
+      name: word,
+      node: await resolveNodeName(node),
+      discard: await namesOf(values.discard),
+    };
+  if ((word !== 'on' && word !== 'off') || node !== undefined)
+    throw new UsageError('durable needs ADDRESS and on, off, or accept-loss NODE');
+  if (values.discard) throw new UsageError(`--discard is an option of accept-loss, not of ${word}`);
+  return { name: 'durable', mode: word };
+}
+
+async function readRecover({ values }: CommandLine): Promise<ToolCommand> {
+  return {
+    name: 'recover',
+    keep: await namesOf(values.keep),
+    discard: await namesOf(values.discard),
+  };
+}
+
+function namesOf(words: readonly string[] = []): Promise<NodeName[]> {
+  return Promise.all(words.map((word) => resolveNodeName(word)));
 }
 
 async function readRebalance({ values }: CommandLine): Promise<ToolCommand> {

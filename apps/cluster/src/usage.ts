@@ -15,19 +15,21 @@ interface CommandHelp {
 const COMMANDS: readonly CommandHelp[] = [
   {
     name: 'check',
-    operands: 'ADDRESS [--replicas N]',
+    operands: 'ADDRESS [--replicas N] [--ignore-hosts]',
     summary: 'Shows the primaries, what is wrong, and what to do about it.',
     example: '127.0.0.1:7000',
     options: `
-  --replicas N               how many replicas each primary should have (default 1)`,
+  --replicas N               how many replicas each primary should have (default 1)
+  --ignore-hosts             no warning of hosts and zones whose loss would take a shard down`,
   },
   {
     name: 'create',
-    operands: 'ADDRESS... [--replicas N]',
+    operands: 'ADDRESS... [--replicas N] [--durable]',
     summary: 'Forms a cluster of empty nodes, with replicas on other hosts than their primaries.',
     example: '127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002',
     options: `
-  --replicas N               replicas per primary (default 0)`,
+  --replicas N               replicas per primary (default 0)
+  --durable                  with durable writes; one primary and two replicas then fail over too`,
   },
   {
     name: 'add-node',
@@ -63,7 +65,17 @@ const COMMANDS: readonly CommandHelp[] = [
     example: '127.0.0.1:7000 on',
     options: `
   accept-loss NODE           a shard that is down, because no node has all acknowledged writes,
-                             continues with the data of NODE`,
+                             continues with the data of NODE; recover does that too
+  --discard NODE             with accept-loss: gives up the better data of this node`,
+  },
+  {
+    name: 'recover',
+    operands: 'ADDRESS [--keep NODE]... [--discard NODE]...',
+    summary: 'Finds out why shards are down, says what would be lost, and brings them back.',
+    example: '127.0.0.1:7000 --dry-run',
+    options: `
+  --keep NODE                its shard continues with the data of this node, not with the best copy
+  --discard NODE             gives up the data of this node, although they are better`,
   },
   {
     name: 'rebalance',

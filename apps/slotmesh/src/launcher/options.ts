@@ -68,7 +68,8 @@ Example:
   --allow-actions     lets the dashboard change keys, fail over and rebalance
   --tls               TLS on all ports of the nodes and the proxy, with certificates that are made here
   --secret            a shared secret, made here, protects the connections between the nodes
-  --durable           no failover or crash loses an acknowledged write; every write is synced
+  --durable           no failover or crash loses an acknowledged write; every write is synced.
+                      With it, --primaries 1 --replicas 2 and two primaries fail over too
   --databases N       numbered databases (1)
   --dir PATH          where the nodes keep their files (.slotmesh)
   --reset             forgets the cluster in that directory first

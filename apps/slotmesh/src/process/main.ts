@@ -18,6 +18,7 @@ const CLUSTER_COMMANDS = [
   'remove-node',
   'failover',
   'durable',
+  'recover',
   'rebalance',
   'move',
   'fix',

@@ -22,6 +22,7 @@ Commands for a running cluster, with the address of any node, such as 127.0.0.1:
   remove-node ADDR NODE  empties a node and removes it
   failover ADDR [NODE]   promotes a replica
   durable ADDR on|off    on: no failover loses an acknowledged write
+  recover ADDR           brings back shards that are down
   rebalance ADDR         moves slots so that every primary has its share
   move ADDR              moves slots from one primary to another
   fix ADDR               gives every slot one owner

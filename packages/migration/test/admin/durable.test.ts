@@ -105,7 +105,7 @@ it.each([1, 4])('has a shard without a member continue at node %i', (chosen) => 
   const down = site.findings().find(({ code }) => code === 'DURABLE_STALL');
   expect(down).toMatchObject({
     severity: 'failure',
-    advice: expect.stringContaining('accept-loss'),
+    advice: expect.stringContaining("run 'recover'"),
   });
   expect(site.operate(accept)?.outcome).toBe('done');
   expect(site.shards()[1]).toMatch(new RegExp(`^${chosen}\\+`));

@@ -2,31 +2,34 @@
 
 import type { CommandArgument } from '@slotmesh/resp';
 import type { CoordinatorOptions } from '../../coordinator/limits.ts';
-import { viewsWithAllKeys } from '../../coordinator/repair.ts';
 import { Run } from '../../coordinator/run.ts';
 import { type ClusterReply, type ClusterTask, NoReply } from '../../coordinator/task.ts';
-import { type FixOptions, withoutKeys } from '../../plan/fix.ts';
+import type { FixOptions } from '../../plan/fix.ts';
 import { backup } from '../backup/backup.ts';
 import type { BackupFolder } from '../backup/manifest.ts';
 import { restore } from '../backup/restore.ts';
+import { withKeyCounts } from '../health/key-counts.ts';
+import { type AcceptLossRequest, acceptLoss, recoveryForFix } from '../recovery/accept-loss.ts';
+import { type RecoverRequest, recover } from '../recovery/recover.ts';
 import { type AddNodeRequest, addNode } from './add-node.ts';
 import { create } from './create.ts';
-import { acceptLoss, type DurableRequest, switchDurable } from './durable.ts';
-import { durableStateOf } from './durable-state.ts';
+import { type DurableRequest, switchDurable } from './durable.ts';
 import { type FailoverRequest, failover } from './failover.ts';
 import type { NodeName } from './node-names.ts';
 import { removeNode } from './remove-node.ts';
 import { fix, type MoveRequest, move, type RebalanceRequest, rebalance } from './reshard.ts';
 import { type AdminPlan, type Operation, planOf } from './steps.ts';
-import { isLive, ownersOf, type SurveyedNode, survey } from './survey.ts';
+import { isLive, type SurveyedNode, survey } from './survey.ts';
 
 /** What to do to a cluster. `create` forms one of the seeds. */
 export type AdminCommand =
-  | { readonly name: 'create'; readonly replicas: number }
+  | { readonly name: 'create'; readonly replicas: number; readonly durable?: boolean }
   | AddNodeRequest
   | { readonly name: 'remove-node'; readonly node: NodeName }
   | FailoverRequest
   | DurableRequest
+  | AcceptLossRequest
+  | RecoverRequest
   | RebalanceRequest
   | MoveRequest
   | ({ readonly name: 'fix' } & FixOptions)
@@ -61,7 +64,7 @@ export class ClusterAdmin {
     const of = (operation: Operation) => planOf(run, operation, this.#onStep);
     switch (command.name) {
       case 'create':
-        return of(yield* create(run, command.replicas));
+        return of(yield* create(run, command.replicas, command.durable ?? false));
       case 'add-node':
         return of(yield* addNode(run, command));
       case 'remove-node':
@@ -71,7 +74,9 @@ export class ClusterAdmin {
       case 'durable':
         return of(yield* switchDurable(run, command.mode));
       case 'accept-loss':
-        return of(yield* acceptLoss(run, command.node));
+        return of(yield* acceptLoss(run, command));
+      case 'recover':
+        return of(yield* recover(run, command));
       case 'backup':
         return of(yield* backup(run, command.folder));
       case 'restore':
@@ -80,8 +85,10 @@ export class ClusterAdmin {
         return yield* rebalance(run, command);
       case 'move':
         return yield* move(run, command);
-      case 'fix':
-        return yield* fix(run, command);
+      case 'fix': {
+        const recovery = yield* recoveryForFix(run, command);
+        return recovery === null ? yield* fix(run, command) : of(recovery);
+      }
       default:
         return command satisfies never;
     }
@@ -90,16 +97,7 @@ export class ClusterAdmin {
   /** Reads what `checkHealth` needs. The views of the primaries have their keys in slots that may need a repair. */
   *survey(): ClusterTask<SurveyedNode[]> {
     const { cluster } = this.#run;
-    const nodes = yield* survey(cluster);
-    // A primary whose durable writes stall answers no question about its keys.
-    const isStalled = ownersOf(nodes).some(({ report }) => durableStateOf(report?.info)?.stall);
-    const counted = isStalled
-      ? withoutKeys([...cluster.views.values()])
-      : yield* viewsWithAllKeys(cluster);
-    return nodes.map((node) => {
-      const view = counted.find(({ self }) => self === node.id);
-      return isLive(node) && view ? { ...node, report: { ...node.report, view } } : node;
-    });
+    return yield* withKeyCounts(cluster, yield* survey(cluster));
   }
 
   /** The nodes of the cluster, without the costly counts of {@link survey}. */

@@ -16,6 +16,7 @@ import {
   meetings,
   mixWarnings,
 } from './agreement.ts';
+import { PRICE, requireFit, stepsToOn } from './durable.ts';
 import { refuse } from './errors.ts';
 import { layOut, type Shard } from './layout.ts';
 import { type Operation, type Stages, type Step, send } from './steps.ts';
@@ -25,7 +26,11 @@ import { inspect, knows, type LiveNode, ownersOf } from './survey.ts';
 const PRIMARIES_FOR_FAILOVER = 3;
 
 /** The nodes are the seeds of the run. Those that are left over become further replicas. */
-export function* create({ cluster }: Run, replicas: number): ClusterTask<Operation> {
+export function* create(
+  { cluster }: Run,
+  replicas: number,
+  isDurable: boolean,
+): ClusterTask<Operation> {
   const nodes = yield* inspect(cluster, cluster.seeds);
   const shardCount = Math.floor(nodes.length / (replicas + 1));
   if (shardCount === 0) {
@@ -33,12 +38,20 @@ export function* create({ cluster }: Run, replicas: number): ClusterTask<Operati
   }
   requireDistinct(nodes);
   const shards = layOut(nodes, shardCount);
+  if (isDurable) yield* requireFit(cluster, nodes, nodes);
+  const durableSteps = (now: readonly LiveNode[]): Stages => (isDurable ? stepsToOn(now) : []);
+  const isFormed = ownersOf(nodes).length > 0;
+  const later: Step = { kind: 'wait', text: 'Turn durable writes on', detail: 'no node has slots' };
   return {
-    stages: missingSteps(nodes, shardCount),
+    stages: [
+      ...missingSteps(nodes, shardCount),
+      ...(isDurable && !isFormed ? [[later]] : durableSteps(nodes)),
+    ],
     *replan() {
-      return missingSteps(yield* inspect(cluster, cluster.seeds), shardCount);
+      const now = yield* inspect(cluster, cluster.seeds);
+      return [...missingSteps(now, shardCount), ...durableSteps(now)];
     },
-    remarks: [...warningsOf(shards), ...mixWarnings(nodes)],
+    remarks: [...warningsOf(shards, isDurable), ...(isDurable ? PRICE : []), ...mixWarnings(nodes)],
     whenDone: 'the nodes are a cluster already',
   };
 }
@@ -142,7 +155,7 @@ export function requireEmpty({ name, slots, primary, report }: LiveNode): void {
   refuse(`${name} has ${content}, but a new node must be empty. Start it with an empty directory`);
 }
 
-function warningsOf(shards: readonly Shard[]): string[] {
+function warningsOf(shards: readonly Shard[], isDurable: boolean): string[] {
   const exposed = shards.filter(
     ({ primary, replicas }) =>
       replicas.length > 0 && replicas.every(({ host }) => host === primary.host),
@@ -152,8 +165,10 @@ function warningsOf(shards: readonly Shard[]): string[] {
     ...(exposed.length > 0
       ? [`Warning: ${exposed.length} of ${count(shards.length, 'shard')} will be on a single host.`]
       : []),
-    ...(hasReplicas && shards.length < PRIMARIES_FOR_FAILOVER
-      ? [`Warning: an automatic failover needs at least ${PRIMARIES_FOR_FAILOVER} primaries.`]
+    ...(hasReplicas && !isDurable && shards.length < PRIMARIES_FOR_FAILOVER
+      ? [
+          `Warning: an automatic failover needs at least ${PRIMARIES_FOR_FAILOVER} primaries, or --durable.`,
+        ]
       : []),
   ];
 }

@@ -1,5 +1,6 @@
 // What a node reports about the durable writes of its shard.
 
+import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Info } from '../../coordinator/replies.ts';
 import { refuse } from './errors.ts';
 import type { SurveyedNode } from './survey.ts';
@@ -36,6 +37,31 @@ export function durableStateOf(
     waitingReplies: Number(info.get('durable_waiting_replies')),
     isDown: info.get('durable_down') === '1',
     stall: reason.replace(/[0-9a-f]{40}/g, nameOf).replace(/,(?=\S)/g, ', ') || null,
+  };
+}
+
+/** The record of a node's shard, as that node knows it. */
+export interface KnownRecord extends DurableState {
+  readonly keepers: readonly string[];
+  /** Empty if the node's release does not report them. */
+  readonly slots: SlotSet;
+  readonly movingSlots: SlotSet;
+  /** `durable_stall` */
+  readonly cause: string;
+}
+
+/** Null if the node does not answer, or if the mode is off there. */
+export function recordOf({ report }: SurveyedNode): KnownRecord | null {
+  const state = durableStateOf(report?.info);
+  if (report === null || state === null) return null;
+  const field = (name: string): string => report.info.get(`durable_${name}`) ?? '';
+  const slotsIn = (name: string): SlotSet => SlotSet.parse(field(name).replaceAll(',', ' '));
+  return {
+    ...state,
+    keepers: field('keepers').split(','),
+    slots: slotsIn('slots'),
+    movingSlots: slotsIn('moving_slots'),
+    cause: field('stall'),
   };
 }
 

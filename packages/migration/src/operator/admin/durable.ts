@@ -1,17 +1,17 @@
-// Turns durable writes on or off in all shards, and has a shard that is down continue without writes that are lost.
+// Turns durable writes on or off in all shards.
 
-import { SlotSet } from '@slotmesh/crc16-slots';
-import { addressText, type ClusterAccess } from '../../coordinator/cluster-access.ts';
+import type { ClusterAccess } from '../../coordinator/cluster-access.ts';
+import { openSlotsOf } from '../../coordinator/repair.ts';
 import { errorOf } from '../../coordinator/reply-errors.ts';
 import type { Run } from '../../coordinator/run.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
 import { briefly } from '../../plan/wording.ts';
-import { awaitAgreement, kindOf } from './agreement.ts';
+import { outageOf, shardsOf } from '../recovery/shards.ts';
+import { kindOf } from './agreement.ts';
 import { durableStateOf, isDurable } from './durable-state.ts';
 import { refuse } from './errors.ts';
-import { promotion } from './failover.ts';
-import { findNode, listOf, type NodeName } from './node-names.ts';
-import { type Operation, type Stages, type Step, send } from './steps.ts';
+import { listOf } from './node-names.ts';
+import { type Operation, type Stages, send } from './steps.ts';
 import {
   isLive,
   type LiveNode,
@@ -22,10 +22,18 @@ import {
   surveyWhole,
 } from './survey.ts';
 
-export type DurableRequest =
-  | { readonly name: 'durable'; readonly mode: 'on' | 'off' }
-  /** The data of this node count from then on. */
-  | { readonly name: 'accept-loss'; readonly node: NodeName };
+export interface DurableRequest {
+  readonly name: 'durable';
+  readonly mode: 'on' | 'off';
+}
+
+/** The directives that the mode needs, with their values. */
+const REQUIRED_SETTINGS = [
+  ['maxmemory-policy', 'noeviction'],
+  ['replica-read-only', 'yes'],
+  ['replica-ignore-maxmemory', 'yes'],
+  ['import-mode', 'no'],
+] as const;
 
 /** The number of nodes that store the record of each shard. */
 const KEEPER_COUNT = 3;
@@ -34,7 +42,14 @@ export function* switchDurable({ cluster }: Run, mode: 'on' | 'off'): ClusterTas
   // Slots without an owner can only be given to a shard without the mode.
   const read = mode === 'on' ? surveyWhole : survey;
   const nodes = yield* read(cluster);
-  if (mode === 'on') requireFit(nodes);
+  if (mode === 'on') {
+    const switching = ownersOf(nodes).filter((primary) => !isDurable(primary));
+    yield* requireFit(
+      cluster,
+      switching.flatMap((primary) => shardOf(nodes, primary)),
+      nodes,
+    );
+  } else requireNoOutage(nodes);
   const missingSteps = mode === 'on' ? stepsToOn : stepsToOff;
   return {
     stages: missingSteps(nodes),
@@ -51,39 +66,84 @@ function shardOf(nodes: readonly SurveyedNode[], primary: SurveyedNode): Surveye
   return [primary, ...replicasOf(nodes, primary)];
 }
 
-/** The primaries check this too, but one of them would refuse when others have switched. */
-function requireFit(nodes: readonly SurveyedNode[]): void {
-  const isOurs = (node: SurveyedNode) => isLive(node) && kindOf(node).product === 'slotmesh';
-  const switching = ownersOf(nodes).filter((primary) => !isDurable(primary));
-  for (const node of switching.flatMap((primary) => shardOf(nodes, primary))) {
+/** The primaries check this too, but one of them would refuse when others have switched. `switching`: the nodes that get the mode. */
+export function* requireFit(
+  cluster: ClusterAccess,
+  switching: readonly SurveyedNode[],
+  all: readonly SurveyedNode[],
+): ClusterTask<void> {
+  if (switching.length === 0) return;
+  const able = yield* ableNodes(cluster, all);
+  for (const node of switching) {
     if (!isLive(node)) refuse(`${node.name} does not answer. Start it, or remove it`);
-    if (!isOurs(node))
-      refuse(`${node.name} runs ${kindOf(node).name}, which has no durable writes`);
-    const policy = node.report.info.get('maxmemory_policy');
-    if (policy === 'noeviction') continue;
-    refuse(`${node.name} has maxmemory-policy ${policy}, and durable writes need noeviction`);
+    if (!able.includes(node)) {
+      const { product, name } = kindOf(node);
+      refuse(
+        `${node.name} runs ${product === 'slotmesh' ? 'an older slotmesh' : name}, which has no durable writes`,
+      );
+    }
+    requireSettings(node);
   }
-  if (switching.length > 0 && nodes.filter(isOurs).length < KEEPER_COUNT) {
+  if (able.length < KEEPER_COUNT) {
     refuse(`durable writes need ${KEEPER_COUNT} nodes, a majority of which knows who has the data`);
   }
+  const open = openSlotsOf(all.filter(isLive).map(({ report }) => report.view));
+  if (open.count > 0) refuse(`slots ${briefly(open)} are moving. Wait, or run 'fix'`);
 }
+
+/** The nodes that have CLUSTER DURABLE. Their version does not tell. */
+function* ableNodes(cluster: ClusterAccess, all: readonly SurveyedNode[]): ClusterTask<LiveNode[]> {
+  const ours = all.filter(isLive).filter((node) => kindOf(node).product === 'slotmesh');
+  const command = durableOrder('STATUS');
+  const replies = yield* cluster.send(
+    ours.map(({ report: { address } }) => ({ address, command })),
+  );
+  return ours.filter(({ name }, i) => {
+    const error = errorOf(replies[i], name, command);
+    if (error !== null && error.code !== 'COMMAND_REFUSED') throw error;
+    return error === null;
+  });
+}
+
+function requireSettings({ name, report: { info, settings } }: LiveNode): void {
+  for (const [directive, needed] of REQUIRED_SETTINGS) {
+    const value = settings?.get(directive) ?? info.get(directive.replaceAll('-', '_')) ?? needed;
+    if (value !== needed)
+      refuse(`${name} has ${directive} ${value}, and durable writes need ${needed}`);
+  }
+  const error = info.get('cluster_config_save_error');
+  if (error) refuse(`${name} cannot save nodes.conf: ${error}`);
+}
+
+/** Only a leader can end the mode, so the other shards would lose it for nothing. */
+function requireNoOutage(nodes: readonly SurveyedNode[]): void {
+  if (!nodes.some(isDurable)) return;
+  for (const shard of shardsOf(nodes)) {
+    const outage = outageOf(shard, nodes);
+    if (outage !== null) refuse(`a shard is down: ${outage}. Run 'recover' first`);
+  }
+}
+
+export const PRICE: readonly string[] = [
+  'Replies then wait for the replicas.',
+  "A shard whose nodes all crash stays down until 'recover', unless they have appendfsync always.",
+];
 
 function priceOf(nodes: readonly SurveyedNode[]): string[] {
   const alone = ownersOf(nodes).filter((primary) => replicasOf(nodes, primary).length === 0);
   return [
-    'Replies then wait for the replicas.',
-    'A shard whose nodes all crash stays down, unless they have appendfsync always.',
+    ...PRICE,
     ...(alone.length === 0 ? [] : [`Warning: there is no replica of ${listOf(alone)}.`]),
   ];
 }
 
-function stepsToOn(nodes: readonly SurveyedNode[]): Stages {
+export function stepsToOn(nodes: readonly SurveyedNode[]): Stages {
   const owners = ownersOf(nodes).filter(isLive);
   const starting = owners.find(({ report }) => durableStateOf(report.info)?.mode !== 'on');
   return [
     owners
       .filter((node) => !isDurable(node))
-      .map((node) => send(`Turn durable writes on at ${node.name}`, node, order('ON'))),
+      .map((node) => send(`Turn durable writes on at ${node.name}`, node, durableOrder('ON'))),
     starting === undefined
       ? []
       : [
@@ -102,110 +162,21 @@ function stepsToOff(nodes: readonly SurveyedNode[]): Stages {
   const unaware = nodes.filter(isDurable);
   const detail = `${listOf(unaware)} still has durable writes`;
   return [
-    owners.map((node) => send(`Turn durable writes off at ${node.name}`, node, order('OFF'))),
+    owners.map((node) =>
+      send(`Turn durable writes off at ${node.name}`, node, durableOrder('OFF')),
+    ),
     unaware.length === 0 ? [] : [{ kind: 'wait', text: 'Wait until all nodes know it', detail }],
   ];
 }
 
-function order(word: string): string[] {
+export function durableOrder(word: string): string[] {
   return ['CLUSTER', 'DURABLE', word];
 }
 
-function stallsOf(nodes: readonly SurveyedNode[], primary: SurveyedNode): string {
+export function stallsOf(nodes: readonly SurveyedNode[], primary: SurveyedNode): string {
   const stalls = shardOf(nodes, primary).flatMap(({ name, report }) => {
     const stall = durableStateOf(report?.info, nodes)?.stall;
     return stall ? `${name} says '${stall}'` : [];
   });
   return stalls.join('; ') || `see CLUSTER DURABLE STATUS at ${primary.name}`;
-}
-
-export function* acceptLoss({ cluster }: Run, name: NodeName): ClusterTask<Operation> {
-  const nodes = yield* survey(cluster);
-  const node = yield* findNode(cluster, nodes, name);
-  if (!isLive(node)) refuse(`${node.name} does not answer: ${node.silence}`);
-  const owned = node.report.view.nodes.reduce((all, { slots }) => all.union(slots), SlotSet.EMPTY);
-  const ownerless = SlotSet.ALL.difference(owned);
-  if (ownerless.count > 0 && node.slots.count > 0) return abandonment(cluster, node, ownerless);
-  if (!isDurable(node)) refuse(`${node.name} has no durable writes`);
-  const shard = shardOf(nodes, nodes.find(({ id }) => id === node.primary) ?? node);
-  const isServing = shard.some(isLeading);
-  if (!isServing) requireBest(node, shard);
-  const accept = acceptance(cluster, node, `Continue with the data of ${node.name}`);
-  const missingSteps = (now: readonly SurveyedNode[]): Stages => [
-    accept(),
-    ...takeoverSteps(now, node.id),
-  ];
-  const absent = shard.filter((one) => !isLive(one));
-  return {
-    stages: isServing ? [] : missingSteps(nodes),
-    *replan() {
-      return missingSteps(yield* survey(cluster));
-    },
-    remarks: [
-      `Warning: acknowledged writes that ${node.name} lacks are lost for good.`,
-      ...(absent.length === 0 ? [] : [`Warning: ${listOf(absent)} may still have them.`]),
-    ],
-    whenDone: `the shard of ${node.name} serves`,
-  };
-}
-
-/** All nodes of a shard have been forgotten. Its record still keeps other shards from taking its slots. */
-function abandonment(cluster: ClusterAccess, node: LiveNode, slots: SlotSet): Operation {
-  const accept = acceptance(
-    cluster,
-    node,
-    `Give up the keys of slots ${briefly(slots)}, which have no owner`,
-  );
-  return {
-    stages: [accept()],
-    *replan() {
-      yield* cluster.wait(0);
-      return [accept()];
-    },
-    remarks: ["Afterwards run 'durable ADDRESS off', 'fix' and 'durable ADDRESS on'."],
-    whenDone: 'no write was promised',
-  };
-}
-
-/** Returns a function that lists the step until it has succeeded once. No field of a node tells whether it has. */
-function acceptance(
-  cluster: ClusterAccess,
-  { report: { address } }: LiveNode,
-  text: string,
-): () => Step[] {
-  let isDone = false;
-  function* run(): ClusterTask<void> {
-    const command = order('ACCEPT-LOSS');
-    const [reply] = yield* cluster.send([{ address, command }]);
-    const error = errorOf(reply, addressText(address), command);
-    if (error !== null) throw error;
-    isDone = true;
-  }
-  return () => (isDone ? [] : [{ kind: 'work', text, run }]);
-}
-
-function isLeading({ report }: SurveyedNode): boolean {
-  const state = durableStateOf(report?.info);
-  return state?.role === 'leader' && !state.isDown;
-}
-
-function requireBest(node: LiveNode, shard: readonly SurveyedNode[]): void {
-  const isMember = ({ report }: SurveyedNode): boolean =>
-    (durableStateOf(report?.info)?.role ?? 'outsider') !== 'outsider';
-  const member = shard.find(isMember);
-  if (member === undefined || isMember(node)) return;
-  refuse(
-    `${member.name} has every acknowledged write, and ${node.name} may not. Promote that node`,
-  );
-}
-
-function takeoverSteps(nodes: readonly SurveyedNode[], id: string): Stages {
-  const node = nodes.find((one) => one.id === id);
-  if (node === undefined || !isLive(node)) refuse('the node has stopped answering');
-  const text = `Wait until ${node.name} serves`;
-  return [
-    node.primary === null ? [] : [promotion(node, nodes, 'force')],
-    isLeading(node) ? [] : [{ kind: 'wait', text, detail: stallsOf(nodes, node) }],
-    awaitAgreement(nodes),
-  ];
 }

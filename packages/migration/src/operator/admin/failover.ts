@@ -2,8 +2,10 @@
 
 import type { Run } from '../../coordinator/run.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
+import { copiesOf, mayBeBetter, sizeOf } from '../recovery/copies.ts';
+import { hasKeepers } from '../recovery/shards.ts';
 import { awaitAgreement, awaitSync, isInSync, isServing, mayFollow } from './agreement.ts';
-import { isDurable } from './durable-state.ts';
+import { isDurable, recordOf } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { findNode, listOf, type NodeName } from './node-names.ts';
 import type { Operation, Stages, Step } from './steps.ts';
@@ -28,6 +30,7 @@ export function* failover({ cluster }: Run, request: FailoverRequest): ClusterTa
   const successor = becomes === 'primary' ? named : successorOf(named, nodes);
   if (!isLive(successor)) refuse(`${successor.name} does not answer: ${successor.silence}`);
   const primary = nodes.find(({ id }) => id === successor.primary);
+  if (primary !== undefined) requireEligible(successor, primary, nodes);
   if (primary !== undefined && mode === 'safe') requireSafe(successor, primary);
   const replicas = replicasOf(nodes, named);
   const hint =
@@ -41,7 +44,10 @@ export function* failover({ cluster }: Run, request: FailoverRequest): ClusterTa
     remarks: [
       ...(mode === 'safe' || isDurable(successor)
         ? []
-        : ['Warning: writes that the replica has not received are lost.']),
+        : [
+            'Warning: writes that the replica has not received are lost.',
+            ...betterCopies(successor, nodes),
+          ]),
       ...(isStranding ? [`Warning: ${primary.name} cannot read the data of its successor.`] : []),
     ],
     whenDone: `${named.name} is a ${becomes} already${becomes === 'primary' ? hint : ''}`,
@@ -55,14 +61,54 @@ function successorOf(node: SurveyedNode, nodes: readonly SurveyedNode[]): Survey
   const offsetOf = ({ report }: LiveNode) => Number(report.info.get('slave_repl_offset') ?? 0);
   const [best] = replicasOf(nodes, node)
     .filter(isLive)
-    .sort((a, b) => Number(isInSync(b)) - Number(isInSync(a)) || offsetOf(b) - offsetOf(a));
+    .sort(
+      (a, b) =>
+        Number(isOutsider(a)) - Number(isOutsider(b)) ||
+        Number(isInSync(b)) - Number(isInSync(a)) ||
+        offsetOf(b) - offsetOf(a),
+    );
   return best ?? refuse(`${node.name} has no replica that answers`);
+}
+
+function isOutsider(node: SurveyedNode): boolean {
+  return recordOf(node)?.role === 'outsider';
+}
+
+/** With durable writes, no flag promotes a replica that may lack some, or that cannot ask its keepers. */
+function requireEligible(
+  replica: LiveNode,
+  primary: SurveyedNode,
+  nodes: readonly SurveyedNode[],
+): void {
+  if (!hasKeepers(replica, nodes)) {
+    refuse(
+      `most keepers of the shard of ${replica.name} do not answer. Start them, or run 'recover'`,
+    );
+  }
+  if (!isOutsider(replica)) return;
+  const advice =
+    recordOf(primary)?.role === 'leader' ? 'Wait until it is a member' : "Run 'recover'";
+  refuse(`${replica.name} may lack acknowledged writes, so it cannot take over. ${advice}`);
+}
+
+/** The offsets of a shard only stand still while its primary is away. */
+function betterCopies(replica: LiveNode, nodes: readonly SurveyedNode[]): string[] {
+  const primary = nodes.find(({ id }) => id === replica.primary);
+  if (primary === undefined || isLive(primary)) return [];
+  const copies = copiesOf(replicasOf(nodes, primary), nodes);
+  const own = copies.find(({ node }) => node === replica);
+  return copies
+    .filter((copy) => own !== undefined && mayBeBetter(copy, own))
+    .map((copy) => `Warning: ${sizeOf(copy)} has more of them. 'recover' would promote that node.`);
 }
 
 function requireSafe(replica: LiveNode, primary: SurveyedNode): void {
   const loss = 'which loses the writes that it has not received';
   if (!isLive(primary)) {
-    refuse(`${primary.name} does not answer. --force promotes ${replica.name} anyway, ${loss}`);
+    const force = `--force promotes ${replica.name} anyway${isDurable(replica) ? '' : `, ${loss}`}`;
+    refuse(
+      `${primary.name} does not answer. ${force}. 'recover' picks the best replica, and needs no votes`,
+    );
   }
   if (!isInSync(replica)) {
     refuse(`${replica.name} is not in sync with ${primary.name}. Wait, or use --force, ${loss}`);

@@ -12,6 +12,7 @@ import { readSlotLoads } from '../../coordinator/slot-loads.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
 import { planRebalance } from '../../plan/rebalance.ts';
 import { briefly, count } from '../../plan/wording.ts';
+import { outageOf, shardsOf } from '../recovery/shards.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { replicate } from './create.ts';
 import { requireMovable } from './durable-state.ts';
@@ -42,9 +43,11 @@ export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
   const node = yield* findNode(cluster, nodes, name);
   const others = nodes.filter((one) => one !== node);
   if (node.slots.count > 0 && !isLive(node)) {
-    refuse(
-      `${node.name} has slots and does not answer. Start it, promote a replica with 'failover --force', or give up its keys with 'fix --abandon-unreachable'`,
-    );
+    refuse(`${node.name} has slots and does not answer. Start it, or run 'recover'`);
+  }
+  const shard = shardsOf(nodes).find((one) => one.nodes.includes(node));
+  if (isLive(node) && shard !== undefined && outageOf(shard, nodes) !== null) {
+    refuse(`the shard of ${node.name} is down, and may need its data. Run 'recover' first`);
   }
   if (!others.some((one) => isLive(one) && one.primary === null)) {
     refuse(`${node.name} is the last primary`);
@@ -77,19 +80,23 @@ function* missingSteps(run: Run, id: string): ClusterTask<Stages> {
   if (node === undefined) return [];
   const others = nodes.filter(isLive).filter((one) => one !== node);
   const isKnowing = isLive(node) && node.report.view.nodes.length > 1;
-  const forgets = others
-    .filter((one) => knows(one, node))
-    .map(({ report }) => ({ address: report.address, command: ['CLUSTER', 'FORGET', id] }));
   return [
     yield* emptyingSteps(run, node, others),
     adoptionSteps(node, others),
     // A node that has missed the move would be left with slots without an owner.
     awaitAgreement(others),
     isKnowing ? [send(`Reset ${node.name}`, node, ['CLUSTER', 'RESET', 'SOFT'])] : [],
-    forgets.length === 0
-      ? []
-      : [{ kind: 'send', text: `Make the other nodes forget ${node.name}`, calls: forgets }],
+    forgetting(node, others),
   ];
+}
+
+/** The step that has those of `others` that know `node` forget it. */
+export function forgetting(node: SurveyedNode, others: readonly LiveNode[]): Step[] {
+  const calls = others
+    .filter((one) => knows(one, node))
+    .map(({ report }) => ({ address: report.address, command: ['CLUSTER', 'FORGET', node.id] }));
+  const text = `Make the other nodes forget ${node.name}`;
+  return calls.length === 0 ? [] : [{ kind: 'send', text, calls }];
 }
 
 function* emptyingSteps(

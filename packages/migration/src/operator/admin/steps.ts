@@ -56,6 +56,8 @@ export interface Operation {
   readonly stages: Stages;
   /** Reads the nodes again. */
   readonly replan: () => AdminTask<Stages>;
+  /** Lines above the steps: what was found. */
+  readonly preamble?: readonly string[];
   /** Lines below the steps, such as warnings. */
   readonly remarks?: readonly string[];
   /** Why there is nothing to do, if no step is missing. */
@@ -75,7 +77,11 @@ export function planOf(run: Run, operation: Operation, onStep: (text: string) =>
     return { lines: [`Nothing to do: ${operation.whenDone}.`], steps, start: null };
   }
   return {
-    lines: [...steps.map(({ text }, i) => `${i + 1}. ${text}.`), ...(operation.remarks ?? [])],
+    lines: [
+      ...(operation.preamble ?? []),
+      ...steps.map(({ text }, i) => `${i + 1}. ${text}.`),
+      ...(operation.remarks ?? []),
+    ],
     steps,
     start: () => converge(run, operation.replan, onStep),
   };

@@ -26,6 +26,10 @@ export interface NodeReport {
   readonly users?: ReadonlyMap<string, string> | null;
   /** `cluster-databases`; 1 if the server has no such directive. Null or missing if the node refuses CONFIG GET. */
   readonly databases?: number | null;
+  /** The directives that decide whether its shard outlasts a failure. Empty or missing if the node refuses CONFIG GET. */
+  readonly settings?: ReadonlyMap<string, string>;
+  /** Why this primary has not counted its keys, although it answers. */
+  readonly stall?: string;
 }
 
 /** A node as it describes itself, or else as the others do. */
@@ -66,13 +70,23 @@ export function knows(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boole
   return observer.report.view.nodes.some(({ id }) => id === node.id);
 }
 
+const SETTINGS = [
+  ...['min-replicas-to-write', 'cluster-replica-no-failover'],
+  ...['maxmemory-policy', 'replica-read-only', 'replica-ignore-maxmemory', 'import-mode'],
+];
+
+/** `min-replicas-to-write`; 0 if it is not known. */
+export function replicasMinOf({ report }: LiveNode): number {
+  return Number(report.settings?.get('min-replicas-to-write') ?? 0);
+}
+
 const REPORT = [
   // Other servers ignore the second section.
   ['INFO', 'default', 'slotmesh'],
   ['CLUSTER', 'INFO'],
   LIST_LIBRARIES,
   ['ACL', 'LIST'],
-  ['CONFIG', 'GET', 'cluster-databases'],
+  ['CONFIG', 'GET', 'cluster-databases', ...SETTINGS],
   ['CLIENT', 'INFO'],
 ];
 
@@ -131,7 +145,7 @@ export function* surveyWhole(cluster: ClusterAccess): ClusterTask<SurveyedNode[]
     const broken = slotsToCount(views).difference(openSlotsOf(views));
     if (broken.count === 0) return nodes;
     if (cluster.nowMs - startMs >= HANDOVER_MS_MAX) {
-      const message = `slots ${briefly(broken)} have no owner that answers, or several. 'check' says more, and 'fix' repairs them`;
+      const message = `slots ${briefly(broken)} have no owner that answers, or several. 'check' says what to do`;
       throw new AdminError('BROKEN_CLUSTER', message);
     }
     yield* cluster.wait(HANDOVER_MS_MAX / 8);
@@ -166,19 +180,20 @@ function requireNode(address: NodeAddress, info: Info): void {
 function reportOf(
   address: NodeAddress,
   view: ClusterView,
-  [info, clusterInfo, libraries, users, databases]: readonly ClusterReply[],
+  [info, clusterInfo, libraries, users, config]: readonly ClusterReply[],
 ): NodeReport {
   const fields = infoOf(info, clusterInfo);
   requireNode(address, fields);
+  const values = isFailure(config) ? [] : [...fieldsOf(config)];
+  const settings = new Map(values.map(([name, value]) => [name, textOf(value)]));
   return {
     address,
     view,
     info: fields,
     libraries: librariesOf(libraries),
     users: usersOf(users),
-    databases: isFailure(databases)
-      ? null
-      : Number(textOf(fieldsOf(databases).get('cluster-databases')) || 1),
+    databases: isFailure(config) ? null : Number(settings.get('cluster-databases') || 1),
+    settings,
   };
 }
 

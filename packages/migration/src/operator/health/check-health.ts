@@ -5,17 +5,23 @@ import { compareLibraries } from '../../coordinator/libraries.ts';
 import { groupSteps, planFix } from '../../plan/fix.ts';
 import { briefly, count } from '../../plan/wording.ts';
 import { isInSync, isServing, misconceptionOf } from '../admin/agreement.ts';
+import { isDurable } from '../admin/durable-state.ts';
 import { listOf } from '../admin/node-names.ts';
 import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from '../admin/survey.ts';
+import { lostSlotsOf, shardsOf } from '../recovery/shards.ts';
+import { ADVICE, about } from './advice.ts';
 import { durableFindings } from './durable-health.ts';
 import type { Finding } from './finding.ts';
-import { nodeFindings } from './node-health.ts';
+import { mayHaveReplicas, nodeFindings } from './node-health.ts';
+import { placeFindings } from './place-health.ts';
 import { differentUsers } from './user-health.ts';
 
 /** What counts as healthy. */
 export interface HealthOptions {
   /** The working replicas that each shard should have. 1 by default. */
   readonly replicas?: number;
+  /** Also warns of each host and zone whose loss would take a shard down. False by default. */
+  readonly hosts?: boolean;
 }
 
 /** The findings about the nodes of `ClusterAdmin.survey`, failures first. Empty if the cluster is in order. */
@@ -32,6 +38,7 @@ export function checkHealth(
     ...cutOffNodes(live),
     ...differentViews(nodes),
     ...ownersOf(live).flatMap((primary) => missingReplicas(primary, live, options.replicas ?? 1)),
+    ...(options.hosts ? placeFindings(nodes) : []),
     ...differentLibraries(ownersOf(live)),
     ...differentUsers(live),
     ...differentDatabases(live),
@@ -49,17 +56,12 @@ function silentNode(node: SurveyedNode, nodes: readonly SurveyedNode[]): Finding
     : primary === undefined
       ? `${node.name}, which has no slots,`
       : `The replica ${node.name} of ${primary.name}`;
-  const otherwise = !hasSlots
-    ? "remove it with 'remove-node'"
-    : replicasOf(nodes, node).some(isLive)
-      ? "promote its replica with 'failover --force' if that does not happen by itself"
-      : "give up its keys with 'fix --abandon-unreachable'";
   return {
     code: 'NODE_UNREACHABLE',
     severity: hasSlots ? 'failure' : 'warning',
     nodes: [node.id],
     message: `${role} does not answer: ${node.silence}.`,
-    advice: `Start it again, or ${otherwise}.`,
+    advice: hasSlots ? ADVICE.primarySilent : ADVICE.nodeSilent,
   };
 }
 
@@ -72,7 +74,7 @@ function clusterDown(live: readonly LiveNode[]): Finding[] {
       severity: 'failure',
       nodes: down.map(({ id }) => id),
       message: `The cluster is down for ${down.length === live.length ? 'all nodes' : listOf(down)}.`,
-      advice: 'Every slot needs a primary that runs, and each node must reach most primaries.',
+      advice: ADVICE.clusterDown,
     },
   ];
 }
@@ -80,15 +82,21 @@ function clusterDown(live: readonly LiveNode[]): Finding[] {
 function brokenSlots(nodes: readonly SurveyedNode[]): Finding[] {
   const { steps, problems } = planFix(nodes.filter(isLive).map(({ report }) => report.view));
   const causes = [
-    ...groupSteps(steps),
-    ...problems.map(({ slots, message }) => ({ slots, reason: message })),
+    ...groupSteps(steps).map((step) => ({ ...step, advice: ADVICE.slotsBroken })),
+    ...problems.map(({ slots, message }) => ({
+      slots,
+      reason: message,
+      advice: ADVICE.slotsAtSilentNode,
+    })),
   ];
   // The slots of a primary that does not answer have a finding already.
   const silent = nodes.filter((node) => !isLive(node));
   const reported = silent.reduce((all, { slots }) => all.union(slots), SlotSet.EMPTY);
+  // Durable writes may bind slots that have no owner, and then only `recover` frees them.
+  const lost = nodes.some(isDurable) ? lostSlotsOf(shardsOf(nodes)) : SlotSet.EMPTY;
   return causes
     .filter(({ slots }) => !reported.includes(slots))
-    .map(({ slots, reason }) => {
+    .map(({ slots, reason, advice }) => {
       const named = nodes.filter(({ id }) => reason.includes(id));
       const text = named.reduce((all, { id, name }) => all.replaceAll(id, name), reason);
       return {
@@ -96,7 +104,7 @@ function brokenSlots(nodes: readonly SurveyedNode[]): Finding[] {
         severity: 'failure',
         nodes: named.map(({ id }) => id),
         message: `Slots ${briefly(slots)}: ${text}.`,
-        advice: "Run 'fix', unless a migration is still running.",
+        advice: slots.intersects(lost) ? ADVICE.slotsLost : advice,
       };
     });
 }
@@ -111,7 +119,7 @@ function cutOffNodes(live: readonly LiveNode[]): Finding[] {
       severity: 'warning',
       nodes: [id],
       message: `${name} answers, but other nodes count it as failed.`,
-      advice: 'If it has not just restarted, check that they can reach its bus port.',
+      advice: ADVICE.nodeCutOff,
     }));
 }
 
@@ -128,14 +136,14 @@ function differentViews(nodes: readonly SurveyedNode[]): Finding[] {
       severity: 'warning',
       nodes: wrong.map(({ id }) => id),
       message: `${wrong[0].text}${more}.`,
-      advice: "If this lasts, check the bus ports. 'add-node' introduces a node again.",
+      advice: ADVICE.viewsDiffer,
     },
   ];
 }
 
 function missingReplicas(primary: LiveNode, live: readonly LiveNode[], wanted: number): Finding[] {
   const working = replicasOf(live, primary).filter(isInSync).length;
-  if (working >= wanted) return [];
+  if (working >= wanted || !mayHaveReplicas(primary)) return [];
   const has = working === 0 ? 'no working replica' : `${working} of ${wanted} working replicas`;
   return [
     {
@@ -143,7 +151,7 @@ function missingReplicas(primary: LiveNode, live: readonly LiveNode[], wanted: n
       severity: 'warning',
       nodes: [primary.id],
       message: `${primary.name} has ${has}.`,
-      advice: `Add one with 'add-node --replica-of ${primary.name}'.`,
+      advice: about(ADVICE.tooFewReplicas, primary.name),
     },
   ];
 }
@@ -163,7 +171,7 @@ function differentLibraries(primaries: readonly LiveNode[]): Finding[] {
       severity: 'warning',
       nodes: odd.map(({ id }) => id),
       message: `The function library ${name} of ${model.name} is missing or different on ${listOf(odd)}.`,
-      advice: "Load it everywhere with 'call --only primaries FUNCTION LOAD REPLACE CODE'.",
+      advice: ADVICE.librariesDiffer,
     };
   });
 }
@@ -179,8 +187,7 @@ function differentDatabases(live: readonly LiveNode[]): Finding[] {
       severity: 'warning',
       nodes: fewer.map(({ id }) => id),
       message: `cluster-databases is ${most} on ${model.name}, but lower on ${listOf(fewer)}.`,
-      advice:
-        'A node cannot take keys of a database that it lacks. Restart it with the same number.',
+      advice: ADVICE.databasesDiffer,
     },
   ];
 }

@@ -2,6 +2,8 @@
 export type FindingCode =
   /** A node does not answer the caller. */
   | 'NODE_UNREACHABLE'
+  /** A primary answers INFO, but no command about its keys. */
+  | 'NODE_STALLED'
   /** A node answers the caller, but the cluster counts it as failed. */
   | 'NODE_CUT_OFF'
   /** Nodes refuse commands: `cluster_state:fail`. */
@@ -12,6 +14,8 @@ export type FindingCode =
   | 'VIEWS_DIFFER'
   /** A shard has fewer working replicas than expected. */
   | 'TOO_FEW_REPLICAS'
+  /** The loss of one host or zone would take a shard down. Only with the option `hosts`. */
+  | 'SINGLE_POINT_OF_FAILURE'
   /** A replica has no link to its primary, or is in a full synchronization. */
   | 'REPLICA_NOT_IN_SYNC'
   | 'REPLICA_LAGGING'

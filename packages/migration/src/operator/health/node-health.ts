@@ -1,7 +1,9 @@
 // What INFO says is wrong with one node.
 
 import { isInSync, isSyncing } from '../admin/agreement.ts';
+import { recordOf } from '../admin/durable-state.ts';
 import { isLive, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
+import { ADVICE } from './advice.ts';
 import type { Finding } from './finding.ts';
 
 const MIB = 1024 * 1024;
@@ -15,6 +17,7 @@ export function nodeFindings(node: LiveNode, nodes: readonly SurveyedNode[]): Fi
   const primary = nodes.find(({ id }) => id === node.primary);
   const findings = [
     ...(primary === undefined ? [] : replication(node, primary)),
+    ...silentKeys(node),
     ...saves(node),
     ...memory(node),
   ];
@@ -24,22 +27,22 @@ export function nodeFindings(node: LiveNode, nodes: readonly SurveyedNode[]): Fi
 type NodeFinding = Omit<Finding, 'nodes'>;
 
 function replication(replica: LiveNode, primary: SurveyedNode): NodeFinding[] {
-  // A primary that does not answer has a finding of its own.
-  if (!isLive(primary)) return [];
+  // A primary that does not answer, or does not lead, has a finding of its own.
+  if (!isLive(primary) || !mayHaveReplicas(primary)) return [];
   const subject = `The replica ${replica.name} of ${primary.name}`;
   if (!isInSync(replica)) {
     const stall = replica.report.info.get('master_link_stall_reason');
     const [state, advice] = isSyncing(replica)
-      ? ['is in a full synchronization', 'Wait. If it repeats, raise repl-backlog-size.']
+      ? ['is in a full synchronization', ADVICE.replicaSyncing]
       : stall === undefined
-        ? ['has no link to it', 'See its log, and check masterauth and the network.']
-        : [`has stalled: ${stall}`, 'Remove the cause. The replica retries by itself.'];
+        ? ['has no link to it', ADVICE.replicaUnlinked]
+        : [`has stalled: ${stall}`, ADVICE.replicaStalled];
     const message = `${subject} ${state}.`;
     return [{ code: 'REPLICA_NOT_IN_SYNC', severity: 'warning', message, advice }];
   }
   const lag = lagOf(replica, primary);
   if (lag === null) return [];
-  const advice = 'A failover would lose these writes. Check its CPU, its disk and the network.';
+  const advice = ADVICE.replicaLagging;
   return [{ code: 'REPLICA_LAGGING', severity: 'warning', message: `${subject} ${lag}.`, advice }];
 }
 
@@ -52,6 +55,17 @@ function lagOf(replica: LiveNode, { report: { info } }: LiveNode): string | null
   );
   const seconds = Number(/\blag=(\d+)/.exec(link ?? '')?.[1]);
   return seconds >= LAG_SECONDS_MAX ? `has acknowledged nothing for ${seconds} s` : null;
+}
+
+/** With durable writes, replicas only follow a leader. */
+export function mayHaveReplicas(primary: LiveNode): boolean {
+  return (recordOf(primary)?.role ?? 'leader') === 'leader';
+}
+
+function silentKeys({ name, report }: LiveNode): NodeFinding[] {
+  if (report.stall === undefined) return [];
+  const message = `${name} answers, but not about its keys: ${report.stall}.`;
+  return [{ code: 'NODE_STALLED', severity: 'failure', message, advice: ADVICE.nodeStalled }];
 }
 
 const SAVE_STATES = [
@@ -74,7 +88,7 @@ function saves({ name, report: { info } }: LiveNode): NodeFinding[] {
     code: 'SAVE_FAILING',
     severity: 'failure',
     message: `${name} cannot ${action}.`,
-    advice: 'See its log. Free space on its disk, or repair the permissions of its directory.',
+    advice: ADVICE.saveFailing,
   }));
 }
 
@@ -94,7 +108,7 @@ function memory({ name, primary, report: { info } }: LiveNode): NodeFinding[] {
       code: 'MEMORY_NEAR_LIMIT',
       severity: isRefusing ? 'failure' : 'warning',
       message: `${name} uses ${share}${isRefusing ? ', and refuses writes' : ''}.`,
-      advice: "Give it more memory, delete keys, or add a primary and run 'rebalance'.",
+      advice: ADVICE.memoryShort,
     },
   ];
 }

@@ -2,6 +2,7 @@
 
 import { listOf } from '../admin/node-names.ts';
 import type { LiveNode } from '../admin/survey.ts';
+import { ADVICE } from './advice.ts';
 import type { Finding } from './finding.ts';
 
 /** Words that only some servers print, and that grant nothing. */
@@ -15,9 +16,7 @@ export function differentUsers(live: readonly LiveNode[]): Finding[] {
   // Redis 7.0 computes the rules for commands anew, and later servers print them as they were given.
   const comparesCommands = new Set(listing.map(isRedis70)).size === 1;
   const isSynced = listing.every(({ report }) => report.info.has('cluster_users_digest'));
-  const advice = isSynced
-    ? 'If this lasts, see cluster_users_unconfirmed_nodes in CLUSTER INFO, and the logs.'
-    : "Set it everywhere with 'call ACL SETUSER NAME reset RULES', or turn cluster-sync-users on.";
+  const advice = isSynced ? ADVICE.usersUnconfirmed : ADVICE.usersDiffer;
   const findings = [...names].sort().flatMap((name): Finding[] => {
     const formOf = ({ report }: LiveNode) => normalForm(report.users?.get(name), comparesCommands);
     const usual = largestGroup(listing, formOf);

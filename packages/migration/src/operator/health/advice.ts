@@ -1,0 +1,46 @@
+// What `check` tells an operator to do. For each entry, a test follows it to a healthy cluster.
+
+export const ADVICE = {
+  primarySilent: "Start it again. If it will not return and no replica takes over, run 'recover'.",
+  nodeSilent: "Start it again, or remove it with 'remove-node'.",
+  nodeStalled: 'If this lasts, see its log, and check its disk.',
+  nodeCutOff: 'If it has not just restarted, check that they can reach its bus port.',
+  clusterDown:
+    "Each node must reach most primaries, and every slot needs one. Start those that are missing, or run 'recover'.",
+  slotsBroken: "Run 'fix', unless a migration is still running.",
+  slotsAtSilentNode: "Start that node again, or give up its keys with 'fix --abandon-unreachable'.",
+  slotsLost: "Run 'recover', unless a migration is still running.",
+  viewsDiffer: "If this lasts, check the bus ports. 'add-node' introduces a node again.",
+  tooFewReplicas: "Add one with 'add-node --replica-of NODE'.",
+  replicaSyncing: 'Wait. If it repeats, raise repl-backlog-size.',
+  replicaUnlinked: 'See its log, and check masterauth and the network.',
+  replicaStalled: 'Remove the cause. The replica retries by itself.',
+  replicaLagging: 'A failover would lose these writes. Check its CPU, its disk and the network.',
+  replicaOutside: 'It becomes a member when it has caught up. If this lasts, see its log.',
+  replicaUnfit: 'Change that directive with CONFIG SET, and in its file.',
+  shardDown:
+    "Start the nodes that are missing. If they will not return with their data, run 'recover'.",
+  shardShort:
+    "Start a replica, add one with 'add-node --replica-of NODE', or lower min-replicas-to-write.",
+  shardWaiting: 'If this lasts, check those nodes, their disks and the network.',
+  modesDiffer: "Run 'durable ADDRESS on' or 'durable ADDRESS off'.",
+  librariesDiffer: "Load it everywhere with 'call --only primaries FUNCTION LOAD REPLACE CODE'.",
+  usersDiffer:
+    "Set it everywhere with 'call ACL SETUSER NAME reset RULES', or turn cluster-sync-users on.",
+  usersUnconfirmed:
+    'If this lasts, see cluster_users_unconfirmed_nodes in CLUSTER INFO, and the logs.',
+  databasesDiffer:
+    'A node cannot take keys of a database that it lacks. Restart it with the same number.',
+  saveFailing: 'See its log. Free space on its disk, or repair the permissions of its directory.',
+  memoryShort: "Give it more memory, delete keys, or add a primary and run 'rebalance'.",
+  spreadReplicas: "Add a replica elsewhere with 'add-node --replica-of NODE'.",
+  spreadKeepers:
+    "Add a node in a third place with 'add-node --replica'. The keepers then spread by themselves.",
+  spreadPrimaries: "Move a primary elsewhere with 'failover --from NODE'. It takes three places.",
+  tooFewPrimaries: "Run 'durable ADDRESS on', which needs three nodes, or grow to three primaries.",
+} as const;
+
+/** The advice with the name of a node in place of the word NODE. */
+export function about(advice: string, name: string): string {
+  return advice.replace('NODE', () => name);
+}

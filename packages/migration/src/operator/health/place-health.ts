@@ -1,0 +1,106 @@
+// The hosts and zones whose loss would take a shard down.
+
+import { isInSync } from '../admin/agreement.ts';
+import { isDurable, recordOf } from '../admin/durable-state.ts';
+import {
+  isLive,
+  type LiveNode,
+  ownersOf,
+  replicasMinOf,
+  replicasOf,
+  type SurveyedNode,
+} from '../admin/survey.ts';
+import { ADVICE, about } from './advice.ts';
+import type { Finding } from './finding.ts';
+
+/** With fewer primaries, the loss of one leaves no majority. Shards with durable writes then fail over by their keepers. */
+const PRIMARIES_FOR_ELECTIONS = 3;
+/** Fewer zones cannot outlast the loss of each, however the nodes are placed. */
+const ZONES_MIN = 3;
+
+/** Why a shard would be down, as a clause. */
+interface Risk {
+  readonly reason: string;
+  readonly advice: string;
+}
+
+/** Nothing for a cluster on one host, which is meant for tests, and for one whose primaries have findings already. */
+export function placeFindings(nodes: readonly SurveyedNode[]): Finding[] {
+  if (!ownersOf(nodes).every(isLive)) return [];
+  const live = nodes.filter(isLive);
+  const zoneOf = ({ report }: LiveNode): string => report.info.get('availability_zone') ?? '';
+  const places = (kind: string, nameOf: (node: LiveNode) => string, countMin: number) => {
+    const names = [...new Set(live.map(nameOf))].filter((name) => name !== '');
+    if (names.length < countMin) return [];
+    return names.map((name) => ({
+      title: `${kind} ${name}`,
+      lost: live.filter((one) => nameOf(one) === name),
+    }));
+  };
+  const hosts = places('host', ({ host }) => host, 2);
+  const zones = places('zone', zoneOf, ZONES_MIN).filter(({ lost }) =>
+    lost.some(({ host }) => host !== lost[0].host),
+  );
+  return [...hosts, ...zones].flatMap(({ title, lost }): Finding[] => {
+    const risk = riskOf(lost, live);
+    if (risk === null) return [];
+    const message = `The loss of ${title} would take ${risk.reason}.`;
+    const ids = lost.map(({ id }) => id);
+    return [
+      {
+        code: 'SINGLE_POINT_OF_FAILURE',
+        severity: 'warning',
+        nodes: ids,
+        message,
+        advice: risk.advice,
+      },
+    ];
+  });
+}
+
+function riskOf(lost: readonly LiveNode[], live: readonly LiveNode[]): Risk | null {
+  const owners = ownersOf(live);
+  const left = live.filter((node) => !lost.includes(node));
+  for (const primary of owners) {
+    const risk = shardRisk(primary, live, left);
+    if (risk !== null) return risk;
+  }
+  const gone = ownersOf(lost);
+  if (gone.length * 2 < owners.length) return null;
+  if (owners.length >= PRIMARIES_FOR_ELECTIONS) {
+    const reason = `all shards down: it has ${gone.length} of ${owners.length} primaries`;
+    return { reason, advice: about(ADVICE.spreadPrimaries, gone[0].name) };
+  }
+  if (owners.every(isDurable)) return null;
+  return {
+    reason: 'all shards down: too few primaries are left for an election',
+    advice: ADVICE.tooFewPrimaries,
+  };
+}
+
+function shardRisk(
+  primary: LiveNode,
+  live: readonly LiveNode[],
+  left: readonly LiveNode[],
+): Risk | null {
+  const record = recordOf(primary);
+  const copies = [primary, ...replicasOf(live, primary).filter(isInSync)].filter(
+    ({ id }) => record === null || record.members.includes(id),
+  );
+  const survivors = copies.filter((node) => left.includes(node));
+  const down = `the shard of ${primary.name} down`;
+  const advice = about(ADVICE.spreadReplicas, primary.name);
+  const mayLead = (node: LiveNode): boolean =>
+    node === primary || node.report.settings?.get('cluster-replica-no-failover') !== 'yes';
+  const successor = survivors.find(mayLead);
+  if (successor === undefined)
+    return { reason: `${down}: no replica elsewhere can take over`, advice };
+  if (survivors.length < copies.length && survivors.length - 1 < replicasMinOf(successor)) {
+    return { reason: `${down}: fewer replicas than min-replicas-to-write would be left`, advice };
+  }
+  // A leader needs its keepers only to change the members.
+  if (record === null || survivors.length === copies.length) return null;
+  const keepers = left.filter(({ id }) => record.keepers.includes(id));
+  if (keepers.length * 2 > record.keepers.length) return null;
+  return { reason: `${down}: too few of its keepers would be left`, advice: ADVICE.spreadKeepers };
+}

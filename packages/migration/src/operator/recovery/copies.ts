@@ -1,0 +1,136 @@
+// Compares the copies of a shard's data. Offsets only compare within one replication history; beyond that the operator has to decide.
+
+import { keyCountOf } from '../../coordinator/replies.ts';
+import { count } from '../../plan/wording.ts';
+import { recordOf } from '../admin/durable-state.ts';
+import { refuse } from '../admin/errors.ts';
+import { isLive, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
+import { hasKeepers } from './shards.ts';
+
+/** A point in a replication history. */
+interface Position {
+  readonly history: string;
+  readonly offset: number;
+}
+
+/** The data of one running node. */
+export interface Copy extends Position {
+  readonly node: LiveNode;
+  readonly keys: number;
+  /** Where its history has branched off from another. */
+  readonly fork: Position | null;
+  /** Durable writes vouch that it has every acknowledged write. */
+  readonly isComplete: boolean;
+  /** Its record lists the node, although a restart may have cost it data since. */
+  readonly isListed: boolean;
+}
+
+/** The copies among some nodes of one shard, the likely best first. */
+export function copiesOf(shard: readonly SurveyedNode[], all: readonly SurveyedNode[]): Copy[] {
+  const isPrimary = ({ node }: Copy): number => Number(node.primary === null);
+  return shard
+    .filter(isLive)
+    .map((node) => copyOf(node, all))
+    .sort(
+      (a, b) =>
+        Number(b.isComplete) - Number(a.isComplete) ||
+        (a.isComplete ? isPrimary(b) - isPrimary(a) : 0) ||
+        b.offset - a.offset ||
+        b.keys - a.keys ||
+        isPrimary(b) - isPrimary(a),
+    );
+}
+
+function copyOf(node: LiveNode, all: readonly SurveyedNode[]): Copy {
+  const { info } = node.report;
+  const offset = Number(info.get('master_repl_offset') ?? 0);
+  const forkOffset = Number(info.get('second_repl_offset') ?? -1) - 1;
+  const fork =
+    forkOffset < 0 ? null : { history: info.get('master_replid2') ?? '', offset: forkOffset };
+  const record = recordOf(node);
+  // Without its keepers a member cannot know whether it has been dropped.
+  const isMember = record?.mode === 'on' && record.role !== 'outsider' && hasKeepers(node, all);
+  return {
+    node,
+    keys: keyCountOf(info),
+    // A restart or a promotion begins a new history, which equals the old one until something is written.
+    history: fork?.offset === offset ? fork.history : (info.get('master_replid') ?? node.id),
+    offset,
+    fork,
+    isComplete: isMember || record?.role === 'leader',
+    isListed: record?.members.includes(node.id) ?? false,
+  };
+}
+
+/** Whether the history of `later` passes through `earlier`. */
+function continues(later: Copy, earlier: Copy): boolean {
+  const reaches = (end: Position | null) =>
+    end?.history === earlier.history && end.offset >= earlier.offset;
+  return reaches(later) || reaches(later.fork);
+}
+
+/** Whether `other` is likely to have writes that `kept` lacks. Of two copies with different histories, each can be better. */
+export function mayBeBetter(other: Copy, kept: Copy): boolean {
+  if (other === kept || kept.isComplete) return false;
+  if (other.isComplete) return true;
+  if (continues(kept, other)) return false;
+  if (continues(other, kept)) return true;
+  const isAhead = other.offset > kept.offset || other.keys > kept.keys;
+  return other.keys > 0 && (isAhead || (other.isListed && !kept.isListed));
+}
+
+/** The copy to continue with: that of a node in `kept`, or else the best one outside of `discarded`. @throws AdminError if a better one is not in `discarded` */
+export function chooseCopy(
+  copies: readonly Copy[],
+  kept: readonly string[],
+  discarded: readonly string[],
+): Copy {
+  const loading = copies.find(({ node }) => node.report.info.get('loading') === '1');
+  if (loading !== undefined) {
+    refuse(`${loading.node.name} is still loading its data. Run this again when it has finished`);
+  }
+  const allowed = copies.filter(({ node }) => !discarded.includes(node.id));
+  const named = allowed.filter(({ node }) => kept.includes(node.id));
+  if (named.length > 1)
+    refuse(`${named.map(sizeOf).join(' and ')} are of one shard: keep only one`);
+  const candidates = named.length > 0 ? named : allowed;
+  if (candidates.length === 0) refuse('--discard names every running node of a shard: keep one');
+  const betterThan = (copy: Copy): Copy[] => allowed.filter((other) => mayBeBetter(other, copy));
+  const best = candidates.find((copy) => betterThan(copy).length === 0);
+  if (best !== undefined) return best;
+  const better = betterThan(candidates[0]);
+  const flags = better.map(({ node }) => `--discard ${node.name}`).join(' ');
+  return refuse(
+    `${better.map(sizeOf).join(' and ')} may have writes that ${sizeOf(candidates[0])} lacks. Continue with the better copy, or add ${flags}`,
+  );
+}
+
+export function sizeOf({ node, keys, offset }: Copy): string {
+  return `${node.name} (${count(keys, 'key')}, offset ${offset})`;
+}
+
+/** One line for each node of the shard. */
+export function copyLines(
+  shard: readonly SurveyedNode[],
+  copies: readonly Copy[],
+  kept: Copy,
+): string[] {
+  const members = recordOf(kept.node)?.members ?? [];
+  const standingOf = (copy: Copy): string => {
+    if (copy.isComplete) return ', has every acknowledged write';
+    if (copy.keys === 0 || copy === kept) return '';
+    return continues(kept, copy) || continues(copy, kept) ? '' : ', of another history';
+  };
+  return [
+    ...copies.map((copy) => {
+      const { node, keys, offset } = copy;
+      return `  ${node.name}: ${count(keys, 'key')}, offset ${offset}${standingOf(copy)}`;
+    }),
+    ...shard
+      .filter((node) => !isLive(node))
+      .map(
+        ({ id, name }) =>
+          `  ${name}: does not answer${members.includes(id) ? ', was a member' : ''}`,
+      ),
+  ];
+}
