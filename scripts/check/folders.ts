@@ -55,16 +55,6 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map([
   ],
 ]);
 
-/** Imports that still break the table, as a file and the folder that it imports. Add none. */
-const KNOWN_BREAKS: ReadonlySet<string> = new Set([
-  'packages/commands/src/dataset/dumps.ts engine',
-  'packages/commands/src/dataset/index.ts engine',
-  'packages/commands/src/dataset/collections/stream-commands.ts types',
-  'packages/commands/src/dataset/collections/stream-loader.ts types',
-  'packages/commands/src/migration/followed-keys.ts engine',
-  'packages/commands/src/migration/slot-reader.ts engine',
-]);
-
 /** Like the files directly in `src`, these are above all folders of a table. */
 const ENTRIES: ReadonlySet<string> = new Set(['deprecated', 'internal']);
 
@@ -98,7 +88,7 @@ function checkPackage(one: Package, order: ReadonlyMap<string, readonly string[]
       if (!specifier.startsWith('.')) continue;
       const to = posix.join(...from.slice(0, -1), specifier).split('/');
       if (to[0] !== from[0]) {
-        if (allowed.includes(to[0]) || KNOWN_BREAKS.has(`${file} ${to[0]}`)) continue;
+        if (allowed.includes(to[0])) continue;
         findings.push({ file, line, message: `${from[0]} may not import ${to[0]}` });
       } else if (from.length > 2 && to.length > 2 && from[1] !== to[1]) {
         const subfolder = `${from[0]}/${from[1]}`;

@@ -21,6 +21,8 @@ export class Collections implements CollectionParts {
 
   list!: List;
   hashes!: Hashes;
+  /** For a search in a hash while `hashes` walks through it. @internal */
+  otherHashes!: Hashes;
   sets!: Sets;
   /** For commands that read a set and search for its members in others. */
   otherSets!: Sets;
@@ -43,6 +45,13 @@ export class Collections implements CollectionParts {
     this.forgetMemory();
   }
 
+  /** The same collections with other readers and another draft, for work that pauses while commands use these. @internal */
+  withOwnReaders(): Collections {
+    const own: Collections = Object.create(Collections.prototype);
+    Object.assign(own, this, { draft: new BufferCell() }).forgetMemory();
+    return own;
+  }
+
   /**
    * Makes new objects for all types. The old ones refer to the memory that they have read last, which cannot be freed before. To be called
    * between two commands.
@@ -52,6 +61,7 @@ export class Collections implements CollectionParts {
     probe.forgetKey();
     this.list = new List(blocks, limits);
     this.hashes = new Hashes(this);
+    this.otherHashes = new Hashes(this);
     this.sets = new Sets(this);
     this.otherSets = new Sets(this);
     this.setResult = new Sets(this);

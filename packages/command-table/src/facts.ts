@@ -38,7 +38,7 @@ export interface CommandFacts {
   readonly keys?: readonly KeySpec[];
   readonly since: string;
   readonly group: CommandGroup;
-  /** The server of this project does not run the command yet: its documentation is still missing. */
+  /** @deprecated No row has it: the server of this project runs every command of the table. */
   readonly isPlanned?: boolean;
   readonly summary?: string;
   readonly complexity?: string;

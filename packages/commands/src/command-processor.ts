@@ -15,7 +15,6 @@ import type { Ports } from './ports/ports.ts';
 import { LibraryStore } from './scripting/functions/library-store.ts';
 import { Scripts } from './scripting/scripts.ts';
 import { SERVED_COMMANDS } from './served-commands.ts';
-import { deleteExpiredFields } from './types/hashes/expired-fields.ts';
 
 const DELETED_PER_STEP = 1000;
 
@@ -29,12 +28,9 @@ export class CommandProcessor extends Processor {
   constructor(
     ports: Ports,
     watcher?: CommandWatcher,
-    { table, handlers }: ServedCommands = SERVED_COMMANDS,
+    { types, table, handlers }: ServedCommands = SERVED_COMMANDS,
   ) {
-    const server = new ServerState(ports, table, (state) => new Scripts(state));
-    const { keyspace, dataset } = server;
-    keyspace.onFieldsDue = (database, slot, key, nowMs, limit) =>
-      deleteExpiredFields(dataset, keyspace.databases[database], { slot, key, nowMs, limit });
+    const server = new ServerState(ports, table, types, (state) => new Scripts(state));
     super(server, watcher ? handlers.map((one) => one && watched(one, watcher)) : handlers);
     this.#server = server;
   }

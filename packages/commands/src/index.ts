@@ -50,8 +50,7 @@
  * @packageDocumentation
  */
 
-export { DatasetCheck } from './dataset/check.ts';
-export { type DatasetCommandSink, DatasetCommands } from './dataset/dataset-commands.ts';
+export type { DatasetCommandSink } from './dataset/dataset-commands.ts';
 export {
   DatasetError,
   type DatasetErrorCode,
@@ -60,6 +59,8 @@ export type { NamedSlots } from './dataset/import-fields.ts';
 export type { DatasetLoaderOptions } from './dataset/loader.ts';
 export type { DatasetWriterOptions } from './dataset/writer.ts';
 export {
+  PublicDatasetCheck as DatasetCheck,
+  PublicDatasetCommands as DatasetCommands,
   PublicDatasetLoader as DatasetLoader,
   PublicDatasetWriter as DatasetWriter,
 } from './deprecated/dataset.ts';

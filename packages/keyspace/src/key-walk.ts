@@ -4,7 +4,6 @@ import { copyBytes } from '@slotmesh/arena';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type ExpiredKeys, type KeyVisitor, NO_EXPIRY, type SnapshotVisitor } from './keyspace.ts';
 import type { Store } from './store.ts';
-import { TYPE_NAMES } from './value-kind.ts';
 
 const HASH_BITS = 32n;
 const HASH_MASK = 0xffffffffn;
@@ -17,7 +16,7 @@ const KEYS_PER_STEP = 1000;
 
 export interface KeyWalkParts {
   readonly slotCount: number;
-  readonly shared: { readonly expiredKeys: ExpiredKeys };
+  readonly shared: { readonly expiredKeys: ExpiredKeys; readonly typeNames: readonly string[] };
   /** Another one after each `clear`. */
   readonly store: () => Store;
   /** Deletes an expired entry. */
@@ -136,7 +135,7 @@ export class KeyWalk {
     const lastSlot = isOneSlot ? slot : slotCount - 1;
     const visitRef = (ref: number): void => {
       if (this.#isExpired(ref, nowMs)) expired.push(ref);
-      else visit(this.keyOf(ref), TYPE_NAMES[entries.kindOf(ref)]);
+      else visit(this.keyOf(ref), shared.typeNames[entries.kindOf(ref)]);
     };
     const skipped = isOneSlot ? SlotSet.EMPTY : this.hiddenSlots;
     const hasMore = store().walk(slot, hash, lastSlot, count, visitRef, skipped);

@@ -383,6 +383,8 @@ export interface Keyspace {
   readonly databases: readonly Database[];
   /** Reads and changes values that are not strings, of all databases. */
   readonly collections: Collections;
+  /** What `foundType` and visitors call each kind. A server adds the names of its types. @internal */
+  readonly typeNames?: string[];
   /** Number of keys deleted because they had expired. */
   readonly expiredCount: number;
   /** Number of keys deleted because memory was short. */

@@ -1,7 +1,7 @@
 // Hot path: the operations of one database, on top of its store; bench in bench/keyspace.bench.ts.
 
 import { clearBytes, copyBytes, type KeyProbe } from '@slotmesh/arena';
-import { nextFieldExpiry, shareTrees, type ValueCell } from '@slotmesh/collections';
+import { shareTrees, type ValueCell } from '@slotmesh/collections';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { AccessClock } from './entries/access-clock.ts';
 import { FieldTimers } from './entries/field-timers.ts';
@@ -22,7 +22,7 @@ import { CELL_BYTES } from './slot-index/index-page.ts';
 import { memoryBySlot } from './slot-memory.ts';
 import { HeldValue } from './snapshots/held-value.ts';
 import { Store } from './store.ts';
-import { TYPE_NAMES, ValueKind } from './value-kind.ts';
+import { fieldTimerMs, ValueKind } from './value-kind.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** A database up to about this size fits into the processor's cache. */
@@ -136,7 +136,7 @@ export class MemoryDatabase implements Database {
   }
 
   get foundType(): string {
-    return TYPE_NAMES[this.foundKind];
+    return this.#shared.typeNames[this.foundKind];
   }
 
   get foundIdleMs(): number {
@@ -203,7 +203,7 @@ export class MemoryDatabase implements Database {
     const old = this.#replacing(slot, keyBytes, keyStart, keyEnd);
     const length = valueEnd - valueStart;
     this.#store.entries.countValue(kind, valueBytes, valueStart);
-    const timeMs = kind === ValueKind.hash ? nextFieldExpiry(valueBytes, valueStart) : 0;
+    const timeMs = fieldTimerMs(kind, valueBytes, valueStart);
     this.#write(old, kind, slot, valueBytes, valueStart, valueEnd, length, expireAtMs);
     this.scheduleFields(slot, keyBytes, keyStart, keyEnd, 0, timeMs);
   }
@@ -258,7 +258,7 @@ export class MemoryDatabase implements Database {
     const old = this.#replacing(slot, bytes, start, end);
     const { entries } = this.#store;
     entries.countValue(value.kind, value.bytes, 0);
-    const timeMs = value.kind === ValueKind.hash ? nextFieldExpiry(value.bytes, 0) : 0;
+    const timeMs = fieldTimerMs(value.kind, value.bytes, 0);
     this.#place(old, slot, entries.attach(old, slot, this.#probe, value));
     this.scheduleFields(slot, bytes, start, end, 0, timeMs);
   }

@@ -26,6 +26,7 @@ import {
 import { MemoryDatabase } from './memory-database.ts';
 import type { Shared } from './shared.ts';
 import { SnapshotMemory } from './snapshot-memory.ts';
+import { TYPE_NAMES } from './value-kind.ts';
 
 /** Entries of deleted slots, and blocks of deleted collections, that one call frees before it evicts keys: about a millisecond. */
 const RECLAIMED_PER_CALL = 512;
@@ -52,6 +53,8 @@ export interface KeyspaceOptions {
 export class MemoryKeyspace implements Keyspace {
   readonly databases: readonly Database[];
   readonly collections: Collections;
+  /** @internal */
+  readonly typeNames: string[] = [...TYPE_NAMES];
   readonly snapshotMemory: SnapshotMemory = new SnapshotMemory({
     retainedBytes: () => this.#retainedBytes,
     maxMemoryBytes: () => this.#memoryLimit.maxMemoryBytes,
@@ -85,6 +88,7 @@ export class MemoryKeyspace implements Keyspace {
       collections: this.collections,
       emptied: new EmptiedStores(),
       probe: new KeyProbe(options.hashKey),
+      typeNames: this.typeNames,
       expired: 0,
       evicted: 0,
       changes: 0,

@@ -12,6 +12,7 @@ export interface Shared {
   readonly collections: Collections;
   readonly emptied: EmptiedStores;
   readonly probe: KeyProbe;
+  readonly typeNames: readonly string[];
   expired: number;
   evicted: number;
   changes: number;

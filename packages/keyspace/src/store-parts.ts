@@ -9,5 +9,6 @@ export interface StoreParts {
   readonly capacity: ArenaCapacity;
   readonly clock: AccessClock;
   readonly probe: KeyProbe;
+  readonly typeNames: readonly string[];
   readonly fieldTimers: FieldTimers;
 }

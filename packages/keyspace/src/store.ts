@@ -3,7 +3,6 @@
 // To empty a database, its store is replaced by a new one. Open snapshots continue with the old store.
 
 import { Arena, type KeyProbe, noteReleasedMemory } from '@slotmesh/arena';
-import { nextFieldExpiry } from '@slotmesh/collections';
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { Compactor } from './compactor.ts';
 import { Entries } from './entries/entries.ts';
@@ -14,7 +13,7 @@ import { Prefetcher } from './slot-index/prefetcher.ts';
 import { SlotIndex } from './slot-index/slot-index.ts';
 import { Snapshots } from './snapshots/snapshots.ts';
 import type { StoreParts } from './store-parts.ts';
-import { ValueKind } from './value-kind.ts';
+import { fieldTimerMs } from './value-kind.ts';
 
 /** What all blank stores have in place of their tables by slot, which take 192 KiB. */
 const ZEROS: ArrayBuffer = new ArrayBuffer(SLOT_COUNT * Uint32Array.BYTES_PER_ELEMENT);
@@ -47,7 +46,14 @@ export class Store {
     this.prefetcher = new Prefetcher(this.arena, this.index);
     this.#dropped = new DroppedSlots(this.arena, this.index, this.entries);
     const { arena, index, entries, prefetcher } = this;
-    this.snapshots = new Snapshots(arena, index, entries, this.#dropped, prefetcher);
+    this.snapshots = new Snapshots(
+      arena,
+      index,
+      entries,
+      this.#dropped,
+      prefetcher,
+      parts.typeNames,
+    );
     this.#compactor = new Compactor(this.arena, this.entries, this.index, probe);
     this.#probe = probe;
     this.fieldTimers = parts.fieldTimers;
@@ -135,9 +141,9 @@ export class Store {
     const { entries } = this;
     this.#probe.read(key, 0, key.length);
     const ref = this.index.locate(slot, this.#probe);
-    if (ref === 0 || entries.kindOf(ref) !== ValueKind.hash) return 0;
+    if (ref === 0) return 0;
     entries.open(ref);
-    return nextFieldExpiry(entries.bytes, entries.valueStart);
+    return fieldTimerMs(entries.kind, entries.bytes, entries.valueStart);
   }
 
   /** Looks at `limit` expired entries at most, the earliest first. `expire` deletes those that are not hidden. Returns how many. */

@@ -112,6 +112,7 @@ export class Server implements ServerParts {
       ...runtime,
       keyspace: this.keyspace,
       databases: () => this.processor.dataset.databases,
+      types: () => this.processor.dataset.types,
       bySlot: isCluster,
       lua: () => this.processor.dataset.code,
       migrations: () => this.processor.moves.shardImports,

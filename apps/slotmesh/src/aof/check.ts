@@ -52,7 +52,7 @@ function isDamagedFile({ problem, isHistory }: FileReport): boolean {
 /** Why this server could not execute a command, as far as its name and the number of its arguments show it. */
 function refusalOf(table: CommandTable, args: Arguments): string | null {
   const command = table.resolve(args);
-  if (command !== null && !command.facts.isPlanned) {
+  if (command !== null) {
     return command.accepts(args.count) ? null : `wrong number of arguments for ${command.fullName}`;
   }
   // Redis 8 writes these where slots have left. Only replicas and loaders know them.

@@ -62,14 +62,15 @@ export const COMMANDS: readonly CommandFacts[] = Object.values(FAMILIES).flatMap
   ({ rows, ...defaults }) => rows.map((row) => factsOf(row, defaults)),
 );
 
-/** Full names of rows, such as `get` or `client|list`, but not of planned commands and of containers. */
-type ServedNames<Row> = Row extends { readonly isPlanned: true }
-  ? never
-  : Row extends { readonly name: infer Name extends string; readonly arity: infer Arity }
-    ? Row extends { readonly subcommands: readonly (infer Subcommand)[] }
-      ? `${Name}|${ServedNames<Subcommand>}` | (Arity extends -1 ? Name : never) // COMMAND runs alone as well
-      : Name
-    : never;
+/** Full names of rows, such as `get` or `client|list`, but not of containers. */
+type ServedNames<Row> = Row extends {
+  readonly name: infer Name extends string;
+  readonly arity: infer Arity;
+}
+  ? Row extends { readonly subcommands: readonly (infer Subcommand)[] }
+    ? `${Name}|${ServedNames<Subcommand>}` | (Arity extends -1 ? Name : never) // COMMAND runs alone as well
+    : Name
+  : never;
 
 /** Full names of the commands of a family that a server of this project runs. */
 export type ServedCommand<Name extends Family> = ServedNames<

@@ -9,7 +9,6 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR } from './errors.ts';
 import type { CollectedReplies } from './results/collected-replies.ts';
 
 const DEFAULT_COUNT = 10;
-const TYPES: ReadonlySet<string> = new Set(['string', 'list', 'set', 'zset', 'hash', 'stream']);
 const NAMES_ONLY = [
   { word: 'NOVALUES', command: 'HSCAN' },
   { word: 'NOSCORES', command: 'ZSCAN' },
@@ -22,17 +21,18 @@ export interface ScanOptions {
   readonly patternAt: number;
   /** SLOT of CLUSTERSCAN; -1 without it. */
   readonly slot: number;
-  /** Lower case, or null for every type. */
+  /** As TYPE replies it, or null for every type. */
   readonly type: string | null;
   /** NOVALUES or NOSCORES. */
   readonly isNamesOnly: boolean;
 }
 
-/** Reads the options of a scan from argument `from` on; null: the client has got the error. */
+/** Reads the options of a scan from argument `from` on; null: the client has got the error. Only a scan of keys has `typeNames`. */
 export function scanOptions(
   context: DataContext,
   args: Arguments,
   from: number,
+  typeNames?: readonly string[],
 ): ScanOptions | null {
   const command = context.command.fullName.toUpperCase();
   const fail = (error: string): null => {
@@ -56,10 +56,10 @@ export function scanOptions(
       matchAt = ++i;
       pattern = patternAt(context, args, matchAt);
       if (pattern === null) return null;
-    } else if (hasValue && isWord(args, i, 'TYPE') && from === 2) {
+    } else if (hasValue && isWord(args, i, 'TYPE') && typeNames !== undefined) {
       const name = printedOf(args, ++i);
-      type = name.toLowerCase();
-      if (!TYPES.has(type)) return fail(`ERR unknown type name '${name}'`);
+      type = typeNames.find((known) => known?.toLowerCase() === name.toLowerCase()) ?? null;
+      if (type === null) return fail(`ERR unknown type name '${name}'`);
     } else if (hasValue && isWord(args, i, 'SLOT') && command === 'CLUSTERSCAN') {
       if (slot >= 0) return fail('ERR SLOT option can only be specified once');
       slot = slotAt(args, ++i);

@@ -6,18 +6,21 @@ import {
   RdbReader,
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
+import type { DataTypes } from '../data/registry/data-type.ts';
 import { keyRefusal, moduleRefusal } from './errors.ts';
 import { DATASET_LIMITS } from './limits.ts';
 
 /**
- * Finds damage, unknown versions and types, data of modules, and databases that the server does not have. Duplicates, functions that
+ * Finds damage, unknown versions and types, data of modules that it has no type for, and databases that the server does not have. Duplicates, functions that
  * do not compile and a lack of memory show only when the file is loaded.
  */
 export class DatasetCheck {
+  readonly #types: DataTypes;
   readonly #databaseCount: number;
   readonly #reader: RdbReader;
 
-  constructor(databaseCount: number) {
+  constructor(types: DataTypes, databaseCount: number) {
+    this.#types = types;
     this.#databaseCount = databaseCount;
     const entries: RdbEntryVisitor = {
       ...SKIP_COLLECTIONS,
@@ -47,7 +50,10 @@ export class DatasetCheck {
     const reader = this.#reader;
     for (let event = reader.next(); event !== null; event = reader.next()) {
       if (event.kind === 'moduleAux') throw moduleRefusal(event.name);
-      if (event.kind === 'entry') throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type);
+      if (event.kind !== 'entry') continue;
+      const type = event.value.type === 'module' ? this.#types.named(event.value.name) : undefined;
+      if (type === undefined) throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type);
+      this.#checkDatabase(event, type.name);
     }
   }
 

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { TestNode } from '../../test/support/test-node.ts';
+import { DATA_TYPES } from '../types/index.ts';
 import { DatasetLoader } from './loader.ts';
 import { DatasetWriter } from './writer.ts';
 
@@ -13,7 +14,7 @@ function loading(functions, scripts) {
   const client = node.connect();
   client.run('FUNCTION', 'LOAD', library('old'));
   const { databases, collections } = node.keyspace;
-  const writer = new DatasetWriter(databases, collections, { functions, scripts });
+  const writer = new DatasetWriter(DATA_TYPES, databases, collections, { functions, scripts });
   while (writer.step(32));
   const code = node.processor.loadCode();
   const options = { bySlot: false, nowMs: node.nowMs, keepsExpired: true, code };
@@ -21,7 +22,7 @@ function loading(functions, scripts) {
     node,
     client,
     file: writer.take(),
-    loader: new DatasetLoader(databases, collections, options),
+    loader: new DatasetLoader(DATA_TYPES, databases, collections, options),
   };
 }
 

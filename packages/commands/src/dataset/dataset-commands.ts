@@ -3,8 +3,9 @@
 import { BufferCell, type Collections } from '@slotmesh/collections';
 import { type Database, NO_EXPIRY, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
-import { CollectionCommands } from './collections/collection-commands.ts';
-import { STRING_BYTES_MAX } from './collections/slices.ts';
+import type { DataTypes } from '../data/registry/data-type.ts';
+import { Rebuilder } from '../data/registry/rebuilder.ts';
+import { STRING_BYTES_MAX } from '../data/registry/slices.ts';
 import { BYTES_PER_ENTRY, DatasetWalk } from './dataset-walk.ts';
 import { importNote } from './import-notes.ts';
 import type { EntryBytes, KeptEntry } from './kept-entries.ts';
@@ -22,7 +23,10 @@ export interface DatasetCommandSink {
   commandPart?(database: number, bytes: Uint8Array): void;
 }
 
-type Options = Pick<DatasetWriterOptions, 'functions' | 'scripts' | 'slotImports' | 'memory'>;
+export type DatasetCommandsOptions = Pick<
+  DatasetWriterOptions,
+  'functions' | 'scripts' | 'slotImports' | 'memory'
+>;
 
 const NO_DATABASE = -1;
 /** A command counts as one entry of a step, and as one more for this many arguments. */
@@ -38,7 +42,8 @@ export class DatasetCommands {
   readonly #walk: DatasetWalk;
   readonly #memory: SnapshotMemory | undefined;
   readonly #command = new LongCommand();
-  readonly #collectionCommands: CollectionCommands;
+  readonly #types: DataTypes;
+  readonly #collections: Collections;
   readonly #cell = new BufferCell();
   /** The rest of the commands for one key, or of those for libraries, scripts and slot imports. */
   #commands: Iterator<Arguments> | null;
@@ -53,12 +58,19 @@ export class DatasetCommands {
   #failure: Error | null = null;
 
   /** Takes the present state of `databases`, given by their numbers. `collections` are those of their keyspace. */
-  constructor(databases: readonly Database[], collections: Collections, options: Options = {}) {
-    this.#collectionCommands = new CollectionCommands(collections, this.#command);
+  constructor(
+    types: DataTypes,
+    databases: readonly Database[],
+    collections: Collections,
+    options: DatasetCommandsOptions = {},
+  ) {
+    this.#types = types;
+    this.#collections = collections.withOwnReaders();
     const { functions = [], scripts = [], slotImports = [] } = options;
     const notes = slotImports.length > 0 ? [importNote(slotImports)] : [];
     this.#commands = this.#head([...functions], [...scripts], notes);
     this.#walk = new DatasetWalk(
+      types,
       databases,
       collections,
       (database, entry, sizeBytes) => this.#takeEntry(database, entry, sizeBytes),
@@ -165,11 +177,12 @@ export class DatasetCommands {
     if (kind === ValueKind.string) {
       const command = this.#begin('SET', entry);
       yield held === null ? command.bytes(valueBytes, 0, valueBytes.length) : command.long(held);
-      if (expireAtMs !== NO_EXPIRY) yield this.#expiry(entry);
     } else {
       this.#cell.show(valueBytes, 0, valueBytes.length);
-      yield* this.#collectionCommands.commandsFor(kind, this.#cell, keyBytes, expireAtMs);
+      const out = new Rebuilder(keyBytes, this.#command);
+      yield* this.#types.collectionOf(kind).rebuild(this.#cell, out, this.#collections);
     }
+    if (expireAtMs !== NO_EXPIRY) yield this.#expiry(entry);
     this.#writtenKeys++;
   }
 

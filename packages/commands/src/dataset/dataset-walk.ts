@@ -6,8 +6,9 @@
 //
 // A huge value takes long, and all changed entries would pile up meanwhile. So huge values come last, unless memory is short.
 
-import { type Collections, treeMemory } from '@slotmesh/collections';
-import { type Database, type Snapshot, ValueKind } from '@slotmesh/keyspace';
+import type { Collections } from '@slotmesh/collections';
+import type { Database, Snapshot } from '@slotmesh/keyspace';
+import type { DataTypes } from '../data/registry/data-type.ts';
 import { type EntryBytes, KeptEntries, type KeptEntry } from './kept-entries.ts';
 
 /** Some ten milliseconds of writing. */
@@ -24,10 +25,9 @@ export function countKeys(database: Database): number {
 }
 
 /** The memory of a key with its value, as a measure of the work to write them. */
-export function entrySize(entry: EntryBytes): number {
-  const { kind, valueBytes, valueStart } = entry;
-  const bytes = entry.keyEnd - entry.keyStart + entry.valueEnd - valueStart;
-  return kind === ValueKind.string ? bytes : bytes + treeMemory(valueBytes, valueStart);
+export function entrySize(types: DataTypes, entry: EntryBytes): number {
+  const { kind, valueBytes, valueStart, valueEnd } = entry;
+  return entry.keyEnd - entry.keyStart + types.of(kind).size(valueBytes, valueStart, valueEnd);
 }
 
 /** Writes an entry at once, or returns false. Also runs inside of commands. */
@@ -40,6 +40,7 @@ export class DatasetWalk {
   visitedKeys = 0;
   /** The snapshots that have entries left. */
   readonly #snapshots: Snapshot[] = [];
+  readonly #types: DataTypes;
   readonly #take: TakeEntry;
   readonly #isHurried: () => boolean;
   readonly #waiting: KeptEntries;
@@ -51,11 +52,13 @@ export class DatasetWalk {
 
   /** `databases` by their numbers. `collections` are those of their keyspace. */
   constructor(
+    types: DataTypes,
     databases: readonly Database[],
     { blocks }: Collections,
     take: TakeEntry,
     isHurried: () => boolean,
   ) {
+    this.#types = types;
     this.#take = take;
     this.#isHurried = isHurried;
     this.#waiting = new KeptEntries(blocks);
@@ -122,7 +125,7 @@ export class DatasetWalk {
 
   #visit(database: number, entry: EntryBytes): void {
     this.visitedKeys++;
-    const sizeBytes = entrySize(entry);
+    const sizeBytes = entrySize(this.#types, entry);
     if (!this.#take(database, entry, sizeBytes)) {
       (sizeBytes > HUGE_BYTES ? this.#huge : this.#waiting).push(database, entry);
     }

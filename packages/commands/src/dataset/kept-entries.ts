@@ -10,7 +10,7 @@ import {
   ValueKind,
   writeBytes,
 } from '@slotmesh/keyspace';
-import { STRING_BYTES_MAX } from './collections/slices.ts';
+import { STRING_BYTES_MAX } from '../data/registry/slices.ts';
 
 /** The key and the value of an entry, with its expiry. */
 export type EntryBytes = Omit<SnapshotEntry, 'slot' | 'type'>;

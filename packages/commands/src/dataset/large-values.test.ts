@@ -12,6 +12,7 @@ import { randomOf } from '../../../rdb/test/support/bytes.ts';
 import { RedisClient } from '../../../rdb/test/support/redis.ts';
 import { type TestClient, TestNode } from '../../test/support/test-node.ts';
 import { latin1Of } from '../bytes/bytes.ts';
+import { DATA_TYPES } from '../types/index.ts';
 import { DatasetCommands } from './dataset-commands.ts';
 import { DatasetLoader } from './loader.ts';
 import { DatasetWriter } from './writer.ts';
@@ -46,7 +47,10 @@ function stateOf(client: TestClient): string[] {
 
 function open({ keyspace }: TestNode, compression = false): DatasetWriter {
   const memory = keyspace.snapshotMemory;
-  return new DatasetWriter(keyspace.databases, keyspace.collections, { compression, memory });
+  return new DatasetWriter(DATA_TYPES, keyspace.databases, keyspace.collections, {
+    compression,
+    memory,
+  });
 }
 
 /** Returns the file, and the most bytes that one step has written. */
@@ -67,7 +71,7 @@ function loaded(file: Uint8Array): TestClient {
   const { node, client } = nodeWith([]);
   const { databases, collections } = node.keyspace;
   const options = { bySlot: false, nowMs: node.nowMs, keepsExpired: true };
-  const loader = new DatasetLoader(databases, collections, options);
+  const loader = new DatasetLoader(DATA_TYPES, databases, collections, options);
   for (let at = 0; at < file.length; at += 8 * KIB) loader.push(file.subarray(at, at + 8 * KIB));
   loader.end();
   return client;
@@ -117,7 +121,11 @@ describe.each(SHAPES)('with %s', (_name, lines) => {
   test.each([true, false])('commands rebuild the data; in parts: %s', (takesParts) => {
     const { node, client } = nodeWith(lines);
     const { client: copy } = nodeWith([]);
-    const commands = new DatasetCommands(node.keyspace.databases, node.keyspace.collections);
+    const commands = new DatasetCommands(
+      DATA_TYPES,
+      node.keyspace.databases,
+      node.keyspace.collections,
+    );
     let [bytes, stepBytesMax] = [0, 0];
     const commandPart = (_database: number, part: Uint8Array): void => {
       bytes += part.length;
@@ -188,7 +196,7 @@ test('the memory for a huge element is prepared while the element arrives', () =
   const { databases, collections } = node.keyspace;
   const prepare = vi.spyOn(collections.blocks.arena.slabs, 'prepare');
   const options = { bySlot: false, nowMs: 0, keepsExpired: true };
-  const loader = new DatasetLoader(databases, collections, options);
+  const loader = new DatasetLoader(DATA_TYPES, databases, collections, options);
   for (let at = 0; at < file.length; at += 8 * KIB) loader.push(file.subarray(at, at + 8 * KIB));
   expect(Math.max(...prepare.mock.calls.map(([, ready]) => ready))).toBeGreaterThan(8 * KIB * KIB);
   expect(prepare).toHaveBeenLastCalledWith(0, 0);
@@ -200,7 +208,7 @@ test('a stream that is given up among its groups leaves no memory behind', () =>
   const [file] = finish(open(source));
   const { databases, collections } = new TestNode().keyspace;
   const options = { bySlot: false, nowMs: 0, keepsExpired: true };
-  const loader = new DatasetLoader(databases, collections, options);
+  const loader = new DatasetLoader(DATA_TYPES, databases, collections, options);
   loader.push(file.subarray(0, file.length / 2));
   expect(collections.blocks.arena.usedBytes).toBeGreaterThan(100 * KIB);
   loader.abort();

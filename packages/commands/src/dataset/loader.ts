@@ -6,7 +6,7 @@
 import { type Slabs, writeBytes } from '@slotmesh/arena';
 import type { Collections } from '@slotmesh/collections';
 import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
-import { type Database, NO_EXPIRY, TYPE_NAMES, ValueKind } from '@slotmesh/keyspace';
+import { type Database, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import {
   type RdbEntryHead,
   type RdbEntryVisitor,
@@ -15,8 +15,9 @@ import {
   RdbReader,
 } from '@slotmesh/rdb';
 import { latin1 } from '../bytes/bytes.ts';
+import type { DataTypes } from '../data/registry/data-type.ts';
 import { type CodeLoad, collectCode } from './code-load.ts';
-import { CollectionLoader } from './collections/collection-loader.ts';
+import { CollectionLoader } from './collection-loader.ts';
 import { SCRIPT_AUX } from './data-format.ts';
 import { DatasetError, keyRefusal, moduleRefusal } from './errors.ts';
 import { importOfField, type NamedSlots } from './import-fields.ts';
@@ -70,8 +71,8 @@ class FileEntries extends CollectionLoader implements RdbEntryVisitor {
   #head!: RdbEntryHead;
   #keyBytes: Uint8Array = new Uint8Array(KEY_BYTES);
 
-  constructor(collections: Collections, store: Store) {
-    super(collections);
+  constructor(types: DataTypes, collections: Collections, store: Store) {
+    super(types, collections);
     this.#store = store;
   }
 
@@ -104,6 +105,7 @@ class FileEntries extends CollectionLoader implements RdbEntryVisitor {
 export class DatasetLoader {
   /** What the file says about its server, such as `repl-id` and `repl-offset`. Texts have one character per byte. */
   readonly aux: Map<string, string> = new Map();
+  readonly #types: DataTypes;
   readonly #databases: readonly Database[];
   readonly #options: DatasetLoaderOptions;
   readonly #reader: RdbReader;
@@ -126,6 +128,7 @@ export class DatasetLoader {
    * @throws DatasetError NOT_EMPTY
    */
   constructor(
+    types: DataTypes,
     databases: readonly Database[],
     collections: Collections,
     options: DatasetLoaderOptions,
@@ -133,11 +136,12 @@ export class DatasetLoader {
     if (databases.some((database) => database.size > 0)) {
       throw new DatasetError('NOT_EMPTY', 'the databases to load into are not empty');
     }
+    this.#types = types;
     this.#databases = databases;
     this.#options = options;
     this.#code = options.code ?? collectCode(options.takeScripts, options.takeFunctions);
     this.#slabs = collections.blocks.arena.slabs;
-    this.#entries = new FileEntries(collections, (head, kind, bytes, start, end, isOwn) =>
+    this.#entries = new FileEntries(types, collections, (head, kind, bytes, start, end, isOwn) =>
       this.#load(head, kind, bytes, start, end, isOwn),
     );
     const limits = { ...DATASET_LIMITS, ...options.limits };
@@ -244,7 +248,12 @@ export class DatasetLoader {
   #take(event: RdbEvent): void {
     switch (event.kind) {
       case 'entry':
-        throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type);
+        if (event.value.type !== 'module' || !this.#entries.module(event.value)) {
+          throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type);
+        }
+        this.#entries.key(event);
+        this.#entries.end();
+        return;
       case 'aux':
         this.#takeAux(latin1(event.name), latin1(event.value));
         return;
@@ -292,7 +301,7 @@ export class DatasetLoader {
     isOwn = false,
   ): boolean {
     const { keyBytes, keyStart, keyEnd, expireAtMs, database: number } = head;
-    const type = TYPE_NAMES[kind];
+    const type = this.#types.names[kind];
     const database = this.#databases[number];
     if (database === undefined) {
       throw keyRefusal('NO_SUCH_DATABASE', head, type);

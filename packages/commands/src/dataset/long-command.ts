@@ -4,7 +4,7 @@ import type { RdbLongString } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import { longBytes, longText, SLICE_BYTES, STRING_BYTES_MAX } from './collections/slices.ts';
+import { longBytes, longText, SLICE_BYTES, STRING_BYTES_MAX } from '../data/registry/slices.ts';
 
 const LINE_END = latin1Bytes('\r\n');
 

@@ -4,16 +4,16 @@
 
 import { BufferCell, type Collections } from '@slotmesh/collections';
 import { type Database, type SnapshotMemory, ValueKind } from '@slotmesh/keyspace';
-import { type RdbEncoder, RdbType, RdbWriter } from '@slotmesh/rdb';
+import { type RdbEncoder, RdbWriter } from '@slotmesh/rdb';
 import { latin1Bytes } from '../bytes/bytes.ts';
-import { CollectionWriter, packedTypeOf } from './collections/collection-writer.ts';
+import type { DataTypes } from '../data/registry/data-type.ts';
 import {
   longText,
   SLICE_BYTES,
   SLICE_ELEMENTS,
   Slicer,
   STRING_BYTES_MAX,
-} from './collections/slices.ts';
+} from '../data/registry/slices.ts';
 import { type DataFormat, rdbVersionOf, SCRIPT_AUX } from './data-format.ts';
 import { BYTES_PER_ENTRY, countKeys, DatasetWalk, entrySize } from './dataset-walk.ts';
 import { importField, type NamedSlots } from './import-fields.ts';
@@ -69,7 +69,9 @@ export class DatasetWriter {
   #taken: Uint8Array | null = null;
   /** The database that the file is at; -1 = none yet. */
   #current = -1;
-  readonly #collectionWriter: CollectionWriter;
+  readonly #types: DataTypes;
+  readonly #collections: Collections;
+  readonly #format: DataFormat;
   readonly #cell: BufferCell = new BufferCell();
   /** The rest of a large entry, or of the scripts and functions. Nothing else can be written meanwhile. */
   #slices: Generator<void> | null = null;
@@ -82,6 +84,7 @@ export class DatasetWriter {
    * keyspace.
    */
   constructor(
+    types: DataTypes,
     databases: readonly Database[],
     collections: Collections,
     options: DatasetWriterOptions = {},
@@ -97,7 +100,9 @@ export class DatasetWriter {
       version = rdbVersionOf(format),
     } = options;
     this.#writer = new RdbWriter({ version, checksum, compression });
-    this.#collectionWriter = new CollectionWriter(collections, format);
+    this.#types = types;
+    this.#collections = collections.withOwnReaders();
+    this.#format = format;
     for (const [name, value] of aux) this.#writer.aux(name, value);
     for (const [name, value] of slotImports.map(importField))
       this.#writer.aux(name, latin1Bytes(value));
@@ -107,6 +112,7 @@ export class DatasetWriter {
       this.#sizes.set(number, [countKeys(database), database.expiringCount]);
     }
     this.#walk = new DatasetWalk(
+      types,
       databases,
       collections,
       (database, entry, sizeBytes) => this.#takeEntry(database, entry, sizeBytes),
@@ -218,45 +224,27 @@ export class DatasetWriter {
   #write(database: number, entry: EntryBytes): void {
     this.#select(database);
     this.#writtenKeys++;
-    if (entry.kind === ValueKind.string) {
-      this.#writer.stringEntry(
-        entry.keyBytes,
-        entry.keyStart,
-        entry.keyEnd,
-        entry.valueBytes,
-        entry.valueStart,
-        entry.valueEnd,
-        entry.expireAtMs,
-      );
-    } else this.#writeCollection(entry);
-    this.#setAside();
-  }
-
-  #writeCollection(entry: EntryBytes): void {
-    const { kind, valueBytes, valueStart, valueEnd } = entry;
-    const { keyBytes, keyStart, keyEnd, expireAtMs } = entry;
-    const packedType = packedTypeOf(kind, valueBytes, valueStart);
-    if (packedType < 0) {
-      this.#writeElements(entry);
-      return;
+    const { kind, keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs } =
+      entry;
+    const writer = this.#writer;
+    if (kind === ValueKind.string) {
+      writer.stringEntry(keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs);
+    } else {
+      const type = this.#types.of(kind);
+      this.#cell.show(valueBytes, valueStart, valueEnd);
+      const rdbType = type.rdbType(this.#cell, this.#format);
+      const encoder = writer.begin(rdbType, keyBytes, keyStart, keyEnd, expireAtMs);
+      const out = new Slicer(encoder, rdbType, true);
+      for (const _slice of type.save(this.#cell, out, this.#collections) ?? []);
     }
-    const encoder = this.#writer.begin(packedType, keyBytes, keyStart, keyEnd, expireAtMs);
-    encoder.string(valueBytes, valueStart + 1, valueEnd);
-  }
-
-  #writeElements(entry: EntryBytes): void {
-    const { keyBytes, keyStart, keyEnd, expireAtMs } = entry;
-    this.#cell.show(entry.valueBytes, entry.valueStart, entry.valueEnd);
-    this.#collectionWriter.write(entry.kind, this.#cell, (type) =>
-      this.#writer.begin(type, keyBytes, keyStart, keyEnd, expireAtMs),
-    );
+    this.#setAside();
   }
 
   // ---- slices ------------------------------------------------------------------------------------------------------
 
   /** Writes a kept entry, or prepares its slices. Returns as how many entries that counts. */
   #beginKept(entry: KeptEntry): number {
-    const sizeBytes = entrySize(entry);
+    const sizeBytes = entrySize(this.#types, entry);
     if (entry.held !== null || sizeBytes > STEP_ENTRY_BYTES_MAX) {
       this.#slices = this.#entrySlices(entry);
       return 0;
@@ -273,15 +261,14 @@ export class DatasetWriter {
   *#entrySlices(entry: KeptEntry): Generator<void> {
     const { kind, keyBytes, valueBytes, held } = entry;
     const cell = this.#cell;
-    const isString = kind === ValueKind.string;
+    const type = this.#types.of(kind);
     cell.show(valueBytes, 0, valueBytes.length);
     this.#select(entry.database);
-    const type = isString ? RdbType.string : this.#collectionWriter.typeOf(kind, cell);
-    const encoder = this.#writer.beginEntry(type, entry.expireAtMs);
-    yield* new Slicer(encoder, false).string(keyBytes, 0, keyBytes.length) ?? [];
+    const rdbType = type.rdbType(cell, this.#format);
+    const encoder = this.#writer.beginEntry(rdbType, entry.expireAtMs);
+    yield* new Slicer(encoder, rdbType, false).string(keyBytes, 0, keyBytes.length) ?? [];
     if (held !== null) yield* encoder.longString(held);
-    else if (isString) encoder.string(valueBytes);
-    else yield* this.#collectionWriter.slices(kind, cell, () => encoder);
+    else yield* type.save(cell, new Slicer(encoder, rdbType, false), this.#collections) ?? [];
     this.#writtenKeys++;
   }
 

@@ -1,9 +1,12 @@
-// The loader and the writer of RDB files, with their older constructors, which take no collections.
+// The readers and writers of data sets with their released constructors, which take no types. The older ones take no collections either.
 
 import { Collections } from '@slotmesh/collections';
 import type { Database } from '@slotmesh/keyspace';
+import { DatasetCheck } from '../dataset/check.ts';
+import { DatasetCommands, type DatasetCommandsOptions } from '../dataset/dataset-commands.ts';
 import { DatasetLoader, type DatasetLoaderOptions } from '../dataset/loader.ts';
 import { DatasetWriter, type DatasetWriterOptions } from '../dataset/writer.ts';
+import { DATA_TYPES } from '../types/index.ts';
 
 type Databases = readonly Database[];
 
@@ -18,7 +21,7 @@ export class PublicDatasetLoader extends DatasetLoader {
     ...rest: [Collections, DatasetLoaderOptions] | [DatasetLoaderOptions]
   ) {
     const [collections, options] = rest.length === 2 ? rest : [collectionsOf(databases), rest[0]];
-    super(databases, collections, options);
+    super(DATA_TYPES, databases, collections, options);
   }
 }
 
@@ -34,7 +37,27 @@ export class PublicDatasetWriter extends DatasetWriter {
     third?: DatasetWriterOptions,
   ) {
     const isCurrent = second !== undefined && 'blocks' in second;
-    super(databases, isCurrent ? second : collectionsOf(databases), isCurrent ? third : second);
+    super(
+      DATA_TYPES,
+      databases,
+      isCurrent ? second : collectionsOf(databases),
+      isCurrent ? third : second,
+    );
+  }
+}
+
+/** Turns databases into the commands that rebuild them: call `step` until it returns false. */
+export class PublicDatasetCommands extends DatasetCommands {
+  /** Takes the present state of `databases`, given by their numbers. `collections` are those of their keyspace. */
+  constructor(databases: Databases, collections: Collections, options?: DatasetCommandsOptions) {
+    super(DATA_TYPES, databases, collections, options);
+  }
+}
+
+/** Reads an RDB file without storing anything, to learn whether a server can load it. */
+export class PublicDatasetCheck extends DatasetCheck {
+  constructor(databaseCount: number) {
+    super(DATA_TYPES, databaseCount);
   }
 }
 

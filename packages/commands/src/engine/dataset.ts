@@ -4,6 +4,7 @@ import type { Collections } from '@slotmesh/collections';
 import type { Database, RemovalCause } from '@slotmesh/keyspace';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { ElementExpiry } from '../data/context.ts';
+import type { DataTypes } from '../data/registry/data-type.ts';
 import type { SlotMoves } from '../migration/slot-moves.ts';
 import { LocalExpiries } from '../services/local-expiries.ts';
 import { KeyEventClass } from '../services/notifications/key-events.ts';
@@ -12,6 +13,7 @@ import type { Services } from '../services/services.ts';
 import type { ScriptHost } from './script-host.ts';
 
 interface DatasetParts extends Services {
+  readonly types: DataTypes;
   readonly moves: SlotMoves;
   readonly scripts: ScriptHost;
   stopScript(error: string): void;
@@ -31,17 +33,27 @@ export class Dataset implements ElementExpiry {
   readonly #server: DatasetParts;
 
   constructor(server: DatasetParts) {
-    const { keyspace } = server;
+    const { keyspace, types } = server;
     this.#server = server;
     this.collections = keyspace.collections;
     this.localExpiries = new LocalExpiries(server);
     keyspace.onRemoval = (cause, database, _slot, bytes, start, end) =>
       this.#keyRemoved(cause, keyspace.databases[database], bytes, start, end);
+    const expiring = types.all.flatMap((type) => type.expiringElements ?? []);
+    keyspace.onFieldsDue = (number, slot, key, nowMs, limit) => {
+      const [database, due] = [keyspace.databases[number], { slot, key, nowMs, limit }];
+      return expiring.reduce((sum, type) => sum + type.deleteExpired(this, database, due), 0);
+    };
+    Object.assign(keyspace.typeNames ?? [], types.names);
   }
 
   /** By their numbers: SWAPDB swaps those. */
   get databases(): readonly Database[] {
     return this.#server.databases;
+  }
+
+  get types(): DataTypes {
+    return this.#server.types;
   }
 
   /** The scripts and libraries of functions, which files hold beside the keys. */

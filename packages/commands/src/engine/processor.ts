@@ -5,6 +5,7 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Arguments, CommandDecoder } from '@slotmesh/resp';
 import { writeError } from '../data/context.ts';
 import { EXEC_ABORT } from '../data/errors.ts';
+import type { DataTypes } from '../data/registry/data-type.ts';
 import type { SlotMoves } from '../migration/slot-moves.ts';
 import { SlotReader } from '../migration/slot-reader.ts';
 import type { Ports } from '../ports/ports.ts';
@@ -43,8 +44,9 @@ const UNIT = CommandFlag.script | CommandFlag.exec;
 /** Why the host holds writes back. `disk`: too many bytes wait for the append-only file. */
 export type WritePause = 'failover' | 'shutdown' | 'disk';
 
-/** The commands that a server runs. */
+/** The commands that a server runs, and the types of its values. */
 export interface ServedCommands {
+  readonly types: DataTypes;
   readonly table: CommandTable;
   /** By the `id` of a command; null for a container that does nothing without a subcommand. */
   readonly handlers: readonly (CommandHandler | null)[];
@@ -358,7 +360,7 @@ export class Processor {
 
   /** Reads the keys of slots that move to another node. To be closed. */
   readSlots(slots: SlotSet): SlotReader {
-    return new SlotReader(this.#server, slots);
+    return new SlotReader(this.#server, this.moves.keysInTransit, slots);
   }
 
   /** Tells an observer of every key that changes, for as long as the server runs. */

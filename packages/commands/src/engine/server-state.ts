@@ -2,8 +2,8 @@
 // several of them. The state of one command is in context.ts.
 
 import type { CommandTable } from '@slotmesh/command-table';
-import { CollectionLoader } from '../dataset/collections/collection-loader.ts';
-import { CollectionWriter } from '../dataset/collections/collection-writer.ts';
+import type { DataTypes } from '../data/registry/data-type.ts';
+import { Payloads } from '../dataset/payloads.ts';
 import { SlotMoves } from '../migration/slot-moves.ts';
 import type { Ports } from '../ports/ports.ts';
 import { Access } from '../services/access.ts';
@@ -18,19 +18,23 @@ import type { ScriptHost } from './script-host.ts';
 const ENDED_BY_ROLE = 'ERR the script was ended, because this server has become a replica';
 
 export class ServerState extends Services {
-  readonly dataset: Dataset = new Dataset(this);
+  readonly types: DataTypes;
+  readonly payloads: Payloads;
+  readonly dataset: Dataset;
   readonly access: Access;
   readonly moves: SlotMoves;
   readonly scripts: ScriptHost;
 
-  /** Write and read the collections of payloads. */
-  readonly collectionWriter: CollectionWriter;
-  readonly collectionLoader: CollectionLoader;
-
-  constructor(ports: Ports, table: CommandTable, makeScripts: (server: ServerState) => ScriptHost) {
-    super(ports, table);
-    this.collectionWriter = new CollectionWriter(ports.keyspace.collections);
-    this.collectionLoader = new CollectionLoader(ports.keyspace.collections);
+  constructor(
+    ports: Ports,
+    table: CommandTable,
+    types: DataTypes,
+    makeScripts: (server: ServerState) => ScriptHost,
+  ) {
+    super(ports, table, (kind) => types.of(kind).expiringElements !== undefined);
+    this.types = types;
+    this.payloads = new Payloads(types, ports.keyspace.collections, this.settings);
+    this.dataset = new Dataset(this);
     this.access = new Access(this, table);
     this.moves = new SlotMoves(this);
     this.scripts = makeScripts(this);

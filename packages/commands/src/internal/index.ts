@@ -2,6 +2,8 @@
 
 export { DEFAULT_COLLECTION_LIMITS } from '@slotmesh/collections';
 export { CommandProcessor } from '../command-processor.ts';
+export { DatasetCheck } from '../dataset/check.ts';
+export { DatasetCommands } from '../dataset/dataset-commands.ts';
 export { DatasetLoader } from '../dataset/loader.ts';
 export { DatasetWriter } from '../dataset/writer.ts';
 export type { ClusterPort } from '../ports/cluster-port.ts';

@@ -4,17 +4,11 @@ import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { NO_EXPIRY } from '@slotmesh/keyspace';
 import { KeyBatchError, KeyBatchReader, type KeyBatchVisitor } from '@slotmesh/migration';
-import { RdbError, type RdbRange, visitDumpPayload } from '@slotmesh/rdb';
+import { RdbError, type RdbRange } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import { DATASET_LIMITS } from '../dataset/limits.ts';
-import {
-  type ConvertingServer,
-  fieldTimeCommands,
-  isPortable,
-  portablePayload,
-} from '../dataset/portable-restore.ts';
+import { isPortable, type Payloads } from '../dataset/payloads.ts';
 import type { Services } from '../services/services.ts';
 import { keyName, slotOfName } from '../sessions/sessions-by-name.ts';
 import type { LeavingSlots } from './leaving-slots.ts';
@@ -28,7 +22,7 @@ export interface KeyPlace {
 export type RepeatCommand = (command: Command, args: Arguments, place: KeyPlace) => string | null;
 
 /** The server's parts that a batch changes. */
-export type LoadingServer = Services & ConvertingServer;
+export type LoadingServer = Services & { readonly payloads: Payloads };
 
 /** The keys of a migration, as far as they have come. */
 export interface ArrivingKeys {
@@ -132,19 +126,17 @@ export class BatchLoader implements KeyBatchVisitor {
     const bytes = this.#bytes;
     const slot = this.#slotOf(keyStart, keyEnd);
     if (slot < 0) return;
-    this.#load(payloadStart, payloadEnd);
+    const { payloads, databases, feed } = this.#server;
+    const key = { bytes, start: keyStart, end: keyEnd };
+    const payload = { bytes, start: payloadStart, end: payloadEnd };
+    this.#load(payload);
     this.#migration.keysDone++;
-    const database = this.#server.databases[this.#database];
-    const { kind, value } = this.#server.collectionLoader;
-    const { bytes: cell, start, end } = value;
-    database.setCollection(slot, bytes, keyStart, keyEnd, kind, cell, start, end, expireAtMs);
-    if (this.#server.feed.isActive) {
-      const key = { bytes, start: keyStart, end: keyEnd };
-      if (isPortable(bytes, payloadStart, payloadEnd)) {
-        this.#propagateRestore(key, { bytes, start: payloadStart, end: payloadEnd }, expireAtMs);
-      } else this.#propagateConverted(key, expireAtMs);
+    payloads.store(databases[this.#database], slot, key, expireAtMs);
+    if (feed.isActive) {
+      if (isPortable(payload)) this.#propagateRestore(key, payload, expireAtMs);
+      else this.#propagateConverted(key, expireAtMs);
     }
-    this.#server.collectionLoader.release();
+    payloads.release();
   }
 
   #propagateRestore(key: RdbRange, payload: RdbRange, expireAtMs: number | bigint): void {
@@ -156,11 +148,11 @@ export class BatchLoader implements KeyBatchVisitor {
 
   /** The key gets a transaction of its own. A replica that does not know HPEXPIREAT would discard the whole batch otherwise. */
   #propagateConverted(key: RdbRange, expireAtMs: number | bigint): void {
-    const { feed, propagation } = this.#server;
-    const bytes = portablePayload(this.#server, null);
+    const { feed, propagation, payloads } = this.#server;
+    const bytes = payloads.portable();
     feed.splitUnitForReplicas();
     this.#propagateRestore(key, { bytes, start: 0, end: bytes.length }, expireAtMs);
-    for (const command of fieldTimeCommands(this.#server, key)) {
+    for (const command of payloads.timeCommands(key)) {
       propagation.add(this.#database, command, false);
     }
     feed.splitUnitForReplicas();
@@ -204,17 +196,14 @@ export class BatchLoader implements KeyBatchVisitor {
     return true;
   }
 
-  #load(start: number, end: number): void {
-    const { collectionLoader: loader } = this.#server;
-    let reason = 'it has none';
+  #load(payload: RdbRange): void {
+    let reason = 'the target does not have its type';
     try {
-      if (visitDumpPayload(this.#bytes, start, end, loader, { limits: DATASET_LIMITS }) === null)
-        return;
+      if (this.#server.payloads.load(payload)) return;
     } catch (thrown) {
       if (!(thrown instanceof RdbError)) throw thrown;
       reason = thrown.message;
     }
-    loader.discard();
     throw new KeyBatchError(`a collection cannot be read: ${reason}`);
   }
 

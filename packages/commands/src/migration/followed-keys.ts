@@ -8,20 +8,20 @@
 //
 // Commands that overwrite their keys, and MOVE and COPY to another database, are not repeated: the keys that they change are sent again.
 
-import { BufferCell, releaseTrees, shareTrees } from '@slotmesh/collections';
+import { BufferCell, type Collections, releaseTrees, shareTrees } from '@slotmesh/collections';
 import { type Command, FoundKeys, findKeys } from '@slotmesh/command-table';
 import { keySlot } from '@slotmesh/crc16-slots';
-import { copyBytes, HeldValue, ValueKind } from '@slotmesh/keyspace';
+import { copyBytes, type ExpiryTime, HeldValue, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import { KeyBatchWriter } from '@slotmesh/migration';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
-import { CollectionCommands } from '../dataset/collections/collection-commands.ts';
+import { Rebuilder } from '../data/registry/rebuilder.ts';
 import { LongCommand } from '../dataset/long-command.ts';
-import type { ServerState } from '../engine/server-state.ts';
 import { targetDatabase } from '../services/named-databases.ts';
 import type { ChangeListener } from '../services/propagation/change-feed.ts';
 import { keyName, slotOfName } from '../sessions/sessions-by-name.ts';
+import type { LoadingServer } from './batch-loader.ts';
 import { stringCommands } from './large-strings.ts';
 
 /** Changes that wait to be sent may take this much memory, as during a pause. Above it the values are sent again. */
@@ -51,10 +51,12 @@ interface Copy {
 export class FollowedKeys implements ChangeListener {
   /** Keys that are to be followed from the same moment on. All names are those of {@link keyName}. */
   readonly waiting: Set<string> = new Set();
-  readonly #server: ServerState;
+  readonly #server: LoadingServer;
   readonly #dropped: (name: string) => void;
   readonly #names = new Set<string>();
-  readonly #commands: CollectionCommands;
+  /** The readers and the command of the first copy. */
+  readonly #collections: Collections;
+  readonly #command = new LongCommand();
   #copies: Copy[] = [];
   /** The memory of strings that only their copies need. */
   readonly #strings = { heldBytes: 0 };
@@ -70,10 +72,10 @@ export class FollowedKeys implements ChangeListener {
   keysCopied = 0;
 
   /** `dropped` is called with the name of a key that is not followed any more, so that the target is told what it is now. */
-  constructor(server: ServerState, dropped: (name: string) => void) {
+  constructor(server: LoadingServer, dropped: (name: string) => void) {
     this.#server = server;
     this.#dropped = dropped;
-    this.#commands = new CollectionCommands(server.keyspace.collections, new LongCommand());
+    this.#collections = server.keyspace.collections.withOwnReaders();
   }
 
   /** Whether a key is followed, or will be. */
@@ -114,22 +116,35 @@ export class FollowedKeys implements ChangeListener {
   copy(batch: KeyBatchWriter, database: number, key: Uint8Array, isFirst: boolean): void {
     const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } =
       this.#server.databases[database];
-    const place = { database, slot: keySlot(key), key, isFirst, long: null };
+    let value: Uint8Array | HeldValue;
     if (foundKind === ValueKind.string) {
       this.#server.keyspace.snapshotMemory?.holders.add(this.#strings);
-      const value = new HeldValue(foundBytes, foundEnd, this.#strings);
-      this.#copies.push({ ...place, value, commands: stringCommands(key, value, foundExpireAtMs) });
+      value = new HeldValue(foundBytes, foundEnd, this.#strings);
     } else {
-      shareTrees(this.#server.keyspace.collections.blocks, foundBytes, foundStart);
-      const value = copyBytes(foundBytes, foundStart, foundEnd);
-      const cell = new BufferCell();
-      cell.show(value, 0, value.length);
-      const commands = this.#commands.commandsFor(foundKind, cell, key, foundExpireAtMs);
-      this.#copies.push({ ...place, value, commands });
+      shareTrees(this.#collections.blocks, foundBytes, foundStart);
+      value = copyBytes(foundBytes, foundStart, foundEnd);
     }
+    const commands = this.#commandsFor(key, foundKind, value, foundExpireAtMs);
+    this.#copies.push({ database, slot: keySlot(key), key, value, commands, isFirst, long: null });
     this.isUpToDate = false;
     batch.removeKey(key, 0, key.length);
     this.follow(batch, database, key);
+  }
+
+  *#commandsFor(
+    key: Uint8Array,
+    kind: ValueKind,
+    value: Uint8Array | HeldValue,
+    expireAtMs: ExpiryTime,
+  ): Generator<Arguments> {
+    const out = new Rebuilder(key, value instanceof HeldValue ? undefined : this.#command);
+    if (value instanceof HeldValue) yield* stringCommands(value, out);
+    else {
+      const cell = new BufferCell();
+      cell.show(value, 0, value.length);
+      yield* this.#server.payloads.types.collectionOf(kind).rebuild(cell, out, this.#collections);
+    }
+    if (expireAtMs !== NO_EXPIRY) yield out.begin('PEXPIREAT').integer(expireAtMs);
   }
 
   /** Adds the next part to a batch. Returns false if there is nothing to send. */
@@ -184,7 +199,7 @@ export class FollowedKeys implements ChangeListener {
 
   #release(copy: Copy): void {
     if (copy.value instanceof HeldValue) copy.value.release();
-    else releaseTrees(this.#server.keyspace.collections.blocks, copy.value, 0);
+    else releaseTrees(this.#collections.blocks, copy.value, 0);
   }
 
   // ---- changes -----------------------------------------------------------------------------------------------------

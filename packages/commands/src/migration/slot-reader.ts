@@ -2,17 +2,17 @@
 // copied is noted and sent again, as it is then: many changes of one key are one entry. Large values come last, in parts, and their
 // changes one by one (followed-keys.ts).
 
-import { BufferCell, treeMemory } from '@slotmesh/collections';
+import { BufferCell } from '@slotmesh/collections';
 import { keySlot, keySlotOfRange, type SlotSet } from '@slotmesh/crc16-slots';
 import { ValueKind } from '@slotmesh/keyspace';
 import { KeyBatchWriter, type SlotSource } from '@slotmesh/migration';
 import { latin1, latin1Bytes } from '../bytes/bytes.ts';
-import { dumpOfCollection, dumpOfFound } from '../dataset/dumps.ts';
-import type { ServerState } from '../engine/server-state.ts';
 import type { KeyObserver } from '../services/notifications/key-events.ts';
 import { keyName, splitKeyName } from '../sessions/sessions-by-name.ts';
+import type { LoadingServer } from './batch-loader.ts';
 import { ChangedKeys } from './changed-keys.ts';
 import { COMMANDS_BYTES, FollowedKeys } from './followed-keys.ts';
+import type { KeysInTransit } from './keys-in-transit.ts';
 import { isLargeValue } from './large-strings.ts';
 
 /** Keys that are looked up at a time. */
@@ -28,7 +28,8 @@ export class SlotReader implements SlotSource, KeyObserver {
   isFlushed = false;
   /** Bytes of the last batch that are sent because of writes. */
   causedBytes = 0;
-  readonly #server: ServerState;
+  readonly #server: LoadingServer;
+  readonly #keysInTransit: KeysInTransit;
   readonly #slots: SlotSet;
   /** In ascending order. Those before {@link #position} are copied. */
   readonly #order: readonly number[];
@@ -57,8 +58,9 @@ export class SlotReader implements SlotSource, KeyObserver {
   #nextLarge: Iterator<string, undefined> | null = null;
   readonly #followed: FollowedKeys;
 
-  constructor(server: ServerState, slots: SlotSet) {
+  constructor(server: LoadingServer, keysInTransit: KeysInTransit, slots: SlotSet) {
     this.#server = server;
+    this.#keysInTransit = keysInTransit;
     this.#slots = slots;
     this.#order = [...slots];
     this.#followed = new FollowedKeys(server, (name) => this.#changed.add(name));
@@ -201,7 +203,10 @@ export class SlotReader implements SlotSource, KeyObserver {
     this.#cursor = database.scanSlot(slot, this.#cursor, KEYS_PER_STEP, 0, (entry) => {
       const { keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs } = entry;
       this.#originalKeysLeft!--;
-      const isLarge = isLargeValue(entry.kind, valueBytes, valueStart, valueEnd);
+      const sizeBytes = this.#server.payloads.types
+        .of(entry.kind)
+        .size(valueBytes, valueStart, valueEnd);
+      const isLarge = isLargeValue(entry.kind, sizeBytes);
       if (isLarge || this.#isFull(batch)) {
         const name = keyName(this.#database, latin1(keyBytes, keyStart, keyEnd));
         if (isLarge) this.#large.add(name);
@@ -212,9 +217,9 @@ export class SlotReader implements SlotSource, KeyObserver {
       if (entry.kind === ValueKind.string) {
         batch.addString(keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd, expireAtMs);
       } else {
-        this.#readBytes += valueEnd - valueStart + treeMemory(valueBytes, valueStart);
+        this.#readBytes += sizeBytes;
         this.#value.show(valueBytes, valueStart, valueEnd);
-        const payload = dumpOfCollection(this.#server, entry.kind, this.#value);
+        const payload = this.#server.payloads.dump(entry.kind, this.#value);
         batch.addCollection(keyBytes, keyStart, keyEnd, payload, expireAtMs);
       }
       this.#keysSent++;
@@ -236,7 +241,11 @@ export class SlotReader implements SlotSource, KeyObserver {
     const isFound = database.find(keySlot(key), key, 0, length, nowMs);
     database.touchOnFind = touchOnFind;
     const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = database;
-    if (isFound && isLargeValue(foundKind, foundBytes, foundStart, foundEnd)) {
+    const { payloads } = this.#server;
+    const sizeBytes = isFound
+      ? payloads.types.of(foundKind).size(foundBytes, foundStart, foundEnd)
+      : 0;
+    if (isLargeValue(foundKind, sizeBytes)) {
       // No key is followed while the slots are read. The copy could pass it later, and end that at the target.
       if (this.#areSlotsRead) this.#followed.copy(batch, number, key, purpose === 'firstCopy');
       else this.#large.add(name);
@@ -248,8 +257,8 @@ export class SlotReader implements SlotSource, KeyObserver {
     else if (foundKind === ValueKind.string) {
       batch.addString(key, 0, length, foundBytes, foundStart, foundEnd, foundExpireAtMs);
     } else {
-      this.#readBytes += foundEnd - foundStart + treeMemory(foundBytes, foundStart);
-      batch.addCollection(key, 0, length, dumpOfFound(this.#server, database), foundExpireAtMs);
+      this.#readBytes += sizeBytes;
+      batch.addCollection(key, 0, length, payloads.dumpFound(database), foundExpireAtMs);
     }
     if (purpose === 'follow') this.#followed.follow(batch, number, key);
   }
@@ -296,17 +305,17 @@ export class SlotReader implements SlotSource, KeyObserver {
   // ---- clients -----------------------------------------------------------------------------------------------------
 
   holdWrites(): void {
-    this.#server.moves.keysInTransit.holdSlots(this.#slots);
+    this.#keysInTransit.holdSlots(this.#slots);
   }
 
   /** The target may take the slots from now on. Reads wait as well, until {@link releaseWrites}. */
   holdReads(): void {
-    this.#server.moves.keysInTransit.grantSlots(this.#slots);
+    this.#keysInTransit.grantSlots(this.#slots);
   }
 
   releaseWrites(): void {
     const { waiting } = this.#server;
-    const { keysInTransit } = this.#server.moves;
+    const keysInTransit = this.#keysInTransit;
     if (keysInTransit.releaseSlots(this.#slots)) waiting.release('transit');
   }
 }

@@ -2,7 +2,7 @@
 
 import type { KeyProbe } from '@slotmesh/arena';
 import type { CommandTable } from '@slotmesh/command-table';
-import type { Database, Keyspace } from '@slotmesh/keyspace';
+import type { Database, Keyspace, ValueKind } from '@slotmesh/keyspace';
 import { MemoryBudget } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
 import { copyOf } from '../bytes/bytes.ts';
@@ -81,7 +81,7 @@ export class Services {
   /** Calls that are running inside one another. Changed by call.ts only. */
   callDepth = 0;
 
-  constructor(ports: Ports, table: CommandTable) {
+  constructor(ports: Ports, table: CommandTable, expiresElements: (kind: ValueKind) => boolean) {
     this.ports = ports;
     this.budget = new MemoryBudget(ports.memoryBudgetBytes);
     this.clientBudget = new ClientBudget(this.budget);
@@ -94,7 +94,7 @@ export class Services {
     this.appendOnly = ports.appendOnly ?? null;
     this.filePositions = this.appendOnly && new FilePositions(this.appendOnly, table);
     this.feed = new ChangeFeed(this.replication?.feed, this.filePositions ?? undefined);
-    this.undo = new UndoLog(this.keyspace, this.probe);
+    this.undo = new UndoLog(this.keyspace, this.probe, expiresElements);
     this.propagation = new Propagation(this.feed, this.undo);
     this.stats = new ServerStats(table.all.length);
     this.outsideCounters = new OutsideCounters(ports);

@@ -25,6 +25,7 @@ export function withCommands(specs: Readonly<Record<string, TestCommandSpec>>): 
   const table = new CommandTable([...served.index.commands.map(({ facts }) => facts), ...own]);
   const byName = new Map(served.all.map(({ id, fullName }) => [fullName, handlers[id]]));
   return {
+    types: SERVED_COMMANDS.types,
     table,
     handlers: table.all.map(({ fullName }) => specs[fullName]?.run ?? byName.get(fullName) ?? null),
   };

@@ -14,17 +14,11 @@ import {
   writeBytes,
   writeWords,
 } from '@slotmesh/arena';
-import {
-  type Blocks,
-  Form,
-  nextFieldExpiry,
-  releaseTrees,
-  treeMemory,
-} from '@slotmesh/collections';
+import { type Blocks, Form, releaseTrees, treeMemory } from '@slotmesh/collections';
 import { type DetachedValue, type ExpiryTime, NO_EXPIRY } from '../keyspace.ts';
 import { CELL_BYTES } from '../slot-index/index-page.ts';
 import type { StoreParts } from '../store-parts.ts';
-import { ValueKind } from '../value-kind.ts';
+import { fieldTimerMs, ValueKind } from '../value-kind.ts';
 import type { AccessClock } from './access-clock.ts';
 import {
   ACCESS_SHIFT,
@@ -403,17 +397,14 @@ export class Entries {
     const { kind, expireAtMs, access, bytes, valueStart, valueEnd } = this;
     const length = valueEnd - valueStart;
     if (kind !== ValueKind.string) this.#blocks.keyedBytes -= treeMemory(bytes, valueStart);
+    this.#stopFieldTimer(ref);
     if (this.isLarge(ref)) {
-      if (kind === ValueKind.hash) this.#stopFieldTimer(ref);
       const { value } = this.largeValues.detach(this.#largeNumber(ref));
       return { kind, expireAtMs, access, bytes: value, length };
     }
     const copy = copyBytes(bytes, valueStart, valueEnd);
-    if (kind !== ValueKind.string) {
-      if (kind === ValueKind.hash) this.#stopFieldTimer(ref);
-      // The blocks of a collection belong to the copy now.
-      bytes[valueStart] = Form.listpack;
-    }
+    // The blocks of a collection belong to the copy now.
+    if (kind !== ValueKind.string) bytes[valueStart] = Form.listpack;
     return { kind, expireAtMs, access, bytes: copy, length };
   }
 
@@ -440,14 +431,14 @@ export class Entries {
     if (this.kindOf(ref) === ValueKind.string) return;
     this.collectionCount--;
     this.open(ref);
-    if (this.kind === ValueKind.hash) this.#stopFieldTimer(ref);
+    this.#stopFieldTimer(ref);
     this.#blocks.keyedBytes -= treeMemory(this.bytes, this.valueStart);
     releaseTrees(this.#blocks, this.bytes, this.valueStart);
   }
 
-  /** The hash that `open` has read is about to lose its key. */
+  /** The value that `open` has read is about to lose its key. */
   #stopFieldTimer(ref: number): void {
-    const timeMs = nextFieldExpiry(this.bytes, this.valueStart);
+    const timeMs = fieldTimerMs(this.kind, this.bytes, this.valueStart);
     if (timeMs === 0) return;
     this.openKey(ref);
     const { keyBytes, keyStart, keyEnd } = this;

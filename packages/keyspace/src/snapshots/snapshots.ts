@@ -21,7 +21,7 @@ import type { DroppedSlots, SlotClaim } from '../slot-index/dropped-slots.ts';
 import { PageView } from '../slot-index/index-page.ts';
 import type { Prefetcher } from '../slot-index/prefetcher.ts';
 import type { SlotIndex } from '../slot-index/slot-index.ts';
-import { TYPE_NAMES, ValueKind } from '../value-kind.ts';
+import { ValueKind } from '../value-kind.ts';
 import { SnapshotProgress } from './snapshot-progress.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -100,6 +100,7 @@ export class Snapshots {
   readonly #entries: Entries;
   readonly #dropped: DroppedSlots;
   readonly #prefetcher: Prefetcher;
+  readonly #typeNames: readonly string[];
   readonly #view: PageView;
   readonly #entry: ShownEntry = new ShownEntry();
   #open: OpenSnapshot[] = [];
@@ -113,11 +114,13 @@ export class Snapshots {
     entries: Entries,
     dropped: DroppedSlots,
     prefetcher: Prefetcher,
+    typeNames: readonly string[],
   ) {
     this.#index = index;
     this.#entries = entries;
     this.#dropped = dropped;
     this.#prefetcher = prefetcher;
+    this.#typeNames = typeNames;
     this.#view = new PageView(arena);
   }
 
@@ -279,7 +282,7 @@ export class Snapshots {
     const entry = this.#entry;
     entry.slot = slot;
     entry.kind = entries.kind;
-    entry.type = TYPE_NAMES[entries.kind];
+    entry.type = this.#typeNames[entries.kind];
     entry.keyBytes = entries.keyBytes;
     entry.keyStart = entries.keyStart;
     entry.keyEnd = entries.keyEnd;

@@ -4,7 +4,7 @@
 import type { RdbModuleAux } from '../events.ts';
 import { ModulePart } from '../format.ts';
 import type { RdbModule } from '../value.ts';
-import type { Cursor } from './cursor.ts';
+import { Cursor } from './cursor.ts';
 
 /** The characters of a module's name, which are encoded with six bits each. */
 const NAME_CHARACTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
@@ -19,32 +19,54 @@ export function decodeModule(cursor: Cursor): RdbModule {
   return { type: 'module', id, name, encodingVersion, bytes: cursor.bytes, start, end: cursor.at };
 }
 
+/** A part of a module's value: an integer of 64 bits, a float or a double, or a string. */
+export type ModuleValue = bigint | number | Uint8Array;
+
 /** Skips all parts of a module's value, including the end mark. */
 export function skipModuleParts(cursor: Cursor): void {
-  for (;;) {
-    const { at } = cursor;
-    const part = cursor.readLength();
-    switch (part) {
-      case ModulePart.end:
-        return;
-      case ModulePart.sint:
-      case ModulePart.uint:
-        cursor.readUint64();
-        break;
-      case ModulePart.float:
-        cursor.skip(4);
-        break;
-      case ModulePart.double:
-        cursor.skip(8);
-        break;
-      case ModulePart.string:
-        cursor.readString();
-        break;
-      default:
-        cursor.fail('UNKNOWN_OPCODE', `no part of a module's value is ${part}`, at);
-    }
-    cursor.countElements(1);
+  while (readPart(cursor) !== null) cursor.countElements(1);
+}
+
+/** The parts of a value that has been decoded, and so is within its limits. Strings are valid as long as its bytes. */
+export function* moduleParts({ bytes, start, end }: RdbModule): Generator<ModuleValue> {
+  const max = Number.POSITIVE_INFINITY;
+  const cursor = new Cursor({ stringBytesMax: max, valueBytesMax: max, elementsMax: max });
+  cursor.open(bytes, start, end, 0);
+  for (let part = readPart(cursor); part !== null; part = readPart(cursor)) yield part;
+}
+
+/** Null at the end mark. */
+function readPart(cursor: Cursor): ModuleValue | null {
+  const { at, bytes } = cursor;
+  const part = cursor.readLength();
+  switch (part) {
+    case ModulePart.end:
+      return null;
+    case ModulePart.sint:
+      return BigInt.asIntN(64, cursor.readUint64());
+    case ModulePart.uint:
+      return cursor.readUint64();
+    case ModulePart.float:
+      return new DataView(bytes.buffer, bytes.byteOffset + cursor.skip(4)).getFloat32(0, true);
+    case ModulePart.double:
+      return cursor.readDouble();
+    case ModulePart.string:
+      return cursor.readBytes();
+    default:
+      return cursor.fail('UNKNOWN_OPCODE', `no part of a module's value is ${part}`, at);
   }
+}
+
+/** The reverse of {@link moduleName}. */
+export function moduleId(name: string, encodingVersion: number): bigint {
+  let bits = 0n;
+  for (const character of name) bits = (bits << 6n) | BigInt(NAME_CHARACTERS.indexOf(character));
+  const id = (bits << VERSION_BITS) | BigInt(encodingVersion);
+  const read = moduleName(id);
+  if (read.name === name && read.encodingVersion === encodingVersion) return id;
+  throw new RangeError(
+    `${name} needs a name of nine letters, digits, - or _, and a version below 1024`,
+  );
 }
 
 /** Splits the 64-bit id of a module into its name and, in the last ten bits, the version of its encoding. */

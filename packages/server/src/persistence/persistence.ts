@@ -1,15 +1,11 @@
 // The data file of a server (`dbfilename`): loaded at the start; written by SAVE, BGSAVE, the `save` rules, and at the end. It is
 // written in slices while clients are served, and holds the data as they were when it began: there is no fork, and no client waits.
 
-import {
-  DatasetCheck,
-  DatasetCommands,
-  type LoadingFacts,
-  REDIS_VERSION,
-  type SaveOutcome,
-} from '@slotmesh/commands';
+import { type LoadingFacts, REDIS_VERSION, type SaveOutcome } from '@slotmesh/commands';
 import {
   type CommandProcessor,
+  DatasetCheck,
+  DatasetCommands,
   DatasetLoader,
   DatasetWriter,
   type PersistenceFacts,
@@ -53,6 +49,7 @@ export interface PersistenceParts {
   readonly keyspace: Keyspace;
   /** By their numbers. */
   readonly databases: () => readonly Database[];
+  readonly types: () => CommandProcessor['dataset']['types'];
   readonly bySlot: boolean;
   readonly lua: () => LuaCode;
   /** Files name the migrations whose keys they have. */
@@ -147,8 +144,8 @@ export class Persistence implements PersistencePort {
 
   /** Begins to load into the databases, which must be empty. `keepsExpired`: as a replica does. */
   openLoader(keepsExpired: boolean): DatasetLoader {
-    const { keyspace, databases, bySlot, clocks, lua } = this.#parts;
-    this.#loader = new DatasetLoader(databases(), keyspace.collections, {
+    const { keyspace, types, databases, bySlot, clocks, lua } = this.#parts;
+    this.#loader = new DatasetLoader(types(), databases(), keyspace.collections, {
       bySlot,
       keepsExpired,
       nowMs: clocks.wallMs(),
@@ -161,7 +158,9 @@ export class Persistence implements PersistencePort {
   /** Begins to check a file that is to replace the keys. Null if there are none. */
   openCheck(): DatasetCheck | null {
     const databases = this.#parts.databases();
-    return databases.some(({ size }) => size > 0) ? new DatasetCheck(databases.length) : null;
+    return databases.some(({ size }) => size > 0)
+      ? new DatasetCheck(this.#parts.types(), databases.length)
+      : null;
   }
 
   loadPace(): KeyPace {
@@ -302,8 +301,8 @@ export class Persistence implements PersistencePort {
 
   /** Opens a snapshot as commands. */
   openCommands(): DatasetCommands {
-    const { keyspace, databases, lua, migrations } = this.#parts;
-    const commands = new DatasetCommands(databases(), keyspace.collections, {
+    const { keyspace, types, databases, lua, migrations } = this.#parts;
+    const commands = new DatasetCommands(types(), databases(), keyspace.collections, {
       functions: lua().libraryCodes,
       scripts: lua().scriptCodes,
       slotImports: migrations().list(),
@@ -317,8 +316,8 @@ export class Persistence implements PersistencePort {
     checksum: boolean,
     fields: readonly AuxField[],
   ): DatasetWriter {
-    const { config, keyspace, databases, lua } = this.#parts;
-    return new DatasetWriter(content.data ? databases() : [], keyspace.collections, {
+    const { config, keyspace, types, databases, lua } = this.#parts;
+    return new DatasetWriter(types(), content.data ? databases() : [], keyspace.collections, {
       functions: content.functions ? lua().libraryCodes : [],
       scripts: content.data ? lua().scriptCodes : [],
       slotImports: this.#parts.migrations().list(),

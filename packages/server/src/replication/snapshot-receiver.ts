@@ -4,8 +4,7 @@
 //
 // A snapshot that would replace keys is checked while it arrives. If this server cannot load it, the old data stay.
 
-import type { DatasetCheck } from '@slotmesh/commands';
-import type { DatasetLoader } from '@slotmesh/commands/internal';
+import type { DatasetCheck, DatasetLoader } from '@slotmesh/commands/internal';
 import { FileLoad, LOADED_AT_ONCE_BYTES } from '../persistence/file-load.ts';
 import type { Persistence } from '../persistence/persistence.ts';
 import { streamDbOf } from '../persistence/saved-history.ts';

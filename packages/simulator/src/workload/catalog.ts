@@ -20,11 +20,10 @@ const OF_OTHER_SERVERS: ReadonlySet<string> = new Set([
 ]);
 
 export const DATA_COMMANDS: readonly Command[] = TABLE.all.filter((command) => {
-  const { keys, flags, facts, fullName } = command;
+  const { keys, flags, fullName } = command;
   const usesData = (flags & (CommandFlag.write | CommandFlag.readonly)) !== 0;
   const isSpecial = (flags & (CommandFlag.admin | CommandFlag.script)) !== 0;
-  const isServed = facts.isPlanned !== true && !OF_OTHER_SERVERS.has(fullName);
-  return keys.length > 0 && usesData && !isSpecial && isServed;
+  return keys.length > 0 && usesData && !isSpecial && !OF_OTHER_SERVERS.has(fullName);
 });
 
 /** Groups whose commands work on keys of every type. */

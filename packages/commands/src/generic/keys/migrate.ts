@@ -11,7 +11,6 @@ import { integerOf, isWord, latin1Bytes, latin1Of } from '../../bytes/bytes.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import { findForRead } from '../../data/lookup.ts';
 import type { DataFormat } from '../../dataset/data-format.ts';
-import { dumpOfFound } from '../../dataset/dumps.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import type { ServerState } from '../../engine/server-state.ts';
 import type {
@@ -212,7 +211,7 @@ function restoreCommandOf(
     isCluster ? 'RESTORE-ASKING' : 'RESTORE',
     key,
     expireAtMs === NO_EXPIRY ? '0' : String(expireAtMs),
-    dumpOfFound(server, data, format),
+    server.payloads.dumpFound(data, format),
   ];
   if (replace) command.push('REPLACE');
   if (expireAtMs !== NO_EXPIRY) command.push('ABSTTL');

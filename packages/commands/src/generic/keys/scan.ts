@@ -42,7 +42,7 @@ export function scanCommand(context: CommandContext, args: Arguments, reply: Rep
     context.error('ERR invalid cursor');
     return;
   }
-  const options = scanOptions(context, args, 2);
+  const options = scanOptions(context, args, 2, context.server.types.names);
   if (options === null) return;
   const keys = new CollectedReplies(reply);
   const collect = collectMatches(options, keys);

@@ -42,7 +42,17 @@ export function execCommand(context: CommandContext, _args: Arguments, reply: Re
   const isStale =
     session.watchBroken ||
     context.withExpired('hide', () =>
-      server.watchedKeys.hasExpired(session, server, context.nowMs),
+      server.watchedKeys.hasExpired(
+        session,
+        server.databases,
+        context.nowMs,
+        ({ foundKind, foundCell }, sinceMs) => {
+          const elements = server.types.of(foundKind).expiringElements;
+          return (
+            elements?.haveExpired(foundCell, sinceMs, context.nowMs, context.collections) === true
+          );
+        },
+      ),
     );
   server.unwatch(session);
   try {

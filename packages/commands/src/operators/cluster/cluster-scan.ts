@@ -36,7 +36,7 @@ export function clusterscanCommand(
     context.error(CLUSTER_DISABLED);
     return;
   }
-  const options = scanOptions(context, args, 2);
+  const options = scanOptions(context, args, 2, context.server.types.names);
   if (options === null) return;
   const matchSlot = slotOfPattern(args, options.patternAt);
   const onlySlot = options.slot >= 0 ? options.slot : matchSlot;

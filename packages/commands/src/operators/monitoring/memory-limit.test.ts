@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { type TestClient, TestNode } from '../../../test/support/test-node.ts';
 import { DatasetLoader } from '../../dataset/loader.ts';
 import { DatasetWriter } from '../../dataset/writer.ts';
+import { DATA_TYPES } from '../../types/index.ts';
 
 const FAR = '9999999999';
 const text = (length: number, name: string | number = ''): string => `${name}`.padEnd(length, '.');
@@ -48,7 +49,7 @@ function start() {
     while (keyspace.compact(100) > 0) calls++;
     return calls;
   };
-  const save = () => new DatasetWriter(keyspace.databases, keyspace.collections);
+  const save = () => new DatasetWriter(DATA_TYPES, keyspace.databases, keyspace.collections);
   return { client, keyspace, info, limit, settle, save };
 }
 
@@ -65,7 +66,9 @@ function fill(client: TestClient, type: string, keys: readonly string[], parts: 
 /** The digest of the data that a save writes. */
 function finish(writer: DatasetWriter): string {
   const { client, keyspace } = start();
-  const loader = new DatasetLoader(keyspace.databases, keyspace.collections, { nowMs: 0 });
+  const loader = new DatasetLoader(DATA_TYPES, keyspace.databases, keyspace.collections, {
+    nowMs: 0,
+  });
   for (let hasMore = true; hasMore; ) {
     hasMore = writer.step(100);
     while (writer.length > 0) loader.push(writer.take());

@@ -1,25 +1,15 @@
 // DEBUG's subcommands about data: DIGEST, DIGEST-VALUE, OBJECT, POPULATE.
 
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
-import { type Database, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
+import { type Database, NO_EXPIRY } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, latin1Bytes, latin1Of } from '../../bytes/bytes.ts';
 import { NO_SUCH_KEY } from '../../data/errors.ts';
-import { dumpOfFound } from '../../dataset/dumps.ts';
+import { Digest } from '../../data/registry/digest.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { encodingOf } from '../../generic/keys/object.ts';
 import { KeyEventClass } from '../../services/notifications/key-events.ts';
-import { DIGEST_BYTES, mix, mixCollection, xor } from './value-digest.ts';
 
-/** The real server's numbers of types, which digests begin with, by kind. */
-const TYPE_NUMBERS: Readonly<Record<ValueKind, number>> = {
-  [ValueKind.string]: 0,
-  [ValueKind.list]: 1,
-  [ValueKind.set]: 2,
-  [ValueKind.zset]: 3,
-  [ValueKind.hash]: 4,
-  [ValueKind.stream]: 6,
-};
 /** The type, the version and the checksum around a value in a payload. */
 const PAYLOAD_EXTRA_BYTES = 11;
 const EXPIRES: Uint8Array = latin1Bytes('!!expire!!');
@@ -29,38 +19,27 @@ const KEYS_PER_STEP = 1000;
 
 /** Mixes in the value of a key, if it is there. */
 function mixValue(
-  digest: Uint8Array,
+  digest: Digest,
   context: CommandContext,
   database: Database,
   key: Uint8Array,
-): void {
-  const { nowMs } = context;
-  if (!database.find(slotOf(context, key), key, 0, key.length, nowMs)) return;
-  const { foundKind, foundBytes, foundStart, foundEnd, foundCell, foundExpireAtMs } = database;
-  const type = new Uint8Array(4);
-  new DataView(type.buffer).setUint32(0, TYPE_NUMBERS[foundKind]);
-  mix(digest, type);
-  if (foundKind === ValueKind.string) mix(digest, foundBytes.subarray(foundStart, foundEnd));
-  else mixCollection(digest, context.server.keyspace.collections, foundKind, foundCell);
-  if (foundExpireAtMs !== NO_EXPIRY) xor(digest, EXPIRES);
+): Digest {
+  const { nowMs, server, collections } = context;
+  if (!database.find(slotOf(context, key), key, 0, key.length, nowMs)) return digest;
+  server.types.of(database.foundKind).digest(database.foundCell, digest, collections);
+  return database.foundExpireAtMs === NO_EXPIRY ? digest : digest.xor(EXPIRES);
 }
 
 function slotOf(context: CommandContext, key: Uint8Array): number {
   return context.server.ports.cluster === null ? 0 : keySlotOfRange(key, 0, key.length);
 }
 
-function hex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
-}
-
 /** Of all data, whatever the order of the keys: equal data have equal digests, also between this server and Redis. */
 export function debugDigest(context: CommandContext, reply: ReplyWriter): void {
-  const total = new Uint8Array(DIGEST_BYTES);
+  const total = new Digest();
   for (const [number, database] of context.server.databases.entries()) {
     if (database.size === 0) continue;
-    const name = new Uint8Array(4);
-    new DataView(name.buffer).setUint32(0, number);
-    mix(total, name);
+    total.mixNumber(number);
 
     // With those whose time is over and that nobody has deleted, as the real server does it.
     context.withExpired('keep', () => {
@@ -69,15 +48,12 @@ export function debugDigest(context: CommandContext, reply: ReplyWriter): void {
         const keys: Uint8Array[] = [];
         cursor = database.scan(cursor, KEYS_PER_STEP, -1, context.nowMs, (key) => keys.push(key));
         for (const key of keys) {
-          const digest = new Uint8Array(DIGEST_BYTES);
-          mix(digest, key);
-          mixValue(digest, context, database, key);
-          xor(total, digest);
+          total.xor(mixValue(new Digest().mix(key), context, database, key).bytes);
         }
       } while (cursor !== 0n);
     });
   }
-  reply.simple(hex(total));
+  reply.simple(total.toString());
 }
 
 export function debugDigestValue(
@@ -87,17 +63,14 @@ export function debugDigestValue(
 ): void {
   reply.array(args.count - 2);
   for (let i = 2; i < args.count; i++) {
-    const digest = new Uint8Array(DIGEST_BYTES);
     const key = args.buffer.slice(args.starts[i], args.ends[i]);
-    mixValue(digest, context, context.database, key);
-    reply.simple(hex(digest));
+    reply.simple(mixValue(new Digest(), context, context.database, key).toString());
   }
 }
 
 /** Length of the value in an RDB file that is not compressed. */
 function serializedLength({ server, database }: CommandContext): number {
-  const { length } = dumpOfFound(server, database);
-  return length - PAYLOAD_EXTRA_BYTES;
+  return server.payloads.dumpFound(database).length - PAYLOAD_EXTRA_BYTES;
 }
 
 export function debugObject(context: CommandContext, args: Arguments, reply: ReplyWriter): void {

@@ -39,9 +39,9 @@ function reload(context: CommandContext, options: ReadonlySet<string>): string |
   return null;
 }
 
-function snapshotOf({ databases, keyspace, scripts }: ServerState): Uint8Array[] {
+function snapshotOf({ types, databases, keyspace, scripts }: ServerState): Uint8Array[] {
   const functions = scripts.libraryCodes;
-  const writer = new DatasetWriter(databases, keyspace.collections, { functions });
+  const writer = new DatasetWriter(types, databases, keyspace.collections, { functions });
   const chunks: Uint8Array[] = [];
   while (writer.step(ENTRIES_PER_STEP)) while (writer.length > 0) chunks.push(writer.take());
   while (writer.length > 0) chunks.push(writer.take());
@@ -62,7 +62,7 @@ function loadDataFile(context: CommandContext): string | null {
   try {
     const file = ports.persistence?.readFile?.() ?? null;
     if (file === null) return `${NOT_RELOADED}: there is no data file`;
-    const check = new DatasetCheck(databases.length);
+    const check = new DatasetCheck(context.server.types, databases.length);
     check.push(file);
     check.end();
     // A replica that comes back must not continue its stream on other data.
@@ -77,9 +77,9 @@ function loadDataFile(context: CommandContext): string | null {
 }
 
 function load(context: CommandContext, chunks: readonly Uint8Array[]): void {
-  const { databases, keyspace, ports, scripts } = context.server;
+  const { types, databases, keyspace, ports, scripts } = context.server;
   for (const database of databases) database.clear();
-  const loader = new DatasetLoader(databases, keyspace.collections, {
+  const loader = new DatasetLoader(types, databases, keyspace.collections, {
     bySlot: ports.cluster !== null,
     nowMs: context.nowMs,
     // Replicas and the file need a DEL for each key that expires.

@@ -5,7 +5,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { copyOf, isWord, latin1, latin1Bytes, latin1Of, printedOf } from '../../bytes/bytes.ts';
 import { patternAt } from '../../data/argument-readers.ts';
 import { payloadErrorOf } from '../../dataset/payload-errors.ts';
-import { hasPortableFooter } from '../../dataset/portable-restore.ts';
+import { hasPortableFooter } from '../../dataset/payloads.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { LoadTime } from '../script-engine.ts';

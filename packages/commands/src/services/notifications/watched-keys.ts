@@ -1,7 +1,7 @@
 // WATCH: which transactions a changed key aborts.
 
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
-import { type Database, type Keyspace, ValueKind } from '@slotmesh/keyspace';
+import type { Database } from '@slotmesh/keyspace';
 import { ArgumentQueue } from '../../bytes/argument-queue.ts';
 import { latin1, latin1Bytes } from '../../bytes/bytes.ts';
 import { ClientsByName, type NameMemory } from '../../sessions/clients-by-name.ts';
@@ -141,24 +141,19 @@ export class WatchedKeys {
     }
   }
 
-  /** Whether a key, or a field of a hash, has expired since the client began to watch it. */
+  /** Whether a key has expired since the client began to watch it. `haveElementsExpired` tells that of the elements of a found value. */
   hasExpired(
     session: Session,
-    server: { keyspace: Keyspace; databases: readonly Database[] },
+    databases: readonly Database[],
     nowMs: number,
+    haveElementsExpired: (database: Database, sinceMs: number) => boolean,
   ): boolean {
     const { table } = this;
-    const { hashes } = server.keyspace.collections;
     return table.some(session, (pair) => {
       if (table.valueAt(pair) === MISSING) return false;
       const key = table.nameOf(pair);
-      const keys = server.databases[table.names.tagOf(key)];
-      if (!this.#find(keys, key, nowMs)) return true;
-      if (keys.foundKind !== ValueKind.hash) return false;
-      hashes.open(keys.foundCell, table.valueAt(pair) - 1);
-      const { count } = hashes;
-      hashes.open(keys.foundCell, nowMs);
-      return hashes.count < count;
+      const keys = databases[table.names.tagOf(key)];
+      return !this.#find(keys, key, nowMs) || haveElementsExpired(keys, table.valueAt(pair));
     });
   }
 

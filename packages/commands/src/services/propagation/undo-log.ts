@@ -44,8 +44,10 @@ export class UndoLog {
   /** The kind of a record is an index of `#effects`. */
   #deferred = new ArgumentQueue();
   #effects: DeferredEffect[] = [];
+  readonly #expiresElements: (kind: ValueKind) => boolean;
 
-  constructor(keyspace: Keyspace, probe: KeyProbe) {
+  constructor(keyspace: Keyspace, probe: KeyProbe, expiresElements: (kind: ValueKind) => boolean) {
+    this.#expiresElements = expiresElements;
     this.#keyspace = keyspace;
     this.#keys = new NameTable(probe);
   }
@@ -54,7 +56,7 @@ export class UndoLog {
     this.isOpen = true;
   }
 
-  /** To be called before a command uses a key. A command that only reads may still delete the expired fields of a hash. */
+  /** To be called before a command uses a key. A command that only reads may still delete expired elements. */
   save(number: number, key: KeyPlace, mayChange: boolean, nowMs: number): void {
     const { slot, bytes, start, end } = key;
     if (this.has(number, bytes, start, end)) return;
@@ -65,7 +67,7 @@ export class UndoLog {
     const exists = database.find(slot, bytes, start, end, nowMs);
     database.touchOnFind = touchOnFind;
     const { foundKind: kind } = database;
-    if (!mayChange && !(exists && kind === ValueKind.hash)) return;
+    if (!mayChange && !(exists && this.#expiresElements(kind))) return;
     this.#keys.add(number, bytes, start, end);
     if (!exists) {
       this.#values.addRange(bytes, 0, 0, MISSING, slot);

@@ -19,7 +19,8 @@ import { TestNode } from '../../../test/support/test-node.ts';
 import type { StreamCommand } from '../../../test/support/test-replication.ts';
 import { ourReplies, realReplies, type TestCommand } from '../../../test/support/transcript.ts';
 import { latin1Bytes, latin1Of } from '../../bytes/bytes.ts';
-import { StreamCommands } from '../../dataset/collections/stream-commands.ts';
+import { Rebuilder } from '../../data/registry/rebuilder.ts';
+import { STREAM_TYPE } from './stream-type.ts';
 
 const NODE_ENTRIES_MAX = 10;
 const ARGS = [
@@ -134,8 +135,12 @@ describe('streams are equal', () => {
         history.filter((words) => words[0] !== 'XSETID' || !words.includes(String(2n ** 63n - 1n))),
       );
       const copy = copyOf(node, function* (key, cell) {
-        const commands = new StreamCommands(node.keyspace.collections);
-        for (const args of commands.commandsFor(cell, latin1Bytes(key))) {
+        const out = new Rebuilder(latin1Bytes(key));
+        for (const args of STREAM_TYPE.rebuild(
+          cell,
+          out,
+          node.keyspace.collections.withOwnReaders(),
+        )) {
           yield Array.from({ length: args.count }, (_, i) => latin1Of(args, i));
         }
       });

@@ -1,7 +1,8 @@
 // The bytes of a new base, made in slices from a snapshot: an RDB file, or commands with seals.
 
 import { AofWriter, BASE_FIELDS } from '@slotmesh/aof';
-import type { DatasetCommandSink, DatasetCommands } from '@slotmesh/commands';
+import type { DatasetCommandSink } from '@slotmesh/commands';
+import type { DatasetCommands } from '@slotmesh/commands/internal';
 import type { Arguments } from '@slotmesh/resp';
 import type { ByteSource, Host, HostTime } from '../../runtime/host.ts';
 import { newSeed } from '../../runtime/random.ts';

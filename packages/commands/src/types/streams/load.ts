@@ -2,12 +2,10 @@
 
 import {
   type ByteRanges,
-  type Collections,
   type Int64,
   StreamId,
-  Streams,
+  type Streams,
   UNKNOWN_READ,
-  type ValueCell,
 } from '@slotmesh/collections';
 import type {
   RdbGroupVisitor,
@@ -16,33 +14,31 @@ import type {
   RdbStreamId,
   RdbTime,
 } from '@slotmesh/rdb';
-import { positionOf } from '../../types/streams/read-counter.ts';
+import type { ElementLoader } from '../../data/registry/data-type.ts';
+import { positionOf } from './read-counter.ts';
 
 const HALF_ID_BYTES = 8;
 
-export class StreamLoader implements RdbGroupVisitor {
-  readonly #streams: Streams;
+export class StreamLoader implements ElementLoader, RdbGroupVisitor {
+  readonly reader: Streams;
+  readonly streamGroups: RdbGroupVisitor = this;
   readonly #id: StreamId = new StreamId();
   /** The format has the number of entries that groups have read, as since Redis 7. */
   #isCounted = false;
 
-  constructor({ blocks, limits }: Collections) {
-    this.#streams = new Streams(blocks, limits);
-  }
-
-  begin(cell: ValueCell): void {
-    this.#streams.create(cell);
+  constructor(reader: Streams) {
+    this.reader = reader;
   }
 
   /** The next entries. `id`: 16 big-endian bytes. */
-  node({ bytes, start }: RdbRange, listpack: RdbRange): void {
+  streamNode({ bytes, start }: RdbRange, listpack: RdbRange): void {
     this.#id.ms = numberAt(bytes, start);
     this.#id.seq = numberAt(bytes, start + HALF_ID_BYTES);
-    this.#streams.appendNode(this.#id, listpack.bytes, listpack.start, listpack.end);
+    this.reader.appendNode(this.#id, listpack.bytes, listpack.start, listpack.end);
   }
 
-  entry(id: RdbStreamId, fields: readonly Uint8Array[]): void {
-    this.#streams.append(this.#idOf(id), rangesOf(fields), 0, fields.length);
+  streamEntry(id: RdbStreamId, fields: readonly Uint8Array[]): void {
+    this.reader.append(this.#idOf(id), rangesOf(fields), 0, fields.length);
   }
 
   #idOf({ ms, sequence }: RdbStreamId): StreamId {
@@ -51,8 +47,8 @@ export class StreamLoader implements RdbGroupVisitor {
     return this.#id;
   }
 
-  facts({ lastId, history }: RdbStreamFacts): void {
-    const streams = this.#streams;
+  streamFacts({ lastId, history }: RdbStreamFacts): void {
+    const streams = this.reader;
     streams.change();
     const hasEntries = streams.seek(this.#id.toMin());
     if (hasEntries) streams.firstId.copy(streams.entry.id);
@@ -65,30 +61,30 @@ export class StreamLoader implements RdbGroupVisitor {
   }
 
   group(name: Uint8Array, lastId: RdbStreamId, entriesRead: bigint | null): boolean {
-    const { groups } = this.#streams;
+    const { groups } = this.reader;
     groups.save();
     if (!groups.create(name, 0, name.length)) return false;
     groups.change();
     groups.lastId.copy(this.#idOf(lastId));
-    if (!this.#isCounted) groups.entriesRead = positionOf(this.#streams, groups.lastId);
+    if (!this.#isCounted) groups.entriesRead = positionOf(this.reader, groups.lastId);
     else groups.entriesRead = entriesRead === null ? UNKNOWN_READ : exact(entriesRead);
     return true;
   }
 
   consumer(name: Uint8Array, seenAtMs: RdbTime, activeAtMs: RdbTime | null): boolean {
-    const { groups } = this.#streams;
+    const { groups } = this.reader;
     if (groups.findConsumer(name, 0, name.length)) return false;
     groups.createConsumer(name, 0, name.length, seenAtMs, activeAtMs ?? seenAtMs);
     return true;
   }
 
   pending(id: RdbStreamId, deliveredAtMs: RdbTime, deliveryCount: bigint): void {
-    const { groups } = this.#streams;
+    const { groups } = this.reader;
     groups.setPending(this.#idOf(id), groups.consumer, deliveredAtMs, exact(deliveryCount));
   }
 
   end(): void {
-    this.#streams.save();
+    this.reader.save();
   }
 }
 

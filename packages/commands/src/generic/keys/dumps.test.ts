@@ -6,14 +6,14 @@ import {
   describeWithRedis,
   type RedisServer,
   startRedis,
-} from '../../../../scripts/testing/real-redis.ts';
-import { TestNode } from '../../test/support/test-node.ts';
+} from '../../../../../scripts/testing/real-redis.ts';
+import { TestNode } from '../../../test/support/test-node.ts';
 import {
   differences,
   ourReplies,
   realReplies,
   type TestCommand,
-} from '../../test/support/transcript.ts';
+} from '../../../test/support/transcript.ts';
 
 const bytes = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'latin1'));
 const stringOf = (text: string): Uint8Array => {

@@ -7,7 +7,8 @@ import { describeWithRedis, startRedis } from '../../../../../scripts/testing/re
 import { RedisClient } from '../../../../rdb/test/support/redis.ts';
 import { type TestClient, TestNode } from '../../../test/support/test-node.ts';
 import { latin1Bytes, latin1Of } from '../../bytes/bytes.ts';
-import { StreamCommands } from './stream-commands.ts';
+import { Rebuilder } from '../../data/registry/rebuilder.ts';
+import { STREAM_TYPE } from './stream-type.ts';
 
 const ENTRIES = 1000;
 
@@ -43,7 +44,11 @@ function commandsOf({ keyspace, nowMs }: TestNode): string[][] {
   const cell = new BufferCell();
   cell.show(value, 0, value.length);
   const commands: string[][] = [];
-  for (const args of new StreamCommands(keyspace.collections).commandsFor(cell, key)) {
+  for (const args of STREAM_TYPE.rebuild(
+    cell,
+    new Rebuilder(key),
+    keyspace.collections.withOwnReaders(),
+  )) {
     commands.push(Array.from({ length: args.count }, (_, i) => latin1Of(args, i)));
   }
   return commands;

@@ -1,17 +1,9 @@
 // How values are cut into slices: by the number of their elements, by their bytes, and inside a long string.
 
-import { treeMemory } from '@slotmesh/collections';
-import { HeldValue, ValueKind } from '@slotmesh/keyspace';
+import type { ValueCell } from '@slotmesh/collections';
+import { HeldValue } from '@slotmesh/keyspace';
 import type { RdbEncoder, RdbLongString } from '@slotmesh/rdb';
 import { latin1Bytes } from '../../bytes/bytes.ts';
-
-/** Larger collections are written in slices. */
-const COLLECTION_BYTES_MAX = 64 * 1024;
-
-/** Whether a value is too large to be written in one go. */
-export function isLargeCollection(kind: ValueKind, bytes: Uint8Array, start: number): boolean {
-  return kind !== ValueKind.string && treeMemory(bytes, start) > COLLECTION_BYTES_MAX;
-}
 
 /** Elements that one slice writes: some ten microseconds of work. */
 export const SLICE_ELEMENTS = 64;
@@ -19,9 +11,6 @@ export const SLICE_ELEMENTS = 64;
 export const SLICE_BYTES: number = 32 * 1024;
 /** A longer string is written in slices. It has memory of its own, so a view of it stays valid between slices. */
 export const STRING_BYTES_MAX: number = HeldValue.BYTES_MIN + 1024;
-
-/** Begins a value of a type of `RdbType`, and returns what writes it. */
-export type BeginValue = (type: number) => RdbEncoder;
 
 /** `bytes[start, end)`, which must not change. */
 export function longBytes(bytes: Uint8Array, start: number, end: number): RdbLongString {
@@ -36,13 +25,16 @@ export function longText(text: string): RdbLongString {
 /** Writes the strings of one value, and decides where its slices end. */
 export class Slicer {
   readonly encoder: RdbEncoder;
+  /** The `RdbType` of the value. */
+  readonly type: number;
   readonly #stringBytesMax: number;
   #elements = 0;
   #bytes = 0;
 
   /** `isWhole`: the value is written in one go, so no string is cut, and the bytes are exactly those of Redis. */
-  constructor(encoder: RdbEncoder, isWhole: boolean) {
+  constructor(encoder: RdbEncoder, type: number, isWhole: boolean) {
     this.encoder = encoder;
+    this.type = type;
     this.#stringBytesMax = isWhole ? Number.POSITIVE_INFINITY : STRING_BYTES_MAX;
   }
 
@@ -56,6 +48,11 @@ export class Slicer {
     if (this.isLong(end - start)) return this.encoder.longString(longBytes(bytes, start, end));
     this.encoder.string(bytes, start, end);
     return null;
+  }
+
+  /** Like {@link string}, for a small collection that is stored as files have it: all its bytes behind the form. */
+  packed({ bytes, start, end }: ValueCell): Generator<void> | null {
+    return this.string(bytes, start + 1, end);
   }
 
   /** Counts an element that was written. Returns true if the slice ends with it, which it does after a long string. */

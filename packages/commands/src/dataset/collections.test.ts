@@ -10,12 +10,13 @@ import {
   startRedis,
   startReference,
   temporaryDirectory,
-} from '../../../../../scripts/testing/real-redis.ts';
-import { fill, keysOf, LARGE, SMALL } from '../../../../rdb/test/support/corpus.ts';
-import { RedisClient } from '../../../../rdb/test/support/redis.ts';
-import { type TestClient, TestNode } from '../../../test/support/test-node.ts';
-import { DatasetLoader } from '../loader.ts';
-import { DatasetWriter } from '../writer.ts';
+} from '../../../../scripts/testing/real-redis.ts';
+import { fill, keysOf, LARGE, SMALL } from '../../../rdb/test/support/corpus.ts';
+import { RedisClient } from '../../../rdb/test/support/redis.ts';
+import { type TestClient, TestNode } from '../../test/support/test-node.ts';
+import { DATA_TYPES } from '../types/index.ts';
+import { DatasetLoader } from './loader.ts';
+import { DatasetWriter } from './writer.ts';
 
 const latin1 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
 const bulk = (reply: string): string => reply.slice(reply.indexOf('\n') + 1, -2);
@@ -94,7 +95,7 @@ function withBothServers(): void {
     const { node, client } = ourNode();
     const { databases, collections } = node.keyspace;
     const options = { bySlot: false, nowMs: node.nowMs, keepsExpired: false };
-    const loader = new DatasetLoader(databases, collections, options);
+    const loader = new DatasetLoader(DATA_TYPES, databases, collections, options);
     const file = Uint8Array.from(readFileSync(join(server.dir, 'dump.rdb')));
     for (let at = 0; at < file.length; at += 1000) loader.push(file.subarray(at, at + 1000));
     loader.end();
@@ -102,7 +103,7 @@ function withBothServers(): void {
     expect(client.run('DBSIZE')).toBe(`:${await real.call('DBSIZE')}\r\n`);
     for (const key of await keysOf(real)) await expectSame(client, key);
 
-    const writer = new DatasetWriter(databases, collections);
+    const writer = new DatasetWriter(DATA_TYPES, databases, collections);
     const chunks: Uint8Array[] = [];
     while (writer.step(10)) while (writer.length > 0) chunks.push(writer.take());
     while (writer.length > 0) chunks.push(writer.take());

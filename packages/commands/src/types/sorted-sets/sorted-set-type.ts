@@ -1,0 +1,75 @@
+// The type of sorted sets. The geo commands work on them too.
+
+import { isLarge, type SortedSets } from '@slotmesh/collections';
+import { ValueKind } from '@slotmesh/keyspace';
+import { RdbType } from '@slotmesh/rdb';
+import { formatDouble } from '@slotmesh/resp';
+import { collectionSize, type DataType } from '../../data/registry/data-type.ts';
+import { Digest } from '../../data/registry/digest.ts';
+import type { Slicer } from '../../data/registry/slices.ts';
+import { GEO } from './geo/index.ts';
+import { SORTED_SETS } from './index.ts';
+
+export const SORTED_SET_TYPE: DataType = {
+  name: 'zset',
+  kind: ValueKind.zset,
+  commands: { ...SORTED_SETS, ...GEO },
+  size: collectionSize,
+  encoding: ({ bytes, start }) => (isLarge(bytes, start) ? 'skiplist' : 'listpack'),
+
+  digest(value, digest, { sortedSets: sets }) {
+    digest.mixNumber(3);
+    sets.open(value);
+    for (let more = sets.seek(0); more; more = sets.next()) {
+      const pair = new Digest().mix(sets.memberBytes, sets.memberStart, sets.memberEnd);
+      digest.xor(pair.mixText(formatDouble(sets.score)).bytes);
+    }
+  },
+
+  rdbType: ({ bytes, start }) => (isLarge(bytes, start) ? RdbType.zset2 : RdbType.zsetListpack),
+
+  save(value, out, { sortedSets: sets }) {
+    if (out.type === RdbType.zsetListpack) return out.packed(value);
+    sets.open(value);
+    return saveMembers(sets, out);
+  },
+
+  load: ({ sortedSets: sets, otherSortedSets: source, limits }) => ({
+    reader: sets,
+    member({ bytes, start, end }, score) {
+      if (sets.find(bytes, start, end)) return false;
+      sets.set(score);
+      return true;
+    },
+    keepsPacked: (elements) => elements / 2 <= limits.zsetMaxListpackEntries,
+    unpack(packed) {
+      source.open(packed);
+      for (let more = source.seek(0); more; more = source.next()) {
+        const { memberBytes, memberStart, memberEnd, score } = source;
+        if (!sets.find(memberBytes, memberStart, memberEnd)) sets.set(score);
+      }
+    },
+  }),
+
+  rebuild(value, out, { sortedSets: sets }) {
+    sets.open(value);
+    return out.addAll('ZADD', sets, (command) => {
+      command.word(formatDouble(sets.score));
+      command.bytes(sets.memberBytes, sets.memberStart, sets.memberEnd);
+    });
+  },
+};
+
+/** The member with the greatest score comes first, as in Redis, which loads that faster. */
+function* saveMembers(sets: SortedSets, out: Slicer): Generator<void> {
+  out.encoder.length(sets.count);
+  for (let left = sets.count; left > 0; yield) {
+    sets.seek(left - 1);
+    do {
+      const { memberBytes, memberStart, memberEnd, score } = sets;
+      const member = out.string(memberBytes, memberStart, memberEnd);
+      if (member !== null) yield* member;
+      out.encoder.double(score);
+    } while (--left > 0 && !out.endsSlice() && sets.previous());
+  }
+}
