@@ -1,16 +1,15 @@
 // The clients of a run that is judged by what they see, with the proxy and the judge: docs/clients.md.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { UNIX_START_MS, VirtualProcess } from '@slotmesh/memory-host';
+import { UNIX_START_MS } from '@slotmesh/memory-host';
 import { latin1 } from '@slotmesh/resp';
 import { Application } from './applications/application.ts';
 import { CachingClient } from './applications/caching-client.ts';
-import { Line } from './applications/line.ts';
 import {
   clientConnections,
+  clientMachine,
   drawProxySettings,
   keepAlive,
-  PROXY,
   startProxy,
 } from './applications/proxy.ts';
 import { Subscriber } from './applications/subscriber.ts';
@@ -21,14 +20,12 @@ import { drawDirectives } from './configuration/draws.ts';
 import { SHARED } from './configuration/table.ts';
 import { InvariantError } from './invariants/invariant.ts';
 import {
-  auditCaches,
   auditData,
   auditSubscribers,
   blockedClient,
   eventually,
   NEWS,
   publishAll,
-  type Story,
   unanswered,
 } from './judge/audit.ts';
 import { Disturbances } from './judge/disturbances.ts';
@@ -39,14 +36,14 @@ import { probeReplicas, probeState } from './judge/probes.ts';
 import { auditProxy } from './judge/proxy-audit.ts';
 import type { Fail } from './judge/rules.ts';
 import { SlotModel } from './judge/slot-model.ts';
+import type { Phases } from './phases.ts';
+import { type Story, Timers } from './story.ts';
 import { OperationMaker } from './workload/operation-maker.ts';
 import { SlotKeys } from './workload/slot-keys.ts';
 import { Values } from './workload/values.ts';
 import type { ClusterWorld } from './world/cluster-world.ts';
 import type { Observer, Position, SimNode } from './world/contract.ts';
-import type { SimulatedNode } from './world/simulated-node.ts';
 
-const APPLICATIONS_HOST = '10.202.0.1';
 const PROBE_EVERY_MS = 150;
 const HURRY_HOPS = 5;
 const PUBLISH_EVERY_MS = 300;
@@ -58,7 +55,6 @@ export class ClientRun {
   readonly #applications: Application[] = [];
   readonly #caches: CachingClient[] = [];
   readonly #subscribers: Subscriber[] = [];
-  #isStopped = false;
 
   /** To be called before the first event of the world. */
   constructor(world: ClusterWorld) {
@@ -78,44 +74,24 @@ export class ClientRun {
       const keys = new SlotKeys(slot, setting.mix.types, world.options.databases);
       return new SlotModel({ keys, model, fail, hasReached, doubledKeys, tally });
     });
-    const bySlot = new Map(slots.map((one) => [one.keys.slot, one]));
-    const disturbances = new Disturbances(world, slots);
-    const ledger = new Ledger({ world, model, slots: bySlot, disturbances, fail });
-    const machine = new VirtualProcess(world.time);
-    const { sockets } = world.network;
+    const judge = { world, model, slots, disturbances: new Disturbances(world, slots), fail };
+    const ledger = new Ledger(judge);
     this.#setting = setting;
-    this.#calls = new NodeCalls({ world, ledger, slots: bySlot, proxyHost: PROXY.host, fail });
     this.#parts = {
-      world,
+      ...judge,
       ledger,
-      model,
-      slots,
-      fail,
-      proxy: PROXY,
       retryMs: setting.retrySeconds * 1000,
+      connect: clientMachine(world),
+      timers: new Timers(world),
       wallMs: () => UNIX_START_MS + world.nowMs,
-      connect: (to, events) => {
-        return new Line(
-          (handler) => sockets.connect(machine, APPLICATIONS_HOST, to, handler),
-          events,
-        );
-      },
     };
-    world.history.busySlots.push(...bySlot.keys());
-    world.observe(disturbances, this.#criticalMoments(), {
-      commandBeginning: (node, call, args) =>
-        this.#calls.beginning(node as SimulatedNode, call, args),
-      commandEnded: (node, call, end) => this.#calls.ended(node, call, end),
+    this.#calls = new NodeCalls(this.#parts);
+    world.history.busySlots.push(...slots.map(({ keys }) => keys.slot));
+    world.observe(judge.disturbances, this.#criticalMoments(), this.#calls, {
       published: (_node, { message }) => ledger.published(latin1(message)),
       // A full synchronization would hide the cause.
       replicationNoticed: (node, notice) => {
         if (notice.kind === 'stalled') fail('C17', `cannot apply: ${notice.reason}`, node.index);
-      },
-      wrote: (node, position) => {
-        for (const slot of slots) slot.wrote(node, position);
-      },
-      stopped: (node) => {
-        for (const slot of slots) slot.stopped(node);
       },
     });
   }
@@ -131,7 +107,8 @@ export class ClientRun {
   }
 
   start(): void {
-    const { world, slots } = this.#parts;
+    const { world, slots, timers } = this.#parts;
+    const repeat = (everyMs: number, act: () => void): void => timers.repeat(() => everyMs, act);
     const { resetEveryMs, retrySeconds, proxyConnections } = this.#setting;
     const dice = world.dice('probes');
     startProxy(world, {
@@ -144,24 +121,24 @@ export class ClientRun {
     });
     this.#startApplications();
     this.#startListeners();
-    this.#repeat(PROBE_EVERY_MS, () => {
+    repeat(PROBE_EVERY_MS, () => {
       const slot = dice.pick(slots);
       this.#calls.noteBlocked();
       probeReplicas(this.#parts, slot, dice.sample(slot.keys.all, 1));
       if (dice.chance(0.3)) probeState(this.#parts, dice);
     });
-    this.#repeat(PUBLISH_EVERY_MS, () => publishAll(this.#parts));
-    if (resetEveryMs > 0) this.#repeat(resetEveryMs, () => this.#resetConnection());
+    repeat(PUBLISH_EVERY_MS, () => publishAll(this.#parts));
+    if (resetEveryMs > 0) repeat(resetEveryMs, () => this.#resetConnection());
   }
 
   /** No further operations are sent. */
   stop(): void {
-    this.#isStopped = true;
-    for (const one of [...this.#applications, ...this.#caches]) one.stop();
+    this.#parts.timers.stop();
   }
 
-  /** To be played once the cluster has healed. */
-  *audit(): Story {
+  *audit(phases: Phases): Story {
+    yield* phases.converge();
+    phases.enter('auditing');
     const parts = this.#parts;
     keepAlive(parts.world);
     yield* auditData(parts, false);
@@ -169,7 +146,7 @@ export class ClientRun {
     for (const application of this.#applications) application.leave();
     yield eventually(parts, 'C14', () => blockedClient(parts));
     yield* auditData(parts, true);
-    yield* auditCaches(parts, this.#caches);
+    for (const cache of this.#caches) yield eventually(parts, 'C15', () => cache.staleEntry());
     yield* auditSubscribers(parts, this.#subscribers);
     yield* auditProxy(parts);
     if (parts.world.options.configured) yield* auditTenants(parts);
@@ -195,24 +172,14 @@ export class ClientRun {
     };
   }
 
-  #repeat(everyMs: number, act: () => void): void {
-    this.#parts.world.after(everyMs, () => {
-      if (this.#isStopped) return;
-      act();
-      this.#repeat(everyMs, act);
-    });
-  }
-
   #startApplications(): void {
-    const surroundings = this.#parts;
-    const { world, model, wallMs } = surroundings;
+    const { world, model, wallMs } = this.#parts;
     const { mix, applications, thinkMs } = this.#setting;
-    const dice = world.dice('workload');
-    const values = new Values(dice, wallMs);
-    const operations = new OperationMaker({ mix, dice, values, digests: model.digests });
+    const values = new Values(world.dice('workload'), wallMs);
+    const operations = new OperationMaker(mix, values, model.digests);
     for (let i = 0; i < applications; i++) {
       const own = { dice: world.dice(`application/${i}`), isProxied: i < mix.proxied, thinkMs };
-      this.#applications.push(new Application({ surroundings, operations, values, ...own }));
+      this.#applications.push(new Application({ ...this.#parts, operations, values, ...own }));
     }
   }
 

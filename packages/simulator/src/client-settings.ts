@@ -3,7 +3,7 @@
 
 import { drawRenamed } from './configuration/draws.ts';
 import { drawActor, rowOf } from './driver.ts';
-import type { ApplicationSetting, SimulationOptions } from './options.ts';
+import type { ActorSetting, ApplicationSetting, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import type { Registry } from './registry.ts';
 import { TYPES } from './workload/catalog.ts';
@@ -68,14 +68,18 @@ const FAULTY_MS = 5000;
 /** Faults strike more often than in longer runs. */
 const FAULT_RATE = 6;
 
-/** Changes the options that a seed has drawn. `drawFault` gives a fault as strong as the seed draws it. */
-function forClients(
+/** Changes the options that a seed has drawn. */
+export function forClients(
   drawn: SimulationOptions,
-  dice: Dice,
-  drawFault: (name: string) => SimulationOptions['faults'][number],
+  given: Partial<SimulationOptions>,
+  registry: Registry,
+  mayReplicate: boolean,
 ): SimulationOptions {
-  const voters = dice.pick([2, 3, 3]);
-  const replicas = dice.between(1, voters + 1);
+  const dice = stream(drawn.seed, 'options/clients');
+  const shards = dice.pick([2, 3, 3]);
+  const size = shards + dice.between(1, shards + 1);
+  const nodes = given.nodes ?? size;
+  const voters = Math.min(given.voters ?? shards, nodes);
   const isHarsh = dice.chance(HARSH_CHANCE);
   const some = (names: readonly string[], min: number, max: number): string[] =>
     dice.sample(names, dice.between(min, max));
@@ -83,12 +87,17 @@ function forClients(
   const nodeTimeoutMs = Math.round(dice.logarithmic(isHarsh ? 1000 : 2000, isHarsh ? 2500 : 6000));
   const meanMs = dice.logarithmic(0.3, 10);
   const { replication, cluster } = drawn;
+  const frequent = (name: string): ActorSetting => {
+    const fault = drawActor(drawn.seed, 'fault', rowOf('fault', registry.faults, name));
+    return { ...fault, everyMs: Math.round(fault.everyMs / FAULT_RATE) };
+  };
+  const ofSecret = drawn.faults.filter(({ name }) => SECRET_FAULT_NAMES.includes(name));
   const own = stream(drawn.seed, 'configuration/clients');
   return {
     ...drawn,
     ...(drawn.configured && own.chance(0.4) && { databases: 2 }),
     ...(drawn.configured && own.chance(0.4) && { appendfsync: 'everysec' }),
-    nodes: voters + replicas,
+    nodes,
     voters,
     start: 'files',
     faultyMs: FAULTY_MS,
@@ -96,7 +105,7 @@ function forClients(
     cluster: { ...cluster, nodeTimeoutMs, lease: true, stallGuard: true },
     replication: {
       ...replication,
-      replicas,
+      replicas: mayReplicate ? nodes - voters : 0,
       machine: { ...replication.machine, disklessSyncDelayMs: 0 },
     },
     busyThresholdMs: dice.pick([100, 5000]),
@@ -105,9 +114,7 @@ function forClients(
     clockRate: { min: 1, max: 1 },
     disk: { minMs: drawn.disk.minMs, meanMs: Math.min(drawn.disk.meanMs, 10) },
     beyond: [],
-    faults: faults.map(drawFault).map((fault) => {
-      return { ...fault, everyMs: Math.round(fault.everyMs / FAULT_RATE) };
-    }),
+    faults: [...faults.map(frequent), ...ofSecret],
     operators: {
       actions: [...some(GENTLE_ACTIONS, 1, 4), ...(isHarsh ? some(HARSH_ACTIONS, 0, 2) : [])],
       everyMs: Math.round(dice.logarithmic(250, 1000)),
@@ -115,22 +122,6 @@ function forClients(
       interruption: dice.chance(0.8) ? 0 : 0.02,
     },
     workloads: [],
+    ...given,
   };
-}
-
-/** The options of a run of this judge. */
-export function clientOptions(
-  drawn: SimulationOptions,
-  given: Partial<SimulationOptions>,
-  { faults }: Registry,
-  mayReplicate: boolean,
-): SimulationOptions {
-  const small = forClients(drawn, stream(drawn.seed, 'options/clients'), (name) => {
-    return drawActor(drawn.seed, 'fault', rowOf('fault', faults, name));
-  });
-  const size = given.nodes ?? small.nodes;
-  const voters = Math.min(given.voters ?? small.voters, size);
-  const replication = { ...small.replication, replicas: mayReplicate ? size - voters : 0 };
-  const ofSecret = drawn.faults.filter(({ name }) => SECRET_FAULT_NAMES.includes(name));
-  return { ...small, voters, replication, faults: [...small.faults, ...ofSecret], ...given };
 }

@@ -8,6 +8,7 @@ import type { OperatorAction } from './operators/operator.ts';
 import type { ActorSetting } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import type { Registry } from './registry.ts';
+import { Timers } from './story.ts';
 
 export class Driver {
   /** Number of strikes by the name of the fault. */
@@ -15,13 +16,12 @@ export class Driver {
   readonly #world: RecordedWorld;
   readonly #registry: Registry;
   readonly #actions: readonly OperatorAction[];
-  /** Functions that undo strikes, oldest first. */
-  readonly #open = new Set<() => void>();
-  #isOver = false;
+  readonly #timers: Timers;
 
   constructor(world: RecordedWorld, registry: Registry) {
     this.#world = world;
     this.#registry = registry;
+    this.#timers = new Timers(world);
     const names = world.options.operators.actions;
     for (const name of names) rowOf('action', registry.operators, name);
     this.#actions = registry.operators.filter(({ name }) => names.includes(name));
@@ -43,23 +43,13 @@ export class Driver {
 
   /** Interrupts everything, and undoes all strikes. */
   stop(): void {
-    this.#isOver = true;
-    for (const undo of this.#open) undo();
-    this.#open.clear();
+    this.#timers.stop();
   }
 
   /** Calls a function again and again, with its number. */
   #repeat(name: string, everyMs: number, act: (number: number) => void): void {
     const pauses = this.#world.dice(`${name}/times`);
-    let number = 0;
-    const next = (): void => {
-      this.#world.after(pauses.exponential(everyMs), () => {
-        if (this.#isOver) return;
-        act(++number);
-        next();
-      });
-    };
-    next();
+    this.#timers.repeat(() => pauses.exponential(everyMs), act);
   }
 
   // ---- faults
@@ -74,7 +64,7 @@ export class Driver {
     const begun = fault.begin?.(world, options, world.dice(`fault/${name}`)) ?? null;
     if (begun !== null) {
       this.#count(name, begun.what);
-      if (begun.undo !== undefined) this.#open.add(begun.undo);
+      if (begun.undo !== undefined) this.#timers.atStop(begun.undo);
     }
     if (fault.strike === undefined) return;
     this.#repeat(`fault/${name}`, everyMs, (number) => {
@@ -91,11 +81,10 @@ export class Driver {
       undo();
       return;
     }
-    this.#open.add(undo);
-    this.#world.after(forMs, () => {
-      if (!this.#open.delete(undo)) return;
+    const heal = this.#timers.atStop(undo);
+    this.#timers.after(forMs, () => {
       this.#world.note('healed', id);
-      undo();
+      heal();
     });
   }
 
@@ -114,11 +103,11 @@ export class Driver {
     const steps = action.run({ world, dice, nodes: () => world.liveNodes() });
     const { stepMs, interruption } = world.options.operators;
     const proceed = (): void => {
-      const step = this.#isOver ? null : steps.next();
-      if (step === null || step.done) return;
+      const step = steps.next();
+      if (step.done) return;
       world.note(action.name, `${id}: ${step.value}`);
       if (dice.chance(interruption)) steps.return();
-      else world.after(dice.exponential(stepMs), proceed);
+      else this.#timers.after(dice.exponential(stepMs), proceed);
     };
     proceed();
   }

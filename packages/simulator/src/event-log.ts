@@ -85,12 +85,12 @@ export function logEvents(world: World, write: (event: LogEvent) => void): Obser
     published: (node, publication) => detail(node, 'publish', () => fields(publication, names)),
     delivered: (node, publication) => detail(node, 'deliver', () => fields(publication, names)),
     acknowledged: (node, changes, position) => {
-      detail(node, 'write', () => `${describeChanges(changes)}, up to ${at(position)}`);
+      detail(node, 'write', () => `${describeChanges(changes)}, up to ${positionText(position)}`);
     },
     exchanged: detail,
     worked: (node, forMs) => news(node, 'work', () => `${forMs} ms`),
     dataReplaced: (node, position) => {
-      detail(node, 'data', () => (position === null ? 'dropped' : `of ${at(position)}`));
+      detail(node, 'data', () => (position === null ? 'dropped' : `of ${positionText(position)}`));
     },
     deleting: (node, deleted) => detail(node, 'delete keys', () => shown(deleted, names)),
   };
@@ -107,13 +107,20 @@ function describeChanges(changes: readonly Change[]): string {
   return changes.map(({ kind, slot, value }) => `${kind} ${slot}/${value}`).join(', ');
 }
 
-function at({ id, offset }: Position): string {
+export function positionText({ id, offset }: Position): string {
   return `${id.slice(0, 8)}:${offset}`;
 }
 
 /** "epoch 7/3, 5461 slots; 3 entries, n4 pfail". Epochs: current/config. */
 function describeMessage({ kind: _, header, ...body }: BusMessage, names: NodeNames): string {
-  const { gossip = [], extensions = [], ...others } = body as Partial<Gossip>;
+  const {
+    gossip = [],
+    extensions = [],
+    ...others
+  } = body as {
+    gossip?: GossipEntry[];
+    extensions?: PingExtension[];
+  };
   const forgotten = extensions.filter(({ kind }) => kind === 'forgottenNode');
   const parts = [
     header === null ? 'light' : describeHeader(header, names),
@@ -122,12 +129,6 @@ function describeMessage({ kind: _, header, ...body }: BusMessage, names: NodeNa
     fields(others, names),
   ];
   return parts.filter((part) => part !== '').join('; ');
-}
-
-/** Of a PING, a PONG or a MEET. */
-interface Gossip {
-  readonly gossip: readonly GossipEntry[];
-  readonly extensions: readonly PingExtension[];
 }
 
 function describeHeader(header: BusHeader, names: NodeNames): string {
@@ -162,15 +163,13 @@ function shown(value: unknown, names: NodeNames): string {
     return text.length <= RANGES_LENGTH_MAX ? text : `(${value.count})`;
   }
   if (value instanceof Uint8Array) return `(${value.length} bytes)`;
-  if (Array.isArray(value)) return shownList(value, names);
+  if (Array.isArray(value)) {
+    if (value.length > LIST_LENGTH_MAX) return `(${value.length})`;
+    return `[${value.map((item) => shown(item, names)).join(' ')}]`;
+  }
   if (typeof value !== 'object' || value === null) return String(value);
   if ('host' in value && 'port' in value && 'busPort' in value && !('hostname' in value)) {
     return `${value.host === '' ? '?' : value.host}:${value.port}@${value.busPort}`;
   }
   return `{${fields(value, names)}}`;
-}
-
-function shownList(list: readonly unknown[], names: NodeNames): string {
-  if (list.length > LIST_LENGTH_MAX) return `(${list.length})`;
-  return `[${list.map((item) => shown(item, names)).join(' ')}]`;
 }

@@ -29,15 +29,8 @@ export function startFromFiles(nodes: readonly SimNode[], roles: Roles, dice: Di
 }
 
 /** Starts nodes with the given ids. */
-export function startFromRows(
-  nodes: readonly SimNode[],
-  rows: readonly NewNode[],
-  roles: Roles,
-): void {
-  const files = formedFiles(rows, roles);
-  nodes.forEach((node, i) => {
-    startFromFile(node, files[i]);
-  });
+export function startFromRows(nodes: readonly SimNode[], rows: NewNode[], roles: Roles): void {
+  for (const [i, file] of formedFiles(rows, roles).entries()) startFromFile(nodes[i], file);
 }
 
 /** Starts a node when its nodes.conf is on its disk. */

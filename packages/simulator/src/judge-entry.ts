@@ -8,7 +8,7 @@ import type { Registry } from './registry.ts';
 import type { Story } from './story.ts';
 
 /** A kind of run: what its seed decides, which clients it has, and what must hold in the end. */
-export interface JudgeEntry<Run extends JudgedRun = JudgedRun> {
+export interface JudgeEntry {
   /** The rules that it checks beside the invariants, by their ids. */
   readonly rules: Readonly<Record<string, string>>;
   /** Adds its own rows to the tables, and removes those that do not apply. */
@@ -23,9 +23,7 @@ export interface JudgeEntry<Run extends JudgedRun = JudgedRun> {
   /** How strong a fault is that is chosen by hand. Default: `drawActor`. */
   drawFault?(seed: number, fault: Fault): ActorSetting;
   /** Called before the first event of the world. */
-  start(world: RecordedWorld): Run;
-  /** The last phases, after the faults have ended. */
-  audit(run: Run, phases: Phases): Story;
+  start(world: RecordedWorld): JudgedRun;
 }
 
 /** The clients and checks of a judge in one run. */
@@ -40,4 +38,6 @@ export interface JudgedRun {
   finish?(): Story;
   /** The faulty phase ends. */
   stop?(): void;
+  /** The last phases, after the faults have ended. */
+  audit(phases: Phases): Story;
 }

@@ -31,7 +31,6 @@ import { disagreement } from './liveness/quiescence.ts';
 import { changed, hasNothing, hasOrphanedKeys, stateOf, unsavedTable } from './liveness/restart.ts';
 import { adopt, bringForward, repair } from './operators/repair.ts';
 import { closeSlots } from './operators/resharding.ts';
-import type { SimulationOptions } from './options.ts';
 import type { Story } from './story.ts';
 import { publishEverywhere } from './workloads.ts';
 import { type End, NODES_FILE, type SimNode } from './world/contract.ts';
@@ -58,12 +57,10 @@ export class Phases {
   phase: Phase = 'forming';
   /** From the end of faults and bans until all nodes agreed, ms. */
   convergedMs: number | null = null;
-  readonly #options: SimulationOptions;
   readonly #monitor: Monitor;
 
   constructor(world: RecordedWorld, monitor: Monitor) {
     this.world = world;
-    this.#options = world.options;
     this.#monitor = monitor;
     world.observe({ stopped: this.#revive });
   }
@@ -75,7 +72,7 @@ export class Phases {
 
   *form(): Story {
     const { world } = this;
-    const options = this.#options;
+    const { options } = world;
     formCluster(world);
     yield this.agreement('L6', formationBoundMs(options));
     const ask = (): Verdict => (makeReplicas(world) ? null : 'replicas are not in step');
@@ -127,14 +124,21 @@ export class Phases {
     const { world } = this;
     yield Math.max(REVIVAL_MS, isPatient ? world.history.ordersEndMs - world.nowMs : 0);
     // A server whose disk was full tries to save its table again after a while. Until then it takes no commands of operators.
-    const withinMs = slowest(this.#options, SAVE_RETRY_MS);
+    const withinMs = slowest(world.options, SAVE_RETRY_MS);
     yield { rule: 'Q8', withinMs, ask: () => unsavedTable(world.nodes, 'cluster') };
+  }
+
+  /** The audit of the judge `nodes`. */
+  *all(): Story {
+    for (const phase of [this.converge, this.rest, this.drill, this.endure, this.restart]) {
+      yield* phase.call(this);
+    }
   }
 
   *converge(): Story {
     const { world } = this;
     yield* this.settle();
-    const boundMs = convergenceBoundMs(this.#options);
+    const boundMs = convergenceBoundMs(world.options);
     const isRewound = world.history.rewound.size > 0;
     repair(world);
     if (isRewound) {
@@ -158,17 +162,17 @@ export class Phases {
       return node ? `node ${node.index} is still moving slots ${node.movingSlots}` : null;
     };
     if (moving() === null) return;
-    yield { rule: 'L7', withinMs: slotMigrationBoundMs(this.#options), ask: moving };
+    yield { rule: 'L7', withinMs: slotMigrationBoundMs(world.options), ask: moving };
   }
 
   /** Q5 and Q6: the replicas have found their primaries, and have their data. */
   *#replicas(): Story {
     const { world } = this;
-    const withinMs = replicationBoundMs(this.#options);
+    const withinMs = replicationBoundMs(world.options);
     const gap: Wait = { rule: 'Q5', withinMs, ask: () => replicationGap(world) };
     yield gap;
     yield { rule: 'Q6', withinMs: migrationBoundMs(world), ask: () => orphan(world) };
-    yield this.agreement('L1', convergenceBoundMs(this.#options));
+    yield this.agreement('L1', convergenceBoundMs(world.options));
     yield gap;
   }
 
@@ -176,8 +180,8 @@ export class Phases {
     const { world } = this;
     this.enter('resting');
     this.#monitor.atRest();
-    world.after(restMs(this.#options) / 2, () => publishEverywhere(world));
-    yield restMs(this.#options);
+    world.after(restMs(world.options) / 2, () => publishEverywhere(world));
+    yield restMs(world.options);
     const verdict = disagreement(world);
     if (verdict !== null) throw new InvariantError('L1', -1, `did not stay at rest: ${verdict}`);
     this.#monitor.atRest();
@@ -186,7 +190,7 @@ export class Phases {
   /** L2 to L4: in half of the runs with replicas, some primaries are killed together. */
   *drill(): Story {
     const { world } = this;
-    const options = this.#options;
+    const { options } = world;
     const dice = world.dice('drill');
     const isServed = world.nodes[0].topology.clusterState === 'ok';
     const killed = isServed && dice.chance(0.5) ? victims(world, dice) : [];
@@ -225,7 +229,7 @@ export class Phases {
     world.note('ordeal', ordeal.name);
     yield* ordeal.run(world, dice);
     for (const node of world.nodes) node.start();
-    yield this.agreement('L8', convergenceBoundMs(this.#options));
+    yield this.agreement('L8', convergenceBoundMs(world.options));
     yield* this.#replicas();
   }
 
@@ -241,7 +245,7 @@ export class Phases {
       // A primary that restarts without data would step down.
       node.saveData(() => unsavedData--);
     }
-    const withinMs = convergenceBoundMs(this.#options);
+    const withinMs = convergenceBoundMs(world.options);
     const ask = (): Verdict =>
       unsavedTable(nodes, 'all') ?? (unsavedData > 0 ? 'data are not saved' : null);
     yield { rule: 'Q8', withinMs, ask };
@@ -273,7 +277,7 @@ export class Phases {
     const { world } = this;
     const startMs = world.nowMs;
     const ask = (): Verdict => {
-      const isFormed = world.upNodes().length === this.#options.nodes || this.phase !== 'forming';
+      const isFormed = world.upNodes().length === world.options.nodes || this.phase !== 'forming';
       if (this.phase === 'healing') adopt(world, startMs);
       const verdict = isFormed ? disagreement(world) : 'not all nodes have started';
       closeSlots(world, verdict);

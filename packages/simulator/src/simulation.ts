@@ -69,7 +69,6 @@ export interface SimulationParts {
 /** One run. {@link Simulation.run} plays it to its end. */
 export class Simulation {
   readonly world: RecordedWorld;
-  readonly #options: SimulationOptions;
   readonly #monitor: Monitor;
   readonly #driver: Driver;
   readonly #phases: Phases;
@@ -80,7 +79,6 @@ export class Simulation {
     const tables = parts.registry ?? REGISTRY;
     const judge = JUDGES[options.judge ?? 'nodes'];
     const registry = judge.tables?.(tables, options) ?? tables;
-    this.#options = options;
     this.world = registry.createWorld({ options });
     this.#monitor = new Monitor(this.world, registry.invariants);
     this.world.observe(...(parts.observe?.(this.world) ?? []));
@@ -120,7 +118,7 @@ export class Simulation {
     const { commands, losses: lostWrites, writeOverlapMs, writes } = world.history;
     const { outcomes } = this.#run;
     return {
-      options: this.#options,
+      options: this.world.options,
       hash: world.digest(),
       events: world.events,
       simulatedMs: world.nowMs,
@@ -137,7 +135,7 @@ export class Simulation {
   }
 
   *#live(judge: JudgeEntry): Story {
-    const [options, phases, run] = [this.#options, this.#phases, this.#run];
+    const [options, phases, run] = [this.world.options, this.#phases, this.#run];
     if (options.standalone) this.world.createNode();
     else yield* phases.form();
     yield* run.prepare?.() ?? [];
@@ -158,7 +156,7 @@ export class Simulation {
     if (options.beyond.includes('bus')) {
       yield* phases.settle();
       yield convergenceBoundMs(options);
-    } else yield* judge.audit(run, phases);
+    } else yield* run.audit(phases);
     if (!options.standalone) this.#monitor.scanAll();
     if (this.world instanceof ClusterWorld && this.world.options.configured) {
       phases.enter('restarting');

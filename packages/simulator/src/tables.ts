@@ -13,10 +13,23 @@ export function ownSlots({ topology }: SimNode): SlotSet {
   return topology.slotsOf(topology.self);
 }
 
+export function isVoter({ topology }: SimNode): boolean {
+  return topology.isVoter(topology.self);
+}
+
+/** According to its own table. */
+export function owns({ topology }: SimNode, slot: number): boolean {
+  return topology.ownerOf(slot) === topology.self;
+}
+
+/** The id of a row; null for `NO_NODE`. */
+export function idAt(topology: Topology, row: NodeIndex): string | null {
+  return row === NO_NODE ? null : topology.idOf(row);
+}
+
 /** The id of the primary that a node follows; null if it follows none. */
 export function idOfPrimary({ topology }: SimNode): string | null {
-  const primary = topology.primaryOf(topology.self);
-  return primary === NO_NODE ? null : topology.idOf(primary);
+  return idAt(topology, topology.primaryOf(topology.self));
 }
 
 /** Whether `a` has `b` in its table. */
@@ -50,7 +63,7 @@ export function hasHappened({ data }: SimNode, { kind, slot, value }: Change): b
 
 /** The node that owns a slot according to its own table. */
 export function ownerOf({ nodes }: Pick<World, 'nodes'>, slot: number): SimNode | undefined {
-  return nodes.find(({ topology }) => topology.ownerOf(slot) === topology.self);
+  return nodes.find((node) => owns(node, slot));
 }
 
 /** Whether a node moves the keys of a slot to another one, or receives them, one by one. */

@@ -81,10 +81,9 @@ beforeAll(async () => {
     FAILED_BEFORE,
     OPEN,
   ];
-  const left = groups.flat().values();
   await runPool({
     jobs: THREADS,
-    next: () => left.next().value ?? null,
+    tasks: groups.flat().values(),
     done: (result, task) => {
       results.set(task, result);
       return true;

@@ -1,5 +1,5 @@
 // A client that sends the operations of the workload: one after the other, or a few in a pipeline. It gives up after a while, and
-// sometimes it leaves right after sending.
+// sometimes it leaves right after sending. Once the faults have ended, it sends nothing and waits without a limit for what is in flight.
 
 import type { Dice } from '../random.ts';
 import { isBlocking, type Operation } from '../workload/operation.ts';
@@ -8,8 +8,7 @@ import type { Values } from '../workload/values.ts';
 import { LedgerClient } from './ledger-client.ts';
 import type { Surroundings } from './surroundings.ts';
 
-export interface ApplicationParts {
-  readonly surroundings: Surroundings;
+export interface ApplicationParts extends Surroundings {
   readonly operations: OperationMaker;
   readonly values: Values;
   readonly dice: Dice;
@@ -28,21 +27,15 @@ const HASTY_BLOCKING_CHANCE = 0.15;
 export class Application {
   readonly #parts: ApplicationParts;
   readonly #client: LedgerClient;
-  #isStopped = false;
   #hurriesUntilMs = 0;
   /** Identifies the pause between two operations; null while the client waits for a reply. */
   #pause: object | null = null;
 
   constructor(parts: ApplicationParts) {
-    const { surroundings, isProxied, dice } = parts;
+    const { isProxied, dice } = parts;
     this.#parts = parts;
-    this.#client = new LedgerClient(surroundings, { isProxied, protocol: dice.pick([2, 3]) }, dice);
+    this.#client = new LedgerClient(parts, { isProxied, protocol: dice.pick([2, 3]) }, dice);
     this.#think();
-  }
-
-  /** Sends no further operations, and waits without a limit for those in flight. */
-  stop(): void {
-    this.#isStopped = true;
   }
 
   leave(): void {
@@ -51,28 +44,28 @@ export class Application {
 
   /** Sends operations almost without a pause for this long. */
   hurry(forMs: number): void {
-    this.#hurriesUntilMs = this.#parts.surroundings.world.nowMs + forMs;
+    this.#hurriesUntilMs = this.#parts.world.nowMs + forMs;
     if (this.#pause !== null) this.#think();
   }
 
   #think(): void {
-    const { surroundings, dice, thinkMs } = this.#parts;
-    const { nowMs, network } = surroundings.world;
+    const { world, timers, dice, thinkMs } = this.#parts;
+    const { nowMs, network } = world;
     const meanMs = nowMs < this.#hurriesUntilMs ? 1 + 2 * network.delay.meanMs : thinkMs;
     const pause = {};
     this.#pause = pause;
-    surroundings.world.after(dice.exponential(meanMs), () => {
-      if (this.#isStopped || this.#pause !== pause) return;
+    timers.after(dice.exponential(meanMs), () => {
+      if (this.#pause !== pause) return;
       this.#pause = null;
       this.#send(this.#draw());
     });
   }
 
   #draw(): Operation[] {
-    const { surroundings, operations, dice } = this.#parts;
+    const { slots, operations, dice } = this.#parts;
     const count = dice.chance(PIPELINE_CHANCE) ? dice.between(2, PIPELINE_MAX) : 1;
     const drawn = Array.from({ length: count }, () => {
-      return operations.make(dice.pick(surroundings.slots).keys.pick(dice));
+      return operations.make(dice.pick(slots).keys.pick(dice));
     });
     // WATCH holds for the next transaction of its connection, whichever that is.
     const watching = drawn.find(({ watched }) => watched.length > 0);
@@ -80,7 +73,7 @@ export class Application {
   }
 
   #send(operations: readonly Operation[]): void {
-    const { surroundings, values, dice } = this.#parts;
+    const { timers, values, dice } = this.#parts;
     let open = operations.length;
     for (const operation of operations) {
       const perform = dice.chance(READONLY_CHANCE) ? 'performAtReplica' : 'perform';
@@ -91,8 +84,8 @@ export class Application {
       });
     }
     const isHasty = dice.chance(operations.some(isBlocking) ? HASTY_BLOCKING_CHANCE : HASTY_CHANCE);
-    surroundings.world.after(isHasty ? 0 : dice.logarithmic(500, 10_000), () => {
-      if (open > 0 && !this.#isStopped) this.#client.leave(dice.chance(0.5));
+    timers.after(isHasty ? 0 : dice.logarithmic(500, 10_000), () => {
+      if (open > 0) this.#client.leave(dice.chance(0.5));
     });
   }
 }

@@ -4,12 +4,12 @@ import { type Push, type Reply, ReplyError } from '@slotmesh/resp';
 import type { Verdict } from '../invariants/invariant.ts';
 import { meaningOf } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
+import { readsOf } from '../workload/catalog.ts';
 import type { Step } from '../workload/operation.ts';
-import { readsOf } from '../workload/whole-reads.ts';
 import type { Place } from '../world/contract.ts';
 import { APPLICATION_PREFIX, databaseOf, selecting } from '../world/keys.ts';
 import type { Line } from './line.ts';
-import { redirectionIn } from './redirections.ts';
+import { redirectionIn } from './line.ts';
 import type { Surroundings } from './surroundings.ts';
 
 interface Entry {
@@ -24,24 +24,23 @@ const REPLICA_CHANCE = 0.3;
 
 export class CachingClient {
   readonly #parts: Surroundings;
-  readonly #dice: Dice;
   readonly #mode: readonly string[];
   /** By host and database. */
   readonly #lines = new Map<string, Line>();
   readonly #cache = new Map<string, Entry>();
   readonly #readsReplicas: boolean;
-  #isStopped = false;
 
   constructor(parts: Surroundings, dice: Dice) {
     this.#parts = parts;
-    this.#dice = dice;
     this.#mode = dice.chance(0.25) ? ['BCAST', 'PREFIX', APPLICATION_PREFIX] : [];
     this.#readsReplicas = dice.chance(REPLICA_CHANCE);
-    this.#next();
-  }
-
-  stop(): void {
-    this.#isStopped = true;
+    const { world, slots, model, timers } = parts;
+    const pauseMs = (): number => dice.exponential(READ_EVERY_MS);
+    timers.repeat(pauseMs, () => {
+      const key = dice.pick(dice.pick(slots).keys.all);
+      const [read] = readsOf(key, model.typeOf(key));
+      if (!this.#cache.has(key)) this.#read(read, dice.pick(world.nodes).place, false);
+    });
   }
 
   /** To be called when nothing is written any more, and invalidations have had time to arrive. */
@@ -56,25 +55,13 @@ export class CachingClient {
     return null;
   }
 
-  #next(): void {
-    const { world, slots, model } = this.#parts;
-    const dice = this.#dice;
-    world.after(dice.exponential(READ_EVERY_MS), () => {
-      if (this.#isStopped) return;
-      const key = dice.pick(dice.pick(slots).keys.all);
-      const [read] = readsOf(key, model.typeOf(key));
-      if (!this.#cache.has(key)) this.#read(read, dice.pick(world.nodes).place, false);
-      this.#next();
-    });
-  }
-
-  #read(read: Step, place: Place, isRedirected: boolean, isAsk = false): void {
+  #read(read: Step, place: Place, isAsk: boolean): void {
     const line = this.#lineTo(place, databaseOf(read.keys[0]));
     line.send([...(isAsk ? [['ASKING']] : []), read.words], (replies) => {
       const redirection = redirectionIn(replies ?? []);
       const reply = replies?.at(-1);
-      if (redirection !== null && !isRedirected) {
-        this.#read(read, redirection.place, redirection.isAsk, redirection.isAsk);
+      if (redirection !== null && !isAsk) {
+        this.#read(read, redirection.place, redirection.isAsk);
       } else if (reply !== undefined && !(reply instanceof ReplyError)) {
         this.#cache.set(read.keys[0], { line, read, reply, atMs: this.#parts.world.nowMs });
       }

@@ -12,7 +12,8 @@ import { LOADS } from '../workload/scripts.ts';
 import type { Place } from '../world/contract.ts';
 import { databaseOf, selecting } from '../world/keys.ts';
 import type { Line } from './line.ts';
-import { type Redirection, redirectionIn } from './redirections.ts';
+import { type Redirection, redirectionIn } from './line.ts';
+import { PROXY } from './proxy.ts';
 import type { Surroundings } from './surroundings.ts';
 
 /** `reply` is undefined if the connection has closed without one, or the operation was not sent. */
@@ -81,7 +82,7 @@ export class LedgerClient {
   }
 
   #placeOf(slot: number): Place {
-    if (this.#options.isProxied) return this.#parts.proxy;
+    if (this.#options.isProxied) return PROXY;
     return this.#owners.get(slot) ?? this.#dice.pick(this.#parts.world.nodes).place;
   }
 
@@ -89,14 +90,14 @@ export class LedgerClient {
     const name = `${place.host} ${database}`;
     const known = this.#links.get(name);
     if (known?.line.isOpen) return known;
-    const { connect, fail, proxy } = this.#parts;
+    const { connect, fail } = this.#parts;
     const { isProxied, protocol } = this.#options;
     const line = connect(place, {
       unasked: (reply) => fail('C9', `${place.host} sends ${textOf(reply)} without a command`),
       closed: () => this.#owners.clear(),
     });
     if (protocol === 3) line.send([['HELLO', '3']]);
-    const origin = isProxied ? proxy.host : line.address;
+    const origin = isProxied ? PROXY.host : line.address;
     const sender = { origin, isProxied, protocol, lastExecuted: new Map(), watch: null };
     const link: Link = { line, sender, waiting: database === 0 ? null : [] };
     this.#links.set(name, link);

@@ -6,9 +6,11 @@ import {
   Push,
   type Reply,
   ReplyDecoder,
+  ReplyError,
   writeLatin1,
 } from '@slotmesh/resp';
 import type { Connection, ConnectionHandler } from '@slotmesh/server';
+import type { Place } from '../world/contract.ts';
 
 export type Commands = readonly (readonly string[])[];
 
@@ -107,4 +109,22 @@ export function bytesOf(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   writeLatin1(bytes, 0, text);
   return bytes;
+}
+
+export interface Redirection {
+  readonly isAsk: boolean;
+  readonly place: Place;
+}
+
+const REDIRECTION = /^(MOVED|ASK) \d+ (.*):(\d+)$/;
+
+/** The first redirection among some replies. */
+export function redirectionIn(replies: readonly Reply[]): Redirection | null {
+  for (const reply of replies) {
+    const match = reply instanceof ReplyError ? REDIRECTION.exec(reply.message) : null;
+    if (match === null) continue;
+    const [, kind, host, port] = match;
+    return { isAsk: kind === 'ASK', place: { host, port: Number(port) } };
+  }
+  return null;
 }

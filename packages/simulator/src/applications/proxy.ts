@@ -1,13 +1,20 @@
 // The proxy of a run, and the connections that it and the applications have opened.
 
-import { MemoryProxy, type MemoryProxyParts, type VirtualSocket } from '@slotmesh/memory-host';
+import {
+  MemoryProxy,
+  type MemoryProxyParts,
+  VirtualProcess,
+  type VirtualSocket,
+} from '@slotmesh/memory-host';
 import { drawLimits } from '../configuration/draws.ts';
 import type { Dice } from '../random.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place } from '../world/contract.ts';
 import { NodeProcess } from '../world/node-host.ts';
+import { Line, type LineEvents } from './line.ts';
 
 export const PROXY: Place = { host: '10.201.0.1', port: 7777 };
+const CLIENTS_HOST = '10.202.0.1';
 
 type ProxySettings = Partial<MemoryProxyParts['settings']>;
 
@@ -45,6 +52,15 @@ export function startProxy(
     log: (line) => world.note('proxy', line),
   });
   proxy.start();
+}
+
+export type Connect = (to: Place, events?: LineEvents) => Line;
+
+/** Starts the machine of the applications. */
+export function clientMachine({ time, network }: ClusterWorld): Connect {
+  const machine = new VirtualProcess(time);
+  return (to, events) =>
+    new Line((handler) => network.sockets.connect(machine, CLIENTS_HOST, to, handler), events);
 }
 
 /** The connections that an application or the proxy has opened. */

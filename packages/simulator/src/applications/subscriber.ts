@@ -4,6 +4,7 @@
 import type { Push } from '@slotmesh/resp';
 import type { Dice } from '../random.ts';
 import type { Line } from './line.ts';
+import { PROXY } from './proxy.ts';
 import type { Surroundings } from './surroundings.ts';
 
 export interface Subscription {
@@ -42,9 +43,9 @@ export class Subscriber {
   }
 
   #subscribe(): void {
-    const { world, connect, proxy } = this.#parts;
+    const { world, connect } = this.#parts;
     const { command, channel, isProxied } = this.subscription;
-    const line: Line = connect(isProxied ? proxy : this.#dice.pick(world.nodes).place, {
+    const line: Line = connect(isProxied ? PROXY : this.#dice.pick(world.nodes).place, {
       pushed: (push) => this.#take(line, push),
       // MOVED, or another refusal.
       unasked: () => line.leave(),

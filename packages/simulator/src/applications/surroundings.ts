@@ -1,23 +1,15 @@
 // What simulated applications share: machines in the network of the cluster, the proxy, and the judge.
 
-import type { Ledger } from '../judge/ledger.ts';
-import type { PlainServer } from '../judge/plain-server.ts';
-import type { Fail } from '../judge/rules.ts';
-import type { SlotModel } from '../judge/slot-model.ts';
-import type { ClusterWorld } from '../world/cluster-world.ts';
-import type { Place } from '../world/contract.ts';
-import type { Line, LineEvents } from './line.ts';
+import type { Ledger, LedgerParts } from '../judge/ledger.ts';
+import type { Timers } from '../story.ts';
+import type { Connect } from './proxy.ts';
 
-export interface Surroundings {
-  readonly world: ClusterWorld;
+export interface Surroundings extends LedgerParts {
   readonly ledger: Ledger;
-  readonly model: PlainServer;
-  readonly slots: readonly SlotModel[];
-  readonly proxy: Place;
   /** How long the proxy tries to have a command executed. */
   readonly retryMs: number;
-  readonly fail: Fail;
+  readonly connect: Connect;
+  /** They end with the faults. */
+  readonly timers: Timers;
   wallMs(): number;
-  /** Opens a connection from the machine of the applications. */
-  connect(to: Place, events?: LineEvents): Line;
 }

@@ -3,10 +3,11 @@
 
 import { ReplyError } from '@slotmesh/resp';
 import { drawLimits } from '../configuration/draws.ts';
-import { ask, type Story } from '../judge/audit.ts';
+import { ask } from '../judge/audit.ts';
 import { PlainServer } from '../judge/plain-server.ts';
 import { meaningOf, textOf } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
+import type { Story } from '../story.ts';
 import { commandNamed } from '../workload/catalog.ts';
 import { drawProxySettings, PROXY, startProxy } from './proxy.ts';
 import type { Surroundings } from './surroundings.ts';

@@ -1,30 +1,23 @@
 // The command line: the table of its options, from which the parser and the help are made.
 
+import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { NODES_MAX, type Settings, SettingsError } from '../settings.ts';
 import { formatMasks, parseMasks } from '../shrink.ts';
-import { COMMAND } from './command.ts';
+
+const isInstalled = basename(process.argv[1] ?? '').startsWith('slotmesh-simulator');
+/** How the program was started, for the commands that it prints. Options follow it. */
+export const COMMAND: string = isInstalled ? 'npx @slotmesh/simulator' : 'npm run simulate --';
 
 /** The options that were given, by their names. Those that are about runs are {@link settings}. */
-export interface Arguments {
+export interface Arguments
+  extends Given<'seeds' | 'minutes' | 'from' | 'seed' | 'jobs', number>,
+    Given<'script' | 'lost-writes' | 'mutant' | 'export' | 'trace' | 'replay', string>,
+    Given<'until-failure' | 'shrink' | 'brief' | 'quiet' | 'help', boolean> {
   readonly settings: Settings;
-  readonly seeds?: number;
-  readonly minutes?: number;
-  readonly from?: number;
-  readonly 'until-failure'?: boolean;
-  readonly seed?: number;
-  readonly script?: string;
-  readonly 'lost-writes'?: string;
-  readonly shrink?: boolean;
-  readonly mutant?: string;
-  readonly export?: string;
-  readonly trace?: string;
-  readonly replay?: string;
-  readonly brief?: boolean;
-  readonly quiet?: boolean;
-  readonly jobs?: number;
-  readonly help?: boolean;
 }
+
+type Given<Name extends string, Value> = { readonly [_ in Name]?: Value };
 
 /** The command line is wrong. */
 export class UsageError extends Error {
@@ -169,15 +162,14 @@ export const FLAG_GROUPS: Readonly<Record<string, readonly Flag[]>> = {
 };
 export const FLAGS: readonly Flag[] = Object.values(FLAG_GROUPS).flat();
 
+const allBut = (...names: string[]): string[] =>
+  FLAGS.map(({ name }) => name).filter((name) => !names.includes(name));
+
 /** Options that say what to do, and those that they exclude. */
 const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
   seed: ['seeds', 'minutes', 'from', 'until-failure', 'script', 'lost-writes'],
-  script: FLAGS.map(({ name }) => name).filter((name) => {
-    return !['script', 'export', 'mutant'].includes(name);
-  }),
-  replay: FLAGS.map(({ name }) => name).filter((name) => {
-    return !['replay', 'mutant', 'brief', 'quiet'].includes(name);
-  }),
+  script: allBut('script', 'export', 'mutant'),
+  replay: allBut('replay', 'mutant', 'brief', 'quiet'),
   'lost-writes': ['trace', 'minutes', 'until-failure', 'shrink', 'export', 'mutant'],
 };
 

@@ -10,10 +10,9 @@ import { describeDifferences, runScript } from '../script/runner.ts';
 import { optionsWith, type Settings } from '../settings.ts';
 import { type Attempt, attempt, shrink } from '../shrink.ts';
 import { type Failure, type RunResult, Simulation, type SimulationParts } from '../simulation.ts';
-import { type Arguments, commandFor, FLAG_GROUPS, UsageError } from './arguments.ts';
-import { COMMAND } from './command.ts';
+import { type Arguments, COMMAND, commandFor, FLAG_GROUPS, UsageError } from './arguments.ts';
 import { breathe, type Output, openOutput, readText } from './output.ts';
-import { runPool, threadsFor } from './pool.ts';
+import { runPool, type SeedTask, tasksOf, threadsFor } from './pool.ts';
 import { Totals } from './totals.ts';
 
 export interface Context {
@@ -126,7 +125,7 @@ export async function runOne(
   onRun?.(options);
   const write = given.export === undefined ? null : openOutput(given.export);
   let events: LogEvent[] = [];
-  let lines: string[] = [];
+  const lines: string[] = [];
   const take = (event: LogEvent): void => {
     events.push(event);
     if (events.length > 2 * EVENTS_KEPT) events = events.slice(-EVENTS_KEPT);
@@ -140,8 +139,7 @@ export async function runOne(
   const simulation = new Simulation(options, { observe });
   for (let isOver = false; !isOver; ) {
     isOver = !simulation.advance(BATCH);
-    output.print(...lines);
-    lines = [];
+    output.print(...lines.splice(0));
     await breathe();
   }
   const result = simulation.result();
@@ -203,23 +201,25 @@ export async function runSearch(context: Context): Promise<boolean> {
   const endMs = startMs + (minutes ?? Number.POSITIVE_INFINITY) * 60_000;
   const jobs = threadsFor(seeds, given.jobs);
   const kinds = kindsOfRuns(context);
-  let started = 0;
   let firstFailed = settings;
+  const progressLine = (): string => {
+    const of = (max = Infinity): string => (max === Infinity ? '' : ` of ${max}`);
+    const hours = (totals.simulatedMs / 3_600_000).toFixed(1);
+    const failed = totals.failures.length === 0 ? 'no failure' : `${totals.failures.length} FAILED`;
+    const time = `${((performance.now() - startMs) / 1000).toFixed(0)}${of(minutes && minutes * 60)} s`;
+    return `${totals.seeds}${of(seeds)} seeds, ${hours} simulated hours, ${time}, ${failed}`;
+  };
   await runPool({
     jobs,
-    next: () => {
-      if (started === seeds * kinds.length || performance.now() >= endMs) return null;
-      const seed = from + Math.floor(started / kinds.length);
-      return { seed, settings: kinds[started++ % kinds.length], base };
-    },
+    tasks: tasksOf(kinds, { from, seeds, endMs }),
     done: (result, task) => {
       const { failure, options } = result;
       if (totals.failures.length === 0) firstFailed = task.settings;
-      totals.add(result, task.settings === kinds[0]);
+      totals.add(result, task.settings === settings);
       if (failure !== null && totals.failures.length <= FAILURES_PRINTED) {
         output.print(`seed ${options.seed}: ${failure.invariant}: ${failure.message}`);
       }
-      output.progress(() => progressLine(totals, { seeds, minutes }, performance.now() - startMs));
+      output.progress(progressLine);
       return failure === null || !given['until-failure'];
     },
   });
@@ -242,24 +242,10 @@ export async function runSearch(context: Context): Promise<boolean> {
 }
 
 /** The settings of the runs of each seed. A search without any has all judges. */
-function kindsOfRuns({ given: { settings }, base }: Context): Settings[] {
+function kindsOfRuns({ given: { settings }, base }: Context): Omit<SeedTask, 'seed'>[] {
   const isOpen = Object.keys({ ...settings, ...base }).length === 0;
-  return isOpen
-    ? [settings, { judge: 'clients' }, { judge: 'disk' }, { judge: 'durable' }]
-    : [settings];
-}
-
-function progressLine(
-  totals: Totals,
-  { seeds, minutes }: { readonly seeds: number; readonly minutes: number | undefined },
-  elapsedMs: number,
-): string {
-  const time = minutes === undefined ? '' : ` of ${minutes * 60}`;
-  const of = seeds === Number.POSITIVE_INFINITY ? '' : ` of ${seeds}`;
-  const hours = (totals.simulatedMs / 3_600_000).toFixed(1);
-  const failed = totals.failures.length === 0 ? 'no failure' : `${totals.failures.length} FAILED`;
-  const elapsed = `${(elapsedMs / 1000).toFixed(0)}${time} s`;
-  return `${totals.seeds}${of} seeds, ${hours} simulated hours, ${elapsed}, ${failed}`;
+  const others = isOpen ? (['clients', 'disk', 'durable'] as const) : [];
+  return [{ settings, base }, ...others.map((judge) => ({ settings: { judge }, base }))];
 }
 
 // ---- a smaller run ---------------------------------------------------------------------------------------------------

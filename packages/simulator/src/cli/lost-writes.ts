@@ -5,10 +5,10 @@ import { getOrAdd } from '../collections.ts';
 import type { SimulationOptions } from '../options.ts';
 import { optionsWith } from '../settings.ts';
 import type { RunResult } from '../simulation.ts';
-import { COMMAND } from './command.ts';
+import { COMMAND } from './arguments.ts';
 import { type Context, SEEDS_DEFAULT } from './jobs.ts';
 import { openOutput } from './output.ts';
-import { runPool, threadsFor } from './pool.ts';
+import { runPool, tasksOf, threadsFor } from './pool.ts';
 import { countsText, Totals } from './totals.ts';
 
 const CUTS = ['isolate', 'halves', 'bridge', 'oneWay'];
@@ -61,25 +61,19 @@ export async function runLostWrites(
   { output, given, base }: Context,
   file: string,
 ): Promise<boolean> {
-  const baseOf = ({ lease, stallGuard }: Variant): Partial<SimulationOptions> => {
-    const cluster = { ...LOSSY.cluster, lease, stallGuard } as SimulationOptions['cluster'];
-    return { ...LOSSY, ...base, cluster };
-  };
   const { settings, from = 1, seeds = SEEDS_DEFAULT } = given;
   const all = VARIANTS.map((variant): Results => ({ variant, results: [] }));
-  optionsWith(from, settings, { base: baseOf(VARIANTS[0]) });
+  const kinds = VARIANTS.map((variant) => {
+    const cluster = { ...LOSSY.cluster, ...variant } as SimulationOptions['cluster'];
+    return { settings, base: { ...LOSSY, ...base, cluster } };
+  });
+  optionsWith(from, settings, kinds[0]);
   const write = openOutput(file);
-  let started = 0;
   let done = 0;
   const tasks = VARIANTS.length * seeds;
   await runPool({
     jobs: threadsFor(tasks, given.jobs),
-    next: () => {
-      if (started === tasks) return null;
-      const seed = from + Math.floor(started / VARIANTS.length);
-      const variant = VARIANTS[started++ % VARIANTS.length];
-      return { seed, settings, base: baseOf(variant) };
-    },
+    tasks: tasksOf(kinds, { from, seeds }),
     done: (result) => {
       all[done++ % VARIANTS.length].results.push(result);
       output.progress(() => `${done} of ${tasks} runs`);

@@ -40,24 +40,20 @@ export class Totals {
     const [events, messages, writes] = [this.events, this.messages, this.acknowledgedWrites].map(
       (count) => count.toLocaleString('en-US'),
     );
+    const all = this.operations.get('rollbacks') ?? 0;
+    const placed = this.operations.get('rollbacks at a known offset') ?? 0;
+    const share = Math.floor((100 * placed) / all);
     return [
       `${this.seeds} seeds, ${hours} simulated hours, ${events} events, ${messages} messages, ${writes} writes acknowledged`,
       `writes lost, by cause: ${countsText(this.lostWrites)}`,
       ...(this.operations.size === 0 ? [] : [`operations: ${countsText(this.operations)}`]),
-      ...this.#rollbackLines(),
+      ...(all
+        ? [
+            `rollbacks: all ${all} checked on the whole slot, ${share} % at a known replication offset`,
+          ]
+        : []),
       `faults: ${countsText(this.strikes)}`,
       `operators: ${countsText(this.commands)}`,
-    ];
-  }
-
-  #rollbackLines(): string[] {
-    const all = this.operations.get('rollbacks');
-    if (!all) return [];
-    const share = Math.floor(
-      (100 * (this.operations.get('rollbacks at a known offset') ?? 0)) / all,
-    );
-    return [
-      `rollbacks: all ${all} checked on the whole slot, ${share} % at a known replication offset`,
     ];
   }
 

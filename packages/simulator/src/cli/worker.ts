@@ -2,16 +2,8 @@
 
 import { parentPort } from 'node:worker_threads';
 import { runSeed } from '../run-seed.ts';
-import type { Answer, SeedTask } from './pool.ts';
+import type { SeedTask } from './pool.ts';
 
-function answer({ seed, settings, base }: SeedTask): Answer {
-  try {
-    return { result: runSeed(seed, settings, { base }) };
-  } catch (error) {
-    return { error: error instanceof Error ? error.message : String(error) };
-  }
-}
-
-parentPort?.on('message', (task: SeedTask) => {
-  parentPort?.postMessage(answer(task));
+parentPort?.on('message', ({ seed, settings, base }: SeedTask) => {
+  parentPort?.postMessage(runSeed(seed, settings, { base }));
 });

@@ -10,6 +10,7 @@ import { textOf } from '../judge/replies.ts';
 import { replicationBoundMs } from '../liveness/bounds.ts';
 import type { Wait } from '../liveness/drill.ts';
 import { changed } from '../liveness/restart.ts';
+import { owns } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
 import { CONFIG_FILE, firstConfigFile, syncsDefinitions } from '../world/directives.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
@@ -62,9 +63,8 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
       changed(factsOf(before, nowMs, skips), factsOf(node.server, nowMs, skips));
     let fault = compare();
     if (fault !== null && options.durable && isSource(node)) {
-      const { topology } = node;
-      const isStray = (slot: number) => topology.ownerOf(slot) !== topology.self;
-      fault = compare(isStray) ?? world.history.tally.excuse('Q9', 'stray-keys');
+      fault =
+        compare((slot) => !owns(node, slot)) ?? world.history.tally.excuse('Q9', 'stray-keys');
     }
     if (fault !== null) throw new InvariantError('Q9', node.index, `was restarted, and ${fault}`);
     node.stop('killed', dice);

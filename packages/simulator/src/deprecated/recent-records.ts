@@ -7,11 +7,9 @@ import type { TraceRecord, TraceSink } from './trace-sink.ts';
 
 /** @deprecated Keep the last events of `logEvents`. */
 export class RecentRecords implements TraceSink {
-  readonly #ring: TraceRecord[] = [];
+  readonly #records: TraceRecord[] = [];
   readonly #size: number;
   readonly #names = new NodeNames();
-  /** Where the next one goes. */
-  #next = 0;
 
   /** Keeps the last `size` records that are worth a line, at least 1. */
   constructor(size: number) {
@@ -22,14 +20,12 @@ export class RecentRecords implements TraceSink {
   record(record: TraceRecord): void {
     if (!isTold(record)) return;
     this.#names.learn(record);
-    this.#ring[this.#next] = record;
-    this.#next = (this.#next + 1) % this.#size;
+    if (this.#records.push(record) > this.#size) this.#records.shift();
   }
 
   /** Oldest first. */
   records(): TraceRecord[] {
-    if (this.#ring.length < this.#size) return [...this.#ring];
-    return [...this.#ring.slice(this.#next), ...this.#ring.slice(0, this.#next)];
+    return [...this.#records];
   }
 
   /** Lines of the event log, oldest first. */

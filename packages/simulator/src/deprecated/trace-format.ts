@@ -12,7 +12,7 @@ export const TRACE_VERSION = 1;
 
 /** What an item is: the first value of its list. */
 export const Item = {
-  /** `[text, t]`: the next text to be called by number. */
+  /** `[text, t]`: the next text to be called by number. Only fbea207 wrote these. */
   text: 0,
   /** `[slots, "0-5460 10923"]`: the next set of slots, in the same numbering. */
   slots: 1,
@@ -28,7 +28,3 @@ export const Item = {
 //   0: the items of a list follow
 //   n > 0: the fields of an object of shape n follow
 //   n < 0: text or set of slots number -1 - n; nothing follows
-
-/** Texts of this length are told once: ids, addresses. Longer ones hardly come twice, shorter ones cost nothing. */
-export const SHARED_TEXT_MIN = 12;
-export const SHARED_TEXT_MAX = 64;

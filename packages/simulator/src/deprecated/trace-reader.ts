@@ -1,6 +1,6 @@
 // Reads a trace back, record by record. The file may be anything: whatever is wrong with it is a TraceError.
 
-import { Decoder } from '@msgpack/msgpack';
+import { Decoder, encode } from '@msgpack/msgpack';
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
 import { TraceError } from './errors.ts';
 import { Item, TRACE_MAGIC, TRACE_VERSION } from './trace-format.ts';
@@ -95,30 +95,19 @@ export class TraceReader {
   #take(item: unknown): TraceRecord | null {
     if (!Array.isArray(item)) throw corrupt('an item is no list');
     const [kind, ...values] = item as unknown[];
-    switch (kind) {
-      case Item.text:
-        this.#shared.push(textOf(values[0]));
-        return null;
-      case Item.slots:
-        this.#shared.push(slotsOf(textOf(values[0])));
-        return null;
-      case Item.shape: {
-        const [objectKind, ...names] = values;
-        this.#shapes.push({
-          kind: objectKind === null ? null : textOf(objectKind),
-          names: names.map(textOf),
-        });
-        return null;
-      }
-      case Item.record:
-        this.#records++;
-        return recordOf(this.#unpack(values[0]));
-      case Item.end:
-        this.#end = this.#endOf(values);
-        return null;
-      default:
-        throw corrupt('an item is of no known kind');
+    if (kind === Item.record) {
+      this.#records++;
+      return recordOf(this.#unpack(values[0]));
     }
+    if (kind === Item.text) this.#shared.push(textOf(values[0]));
+    else if (kind === Item.slots) this.#shared.push(slotsOf(textOf(values[0])));
+    else if (kind === Item.shape) {
+      const [objectKind, ...names] = values;
+      const own = objectKind === null ? null : textOf(objectKind);
+      this.#shapes.push({ kind: own, names: names.map(textOf) });
+    } else if (kind === Item.end) this.#end = this.#endOf(values);
+    else throw corrupt('an item is of no known kind');
+    return null;
   }
 
   #unpack(packed: unknown): unknown {
@@ -148,30 +137,19 @@ export class TraceReader {
 }
 
 /** The values of a stream behind the magic word. */
-function items(bytes: Uint8Array): Generator<unknown, void, unknown> {
-  const magic = new TextEncoder().encode(TRACE_MAGIC);
-  // A short text is one byte of type and length, and its bytes.
-  const head = [0xa0 | magic.length, ...magic];
-  for (let i = 0; i < head.length && i < bytes.length; i++) {
-    if (bytes[i] !== head[i]) throw new TraceError('NOT_A_TRACE', 'the file is no slotmesh trace');
+function* items(bytes: Uint8Array): Generator<unknown, void, unknown> {
+  const head = encode(TRACE_MAGIC);
+  if (head.some((byte, i) => i < bytes.length && bytes[i] !== byte)) {
+    throw new TraceError('NOT_A_TRACE', 'the file is no slotmesh trace');
   }
-  if (bytes.length < head.length) throw truncated();
-  return decoded(bytes.subarray(head.length));
-}
-
-function* decoded(bytes: Uint8Array): Generator<unknown, void, unknown> {
-  const values = new Decoder({ maxArrayLength: LIST_LENGTH_MAX }).decodeMulti(bytes);
-  for (;;) {
-    let next: IteratorResult<unknown, void>;
-    try {
-      next = values.next();
-    } catch (error) {
-      // The decoder's word for bytes that are missing.
-      if (error instanceof RangeError) throw truncated();
-      throw corrupt(error instanceof Error ? error.message : String(error));
-    }
-    if (next.done) return;
-    yield next.value;
+  try {
+    yield* new Decoder({ maxArrayLength: LIST_LENGTH_MAX }).decodeMulti(
+      bytes.subarray(head.length),
+    );
+  } catch (error) {
+    // The decoder's word for bytes that are missing.
+    if (error instanceof RangeError) throw truncated();
+    throw corrupt(error instanceof Error ? error.message : String(error));
   }
 }
 

@@ -189,10 +189,7 @@ export class Auditor implements Observer {
     const loaded = new Set(this.#writesAt(node));
     const missing = dossier.held.filter((write) => !loaded.has(write));
     const lost = missing.filter(({ book }) => book.movement === 'none');
-    this.#judge(
-      node,
-      lost.filter(({ wasDropped }) => !wasDropped),
-    );
+    this.#judge(node, lost);
     for (const write of lost) write.wasDropped ||= write.execution?.node === node;
     for (const write of missing) {
       const isOwn = write.execution?.node === node;
@@ -214,7 +211,8 @@ export class Auditor implements Observer {
   }
 
   /** Checks the writes that a machine had in its memory, and has not loaded. */
-  #judge(node: SimulatedNode, lost: readonly Write[]): void {
+  #judge(node: SimulatedNode, missing: readonly Write[]): void {
+    const lost = missing.filter(({ wasDropped }) => !wasDropped);
     const breach = (rule: DiskRule, write: Write | undefined, more = ''): void => {
       if (write !== undefined) this.breach(rule, node, `has lost ${write}${more}`);
     };

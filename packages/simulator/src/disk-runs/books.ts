@@ -7,7 +7,7 @@ import { latin1 } from '@slotmesh/resp';
 import type { Server } from '@slotmesh/server';
 import { bytesOf, type Commands } from '../applications/line.ts';
 import type { World } from '../world/contract.ts';
-import { ElementReader } from '../world/element-reader.ts';
+import { type Database, digestOfFound } from '../world/element-reader.ts';
 import { collectionOf } from '../world/keys.ts';
 import { COLLECTION } from '../world/slot-collections.ts';
 
@@ -72,7 +72,7 @@ export class Book {
     const units = this.logAt(server).filter((id) => formOf(id) !== 'command');
     const elements = new Set<number>();
     const found = this.#find(server, COLLECTION + this.name);
-    if (found) new ElementReader(server.keyspace.collections).read(found, elements, false);
+    if (found) digestOfFound(server.keyspace.collections, found, elements);
     const hasAll = units.every((id) => formOf(id) === 'script' || elements.delete(id + 1));
     if (!hasAll || elements.size > 0) return `the collection does not fit ${this.logKey}`;
     const expected = new Map([[this.#unitsKey, units.map((id) => `${id},`).join('')]]);
@@ -85,7 +85,7 @@ export class Book {
   }
 
   /** The database, if it has found the key. */
-  #find({ keyspace, cluster }: Server, key: string): Server['keyspace']['databases'][0] | null {
+  #find({ keyspace, cluster }: Server, key: string): Database | null {
     const database = keyspace.databases[this.database];
     return database.find(cluster ? this.slot : 0, bytesOf(key), 0, key.length, 0) ? database : null;
   }

@@ -36,10 +36,7 @@ interface SyncedRange {
 
 /** Of the files that a start loads. A base that another server has written has no checksums. */
 function syncedRanges({ appendDisk: disk }: SimulatedNode, isClean: boolean): SyncedRange[] {
-  const textOf = (path: string): string => {
-    const bytes = disk.read(path) ?? new Uint8Array(0);
-    return latin1(bytes, 0, bytes.length);
-  };
+  const textOf = (path: string): string => latin1(disk.read(path) ?? new Uint8Array(0));
   const lines = textOf(`${FOLDER}/appendonly.aof.manifest`).matchAll(
     /^file (\S+\.\d+\.\S+) .* type [bi]$/gm,
   );

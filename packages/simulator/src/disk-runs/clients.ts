@@ -2,6 +2,7 @@
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { Commands, Line } from '../applications/line.ts';
+import { redirectionIn } from '../applications/line.ts';
 import { PROXY } from '../applications/proxy.ts';
 import type { Dice } from '../random.ts';
 import { play, type Story } from '../story.ts';
@@ -97,11 +98,11 @@ export class DiskClient {
         this.#owners.set(book, node);
         return { node, line, reply: replies[replies.length - 1] };
       }
-      const [, kind, host] = /^(MOVED|ASK) \d+ ([\d.]+):/.exec(error.message) ?? [];
-      const next = nodes.find(({ place }) => place.host === host);
+      const redirection = redirectionIn([error]);
+      const next = nodes.find(({ place }) => place.host === redirection?.place.host);
       if (next === undefined) return null;
       node = next;
-      before = kind === 'ASK' ? [['ASKING']] : [];
+      before = redirection?.isAsk ? [['ASKING']] : [];
     }
     return null;
   }

@@ -1,15 +1,14 @@
 // What the clients, the faults and the audit of a run with append-only files share.
 
-import { VirtualProcess } from '@slotmesh/memory-host';
 import type { Reply } from '@slotmesh/resp';
-import { type Commands, Line } from '../applications/line.ts';
+import type { Commands, Line } from '../applications/line.ts';
+import { type Connect, clientMachine } from '../applications/proxy.ts';
 import { getOrAdd } from '../collections.ts';
 import type { Story } from '../story.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
-import type { Place, SimNode, World } from '../world/contract.ts';
+import type { SimNode, World } from '../world/contract.ts';
 import { Auditor } from './auditor.ts';
 
-const CLIENTS_HOST = '10.202.0.1';
 /** Longer than a sync hangs. A machine without power never answers. */
 const REPLY_MS_MAX = 6000;
 const LOOK_EVERY_MS = 20;
@@ -31,12 +30,12 @@ export class Scene {
   readonly outages: Set<SimNode> = new Set();
   /** What happens to a node after this many further system calls of its disk. The end of its process cancels that. */
   readonly traps: Map<SimNode, { left: number; readonly act: () => void }> = new Map();
-  readonly #clients: VirtualProcess;
+  readonly connect: Connect;
 
   constructor(world: ClusterWorld) {
     this.world = world;
     this.auditor = new Auditor(world);
-    this.#clients = new VirtualProcess(world.time);
+    this.connect = clientMachine(world);
   }
 
   /** Returns whether it has come true in time. */
@@ -44,11 +43,6 @@ export class Scene {
     const endMs = this.world.nowMs + limitMs;
     while (!isTrue() && this.world.nowMs < endMs) yield LOOK_EVERY_MS;
     return isTrue();
-  }
-
-  connect(place: Place): Line {
-    const { sockets } = this.world.network;
-    return new Line((handler) => sockets.connect(this.#clients, CLIENTS_HOST, place, handler));
   }
 
   /** Returns no replies if the connection closes. Closes it if a reply is missing for too long. */

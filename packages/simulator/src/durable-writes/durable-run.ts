@@ -10,9 +10,11 @@ import { convergenceBoundMs, replicationBoundMs, slowest } from '../liveness/bou
 import { replacementBoundMs, victims, type Wait } from '../liveness/drill.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import { isLive } from '../operators/operator.ts';
-import { adopt, joinGroups } from '../operators/repair.ts';
+import { adopt, joinGroups, repair } from '../operators/repair.ts';
 import { closeSlots } from '../operators/resharding.ts';
+import type { Phases } from '../phases.ts';
 import type { Dice } from '../random.ts';
+import type { Story } from '../story.ts';
 import { isPrimary, ownSlots } from '../tables.ts';
 import { workMsOf } from '../workload/scripts.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
@@ -34,8 +36,6 @@ import {
   replicasOf,
 } from './shards.ts';
 import { Traffic } from './traffic.ts';
-
-type Story = Generator<Wait, void>;
 
 const PROXY_CHANCE = 0.4;
 const DRILL_CHANCE = 0.25;
@@ -134,7 +134,7 @@ export class DurableRun {
   }
 
   /** To be played once the faults have ended. Returns how long it took until all shards served, ms. */
-  *recover(): Generator<Wait, number> {
+  *#recover(): Story<number> {
     const world = this.#world;
     const sinceMs = world.nowMs;
     yield* this.#served('N4', this.#slots, this.#healingBoundMs, () => {
@@ -150,9 +150,14 @@ export class DurableRun {
     return recoveredMs;
   }
 
-  /** Reads every key, and judges all that clients have received. */
-  *audit(): Story {
+  /** Waits until the shards serve, reads every key, and judges all that clients have received. */
+  *audit(phases: Phases): Story {
     const world = this.#world;
+    // The shards must serve before the last order has run out, unless nodes have to meet again.
+    yield* phases.settle(world.history.severed.size > 0);
+    repair(world);
+    phases.convergedMs = yield* this.#recover();
+    phases.enter('auditing');
     const traffic = this.#traffic;
     const unread = new Set(traffic.histories.filter(({ isJudged }) => isJudged));
     yield this.#eventually('N4', () => {

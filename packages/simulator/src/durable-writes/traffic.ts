@@ -2,10 +2,10 @@
 // No partition separates them from a node, and they often ask any node that claims a slot: that is how a stale read would get out.
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
-import { VirtualProcess } from '@slotmesh/memory-host';
 import { type Reply, ReplyError } from '@slotmesh/resp';
-import { Line, type LineEvents } from '../applications/line.ts';
-import { redirectionIn } from '../applications/redirections.ts';
+import type { Line } from '../applications/line.ts';
+import { redirectionIn } from '../applications/line.ts';
+import { type Connect, clientMachine } from '../applications/proxy.ts';
 import { countUp, getOrAdd } from '../collections.ts';
 import { timeouts } from '../faults/fault.ts';
 import { isInDoubt, isRefusal, textOf } from '../judge/replies.ts';
@@ -25,7 +25,6 @@ import {
 import { describe, KeyHistory, type Sending } from './key-history.ts';
 import { claimants } from './shards.ts';
 
-const CLIENTS_HOST = '10.202.0.1';
 const CLIENTS = 4;
 const READ_CHANCE = 0.35;
 const PIPELINE_CHANCE = 0.15;
@@ -61,7 +60,7 @@ export class Traffic {
   hasSlowScripts = false;
   readonly #parts: TrafficParts;
   readonly #dice: Dice;
-  readonly #machine: VirtualProcess;
+  readonly #connect: Connect;
   /** The keys of each slot that are being written. */
   readonly #current = new Map<number, KeyHistory[]>();
   /** By client and address. */
@@ -74,7 +73,7 @@ export class Traffic {
   constructor(parts: TrafficParts) {
     this.#parts = parts;
     this.#dice = parts.world.dice('traffic');
-    this.#machine = new VirtualProcess(parts.world.time);
+    this.#connect = clientMachine(parts.world);
   }
 
   /** One client sends an operation, or a few in a pipeline. */
@@ -175,14 +174,6 @@ export class Traffic {
     const history = new KeyHistory(key, slot, type, this.#parts.world.history.guarantees);
     this.histories.push(history);
     return history;
-  }
-
-  #connect(place: Place, events: LineEvents = {}): Line {
-    const { sockets } = this.#parts.world.network;
-    return new Line(
-      (handler) => sockets.connect(this.#machine, CLIENTS_HOST, place, handler),
-      events,
-    );
   }
 
   #lineTo(place: Place, client: number): Line {

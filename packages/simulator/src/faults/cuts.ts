@@ -9,19 +9,13 @@ export type CutMode = (typeof CUT_MODES)[number];
 /** The second node does not receive what the first one sends. */
 export type Route = readonly [from: SimNode, to: SimNode];
 
-/** Routes that are cut together. */
-export interface Cut {
-  readonly mode: CutMode;
-  readonly routes: readonly Route[];
-  /** The first routes, for the log. */
-  readonly name: string;
-}
-
 export function drawModes(dice: Dice): CutMode[] {
   return dice.sample(CUT_MODES, dice.between(1, CUT_MODES.length));
 }
 
-/** A cut of one of these modes; null if there is only one node. */
+type Cut = { readonly mode: CutMode; readonly routes: readonly Route[]; readonly name: string };
+
+/** A cut of one of these modes; null if there is only one node. Its name has the first routes, for the log. */
 export function drawCut({ nodes }: World, modes: readonly CutMode[], dice: Dice): Cut | null {
   if (nodes.length < 2) return null;
   const mode = dice.pick(modes);
@@ -40,14 +34,12 @@ function routesOfMode(mode: CutMode, nodes: readonly SimNode[], dice: Dice): Rou
     case 'bridge':
       // The first node reaches both sides, which do not reach each other.
       return apart(nodes.slice(1, 1 + half), nodes.slice(1 + half));
-    case 'ring': {
+    case 'ring':
       // Each node reaches only its two neighbours.
-      const places = new Map(nodes.map((node, i) => [node, i]));
       return routesOf(nodes).filter(([from, to]) => {
-        const distance = Math.abs((places.get(from) ?? 0) - (places.get(to) ?? 0));
+        const distance = Math.abs(nodes.indexOf(from) - nodes.indexOf(to));
         return distance > 1 && distance < nodes.length - 1;
       });
-    }
     case 'oneWay': {
       const group = nodes.slice(0, dice.between(1, half));
       const rest = nodes.slice(group.length);

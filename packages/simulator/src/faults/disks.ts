@@ -1,6 +1,6 @@
 // Faults of disks, and of what is stored on them.
 
-import { type DiskFaultOptions, SOUND_DISK } from '../disk/node-disk.ts';
+import { type DiskFaultOptions, type NodeDisk, SOUND_DISK } from '../disk/node-disk.ts';
 import { flipBit, resized } from '../disk/sector-file.ts';
 import type { Dice } from '../random.ts';
 import { NODES_FILE, type SimNode } from '../world/contract.ts';
@@ -16,12 +16,16 @@ function troubleDisks(nodes: readonly SimNode[], trouble: Partial<DiskFaultOptio
   return () => change(Object.fromEntries(names.map((name) => [name, SOUND_DISK[name]])));
 }
 
-/** Repairs the disks, and restarts processes that have ended because of them. */
-function revive(nodes: readonly SimNode[]): void {
-  for (const node of nodes) {
-    node.disk.faults.isBroken = false;
-    node.start();
-  }
+/** Ends trouble after a while, and restarts processes that have ended because of it. */
+function untilRepaired(nodes: readonly SimNode[], dice: Dice, repair: (disk: NodeDisk) => void) {
+  const undo = (): void => {
+    for (const { disk } of nodes) repair(disk);
+    for (const node of nodes) {
+      node.disk.faults.isBroken = false;
+      node.start();
+    }
+  };
+  return { forMs: dice.logarithmic(100, 20_000), undo };
 }
 
 export const DISK_FAULTS: readonly Fault[] = [
@@ -65,14 +69,7 @@ export const DISK_FAULTS: readonly Fault[] = [
       stickyChance: dice.fraction(),
       nodesMax: dice.between(1, 4),
     }),
-    strikeAll(nodes, options, dice) {
-      const repair = troubleDisks(nodes, options);
-      const undo = (): void => {
-        repair();
-        revive(nodes);
-      };
-      return { forMs: dice.logarithmic(100, 20_000), undo };
-    },
+    strikeAll: (nodes, options, dice) => untilRepaired(nodes, dice, troubleDisks(nodes, options)),
   }),
 
   // A few bytes still fit, so a write fails with ENOSPC in the middle of a file (valkey#1032).
@@ -87,11 +84,7 @@ export const DISK_FAULTS: readonly Fault[] = [
     }),
     strikeAll(nodes, { freeBytesMax }, dice) {
       for (const { disk } of nodes) disk.fill(dice.below(freeBytesMax + 1));
-      const undo = (): void => {
-        for (const { disk } of nodes) disk.files.capacityBytes = Number.POSITIVE_INFINITY;
-        revive(nodes);
-      };
-      return { forMs: dice.logarithmic(100, 20_000), undo };
+      return untilRepaired(nodes, dice, (disk) => disk.fill(Number.POSITIVE_INFINITY));
     },
   }),
 
@@ -104,11 +97,9 @@ export const DISK_FAULTS: readonly Fault[] = [
     draw: (dice) => ({ nodesMax: dice.between(1, 4) }),
     strikeAll(nodes, _options, dice) {
       for (const { disk } of nodes) disk.faults.isReadOnly = true;
-      const undo = (): void => {
-        for (const { disk } of nodes) disk.faults.isReadOnly = false;
-        revive(nodes);
-      };
-      return { forMs: dice.logarithmic(100, 20_000), undo };
+      return untilRepaired(nodes, dice, ({ faults }) =>
+        Object.assign(faults, { isReadOnly: false }),
+      );
     },
   }),
 

@@ -13,6 +13,7 @@ import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { newNodeId } from '@slotmesh/memory-host';
 import { flipBit } from '../disk/sector-file.ts';
 import type { Dice } from '../random.ts';
+import { ownSlots } from '../tables.ts';
 import type { SimNode, World } from '../world/contract.ts';
 
 /** The receiver of a forged message, and the node in whose place it is sent. */
@@ -31,21 +32,14 @@ const KINDS: readonly BusMessage['kind'][] = [
   ...(['manualFailoverStart', 'module', 'unknown'] as const),
 ];
 
-/** The message as bytes; null if it cannot be encoded. */
-export function encoded(message: BusMessage): Uint8Array | null {
-  try {
-    return encodeBusMessage(message);
-  } catch (error) {
-    if (error instanceof BusEncodeError) return null;
-    throw error;
-  }
-}
-
 /** Up to `max` forged messages, as bytes. */
 export function* forgedBytes(victims: Victims, max: number): Generator<Uint8Array> {
   for (let left = victims.dice.between(1, max); left > 0; left--) {
-    const bytes = encoded(forgedMessage(victims));
-    if (bytes !== null) yield bytes;
+    try {
+      yield encodeBusMessage(forgedMessage(victims));
+    } catch (error) {
+      if (!(error instanceof BusEncodeError)) throw error;
+    }
   }
 }
 
@@ -54,11 +48,13 @@ export function forgedMessage(victims: Victims): BusMessage {
   const { dice } = victims;
   const header = forgedHeader(victims);
   const kind = dice.pick(KINDS);
+  const many = <T>(most: number, make: (victims: Victims) => T): T[] =>
+    Array.from({ length: dice.chance(0.5) ? 0 : dice.between(1, most) }, () => make(victims));
   switch (kind) {
     case 'ping':
     case 'pong':
     case 'meet':
-      return { kind, header, ...forgedGossip(victims) };
+      return { kind, header, gossip: many(20, forgedEntry), extensions: many(4, forgedExtension) };
     case 'fail':
       return { kind, header, node: anyId(victims) };
     case 'update': {
@@ -97,20 +93,6 @@ function forgedHeader(victims: Victims): BusHeader {
     flags: dice.chance(0.5) ? 1 : dice.below(0x1_0000),
     clusterState: dice.pick(['ok', 'fail']),
     messageFlags: dice.chance(0.8) ? MessageFlag.extensionData : dice.below(256),
-  };
-}
-
-function forgedGossip(victims: Victims): {
-  gossip: readonly GossipEntry[];
-  extensions: readonly PingExtension[];
-} {
-  const { dice } = victims;
-  const many = (most: number): undefined[] => {
-    return Array.from({ length: dice.chance(0.5) ? 0 : dice.between(1, most) });
-  };
-  return {
-    gossip: many(20).map(() => forgedEntry(victims)),
-    extensions: many(4).map(() => forgedExtension(victims)),
   };
 }
 
@@ -159,7 +141,7 @@ function anyEpoch({ dice, receiver: { topology } }: Victims): number {
 }
 
 function anySlots({ dice, receiver, peer }: Victims): SlotSet {
-  const [own, others] = [receiver, peer].map(({ topology }) => topology.slotsOf(topology.self));
+  const [own, others] = [receiver, peer].map(ownSlots);
   const choice = dice.below(5);
   if (choice < 4) return [SlotSet.EMPTY, SlotSet.ALL, own, others][choice];
   const start = dice.below(SLOT_COUNT);
@@ -168,7 +150,13 @@ function anySlots({ dice, receiver, peer }: Victims): SlotSet {
 
 function anyHost({ world, dice }: Victims): string {
   const hosts = [
-    ...['', '0.0.0.0', '127.0.0.1', '255.255.255.255', '::1', '10.9.9.9', 'not-an-address'],
+    '',
+    '0.0.0.0',
+    '127.0.0.1',
+    '255.255.255.255',
+    '::1',
+    '10.9.9.9',
+    'not-an-address',
   ];
   return dice.chance(0.5) ? dice.pick(world.nodes).place.host : dice.pick(hosts);
 }

@@ -1,9 +1,10 @@
 // Faults of the network. What is held arrives later, as with TCP; only `lossy` loses messages of an open connection.
 
+import { Timers } from '../story.ts';
 import type { Connection, Told } from '../world/contract.ts';
-import { drawCut, drawModes, holdRoutes, type Route, routesOf } from './cuts.ts';
+import { drawCut, drawModes, holdRoutes, routesOf } from './cuts.ts';
 import { type Fault, fault, timeouts } from './fault.ts';
-import { slowReading } from './replication.ts';
+import { cutting, slowReading } from './replication.ts';
 
 const nameOf = ({ from, to }: Pick<Connection, 'from' | 'to'>): string =>
   `${from.index}>${to.index}`;
@@ -61,18 +62,10 @@ export const NETWORK_FAULTS: readonly Fault[] = [
     },
   }),
 
-  fault({
+  cutting('all', {
     name: 'partition',
     title: 'nodes cannot reach each other: one alone, halves, a bridge, a ring, one way only',
-    everyMs: { min: 2000, max: 60_000 },
-    draw: (dice) => ({ modes: drawModes(dice), timeoutsMax: dice.logarithmic(0.5, 5) }),
-    strike(world, { modes, timeoutsMax }, dice) {
-      const cut = drawCut(world, modes, dice);
-      if (cut === null) return null;
-      const undo = holdRoutes(world.network, cut.routes);
-      const forMs = timeouts(world, dice, 0.05, timeoutsMax);
-      return { what: `${cut.mode} ${cut.name}`, forMs, undo };
-    },
+    timeoutsMax: 5,
   }),
 
   // Connections are never gone for long enough to be noticed, nor there for long enough to be useful.
@@ -89,25 +82,18 @@ export const NETWORK_FAULTS: readonly Fault[] = [
       const cut = drawCut(world, modes, dice);
       if (cut === null) return null;
       const periodMs = periodTimeouts * world.options.cluster.nodeTimeoutMs;
-      let isOver = false;
-      let release: (() => void) | null = null;
+      const timers = new Timers(world);
+      let release: (() => void) | undefined;
       const flap = (): void => {
-        if (isOver) return;
-        if (release === null) release = holdRoutes(world.network, cut.routes);
-        else {
-          release();
-          release = null;
-        }
-        world.after(periodMs, flap);
+        release?.();
+        release = release ? undefined : timers.atStop(holdRoutes(world.network, cut.routes));
+        timers.after(periodMs, flap);
       };
       flap();
       return {
         what: `${cut.mode} ${cut.name} each ${Math.round(periodMs)} ms`,
         forMs: dice.between(1, changesMax) * periodMs,
-        undo: () => {
-          isOver = true;
-          release?.();
-        },
+        undo: timers.stop,
       };
     },
   }),
@@ -127,29 +113,15 @@ export const NETWORK_FAULTS: readonly Fault[] = [
       if (routes.length === 0) return null;
       const stopped = dice.sample(routes, dice.between(1, Math.ceil(routes.length * shareMax)));
       const forMs = timeouts(world, dice, 0.05, timeoutsMax);
-      const held = new Map<Route, () => void>();
-      let isOver = false;
-      const later = (run: () => void): void => {
-        world.after(dice.fraction() * forMs, () => {
-          if (!isOver) run();
-        });
-      };
+      const timers = new Timers(world);
+      const later = (run: () => void): void => timers.after(dice.fraction() * forMs, run);
       for (const route of stopped) {
-        later(() => {
-          held.set(route, holdRoutes(world.network, [route]));
-          later(() => {
-            held.get(route)?.();
-            held.delete(route);
-          });
-        });
+        later(() => later(timers.atStop(holdRoutes(world.network, [route]))));
       }
       return {
         what: `${stopped.length} of ${routes.length} routes within ${Math.round(forMs)} ms`,
         forMs: 2 * forMs + 1,
-        undo: () => {
-          isOver = true;
-          for (const release of held.values()) release();
-        },
+        undo: timers.stop,
       };
     },
   }),

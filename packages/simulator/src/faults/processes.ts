@@ -1,7 +1,9 @@
 // Processes that end, stall, or run with other options, and their clocks.
 
 import { UNIX_START_MS } from '@slotmesh/memory-host';
+import { anyOf } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
+import { Timers } from '../story.ts';
 import type { SimNode } from '../world/contract.ts';
 import {
   allNodes,
@@ -58,29 +60,23 @@ export const PROCESS_FAULTS: readonly Fault[] = [
       pauseMs: dice.logarithmic(1, 2000),
     }),
     strike(world, { livesMax, lifeMs, pauseMs }, dice) {
-      const up = world.upNodes();
-      if (up.length === 0) return null;
-      const node = dice.pick(up);
+      const node = anyOf(world.upNodes(), dice);
+      if (node === null) return null;
       const lives = dice.between(1, livesMax);
       let left = lives;
-      let isOver = false;
+      const timers = new Timers(world);
       const die = (): void => {
-        if (isOver) return;
         node.stop('killed', dice);
-        world.after(dice.exponential(pauseMs), live);
+        timers.after(dice.exponential(pauseMs), live);
       };
       const live = (): void => {
-        if (isOver) return;
         node.start();
-        if (left-- > 0) world.after(dice.exponential(lifeMs), die);
+        if (left-- > 0) timers.after(dice.exponential(lifeMs), die);
       };
       die();
-      const undo = (): void => {
-        isOver = true;
-        node.start();
-      };
+      timers.atStop(() => node.start());
       const forMs = 2 * lives * (lifeMs + pauseMs) + pauseMs;
-      return { what: `${node.index}, ${lives} times`, forMs, undo };
+      return { what: `${node.index}, ${lives} times`, forMs, undo: timers.stop };
     },
   }),
 
@@ -94,9 +90,8 @@ export const PROCESS_FAULTS: readonly Fault[] = [
       restartMsMax: dice.logarithmic(1, 3000),
     }),
     strike(world, { timeoutsMax, restartMsMax }, dice) {
-      const live = world.liveNodes();
-      if (live.length === 0) return null;
-      const node = dice.pick(live);
+      const node = anyOf(world.liveNodes(), dice);
+      if (node === null) return null;
       const { life } = node;
       node.pause();
       const undo = (): void => {
@@ -138,20 +133,15 @@ export const PROCESS_FAULTS: readonly Fault[] = [
     begin(world, { nodesMax, everyMs, timeoutsMax }, dice) {
       const nodes = dice.sample(world.nodes, dice.between(1, nodesMax));
       const longestMs = Math.max(STALL_MS_MIN, timeoutsMax * world.options.cluster.nodeTimeoutMs);
-      let isOver = false;
-      const next = (node: SimNode): void => {
-        world.after(dice.exponential(everyMs), () => {
-          if (isOver) return;
+      const timers = new Timers(world);
+      const pauseMs = (): number => dice.exponential(everyMs);
+      for (const node of nodes) {
+        timers.repeat(pauseMs, () => {
           const forMs = dice.logarithmic(STALL_MS_MIN, longestMs);
           if (node.isUp) world.after(forMs, pauseAll([node]));
-          next(node);
         });
-      };
-      for (const node of nodes) next(node);
-      const undo = (): void => {
-        isOver = true;
-      };
-      return { what: `${namesOf(nodes)} now and then`, undo };
+      }
+      return { what: `${namesOf(nodes)} now and then`, undo: timers.stop };
     },
   }),
 

@@ -6,17 +6,10 @@ import { type Fault, fault, groupFault, startAll, timeouts, upNodes } from './fa
 
 export const REPLICATION_FAULTS: readonly Fault[] = [
   // No node is suspected, and replicas fall behind.
-  fault({
+  cutting('replication', {
     name: 'replication-cut',
     title: 'nodes do not reach each other to replicate, while the bus goes on',
-    everyMs: { min: 2000, max: 60_000 },
-    draw: (dice) => ({ modes: drawModes(dice), timeoutsMax: dice.logarithmic(0.5, 10) }),
-    strike(world, { modes, timeoutsMax }, dice) {
-      const cut = drawCut(world, modes, dice);
-      if (cut === null) return null;
-      const undo = holdRoutes(world.network, cut.routes, 'replication');
-      return { what: cut.name, forMs: timeouts(world, dice, 0.05, timeoutsMax), undo };
-    },
+    timeoutsMax: 10,
   }),
 
   // The stream piles up at the primary until a limit ends it. A snapshot may take longer than the backlog lasts (redis#13517).
@@ -46,11 +39,28 @@ export const REPLICATION_FAULTS: readonly Fault[] = [
   }),
 ];
 
+type Row = Pick<Fault, 'name' | 'title'> & { readonly timeoutsMax: number };
+
+/** Routes that deliver nothing for a while. */
+export function cutting(traffic: Traffic, row: Row): Fault {
+  return fault({
+    ...{ name: row.name, title: row.title, everyMs: { min: 2000, max: 60_000 } },
+    draw: (dice) => ({
+      modes: drawModes(dice),
+      timeoutsMax: dice.logarithmic(0.5, row.timeoutsMax),
+    }),
+    strike(world, { modes, timeoutsMax }, dice) {
+      const cut = drawCut(world, modes, dice);
+      if (cut === null) return null;
+      const undo = holdRoutes(world.network, cut.routes, traffic);
+      const what = traffic === 'all' ? `${cut.mode} ${cut.name}` : cut.name;
+      return { what, forMs: timeouts(world, dice, 0.05, timeoutsMax), undo };
+    },
+  });
+}
+
 /** A node that reads more slowly than it is sent. */
-export function slowReading(
-  traffic: Traffic,
-  row: { readonly name: string; readonly title: string; readonly timeoutsMax: number },
-): Fault {
+export function slowReading(traffic: Traffic, row: Row): Fault {
   const unit = traffic === 'all' ? 'message' : 'KiB';
   return fault({
     ...{ name: row.name, title: row.title, everyMs: { min: 2000, max: 60_000 } },

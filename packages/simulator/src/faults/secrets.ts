@@ -6,6 +6,7 @@ import { encodeCommands, latin1 } from '@slotmesh/resp';
 import { NO_NODE } from '@slotmesh/topology';
 import { InvariantError } from '../invariants/invariant.ts';
 import type { Dice } from '../random.ts';
+import { Timers } from '../story.ts';
 import { ClusterWorld } from '../world/cluster-world.ts';
 import { BUS_PORT_OFFSET, type SimNode, type Words, type World } from '../world/contract.ts';
 import { secretOf } from '../world/secrets.ts';
@@ -37,22 +38,19 @@ export const SECRET_FAULTS: readonly Fault[] = [
       outsider.setSecrets([]);
       outsider.start();
       outsider.send([['CLUSTER', 'ADDSLOTSRANGE', '0', String(SLOT_COUNT - 1)]]);
-      let isOver = false;
+      const timers = new Timers(world);
       const meet = (): void => {
         for (const node of world.upNodes()) {
           if (node.topology.find(outsider.id) === NO_NODE) continue;
           throw breach(node, 'knows a node without the secret');
         }
-        if (isOver) return;
+        if (timers.isStopped) return;
         const { host, port } = dice.pick(world.nodes).place;
         if (outsider.isUp) outsider.send([['CLUSTER', 'MEET', host, String(port)]]);
         world.after(dice.exponential(world.options.cluster.nodeTimeoutMs), meet);
       };
       meet();
-      const undo = (): void => {
-        isOver = true;
-      };
-      return { what: `stranger ${outsider.index} has no secret`, undo };
+      return { what: `stranger ${outsider.index} has no secret`, undo: timers.stop };
     },
     strike(world, _options, dice) {
       if (!hasSecret(world) || world.upNodes().length === 0) return null;

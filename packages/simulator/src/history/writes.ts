@@ -224,8 +224,8 @@ export class Writes implements Observer {
    * for the same reasons as its own.
    */
   #take(node: SimNode, slots: SlotSet): void {
-    const { nowMs } = this.#world;
     const { position, life, clockMs } = node;
+    const here = { node, life, clockMs, position, atMs: this.#world.nowMs };
     this.#rootsOf(node).add(this.#evidence.streams.rootOf(position));
     for (const slot of slots) {
       this.#owners.set(slot, node);
@@ -233,22 +233,10 @@ export class Writes implements Observer {
       const writes = this.of(slot);
       if (writes.length === 0) continue;
       const moved = writes.map((write): Write => {
-        if (hasHappened(node, write)) {
-          return {
-            ...write,
-            node,
-            life,
-            clockMs,
-            position,
-            atMs: nowMs,
-            covered: null,
-            lost: null,
-          };
-        }
+        if (hasHappened(node, write)) return { ...write, ...here, covered: null, lost: null };
         const isExplained = write.lost !== null || this.#isRemoved(write);
         if (!isExplained && !this.#evidence.contestedSlots.has(slot)) {
-          const name = `the write of ${write.value} to slot ${slot}, acknowledged by node ${write.node.index}`;
-          this.#fault ??= `${name}, has not moved to node ${node.index}`;
+          this.#fault ??= `${nameOf(write)}, has not moved to node ${node.index}`;
         }
         return write;
       });
@@ -371,16 +359,15 @@ export class Writes implements Observer {
     const isOrdered = mode === 'takeover' || mode === 'force';
     if (isOrdered || this.#evidence.contestedSlots.has(write.slot)) return 'admin';
     if (this.#misled.has(node)) return 'misled';
-    const name = `the write of ${write.value} to slot ${write.slot}, acknowledged by node ${write.node.index}`;
-    const at = `at ${write.position.offset}`;
+    const name = `${nameOf(write)} at ${write.position.offset}`;
     if (isForeign) {
-      this.#fault ??= `${name} ${at}, is lost: node ${node.index} was elected with data of another shard, or none`;
+      this.#fault ??= `${name}, is lost: node ${node.index} was elected with data of another shard, or none`;
     }
     if (write.covered?.get(node) === node.life) {
-      this.#fault ??= `${name} ${at}, is lost, though WAIT counted node ${node.index}, which was elected`;
+      this.#fault ??= `${name}, is lost, though WAIT counted node ${node.index}, which was elected`;
     }
     if (mode === 'graceful' && this.#precedesHandover(write)) {
-      this.#fault ??= `${name} ${at}, is lost in a handover to node ${node.index} at ${node.position.offset}`;
+      this.#fault ??= `${name}, is lost in a handover to node ${node.index} at ${node.position.offset}`;
     }
     return this.#isOfMinority(write) ? 'minority' : 'async';
   }
@@ -398,4 +385,8 @@ export class Writes implements Observer {
     if (!node.isUp || node.life !== life) return false;
     return this.#evidence.lease.lackOfMajority(node, clockMs) !== null;
   }
+}
+
+function nameOf({ value, slot, node }: Write): string {
+  return `the write of ${value} to slot ${slot}, acknowledged by node ${node.index}`;
 }

@@ -16,6 +16,7 @@ import {
 } from '../tables.ts';
 import type { Change, Position, SimNode, World } from '../world/contract.ts';
 import type { Invariant, Verdict } from './invariant.ts';
+import { firstFault } from './invariant.ts';
 
 /** The greatest ratio of two clocks that both deviate by a percent. */
 const RATES_MAX = 1.01 / 0.99;
@@ -183,23 +184,20 @@ export const CLIENT_RULES: readonly Invariant[] = [
     source: 'cluster specification, "MOVED Redirection"; redis#3776',
     assumes: ['disk', 'bus'],
     watch: (world) => ({
-      tableChanged(node) {
-        const { contestedSlots, tally } = world.history;
-        for (const slot of node.isPaused ? [] : someSlots(node)) {
-          const verdict = firstCircle(world, node, [slot], STEPS_MAX);
-          if (verdict === null) continue;
-          if (!contestedSlots.has(slot)) return verdict;
-          tally.excuse('C8', 'contested-slot');
-        }
-        return null;
-      },
-      atRest() {
-        for (const node of world.nodes) {
-          const verdict = firstCircle(world, node, someSlots(node), STEPS_AT_REST_MAX);
-          if (verdict !== null) return verdict;
-        }
-        return null;
-      },
+      tableChanged: (node) =>
+        firstFault(node.isPaused ? [] : someSlots(node), (slot) => {
+          const { contestedSlots, tally } = world.history;
+          const verdict = circle(world, node, slot, STEPS_MAX);
+          return verdict && contestedSlots.has(slot)
+            ? tally.excuse('C8', 'contested-slot')
+            : verdict;
+        }),
+      atRest: () =>
+        firstFault(world.nodes, (node) => {
+          return firstFault(someSlots(node), (slot) =>
+            circle(world, node, slot, STEPS_AT_REST_MAX),
+          );
+        }),
     }),
   },
 
@@ -428,19 +426,11 @@ function endsOf(slots: SlotSet): readonly number[] {
   });
 }
 
-/** Follows the redirections of slots. Returns the first path that does not end. */
-function firstCircle(
-  world: World,
-  first: SimNode,
-  slots: readonly number[],
-  stepsMax: number,
-): Verdict {
-  for (const slot of slots) {
-    const { path } = follow(world, first, { slot, stepsMax });
-    if (path.length <= stepsMax + 1) continue;
-    return `slot ${slot} leads from node to node: ${path.map(({ index }) => index).join(' > ')}`;
-  }
-  return null;
+/** Follows the redirections of a slot. Returns the path if it does not end. */
+function circle(world: World, first: SimNode, slot: number, stepsMax: number): Verdict {
+  const { path } = follow(world, first, { slot, stepsMax });
+  if (path.length <= stepsMax + 1) return null;
+  return `slot ${slot} leads from node to node: ${path.map(({ index }) => index).join(' > ')}`;
 }
 
 interface Reading {

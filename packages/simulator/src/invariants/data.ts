@@ -3,8 +3,17 @@
 import { type BusHeader, NodeFlag } from '@slotmesh/cluster-bus';
 import { NO_NODE, StatusBit } from '@slotmesh/topology';
 import { countUp, getOrAdd } from '../collections.ts';
+import { positionText } from '../event-log.ts';
 import type { Write } from '../history/writes.ts';
-import { hasHappened, idOfPrimary, isPrimary, knows, ownerOf, ownSlots } from '../tables.ts';
+import {
+  hasHappened,
+  idOfPrimary,
+  isPrimary,
+  isVoter,
+  knows,
+  ownerOf,
+  ownSlots,
+} from '../tables.ts';
 import type { Position, SimNode, World } from '../world/contract.ts';
 import type { Invariant, Verdict } from './invariant.ts';
 
@@ -81,7 +90,7 @@ export const DATA_RULES: readonly Invariant[] = [
         // Without a backlog, writes are in no history.
         if (position === null || node.replication.savedHistory() === null) return null;
         if (streams.agrees(position, node.data.digest)) return null;
-        return `has other data at ${nameOf(position)} than another node before it`;
+        return `has other data at ${positionText(position)} than another node before it`;
       };
       return {
         wrote: judge,
@@ -90,7 +99,7 @@ export const DATA_RULES: readonly Invariant[] = [
         streamReceived(_node, position, bytes) {
           const offset = streams.compare(position, bytes);
           if (offset === null) return null;
-          const at = nameOf({ ...position, offset });
+          const at = positionText({ ...position, offset });
           return `receives another byte at ${at} than another node before it`;
         },
       };
@@ -255,7 +264,7 @@ export const DATA_RULES: readonly Invariant[] = [
           if (wait === undefined || node.core.hasSteppedDown || !isPrimary(node)) return null;
           waiting.delete(node);
           // Without slots there is nothing that a replica could take over.
-          if (!node.topology.isVoter(node.topology.self)) return null;
+          if (!isVoter(node)) return null;
           const leftMs = wait.untilMs - node.clockMs;
           if (leftMs > 0) return `gives up ${leftMs} ms too early, without the data that it had`;
           const heir = heirOf(world, node, wait);
@@ -269,10 +278,6 @@ export const DATA_RULES: readonly Invariant[] = [
     },
   },
 ];
-
-function nameOf({ id, offset }: Position): string {
-  return `${id.slice(0, 8)}:${offset}`;
-}
 
 /** The first replica whose data differ from those of its primary, and why. `isThorough` compares groups of streams as well. */
 export function replicationGap({ nodes }: Pick<World, 'nodes'>, isThorough = false): Verdict {

@@ -2,7 +2,7 @@
 // new checks, which may keep a state.
 
 import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
-import { getOrAdd } from '../collections.ts';
+import { getOrAdd, PerNode } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import type { Assumption } from '../options.ts';
 import type { Observer, SimNode } from '../world/contract.ts';
@@ -45,6 +45,15 @@ export function isHardReset(command: OperatorCommand, { ok }: OperatorOutcome): 
   return ok && command.kind === 'reset' && command.hard;
 }
 
+/** The first verdict that says what is wrong with an item. */
+export function firstFault<T>(items: Iterable<T>, check: (item: T) => Verdict | false): Verdict {
+  for (const item of items) {
+    const verdict = check(item);
+    if (verdict) return verdict;
+  }
+  return null;
+}
+
 /** A rule was broken. */
 export class InvariantError extends Error {
   override readonly name = 'InvariantError';
@@ -67,13 +76,6 @@ interface Check {
   readonly ask: (...event: unknown[]) => unknown;
 }
 
-/** The last scan of the table of a node. */
-interface Scan {
-  topology: object | null;
-  revision: number;
-  atMs: number;
-}
-
 /** Hot path: runs the checks of all invariants. A check that fails throws an {@link InvariantError}, which ends the run. */
 export class Monitor {
   /** Passes the events of the world to the checks. */
@@ -81,7 +83,8 @@ export class Monitor {
   readonly #world: RecordedWorld;
   readonly #tableChanged: readonly Check[];
   readonly #atRest: readonly Check[];
-  readonly #scans = new Map<SimNode, Scan>();
+  /** The last scan of the table of each node. */
+  readonly #scans = new PerNode<{ topology: object; revision: number; atMs: number }>();
 
   constructor(world: RecordedWorld, invariants: readonly Invariant[]) {
     this.#world = world;
@@ -113,16 +116,16 @@ export class Monitor {
   }
 
   #scanIfDue(node: SimNode): void {
-    const scan = this.#scanOf(node);
+    const scan = this.#scans.get(node);
     const { topology } = node;
-    if (scan.revision === topology.revision && scan.topology === topology) return;
-    if (this.#world.nowMs - scan.atMs >= SCAN_EVERY_MS) this.#scanTable(node, scan);
+    if (scan?.revision === topology.revision && scan.topology === topology) return;
+    if (!scan || this.#world.nowMs - scan.atMs >= SCAN_EVERY_MS) this.#scanTable(node);
   }
 
   /** Scans everything of every node. */
   scanAll(): void {
     for (const node of this.#world.upNodes()) {
-      this.#scanTable(node, this.#scanOf(node));
+      this.#scanTable(node);
       node.core.invariants();
     }
   }
@@ -133,16 +136,10 @@ export class Monitor {
     judge(this.#atRest, null);
   }
 
-  #scanTable(node: SimNode, scan: Scan): void {
-    scan.topology = node.topology;
-    scan.revision = node.topology.revision;
-    scan.atMs = this.#world.nowMs;
+  #scanTable(node: SimNode): void {
+    const { topology } = node;
+    this.#scans.set(node, { topology, revision: topology.revision, atMs: this.#world.nowMs });
     judge(this.#tableChanged, node);
-  }
-
-  #scanOf(node: SimNode): Scan {
-    const never = { topology: null, revision: -1, atMs: Number.NEGATIVE_INFINITY };
-    return getOrAdd(this.#scans, node, () => never);
   }
 }
 

@@ -8,7 +8,7 @@
 // Only messages of the workload `publishes` are checked, because each of them is unique. The list of safety rules has no rule for published
 // messages, so B1 is a name of its own.
 
-import { knows } from '../tables.ts';
+import { isOfSameShard, knows } from '../tables.ts';
 import { numberOf } from '../workloads.ts';
 import type { Connection, SimNode } from '../world/contract.ts';
 import type { Invariant, Verdict } from './invariant.ts';
@@ -95,11 +95,8 @@ export const publishArrivesOnce: Invariant = {
 
 /** By the table of the first node. A primary that was replaced may keep the id of the shard without following its successor. */
 function areOneShard(one: SimNode, other: SimNode): boolean {
-  if (!knows(one, other)) return false;
-  const { topology } = one;
-  const shardId = topology.shardIdOf(topology.self);
-  const isSameId = shardId !== '' && topology.shardIdOf(topology.find(other.id)) === shardId;
-  return isSameId || serveOneSlots(one, other);
+  const hasShardId = one.topology.shardIdOf(one.topology.self) !== '';
+  return (hasShardId && isOfSameShard(one, other)) || serveOneSlots(one, other);
 }
 
 /** By the table of the first node: a primary and its replicas serve the same slots. */

@@ -1,23 +1,23 @@
 // The end of a run that is judged by its clients. Everything has healed and no application writes any more, so every answer is certain.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
-import type { CachingClient } from '../applications/caching-client.ts';
 import { LedgerClient } from '../applications/ledger-client.ts';
 import type { Commands } from '../applications/line.ts';
+import { PROXY } from '../applications/proxy.ts';
 import type { Subscriber } from '../applications/subscriber.ts';
 import type { Surroundings } from '../applications/surroundings.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import { slowest } from '../liveness/bounds.ts';
 import type { Wait } from '../liveness/drill.ts';
+import { isLive } from '../operators/operator.ts';
+import type { Story } from '../story.ts';
 import { ownerOf } from '../tables.ts';
+import { readsOf } from '../workload/catalog.ts';
 import { describeOperation, isBlocking, type Operation, single } from '../workload/operation.ts';
-import { readsOf } from '../workload/whole-reads.ts';
 import type { Place, SimNode } from '../world/contract.ts';
 import { probeReplicas } from './probes.ts';
 import { textOf } from './replies.ts';
 import type { ClientViewRule } from './rules.ts';
-
-export type Story<Result = void> = Generator<Wait, Result>;
 
 /** Waits until a rule holds. The proxy may first have to notice a dead connection. */
 export function eventually(parts: Surroundings, rule: ClientViewRule, ask: () => Verdict): Wait {
@@ -42,13 +42,13 @@ export function* ask(parts: Surroundings, to: Place, commands: Commands): Story<
 
 /** Reads every key: at its node, or through the proxy and at the replicas. */
 export function* auditData(parts: Surroundings, isProxied: boolean): Story {
-  const { world, slots, model, ledger, proxy } = parts;
+  const { world, slots, model, ledger } = parts;
   const client = new LedgerClient(parts, { isProxied, protocol: 2 }, world.dice('audit'));
   const reads = slots.flatMap(({ keys: { slot, all } }) => {
     return all.flatMap((key) => readsOf(key, model.typeOf(key))).map((step) => single(slot, step));
   });
   // The same read of a client that has left may still be in flight.
-  const isTellable = (read: Operation): boolean => !isProxied || ledger.canTell(proxy.host, read);
+  const isTellable = (read: Operation): boolean => !isProxied || ledger.canTell(PROXY.host, read);
   const unread = new Set(reads);
   const inFlight = new Set<Operation>();
   yield eventually(parts, 'C19', () => {
@@ -96,10 +96,6 @@ export function blockedClient({ world }: Surroundings): Verdict {
   return null;
 }
 
-export function* auditCaches(parts: Surroundings, caches: readonly CachingClient[]): Story {
-  for (const cache of caches) yield eventually(parts, 'C15', () => cache.staleEntry());
-}
-
 /** Publishes on each channel until its subscribers have a message. A subscription that the proxy is just making anew may miss one. */
 export function* auditSubscribers(parts: Surroundings, subscribers: readonly Subscriber[]): Story {
   for (const subscriber of subscribers) {
@@ -121,7 +117,7 @@ export const NEWS = 'news';
 export function publishAll({ world, slots }: Surroundings): void {
   const message = `message ${world.events}`;
   const send = (node: SimNode | undefined, words: readonly string[]): void => {
-    if (node?.isUp && !node.isPaused) node.send([[...words, message]]);
+    if (node && isLive(node)) node.send([[...words, message]]);
   };
   send(world.nodes[world.events % world.nodes.length], ['PUBLISH', NEWS]);
   for (const { keys } of slots) send(ownerOf(world, keys.slot), ['SPUBLISH', keys.channel]);

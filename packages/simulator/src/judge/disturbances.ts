@@ -4,11 +4,10 @@
 
 import type { ClusterNotice, OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { UNIX_START_MS } from '@slotmesh/memory-host';
-import { NO_NODE } from '@slotmesh/topology';
 import type { ExemptionName } from '../history/exemptions.ts';
 import { isLive } from '../operators/operator.ts';
-import { isOpen, isPrimary, slotsTaken } from '../tables.ts';
-import type { Observer, SimNode, World } from '../world/contract.ts';
+import { idAt, isOpen, isPrimary, owns, slotsTaken } from '../tables.ts';
+import type { Observer, Position, SimNode, World } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { SlotModel } from './slot-model.ts';
 
@@ -24,7 +23,12 @@ export class Disturbances implements Observer {
     this.#slots = slots;
   }
 
+  wrote(node: SimNode, position: Position): void {
+    for (const model of this.#slots) model.wrote(node, position);
+  }
+
   stopped(node: SimNode): void {
+    for (const model of this.#slots) model.stopped(node);
     this.#caughtUp.delete(node);
     this.#forced.delete(node);
     if (isPrimary(node)) this.#disturb(node, 'durability');
@@ -60,14 +64,13 @@ export class Disturbances implements Observer {
     }
   }
 
-  executed(node: SimNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
+  executed(node: SimulatedNode, command: OperatorCommand, { ok }: OperatorOutcome): void {
     const wallMs = UNIX_START_MS + this.#world.nowMs;
     const taken = slotsTaken(node, command);
     for (const model of ok ? this.#slots : []) {
-      if (taken.has(model.keys.slot)) model.taken(node as SimulatedNode, wallMs);
+      if (taken.has(model.keys.slot)) model.taken(node, wallMs);
       // The shard may have had the slot before, and has deleted its keys since.
-      if (beginsImport(node, command, model.keys.slot))
-        model.changedAt(node as SimulatedNode, true, wallMs);
+      if (beginsImport(node, command, model.keys.slot)) model.changedAt(node, true, wallMs);
     }
     if (ok && command.kind === 'endHandover' && command.isTargetLost) {
       this.#disturb(node, 'lost-target');
@@ -98,7 +101,7 @@ export class Disturbances implements Observer {
   #isMoving(slot: number): boolean {
     const { nodes } = this.#world;
     if (nodes.some((node) => isOpen(node, slot) || node.movingSlots.has(slot))) return true;
-    return new Set(nodes.map((node) => ownerIdAt(node, slot))).size > 1;
+    return new Set(nodes.map(({ topology }) => idAt(topology, topology.ownerOf(slot)))).size > 1;
   }
 
   /** A node is about to execute a command, and the model agrees with its data. */
@@ -113,13 +116,4 @@ export class Disturbances implements Observer {
 function beginsImport(node: SimNode, command: OperatorCommand, slot: number): boolean {
   if (command.kind !== 'setSlot' || command.slot !== slot) return false;
   return command.state === 'importing' && isPrimary(node) && node.data.keysOf(slot).length === 0;
-}
-
-function owns({ topology }: SimNode, slot: number): boolean {
-  return topology.ownerOf(slot) === topology.self;
-}
-
-function ownerIdAt({ topology }: SimNode, slot: number): string {
-  const owner = topology.ownerOf(slot);
-  return owner === NO_NODE ? '' : topology.idOf(owner);
 }

@@ -1,13 +1,15 @@
 // The whole state of a key as text, read from the memory of a server. It is equal on all servers, however each of them stores the value.
 
 import { latin1 } from '@slotmesh/resp';
-import type { Server } from '@slotmesh/server';
 import { bytesOf } from '../applications/line.ts';
-
-type Keyspace = Server['keyspace'];
-type Collections = Keyspace['collections'];
-type Cell = Keyspace['databases'][number]['foundCell'];
-type StreamId = Collections['streams']['lastId'];
+import {
+  type Collections,
+  type Database,
+  eachElement,
+  findKey,
+  type Keyspace,
+  type StreamId,
+} from '../world/element-reader.ts';
 
 /** A key, also if it has expired and is not deleted yet. */
 export interface KeyState {
@@ -30,16 +32,9 @@ export interface KeyPlace {
 export function stateOf(place: KeyPlace, key: string, nowMs: number): KeyState {
   const { collections, databases } = place.keyspace;
   const database = databases[place.database];
-  const { touchOnFind } = database;
-  database.touchOnFind = false;
-  const isFound = database.find(place.slot, bytesOf(key), 0, key.length, 0);
-  database.touchOnFind = touchOnFind;
-  if (!isFound) return MISSING;
-  const { foundType, foundCell, foundExpireAtMs, foundBytes, foundStart, foundEnd } = database;
-  const parts =
-    foundType === 'string'
-      ? [latin1(foundBytes, foundStart, foundEnd)]
-      : READERS[foundType](collections, foundCell, nowMs);
+  if (!findKey(database, place.slot, bytesOf(key))) return MISSING;
+  const { foundType, foundExpireAtMs } = database;
+  const parts = partsOf(collections, database, nowMs);
   if (parts.length === 0) return MISSING;
   const expireAtMs = foundExpireAtMs < 0 ? Number.POSITIVE_INFINITY : Number(foundExpireAtMs);
   return { value: `${foundType} ${parts.join(', ')}`, expireAtMs };
@@ -55,65 +50,38 @@ export function lastIdOf(value: string): string {
   return /^stream last (\S+)/.exec(value)?.[1] ?? '0-0';
 }
 
-type Reader = (collections: Collections, cell: Cell, nowMs: number) => string[];
+function partsOf(collections: Collections, database: Database, nowMs: number): string[] {
+  const { foundType, foundBytes, foundStart, foundEnd } = database;
+  if (foundType === 'string') return [latin1(foundBytes, foundStart, foundEnd)];
+  if (foundType === 'stream') return partsOfStream(collections, database);
+  const parts: string[] = [];
+  eachElement(collections, database, (bytes, start, end, score) => {
+    parts.push(latin1(bytes, start, end) + (score === undefined ? '' : `=${score}`));
+  });
+  if (foundType !== 'hash') return foundType === 'set' ? parts.sort() : parts;
+  const { hashes } = collections;
+  return parts.sort().flatMap((field) => {
+    hashes.find(bytesOf(field), 0, field.length);
+    const { valueBytes, valueStart, valueEnd, expireAtMs } = hashes;
+    if (expireAtMs !== 0 && nowMs > expireAtMs) return [];
+    return `${field}=${latin1(valueBytes, valueStart, valueEnd)}@${expireAtMs}`;
+  });
+}
 
-const READERS: Readonly<Record<string, Reader>> = {
-  list({ list }, cell) {
-    const parts: string[] = [];
-    list.open(cell);
-    list.seek(0);
-    while (list.next()) parts.push(textOf(list.element));
-    return parts;
-  },
-
-  hash({ hashes }, cell, nowMs) {
-    const fields: string[] = [];
-    hashes.open(cell);
-    for (let more = hashes.seek(0); more; more = hashes.next()) {
-      fields.push(latin1(hashes.fieldBytes, hashes.fieldStart, hashes.fieldEnd));
+function partsOfStream({ streams }: Collections, { foundCell }: Database): string[] {
+  streams.open(foundCell);
+  const { entry, lastId, maxDeletedId, entriesAdded } = streams;
+  const parts = [`last ${idOf(lastId)} deleted ${idOf(maxDeletedId)} added ${entriesAdded}`];
+  for (let more = streams.seek(streams.firstId); more; more = streams.next()) {
+    const words = [idOf(entry.id)];
+    for (let i = entry.fieldCount; i > 0; i--) {
+      entry.nextField();
+      words.push(textOf(entry.field), textOf(entry.value));
     }
-    return fields.sort().flatMap((field) => {
-      hashes.find(bytesOf(field), 0, field.length);
-      const { valueBytes, valueStart, valueEnd, expireAtMs } = hashes;
-      if (expireAtMs !== 0 && nowMs > expireAtMs) return [];
-      return `${field}=${latin1(valueBytes, valueStart, valueEnd)}@${expireAtMs}`;
-    });
-  },
-
-  set({ sets }, cell) {
-    const parts: string[] = [];
-    sets.open(cell);
-    for (let more = sets.seek(0); more; more = sets.next()) {
-      parts.push(latin1(sets.memberBytes, sets.memberStart, sets.memberEnd));
-    }
-    return parts.sort();
-  },
-
-  zset({ sortedSets }, cell) {
-    const parts: string[] = [];
-    sortedSets.open(cell);
-    for (let more = sortedSets.seek(0); more; more = sortedSets.next()) {
-      const { memberBytes, memberStart, memberEnd, score } = sortedSets;
-      parts.push(`${latin1(memberBytes, memberStart, memberEnd)}=${score}`);
-    }
-    return parts;
-  },
-
-  stream({ streams }, cell) {
-    streams.open(cell);
-    const { entry, lastId, maxDeletedId, entriesAdded } = streams;
-    const parts = [`last ${idOf(lastId)} deleted ${idOf(maxDeletedId)} added ${entriesAdded}`];
-    for (let more = streams.seek(streams.firstId); more; more = streams.next()) {
-      const words = [idOf(entry.id)];
-      for (let i = entry.fieldCount; i > 0; i--) {
-        entry.nextField();
-        words.push(textOf(entry.field), textOf(entry.value));
-      }
-      parts.push(words.join(' '));
-    }
-    return [...parts, ...groupsOf(streams)];
-  },
-};
+    parts.push(words.join(' '));
+  }
+  return [...parts, ...groupsOf(streams)];
+}
 
 /** Without the times at which consumers were seen: each node has its own. */
 function groupsOf({ groups, lastId }: Collections['streams']): string[] {

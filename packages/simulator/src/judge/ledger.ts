@@ -8,7 +8,7 @@
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Reply } from '@slotmesh/resp';
 import { countUp } from '../collections.ts';
-import { isOpen, isPrimary } from '../tables.ts';
+import { isOpen, isPrimary, owns } from '../tables.ts';
 import {
   canBlock,
   describeOperation,
@@ -22,7 +22,7 @@ import type { SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { Attempt, type Sender } from './attempt.ts';
 import type { Disturbances } from './disturbances.ts';
-import { lastIdOf, liveValue, stateOf } from './key-state.ts';
+import { lastIdOf, liveValue } from './key-state.ts';
 import type { PlainServer } from './plain-server.ts';
 import { onReplica, type Result, type RunningCall, replay, watchBesideScript } from './replay.ts';
 import { invitesRepeat, isInterruption, textOf } from './replies.ts';
@@ -33,7 +33,7 @@ import { type Outcome, verdictOn } from './verdict.ts';
 export interface LedgerParts {
   readonly world: ClusterWorld;
   readonly model: PlainServer;
-  readonly slots: ReadonlyMap<number, SlotModel>;
+  readonly slots: readonly SlotModel[];
   readonly disturbances: Disturbances;
   readonly fail: Fail;
 }
@@ -140,6 +140,10 @@ export class Ledger {
     return this.#open.get(`${origin} ${signature}`);
   }
 
+  slotOf(slot: number): SlotModel | undefined {
+    return this.#parts.slots.find(({ keys }) => keys.slot === slot);
+  }
+
   published(message: string): void {
     this.#published.add(message);
   }
@@ -153,10 +157,9 @@ export class Ledger {
   begin(running: Running): void {
     const { attempt, node, calls } = running;
     const [{ nowMs }] = calls;
-    const { slots, disturbances } = this.#parts;
     const { operation } = attempt;
     if (!isHolder(node, operation.slot) || node.server.processor.isBusy) return;
-    const slot = slots.get(operation.slot) as SlotModel;
+    const slot = this.slotOf(operation.slot) as SlotModel;
     const isSplit = isOpen(node, operation.slot);
     // A key that is missing here may be in use by a paused script at the other node. The model gets that script at its end.
     if (!isSplit || !this.#parts.world.nodes.some(({ isBusy }) => isBusy)) {
@@ -165,7 +168,7 @@ export class Ledger {
       slot.prepare(node, isSplit ? keys.filter(isHere) : keys, isSplit, nowMs);
     }
     running.version = slot.version;
-    disturbances.agrees(node, slot);
+    this.#parts.disturbances.agrees(node, slot);
     if (this.#unresolved.has(attempt)) this.#noteLastId(attempt, nowMs);
     this.#checkWatch(attempt, slot, nowMs);
   }
@@ -196,10 +199,10 @@ export class Ledger {
 
   /** A node has executed an attempt, and has not taken it back. */
   executed(running: Running): void {
-    const { world, model, slots } = this.#parts;
+    const { world, model } = this.#parts;
     const { attempt, node, calls } = running;
     const { operation, executions } = attempt;
-    const slot = slots.get(operation.slot) as SlotModel;
+    const slot = this.slotOf(operation.slot) as SlotModel;
     if (running.version !== undefined) {
       const isSplit = isOpen(node, operation.slot);
       slot.returnTo(running.version, keysOf(operation), isSplit, calls[0].nowMs);
@@ -240,12 +243,8 @@ export class Ledger {
       if (script === null || !isCut || !hasEffect) continue;
       const done = script.steps.slice(0, calls[i].steps);
       if (!done.some(({ command }) => (command.flags & CommandFlag.write) !== 0)) continue;
-      this.fail(
-        'C13',
-        attempt,
-        `a script ends after a part of its effects: ${calls[i].error}`,
-        node,
-      );
+      const { error } = calls[i];
+      this.fail('C13', attempt, `a script ends after a part of its effects: ${error}`, node);
     }
     if (calls.some(({ error }) => isInterruption(error))) {
       this.#parts.world.history.tally.excuse('C13', 'ended-script');
@@ -276,11 +275,7 @@ export class Ledger {
 
   #noteLastId(attempt: Attempt, nowMs: number): void {
     const [key] = attempt.operation.calls[0].keys;
-    const state = stateOf(
-      { keyspace: this.#parts.model.keyspace, database: 0, slot: 0 },
-      key,
-      nowMs,
-    );
+    const state = this.#parts.model.stateOf(0, key, nowMs);
     attempt.lastIds.add(lastIdOf(liveValue(state, nowMs)));
   }
 }
@@ -291,8 +286,7 @@ function nameOf(origin: string, { calls: [{ command, words }] }: Operation): str
 
 /** A script without keys may also reach a node that has nothing to do with its slot. */
 function isHolder(node: SimulatedNode, slot: number): boolean {
-  const { topology } = node;
-  return isPrimary(node) && (topology.ownerOf(slot) === topology.self || isOpen(node, slot));
+  return isPrimary(node) && (owns(node, slot) || isOpen(node, slot));
 }
 
 function keysOf({ calls }: Operation): string[] {

@@ -3,24 +3,17 @@
 import { CommandFlag } from '@slotmesh/command-table';
 import { keySlot } from '@slotmesh/crc16-slots';
 import { type Arguments, latin1 } from '@slotmesh/resp';
+import { PROXY } from '../applications/proxy.ts';
+import type { Surroundings } from '../applications/surroundings.ts';
 import { canBlock, isBlocking } from '../workload/operation.ts';
 import { scriptNameIn, workMsOf } from '../workload/scripts.ts';
-import type { CallEnd, SimNode, WatchedCall, World } from '../world/contract.ts';
+import type { CallEnd, SimNode, WatchedCall } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Attempt } from './attempt.ts';
-import { type Ledger, type Running, signatureOf } from './ledger.ts';
-import type { Fail } from './rules.ts';
+import { type Running, signatureOf } from './ledger.ts';
 import type { SlotModel } from './slot-model.ts';
 
 type Session = WatchedCall['session'];
-
-export interface NodeCallsParts {
-  readonly world: World;
-  readonly ledger: Ledger;
-  readonly slots: ReadonlyMap<number, SlotModel>;
-  readonly proxyHost: string;
-  readonly fail: Fail;
-}
 
 /** The proxy cannot distinguish a shorter wait from a slow refusal: see docs/proxy.md. */
 const BLOCKED_MS_MIN = 250;
@@ -33,7 +26,7 @@ interface Blocked {
 }
 
 export class NodeCalls {
-  readonly #parts: NodeCallsParts;
+  readonly #parts: Surroundings;
   /** What each session is executing. A script that is paused stays here until it has finished. */
   readonly #running = new WeakMap<Session, Running>();
   /** The blocking command that each session has executed last. */
@@ -41,11 +34,11 @@ export class NodeCalls {
   /** The slot of the key that each session is receiving from MIGRATE. */
   readonly #restoring = new WeakMap<Session, SlotModel>();
 
-  constructor(parts: NodeCallsParts) {
+  constructor(parts: Surroundings) {
     this.#parts = parts;
   }
 
-  beginning(node: SimulatedNode, call: WatchedCall, args: Arguments): void {
+  commandBeginning(node: SimulatedNode, call: WatchedCall, args: Arguments): void {
     const { session, command, nowMs } = call;
     if (session.isPrimaryLink) return;
     if (session.caller !== null) {
@@ -72,12 +65,12 @@ export class NodeCalls {
     this.#parts.ledger.begin(running);
   }
 
-  ended(
-    node: SimNode,
+  commandEnded(
+    node: SimulatedNode,
     { session, command, isInner, nowMs }: WatchedCall,
     { error, isWithdrawn }: CallEnd,
   ): void {
-    this.#restoring.get(session)?.changedAt(node as SimulatedNode, true, nowMs);
+    this.#restoring.get(session)?.changedAt(node, true, nowMs);
     this.#restoring.delete(session);
     const running = this.#running.get(session);
     if (running === undefined) return;
@@ -119,10 +112,10 @@ export class NodeCalls {
     { session, command }: WatchedCall,
     words: readonly string[],
   ): Attempt | undefined {
-    const { ledger, proxyHost, fail } = this.#parts;
+    const { ledger, fail } = this.#parts;
     const signature = signatureOf(command, words);
-    const isProxy = session.address.startsWith(`${proxyHost}:`);
-    const attempt = ledger.find(isProxy ? proxyHost : session.address, signature);
+    const isProxy = session.address.startsWith(`${PROXY.host}:`);
+    const attempt = ledger.find(isProxy ? PROXY.host : session.address, signature);
     if (attempt !== undefined) return attempt;
     // The proxy may read what it likes, and writes the locks of split transactions.
     if (words[1]?.startsWith('__lock__:')) return undefined;
@@ -137,7 +130,7 @@ export class NodeCalls {
   #noteMigration(node: SimulatedNode, call: WatchedCall, words: readonly string[]): void {
     const isSource = call.command.fullName === 'migrate';
     const keys = isSource ? words.slice(words.indexOf('KEYS') + 1) : [words[1]];
-    const slot = this.#parts.slots.get(keySlot(keys[0]));
+    const slot = this.#parts.ledger.slotOf(keySlot(keys[0]));
     if (slot === undefined) return;
     if (isSource) slot.migrating(node, keys, call.nowMs);
     else {

@@ -7,6 +7,7 @@ import type { Server } from '@slotmesh/server';
 import { bytesOf, type Commands, Line } from '../applications/line.ts';
 import { type Declaration, LOADS } from '../workload/scripts.ts';
 import { COLLECTION_LIMITS } from '../world/directives.ts';
+import { type KeyState, stateOf } from './key-state.ts';
 
 /** The database in which earlier values of keys are kept. */
 export const ARCHIVE = 1;
@@ -76,6 +77,10 @@ export class PlainServer {
     const renamed = words.map((word) => names[keys.indexOf(word)] ?? word);
     const [, , replies] = this.send(this.#archive, [['MULTI'], renamed, ['EXEC']], nowMs);
     return (replies as Reply[])[0];
+  }
+
+  stateOf(database: number, key: string, nowMs: number): KeyState {
+    return stateOf({ keyspace: this.keyspace, database, slot: 0 }, key, nowMs);
   }
 
   /** As TYPE, but an expired key is not deleted. */

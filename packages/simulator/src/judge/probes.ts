@@ -1,16 +1,15 @@
 // Questions that a client beside a node asks within one moment, so that no race explains a wrong answer (C17, C19).
 
-import { type Reply, ReplyError } from '@slotmesh/resp';
+import type { Reply } from '@slotmesh/resp';
 import type { Surroundings } from '../applications/surroundings.ts';
 import { isLive } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
-import { idOfPrimary, isOpen, isPrimary } from '../tables.ts';
-import { commandNamed } from '../workload/catalog.ts';
+import { idOfPrimary, isOpen, isPrimary, owns } from '../tables.ts';
+import { commandNamed, readsOf } from '../workload/catalog.ts';
 import type { Step } from '../workload/operation.ts';
-import { readsOf } from '../workload/whole-reads.ts';
 import type { SimNode } from '../world/contract.ts';
 import { APPLICATION_PREFIX, databaseOf, selecting } from '../world/keys.ts';
-import { isRefusal, meaningOf } from './replies.ts';
+import { isRefusal, meaningOf, textOf } from './replies.ts';
 import type { SlotModel } from './slot-model.ts';
 
 const LIST_KEYS: Step = {
@@ -39,9 +38,7 @@ export function probeReplicas(parts: Surroundings, slot: SlotModel, keys: readon
     const primary = world.nodes.find(({ id }) => id === idOfPrimary(replica));
     if (primary === undefined || !isLive(primary) || !isPrimary(primary)) continue;
     if (!replica.replication.isLinkUp || !isLevel(replica, primary)) continue;
-    const { topology } = primary;
-    const isOwner = topology.ownerOf(slot.keys.slot) === topology.self;
-    const mayRead = isOwner && !isOpen(primary, slot.keys.slot);
+    const mayRead = owns(primary, slot.keys.slot) && !isOpen(primary, slot.keys.slot);
     const reads = mayRead ? keys.flatMap((key) => readsOf(key, model.typeOf(key))) : [];
     for (const database of slot.keys.byDatabase.keys()) {
       const own = reads.filter((read) => databaseOf(read.keys[0]) === database);
@@ -67,11 +64,8 @@ function compare(
       const count = meanings.push(meaningOf(read.command, reply));
       if (count < 2 || meanings[0] === meanings[1]) return;
       const what = `${read.words.join(' ')} gives ${meanings.join(' and ')}`;
-      parts.fail(
-        'C17',
-        `at a replica and its primary, node ${primary.index}, ${what}`,
-        replica.index,
-      );
+      const where = `at a replica and its primary, node ${primary.index}`;
+      parts.fail('C17', `${where}, ${what}`, replica.index);
     });
   }
 }
@@ -86,13 +80,8 @@ export function probeState(parts: Surroundings, dice: Dice): void {
       isOk = String(reply).includes('cluster_state:ok');
     });
     askNow(parts, node, [['DEL', key]], (reply) => {
-      if (
-        isOk &&
-        reply instanceof ReplyError &&
-        reply.message === 'CLUSTERDOWN The cluster is down'
-      ) {
-        fail('C19', 'calls the cluster ok, and answers a write with CLUSTERDOWN', node.index);
-      }
+      if (!isOk || textOf(reply) !== '-CLUSTERDOWN The cluster is down') return;
+      fail('C19', 'calls the cluster ok, and answers a write with CLUSTERDOWN', node.index);
     });
   }
 }

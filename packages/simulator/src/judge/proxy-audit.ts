@@ -2,13 +2,15 @@
 // with an error.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
+import { PROXY } from '../applications/proxy.ts';
 import { Subscriber } from '../applications/subscriber.ts';
 import type { Surroundings } from '../applications/surroundings.ts';
+import type { Story } from '../story.ts';
 import { ownerOf } from '../tables.ts';
 import { commandNamed } from '../workload/catalog.ts';
 import type { SlotKeys } from '../workload/slot-keys.ts';
 import { APPLICATION_PREFIX } from '../world/keys.ts';
-import { ask, eventually, type Story } from './audit.ts';
+import { ask, eventually } from './audit.ts';
 import { meaningOf, textOf } from './replies.ts';
 
 const MARK = 'mark';
@@ -47,24 +49,19 @@ function* writeInEachSlot(parts: Surroundings, wordsOf: (keys: SlotKeys) => stri
   });
 }
 
+function* subscribe(parts: Surroundings, channel: string, stream: string): Story<Subscriber> {
+  const subscription = { command: 'SUBSCRIBE', channel, isProxied: true } as const;
+  const listener = new Subscriber(parts, subscription, parts.world.dice(stream));
+  yield eventually(parts, 'C18', () => (listener.isSubscribed ? null : `${listener.name} fails`));
+  return listener;
+}
+
 /** Writes the keys. A subscriber must get the events of all nodes. */
 function* auditEvents(parts: Surroundings, keys: readonly string[]): Story {
-  const { world, proxy } = parts;
-  yield* ask(parts, proxy, [['CONFIG', 'SET', 'notify-keyspace-events', 'E$']]);
-  const subscription = {
-    command: 'SUBSCRIBE',
-    channel: '__keyevent@0__:set',
-    isProxied: true,
-  } as const;
-  const listener = new Subscriber(parts, subscription, world.dice('audit/events'));
-  yield eventually(parts, 'C18', () =>
-    listener.isSubscribed ? null : 'no subscription to events',
-  );
-  const mark = (slotKeys: SlotKeys): string[] => [
-    'SET',
-    slotKeys.named(MARK),
-    slotKeys.named(MARK),
-  ];
+  const { world } = parts;
+  yield* ask(parts, PROXY, [['CONFIG', 'SET', 'notify-keyspace-events', 'E$']]);
+  const listener = yield* subscribe(parts, '__keyevent@0__:set', 'audit/events');
+  const mark = (one: SlotKeys): string[] => ['SET', one.named(MARK), one.named(MARK)];
   yield* writeInEachSlot(parts, mark);
   yield eventually(parts, 'C18', () => {
     // The proxy subscribes later at a node that has lately not answered it.
@@ -81,11 +78,8 @@ function* auditKeys(parts: Surroundings, keys: readonly string[]): Story {
     [['EXISTS', ...keys], keys.length],
     [COUNT_KEYS, keys.length],
   ];
-  const replies = yield* ask(
-    parts,
-    parts.proxy,
-    expected.map(([words]) => words),
-  );
+  const commands = expected.map(([words]) => words);
+  const replies = yield* ask(parts, PROXY, commands);
   for (const [i, [words, result]] of expected.entries()) {
     const command = commandNamed(words[0].toLowerCase());
     const isRefused = words === COUNT_KEYS && replies[i] instanceof ReplyError;
@@ -96,7 +90,7 @@ function* auditKeys(parts: Surroundings, keys: readonly string[]): Story {
 
 /** With the cursor in a double, as many clients keep it. */
 function* auditScan(parts: Surroundings, keys: readonly string[]): Story {
-  const line = parts.connect(parts.proxy);
+  const line = parts.connect(PROXY);
   const found = new Set<Reply>();
   let hasEnded = false;
   const scan = (cursor: number, steps: number): void => {
@@ -116,13 +110,11 @@ function* auditScan(parts: Surroundings, keys: readonly string[]): Story {
 }
 
 function* auditPublish(parts: Surroundings): Story {
-  const { world, proxy, fail } = parts;
-  const subscription = { command: 'SUBSCRIBE', channel: 'counted', isProxied: true } as const;
-  const listener = new Subscriber(parts, subscription, world.dice('audit/publish'));
+  const { fail } = parts;
+  const listener = yield* subscribe(parts, 'counted', 'audit/publish');
   listener.isSettled = true;
-  yield eventually(parts, 'C18', () => (listener.isSubscribed ? null : 'no subscription'));
   for (let i = 0; i < PUBLISHERS; i++) {
-    const [count] = yield* ask(parts, proxy, [['PUBLISH', 'counted', `${i}`]]);
+    const [count] = yield* ask(parts, PROXY, [['PUBLISH', 'counted', `${i}`]]);
     if (count !== 1) fail('C18', `PUBLISH counts ${textOf(count)} subscribers, and there is one`);
   }
 }
@@ -131,7 +123,7 @@ function* auditPublish(parts: Surroundings): Story {
 function* auditWatch(parts: Surroundings, keys: readonly string[]): Story {
   const [first] = keys;
   const commands = keys.flatMap((key) => [['WATCH', key], ['MULTI'], ['GET', first], ['EXEC']]);
-  const replies = yield* ask(parts, parts.proxy, commands);
+  const replies = yield* ask(parts, PROXY, commands);
   const number = replies.indexOf(null);
   if (number < 0) return;
   const watched = commands[number - 3].join(' ');

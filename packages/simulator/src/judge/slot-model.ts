@@ -172,15 +172,11 @@ export class SlotModel {
     if (type !== 'hash' && type !== 'none') return;
     const isThere = liveValue(stateOf(place, key, 0), nowMs) !== '';
     if (isThere === (type === 'hash')) return;
-    if (this.#stateOf(0, key, nowMs).value !== '' || stateOf(place, key, nowMs).value !== '')
+    if (model.stateOf(0, key, nowMs).value !== '' || stateOf(place, key, nowMs).value !== '')
       return;
     if (isThere) model.call(['HSETEX', key, 'PX', '1', 'FIELDS', '1', 'a', 'a'], nowMs - 2);
     else model.call(['DEL', key], nowMs);
     this.corrections++;
-  }
-
-  #stateOf(database: number, key: string, nowMs: number): KeyState {
-    return stateOf({ keyspace: this.#parts.model.keyspace, database, slot: 0 }, key, nowMs);
   }
 
   #placeOf({ server: { keyspace } }: SimulatedNode, key: string): KeyPlace {
@@ -194,7 +190,7 @@ export class SlotModel {
   }
 
   #archived(version: Version, key: string, nowMs: number): KeyState {
-    return this.#stateOf(ARCHIVE, (version.get(key) ?? NEVER_WRITTEN).name, nowMs);
+    return this.#parts.model.stateOf(ARCHIVE, (version.get(key) ?? NEVER_WRITTEN).name, nowMs);
   }
 
   #copyLike(key: string, state: KeyState, nowMs: number): Copy | undefined {
@@ -216,7 +212,7 @@ export class SlotModel {
 
   /** Checks all keys of a node, and sets these keys of the model to what the node has. */
   #follow(node: SimulatedNode, keys: readonly string[], nowMs: number): void {
-    const { fail, doubledKeys, tally } = this.#parts;
+    const { model, fail, doubledKeys, tally } = this.#parts;
     const exemption = this.disturbance ?? 'doubled-key';
     const states = this.#statesAt(node, nowMs);
     const last = this.#holdings.findLastIndex(({ position }) => this.#hasReached(node, position));
@@ -236,7 +232,7 @@ export class SlotModel {
     }
     const lost = keys.filter((key) => {
       if (this.disturbance === null && !doubledKeys.has(key)) return false;
-      return !matches(states.get(key) as KeyState, this.#stateOf(0, key, nowMs), nowMs);
+      return !matches(states.get(key) as KeyState, model.stateOf(0, key, nowMs), nowMs);
     });
     if (lost.length === 0) return;
     for (const key of lost) {

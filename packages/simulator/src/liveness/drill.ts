@@ -4,7 +4,7 @@
 import type { Verdict } from '../invariants/invariant.ts';
 import type { SimulationOptions } from '../options.ts';
 import type { Dice } from '../random.ts';
-import { ownerOf, ownSlots, routeAt } from '../tables.ts';
+import { isVoter, majorityOf, ownerOf, ownSlots, routeAt } from '../tables.ts';
 import type { SimNode, World } from '../world/contract.ts';
 import { slowest } from './bounds.ts';
 
@@ -43,12 +43,12 @@ export function victims(
   dice: Dice,
 ): SimNode[] {
   const standsOnce = options.cluster.replicaValidityFactor === 1;
-  const voters = nodes.filter(({ topology }) => topology.isVoter(topology.self));
+  const voters = nodes.filter(isVoter);
   const replaceable = voters.filter(({ topology }) => {
     const { length } = topology.replicasOf(topology.self);
     return length > 0 && (length === 1 || !standsOnce);
   });
-  const spared = voters.length - (Math.floor(voters.length / 2) + 1);
+  const spared = voters.length - majorityOf(voters.length);
   const most = Math.min(spared, replaceable.length, standsOnce ? 1 : Number.POSITIVE_INFINITY);
   if (most < 1) return [];
   return dice.sample(replaceable, dice.chance(0.5) ? 1 : dice.between(1, most));

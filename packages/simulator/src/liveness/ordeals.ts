@@ -4,10 +4,11 @@
 // recovered.
 
 import { NO_NODE, StatusBit } from '@slotmesh/topology';
+import { replicasOf } from '../durable-writes/shards.ts';
 import { apart, holdRoutes } from '../faults/cuts.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import type { Dice } from '../random.ts';
-import { idOfPrimary, isPrimary } from '../tables.ts';
+import { isPrimary } from '../tables.ts';
 import type { Connection, SimNode, World } from '../world/contract.ts';
 import { edgeSlots, replacementBoundMs, unserved, victims, type Wait } from './drill.ts';
 import { disagreement } from './quiescence.ts';
@@ -18,10 +19,6 @@ type Ordeal = (world: World, dice: Dice) => Generator<Wait, void>;
 function peaceMs({ options, nodes }: World): number {
   const { nodeTimeoutMs } = options.cluster;
   return 2 * replacementBoundMs(options, nodes.length, nodes.length) + 20 * nodeTimeoutMs + 30_000;
-}
-
-function replicasOf({ nodes }: World, { id }: SimNode): SimNode[] {
-  return nodes.filter((node) => idOfPrimary(node) === id);
 }
 
 /** A replica of a failed primary without slots, which has lost its shard. */

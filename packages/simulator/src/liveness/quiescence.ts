@@ -7,27 +7,27 @@
 
 import { NO_LINK, NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
 import type { Verdict } from '../invariants/invariant.ts';
-import { isPrimary, isSamePlace, ownSlots } from '../tables.ts';
+import { firstFault } from '../invariants/invariant.ts';
+import { idAt, isPrimary, isSamePlace, ownSlots } from '../tables.ts';
 import type { Connection, SimNode, World } from '../world/contract.ts';
 
 type Parts = Pick<World, 'nodes' | 'network'>;
 
 /** Why these nodes do not agree yet. They must be all nodes of the cluster. Open slots (Q7) come last: an operator has to close them. */
 export function disagreement({ nodes, network }: Parts): Verdict {
-  for (const { index, core } of nodes) {
-    if (core.hasSteppedDown) return `Q4: node ${index} has no data, and no replica has replaced it`;
-  }
-  for (const node of nodes) {
+  const [first] = nodes;
+  const inQ4 = (node: SimNode): Verdict => {
     const verdict = suspicion(node, nodes);
-    if (verdict !== null) return `Q4: node ${node.index}: ${verdict}`;
-  }
-  for (const node of nodes) {
-    const verdict = difference(nodes[0].topology, node.topology);
-    if (verdict === null) continue;
-    const [rule, ...words] = verdict.split(' ');
-    return `${rule} nodes ${nodes[0].index} and ${node.index} ${words.join(' ')}`;
-  }
+    return verdict && `Q4: node ${node.index}: ${verdict}`;
+  };
+  const inQ1 = ({ index, topology }: SimNode): Verdict =>
+    difference(first.topology, topology)?.replace(' ', ` nodes ${first.index} and ${index} `) ??
+    null;
+  const empty = nodes.find(({ core }) => core.hasSteppedDown);
+  if (empty) return `Q4: node ${empty.index} has no data, and no replica has replaced it`;
   return (
+    firstFault(nodes, inQ4) ??
+    firstFault(nodes, inQ1) ??
     epochCollision(nodes) ??
     votesInUse(nodes) ??
     linkFault(nodes, network.connections()) ??
@@ -89,7 +89,7 @@ function difference(a: Topology, b: Topology): Verdict {
     if (there === NO_NODE) return `Q1: know different nodes, one of them ${name}`;
     if (a.isReplica(here) !== b.isReplica(there)) return `Q1: differ in the role of ${name}`;
     if (!a.slotsOf(here).equals(b.slotsOf(there))) return `Q1: differ in the slots of ${name}`;
-    if (primaryName(a, here) !== primaryName(b, there))
+    if (idAt(a, a.primaryOf(here)) !== idAt(b, b.primaryOf(there)))
       return `Q1: differ in the primary of ${name}`;
     const epochs = [a.configEpochOf(here), b.configEpochOf(there)];
     // For a former replica without slots, some nodes may still have the epoch of its former primary.
@@ -99,11 +99,6 @@ function difference(a: Topology, b: Topology): Verdict {
   }
   if (a.clusterState === b.clusterState) return null;
   return `Q1: call the cluster ${a.clusterState} and ${b.clusterState}`;
-}
-
-function primaryName(topology: Topology, node: NodeIndex): string {
-  const primary = topology.primaryOf(node);
-  return primary === NO_NODE ? '' : topology.idOf(primary);
 }
 
 /** Q2. */

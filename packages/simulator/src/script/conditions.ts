@@ -1,6 +1,7 @@
 // Conditions that a script waits for or demands: some nodes, and what must hold for them.
 
 import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
+import { firstFault } from '../invariants/invariant.ts';
 import { isSamePlace } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
 import { either, type Kind, meanings, oneOf, phrase } from './grammar.ts';
@@ -16,11 +17,10 @@ type Test = (stage: Stage, who: NodeSet) => string | null;
 /** Every node must pass a test, which it cannot if it is down. */
 function each(test: (node: SimNode, stage: Stage) => string | null): Test {
   return (stage, who) => {
-    for (const node of stage.nodes(who)) {
+    return firstFault(stage.nodes(who), (node) => {
       const why = node.isUp ? test(node, stage) : 'is down';
-      if (why !== null) return `${nameOf(node.index)} ${why}`;
-    }
-    return null;
+      return why && `${nameOf(node.index)} ${why}`;
+    });
   };
 }
 
@@ -30,13 +30,10 @@ function eachAbout(
   see: (topology: Topology, row: NodeIndex, name: string) => string | null,
 ): Test {
   return each((node, stage) => {
-    for (const other of stage.nodes(others)) {
-      const name = nameOf(other.index);
-      const row = node.topology.find(other.id);
-      const why = other === node ? null : see(node.topology, row, name);
-      if (why !== null) return why;
-    }
-    return null;
+    const { topology } = node;
+    return firstFault(stage.nodes(others), (other) => {
+      return other !== node && see(topology, topology.find(other.id), nameOf(other.index));
+    });
   });
 }
 

@@ -173,10 +173,6 @@ export const PATCH: Kind<Patch> = pattern(
   },
 );
 
-export function applyPatches(bytes: Uint8Array, patches: readonly Patch[]): Uint8Array {
-  return patches.reduce((former, patch) => patch(former), bytes);
-}
-
 export function flipBitIn(bytes: Uint8Array, bit: number): Uint8Array {
   if (bit >= bytes.length * 8) throw badArgument(`there is no bit ${bit} in ${bytes.length} bytes`);
   return flipBit(bytes, bit);

@@ -31,19 +31,14 @@ export function runScript(text: string, registry: Registry = REGISTRY): ScriptRe
   /** Of the present statement. */
   let line = 0;
 
-  const attempt = <T>(act: () => T): T => {
+  /** Leaves the world. The next statement begins a new one. */
+  const leave = (next: Stage | null): void => {
     try {
-      return act();
+      stage?.end();
     } catch (error) {
       throw asScriptError(error, line);
     }
-  };
-
-  /** Leaves the world. The next statement begins a new one. */
-  const leave = (next: Stage | null): void => {
-    const former = stage;
-    if (former !== null) attempt(() => former.end());
-    simulatedMs += former?.world.nowMs ?? 0;
+    simulatedMs += stage?.world.nowMs ?? 0;
     stage = next;
   };
 
@@ -55,19 +50,14 @@ export function runScript(text: string, registry: Registry = REGISTRY): ScriptRe
       for (const statement of statements) {
         ({ line } = statement);
         stage ??= new Stage(registry);
-        const current: Stage = stage;
-        const outcome = attempt(() => {
-          const result = statement.run(current);
-          current.world.check();
-          return result;
-        });
+        const outcome = statement.run(stage);
+        stage.world.check();
         if (outcome instanceof Stage) leave(outcome);
         else lines.push(...(outcome ?? []));
       }
       return transcript();
     } catch (error) {
-      if (error instanceof ScriptError) error.transcript = transcript();
-      throw error;
+      throw Object.assign(asScriptError(error, line), { transcript: transcript() });
     }
   };
 

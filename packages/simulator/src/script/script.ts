@@ -54,11 +54,10 @@ interface Source {
 
 /** Throws {@link ScriptError}. */
 export function parseScript(text: string): readonly Block[] {
-  const lines = text.split('\n').map((one, i): Source => ({ text: one, line: i + 1 }));
   const blocks: Source[][] = [[]];
-  for (const line of lines) {
-    if (line.text === '') blocks.push([]);
-    else blocks[blocks.length - 1].push(line);
+  for (const [i, one] of text.split('\n').entries()) {
+    if (one === '') blocks.push([]);
+    else blocks[blocks.length - 1].push({ text: one, line: i + 1 });
   }
   return blocks.filter(({ length }) => length > 0).map(parseBlock);
 }
@@ -71,10 +70,7 @@ function parseBlock(lines: readonly Source[]): Block {
   const loop = commands[0]?.text.startsWith('for ') ? parseLoop(commands[0]) : null;
   const passes = (loop?.values ?? ['']).map((value): Pass => {
     const statements = commands.slice(loop === null ? 0 : 1).map(({ text, line }) => {
-      return parseStatement(
-        loop === null ? text : text.replaceAll(`$${loop.variable}`, value),
-        line,
-      );
+      return parseStatement(loop ? text.replaceAll(`$${loop.variable}`, value) : text, line);
     });
     return { value, statements };
   });

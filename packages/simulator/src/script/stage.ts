@@ -6,11 +6,13 @@ import type { Roles } from '@slotmesh/memory-host';
 import { formatNodesConf, fromTopology } from '@slotmesh/nodes-conf';
 import { Topology } from '@slotmesh/topology';
 import type { DiskOperation, DiskOutcome } from '../disk/virtual-disk.ts';
+import { type Route, routesOf } from '../faults/cuts.ts';
 import { rowOf, startFromFile, startFromRows } from '../forming.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import { InvariantError, Monitor } from '../invariants/invariant.ts';
 import { convergenceBoundMs, longerRecoveryMs } from '../liveness/bounds.ts';
 import { disagreement } from '../liveness/quiescence.ts';
+import { isLive } from '../operators/operator.ts';
 import type { SimulationOptions } from '../options.ts';
 import type { Dice } from '../random.ts';
 import type { Registry } from '../registry.ts';
@@ -118,7 +120,7 @@ export class Stage {
 
   live(index: number): SimNode {
     const node = this.node(index);
-    if (node.isUp && !node.isPaused) return node;
+    if (isLive(node)) return node;
     throw new ScriptError('NOT_POSSIBLE', `${nameOf(index)} is ${node.isUp ? 'paused' : 'down'}`);
   }
 
@@ -131,18 +133,14 @@ export class Stage {
   }
 
   /** The directions of links, each as its sender and its receiver. */
-  directions(links: readonly Link[]): [SimNode, SimNode][] {
+  directions(links: readonly Link[]): Route[] {
     return links.flatMap(({ from, to, bothWays }) => {
       const senders = this.nodes(from);
       const receivers =
         to === 'others' ? this.all.filter((one) => !senders.includes(one)) : this.nodes(to);
-      return senders.flatMap((sender) => {
-        return receivers.flatMap((receiver): [SimNode, SimNode][] => {
-          if (sender === receiver) return [];
-          const direction: [SimNode, SimNode] = [sender, receiver];
-          return bothWays ? [direction, [receiver, sender]] : [direction];
-        });
-      });
+      const pairs = senders.flatMap((sender) => receivers.map((one): Route => [sender, one]));
+      const routes = pairs.filter(([sender, receiver]) => sender !== receiver);
+      return bothWays ? routes.flatMap(routesOf) : routes;
     });
   }
 

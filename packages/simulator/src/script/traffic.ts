@@ -26,7 +26,7 @@ const NAMES: Partial<Record<BusMessage['kind'], string>> = {
 
 export class Traffic {
   /** Orders that have not found all their messages yet. */
-  orders: readonly TrafficOrder[] = [];
+  orders: TrafficOrder[] = [];
   readonly #network: Network;
   readonly #onStrike: OnStrike;
   #held: { readonly connection: Connection; readonly to: Side }[] = [];
@@ -35,10 +35,6 @@ export class Traffic {
     this.#network = network;
     this.#onStrike = onStrike;
     network.filter = (connection, to, message) => this.#judge(connection, to, message);
-  }
-
-  add(order: TrafficOrder): void {
-    this.orders = [...this.orders, order];
   }
 
   /** Delivers all that is held on one way. False if nothing is. */

@@ -25,14 +25,8 @@ export interface EventKind {
   readonly notices: Notices;
 }
 
-const event = (name: string, notices: Notices = {}): EventKind => {
-  return { name, notices, isExtra: false };
-};
-
-const extra = (name: string, notices: Notices = {}): EventKind => {
-  return { name, notices, isExtra: true };
-};
-
+const event = (name: string, notices: Notices = {}) => ({ name, notices, isExtra: false });
+const extra = (name: string, notices: Notices = {}) => ({ name, notices, isExtra: true });
 const node = ({ id }: { readonly id: string }): Detail => ({ id });
 
 const report = (
@@ -96,12 +90,6 @@ const CHANGES: ReadonlySet<string> = new Set([
   ...['slots', 'defended', 'voted', 'elected', 'follows', 'circle', 'state'],
 ]);
 
-const KIND_OF_NOTICE: ReadonlyMap<string, string> = new Map(
-  EVENT_KINDS.flatMap(({ name, notices }) => Object.keys(notices).map((kind) => [kind, name])),
-);
-
-const NOTICES: Notices = Object.assign({}, ...EVENT_KINDS.map(({ notices }) => notices));
-
 const NODES_WIDTH = 10;
 const WHAT_WIDTH = 12;
 
@@ -128,10 +116,10 @@ export class Transcript {
   }
 
   notice(index: number, notice: ClusterNotice): void {
-    const what = KIND_OF_NOTICE.get(notice.kind);
-    if (what === undefined) return;
-    const describe = NOTICES[notice.kind] as (notice: ClusterNotice, ids: Ids) => Detail;
-    this.add(what, index, describe(notice, this.#ids));
+    const kind = EVENT_KINDS.find(({ notices }) => notice.kind in notices);
+    if (kind === undefined) return;
+    const describe = kind.notices[notice.kind] as (notice: ClusterNotice, ids: Ids) => Detail;
+    this.add(kind.name, index, describe(notice, this.#ids));
   }
 
   sent(index: number, message: BusMessage, receiver: string): void {

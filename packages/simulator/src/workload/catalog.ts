@@ -7,6 +7,7 @@ import {
   type CommandGroup,
   CommandTable,
 } from '@slotmesh/command-table';
+import type { Step } from './operation.ts';
 
 const TABLE = new CommandTable(COMMANDS);
 const BY_NAME: ReadonlyMap<string, Command> = new Map(TABLE.all.map((one) => [one.fullName, one]));
@@ -40,4 +41,24 @@ export function commandNamed(fullName: string): Command {
   const command = BY_NAME.get(fullName);
   if (command === undefined) throw new RangeError(`the command table has no ${fullName}`);
   return command;
+}
+
+/** By the reply of TYPE; `@` stands for the key. */
+const READS: Readonly<Record<string, readonly string[]>> = {
+  none: ['EXISTS @'],
+  string: ['GET @'],
+  list: ['LRANGE @ 0 -1'],
+  hash: ['HGETALL @', 'HPEXPIRETIME @ FIELDS 4 a b c d'],
+  set: ['SMEMBERS @'],
+  zset: ['ZRANGE @ 0 -1 WITHSCORES'],
+  stream: ['XRANGE @ - +', 'XINFO|STREAM @ FULL COUNT 0'],
+};
+
+/** Commands that read everything about a key. The first one reads the value, whatever the time is. */
+export function readsOf(key: string, type: string): Step[] {
+  return [...READS[type], 'PEXPIRETIME @'].map((text) => {
+    const [name, ...others] = text.split(' ').map((word) => (word === '@' ? key : word));
+    const words = [...name.split('|'), ...others];
+    return { command: commandNamed(name.toLowerCase()), words, keys: [key] };
+  });
 }

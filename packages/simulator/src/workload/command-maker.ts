@@ -2,7 +2,6 @@
 // that is only valid with certain values (`values.ts`): a test finds commands that never succeed.
 
 import type { ArgumentSpec, Command } from '@slotmesh/command-table';
-import type { Dice } from '../random.ts';
 import { canBlock, type Step } from './operation.ts';
 import type { DatabaseKeys } from './slot-keys.ts';
 import type { Values } from './values.ts';
@@ -18,71 +17,47 @@ const COUNTS_NEXT = /^num(keys|fields|ids|-vertices)$/;
 const ALL_MEMBERS = '1000';
 const DRAWS_MAX = 20;
 
-/** A command that is being made. */
-interface Draft {
-  readonly command: Command;
-  readonly slotKeys: DatabaseKeys;
-  readonly words: string[];
-  readonly keys: string[];
-  /** How often each argument that may be repeated is there: ids match keys, weights match keys, and `numkeys` is this number. */
-  readonly repeats: number;
+/** The number of its arguments is right. Their values may cause an error. */
+export function makeCommand(command: Command, slotKeys: DatabaseKeys, values: Values): Step {
+  for (let i = 0; i < DRAWS_MAX; i++) {
+    const step = draw(command, slotKeys, values);
+    if (command.accepts(step.words.length)) return step;
+  }
+  throw new RangeError(`the arguments of ${command.fullName} do not match its arity`);
 }
 
-export class CommandMaker {
-  readonly #dice: Dice;
-  readonly #values: Values;
-
-  constructor(dice: Dice, values: Values) {
-    this.#dice = dice;
-    this.#values = values;
-  }
-
-  /** The number of its arguments is right. Their values may cause an error. */
-  make(command: Command, slotKeys: DatabaseKeys): Step {
-    for (let i = 0; i < DRAWS_MAX; i++) {
-      // Which of several keys serves a blocked client depends on the order of the events, which the model does not have.
-      const repeats = canBlock(command) ? 1 : this.#dice.pick([1, 1, 2, 2, 3]);
-      const words = command.fullName.toUpperCase().split('|');
-      const draft: Draft = { command, slotKeys, words, keys: [], repeats };
-      this.#addAll(draft, command.facts.arguments ?? []);
-      if (command.fullName === 'spop') words[2] = ALL_MEMBERS;
-      if (command.accepts(words.length)) return { command, words, keys: [...new Set(draft.keys)] };
-    }
-    throw new RangeError(`the arguments of ${command.fullName} do not match its arity`);
-  }
-
-  #addAll(draft: Draft, specs: readonly ArgumentSpec[]): void {
-    for (const spec of specs) {
-      const { flags = '', token } = spec;
-      if (flags.includes('optional') && !this.#isWanted(draft, spec)) continue;
-      const count = flags.includes('multiple') ? draft.repeats : 1;
-      for (let i = 0; i < count; i++) {
-        if (token !== undefined && (i === 0 || flags.includes('multiple_token'))) {
-          draft.words.push(token);
-        }
-        this.#add(draft, spec);
-      }
-    }
-  }
+function draw(command: Command, slotKeys: DatabaseKeys, values: Values): Step {
+  const { dice } = values;
+  const words = command.fullName.toUpperCase().split('|');
+  const keys = new Set<string>();
+  // How often each argument that may be repeated is there: ids match keys, weights match keys, and `numkeys` is this number.
+  // Which of several keys serves a blocked client depends on the order of the events, which the model does not have.
+  const repeats = canBlock(command) ? 1 : dice.pick([1, 1, 2, 2, 3]);
 
   /** Leaves out other databases, and the patterns of SORT, which lead to keys that the command does not name. */
-  #isWanted({ command }: Draft, { type, token }: ArgumentSpec): boolean {
+  const isWanted = ({ type, token }: ArgumentSpec): boolean => {
     if (token === 'DB' || (type === 'pattern' && command.fullName.startsWith('sort'))) return false;
-    return this.#dice.chance(LIKELY_TOKENS.has(token) ? LIKELY_CHANCE : OPTIONAL_CHANCE);
-  }
+    return dice.chance(LIKELY_TOKENS.has(token) ? LIKELY_CHANCE : OPTIONAL_CHANCE);
+  };
 
-  #add(draft: Draft, spec: ArgumentSpec): void {
-    const dice = this.#dice;
-    const { command, slotKeys, words } = draft;
-    const { type, name, arguments: parts = [] } = spec;
-    if (type === 'block') this.#addAll(draft, parts);
-    else if (type === 'oneof') this.#addAll(draft, [{ ...dice.pick(parts), flags: '' }]);
-    else if (type === 'key') {
-      const isAny = dice.chance(OTHER_TYPE_CHANCE);
-      const key = dice.pick(isAny ? slotKeys.all : slotKeys.of(command.facts.group));
-      words.push(key);
-      draft.keys.push(key);
-    } else if (COUNTS_NEXT.test(name)) words.push(`${draft.repeats}`);
-    else if (type !== 'pure-token') words.push(this.#values.of(command, spec, words));
-  }
+  const add = (spec: ArgumentSpec): void => {
+    const { type, name, token, flags = '', arguments: parts = [] } = spec;
+    if (flags.includes('optional') && !isWanted(spec)) return;
+    for (let i = 0; i < (flags.includes('multiple') ? repeats : 1); i++) {
+      if (token !== undefined && (i === 0 || flags.includes('multiple_token'))) words.push(token);
+      if (type === 'block') parts.forEach(add);
+      else if (type === 'oneof') add({ ...dice.pick(parts), flags: '' });
+      else if (type === 'key') {
+        const isAny = dice.chance(OTHER_TYPE_CHANCE);
+        const key = dice.pick((!isAny && slotKeys.byType.get(command.facts.group)) || slotKeys.all);
+        words.push(key);
+        keys.add(key);
+      } else if (COUNTS_NEXT.test(name)) words.push(`${repeats}`);
+      else if (type !== 'pure-token') words.push(values.of(command, spec, words));
+    }
+  };
+
+  command.facts.arguments?.forEach(add);
+  if (command.fullName === 'spop') words[2] = ALL_MEMBERS;
+  return { command, words, keys: [...keys] };
 }

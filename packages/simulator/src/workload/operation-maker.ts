@@ -5,15 +5,8 @@ import { type Command, CommandFlag, type CommandGroup } from '@slotmesh/command-
 import type { ApplicationSetting } from '../options.ts';
 import type { Dice } from '../random.ts';
 import { commandNamed, DATA_COMMANDS, isTypeless } from './catalog.ts';
-import { CommandMaker } from './command-maker.ts';
-import {
-  type Call,
-  canBlock,
-  isWrite,
-  type Operation,
-  type Script,
-  type Step,
-} from './operation.ts';
+import { makeCommand } from './command-maker.ts';
+import { type Call, canBlock, isWrite, type Operation, type Step } from './operation.ts';
 import { type Declaration, SOURCES, scriptName, scriptWords, workWords } from './scripts.ts';
 import type { DatabaseKeys } from './slot-keys.ts';
 import type { Values } from './values.ts';
@@ -22,13 +15,8 @@ export interface Mix extends Omit<ApplicationSetting, 'proxied'> {
   readonly slowMsMax: number;
 }
 
-export interface OperationMakerParts {
-  readonly mix: Mix;
-  readonly dice: Dice;
-  readonly values: Values;
-  /** The SHA-1 of each of the `SOURCES`. */
-  readonly digests: Readonly<Record<Declaration, string>>;
-}
+/** The SHA-1 of each of the `SOURCES`. */
+type Digests = Readonly<Record<Declaration, string>>;
 
 /** A script may answer with any error, also with one that a server uses to say that nothing was done. */
 const OWN_ERRORS = [
@@ -57,17 +45,15 @@ function weighted({ without = [] }: Mix, isMeant: (group: CommandGroup) => boole
 }
 
 export class OperationMaker {
-  readonly #parts: OperationMakerParts;
-  readonly #commands: CommandMaker;
+  readonly #parts: { mix: Mix; dice: Dice; values: Values; digests: Digests };
   readonly #byType: readonly (readonly Command[])[];
   readonly #typeless: readonly Command[];
   #scripts = 0;
 
-  constructor(parts: OperationMakerParts) {
-    this.#parts = parts;
-    this.#commands = new CommandMaker(parts.dice, parts.values);
-    this.#byType = parts.mix.types.map((type) => weighted(parts.mix, (group) => group === type));
-    this.#typeless = weighted(parts.mix, isTypeless);
+  constructor(mix: Mix, values: Values, digests: Digests) {
+    this.#parts = { mix, dice: values.dice, values, digests };
+    this.#byType = mix.types.map((type) => weighted(mix, (group) => group === type));
+    this.#typeless = weighted(mix, isTypeless);
   }
 
   make(keys: DatabaseKeys): Operation {
@@ -81,11 +67,11 @@ export class OperationMaker {
   }
 
   #step(keys: DatabaseKeys, refusedFlags = 0): Step {
-    const { dice } = this.#parts;
+    const { dice, values } = this.#parts;
     while (true) {
       const pool = dice.chance(TYPELESS_CHANCE) ? this.#typeless : dice.pick(this.#byType);
       const command = dice.pick(pool);
-      if ((command.flags & refusedFlags) === 0) return this.#commands.make(command, keys);
+      if ((command.flags & refusedFlags) === 0) return makeCommand(command, keys, values);
     }
   }
 
@@ -96,7 +82,7 @@ export class OperationMaker {
     const keys = [...new Set(steps.flatMap((step) => step.keys))];
     const declared = dice.pick([keys, keys, keys, keys.slice(0, 1), [dice.pick(slotKeys.all)], []]);
     const [name, target] = this.#start(steps.every(({ command }) => !isWrite(command)));
-    const script: Script = {
+    const script: Call['script'] = {
       name: ownName,
       head: [name.toUpperCase(), target],
       declaredKeys: declared,

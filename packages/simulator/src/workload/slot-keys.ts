@@ -1,39 +1,17 @@
 // The keys of simulated applications. There are few in each slot, so that clients meet each other all the time.
 
 import type { CommandGroup } from '@slotmesh/command-table';
-import { keyForSlot } from '@slotmesh/crc16-slots';
 import type { Dice } from '../random.ts';
-import { APPLICATION_PREFIX } from '../world/keys.ts';
+import { APPLICATION_PREFIX, tagOf } from '../world/keys.ts';
 
 const KEYS_PER_TYPE = 2;
 
 /** The keys of a slot in one database. */
-export class DatabaseKeys {
+export interface DatabaseKeys {
   readonly slot: number;
   readonly all: readonly string[];
-  readonly #byType: ReadonlyMap<CommandGroup, readonly string[]>;
-  readonly #prefix: string;
-  readonly #tag: string;
-
-  constructor(slot: number, types: readonly CommandGroup[], database = 0) {
-    this.slot = slot;
-    this.#prefix = database === 0 ? APPLICATION_PREFIX : `${APPLICATION_PREFIX}${database}:`;
-    this.#tag = `{${keyForSlot(slot)}}`;
-    const keysOf = (type: string): string[] =>
-      Array.from({ length: KEYS_PER_TYPE }, (_, i) => this.named(`${type}${i}`));
-    this.#byType = new Map(types.map((type) => [type, keysOf(type)]));
-    this.all = [...this.#byType.values()].flat();
-  }
-
-  /** The keys that mostly hold this type; all keys for a group without a type. */
-  of(group: CommandGroup): readonly string[] {
-    return this.#byType.get(group) ?? this.all;
-  }
-
-  /** A name in this slot. */
-  named(name: string): string {
-    return `${this.#prefix}${name}${this.#tag}`;
-  }
+  /** The keys that mostly hold a type. */
+  readonly byType: ReadonlyMap<CommandGroup, readonly string[]>;
 }
 
 /** The keys of a slot in all databases. */
@@ -46,7 +24,12 @@ export class SlotKeys {
 
   constructor(slot: number, types: readonly CommandGroup[], databases = 1) {
     this.slot = slot;
-    this.byDatabase = Array.from({ length: databases }, (_, i) => new DatabaseKeys(slot, types, i));
+    this.byDatabase = Array.from({ length: databases }, (_, database) => {
+      const keysOf = (type: string): string[] =>
+        Array.from({ length: KEYS_PER_TYPE }, (_, i) => this.named(`${type}${i}`, database));
+      const byType = new Map(types.map((type) => [type, keysOf(type)]));
+      return { slot, byType, all: [...byType.values()].flat() };
+    });
     this.all = this.byDatabase.flatMap(({ all }) => all);
     this.channel = this.named('news');
   }
@@ -56,8 +39,9 @@ export class SlotKeys {
     return this.byDatabase.length === 1 ? this.byDatabase[0] : dice.pick(this.byDatabase);
   }
 
-  /** A name in this slot, in database 0. */
-  named(name: string): string {
-    return this.byDatabase[0].named(name);
+  /** A name in this slot. */
+  named(name: string, database = 0): string {
+    const prefix = database === 0 ? '' : `${database}:`;
+    return `${APPLICATION_PREFIX}${prefix}${name}{${tagOf(this.slot)}}`;
   }
 }

@@ -10,7 +10,7 @@ const IDS_KEPT = 6;
 const MEMBERS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k', 'l', '1', '2'];
 
 export class Values {
-  readonly #dice: Dice;
+  readonly dice: Dice;
   readonly #wallMs: () => number;
   /** The latest ids of stream entries that clients have seen. */
   readonly #ids: string[] = ['1-1'];
@@ -18,7 +18,7 @@ export class Values {
   #lastNumber = 0;
 
   constructor(dice: Dice, wallMs: () => number) {
-    this.#dice = dice;
+    this.dice = dice;
     this.#wallMs = wallMs;
   }
 
@@ -37,7 +37,7 @@ export class Values {
   of(command: Command, spec: ArgumentSpec, before: readonly string[]): string {
     const time = this.#time(spec);
     if (time !== null) return `${time}`;
-    if (spec.type === 'pattern') return this.#dice.pick(['*', 'a*', '[a-f]']);
+    if (spec.type === 'pattern') return this.dice.pick(['*', 'a*', '[a-f]']);
     if (spec.type === 'integer') return `${this.#integer(command, spec)}`;
     if (spec.type === 'double') return `${this.#double(spec)}`;
     if (command.facts.group === 'stream') return this.#ofStream(command, spec, before);
@@ -46,7 +46,7 @@ export class Values {
 
   /** Keys live long enough to move, and expire within the run. Some clients wait without a limit. */
   #time({ name, type, token }: ArgumentSpec): number | null {
-    const dice = this.#dice;
+    const { dice } = this;
     if (token === 'BLOCK') return dice.pick([0, 0, 50, 400, 2000]);
     if (name === 'timeout') return dice.pick([0, 0, 0.05, 0.4, 2]);
     if (name === 'seconds') return dice.pick([1, 2, 5, 600]);
@@ -58,7 +58,7 @@ export class Values {
   }
 
   #integer({ facts }: Command, { name }: ArgumentSpec): number {
-    const dice = this.#dice;
+    const { dice } = this;
     if (name === 'cursor') return 0;
     if (name === 'bit' || (name === 'value' && facts.name === 'setbit')) return dice.below(2);
     if (name === 'start' || name === 'index') return dice.between(-1, 2);
@@ -68,7 +68,7 @@ export class Values {
   }
 
   #double({ name }: ArgumentSpec): number {
-    const dice = this.#dice;
+    const { dice } = this;
     if (name === 'longitude' || name === 'latitude') return dice.between(1000, 1010) / 100;
     if (name === 'radius' || name === 'width' || name === 'height') return dice.between(1, 9000);
     if (name === 'min') return dice.between(-1, 4);
@@ -76,7 +76,7 @@ export class Values {
   }
 
   #text({ facts, fullName }: Command, { name }: ArgumentSpec): string {
-    const dice = this.#dice;
+    const { dice } = this;
     if (name === 'serialized-value') return this.#payload;
     if (name === 'operation') return dice.pick(['AND', 'OR', 'XOR', 'NOT']);
     if (name === 'encoding') return dice.pick(['u4', 'i8', 'u16']);
@@ -93,7 +93,7 @@ export class Values {
   }
 
   #ofStream(command: Command, spec: ArgumentSpec, before: readonly string[]): string {
-    const dice = this.#dice;
+    const { dice } = this;
     const { name } = spec;
     const id = dice.pick(this.#ids);
     if (name.startsWith('group')) return dice.chance(0.8) ? 'g1' : 'g2';

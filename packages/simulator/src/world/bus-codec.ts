@@ -18,21 +18,6 @@ export class EncodedMessage extends Uint8Array {
 /** About the length of a PING. */
 const TYPICAL_BYTES = new ArrayBuffer(2400);
 
-/** Takes the messages as they are. */
-class ObjectDecoder {
-  #message: BusMessage | undefined;
-
-  push(chunk: Uint8Array): void {
-    this.#message = (chunk as EncodedMessage).message;
-  }
-
-  next(): BusMessage | undefined {
-    const message = this.#message;
-    this.#message = undefined;
-    return message;
-  }
-}
-
 export const OBJECT_CODEC: BusCodec = {
   joinsMessages: false,
   encode(message) {
@@ -40,7 +25,13 @@ export const OBJECT_CODEC: BusCodec = {
     encoded.message = message;
     return encoded;
   },
-  decoder: () => new ObjectDecoder(),
+  decoder() {
+    const messages: BusMessage[] = [];
+    return {
+      push: (chunk) => void messages.push((chunk as EncodedMessage).message),
+      next: () => messages.shift(),
+    };
+  },
 };
 
 export const WIRE_CODEC: BusCodec = {

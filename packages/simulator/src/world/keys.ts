@@ -5,7 +5,7 @@ import { keyForSlot, keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Server } from '@slotmesh/server';
 import { getOrAdd } from '../collections.ts';
 import type { NodeData } from './contract.ts';
-import { ElementReader } from './element-reader.ts';
+import { digestOfFound, findKey, type Keyspace } from './element-reader.ts';
 import { SlotCollection, SPARE } from './slot-collections.ts';
 
 /** Keys that begin with it are those of `applications/`. The judge of clients checks them, and {@link KeyView} leaves them out. */
@@ -30,12 +30,11 @@ const DIGIT_0 = 0x30;
 const DIGIT_9 = 0x39;
 const APPLICATION_FIRST: number = APPLICATION_PREFIX.charCodeAt(0);
 const SPARE_FIRST: number = SPARE.charCodeAt(0);
-type Keyspace = Server['keyspace'];
 
 const RECLAIMED_AT_ONCE = 100_000;
 const NOTHING: ReadonlySet<number> = new Set();
 
-function tagOf(slot: number): string {
+export function tagOf(slot: number): string {
   return getOrAdd(TAGS, slot, () => keyForSlot(slot));
 }
 
@@ -54,10 +53,10 @@ export function collectionOf(slot: number): SlotCollection {
   return getOrAdd(COLLECTIONS, slot, () => new SlotCollection(slot, tagOf(slot)));
 }
 
-/** The number at the beginning of a key or an element. */
-function numberIn(bytes: Uint8Array, start = 0): number {
+/** The number at the beginning of a key. */
+function numberIn(key: Uint8Array): number {
   let value = 0;
-  for (let i = start; isDigit(bytes[i]); i++) value = value * 10 + bytes[i] - DIGIT_0;
+  for (let i = 0; isDigit(key[i]); i++) value = value * 10 + key[i] - DIGIT_0;
   return value;
 }
 
@@ -84,7 +83,6 @@ interface SlotKeys {
  */
 export class KeyView implements NodeData {
   readonly #keyspace: Keyspace;
-  readonly #elements: ElementReader;
   /** What the keyspace uses without a key. */
   readonly #emptyBytes: number;
   /** Slots that clients have ever written to. */
@@ -100,7 +98,6 @@ export class KeyView implements NodeData {
 
   constructor({ keyspace, processor }: Server, usedSlots: ReadonlySet<number>) {
     this.#keyspace = keyspace;
-    this.#elements = new ElementReader(keyspace.collections);
     this.#emptyBytes = keyspace.usedBytes;
     this.#usedSlots = usedSlots;
     processor.observeKeys({
@@ -211,13 +208,11 @@ export class KeyView implements NodeData {
 
   /** Returns the digest of a collection, and adds the numbers of its elements to `values` unless it is a copy. */
   #readCollection(slot: number, key: Uint8Array, values: Set<number>, withGroups: boolean): number {
-    const [database] = this.#keyspace.databases;
-    const { touchOnFind } = database;
-    database.touchOnFind = false;
-    database.find(slot, key, 0, key.length, 0);
-    database.touchOnFind = touchOnFind;
+    const { collections, databases } = this.#keyspace;
+    const [database] = databases;
+    findKey(database, slot, key);
     const isCopy = key[0] === SPARE_FIRST;
-    const digest = this.#elements.read(database, isCopy ? null : values, withGroups);
+    const digest = digestOfFound(collections, database, isCopy ? null : values, withGroups);
     return isCopy ? ~digest : digest;
   }
 }

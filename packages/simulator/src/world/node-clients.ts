@@ -3,6 +3,7 @@
 import type { OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { encodeCommands, type Reply, ReplyDecoder, ReplyError } from '@slotmesh/resp';
 import type { Connection, ConnectionHandler, Server } from '@slotmesh/server';
+import { redirectionIn } from '../applications/line.ts';
 import type { Change, ClientReply, ClientRequest, SimNode, Words } from './contract.ts';
 import { collectionOf, keyOf } from './keys.ts';
 import type { NodeProcess } from './node-host.ts';
@@ -81,7 +82,6 @@ class ClientLine implements Connection {
 
 /** Every so many-th order of an operator comes in a transaction. */
 const ORDERS_IN_MULTI = 4;
-const REDIRECTION = /^(MOVED|ASK) \d+ (.*):(\d+)$/;
 
 export interface NodeClientsParts {
   readonly node: SimNode;
@@ -130,7 +130,7 @@ export class NodeClients {
       ...(readonlyClient ? [['READWRITE']] : []),
     ];
     const last = before.length + body.length - 1;
-    let refusal: string | null = null;
+    let refusal: ReplyError | null = null;
     let position = node.position;
     const commands = [...before, ...body, ...behind];
     /** From then on the connection may serve another request. */
@@ -138,7 +138,7 @@ export class NodeClients {
     const line = this.#send(commands, (reply, number) => {
       isOver = number === commands.length - 1;
       if (number < before.length) return;
-      if (reply instanceof ReplyError) refusal ??= reply.message;
+      if (reply instanceof ReplyError) refusal ??= reply;
       if (number === last) {
         ({ position } = node);
         if (take !== undefined) changes = removalsIn(reply, slot);
@@ -156,10 +156,6 @@ export class NodeClients {
       line.leave();
       if (changes !== undefined) tell('left', node, changes);
     });
-  }
-
-  publish(channel: Uint8Array, message: Uint8Array, sharded: boolean): void {
-    this.#send([[sharded ? 'SPUBLISH' : 'PUBLISH', channel, message]], () => undefined);
   }
 
   /** The server carries a CLUSTER command out at once. Its reply follows when what it changes is saved. */
@@ -212,10 +208,10 @@ function removalsIn(reply: Reply, slot: number): Change[] {
   return elementsIn(reply).map((value) => ({ kind: 'remove', slot, value, isElement: true }));
 }
 
-function replyOf(error: string): ClientReply {
-  const [, kind, host, port] = REDIRECTION.exec(error) ?? [];
-  if (port === undefined) return { kind: error.startsWith('TRYAGAIN') ? 'tryAgain' : 'refused' };
-  return { kind: kind === 'ASK' ? 'ask' : 'moved', place: { host, port: Number(port) } };
+function replyOf(error: ReplyError): ClientReply {
+  const next = redirectionIn([error]);
+  if (next !== null) return { kind: next.isAsk ? 'ask' : 'moved', place: next.place };
+  return { kind: error.message.startsWith('TRYAGAIN') ? 'tryAgain' : 'refused' };
 }
 
 type Subcommands = {

@@ -53,33 +53,15 @@ export class NodeProcess extends VirtualProcess {
 }
 
 /** For work in slices that takes time: each look at the clock ends a slice, and the next slice follows a millisecond later. */
-export class SliceTime implements HostTime {
-  readonly #program: HostTime;
-  #looks = 0;
-
-  constructor(program: HostTime) {
-    this.#program = program;
-  }
-
-  wallMs(): number {
-    return this.#program.wallMs();
-  }
-
-  monotonicMs(): number {
-    return ++this.#looks;
-  }
-
-  cpuMs(): number {
-    return this.monotonicMs();
-  }
-
-  soon(task: () => void): void {
-    this.#program.after(1, task);
-  }
-
-  after(delayMs: number, task: () => void): Timer {
-    return this.#program.after(delayMs, task);
-  }
+export function sliceTime(program: HostTime): HostTime {
+  let looks = 0;
+  return {
+    wallMs: () => program.wallMs(),
+    monotonicMs: () => ++looks,
+    cpuMs: () => ++looks,
+    soon: (task) => void program.after(1, task),
+    after: (delayMs, task) => program.after(delayMs, task),
+  };
 }
 
 export const DATA_FILE = 'dump.rdb';

@@ -30,7 +30,7 @@ import {
 import { CONFIG_FILE, clusterDirectives, configOf } from './directives.ts';
 import { KeyView } from './keys.ts';
 import { NodeClients } from './node-clients.ts';
-import { DATA_FILE, NodeFiles, NodeProcess, SliceTime } from './node-host.ts';
+import { DATA_FILE, NodeFiles, NodeProcess, sliceTime } from './node-host.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
 import { watchNode } from './node-watcher.ts';
 import { SECRET_FILE, secretOf } from './secrets.ts';
@@ -121,7 +121,7 @@ export class SimulatedNode implements SimNode {
 
   start(place: Place = this.place): boolean {
     if (this.isUp) return true;
-    const { options, time, network, tell, hash, usedSlots } = this.#world;
+    const { options, time, network, tell, note, hash, usedSlots } = this.#world;
     this.place = place;
     this.hasLoaded = false;
     const program = new NodeProcess(time, this);
@@ -142,13 +142,18 @@ export class SimulatedNode implements SimNode {
     let refusal: string | null = null;
     server.start((error) => {
       if (error === null) return;
-      if (this.isUp && this.#life?.program === program) this.#firstSaveFailed(error.message);
-      else refusal = error.message;
+      if (this.isUp && this.#life?.program === program) {
+        note('firstSaveFailed', error.message, this);
+        this.#end('diskFailed');
+      } else refusal = error.message;
     });
     if (this.life === 0) this.dataDisk.files.put(DATA_FILE, null);
     if (refusal !== null) {
       this.#life = before;
-      this.#refuse(program, refusal);
+      program.end();
+      network.sockets.processEnded(program, place.host, true);
+      note('startRefused', refusal, this);
+      tell('stopped', this, 'startRefused');
       return false;
     }
     // An empty file stands for none.
@@ -206,7 +211,7 @@ export class SimulatedNode implements SimNode {
       log: { debug: () => undefined, verbose: () => undefined, notice: log, warning: log },
       instruments: {
         ...watchNode(this, this.#world, () => this.#current.clients),
-        snapshotTime: new SliceTime(program),
+        snapshotTime: sliceTime(program),
         // An append-only file is loaded after the start, and its offset is known a moment later.
         loaded: () => {
           this.hasLoaded = true;
@@ -218,19 +223,6 @@ export class SimulatedNode implements SimNode {
         shareEntry: (entry) => entries.share(entry),
       },
     });
-  }
-
-  #refuse(program: NodeProcess, reason: string): void {
-    const { network, note, tell } = this.#world;
-    program.end();
-    network.sockets.processEnded(program, this.place.host, true);
-    note('startRefused', reason, this);
-    tell('stopped', this, 'startRefused');
-  }
-
-  #firstSaveFailed(reason: string): void {
-    this.#world.note('firstSaveFailed', reason, this);
-    this.#end('diskFailed');
   }
 
   stop(end: End, dice: Dice): void {
@@ -437,6 +429,7 @@ export class SimulatedNode implements SimNode {
   }
 
   publish(channel: Uint8Array, message: Uint8Array, sharded: boolean): void {
-    this.#whenRunning((clients) => clients.publish(channel, message, sharded));
+    const name = sharded ? 'SPUBLISH' : 'PUBLISH';
+    this.#whenRunning((clients) => clients.send([[name, channel, message]]));
   }
 }

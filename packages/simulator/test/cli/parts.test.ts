@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { lostWritesPage, VARIANTS } from '../../src/cli/lost-writes.ts';
-import { runPool } from '../../src/cli/pool.ts';
+import { runPool, tasksOf } from '../../src/cli/pool.ts';
 import { Totals } from '../../src/cli/totals.ts';
 import { optionsOf, type RunResult } from '../../src/index.ts';
 
@@ -59,9 +59,8 @@ describe('lost writes', () => {
 describe('the pool', () => {
   const worker = new URL('../../dist/cli/program/worker.js', import.meta.url);
   const tasksFor = (seeds: number, faults: readonly string[]) => {
-    let seed = 0;
     const settings = { nodes: 3, faultyMs: 2000, faults };
-    return () => (seed === seeds ? null : { seed: ++seed, settings, base: {} });
+    return tasksOf([{ settings, base: {} }], { from: 1, seeds });
   };
 
   it('tells outcomes in the order of the tasks, and stops when it is told to', async () => {
@@ -70,7 +69,7 @@ describe('the pool', () => {
     await runPool({
       worker,
       jobs: 3,
-      next: tasksFor(50, ['crash']),
+      tasks: tasksFor(50, ['crash']),
       done: ({ options }) => told.push(options.seed) < 9,
     });
     expect(told).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
@@ -78,10 +77,10 @@ describe('the pool', () => {
 
   it('rejects where a task makes no run, or a thread fails', async () => {
     const parts = { jobs: 2, done: () => true };
-    const noRun = runPool({ ...parts, worker, next: tasksFor(5, ['flood']) });
+    const noRun = runPool({ ...parts, worker, tasks: tasksFor(5, ['flood']) });
     await expect(noRun).rejects.toThrow("there is no fault 'flood'");
     const nowhere = new URL('../../dist/cli/nowhere.js', import.meta.url);
-    const noThread = runPool({ ...parts, worker: nowhere, next: tasksFor(5, []) });
+    const noThread = runPool({ ...parts, worker: nowhere, tasks: tasksFor(5, []) });
     await expect(noThread).rejects.toThrow(/^seed [12]: the worker thread failed: /);
   });
 });

@@ -5,10 +5,10 @@ import { beforeAll, expect, test } from 'vitest';
 import { PlainServer } from '../../src/judge/plain-server.ts';
 import { stream } from '../../src/random.ts';
 import { DATA_COMMANDS, TYPES } from '../../src/workload/catalog.ts';
-import { CommandMaker } from '../../src/workload/command-maker.ts';
+import { makeCommand } from '../../src/workload/command-maker.ts';
 import { bodyOf } from '../../src/workload/operation.ts';
 import { OperationMaker } from '../../src/workload/operation-maker.ts';
-import { DatabaseKeys } from '../../src/workload/slot-keys.ts';
+import { SlotKeys } from '../../src/workload/slot-keys.ts';
 import { Values } from '../../src/workload/values.ts';
 
 const NOW_MS = 1_700_000_000_000;
@@ -16,7 +16,7 @@ const ROUNDS = 80;
 /** The first needs an eviction policy that counts accesses. The server takes the others only from its primary. */
 const ALWAYS_FAILS = ['object|freq', 'xcfgset', 'xidmprecord'];
 
-const keys = new DatabaseKeys(7, TYPES);
+const [keys] = new SlotKeys(7, TYPES).byDatabase;
 let model: PlainServer;
 beforeAll(() => {
   model = new PlainServer();
@@ -25,7 +25,6 @@ beforeAll(() => {
 test('every command with keys succeeds at times', () => {
   const dice = stream(1, 'commands');
   const values = new Values(dice, () => NOW_MS);
-  const maker = new CommandMaker(dice, values);
   const failing = new Map(DATA_COMMANDS.map(({ fullName }) => [fullName, '']));
   for (let round = 0; round < ROUNDS; round++) {
     // Typeless commands move values to the keys of other types.
@@ -34,7 +33,7 @@ test('every command with keys succeeds at times', () => {
       ({ facts }) => round % 8 > 5 || facts.group !== 'generic',
     );
     for (const command of dice.shuffle(commands)) {
-      const { words } = maker.make(command, keys);
+      const { words } = makeCommand(command, keys, values);
       const reply = model.callWithoutBlocking(words, NOW_MS, 2);
       values.learn(command, reply);
       if (!(reply instanceof ReplyError)) failing.delete(command.fullName);
@@ -51,7 +50,7 @@ test('commands come alone, in transactions and in every kind of script', () => {
   const dice = stream(1, 'operations');
   const mix = { types: TYPES, transactions: 0.3, scripts: 0.5, slowScripts: 0, slowMsMax: 0 };
   const values = new Values(dice, () => NOW_MS);
-  const maker = new OperationMaker({ mix, dice, values, digests: model.digests });
+  const maker = new OperationMaker(mix, values, model.digests);
   const line = model.connect();
   const forms = new Set<string>();
   for (let i = 0; i < 2000; i++) {

@@ -1,8 +1,15 @@
 // What faults do to nodes, wires and clocks, looked at one by one.
 
-import { BusDecodeError, BusDecoder, decodeBusMessage } from '@slotmesh/cluster-bus';
+import {
+  BusDecodeError,
+  BusDecoder,
+  BusEncodeError,
+  type BusMessage,
+  decodeBusMessage,
+  encodeBusMessage,
+} from '@slotmesh/cluster-bus';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { encoded, forgedMessage } from '../../src/faults/forgery.ts';
+import { forgedMessage } from '../../src/faults/forgery.ts';
 import { startFromFiles } from '../../src/forming.ts';
 import { optionsOf, stream } from '../../src/index.ts';
 import { ClusterWorld } from '../../src/world/cluster-world.ts';
@@ -138,6 +145,15 @@ test('timers are as late as they are told to be', () => {
 });
 
 describe('forged messages', () => {
+  function encoded(message: BusMessage): Uint8Array | null {
+    try {
+      return encodeBusMessage(message);
+    } catch (error) {
+      if (error instanceof BusEncodeError) return null;
+      throw error;
+    }
+  }
+
   test('come out of the decoder as they went in, or the wire has no form for them', () => {
     const dice = stream(2, 'test');
     const [receiver, peer] = nodes;

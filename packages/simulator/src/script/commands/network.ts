@@ -4,7 +4,7 @@ import { BusDecodeError, BusDecoder, encodeBusMessage } from '@slotmesh/cluster-
 import { InvariantError } from '../../invariants/invariant.ts';
 import type { Connection, Side } from '../../world/contract.ts';
 import { type Commands, command } from '../command.ts';
-import { applyPatches, FORGED_FIELDS, FORGED_KINDS, forgeMessage, PATCH } from '../forge.ts';
+import { FORGED_FIELDS, FORGED_KINDS, forgeMessage, PATCH } from '../forge.ts';
 import { after, oneOf, optional, phrase, ScriptError, settings, several } from '../grammar.ts';
 import { LINK, type Link, NODE, NUMBER, WAY, type Way } from '../kinds.ts';
 import { nameOf } from '../names.ts';
@@ -15,6 +15,7 @@ const LINKS = several(LINK);
 const ALL_LINKS: readonly Link[] = [{ from: 'all', to: 'all', bothWays: false }];
 const KIND = oneOf('ping', 'pong', 'meet', 'fail', 'update', 'request', 'vote', 'any');
 const VIA = optional(after('via', NODE), null);
+const TIMES = phrase([NUMBER, 'times'], (count) => count);
 const FIELDS = settings('FIELD', FORGED_FIELDS);
 
 /** The connection that one of two nodes opened, by default the sender, and the side of the receiver. */
@@ -54,23 +55,12 @@ export const NETWORK_COMMANDS: Commands = {
     },
   ),
 
-  drop: command(
-    [
-      KIND,
-      WAY,
-      VIA,
-      optional(
-        phrase([NUMBER, 'times'], (count) => count),
-        1,
-      ),
-    ],
-    ({ traffic }, kind, way, via, left) => {
-      traffic.add({ action: 'drop', kind, ...way, via, left });
-    },
-  ),
+  drop: command([KIND, WAY, VIA, optional(TIMES, 1)], ({ traffic }, kind, way, via, left) => {
+    traffic.orders.push({ action: 'drop', kind, ...way, via, left });
+  }),
 
   hold: command([KIND, WAY, VIA], ({ traffic }, kind, way, via) => {
-    traffic.add({ action: 'hold', kind, ...way, via, left: 1 });
+    traffic.orders.push({ action: 'hold', kind, ...way, via, left: 1 });
   }),
 
   release: command([WAY], ({ traffic }, { from, to }) => {
@@ -93,7 +83,7 @@ export const NETWORK_COMMANDS: Commands = {
       const line = (result: string): string[] => [transcriptLine(nameOf(way.to), 'frame', result)];
       const decoder = new BusDecoder();
       try {
-        decoder.push(applyPatches(bytes, patches));
+        decoder.push(patches.reduce((former, patch) => patch(former), bytes));
         const message = decoder.next();
         if (message === undefined) return line('waits for more bytes');
         network.forge(connection, side, message);

@@ -2,12 +2,13 @@
 
 import type { OperatorCommand } from '@slotmesh/cluster-core';
 import { NodesConfError, parseNodesConf, toTopology } from '@slotmesh/nodes-conf';
-import { SOUND_DISK } from '../../disk/node-disk.ts';
+import { type RandomDiskFaults, SOUND_DISK } from '../../disk/node-disk.ts';
 import { meetCommand } from '../../operators/operator.ts';
 import { NODES_FILE, type Place, type SimNode } from '../../world/contract.ts';
 import type { SimulatedNode } from '../../world/simulated-node.ts';
-import { type Commands, command } from '../command.ts';
+import { type Action, type Commands, command } from '../command.ts';
 import { flipBitIn } from '../forge.ts';
+import type { Kind } from '../grammar.ts';
 import { after, either, flag, meanings, oneOf, optional, phrase, ScriptError } from '../grammar.ts';
 import { NODE, NODES, NUMBER, PLACE, SLOTS, TIME, text } from '../kinds.ts';
 import { nameOf } from '../names.ts';
@@ -24,6 +25,18 @@ function order(stage: Stage, index: number, ...commands: readonly OperatorComman
   });
 }
 
+/** A command that gives a node one order. */
+function ordering<T>(kind: Kind<T>, make: (value: T) => OperatorCommand): Kind<Action> {
+  return command([NODE, kind], (stage, who, value) => order(stage, who, make(value as T)));
+}
+
+/** A command that does the same to each of some nodes. */
+function toEach(act: (node: SimNode, stage: Stage) => void): Kind<Action> {
+  return command([NODES], (stage, who) => {
+    for (const node of stage.nodes(who)) act(node, stage);
+  });
+}
+
 export const OPERATOR_COMMANDS: Commands = {
   meet: command([NODES, NODE, optional(after('at', PLACE), null)], (stage, who, whom, given) => {
     const place = given ?? stage.node(whom).place;
@@ -36,31 +49,17 @@ export const OPERATOR_COMMANDS: Commands = {
     throw new ScriptError('NOT_POSSIBLE', `${nameOf(whom)} has had only one id`);
   }),
 
-  addslots: command([NODE, SLOTS], (stage, who, slots) => {
-    return order(stage, who, { kind: 'addSlots', slots });
-  }),
-
-  delslots: command([NODE, SLOTS], (stage, who, slots) => {
-    return order(stage, who, { kind: 'delSlots', slots });
-  }),
+  addslots: ordering(SLOTS, (slots) => ({ kind: 'addSlots', slots })),
+  delslots: ordering(SLOTS, (slots) => ({ kind: 'delSlots', slots })),
 
   take: command([NODE, SLOTS], (stage, who, slots) => {
-    const [deletion, addition] = [
-      { kind: 'delSlots', slots } as const,
-      { kind: 'addSlots', slots } as const,
-    ];
-    return order(stage, who, deletion, addition, { kind: 'bumpEpoch' });
+    const both = (['delSlots', 'addSlots'] as const).map((kind) => ({ kind, slots }));
+    return order(stage, who, ...both, { kind: 'bumpEpoch' });
   }),
 
-  setepoch: command([NODE, NUMBER], (stage, who, epoch) => {
-    return order(stage, who, { kind: 'setConfigEpoch', epoch });
-  }),
-
+  setepoch: ordering(NUMBER, (epoch) => ({ kind: 'setConfigEpoch', epoch })),
   bumpepoch: command([NODE], (stage, who) => order(stage, who, { kind: 'bumpEpoch' })),
-
-  reset: command([NODE, oneOf('soft', 'hard')], (stage, who, how) => {
-    return order(stage, who, { kind: 'reset', hard: how === 'hard' });
-  }),
+  reset: ordering(meanings({ soft: false, hard: true }), (hard) => ({ kind: 'reset', hard })),
 
   replicate: command([NODES, NODE], (stage, who, whom) => {
     const { id } = stage.node(whom);
@@ -81,13 +80,8 @@ export const OPERATOR_COMMANDS: Commands = {
     stage.live(who).shutDown(stage.dice, failover);
   }),
 
-  bgsave: command([NODES], (stage, who) => {
-    for (const node of stage.up(who)) node.saveData();
-  }),
-
-  losedata: command([NODES], (stage, who) => {
-    for (const node of stage.nodes(who)) node.loseDataFile();
-  }),
+  bgsave: toEach((node) => node.saveData()),
+  losedata: toEach((node) => node.loseDataFile()),
 };
 
 // ---- processes -------------------------------------------------------------------------------------------------------
@@ -101,18 +95,10 @@ const WHERE = optional(
   () => undefined,
 );
 
-/** The operation of a disk during which the power fails. */
-interface Moment {
-  readonly operation: 'write' | 'rename';
-  readonly count: number;
-}
-
-const MOMENT = optional(
-  either<Moment>(
-    phrase(['in', 'save', NUMBER], (count) => ({ operation: 'write', count })),
-    phrase(['after', 'rename', NUMBER], (count) => ({ operation: 'rename', count })),
-  ),
-  null,
+/** The operation of a disk during which the power fails, and its number. */
+const MOMENT = either<['write' | 'rename', number]>(
+  phrase(['in', 'save', NUMBER], (count) => ['write', count]),
+  phrase(['after', 'rename', NUMBER], (count) => ['rename', count]),
 );
 
 /** Nodes that are down. */
@@ -124,21 +110,14 @@ function downNodes(stage: Stage, who: readonly number[] | 'all'): readonly SimNo
 }
 
 export const PROCESS_COMMANDS: Commands = {
-  kill: command([NODES], (stage, who) => {
-    for (const node of stage.nodes(who)) node.stop('killed', stage.dice);
-  }),
+  kill: toEach((node, { dice }) => node.stop('killed', dice)),
 
-  power: command([NODES, MOMENT], (stage, who, moment) => {
+  power: command([NODES, optional(MOMENT, null)], (stage, who, moment) => {
     for (const node of stage.nodes(who)) {
       const fail = (): void => node.stop('powerLost', stage.dice);
       if (moment === null) fail();
-      else {
-        stage.atOperation(node, moment.operation, moment.count, () => {
-          // The next operation, a sync, takes longer.
-          stage.world.after(1, fail);
-          return undefined;
-        });
-      }
+      // The next operation, a sync, takes longer.
+      else stage.atOperation(node, ...moment, () => void stage.world.after(1, fail));
     }
   }),
 
@@ -152,13 +131,8 @@ export const PROCESS_COMMANDS: Commands = {
     for (const node of nodes) node.start(findPlace(stage));
   }),
 
-  pause: command([NODES], (stage, who) => {
-    for (const node of stage.up(who)) node.pause();
-  }),
-
-  resume: command([NODES], (stage, who) => {
-    for (const node of stage.up(who)) node.resume();
-  }),
+  pause: toEach((node) => node.pause()),
+  resume: toEach((node) => node.resume()),
 
   stall: command([NODES, TIME], (stage, who, duration) => {
     for (const node of stage.up(who)) node.pause();
@@ -173,19 +147,16 @@ export const PROCESS_COMMANDS: Commands = {
 
 // ---- disks, and the nodes.conf on them -------------------------------------------------------------------------------
 
+const withFaults = (faults: Partial<RandomDiskFaults>) => (node: SimNode) =>
+  Object.assign(node.disk.faults, faults);
+
 const DISK_STATE = either<(node: SimNode, stage: Stage) => void>(
   meanings<(node: SimNode) => void>({
     sound: ({ disk }) => disk.heal(),
     full: ({ disk }) => disk.fill(0),
-    readonly: ({ disk: { faults } }) => {
-      faults.isReadOnly = true;
-    },
-    broken: ({ disk: { faults } }) => {
-      faults.isBroken = true;
-    },
-    lying: ({ disk: { faults } }) => {
-      faults.options = { ...SOUND_DISK, syncLostChance: 1 };
-    },
+    readonly: withFaults({ isReadOnly: true }),
+    broken: withFaults({ isBroken: true }),
+    lying: withFaults({ options: { ...SOUND_DISK, syncLostChance: 1 } }),
   }),
   phrase(['fails', 'sync', NUMBER], (count) => (node, stage) => {
     stage.atOperation(node, 'sync', count, () => 'EIO');
