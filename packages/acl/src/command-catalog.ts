@@ -6,7 +6,7 @@ import {
   type CommandTable,
   categoriesOf,
 } from '@slotmesh/command-table';
-import { bytesOf } from './text.ts';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 
 /** What a key pattern grants, and what a command needs: bits. */
 export const READ = 1;
@@ -72,7 +72,7 @@ export class CommandCatalog {
 
   /** The command of a full name such as `get` or `client|list`. */
   find(fullName: string): Command | null {
-    return this.#table.findFullName(bytesOf(fullName), 0, fullName.length);
+    return this.#table.findFullName(latin1Bytes(fullName), 0, fullName.length);
   }
 
   /** The commands that a rule names without its sign, `@category` or a full name; null if there is no such name. */

@@ -1,8 +1,8 @@
 // ACL LOG: the latest denied commands and failed logins.
 
 import { latin1 } from '@slotmesh/resp';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import { type Denial, QUOTED_BYTES_MAX } from './denial.ts';
-import { bytesOf } from './text.ts';
 
 /** A denied command or a failed login. */
 export interface AclLogEvent {
@@ -48,7 +48,7 @@ export class AclLog {
     const entries = this.#entries;
     const { reason, context, object, clientInfo } = event;
     // A failed login may name any user. A slice would keep the whole name in memory.
-    const userName = latin1(bytesOf(event.userName.slice(0, QUOTED_BYTES_MAX)));
+    const userName = latin1(latin1Bytes(event.userName.slice(0, QUOTED_BYTES_MAX)));
     const equal = this.latest(JOIN_AMONG).find(
       (entry) =>
         entry.reason === reason &&

@@ -1,9 +1,9 @@
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import { sha256 } from './sha256.ts';
-import { bytesOf } from './text.ts';
 
 /** SHA-256 as 64 hex digits. */
 export function hashOf(password: string): string {
-  const hash = sha256(bytesOf(password));
+  const hash = sha256(latin1Bytes(password));
   return Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 

@@ -4,7 +4,7 @@
 
 import { GlobPattern } from '@slotmesh/glob';
 import { writeLatin1 } from '@slotmesh/resp';
-import { bytesOf } from './text.ts';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 
 interface Pattern {
   /** Null for a name or a prefix, whose bytes are a range of the shared buffer. */
@@ -33,7 +33,7 @@ export class Patterns {
     this.#bytes = size === 0 ? NO_BYTES : new Uint8Array(size);
     let start = 0;
     for (const text of texts) {
-      const glob = isPlainPattern(text) ? null : new GlobPattern(bytesOf(text));
+      const glob = isPlainPattern(text) ? null : new GlobPattern(latin1Bytes(text));
       const isPrefix = text.endsWith('*');
       const length = text.length - Number(isPrefix);
       this.#patterns.push({ glob, start, length, isPrefix, access: accessOf(text) });

@@ -1,13 +1,5 @@
 // Text with one character per byte.
 
-import { writeLatin1 } from '@slotmesh/resp';
-
-export function bytesOf(text: string): Uint8Array {
-  const bytes = new Uint8Array(text.length);
-  writeLatin1(bytes, 0, text);
-  return bytes;
-}
-
 /** Changes only ASCII letters: other characters are parts of UTF-8 sequences. */
 export function lowerCase(text: string): string {
   return text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());

@@ -1,6 +1,7 @@
 // The rules of ACL SETUSER: those for the login here, and those for permissions in selector-rules.ts.
 
 import { latin1, splitInline } from '@slotmesh/resp';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import { AclError, badRule } from './errors.ts';
 import { hashOf, isHash } from './passwords.ts';
 import { Selector } from './selector.ts';
@@ -11,7 +12,7 @@ import {
   noGrants,
   type RuleContext,
 } from './selector-rules.ts';
-import { bytesOf, lowerCase } from './text.ts';
+import { lowerCase } from './text.ts';
 import type { UserParts } from './user.ts';
 
 interface Draft {
@@ -132,7 +133,7 @@ function hashInRule(rule: string): string {
 
 /** The rules of a selector are split and unquoted like an inline command. */
 function selectorOf(text: string, context: RuleContext): Selector {
-  const bytes = bytesOf(text);
+  const bytes = latin1Bytes(text);
   const ranges = splitInline(bytes);
   if (ranges === undefined) throw badRule();
   const grants = noGrants(context);

@@ -2,9 +2,9 @@
 
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import { type Denial, denialOf } from './denial.ts';
 import { ALLOWED, positionOf, reasonOf, type Selector, type SelectorText } from './selector.ts';
-import { bytesOf } from './text.ts';
 
 /** What rules have said of a user. */
 export interface UserParts {
@@ -86,7 +86,7 @@ export class CompiledUser implements User, UserParts {
   }
 
   maySubscribe(name: string, isPattern: boolean): boolean {
-    const bytes = bytesOf(name);
+    const bytes = latin1Bytes(name);
     return this.selectors.some((one) => one.allowsChannel(bytes, 0, bytes.length, isPattern));
   }
 

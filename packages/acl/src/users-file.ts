@@ -2,8 +2,8 @@
 
 import { decodeText, encodeText, statementsOf } from '@slotmesh/conf-file';
 import { latin1 } from '@slotmesh/resp';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import { AclError } from './errors.ts';
-import { bytesOf } from './text.ts';
 import type { User } from './user.ts';
 import { userBytes } from './user-size.ts';
 import type { Users } from './users.ts';
@@ -15,7 +15,7 @@ const FILE_COPIES = 4;
 
 /** The contents of an ACL file with these users. */
 export function formatAclFile(users: readonly User[]): Uint8Array {
-  return bytesOf(users.map(({ line }) => `${line}\n`).join(''));
+  return latin1Bytes(users.map(({ line }) => `${line}\n`).join(''));
 }
 
 /**

@@ -1,6 +1,7 @@
 // The files of one machine, in memory. They outlive the processes that write them. Everything that would wait for a disk is done in a later
 // turn.
 
+import { concatBytes } from '@slotmesh/resp/internal';
 import type {
   ByteSource,
   FileFailure,
@@ -84,7 +85,7 @@ export class MemoryFiles implements HostFiles {
       }
       if (piece === null) {
         source.close();
-        finish(joined(pieces));
+        finish(concatBytes(pieces));
         return;
       }
       if (piece.length > 0) pieces.push(piece.slice());
@@ -184,20 +185,10 @@ export class MemoryTemporary implements TemporaryFile {
 
   /** Everything that was written. */
   bytes(): Uint8Array {
-    return joined(this.#pieces);
+    return concatBytes(this.#pieces);
   }
 
   close(): void {
     this.#isClosed = true;
   }
-}
-
-function joined(pieces: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, at);
-    at += piece.length;
-  }
-  return bytes;
 }

@@ -1,5 +1,7 @@
 // A line of input as redis-cli reads it: words, some of them quoted.
 
+import { concatBytes } from '@slotmesh/resp/internal';
+
 const ESCAPES: Readonly<Record<string, number>> = { n: 10, r: 13, t: 9, b: 8, a: 7 };
 
 const NAMES: ReadonlyMap<number, string> = new Map([
@@ -40,13 +42,7 @@ function unescapeBytes(text: string): Uint8Array {
     const byte = part.length === 4 ? Number.parseInt(part.slice(2), 16) : ESCAPES[part[1]];
     return byte === undefined ? encode(part.slice(1)) : [byte];
   });
-  const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    bytes.set(part, at);
-    at += part.length;
-  }
-  return bytes;
+  return concatBytes(parts);
 }
 
 function encode(text: string): Uint8Array {

@@ -1,6 +1,7 @@
 // What the two sides of the machine share during a step: the time, where effects go, the configuration, the history.
 
 import type { EffectSink, Millis, Random } from '@slotmesh/machine';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import type {
   Membership,
   ReplicationEffect,
@@ -8,7 +9,6 @@ import type {
   ReplicationOptions,
 } from './contract.ts';
 import { History } from './history.ts';
-import { asciiBytes } from './text.ts';
 
 const NOWHERE: EffectSink<ReplicationEffect> = { push: () => 0 };
 
@@ -48,7 +48,7 @@ export class Context {
   }
 
   reply(client: number, bytes: Uint8Array | string): void {
-    if (typeof bytes === 'string') bytes = asciiBytes(bytes);
+    if (typeof bytes === 'string') bytes = latin1Bytes(bytes);
     this.#effects.push({ kind: 'reply', client, bytes });
   }
 }

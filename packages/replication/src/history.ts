@@ -7,10 +7,10 @@
 
 import { assert, type Random } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import type { PartialRefusal, ReplicationOptions, SavedHistory } from './contract.ts';
 import { NO_ID, randomId } from './replication-id.ts';
 import { StreamLog } from './stream-log.ts';
-import { asciiBytes } from './text.ts';
 
 const CR = 0x0d;
 const LF = 0x0a;
@@ -18,7 +18,7 @@ const DOLLAR = 0x24;
 const STAR = 0x2a;
 const LOOP_BYTES_MAX = 48;
 
-const SELECT = asciiBytes('*2\r\n$6\r\nSELECT\r\n');
+const SELECT = latin1Bytes('*2\r\n$6\r\nSELECT\r\n');
 
 /** No database is selected: the next command has to come with a SELECT. */
 export const NO_DB = -1;

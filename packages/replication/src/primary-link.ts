@@ -7,6 +7,7 @@
 
 import { assert, type Millis, unreachable } from '@slotmesh/machine';
 import { encodeCommand, encodeCommands } from '@slotmesh/resp';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import { Acknowledgements } from './acknowledgements.ts';
 import { type Bulk, parseBulkHeader } from './bulk.ts';
 import type { Context } from './context.ts';
@@ -16,10 +17,9 @@ import { KEEP_ALIVE_MS, LOADING_BYTES_MAX, UNAPPLIED_BYTES_MAX } from './limits.
 import { LineReader } from './line-reader.ts';
 import type { ReplicaTable } from './replica-table.ts';
 import { Stalls } from './stalls.ts';
-import { asciiBytes } from './text.ts';
 import { UnappliedBytes } from './unapplied.ts';
 
-const NEWLINE = asciiBytes('\n');
+const NEWLINE = latin1Bytes('\n');
 
 /**
  * `none`: this node is a primary. `connect`: waiting for the next attempt. `ping`, `handshake`, `psync`: waiting for a
@@ -249,7 +249,7 @@ export class PrimaryLink {
     else {
       this.#context.notice({ kind: 'primaryRefusedOption', option: 'PSYNC', reply: line });
       this.#beginFullSync(null, 0);
-      this.#send(asciiBytes('SYNC\r\n'));
+      this.#send(latin1Bytes('SYNC\r\n'));
     }
   }
 

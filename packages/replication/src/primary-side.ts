@@ -3,6 +3,7 @@
 
 import { assert } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import type { Context } from './context.ts';
 import type { PartialRefusal, ReplicationInput } from './contract.ts';
 import { KEEP_ALIVE_MS } from './limits.ts';
@@ -12,11 +13,11 @@ import type { Replica } from './replica.ts';
 import { ReplicaTable } from './replica-table.ts';
 import { Snapshots } from './snapshot.ts';
 import { NOT_SYNCED } from './synced-offset.ts';
-import { argumentText, asciiBytes, errorReply, parseInteger } from './text.ts';
+import { argumentText, errorReply, parseInteger } from './text.ts';
 
-const PING = asciiBytes('*1\r\n$4\r\nPING\r\n');
-const GETACK = asciiBytes('*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n');
-const NEWLINE = asciiBytes('\n');
+const PING = latin1Bytes('*1\r\n$4\r\nPING\r\n');
+const GETACK = latin1Bytes('*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n');
+const NEWLINE = latin1Bytes('\n');
 
 type CommandInput = Extract<ReplicationInput, { kind: 'command' }>;
 

@@ -6,6 +6,7 @@
 // that stalls for repl-timeout is dropped.
 
 import { assert } from '@slotmesh/machine';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 import type { Context } from './context.ts';
 import type { SnapshotContent } from './contract.ts';
 import { NO_DB } from './history.ts';
@@ -14,7 +15,7 @@ import { sendBytes } from './outflow.ts';
 import { type Replica, sameContent } from './replica.ts';
 import type { ReplicaTable } from './replica-table.ts';
 import { randomId } from './replication-id.ts';
-import { asciiBytes, errorReply } from './text.ts';
+import { errorReply } from './text.ts';
 
 /** `asked`: not taken yet. `taken`: waiting for its length. `sending`: its chunks are being sent. */
 type Stage = 'asked' | 'taken' | 'sending';
@@ -160,7 +161,7 @@ export class Snapshots {
 
   #sendHeader(current: Snapshot, header: string): void {
     current.stage = 'sending';
-    const bytes = asciiBytes(header);
+    const bytes = latin1Bytes(header);
     for (const replica of current.replicas) sendBytes(this.#context, replica, bytes);
   }
 
@@ -208,7 +209,7 @@ export class Snapshots {
       );
     }
     this.#current = null;
-    const mark = asciiBytes(current.mark);
+    const mark = latin1Bytes(current.mark);
     for (const replica of current.replicas) {
       if (mark.length > 0) sendBytes(this.#context, replica, mark);
       replica.startsOnAck = mark.length > 0;

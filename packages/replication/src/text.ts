@@ -1,13 +1,7 @@
 // Text of commands and replies: one character for each byte, because nothing promises that a peer sends UTF-8.
 
-import { type Arguments, latin1, writeLatin1 } from '@slotmesh/resp';
-
-/** The bytes of ASCII text. */
-export function asciiBytes(text: string): Uint8Array {
-  const bytes = new Uint8Array(text.length);
-  writeLatin1(bytes, 0, text);
-  return bytes;
-}
+import { type Arguments, latin1 } from '@slotmesh/resp';
+import { latin1Bytes } from '@slotmesh/resp/internal';
 
 /** Argument `i` as text. */
 export function argumentText(args: Arguments, i: number): string {
@@ -25,5 +19,5 @@ export function parseInteger(text: string): number | undefined {
 /** An error reply. A text that begins with a dash brings its own code; a line break would end the reply early. */
 export function errorReply(text: string): Uint8Array {
   const line = text.replace(/[\r\n]/g, ' ');
-  return asciiBytes(line.startsWith('-') ? `${line}\r\n` : `-ERR ${line}\r\n`);
+  return latin1Bytes(line.startsWith('-') ? `${line}\r\n` : `-ERR ${line}\r\n`);
 }

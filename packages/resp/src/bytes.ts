@@ -118,3 +118,14 @@ export function textLength(text: string): number {
   }
   return length;
 }
+
+/** A copy of all pieces, one after the other. */
+export function concatBytes(pieces: readonly ArrayLike<number>[]): Uint8Array {
+  const bytes = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    bytes.set(piece, at);
+    at += piece.length;
+  }
+  return bytes;
+}

@@ -6,6 +6,7 @@
 // block if that is unknown. Surplus bytes are read from the chunk again.
 
 import { checkBytes } from './argument-types.ts';
+import { concatBytes } from './bytes.ts';
 import { noteFinalBuffer } from './final-buffers.ts';
 
 const NOTHING = new Uint8Array(0);
@@ -48,7 +49,8 @@ export class ChunkedInput {
       this.chunk = chunk;
       this.chunkAt = 0;
     } else {
-      this.bytes = this.at === this.end ? chunk : join(this.bytes.subarray(this.at), chunk);
+      this.bytes =
+        this.at === this.end ? chunk : concatBytes([this.bytes.subarray(this.at), chunk]);
       this.at = 0;
       this.end = this.bytes.length;
     }
@@ -156,11 +158,4 @@ export class ChunkedInput {
     this.carry = grown;
     if (this.carried) this.bytes = grown;
   }
-}
-
-function join(left: Uint8Array, right: Uint8Array): Uint8Array {
-  const joined = new Uint8Array(left.length + right.length);
-  joined.set(left);
-  joined.set(right, left.length);
-  return joined;
 }

@@ -55,6 +55,13 @@ export function writeLatin1(bytes: Uint8Array, at: number, text: string): void {
   else for (let i = 0; i < length; i++) bytes[at + i] = charCodeAt.call(text, i);
 }
 
+/** The bytes of a text whose characters are all below U+0100. */
+export function latin1Bytes(text: string): Uint8Array {
+  const bytes = new Uint8Array(text.length);
+  writeLatin1(bytes, 0, text);
+  return bytes;
+}
+
 // A string that grows character by character is a tree, which is copied when the string is read. These strings are made in one piece, which
 // takes a third of the time. Bytes behind the end of the memory are read as zero.
 

@@ -35,14 +35,3 @@ export function aggregateOf(type: number, items: Reply[]): Reply {
       return items;
   }
 }
-
-/** Joins the parts of a streamed string. */
-export function joinParts(parts: readonly Uint8Array[], length: number): Uint8Array {
-  const whole = new Uint8Array(length);
-  let at = 0;
-  for (const part of parts) {
-    whole.set(part, at);
-    at += part.length;
-  }
-  return whole;
-}

@@ -5,9 +5,10 @@
 // stack with their elements so far. So a reply in many chunks is never read again from its start, and nesting needs no
 // recursion.
 
+import { concatBytes } from './bytes.ts';
 import { constantEnd, quote } from './constant-replies.ts';
 import type { ReplyLimits } from './limits.ts';
-import { aggregateOf, joinParts, OpenAggregate } from './open-aggregate.ts';
+import { aggregateOf, OpenAggregate } from './open-aggregate.ts';
 import { parseBigNumber, parseDouble } from './parse-numbers.ts';
 import { type Reply, ReplyError, VerbatimText } from './reply.ts';
 import { CUT_LENGTH, NULL_LENGTH, ReplyParts, STREAMED } from './reply-parts.ts';
@@ -344,7 +345,7 @@ export class ReplyDecoder extends ReplyParts {
       return NO_VALUE;
     }
     input.at = this.lineStop;
-    const whole = joinParts(aggregate.items as Uint8Array[], this.streamedBytes);
+    const whole = concatBytes(aggregate.items as Uint8Array[]);
     aggregate.items = [];
     this.streaming = false;
     this.depth--;

@@ -6,6 +6,7 @@
 
 import { checkBytes, wrongType } from './argument-types.ts';
 import {
+  concatBytes,
   countLength,
   textLength,
   WORDS_BYTES_MAX,
@@ -125,13 +126,8 @@ export class ReplyWriter {
    */
   read<Result>(read: (bytes: Uint8Array, start: number, end: number) => Result): Result {
     if (this.piecesLength === 0) return read(this.bytes, this.start, this.end);
-    const joined = new Uint8Array(this.length);
-    let at = 0;
-    for (const piece of [...this.pieces, this.bytes.subarray(this.start, this.end)]) {
-      joined.set(piece, at);
-      at += piece.length;
-    }
-    return read(joined, 0, at);
+    const joined = concatBytes([...this.pieces, this.bytes.subarray(this.start, this.end)]);
+    return read(joined, 0, joined.length);
   }
 
   /** Allows the writer to reuse the memory of everything that was taken. Does nothing while bytes wait to be taken. */

@@ -3,9 +3,10 @@
 import { parseInteger, sameWords, viewOf } from '@slotmesh/arena';
 import { isWord } from '@slotmesh/command-table';
 import { copyBytes } from '@slotmesh/keyspace';
-import { type Arguments, latin1, writeLatin1 } from '@slotmesh/resp';
+import { type Arguments, latin1 } from '@slotmesh/resp';
 
 export { integerLength, parseInteger, sameBytes, writeInteger } from '@slotmesh/arena';
+export { latin1Bytes } from '@slotmesh/resp/internal';
 export { isWord, latin1 };
 
 /** A copy of argument `i`. */
@@ -26,13 +27,6 @@ export function isSameArgument(a: Arguments, i: number, b: Arguments, j: number)
 /** Argument `i` with one character per byte, U+0000 to U+00FF. */
 export function latin1Of(args: Arguments, i: number): string {
   return latin1(args.buffer, args.starts[i], args.ends[i]);
-}
-
-/** The bytes of a string whose characters are all below U+0100. */
-export function latin1Bytes(text: string): Uint8Array {
-  const bytes = new Uint8Array(text.length);
-  writeLatin1(bytes, 0, text);
-  return bytes;
 }
 
 /** An error quotes no more of an argument, because its text is copied on the JavaScript heap. */

@@ -1,3 +1,5 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
+export { concatBytes } from '../bytes.ts';
+export { latin1Bytes } from '../latin1.ts';
 export { fieldsOf, type Info, infoOf, listOf, textOf } from '../reply-fields.ts';

@@ -1,6 +1,6 @@
 // Hot path: per command. Gives replies to a client in the order of its commands.
 
-import { joinParts } from '../replies/join-parts.ts';
+import { concatBytes } from '@slotmesh/resp/internal';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
@@ -68,7 +68,7 @@ export class ReplyQueue {
 
   /** Like {@link answer}, for a reply in parts that never change. */
   answerInParts(place: ReplyPlace, parts: readonly Uint8Array[]): void {
-    if (this.writeParts === null) place.reply = joinParts(parts);
+    if (this.writeParts === null) place.reply = concatBytes(parts);
     else {
       place.reply = NO_BYTES;
       place.parts = parts;

@@ -18,13 +18,13 @@
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { concatBytes } from '@slotmesh/resp/internal';
 import { ReplyMerger } from '../commands/reply-merger.ts';
 import type { Route } from '../commands/slot-finder.ts';
 import type { SplitCommand } from '../commands/split-command.ts';
 import { RouterError } from '../errors.ts';
 import { type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
 import { isRepeatable, type RetryPolicy, type RetryReason } from '../redirections/retry-policy.ts';
-import { joinParts } from '../replies/join-parts.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
 import { type ReadPolicy, readerOf } from '../slots/shard.ts';
 import type { SlotTable } from '../slots/slot-table.ts';
@@ -267,7 +267,7 @@ export class RequestRouter {
   executedInParts(nowMs: number, request: RoutedRequest, parts: readonly Uint8Array[]): void {
     const pending = request as PendingRequest;
     if (pending.onReply !== null) {
-      const bytes = joinParts(parts);
+      const bytes = concatBytes(parts);
       this.executed(nowMs, request, bytes, 0, bytes.length);
       return;
     }

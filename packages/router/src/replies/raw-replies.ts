@@ -1,6 +1,6 @@
 // Hot path: per reply. Cuts a stream into replies that are passed on as they are.
 
-import { joinParts } from './join-parts.ts';
+import { concatBytes } from '@slotmesh/resp/internal';
 import { ReplyEnd } from './reply-end.ts';
 
 /**
@@ -60,7 +60,7 @@ export class RawReplies {
   /** Moves the current reply from {@link parts} to `bytes`. */
   join(): void {
     if (this.parts === null) return;
-    this.bytes = joinParts(this.parts);
+    this.bytes = concatBytes(this.parts);
     this.start = 0;
     this.end = this.bytes.length;
     this.parts = null;

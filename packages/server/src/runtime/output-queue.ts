@@ -1,6 +1,7 @@
 // Bytes on their way to a connection of the server itself: the cluster bus, or the link to the primary. What is written in one
 // turn leaves together at its end.
 
+import { concatBytes } from '@slotmesh/resp/internal';
 import type { Connection } from './host.ts';
 import type { Output, Turn } from './turn.ts';
 
@@ -47,7 +48,7 @@ export class OutputQueue implements Output {
     if (pieces.length === 0) return;
     this.#pieces = [];
     if (this.#joinsPieces && this.queuedBytes <= JOINED_BYTES_MAX) {
-      this.#connection.write(joined(pieces, this.queuedBytes));
+      this.#connection.write(pieces.length === 1 ? pieces[0] : concatBytes(pieces));
     } else for (const piece of pieces) this.#connection.write(piece);
     this.queuedBytes = 0;
   }
@@ -57,15 +58,4 @@ export class OutputQueue implements Output {
     this.#writeAll();
     this.#connection.end();
   }
-}
-
-function joined(pieces: readonly Uint8Array[], length: number): Uint8Array {
-  if (pieces.length === 1) return pieces[0];
-  const bytes = new Uint8Array(length);
-  let at = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, at);
-    at += piece.length;
-  }
-  return bytes;
 }
