@@ -6,7 +6,7 @@
 // frame is refused.
 
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { checkBytes } from './argument-types.ts';
+import { checkBytes } from '@slotmesh/crc16-slots/internal';
 import { BusDecodeError } from './errors.ts';
 import { hostField, idField } from './fields.ts';
 import { judgeFrame, wrongLength } from './frame.ts';

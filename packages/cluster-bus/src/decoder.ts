@@ -5,7 +5,7 @@
 // the maximum of its type; frames that are refused by their first 16 bytes are skipped without
 // being kept.
 
-import { checkBytes } from './argument-types.ts';
+import { checkBytes } from '@slotmesh/crc16-slots/internal';
 import { decodeFrame } from './decode.ts';
 import { BusDecodeError } from './errors.ts';
 import { judgeFrame } from './frame.ts';

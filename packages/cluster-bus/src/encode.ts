@@ -5,7 +5,7 @@
 // A message that the wire has no form for is the caller's mistake: nothing is cut or rounded to
 // make it fit.
 
-import { checkBytes } from './argument-types.ts';
+import { checkBytes } from '@slotmesh/crc16-slots/internal';
 import { BusEncodeError } from './errors.ts';
 import { hostField, idField } from './fields.ts';
 import {

@@ -2,7 +2,7 @@
 // wants it written. A file that breaks one of these rules was cut, altered or mixed up, and is not guessed at.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { wrongType } from './argument-types.ts';
+import { wrongType } from '@slotmesh/crc16-slots/internal';
 import { NodesConfError, type NodesConfErrorCode } from './errors.ts';
 import { checkHandover } from './handovers.ts';
 import { quote } from './labels.ts';

@@ -1,6 +1,6 @@
 // The reply to CLUSTER NODES has the lines of nodes.conf, without its last one.
 
-import { wrongType } from './argument-types.ts';
+import { wrongType } from '@slotmesh/crc16-slots/internal';
 import { parseNodeLine } from './node-line.ts';
 import type { NodesConfNode } from './nodes-conf.ts';
 import { decode, linesOf } from './parse.ts';

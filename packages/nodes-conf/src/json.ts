@@ -2,8 +2,8 @@
 // memory. What comes from outside is checked field by field.
 
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
+import { wrongType } from '@slotmesh/crc16-slots/internal';
 import type { Handover } from '@slotmesh/topology';
-import { wrongType } from './argument-types.ts';
 import { checkConf } from './check.ts';
 import { NodesConfError } from './errors.ts';
 import { emptyNode, type NodesConf, type NodesConfNode, type OpenSlot } from './nodes-conf.ts';

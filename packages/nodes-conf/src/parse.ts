@@ -1,7 +1,7 @@
 // Reads a whole file. Before anything is believed, the checksum is looked at, if there is one: our own files have it,
 // those of Redis and Valkey do not. Format: nodes.conf of Redis 3.0 to 8 and Valkey 7.2 to 9.
 
-import { wrongType } from './argument-types.ts';
+import { wrongType } from '@slotmesh/crc16-slots/internal';
 import { checkDurable, checkNodes } from './check.ts';
 import { crc64 } from './crc64.ts';
 import { NodesConfError } from './errors.ts';

@@ -1,3 +1,4 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
+export { checkBytes, wrongType } from '../argument-types.ts';
 export { BUS_PORT_OFFSET, slotShare } from '../conventions.ts';
