@@ -3,12 +3,12 @@
 
 import { randomBytes } from 'node:crypto';
 import { Logger, type LogLevel } from '@slotmesh/io';
+import { NodeTime } from '@slotmesh/io/internal';
 import { useLatin1Codec } from '@slotmesh/resp';
 import { type Config, endsProcess, type HostFiles, type HostTime, Server } from '@slotmesh/server';
 import { queued } from '../host/disk-queue.ts';
 import { NodeFiles } from '../host/files.ts';
 import { fastestLatin1 } from '../host/latin1.ts';
-import { NodeTime } from '../host/time.ts';
 import { markEmbeddedFolder } from './embedded-folder.ts';
 import { GuestNetwork, LOOPBACK } from './guest-network.ts';
 import { guestProcess } from './guest-process.ts';

@@ -1,13 +1,13 @@
 // A server's surroundings in a Node.js process: sockets, files, clocks and timers.
 
 import { randomBytes } from 'node:crypto';
+import { NodeTime } from '@slotmesh/io/internal';
 import { useLatin1Codec } from '@slotmesh/resp';
 import type { Config, Host, Log } from '@slotmesh/server';
 import { NodeFiles } from './files.ts';
 import { fastestLatin1 } from './latin1.ts';
 import { NodeNetwork } from './network.ts';
 import { NodeProcess } from './process.ts';
-import { NodeTime } from './time.ts';
 
 export class NodeHost implements Host {
   readonly time: NodeTime = new NodeTime();

@@ -5,6 +5,7 @@ import { accessSync, closeSync, constants, openSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { REDIS_VERSION } from '@slotmesh/commands';
 import { endWithParent, Logger, type LogLevel, logWriter, reportToParent } from '@slotmesh/io';
+import { NodeTime } from '@slotmesh/io/internal';
 import {
   ConfigFileError,
   checkConfig,
@@ -18,7 +19,6 @@ import { type CommandLine, parseCommandLine } from '../config/command-line.ts';
 import { Config } from '../config/config.ts';
 import { ConfigReadError, loadSources, readConfigFile } from '../config/config-file.ts';
 import { adoptEmbeddedFolder } from '../guest/embedded-folder.ts';
-import { NodeTime } from '../host/time.ts';
 import { Node } from '../node.ts';
 import { isDaemon, startDaemon } from './daemon.ts';
 import { findSupervisor } from './supervisor.ts';

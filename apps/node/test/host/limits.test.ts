@@ -1,7 +1,7 @@
+import { NodeTime } from '@slotmesh/io/internal';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Config } from '../../src/config/config.ts';
 import { warnOfBacklog } from '../../src/host/backlog.ts';
-import { NodeTime } from '../../src/host/time.ts';
 
 afterEach(() => vi.useRealTimers());
 

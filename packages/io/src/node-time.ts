@@ -1,11 +1,10 @@
 import { performance } from 'node:perf_hooks';
-import type { HostTime, Timer } from '@slotmesh/server';
 
 /** A timer of Node.js with a longer delay, above 24.8 days, fires at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
-/** The clocks of this machine, and the timers of the event loop. */
-export class NodeTime implements HostTime {
+/** The clocks of this machine, and the timers of the event loop: the `time` of a host. */
+export class NodeTime {
   readonly #keepsAlive: boolean;
 
   /** `keepsAlive`: whether timers keep the process running. */
@@ -30,7 +29,7 @@ export class NodeTime implements HostTime {
     setImmediate(task);
   }
 
-  after(delayMs: number, task: () => void): Timer {
+  after(delayMs: number, task: () => void): { cancel(): void } {
     let timer: NodeJS.Timeout;
     const wait = (leftMs: number): void => {
       const next = leftMs > DELAY_MS_MAX ? () => wait(leftMs - DELAY_MS_MAX) : task;
