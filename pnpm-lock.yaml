@@ -573,6 +573,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/machine':
+        specifier: workspace:^
+        version: link:../machine
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics

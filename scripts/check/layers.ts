@@ -52,7 +52,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
     'proxy-core',
     pure('crc16-slots', 'resp', 'machine', 'command-table', 'acl', 'router', 'metrics'),
   ],
-  ['observer', pure('crc16-slots', 'resp', 'migration', 'metrics', 'router')],
+  ['observer', pure('crc16-slots', 'resp', 'machine', 'migration', 'metrics', 'router')],
   [
     'commands',
     pure(

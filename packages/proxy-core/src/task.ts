@@ -1,9 +1,9 @@
-// Work that waits for nodes or timers, written as generators: `yield*` stands where other code has `await`. Promises would run outside
-// of the host's event loop, so virtual time could not drive them.
+// Work that waits for nodes or timers, written as generators for `runTask`.
 //
 // A task does nothing until it is started, by `startTask` or by `yield*` in another task. After a wait it resumes at the end of the turn,
 // never inside the callback that ended the wait. So a task can always call the router, which must not be re-entered.
 
+import { runTask } from '@slotmesh/machine/internal';
 import type { Turn } from './turn.ts';
 
 /** Work with a result of type `T`. */
@@ -23,31 +23,19 @@ export function startTask<T>(
   done: (result: T) => void = () => undefined,
   failed: (error: unknown) => void = rethrow,
 ): void {
-  const proceed = (next: () => IteratorResult<Wait, T>): void => {
-    let step: IteratorResult<Wait, T>;
-    try {
-      step = next();
-    } catch (error) {
-      failed(error);
-      return;
-    }
-    if (step.done) done(step.value);
-    else begin(step.value);
-  };
-  const begin = (wait: Wait): void => {
+  const begin = (wait: Wait, resume: (value: unknown) => void, fail: typeof failed): void => {
     let isOver = false;
-    const end = (next: () => IteratorResult<Wait, T>): void => {
-      if (!isOver) turn.defer(() => proceed(next));
+    const later = (end: typeof resume) => (outcome: unknown) => {
+      if (!isOver) turn.defer(() => end(outcome));
       isOver = true;
     };
-    const fail = (error: unknown): void => end(() => task.throw(error));
     try {
-      wait((value) => end(() => task.next(value)), fail, turn);
+      wait(later(resume), later(fail), turn);
     } catch (error) {
-      fail(error);
+      later(fail)(error);
     }
   };
-  proceed(() => task.next());
+  runTask(task, begin, done, failed);
 }
 
 function rethrow(error: unknown): never {

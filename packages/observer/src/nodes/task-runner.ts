@@ -1,6 +1,7 @@
 // Runs the generators of `@slotmesh/migration`, and the observer's own, on a host's connections and timers.
 
-import type { ClusterReply, NodeCall } from '@slotmesh/migration';
+import { runTask } from '@slotmesh/machine/internal';
+import type { ClusterAnswer, ClusterReply, NodeCall } from '@slotmesh/migration';
 import type { AdminRequest, AdminTask } from '@slotmesh/migration/operator';
 import { type Access, Link } from './link.ts';
 import { addressText } from './replies.ts';
@@ -19,21 +20,15 @@ export class TaskRunner {
   }
 
   run<T>(task: AdminTask<T>, done: (outcome: Outcome<T>) => void): void {
-    const resume = (replies: readonly ClusterReply[]): void => {
-      let step: IteratorResult<AdminRequest, T>;
-      try {
-        step = task.next({ nowMs: this.#access.host.time.monotonicMs(), replies });
-        if (!step.done && step.value.kind === 'download')
-          throw new Error('downloads are not supported');
-      } catch (error) {
-        done({ error: error as Error });
-        return;
-      }
-      if (step.done) done({ value: step.value });
-      else if (step.value.kind === 'wait') this.#wait(step.value.ms, resume);
-      else if (step.value.kind === 'call') this.#call(step.value.calls, resume);
+    const failed = (error: unknown): void => done({ error: error as Error });
+    const perform = (request: AdminRequest, answer: (answer: ClusterAnswer) => void): void => {
+      const resume = (replies: readonly ClusterReply[]): void =>
+        answer({ nowMs: this.#access.host.time.monotonicMs(), replies });
+      if (request.kind === 'wait') this.#wait(request.ms, resume);
+      else if (request.kind === 'call') this.#call(request.calls, resume);
+      else failed(new Error('downloads are not supported'));
     };
-    resume([]);
+    runTask(task, perform, (value) => done({ value }), failed);
   }
 
   /** Closes the connections, and abandons the running task. */

@@ -1,7 +1,9 @@
 // The operator's tool in memory: runs the tasks of `@slotmesh/migration` in the background, one at a time.
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import { runTask } from '@slotmesh/machine/internal';
 import {
+  type ClusterAnswer,
   type ClusterReply,
   MigrationCoordinator,
   MigrationError,
@@ -12,6 +14,7 @@ import {
   type AdminCommand,
   AdminError,
   type AdminOptions,
+  type AdminRequest,
   type AdminTask,
   ClusterAdmin,
   checkHealth,
@@ -118,7 +121,12 @@ export class Tool {
     this.#job = job;
     this.state = 'running';
     this.report = [];
-    this.#resume(job, []);
+    runTask(
+      job.task,
+      (request, answer) => this.#perform(job, request, answer),
+      () => this.#end(job, 'done'),
+      (error) => this.#fail(job, error),
+    );
   }
 
   #end(job: Job, state: ToolState): void {
@@ -128,29 +136,28 @@ export class Tool {
     this.#connections.closeAll();
   }
 
-  #resume(job: Job, replies: readonly ClusterReply[]): void {
-    if (this.#job !== job) return;
+  #perform(job: Job, request: AdminRequest, answer: (answer: ClusterAnswer) => void): void {
     const { time } = this.#world;
-    try {
-      const { done, value: request } = job.task.next({ nowMs: time.nowMs, replies });
-      if (done) this.#end(job, 'done');
-      else if (request.kind === 'wait') time.after(request.ms, () => this.#resume(job, []));
-      else if (request.kind === 'call') {
-        const answers = new Array<ClusterReply>(request.calls.length);
-        let missing = answers.length;
-        if (missing === 0) time.after(0, () => this.#resume(job, []));
-        for (const [i, call] of request.calls.entries()) {
-          this.#connections.send(call, (reply) => {
-            answers[i] = reply;
-            if (--missing === 0) this.#resume(job, answers);
-          });
-        }
-      } else throw new Error('the playground runs no task that downloads');
-    } catch (error) {
-      if (![AdminError, MigrationError, PlanError].some((kind) => error instanceof kind))
-        throw error;
-      this.#end(job, 'failed');
-      this.#print(`Failed: ${(error as Error).message}`);
-    }
+    const replies: ClusterReply[] = [];
+    const resume = (): void => {
+      if (this.#job === job) answer({ nowMs: time.nowMs, replies });
+    };
+    if (request.kind === 'wait') time.after(request.ms, resume);
+    else if (request.kind === 'call') {
+      let missing = request.calls.length;
+      if (missing === 0) time.after(0, resume);
+      for (const [i, call] of request.calls.entries()) {
+        this.#connections.send(call, (reply) => {
+          replies[i] = reply;
+          if (--missing === 0) resume();
+        });
+      }
+    } else throw new Error('the playground runs no task that downloads');
+  }
+
+  #fail(job: Job, error: unknown): void {
+    if (![AdminError, MigrationError, PlanError].some((kind) => error instanceof kind)) throw error;
+    this.#end(job, 'failed');
+    this.#print(`Failed: ${(error as Error).message}`);
   }
 }

@@ -1,6 +1,6 @@
-// Work that waits for the disk, written as generators: `yield*` stands where other code has `await`. Promises would run outside of
-// the host's event loop, so virtual time could not drive them.
+// Work that waits for the disk, written as generators for `runTask`.
 
+import { runTask } from '@slotmesh/machine/internal';
 import type { FileReader } from '../../runtime/host.ts';
 
 /** Starts something, and calls `done` once: with null, or with why it has failed. */
@@ -38,26 +38,21 @@ export class Runner {
   /** `done` gets null, or what the steps have thrown. */
   run(steps: Steps, done: (error: unknown) => void): void {
     let abortion: unknown = null;
-    const proceed = (failure: unknown): void => {
-      let step: IteratorResult<Wait, void>;
-      try {
-        do step = steps.next(abortion ?? failure);
-        while (abortion !== null && !step.done);
-      } catch (error) {
-        this.#abort = null;
-        done(error);
-        return;
-      }
-      if (step.done) {
-        this.#abort = null;
-        done(null);
-      } else step.value((result) => abortion === null && proceed(result));
-    };
+    let endWait: ((failure: unknown) => void) | undefined;
     this.#abort = (reason) => {
       abortion = reason;
-      proceed(reason);
+      endWait?.(reason);
     };
-    proceed(null);
+    const begin = (wait: Wait, resume: (failure: unknown) => void): void => {
+      endWait = resume;
+      if (abortion !== null) resume(abortion);
+      else wait((failure) => abortion === null && resume(failure));
+    };
+    const end = (error: unknown): void => {
+      this.#abort = null;
+      done(error);
+    };
+    runTask(steps, begin, () => end(null), end);
   }
 
   /** Fails the present wait and all later ones at once. Operations that have started are not awaited. */
