@@ -53,6 +53,7 @@ it('chooses clients by the filters of Valkey', () => {
   for (const filter of ['NAME worker', 'CAPA r', 'NOT-ID 1 7', 'SKIPME yes', 'ID 1 2 NOT-NAME ']) {
     expect([filter, ids(filter)]).toEqual([filter, ['2']]);
   }
+  expect([ids('ID 1 ID 2'), ids('NOT-ID 1 NOT-ID 2')]).toEqual([['1', '2'], null]);
   stage.cluster.advance(3000);
   expect([ids('IDLE 2'), ids('MAXAGE 2'), ids('DB 1')]).toEqual([['2'], ['1', '2'], null]);
   for (const filter of ['ID x', 'ID NAME worker', 'NOT-IDLE 1', 'NAME worker DB']) {

@@ -5,7 +5,7 @@ import { latin1Of } from '../../bytes/bytes.ts';
 import { SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { clientLine } from '../../sessions/client-line.ts';
-import { type ClientFilter, readClientFilters } from './client-filters.ts';
+import { filterOf, type SessionFilter } from './client-filters.ts';
 
 export function clientListCommand(
   context: CommandContext,
@@ -16,7 +16,7 @@ export function clientListCommand(
     context.error(SYNTAX_ERROR);
     return;
   }
-  const filter = readClientFilters(context, args, false);
+  const filter = filterOf(context, args, false);
   if (filter === null) return;
   let text = '';
   for (const session of context.server.clients) {
@@ -38,12 +38,12 @@ export function clientKillCommand(
     else context.error('ERR No such client');
     return;
   }
-  const filter = readClientFilters(context, args, true);
+  const filter = filterOf(context, args, true);
   if (filter !== null) reply.integer(kill(context, filter));
 }
 
 /** Returns how many clients have passed the filter. The caller gets its reply first. */
-function kill({ server, session: caller }: CommandContext, filter: ClientFilter): number {
+function kill({ server, session: caller }: CommandContext, filter: SessionFilter): number {
   const chosen = [...server.clients].filter((session) => !session.closed && filter(session));
   for (const session of chosen) {
     if (session === caller) session.closeAfterReply = true;

@@ -1,0 +1,3 @@
+// For the other packages of slotmesh. This entry may change in any release.
+
+export { type ClientFields, type ClientFilter, readClientFilters } from '../client-filters.ts';
