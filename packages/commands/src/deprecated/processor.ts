@@ -1,17 +1,16 @@
-// The processor, for hosts that lack newer members of the ports and of `SessionTransport`.
+// The processor, for hosts that lack newer members of the ports.
 
 import { KeyProbe } from '@slotmesh/arena';
 import { MemoryBudget } from '@slotmesh/machine';
-import { type Arguments, CommandDecoder } from '@slotmesh/resp';
+import type { Arguments } from '@slotmesh/resp';
 import { CommandProcessor } from '../command-processor.ts';
 import type { CommandWatcher } from '../engine/command-watcher.ts';
-import type { WritePause } from '../engine/processor.ts';
 import { Pushes } from '../services/notifications/pushes.ts';
 import { PubSub } from '../services/notifications/subscriptions.ts';
 import type { Session } from '../sessions/session.ts';
-import { completePorts, overlay, type Ports } from './ports.ts';
+import { completePorts, type Ports } from './ports.ts';
 
-/** Work that a host without `later` or `resume` cannot schedule. It is no member, so that the base class has the same type. */
+/** Work that a host without `later` cannot schedule. It is no member, so that the base class has the same type. */
 const TASKS = new WeakMap<CommandProcessor, (() => void)[]>();
 
 /** Executes the commands of all sessions of a server. */
@@ -32,14 +31,6 @@ export class PublicProcessor extends CommandProcessor {
     TASKS.set(this, tasks);
   }
 
-  override connect(session: Session): void {
-    if (session.transport.resume === undefined) {
-      const resume = () => TASKS.get(this)!.push(() => runKept(this, session));
-      Object.assign(session, { transport: overlay(session.transport, { resume }) });
-    }
-    super.connect(session);
-  }
-
   override execute(session: Session, args: Arguments): void {
     super.execute(session, args);
     runTasks(this);
@@ -53,20 +44,6 @@ export class PublicProcessor extends CommandProcessor {
     super.tick();
     runTasks(this);
   }
-
-  override resumeWrites(purpose?: WritePause): void {
-    super.resumeWrites(purpose ?? 'failover');
-    if (purpose === undefined) runTasks(this);
-  }
-}
-
-/** Executes the commands that the client has sent while it waited. */
-function runKept(processor: CommandProcessor, session: Session): void {
-  const empty = new CommandDecoder();
-  while (processor.readBatch(session, empty, true)) {
-    processor.executePending(session, processor.batch.commands[0]);
-  }
-  session.transport.wake();
 }
 
 function runTasks(processor: CommandProcessor): void {

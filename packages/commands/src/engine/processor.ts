@@ -2,7 +2,7 @@
 
 import { type Command, CommandFlag, type CommandTable } from '@slotmesh/command-table';
 import type { SlotSet } from '@slotmesh/crc16-slots';
-import type { Arguments, CommandDecoder } from '@slotmesh/resp';
+import { type Arguments, CommandDecoder } from '@slotmesh/resp';
 import { writeError } from '../data/context.ts';
 import { EXEC_ABORT } from '../data/errors.ts';
 import type { DataTypes } from '../data/registry/data-type.ts';
@@ -154,6 +154,17 @@ export class Processor {
     // Commands that were kept while the client waited come first.
     if (session.kept.length > 0) this.#server.waiting.keep(session, args);
     else this.#execute(session, args, this.#server.table.resolve(args), -1);
+    if (this.#server.waiting.unresumed.length > 0) this.#resumeClients();
+  }
+
+  /** Does the work of `SessionTransport.resume` for transports that lack it. */
+  #resumeClients(): void {
+    for (const session of this.#server.waiting.unresumed.splice(0)) {
+      const empty = new CommandDecoder();
+      while (this.readBatch(session, empty, true))
+        this.executePending(session, this.batch.commands[0]);
+      session.transport.wake();
+    }
   }
 
   /**
@@ -354,8 +365,9 @@ export class Processor {
   resumeWrites(purpose: WritePause): void;
   /** @deprecated Use `resumeWrites('failover')`. */
   resumeWrites(): void;
-  resumeWrites(purpose: WritePause = 'failover'): void {
-    this.#server.pause.end(purpose);
+  resumeWrites(purpose?: WritePause): void {
+    this.#server.pause.end(purpose ?? 'failover');
+    if (purpose === undefined) this.#resumeClients();
   }
 
   /** Reads the keys of slots that move to another node. To be closed. */
@@ -384,7 +396,8 @@ export class Processor {
 
   /** Whether {@link tick} may have to end a pause or a wait: then it should be called often. */
   get needsTicks(): boolean {
-    return this.#server.pause.mode !== null || this.#server.waiting.size > 0;
+    const { pause, waiting } = this.#server;
+    return pause.mode !== null || waiting.size > 0 || waiting.unresumed.length > 0;
   }
 
   /** To be called from a timer: ends pauses and waits whose time is over. */
@@ -408,6 +421,7 @@ export class Processor {
     }
     server.memory.tick(nowMs);
     this.checkClientMemory(null);
+    this.#resumeClients();
   }
 
   /**

@@ -63,6 +63,8 @@ interface FinishedCommands {
 }
 
 export class WaitingClients {
+  /** Clients that wait no more, and whose transport has no `resume`. The processor executes what they have sent meanwhile. */
+  readonly unresumed: Session[] = [];
   /** Only this class adds and removes clients. */
   readonly awaitedKeys: AwaitedKeys;
   readonly #stats: ServerStats;
@@ -147,7 +149,8 @@ export class WaitingClients {
 
   #resume(session: Session): void {
     session.isUnblocked = true;
-    session.transport.resume?.();
+    if (session.transport.resume === undefined) this.unresumed.push(session);
+    else session.transport.resume();
   }
 
   /** `counts`: those of the statistics that the command is added to. */
