@@ -3,12 +3,12 @@
 // start completes an interrupted one, and leaves an existing cluster unchanged, even after failovers.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { createTlsClient, type TlsSettings } from '@slotmesh/connect';
+import { createTlsClient, ServerConnection, type TlsSettings } from '@slotmesh/connect';
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { slotShare } from '@slotmesh/crc16-slots/internal';
 import { type ClusterView, clusterViewOf, type KnownNode } from '@slotmesh/migration';
-import { infoOf } from '@slotmesh/resp/internal';
-import { RespClient } from './resp-client.ts';
+import { loginCommands, ReplyError } from '@slotmesh/resp';
+import { infoOf, textOf } from '@slotmesh/resp/internal';
 
 /** Where a node listens. */
 export interface NodeEndpoint {
@@ -50,6 +50,7 @@ export class AgreementError extends Error {
 }
 
 const POLL_MS = 20;
+const REPLY_TIMEOUT_MS = 10_000;
 /** In a cluster of up to this many nodes, every node meets every other directly. */
 const MESH_MAX = 12;
 
@@ -62,15 +63,17 @@ export async function formCluster(
   options: FormOptions,
 ): Promise<FormedNode[]> {
   const tls = createTlsClient(options.tls, nodes);
-  const clients: RespClient[] = [];
+  const login = loginCommands({ password: options.password });
+  const clients: ServerConnection[] = [];
   try {
-    for (const node of nodes) clients.push(await RespClient.open(node, options.password, tls));
+    for (const node of nodes)
+      clients.push(await ServerConnection.open(node, login, REPLY_TIMEOUT_MS, tls));
     const primaries = nodes.length / (1 + (options.replicas ?? 0));
     for (const [i, client] of clients.entries()) await prepare(client, i, primaries);
     for (const [i, client] of clients.entries()) {
       // All nodes meet the first and discover each other by gossip. In a small cluster, direct MEETs are quicker.
       for (const other of nodes.slice(0, nodes.length <= MESH_MAX ? i : Math.min(i, 1))) {
-        await client.call('CLUSTER', 'MEET', other.host, other.port, other.busPort);
+        await call(client, 'CLUSTER', 'MEET', other.host, other.port, other.busPort);
       }
     }
     await until(() => disagreement(clients), options);
@@ -87,35 +90,35 @@ export async function formCluster(
  * Gives a new node its config epoch, and its slots if it is one of the first `primaries`. Nodes that become replicas later get
  * an epoch of their own too: nodes with equal epochs would have to settle that by gossip first, which takes seconds.
  */
-async function prepare(client: RespClient, index: number, primaries: number): Promise<void> {
-  const info = infoOf(await client.call('CLUSTER', 'INFO'));
+async function prepare(client: ServerConnection, index: number, primaries: number): Promise<void> {
+  const info = infoOf(await call(client, 'CLUSTER', 'INFO'));
   const isAlone = info.get('cluster_known_nodes') === '1';
   if (index < primaries && isAlone && info.get('cluster_slots_assigned') === '0') {
     const { start, end } = slotShare(index, primaries);
-    await client.call('CLUSTER', 'ADDSLOTSRANGE', start, end);
+    await call(client, 'CLUSTER', 'ADDSLOTSRANGE', start, end);
   }
   if (isAlone && info.get('cluster_my_epoch') === '0') {
-    await client.call('CLUSTER', 'SET-CONFIG-EPOCH', index + 1);
+    await call(client, 'CLUSTER', 'SET-CONFIG-EPOCH', index + 1);
   }
 }
 
 /** Makes a replica of every node after the primaries that has neither slots nor a primary. */
-async function addReplicas(clients: readonly RespClient[], primaries: number): Promise<void> {
-  const ids = await Promise.all(clients.map((client) => client.call('CLUSTER', 'MYID')));
+async function addReplicas(clients: readonly ServerConnection[], primaries: number): Promise<void> {
+  const ids = await Promise.all(clients.map((client) => call(client, 'CLUSTER', 'MYID')));
   for (let i = primaries; i < clients.length; i++) {
     const { nodes, importing } = await viewOf(clients[i]);
     const entryOf = (id: string) => nodes.find((node) => node.id === id) as KnownNode;
     const { primary, slots } = entryOf(ids[i]);
     if (primary !== null || slots.count > 0 || importing.size > 0) continue;
     const planned = entryOf(ids[i % primaries]);
-    await clients[i].call('CLUSTER', 'REPLICATE', planned.primary ?? planned.id);
+    await call(clients[i], 'CLUSTER', 'REPLICATE', planned.primary ?? planned.id);
   }
 }
 
 /** A replica that has not finished its synchronization; null if there is none. */
-async function unfollowed(clients: readonly RespClient[]): Promise<string | null> {
+async function unfollowed(clients: readonly ServerConnection[]): Promise<string | null> {
   for (const client of clients) {
-    const info = infoOf(await client.call('INFO', 'replication'));
+    const info = infoOf(await call(client, 'INFO', 'replication'));
     if (info.get('role') === 'slave' && info.get('master_link_status') !== 'up') {
       return `a replica does not have the data of the node on port ${info.get('master_port')} yet`;
     }
@@ -124,15 +127,15 @@ async function unfollowed(clients: readonly RespClient[]): Promise<string | null
 }
 
 /** Orders each primary to turn durable writes on. Returns what is missing; null if all nodes are members. */
-async function makeDurable(clients: readonly RespClient[]): Promise<string | null> {
+async function makeDurable(clients: readonly ServerConnection[]): Promise<string | null> {
   let problem: string | null = null;
   for (const client of clients) {
-    const info = infoOf(await client.call('INFO', 'slotmesh'));
+    const info = infoOf(await call(client, 'INFO', 'slotmesh'));
     if (!info.has('durable_mode') && info.get('slots_owned') !== '0') {
       // It refuses until the links to its replicas are proven.
-      problem = await client
-        .call('CLUSTER', 'DURABLE', 'ON')
-        .catch((error: Error) => error.message);
+      problem = await call(client, 'CLUSTER', 'DURABLE', 'ON').catch(
+        (error: Error) => error.message,
+      );
     } else if (info.get('durable_mode') !== 'on' || info.get('durable_stall') !== 'none') {
       problem ??= info.get('durable_stall_reason') ?? 'a node does not know of durable writes yet';
     }
@@ -161,10 +164,10 @@ async function until(ask: () => Promise<string | null>, options: FormOptions): P
 }
 
 /** Why these nodes do not yet serve all slots or agree on their owners; null if they do. */
-async function disagreement(clients: readonly RespClient[]): Promise<string | null> {
+async function disagreement(clients: readonly ServerConnection[]): Promise<string | null> {
   const views: ClusterView[] = [];
   for (const client of clients) {
-    const state = infoOf(await client.call('CLUSTER', 'INFO')).get('cluster_state');
+    const state = infoOf(await call(client, 'CLUSTER', 'INFO')).get('cluster_state');
     if (state !== 'ok') return `cluster_state:${state}`;
     views.push(await viewOf(client));
   }
@@ -191,7 +194,10 @@ function signature({ nodes, migrating, importing }: ClusterView): string {
   return [...lines.sort(), ...migrating, ...importing].join('\n');
 }
 
-async function describe(client: RespClient, nodes: readonly NodeEndpoint[]): Promise<FormedNode[]> {
+async function describe(
+  client: ServerConnection,
+  nodes: readonly NodeEndpoint[],
+): Promise<FormedNode[]> {
   const known = (await viewOf(client)).nodes;
   return nodes.map(({ port }) => {
     const node = known.find((one) => one.port === port);
@@ -201,6 +207,13 @@ async function describe(client: RespClient, nodes: readonly NodeEndpoint[]): Pro
   });
 }
 
-async function viewOf(client: RespClient): Promise<ClusterView> {
-  return clusterViewOf(await client.call('CLUSTER', 'NODES'));
+async function viewOf(client: ServerConnection): Promise<ClusterView> {
+  return clusterViewOf(await call(client, 'CLUSTER', 'NODES'));
+}
+
+/** The reply as text. An error reply rejects. */
+async function call(client: ServerConnection, ...args: (string | number)[]): Promise<string> {
+  const reply = await client.call(args.map(String), REPLY_TIMEOUT_MS);
+  if (reply instanceof ReplyError) throw new Error(reply.message);
+  return textOf(reply);
 }
