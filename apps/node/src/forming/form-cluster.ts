@@ -186,12 +186,15 @@ async function disagreement(clients: readonly ServerConnection[]): Promise<strin
   return isSame ? null : 'slots and epochs differ from node to node';
 }
 
-/** Ids, roles, epochs and slots of all nodes, and the open slots. Includes handshakes and failures, but not times and links. */
-function signature({ nodes, migrating, importing }: ClusterView): string {
+/**
+ * Ids, roles, epochs and slots of all nodes. Includes handshakes and failures, but not times and links, nor open slots, which only the
+ * source and the target know.
+ */
+function signature({ nodes }: ClusterView): string {
   const lines = nodes.map(({ id, flags, primary, configEpoch, slots }) =>
     [id, flags.filter((flag) => flag !== 'myself'), primary, configEpoch, slots].join(' '),
   );
-  return [...lines.sort(), ...migrating, ...importing].join('\n');
+  return lines.sort().join('\n');
 }
 
 async function describe(
