@@ -20,6 +20,26 @@ it('runs servers without a cluster, each on its port of one address', () => {
   expect(servers.call(1, 'EXISTS', 'a')).toBe(1);
 });
 
+it('reports the port that CONFIG SET has given a replica to its primary', () => {
+  const servers = start([7000, 7001]);
+  const replica = servers.connect(1);
+  const send = (line: string): void => {
+    replica.send(line.split(' '), () => undefined);
+    servers.advance(2000);
+  };
+  const reportedPort = () =>
+    /port=(\d+)/.exec(
+      new TextDecoder().decode(servers.call(0, 'INFO', 'replication') as Uint8Array),
+    )?.[1];
+  send('CONFIG SET port 7002');
+  send('REPLICAOF 127.0.0.1 7000');
+  expect(reportedPort()).toBe('7002');
+  send('CONFIG SET replica-announce-port 7003');
+  servers.call(0, 'CLIENT', 'KILL', 'TYPE', 'replica');
+  servers.advance(3000);
+  expect(reportedPort()).toBe('7003');
+});
+
 it('leaps over a month: keys have expired, and a client that waited is answered', () => {
   const servers = start([7000]);
   servers.call(0, 'SET', 'a', '1', 'EX', String((30 * DAY_MS) / 1000));

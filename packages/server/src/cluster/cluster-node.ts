@@ -43,7 +43,7 @@ import { OutputQueue } from '../runtime/output-queue.ts';
 import { secretRandom } from '../runtime/random.ts';
 import { RepeatFilter } from '../runtime/repeat-filter.ts';
 import type { Stage, Turn } from '../runtime/turn.ts';
-import { CLUSTER_OPTION_NAMES, clusterOptions } from './cluster-options.ts';
+import { clusterOptions } from './cluster-options.ts';
 import { Departure } from './departure.ts';
 import { EventFeed } from './event-feed.ts';
 import { Features, MODULE_ID } from './features.ts';
@@ -189,11 +189,13 @@ export class ClusterNode implements ClusterPort, Stage {
         else this.#earlyRoles.push(effect);
       },
     });
-    config.onChange(CLUSTER_OPTION_NAMES, () => {
-      this.core.options = { ...this.core.options, ...clusterOptions(config) };
-      this.#schedule();
-      return null;
-    });
+    config.follow(
+      () => clusterOptions(config),
+      (options) => {
+        this.core.options = { ...this.core.options, ...options };
+        this.#schedule();
+      },
+    );
     parts.file.follow(topology, {
       saving: () => this.core.step(clocks.clusterNow(), { kind: 'saving' }, this.#outbox),
       additions: () => this.features.all.map((feature) => feature.saving?.()),

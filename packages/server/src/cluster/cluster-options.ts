@@ -5,43 +5,6 @@ import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import type { Config } from '../config/config.ts';
 import { announcedPorts, firstPort } from '../security/node-ports.ts';
 
-/** Directives whose change changes {@link clusterOptions}. */
-export const CLUSTER_OPTION_NAMES: readonly string[] = [
-  'cluster-node-timeout',
-  'cluster-require-full-coverage',
-  'cluster-allow-reads-when-down',
-  'cluster-allow-pubsubshard-when-down',
-  'cluster-allow-replica-migration',
-  'cluster-replica-no-failover',
-  'cluster-blacklist-ttl',
-  'cluster-replica-validity-factor',
-  'cluster-migration-barrier',
-  'cluster-manual-failover-timeout',
-  'repl-ping-replica-period',
-  'cluster-write-lease',
-  'slotmesh-stall-guard',
-  'slotmesh-election-strategy',
-  'slotmesh-writable-delay-ms',
-  'slotmesh-rejoin-delay-min-ms',
-  'slotmesh-rejoin-delay-max-ms',
-  'slotmesh-recovery-silence',
-  'port',
-  'tls-port',
-  'cluster-announce-ip',
-  'cluster-announce-port',
-  'cluster-announce-tls-port',
-  'cluster-announce-bus-port',
-  'cluster-announce-hostname',
-  'cluster-announce-human-nodename',
-  'cluster-announce-client-ipv4',
-  'cluster-announce-client-ipv6',
-  'cluster-announce-client-port',
-  'cluster-announce-client-tls-port',
-  'availability-zone',
-  'cluster-ping-interval',
-  'cluster-message-gossip-perc',
-];
-
 export function busPortOf(config: Config): number {
   return config.number('cluster-port') || firstPort(config) + BUS_PORT_OFFSET;
 }

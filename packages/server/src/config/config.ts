@@ -38,7 +38,9 @@ function unpacked(words: readonly string[]): readonly string[] {
 export class Config {
   readonly #values = new Map<string, string>();
   readonly #given = new Set<string>();
-  readonly #appliers = new Map<string, Apply[]>();
+  readonly #appliers = new Map<string, Set<Apply>>();
+  /** Set while {@link follow} finds out which directives this depends on. */
+  #follower: Apply | null = null;
   readonly #directories: Directories;
   /** What `user` lines and `requirepass` say of the users. */
   readonly declaredUsers: DeclaredUsers = new DeclaredUsers(this);
@@ -64,6 +66,7 @@ export class Config {
   text(name: string): string {
     const value = this.#values.get(name);
     if (value === undefined) throw new Error(`no directive ${name}`);
+    if (this.#follower !== null) this.onChange([name], this.#follower);
     return value;
   }
 
@@ -132,10 +135,27 @@ export class Config {
   /** Has `apply` called after {@link set} has changed one of these directives. */
   onChange(names: readonly string[], apply: Apply): void {
     for (const name of names) {
-      const appliers = this.#appliers.get(name);
-      if (appliers === undefined) this.#appliers.set(name, [apply]);
-      else appliers.push(apply);
+      this.#appliers.set(name, (this.#appliers.get(name) ?? new Set()).add(apply));
     }
+  }
+
+  /**
+   * Gives `use` a new result of `read` after {@link set} has changed a directive that `read` has looked at.
+   * @internal
+   */
+  follow<Options>(read: () => Options, use: (options: Options) => void): void {
+    const apply = (): null => {
+      use(track());
+      return null;
+    };
+    // Which directives are read may depend on the values of others.
+    const track = (): Options => {
+      this.#follower = apply;
+      const options = read();
+      this.#follower = null;
+      return options;
+    };
+    track();
   }
 
   /** Notes what a command has decided, so that CONFIG GET shows it and CONFIG REWRITE writes it. `value` as {@link text} gives it. */

@@ -37,12 +37,7 @@ import type { DurableParts } from './parts.ts';
 import { RecordCommit } from './record-commit.ts';
 import { ReplicaProtocol } from './replica-protocol.ts';
 import { formatState, parseState } from './saved-state.ts';
-import {
-  brokenSetting,
-  DURABLE_OPTION_NAMES,
-  durableOptions,
-  REQUIRED_SETTINGS,
-} from './settings.ts';
+import { brokenSetting, durableOptions, REQUIRED_SETTINGS } from './settings.ts';
 import { ShardFacts } from './shard-facts.ts';
 import { SlotMoves } from './slot-moves.ts';
 import { membersOnlyIn, ownerlessField, stallOf, statusFields, wordChange } from './status.ts';
@@ -111,10 +106,12 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
         return reason && `durable writes ${reason}`;
       });
     }
-    config.onChange(DURABLE_OPTION_NAMES, () => {
-      this.machine.options = durableOptions(config);
-      return null;
-    });
+    config.follow(
+      () => durableOptions(config),
+      (options) => {
+        this.machine.options = options;
+      },
+    );
     config.onChange(['dir'], () =>
       this.#identity.kept === null
         ? null

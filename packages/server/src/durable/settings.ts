@@ -24,12 +24,6 @@ export function brokenSetting(
   return null;
 }
 
-export const DURABLE_OPTION_NAMES: readonly string[] = [
-  'cluster-durable-timeout',
-  'cluster-node-timeout',
-  'min-replicas-to-write',
-];
-
 export function durableOptions(config: Config): DurabilityOptions {
   const memberTimeoutMs = config.number('cluster-durable-timeout');
   return {

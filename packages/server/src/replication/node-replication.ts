@@ -24,7 +24,7 @@ import { Failover } from './failover.ts';
 import { wordReplication } from './notices.ts';
 import { ReplicaConnections } from './replica-connections.ts';
 import { portFacts } from './replication-facts.ts';
-import { REPLICATION_OPTION_NAMES, replicationOptions } from './replication-options.ts';
+import { replicationOptions } from './replication-options.ts';
 import type { NodeReplicationParts } from './replication-parts.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 import { StreamFiles } from './stream-files.ts';
@@ -134,10 +134,12 @@ export class NodeReplication implements ReplicationPort, Stage {
       keyDelayMs: persistence.keyDelayMs,
       failed: (error) => log.warning(`Snapshot for replicas failed: ${fileFailureText(error)}`),
     });
-    config.onChange(REPLICATION_OPTION_NAMES, () => {
-      this.#machine.options = replicationOptions(config, parts, this.#streamFiles);
-      return null;
-    });
+    config.follow(
+      () => replicationOptions(config, parts, this.#streamFiles),
+      (options) => {
+        this.#machine.options = options;
+      },
+    );
     turn.setStage('replicas', this);
   }
 

@@ -9,26 +9,6 @@ const RECONNECT_MS = 1000;
 /** The second class of client-output-buffer-limit: `replica hard soft seconds`. */
 const REPLICA_LIMIT_AT = 4;
 
-/** Directives whose change changes {@link replicationOptions}. */
-export const REPLICATION_OPTION_NAMES: readonly string[] = [
-  'repl-backlog-size',
-  'repl-backlog-ttl',
-  'repl-timeout',
-  'repl-ping-replica-period',
-  'repl-diskless-sync',
-  'repl-diskless-sync-delay',
-  'repl-diskless-sync-max-replicas',
-  'repl-diskless-load',
-  'client-output-buffer-limit',
-  'min-replicas-max-lag',
-  'masteruser',
-  'masterauth',
-  'replica-announce-port',
-  'tls-port',
-  'tls-replication',
-  'replica-announce-ip',
-];
-
 /** What is asked of the node when it matters. */
 export interface ReplicationSurroundings {
   /** There are no keys now. */
