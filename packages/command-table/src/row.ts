@@ -15,3 +15,15 @@ export function factsOf({ subcommands, ...row }: Row, defaults: Defaults): Comma
   const inner = subcommands.map((one) => factsOf(one, defaults));
   return { group: defaults.group, ...row, subcommands: inner };
 }
+
+/** The subcommand HELP of a container. */
+export function help(since: string): Row & { readonly name: 'help' } {
+  return {
+    name: 'help',
+    arity: 2,
+    flags: 'loading stale',
+    since,
+    summary: 'Prints the subcommands',
+    complexity: 'O(1)',
+  };
+}

@@ -1,7 +1,7 @@
 // Users and what they may do. Facts as Redis 7.0.15 gives them, words our own.
 
 import { arg, oneOf, token } from '../arguments.ts';
-import type { Row } from '../row.ts';
+import { help, type Row } from '../row.ts';
 
 export const ACL = [
   {
@@ -61,14 +61,7 @@ export const ACL = [
         complexity: 'O(N), N passwords',
         arguments: [arg('username')],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '6.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('6.0.0'),
       {
         name: 'list',
         arity: 2,

@@ -1,7 +1,7 @@
 // CLIENT and its subcommands. Facts as Valkey 9.1 gives them, words our own.
 
 import { type ArgumentSpec, arg, oneOf, token } from '../arguments.ts';
-import type { Row } from '../row.ts';
+import { help, type Row } from '../row.ts';
 
 const TYPES = ['normal', 'master', 'primary', 'slave', 'replica', 'pubsub'].map((name) =>
   token(name, name.toUpperCase()),
@@ -77,14 +77,7 @@ export const CLIENT = [
         summary: 'Tells which client gets the invalidation messages',
         complexity: 'O(1)',
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '5.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('5.0.0'),
       {
         name: 'id',
         arity: 2,

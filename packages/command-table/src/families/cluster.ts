@@ -2,7 +2,7 @@
 
 import { arg, block, oneOf, token } from '../arguments.ts';
 import { keyAt } from '../key-spec.ts';
-import type { Row } from '../row.ts';
+import { help, type Row } from '../row.ts';
 
 const SLOT_RANGES = block(
   'start-slot_end-slot',
@@ -225,14 +225,7 @@ export const CLUSTER = [
         summary: 'Lists atomic migrations of slots, with their progress',
         complexity: 'O(N), N migrations',
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '5.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('5.0.0'),
       {
         name: 'info',
         arity: 2,

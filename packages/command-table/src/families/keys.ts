@@ -2,7 +2,7 @@
 
 import { arg, block, key, oneOf, token } from '../arguments.ts';
 import { keyAt, keyRange, keysAfter, unspecifiedKeys } from '../key-spec.ts';
-import type { Row } from '../row.ts';
+import { help, type Row } from '../row.ts';
 
 const FLUSH_MODE = oneOf(
   'async',
@@ -219,14 +219,7 @@ export const KEYS = [
         complexity: 'O(1)',
         arguments: [key('key')],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '6.2.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('6.2.0'),
       {
         name: 'idletime',
         arity: 3,

@@ -2,7 +2,7 @@
 
 import { arg, key, oneOf, token } from '../arguments.ts';
 import { keyAt } from '../key-spec.ts';
-import type { Row } from '../row.ts';
+import { help, type Row } from '../row.ts';
 
 const LOG_TYPE = oneOf('type', [
   token('slow', 'SLOW'),
@@ -28,14 +28,7 @@ export const MONITORING = [
         complexity: 'O(N), N entries asked for',
         arguments: [arg('count', 'integer'), LOG_TYPE],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '8.1.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('8.1.0'),
       {
         name: 'len',
         arity: 3,
@@ -75,14 +68,7 @@ export const MONITORING = [
         complexity: 'O(N), N entries asked for',
         arguments: [arg('count', 'integer', { flags: 'optional' })],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '6.2.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('6.2.0'),
       {
         name: 'len',
         arity: 2,
@@ -129,14 +115,7 @@ export const MONITORING = [
         complexity: 'O(1)',
         arguments: [arg('event')],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '2.8.13',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('2.8.13'),
       {
         name: 'histogram',
         arity: -2,
@@ -193,14 +172,7 @@ export const MONITORING = [
         summary: 'Sums up whether memory is in order',
         complexity: 'O(1)',
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '4.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('4.0.0'),
       {
         name: 'malloc-stats',
         arity: 2,

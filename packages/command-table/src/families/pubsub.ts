@@ -2,7 +2,7 @@
 
 import { arg, block } from '../arguments.ts';
 import { keyAt, keyRange } from '../key-spec.ts';
-import type { Row } from '../row.ts';
+import { help, type Row } from '../row.ts';
 
 export const PUBSUB = [
   {
@@ -96,14 +96,7 @@ export const PUBSUB = [
         complexity: 'O(N), N channels',
         arguments: [arg('pattern', 'pattern', { flags: 'optional' })],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '6.2.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('6.2.0'),
       {
         name: 'numpat',
         arity: 2,

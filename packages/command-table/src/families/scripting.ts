@@ -2,7 +2,7 @@
 
 import { arg, oneOf, token } from '../arguments.ts';
 import { countedKeys } from '../key-spec.ts';
-import type { Row } from '../row.ts';
+import { help, type Row } from '../row.ts';
 
 const runArguments = (first: string) => [
   arg(first),
@@ -49,14 +49,7 @@ export const SCRIPTING = [
           oneOf('async', [token('async', 'ASYNC'), token('sync', 'SYNC')], { flags: 'optional' }),
         ],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '7.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('7.0.0'),
       {
         name: 'kill',
         arity: 2,
@@ -161,14 +154,7 @@ export const SCRIPTING = [
           }),
         ],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '5.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('5.0.0'),
       {
         name: 'kill',
         arity: 2,

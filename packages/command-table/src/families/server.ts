@@ -1,7 +1,7 @@
 // The server: data set, configuration, modules, the command table. Facts as Valkey 9.1 gives them, words our own.
 
 import { arg, block, oneOf, token } from '../arguments.ts';
-import type { Row } from '../row.ts';
+import { help, type Row } from '../row.ts';
 
 export const SERVER = [
   {
@@ -63,15 +63,7 @@ export const SERVER = [
         summary: 'Finds the keys in a command, and what happens to them',
         complexity: 'O(N), N arguments',
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        categories: 'connection',
-        since: '5.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      { ...help('5.0.0'), categories: 'connection' },
       {
         name: 'info',
         arity: -2,
@@ -122,14 +114,7 @@ export const SERVER = [
         complexity: 'O(N), N patterns',
         arguments: [block('parameter', [arg('parameter')], { flags: 'multiple' })],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '5.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('5.0.0'),
       {
         name: 'resetstat',
         arity: 2,
@@ -214,14 +199,7 @@ export const SERVER = [
     summary: 'Handles modules, of which this server has none',
     complexity: 'as the subcommand',
     subcommands: [
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '5.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('5.0.0'),
       {
         name: 'list',
         arity: 2,

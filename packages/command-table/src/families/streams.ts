@@ -2,7 +2,7 @@
 
 import { arg, block, key, oneOf, token } from '../arguments.ts';
 import { keyAt, keysAfter } from '../key-spec.ts';
-import type { Row } from '../row.ts';
+import { help, type Row } from '../row.ts';
 
 /** What becomes of the pending entries of groups when an entry is removed. */
 const REFERENCES = oneOf(
@@ -157,14 +157,7 @@ export const STREAMS = [
         complexity: 'O(1)',
         arguments: [key('key'), arg('groupname')],
       },
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '5.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('5.0.0'),
       {
         name: 'delconsumer',
         arity: 5,
@@ -199,14 +192,7 @@ export const STREAMS = [
     summary: 'Tells facts of streams and their consumer groups',
     complexity: 'as the subcommand',
     subcommands: [
-      {
-        name: 'help',
-        arity: 2,
-        flags: 'loading stale',
-        since: '5.0.0',
-        summary: 'Prints the subcommands',
-        complexity: 'O(1)',
-      },
+      help('5.0.0'),
       {
         name: 'consumers',
         arity: 4,
