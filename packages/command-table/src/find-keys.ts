@@ -1,10 +1,10 @@
 // Hot path: which arguments of a command are keys, and what it does with each.
 
 import { type Arguments, isSpace } from '@slotmesh/resp';
+import { isWord } from '@slotmesh/resp/internal';
 import type { Command } from './command.ts';
 import type { FoundKeys } from './found-keys.ts';
 import type { KeyRange, KeysAfterWord } from './key-spec.ts';
-import { isWord } from './words.ts';
 
 const PLUS = 0x2b;
 const ZERO = 0x30;

@@ -9,6 +9,7 @@
  * @packageDocumentation
  */
 
+export { isWord } from '@slotmesh/resp/internal';
 export type { ArgumentOptions, ArgumentSpec } from './arguments.ts';
 export { ACL_CATEGORIES, categoriesOf } from './categories.ts';
 export { Command, CommandTable } from './command.ts';
@@ -25,4 +26,3 @@ export type {
   UnspecifiedKeys,
 } from './key-spec.ts';
 export { NameIndex } from './name-index.ts';
-export { isWord } from './words.ts';

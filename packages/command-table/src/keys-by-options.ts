@@ -1,8 +1,8 @@
 // Commands whose options decide which arguments are keys, or what happens to them: no specification can say it.
 
 import type { Arguments } from '@slotmesh/resp';
+import { isWord } from '@slotmesh/resp/internal';
 import type { FoundKeys } from './found-keys.ts';
-import { isWord } from './words.ts';
 
 /** `at` is the argument that holds the command's name; positions count from there. */
 export type KeyFinder = (args: Arguments, found: FoundKeys, at: number) => void;

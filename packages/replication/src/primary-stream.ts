@@ -3,17 +3,7 @@
 // MULTI.
 
 import { CommandDecoder, type CommandLimits, DEFAULT_COMMAND_LIMITS } from '@slotmesh/resp';
-
-/** Whether the current command is `name`, which is in upper case. */
-function isNamed({ buffer, starts, ends }: CommandDecoder, name: string): boolean {
-  const start = starts[0];
-  if (ends[0] - start !== name.length) return false;
-  for (let i = 0; i < name.length; i++) {
-    // Clearing this bit converts letters to upper case. The few other characters that it affects are in no command name.
-    if ((buffer[start + i] & 0xdf) !== name.charCodeAt(i)) return false;
-  }
-  return true;
-}
+import { isWord } from '@slotmesh/resp/internal';
 
 /** The stream of one link, from its `streamBegin` to its `streamEnd`. */
 export class PrimaryStream {
@@ -50,9 +40,9 @@ export class PrimaryStream {
     this.#commandAt = before;
     if (!this.args.next()) return false;
     if (this.#transactionAt < 0) {
-      if (isNamed(this.args, 'MULTI')) this.#transactionAt = before;
+      if (isWord(this.args, 0, 'MULTI')) this.#transactionAt = before;
     } else {
-      this.#closesTransaction = isNamed(this.args, 'EXEC') || isNamed(this.args, 'DISCARD');
+      this.#closesTransaction = isWord(this.args, 0, 'EXEC') || isWord(this.args, 0, 'DISCARD');
     }
     return true;
   }

@@ -3,3 +3,4 @@
 export { concatBytes } from '../bytes.ts';
 export { latin1Bytes } from '../latin1.ts';
 export { fieldsOf, type Info, infoOf, listOf, textOf } from '../reply-fields.ts';
+export { isWord } from '../words.ts';

@@ -1,4 +1,6 @@
-import type { Arguments } from '@slotmesh/resp';
+// Hot path: per command.
+
+import type { Arguments } from './command-decoder.ts';
 
 /** Whether argument `i` is `word`, in any case; `word` is in upper case. */
 export function isWord({ buffer, starts, ends }: Arguments, i: number, word: string): boolean {
