@@ -3,6 +3,7 @@
 
 import type { Arguments } from '@slotmesh/resp';
 
+/** Whether a client is meant. */
 export type ClientFilter<Client> = (client: Client) => boolean;
 
 /** What the filters look at. A text that is null matches nothing. */
