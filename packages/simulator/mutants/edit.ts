@@ -6,7 +6,7 @@ import { parseSource, walk } from '../../../scripts/check/source.ts';
 import { type Edit, type Mutant, MutantError } from './mutant.ts';
 
 /** The global variable that holds the name of the active mutant, or ''. `worker.mjs` sets it. */
-const ACTIVE = 'slotmeshMutant';
+export const ACTIVE = 'slotmeshMutant';
 /** The command line is told its mutant by the environment, which its threads have as well. */
 const HEAD = `globalThis.${ACTIVE} ??= JSON.parse(process.env.SLOTMESH_MUTANT ?? '{}').name ?? ''; `;
 

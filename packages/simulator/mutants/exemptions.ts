@@ -130,7 +130,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
       before(
         TRANSACTIONS,
         'if (isObeyed) continue;',
-        `if (context.isRepeated && !isObeyed && !server.isBusy && gate.unit.withdrawal === null) {
+        `if (context.isRepeated && !isObeyed && !server.availability.isBusy && gate.unit.withdrawal === null) {
           while (queued.next()) session.reply.simple('OK');
           return;
         }`,

@@ -73,6 +73,10 @@ async function play(pool: MutantPool, mutant: ScriptedMutant): Promise<boolean> 
   return isFound(mutant, finding);
 }
 
+function seedsOf(mutant: Mutant): number {
+  return isScripted(mutant) ? 0 : mutant.seedsMean;
+}
+
 function report(isOk: boolean, { name }: Mutant, how: string): void {
   console.log(`${isOk ? 'ok' : '!!'}  ${name.padEnd(28)} ${how}`);
 }
@@ -105,9 +109,12 @@ async function main(words: readonly string[]): Promise<number> {
   const { mutants, searches } = parse(words);
   const pool = new MutantPool(mutants, availableParallelism());
   const found = await Promise.all(
-    mutants.map((mutant) => {
-      return isScripted(mutant) ? play(pool, mutant) : lookFor(pool, mutant, searches);
-    }),
+    // Long searches come first, so that no thread is idle at the end.
+    mutants
+      .toSorted((a, b) => seedsOf(b) - seedsOf(a))
+      .map((mutant) => {
+        return isScripted(mutant) ? play(pool, mutant) : lookFor(pool, mutant, searches);
+      }),
   );
   await pool.close();
   const missed = found.filter((isOk) => !isOk).length;

@@ -6,7 +6,7 @@ import { createContext, runInContext } from 'node:vm';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Bundle, bundle, runInBrowser } from '../../../scripts/testing/browser.ts';
 import { needProgram } from '../../../scripts/testing/installed.ts';
-import { optionsOf, Simulation } from './support/simulator.ts';
+import { optionsOf, Simulation } from '../src/index.ts';
 
 const SEED = 5;
 const OPTIONS = { nodes: 6, faultyMs: 10_000 };

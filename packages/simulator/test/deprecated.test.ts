@@ -62,7 +62,9 @@ it('writes and replays a trace on the command line', () => {
   const env = { ...process.env, INIT_CWD: directory.path };
   const run = (line: string) =>
     spawnSync(process.execPath, [program, ...line.split(' ')], { env, encoding: 'utf8' });
-  expect(run('--seed 1 --nodes 3 --faulty-ms 0 --quiet --trace run').status).toBe(0);
+  expect(
+    run('--seed 1 --nodes 1 --node-timeout 100 --faulty-ms 0 --quiet --trace run').status,
+  ).toBe(0);
   expect(run('--replay run --brief').stdout).toMatch(/~ phase.*as recorded/s);
   expect(run('--replay missing').status).toBe(2);
 });

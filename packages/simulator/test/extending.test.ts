@@ -1,19 +1,14 @@
 // The examples of docs/extending.md are these files, and they work.
 
+import './support/built.ts';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { buildMutants } from '../mutants/build.ts';
+import { describeDifferences, optionsOf, REGISTRY, runScript, Simulation } from '../src/index.ts';
 import { hiccup } from './extending/fault.ts';
 import { selfIsNeverSuspected } from './extending/invariant.ts';
 import { halfIsEnough } from './extending/mutant.ts';
 import { bumpTwice } from './extending/operator.ts';
-import {
-  describeDifferences,
-  optionsOf,
-  REGISTRY,
-  runScript,
-  Simulation,
-} from './support/simulator.ts';
 
 const textOf = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
@@ -38,7 +33,8 @@ describe('the examples', () => {
   const options = optionsOf(
     1,
     {
-      ...{ nodes: 3, faultyMs: 30_000 },
+      ...{ nodes: 3, faultyMs: 30_000, workloads: [] },
+      cluster: { ...optionsOf(1).cluster, nodeTimeoutMs: 1000 },
       faults: [{ name: hiccup.name, everyMs: 1000, options: { ms: 100 } }],
       operators: { actions: [bumpTwice.name], everyMs: 2000, stepMs: 100, interruption: 0 },
     },

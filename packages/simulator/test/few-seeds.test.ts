@@ -1,14 +1,13 @@
 // A few whole runs for the quick tier of tests. seeds.test.ts makes the search.
 
 import { expect, test } from 'vitest';
-import { optionsOf, Simulation } from './support/simulator.ts';
+import { optionsWith, Simulation } from '../src/index.ts';
 
-const FAULTY_MS = 20_000;
+/** A run lasts for some dozens of node timeouts, and its cost grows with the square of its nodes. */
+const SMALL = { nodes: 5, nodeTimeoutMs: 1000, faultyMs: 20_000 };
 
 test.each([1, 2, 4])('seed %i finds nothing', (seed) => {
-  const { failure, options, convergedMs } = new Simulation(
-    optionsOf(seed, { faultyMs: FAULTY_MS }),
-  ).run();
+  const { failure, options, convergedMs } = new Simulation(optionsWith(seed, SMALL)).run();
   expect(failure).toBeNull();
   // Nodes that received forged bus messages need not agree.
   expect(convergedMs !== null).toBe(!options.beyond.includes('bus'));

@@ -16,7 +16,9 @@ import {
   type SearchedMutant,
 } from '../mutants/mutant.ts';
 import { type Found, isFound, MutantPool } from '../mutants/search.ts';
+import { typeErrors } from '../mutants/type-check.ts';
 import { WIDER_EXEMPTIONS } from '../mutants/wider-exemptions.ts';
+import { getOrAdd } from '../src/collections.ts';
 import { EXEMPTIONS, type ExemptionName } from '../src/history/exemptions.ts';
 import './support/built.ts';
 import { THREADS } from './support/threads.ts';
@@ -24,14 +26,24 @@ import { THREADS } from './support/threads.ts';
 const home = fileURLToPath(new URL('..', import.meta.url));
 
 const SCRIPTED = MUTANTS.filter(isScripted);
-/** Those that take longer are for `npm run simulate -- --mutants`. */
-const QUICK_SEEDS_MEAN = 1;
 const SEARCHED = MUTANTS.flatMap((mutant) => (isScripted(mutant) ? [] : [mutant]));
+const QUICK_SEEDS_MEAN = 1;
 /** Runs that are judged by their clients or their disks are short. */
 const QUICK_SHORT_SEEDS_MEAN = 10;
 const QUICK = SEARCHED.filter(({ seedsMean, options }) => {
   return seedsMean <= (options.judge !== undefined ? QUICK_SHORT_SEEDS_MEAN : QUICK_SEEDS_MEAN);
-});
+}).sort((a, b) => a.seedsMean - b.seedsMean);
+
+/**
+ * The searched mutants that every test run looks for. Of the quick ones, these are the mutants of exemptions, and the quickest one for
+ * each other rule that no script covers. `npm run simulate -- --mutants` looks for all.
+ */
+const OF_EXEMPTIONS = Object.values(EXEMPTIONS).map(({ mutant }) => mutant);
+const SAMPLE = QUICK.filter(({ name }) => OF_EXEMPTIONS.includes(name));
+for (const mutant of QUICK) {
+  const hasSameRule = ({ foundBy }: Mutant) => foundBy?.[0] === mutant.foundBy[0];
+  if (![...SCRIPTED, ...SAMPLE].some(hasSameRule)) SAMPLE.push(mutant);
+}
 
 /** The scripted mutants of exemptions, each together with a wider exemption. */
 const HIDDEN = Object.entries(EXEMPTIONS).flatMap(([exemption, row]) => {
@@ -50,24 +62,21 @@ beforeAll(() => {
 });
 afterAll(() => pool.close());
 
-/** What the rules as they are make of the same seeds: many mutants have their options in common. */
+/** What the rules as they are make of the seed that has found a mutant: many mutants have their options in common. */
 const unmutated = new Map<string, Promise<Found>>();
-function searchReal(mutant: SearchedMutant, seeds: number): Promise<Found> {
-  const key = JSON.stringify([mutant.options, seeds]);
-  const search = { firstSeed: 1, seedsMax: seeds };
-  const found = unmutated.get(key) ?? pool.search(mutant, search, 'real');
-  unmutated.set(key, found);
-  return found;
+function runReal(mutant: SearchedMutant, firstSeed: number): Promise<Found> {
+  const key = JSON.stringify([mutant.options, firstSeed]);
+  return getOrAdd(unmutated, key, () => pool.search(mutant, { firstSeed, seedsMax: 1 }, 'real'));
 }
 
 describe('the search', () => {
-  test.concurrent.each(QUICK)(
+  test.concurrent.each(SAMPLE)(
     'finds $name',
     async (mutant) => {
       const search = { firstSeed: 1, seedsMax: mutant.seedsMax };
       const { seeds, finding } = await pool.search(mutant, search, 'mutated');
       expect(isFound(mutant, finding), `${seeds} seeds: ${JSON.stringify(finding)}`).toBe(true);
-      expect(await searchReal(mutant, seeds)).toEqual({ seeds, finding: null });
+      expect(await runReal(mutant, seeds)).toEqual({ seeds: 1, finding: null });
     },
     TIMEOUT_MS,
   );
@@ -130,6 +139,13 @@ describe('the list', () => {
         expect(() => patched(source, edit), edit.file).not.toThrow();
       }
     }
+  });
+
+  test('puts in only what the compiler accepts', () => {
+    const { edits, ...mutant } = findMutant('fail-never-cleared');
+    const replace = `gone(); ${edits[0].find}`;
+    const stale = { ...mutant, name: 'stale', edits: [{ ...edits[0], replace }] };
+    expect(typeErrors([...MUTANTS, stale])).toEqual(["stale: Cannot find name 'gone'."]);
   });
 });
 

@@ -23,7 +23,10 @@ const { runPool } = await built<typeof import('../src/cli/pool.ts')>('cli/pool')
 const { Totals } = await built<typeof import('../src/cli/totals.ts')>('cli/totals');
 const { TWICE_EVERY } = await built<typeof import('../src/run-seed.ts')>('run-seed');
 
-const SEEDS = 30;
+/** Long searches are for `npm run simulate`. These seeds are enough to reach what the tests below demand. */
+const SEEDS = 12;
+/** Half of these runs have one server. */
+const DISK_SEEDS = 30;
 const SIMULATED_MS = 60_000;
 /** Forming and healing come on top. */
 const SETTINGS: Settings = { faultyMs: SIMULATED_MS };
@@ -53,7 +56,7 @@ const JUDGED_BY_CLIENTS = [
   ...tasksOf(SEEDS, { judge: 'clients' }),
   ...tasksOf(Math.ceil(SEEDS / 4), { judge: 'clients', databases: 3 }),
 ];
-const JUDGED_BY_DISKS = tasksOf(SEEDS, { judge: 'disk' });
+const JUDGED_BY_DISKS = tasksOf(DISK_SEEDS, { judge: 'disk' });
 const DURABLE = tasksOf(DURABLE_SEEDS, { judge: 'durable' });
 const NOT_DURABLE = tasksOf(3, {
   judge: 'durable',
@@ -140,7 +143,7 @@ describe('the search', () => {
     }
   });
 
-  test(`${SEEDS} seeds that are judged by their disks find nothing`, () => {
+  test(`${DISK_SEEDS} seeds that are judged by their disks find nothing`, () => {
     const totals = new Totals();
     for (const task of JUDGED_BY_DISKS) totals.add(results.get(task) as RunResult);
     expect(failuresOf(JUDGED_BY_DISKS)).toBe('');

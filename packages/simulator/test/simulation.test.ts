@@ -3,7 +3,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Invariant, RunResult, SimulationOptions } from '../src/index.ts';
-import { logEvents, optionsOf, REGISTRY, Simulation } from './support/simulator.ts';
+import { logEvents, optionsOf, REGISTRY, Simulation } from '../src/index.ts';
 
 /** With forming and healing that makes about 60 s of virtual time. */
 const FAULTY_MS = 30_000;

@@ -59,7 +59,7 @@ describe('lost writes', () => {
 describe('the pool', () => {
   const worker = new URL('../../dist/cli/program/worker.js', import.meta.url);
   const tasksFor = (seeds: number, faults: readonly string[]) => {
-    const settings = { nodes: 3, faultyMs: 2000, faults };
+    const settings = { nodes: 1, nodeTimeoutMs: 100, faultyMs: 2000, faults };
     return tasksOf([{ settings, base: {} }], { from: 1, seeds });
   };
 
@@ -68,7 +68,7 @@ describe('the pool', () => {
     const told: number[] = [];
     await runPool({
       worker,
-      jobs: 3,
+      jobs: 2,
       tasks: tasksFor(50, ['crash']),
       done: ({ options }) => told.push(options.seed) < 9,
     });

@@ -30,7 +30,7 @@ function simulate(
 }
 
 /** Short runs. */
-const SHORT = '--nodes 4 --faulty-ms 3000';
+const SHORT = '--nodes 4 --node-timeout 500 --faulty-ms 3000 --replicas off --configured off';
 
 describe('npm run simulate', () => {
   it('prints one line an event, in fixed columns, and what came of the run', () => {

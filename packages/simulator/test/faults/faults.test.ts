@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { RunResult, SimulationOptions } from '../../src/index.ts';
-import { optionsOf, REGISTRY, Simulation, stream } from '../support/simulator.ts';
+import { optionsOf, REGISTRY, Simulation, stream } from '../../src/index.ts';
 
 const NOBODY = { actions: [], everyMs: 1000, stepMs: 1, interruption: 0 };
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { RunResult, SimulationOptions } from '../../src/index.ts';
-import { optionsOf, REGISTRY, Simulation } from '../support/simulator.ts';
+import { optionsOf, REGISTRY, Simulation } from '../../src/index.ts';
 
 function optionsFor(
   actions: readonly string[],

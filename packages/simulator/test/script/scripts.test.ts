@@ -4,10 +4,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { built } from '../support/built.ts';
-import { describeDifferences, runScript } from '../support/simulator.ts';
-
-const { COMMANDS } = await built<typeof import('../../src/script/script.ts')>('script/script');
+import { describeDifferences, runScript } from '../../src/index.ts';
+import { COMMANDS } from '../../src/script/script.ts';
 
 const folder = fileURLToPath(new URL('../../scripts/', import.meta.url));
 const names = readdirSync(folder).filter((name) => name.endsWith('.txt'));

@@ -1,6 +1,5 @@
-// Builds the simulator and everything that it imports, unless nothing has changed, and gives modules of that build. Tests
-// that simulate for long use them: in the modules that Vitest makes of our sources every use of an import is a look-up, and
-// the same runs take half as long again.
+// Builds the simulator and everything that it imports, unless nothing has changed, and gives modules of that build. Threads need
+// it, because they cannot load our TypeScript. All other tests use the sources, whose compiled code they share.
 
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
