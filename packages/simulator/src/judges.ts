@@ -8,11 +8,50 @@ import { DISK_RULES } from './disk-runs/rules.ts';
 import { DurableRun } from './durable-writes/durable-run.ts';
 import { DURABLE_RULES } from './durable-writes/rules.ts';
 import { durableFault, forDurable, withDurableRows } from './durable-writes/settings.ts';
+import type { Fault } from './faults/fault.ts';
+import type { RecordedWorld } from './history/history.ts';
 import { CLIENT_VIEW_RULES } from './judge/rules.ts';
-import type { JudgeEntry } from './judge-entry.ts';
-import type { Judge } from './options.ts';
+import type { ActorSetting, Judge, SimulationOptions } from './options.ts';
+import type { Phases } from './phases.ts';
+import type { Registry } from './registry.ts';
+import type { Story } from './story.ts';
 import { ClusterWorld } from './world/cluster-world.ts';
 import type { World } from './world/contract.ts';
+
+/** A kind of run: what its seed decides, which clients it has, and what must hold in the end. */
+export interface JudgeEntry {
+  /** The rules that it checks beside the invariants, by their ids. */
+  readonly rules: Readonly<Record<string, string>>;
+  /** Adds its own rows to the tables, and removes those that do not apply. */
+  tables?(registry: Registry, options?: SimulationOptions): Registry;
+  /** Changes the options that a seed has drawn. The `given` ones are set by hand. */
+  settings(
+    drawn: SimulationOptions,
+    given: Partial<SimulationOptions>,
+    registry: Registry,
+    mayReplicate: boolean,
+  ): SimulationOptions;
+  /** How strong a fault is that is chosen by hand. Default: `drawActor`. */
+  drawFault?(seed: number, fault: Fault): ActorSetting;
+  /** Called before the first event of the world. */
+  start(world: RecordedWorld): JudgedRun;
+}
+
+/** The clients and checks of a judge in one run. */
+export interface JudgedRun {
+  /** Counts for the totals of a search. */
+  readonly outcomes?: ReadonlyMap<string, number>;
+  /** Played between the forming of the cluster and the first fault. */
+  prepare?(): Story;
+  /** The faulty phase begins. */
+  start?(): void;
+  /** Played when the time of the faults is up, to complete those that must not be interrupted. */
+  finish?(): Story;
+  /** The faulty phase ends. */
+  stop?(): void;
+  /** The last phases, after the faults have ended. */
+  audit(phases: Phases): Story;
+}
 
 export const JUDGES: Readonly<Record<Judge, JudgeEntry>> = {
   nodes: {

@@ -7,7 +7,7 @@ import { lastRestart } from './configuration/last-restart.ts';
 import { Driver } from './driver.ts';
 import type { RecordedWorld } from './history/history.ts';
 import { InvariantError, Monitor } from './invariants/invariant.ts';
-import type { JudgedRun, JudgeEntry } from './judge-entry.ts';
+import type { JudgedRun, JudgeEntry } from './judges.ts';
 import { JUDGES } from './judges.ts';
 import { convergenceBoundMs } from './liveness/bounds.ts';
 import type { SimulationOptions } from './options.ts';

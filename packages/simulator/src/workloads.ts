@@ -4,6 +4,7 @@ import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { NO_NODE } from '@slotmesh/topology';
 import type { RecordedWorld } from './history/history.ts';
 import type { Writes } from './history/writes.ts';
+import { anyOf } from './operators/operator.ts';
 import type { Dice } from './random.ts';
 import { isPrimary, isSamePlace } from './tables.ts';
 import type { Change, ClientRequest, Publication, SimNode, World } from './world/contract.ts';
@@ -21,17 +22,14 @@ export interface Workload<O extends object = object> {
   act(world: RecordedWorld, options: O, dice: Dice): void;
 }
 
-interface ReadsOptions {
-  /** Number of different slots. */
-  readonly slots: number;
-  /** Probability that a client has sent READONLY. */
-  readonly readonlyClients: number;
-}
+/** The options of a row have the type that `draw` returns. */
+const workload = <O extends object>(row: Workload<O>) => row as Workload;
 
-export const reads: Workload<ReadsOptions> = {
+const reads = workload({
   name: 'reads',
   title: 'single-key reads that follow MOVED and ASK, some by READONLY clients',
   everyMs: { min: 20, max: 1000 },
+  // The number of different slots, and the probability that a client has sent READONLY.
   draw: (dice) => ({ slots: dice.between(1, 64), readonlyClients: dice.fraction() }),
   act(world, options, dice) {
     const up = world.upNodes();
@@ -40,24 +38,9 @@ export const reads: Workload<ReadsOptions> = {
     const readonlyClient = dice.chance(options.readonlyClients);
     send(world, dice.pick(up), { slot, readonlyClient, asking: false }, dice);
   },
-};
+});
 
-interface WritesOptions {
-  /** Number of different slots. */
-  readonly slots: number;
-  /** Probabilities that a command deletes a key, is a transaction, and is followed by WAIT. */
-  readonly deletes?: number;
-  /** The share of writes that add an element to a collection. */
-  readonly elements?: number;
-  readonly groups?: number;
-  readonly waits?: number;
-  readonly waitReplicas?: number;
-  readonly waitMs?: number;
-  /** Probability that a client does not wait for long, and disconnects. */
-  readonly leaves?: number;
-}
-
-/** How long such a client waits. */
+/** How long a client waits that `leaves`. */
 const PATIENCE_MS = 200;
 /** Keys that a client looks at until it finds one to delete. */
 const LOOKS = 5;
@@ -69,17 +52,19 @@ const TAKE_CHOICES = 1000;
  * Each write creates its own key, or adds its own element to a collection, so the data tell which writes they contain. Some clients write several keys in a transaction, and some
  * wait for replicas.
  */
-export const writes: Workload<WritesOptions> = {
+const writes = workload({
   name: 'writes',
   title: 'single-key writes that follow MOVED and ASK, transactions and WAIT',
   everyMs: { min: 20, max: 500 },
   draw: (dice) => ({
     slots: dice.between(1, 64),
+    // Probabilities that a command deletes a key, is a transaction, and is followed by WAIT.
     deletes: dice.fraction() * 0.5,
     groups: dice.chance(0.5) ? dice.fraction() * 0.5 : 0,
     waits: dice.chance(0.6) ? dice.fraction() : 0,
     waitReplicas: dice.between(1, 2),
     waitMs: Math.round(dice.logarithmic(50, 5000)),
+    // Probabilities that a client disconnects early, and that a write adds an element to a collection.
     leaves: dice.chance(0.3) ? dice.fraction() : 0,
     elements: dice.chance(0.7) ? dice.fraction() : 0,
   }),
@@ -105,7 +90,7 @@ export const writes: Workload<WritesOptions> = {
     const command = { slot, ...change, readonlyClient: false, asking: false, ...wait, ...leaves };
     send(world, dice.pick(up), command, dice);
   },
-};
+});
 
 /** The deletion of a key or an element that a client has written, and no client has deleted yet; null: none was found. */
 function deletion(
@@ -153,26 +138,21 @@ function send(world: World, node: SimNode, command: ClientRequest, dice: Dice, h
   });
 }
 
-interface PublishesOptions {
-  /** The share of messages for shard channels. */
-  readonly sharded: number;
-}
-
 const CHANNEL = 'numbered';
 const CHANNEL_BYTES: Uint8Array = new TextEncoder().encode(CHANNEL);
 
 /** Each message is unique, so that checks can identify it. */
-export const publishes: Workload<PublishesOptions> = {
+const publishes = workload({
   name: 'publishes',
   title: 'messages to channels of the cluster and of shards',
   everyMs: { min: 50, max: 2000 },
+  // The share of messages for shard channels.
   draw: (dice) => ({ sharded: dice.fraction() * 0.5 }),
   act(world, options, dice) {
-    const up = world.upNodes();
-    if (up.length === 0) return;
-    publish(dice.pick(up), newMessage(dice), dice.chance(options.sharded));
+    const node = anyOf(world.upNodes(), dice);
+    if (node !== null) publish(node, newMessage(dice), dice.chance(options.sharded));
   },
-};
+});
 
 /** Every node publishes a message for the cluster and one for its shard. */
 export function publishEverywhere(world: World): void {
@@ -211,5 +191,4 @@ function newMessage(dice: Dice): Uint8Array {
   return message;
 }
 
-/** Each accepts the options that its own `draw` returns. */
-export const WORKLOADS: readonly Workload[] = [writes, reads, publishes] as Workload[];
+export const WORKLOADS: readonly Workload[] = [writes, reads, publishes];

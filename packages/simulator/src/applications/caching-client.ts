@@ -2,6 +2,7 @@
 
 import { type Push, type Reply, ReplyError } from '@slotmesh/resp';
 import type { Verdict } from '../invariants/invariant.ts';
+import { firstFault } from '../invariants/invariant.ts';
 import { meaningOf } from '../judge/replies.ts';
 import type { Dice } from '../random.ts';
 import { readsOf } from '../workload/catalog.ts';
@@ -46,13 +47,12 @@ export class CachingClient {
   /** To be called when nothing is written any more, and invalidations have had time to arrive. */
   staleEntry(): Verdict {
     const { model, wallMs } = this.#parts;
-    for (const { read, reply, line, atMs } of this.#cache.values()) {
+    return firstFault(this.#cache.values(), ({ read, reply, line, atMs }) => {
       const cached = meaningOf(read.command, reply);
       const actual = meaningOf(read.command, model.call(read.words, wallMs(), 3));
-      if (cached === actual) continue;
+      if (cached === actual) return null;
       return `${line.address} keeps ${cached} for ${read.words.join(' ')} since ${atMs} ms, and it is ${actual}`;
-    }
-    return null;
+    });
   }
 
   #read(read: Step, place: Place, isAsk: boolean): void {

@@ -19,10 +19,7 @@ import type { Surroundings } from './surroundings.ts';
 /** `reply` is undefined if the connection has closed without one, or the operation was not sent. */
 export type Done = (outcome: Outcome, reply: Reply | undefined) => void;
 
-export interface LedgerClientOptions {
-  readonly isProxied: boolean;
-  readonly protocol: 2 | 3;
-}
+export type LedgerClientOptions = Pick<Sender, 'isProxied' | 'protocol'>;
 
 interface Link {
   readonly line: Line;

@@ -4,7 +4,6 @@
 import { encodeCommand } from '@slotmesh/resp';
 import { keepAlive, startProxy } from '../applications/proxy.ts';
 import type { Verdict } from '../invariants/invariant.ts';
-import type { JudgedRun } from '../judge-entry.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import type { Phases } from '../phases.ts';
 import { play, type Story } from '../story.ts';
@@ -23,14 +22,12 @@ const HEALING_MS_MAX = 120_000;
 const REVIVE_MS = 500;
 const SYN_RETRY_MS = 200;
 
-export class DiskRun implements JudgedRun {
+export class DiskRun {
   readonly outcomes: ReadonlyMap<string, number>;
-  readonly #world: ClusterWorld;
   readonly #scene: Scene;
   #isOver = false;
 
   constructor(world: ClusterWorld) {
-    this.#world = world;
     this.#scene = sceneOf(world);
     this.outcomes = this.#scene.auditor.counts;
     world.observe(this.#scene.auditor, {
@@ -45,7 +42,7 @@ export class DiskRun implements JudgedRun {
 
   /** The network drops attempts to reach a machine without power for good, whereas TCP repeats them. */
   #refuseEarlyConnections({ place }: SimNode): void {
-    const network = this.#world.network.sockets;
+    const network = this.#scene.world.network.sockets;
     for (const end of [...network.sockets]) {
       const { handler, process: program } = end.peer;
       const isLost = handler === null && (program.isOver || program === end.process);
@@ -54,15 +51,11 @@ export class DiskRun implements JudgedRun {
   }
 
   start(): void {
-    const [world, scene] = [this.#world, this.#scene];
+    const [world, scene] = [this.#scene.world, this.#scene];
     const { standalone, directives = {}, appendfsync } = world.options;
     const dice = world.dice('run');
-    world.note(
-      'directives',
-      Object.entries({ appendfsync, ...directives })
-        .flat()
-        .join(' '),
-    );
+    const pairs = Object.entries({ appendfsync, ...directives });
+    world.note('directives', pairs.flat().join(' '));
     for (const node of world.nodes) this.#watchDisk(node);
     const hasProxy = !standalone && dice.chance(0.4);
     if (hasProxy) startProxy(world, { retrySeconds: 1, connections: 1 });
@@ -108,7 +101,7 @@ export class DiskRun implements JudgedRun {
     const scene = this.#scene;
     yield* scene.until(() => !scene.isReserved, HEALING_MS_MAX);
     scene.isHealed = true;
-    for (const node of this.#world.nodes) healDisk(scene, node);
+    for (const node of this.#scene.world.nodes) healDisk(scene, node);
     yield* scene.until(() => scene.outages.size === 0, HEALING_MS_MAX);
   }
 
@@ -134,7 +127,7 @@ export class DiskRun implements JudgedRun {
   }
 
   #unrest(): Verdict {
-    const world = this.#world;
+    const world = this.#scene.world;
     for (const { index, isServing, server, movingSlots, replication } of world.nodes) {
       if (!isServing || server.state !== 'running') return `node ${index} does not run`;
       if (movingSlots.count > 0 || world.history.isResharding) return 'a slot still moves';
@@ -147,10 +140,10 @@ export class DiskRun implements JudgedRun {
 
   #difference(): Verdict {
     const { world, auditor } = this.#scene;
-    const dataOf = ({ server }: SimulatedNode): string =>
-      [server.keyspace.databases[0].size, ...auditor.books.map((book) => book.logAt(server))].join(
-        ';',
-      );
+    const dataOf = ({ server }: SimulatedNode): string => {
+      const logs = auditor.books.map((book) => book.logAt(server));
+      return [server.keyspace.databases[0].size, ...logs].join(';');
+    };
     const other = world.nodes.find((node) => {
       return auditor.othersOf(node).some((one) => isPrimary(one) && dataOf(one) !== dataOf(node));
     });

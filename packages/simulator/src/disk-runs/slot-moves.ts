@@ -16,12 +16,8 @@ function primariesFor({ auditor, world }: Scene, book: Book): SimulatedNode[] {
   return owner === undefined ? [] : [owner, ...others];
 }
 
-function bookThatMoves(scene: Scene, how: Book['movement']): Book {
-  return scene.auditor.books.find(({ movement }) => movement === how) as Book;
-}
-
 export function* moveAtomically(scene: Scene, dice: Dice): Story<SimulatedNode[]> {
-  const book = bookThatMoves(scene, 'atomic');
+  const book = scene.auditor.books.find(({ movement }) => movement === 'atomic') as Book;
   const [source, ...others] = primariesFor(scene, book);
   if (others.length === 0) return [];
   const target = dice.pick(others);
@@ -31,7 +27,7 @@ export function* moveAtomically(scene: Scene, dice: Dice): Story<SimulatedNode[]
 }
 
 export function* moveKeyByKey(scene: Scene, dice: Dice): Story<SimulatedNode[]> {
-  const book = bookThatMoves(scene, 'keyByKey');
+  const book = scene.auditor.books.find(({ movement }) => movement === 'keyByKey') as Book;
   const [source, ...others] = primariesFor(scene, book);
   if (others.length === 0 || scene.world.history.isResharding) return [];
   const target = dice.pick(others);

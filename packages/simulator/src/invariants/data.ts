@@ -16,6 +16,7 @@ import {
 } from '../tables.ts';
 import type { Position, SimNode, World } from '../world/contract.ts';
 import type { Invariant, Verdict } from './invariant.ts';
+import { firstFault } from './invariant.ts';
 
 export const DATA_RULES: readonly Invariant[] = [
   // A key in a slot of another node cannot be read, and reappears when the node gets the slot back. So a node that loses a slot to another
@@ -204,16 +205,15 @@ export const DATA_RULES: readonly Invariant[] = [
           if (write.group === 0 || writes.isDeleted(write.value)) continue;
           getOrAdd(groups, write.group, () => []).push(write);
         }
-        for (const group of groups.values()) {
+        return firstFault(groups.values(), (group) => {
           const [{ slot, atMs }] = group;
           const owner = ownerOf(world, slot);
-          if (owner === undefined) continue;
+          if (owner === undefined) return null;
           const present = group.filter((write) => hasHappened(owner, write)).length;
-          if (present === 0 || present === group.length) continue;
+          if (present === 0 || present === group.length) return null;
           const what = `of ${group.length} writes to slot ${slot} in one transaction at ${atMs} ms`;
           return `${what}, ${present} are at node ${owner.index}`;
-        }
-        return null;
+        });
       },
     }),
   },
@@ -281,24 +281,23 @@ export const DATA_RULES: readonly Invariant[] = [
 
 /** The first replica whose data differ from those of its primary, and why. `isThorough` compares groups of streams as well. */
 export function replicationGap({ nodes }: Pick<World, 'nodes'>, isThorough = false): Verdict {
-  for (const node of nodes) {
+  return firstFault(nodes, (node) => {
     const { replication, index, data } = node;
     const id = idOfPrimary(node);
     if (replication.isPrimary !== (id === null)) {
       return `node ${index} replicates otherwise than its table says`;
     }
-    if (id === null) continue;
+    if (id === null) return null;
     const source = nodes.findLast((one) => one.id === id);
     if (source === undefined) return `node ${index} follows a node that is not there`;
     if (!replication.isLinkUp) {
       return `node ${index} has no stream from node ${source.index}: ${replication.describe()}`;
     }
     const digestOf = ({ data }: SimNode) => (isThorough ? data.wholeDigest() : data.digest);
-    if (digestOf(node) === digestOf(source) && data.size === source.data.size) continue;
+    if (digestOf(node) === digestOf(source) && data.size === source.data.size) return null;
     const keys = `${data.size} and ${source.data.size} keys`;
     return `node ${index} and its primary, node ${source.index}, have ${keys}, not the same`;
-  }
-  return null;
+  });
 }
 
 /**

@@ -12,6 +12,7 @@ import { isOfSameShard, knows } from '../tables.ts';
 import { numberOf } from '../workloads.ts';
 import type { Connection, SimNode } from '../world/contract.ts';
 import type { Invariant, Verdict } from './invariant.ts';
+import { firstFault } from './invariant.ts';
 
 interface Published {
   readonly by: SimNode;
@@ -81,13 +82,12 @@ export const publishArrivesOnce: Invariant = {
         standing ??= world.network
           .connections()
           .filter(({ isOpen, isBroken, channel }) => isOpen && !isBroken && channel === 'bus');
-        for (const { by, sharded, reached, expected } of messages.values()) {
+        return firstFault(messages.values(), ({ by, sharded, reached, expected }) => {
           const missing = expected.filter((one) => world.nodes.includes(one) && !reached.has(one));
-          if (missing.length === 0) continue;
+          if (missing.length === 0) return null;
           const what = `what node ${by.index} published${sharded ? ' to its shard' : ''}`;
           return `${what} did not reach ${missing.map(({ index }) => index).join(' ')}`;
-        }
-        return null;
+        });
       },
     };
   },

@@ -7,6 +7,7 @@ import { PROXY } from '../applications/proxy.ts';
 import type { Subscriber } from '../applications/subscriber.ts';
 import type { Surroundings } from '../applications/surroundings.ts';
 import type { Verdict } from '../invariants/invariant.ts';
+import { firstFault } from '../invariants/invariant.ts';
 import { slowest } from '../liveness/bounds.ts';
 import type { Wait } from '../liveness/drill.ts';
 import { isLive } from '../operators/operator.ts';
@@ -88,12 +89,11 @@ export function unanswered({ ledger, model, wallMs }: Surroundings): Verdict {
 
 /** All applications have left. */
 export function blockedClient({ world }: Surroundings): Verdict {
-  for (const { server, index } of world.nodes) {
+  return firstFault(world.nodes, ({ server, index }) => {
     const session = [...server.processor.clients].find(({ isWaiting }) => isWaiting);
-    if (session === undefined) continue;
+    if (session === undefined) return null;
     return `${session.lastCommand} of ${session.address} waits at node ${index} for a client that has left`;
-  }
-  return null;
+  });
 }
 
 /** Publishes on each channel until its subscribers have a message. A subscription that the proxy is just making anew may miss one. */

@@ -12,12 +12,9 @@ export function convergenceBoundMs(options: SimulationOptions): number {
   const { nodeTimeoutMs } = options.cluster;
   // Delays that the rules impose: after a rejoin, after a start, and for a handshake.
   const waitsMs = 5000 + 2000 + Math.max(nodeTimeoutMs, 1000);
-  return slowest(options, 2.5 * nodeTimeoutMs + waitsMs + failoverMs(options));
-}
-
-/** Replicas add to it: a primary that has lost its data waits for them, and elections may be in progress. */
-function failoverMs({ cluster: { nodeTimeoutMs } }: SimulationOptions): number {
-  return recoveryWaitMsMax(nodeTimeoutMs) + 4 * Math.max(nodeTimeoutMs, 1000);
+  // Replicas add to it: a primary that has lost its data waits for them, and elections may be in progress.
+  const failoverMs = recoveryWaitMsMax(nodeTimeoutMs) + 4 * Math.max(nodeTimeoutMs, 1000);
+  return slowest(options, 2.5 * nodeTimeoutMs + waitsMs + failoverMs);
 }
 
 /**

@@ -2,6 +2,7 @@
 // be served again within the time limit, after a limited number of elections.
 
 import type { Verdict } from '../invariants/invariant.ts';
+import { firstFault } from '../invariants/invariant.ts';
 import type { SimulationOptions } from '../options.ts';
 import type { Dice } from '../random.ts';
 import { isVoter, majorityOf, ownerOf, ownSlots, routeAt } from '../tables.ts';
@@ -70,12 +71,10 @@ export function replacementBoundMs(
 
 /** The first slot that no node serves, or that its owner does not serve for writes. */
 export function unserved({ nodes }: Pick<World, 'nodes'>, slots: readonly number[]): Verdict {
-  for (const slot of slots) {
+  return firstFault(slots, (slot) => {
     const owner = ownerOf({ nodes: nodes.filter(({ isUp }) => isUp) }, slot);
     if (owner === undefined) return `no node has taken over slot ${slot}`;
-    const route = routeAt(owner, { slot, write: true });
-    if (route.kind !== 'serve')
-      return `node ${owner.index} does not serve slot ${slot}: ${route.kind}`;
-  }
-  return null;
+    const { kind } = routeAt(owner, { slot, write: true });
+    return kind !== 'serve' && `node ${owner.index} does not serve slot ${slot}: ${kind}`;
+  });
 }

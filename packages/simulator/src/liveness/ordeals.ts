@@ -7,6 +7,7 @@ import { NO_NODE, StatusBit } from '@slotmesh/topology';
 import { replicasOf } from '../durable-writes/shards.ts';
 import { apart, holdRoutes } from '../faults/cuts.ts';
 import type { Verdict } from '../invariants/invariant.ts';
+import { firstFault } from '../invariants/invariant.ts';
 import type { Dice } from '../random.ts';
 import { isPrimary } from '../tables.ts';
 import type { Connection, SimNode, World } from '../world/contract.ts';
@@ -23,15 +24,14 @@ function peaceMs({ options, nodes }: World): number {
 
 /** A replica of a failed primary without slots, which has lost its shard. */
 function stragglers({ nodes }: World): Verdict {
-  for (const node of nodes) {
+  return firstFault(nodes, (node) => {
     const { index, isUp, topology } = node;
-    if (!isUp || isPrimary(node)) continue;
+    if (!isUp || isPrimary(node)) return null;
     const primary = topology.primaryOf(topology.self);
     const isLost =
       primary === NO_NODE || (topology.isFail(primary) && topology.slotsOf(primary).count === 0);
-    if (isLost) return `node ${index} follows a dead primary without slots`;
-  }
-  return null;
+    return isLost && `node ${index} follows a dead primary without slots`;
+  });
 }
 
 /** valkey#573: one connection is delayed during a handover, and the former primary dies. */

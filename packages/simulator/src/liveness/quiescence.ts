@@ -57,11 +57,10 @@ function suspicion({ topology, index: self }: SimNode, nodes: readonly SimNode[]
  * address. They end (A16), and change nothing until then.
  */
 function vainHandshakes(topology: Topology, nodes: readonly SimNode[]): number {
-  const vain = [...topology.nodes()].filter((row) => {
+  return [...topology.nodes()].filter((row) => {
     if (!topology.hasStatus(row, StatusBit.handshake)) return false;
     return !nodes.some(({ place }) => isSamePlace(place, topology.addressOf(row)));
-  });
-  return vain.length;
+  }).length;
 }
 
 function faultOf(topology: Topology, node: NodeIndex): Verdict {
@@ -133,12 +132,11 @@ function votesInUse(nodes: readonly SimNode[]): Verdict {
 
 /** Q7. A replica learns from its stream that a slot is closed, so it is checked when it has one. Q5 demands that. */
 function openSlot(nodes: readonly SimNode[]): Verdict {
-  for (const { topology, index, replication } of nodes) {
-    if (!replication.isPrimary && !replication.isLinkUp) continue;
+  return firstFault(nodes, ({ topology, index, replication }) => {
+    if (!replication.isPrimary && !replication.isLinkUp) return null;
     const [slot] = [...topology.migratingSlots.keys(), ...topology.importingSlots.keys()];
-    if (slot !== undefined) return `Q7: slot ${slot} is still open at node ${index}`;
-  }
-  return null;
+    return slot !== undefined && `Q7: slot ${slot} is still open at node ${index}`;
+  });
 }
 
 /** Q4: at most one link from one node to another, and exactly one between voters with a lease. */

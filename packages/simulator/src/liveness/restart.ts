@@ -3,6 +3,7 @@
 import { toTopology } from '@slotmesh/nodes-conf';
 import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
 import type { Verdict } from '../invariants/invariant.ts';
+import { firstFault } from '../invariants/invariant.ts';
 import type { SimNode } from '../world/contract.ts';
 
 /** `cluster`: the members, their roles, slots and config epochs, which are saved at once. `all`: everything that a restart keeps. */
@@ -34,13 +35,12 @@ function rowOf(topology: Topology, node: NodeIndex, scope: Scope): string {
 
 /** The first table that is not on its disk. */
 export function unsavedTable(nodes: readonly SimNode[], scope: Scope): Verdict {
-  for (const { index, saved, saveError, topology } of nodes) {
+  return firstFault(nodes, ({ index, saved, saveError, topology }) => {
     if (saved === null) return `node ${index} has saved nothing`;
     const onDisk = stateOf(toTopology(saved, { nowMs: 0 }), scope);
     const fault = saveError ?? changed(stateOf(topology, scope), onDisk);
-    if (fault !== null) return `node ${index} has not saved its table: ${fault}`;
-  }
-  return null;
+    return fault && `node ${index} has not saved its table: ${fault}`;
+  });
 }
 
 /** The first fact that has changed. */
@@ -60,6 +60,5 @@ export function hasNothing({ topology, data, replication }: SimNode): boolean {
 
 /** Whether the node has keys of orphaned slots. A node that starts takes over such slots, so its state changes. */
 export function hasOrphanedKeys({ topology, data }: SimNode): boolean {
-  for (const slot of data.slots()) if (topology.ownerOf(slot) === NO_NODE) return true;
-  return false;
+  return [...data.slots()].some((slot) => topology.ownerOf(slot) === NO_NODE);
 }

@@ -1,7 +1,7 @@
 // What redis-cli --cluster and container platforms do, step by step.
 
 import { slotShares } from '@slotmesh/memory-host';
-import { isPrimary, ownSlots } from '../tables.ts';
+import { isPrimary, ownSlots, votersOf } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
 import {
   anyOf,
@@ -40,7 +40,7 @@ export const PROCEDURES: readonly OperatorAction[] = [
       for (let i = 0; i < 20; i++) {
         if (!isLive(node)) return;
         const { topology } = node;
-        const primaries = [...topology.nodes()].filter((one) => topology.isVoter(one));
+        const primaries = votersOf(topology);
         if (primaries.length > 0) {
           yield order(node, { kind: 'replicate', id: topology.idOf(dice.pick(primaries)) });
           return;

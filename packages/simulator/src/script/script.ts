@@ -1,12 +1,12 @@
 // The text of a script: blocks with blank lines between them. A block has comments (#), commands, a line of dashes, and the
 // expected transcript. If its first command is `for X in ...`, the block runs once for each value, each time in a new world.
 
-import type { Action, Commands } from './command.ts';
 import { NETWORK_COMMANDS } from './commands/network.ts';
 import { DISK_COMMANDS, OPERATOR_COMMANDS, PROCESS_COMMANDS } from './commands/nodes.ts';
 import { SLOT_COMMANDS } from './commands/slots.ts';
 import { OBSERVING_COMMANDS, WORLD_COMMANDS } from './commands/world.ts';
 import { readAll, ScriptError } from './grammar.ts';
+import type { Action, Commands } from './stage.ts';
 
 /** All commands by name. docs/scripts.md explains them. */
 export const COMMANDS: Commands = {

@@ -2,7 +2,7 @@
 // All invariants are checked.
 
 import type { ClusterOptions } from '@slotmesh/cluster-core';
-import type { Roles } from '@slotmesh/memory-host';
+import type { LineValues, Roles } from '@slotmesh/memory-host';
 import { formatNodesConf, fromTopology } from '@slotmesh/nodes-conf';
 import { Topology } from '@slotmesh/topology';
 import type { DiskOperation, DiskOutcome } from '../disk/virtual-disk.ts';
@@ -18,7 +18,7 @@ import type { Dice } from '../random.ts';
 import type { Registry } from '../registry.ts';
 import { optionsOf } from '../settings.ts';
 import type { Observer, SimNode } from '../world/contract.ts';
-import { ScriptError } from './grammar.ts';
+import { type Kind, phrase, ScriptError } from './grammar.ts';
 import type { Duration, Link, NodeSet } from './kinds.ts';
 import { Ids, idOf, nameOf } from './names.ts';
 import { Traffic } from './traffic.ts';
@@ -236,4 +236,25 @@ export function asScriptError(error: unknown, line: number): ScriptError {
   if (error instanceof ScriptError) return new ScriptError(error.code, message, line, error);
   const rule = error instanceof InvariantError ? `${error.invariant}: ` : '';
   return new ScriptError('INVARIANT', `${rule}${message}`, line, error);
+}
+
+// ---- how a command is declared
+
+/** Lines for the transcript, or the stage on which the script goes on. */
+type Outcome = readonly string[] | Stage | undefined;
+
+export type Action = (stage: Stage) => Outcome;
+
+export type Commands = Readonly<Record<string, Kind<Action>>>;
+
+export function command<const P extends readonly (string | Kind<unknown>)[]>(
+  parts: P,
+  run: (stage: Stage, ...values: LineValues<P>) => Outcome,
+): Kind<Action> {
+  return phrase(
+    parts,
+    (...values): Action =>
+      (stage) =>
+        run(stage, ...values),
+  );
 }

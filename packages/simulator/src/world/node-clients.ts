@@ -95,7 +95,8 @@ export class NodeClients {
   readonly #idle: ClientLine[] = [];
   #lines = 0;
   #orders = 0;
-  #outcome: OperatorOutcome | null = null;
+  /** Set when the rules have carried a command out. */
+  outcome: OperatorOutcome | null = null;
 
   constructor(parts: NodeClientsParts) {
     this.#parts = parts;
@@ -166,7 +167,7 @@ export class NodeClients {
     // A drawn memory budget may refuse a transaction with thousands of slots.
     const fits = !world.options.configured || words.length < 100;
     const commands = fits && order % ORDERS_IN_MULTI === 0 ? [['MULTI'], words, ['EXEC']] : [words];
-    this.#outcome = null;
+    this.outcome = null;
     this.#send(commands, (reply, number) => {
       if (number < commands.length - 1) return;
       const [answer] = Array.isArray(reply) ? reply : [reply];
@@ -174,18 +175,13 @@ export class NodeClients {
         world.tell('confirmed', node, command);
       }
     });
-    return this.#outcome ?? { ok: false, text: 'ERR the command was refused' };
+    return this.outcome ?? { ok: false, text: 'ERR the command was refused' };
   }
 
   send(commands: readonly Words[], answered: (reply: Reply) => void = () => undefined): void {
     this.#send(commands, (reply, number) => {
       if (number === commands.length - 1) answered(reply);
     });
-  }
-
-  /** The rules have carried the command out. */
-  executed(outcome: OperatorOutcome): void {
-    this.#outcome = outcome;
   }
 }
 

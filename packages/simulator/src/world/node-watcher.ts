@@ -55,7 +55,7 @@ export function watchNode(
         // With durable writes every reset is a hard one.
         const isHard = options.durable && given.kind === 'reset' && node.id !== id;
         const command = isHard ? { ...given, hard: true } : given;
-        clients().executed(outcome);
+        clients().outcome = outcome;
         hash.value(index, [command, outcome]);
         tell('executed', node, command, outcome);
       },

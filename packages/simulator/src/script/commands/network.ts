@@ -3,12 +3,12 @@
 import { BusDecodeError, BusDecoder, encodeBusMessage } from '@slotmesh/cluster-bus';
 import { InvariantError } from '../../invariants/invariant.ts';
 import type { Connection, Side } from '../../world/contract.ts';
-import { type Commands, command } from '../command.ts';
 import { FORGED_FIELDS, FORGED_KINDS, forgeMessage, PATCH } from '../forge.ts';
 import { after, oneOf, optional, phrase, ScriptError, settings, several } from '../grammar.ts';
 import { LINK, type Link, NODE, NUMBER, WAY, type Way } from '../kinds.ts';
 import { nameOf } from '../names.ts';
 import type { Stage } from '../stage.ts';
+import { type Commands, command } from '../stage.ts';
 import { transcriptLine } from '../transcript.ts';
 
 const LINKS = several(LINK);

@@ -6,13 +6,13 @@ import { type RandomDiskFaults, SOUND_DISK } from '../../disk/node-disk.ts';
 import { meetCommand } from '../../operators/operator.ts';
 import { NODES_FILE, type Place, type SimNode } from '../../world/contract.ts';
 import type { SimulatedNode } from '../../world/simulated-node.ts';
-import { type Action, type Commands, command } from '../command.ts';
 import { flipBitIn } from '../forge.ts';
 import type { Kind } from '../grammar.ts';
 import { after, either, flag, meanings, oneOf, optional, phrase, ScriptError } from '../grammar.ts';
 import { NODE, NODES, NUMBER, PLACE, SLOTS, TIME, text } from '../kinds.ts';
 import { nameOf } from '../names.ts';
 import type { Stage } from '../stage.ts';
+import { type Action, type Commands, command } from '../stage.ts';
 import { transcriptLine } from '../transcript.ts';
 
 // ---- operators -------------------------------------------------------------------------------------------------------

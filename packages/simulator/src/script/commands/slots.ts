@@ -3,11 +3,11 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import { migrate, setSlot } from '../../operators/resharding.ts';
-import { type Commands, command } from '../command.ts';
 import { either, flag, oneOf, phrase, several } from '../grammar.ts';
 import { NODE, SLOTS, text } from '../kinds.ts';
 import { nameOf } from '../names.ts';
 import type { Stage } from '../stage.ts';
+import { type Commands, command } from '../stage.ts';
 import { transcriptLine } from '../transcript.ts';
 
 /** Longer than SETSLOT waits for replicas, and MIGRATE for the target. */

@@ -4,7 +4,6 @@ import { keySlot } from '@slotmesh/crc16-slots';
 import { NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
 import { routeAt } from '../../tables.ts';
 import type { Change, ClientRequest, SimNode } from '../../world/contract.ts';
-import { type Action, type Commands, command } from '../command.ts';
 import { CONDITION, healthOf } from '../conditions.ts';
 import {
   after,
@@ -24,7 +23,7 @@ import {
 } from '../grammar.ts';
 import { NODE, NODES, NUMBER, parseTime, TIME, text } from '../kinds.ts';
 import { nameOf } from '../names.ts';
-import { Stage, type WorldChange } from '../stage.ts';
+import { type Action, type Commands, command, Stage, type WorldChange } from '../stage.ts';
 import { EVENT_KINDS, transcriptLine } from '../transcript.ts';
 
 // ---- worlds ----------------------------------------------------------------------------------------------------------
