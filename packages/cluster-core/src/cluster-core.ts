@@ -93,6 +93,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   #isStateCheckDue = true;
   /** At the last check of the state. */
   #hasSlots = false;
+  /** See {@link succeed}. */
+  #predecessor: NodeIndex = NO_NODE;
 
   constructor(parts: WithDefaults<ClusterCoreParts>) {
     const { topology, random, facts = factsWithoutData, nowMs } = parts;
@@ -184,6 +186,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
    * requests the save that the batch needs, and announces this node's news.
    */
   settle(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {
+    if (this.#predecessor !== NO_NODE) this.#replacePredecessor(nowMs, effects);
     this.#failover.settle(nowMs, this.#failoverSink.at(nowMs, effects));
     // The replica would claim the slots that are being handed over to another primary.
     this.#gossip.isPaused = this.#failover.isPaused && !this.#gossip.isHandingOver;
@@ -202,6 +205,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     const notify = (notice: ClusterNotice): void => void effects.push({ kind: 'notice', notice });
     const state = this.#clusterState;
     const formerReason = state.downReason;
+    // With durable writes a primary that was replaced acknowledges nothing, so it need not wait for that news.
+    if (this.#facts.hasDurableWrites?.()) state.forgetMinority();
     if (state.update(nowMs, topology, this.#options, this.#gossip.mayServe(nowMs))) {
       notify({ kind: 'stateChanged', state: topology.clusterState });
     }
@@ -287,6 +292,28 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     else this.topology.assignSlots(slots, owner);
     this.#gossip.noteOwnChange(true);
     effects.push({ kind: 'slotsLost', slots: [...slots], deleteKeys: false });
+  }
+
+  /**
+   * Has this replica replace its primary at the next {@link settle}, with a new config epoch and without votes. The caller knows that
+   * no write is lost.
+   */
+  succeed(): void {
+    this.#predecessor = this.topology.primaryOf(this.topology.self);
+  }
+
+  #replacePredecessor(nowMs: Millis, effects: EffectSink<ClusterEffect>): void {
+    const predecessor = this.#predecessor;
+    this.#predecessor = NO_NODE;
+    // A message of the same batch may have changed the primary.
+    if (this.topology.primaryOf(this.topology.self) !== predecessor) return;
+    this.#failover.succeed(nowMs, this.#failoverSink.at(nowMs, effects));
+    this.#gossip.noteUnvotedPromotion(nowMs, effects);
+  }
+
+  /** Whether the links of a member have closed, and its port refuses a new one. Its process may be alive all the same. */
+  isRefusedBy(node: NodeIndex): boolean {
+    return this.#gossip.isRefusedBy(node);
   }
 
   /** Makes this node a replica of a primary, whatever keys it has. The caller knows that this primary leads its shard. */

@@ -25,6 +25,11 @@ export class ClusterState {
     this.#restartedMs = topology.size === 1 ? Number.NEGATIVE_INFINITY : nowMs;
   }
 
+  /** Ends the wait that follows a time in the minority. */
+  forgetMinority(): void {
+    this.#minorityMs = Number.NEGATIVE_INFINITY;
+  }
+
   /**
    * Computes the table's `clusterState`. Returns true if it changed. `mayServe`: whether this node
    * may serve the slots that its table says are its own.

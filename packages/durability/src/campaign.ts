@@ -2,7 +2,7 @@
 //
 // 1. It reads the keepers' registers. That changes nothing, so a node that lacks writes disturbs no leader. A replica whose primary
 //    is failing does this too, to learn whether it should stand for election.
-// 2. If it is a member, it asks the keepers to promise a new term.
+// 2. If it is a member, it asks the keepers to promise a new term. A replica does so only if they back it: see election.ts.
 // 3. With the promises of a quorum it may propose their newest record under that term: see leader.ts.
 
 import type { Millis } from '@slotmesh/machine';
@@ -46,6 +46,11 @@ export class Campaign {
     const records = recoverable(chosen, this.#answers);
     const self = this.#context.facts.self();
     return records.length === 0 ? undefined : records.some((record) => qualifies(record, self));
+  }
+
+  /** Whether a keeper has a record that promises nothing. Its leader may answer without asking any member. */
+  get hasSeenModeOff(): boolean {
+    return [...this.#answers.values()].some(({ accepted }) => accepted.phase === 'off');
   }
 
   /** The keepers that have not answered. */

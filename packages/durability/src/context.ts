@@ -4,12 +4,14 @@ import type {
   DurabilityFacts,
   DurabilityMessage,
   DurabilityOptions,
+  ElectionFacts,
 } from './contract.ts';
 import type { Registers } from './registers.ts';
 
 /** What the parts of the machine share during a step. */
 export interface Context {
   readonly facts: DurabilityFacts;
+  readonly electionFacts: ElectionFacts;
   readonly registers: Registers;
   options: DurabilityOptions;
   nowMs: Millis;

@@ -21,7 +21,18 @@ export type DurabilityMessage =
   | { readonly kind: 'ask'; readonly chosen: ShardRecord; readonly term: number }
   | { readonly kind: 'propose'; readonly chosen: ShardRecord; readonly record: ShardRecord }
   /** The answer to both: the register as it is on the disk. */
-  | ({ readonly kind: 'answer' } & Register);
+  | ({ readonly kind: 'answer' } & Register)
+  /** The sender is a member with the stream up to `offset`, and wants to replace its primary. */
+  | {
+      readonly kind: 'stand';
+      readonly chosen: ShardRecord;
+      readonly primary: string;
+      readonly offset: number;
+    }
+  /** The answer to that, if the sender has lost this primary too. */
+  | { readonly kind: 'back'; readonly chosen: ShardRecord; readonly primary: string }
+  /** The sender is a primary whose disk fails, and wants to be replaced. */
+  | { readonly kind: 'resign'; readonly chosen: ShardRecord };
 
 /** Events for the machine. */
 export type DurabilityInput =
@@ -57,6 +68,8 @@ export type DurabilityEffect =
   | { readonly kind: 'claim'; readonly slots: SlotSet }
   /** Gossip gives these slots to this leader, and the records do not: give them up. */
   | { readonly kind: 'yield'; readonly slots: SlotSet }
+  /** Only with {@link ElectionFacts}. The keepers have elected this replica: make it the primary, and have the cluster follow. */
+  | { readonly kind: 'succeed'; readonly cause: Loss }
   /** For the log: this leader has had `record` chosen. `previous` is null for the first record of its term. */
   | {
       readonly kind: 'chosen';
@@ -100,6 +113,24 @@ export interface DurabilityFacts {
 export interface Place {
   readonly host: string;
   readonly zone: string;
+}
+
+/**
+ * Why a node is given up. `refused`: its links have closed, and its port refuses. `silent`: it has not answered for a node timeout.
+ * `resigned`: it has asked for a successor.
+ */
+export type Loss = 'refused' | 'silent' | 'resigned';
+
+/** What the keepers' election asks the rest of the node. A wrong answer may cost a failover, but no write. */
+export interface ElectionFacts {
+  /** The primary that this replica follows; null unless that has slots. */
+  primary(): string | null;
+  /** Why this node has lost another one; null if it has not, or if that is left to the cluster's own elections. */
+  lossOf(node: string): Exclude<Loss, 'resigned'> | null;
+  /** Whether this replica may be promoted now. */
+  mayStand(): boolean;
+  /** Whether this node cannot write one of its files. */
+  isDiskFailing(): boolean;
 }
 
 /** They may be replaced while the node runs. */

@@ -11,14 +11,16 @@ import type {
   DurabilityMessage,
   DurabilityOptions,
   DurableRole,
+  ElectionFacts,
   Register,
   Stall,
 } from './contract.ts';
+import { Election } from './election.ts';
 import { Keeper } from './keeper.ts';
 import { chooseKeepers } from './keeper-choice.ts';
 import { Lag } from './lag.ts';
 import { Leader } from './leader.ts';
-import { PROBE_MS, RETRY_MS } from './limits.ts';
+import { OPINION_MS, PROBE_MS, RETRY_MS } from './limits.ts';
 import type { Moves } from './moves.ts';
 import { hasMember, type Member, qualifies, type ShardRecord } from './record.ts';
 import { Registers } from './registers.ts';
@@ -27,11 +29,20 @@ import { SlotGuard } from './slot-guard.ts';
 /** What the machine is made of. */
 export interface DurabilityParts {
   readonly facts: DurabilityFacts;
+  /** Without them only the cluster replaces a primary. */
+  readonly electionFacts?: ElectionFacts;
   readonly options: DurabilityOptions;
   /** The registers that this node has saved under its present id. */
   readonly saved: readonly Register[];
   readonly nowMs: Millis;
 }
+
+const NO_ELECTIONS: ElectionFacts = {
+  primary: () => null,
+  lossOf: () => null,
+  mayStand: () => false,
+  isDiskFailing: () => false,
+};
 
 /**
  * The rules of durable writes. A batch is any number of {@link step}s and operator's orders, followed by one {@link settle}. A change
@@ -46,6 +57,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   isDown = false;
   readonly #context: Context;
   readonly #keeper: Keeper;
+  readonly #election: Election;
   readonly #ownMessages: DurabilityMessage[] = [];
   #effects: EffectSink<DurabilityEffect> = { push: () => undefined };
   #campaign: Campaign | null = null;
@@ -54,11 +66,14 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   #lag = new Lag(0);
   #tickedMs: Millis;
   #claimedMs: Millis = Number.NEGATIVE_INFINITY;
+  /** When the keepers last elected this replica. It keeps that term while it is promoted. */
+  #electedMs: Millis = Number.NEGATIVE_INFINITY;
   #persisted: ReadonlyMap<string, Register>;
 
-  constructor({ facts, options, saved, nowMs }: DurabilityParts) {
+  constructor({ facts, electionFacts = NO_ELECTIONS, options, saved, nowMs }: DurabilityParts) {
     this.#context = {
       facts,
+      electionFacts,
       options,
       nowMs,
       registers: new Registers(saved),
@@ -69,6 +84,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       },
     };
     this.#keeper = new Keeper(this.#context);
+    this.#election = new Election(this.#context);
     this.#tickedMs = nowMs;
     this.#persisted = this.registers;
   }
@@ -110,6 +126,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
 
   #receive(from: string, message: DurabilityMessage): void {
     this.#keeper.receive(from, message);
+    this.#election.receive(from, message);
     if (message.kind !== 'answer' || message.chosen.shard !== this.record?.shard) return;
     this.#campaign?.onAnswer(from, message);
     this.#leader?.onAnswer(from, message);
@@ -122,6 +139,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     this.#tickedMs = nowMs;
     this.#keeper.tick();
     this.#leader?.tick(elapsedMs);
+    this.#election.watchDisk(this.holdsReplies ? this.record : null);
     if (!this.holdsReplies || facts.isStreamHeld()) return;
     if (this.#lag.tick(this.safeOffset, facts.markOffset(), elapsedMs)) this.#claimLostSlots();
   }
@@ -146,7 +164,8 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       const own = this.#ownMessages.splice(0);
       for (const message of own) this.#receive(context.facts.self().node, message);
       this.#followShard();
-      if (this.record !== null) this.#advance(this.record);
+      const isBacked = this.#election.advance(this.holdsReplies ? null : this.record);
+      if (this.record !== null) this.#advance(this.record, isBacked);
       this.#followShard();
     } while (this.#ownMessages.length > 0);
     if (this.record !== null)
@@ -199,24 +218,50 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     return records.find(isOwn) ?? registers.live.find(isOwn) ?? records[0];
   }
 
-  #advance(record: ShardRecord): void {
+  /** `isBacked`: the keepers allow this replica to ask for a term. */
+  #advance(record: ShardRecord, isBacked: boolean): void {
     const context = this.#context;
-    const { facts, nowMs } = context;
     const leader = this.#leader;
     if (leader !== null && this.#isOver(leader, record)) {
       this.#leader = null;
-      this.#campaign = new Campaign(context, nowMs + RETRY_MS);
+      this.#campaign = new Campaign(context, context.nowMs + RETRY_MS);
     }
-    if (this.#leader === null && (this.holdsReplies || facts.isPrimaryFailing())) {
-      this.#campaign ??= new Campaign(context, nowMs);
-      const wantsToLead = this.holdsReplies && !this.#hasForeignSlots && facts.mayLead();
-      const first = this.#campaign.advance(record, wantsToLead);
-      if (first !== null) this.#leader = new Leader(context, first);
-    }
-    if (this.#leader !== null || !(this.holdsReplies || facts.isPrimaryFailing())) {
-      this.#campaign = null;
+    if (this.#leader === null) {
+      if (this.holdsReplies) this.#campaignAsPrimary(record);
+      else this.#campaignAsReplica(record, isBacked);
     }
     this.#leader?.advance(record);
+  }
+
+  #campaignAsPrimary(record: ShardRecord): void {
+    const context = this.#context;
+    this.#campaign ??= new Campaign(context, context.nowMs);
+    const wantsToLead = !this.#hasForeignSlots && (this.#isJustElected || context.facts.mayLead());
+    const first = this.#campaign.advance(record, wantsToLead);
+    if (first === null) return;
+    this.#leader = new Leader(context, first);
+    this.#campaign = null;
+    this.#electedMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** A replica may win a term while it still acknowledges its primary's stream, because it serves only after it has stopped that. */
+  #campaignAsReplica(record: ShardRecord, isBacked: boolean): void {
+    const context = this.#context;
+    const { cause } = this.#election;
+    if (this.#isJustElected) return;
+    if (cause === null && !context.facts.isPrimaryFailing()) {
+      this.#campaign = null;
+      return;
+    }
+    this.#campaign ??= new Campaign(context, context.nowMs);
+    const first = this.#campaign.advance(record, isBacked && !this.#campaign.hasSeenModeOff);
+    if (first === null || cause === null) return;
+    this.#electedMs = context.nowMs;
+    context.push({ kind: 'succeed', cause });
+  }
+
+  get #isJustElected(): boolean {
+    return this.#context.nowMs - this.#electedMs < OPINION_MS;
   }
 
   #isOver(leader: Leader, chosen: ShardRecord): boolean {
@@ -373,6 +418,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   /** Whether a deadline may be near. */
   get needsTicks(): boolean {
     const leader = this.#leader;
+    if (this.#election.isUnderWay) return true;
     if (leader === null) return this.#campaign !== null;
     if (!leader.moves.isIdle) return true;
     return leader.proposal !== null || leader.followers.hasNewcomers || leader.stall !== null;

@@ -68,11 +68,13 @@ export class Followers {
     this.#updateAwaited();
   }
 
-  /** A new leader does not wait for a node whose failure is known already, such as its predecessor. */
+  /** A node that refuses is late at once. Nor does a new leader wait for a node whose failure is known already, such as its predecessor. */
   isLate(member: Member): boolean {
-    const { facts, options } = this.#context;
+    const { facts, electionFacts, options } = this.#context;
     const { lag, offset } = this.#find(member);
-    return lag.ms >= options.memberTimeoutMs || (offset < 0 && facts.isGone(member.node));
+    const loss = electionFacts.lossOf(member.node);
+    if (loss === 'refused' || lag.ms >= options.memberTimeoutMs) return true;
+    return offset < 0 && (loss !== null || facts.isGone(member.node));
   }
 
   tick(elapsedMs: number): void {

@@ -4,6 +4,7 @@
 //   move       id/source/target/range,...                     or nothing. Each party is lineage/generation/slotEpoch
 //   register   record+promisedTerm+promisedTo[+record]        the second record only if a later one was accepted
 //   message    tell=record   ask=record+term   propose=record+record   answer=register
+//              stand=record+primary+offset   back=record+primary   resign=record
 
 import { SlotRangeError, SlotSet } from '@slotmesh/crc16-slots';
 import { unreachable } from '@slotmesh/machine';
@@ -23,6 +24,7 @@ const RECORD = new RegExp(
 const IS_NAME = new RegExp(`^${NAME}$`);
 const IS_PARTY = new RegExp(`^${PARTY}$`);
 const IS_COUNT = new RegExp(`^${COUNT}$`);
+const IS_OFFSET = /^\d{1,16}$/;
 /** Room for every second slot in the record and in its move, and for hundreds of members. */
 const RECORD_LENGTH_MAX = 128 * 1024;
 
@@ -127,6 +129,12 @@ export function formatMessage(message: DurabilityMessage): string {
       return `propose=${formatRecord(message.chosen)}+${formatRecord(message.record)}`;
     case 'answer':
       return `answer=${formatRegister(message)}`;
+    case 'stand':
+      return `stand=${formatRecord(message.chosen)}+${message.primary}+${message.offset}`;
+    case 'back':
+      return `back=${formatRecord(message.chosen)}+${message.primary}`;
+    case 'resign':
+      return `resign=${formatRecord(message.chosen)}`;
     default:
       return unreachable(message);
   }
@@ -139,10 +147,15 @@ export function parseMessage(text: string): DurabilityMessage | null {
     const register = parseRegister(body);
     return register && { kind, ...register };
   }
-  const [first, second = ''] = body.split('+', 2);
+  const [first, second = '', third = ''] = body.split('+', 3);
   const chosen = parseRecord(first);
   if (chosen === null) return null;
-  if (kind === 'tell') return { kind, chosen };
+  if (kind === 'tell' || kind === 'resign') return { kind, chosen };
+  if (kind === 'back') return IS_NAME.test(second) ? { kind, chosen, primary: second } : null;
+  if (kind === 'stand') {
+    const isValid = IS_NAME.test(second) && IS_OFFSET.test(third);
+    return isValid ? { kind, chosen, primary: second, offset: Number(third) } : null;
+  }
   if (kind === 'ask') return IS_COUNT.test(second) ? { kind, chosen, term: Number(second) } : null;
   const record = kind === 'propose' ? parseRecord(second) : null;
   return record?.shard === chosen.shard ? { kind: 'propose', chosen, record } : null;

@@ -12,6 +12,7 @@
  * 3. **Acknowledgements.** A replica adds its data id and the term of its `record` to each. A primary sends none.
  * 4. **Synchronization.** A replica takes data only from a node that leads its shard with a term of at least `termMin`.
  * 5. **Elections.** A replica whose `role` is `outsider` does not stand, and a primary with that role steps down.
+ *    With `electionFacts` the keepers elect a successor too: promote the replica at `succeed`.
  * 6. **The disk.** Save `registers` together with the node's id. A node that loses them has to take a new id.
  * 7. **Slots.** Hold back commands on the `withheld` slots. Delete keys only as a leader, and only outside its record and `moves.note`.
  *
@@ -25,6 +26,8 @@ export type {
   DurabilityMessage,
   DurabilityOptions,
   DurableRole,
+  ElectionFacts,
+  Loss,
   Place,
   Register,
   Stall,

@@ -31,7 +31,7 @@ export class Keeper {
     registers.learn(chosen);
     const news = this.#newerThan(chosen);
     for (const record of news) this.#context.send(from, { kind: 'tell', chosen: record });
-    if (message.kind === 'tell' || message.kind === 'answer') return;
+    if (message.kind !== 'ask' && message.kind !== 'propose') return;
     if (!registers.live.some(({ shard }) => shard === chosen.shard)) return;
     if (message.kind === 'ask') registers.promise(chosen.shard, message.term, from);
     else registers.accept(message.record);

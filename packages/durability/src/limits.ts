@@ -4,5 +4,9 @@ export const KEEPER_COUNT = 3;
 export const RETRY_MS = 200;
 /** A leader sends a mark this often, so that it notices a dead member before a client does. Records spread at the same pace. */
 export const PROBE_MS = 1000;
+/** A message of an election counts for this long. Its sender repeats it every {@link RETRY_MS}, at a tick. */
+export const OPINION_MS = 700;
+/** A member that the keepers back leaves this much time to each member that has more data, or may have. */
+export const RANK_MS = 1000;
 /** Records of other shards that a node passes on at a time. Without a limit, a large cluster would send a cubic number at its start. */
 export const TOLD_RECORDS_MAX = 8;

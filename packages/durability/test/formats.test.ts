@@ -30,6 +30,9 @@ describe('the text of records', () => {
     `ask=${CHOSEN}+8`,
     `propose=${CHOSEN}+${PROPOSED}`,
     `answer=${REGISTER}`,
+    `stand=${CHOSEN}+a+1234`,
+    `back=${CHOSEN}+a`,
+    `resign=${CHOSEN}`,
   ])('makes the message %s, and no cut of it throws', (text) => {
     const message = parseMessage(text);
     expect(message && formatMessage(message)).toBe(text);
@@ -44,6 +47,8 @@ describe('the text of records', () => {
     `ask=${CHOSEN}+-1`,
     `propose=${CHOSEN}+${PROPOSED.replace('f00d', 'beef')}`,
     `vote=${CHOSEN}`,
+    `stand=${CHOSEN}+a`,
+    `back=${CHOSEN}`,
   ])('is refused: %s', (text) => {
     expect(parseMessage(text)).toBeNull();
   });

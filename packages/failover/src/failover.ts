@@ -320,6 +320,20 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
       this.#manual.begin(nowMs, this.options, mode === 'force', effects);
       return;
     }
+    this.#takeOver(effects);
+  }
+
+  /** Replaces the primary of this replica, which the keepers of durable writes have elected. */
+  succeed(nowMs: Millis, effects: EffectSink<FailoverEffect>): void {
+    const topology = this.#topology;
+    const predecessor = topology.primaryOf(topology.self);
+    this.#takeOver(effects);
+    topology.lastVoteEpoch = topology.currentEpoch;
+    topology.setStatus(topology.self, StatusBit.acceptsSlots, true);
+    if (reliesOnVoters(topology)) topology.succession = { predecessor, sinceMs: nowMs };
+  }
+
+  #takeOver(effects: EffectSink<FailoverEffect>): void {
     const topology = this.#topology;
     // Other primaries with the same config epoch as this replica's primary will take the next
     // epochs, and so will the primary. This node needs a greater one. If there is none, it still
@@ -337,6 +351,19 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     this.#reportRole(effects);
     effects.push({ kind: 'emptyData' });
   }
+}
+
+/**
+ * Whether two majorities of voters could lose another shard's writes (succession.ts of gossip). With durable writes they cannot, and
+ * one of two voters is part of every majority.
+ */
+function reliesOnVoters(topology: Topology): boolean {
+  const others = [...topology.nodes()].filter(
+    (node) => node !== topology.self && topology.isVoter(node),
+  );
+  return (
+    others.length > 1 && others.some((node) => !topology.hasStatus(node, StatusBit.durableWrites))
+  );
 }
 
 function sameClientAddress(a: NodeAddress, b: NodeAddress): boolean {

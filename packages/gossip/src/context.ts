@@ -26,6 +26,7 @@ import { type VotesAgainstUs, VoteWatch } from './lease/votes-against-us.ts';
 import { HeldMessages } from './links/held-messages.ts';
 import { isInbound, LinkTable } from './links/link-table.ts';
 import { PeerProofs } from './links/peer-proofs.ts';
+import { Refusals } from './links/refusals.ts';
 import { Blacklist } from './membership/blacklist.ts';
 import { EntryCache } from './messages/entry-cache.ts';
 import { GossipTargets, RowBuffer } from './messages/gossip-targets.ts';
@@ -42,8 +43,8 @@ export interface Dirty {
   state: boolean;
   /** This node has news about itself for all other nodes. */
   broadcast: boolean;
-  /** Its address is part of the news. */
-  address: boolean;
+  /** The news is sent as PINGs: it has a new address, or needs a lease at once. */
+  needsAnswers: boolean;
 }
 
 /** Another address at which a member was seen. The member is told about it for a node timeout. */
@@ -130,7 +131,7 @@ export class GossipContext {
     durable: false,
     state: false,
     broadcast: false,
-    address: false,
+    needsAnswers: false,
   };
   /** Events for the rules of failover. */
   readonly news: GossipNews[] = [];
@@ -187,6 +188,7 @@ export class GossipContext {
   readonly sightings: Map<NodeIndex, Sighting> = new Map();
   readonly nameSearches: Map<NodeIndex, NameSearch> = new Map();
   readonly proofs: PeerProofs;
+  readonly refusals: Refusals;
   readonly held: HeldMessages = new HeldMessages();
   /** Members to connect to in the next tick, without the usual pause. */
   readonly reconnectNow: Set<NodeIndex> = new Set();
@@ -207,6 +209,7 @@ export class GossipContext {
     this.withoutMajorityMs = nowMs;
     this.duplicates = new DuplicateIdState(nowMs);
     this.proofs = new PeerProofs(parts.secrets ?? random);
+    this.refusals = new Refusals(topology);
     this.epochWindow = { sinceMs: nowMs, epoch: topology.currentEpoch };
     for (const { slots } of topology.handovers) this.handover = this.handover.union(slots);
   }
@@ -353,6 +356,7 @@ export class GossipContext {
     this.sightings.delete(node);
     this.endNameSearch(node);
     this.proofs.forget(node);
+    this.refusals.forget(node);
     this.reconnectNow.delete(node);
     this.settledClaims.delete(node);
     this.endCycle(node);

@@ -21,8 +21,8 @@ export type GossipInput =
       readonly remoteHost: string;
       readonly localHost: string;
     }
-  /** A link could not be opened, was closed by the peer, broke, or exceeded its send buffer. */
-  | { readonly kind: 'linkDown'; readonly link: LinkId }
+  /** A link could not be opened, was closed by the peer, broke, or exceeded its send buffer. `isRefused`: the peer's port has refused it. */
+  | { readonly kind: 'linkDown'; readonly link: LinkId; readonly isRefused?: boolean }
   /**
    * A client published a message. It goes to all other nodes, or to those of this shard if it is
    * sharded.
@@ -139,6 +139,8 @@ export interface GossipFacts {
   replicationOffset(): number;
   /** Whether this node is a primary with durable writes. Default: false. */
   hasDurableWrites?(): boolean;
+  /** Whether a closed link is opened again at once, to learn if the port refuses. Default: false. */
+  probesClosedLinks?(): boolean;
 }
 
 /**

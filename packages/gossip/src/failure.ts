@@ -64,7 +64,7 @@ function noticeReport(
 }
 
 /** Marks a pfail node as fail if a majority agrees, and tells all members. */
-function markFailIfAgreed(context: GossipContext, node: NodeIndex): void {
+export function markFailIfAgreed(context: GossipContext, node: NodeIndex): void {
   const { topology, nowMs, dirty } = context;
   if (!topology.isPfail(node)) return;
   const own = topology.isVoter(topology.self) ? 1 : 0;

@@ -25,6 +25,7 @@ import { checkTables, describeView } from './checks.ts';
 import { GossipContext, type GossipParts, randomId } from './context.ts';
 import type { GossipEffect, GossipInput, GossipNews, GossipOptions } from './contract.ts';
 import { gossipDefaults, NO_KEYS } from './defaults.ts';
+import { markFailIfAgreed } from './failure.ts';
 import { watchSuccession } from './lease/succession.ts';
 import { stallLimitMs } from './limits.ts';
 import { isInbound, type LinkTable } from './links/link-table.ts';
@@ -63,7 +64,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     this.#announcer.apply(this.#context);
     // There is nothing to announce at the start: the first messages contain everything.
     this.#context.dirty.broadcast = false;
-    this.#context.dirty.address = false;
+    this.#context.dirty.needsAnswers = false;
   }
 
   get options(): GossipOptions {
@@ -167,7 +168,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
         this.#onLinkUp(input.link, input.remoteHost, input.localHost);
         break;
       case 'linkDown':
-        this.#onLinkDown(input.link);
+        this.#onLinkDown(input.link, input.isRefused === true);
         break;
       case 'publish':
         publish(context, input.sharded, input.channel, input.message);
@@ -288,7 +289,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     dirty.durable = false;
     if (!isTold) return;
     dirty.broadcast = false;
-    dirty.address = false;
+    dirty.needsAnswers = false;
   }
 
   /** A node that was reset has a role again. The change that gave it one is saved with this batch. */
@@ -301,7 +302,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
 
   /** Whether it matters which members have received the announcement. */
   #needsAnswers(): boolean {
-    return this.#context.dirty.address || this.topology.succession !== null;
+    return this.#context.dirty.needsAnswers || this.topology.succession !== null;
   }
 
   #onLinkUp(link: LinkId, remoteHost: string, localHost: string): void {
@@ -325,17 +326,36 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
       sendPing(context, link, 'ping');
       return;
     }
+    context.refusals.forget(links.nodeOf(link));
     greet(context, link);
     if (context.hasSteppedDown) tellStepDown(context, link);
   }
 
-  #onLinkDown(link: LinkId): void {
+  #onLinkDown(link: LinkId, isRefused: boolean): void {
     const context = this.#context;
-    const { topology, links, nowMs } = context;
+    const { topology, links, refusals, facts, options, nowMs } = context;
     const node = links.nodeOf(link);
     context.detachLink(link);
     if (node === NO_NODE || isInbound(link)) return;
     if (topology.pingSentMs(node) === 0) topology.setPingSent(node, nowMs);
+    if (isRefused) refusals.noteRefused(node);
+    else if (facts.probesClosedLinks?.() && !options.noReconnection && refusals.mayProbe(node)) {
+      context.connect(node, topology.addressOf(node));
+    }
+  }
+
+  /** Whether the links of a member have closed, and its port refuses a new one. Its process may be alive all the same. */
+  isRefusedBy(node: NodeIndex): boolean {
+    return this.#context.refusals.has(node);
+  }
+
+  /** This node has become a voter without the votes of others. It asks for its lease, and counts its own failure reports. */
+  noteUnvotedPromotion(nowMs: Millis, effects: EffectSink<GossipEffect>): void {
+    const context = this.#context;
+    context.begin(nowMs, effects);
+    context.dirty.needsAnswers = true;
+    for (const node of this.topology.nodes()) markFailIfAgreed(context, node);
+    context.end();
   }
 
   /** CLUSTER MEET. `address.host` must be an IP address in its canonical form. */

@@ -6,6 +6,7 @@ import type { VirtualProcess } from './virtual-process.ts';
 
 /** What the systems of both sides hold of bytes that the reader has not taken. The writer has to keep the rest. */
 const SOCKET_BYTES = 64 * 1024;
+const REFUSED = { kind: 'failed', code: 'ECONNREFUSED' };
 
 /** What arrives at one end of a connection in memory. */
 export type SocketItem =
@@ -13,7 +14,8 @@ export type SocketItem =
   | { readonly kind: 'data'; readonly bytes: Uint8Array }
   /** The other side has finished sending. */
   | { readonly kind: 'finished' }
-  | { readonly kind: 'closed' };
+  /** `isRefused`: it answers an attempt to connect. */
+  | { readonly kind: 'closed'; readonly isRefused?: true };
 
 /** What a socket needs of its network. */
 export interface SocketNetwork {
@@ -229,14 +231,14 @@ export class VirtualSocket implements Connection {
         else handler.onFinished();
         break;
       default:
-        this.#close(handler);
+        this.#close(handler, item.isRefused && REFUSED);
     }
   }
 
   /** No process may have accepted the connection yet. */
-  #close(handler: ConnectionHandler | null): void {
+  #close(handler: ConnectionHandler | null, reason?: typeof REFUSED): void {
     this.shut();
-    handler?.onClosed();
+    handler?.onClosed(reason);
   }
 
   /** The other side has read so many bytes. */

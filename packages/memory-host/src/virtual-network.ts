@@ -22,6 +22,8 @@ export interface NetworkConditions {
   fateOf(to: VirtualSocket, item: SocketItem): number;
   /** After how many bytes a write is cut into two pieces, which arrive one after the other; 0 = it stays whole. */
   cutAfter?(to: VirtualSocket, bytes: number): number;
+  /** Whether a firewall refuses a new connection to this end, although its process listens. */
+  rejects?(to: VirtualSocket): boolean;
 }
 
 /** How long a side that has finished sending waits for the other one to do the same. */
@@ -121,8 +123,9 @@ export class VirtualNetwork implements SocketNetwork {
     this.#sockets.add(socket);
     // Nobody answers for a machine that is down. The process gives up by itself.
     if (this.#downHosts.has(target.host)) return socket;
-    if (open !== undefined) this.send(socket.peer, { kind: 'opened' });
-    else this.send(socket, { kind: 'closed' });
+    const isRefused = open === undefined || this.#conditions.rejects?.(socket.peer) === true;
+    if (isRefused) this.send(socket, { kind: 'closed', isRefused });
+    else this.send(socket.peer, { kind: 'opened' });
     return socket;
   }
 
@@ -247,7 +250,7 @@ export class VirtualNetwork implements SocketNetwork {
     const { localAddress, servedAt, peer, process: owner } = socket;
     const open = this.#services.get(servedAt);
     if (open === undefined || open.process !== owner) {
-      if (!this.#downHosts.has(localAddress)) this.send(peer, { kind: 'closed' });
+      if (!this.#downHosts.has(localAddress)) this.send(peer, { kind: 'closed', isRefused: true });
       return;
     }
     owner.run(() => {

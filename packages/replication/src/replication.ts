@@ -341,6 +341,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     return this.#side.table.get(client)?.nodeId ?? null;
   }
 
+  /** Whether the cluster node with this id is connected as a replica. */
+  hasReplica(id: string): boolean {
+    return this.#side.table.followers.some(({ nodeId }) => nodeId === id);
+  }
+
   /** Whether the next batch sends REPLCONF GETACK. */
   get wantsAcks(): boolean {
     return this.#side.wantsAcks && !this.#side.isPaused;

@@ -90,6 +90,7 @@ export function openCluster(
         isLoading: () => server.persistence.isLoading || server.replication.isTorn || lacksBase(),
         isDurable: () => feed.isAllSynced,
         isMember: () => server.cluster?.durable?.isMember ?? null,
+        probesClosedLinks: () => (server.cluster?.durable?.machine.liveRecords.length ?? 0) > 0,
         hasDurableWrites: () => server.cluster?.durable?.holdsReplies ?? false,
       },
       electionPolicy,

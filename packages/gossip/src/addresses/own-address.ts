@@ -43,7 +43,7 @@ export class Announcer {
     const isSame = sameLabels(labels, topology.labelsOf(self));
     const isMoved = !sameAddress(own, address);
     if (isSame && !isMoved) return;
-    dirty.address ||= isMoved;
+    dirty.needsAnswers ||= isMoved;
     topology.setAddress(self, address);
     topology.setLabels(self, labels);
     dirty.save = true;

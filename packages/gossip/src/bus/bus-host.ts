@@ -25,7 +25,8 @@ export interface BusHandler {
   onOpened(): void;
   onData(chunk: Uint8Array): void;
   onDrained(): void;
-  onClosed(): void;
+  /** The `code` is `ECONNREFUSED` if the peer has refused the connection. */
+  onClosed(reason?: { readonly kind: string; readonly code?: string }): void;
 }
 
 /** Writes to a connection, at once or in batches. */

@@ -33,6 +33,8 @@ export class BusLink implements BusHandler {
   readonly createdMs: number;
   isOpen = false;
   isDestroyed = false;
+  /** The peer has refused the connection. */
+  isRefused = false;
   /** Ends an attempt to connect that takes too long. */
   timer: Timer | null = null;
   readonly #listener: LinkListener;
@@ -87,7 +89,8 @@ export class BusLink implements BusHandler {
   onDrained(): void {
     this.#output?.flush();
   }
-  onClosed(): void {
+  onClosed(reason?: { readonly kind: string; readonly code?: string }): void {
+    this.isRefused = reason?.code === 'ECONNREFUSED';
     this.#listener.closed(this);
   }
 }

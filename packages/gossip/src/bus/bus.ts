@@ -214,7 +214,8 @@ export class ClusterBus<C extends BusConnection> implements LinkListener {
   closed(link: BusLink): void {
     if (this.#links.get(link.id) !== link) return;
     this.#forget(link);
-    this.#parts.input({ kind: 'linkDown', link: link.id });
+    const { isRefused } = link;
+    this.#parts.input({ kind: 'linkDown', link: link.id, ...(isRefused && { isRefused }) });
   }
 
   /** Hands one message on. False if there is none, or the link is closed. */

@@ -37,7 +37,7 @@ import { isOfSameShard } from './open-slots.ts';
 
 /**
  * With fewer voters there is no majority without one of them, so no node can have been elected in
- * its place.
+ * its place, except by the keepers of durable writes.
  */
 const VOTERS_MIN = 3;
 
@@ -104,7 +104,8 @@ function isUninformed(context: GossipContext, claimant: NodeIndex): boolean {
   const { topology } = context;
   // After a failover the slots of the claimant's shard may have no owner here, until this claim is taken over.
   const voters = topology.census.voters + (topology.isVoter(claimant) ? 0 : 1);
-  if (voters < VOTERS_MIN || topology.hasStatus(claimant, StatusBit.acceptsSlots)) return false;
+  if (voters < VOTERS_MIN && !context.facts.hasDurableWrites?.()) return false;
+  if (topology.hasStatus(claimant, StatusBit.acceptsSlots)) return false;
   return isEstablished(context);
 }
 

@@ -477,6 +477,17 @@ export class ClusterNode implements ClusterPort, Stage {
     return this.core.reachesOwnKind(node);
   }
 
+  /** See `ClusterCore`. */
+  succeed(): void {
+    this.core.succeed();
+    this.#schedule();
+  }
+
+  /** Whether the data are incomplete, so that this replica must not be promoted. */
+  get isLoading(): boolean {
+    return this.#parts.facts.isLoading();
+  }
+
   sendModule(node: NodeIndex, content: Omit<ModuleMessage, 'kind' | 'header'>): void {
     this.core.sendModule(this.#parts.clocks.clusterNow(), node, content, this.#outbox);
     this.#schedule();

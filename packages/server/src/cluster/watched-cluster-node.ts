@@ -1,7 +1,9 @@
-// A cluster node whose decisions about clients' commands are watched. Only a simulation uses it, so that these decisions cost
+// A cluster node whose decisions about clients' commands and its slots are watched. Only a simulation uses it, so that these decisions cost
 // nothing more in production.
 
 import type { Route, RouteRequest } from '@slotmesh/cluster-core';
+import type { SlotSet } from '@slotmesh/crc16-slots';
+import type { NodeIndex } from '@slotmesh/topology';
 import type { ClusterWatcher } from '../runtime/instruments.ts';
 import { ClusterNode, type ClusterNodeParts } from './cluster-node.ts';
 
@@ -23,5 +25,17 @@ export class WatchedClusterNode extends ClusterNode {
     const route = super.route(request);
     if (route.kind === 'serve') this.#watcher.served(request);
     return route;
+  }
+
+  override claimSlots(slots: SlotSet): void {
+    this.#watcher.reclaiming?.();
+    super.claimSlots(slots);
+    this.#watcher.reclaimed?.();
+  }
+
+  override yieldSlots(slots: SlotSet, owner: NodeIndex): void {
+    this.#watcher.reclaiming?.();
+    super.yieldSlots(slots, owner);
+    this.#watcher.reclaimed?.();
   }
 }

@@ -22,6 +22,7 @@ import type { ClusterFeature } from '../cluster/features.ts';
 import type { DataGuarantor, LoadedData } from '../persistence/persistence.ts';
 import { StartError, unsavedTable } from '../runtime/start-error.ts';
 import { type Acknowledges, DataIdentity, newDataId } from './data-identity.ts';
+import { ServerElectionFacts } from './election-facts.ts';
 import { EmptyShard } from './empty-shard.ts';
 import { MemberWaits } from './member-waits.ts';
 import {
@@ -40,7 +41,14 @@ import { formatState, parseState } from './saved-state.ts';
 import { brokenSetting, durableOptions, REQUIRED_SETTINGS } from './settings.ts';
 import { ShardFacts } from './shard-facts.ts';
 import { SlotMoves } from './slot-moves.ts';
-import { membersOnlyIn, ownerlessField, stallOf, statusFields, wordChange } from './status.ts';
+import {
+  membersOnlyIn,
+  ownerlessField,
+  stallOf,
+  statusFields,
+  wordChange,
+  wordElection,
+} from './status.ts';
 
 const MESSAGE_TYPE = 2;
 
@@ -90,7 +98,9 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   #newMachine(saved: readonly Register[]): Durability {
     const { config, clocks } = this.#parts.server;
     const options = durableOptions(config);
-    return new Durability({ facts: this.#facts, options, saved, nowMs: clocks.clusterNow() });
+    const electionFacts = new ServerElectionFacts(this.#parts);
+    const nowMs = clocks.clusterNow();
+    return new Durability({ facts: this.#facts, electionFacts, options, saved, nowMs });
   }
 
   #watchSettings(): void {
@@ -284,6 +294,10 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
         break;
       case 'yield':
         this.moves.yield(effect.slots);
+        break;
+      case 'succeed':
+        log.notice(`Durable writes: ${wordElection(effect.cause)}`);
+        cluster.succeed();
         break;
       case 'chosen': {
         const { record, previous } = effect;

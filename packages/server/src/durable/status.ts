@@ -1,6 +1,6 @@
 // The state of durable writes in words: CLUSTER DURABLE STATUS, INFO SLOTMESH, errors and the log. docs/failover.md explains the fields.
 
-import type { Durability, ShardRecord, Stall } from '@slotmesh/durability';
+import type { Durability, Loss, ShardRecord, Stall } from '@slotmesh/durability';
 import type { InfoField } from '@slotmesh/metrics';
 import type { Config } from '../config/config.ts';
 import type { Acknowledges } from './data-identity.ts';
@@ -86,6 +86,17 @@ function wordMove({ move, slots, lineage }: ShardRecord, previous: ShardRecord):
   if (move !== null || previous.move === null) return [];
   const owner = slots.includes(previous.move.slots) ? 'this shard' : 'another shard';
   return [`the slots ${previous.move.slots} belong to ${owner}`];
+}
+
+const LOSSES: Readonly<Record<Loss, string>> = {
+  refused: 'refuses connections',
+  silent: 'does not answer',
+  resigned: 'cannot write to its disk',
+};
+
+/** What a replica logs when it takes over. */
+export function wordElection(cause: Loss): string {
+  return `the keepers have elected this node, because its primary ${LOSSES[cause]}`;
 }
 
 /** What a leader logs about a record that it has had chosen. */

@@ -32,6 +32,9 @@ export interface ClusterWatcher {
   sending(link: LinkId, message: BusMessage): void;
   noticed(notice: ClusterNotice): void;
   executed(command: OperatorCommand, outcome: OperatorOutcome): void;
+  /** A leader of durable writes is about to bring its table in line with the records, and has done so. */
+  reclaiming?(): void;
+  reclaimed?(): void;
   /** The rules have decided that a client's command is served here. It runs next, unless writes are paused. */
   served(command: ServedCommand): void;
   /** A message that was published at another node reaches the subscribers here. */

@@ -92,22 +92,26 @@ describe('a move of slots with durable writes', () => {
 
   it("is finished by the target's replica, while the source serves neither reads nor writes", () => {
     const cluster = filled();
+    const release = cluster.holdBack(T1);
     migrate(cluster, P, T);
     untilNoted(cluster, P);
     cluster.kill(T);
     const replies = cluster.send(P, 'GET b');
     cluster.advance(1000);
     expect(replies).toEqual([]);
+    release();
     untilServed(cluster, T1);
     expect([String(replies[0]).includes('MOVED'), cluster.ask(T1, 'GET b')]).toEqual([true, '1']);
   });
 
   it("is refused by the source's replica if the slots were not given yet", () => {
     const cluster = prepared();
+    const release = cluster.holdBack(R1);
     cluster.kill(P);
     const flushed = cluster.send(T, 'FLUSHALL');
     cluster.advance(1000);
     expect([flushed, keyCount(cluster, T)]).toEqual([[], 1]);
+    release();
     untilServed(cluster, R1);
     cluster.until(() => flushed.length > 0);
     expect([cluster.ask(R1, 'GET b'), keyCount(cluster, T)]).toEqual(['1', 0]);

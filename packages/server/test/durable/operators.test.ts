@@ -97,6 +97,7 @@ describe('CLUSTER DURABLE', () => {
     expect(cluster.idOf(R2)).not.toBe(former);
     expect(nodesConfOf(cluster, R2)).not.toContain('slotmesh-durable');
     cluster.until(() => !cluster.status(P).keepers.includes(former));
+    cluster.holdBack(R1);
     cluster.kill(P);
     cluster.advance(100);
     for (const order of [

@@ -1,6 +1,6 @@
 // A cluster in memory with durable writes. The tests use its first shard, which has the key `b`.
 
-import { MemoryCluster } from '@slotmesh/memory-host';
+import { MemoryCluster, type VirtualSocket } from '@slotmesh/memory-host';
 import { plain } from './moving.ts';
 
 const NODE_TIMEOUT_MS = 2000;
@@ -108,6 +108,25 @@ export class DurableCluster extends MemoryCluster {
 
   kill(...nodes: number[]): void {
     for (const node of nodes) this.nodes[node].kill();
+  }
+
+  /** Keeps a replica from replacing its primary, until the returned function is called. */
+  holdBack(node: number): () => void {
+    this.ask(node, 'CONFIG SET cluster-replica-no-failover yes');
+    return () => void this.ask(node, 'CONFIG SET cluster-replica-no-failover no');
+  }
+
+  /** A firewall between one node and some others. It replaces the one before. */
+  reject(node: number, others: readonly number[]): void {
+    const machines = others.map((other) => this.nodes[other].machine);
+    const rejects = ({ process, peer }: VirtualSocket): boolean => {
+      const ends = [process.machine, peer.process.machine];
+      return ends.includes(this.nodes[node].machine) && ends.some((end) => machines.includes(end));
+    };
+    Object.assign(this.conditions, { rejects });
+    for (const socket of [...this.network.sockets].filter(rejects)) {
+      this.network.break(socket, [socket, socket.peer]);
+    }
   }
 
   start(...nodes: number[]): void {

@@ -1,0 +1,61 @@
+// What the keepers' election asks, answered from the bus, from replication and from the state of the files.
+
+import type { ElectionFacts } from '@slotmesh/durability';
+import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
+import type { DurableParts } from './parts.ts';
+
+/** With this many primaries the others are a majority, and their votes replace a silent one. */
+const VOTERS_MIN = 3;
+
+export class ServerElectionFacts implements ElectionFacts {
+  readonly #parts: DurableParts;
+
+  constructor(parts: DurableParts) {
+    this.#parts = parts;
+  }
+
+  primary(): string | null {
+    const { topology } = this.#parts.cluster;
+    const primary = topology.primaryOf(topology.self);
+    return primary !== NO_NODE && topology.isVoter(primary) ? topology.idOf(primary) : null;
+  }
+
+  /** Hot path in the mode. */
+  lossOf(id: string): 'refused' | 'silent' | null {
+    const { topology, core } = this.#parts.cluster;
+    const node = topology.find(id);
+    if (node === NO_NODE) return null;
+    if (core.isRefusedBy(node) && !this.#replicatesWith(node)) return 'refused';
+    return this.#isSilent(node) && topology.census.voters < VOTERS_MIN ? 'silent' : null;
+  }
+
+  /** A member whose bus port alone is blocked still acknowledges. It would leave and join for ever. */
+  #replicatesWith(node: NodeIndex): boolean {
+    const { cluster, server } = this.#parts;
+    const { topology } = cluster;
+    if (node === topology.primaryOf(topology.self)) return server.replication.isLinkUp;
+    return server.replication.machine.hasReplica(topology.idOf(node));
+  }
+
+  /** The flag FAIL alone may be another node's opinion, or outlast the failure. */
+  #isSilent(node: NodeIndex): boolean {
+    const { cluster, server } = this.#parts;
+    const { topology, core } = cluster;
+    if (!topology.isPfail(node) && !topology.isFail(node)) return false;
+    const pingSentMs = topology.pingSentMs(node);
+    const sinceMs = Math.max(pingSentMs, topology.dataReceivedMs(node));
+    return pingSentMs !== 0 && server.clocks.clusterNow() - sinceMs > core.options.nodeTimeoutMs;
+  }
+
+  mayStand(): boolean {
+    const { cluster, server } = this.#parts;
+    const isWilling = !cluster.core.options.replicaNoFailover && !server.persistence.isEnding;
+    return isWilling && cluster.saveError === null && !cluster.isLoading;
+  }
+
+  isDiskFailing(): boolean {
+    const { cluster, server, appendOnly } = this.#parts;
+    if (cluster.saveError !== null || appendOnly.feed.failure !== null) return true;
+    return server.persistence.isFailing && server.config.isOn('stop-writes-on-bgsave-error');
+  }
+}
