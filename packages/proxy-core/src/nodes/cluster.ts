@@ -26,6 +26,7 @@ import { AskError, askNode } from './ask-node.ts';
 import { type Caller, SharedCaller } from './caller.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import type { Login } from './greeting.ts';
+import { LostPrimaries } from './lost-primaries.ts';
 import { MemberNetwork } from './member-network.ts';
 import { addressOf } from './members.ts';
 import { NamedNetwork } from './named-network.ts';
@@ -75,6 +76,7 @@ export class Cluster implements LinkHost {
   readonly #settings: ProxyCoreSettings;
   readonly #log: Log;
   readonly #slots: SlotWatch;
+  readonly #lostPrimaries: LostPrimaries;
   readonly #retryAlarm: Alarm;
   #checks: Timer | undefined;
   #hasLearned = false;
@@ -140,6 +142,12 @@ export class Cluster implements LinkHost {
       onAnswered: (node) => this.nodeAnswered(node),
       onFailed: (node, reason) => this.#problems.report(node, reason),
     });
+    this.#lostPrimaries = new LostPrimaries({
+      time: this.time,
+      table: this.table,
+      refresh: () => this.#slots.refresh(true),
+      onReplaced: (node) => this.router.replaced(this.time.monotonicMs(), node),
+    });
   }
 
   start(): void {
@@ -153,6 +161,7 @@ export class Cluster implements LinkHost {
     this.#checks?.cancel();
     this.#slots.stop();
     for (const access of this.accesses.all) access.close();
+    this.#lostPrimaries.stop();
     this.#retryAlarm.clear();
   }
 
@@ -237,6 +246,7 @@ export class Cluster implements LinkHost {
   linkFailed(node: ClusterNode, reason: string): void {
     this.metrics.lostLinkCount++;
     this.#problems.report(node, reason);
+    this.#lostPrimaries.linkFailed(node);
     this.refresh();
     // The handshake may have failed for lack of the hostname.
     if (this.network.isTls && node.hostname === '') this.primaries.check(true);
@@ -244,6 +254,7 @@ export class Cluster implements LinkHost {
 
   nodeAnswered(node: NodeAddress): void {
     this.#problems.clear(node);
+    this.#lostPrimaries.answered(node);
   }
 
   /** Why a node cannot be used; with null, why no node is known at all. Null if there is no known reason. */
@@ -264,6 +275,7 @@ export class Cluster implements LinkHost {
       this.#log.notice(`Node ${host}:${port} has left the cluster`);
     }
     this.primaries.compare();
+    this.#lostPrimaries.tableUpdated();
     if (!this.#hasLearned) startTask(this.turn, this.#learn());
   }
 

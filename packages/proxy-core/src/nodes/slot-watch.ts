@@ -49,8 +49,8 @@ export class SlotWatch {
   }
 
   /** The table may be wrong. */
-  refresh(): void {
-    this.#step({ kind: 'refresh' });
+  refresh(isUrgent = false): void {
+    this.#step({ kind: 'refresh', isUrgent });
   }
 
   stop(): void {

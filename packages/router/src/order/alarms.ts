@@ -24,4 +24,16 @@ export class Alarms<T> {
     this.nextMs = Math.min(...this.#items.keys());
     return items;
   }
+
+  /** Removes and returns some items before their time. */
+  takeEarly(isMeant: (item: T) => boolean): T[] {
+    const taken = [...this.#items.values()].flat().filter(isMeant);
+    for (const [tickMs, items] of this.#items) {
+      this.#items.set(
+        tickMs,
+        items.filter((item) => !isMeant(item)),
+      );
+    }
+    return taken;
+  }
 }

@@ -338,6 +338,14 @@ export class RequestRouter {
     for (const lane of lanes) this.#advance(nowMs, lane);
   }
 
+  /** The table no longer has this node as a primary. The requests that wait to try it again go to its successor now. */
+  replaced(nowMs: number, node: ClusterNode): void {
+    for (const lane of this.#alarms.takeEarly((one) => one.node === node)) {
+      lane.retryMs = nowMs;
+      this.#advance(nowMs, lane);
+    }
+  }
+
   /** Sends what may be sent now. */
   #advance(nowMs: number, lane: Lane): void {
     if (lane.isInterrupted) {

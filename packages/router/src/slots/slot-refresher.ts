@@ -40,8 +40,8 @@ export interface RefresherOptions {
 
 /** What a {@link SlotRefresher} has to know. */
 export type RefresherInput =
-  /** The table may be wrong: after MOVED, CLUSTERDOWN, READONLY, or a broken connection. */
-  | { readonly kind: 'refresh' }
+  /** The table may be wrong: after MOVED, CLUSTERDOWN, READONLY, or a broken connection. `isUrgent`: do not wait for the usual distance. */
+  | { readonly kind: 'refresh'; readonly isUrgent?: boolean }
   /** A node has replied to CLUSTER SLOTS or CLUSTER SHARDS. */
   | { readonly kind: 'reply'; readonly from: NodeAddress; readonly reply: Reply }
   /** A node cannot be reached, or its connection has broken. */
@@ -93,6 +93,7 @@ export class SlotRefresher implements StateMachine<RefresherInput, RefresherEffe
     switch (input.kind) {
       case 'refresh':
         this.#isWanted = true;
+        if (input.isUrgent) this.#allowedMs = nowMs;
         break;
       case 'reply':
         if (this.#missing?.delete(addressOf(input.from))) this.#receive(input.from, input.reply);
