@@ -1,4 +1,4 @@
-// Mutants of durable writes: docs/durable.md. The first nine break a rule, the others a joint between the rules and the server.
+// Mutants of durable writes: docs/durable.md. Each breaks a rule, or a joint between the rules and the server.
 
 import type { SimulationOptions } from '../src/options.ts';
 import type { Edit, Mutant } from './mutant.ts';
@@ -19,6 +19,11 @@ function movingRuns(...names: string[]): Partial<SimulationOptions> {
   const operators = { actions: ['move-slots'], everyMs: 500, stepMs: 100, interruption: 0 };
   return { ...runs(...names), nodes: 6, operators };
 }
+
+/** One shard of three nodes. A run without faults always has a drill. */
+const DRILLS: Partial<SimulationOptions> = { ...runs(), nodes: 3, voters: 1, faultyMs: 200 };
+/** The same shard, with refusals that lie. */
+const WALLS: Partial<SimulationOptions> = { ...runs('firewall'), nodes: 3, voters: 1 };
 
 interface Row {
   readonly name: string;
@@ -322,11 +327,11 @@ const ROWS: readonly Row[] = [
     edits: [
       {
         file: `${RULES}/followers.ts`,
-        find: 'return lag.ms >= options.memberTimeoutMs ||',
-        replace: 'return lag.ms >= 20 * options.memberTimeoutMs ||',
+        find: 'lag.ms >= options.memberTimeoutMs',
+        replace: 'lag.ms >= 20 * options.memberTimeoutMs',
       },
     ],
-    options: { ...runs(), faultyMs: 500 },
+    options: DRILLS,
     foundBy: ['N5'],
     seedsMean: 8,
   },
@@ -343,6 +348,94 @@ const ROWS: readonly Row[] = [
     options: runs('clean-stop'),
     foundBy: ['N6'],
     seedsMean: 2,
+  },
+  {
+    name: 'refusing-member-not-awaited',
+    breaks: 'A leader stops waiting for a member that refuses, before the keepers have dropped it.',
+    edits: [
+      {
+        file: `${RULES}/followers.ts`,
+        find: 'offset = Math.min(offset, follower.offset);',
+        replace:
+          'if (this.#context.electionFacts.lossOf(follower.member.node) === null) offset = Math.min(offset, follower.offset);',
+      },
+    ],
+    options: WALLS,
+    foundBy: ['N1', 'N2', 'N7'],
+    seedsMean: 2,
+  },
+  {
+    name: 'elected-serves-at-once',
+    breaks:
+      'A replica that the keepers have elected answers before a record of its term is chosen.',
+    edits: [
+      {
+        file: `${RULES}/durability.ts`,
+        find: 'const holdsReplies = record !== null && facts.isPrimary();',
+        replace:
+          'const holdsReplies = record !== null && facts.isPrimary() && !this.#isJustElected;',
+      },
+    ],
+    options: WALLS,
+    foundBy: ['N1', 'N2'],
+    seedsMean: 2,
+  },
+  {
+    name: 'keeper-backs-anyone',
+    breaks: 'A keeper backs a candidate although it still reaches the primary.',
+    edits: [
+      {
+        file: `${RULES}/election.ts`,
+        find: 'if (stand !== undefined && this.#lossOf(stand.primary) === null) continue;',
+        replace: '',
+      },
+    ],
+    options: DRILLS,
+    foundBy: ['N11'],
+    seedsMean: 8,
+  },
+  {
+    name: 'refusal-awaits-timeout',
+    breaks: 'A primary whose port refuses is replaced only after the node timeout.',
+    edits: [
+      {
+        file: `${SERVER}/election-facts.ts`,
+        find: 'core.isRefusedBy(node) &&',
+        replace: 'false &&',
+      },
+    ],
+    options: DRILLS,
+    foundBy: ['N5'],
+    seedsMean: 3,
+  },
+  {
+    name: 'full-disk-keeps-leading',
+    breaks: 'A primary that cannot write to its disk does not ask for a successor.',
+    edits: [
+      {
+        file: `${RULES}/election.ts`,
+        find: "this.#tellShard({ kind: 'resign', chosen: record });",
+        replace: '',
+      },
+    ],
+    options: DRILLS,
+    foundBy: ['N5', 'N11'],
+    seedsMean: 5,
+  },
+  {
+    name: 'leader-ignores-epochs',
+    breaks: 'A leader gives up its slots to a claim with a lower config epoch.',
+    edits: [
+      {
+        file: 'gossip/src/slots/slot-claim.ts',
+        find: 'if (isFree || topology.configEpochOf(owner) < configEpoch) taken.push(slot);',
+        replace:
+          'if (isFree || topology.configEpochOf(owner) < configEpoch || context.facts.hasDurableWrites()) taken.push(slot);',
+      },
+    ],
+    options: WALLS,
+    foundBy: ['A6'],
+    seedsMean: 3,
   },
 ];
 

@@ -6,8 +6,8 @@ import { countUp } from '../collections.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import { stateOf } from '../judge/key-state.ts';
 import { wordsOf } from '../judge/node-calls.ts';
-import { convergenceBoundMs, replicationBoundMs, slowest } from '../liveness/bounds.ts';
-import { replacementBoundMs, victims, type Wait } from '../liveness/drill.ts';
+import { convergenceBoundMs, replicationBoundMs } from '../liveness/bounds.ts';
+import type { Wait } from '../liveness/drill.ts';
 import { disagreement } from '../liveness/quiescence.ts';
 import { isLive } from '../operators/operator.ts';
 import { adopt, joinGroups, repair } from '../operators/repair.ts';
@@ -21,11 +21,11 @@ import type { ClusterWorld } from '../world/cluster-world.ts';
 import type { Place, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Operation } from './data-types.ts';
+import { startDrill } from './drills.ts';
 import { describe, type KeyHistory } from './key-history.ts';
 import { acceptLoss, coverSlots, fixDroppedSlots, takeOverAfterLoss, turnOn } from './operators.ts';
 import { RecordWatch } from './record-watch.ts';
 import type { DurableRule } from './rules.ts';
-import { LEFT_OUT } from './settings.ts';
 import {
   chosenRecord,
   chosenRecords,
@@ -38,7 +38,7 @@ import {
 import { Traffic } from './traffic.ts';
 
 const PROXY_CHANCE = 0.4;
-const DRILL_CHANCE = 0.25;
+const DRILL_CHANCE = 0.4;
 /** The first shard has this many times the traffic and the faults of each other one. */
 const FOCUS = 6;
 const OPERATOR_EVERY_MS = 1000;
@@ -78,7 +78,6 @@ export class DurableRun {
       proxy: this.#proxy,
       acknowledged: (history, operation) => this.#acknowledged(history, operation),
     });
-    for (const rule of LEFT_OUT) world.history.tally.excuse(rule, 'reclaimed-slots');
     this.#watch = new RecordWatch(world);
     world.observe(this.#watch, {
       noted: (what, _detail, node) => {
@@ -146,7 +145,8 @@ export class DurableRun {
       this.#insist(sinceMs);
     });
     const recoveredMs = world.nowMs - sinceMs;
-    if (world.options.durable && this.#dice.chance(DRILL_CHANCE)) yield* this.#drill(sinceMs);
+    const hasDrill = this.#dice.chance(DRILL_CHANCE) || world.options.faults.length === 0;
+    if (world.options.durable && hasDrill) yield* this.#drill(sinceMs);
     return recoveredMs;
   }
 
@@ -264,10 +264,9 @@ export class DurableRun {
 
   // ---- liveness
 
-  /** N5: one node of the first shard dies in a cluster at rest. */
+  /** N5 and N11: one fault strikes the first shard of a cluster at rest. */
   *#drill(healedMs: number): Story {
     const world = this.#world;
-    const { options } = world;
     const [slot] = this.#slots;
     yield Math.max(0, world.history.ordersEndMs - world.nowMs);
     yield this.#eventually('N4', () => {
@@ -280,17 +279,18 @@ export class DurableRun {
     const primary = primaryOf(world, slot) as SimNode;
     const replicas = replicasOf(world, primary);
     if (replicas.length <= Number(this.#hasMinimum)) return;
-    const isReplaceable = victims(world, this.#dice).length > 0;
-    const victim = this.#dice.pick([...replicas, ...(isReplaceable ? [primary, primary] : [])]);
-    world.note('drill', `${victim.index}`);
-    victim.stop(this.#dice.pick(['killed', 'powerLost']), this.#dice);
+    const drill = startDrill(world, primary, this.#dice);
+    if (drill === null) return;
+    const { what, servesWithinMs, forMs, failovers } = drill;
+    const [startMs, before] = [world.nowMs, this.#watch.promotions];
+    world.note('drill', what);
     countUp(this.#traffic.outcomes, 'drills');
-    const timeoutMs = Number(options.directives?.['cluster-durable-timeout']);
-    // Two ticks, and the time until the next probe and its next check.
-    const stallMs = slowest(options, timeoutMs + options.cluster.nodeTimeoutMs / 5 + 400);
-    const electionMs = victim === primary ? replacementBoundMs(options, 1, replicas.length) : 0;
-    yield* this.#served('N5', [slot], electionMs + stallMs);
-    victim.start();
+    if (servesWithinMs !== null) yield* this.#served('N5', [slot], servesWithinMs);
+    yield Math.max(0, startMs + forMs - world.nowMs);
+    const count = this.#watch.promotions - before;
+    const isRight = count >= failovers.min && count <= failovers.max;
+    this.#demand('N11', isRight ? null : `${count} failovers after one fault: ${what}`);
+    drill.undo();
   }
 
   /** Slow scripts of the time of the faults may still be queued. */

@@ -19,7 +19,12 @@ interface Target {
   readonly replicas: readonly SimNode[];
 }
 
-function shardFault(name: string, title: string, strike: (target: Target) => Strike | null): Fault {
+/** A fault of the shard of a slot that clients use. */
+export function shardFault(
+  name: string,
+  title: string,
+  strike: (target: Target) => Strike | null,
+): Fault {
   return fault({
     ...{ name, title, everyMs: { min: 1500, max: 6000 }, draw: () => ({}) },
     strike(world, _options, dice) {
@@ -65,7 +70,7 @@ function once(undo: () => void): () => void {
 }
 
 /** Calls a function after a while, unless the returned one was called before. */
-function cancellable(world: RecordedWorld, delayMs: number, act: () => void): () => void {
+export function cancellable(world: RecordedWorld, delayMs: number, act: () => void): () => void {
   let isCancelled = false;
   world.after(delayMs, () => isCancelled || act());
   return () => {
@@ -73,11 +78,11 @@ function cancellable(world: RecordedWorld, delayMs: number, act: () => void): ()
   };
 }
 
-const all =
-  (...undos: readonly (() => void)[]) =>
-  (): void => {
+export function all(...undos: readonly (() => void)[]): () => void {
+  return () => {
     for (const undo of undos) undo();
   };
+}
 
 /** What may happen to a node in the middle of a record's change. Each returns what ends it. */
 const MISHAPS: Readonly<

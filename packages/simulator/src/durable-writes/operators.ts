@@ -123,9 +123,6 @@ export function fixDroppedSlots(world: RecordedWorld): void {
   }
 }
 
-/** The action that may take from a node what keeps it a member over a restart. */
-export const SET_FSYNC = 'set-fsync';
-
 /** Gives a random node one of some commands. */
 function sending(name: string, title: string, commands: readonly string[]): OperatorAction {
   return onNode({ name, title, weight: 4 }, function* (node, { dice }) {
@@ -140,7 +137,7 @@ export const DURABLE_OPERATORS: readonly OperatorAction[] = [
     ...['BGSAVE', 'BGREWRITEAOF', 'CLIENT PAUSE 500 WRITE', 'CLIENT PAUSE 500 ALL'],
     ...['CLIENT KILL TYPE replica', 'CLIENT KILL TYPE master'],
   ]),
-  sending(SET_FSYNC, 'changes whether a node syncs every write, until its next start', [
+  sending('set-fsync', 'changes whether a node syncs every write, until its next start', [
     ...['always', 'everysec'].map((policy) => `CONFIG SET appendfsync ${policy}`),
     ...['yes', 'no'].map((word) => `CONFIG SET appendonly ${word}`),
   ]),

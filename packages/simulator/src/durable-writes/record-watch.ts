@@ -3,12 +3,14 @@
 import type { OperatorCommand } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Move, ShardRecord } from '@slotmesh/durability';
+import type { Arguments } from '@slotmesh/resp';
 import { countUp, PerNode } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import type { Verdict } from '../invariants/invariant.ts';
-import type { Observer, SimNode } from '../world/contract.ts';
+import { wordsOf } from '../judge/node-calls.ts';
+import type { Observer, SimNode, WatchedCall } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
-import { SET_FSYNC, waive } from './operators.ts';
+import { waive } from './operators.ts';
 import { dataIdOf, describeRecord, machineOf, nodesWithIds } from './shards.ts';
 
 /** The parts of a machine that are replaced at each step of a record's change. */
@@ -23,6 +25,8 @@ export class RecordWatch implements Observer {
   /** Terms in which a node has led, and records that were chosen. */
   terms = 0;
   records = 0;
+  /** How often a replica has replaced its primary. */
+  promotions = 0;
   /** How many moves that a target had noted have ended in each way. */
   readonly moves: Map<string, number> = new Map();
   /** By lineage: the move that a target has noted. */
@@ -31,6 +35,8 @@ export class RecordWatch implements Observer {
   readonly #seen = new PerNode<Seen>();
   /** Data ids that have to survive a restart, with the number of times that their node had lost its files by then. */
   readonly #lasting = new Map<string, number>();
+  /** The nodes whose `appendonly` or `appendfsync` was changed since their start. */
+  readonly #reconfigured = new Set<SimNode>();
 
   constructor(world: RecordedWorld) {
     this.#world = world;
@@ -44,14 +50,29 @@ export class RecordWatch implements Observer {
     if (kind === 'module') this.#look(node);
   }
 
+  noticed(_node: SimNode, { kind }: { readonly kind: string }): void {
+    if (kind === 'configEpochTaken') this.promotions++;
+  }
+
+  commandBeginning(node: SimNode, { command }: WatchedCall, args: Arguments): void {
+    if (command.fullName !== 'config|set') return;
+    const { config } = (node as SimulatedNode).server;
+    const [, , name, value] = wordsOf(args);
+    const isChanged =
+      (name === 'appendfsync' && config.text(name) !== value) ||
+      (name === 'appendonly' && config.isOn(name) !== (value === 'yes'));
+    if (isChanged) this.#reconfigured.add(node);
+  }
+
   stopped(node: SimNode): void {
     const { hasStoppedCleanly, fileLossCount, saveError, appendDisk } = node as SimulatedNode;
-    const { appendfsync, operators } = this.#world.options;
+    const { appendfsync } = this.#world.options;
+    const hasOtherSettings = this.#reconfigured.delete(node);
     if (!hasStoppedCleanly && appendfsync !== 'always') return;
     // On a full disk the append-only file may lack its last offset.
     const isFull = saveError !== null || Number.isFinite(appendDisk.capacityBytes);
     // Data without a replication history cannot be recognized at the next start.
-    if (isFull || operators.actions.includes(SET_FSYNC) || !node.replication.savedHistory()) {
+    if (isFull || hasOtherSettings || !node.replication.savedHistory()) {
       this.#world.history.tally.excuse('N6', 'unsaved-data-id');
     } else this.#lasting.set(dataIdOf(node), fileLossCount);
   }

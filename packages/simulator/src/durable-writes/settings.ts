@@ -9,6 +9,7 @@ import { DURABLE_FAULTS, MOVE_AMBUSH } from './faults.ts';
 import { DURABLE_INVARIANTS } from './invariants.ts';
 import { MOVE_SLOTS } from './moves.ts';
 import { DURABLE_OPERATORS } from './operators.ts';
+import { REFUSALS } from './refusals.ts';
 
 /** The faults last for this many node timeouts. */
 const FAULTY_TIMEOUTS = 5;
@@ -19,8 +20,9 @@ const NODE_TIMEOUT_MS = 2000;
  */
 // biome-ignore format: one kind a line
 const SHAPES = [
-  [3, 0], [3, 1], [3, 1], [3, 1], [3, 1], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2],
-  [1, 2], [1, 3], [2, 3], [3, 3], [3, 3], [3, 4], [3, 6],
+  [3, 0], [3, 1], [3, 1], [3, 1], [3, 2], [3, 2], [3, 2], [3, 2], [3, 2],
+  [1, 2], [1, 2], [1, 2], [1, 2], [1, 3], [2, 1], [2, 2], [2, 3], [2, 4],
+  [3, 3], [3, 3], [3, 4], [3, 6],
 ] as const;
 /** Of the runs in which several shards have the mode. */
 const MOVES_CHANCE = 0.7;
@@ -31,19 +33,13 @@ const ACTIONS = [
   ...DURABLE_OPERATORS.map(({ name }) => name),
 ];
 
-/** A leader takes the slots of its record back with a new config epoch, which these invariants do not allow for. */
-export const LEFT_OUT: readonly string[] = ['A6', 'A7'];
-
 /** The tables with the faults, actions and invariants of the mode. */
 export function withDurableRows(registry: Registry): Registry {
   return {
     ...registry,
-    faults: [...registry.faults, ...DURABLE_FAULTS, MOVE_AMBUSH],
+    faults: [...registry.faults, ...DURABLE_FAULTS, ...REFUSALS, MOVE_AMBUSH],
     operators: [...registry.operators, ...DURABLE_OPERATORS, MOVE_SLOTS],
-    invariants: [
-      ...registry.invariants.filter(({ id }) => !LEFT_OUT.includes(id)),
-      ...DURABLE_INVARIANTS,
-    ],
+    invariants: [...registry.invariants, ...DURABLE_INVARIANTS],
   };
 }
 
@@ -79,6 +75,7 @@ export function forDurable(
   const chosen = [
     ...some('general faults', general, 0, 3),
     ...some('faults', DURABLE_FAULTS, 1, 3),
+    ...some('refusals', REFUSALS, 0, 2),
     ...(hasMoves && moves.chance(0.7) ? [MOVE_AMBUSH] : []),
   ];
   const others = operators.map(({ name }) => name).filter((name) => !ACTIONS.includes(name));

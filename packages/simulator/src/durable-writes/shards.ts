@@ -27,10 +27,12 @@ export function claimants({ nodes }: Nodes, slot: number): SimNode[] {
   return nodes.filter(({ isUp, topology }) => isUp && topology.ownerOf(slot) === topology.self);
 }
 
-/** The claimant that leads, or else any. */
+/** The claimant that leads in the latest term, or else any. A replaced leader may not know of its successor. */
 export function primaryOf(world: Nodes, slot: number): SimNode | undefined {
   const those = claimants(world, slot);
-  return those.find((node) => machineOf(node).isLeading) ?? those[0];
+  const termOf = (node: SimNode): number => machineOf(node).record?.term ?? 0;
+  const leaders = those.filter((node) => machineOf(node).isLeading);
+  return leaders.sort((a, b) => termOf(b) - termOf(a))[0] ?? those[0];
 }
 
 export function replicasOf({ nodes }: Nodes, primary: SimNode): SimNode[] {

@@ -124,9 +124,9 @@ export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
   },
   'reclaimed-slots': {
     rules: ['A6', 'A7'],
-    scope: 'a run with durable writes, whose leaders take slots back with a new config epoch',
-    end: 'with that run',
-    mutant: 'older-claim-wins',
+    scope: 'the change by which a durable leader takes the slots of its record, or gives up others',
+    end: 'with that change',
+    mutant: 'leader-ignores-epochs',
   },
   'edited-file': {
     rules: ['D1'],
@@ -166,7 +166,7 @@ export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
   },
   'unsaved-data-id': {
     rules: ['N6'],
-    scope: 'a stop with a full disk, without a replication history, or with changing appendfsync',
+    scope: 'a node with a full disk, no history, or appendonly or appendfsync changed in this life',
     end: 'with the next start',
     mutant: 'data-id-never-restored',
   },

@@ -110,6 +110,11 @@ export const EPOCH_RULES: readonly Invariant[] = [
         executed(node, { kind }, { ok }) {
           if (ok && GIVING_ORDERS.has(kind)) give(node);
         },
+        reclaimed(node) {
+          const { size } = given.get(node) ?? {};
+          give(node);
+          if (given.get(node)?.size !== size) world.history.tally.excuse('A7', 'reclaimed-slots');
+        },
         noticed(node, notice) {
           if (GIVING.has(notice.kind) && 'configEpoch' in notice) {
             given.get(node)?.add(notice.configEpoch);

@@ -58,6 +58,12 @@ export const FAILURE_RULES: readonly Invariant[] = [
       // If the nodes meet, one handshake may be cut.
       let isQuiet = faults.length === 0 && isFast && start === 'files';
       let isAtRest = false;
+      world.observe({
+        // The drills of durable writes have faults of their own.
+        noted(what) {
+          if (what === 'drill') isQuiet = false;
+        },
+      });
       return {
         stopped() {
           isQuiet = false;

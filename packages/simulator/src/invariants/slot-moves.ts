@@ -27,13 +27,15 @@ export const slotsChangeHandsByRule: Invariant = {
   title: 'A slot goes to another owner only by a greater config epoch or its owner’s own word',
   source: 'cluster specification, "Hash slots configuration propagation"; valkey#1777, valkey#2811',
   assumes: ['bus'],
-  watch() {
+  watch({ history }) {
     const views = new PerNode<View>();
     const viewOf = (node: SimNode): View => views.get(node) as View;
     return {
       started: (node) => views.set(node, new View(node)),
       receiving: (node, link, message) => viewOf(node).receive(link, message),
       executed: (node) => viewOf(node).accept(),
+      reclaiming: (node) => viewOf(node).judge(),
+      reclaimed: (node) => viewOf(node).judge() && history.tally.excuse('A6', 'reclaimed-slots'),
       settled: (node) => viewOf(node).judgeClaim(),
       tableChanged: (node) => viewOf(node).judge(),
     };

@@ -87,6 +87,7 @@ export class SimulatedNetwork implements Network, NetworkConditions {
   delivered = 0;
   readonly #parts: SimulatedNetworkParts;
   readonly #held: Readonly<Record<Traffic, Holds>> = { all: new Map(), replication: new Map() };
+  readonly #firewalls = new Set<(connection: Connection) => boolean>();
   readonly #stalled = new Set<VirtualSocket>();
   readonly #slow = new Map<SimNode, Slowness>();
   /** The last process of each node. */
@@ -120,6 +121,11 @@ export class SimulatedNetwork implements Network, NetworkConditions {
   cutAfter({ kind }: VirtualSocket, bytes: number): number {
     const { dice } = this.#parts;
     return kind !== 'bus' && bytes > 1 && dice.chance(CUT_CHANCE) ? dice.between(1, bytes - 1) : 0;
+  }
+
+  rejects(to: VirtualSocket): boolean {
+    const connection = this.#firewalls.size === 0 ? null : this.#connectionOf(to);
+    return connection !== null && [...this.#firewalls].some((isMeant) => isMeant(connection));
   }
 
   #delayMs(): number {
@@ -213,6 +219,14 @@ export class SimulatedNetwork implements Network, NetworkConditions {
     return this.#held.all.has(routeOf(from, to));
   }
 
+  reject(from: SimNode, to: SimNode, channel?: Connection['channel']): () => void {
+    const isMeant = (one: Connection): boolean =>
+      one.from === from && one.to === to && one.channel === (channel ?? one.channel);
+    this.#firewalls.add(isMeant);
+    for (const connection of this.connections().filter(isMeant)) this.reset(connection, 'both');
+    return () => void this.#firewalls.delete(isMeant);
+  }
+
   stall(connection: Connection, to: Side): void {
     this.#stalled.add(endAt(connection, to));
   }
@@ -254,6 +268,7 @@ export class SimulatedNetwork implements Network, NetworkConditions {
 
   heal(): void {
     for (const holds of Object.values(this.#held)) holds.clear();
+    this.#firewalls.clear();
     this.#stalled.clear();
     this.beyondTcp = null;
     this.delay = this.#parts.delay;

@@ -268,6 +268,11 @@ export interface Network {
   release(from: SimNode, to: SimNode, traffic?: Traffic): void;
   /** Whether {@link hold} delays all traffic of that direction. */
   isHeld(from: SimNode, to: SimNode): boolean;
+  /**
+   * Resets the connections that one node has opened to another, and refuses new ones, as a firewall does. Returns a function that
+   * ends this. `channel`: only those of the bus, or only the others.
+   */
+  reject(from: SimNode, to: SimNode, channel?: Connection['channel']): () => void;
   /** Delays what goes to one side of one bus connection until {@link resume}. Other connections overtake it. */
   stall(connection: Connection, to: Side): void;
   resume(connection: Connection, to: Side): void;
@@ -352,6 +357,9 @@ export interface Observer {
   noticed?(node: SimNode, notice: ClusterNotice): void;
   /** An operator's command was answered. Its effects are not carried out yet. */
   executed?(node: SimNode, command: OperatorCommand, outcome: OperatorOutcome): void;
+  /** A leader of durable writes is about to bring its table in line with the records, and has done so. */
+  reclaiming?(node: SimNode): void;
+  reclaimed?(node: SimNode): void;
   /** The reply that confirms an operator's command leaves the node, and no other command was given since. */
   confirmed?(node: SimNode, command: OperatorCommand): void;
 

@@ -59,6 +59,8 @@ export function watchNode(
         hash.value(index, [command, outcome]);
         tell('executed', node, command, outcome);
       },
+      reclaiming: () => tell('reclaiming', node),
+      reclaimed: () => tell('reclaimed', node),
       served(command) {
         // While writes are paused or their slot is held, the command waits. It asks again afterwards.
         const isHeld = node.replication.isPaused || node.server.processor.holdsSlot(command.slot);
