@@ -4,6 +4,7 @@
 import { encode } from '@msgpack/msgpack';
 import { countUp } from './collections.ts';
 import { logEvents } from './event-log.ts';
+import { idOfPrimary } from './tables.ts';
 import type { Observer, SimNode, World } from './world/contract.ts';
 
 /** How a node looks to a player of a run. Other nodes are given by their indices. */
@@ -73,18 +74,14 @@ function viewUnstarted({ place }: SimNode) {
 function viewNode(node: SimNode, indexOf: ReadonlyMap<string, number>) {
   const { topology, place } = node;
   const { self, currentEpoch } = topology;
-  const indices = (has: (row: typeof self) => boolean): number[] => {
-    return [...topology.nodes()]
-      .filter(has)
-      .flatMap((row) => indexOf.get(topology.idOf(row)) ?? []);
-  };
-  const primary = topology.primaryOf(self);
+  const indices = (has: (row: typeof self) => boolean): number[] =>
+    [...topology.nodes()].filter(has).flatMap((row) => indexOf.get(topology.idOf(row)) ?? []);
   return {
     id: node.id,
     address: `${place.host}:${place.port}`,
     process: !node.isUp ? 'down' : node.isPaused ? 'paused' : 'up',
     isReplica: topology.isReplica(self),
-    primary: indices((row) => row === primary)[0] ?? null,
+    primary: indexOf.get(idOfPrimary(node) ?? '') ?? null,
     slots: topology.slotsOf(self).toString(),
     configEpoch: topology.configEpochOf(self),
     currentEpoch,

@@ -1,6 +1,7 @@
 // Writes docs/lost-writes.md: how many acknowledged writes are lost, by cause, with and without the write lease and the stall
 // guard.
 
+import type { ClusterOptions } from '@slotmesh/cluster-core';
 import { getOrAdd } from '../collections.ts';
 import type { SimulationOptions } from '../options.ts';
 import { optionsWith } from '../settings.ts';
@@ -41,10 +42,7 @@ export const LOSSY: Partial<SimulationOptions> = {
 };
 
 /** One way to run the seeds. */
-export interface Variant {
-  readonly lease: boolean;
-  readonly stallGuard: boolean;
-}
+type Variant = Pick<ClusterOptions, 'lease' | 'stallGuard'>;
 
 export const VARIANTS: readonly Variant[] = [true, false].flatMap((lease) => {
   return [true, false].map((stallGuard) => ({ lease, stallGuard }));

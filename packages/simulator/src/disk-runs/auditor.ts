@@ -3,7 +3,6 @@
 
 import type { ReplicationNotice } from '@slotmesh/replication';
 import { countUp, getOrAdd } from '../collections.ts';
-import type { ExemptionName } from '../history/exemptions.ts';
 import { InvariantError } from '../invariants/invariant.ts';
 import { isOpen, isPrimary, ownSlots } from '../tables.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
@@ -64,10 +63,6 @@ export class Auditor implements Observer {
 
   breach(rule: DiskRule, node: SimulatedNode | null, message: string): void {
     this.#world.fail(new InvariantError(rule, node?.index ?? -1, message));
-  }
-
-  #excuse(rule: DiskRule, name: ExemptionName): void {
-    this.#world.history.tally.excuse(rule, name);
   }
 
   of(node: SimulatedNode): Dossier {
@@ -177,7 +172,7 @@ export class Auditor implements Observer {
   noted(what: string, reason: string, node: SimulatedNode): void {
     if ((what !== 'startRefused' && what !== 'firstSaveFailed') || this.of(node).isDamaged) return;
     const hasFailed = node.appendDisk.failureCount > this.of(node).failuresAtStart;
-    if (hasFailed) this.#excuse('P6', 'failing-disk');
+    if (hasFailed) this.#world.history.tally.excuse('P6', 'failing-disk');
     else this.breach('P6', node, `does not start: ${reason}`);
   }
 
@@ -281,7 +276,7 @@ export class Auditor implements Observer {
     if (kind === 'partial') this.count('continued replicas');
     else if (wasSettled && hasBacklog && this.#policy !== 'no') {
       this.breach('P8', replica, 'needs a full synchronization after its restart');
-    } else this.#excuse('P8', 'unsettled-replica');
+    } else this.#world.history.tally.excuse('P8', 'unsettled-replica');
   }
 
   #promoted(node: SimulatedNode): void {
@@ -350,7 +345,8 @@ export class Auditor implements Observer {
       if (more === undefined) continue;
       const { startedMs } = this.of(primary);
       const isLate = this.of(replica).startedMs > startedMs + SETTLED_MS / 2;
-      if (isLate || this.cutUntilMs > startedMs) this.#excuse('P9', 'unheard-replica');
+      if (isLate || this.cutUntilMs > startedMs)
+        this.#world.history.tally.excuse('P9', 'unheard-replica');
       else this.breach('P9', primary, `leads without ${more}, which node ${replica.index} has`);
     }
   }
@@ -373,7 +369,7 @@ export class Auditor implements Observer {
       if (kept.has(write) || (write.acknowledgedMs === null && write.readAt.size === 0)) continue;
       if (write.excuse === null) this.breach('P10', null, `${write} is lost`);
       else {
-        this.#excuse('P10', write.excuse);
+        this.#world.history.tally.excuse('P10', write.excuse);
         countUp(world.history.losses, write.excuse);
       }
     }

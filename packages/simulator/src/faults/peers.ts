@@ -3,6 +3,7 @@
 import { BusDecodeError, BusDecoder, decodeBusMessage } from '@slotmesh/cluster-bus';
 import { StatusBit } from '@slotmesh/topology';
 import { startFromFiles } from '../forming.ts';
+import { anyOf } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
 import type { Connection, Side, World } from '../world/contract.ts';
 import { type Fault, fault, namesOf, timeouts } from './fault.ts';
@@ -75,9 +76,8 @@ export const PEER_FAULTS: readonly Fault[] = [
     },
     strike(world, { timeoutsMax }, dice) {
       const stranger = dice.pick(world.strangers);
-      const up = world.upNodes();
-      if (up.length === 0 || !stranger.isUp) return null;
-      const node = dice.pick(up);
+      const node = anyOf(world.upNodes(), dice);
+      if (node === null || !stranger.isUp) return null;
       const { place } = node;
       // The MEET would introduce the stranger, and merge the clusters as ordered.
       if (isBeingMet(world, place.host)) return null;
@@ -103,9 +103,8 @@ export const PEER_FAULTS: readonly Fault[] = [
     // `sameHost`: probability that the stranger is on the host of the member in whose name it sends.
     draw: (dice) => ({ messagesMax: dice.between(1, 10), sameHost: dice.fraction() }),
     strike(world, { messagesMax, sameHost }, dice) {
-      const up = world.upNodes();
-      if (up.length === 0 || world.nodes.length < 2) return null;
-      const receiver = dice.pick(up);
+      const receiver = anyOf(world.upNodes(), dice);
+      if (receiver === null || world.nodes.length < 2) return null;
       const peer = dice.pick(world.nodes.filter((node) => node !== receiver));
       const messages = [...forgedBytes({ world, dice, receiver, peer }, messagesMax)]
         .map((bytes) => decodeBusMessage(bytes))
@@ -129,13 +128,10 @@ export const PEER_FAULTS: readonly Fault[] = [
     strike(world, { messagesMax }, dice) {
       const target = pickTarget(world, dice);
       if (target === null) return null;
-      const kinds: string[] = [];
-      for (const bytes of forgedBytes(target, messagesMax)) {
-        const message = decodeBusMessage(bytes);
-        kinds.push(message.kind);
-        world.network.forge(target.connection, target.end, message);
-      }
-      return { what: `${target.receiver.index} hears ${kinds.join(' ')}` };
+      const messages = [...forgedBytes(target, messagesMax)].map((one) => decodeBusMessage(one));
+      for (const message of messages) world.network.forge(target.connection, target.end, message);
+      const kinds = messages.map(({ kind }) => kind).join(' ');
+      return { what: `${target.receiver.index} hears ${kinds}` };
     },
   }),
 

@@ -131,10 +131,8 @@ export const EPOCH_RULES: readonly Invariant[] = [
           // The header of a replica has the slots of its primary.
           if (replicaOf !== null) return null;
           claims.set(node, { configEpoch, slots });
-          const isGiven = given.get(node)?.has(configEpoch) ?? true;
-          return isGiven
-            ? null
-            : `claims slots with config epoch ${configEpoch}, never given to it`;
+          if (given.get(node)?.has(configEpoch) ?? true) return null;
+          return `claims slots with config epoch ${configEpoch}, never given to it`;
         },
         stopped: (node) => claims.delete(node),
         atRest: () => twoClaims(world.nodes.map((node) => claims.get(node))),

@@ -56,8 +56,18 @@ export function repair(world: RecordedWorld): void {
  * such a node, the operator lets them meet.
  */
 export function joinGroups(world: RecordedWorld): void {
-  const [first, ...others] = groups(world.nodes);
-  for (const [node] of others) mend(world, node, meetCommand(first[0]));
+  const left = new Set(world.nodes);
+  const leaders: SimNode[] = [];
+  for (const start of left) {
+    leaders.push(start);
+    const group = [start];
+    for (const node of group) {
+      left.delete(node);
+      const near = [...left].filter((one) => canFind(node, one) || canFind(one, node));
+      group.push(...near.filter((one) => left.delete(one)));
+    }
+  }
+  for (const node of leaders.slice(1)) mend(world, node, meetCommand(leaders[0]));
 }
 
 /**
@@ -152,25 +162,6 @@ export function adopt(world: RecordedWorld, sinceMs: number): void {
     history.formerIds.add(topology.idOf(primary));
     mend(world, node, { kind: 'replicate', id: other.id });
   }
-}
-
-/** Groups of nodes that can find each other, directly or through others. */
-function groups(nodes: readonly SimNode[]): SimNode[][] {
-  const left = new Set(nodes);
-  const result: SimNode[][] = [];
-  for (const start of nodes) {
-    if (!left.delete(start)) continue;
-    const group = [start];
-    for (const node of group) {
-      for (const other of left) {
-        if (!canFind(node, other) && !canFind(other, node)) continue;
-        left.delete(other);
-        group.push(other);
-      }
-    }
-    result.push(group);
-  }
-  return result;
 }
 
 /** Whether a node has the other one in its table, at the right address. */

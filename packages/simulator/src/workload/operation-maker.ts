@@ -7,7 +7,7 @@ import type { Dice } from '../random.ts';
 import { commandNamed, DATA_COMMANDS, isTypeless } from './catalog.ts';
 import { makeCommand } from './command-maker.ts';
 import { type Call, canBlock, isWrite, type Operation, type Step } from './operation.ts';
-import { type Declaration, SOURCES, scriptName, scriptWords, workWords } from './scripts.ts';
+import { type Declaration, NAME_PREFIX, SOURCES, scriptWords, workWords } from './scripts.ts';
 import type { DatabaseKeys } from './slot-keys.ts';
 import type { Values } from './values.ts';
 
@@ -77,7 +77,7 @@ export class OperationMaker {
 
   #script(slotKeys: DatabaseKeys): Call {
     const { dice } = this.#parts;
-    const ownName = scriptName(++this.#scripts);
+    const ownName = `${NAME_PREFIX}${++this.#scripts}`;
     const steps = this.#steps(slotKeys, ownName);
     const keys = [...new Set(steps.flatMap((step) => step.keys))];
     const declared = dice.pick([keys, keys, keys, keys.slice(0, 1), [dice.pick(slotKeys.all)], []]);

@@ -47,11 +47,7 @@ export const LOADS: readonly (readonly string[])[] = [
   ['FUNCTION', 'LOAD', 'REPLACE', LIBRARY],
 ];
 
-const NAME_PREFIX = 'script#';
-
-export function scriptName(number: number): string {
-  return `${NAME_PREFIX}${number}`;
-}
+export const NAME_PREFIX = 'script#';
 
 /** The name among the words of a command that runs a script. */
 export function scriptNameIn(words: readonly string[]): string | undefined {

@@ -91,7 +91,7 @@ describe('npm run simulate', () => {
 
   it('writes the same page of lost writes on one thread and on two', () => {
     const [one, two] = [1, 2].map((jobs) => {
-      const line = `--lost-writes page-${jobs}.md --seeds 2 --faulty-ms 2000 --jobs ${jobs}`;
+      const line = `--lost-writes page-${jobs}.md --seeds 2 --node-timeout 500 --faulty-ms 2000 --jobs ${jobs}`;
       const { code, stdout } = simulate(line);
       const page = readFileSync(join(directory, `page-${jobs}.md`), 'utf8');
       expect(page).toContain(stdout);
@@ -109,7 +109,9 @@ describe('npm run simulate', () => {
 
   describe('a run that fails', () => {
     // As the launcher hands over a mutant's options. A fault that does not exist stops every run.
-    const options = { faults: [{ name: 'flood', everyMs: 1000, options: {} }] };
+    const faults = [{ name: 'flood', everyMs: 1000, options: {} }];
+    const operators = { actions: [], everyMs: 1000, stepMs: 1, interruption: 0 };
+    const options = { faults, operators, workloads: [], start: 'files' };
     const env = { SLOTMESH_MUTANT: JSON.stringify({ name: 'floods', options }) };
 
     it('is told with the rule, the last events, and the command that shows it', () => {
