@@ -14,7 +14,7 @@ import { adopt, joinGroups, repair } from '../operators/repair.ts';
 import { closeSlots } from '../operators/resharding.ts';
 import type { Phases } from '../phases.ts';
 import type { Dice } from '../random.ts';
-import type { Story } from '../story.ts';
+import { type Story, Timers } from '../story.ts';
 import { isPrimary, ownSlots } from '../tables.ts';
 import { workMsOf } from '../workload/scripts.ts';
 import type { ClusterWorld } from '../world/cluster-world.ts';
@@ -59,7 +59,8 @@ export class DurableRun {
   readonly #slots: readonly number[];
   /** By slot: the last acknowledged write to a log. */
   readonly #witnesses = new Map<number, readonly [KeyHistory, string]>();
-  #isFaulty = false;
+  /** Null before and after the faults. */
+  #timers: Timers | null = null;
   #hasAcceptedLoss = false;
 
   /** To be called before the first event of the world. */
@@ -116,19 +117,21 @@ export class DurableRun {
   start(): void {
     const world = this.#world;
     const dice = this.#dice;
-    this.#isFaulty = true;
+    const timers = new Timers(world);
+    this.#timers = timers;
+    const repeat = (meanMs: number, act: () => void) =>
+      timers.repeat(() => dice.exponential(meanMs), act);
     this.#traffic.hasSlowScripts = world.options.busyThresholdMs !== undefined;
     if (this.#proxy !== null)
       startProxy(world, { retrySeconds: 1, connections: dice.between(1, 2) });
     this.#traffic.subscribe();
-    this.#repeat(dice.logarithmic(20, 80), () =>
-      this.#traffic.act(dice.pick(world.history.busySlots)),
-    );
-    this.#repeat(OPERATOR_EVERY_MS, () => this.#acceptLosses());
+    repeat(dice.logarithmic(20, 80), () => this.#traffic.act(dice.pick(world.history.busySlots)));
+    repeat(OPERATOR_EVERY_MS, () => this.#acceptLosses());
   }
 
   stop(): void {
-    this.#isFaulty = false;
+    this.#timers?.stop();
+    this.#timers = null;
     this.#traffic.hasSlowScripts = false;
   }
 
@@ -198,7 +201,7 @@ export class DurableRun {
     const slots = this.#slots.filter((slot) => machineOf(leader).record?.slots.has(slot));
     for (const slot of slots) {
       this.#checkMembers(slot);
-      for (let i = 0; i < BURST && this.#isFaulty; i++) {
+      for (let i = 0; i < BURST && this.#timers !== null; i++) {
         world.after(this.#dice.below(BURST_MS), () => this.#traffic.act(slot));
       }
     }
@@ -345,13 +348,5 @@ export class DurableRun {
 
   #eventually(rule: DurableRule, ask: () => Verdict): Wait {
     return { rule, withinMs: this.#healingBoundMs, ask };
-  }
-
-  #repeat(meanMs: number, act: () => void): void {
-    this.#world.after(this.#dice.exponential(meanMs), () => {
-      if (!this.#isFaulty) return;
-      act();
-      this.#repeat(meanMs, act);
-    });
   }
 }

@@ -7,6 +7,7 @@ import { pauseAll } from '../faults/processes.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import { isLive, restartLater } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
+import { Timers } from '../story.ts';
 import type { SimNode } from '../world/contract.ts';
 import { DATA_FILE } from '../world/node-host.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
@@ -17,6 +18,8 @@ interface Target {
   readonly dice: Dice;
   readonly primary: SimNode;
   readonly replicas: readonly SimNode[];
+  /** They stop when the strike ends, unless it has its own `undo`. */
+  readonly timers: Timers;
 }
 
 /** A fault of the shard of a slot that clients use. */
@@ -30,7 +33,9 @@ export function shardFault(
     strike(world, _options, dice) {
       const primary = primaryOf(world, dice.pick(world.history.busySlots));
       if (primary === undefined) return null;
-      return strike({ world, dice, primary, replicas: replicasOf(world, primary) });
+      const timers = new Timers(world);
+      const struck = strike({ world, dice, timers, primary, replicas: replicasOf(world, primary) });
+      return struck && { undo: timers.stop, ...struck };
     },
   });
 }
@@ -49,39 +54,15 @@ function crash(world: RecordedWorld, nodes: readonly SimNode[], dice: Dice): () 
   });
   for (const connection of dead) network.reset(connection, 'nobody');
   for (const node of nodes) node.stop(end, dice);
-  return once(() => {
+  return () => {
     for (const connection of dead) network.mend(connection);
     startAll(nodes);
-  });
+  };
 }
 
 function isolate({ nodes, network }: RecordedWorld, group: readonly SimNode[]): () => void {
   const others = nodes.filter((node) => !group.includes(node));
-  return once(holdRoutes(network, apart(group, others)));
-}
-
-/** A second call would undo what another strike has done. */
-function once(undo: () => void): () => void {
-  let isDone = false;
-  return () => {
-    if (!isDone) undo();
-    isDone = true;
-  };
-}
-
-/** Calls a function after a while, unless the returned one was called before. */
-export function cancellable(world: RecordedWorld, delayMs: number, act: () => void): () => void {
-  let isCancelled = false;
-  world.after(delayMs, () => isCancelled || act());
-  return () => {
-    isCancelled = true;
-  };
-}
-
-export function all(...undos: readonly (() => void)[]): () => void {
-  return () => {
-    for (const undo of undos) undo();
-  };
+  return holdRoutes(network, apart(group, others));
 }
 
 /** What may happen to a node in the middle of a record's change. Each returns what ends it. */
@@ -90,48 +71,44 @@ const MISHAPS: Readonly<
 > = {
   crashes: (world, node, dice) => crash(world, [node], dice),
   'is cut off': (world, node) => isolate(world, [node]),
-  'is paused': (_world, node) => once(pauseAll([node])),
+  'is paused': (_world, node) => pauseAll([node]),
 };
 
 export const DURABLE_FAULTS: readonly Fault[] = [
   shardFault(
     'link-cut',
     'only the replication link is cut; often the primary crashes meanwhile',
-    ({ world, dice, primary, replicas }) => {
+    ({ world, dice, timers, primary, replicas }) => {
       const cut = someOf(replicas, dice);
       const routes = cut.flatMap((replica): Route[] =>
         dice.sample(apart([primary], [replica]), dice.between(1, 2)),
       );
-      const release = once(holdRoutes(world.network, routes, 'replication'));
+      const release = timers.atStop(holdRoutes(world.network, routes, 'replication'));
       const cutMs = timeouts(world, dice, 0.05, 1.5);
       const what = `${primary.index} and ${namesOf(cut)}`;
-      if (dice.chance(0.4)) return { what, forMs: cutMs, undo: release };
-      let restart = (): void => undefined;
-      const cancel = cancellable(world, cutMs, () => {
-        restart = crash(world, [primary], dice);
+      if (dice.chance(0.4)) return { what, forMs: cutMs };
+      timers.after(cutMs, () => {
+        timers.atStop(crash(world, [primary], dice));
         release();
       });
-      const forMs = cutMs + timeouts(world, dice, 0.2, 4);
-      return { what: `${what}, then a crash`, forMs, undo: all(cancel, release, () => restart()) };
+      return { what: `${what}, then a crash`, forMs: cutMs + timeouts(world, dice, 0.2, 4) };
     },
   ),
 
   shardFault(
     'link-flaps',
     'a replication link comes and goes, so its replica keeps leaving and joining',
-    ({ world, dice, primary, replicas }) => {
+    ({ world, dice, timers, primary, replicas }) => {
       const routes = apart([primary], dice.sample(replicas, 1));
-      let undo = (): void => undefined;
       const cut = (): void => {
-        const release = once(holdRoutes(world.network, routes, 'replication'));
-        const open = (): void => {
+        const release = timers.atStop(holdRoutes(world.network, routes, 'replication'));
+        timers.after(dice.logarithmic(100, 1500), () => {
           release();
-          undo = cancellable(world, dice.logarithmic(30, 300), cut);
-        };
-        undo = all(cancellable(world, dice.logarithmic(100, 1500), open), release);
+          timers.after(dice.logarithmic(30, 300), cut);
+        });
       };
       cut();
-      return { what: `${primary.index}`, forMs: timeouts(world, dice, 1, 3), undo: () => undo() };
+      return { what: `${primary.index}`, forMs: timeouts(world, dice, 1, 3) };
     },
   ),
 
@@ -139,71 +116,62 @@ export const DURABLE_FAULTS: readonly Fault[] = [
   shardFault(
     'takeover',
     'a primary is cut off from all but readers, and an operator replaces it at once',
-    ({ world, dice, primary, replicas }) => {
+    ({ world, dice, timers, primary, replicas }) => {
       const [replica] = dice.sample(replicas.filter(isLive), 1);
       const { readOnlyNodes } = world.history.guarantees;
       if (replica === undefined || readOnlyNodes.has(primary)) return null;
       readOnlyNodes.add(primary);
-      let mend = (): void => undefined;
-      const cancel = cancellable(world, dice.logarithmic(20, 200), () => {
-        mend = isolate(world, [primary]);
+      timers.atStop(() => readOnlyNodes.delete(primary));
+      timers.after(dice.logarithmic(20, 200), () => {
+        timers.atStop(isolate(world, [primary]));
         if (isLive(replica)) replica.execute({ kind: 'failover', mode: 'takeover' });
       });
-      const undo = all(
-        cancel,
-        () => mend(),
-        () => readOnlyNodes.delete(primary),
-      );
-      return { what: namesOf([primary, replica]), forMs: timeouts(world, dice, 0.2, 2), undo };
+      return { what: namesOf([primary, replica]), forMs: timeouts(world, dice, 0.2, 2) };
     },
   ),
 
   shardFault(
     'lost-primary',
     'a primary is cut off, alone or with replicas; it may get a greater config epoch there',
-    ({ world, dice, primary, replicas }) => {
+    ({ world, dice, timers, primary, replicas }) => {
       const group = [primary, ...dice.sample(replicas, dice.below(Math.max(1, replicas.length)))];
       const forMs = timeouts(world, dice, 1, 5);
       // BUMPEPOCH does nothing at a node that has the greatest epoch.
-      const cancel = cancellable(world, forMs - 1, () => {
+      timers.after(forMs - 1, () => {
         if (isLive(primary) && dice.chance(0.5)) primary.execute({ kind: 'bumpEpoch' });
       });
-      return { what: namesOf(group), forMs, undo: all(cancel, isolate(world, group)) };
+      timers.atStop(isolate(world, group));
+      return { what: namesOf(group), forMs };
     },
   ),
 
   shardFault(
     'paused-primary',
     'a primary is paused while commands pile up for it; it may wake up cut off',
-    ({ world, dice, primary }) => {
+    ({ world, dice, timers, primary }) => {
       const pausedMs = timeouts(world, dice, 0.5, 4);
-      const resume = once(pauseAll([primary]));
+      const resume = timers.atStop(pauseAll([primary]));
       const what = `${primary.index} for ${Math.round(pausedMs)} ms`;
-      if (dice.chance(0.4)) return { what, forMs: pausedMs, undo: resume };
-      const undo = all(cancellable(world, pausedMs, resume), resume, isolate(world, [primary]));
-      return { what: `${what}, and cut off`, forMs: pausedMs + dice.logarithmic(10, 1000), undo };
+      if (dice.chance(0.4)) return { what, forMs: pausedMs };
+      timers.after(pausedMs, resume);
+      timers.atStop(isolate(world, [primary]));
+      return { what: `${what}, and cut off`, forMs: pausedMs + dice.logarithmic(10, 1000) };
     },
   ),
 
   shardFault(
     'member-crash',
     'a node of a shard crashes, and may lose its files; often another one follows',
-    ({ world, dice, primary, replicas }) => {
+    ({ world, dice, timers, primary, replicas }) => {
       const [first, second] = dice.shuffle([primary, ...replicas]);
-      const undos = [crash(world, [first], dice)];
+      const restart = timers.atStop(crash(world, [first], dice));
       if (dice.chance(0.3)) first.loseDataFile();
       const forMs = timeouts(world, dice, 0.005, 3);
-      if (second === undefined || dice.chance(0.5))
-        return { what: `${first.index}`, forMs, undo: undos[0] };
+      if (second === undefined || dice.chance(0.5)) return { what: `${first.index}`, forMs };
       const laterMs = forMs + timeouts(world, dice, 0.005, 1);
-      undos.push(cancellable(world, forMs, undos[0]));
-      undos.push(cancellable(world, laterMs, () => undos.push(crash(world, [second], dice))));
-      const undo = (): void => all(...undos)();
-      return {
-        what: namesOf([first, second]),
-        forMs: laterMs + timeouts(world, dice, 0.1, 4),
-        undo,
-      };
+      timers.after(forMs, restart);
+      timers.after(laterMs, () => timers.atStop(crash(world, [second], dice)));
+      return { what: namesOf([first, second]), forMs: laterMs + timeouts(world, dice, 0.1, 4) };
     },
   ),
 
@@ -229,12 +197,11 @@ export const DURABLE_FAULTS: readonly Fault[] = [
       };
       const undo = (): void => {
         if (isClean) restartLater(world, node, dice, 1, restore);
-        else
-          all(
-            () => node.stop('killed', dice),
-            restore,
-            () => node.start(),
-          )();
+        else {
+          node.stop('killed', dice);
+          restore();
+          node.start();
+        }
       };
       return { what: `${node.index}`, forMs, undo };
     },
@@ -290,14 +257,14 @@ export const DURABLE_FAULTS: readonly Fault[] = [
   shardFault(
     'clean-stop',
     'all nodes of a shard get SIGTERM, at about the same time',
-    ({ world, dice, primary, replicas }) => {
+    ({ world, dice, timers, primary, replicas }) => {
       const forMs = dice.logarithmic(1, 500);
-      const cancels = [primary, ...replicas].map((node) =>
-        cancellable(world, dice.fraction() * forMs, () => {
+      for (const node of [primary, ...replicas]) {
+        timers.after(dice.fraction() * forMs, () => {
           restartLater(world, node, dice, timeouts(world, dice, 0.05, 2));
-        }),
-      );
-      return { what: namesOf([primary, ...replicas]), forMs: forMs + 1, undo: all(...cancels) };
+        });
+      }
+      return { what: namesOf([primary, ...replicas]), forMs: forMs + 1 };
     },
   ),
 
@@ -340,27 +307,21 @@ function ambushFault({ mishaps, isStep, ...row }: Ambush): Fault {
       const { ambushes } = world.history.guarantees;
       const [name, mishap] = dice.pick(Object.entries(mishaps));
       let steps = dice.below(10);
-      let undo = (): void => void ambushes.delete(ambush);
+      const timers = new Timers(world);
       const ambush = (node: SimNode): void => {
         if (!isStep(node) || steps-- > 0) return;
         ambushes.delete(ambush);
         // The save that the step has begun may or may not have ended by then.
-        undo = cancellable(
-          world,
-          dice.chance(0.5) ? 0 : dice.exponential(world.options.disk.meanMs),
-          () => {
-            world.note('ambush', `${node.index} ${name}`);
-            const end = mishap(world, node, dice);
-            undo = all(cancellable(world, timeouts(world, dice, 0.01, 3), end), end);
-          },
-        );
+        timers.after(dice.chance(0.5) ? 0 : dice.exponential(world.options.disk.meanMs), () => {
+          world.note('ambush', `${node.index} ${name}`);
+          const end = timers.atStop(mishap(world, node, dice));
+          timers.after(timeouts(world, dice, 0.01, 3), end);
+        });
       };
       ambushes.add(ambush);
-      return {
-        what: `after ${steps} steps`,
-        forMs: timeouts(world, dice, 2, 5),
-        undo: () => undo(),
-      };
+      timers.atStop(() => ambushes.delete(ambush));
+      const forMs = timeouts(world, dice, 2, 5);
+      return { what: `after ${steps} steps`, forMs, undo: timers.stop };
     },
   });
 }

@@ -4,7 +4,7 @@ import { apart, type Route } from '../faults/cuts.ts';
 import { type Fault, namesOf, timeouts } from '../faults/fault.ts';
 import type { Dice } from '../random.ts';
 import type { Connection, SimNode, World } from '../world/contract.ts';
-import { all, cancellable, shardFault } from './faults.ts';
+import { shardFault } from './faults.ts';
 import { machineOf, nodesWithIds, replicasOf } from './shards.ts';
 
 function reject(
@@ -12,7 +12,10 @@ function reject(
   routes: readonly Route[],
   channel?: Connection['channel'],
 ): () => void {
-  return all(...routes.map(([from, to]) => network.reject(from, to, channel)));
+  const undos = routes.map(([from, to]) => network.reject(from, to, channel));
+  return () => {
+    for (const undo of undos) undo();
+  };
 }
 
 /** No connection between this node and any other one opens. Returns a function that ends this. */
@@ -54,18 +57,14 @@ export const REFUSALS: readonly Fault[] = [
   shardFault(
     'sidecar',
     'the sidecars of the nodes of a shard restart, one after the other',
-    ({ world, dice, primary, replicas }) => {
+    ({ world, dice, timers, primary, replicas }) => {
       const nodes = [primary, ...dice.sample(replicas, dice.between(0, replicas.length))];
       const downMs = dice.logarithmic(5, 500);
       const apartMs = dice.logarithmic(10, 1000);
-      const undos: (() => void)[] = [];
-      const restart = (node: SimNode): void => {
-        const undo = wallIn(world, node);
-        undos.push(undo, cancellable(world, downMs, undo));
-      };
-      undos.push(...nodes.map((node, i) => cancellable(world, i * apartMs, () => restart(node))));
-      const forMs = (nodes.length - 1) * apartMs + downMs;
-      return { what: namesOf(nodes), forMs, undo: () => all(...undos)() };
+      for (const [i, node] of nodes.entries()) {
+        timers.after(i * apartMs, () => timers.after(downMs, timers.atStop(wallIn(world, node))));
+      }
+      return { what: namesOf(nodes), forMs: (nodes.length - 1) * apartMs + downMs };
     },
   ),
 

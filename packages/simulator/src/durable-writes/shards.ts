@@ -2,7 +2,7 @@
 
 import type { Durability, Member, ShardRecord } from '@slotmesh/durability';
 import type { Server } from '@slotmesh/server';
-import { idOfPrimary } from '../tables.ts';
+import { idOfPrimary, owns } from '../tables.ts';
 import type { SimNode, World } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 
@@ -24,7 +24,7 @@ export function dataIdOf(node: SimNode): string {
 
 /** The running nodes that own a slot by their own table. */
 export function claimants({ nodes }: Nodes, slot: number): SimNode[] {
-  return nodes.filter(({ isUp, topology }) => isUp && topology.ownerOf(slot) === topology.self);
+  return nodes.filter((node) => node.isUp && owns(node, slot));
 }
 
 /** The claimant that leads in the latest term, or else any. A replaced leader may not know of its successor. */
