@@ -8,7 +8,7 @@ import { type Dice, stream } from './random.ts';
 import type { Registry } from './registry.ts';
 import { TYPES } from './workload/catalog.ts';
 import type { Mix } from './workload/operation-maker.ts';
-import { SECRET_FAULT_NAMES } from './world/secrets.ts';
+import { SECRET_FAULT_NAMES } from './world/directives.ts';
 
 export interface ClientSetting {
   /** Slots with keys. They are spread over the primaries. */

@@ -6,7 +6,7 @@ import { DiskRun } from './disk-runs/disk-run.ts';
 import { diskFault, forDisk, withDiskRows } from './disk-runs/disk-settings.ts';
 import { DISK_RULES } from './disk-runs/rules.ts';
 import { DurableRun } from './durable-writes/durable-run.ts';
-import { DURABLE_RULES } from './durable-writes/rules.ts';
+import { DURABLE_RULES } from './durable-writes/invariants.ts';
 import { durableFault, forDurable, withDurableRows } from './durable-writes/settings.ts';
 import type { Fault } from './faults/fault.ts';
 import type { RecordedWorld } from './history/history.ts';

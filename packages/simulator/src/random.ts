@@ -6,22 +6,15 @@ import { type Random, seededRandom } from '@slotmesh/machine';
 
 /** The stream of that name: the same numbers for the same seed and name, on every machine. */
 export function stream(seed: number, name: string): Dice {
-  const [a, b, c, d] = words(seed, name);
-  return new Dice(seededRandom(a, b, c, d));
-}
-
-/** Four words that depend on every bit of the seed (any number) and of the name. */
-export function words(seed: number, name: string): [number, number, number, number] {
   const low = seed >>> 0;
   const high = Math.floor(seed / 0x1_0000_0000) >>> 0;
-  const result: [number, number, number, number] = [0, 0, 0, 0];
-  for (let i = 0; i < 4; i++) {
-    let hash = mix(low ^ Math.imul(i + 1, 0x9e3779b1));
-    hash = mix(hash ^ high);
+  // Four words that depend on every bit of the seed (any number) and of the name.
+  const [a, b, c, d] = [1, 2, 3, 4].map((number) => {
+    let hash = mix(mix(low ^ Math.imul(number, 0x9e3779b1)) ^ high);
     for (let k = 0; k < name.length; k++) hash = mix(hash ^ name.charCodeAt(k));
-    result[i] = hash;
-  }
-  return result;
+    return hash;
+  });
+  return new Dice(seededRandom(a, b, c, d));
 }
 
 /** Spreads 32 bits over 32 bits, one to one. */

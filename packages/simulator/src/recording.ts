@@ -4,7 +4,7 @@
 import { encode } from '@msgpack/msgpack';
 import { countUp } from './collections.ts';
 import { logEvents } from './event-log.ts';
-import { idOfPrimary } from './tables.ts';
+import { idOfPrimary, openLinks } from './tables.ts';
 import type { Observer, SimNode, World } from './world/contract.ts';
 
 /** How a node looks to a player of a run. Other nodes are given by their indices. */
@@ -46,9 +46,7 @@ export function viewNodes(world: World): NodeView[] {
   const started = nodes.filter(({ life }) => life > 0);
   const indexOf = new Map(started.map(({ id, index }) => [id, index]));
   const links = nodes.map((): number[] => []);
-  for (const { channel, from, to, isOpen } of world.network.connections()) {
-    if (channel === 'bus' && isOpen) links[from.index].push(to.index);
-  }
+  for (const { from, to } of openLinks(world)) links[from.index].push(to.index);
   return nodes.map((node) => {
     const others = nodes.filter((other) => other !== node);
     const cut = others.filter((other) => world.network.isHeld(node, other));

@@ -7,7 +7,7 @@ import { JUDGES } from './judges.ts';
 import type { Assumption, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
 import { REGISTRY, type Registry } from './registry.ts';
-import { SECRET_FAULT_NAMES } from './world/secrets.ts';
+import { SECRET_FAULT_NAMES } from './world/directives.ts';
 
 /** How long the faulty phase of a run lasts unless told otherwise: with it, a run has about 120 s. */
 export const FAULTY_MS = 60_000;

@@ -3,7 +3,7 @@
 import type { OperatorCommand, Route } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
-import type { Change, Place, SimNode, World } from './world/contract.ts';
+import type { Change, Connection, Place, SimNode, World } from './world/contract.ts';
 
 export function isPrimary({ topology }: SimNode): boolean {
   return topology.isPrimary(topology.self);
@@ -50,6 +50,11 @@ export function votersOf(topology: Topology): NodeIndex[] {
 /** The smallest number of votes that decides. */
 export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
+}
+
+/** The open connections of the bus. */
+export function openLinks({ network }: Pick<World, 'network'>): Connection[] {
+  return network.connections().filter(({ isOpen, channel }) => isOpen && channel === 'bus');
 }
 
 export function isSamePlace(a: Place, b: Place): boolean {

@@ -3,8 +3,7 @@ import { expect, test } from 'vitest';
 import { findMutant, MUTANTS } from '../mutants/index.ts';
 import type { Mutant } from '../mutants/mutant.ts';
 import { DURABLE_INVARIANTS } from '../src/durable-writes/invariants.ts';
-import { EXEMPTIONS } from '../src/history/exemptions.ts';
-import { Tally } from '../src/history/tally.ts';
+import { EXEMPTIONS, Tally } from '../src/history/exemptions.ts';
 import { JUDGES } from '../src/judges.ts';
 import { REGISTRY } from '../src/registry.ts';
 

@@ -1,6 +1,6 @@
 // A client with CLIENT TRACKING. It keeps what it has read until the node invalidates the key or the connection ends (C15).
 
-import { type Push, type Reply, ReplyError } from '@slotmesh/resp';
+import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { Verdict } from '../invariants/invariant.ts';
 import { firstFault } from '../invariants/invariant.ts';
 import { meaningOf } from '../judge/replies.ts';
@@ -73,7 +73,9 @@ export class CachingClient {
     const known = this.#lines.get(name);
     if (known?.isOpen) return known;
     const line: Line = this.#parts.connect(place, {
-      pushed: (push) => this.#invalidate(line, push),
+      pushed: ({ kind, items: [, keys] }) => {
+        if (kind === 'invalidate') this.#forget(line, Array.isArray(keys) ? keys : null);
+      },
       closed: () => this.#forget(line, null),
     });
     const tracking = ['CLIENT', 'TRACKING', 'ON', ...this.#mode];
@@ -83,10 +85,6 @@ export class CachingClient {
     });
     this.#lines.set(name, line);
     return line;
-  }
-
-  #invalidate(line: Line, { kind, items: [, keys] }: Push): void {
-    if (kind === 'invalidate') this.#forget(line, Array.isArray(keys) ? keys : null);
   }
 
   /** `keys` null = all that were read on that connection. */

@@ -4,7 +4,7 @@ import { type LogEvent, logEvents, logLine } from '../event-log.ts';
 import { JUDGES } from '../judges.ts';
 import type { SimulationOptions } from '../options.ts';
 import { RunRecorder } from '../recording.ts';
-import { REGISTRY, type Registry } from '../registry.ts';
+import { REGISTRY } from '../registry.ts';
 import { ScriptError } from '../script/grammar.ts';
 import { describeDifferences, runScript } from '../script/runner.ts';
 import { optionsWith, type Settings } from '../settings.ts';
@@ -46,32 +46,28 @@ Examples
   ${COMMAND} --script FILE`;
 
 export function helpText(): string {
-  const table = (title: string, rows: readonly (readonly [string, string])[]): string[] => {
+  const table = (title: string, rows: readonly string[][]): string[] => {
     if (rows.length === 0) return [];
     return ['', title, ...rows.map(([name, help]) => `  ${name.padEnd(20)} ${help}`)];
   };
   const flags = Object.entries(FLAG_GROUPS).flatMap(([title, rows]) => {
-    const lines = rows.map(({ name, kind, help }) => {
-      return [`--${name} ${kind?.title ?? ''}`, help] as const;
-    });
+    const lines = rows.map(({ name, kind, help }) => [`--${name} ${kind?.title ?? ''}`, help]);
     return table(title, lines);
   });
-  const named = (rows: readonly { name: string; title: string }[]) =>
-    rows.map(({ name, title }) => [name, title] as const);
-  const numbered = (rows: Registry['invariants']) =>
-    rows.map(({ id, title }) => [id, title] as const);
+  const named = (rows: readonly { name?: string; id?: string; title: string }[]) =>
+    rows.map(({ id = '', name = id, title }) => [name, title]);
   const general = [
     ...table('Faults', named(REGISTRY.faults)),
     ...table('Actions of operators', named(REGISTRY.operators)),
     ...table('Clients', named(REGISTRY.workloads)),
-    ...table('Invariants', numbered(REGISTRY.invariants)),
+    ...table('Invariants', named(REGISTRY.invariants)),
   ];
   const common = new Set<unknown>(Object.values(REGISTRY).flat());
   const isOwn = (row: object): boolean => !common.has(row);
   const ofJudges = Object.entries(JUDGES).flatMap(([name, judge]) => {
     const { faults, operators, invariants } = judge.tables?.(REGISTRY) ?? REGISTRY;
     const actors = named([...faults, ...operators].filter(isOwn));
-    const rules = [...Object.entries(judge.rules), ...numbered(invariants.filter(isOwn))];
+    const rules = [...Object.entries(judge.rules), ...named(invariants.filter(isOwn))];
     return [
       ...table(`Faults and actions of --judge ${name}`, actors),
       ...table(`Rules of --judge ${name}`, rules),

@@ -135,13 +135,6 @@ function truncate(sectors: Sectors, sizeBytes: number): void {
   sectors.push(last.subarray(0, sizeBytes % SECTOR_BYTES));
 }
 
-/** A copy with another length: cut, or filled with zeros. */
-export function resized(bytes: Uint8Array, length: number): Uint8Array {
-  const result = new Uint8Array(length);
-  result.set(bytes.subarray(0, length));
-  return result;
-}
-
 /** A copy in which one bit is inverted. */
 export function flipBit(bytes: Uint8Array, bit: number): Uint8Array {
   const result = bytes.slice();

@@ -22,10 +22,10 @@ import type { Place, SimNode } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import type { Operation } from './data-types.ts';
 import { startDrill } from './drills.ts';
+import type { DurableRule } from './invariants.ts';
 import { describe, type KeyHistory } from './key-history.ts';
 import { acceptLoss, coverSlots, fixDroppedSlots, takeOverAfterLoss, turnOn } from './operators.ts';
 import { RecordWatch } from './record-watch.ts';
-import type { DurableRule } from './rules.ts';
 import {
   chosenRecord,
   chosenRecords,

@@ -2,9 +2,9 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { isLive, type OperatorAction } from '../operators/operator.ts';
+import { migrateSlots } from '../operators/resharding.ts';
 import type { Dice } from '../random.ts';
 import { isPrimary, ownSlots } from '../tables.ts';
-import type { SimNode } from '../world/contract.ts';
 import { machineOf, primaryOf } from './shards.ts';
 
 const MOVES_MAX = 4;
@@ -16,11 +16,6 @@ function slotsAround(slot: number, own: SlotSet, dice: Dice): SlotSet {
   if (dice.chance(ALL_CHANCE)) return own;
   const end = slot + (dice.chance(0.5) ? 0 : dice.below(100));
   return SlotSet.fromRanges([{ start: slot, end }]).intersection(own);
-}
-
-function migrate(source: SimNode, slots: SlotSet, target: SimNode): void {
-  const ranges = slots.ranges().flatMap(({ start, end }) => [`${start}`, `${end}`]);
-  source.send([['CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', ...ranges, 'NODE', target.id]]);
 }
 
 export const MOVE_SLOTS: OperatorAction = {
@@ -38,7 +33,7 @@ export const MOVE_SLOTS: OperatorAction = {
       const slots = slotsAround(slot, ownSlots(source), dice);
       // Commands that wait count as served, and two tables may point at each other until the target's shard has a leader.
       world.history.contestedSlots.add(slots);
-      migrate(source, slots, target);
+      source.send([migrateSlots(slots, target)]);
       yield `${source.index}: move slots ${slots} to ${target.index}`;
       if (!dice.chance(CANCEL_CHANCE) || !isLive(source)) continue;
       source.send([['CLUSTER', 'CANCELSLOTMIGRATIONS']]);

@@ -4,7 +4,7 @@ import type { Fault } from '../faults/fault.ts';
 import type { ActorSetting, SimulationOptions } from '../options.ts';
 import { type Dice, stream } from '../random.ts';
 import type { Registry } from '../registry.ts';
-import { SECRET_FAULT_NAMES } from '../world/secrets.ts';
+import { SECRET_FAULT_NAMES } from '../world/directives.ts';
 import { DURABLE_FAULTS, MOVE_AMBUSH } from './faults.ts';
 import { DURABLE_INVARIANTS } from './invariants.ts';
 import { MOVE_SLOTS } from './moves.ts';

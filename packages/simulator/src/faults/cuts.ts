@@ -6,6 +6,8 @@ import type { Network, SimNode, Traffic, World } from '../world/contract.ts';
 const CUT_MODES = ['isolate', 'halves', 'bridge', 'ring', 'oneWay', 'pair'] as const;
 export type CutMode = (typeof CUT_MODES)[number];
 
+const DESCRIBED_MAX = 6;
+
 /** The second node does not receive what the first one sends. */
 export type Route = readonly [from: SimNode, to: SimNode];
 
@@ -20,7 +22,8 @@ export function drawCut({ nodes }: World, modes: readonly CutMode[], dice: Dice)
   if (nodes.length < 2) return null;
   const mode = dice.pick(modes);
   const routes = routesOfMode(mode, dice.shuffle(nodes), dice);
-  return { mode, routes, name: describeRoutes(routes) };
+  const ends = routes.slice(0, DESCRIBED_MAX).map(([from, to]) => `${from.index}>${to.index}`);
+  return { mode, routes, name: ends.join(' ') + (routes.length > DESCRIBED_MAX ? '...' : '') };
 }
 
 /** The order of the nodes decides on which side they are. */
@@ -74,11 +77,4 @@ export function holdRoutes(
   return () => {
     for (const [from, to] of routes) network.release(from, to, traffic);
   };
-}
-
-const DESCRIBED_MAX = 6;
-
-function describeRoutes(routes: readonly Route[]): string {
-  const ends = routes.slice(0, DESCRIBED_MAX).map(([from, to]) => `${from.index}>${to.index}`);
-  return `${ends.join(' ')}${routes.length > DESCRIBED_MAX ? '...' : ''}`;
 }

@@ -1,10 +1,10 @@
 // Faults of disks, and of what is stored on them.
 
 import { type DiskFaultOptions, type NodeDisk, SOUND_DISK } from '../disk/node-disk.ts';
-import { flipBit, resized } from '../disk/sector-file.ts';
+import { flipBit } from '../disk/sector-file.ts';
 import type { Dice } from '../random.ts';
 import { NODES_FILE, type SimNode } from '../world/contract.ts';
-import { allNodes, type Fault, fault, groupFault, type Strike, timeouts } from './fault.ts';
+import { type Fault, fault, groupFault, type Strike, timeouts } from './fault.ts';
 
 /** Changes some options of the disk faults of nodes. Returns a function that sets them back, and leaves the others as they are. */
 function troubleDisks(nodes: readonly SimNode[], trouble: Partial<DiskFaultOptions>): () => void {
@@ -34,7 +34,6 @@ export const DISK_FAULTS: readonly Fault[] = [
     name: 'slow-disk',
     title: 'operations of disks hang, for up to ten seconds',
     everyMs: { min: 1000, max: 60_000 },
-    among: allNodes,
     draw: (dice) => ({
       nodesMax: dice.between(1, 6),
       stallChance: dice.logarithmic(0.01, 1),
@@ -62,7 +61,6 @@ export const DISK_FAULTS: readonly Fault[] = [
     name: 'disk-errors',
     title: 'syncs and other operations of disks fail with EIO, once or until repaired',
     everyMs: { min: 2000, max: 60_000 },
-    among: allNodes,
     draw: (dice) => ({
       syncErrorChance: dice.logarithmic(0.001, 0.5),
       ioErrorChance: dice.chance(0.5) ? dice.logarithmic(0.001, 0.1) : 0,
@@ -77,7 +75,6 @@ export const DISK_FAULTS: readonly Fault[] = [
     name: 'disk-full',
     title: 'disks have no room left',
     everyMs: { min: 3000, max: 60_000 },
-    among: allNodes,
     draw: (dice) => ({
       nodesMax: dice.between(1, 4),
       freeBytesMax: Math.round(dice.logarithmic(1, 20_000)),
@@ -93,7 +90,6 @@ export const DISK_FAULTS: readonly Fault[] = [
     name: 'disk-read-only',
     title: 'file systems turn read-only',
     everyMs: { min: 3000, max: 60_000 },
-    among: allNodes,
     draw: (dice) => ({ nodesMax: dice.between(1, 4) }),
     strikeAll(nodes, _options, dice) {
       for (const { disk } of nodes) disk.faults.isReadOnly = true;
@@ -127,7 +123,6 @@ export const DISK_FAULTS: readonly Fault[] = [
     title: 'syncs that have written nothing, and power failures that lose names',
     everyMs: { min: 5000, max: 60_000 },
     breaks: 'disk',
-    among: allNodes,
     draw: (dice) => ({
       nodesMax: dice.between(1, 3),
       syncLostChance: dice.logarithmic(0.01, 1),
@@ -201,8 +196,7 @@ function spoil({ disk: { files } }: SimNode, dice: Dice, flips: boolean): string
   }
   const zeros = dice.chance(0.5);
   const left = dice.below(bytes.length);
-  const head = bytes.slice(0, left);
-  files.put(NODES_FILE, zeros ? resized(head, bytes.length) : head);
+  files.put(NODES_FILE, zeros ? bytes.fill(0, left) : bytes.slice(0, left));
   return `${left} bytes${zeros ? ', then zeros' : ''}`;
 }
 

@@ -40,8 +40,8 @@ export function fault<O extends object>(row: Fault<O>): Fault {
 }
 
 interface GroupFault<O extends object> extends Omit<Fault<O>, 'strike'> {
-  /** The nodes that can be struck. */
-  readonly among: (world: World) => readonly SimNode[];
+  /** The nodes that can be struck; default: all. */
+  readonly among?: (world: World) => readonly SimNode[];
   /** Default of `what`: the numbers of the nodes. */
   strikeAll(
     nodes: readonly SimNode[],
@@ -60,7 +60,7 @@ export function groupFault<O extends { readonly nodesMax: number }>({
   return fault({
     ...row,
     strike(world, options, dice) {
-      const nodes = dice.sample(among(world), dice.between(1, options.nodesMax));
+      const nodes = dice.sample(among?.(world) ?? world.nodes, dice.between(1, options.nodesMax));
       if (nodes.length === 0) return null;
       return { what: namesOf(nodes), ...strikeAll(nodes, options, dice, world) };
     },
@@ -81,5 +81,4 @@ export function startAll(nodes: readonly SimNode[]): void {
   for (const node of nodes) node.start();
 }
 
-export const allNodes = ({ nodes }: World): readonly SimNode[] => nodes;
 export const upNodes = (world: World): readonly SimNode[] => world.upNodes();

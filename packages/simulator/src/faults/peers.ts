@@ -5,6 +5,7 @@ import { StatusBit } from '@slotmesh/topology';
 import { startFromFiles } from '../forming.ts';
 import { anyOf } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
+import { openLinks } from '../tables.ts';
 import type { Connection, Side, World } from '../world/contract.ts';
 import { type Fault, fault, namesOf, timeouts } from './fault.ts';
 import { forgedBytes, spoiled, type Victims } from './forgery.ts';
@@ -175,7 +176,7 @@ interface Target extends Victims {
 }
 
 function pickTarget(world: World, dice: Dice): Target | null {
-  const open = world.network.connections().filter((one) => one.isOpen && one.channel === 'bus');
+  const open = openLinks(world);
   if (open.length === 0) return null;
   const connection = dice.pick(open);
   const { from, to } = connection;

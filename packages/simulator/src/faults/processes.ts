@@ -5,16 +5,7 @@ import { anyOf } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
 import { Timers } from '../story.ts';
 import type { SimNode } from '../world/contract.ts';
-import {
-  allNodes,
-  type Fault,
-  fault,
-  groupFault,
-  namesOf,
-  startAll,
-  timeouts,
-  upNodes,
-} from './fault.ts';
+import { type Fault, fault, groupFault, namesOf, startAll, timeouts, upNodes } from './fault.ts';
 
 const STALL_MS_MIN = 10;
 
@@ -203,7 +194,6 @@ export const CLOCK_FAULTS: readonly Fault[] = [
     name: 'late-ticks',
     title: 'timers are late, by up to five seconds',
     everyMs: { min: 2000, max: 60_000 },
-    among: allNodes,
     draw: (dice) => ({
       nodesMax: dice.between(1, 6),
       // Probability that a timer is late, and by how much.

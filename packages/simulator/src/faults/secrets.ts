@@ -9,7 +9,7 @@ import type { Dice } from '../random.ts';
 import { Timers } from '../story.ts';
 import { ClusterWorld } from '../world/cluster-world.ts';
 import { BUS_PORT_OFFSET, type SimNode, type Words, type World } from '../world/contract.ts';
-import { secretOf } from '../world/secrets.ts';
+import { secretOf } from '../world/directives.ts';
 import { type Fault, fault } from './fault.ts';
 
 const OUTSIDER_HOST = '10.66.0.2';

@@ -1,5 +1,6 @@
 // The cases in which a check accepts what its rule forbids. A check reports each one to the `Tally`, which takes only names of this table.
 
+import { countUp } from '../collections.ts';
 import type { LossCause } from './writes.ts';
 
 export interface Exemption {
@@ -243,3 +244,24 @@ export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
     mutant: 'final-save-is-skipped',
   },
 };
+
+/** Counts which rules a run checks, and how often an exemption excuses one. A search prints the sums. */
+export class Tally {
+  /** 1 for each rule that the run checks. */
+  readonly armed: Map<string, number> = new Map();
+  /** By rule and exemption: 'C5 forced-failover'. */
+  readonly excused: Map<string, number> = new Map();
+
+  arm(...rules: readonly string[]): void {
+    for (const rule of rules) this.armed.set(rule, 1);
+  }
+
+  /** The rule would fail here without the exemption. Returns the verdict of a rule that holds. */
+  excuse(rule: string, exemption: ExemptionName): null {
+    // An invariant of a caller's own registry may name any assumption.
+    const isListed = exemption.startsWith('beyond-') || EXEMPTIONS[exemption].rules.includes(rule);
+    if (!isListed) throw new Error(`the exemption ${exemption} does not excuse ${rule}`);
+    countUp(this.excused, `${rule} ${exemption}`);
+    return null;
+  }
+}

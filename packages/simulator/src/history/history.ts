@@ -6,10 +6,10 @@ import { countUp } from '../collections.ts';
 import type { Observer, SimNode, World } from '../world/contract.ts';
 import { ContestedSlots } from './contested-slots.ts';
 import { DefinitionRecord } from './definitions.ts';
+import { Tally } from './exemptions.ts';
 import { Guarantees } from './guarantees.ts';
 import { LeaseRecord } from './lease-record.ts';
 import { ReplicationHistories } from './replication-histories.ts';
-import { Tally } from './tally.ts';
 import { Writes } from './writes.ts';
 
 /** A world together with its history. */

@@ -8,7 +8,7 @@
 // Only messages of the workload `publishes` are checked, because each of them is unique. The list of safety rules has no rule for published
 // messages, so B1 is a name of its own.
 
-import { isOfSameShard, knows } from '../tables.ts';
+import { isOfSameShard, knows, openLinks } from '../tables.ts';
 import { numberOf } from '../workloads.ts';
 import type { Connection, SimNode } from '../world/contract.ts';
 import type { Invariant, Verdict } from './invariant.ts';
@@ -79,9 +79,7 @@ export const publishArrivesOnce: Invariant = {
         return unlessRenamed(`got a message that node ${by.index} published to its shard`);
       },
       atRest() {
-        standing ??= world.network
-          .connections()
-          .filter(({ isOpen, isBroken, channel }) => isOpen && !isBroken && channel === 'bus');
+        standing ??= openLinks(world).filter(({ isBroken }) => !isBroken);
         return firstFault(messages.values(), ({ by, sharded, reached, expected }) => {
           const missing = expected.filter((one) => world.nodes.includes(one) && !reached.has(one));
           if (missing.length === 0) return null;

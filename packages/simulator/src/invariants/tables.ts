@@ -2,10 +2,12 @@
 
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import { NO_NODE, StatusBit, type Topology } from '@slotmesh/topology';
-import { countUp, getOrAdd } from '../collections.ts';
+import { getOrAdd } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
+import { openLinks } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
 import type { Invariant, Verdict } from './invariant.ts';
+import { firstFault } from './invariant.ts';
 
 /** The limits of the gossip package. */
 const KNOWN_NODES_MAX = 16_384;
@@ -87,17 +89,12 @@ export const TABLE_RULES: readonly Invariant[] = [
           return bans <= BANS_PER_MESSAGE_MAX ? null : `passes on ${bans} bans in one message`;
         },
         atRest() {
-          const opened = new Map<SimNode, number>();
-          for (const { from, isOpen, channel } of world.network.connections()) {
-            if (isOpen && channel === 'bus') countUp(opened, from);
-          }
-          for (const node of world.nodes) {
-            const count = opened.get(node) ?? 0;
+          const links = openLinks(world);
+          return firstFault(world.nodes, (node) => {
+            const count = links.filter(({ from }) => from === node).length;
             const others = node.topology.size - 1;
-            if (count > others)
-              return `node ${node.index} opened ${count} links to ${others} nodes`;
-          }
-          return null;
+            return count > others && `node ${node.index} opened ${count} links to ${others} nodes`;
+          });
         },
       };
     },

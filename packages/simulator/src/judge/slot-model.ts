@@ -4,8 +4,7 @@
 // command all keys of the executing node must be as its shard had them at the node's replication offset, and the model goes back to that
 // state. So replies are checked also while a replaced primary and its successor both answer, or while two shards each have some of the keys.
 
-import type { ExemptionName } from '../history/exemptions.ts';
-import type { Tally } from '../history/tally.ts';
+import type { ExemptionName, Tally } from '../history/exemptions.ts';
 import type { SlotKeys } from '../workload/slot-keys.ts';
 import type { Position, SimNode } from '../world/contract.ts';
 import { databaseOf } from '../world/keys.ts';

@@ -8,7 +8,7 @@
 import { NO_LINK, NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/topology';
 import type { Verdict } from '../invariants/invariant.ts';
 import { firstFault } from '../invariants/invariant.ts';
-import { idAt, isPrimary, isSamePlace, ownSlots } from '../tables.ts';
+import { idAt, isPrimary, isSamePlace, openLinks, ownSlots } from '../tables.ts';
 import type { Connection, SimNode, World } from '../world/contract.ts';
 
 type Parts = Pick<World, 'nodes' | 'network'>;
@@ -30,7 +30,7 @@ export function disagreement({ nodes, network }: Parts): Verdict {
     firstFault(nodes, inQ1) ??
     epochCollision(nodes) ??
     votesInUse(nodes) ??
-    linkFault(nodes, network.connections()) ??
+    linkFault(nodes, openLinks({ network })) ??
     openSlot(nodes)
   );
 }
@@ -119,15 +119,14 @@ function epochCollision(nodes: readonly SimNode[]): Verdict {
 /** Q3: a primary that was voted against, and not replaced, has to take a new config epoch. */
 function votesInUse(nodes: readonly SimNode[]): Verdict {
   const voters = nodes.filter(hasLease);
-  for (const node of voters) {
-    for (const { topology, index } of voters) {
+  return firstFault(voters, (node) => {
+    const voter = voters.find(({ topology }) => {
       const row = topology.find(node.id);
-      if (row === topology.self || topology.configEpochOf(row) >= topology.votedEpoch(row))
-        continue;
-      return `Q3: node ${index} has voted against node ${node.index}, which has not got over it`;
-    }
-  }
-  return null;
+      return row !== topology.self && topology.configEpochOf(row) < topology.votedEpoch(row);
+    });
+    if (voter === undefined) return null;
+    return `Q3: node ${voter.index} has voted against node ${node.index}, which has not got over it`;
+  });
 }
 
 /** Q7. A replica learns from its stream that a slot is closed, so it is checked when it has one. Q5 demands that. */
@@ -142,8 +141,7 @@ function openSlot(nodes: readonly SimNode[]): Verdict {
 /** Q4: at most one link from one node to another, and exactly one between voters with a lease. */
 function linkFault(nodes: readonly SimNode[], connections: readonly Connection[]): Verdict {
   const opened = new Map<SimNode, Set<SimNode>>(nodes.map((node) => [node, new Set()]));
-  for (const { from, to, isOpen, channel } of connections) {
-    if (!isOpen || channel !== 'bus') continue;
+  for (const { from, to } of connections) {
     const those = opened.get(from);
     if (those?.has(to)) return `Q4: node ${from.index} has two links to node ${to.index}`;
     those?.add(to);

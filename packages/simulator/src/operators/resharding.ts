@@ -1,5 +1,6 @@
 // Slots that move key by key, with the commands of redis-cli --cluster reshard, and what --cluster fix does with slots that are still open.
 
+import type { SlotSet } from '@slotmesh/crc16-slots';
 import { type Reply, ReplyError } from '@slotmesh/resp';
 import type { RecordedWorld } from '../history/history.ts';
 import type { Verdict } from '../invariants/invariant.ts';
@@ -105,6 +106,11 @@ function* ask(
 
 export function setSlot(slot: number, ...state: readonly string[]): Words {
   return ['CLUSTER', 'SETSLOT', `${slot}`, ...state];
+}
+
+export function migrateSlots(slots: SlotSet, target: SimNode): Words {
+  const ranges = slots.ranges().flatMap(({ start, end }) => [`${start}`, `${end}`]);
+  return ['CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', ...ranges, 'NODE', target.id];
 }
 
 /** Sends MIGRATE for keys of one database. Unless it succeeds, keys may be at both nodes afterwards, with equal values. */

@@ -4,7 +4,7 @@ import { NO_NODE, type NodeIndex, StatusBit, type Topology } from '@slotmesh/top
 import { firstFault } from '../invariants/invariant.ts';
 import { isSamePlace } from '../tables.ts';
 import type { SimNode } from '../world/contract.ts';
-import { either, type Kind, meanings, oneOf, phrase } from './grammar.ts';
+import { either, type Kind, oneOf, phrase } from './grammar.ts';
 import { NODE, NODES, type NodeSet, NUMBER, PLACE, SLOTS } from './kinds.ts';
 import { nameOf } from './names.ts';
 import type { Stage } from './stage.ts';
@@ -35,6 +35,11 @@ function eachAbout(
       return other !== node && see(topology, topology.find(other.id), nameOf(other.index));
     });
   });
+}
+
+/** Every node must have a value. `says` precedes the one that it has instead. */
+function eachHas<T>(wanted: T, says: string, read: (node: SimNode) => T): Test {
+  return each((node) => (read(node) === wanted ? null : `${says} ${read(node)}`));
 }
 
 const HEALTH = oneOf('ok', 'pfail', 'fail', 'handshake', 'noaddr', 'primary', 'replica');
@@ -87,16 +92,13 @@ export const CONDITIONS: readonly Kind<Test>[] = [
   }),
 
   phrase(['are/is', oneOf('ok', 'fail')], (state) => {
-    return each(({ topology: { clusterState } }) => {
-      return clusterState === state ? null : `is ${clusterState}`;
-    });
+    return eachHas(state, 'is', ({ topology }) => topology.clusterState);
   }),
 
-  phrase(['are/is', meanings({ open: true, closed: false })], (isOpen) => {
-    return each(({ core, clockMs }) => {
-      const mayWrite = core.mayWrite(clockMs);
-      return mayWrite === isOpen ? null : `is ${mayWrite ? 'open' : 'closed'}`;
-    });
+  phrase(['are/is', oneOf('open', 'closed')], (state) => {
+    return eachHas(state, 'is', ({ core, clockMs }) =>
+      core.mayWrite(clockMs) ? 'open' : 'closed',
+    );
   }),
 
   phrase(['are/is', 'up'], () => each(() => null)),
@@ -107,16 +109,11 @@ export const CONDITIONS: readonly Kind<Test>[] = [
   }),
 
   phrase(['have/has', 'epoch', NUMBER], (epoch) => {
-    return each(({ topology: { currentEpoch } }) => {
-      return currentEpoch === epoch ? null : `has epoch ${currentEpoch}`;
-    });
+    return eachHas(epoch, 'has epoch', ({ topology }) => topology.currentEpoch);
   }),
 
   phrase(['have/has', 'config', 'epoch', NUMBER], (epoch) => {
-    return each(({ topology }) => {
-      const own = topology.configEpochOf(topology.self);
-      return own === epoch ? null : `has config epoch ${own}`;
-    });
+    return eachHas(epoch, 'has config epoch', ({ topology: own }) => own.configEpochOf(own.self));
   }),
 
   phrase(['have/has', 'no', 'keys'], () => {

@@ -8,8 +8,8 @@ import type { SimulationOptions } from '../options.ts';
 import { type Dice, stream } from '../random.ts';
 import { EntryPool, OBJECT_CODEC, WIRE_CODEC } from './bus-codec.ts';
 import type { Observer, Place, SimNode, Tell } from './contract.ts';
+import { firstSecrets } from './directives.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
-import { firstSecrets } from './secrets.ts';
 import { SimulatedNode } from './simulated-node.ts';
 
 /** What a world is made of. */

@@ -12,7 +12,7 @@ import { DiskFolders } from '../disk/disk-folders.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
 import type { VirtualDisk } from '../disk/virtual-disk.ts';
 import { NODES_FILE, type SimNode } from './contract.ts';
-import { SECRET_FILE } from './secrets.ts';
+import { SECRET_FILE } from './directives.ts';
 
 /** Unix time is right when it starts, except for the offset of the machine's clock. From then on it goes at the clock's own rate. */
 export class NodeProcess extends VirtualProcess {

@@ -27,13 +27,12 @@ import {
   type SimNode,
   type Words,
 } from './contract.ts';
-import { CONFIG_FILE, clusterDirectives, configOf } from './directives.ts';
+import { CONFIG_FILE, clusterDirectives, configOf, SECRET_FILE, secretOf } from './directives.ts';
 import { KeyView } from './keys.ts';
 import { NodeClients } from './node-clients.ts';
 import { DATA_FILE, NodeFiles, NodeProcess, sliceTime } from './node-host.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
 import { watchNode } from './node-watcher.ts';
-import { SECRET_FILE, secretOf } from './secrets.ts';
 
 /** Lines that a server logs when it has caught an exception. */
 const CAUGHT = /^(Error while|BUG:)/;

@@ -1,7 +1,7 @@
 // Which states of a node the model accepts after a fault that may lose writes. A second plain server stands for the node.
 
 import { beforeEach, expect, test } from 'vitest';
-import { Tally } from '../../src/history/tally.ts';
+import { Tally } from '../../src/history/exemptions.ts';
 import { PlainServer } from '../../src/judge/plain-server.ts';
 import { SlotModel } from '../../src/judge/slot-model.ts';
 import { SlotKeys } from '../../src/workload/slot-keys.ts';

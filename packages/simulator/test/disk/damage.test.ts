@@ -1,7 +1,7 @@
 // What happens to a nodes.conf behind its node's back: the node refuses the file.
 
 import { expect, it } from 'vitest';
-import { flipBit, resized } from '../../src/disk/sector-file.ts';
+import { flipBit } from '../../src/disk/sector-file.ts';
 import { bytesOf, CONF, confText, type Verdict, verdict } from './support/conf.ts';
 
 const TEXT = confText(2, 7);
@@ -17,5 +17,5 @@ it('a damaged nodes.conf is refused, whichever bit turns over and wherever the f
   expect(verdictsOf(BYTES.length * 8, (bit) => flipBit(BYTES, bit))).toEqual(refused);
   const cut = (length: number): Uint8Array => BYTES.slice(0, length);
   expect(verdictsOf(BYTES.length, cut)).toEqual(refused);
-  expect(verdictsOf(BYTES.length, (left) => resized(cut(left), BYTES.length))).toEqual(refused);
+  expect(verdictsOf(BYTES.length, (left) => BYTES.slice().fill(0, left))).toEqual(refused);
 });

@@ -2,6 +2,7 @@
 
 import { BusDecodeError, BusDecoder, encodeBusMessage } from '@slotmesh/cluster-bus';
 import { InvariantError } from '../../invariants/invariant.ts';
+import { openLinks } from '../../tables.ts';
 import type { Connection, Side } from '../../world/contract.ts';
 import { FORGED_FIELDS, FORGED_KINDS, forgeMessage, PATCH } from '../forge.ts';
 import { after, oneOf, optional, phrase, ScriptError, settings, several } from '../grammar.ts';
@@ -21,10 +22,9 @@ const FIELDS = settings('FIELD', FORGED_FIELDS);
 /** The connection that one of two nodes opened, by default the sender, and the side of the receiver. */
 function connectionOf(stage: Stage, { from, to }: Way, via: number | null): [Connection, Side] {
   const [opener, other] = (via ?? from) === from ? [from, to] : [to, from];
-  const connection = stage.world.network.connections().find((one) => {
-    const isBetween = one.from.index === opener && one.to.index === other;
-    return one.channel === 'bus' && one.isOpen && isBetween;
-  });
+  const connection = openLinks(stage.world).find(
+    (one) => one.from.index === opener && one.to.index === other,
+  );
   if (connection !== undefined) return [connection, opener === from ? 'to' : 'from'];
   const way = `from ${nameOf(opener)} to ${nameOf(other)}`;
   throw new ScriptError('NOT_POSSIBLE', `there is no connection ${way}`);

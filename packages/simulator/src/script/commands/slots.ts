@@ -2,7 +2,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type Reply, ReplyError } from '@slotmesh/resp';
-import { migrate, setSlot } from '../../operators/resharding.ts';
+import { migrate, migrateSlots, setSlot } from '../../operators/resharding.ts';
 import { either, flag, oneOf, phrase, several } from '../grammar.ts';
 import { NODE, SLOTS, text } from '../kinds.ts';
 import { nameOf } from '../names.ts';
@@ -55,10 +55,7 @@ export const SLOT_COMMANDS: Commands = {
   }),
 
   migrateslots: command([NODE, SLOTS, NODE], (stage, who, slots, whom) => {
-    const ranges = SlotSet.from(slots).ranges();
-    const words = ranges.flatMap(({ start, end }) => [`${start}`, `${end}`]);
-    const target = ['NODE', stage.node(whom).id];
-    const command = ['CLUSTER', 'MIGRATESLOTS', 'SLOTSRANGE', ...words, ...target];
+    const command = migrateSlots(SlotSet.from(slots), stage.node(whom));
     return order(stage, who, (take) => stage.live(who).send([command], take));
   }),
 };
