@@ -204,8 +204,8 @@ const ROWS: readonly Row[] = [
     breaks: 'The source of a migration deletes keys that the target has not synced.',
     edit: {
       file: `${AOF}/write-path.ts`,
-      find: 'if (!this.#isPromised || position <= this.syncedPosition) return false;',
-      replace: 'return false;',
+      find: 'if (awaitsSync && this.#isPromised && position > this.syncedPosition) {',
+      replace: 'if (false) {',
     },
     options: runs(4, 'everysec', 'migrate-slots'),
     foundBy: ['P10', 'P5'],
