@@ -24,7 +24,7 @@ export class CommandProcessor extends Processor {
 
   constructor(ports: Ports, watcher?: CommandWatcher);
   /** @internal */
-  constructor(ports: Ports, watcher: CommandWatcher | undefined, commands: ServedCommands);
+  constructor(ports: Ports, watcher: CommandWatcher | undefined, commands?: ServedCommands);
   constructor(
     ports: Ports,
     watcher?: CommandWatcher,

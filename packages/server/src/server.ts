@@ -200,7 +200,7 @@ export class Server implements ServerParts {
       upkeep: this.#upkeep,
       rates: this.#rates,
     });
-    this.processor = new CommandProcessor(this.#ports, instruments.commands);
+    this.processor = new CommandProcessor(this.#ports, instruments.commands, instruments.served);
     this.replication.attach(this.processor);
     this.#shutdown = new Shutdown({
       ...runtime,

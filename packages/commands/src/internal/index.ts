@@ -6,6 +6,7 @@ export { DatasetCheck } from '../dataset/check.ts';
 export { DatasetCommands } from '../dataset/dataset-commands.ts';
 export { DatasetLoader } from '../dataset/loader.ts';
 export { DatasetWriter } from '../dataset/writer.ts';
+export type { ServedCommands } from '../engine/processor.ts';
 export type { ClusterPort } from '../ports/cluster-port.ts';
 export type { PersistenceFacts, PersistencePort } from '../ports/persistence-port.ts';
 export type { AuthPort, ClockPort, Ports, ServerFacts, ServerPort } from '../ports/ports.ts';

@@ -13,6 +13,7 @@ import type {
   RouteRequest,
 } from '@slotmesh/cluster-core';
 import type { CommandWatcher } from '@slotmesh/commands';
+import type { ServedCommands } from '@slotmesh/commands/internal';
 import type { ReplicationNotice } from '@slotmesh/replication';
 import type { LinkId } from '@slotmesh/topology';
 import type { HostTime } from './host.ts';
@@ -65,6 +66,8 @@ export interface Instruments {
   readonly cluster?: ClusterWatcher;
   readonly data?: DataWatcher;
   readonly commands?: CommandWatcher;
+  /** In place of the usual commands and data types. @internal */
+  readonly served?: ServedCommands;
   /**
    * The clock by which replicas get snapshots. Work takes no virtual time: by the clock of the host a snapshot would be complete before the
    * next command comes.
