@@ -564,6 +564,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/rdb':
+        specifier: workspace:^
+        version: link:../rdb
       '@slotmesh/topology':
         specifier: workspace:^
         version: link:../topology

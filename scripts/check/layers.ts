@@ -35,7 +35,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
   ['migration', pure('crc16-slots', 'resp', 'rdb')],
   ['cluster-bus', { ...pure('crc16-slots'), impureFolder: 'async' }],
   ['topology', pure('crc16-slots')],
-  ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file')],
+  ['nodes-conf', pure('topology', 'crc16-slots', 'conf-file', 'rdb')],
   ['gossip', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],
   ['failover', pure('machine', 'topology', 'cluster-bus', 'crc16-slots')],
   ['durability', pure('machine', 'crc16-slots')],

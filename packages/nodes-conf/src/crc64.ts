@@ -1,42 +1,12 @@
-// CRC64 as Redis uses it for RDB files and DUMP payloads (David Jones: polynomial ad93d23594c935a9, bits reflected both
-// ways, starting from 0, nothing added at the end), here over the content of nodes.conf. Two 32-bit halves instead of
-// one BigInt: the file is written on every change of the cluster.
+// The checksum of nodes.conf, which is that of RDB files, and the search for a flipped bit.
 
-/** The polynomial with its bits reversed: 95ac9329 ac4bc9b5. */
-const POLYNOMIAL_HIGH = 0x95ac9329;
-const POLYNOMIAL_LOW = 0xac4bc9b5;
-
-const tableHigh = new Int32Array(256);
-const tableLow = new Int32Array(256);
-function fillTables(): void {
-  for (let byte = 0; byte < 256; byte++) {
-    let high = 0;
-    let low = byte;
-    for (let bit = 0; bit < 8; bit++) {
-      const isOdd = (low & 1) !== 0;
-      low = (low >>> 1) | (high << 31);
-      high >>>= 1;
-      if (isOdd) {
-        high ^= POLYNOMIAL_HIGH;
-        low ^= POLYNOMIAL_LOW;
-      }
-    }
-    tableHigh[byte] = high;
-    tableLow[byte] = low;
-  }
-}
-fillTables();
+import { Crc64, POLYNOMIAL_HIGH, POLYNOMIAL_LOW } from '@slotmesh/rdb/internal';
 
 /** The checksum of the bytes as 16 lower-case hexadecimal digits, most significant first. */
 export function crc64(bytes: Uint8Array): string {
-  let high = 0;
-  let low = 0;
-  for (let i = 0; i < bytes.length; i++) {
-    const index = (low ^ bytes[i]) & 0xff;
-    low = ((low >>> 8) | (high << 24)) ^ tableLow[index];
-    high = (high >>> 8) ^ tableHigh[index];
-  }
-  return hex32(high) + hex32(low);
+  const sum = new Crc64();
+  sum.update(bytes);
+  return hex32(sum.high) + hex32(sum.low);
 }
 
 /**
@@ -47,8 +17,8 @@ export function findFlippedBit(length: number, actual: string, expected: string)
   const half = (digits: string, at: number) => Number.parseInt(digits.slice(at, at + 8), 16);
   const wantedHigh = half(actual, 0) ^ half(expected, 0);
   const wantedLow = half(actual, 8) ^ half(expected, 8);
-  let high = POLYNOMIAL_HIGH | 0;
-  let low = POLYNOMIAL_LOW | 0;
+  let high = POLYNOMIAL_HIGH;
+  let low = POLYNOMIAL_LOW;
   for (let bit = length * 8 - 1; bit >= 0; bit--) {
     if (high === wantedHigh && low === wantedLow) return bit;
     const mask = -(low & 1);

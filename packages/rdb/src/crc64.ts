@@ -7,9 +7,10 @@
 
 import { checkBytes } from './argument-types.ts';
 
-/** The polynomial ad93d23594c935a9 with its bits reversed. */
-const POLYNOMIAL_HIGH = 0x95ac9329 | 0;
-const POLYNOMIAL_LOW = 0xac4bc9b5 | 0;
+/** The upper half of the polynomial ad93d23594c935a9 with its bits reversed. */
+export const POLYNOMIAL_HIGH: number = 0x95ac9329 | 0;
+/** The lower half. */
+export const POLYNOMIAL_LOW: number = 0xac4bc9b5 | 0;
 /** Bytes per step. */
 const STRIDE = 8;
 
