@@ -47,6 +47,8 @@ await launch(async () => {
       plugin: [join(root, 'scripts', 'lib', 'typedoc-names.mjs')],
       logLevel: 'Warn',
       treatWarningsAsErrors: true,
+      // `Member` inherits a comment of Node.js with this link.
+      externalSymbolLinkMappings: { '@types/node': { 'EventEmitter.defaultMaxListeners': '#' } },
     }),
   );
   const { code } = await run(process.execPath, [typedoc, '--options', config], { env });

@@ -18,7 +18,7 @@ const SECOND = new KeptView();
 const THIRD = new KeptView();
 let misses = 0;
 
-/** A view of the same memory, to read and write unaligned words. The buffer is not freed before others follow, or {@link forgetViews}. */
+/** A view of the same memory, to read and write unaligned words. The buffer is not freed before others follow, or `forgetViews`. */
 export function viewOf(bytes: Uint8Array): DataView {
   const kept = bytes === FIRST.bytes ? FIRST : bytes === SECOND.bytes ? SECOND : otherView(bytes);
   kept.usedAt = misses;

@@ -11,7 +11,7 @@ interface Family {
   readonly samples: Map<string, number>;
 }
 
-/** Adds samples with the same name and labels. Of some metrics the largest sample counts: see {@link LARGEST_COUNTS}. */
+/** Adds samples with the same name and labels. Of some metrics the largest sample counts: see `LARGEST_COUNTS`. */
 export function addMetrics(texts: readonly string[]): string {
   const families = new Map<string, Family>();
   for (const text of texts) {
