@@ -354,8 +354,8 @@ export const ELECTIONS: readonly Mutant[] = [
     edits: [
       {
         file: 'failover/src/failover.ts',
-        find: 'topology.succession = { predecessor, sinceMs: nowMs };',
-        replace: '',
+        find: 'true); topology.succession = { predecessor, sinceMs: nowMs };',
+        replace: 'true);',
       },
     ],
     script: 'two-majorities',
