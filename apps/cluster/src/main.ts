@@ -93,7 +93,9 @@ async function check(
     output.note('Users were not compared, because a node refuses ACL LIST.');
   }
   if (!options.isJson && nodes.some(({ report }) => report?.libraries === null)) {
-    output.note('Function libraries were not compared, because a node refuses FUNCTION LIST.');
+    output.note(
+      'Function libraries were not compared, because a node refuses or holds FUNCTION LIST.',
+    );
   }
   return { ok: DONE, warning: WARNING, failure: FAILED }[health.status];
 }

@@ -84,7 +84,6 @@ const REPORT = [
   // Other servers ignore the second section.
   ['INFO', 'default', 'slotmesh'],
   ['CLUSTER', 'INFO'],
-  LIST_LIBRARIES,
   ['ACL', 'LIST'],
   ['CONFIG', 'GET', 'cluster-databases', ...SETTINGS],
   ['CLIENT', 'INFO'],
@@ -97,6 +96,10 @@ export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
   const replies = yield* cluster.exchange(
     views.map(({ self }) => ({ node: self, commands: REPORT })),
   );
+  // A node whose disk or replicas stall holds this reply back, and all others of the same batch.
+  const libraries = yield* cluster.exchange(
+    views.map(({ self }) => ({ node: self, commands: [LIST_LIBRARIES] })),
+  );
   const silences = new Map(cluster.silences);
   const reports = new Map<string, NodeReport>();
   const ips = new Map<string, string>();
@@ -104,7 +107,8 @@ export function* survey(cluster: ClusterAccess): ClusterTask<SurveyedNode[]> {
     const own = replies.slice(i * REPORT.length, (i + 1) * REPORT.length);
     ips.set(view.self, ipOf(cluster.addressOf(view.self), ownEntryOf(view).port, own));
     const error = errorOf(own[0], cluster.nameOf(view.self), REPORT[0]);
-    if (error === null) reports.set(view.self, reportOf(cluster.addressOf(view.self), view, own));
+    if (error === null)
+      reports.set(view.self, reportOf(cluster.addressOf(view.self), view, [libraries[i], ...own]));
     else if (error.isPassing) silences.set(view.self, 'it does not answer INFO');
     else throw error;
   }
@@ -180,7 +184,7 @@ function requireNode(address: NodeAddress, info: Info): void {
 function reportOf(
   address: NodeAddress,
   view: ClusterView,
-  [info, clusterInfo, libraries, users, config]: readonly ClusterReply[],
+  [libraries, info, clusterInfo, users, config]: readonly ClusterReply[],
 ): NodeReport {
   const fields = infoOf(info, clusterInfo);
   requireNode(address, fields);
@@ -204,7 +208,7 @@ function usersOf(reply: ClusterReply): ReadonlyMap<string, string> | null {
   return new Map(lines.map(([, name, ...rules]) => [name, rules.join(' ')]));
 }
 
-const INSPECTION = [['CLUSTER', 'NODES'], ...REPORT];
+const INSPECTION = [['CLUSTER', 'NODES'], LIST_LIBRARIES, ...REPORT];
 
 /**
  * The nodes at these addresses, which need not be part of the cluster.
@@ -220,7 +224,7 @@ export function* inspect(
   return addresses.map((address, i) => {
     const own = replies.slice(i * INSPECTION.length, (i + 1) * INSPECTION.length);
     const name = addressText(address);
-    const error = errorOf(own[0], name, INSPECTION[0]) ?? errorOf(own[1], name, INSPECTION[1]);
+    const error = errorOf(own[0], name, INSPECTION[0]) ?? errorOf(own[2], name, INSPECTION[2]);
     if (error !== null) throw error;
     const view = clusterViewOf(textOf(own[0]));
     const { id, hostname = null, port, primary, slots } = ownEntryOf(view);

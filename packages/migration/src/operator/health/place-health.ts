@@ -69,7 +69,10 @@ function riskOf(lost: readonly LiveNode[], live: readonly LiveNode[]): Risk | nu
   if (gone.length * 2 < owners.length) return null;
   if (owners.length >= PRIMARIES_FOR_ELECTIONS) {
     const reason = `all shards down: it has ${gone.length} of ${owners.length} primaries`;
-    return { reason, advice: about(ADVICE.spreadPrimaries, gone[0].name) };
+    // A failover to a host that has a primary already would only move the risk.
+    const isVacant = ({ host }: LiveNode): boolean => owners.every((one) => one.host !== host);
+    const movable = gone.find((primary) => replicasOf(left, primary).some(isVacant)) ?? gone[0];
+    return { reason, advice: about(ADVICE.spreadPrimaries, movable.name) };
   }
   if (owners.every(isDurable)) return null;
   return {

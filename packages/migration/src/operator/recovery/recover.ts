@@ -4,7 +4,8 @@
 import type { Run } from '../../coordinator/run.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
 import { awaitAgreement, isServing } from '../admin/agreement.ts';
-import { durableStateOf } from '../admin/durable-state.ts';
+import { stallsOf } from '../admin/durable.ts';
+import { durableStateOf, recordOf } from '../admin/durable-state.ts';
 import { refuse } from '../admin/errors.ts';
 import { findNode, listOf, type NodeName } from '../admin/node-names.ts';
 import type { Operation, Stages, Step } from '../admin/steps.ts';
@@ -55,10 +56,14 @@ export function* recover(
       steps.flatMap(({ promotion }) => promotion),
       ...(loss === null ? [] : lossStages(run, loss.slots, now)),
       steps.flatMap(({ service }) => service).slice(0, 1),
+      isOnlyKept ? [] : awaitCommands(now),
       awaitAgreement(now, isOnlyKept ? [] : owners),
     ];
   };
-  const isUp = isIdle && (isOnlyKept || ownersOf(nodes).filter(isLive).every(isServing));
+  const isUp =
+    isIdle &&
+    (isOnlyKept ||
+      (ownersOf(nodes).filter(isLive).every(isServing) && awaitCommands(nodes).length === 0));
   return {
     preamble: [...rescues.flatMap(({ lines }) => lines), ...(loss === null ? [] : lossLines(loss))],
     stages: isUp ? [] : missingSteps(nodes),
@@ -81,11 +86,22 @@ function awaitFailure(silent: readonly SurveyedNode[], all: readonly SurveyedNod
 }
 
 /** A new primary does not help a shard that lacks replicas or a working disk. */
+function needsRepair(node: SurveyedNode): boolean {
+  const cause = recordOf(node)?.cause;
+  return cause === 'min-replicas' || cause === 'disk';
+}
+
+/** A leader refuses commands until its members have confirmed its stream. */
+function awaitCommands(nodes: readonly SurveyedNode[]): Step[] {
+  const down = ownersOf(nodes).find((node) => recordOf(node)?.isDown && !needsRepair(node));
+  if (down === undefined) return [];
+  return [{ kind: 'wait', text: 'Wait until the shards serve', detail: stallsOf(nodes, down) }];
+}
+
 function requireNoStall(nodes: readonly SurveyedNode[]): void {
-  for (const { name, report } of ownersOf(nodes).filter(isLive)) {
+  for (const { name, report } of ownersOf(nodes).filter(isLive).filter(needsRepair)) {
     const state = durableStateOf(report.info, nodes);
-    const cause = report.info.get('durable_stall');
-    if (!state?.isDown || (cause !== 'min-replicas' && cause !== 'disk')) continue;
+    if (!state?.isDown) continue;
     refuse(`${name} has its data, and refuses commands. ${state.stall}. 'check' says what to do`);
   }
 }
