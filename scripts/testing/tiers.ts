@@ -39,7 +39,7 @@ const LONG = [
   // Whole clusters through minutes of virtual time
   'packages/server/test/migration/{cuts-and-pauses,databases,ends}.test.ts',
   'packages/server/test/durable/leaders.test.ts',
-  'packages/migration/test/admin/{backup,durable,membership}.test.ts',
+  'packages/migration/test/admin/{advice,backup,durable,membership,recover}.test.ts',
   'packages/observer/test/watch.test.ts',
   'packages/proxy-core/test/other-cluster.test.ts',
   'scripts/test/handbook.test.ts',

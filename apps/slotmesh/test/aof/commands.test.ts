@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { planRestore, type RestorePlan } from '@slotmesh/aof';
+import { parseManifest, planRestore, type RestorePlan } from '@slotmesh/aof';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { commandsOf, resp, SealedFile } from '../../../../packages/aof/test/support/files.ts';
 import { type TemporaryDirectory, temporaryDirectory } from '../../../../scripts/testing/ports.ts';
@@ -70,6 +70,15 @@ async function aof(line: string): Promise<{ code: unknown; text: string }> {
 const failure = (code: number, words: string) => ({ code, text: expect.stringContaining(words) });
 const keysIn = (path: string): string[] =>
   commandsOf(readFileSync(at(path), 'latin1')).map(([, key]) => key);
+
+test.each([
+  [` --until ${TIME_MS + 1500}`, true],
+  ['', false],
+])('aof restore%s marks the folder as a rollback: %s', async (limit, isRollback) => {
+  await aof(`restore old --to new${limit}`);
+  const manifest = parseManifest(readFileSync(at(MANIFEST.replace('old', 'new'))));
+  expect(manifest.isRollback ?? false).toBe(isRollback);
+});
 
 describe('aof check', () => {
   test('reports a sound folder', async () => {

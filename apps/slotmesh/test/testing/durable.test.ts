@@ -24,6 +24,16 @@ it('keeps a write whose primary is cut off right after its reply', async () => {
   ]);
 });
 
+it.each([
+  [1, 2],
+  [2, 1],
+])('fails over with %i primaries and %i replicas of each', async (primaries, replicas) => {
+  cluster = await startCluster({ durable: true, primaries, replicas, data: { b: 'kept' } });
+  cluster.nodeOf('b').kill();
+  await cluster.healed();
+  expect(await cluster.nodeOf('b').call('GET', 'b')).toBe('kept');
+});
+
 it('says why a shard whose nodes were all killed stays down', async () => {
   cluster = await startCluster({
     durable: true,

@@ -1,4 +1,5 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
+import { ReplyError } from '@slotmesh/resp';
 import { expect, it } from 'vitest';
 import type { AdminCommand } from '../../src/index.ts';
 import { Site } from './site.ts';
@@ -40,6 +41,40 @@ it('switches no shard if one of them cannot keep the promise', () => {
   expect(() => site.operate(ON)).toThrow('10.0.0.6:6379 does not answer');
   expect(modeOf(site, 0)).toBe('off');
   expect(() => Site.formed(1, 1).operate(ON)).toThrow('durable writes need 3 nodes');
+});
+
+it('switches no shard if a node runs a release without the mode', () => {
+  const site = Site.formed(3, 1);
+  site.answer = ({ address, command }) =>
+    address.host === site.address(5).host && command[1] === 'DURABLE'
+      ? new ReplyError("ERR unknown subcommand 'DURABLE'. Try CLUSTER HELP.")
+      : undefined;
+  expect(() => site.operate(ON)).toThrow('10.0.0.6:6379 runs an older slotmesh');
+  expect(modeOf(site, 0)).toBe('off');
+});
+
+it('does not advise --force for a replica that cannot take over', () => {
+  const site = Site.durable(3, 1);
+  site.kill(4);
+  site.fill(5);
+  site.kill(1);
+  site.start(4);
+  site.servers.advance(2000);
+  expect(
+    site
+      .findings()
+      .map(({ advice }) => advice)
+      .join(),
+  ).not.toContain('--force');
+  for (const mode of ['safe', 'force'] as const) {
+    const promote: AdminCommand = {
+      name: 'failover',
+      node: site.name(4),
+      becomes: 'primary',
+      mode,
+    };
+    expect(() => site.operate(promote)).toThrow("so it cannot take over. Run 'recover'");
+  }
 });
 
 it('moves slots, removes a shard, and fills an empty one', () => {

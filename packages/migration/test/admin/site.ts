@@ -1,6 +1,6 @@
 // Real servers in memory, and an operator who runs tasks on them in virtual time.
 
-import { MemoryClient, MemoryCluster, MemoryServers } from '@slotmesh/memory-host';
+import { MemoryClient, MemoryCluster, MemoryNode, MemoryServers } from '@slotmesh/memory-host';
 import {
   type CommandArgument,
   encodeCommands,
@@ -9,6 +9,7 @@ import {
   ReplyError,
 } from '@slotmesh/resp';
 import { expect } from 'vitest';
+import { seededRandom } from '../../../machine/src/index.ts';
 import {
   type AdminCommand,
   type AdminOptions,
@@ -35,6 +36,7 @@ const DIRECTIVES = {
 const READS =
   /^(INFO|GET|EXISTS|SELECT|COMMAND|CLIENT|CONFIG GET|FUNCTION LIST|ACL LIST|CLUSTER (NODES|INFO|MYID|DURABLE STATUS|COUNTKEYSINSLOT|GETKEYSINSLOT|SLOT-STATS|GETSLOTMIGRATIONS))\b/;
 
+export const QUICK = { 'cluster-node-timeout': '500' };
 export const LIBRARY = "#!lua name=lib\nredis.register_function('one', function() return 1 end)";
 
 /** The tool's process has ended. */
@@ -49,6 +51,11 @@ export class Site {
   /** Called before each request. */
   onRequest: (request: AdminRequest) => void = () => undefined;
 
+  /** A reply in place of the node's. */
+  answer: (call: NodeCall) => ClusterReply | undefined = () => undefined;
+
+  /** The node whose address the operator gives to the tool. */
+  seed = 0;
   /** The tool's way to a node. Null: there is none. */
   route: (address: NodeAddress) => NodeAddress | null = (address) => address;
 
@@ -63,6 +70,36 @@ export class Site {
     );
     for (const node of site.servers.nodes) node.start();
     site.servers.advance(1);
+    return site;
+  }
+
+  /** Empty nodes that share hosts: `[1, 1, 2]` puts two on the first host, and one on the second. */
+  static onHosts(hosts: readonly number[], directives: Record<string, string> = {}): Site {
+    const servers = new MemoryServers(0);
+    const { time, network } = servers;
+    for (const [i, host] of hosts.entries()) {
+      const own = { dir: '/', port: `${7000 + i}`, 'protected-mode': 'no', save: '' };
+      const node = new MemoryNode({
+        ...{ time, network, random: seededRandom(1, i + 1), unixStartMs: 1.7e12 },
+        ...{ machine: `node ${i}`, address: `10.0.0.${host}`, log: () => undefined },
+        directives: { ...DIRECTIVES, 'repl-diskless-sync-delay': '0', ...own, ...directives },
+      });
+      (servers.nodes as MemoryNode[]).push(node);
+      node.start();
+    }
+    servers.advance(1);
+    return new Site(servers);
+  }
+
+  /** Formed, with durable writes, and quick to notice a failure. */
+  static durable(
+    primaries: number,
+    replicas: number,
+    directives: Record<string, string> = {},
+  ): Site {
+    const site = Site.formed(primaries, replicas, { ...QUICK, ...directives });
+    site.operate({ name: 'durable', mode: 'on' });
+    site.servers.advance(100);
     return site;
   }
 
@@ -97,12 +134,29 @@ export class Site {
       this.servers.nodes.findIndex(({ isAnswering }) => isAnswering),
       ...args,
     );
-    const [, host] = /^-MOVED \d+ (.+):/.exec(String(reply)) ?? [];
-    if (host === undefined) return reply;
-    return this.call(
-      this.servers.nodes.findIndex(({ address }) => address === host),
-      ...args,
-    );
+    const [, target] = /^-MOVED \d+ (.+)/.exec(String(reply)) ?? [];
+    return target === undefined ? reply : this.call(this.#numberOf(target), ...args);
+  }
+
+  #numberOf(name: string): number {
+    return this.servers.nodes.findIndex(({ address, port }) => `${address}:${port}` === name);
+  }
+
+  kill(...nodes: number[]): void {
+    for (const node of nodes) this.servers.nodes[node].kill();
+  }
+
+  start(...nodes: number[]): void {
+    for (const node of nodes) this.servers.nodes[node].start();
+    this.servers.advance(1);
+  }
+
+  /** As SIGTERM does. */
+  stop(...nodes: number[]): void {
+    for (const node of nodes) {
+      this.servers.connect(node).send(['SHUTDOWN'], () => undefined);
+      this.servers.time.advanceUntil(() => !this.servers.nodes[node].isRunning, 20_000);
+    }
   }
 
   /** Writes keys all over the slots. Returns a function that expects them. */
@@ -115,7 +169,7 @@ export class Site {
 
   admin(options: Partial<AdminOptions> = {}): ClusterAdmin {
     const show = (text: string) => this.lines.push(text);
-    return new ClusterAdmin({ seeds: [this.address(0)], onNote: show, ...options });
+    return new ClusterAdmin({ seeds: [this.address(this.seed)], onNote: show, ...options });
   }
 
   /** Plans a command and carries it out. Null if there was nothing to do. */
@@ -149,10 +203,9 @@ export class Site {
   }
 
   /** For each shard, its nodes with the primary first, and the number of its slots: `0+3:5461`. */
-  shards(seed = 0): string[] {
+  shards(seed = this.seed): string[] {
     const nodes = this.run(this.admin({ seeds: [this.address(seed)] }).nodes());
-    const numberOf = ({ host }: { host: string }) =>
-      this.servers.nodes.findIndex(({ address }) => address === host);
+    const numberOf = ({ host, port }: NodeAddress) => this.#numberOf(`${host}:${port}`);
     return nodes
       .filter(({ primary }) => primary === null)
       .map((node) => {
@@ -161,8 +214,18 @@ export class Site {
       });
   }
 
-  findings(replicas = 1): Finding[] {
-    return checkHealth(this.run(this.admin().survey()), { replicas });
+  findings(replicas = 1, hosts = false): Finding[] {
+    return checkHealth(this.run(this.admin().survey()), { replicas, hosts });
+  }
+
+  /** Runs `check` until it finds nothing. */
+  expectHealthy(replicas = 1, hosts = false): void {
+    // The counts of stray keys are costly, so only the last look has them.
+    const isIll = () => checkHealth(this.run(this.admin().nodes()), { replicas, hosts }).length > 0;
+    for (let ms = 100; ms < 10_000 && isIll(); ms *= 1.5) {
+      this.servers.advance(Math.round(ms));
+    }
+    expect(this.findings(replicas, hosts)).toEqual([]);
   }
 
   run<T>(task: AdminTask<T>): T {
@@ -188,11 +251,13 @@ export class Site {
     try {
       for (const [i, { address: named, command }] of calls.entries()) {
         const address = this.route(named);
-        if (address === null) continue;
+        const answer = this.answer(calls[i]);
+        if (answer !== undefined) replies[i] = answer;
+        if (address === null || answer !== undefined) continue;
+        const key = `${address.host}:${address.port}`;
         const client =
-          clients.get(address.host) ??
-          new MemoryClient((handler) => this.servers.open(address, handler));
-        clients.set(address.host, client);
+          clients.get(key) ?? new MemoryClient((handler) => this.servers.open(address, handler));
+        clients.set(key, client);
         pending++;
         client.send(command, (reply) => {
           replies[i] = reply === undefined ? new NoReply('the connection was closed') : reply;

@@ -54,6 +54,8 @@ describe('CLUSTER DURABLE', () => {
       [P, `CLUSTER SETSLOT 20 MIGRATING ${target}`],
       [1, `CLUSTER SETSLOT 20 NODE ${target}`],
       [P, 'CLUSTER DELSLOTS 30'],
+      [1, 'CLUSTER DELSLOTS 30'],
+      [1, 'CLUSTER ADDSLOTS 30'],
       [P, 'CLUSTER FLUSHSLOTS'],
       [P, 'CLUSTER RESET'],
       [P, 'CLUSTER DURABLE ACCEPT-LOSS'],
