@@ -27,7 +27,7 @@ export interface ClusterOptions extends ServerOptions {
   readonly primaries?: number;
   /** How many replicas each of them has. Default 1. */
   readonly replicas?: number;
-  /** Whether the cluster has durable writes: no failover loses an acknowledged write. It needs three nodes. Default false. */
+  /** Whether the cluster has durable writes: no failover loses an acknowledged write. It needs three nodes; one primary and two replicas fail over too. Default false. */
   readonly durable?: boolean;
   /** Whether the cluster has a proxy, for clients that know nothing of clusters; or its settings. Default false. */
   readonly proxy?: boolean | ProxyOptions;
