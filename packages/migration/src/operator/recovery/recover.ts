@@ -55,8 +55,10 @@ export function* recover(
       steps.flatMap(({ acceptance }) => acceptance),
       steps.flatMap(({ promotion }) => promotion),
       ...(loss === null ? [] : lossStages(run, loss.slots, now)),
-      steps.flatMap(({ service }) => service).slice(0, 1),
-      isOnlyKept ? [] : awaitCommands(now),
+      [...steps.flatMap(({ service }) => service), ...(isOnlyKept ? [] : awaitCommands(now))].slice(
+        0,
+        1,
+      ),
       awaitAgreement(now, isOnlyKept ? [] : owners),
     ];
   };
