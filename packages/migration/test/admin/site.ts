@@ -220,12 +220,17 @@ export class Site {
 
   /** Runs `check` until it finds nothing. */
   expectHealthy(replicas = 1, hosts = false): void {
-    // The counts of stray keys are costly, so only the last look has them.
-    const isIll = () => checkHealth(this.run(this.admin().nodes()), { replicas, hosts }).length > 0;
-    for (let ms = 100; ms < 10_000 && isIll(); ms *= 1.5) {
+    const look = (): Finding[] => {
+      // The counts of stray keys are costly, so they come last.
+      const findings = checkHealth(this.run(this.admin().nodes()), { replicas, hosts });
+      return findings.length > 0 ? findings : this.findings(replicas, hosts);
+    };
+    let findings = look();
+    for (let ms = 100; ms < 10_000 && findings.length > 0; ms *= 1.5) {
       this.servers.advance(Math.round(ms));
+      findings = look();
     }
-    expect(this.findings(replicas, hosts)).toEqual([]);
+    expect(findings).toEqual([]);
   }
 
   run<T>(task: AdminTask<T>): T {
