@@ -449,6 +449,21 @@ describe('messages that are late or unexpected', () => {
     expect(bench.topology.isPrimary(b.node)).toBe(true);
   });
 
+  it('do not undo a promotion with durable writes that was not saved when they were written', () => {
+    const bench = new Bench();
+    const a = bench.member('a');
+    bench.member('b');
+    const slots = SlotSet.of(1, 2, 3);
+    const said = { currentEpoch: 7, slots, messageFlags: MessageFlag.durableWrites };
+    bench.message(a.out, ping('pong', 'a', { ...said, configEpoch: 7 }));
+    bench.message(a.in, ping('ping', 'a', { ...said, configEpoch: 3, replicaOf: id('b') }));
+    expect(bench.topology.isVoter(a.node)).toBe(true);
+    // Now b has replaced a.
+    const later = { ...said, currentEpoch: 8, configEpoch: 8, replicaOf: id('b') };
+    bench.message(a.in, ping('ping', 'a', later));
+    expect(bench.topology.isReplica(a.node)).toBe(true);
+  });
+
   it('take slots after a failed try, once the owner has another config epoch or is gone', () => {
     const { bench, a, b, said } = dispute();
     expect(`${bench.topology.slotsOf(a.node)}`).toBe('3');

@@ -1,7 +1,7 @@
 // Whether a node is a primary or a replica, and of which primary. The node's own word counts,
 // unless the message is older than what the node has said since on its other link.
 
-import { type BusHeader, NodeFlag } from '@slotmesh/cluster-bus';
+import { type BusHeader, MessageFlag, NodeFlag } from '@slotmesh/cluster-bus';
 import { NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { GossipContext } from '../context.ts';
 import { followInOpenSlots } from '../slots/open-slots.ts';
@@ -11,13 +11,21 @@ import { checkCycle } from './replication-cycle.ts';
  * Whether a message was written before the sender got the config epoch that this node knows.
  * A node sends on two links, and their messages may overtake each other. A node's current epoch is
  * never below its own config epoch, so a header with a smaller one is older.
+ *
+ * A promoted replica has its new current epoch at once, but calls itself a replica until it has saved
+ * its claim. With durable writes its flag shows that it is a primary already.
  */
 export function isStaleConfig(
   context: GossipContext,
   sender: NodeIndex,
   header: BusHeader,
 ): boolean {
-  return header.currentEpoch < context.topology.configEpochOf(sender);
+  const { topology } = context;
+  const knownEpoch = topology.configEpochOf(sender);
+  if (header.currentEpoch < knownEpoch) return true;
+  const isPromoted =
+    header.replicaOf !== null && (header.messageFlags & MessageFlag.durableWrites) !== 0;
+  return isPromoted && header.configEpoch < knownEpoch && topology.isVoter(sender);
 }
 
 /** Takes over flags that a node may set about itself at any time. */
