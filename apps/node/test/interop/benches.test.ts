@@ -19,6 +19,7 @@ import { run as memory } from '../../bench/memory.bench.ts';
 import { run as migration } from '../../bench/migration.bench.ts';
 import { run as pause } from '../../bench/pause.bench.ts';
 import { run as scaling } from '../../bench/scaling.bench.ts';
+import { run as shortFailover } from '../../bench/short-failover.bench.ts';
 import { run as streams } from '../../bench/streams.bench.ts';
 import { REPLICATED } from '../../bench/support/replicated.ts';
 import { run as throughput } from '../../bench/throughput.bench.ts';
@@ -58,6 +59,12 @@ describeWithNewerServers('the benchmark of a cache', () => {
 describeWithNewerServers('the benchmark of durable writes', () => {
   it('prints a row per server', async () => {
     expect((await output(durable)).match(/ \d+ +\d+\.\d\dx$/gm)).toHaveLength(4);
+  });
+}, [VALKEY_9]);
+
+describeWithNewerServers('the benchmark of the short failover', () => {
+  it('prints a row per layout and way', async () => {
+    expect((await output(shortFailover)).match(/ \d+ +\d+ +\d+\.\d{3}$/gm)).toHaveLength(5);
   });
 }, [VALKEY_9]);
 

@@ -11,6 +11,8 @@ export interface KilledPrimaryOptions {
   readonly leadMs: number;
   /** Which shard's primary. */
   readonly shard: number;
+  /** Runs once the process has ended, beside the measurement. `killedMs` is of the monotonic clock. */
+  readonly meanwhile?: (key: string, killedMs: number) => Promise<void>;
 }
 
 const SERVED_TIMEOUT_MS = 30_000;
@@ -18,7 +20,7 @@ const SERVED_TIMEOUT_MS = 30_000;
 /** Milliseconds. The killed node is started again, and the cluster is settled before and after. */
 export async function killPrimary(
   cluster: ReplicaCluster,
-  { leadMs, shard: index }: KilledPrimaryOptions,
+  { leadMs, shard: index, meanwhile }: KilledPrimaryOptions,
 ): Promise<number> {
   const shard = cluster.shards[index];
   const primary = await cluster.primaryOf(shard);
@@ -33,7 +35,7 @@ export async function killPrimary(
     const served = Promise.race(probes.map((probe) => probe.nextAcknowledged()));
     killedMs = performance.now();
     await cluster.kill(primary);
-    await cluster.untilReplaced(primary);
+    await Promise.all([cluster.untilReplaced(primary), meanwhile?.(key, killedMs)]);
     await within(SERVED_TIMEOUT_MS, served);
     servedMs = Math.min(...probes.flatMap(({ rows }) => rows.map(({ fromMs }) => fromMs)));
   } finally {
