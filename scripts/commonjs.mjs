@@ -73,7 +73,8 @@ function copyDeclarations(from, to, copied) {
   const text = readFileSync(from, 'utf8');
   mkdirSync(dirname(to), { recursive: true });
   writeFileSync(to, text.replace(/^\/\/# sourceMappingURL=.*\n?/m, ''));
-  for (const [, imported] of text.matchAll(/(?:from |import\()'(\.[^']+)\.[jt]s'/g)) {
+  // The compiler writes double quotes in the types that it has inferred.
+  for (const [, imported] of text.matchAll(/(?:from |import\()['"](\.[^'"]+)\.[jt]s['"]/g)) {
     const declarations = `${imported}.d.ts`;
     copyDeclarations(join(dirname(from), declarations), join(dirname(to), declarations), copied);
   }
