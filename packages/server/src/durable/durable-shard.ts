@@ -105,10 +105,13 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   #watchSettings(): void {
     const { config } = this.#parts.server;
-    const isInMode = this.machine.liveRecords.some(({ slots }) =>
-      slots.intersects(this.#facts.slots()),
+    // A node may have joined the shard with such a setting. It has never become a member, and starts as it ran before.
+    const self = this.#facts.self().node;
+    const isListed = this.machine.liveRecords.some(
+      ({ slots, members }) =>
+        slots.intersects(this.#facts.slots()) && members.some(({ node }) => node === self),
     );
-    const broken = isInMode ? brokenSetting(config) : null;
+    const broken = isListed ? brokenSetting(config) : null;
     if (broken !== null) throw new StartError(`This shard has durable writes, which ${broken}.`);
     for (const name of REQUIRED_SETTINGS.keys()) {
       config.onChange([name], () => {

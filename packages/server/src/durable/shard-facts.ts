@@ -5,6 +5,7 @@ import type { DurabilityFacts, Member, Place, ShardRecord } from '@slotmesh/dura
 import { type LinkId, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { DataIdentity } from './data-identity.ts';
 import type { DurableParts } from './parts.ts';
+import { brokenSetting } from './settings.ts';
 
 export class ShardFacts implements DurabilityFacts {
   /** Until the data are loaded this node is only a keeper. */
@@ -60,9 +61,9 @@ export class ShardFacts implements DurabilityFacts {
   }
 
   mayLead(): boolean {
-    const { cluster } = this.#parts;
+    const { cluster, server } = this.#parts;
     const isAlone = cluster.holdsLease ?? this.primaryWithSlots() === NO_NODE;
-    return isAlone && !cluster.core.withholdsData;
+    return isAlone && !cluster.core.withholdsData && brokenSetting(server.config) === null;
   }
 
   mayAcknowledge(): boolean {

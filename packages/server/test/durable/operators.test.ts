@@ -92,6 +92,25 @@ describe('CLUSTER DURABLE', () => {
     expect(message).toMatch(/durable writes, which need maxmemory-policy noeviction/);
   });
 
+  it('starts a replica again that has joined the shard with a harmful setting', () => {
+    const cluster = new DurableCluster({ isOn: false });
+    cluster.ask(R2, 'CONFIG SET maxmemory-policy allkeys-lru');
+    cluster.nodes[R2].configure({ 'maxmemory-policy': 'allkeys-lru' });
+    expect(cluster.ask(R2, `CLUSTER REPLICATE ${cluster.idOf(1)}`)).toBe('OK');
+    cluster.advance(5000);
+    cluster.until(() => cluster.ask(P, 'CLUSTER DURABLE ON') === 'OK');
+    cluster.until(() => cluster.status(P).mode === 'on');
+    expect(cluster.ask(R2, `CLUSTER REPLICATE ${cluster.idOf(P)}`)).toBe('OK');
+    cluster.until(() => cluster.status(R2).stall === 'setting');
+    cluster.advance(1000);
+    cluster.stop(R2);
+    cluster.start(R2);
+    cluster.until(() => cluster.nodes[R2].isAnswering);
+    expect(cluster.status(R2)).toMatchObject({ role: 'outsider', stall: 'setting' });
+    expect(cluster.ask(R2, 'CONFIG SET maxmemory-policy noeviction')).toBe('OK');
+    expect(cluster.settled(3)).toBe(P);
+  });
+
   it('lets a replica leave only while its leader has the data', () => {
     const cluster = new DurableCluster();
     const [other, former] = [cluster.idOf(1), cluster.idOf(R2)];
