@@ -29,6 +29,8 @@ import { ScriptFlag } from './script-flags.ts';
 
 /** Calls between two looks at the clock: a single one may take a millisecond. */
 const CALLS_PER_LOOK = 100;
+/** An ordinary script sees one time, as in Valkey. One that waits for a time, as it can in Redis 7.0, must not block the node for seconds. */
+const TIME_STEP_US = 100_000;
 
 const INSPECTIONS: ReadonlySet<string> = new Set(['debug', 'client|list', 'client|info']);
 
@@ -102,9 +104,10 @@ export class ScriptCalls {
     return this.#rights.hasWritten;
   }
 
-  /** What TIME answers, Unix microseconds. The value is constant until the script ends or is paused. */
+  /** What TIME answers, Unix microseconds. The value changes when the script is paused, and after {@link TIME_STEP_US}. */
   get timeUs(): number {
-    this.#timeUs ??= this.#server.ports.clock.wallUs();
+    const nowUs = this.#server.ports.clock.wallUs();
+    if (this.#timeUs === null || nowUs - this.#timeUs >= TIME_STEP_US) this.#timeUs = nowUs;
     return this.#timeUs;
   }
 

@@ -11,7 +11,10 @@ const WORK_MS = NODE_TIMEOUT_MS / 2;
 function start(): MemoryCluster {
   const cluster: MemoryCluster = new MemoryCluster({
     directives: { 'cluster-node-timeout': `${NODE_TIMEOUT_MS}` },
-    log: (node, line) => line.includes('slow work') && cluster.nodes[node].leap(WORK_MS),
+    log: (node, line) => {
+      if (line.includes('slow work')) cluster.nodes[node].leap(WORK_MS);
+      if (line.includes('quick work')) cluster.nodes[node].leap(10);
+    },
   });
   return cluster;
 }
@@ -26,6 +29,17 @@ it('serves a writer that has waited for a slow script, and keeps a blocked clien
   expect([runner.hear(1000), writer.hear(1), worker.hear(1)]).toEqual([[1], ['OK'], []]);
   expect(plain(cluster.call(0, 'RPUSH', '{b}jobs', 'job'))).toBe(1);
   expect(worker.hear(10)).toEqual([['{b}jobs', 'job']]);
+});
+
+it('lets TIME advance in a slow script, and not in a quick one', () => {
+  const script = `
+    local function ms() local time = redis.call('TIME') return time[1] * 1000 + time[2] / 1000 end
+    local start = ms()
+    redis.log(redis.LOG_WARNING, 'quick work')
+    local quick = ms() - start
+    redis.log(redis.LOG_WARNING, 'slow work')
+    return {quick, math.floor(ms() - start + 0.5)}`;
+  expect(plain(start().call(0, 'EVAL', script, '0'))).toEqual([0, WORK_MS + 10]);
 });
 
 it('refuses the writer after a stall of the same length', () => {
