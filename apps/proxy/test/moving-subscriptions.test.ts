@@ -82,7 +82,8 @@ it('begins on the new node before it ends on the old one', async () => {
   // A fake clock: the test triggers the periodic check itself.
   let check = (): void => undefined;
   const time: HostTime = {
-    ...NODE_HOST.time,
+    wallMs: () => NODE_HOST.time.wallMs(),
+    soon: (task) => NODE_HOST.time.soon(task),
     monotonicMs: () => 0,
     after(delayMs, task) {
       if (delayMs < CHECK_INTERVAL_MS) return NODE_HOST.time.after(delayMs, task);
