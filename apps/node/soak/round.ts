@@ -92,13 +92,13 @@ export async function runRound(state: SoakState, round: number): Promise<RoundRe
     if (fault === 'lose') await holdBack(cluster, victim, lagMs);
     faultMs = performance.now();
     if (fault === 'pause') cluster.pause(victim);
-    else await cluster.kill(victim);
+    else await kill(cluster, victim);
     if (fault === 'lose' && victim.seat !== null) cluster.network?.lose(victim.seat);
     cluster.network?.healAll();
     heir = await cluster.untilReplaced(victim);
     await delay(200 + afterMs);
     if (fault === 'pause') cluster.resume(victim);
-    else await cluster.restart(victim);
+    else await restart(cluster, victim);
     await cluster.untilSettled();
     await delay(TAIL_MS);
   } finally {
@@ -122,6 +122,17 @@ export async function runRound(state: SoakState, round: number): Promise<RoundRe
     unknown: load.history.count('unknown'),
     ...findings,
   };
+}
+
+/** The other nodes reach a node through the network's ports. Those must refuse too, or durable writes would wait for the node timeout. */
+async function kill(cluster: ReplicaCluster, victim: Member): Promise<void> {
+  if (victim.seat !== null) cluster.network?.refuse(victim.seat);
+  await cluster.kill(victim);
+}
+
+async function restart(cluster: ReplicaCluster, victim: Member): Promise<void> {
+  if (victim.seat !== null) await cluster.network?.listen(victim.seat);
+  await cluster.restart(victim);
 }
 
 /** What the primary sends to its replicas stays on the way. */

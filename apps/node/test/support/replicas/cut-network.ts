@@ -10,7 +10,8 @@
 // hole in it is something that no network makes. Until then the sender's buffers fill.
 
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
+import { freePort } from '../../../../../scripts/testing/ports.ts';
 import { Passage } from './passage.ts';
 
 /** Sources are 127.0.<n>.<m>, none of which anything else uses. */
@@ -49,10 +50,20 @@ export class CutNetwork {
     const servers = [false, true].map((isBus) => createServer(options, accept(isBus)));
     const place: Place = { sourceAddress, clientPort: 0, busPort: 0, servers, target: null };
     this.#places.set(sourceAddress, place);
-    const ports = await Promise.all(servers.map(listen));
-    const listening = { ...place, clientPort: ports[0], busPort: ports[1] };
-    Object.assign(place, listening);
+    Object.assign(place, { clientPort: await freePort(), busPort: await freePort() });
+    await this.listen(place);
     return place;
+  }
+
+  /** The ports of a seat refuse new connections, as those of a dead process do, until {@link listen}. */
+  refuse(seat: Seat): void {
+    for (const server of this.#placeOf(seat).servers) server.close();
+  }
+
+  async listen(seat: Seat): Promise<void> {
+    const { servers, clientPort, busPort } = this.#placeOf(seat);
+    const ports = [clientPort, busPort];
+    await Promise.all(servers.map((server, i) => once(server.listen(ports[i], HOST), 'listening')));
   }
 
   /** Where the node really listens. Until this is said its connections are closed, as a port that nobody listens on. */
@@ -131,12 +142,6 @@ export class CutNetwork {
     if (place === undefined) throw new Error(`${seat.sourceAddress} is no seat of this network`);
     return place;
   }
-}
-
-async function listen(server: Server): Promise<number> {
-  server.listen(0, HOST);
-  await once(server, 'listening');
-  return (server.address() as AddressInfo).port;
 }
 
 function pair(from: Seat, to: Seat): string {
