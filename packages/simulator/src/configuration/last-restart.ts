@@ -45,9 +45,14 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
     world.note('config-rewrite', JSON.stringify(commands.flat().join(' ')), node);
     node.send([...commands, ['CONFIG', 'REWRITE']], (reply) => replies.set(node, reply));
   }
+  /** A primary that hears of its successor during its final save has saved what it had before. */
+  const asPrimary = new Map<SimulatedNode, [facts: string, atMs: number]>();
   yield untilAll((node) => {
     const reply = replies.get(node) ?? null;
     if (reply !== 'OK') return `cannot rewrite: ${textOf(reply)}`;
+    const atMs = node.server.clocks.wallMs();
+    if (isSource(node) && !node.isShuttingDown)
+      asPrimary.set(node, [factsOf(node.server, atMs), atMs]);
     // Replicas stop last, because what they receive during their final save is not in the file.
     if (!node.isLoading && (isSource(node) || !nodes.some(isSource))) node.shutDown(dice);
     return node.isUp && 'does not stop';
@@ -62,6 +67,8 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
     const compare = (skips?: (slot: number) => boolean): Verdict =>
       changed(factsOf(before, nowMs, skips), factsOf(node.server, nowMs, skips));
     let fault = compare();
+    const former = before.replication.role === 'replica' && asPrimary.get(node);
+    if (fault !== null && former) fault = changed(former[0], factsOf(node.server, former[1]));
     if (fault !== null && options.durable && isSource(node)) {
       fault =
         compare((slot) => !owns(node, slot)) ?? world.history.tally.excuse('Q9', 'stray-keys');

@@ -1,5 +1,6 @@
 // Operations of the host as series of system calls. Each call takes its time, may fail, and may be the last one before a crash.
 
+import { runTask } from '@slotmesh/machine/internal';
 import type { ByteSource } from '@slotmesh/server';
 import type { SectorFile } from './sector-file.ts';
 import {
@@ -22,17 +23,12 @@ export function perform(
   wait: (operation: DiskOperation | null, next: () => void) => void,
   done: (failure: DiskFailure | null) => void,
 ): void {
-  let step: ReturnType<Steps['next']>;
-  try {
-    step = steps.next();
-  } catch (error) {
+  const failed = (error: unknown): void => {
     if (error instanceof SourceFailure) done(error.cause as DiskFailure);
     else if (error instanceof DiskFailure) done(error);
     else throw error;
-    return;
-  }
-  if (step.done) done(null);
-  else wait(step.value, () => perform(steps, wait, done));
+  };
+  runTask<DiskOperation | null, void, void>(steps, wait, () => done(null), failed);
 }
 
 interface Replacement {
