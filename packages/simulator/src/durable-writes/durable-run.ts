@@ -309,9 +309,9 @@ export class DurableRun {
   #outsider(): Verdict {
     const node = this.#world.nodes.find((one) => {
       const { role, proposal, record } = machineOf(one);
-      return (
-        role === 'outsider' || role === 'candidate' || proposal || record?.formerKeepers.length
-      );
+      const isShort = record && record.keepers.length < Math.min(3, record.members.length);
+      const isChanging = proposal || isShort || record?.formerKeepers.length;
+      return role === 'outsider' || role === 'candidate' || isChanging;
     });
     return node === undefined ? null : `node ${node.index} is ${machineOf(node).role}`;
   }
