@@ -71,7 +71,7 @@ export const COLLECTIONS: readonly Mutant[] = [
     ],
     options: COLLECTIONS_MIGRATED,
     foundBy: ['C3'],
-    seedsMean: 2,
-    seedsMax: 10,
+    seedsMean: 8,
+    seedsMax: 40,
   },
 ];
