@@ -26,15 +26,14 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
   world.history.isEnding = true;
   const nodes = world.upNodes();
   const untilAll = (lack: (node: SimulatedNode) => string | false): Wait => {
-    const ask = (): Verdict => {
-      const lacks = nodes.map(lack);
-      const at = lacks.findIndex(Boolean);
-      return at < 0 ? null : `node ${nodes[at].index} ${lacks[at]}`;
-    };
-    return { rule: 'Q9', withinMs, ask };
+    const line = (node: SimulatedNode, text = lack(node)) => text && `node ${node.index} ${text}`;
+    return { rule: 'Q9', withinMs, ask: () => nodes.map((one) => line(one)).find(Boolean) || null };
   };
   yield untilAll((node) => (node.isPaused || node.isBusy || node.isLoading) && 'stays busy');
   const replies = new Map<SimulatedNode, Reply>();
+  const rewrite = (node: SimulatedNode, commands: string[][] = []): void =>
+    node.send([...commands, ['CONFIG', 'REWRITE']], (reply) => replies.set(node, reply));
+  const sources = new Set(nodes.filter(isSource));
   for (const node of nodes) {
     node.appendDisk.put(CONFIG_FILE, firstConfigFile(options));
     // One by one, because durable writes refuse some of them.
@@ -43,13 +42,14 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
     const user = ['ACL', 'SETUSER', "o'neill", ...dice.sample(RULES, dice.below(RULES.length))];
     if (!syncsDefinitions(options)) commands.push(user);
     world.note('config-rewrite', JSON.stringify(commands.flat().join(' ')), node);
-    node.send([...commands, ['CONFIG', 'REWRITE']], (reply) => replies.set(node, reply));
+    rewrite(node, commands);
   }
   /** A primary that hears of its successor during its final save has saved what it had before. */
   const asPrimary = new Map<SimulatedNode, [facts: string, atMs: number]>();
   yield untilAll((node) => {
-    const reply = replies.get(node) ?? null;
-    if (reply !== 'OK') return `cannot rewrite: ${textOf(reply)}`;
+    // A primary that is replaced closes the connections whose replies it holds.
+    if (!replies.has(node) && !isSource(node) && sources.delete(node)) rewrite(node);
+    if (replies.get(node) !== 'OK') return `cannot rewrite: ${textOf(replies.get(node) ?? null)}`;
     const atMs = node.server.clocks.wallMs();
     if (isSource(node) && !node.isShuttingDown)
       asPrimary.set(node, [factsOf(node.server, atMs), atMs]);
