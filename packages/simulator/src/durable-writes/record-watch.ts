@@ -68,6 +68,7 @@ export class RecordWatch implements Observer {
     const { hasStoppedCleanly, fileLossCount, saveError, appendDisk } = node as SimulatedNode;
     const { appendfsync } = this.#world.options;
     const hasOtherSettings = this.#reconfigured.delete(node);
+    this.#lasting.delete(dataIdOf(node));
     if (!hasStoppedCleanly && appendfsync !== 'always') return;
     // On a full disk the append-only file may lack its last offset.
     const isFull = saveError !== null || Number.isFinite(appendDisk.capacityBytes);
