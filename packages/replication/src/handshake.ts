@@ -19,7 +19,7 @@ export function isAlive(line: string): boolean {
 
 /** Whether a refusal only means that the primary is not ready yet. */
 export function isTemporary(line: string): boolean {
-  return line.startsWith('-NOMASTERLINK') || line.startsWith('-LOADING');
+  return /^-(NOMASTERLINK|LOADING|BUSY)/.test(line);
 }
 
 /** The commands between PING and PSYNC. */

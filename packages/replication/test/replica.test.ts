@@ -62,6 +62,7 @@ describe('the handshake', () => {
   it.each([
     ['-NOMASTERLINK later\r\n', 'retryLater'],
     ['-LOADING later\r\n', 'retryLater'],
+    ['-BUSY running a script\r\n', 'retryLater'],
     ['+FULLRESYNC short 1\r\n', 'badProtocol'],
     [`+FULLRESYNC ${OLD_ID} x\r\n`, 'badProtocol'],
     // Nothing to continue was asked for.
