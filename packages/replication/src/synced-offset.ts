@@ -18,7 +18,7 @@ export class SyncedOffset {
   /** The pairs that are not synced yet, oldest first. */
   #marks: { position: number; offset: number }[] = [];
 
-  /** The stream has been applied up to `offset`. Returns whether {@link offset} has changed. */
+  /** The stream has been applied up to `offset`. Returns whether the synced offset has changed. */
   update(file: FileProgress | null, offset: number): boolean {
     const before = this.offset;
     if (file === null) this.clear();
