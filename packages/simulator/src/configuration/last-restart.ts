@@ -44,7 +44,7 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
     world.note('config-rewrite', JSON.stringify(commands.flat().join(' ')), node);
     rewrite(node, commands);
   }
-  /** A primary that hears of its successor during its final save has saved what it had before. */
+  /** A primary that is demoted during its final save has saved the data that it had as a primary. */
   const asPrimary = new Map<SimulatedNode, [facts: string, atMs: number]>();
   yield untilAll((node) => {
     // A primary that is replaced closes the connections whose replies it holds.

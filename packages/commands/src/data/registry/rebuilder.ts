@@ -1,11 +1,11 @@
 // Values as commands that create them, as Redis rewrites its append-only file. Each command adds few elements, so neither this server
-// nor the one that executes them stands still for long.
+// nor the one that executes them blocks for long.
 
 import type { Arguments } from '@slotmesh/resp';
 import { CommandBuffer } from '../../bytes/command-buffer.ts';
 import { SLICE_ELEMENTS } from './slices.ts';
 
-/** A command with so many bytes gets no further element. */
+/** No element is added to a command that has reached this size. */
 const COMMAND_BYTES = 8 * 1024;
 
 /** The elements of a collection in their order. */

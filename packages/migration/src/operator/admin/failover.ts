@@ -91,7 +91,7 @@ function requireEligible(
   refuse(`${replica.name} may lack acknowledged writes, so it cannot take over. ${advice}`);
 }
 
-/** The offsets of a shard only stand still while its primary is away. */
+/** Compares offsets only while the primary is down, because they advance otherwise. */
 function betterCopies(replica: LiveNode, nodes: readonly SurveyedNode[]): string[] {
   const primary = nodes.find(({ id }) => id === replica.primary);
   if (primary === undefined || isLive(primary)) return [];
