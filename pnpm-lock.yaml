@@ -312,6 +312,12 @@ importers:
 
   packages/arena: {}
 
+  packages/bloom:
+    dependencies:
+      '@slotmesh/extension':
+        specifier: workspace:^
+        version: link:../extension
+
   packages/certificates:
     dependencies:
       '@peculiar/asn1-schema':
@@ -433,6 +439,8 @@ importers:
         specifier: workspace:^
         version: link:../machine
 
+  packages/extension: {}
+
   packages/failover:
     dependencies:
       '@slotmesh/cluster-bus':
@@ -470,6 +478,12 @@ importers:
       '@slotmesh/metrics':
         specifier: workspace:^
         version: link:../metrics
+
+  packages/json:
+    dependencies:
+      '@slotmesh/extension':
+        specifier: workspace:^
+        version: link:../extension
 
   packages/keyspace:
     dependencies:
