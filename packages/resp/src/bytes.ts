@@ -103,9 +103,12 @@ export function writeText(bytes: Uint8Array, at: number, text: string, length: n
   return at + length;
 }
 
+const ASCII = /^[^\x80-\uffff]*$/;
+
 /** Number of bytes of `text` in UTF-8. An unpaired surrogate counts as three (U+FFFD). */
 export function textLength(text: string): number {
   let length = text.length;
+  if (length > LOOP_BYTES_MAX && ASCII.test(text)) return length;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
     if (unit < 0x80) continue;

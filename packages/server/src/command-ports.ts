@@ -1,7 +1,7 @@
 // What commands ask of the server: its clock, configuration, statistics, and its other parts.
 
 import type { AclFilePort } from '@slotmesh/commands';
-import type { Ports } from '@slotmesh/commands/internal';
+import type { Ports, ServerFacts } from '@slotmesh/commands/internal';
 import { CommandNotices } from './clients/command-notices.ts';
 import { noTraffic } from './clients/traffic.ts';
 import { AclFile } from './config/acl-file.ts';
@@ -30,7 +30,7 @@ export interface CommandPortsParts {
 }
 
 export function commandPorts(parts: CommandPortsParts): Ports {
-  const { server, options, runId } = parts;
+  const { server, options } = parts;
   const { host, config, log } = options;
   const startedAtMs = host.time.wallMs();
   const { defaultUser, users } = config;
@@ -59,7 +59,7 @@ export function commandPorts(parts: CommandPortsParts): Ports {
       rewrite: (withDefaults) => rewriteConfig(options, withDefaults),
     },
     server: {
-      facts: () => ({ ...facts(parts), runId, startedAtMs }),
+      facts: () => facts(parts, startedAtMs),
       isReady: () => notReadyReason(server) === null,
       shutdown: (request, failed) => {
         server.stop(request, (hasEnded) => {
@@ -100,17 +100,15 @@ export function commandPorts(parts: CommandPortsParts): Ports {
   };
 }
 
-function facts({
-  server,
-  options,
-  upkeep,
-  rates,
-  shutdown,
-}: CommandPortsParts): Omit<ReturnType<Ports['server']['facts']>, 'runId' | 'startedAtMs'> {
+function facts(
+  { server, options, upkeep, rates, shutdown, runId }: CommandPortsParts,
+  startedAtMs: number,
+): ServerFacts {
   const { traffic } = server.clients;
   const { perSecond } = rates;
   return {
-    ...options.host.process.facts(),
+    runId,
+    startedAtMs,
     tcpPort: server.port,
     tls: server.security.facts(),
     configFile: options.configFile ?? '',
@@ -138,6 +136,8 @@ function facts({
     commandsPerSecond: perSecond.commands,
     replicationInputBytesPerSecond: perSecond.replicationInputBytes,
     replicationOutputBytesPerSecond: perSecond.replicationOutputBytes,
+    // Last, because V8 takes a microsecond for each property that follows a spread.
+    ...options.host.process.facts(),
   };
 }
 

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { arch, machine, release, totalmem, type } from 'node:os';
 import { performance } from 'node:perf_hooks';
-import { getHeapSpaceStatistics } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { memoryBudgetBytes } from '@slotmesh/io';
 import type { HostProcess, ProcessFacts } from '@slotmesh/server';
 import { VERSION } from '../process/version.ts';
@@ -24,32 +24,52 @@ interface CpuTime {
   readonly system: number;
 }
 
+/** What the kernel reports through files. Reading them costs as much as the rest of INFO, so a sample serves for one tick. */
+interface KernelSample {
+  readonly takenAtMs: number;
+  readonly residentBytes: number;
+  readonly mainThreadCpu: CpuTime | null;
+}
+
 export class NodeProcess implements HostProcess {
   readonly memoryBudgetBytes: number = memoryBudgetBytes();
   readonly #garbageLimit = new GarbageLimit();
+  readonly #operatingSystem = `${type()} ${release()} ${machine()}`;
+  readonly #systemMemory = totalmem();
+  #sample: KernelSample | null = null;
 
   facts(): ProcessFacts {
+    const sample = this.#recentSample();
     const cpu = process.cpuUsage();
-    const cpuMain = mainThreadCpu() ?? cpu;
-    const { rss, heapUsed, heapTotal } = process.memoryUsage();
+    const cpuMain = sample.mainThreadCpu ?? cpu;
+    const heap = getHeapStatistics();
     return {
       version: VERSION,
       processId: process.pid,
-      operatingSystem: `${type()} ${release()} ${machine()}`,
+      operatingSystem: this.#operatingSystem,
       runtime: `node ${process.version}`,
       architectureBits: ['arm', 'ia32', 'mipsel'].includes(arch()) ? 32 : 64,
       executable: process.argv[1] ?? process.execPath,
       monotonicClock: MONOTONIC_CLOCKS.get(process.platform) ?? 'POSIX clock_gettime',
-      memoryResident: rss,
-      systemMemory: totalmem(),
-      heapUsed,
-      heapHeld: heapTotal,
+      memoryResident: sample.residentBytes,
+      systemMemory: this.#systemMemory,
+      heapUsed: heap.used_heap_size,
+      heapHeld: heap.total_heap_size,
       cpuUserSeconds: cpu.user / 1e6,
       cpuSystemSeconds: cpu.system / 1e6,
       cpuUserSecondsMainThread: cpuMain.user / 1e6,
       cpuSystemSecondsMainThread: cpuMain.system / 1e6,
       activeSeconds: performance.eventLoopUtilization().active / 1000,
     };
+  }
+
+  #recentSample(): KernelSample {
+    const nowMs = performance.now();
+    if (this.#sample === null || nowMs - this.#sample.takenAtMs >= TICK_US / 1000) {
+      const residentBytes = process.memoryUsage.rss();
+      this.#sample = { takenAtMs: nowMs, residentBytes, mainThreadCpu: mainThreadCpu() };
+    }
+    return this.#sample;
   }
 
   /** Without the young generation, which has a limit of its own and is mostly garbage. */
@@ -63,6 +83,7 @@ export class NodeProcess implements HostProcess {
 
   collectGarbage(): void {
     collectGarbage();
+    this.#sample = null;
   }
 
   limitGarbage(bytes: number): void {

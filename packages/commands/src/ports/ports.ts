@@ -137,7 +137,7 @@ export interface TlsFacts {
   readonly secrets: number;
 }
 
-/** The facts of the process that INFO and HELLO print. Sizes in bytes. */
+/** The facts of the process that INFO prints. Sizes in bytes. */
 export interface ServerFacts {
   /** Own version, e.g. `0.1.0`; `redis_version` is the version that it is compatible with. */
   readonly version: string;
@@ -238,7 +238,7 @@ export interface CommandFailure {
 
 /** What commands need of the process: statistics for INFO, and shutdown. */
 export interface ServerPort {
-  /** Read when INFO or HELLO asks: may cost a system call or two. */
+  /** Read when INFO asks: may cost a system call or two. */
   facts(): ServerFacts;
   /** Whether a load balancer should send clients here. Missing: INFO SLOTMESH does not say. */
   isReady?(): boolean;

@@ -101,6 +101,7 @@ class Directives {
 export class Settings extends Directives {
   /** The Redis version that clients and scripts see. Files keep the built-in one. */
   readonly announcedVersion: string = this.textOr('slotmesh-announced-version', REDIS_VERSION);
+  readonly availabilityZone: string = this.textOr('availability-zone');
   /** No string may become longer. */
   readonly stringBytesMax: number = Math.min(this.number('proto-max-bulk-len'), VALUE_BYTES_MAX);
   /** Also the most that a client may queue after MULTI. */

@@ -432,7 +432,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     const facts = this.#machine.facts(this.#parts.clocks.clusterNow());
     const isMakingSnapshot = this.#sender.isMaking;
     const { storedBytes } = this.#streamFiles;
-    return { ...portFacts(facts), inputBytes, outputBytes, isMakingSnapshot, storedBytes };
+    return portFacts(facts, { inputBytes, outputBytes, isMakingSnapshot, storedBytes });
   }
 
   requestAcks(): void {

@@ -3,9 +3,17 @@
 import type { ReplicationFacts as PortFacts, PrimaryLinkFacts } from '@slotmesh/commands';
 import type { LinkFacts, ReplicationFacts } from '@slotmesh/replication';
 
-/** All but what is counted where the sockets are. */
-export function portFacts(facts: ReplicationFacts): Omit<PortFacts, 'inputBytes' | 'outputBytes'> {
+/** What is counted where the sockets and files are. */
+type HostFacts = Required<
+  Pick<PortFacts, 'inputBytes' | 'outputBytes' | 'isMakingSnapshot' | 'storedBytes'>
+>;
+
+export function portFacts(facts: ReplicationFacts, host: HostFacts): PortFacts {
   return {
+    inputBytes: host.inputBytes,
+    outputBytes: host.outputBytes,
+    isMakingSnapshot: host.isMakingSnapshot,
+    storedBytes: host.storedBytes,
     primaryLink: facts.link === null ? null : linkFacts(facts.link),
     replicas: facts.replicas.map(({ host, port, state, offset, lagS }) => ({
       address: host,

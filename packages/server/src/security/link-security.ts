@@ -80,7 +80,7 @@ export class LinkSecurity {
     const isPlain = this.#secrets.includes(NO_SECRET);
     const opensPlain = this.#secrets[0] === NO_SECRET;
     const mode = secrets === 0 ? 'off' : opensPlain ? 'accepted' : isPlain ? 'used' : 'required';
-    return { ...certificates, secretMode: mode, secrets };
+    return { secretMode: mode, secrets, ...certificates };
   }
 
   // ---- starting and changing ---------------------------------------------------------------------------------------

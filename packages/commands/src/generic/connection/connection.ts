@@ -163,8 +163,8 @@ const HELLO_NEEDS_AUTH =
   'version at the same time';
 
 function replyWithGreeting(context: CommandContext, reply: ReplyWriter): void {
-  const { cluster, server } = context.server.ports;
-  const { availabilityZone = '' } = server.facts();
+  const { cluster } = context.server.ports;
+  const { availabilityZone } = context.server.settings;
   reply.map(availabilityZone === '' ? 7 : 8);
   reply.text('server');
   reply.text('redis');

@@ -22,32 +22,39 @@ import {
   statsSection,
 } from './info-sections.ts';
 import { slotmeshSection } from './info-slotmesh.ts';
+import { SectionFormatter } from './info-text.ts';
 import { tlsSection } from './info-tls.ts';
 
 interface Section {
-  readonly title: string;
+  /** The title in lower case. */
+  readonly name: string;
   /** The smallest group that has it. Null: it is shown by its title only, so that INFO ALL has just the sections of Redis. */
   readonly group: 'default' | 'all' | null;
   readonly fields: (source: InfoSource) => InfoFields;
+  readonly formatter: SectionFormatter;
+}
+
+function section(title: string, group: Section['group'], fields: Section['fields']): Section {
+  return { name: title.toLowerCase(), group, fields, formatter: new SectionFormatter(title) };
 }
 
 /** In the order of the reply; the word that asks for a section is its title in any case. */
 const SECTIONS: readonly Section[] = [
-  { title: 'Server', group: 'default', fields: serverSection },
-  { title: 'Clients', group: 'default', fields: clientsSection },
-  { title: 'Memory', group: 'default', fields: memorySection },
-  { title: 'Persistence', group: 'default', fields: persistenceSection },
-  { title: 'Stats', group: 'default', fields: statsSection },
-  { title: 'Replication', group: 'default', fields: replicationSection },
-  { title: 'CPU', group: 'default', fields: cpuSection },
-  { title: 'Modules', group: 'default', fields: () => [] },
-  { title: 'Commandstats', group: 'all', fields: commandStatsSection },
-  { title: 'Errorstats', group: 'default', fields: errorStatsSection },
-  { title: 'Latencystats', group: 'all', fields: latencyStatsSection },
-  { title: 'Cluster', group: 'default', fields: clusterSection },
-  { title: 'Keyspace', group: 'default', fields: keyspaceSection },
-  { title: 'TLS', group: null, fields: tlsSection },
-  { title: 'Slotmesh', group: null, fields: slotmeshSection },
+  section('Server', 'default', serverSection),
+  section('Clients', 'default', clientsSection),
+  section('Memory', 'default', memorySection),
+  section('Persistence', 'default', persistenceSection),
+  section('Stats', 'default', statsSection),
+  section('Replication', 'default', replicationSection),
+  section('CPU', 'default', cpuSection),
+  section('Modules', 'default', () => []),
+  section('Commandstats', 'all', commandStatsSection),
+  section('Errorstats', 'default', errorStatsSection),
+  section('Latencystats', 'all', latencyStatsSection),
+  section('Cluster', 'default', clusterSection),
+  section('Keyspace', 'default', keyspaceSection),
+  section('TLS', null, tlsSection),
+  section('Slotmesh', null, slotmeshSection),
 ];
 
 export function infoCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
@@ -61,24 +68,12 @@ export function infoCommand(context: CommandContext, args: Arguments, reply: Rep
 function infoText(server: ServerState, wanted: ReadonlySet<string>): string {
   const all = wanted.has('all') || wanted.has('everything');
   const shown = SECTIONS.filter(
-    ({ title, group }) =>
-      (all && group !== null) ||
-      (group === 'default' && wanted.has('default')) ||
-      wanted.has(title.toLowerCase()),
+    ({ name, group }) =>
+      (all && group !== null) || (group === 'default' && wanted.has('default')) || wanted.has(name),
   );
   if (shown.length === 0) return '';
   const source: InfoSource = { server, facts: server.ports.server.facts(), nowMs: server.nowMs };
-  return shown
-    .map(({ title, fields }) => {
-      const lines = fields(source).map((field) => `${field[0]}:${valueText(field)}\r\n`);
-      return `# ${title}\r\n${lines.join('')}`;
-    })
-    .join('\r\n');
-}
-
-function valueText([, value, decimals]: InfoField): string {
-  if (typeof value === 'object') return value.map((one) => `${one[0]}=${valueText(one)}`).join(',');
-  return typeof value === 'number' && decimals !== undefined ? value.toFixed(decimals) : `${value}`;
+  return shown.map(({ formatter, fields }) => formatter.format(fields(source))).join('\r\n');
 }
 
 /** The fields of all sections, and those of CLUSTER INFO. */
