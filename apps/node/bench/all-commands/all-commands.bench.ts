@@ -1,0 +1,99 @@
+// CPU time of every command, with small and with large arguments, as a multiple of a peer's. The worst rows come first.
+// `--only=` takes commands (`SINTER`), starts of rows (`'CLIENT LIST'`), and the groups of stages.ts (`sorted-sets`).
+
+import { formatNs, table } from '../../../../scripts/bench-kit.ts';
+import { ensureNewerServers } from '../../../../scripts/testing/newer-servers.ts';
+import { Fleet } from '../../test/interop/support/fleet.ts';
+import { slotmeshNode } from '../../test/interop/support/server-process.ts';
+import { Client } from '../growth/client.ts';
+import { type Pair, withServers } from '../support/pair.ts';
+import { commandsOf } from './coverage.ts';
+import { compare, measureRow, type Result } from './measure.ts';
+import { partsOf, send } from './row.ts';
+import { STAGES, type Stage } from './stages.ts';
+import { WORKLOADS } from './workloads.ts';
+
+const WORKLOAD_ROUNDS = 3;
+const STANDALONE = ['--cluster-enabled', 'no', '--enable-debug-command', 'local'];
+
+type Line = Result & { readonly row: string; readonly peer: string };
+
+export async function run(options: { quick: boolean; only?: readonly string[] }): Promise<void> {
+  const { quick, only = [] } = options;
+  const problem = ensureNewerServers(console.log);
+  if (problem !== null) throw new Error(problem);
+  const lines: Line[] = [];
+  const failures: string[] = [];
+  for (const stage of STAGES) {
+    const rows = chosenRows(stage, only);
+    if (rows.length === 0) continue;
+    await withStage(stage, async (pair) => {
+      for (const row of rows) {
+        await measure(row, pair, quick).then(
+          (result) => lines.push({ row, peer: stage.peer.name, ...result }),
+          (error) => failures.push(`${row}: ${error}`),
+        );
+      }
+    });
+  }
+  if (lines.length > 0) print(lines);
+  if (failures.length > 0) throw new Error(`these rows have failed:\n${failures.join('\n')}`);
+  if (lines.length === 0) console.log(`no row matches ${only.join(', ')}`);
+}
+
+function chosenRows({ groups }: Stage, only: readonly string[]): string[] {
+  const matches = (word: string, group: string, row: string): boolean =>
+    word === group ||
+    commandsOf(row).includes(word) ||
+    `${partsOf(row).measured} `.toLowerCase().startsWith(`${word} `);
+  return Object.entries(groups).flatMap(([group, rows]) =>
+    rows.filter(
+      (row) => only.length === 0 || only.some((word) => matches(word.toLowerCase(), group, row)),
+    ),
+  );
+}
+
+async function withStage(stage: Stage, work: (pair: Pair) => Promise<void>): Promise<void> {
+  const kinds = [slotmeshNode, stage.peer];
+  const fillAndWork = async ([ours, theirs]: readonly Pair[0][]): Promise<void> => {
+    for (const { port } of [ours, theirs]) {
+      const client = await Client.open(port);
+      for (const [text, count] of stage.data) await send(client, text, count);
+      client.close();
+    }
+    await work([ours, theirs]);
+  };
+  if (stage.isCluster) return withServers(kinds, fillAndWork);
+  const fleet = new Fleet();
+  try {
+    await fillAndWork(await fleet.start(kinds, STANDALONE));
+  } finally {
+    await fleet.dispose();
+  }
+}
+
+function measure(row: string, pair: Pair, quick: boolean): Promise<Result> {
+  const workload = WORKLOADS.get(row);
+  if (workload === undefined) return measureRow(row, pair, quick);
+  const turns = pair.map((server) => () => workload(server, quick ? 0.01 : 1));
+  return compare(turns, quick ? 1 : WORKLOAD_ROUNDS);
+}
+
+function print(lines: Line[]): void {
+  lines.sort((a, b) => b.ratio - a.ratio);
+  table(
+    lines.map(({ ratio, oursUs, theirsUs, peer, row }) => ({
+      ratio: ratio.toFixed(2),
+      ours: formatNs(oursUs * 1000),
+      theirs: formatNs(theirsUs * 1000),
+      peer,
+      row,
+    })),
+  );
+  const mean = Math.exp(lines.reduce((sum, { ratio }) => sum + Math.log(ratio), 0) / lines.length);
+  const above = (limit: number): string =>
+    `${lines.filter(({ ratio }) => ratio > limit).length} above ${limit}`;
+  console.log(
+    `\ngeometric mean of ${lines.length} rows: ${mean.toFixed(2)}; ${above(1.5)}, ${above(3)}`,
+  );
+}

@@ -1,0 +1,111 @@
+// Measures one row on our node and on its peer, which take turns.
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { median } from '../../../../scripts/bench-kit.ts';
+import type { ServerProcess } from '../../test/interop/support/server-process.ts';
+import { Client } from '../growth/client.ts';
+import type { Requests } from '../growth/template.ts';
+import { cpuMicroseconds, type Pair, threadMicroseconds } from '../support/pair.ts';
+import { encoderOf, partsOf } from './row.ts';
+
+const ROUNDS = 5;
+/** A turn costs the slower server about this much CPU time, with its setup. */
+const TURN_US = 8000;
+/** A turn is this many round trips, or more if the pipeline would be longer than its limit. */
+const ROUND_TRIPS = 8;
+const PIPELINE_MAX = 100;
+/** Our node is warm when V8's other threads, which compile, have been almost idle for this many turns in a row. */
+const QUIET_TURNS = 4;
+const WARM_UP_TURNS_MAX = 40;
+
+/** Medians of the CPU time per repetition, and of its ratio within a round. */
+export interface Result {
+  readonly oursUs: number;
+  readonly theirsUs: number;
+  readonly ratio: number;
+}
+
+/** Does the work of one turn on one server, and returns its CPU time per repetition. */
+export type Turn = () => Promise<number>;
+
+export async function compare([ours, theirs]: readonly Turn[], rounds: number): Promise<Result> {
+  const samples: [number, number][] = [];
+  while (samples.length < rounds) samples.push([await ours(), await theirs()]);
+  return {
+    oursUs: median(samples.map(([us]) => us)),
+    theirsUs: median(samples.map(([, us]) => us)),
+    ratio: median(samples.map(([oursUs, theirsUs]) => oursUs / theirsUs)),
+  };
+}
+
+/** The CPU time that all threads of a server take during `work`, in microseconds. */
+export async function cpuOf({ pid }: ServerProcess, work: () => Promise<unknown>): Promise<number> {
+  // The kernel's count is exact only for a thread that has gone to sleep.
+  await delay(1);
+  const before = cpuMicroseconds(pid);
+  await work();
+  await delay(1);
+  return cpuMicroseconds(pid) - before;
+}
+
+/** Rejects if any reply is an error, or if a pipeline ends with a null, which means that the row has missed its data. */
+export async function measureRow(row: string, pair: Pair, quick: boolean): Promise<Result> {
+  const clients = await Promise.all(pair.map(({ port }) => Client.open(port)));
+  const turnsOf = (count: number) =>
+    Promise.all(pair.map((server, i) => turnOf(row, count, server, clients[i])));
+  try {
+    let count = 1;
+    let turns = await turnsOf(count);
+    if (quick) return await compare(turns, 1);
+    for (let turn = 0, quiet = 0; turn < WARM_UP_TURNS_MAX && quiet < QUIET_TURNS; turn++) {
+      const ours = await threadsOf(pair[0], turns[0]);
+      quiet = ours.othersUs < ours.mainUs / 10 ? quiet + 1 : 0;
+      if (ours.mainUs > TURN_US / 2) continue;
+      const slowerUs = Math.max(ours.mainUs, (await threadsOf(pair[1], turns[1])).mainUs);
+      if (slowerUs > TURN_US / 2) continue;
+      count = Math.floor((count * TURN_US) / Math.max(slowerUs, TURN_US / PIPELINE_MAX));
+      turns = await turnsOf(count);
+      quiet = 0;
+    }
+    return await compare(turns, ROUNDS);
+  } finally {
+    for (const client of clients) client.close();
+  }
+}
+
+/** What a whole turn costs the main thread and the others. */
+async function threadsOf(
+  { pid }: ServerProcess,
+  turn: Turn,
+): Promise<{ mainUs: number; othersUs: number }> {
+  const [mainBefore, allBefore] = [threadMicroseconds(pid, pid), cpuMicroseconds(pid)];
+  await turn();
+  const mainUs = threadMicroseconds(pid, pid) - mainBefore;
+  return { mainUs, othersUs: cpuMicroseconds(pid) - allBefore - mainUs };
+}
+
+async function turnOf(
+  row: string,
+  count: number,
+  server: ServerProcess,
+  client: Client,
+): Promise<Turn> {
+  const { setup, measured } = partsOf(row);
+  const before = (await encoderOf(setup, client))(0, count);
+  const after = (await encoderOf(row.includes('$k') ? 'DEL $k' : '', client))(0, count);
+  const encode = await encoderOf(measured, client);
+  const pipeline = Math.min(PIPELINE_MAX, Math.ceil(count / ROUND_TRIPS));
+  const batches: Requests[] = [];
+  for (let i = 0; i < count; i += pipeline) batches.push(encode(i, Math.min(pipeline, count - i)));
+  return async () => {
+    if (before.count > 0) await client.send(before);
+    const us = await cpuOf(server, async () => {
+      for (const batch of batches) {
+        const start = String.fromCharCode(...(await client.send(batch)).subarray(0, 2));
+        if (start === '$-' || start === '*-') throw new Error(`${server.kind.name} replies null`);
+      }
+    });
+    if (after.count > 0) await client.send(after);
+    return us / count;
+  };
+}
