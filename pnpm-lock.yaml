@@ -242,6 +242,9 @@ importers:
       '@slotmesh/dashboard':
         specifier: workspace:^
         version: link:../dashboard
+      '@slotmesh/extension':
+        specifier: workspace:^
+        version: link:../../packages/extension
       '@slotmesh/io':
         specifier: workspace:^
         version: link:../../packages/io
@@ -389,6 +392,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/extension':
+        specifier: workspace:^
+        version: link:../extension
       '@slotmesh/keyspace':
         specifier: workspace:^
         version: link:../keyspace
@@ -537,6 +543,9 @@ importers:
       '@slotmesh/crc16-slots':
         specifier: workspace:^
         version: link:../crc16-slots
+      '@slotmesh/extension':
+        specifier: workspace:^
+        version: link:../extension
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine
@@ -718,6 +727,9 @@ importers:
       '@slotmesh/aof':
         specifier: workspace:^
         version: link:../aof
+      '@slotmesh/bloom':
+        specifier: workspace:^
+        version: link:../bloom
       '@slotmesh/cluster-bus':
         specifier: workspace:^
         version: link:../cluster-bus
@@ -736,6 +748,12 @@ importers:
       '@slotmesh/durability':
         specifier: workspace:^
         version: link:../durability
+      '@slotmesh/extension':
+        specifier: workspace:^
+        version: link:../extension
+      '@slotmesh/json':
+        specifier: workspace:^
+        version: link:../json
       '@slotmesh/keyspace':
         specifier: workspace:^
         version: link:../keyspace

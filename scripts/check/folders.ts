@@ -32,6 +32,7 @@ export const FOLDERS: ReadonlyMap<string, FolderOrder> = new Map([
       migration: [...SERVICES, 'data', 'dataset'],
       engine: [...SERVICES, 'data', 'dataset', 'migration'],
       scripting: ENGINE,
+      extensions: ENGINE,
       generic: ENGINE,
       operators: [...ENGINE, 'scripting', 'generic'],
     },

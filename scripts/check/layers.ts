@@ -70,7 +70,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'topology',
         'cluster-core',
       ],
-      ...['migration', 'lua', 'metrics', 'acl', 'machine'],
+      ...['migration', 'lua', 'metrics', 'acl', 'machine', 'extension'],
     ),
   ],
   [
@@ -87,12 +87,22 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
         'durability',
       ],
       ...['keyspace', 'commands', 'replication', 'migration', 'aof', 'conf-file', 'metrics', 'acl'],
+      ...['extension', 'json', 'bloom'],
     ),
   ],
   [
     'memory-host',
     {
-      imports: ['crc16-slots', 'machine', 'resp', 'nodes-conf', 'topology', 'server', 'proxy-core'],
+      imports: [
+        'crc16-slots',
+        'machine',
+        'resp',
+        'nodes-conf',
+        'topology',
+        'server',
+        'proxy-core',
+        'extension',
+      ],
       pure: true,
       // Servers in memory may keep pace with a real clock.
       impureFolder: 'real-time',
@@ -161,6 +171,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       'resp',
       'aof',
       'command-table',
+      'extension',
       'prompt',
       'server',
       'proxy-core',

@@ -65,7 +65,10 @@ export class CommandCatalog {
     this.#table = table;
     this.needs = table.all.map((command) => {
       const categories = categoriesOf(command.facts);
-      for (const category of categories) this.#members.get(category)?.push(command);
+      for (const category of categories) {
+        if (!this.#members.has(category)) this.#members.set(category, []);
+        this.#members.get(category)?.push(command);
+      }
       return needsOf(command, categories);
     });
   }

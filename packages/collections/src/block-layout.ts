@@ -14,6 +14,8 @@ export const BlockType = {
   element: 4,
   /** A leaf that refers to trees of its own. Its first words are the references, 0 = none, and its detail is their number. */
   record: 5,
+  /** Bytes: a leaf of a blob. */
+  chunk: 6,
 } as const;
 export type BlockType = (typeof BlockType)[keyof typeof BlockType];
 

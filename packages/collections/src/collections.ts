@@ -1,4 +1,5 @@
 import { type Arena, type HashKey, KeyProbe } from '@slotmesh/arena';
+import { Blobs } from './blobs/blobs.ts';
 import { Blocks } from './blocks.ts';
 import { BufferCell } from './buffer-cell.ts';
 import { Hashes } from './hashes/hashes.ts';
@@ -34,6 +35,8 @@ export class Collections implements CollectionParts {
   /** For the sorted set that a command builds from others. */
   sortedSetResult!: SortedSets;
   streams!: Streams;
+  /** The values of extensions. @internal */
+  readonly blobs: Blobs;
   readonly hyperLogLog: HyperLogLog = new HyperLogLog(this.limits);
   /** A collection that a command builds before it has a key. */
   readonly draft: BufferCell = new BufferCell();
@@ -41,6 +44,7 @@ export class Collections implements CollectionParts {
   /** `hashKey` is the secret key of the hash function for fields and members. */
   constructor(hashKey: HashKey, arena?: Arena) {
     this.blocks = new Blocks(arena);
+    this.blobs = new Blobs(this.blocks);
     this.probe = new KeyProbe(hashKey);
     this.forgetMemory();
   }

@@ -27,7 +27,7 @@ export const ACL_CATEGORIES: readonly string[] = [
   'scripting',
 ];
 
-/** The categories of a command, in the order of {@link ACL_CATEGORIES}. */
+/** The categories of a command, in the order of {@link ACL_CATEGORIES}. Those of extensions come last. */
 export function categoriesOf({ flags = '', categories = '' }: CommandFacts): string[] {
   const words = flags.split(' ');
   const found = new Set(categories.split(' '));
@@ -38,5 +38,6 @@ export function categoriesOf({ flags = '', categories = '' }: CommandFacts): str
   if (words.includes('blocking')) found.add('blocking');
   if (words.includes('admin')) found.add('admin').add('dangerous');
   found.add(words.includes('fast') ? 'fast' : 'slow');
-  return ACL_CATEGORIES.filter((category) => found.has(category));
+  found.delete('');
+  return [...ACL_CATEGORIES.filter((category) => found.delete(category)), ...found];
 }

@@ -38,6 +38,8 @@ export interface CommandFacts {
   readonly keys?: readonly KeySpec[];
   readonly since: string;
   readonly group: CommandGroup;
+  /** The extension that has added the command. COMMAND DOCS then prints the group `module`. */
+  readonly module?: string;
   /** @deprecated No row has it: the server of this project runs every command of the table. */
   readonly isPlanned?: boolean;
   readonly summary?: string;

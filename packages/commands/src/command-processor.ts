@@ -28,9 +28,10 @@ export class CommandProcessor extends Processor {
   constructor(
     ports: Ports,
     watcher?: CommandWatcher,
-    { types, table, handlers }: ServedCommands = SERVED_COMMANDS,
+    { types, table, handlers, extensions = [] }: ServedCommands = SERVED_COMMANDS,
   ) {
     const server = new ServerState(ports, table, types, (state) => new Scripts(state));
+    server.extensions = extensions;
     super(server, watcher ? handlers.map((one) => one && watched(one, watcher)) : handlers);
     this.#server = server;
   }

@@ -1,6 +1,6 @@
 // The commands that this server runs: each with its row and its handler.
 
-import { COMMANDS, CommandTable } from '@slotmesh/command-table';
+import { COMMANDS, type CommandFacts, CommandTable } from '@slotmesh/command-table';
 import type { DataTypes } from './data/registry/data-type.ts';
 import type { CommandHandler } from './engine/command-handler.ts';
 import { replyWithHelp } from './engine/help.ts';
@@ -37,10 +37,16 @@ const HANDLERS: Readonly<Record<string, CommandHandler>> = {
   ...CLUSTER,
 };
 
+interface AddedCommands {
+  readonly rows?: readonly CommandFacts[];
+  readonly commands: Readonly<Record<string, CommandHandler>>;
+}
+
 /** The commands of a server that has these types. */
-export function servedCommands(types: DataTypes): ServedCommands {
-  const table = new CommandTable([...COMMANDS, ...types.all.flatMap(({ rows = [] }) => rows)]);
-  const families = [HANDLERS, ...types.all.map(({ commands }) => commands)];
+export function servedCommands(types: DataTypes, ...more: AddedCommands[]): ServedCommands {
+  const added = [...types.all, ...more];
+  const table = new CommandTable([...COMMANDS, ...added.flatMap(({ rows = [] }) => rows)]);
+  const families = [HANDLERS, ...added.map(({ commands }) => commands)];
   const byName = new Map(families.flatMap((family) => Object.entries(family)));
   const handlers = table.all.map(({ fullName, facts }) => {
     const handler = byName.get(fullName) ?? (facts.name === 'help' ? replyWithHelp : null);

@@ -69,7 +69,9 @@ test('RESTORE refuses what the type refuses, later versions, and types that the 
   }
   expect(client.run('DBSIZE')).toBe(':1\r\n');
   const plain = new TestNode().connect();
-  expect(plain.run('RESTORE', 'key', '0', payload)).toBe('-ERR Bad data format\r\n');
+  expect(plain.run('RESTORE', 'key', '0', payload)).toBe(
+    '-ERR Bad data format: this server lacks the type highscore\r\n',
+  );
   expect(plain.run('HIGHSCORE.PLAYER', 'key')).toMatch(/^-ERR unknown command/);
 });
 

@@ -26,11 +26,11 @@ export interface LongString {
 
 /** Converts between a value and the parts that a module of Redis stores. */
 export interface RdbFormat {
-  /** The version that `save` writes, from 0 to 1023. */
+  /** The version that `save` writes, from 0 to 1022. */
   readonly version: number;
   /**
-   * Other commands may run between parts and between chunks, so share no state with them. The value does not change meanwhile.
-   * Null writes nothing: it lets them run during a long computation.
+   * Share no state with handlers: they may run between parts and between chunks, and a handler's first edit may make a snapshot call this.
+   * The value does not change meanwhile. Null writes nothing: it lets other commands run during a long computation.
    */
   save(value: Value): Iterable<RdbPart | LongString | null>;
   /** Fills the empty `value`. The parts and the version may come from a client: throw unless they are valid. */

@@ -1,5 +1,6 @@
 // One machine of a cluster in memory, and the server that runs on it at times.
 
+import type { Extension } from '@slotmesh/extension';
 import type { Random } from '@slotmesh/machine';
 import {
   type Config,
@@ -28,6 +29,7 @@ export interface MemoryNodeParts {
   /** Unix time at the beginning of virtual time, by this machine's wall clock. */
   readonly unixStartMs: number;
   readonly directives: Readonly<Record<string, string>>;
+  readonly extensions?: readonly Extension[];
   readonly log: (line: string) => void;
 }
 
@@ -105,6 +107,7 @@ export class MemoryNode {
       if (directive === undefined) throw new Error(`there is no directive ${name}`);
       config.load(directive, [value]);
     }
+    for (const extension of this.#parts.extensions ?? []) config.addExtension(extension);
     return config;
   }
 

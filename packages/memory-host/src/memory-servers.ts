@@ -1,5 +1,6 @@
 // Servers in one process, joined by a network in memory. Their time passes when it is told to, so the expiry of a key takes no time.
 
+import type { Extension } from '@slotmesh/extension';
 import { seededRandom } from '@slotmesh/machine';
 import type { Reply } from '@slotmesh/resp';
 import { BUS_PORT_OFFSET, type ConnectionHandler, type ConnectionTarget } from '@slotmesh/server';
@@ -30,6 +31,8 @@ const REPLY_MS_MAX = 60_000;
 export interface MemoryServersOptions {
   /** Directives for all servers, `{ 'cluster-node-timeout': '2000' }`: names and values as in redis.conf. */
   readonly directives?: Readonly<Record<string, string>>;
+  /** Further commands and data types for all servers. */
+  readonly extensions?: readonly Extension[];
   /**
    * The port of each server. They all have the address 127.0.0.1 then, so a host can pass real connections to these ports on to them.
    * Default: an address of its own for each, and port 6379.
@@ -93,6 +96,7 @@ export class MemoryServers {
           port: String(place.port),
           'cluster-port': String(place.busPort),
         },
+        extensions: options.extensions ?? [],
         log: (line) => log(i, line),
       });
     });

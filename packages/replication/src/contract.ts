@@ -177,6 +177,7 @@ export type ReplicaDrop =
   | 'sendTimeout'
   | 'snapshotFailed'
   | 'historyChanged'
+  | 'lacksExtension'
   | 'snapshotOnly';
 
 /** Why the link to the primary was dropped. */
@@ -192,7 +193,12 @@ export type LinkDrop =
   | 'newPrimary';
 
 /** Why a partial resynchronization was refused. */
-export type PartialRefusal = 'notAsked' | 'unknownId' | 'secondIdEnded' | 'outsideBacklog';
+export type PartialRefusal =
+  | 'notAsked'
+  | 'unknownId'
+  | 'secondIdEnded'
+  | 'outsideBacklog'
+  | 'lacksExtension';
 
 /** An event for the log; the caller formats it. */
 export type ReplicationNotice =
@@ -245,6 +251,10 @@ export interface ReplicationOptions {
     /** For simulations: new blocks have this size, and each full one is offered to `park`. */
     readonly blockBytes?: number | undefined;
   };
+  /** The names of this node's extensions, which it announces to its primary. */
+  readonly extensions?: readonly string[];
+  /** Extensions that all replicas have as modules, although they do not announce them. */
+  readonly replicaModules?: readonly string[];
   /** repl-backlog-size. */
   readonly backlogBytes: number;
   /** repl-backlog-ttl; 0 keeps the backlog for ever. */

@@ -29,7 +29,8 @@ export function introduction(options: ReplicationOptions): string[][] {
   if (password !== null) commands.push(['AUTH', ...(user === null ? [] : [user]), password]);
   commands.push(['REPLCONF', 'listening-port', String(announcePort)]);
   if (announceHost !== null) commands.push(['REPLCONF', 'ip-address', announceHost]);
-  commands.push(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']);
+  const extensions = (options.extensions ?? []).flatMap((name) => ['capa', `extension:${name}`]);
+  commands.push(['REPLCONF', 'capa', 'eof', 'capa', 'psync2', ...extensions]);
   commands.push(['REPLCONF', 'version', VALKEY_VERSION]);
   if (announceNodeId !== null) commands.push(['REPLCONF', 'set-cluster-node-id', announceNodeId]);
   return commands;

@@ -6,6 +6,7 @@ import type { Arguments } from '@slotmesh/resp';
 import { latin1Bytes } from '@slotmesh/resp/internal';
 import type { Context } from './context.ts';
 import type { PartialRefusal, ReplicationInput } from './contract.ts';
+import { ExtensionWrites } from './extension-writes.ts';
 import { KEEP_ALIVE_MS } from './limits.ts';
 import { flushStreams } from './outflow.ts';
 import { replconf } from './replconf.ts';
@@ -32,6 +33,7 @@ export interface PrimarySideParts {
 export class PrimarySide {
   readonly table: ReplicaTable;
   readonly snapshots: Snapshots;
+  readonly extensionWrites: ExtensionWrites;
   /** Full synchronizations begun, partial ones granted, and those refused: `sync_full` and so on in INFO. */
   fullSyncs = 0;
   partialSyncs = 0;
@@ -51,6 +53,7 @@ export class PrimarySide {
     this.#parts = parts;
     this.table = new ReplicaTable(context);
     this.snapshots = new Snapshots(context, this.table);
+    this.extensionWrites = new ExtensionWrites(context, this.table);
     this.#pingedMs = context.nowMs;
     this.#newlineMs = context.nowMs;
   }
@@ -133,7 +136,10 @@ export class PrimarySide {
   #tryPartial(replica: Replica, id: string, offset: number): boolean {
     const { history, nowMs } = this.#context;
     const { client } = replica;
-    const why = history.refusal(id, offset) ?? this.#tooMuch(offset);
+    const why =
+      history.refusal(id, offset) ??
+      this.#tooMuch(offset) ??
+      (this.extensionWrites.canFollow(replica, offset - 1) ? null : 'lacksExtension');
     if (why !== null) {
       if (why !== 'notAsked') this.partialSyncsRefused++;
       this.#context.notice({ kind: 'fullSyncAsked', client, why });
@@ -243,6 +249,7 @@ export class PrimarySide {
   /** Does the work that was deferred to the end of the batch. */
   settle(): void {
     if (this.wantsAcks && !this.isPaused) this.#mark();
+    this.extensionWrites.dropLacking();
     flushStreams(this.#context, this.table);
   }
 

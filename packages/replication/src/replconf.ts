@@ -8,6 +8,8 @@ import { argumentText, errorReply, parseInteger } from './text.ts';
 
 const NODE_ID = /^[0-9a-f]{40}$/;
 const VERSION = /^(\d+)\.\d+\.\d+$/;
+const EXTENSION = /^extension:[\w-]{1,64}$/;
+const EXTENSIONS_MAX = 1024;
 const NOT_AN_INTEGER = 'value is not an integer or out of range';
 
 /** The follow-up work of a REPLCONF. */
@@ -50,6 +52,9 @@ export function replconf(replica: Replica, args: Arguments, sinks: ReplconfSinks
         if (value.toLowerCase() === 'eof') replica.canEof = true;
         if (value.toLowerCase() === 'psync2') replica.canPsync2 = true;
         if (value.toLowerCase() === 'rdb-channel-repl') replica.isRedis8 = true;
+        if (EXTENSION.test(value) && replica.extensions.size < EXTENSIONS_MAX) {
+          replica.extensions.add(value.split(':')[1]);
+        }
         break;
       case 'version': {
         // Valkey announces its version. Redis does not.

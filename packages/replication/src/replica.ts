@@ -35,6 +35,8 @@ export class Replica {
   canPsync2 = false;
   /** `capa rdb-channel-repl`, which Redis sends from 8.0 on. Redis announces no version. */
   isRedis8 = false;
+  /** The names of `capa extension:NAME`. */
+  readonly extensions: Set<string> = new Set();
   /** `rdb-only`: it wants no stream after the snapshot. */
   isSnapshotOnly = false;
   content: SnapshotContent = EVERYTHING;

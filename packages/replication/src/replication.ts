@@ -248,6 +248,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
     this.#side.table.skippedWrites.appended(args);
   }
 
+  /** To be called before a write of an extension's value. Returns its error reply if a replica would lose it. @internal */
+  admitExtension(extension: string, isPatch: boolean): string | null {
+    return this.#side.extensionWrites.admit(extension, isPatch);
+  }
+
   /** As `appendCommand`, with the bytes of whole commands as RESP arrays; none of them may be a SELECT. */
   append(db: number, bytes: Uint8Array, start = 0, end: number = bytes.length): void {
     if (!this.isWriting) return;

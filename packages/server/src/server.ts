@@ -200,7 +200,8 @@ export class Server implements ServerParts {
       upkeep: this.#upkeep,
       rates: this.#rates,
     });
-    this.processor = new CommandProcessor(this.#ports, instruments.commands, instruments.served);
+    const { commands, served = config.extensions.served } = instruments;
+    this.processor = new CommandProcessor(this.#ports, commands, served);
     this.replication.attach(this.processor);
     this.#shutdown = new Shutdown({
       ...runtime,

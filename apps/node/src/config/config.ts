@@ -3,6 +3,7 @@
 import { realpathSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { DirectiveError, errorText, Config as ServerConfig } from '@slotmesh/server';
+import { importModule } from './import-module.ts';
 
 /**
  * The process never changes its working directory: paths of the configuration are resolved against `dir`. This lets several
@@ -10,7 +11,7 @@ import { DirectiveError, errorText, Config as ServerConfig } from '@slotmesh/ser
  */
 export class Config extends ServerConfig {
   constructor() {
-    super({ initial: process.cwd(), find: findDirectory });
+    super({ initial: process.cwd(), find: findDirectory, importModule });
   }
 }
 

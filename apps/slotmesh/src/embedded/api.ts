@@ -1,5 +1,6 @@
 // What a program sees of its database.
 
+import type { Extension } from '@slotmesh/extension';
 import type { CommandArgument } from '../in-process/argument.ts';
 import type { CommandError } from '../in-process/command-error.ts';
 
@@ -9,6 +10,8 @@ export interface OpenOptions {
   readonly port?: number | false;
   /** Directives with their names and values as in redis.conf: `{ maxmemory: '100mb', appendfsync: 'always' }`. */
   readonly config?: Readonly<Record<string, string | number | boolean>>;
+  /** Commands and data types of your own, made with `slotmesh/extension`. */
+  readonly extensions?: readonly Extension[];
   /** Called with each line of the log. Default: they are dropped. */
   readonly log?: (line: string) => void;
 }

@@ -46,8 +46,8 @@ export function checkArguments(first: unknown, second: OpenOptions | undefined):
 }
 
 function check(folder: string | null, options: OpenOptions = {}): CheckedOptions {
-  checkNames(options, ['config', 'log', 'port']);
-  const { port = 0, config = {}, log } = options;
+  checkNames(options, ['config', 'extensions', 'log', 'port']);
+  const { port = 0, config = {}, extensions = [], log } = options;
   if (port !== false && !(Number.isInteger(port) && port >= 0 && port <= PORT_MAX)) {
     throw new TypeError(
       `port must be a number from 0 to ${PORT_MAX}, or false, not ${shown(port)}`,
@@ -58,15 +58,19 @@ function check(folder: string | null, options: OpenOptions = {}): CheckedOptions
   }
   const defaults = { save: '', appendonly: folder === null ? 'no' : 'yes' };
   const directives = { ...defaults, ...checkDirectives(config, refusal) };
-  return { folder, port: port === false ? null : port, config: guardedConfig(directives), log };
+  return {
+    folder,
+    port: port === false ? null : port,
+    config: guarded(configOf(directives, extensions)),
+    log,
+  };
 }
 
 function refusal(directive: string): string | null {
   return REFUSED.find(([names]) => names.test(directive))?.[1] ?? null;
 }
 
-function guardedConfig(directives: Readonly<Record<string, string>>): Config {
-  const config = configOf(directives);
+function guarded(config: Config): Config {
   try {
     checkConfig(config);
   } catch (error) {

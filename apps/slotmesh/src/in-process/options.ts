@@ -1,5 +1,6 @@
 // Checks of the options that `open`, `startServer` and `startCluster` share. Each throws a TypeError.
 
+import type { Extension } from '@slotmesh/extension';
 import { Config, DirectiveError, findDirective } from '@slotmesh/server';
 import { shown } from './shown.ts';
 
@@ -43,7 +44,10 @@ export function checkDirectives(
   return Object.fromEntries(directives);
 }
 
-export function configOf(directives: Readonly<Record<string, string>>): Config {
+export function configOf(
+  directives: Readonly<Record<string, string>>,
+  extensions: readonly Extension[],
+): Config {
   const config = new Config();
   for (const [name, value] of Object.entries(directives)) {
     const directive = findDirective(name);
@@ -54,6 +58,13 @@ export function configOf(directives: Readonly<Record<string, string>>): Config {
       if (!(error instanceof DirectiveError)) throw error;
       throw new TypeError(`config: ${name} cannot be '${value}': ${error.message}`);
     }
+  }
+  if (!Array.isArray(extensions))
+    throw new TypeError(`extensions must be an array, not ${shown(extensions)}`);
+  try {
+    for (const extension of extensions) config.addExtension(extension);
+  } catch (error) {
+    throw error instanceof DirectiveError ? new TypeError(`extensions: ${error.message}`) : error;
   }
   return config;
 }

@@ -1,6 +1,7 @@
 // What a test sees of its servers.
 
 import type { Duplex } from 'node:stream';
+import type { Extension } from '@slotmesh/extension';
 import type { ProxyCoreSettings } from '@slotmesh/proxy-core';
 import type { CommandArgument } from '../in-process/argument.ts';
 import type { StreamConnector } from './connector.ts';
@@ -11,6 +12,8 @@ import type { InitialData } from './initial-data.ts';
 export interface ServerOptions {
   /** Directives with their names and values as in redis.conf: `{ maxmemory: '10mb', 'notify-keyspace-events': 'Ex' }`. */
   readonly config?: Readonly<Record<string, string | number | boolean>>;
+  /** Commands and data types of your own, made with `slotmesh/extension`. */
+  readonly extensions?: readonly Extension[];
   /** Keys that exist from the beginning. */
   readonly data?: InitialData;
   /** The time at which the clock starts. Default: the real time, also under fake timers. */

@@ -1,5 +1,6 @@
 // What a caller of startServer and startCluster may ask for. Everything is checked before anything starts.
 
+import type { Extension } from '@slotmesh/extension';
 import type { Config } from '@slotmesh/server';
 import { checkDirectives, checkNames, checkObject, configOf } from '../in-process/options.ts';
 import { shown } from '../in-process/shown.ts';
@@ -22,6 +23,7 @@ export interface CheckedOptions {
   readonly directives: Readonly<Record<string, string>>;
   /** The same, for questions about them. */
   readonly config: Config;
+  readonly extensions: readonly Extension[];
   /** They create the initial data. */
   readonly commands: readonly CreatingCommand[];
   readonly log: (line: string) => void;
@@ -35,7 +37,14 @@ export interface CheckedOptions {
   readonly proxy: ProxyOptions | null;
 }
 
-const SERVER_OPTIONS = ['config', 'data', 'log', 'now', 'tls'] satisfies (keyof ServerOptions)[];
+const SERVER_OPTIONS = [
+  'config',
+  'data',
+  'extensions',
+  'log',
+  'now',
+  'tls',
+] satisfies (keyof ServerOptions)[];
 const CLUSTER_OPTIONS = [...SERVER_OPTIONS, 'primaries', 'replicas', 'durable', 'proxy'];
 
 /** Throws a TypeError. `defaults` are directives that the caller may override. */
@@ -76,9 +85,11 @@ function check(
   if (typeof log !== 'function') throw new TypeError(`log must be a function, not ${shown(log)}`);
   checkObject('data', data);
   const directives = { ...defaults, ...checkDirectives(config, refusal) };
+  const { extensions = [] } = options;
   return {
     directives,
-    config: configOf(directives),
+    extensions,
+    config: configOf(directives, extensions),
     commands: creatingCommands(data),
     log,
     startMs: options.now === undefined ? null : instantMs(options.now),

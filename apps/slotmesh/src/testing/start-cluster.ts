@@ -82,6 +82,7 @@ class RunningCluster implements TestCluster {
     const servers = new MemoryCluster({
       ...{ primaries, replicas, ports, ...beginning(startMs) },
       directives: { masterauth: password, ...directives },
+      extensions: options.extensions,
       log: (node, line) => log(`${ports[node]}: ${line}`),
     });
     const nodeTimeoutMs = config.number('cluster-node-timeout');

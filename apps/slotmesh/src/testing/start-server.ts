@@ -16,10 +16,14 @@ import { RunningServer, type RunningServerParts } from './running-server.ts';
  * if an option is wrong.
  */
 export async function startServer(options: ServerOptions = {}): Promise<TestServer> {
-  const { directives, config, commands, log, startMs, tls } = checkServerOptions(options, {});
+  const { directives, extensions, config, commands, log, startMs, tls } = checkServerOptions(
+    options,
+    {},
+  );
   const gateway = await Gateway.listen(await loadSecurity(tls));
   const servers = new MemoryServers(1, {
     directives,
+    extensions,
     ports: [gateway.port],
     ...beginning(startMs),
     log: (_, line) => log(line),

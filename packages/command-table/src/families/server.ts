@@ -196,7 +196,7 @@ export const SERVER = [
     name: 'module',
     arity: -2,
     since: '4.0.0',
-    summary: 'Handles modules, of which this server has none',
+    summary: 'Handles modules, as which clients see extensions',
     complexity: 'as the subcommand',
     subcommands: [
       help('5.0.0'),

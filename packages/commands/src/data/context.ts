@@ -111,6 +111,11 @@ export class DataContext {
     return this.session.isPrimaryLink;
   }
 
+  /** As {@link isFromPrimary}, or the command comes from the source of an atomic migration. */
+  get isFromNode(): boolean {
+    return this.session.isPrimaryLink || this.session.migrationLink === 'import';
+  }
+
   /** A client of a replica has sent the command. */
   get isAtReplica(): boolean {
     return this.server.availability.isReplica && !this.isFromPrimary;
@@ -186,9 +191,7 @@ export class DataContext {
 
   /** The longest string that the command may create. The primary has checked its commands against its own limit. */
   get stringBytesMax(): number {
-    const { isPrimaryLink, migrationLink } = this.session;
-    const isFromNode = isPrimaryLink || migrationLink === 'import';
-    return isFromNode ? VALUE_BYTES_MAX : this.settings.stringBytesMax;
+    return this.isFromNode ? VALUE_BYTES_MAX : this.settings.stringBytesMax;
   }
 
   // ---- what replicas are told ------------------------------------------------------------------------------------

@@ -7,7 +7,8 @@ import {
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
 import type { DataTypes } from '../data/registry/data-type.ts';
-import { keyRefusal, moduleRefusal } from './errors.ts';
+import { lackOf } from '../data/registry/module-format.ts';
+import { keyRefusal, refuseModuleData } from './errors.ts';
 import { DATASET_LIMITS } from './limits.ts';
 
 /**
@@ -49,10 +50,13 @@ export class DatasetCheck {
   resume(): void {
     const reader = this.#reader;
     for (let event = reader.next(); event !== null; event = reader.next()) {
-      if (event.kind === 'moduleAux') throw moduleRefusal(event.name);
+      if (event.kind === 'moduleAux') refuseModuleData(event);
       if (event.kind !== 'entry') continue;
       const type = event.value.type === 'module' ? this.#types.named(event.value.name) : undefined;
-      if (type === undefined) throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type);
+      if (type === undefined) {
+        const lack = event.value.type === 'module' ? lackOf(event.value) : null;
+        throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type, lack);
+      }
       this.#checkDatabase(event, type.name);
     }
   }

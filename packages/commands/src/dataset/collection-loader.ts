@@ -13,6 +13,7 @@ import type {
   RdbStreamId,
 } from '@slotmesh/rdb';
 import type { DataTypes, ElementLoader, ModuleLoader } from '../data/registry/data-type.ts';
+import { lackOf } from '../data/registry/module-format.ts';
 
 const INTSET_COUNT_AT = 4;
 
@@ -21,6 +22,8 @@ export class CollectionLoader implements RdbCollectionVisitor {
   /** The value that was loaded last, for `setCollection`. Then the key owns its blocks. */
   readonly value: BufferCell = new BufferCell();
   kind: ValueKind = ValueKind.string;
+  /** After {@link module} has refused a value: what the server lacks. Null if it has the type. */
+  lack: string | null = null;
 
   readonly types: DataTypes;
   protected readonly collections: Collections;
@@ -52,7 +55,8 @@ export class CollectionLoader implements RdbCollectionVisitor {
 
   /** Loads a value in the format of modules. Returns false if the server lacks its type, or if that refuses it. */
   module(stored: RdbModule): boolean {
-    if (this.types.named(stored.name) === undefined) return false;
+    this.lack = this.types.named(stored.name) === undefined ? lackOf(stored) : null;
+    if (this.lack !== null) return false;
     this.begin(stored.name);
     return (this.#loaders[this.kind] as ModuleLoader).module(stored, this.value) && !this.#isEmpty;
   }

@@ -1,5 +1,5 @@
 import { copyBytes } from '@slotmesh/keyspace';
-import type { RdbEntryHead } from '@slotmesh/rdb';
+import type { RdbEntryHead, RdbModuleAux } from '@slotmesh/rdb';
 
 /** Why a data set cannot be written or loaded; stable, for programs. */
 export type DatasetErrorCode =
@@ -47,14 +47,17 @@ export function keyRefusal(
   code: keyof typeof KEY_REFUSALS,
   { database, keyBytes, keyStart, keyEnd }: RdbEntryHead,
   type: string,
+  reason: string | null = null,
 ): DatasetError {
   const key = copyBytes(keyBytes, keyStart, keyEnd);
   const message = `the ${type} at key ${shownKey(key)} in database ${database} ${KEY_REFUSALS[code]}`;
-  return new DatasetError(code, message, key, type);
+  return new DatasetError(code, reason === null ? message : `${message}: ${reason}`, key, type);
 }
 
-export function moduleRefusal(name: string): DatasetError {
-  return new DatasetError('UNSUPPORTED_PART', `data of module ${name} cannot be loaded`);
+/** The search module of Redis 8 leaves a record in every file. Without an index, it has no parts or only a zero. */
+export function refuseModuleData({ name, bytes }: RdbModuleAux): void {
+  if (bytes.length === 1 || (bytes.length === 3 && bytes.join() === '2,0,0')) return;
+  throw new DatasetError('UNSUPPORTED_PART', `data of module ${name} cannot be loaded`);
 }
 
 const KEY_BYTES_SHOWN_MAX = 64;

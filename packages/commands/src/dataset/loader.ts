@@ -19,7 +19,7 @@ import type { DataTypes } from '../data/registry/data-type.ts';
 import { type CodeLoad, collectCode } from './code-load.ts';
 import { CollectionLoader } from './collection-loader.ts';
 import { SCRIPT_AUX } from './data-format.ts';
-import { DatasetError, keyRefusal, moduleRefusal } from './errors.ts';
+import { DatasetError, keyRefusal, refuseModuleData } from './errors.ts';
 import { importOfField, type NamedSlots } from './import-fields.ts';
 import { DATASET_LIMITS } from './limits.ts';
 
@@ -249,7 +249,7 @@ export class DatasetLoader {
     switch (event.kind) {
       case 'entry':
         if (event.value.type !== 'module' || !this.#entries.module(event.value)) {
-          throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type);
+          throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type, this.#entries.lack);
         }
         this.#entries.key(event);
         this.#entries.end();
@@ -265,7 +265,8 @@ export class DatasetLoader {
         this.#pauseBehindCode();
         return;
       case 'moduleAux':
-        throw moduleRefusal(event.name);
+        refuseModuleData(event);
+        return;
       case 'header':
       case 'database':
       case 'sizes':

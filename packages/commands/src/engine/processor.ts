@@ -2,6 +2,7 @@
 
 import { type Command, CommandFlag, type CommandTable } from '@slotmesh/command-table';
 import type { SlotSet } from '@slotmesh/crc16-slots';
+import type { Extension } from '@slotmesh/extension';
 import { type Arguments, CommandDecoder } from '@slotmesh/resp';
 import { writeError } from '../data/context.ts';
 import { EXEC_ABORT } from '../data/errors.ts';
@@ -46,6 +47,7 @@ export type WritePause = 'failover' | 'shutdown' | 'disk';
 
 /** The commands that a server runs, and the types of its values. */
 export interface ServedCommands {
+  readonly extensions?: readonly Extension[];
   readonly types: DataTypes;
   readonly table: CommandTable;
   /** By the `id` of a command; null for a container that does nothing without a subcommand. */

@@ -2,6 +2,7 @@
 // several of them. The state of one command is in context.ts.
 
 import type { CommandTable } from '@slotmesh/command-table';
+import type { Extension } from '@slotmesh/extension';
 import type { DataTypes } from '../data/registry/data-type.ts';
 import { Payloads } from '../dataset/payloads.ts';
 import { SlotMoves } from '../migration/slot-moves.ts';
@@ -19,6 +20,8 @@ const ENDED_BY_ROLE = 'ERR the script was ended, because this server has become 
 
 export class ServerState extends Services {
   readonly types: DataTypes;
+  /** Those that have added commands and types. */
+  extensions: readonly Extension[] = [];
   readonly payloads: Payloads;
   readonly dataset: Dataset;
   readonly access: Access;

@@ -9,10 +9,9 @@ const ECHO_BYTES_MAX = 128;
 
 /** Commands of Redis and Valkey that this server does not have. docs/compatibility.md lists them. */
 const MISSING_FEATURES: readonly (readonly [names: RegExp, feature: string])[] = [
-  [/^json\./i, 'JSON documents'],
   [/^_?ft\./i, 'search indexes'],
   [/^ts\./i, 'time series'],
-  [/^(bf|cf|cms|topk|tdigest)\./i, 'probabilistic types'],
+  [/^(cf|cms|topk|tdigest)\./i, 'probabilistic types other than Bloom filters'],
   [/^v(add|card|dim|emb|[gs]etattr|info|ismember|links|randmember|range|rem|sim)$/i, 'vector sets'],
   [
     /^ar(count|del|(del|get)range|m?[gs]et|grep|info|insert|lastitems|len|next|op|ring|scan|seek)$/i,
@@ -20,6 +19,12 @@ const MISSING_FEATURES: readonly (readonly [names: RegExp, feature: string])[] =
   ],
   [/^hotkeys$/i, 'hot key tracking in a node: see PROXY HOTKEYS and CLUSTER SLOT-STATS'],
   [/^(trimslots|cluster migration)$/i, "Redis's atomic migration: see CLUSTER MIGRATESLOTS"],
+];
+
+/** Commands of the bundled extensions, which a directive can turn off. */
+const BUNDLED: readonly (readonly [names: RegExp, extension: string, directive: string])[] = [
+  [/^json\./i, 'ReJSON', 'slotmesh-json'],
+  [/^bf\./i, 'bf', 'slotmesh-bloom'],
 ];
 
 /**
@@ -36,6 +41,13 @@ function missingFeature(name: string): string | null {
   return missing === undefined ? null : `: slotmesh does not have ${missing[1]}`;
 }
 
+function missingExtension(table: CommandTable, name: string): string | null {
+  const [, extension, directive] = BUNDLED.find(([names]) => names.test(name)) ?? [];
+  if (extension === undefined || table.all.some(({ facts }) => facts.module === extension))
+    return null;
+  return `: this server lacks the extension ${extension}, which ${directive} turns on`;
+}
+
 export function unknownCommandText(table: CommandTable, args: Arguments): string {
   const { buffer, starts, ends } = args;
   const container = table.index.find(buffer, starts[0], ends[0]);
@@ -46,7 +58,7 @@ export function unknownCommandText(table: CommandTable, args: Arguments): string
     return `ERR unknown subcommand '${word}'${ending}`;
   }
   const name = printedOf(args, 0, ECHO_BYTES_MAX);
-  const missing = missingFeature(name);
+  const missing = missingFeature(name) ?? missingExtension(table, name);
   // The text begins as usual, because clients probe for modules by it.
   if (missing !== null) return `ERR unknown command '${name}'${missing}`;
   let rest = '';

@@ -6,7 +6,7 @@ import { NO_EXPIRY } from '@slotmesh/keyspace';
 import { KeyBatchError, KeyBatchReader, type KeyBatchVisitor } from '@slotmesh/migration';
 import { RdbError, type RdbRange } from '@slotmesh/rdb';
 import type { Arguments } from '@slotmesh/resp';
-import { latin1, latin1Of } from '../bytes/bytes.ts';
+import { latin1, latin1Of, printedOf } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import { isPortable, type Payloads } from '../dataset/payloads.ts';
 import type { Services } from '../services/services.ts';
@@ -172,7 +172,11 @@ export class BatchLoader implements KeyBatchVisitor {
       !findKeys(command, args, found) ||
       found.count === 0
     ) {
-      throw new KeyBatchError('a command is not known here');
+      // The words of a patch name its extension.
+      const words = Array.from({ length: Math.min(args.count, 4) }, (_, i) =>
+        printedOf(args, i, 64),
+      );
+      throw new KeyBatchError(`a command is not known here: ${words.join(' ')}`);
     }
     const { starts, ends } = args;
     const { count, positions } = found;
@@ -197,9 +201,13 @@ export class BatchLoader implements KeyBatchVisitor {
   }
 
   #load(payload: RdbRange): void {
-    let reason = 'the target does not have its type';
+    const { payloads, replication } = this.#server;
+    let reason: string | null;
     try {
-      if (this.#server.payloads.load(payload)) return;
+      reason = payloads.load(payload)
+        ? payloads.refusalBy(replication)
+        : (payloads.lack ?? 'its type refuses it');
+      if (reason === null) return;
     } catch (thrown) {
       if (!(thrown instanceof RdbError)) throw thrown;
       reason = thrown.message;

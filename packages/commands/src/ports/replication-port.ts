@@ -180,6 +180,11 @@ export interface ReplicationPort {
   streamFailed(command: string | null, error: string): void;
   /** Follows {@link streamFailed} if the command, or its transaction, has changed data before it failed. */
   streamTorn?(): void;
+  /**
+   * To be called before a write of an extension's value. Returns its error reply if a replica would lose it. `isPatch`: replicas get its
+   * bytes, not a command or a payload. @internal
+   */
+  admitExtension?(extension: string, isPatch: boolean): string | null;
 }
 
 /** The state of a server without replication. */

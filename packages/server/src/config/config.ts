@@ -3,8 +3,10 @@
 import type { Users } from '@slotmesh/acl';
 import type { ConfigSetOutcome } from '@slotmesh/commands';
 import { splitArguments } from '@slotmesh/conf-file';
+import type { Extension } from '@slotmesh/extension';
 import { DeclaredUsers } from './declared-users.ts';
 import { DefaultUser } from './default-user.ts';
+import { BUNDLED_EXTENSIONS, Extensions, extensionOf, type ImportModule } from './extensions.ts';
 import { RenamedCommands } from './renamed-commands.ts';
 import { type Directive, DirectiveError, type FileContext } from './table/directive.ts';
 import { DIRECTIVES, findDirective } from './table/index.ts';
@@ -18,6 +20,8 @@ export interface Directories {
   readonly initial: string;
   /** Gives an existing directory as an absolute path. Throws a {@link DirectiveError}. */
   find(path: string, current: string): string;
+  /** Missing: `loadmodule` is refused. @internal */
+  readonly importModule?: ImportModule;
 }
 
 /** Where there are no real directories, every path names one. */
@@ -42,12 +46,16 @@ export class Config {
   /** Set while {@link follow} finds out which directives this depends on. */
   #follower: Apply | null = null;
   readonly #directories: Directories;
+  /** @internal */
+  readonly extensions: Extensions = new Extensions(this);
   /** What `user` lines and `requirepass` say of the users. */
   readonly declaredUsers: DeclaredUsers = new DeclaredUsers(this);
   /** The login of the user `default`. */
   readonly defaultUser: DefaultUser = new DefaultUser(() => this.users);
   /** What `rename-command` has changed. A server reads it when it is created. */
-  readonly renamedCommands: RenamedCommands = new RenamedCommands();
+  readonly renamedCommands: RenamedCommands = new RenamedCommands(
+    () => this.extensions.served.table,
+  );
 
   constructor(directories: Directories = ANY_DIRECTORY) {
     this.#directories = directories;
@@ -123,7 +131,37 @@ export class Config {
     const first = !this.#given.has(directive.name);
     this.#given.add(directive.name);
     this.#values.set(directive.name, this.#parse(directive, args, { first }));
+    if (BUNDLED_EXTENSIONS.has(directive.name)) this.#commandsChanged();
     this.declaredUsers.directiveLoaded(directive.name);
+  }
+
+  /** Adds commands and data types, before a server is created. Throws a {@link DirectiveError}. */
+  addExtension(extension: Extension): void {
+    this.extensions.add(extension);
+    this.#commandsChanged();
+  }
+
+  /** Takes what follows `loadmodule` in a line. Throws a {@link DirectiveError}. @internal */
+  loadModule([path, ...args]: readonly string[]): void {
+    const file = this.#directories.importModule?.(path, this.text('dir'));
+    if (file === undefined) throw new DirectiveError('loadmodule is not supported here');
+    // CONFIG REWRITE repeats the lines of included files and of the command line.
+    if (this.extensions.files.get(file.absolutePath)?.join('\n') === args.join('\n')) return;
+    this.addExtension(extensionOf(file.exported, args));
+    this.extensions.files.set(file.absolutePath, args);
+  }
+
+  /** A configuration with the same extensions, and the defaults otherwise. @internal */
+  blankCopy(): Config {
+    const copy = new Config();
+    for (const name of BUNDLED_EXTENSIONS.keys()) copy.note(name, this.text(name));
+    for (const extension of this.extensions.added) copy.addExtension(extension);
+    return copy;
+  }
+
+  #commandsChanged(): void {
+    this.renamedCommands.check();
+    this.declaredUsers.commandsChanged();
   }
 
   #parse(directive: Directive, args: readonly string[], fromFile: FileContext | null): string {

@@ -3,10 +3,10 @@
 // If both name a password for `default`, the later line wins. `nopass` never overrides `requirepass`, and an empty `requirepass` never
 // overrides a `user` line: redis-server writes such lines into each file that it rewrites, and they would open the server by mistake.
 
-import { AclError, DEFAULT_USER, type User, type Users } from '@slotmesh/acl';
-import { newUsers } from '@slotmesh/commands';
+import { AclError, DEFAULT_USER, type User, Users } from '@slotmesh/acl';
 import { encodeText, quoteIfNeeded } from '@slotmesh/conf-file';
 import { latin1 } from '@slotmesh/resp';
+import type { Extensions } from './extensions.ts';
 import { DirectiveError } from './table/directive.ts';
 
 /** The directives that the declared users depend on. */
@@ -23,6 +23,7 @@ export const bytesOfText = (text: string): string => latin1(encodeText(text));
 
 /** The values of the other directives. */
 interface ConfigValues {
+  readonly extensions: Extensions;
   text(name: string): string;
   number(name: string): number;
   isOn(name: string): boolean;
@@ -60,7 +61,7 @@ export class DeclaredUsers {
 
   get #set(): Users {
     const config = this.#config;
-    this.#users ??= newUsers({
+    this.#users ??= new Users(config.extensions.served.table, {
       get databaseCount() {
         return config.number(config.isOn('cluster-enabled') ? 'cluster-databases' : 'databases');
       },
@@ -75,9 +76,9 @@ export class DeclaredUsers {
 
   /**
    * Takes what follows `user` in a line. It overrides a line of another source, because CONFIG REWRITE repeats the users of included files
-   * and of the command line. Throws a {@link DirectiveError}.
+   * and of the command line. Throws a {@link DirectiveError}. With `mayLoadMore`, unknown commands are left to {@link checkCommands}.
    */
-  add(words: readonly string[], source: object): void {
+  add(words: readonly string[], source: object, mayLoadMore = false): void {
     const [name, ...rules] = words.map(bytesOfText);
     if (this.#lines.get(name)?.source === source) {
       throw declarationError(
@@ -85,7 +86,7 @@ export class DeclaredUsers {
         'Duplicate user found. A user can only be defined once in config files',
       );
     }
-    this.#check(name, rules);
+    this.#check(name, rules, mayLoadMore);
     this.#lines.set(name, { rules, source });
     if (name === DEFAULT_USER) this.#isRequirepassLater = false;
     this.#isStale = true;
@@ -100,14 +101,28 @@ export class DeclaredUsers {
     if (INPUTS.includes(name)) this.#isStale = true;
     // After `allchannels`, a pattern without `resetchannels` before it is an error.
     if (name === 'acl-pubsub-default')
-      for (const [user, { rules }] of this.#lines) this.#check(user, rules);
+      for (const [user, { rules }] of this.#lines) this.#check(user, rules, true);
   }
 
-  #check(name: string, rules: readonly string[]): void {
+  /** Extensions have changed the commands that rules can name. @internal */
+  commandsChanged(): void {
+    this.#users = null;
+    this.#isStale = true;
+  }
+
+  /** Checks a line again when all extensions are loaded. Throws a {@link DirectiveError}. @internal */
+  checkCommands(words: readonly string[]): void {
+    const [name, ...rules] = words.map(bytesOfText);
+    this.#check(name, rules, false);
+  }
+
+  #check(name: string, rules: readonly string[], mayLoadMore: boolean): void {
     try {
       this.#set.build(name, rules);
     } catch (error) {
-      throw error instanceof AclError ? declarationError(name, error.reason) : error;
+      if (!(error instanceof AclError)) throw error;
+      if (mayLoadMore && error.reason.startsWith('Unknown command')) return;
+      throw declarationError(name, error.reason);
     }
   }
 

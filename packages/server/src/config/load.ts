@@ -54,10 +54,7 @@ const INCLUDED_LENGTH_MAX = 4 * CONF_FILE_BYTES_MAX;
 const DATABASES_MAX = 100_000;
 
 /** Statements that are no directives, and why a file with one of them is refused. */
-const UNSUPPORTED = new Map([
-  ['loadmodule', 'modules are not supported: delete this line'],
-  ['sentinel', 'sentinel directive while not in sentinel mode'],
-]);
+const UNSUPPORTED = new Map([['sentinel', 'sentinel directive while not in sentinel mode']]);
 
 const NO_INCLUDES: ReadIncluded = () => {
   throw new DirectiveError('include is not supported here');
@@ -104,6 +101,8 @@ class Loader {
   readonly #readIncluded: ReadIncludedFiles;
   /** Valid values that this server cannot honour. They are errors only if no later line overrides them. */
   readonly #unsupported = new Map<Directive, ConfigFileError>();
+  /** A `user` line may name the commands of a later `loadmodule`, so it is checked again at the end. */
+  readonly #lastChecks: (() => void)[] = [];
   #includeCount = 0;
   #includedLength = 0;
 
@@ -114,16 +113,12 @@ class Loader {
 
   load(source: ConfigSource, depth: number): void {
     for (const line of statementsOf(source.text)) {
-      try {
-        this.#loadLine(source, line, depth);
-      } catch (error) {
-        if (!(error instanceof DirectiveError || error instanceof LineError)) throw error;
-        throw refusal(source, line, error);
-      }
+      atLine(source, line, () => this.#loadLine(source, line, depth));
     }
   }
 
   finish(): void {
+    for (const check of this.#lastChecks) check();
     for (const error of this.#unsupported.values()) throw error;
   }
 
@@ -142,7 +137,11 @@ class Loader {
     } else if (name === 'include' && args.length === 1) {
       this.#include(args[0], depth);
     } else if (name === 'user' && args.length >= 1) {
-      this.#config.declaredUsers.add(args, source);
+      const { declaredUsers } = this.#config;
+      declaredUsers.add(args, source, true);
+      this.#lastChecks.push(() => atLine(source, line, () => declaredUsers.checkCommands(args)));
+    } else if (name === 'loadmodule' && args.length >= 1) {
+      this.#config.loadModule(args);
     } else if (name === 'rename-command' && args.length === 2) {
       this.#config.renamedCommands.add(args[0], args[1]);
     } else if (!(RETIRED_DIRECTIVES.has(name) && args.length === 1)) {
@@ -168,6 +167,16 @@ class Loader {
     throw new DirectiveError(
       'include reads too many files, or too much text: include each file once',
     );
+  }
+}
+
+/** Reports what `act` refuses as an error of the line. */
+function atLine(source: ConfigSource, line: Line, act: () => void): void {
+  try {
+    act();
+  } catch (error) {
+    if (!(error instanceof DirectiveError || error instanceof LineError)) throw error;
+    throw refusal(source, line, error);
   }
 }
 

@@ -510,6 +510,11 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.#upstream.streamFailed(command, error);
   }
 
+  /** @internal */
+  admitExtension(extension: string, isPatch: boolean): string | null {
+    return this.#machine.admitExtension(extension, isPatch);
+  }
+
   streamTorn(): void {
     this.#upstream.streamTorn();
   }

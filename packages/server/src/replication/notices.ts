@@ -85,6 +85,7 @@ export function wordReplication(
 
 const REFUSALS: Readonly<Record<PartialRefusal, string>> = {
   notAsked: '',
+  lacksExtension: ': the backlog has writes of an extension that it lacks',
   unknownId: ': it asked for another history',
   secondIdEnded: ': it went on with a history that has ended here',
   outsideBacklog: ': the backlog does not reach back so far',
@@ -97,6 +98,7 @@ const REPLICA_DROPS: Readonly<Record<ReplicaDrop, string>> = {
   ackTimeout: 'it was not heard for repl-timeout',
   sendTimeout: 'it has taken nothing for repl-timeout',
   snapshotFailed: 'its snapshot could not be completed',
+  lacksExtension: 'it lacks the extension of a write',
   historyChanged: 'this node has another history now',
   snapshotOnly: 'it has the snapshot that it wanted',
 };

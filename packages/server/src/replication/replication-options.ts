@@ -28,6 +28,8 @@ export function replicationOptions(
     .map(Number);
   return {
     logBuffers,
+    extensions: config.extensions.served.extensions?.map(({ name }) => name) ?? [],
+    replicaModules: config.words('slotmesh-replica-modules'),
     backlogBytes: config.number('repl-backlog-size'),
     backlogTtlMs: config.number('repl-backlog-ttl') * 1000,
     timeoutMs: config.number('repl-timeout') * 1000,

@@ -68,7 +68,7 @@ export const AT_THE_END: Choices = choices(`requirepass masteruser masterauth ti
   cluster-allow-reads-when-down cluster-allow-pubsubshard-when-down cluster-preferred-endpoint-type cluster-ping-interval=0|100
   slotmesh-rejoin-delay-min-ms=500|700 slotmesh-rejoin-delay-max-ms=5000|7000 slotmesh-recovery-silence
   cluster-announce-client-ipv4=192.0.2.1 cluster-announce-client-ipv6=2001:db8::1 cluster-announce-client-port
-  cluster-announce-client-tls-port replica-announce-ip=192.0.2.1 replica-announce-port`);
+  cluster-announce-client-tls-port replica-announce-ip=192.0.2.1 replica-announce-port slotmesh-replica-modules=bf`);
 
 /** The names of the directives that no seed draws, by the reason. */
 export const NEVER_DRAWN: Readonly<Record<string, string>> = {
@@ -83,6 +83,7 @@ export const NEVER_DRAWN: Readonly<Record<string, string>> = {
     cluster-announce-ip cluster-announce-port cluster-announce-bus-port`,
   'Faults and judges find the files by their default names.': `dir dbfilename appendfilename appenddirname cluster-config-file`,
   'A node does not start without its ACL file, and faults delete files.': `aclfile slotmesh-requirepass-overrides-aclfile`,
+  'The workload needs these extensions.': 'slotmesh-json slotmesh-bloom',
   'The invariants expect an RDB file to be loaded at the moment of the start.': 'key-load-delay',
   'They are hidden, and have no effect.': `debug-context enable-debug-assert events-per-io-thread io-threads-always-active
     loading-process-events-interval-bytes min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply

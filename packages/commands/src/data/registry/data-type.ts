@@ -18,6 +18,8 @@ import type { Slicer } from './slices.ts';
 export interface DataType {
   /** What TYPE replies, and the name by which files and payloads know the type. */
   readonly name: string;
+  /** The extension that has added the type. */
+  readonly extension?: string;
   /** Marks the type's entries in the keyspace. Never stored in a file. */
   readonly kind: ValueKind;
   /** The handlers, by the full names of their commands. */

@@ -2,9 +2,21 @@
 // version of its format, and a sequence of parts. Any reader can skip or copy such a value, and one without the type refuses it by name.
 
 import type { Collections, ValueCell } from '@slotmesh/collections';
-import { RdbType } from '@slotmesh/rdb';
+import type { LongString } from '@slotmesh/extension';
+import { type RdbModule, RdbType } from '@slotmesh/rdb';
 import { ModulePart, type ModuleValue, moduleId, moduleParts } from '@slotmesh/rdb/internal';
+import { latin1 } from '../../bytes/bytes.ts';
 import type { DataType } from './data-type.ts';
+import type { Slicer } from './slices.ts';
+
+/** With the name of an extension, the first part of its values. A server that lacks the extension can then name it. */
+export const EXTENSION_MARK = 'slotmesh:';
+const MARK_BYTES_MAX = 80;
+/** These types have the formats of Redis's modules, and so no mark. */
+const KNOWN_EXTENSIONS: ReadonlyMap<string, string> = new Map([
+  ['ReJSON-RL', 'ReJSON'],
+  ['MBbloom--', 'bf'],
+]);
 
 export interface ModuleFormat {
   /** From 0 to 1023. Files outlive releases, so `load` has to read all earlier versions. Later ones are refused. */
@@ -29,28 +41,77 @@ export function moduleFormat(
   return {
     name,
     rdbType: () => RdbType.module2,
-    *save(value, out, collections) {
-      const { encoder } = out;
-      encoder.uint64(id);
-      for (const part of format.save(value, collections)) {
-        if (typeof part === 'bigint') {
-          encoder.length(ModulePart.uint);
-          encoder.uint64(part);
-        } else if (typeof part === 'number') {
-          encoder.length(ModulePart.double);
-          encoder.double(part);
-        } else {
-          encoder.length(ModulePart.string);
-          yield* out.string(part, 0, part.length) ?? [];
-        }
-        if (out.endsSlice()) yield;
-      }
-      encoder.length(ModulePart.end);
-    },
+    save: (value, out, collections) => saveParts(id, format.save(value, collections), out),
     load: (collections) => ({
       module: (stored, value) =>
         stored.encodingVersion <= format.version &&
         format.load(moduleParts(stored), value, collections, stored.encodingVersion),
     }),
   };
+}
+
+/** Writes a value in slices. A part that is null only ends a slice. */
+export function* saveParts(
+  id: bigint,
+  parts: Iterable<ModuleValue | LongString | null>,
+  out: Slicer,
+): Generator<void> {
+  const { encoder } = out;
+  encoder.uint64(id);
+  for (const part of parts) {
+    if (typeof part === 'bigint') {
+      encoder.length(ModulePart.uint);
+      encoder.uint64(part);
+    } else if (typeof part === 'number') {
+      encoder.length(ModulePart.double);
+      encoder.double(part);
+    } else if (part !== null) {
+      encoder.length(ModulePart.string);
+      if ('chunks' in part && out.isLong(part.length)) yield* saveChunks(part, out);
+      else yield* out.string(joined(part), 0, part.length) ?? [];
+    }
+    if (part === null || out.endsSlice()) yield;
+  }
+  encoder.length(ModulePart.end);
+}
+
+/** Without compression, which may have to read the string twice. */
+function* saveChunks(string: LongString, { encoder }: Slicer): Generator<void> {
+  encoder.length(string.length);
+  for (const chunk of checkedChunks(string)) {
+    encoder.raw(chunk);
+    yield;
+  }
+}
+
+/** A string in one piece. */
+export function joined(string: Uint8Array | LongString): Uint8Array {
+  if (!('chunks' in string)) return string;
+  const bytes = new Uint8Array(string.length);
+  let at = 0;
+  for (const chunk of checkedChunks(string)) {
+    bytes.set(chunk, at);
+    at += chunk.length;
+  }
+  return bytes;
+}
+
+/** A wrong length must fail the save, because the file would not load. */
+function* checkedChunks({ length, chunks }: LongString): Generator<Uint8Array> {
+  let left = length;
+  for (const chunk of chunks) {
+    left -= chunk.length;
+    if (left < 0) break;
+    yield chunk;
+  }
+  if (left !== 0) throw new RangeError(`the chunks of a string do not have its ${length} bytes`);
+}
+
+/** Why a server without its type refuses a value. */
+export function lackOf(stored: RdbModule): string {
+  const [first] = moduleParts(stored);
+  const text = typeof first === 'object' && first.length <= MARK_BYTES_MAX ? latin1(first) : '';
+  const marked = new RegExp(`^${EXTENSION_MARK}([\\w-]+)$`).exec(text)?.[1];
+  const extension = marked ?? KNOWN_EXTENSIONS.get(stored.name);
+  return `this server lacks the type ${stored.name}${extension ? ` of the extension ${extension}` : ''}`;
 }

@@ -7,6 +7,7 @@ import { databaseNumberAt, NO_SUCH_DATABASE } from '../../data/argument-readers.
 import { SYNTAX_ERROR, WRONG_PASS } from '../../data/errors.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { clientNameError } from '../client/client.ts';
+import { writeModules } from './modules.ts';
 
 export function pingCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   if (args.count > 2) {
@@ -179,7 +180,7 @@ function replyWithGreeting(context: CommandContext, reply: ReplyWriter): void {
   reply.text('role');
   reply.text(context.server.availability.seemsReplica ? 'replica' : 'master');
   reply.text('modules');
-  reply.array(0);
+  writeModules(reply, context.server.extensions);
   if (availabilityZone === '') return;
   reply.text('availability_zone');
   reply.text(availabilityZone);

@@ -152,11 +152,14 @@ function optionsOf(context: CommandContext, args: Arguments): RestoreOptions | n
 
 /** False: the client has got the error. */
 function loadPayload(context: CommandContext, payload: RdbRange): boolean {
-  const { payloads, dataset } = context.server;
+  const { payloads, dataset, replication } = context.server;
   try {
     // Redis 8 leaves the checksum out of the payloads of its atomic migration, which the replicas of the target get as well.
-    if (payloads.load(payload, context.isFromPrimary || dataset.isChecksumOptional)) return true;
-    context.error(BAD_DATA);
+    if (payloads.load(payload, context.isFromPrimary || dataset.isChecksumOptional)) {
+      const refusal = payloads.refusalBy(replication);
+      if (refusal === null) return true;
+      context.error(refusal);
+    } else context.error(payloads.lack === null ? BAD_DATA : `${BAD_DATA}: ${payloads.lack}`);
   } catch (thrown) {
     if (!(thrown instanceof RdbError)) throw thrown;
     context.error(payloadErrorOf(thrown, BAD_DATA));

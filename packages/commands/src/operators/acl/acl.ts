@@ -17,12 +17,13 @@ export const aclCatCommand: CommandHandler = (context, args, reply) => {
     context.subcommandError(printedOf(args, 1, 128));
     return;
   }
+  const added = new Set(context.server.extensions.flatMap(({ category }) => category ?? []));
   if (args.count === 2) {
-    replyWithTexts(reply, ACL_CATEGORIES);
+    replyWithTexts(reply, [...ACL_CATEGORIES, ...added]);
     return;
   }
   const category = latin1Of(args, 2).toLowerCase();
-  if (!ACL_CATEGORIES.includes(category)) {
+  if (!ACL_CATEGORIES.includes(category) && !added.has(category)) {
     context.error(`ERR Unknown category '${printedOf(args, 2, 128)}'`);
     return;
   }

@@ -154,9 +154,10 @@ function docFields(spec: CommandFacts): [name: string, value: string][] {
   const fields: [name: string, value: string][] = [
     ['summary', spec.summary ?? ''],
     ['since', spec.since],
-    ['group', spec.group],
+    ['group', spec.module === undefined ? spec.group : 'module'],
     ['complexity', spec.complexity ?? ''],
   ];
+  if (spec.module !== undefined) fields.push(['module', spec.module]);
   if (spec.deprecatedSince !== undefined) fields.push(['deprecated_since', spec.deprecatedSince]);
   if (spec.replacedBy !== undefined) fields.push(['replaced_by', spec.replacedBy]);
   return fields;

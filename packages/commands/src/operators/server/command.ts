@@ -81,14 +81,17 @@ export function commandListCommand(
 }
 
 /**
- * FILTERBY MODULE, ACLCAT or PATTERN; null: it is none of them, and the client has been told so. There are no modules.
+ * FILTERBY MODULE, ACLCAT or PATTERN; null: it is none of them, and the client has been told so.
  */
 function listFilter(
   context: CommandContext,
   args: Arguments,
 ): ((command: Command) => boolean) | null {
   const isFilter = args.count === 5 && isWord(args, 2, 'FILTERBY');
-  if (isFilter && isWord(args, 3, 'MODULE')) return () => false;
+  if (isFilter && isWord(args, 3, 'MODULE')) {
+    const name = latin1Of(args, 4);
+    return ({ facts }) => facts.module === name;
+  }
   if (isFilter && isWord(args, 3, 'ACLCAT')) {
     const category = latin1Of(args, 4).toLowerCase();
     return ({ facts }) => categoriesOf(facts).includes(category);

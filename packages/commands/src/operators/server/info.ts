@@ -24,6 +24,7 @@ import {
 import { slotmeshSection } from './info-slotmesh.ts';
 import { SectionFormatter } from './info-text.ts';
 import { tlsSection } from './info-tls.ts';
+import { modulesSection } from './module.ts';
 
 interface Section {
   /** The title in lower case. */
@@ -47,7 +48,7 @@ const SECTIONS: readonly Section[] = [
   section('Stats', 'default', statsSection),
   section('Replication', 'default', replicationSection),
   section('CPU', 'default', cpuSection),
-  section('Modules', 'default', () => []),
+  section('Modules', 'default', modulesSection),
   section('Commandstats', 'all', commandStatsSection),
   section('Errorstats', 'default', errorStatsSection),
   section('Latencystats', 'all', latencyStatsSection),

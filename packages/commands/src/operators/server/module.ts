@@ -1,8 +1,12 @@
-import type { CommandHandler } from '../../engine/command-handler.ts';
-// MODULE of a server that loads no modules: modules are machine code for the C servers.
+// MODULE. Clients see extensions as modules. They are trusted code, so only the configuration loads them.
 
-export const moduleListCommand: CommandHandler = (_context, _args, reply) => {
-  reply.array(0);
+import { latin1Of } from '../../bytes/bytes.ts';
+import type { CommandHandler } from '../../engine/command-handler.ts';
+import { writeModules } from '../../generic/connection/modules.ts';
+import type { InfoFields, InfoSource } from './info-sections.ts';
+
+export const moduleListCommand: CommandHandler = ({ server }, _args, reply) => {
+  writeModules(reply, server.extensions);
 };
 
 /** MODULE LOAD and MODULE LOADEX. */
@@ -10,6 +14,15 @@ export const moduleLoadCommand: CommandHandler = (context) => {
   context.error('ERR this server cannot load modules');
 };
 
-export const moduleUnloadCommand: CommandHandler = (context) => {
-  context.error('ERR Error unloading module: no such module with that name');
+export const moduleUnloadCommand: CommandHandler = (context, args) => {
+  const isLoaded = context.server.extensions.some(({ name }) => name === latin1Of(args, 2));
+  const reason = isLoaded ? 'only a restart removes an extension' : 'no such module with that name';
+  context.error(`ERR Error unloading module: ${reason}`);
 };
+
+export function modulesSection({ server }: InfoSource): InfoFields {
+  return server.extensions.map(({ name, version = 1 }) => [
+    'module',
+    `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
+  ]);
+}

@@ -134,6 +134,12 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
       'The most bytes in one block of a stream. Trimming with `~` removes whole blocks.',
     'stream-node-max-entries': 'The most entries in one block of a stream.',
   },
+  Extensions: {
+    'slotmesh-json': 'Loads the bundled extension for JSON documents.',
+    'slotmesh-bloom': 'Loads the bundled extension for Bloom filters.',
+    'slotmesh-replica-modules':
+      'Modules that all replicas of Redis or Valkey have, such as `"ReJSON bf"`. They cannot announce them.',
+  },
   'RDB files': {
     save: 'Pairs of seconds and changes. The node [saves](persistence.md#rdb-files) when both numbers of a pair are reached since the last save. `""` turns that off.',
     dbfilename: 'The name of the RDB file in `dir`.',

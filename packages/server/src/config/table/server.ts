@@ -83,6 +83,9 @@ export const SERVER_DIRECTIVES: readonly Directive[] = [
   }),
   directive('enable-protected-configs', PERMISSION, { fixed, used }),
   directive('enable-debug-command', PERMISSION, { fixed, used }),
+  directive('slotmesh-json', bool('yes'), { fixed, used }),
+  directive('slotmesh-bloom', bool('yes'), { fixed, used }),
+  directive('slotmesh-replica-modules', text(), { used }),
   directive('enable-module-command', PERMISSION, { fixed }),
 
   directive('daemonize', bool('no'), { fixed, used }),

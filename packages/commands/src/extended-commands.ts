@@ -1,0 +1,48 @@
+// The commands and types of a server that has extensions.
+
+import type { Extension } from '@slotmesh/extension';
+import { DataTypes, spareKind } from './data/registry/data-type.ts';
+import type { ServedCommands } from './engine/processor.ts';
+import { checkExtensions } from './extensions/check-extension.ts';
+import { rowsOf } from './extensions/command-rows.ts';
+import { registrationOf } from './extensions/extension-type.ts';
+import { handlerOf } from './extensions/handler.ts';
+import { PATCH_ROW, patchCommand } from './extensions/patch.ts';
+import { SERVED_COMMANDS, servedCommands } from './served-commands.ts';
+import { COLLECTION_TYPES } from './types/index.ts';
+import { STRING_TYPE } from './types/strings/string-type.ts';
+
+/** Servers with the same extensions share their commands. A list of extensions is a path through this tree. */
+interface Cached {
+  served?: ServedCommands;
+  readonly next: WeakMap<Extension, Cached>;
+}
+
+const CACHE: Cached = { served: SERVED_COMMANDS, next: new WeakMap() };
+
+/** The same list always gives the same object. @throws ExtensionError */
+export function commandsWith(extensions: readonly Extension[]): ServedCommands {
+  let cached = CACHE;
+  for (const extension of extensions) {
+    const next = cached.next.get(extension) ?? { next: new WeakMap() };
+    if (Object(extension) === extension) cached.next.set(extension, next);
+    cached = next;
+  }
+  cached.served ??= build(extensions);
+  return cached.served;
+}
+
+function build(extensions: readonly Extension[]): ServedCommands {
+  checkExtensions(extensions);
+  const added = extensions
+    .flatMap(({ name, types = [] }) => types.map((type) => ({ name, type })))
+    .map(({ name, type }, i) => registrationOf(type, name, spareKind(i as 0)));
+  const handlers = extensions.flatMap(({ name, commands }) =>
+    commands.map((one) => [one.name.toLowerCase().replace(' ', '|'), handlerOf(one, name)]),
+  );
+  const served = servedCommands(new DataTypes(STRING_TYPE, [...COLLECTION_TYPES, ...added]), {
+    rows: [PATCH_ROW, ...extensions.flatMap(rowsOf)],
+    commands: { [PATCH_ROW.name]: patchCommand, ...Object.fromEntries(handlers) },
+  });
+  return { ...served, extensions };
+}

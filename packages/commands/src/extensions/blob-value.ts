@@ -1,0 +1,201 @@
+// Hot path: a blob as extensions see it, with checked positions; bench in bench/execute.bench.ts.
+
+import { writeBytes } from '@slotmesh/arena';
+import type { Collections, ValueCell } from '@slotmesh/collections';
+import type { WritableValue } from '@slotmesh/extension';
+
+/** Observes the changes of a value. Each replaces the bytes from `start` to `end` by `length` others. */
+export interface ValueOwner {
+  /** May throw to refuse the change. */
+  beforeChange(value: BlobValue, start: number, end: number, length: number): void;
+  afterChange?(value: BlobValue, start: number, end: number, length: number): void;
+}
+
+/** In the first byte of the cell: more bytes of the value will arrive from another node. No code of an extension sees such a value. */
+const PARTIAL = 0x80;
+
+const NO_BYTES: Uint8Array = new Uint8Array(0);
+const NUMBER_BYTES: Uint8Array = new Uint8Array(8);
+const NUMBER = new DataView(NUMBER_BYTES.buffer);
+/** Writes have their own buffer, because a snapshot may read numbers of the old value in the middle of a change. */
+const WRITTEN_BYTES: Uint8Array = new Uint8Array(8);
+const WRITTEN = new DataView(WRITTEN_BYTES.buffer);
+
+export class BlobValue implements WritableValue {
+  readonly cell: ValueCell;
+  /** Null: the value cannot be changed. */
+  owner: ValueOwner | null;
+  length: number;
+  /** A change has begun and has not finished, for example because the stack was exhausted. */
+  isTorn = false;
+  readonly #blobs: Collections['blobs'];
+  /** The chunk that was used last. */
+  readonly #chunk = { bytes: NO_BYTES, offset: 0, from: 0, to: 0 };
+  #ownsChunk = false;
+  #isClosed = false;
+
+  constructor({ blobs }: Collections, cell: ValueCell, owner: ValueOwner | null = null) {
+    if (cell.end === cell.start) blobs.create(cell);
+    this.#blobs = blobs;
+    this.cell = cell;
+    this.owner = owner;
+    this.length = blobs.lengthOf(cell);
+  }
+
+  getUint8(at: number): number {
+    const chunk = this.#chunk;
+    if (!(at >= chunk.from && at < chunk.to && at === (at | 0))) {
+      this.#check(at, at + 1);
+      this.#locate(at, false);
+    }
+    return chunk.bytes[chunk.offset + at];
+  }
+
+  getUint32(at: number): number {
+    return this.#number(at, 4).getUint32(0, true);
+  }
+
+  getFloat64(at: number): number {
+    return this.#number(at, 8).getFloat64(0, true);
+  }
+
+  slice(start = 0, end: number = this.length): Uint8Array {
+    this.#check(start, end);
+    const copy = new Uint8Array(end - start);
+    this.copyTo(copy, 0, start, end);
+    return copy;
+  }
+
+  chunkAt(at: number): Uint8Array {
+    this.#check(at, at + 1);
+    this.#locate(at, false);
+    const { bytes, offset, to } = this.#chunk;
+    return bytes.subarray(offset + at, offset + to);
+  }
+
+  setUint8(at: number, value: number): void {
+    WRITTEN_BYTES[0] = value;
+    this.#change(at, at + 1, WRITTEN_BYTES, 1);
+  }
+
+  setUint32(at: number, value: number): void {
+    WRITTEN.setUint32(0, value, true);
+    this.#change(at, at + 4, WRITTEN_BYTES, 4);
+  }
+
+  setFloat64(at: number, value: number): void {
+    WRITTEN.setFloat64(0, value, true);
+    this.#change(at, at + 8, WRITTEN_BYTES, 8);
+  }
+
+  splice(start: number, end: number, bytes: Uint8Array): void {
+    if (!isBytes(bytes)) throw new TypeError('splice takes a Uint8Array');
+    this.#change(start, end, bytes, bytes.length);
+  }
+
+  resize(length: number): void {
+    if (!Number.isInteger(length)) throw new RangeError(`${length} is no length`);
+    const kept = Math.min(length, this.length);
+    this.#change(kept, this.length, null, length - kept);
+  }
+
+  // ---- for the engine --------------------------------------------------------------------------------------------
+
+  get isPartial(): boolean {
+    return (this.cell.bytes[this.cell.start] & PARTIAL) !== 0;
+  }
+
+  set isPartial(isPartial: boolean) {
+    const { cell } = this;
+    cell.resize(cell.end - cell.start);
+    cell.bytes[cell.start] = (cell.bytes[cell.start] & ~PARTIAL) | (isPartial ? PARTIAL : 0);
+  }
+
+  *chunks(): Generator<Uint8Array> {
+    for (let at = 0; at < this.length; ) {
+      const chunk = this.chunkAt(at);
+      at += chunk.length;
+      yield chunk;
+    }
+  }
+
+  copyTo(target: Uint8Array, targetAt: number, start: number, end: number): void {
+    for (let at = start; at < end; ) {
+      this.#locate(at, false);
+      const { bytes, offset, to } = this.#chunk;
+      writeBytes(target, targetAt + at - start, bytes, offset + at, offset + Math.min(to, end));
+      at = to;
+    }
+  }
+
+  /** As {@link splice} with `length` bytes from `source[from]` on, unchecked and unseen by the owner. Without a source, new bytes are zero. */
+  replace(
+    start: number,
+    end: number,
+    source: Uint8Array | null,
+    from: number,
+    length: number,
+  ): void {
+    this.isTorn = true;
+    const newEnd = start + length;
+    if (newEnd !== end) {
+      if (newEnd > end) this.#blobs.insert(this.cell, end, newEnd - end);
+      else this.#blobs.remove(this.cell, newEnd, end - newEnd);
+      this.length += newEnd - end;
+      this.#chunk.to = 0;
+    }
+    for (let at = start; at < newEnd && source !== null; ) {
+      this.#locate(at, true);
+      const { bytes, offset, to } = this.#chunk;
+      writeBytes(
+        bytes,
+        offset + at,
+        source,
+        from + at - start,
+        from + Math.min(to, newEnd) - start,
+      );
+      at = to;
+    }
+    this.isTorn = false;
+  }
+
+  /** The memory may be reused from now on, so an extension that has kept the value gets an error. */
+  close(): void {
+    this.#isClosed = true;
+    this.#chunk.to = 0;
+  }
+
+  #change(start: number, end: number, source: Uint8Array | null, length: number): void {
+    const { owner } = this;
+    this.#check(start, end);
+    if (owner === null) throw new TypeError('the value was opened for reading');
+    if (start === end && length === 0) return;
+    owner.beforeChange(this, start, end, length);
+    this.replace(start, end, source, 0, length);
+    owner.afterChange?.(this, start, end, length);
+  }
+
+  #number(at: number, length: number): DataView {
+    this.#check(at, at + length);
+    this.copyTo(NUMBER_BYTES, 0, at, at + length);
+    return NUMBER;
+  }
+
+  #locate(at: number, willChange: boolean): void {
+    const chunk = this.#chunk;
+    if (at >= chunk.from && at < chunk.to && (this.#ownsChunk || !willChange)) return;
+    this.#blobs.locate(this.cell, at, chunk, willChange);
+    this.#ownsChunk = willChange;
+  }
+
+  #check(start: number, end: number): void {
+    if (this.#isClosed) throw new TypeError('the value was replaced, or its call has ended');
+    if (start === start >>> 0 && end === end >>> 0 && start <= end && end <= this.length) return;
+    throw new RangeError(`the bytes ${start} to ${end} are not in a value of ${this.length} bytes`);
+  }
+}
+
+/** Test runners give an extension another `Uint8Array` class than the server has. */
+export function isBytes(value: unknown): value is Uint8Array {
+  return ArrayBuffer.isView(value) && (value as Uint8Array).BYTES_PER_ELEMENT === 1;
+}
