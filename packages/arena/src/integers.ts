@@ -41,9 +41,10 @@ function parseBigInt(bytes: Uint8Array, start: number, end: number): bigint | nu
 
 /** How many characters the decimal form of an integer has. A number must be a safe integer. */
 export function integerLength(value: number | bigint): number {
-  if (typeof value !== 'number' || value < 0) return String(value).length;
-  let length = 1;
-  for (let limit = 10; value >= limit; limit *= 10) length++;
+  if (typeof value !== 'number') return String(value).length;
+  const size = Math.abs(value);
+  let length = value < 0 ? 2 : 1;
+  for (let limit = 10; size >= limit; limit *= 10) length++;
   return length;
 }
 
@@ -55,9 +56,12 @@ export function writeInteger(
   value: number | bigint,
 ): void {
   const end = start + length;
-  if (typeof value !== 'number' || value < 0) {
+  if (typeof value !== 'number') {
     const text = String(value);
     for (let i = 0; i < length; i++) bytes[start + i] = text.charCodeAt(i);
+  } else if (value < 0) {
+    bytes[start] = 0x2d;
+    writeInteger(bytes, start + 1, length - 1, -value);
   } else if (length <= GROUP_DIGITS) writeDigits(bytes, start, end, value);
   else {
     const high = Math.floor(value / GROUP_LIMIT);

@@ -498,6 +498,7 @@ function checkText(text: string): void {
 }
 
 function integerText(value: number | bigint): string {
+  if (Number.isSafeInteger(value)) return String(value);
   if (typeof value !== 'number' && typeof value !== 'bigint') {
     throw wrongType('an integer', 'a number or a bigint', value);
   }

@@ -17,6 +17,21 @@ const DECIMAL = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/;
 const HEXADECIMAL = /^([+-]?)0[xX]([\da-fA-F]*)(?:\.([\da-fA-F]*))?(?:[pP]([+-]?\d+))?$/;
 const INFINITE = /^([+-]?)inf(?:inity)?$/i;
 
+const ZERO_DIGIT = 0x30;
+
+/** Remembers the results for small arguments, because each step with a bigint allocates. */
+function tabulated(compute: (n: number) => bigint): (n: number) => bigint {
+  const known: (bigint | undefined)[] = Array.from({ length: 256 });
+  return (n) => {
+    if (n >= known.length) return compute(n);
+    known[n] ??= compute(n);
+    return known[n];
+  };
+}
+const big = tabulated(BigInt);
+const powerOfTwo = tabulated((n) => 1n << BigInt(n));
+const powerOfFive = tabulated((n) => 5n ** BigInt(n));
+
 /** `mantissa * 2 ** exponent`. Infinities have a mantissa of 1 or -1 and an infinite exponent. */
 export class LongDouble {
   static readonly ZERO: LongDouble = new LongDouble(0n, 0);
@@ -38,38 +53,25 @@ export class LongDouble {
   /** As the C library's `strtold` reads the whole text; null where it is no number, NaN, too large or too small. */
   static parse(text: string): LongDouble | null {
     if (text.length === 0 || text.length > TEXT_LENGTH_MAX) return null;
+    const decimal = DECIMAL.exec(text);
+    if (decimal !== null) return parsed(decimal, 10);
     const infinite = INFINITE.exec(text);
     if (infinite !== null) {
       return new LongDouble(infinite[1] === '-' ? -1n : 1n, Number.POSITIVE_INFINITY);
     }
-    const decimal = DECIMAL.exec(text);
-    if (decimal !== null) return parsed(decimal, 10);
     const hexadecimal = HEXADECIMAL.exec(text);
     return hexadecimal === null ? null : parsed(hexadecimal, 16);
   }
 
-  /** Of `numerator / denominator`; null where it is too large, or not zero and too small. */
-  static ratio(numerator: bigint, denominator: bigint): LongDouble | null {
-    if (numerator === 0n) return LongDouble.ZERO;
-    const isNegative = numerator < 0n;
-    const size = isNegative ? -numerator : numerator;
-    // As many bits of the quotient as the mantissa has, or one more.
-    let exponent = bitLength(size) - bitLength(denominator) - MANTISSA_BITS;
-    exponent = Math.max(exponent, EXPONENT_MIN);
-    let [quotient, rest] = divided(size, denominator, exponent);
-    if (bitLength(quotient) > MANTISSA_BITS) {
-      exponent++;
-      [quotient, rest] = divided(size, denominator, exponent);
-    }
-    const scaled = exponent > 0 ? denominator << BigInt(exponent) : denominator;
-    const twice = rest * 2n;
-    if (twice > scaled || (twice === scaled && quotient % 2n === 1n)) quotient++;
-    if (bitLength(quotient) > MANTISSA_BITS) {
-      quotient >>= 1n;
-      exponent++;
-    }
-    if (quotient === 0n || exponent > EXPONENT_MAX) return null;
-    return new LongDouble(isNegative ? -quotient : quotient, exponent);
+  /** The nearest number to `value * 2 ** exponent`; null where it is too large, or not zero and too small. */
+  static nearest(value: bigint, exponent: number): LongDouble | null {
+    if (value === 0n) return LongDouble.ZERO;
+    const dropped = Math.max(0, bitLength(value) - MANTISSA_BITS, EXPONENT_MIN - exponent);
+    const mantissa = roundedShift(value, dropped);
+    const last = exponent + dropped;
+    const isTooLarge =
+      last >= EXPONENT_MAX && last + bitLength(mantissa) > EXPONENT_MAX + MANTISSA_BITS;
+    return isTooLarge || mantissa === 0n ? null : new LongDouble(mantissa, last);
   }
 
   get isFinite(): boolean {
@@ -84,30 +86,27 @@ export class LongDouble {
     if (!this.isFinite) return this.#mantissa < 0n && (other.isFinite || other.#mantissa > 0n);
     if (!other.isFinite) return other.#mantissa > 0n;
     const exponent = Math.min(this.#exponent, other.#exponent);
-    return (
-      this.#mantissa << BigInt(this.#exponent - exponent) <
-      other.#mantissa << BigInt(other.#exponent - exponent)
-    );
+    return this.#inUnitsOf(exponent) < other.#inUnitsOf(exponent);
+  }
+
+  /** The mantissa for an exponent that is not above its own. */
+  #inUnitsOf(exponent: number): bigint {
+    return exponent === this.#exponent
+      ? this.#mantissa
+      : this.#mantissa << big(this.#exponent - exponent);
   }
 
   /** Null where the sum is infinite or no number. */
   plus(other: LongDouble): LongDouble | null {
     if (!Number.isFinite(this.#exponent) || !Number.isFinite(other.#exponent)) return null;
     const exponent = Math.min(this.#exponent, other.#exponent);
-    const sum =
-      (this.#mantissa << BigInt(this.#exponent - exponent)) +
-      (other.#mantissa << BigInt(other.#exponent - exponent));
-    return exponent >= 0
-      ? LongDouble.ratio(sum << BigInt(exponent), 1n)
-      : LongDouble.ratio(sum, 1n << BigInt(-exponent));
+    return LongDouble.nearest(this.#inUnitsOf(exponent) + other.#inUnitsOf(exponent), exponent);
   }
 
   /** This number times a factor, rounded up to a whole number; null where that is infinite. */
   ceilingOfProduct(factor: bigint): bigint | null {
     if (!Number.isFinite(this.#exponent)) return null;
-    const above = 1n << BigInt(Math.max(this.#exponent, 0));
-    const below = 1n << BigInt(Math.max(-this.#exponent, 0));
-    const product = LongDouble.ratio(this.#mantissa * factor * above, below);
+    const product = LongDouble.nearest(this.#mantissa * factor, this.#exponent);
     if (product === null) return null;
     const mantissa = product.#mantissa;
     const exponent = product.#exponent;
@@ -118,19 +117,13 @@ export class LongDouble {
   toString(): string {
     const isNegative = this.#mantissa < 0n;
     const size = isNegative ? -this.#mantissa : this.#mantissa;
-    const scaled = size * 10n ** BigInt(DECIMALS);
-    let digits: bigint;
-    if (this.#exponent >= 0) digits = scaled << BigInt(this.#exponent);
-    else {
-      const [quotient, rest] = divided(scaled, 1n << BigInt(-this.#exponent), 0);
-      const twice = rest * 2n;
-      const one = 1n << BigInt(-this.#exponent);
-      digits = twice > one || (twice === one && quotient % 2n === 1n) ? quotient + 1n : quotient;
-    }
+    const digits = roundedShift(size * powerOfFive(DECIMALS), -this.#exponent - DECIMALS);
     const text = digits.toString().padStart(DECIMALS + 1, '0');
-    const whole = text.slice(0, -DECIMALS);
-    const fraction = text.slice(-DECIMALS).replace(/0+$/, '');
-    const number = fraction === '' ? whole : `${whole}.${fraction}`;
+    const point = text.length - DECIMALS;
+    let end = text.length;
+    while (end > point && text.charCodeAt(end - 1) === ZERO_DIGIT) end--;
+    const whole = text.slice(0, point);
+    const number = end === point ? whole : `${whole}.${text.slice(point, end)}`;
     return isNegative && number !== '0' ? `-${number}` : number;
   }
 }
@@ -144,22 +137,35 @@ function parsed(match: RegExpExecArray, base: 10 | 16): LongDouble | null {
   if (size === 0n) return LongDouble.ZERO;
   const exponent = Number(exponentText);
   if (Math.abs(exponent) > DECIMAL_EXPONENT_MAX * 4) return null;
-  const power = base === 16 ? 2n ** BigInt(Math.abs(exponent)) : 10n ** BigInt(Math.abs(exponent));
-  const places = BigInt(base) ** BigInt(fraction.length);
-  return exponent >= 0
-    ? LongDouble.ratio(numerator * power, places)
-    : LongDouble.ratio(numerator, places * power);
+  return base === 16
+    ? LongDouble.nearest(numerator, exponent - 4 * fraction.length)
+    : timesPowerOfTen(numerator, exponent - fraction.length);
 }
 
+function timesPowerOfTen(value: bigint, power: number): LongDouble | null {
+  if (power >= 0) return LongDouble.nearest(value * powerOfFive(power), power);
+  // A quotient with a remainder never has as many zeros in a row as the divisor has bits. With that many bits beyond the mantissa it
+  // cannot look like a tie. Each factor of 5 has less than 2.5 bits.
+  const shift = MANTISSA_BITS + 4 - 5 * power;
+  return LongDouble.nearest((value << big(shift)) / powerOfFive(-power), power - shift);
+}
+
+/** `value / 2 ** bits`, rounded to the nearest integer, ties to even. */
+function roundedShift(value: bigint, bits: number): bigint {
+  if (bits <= 0) return bits === 0 ? value : value << big(-bits);
+  const raised = value + powerOfTwo(bits - 1);
+  const rounded = raised >> big(bits);
+  return rounded << big(bits) === raised ? rounded & -2n : rounded;
+}
+
+const DOUBLE = new DataView(new ArrayBuffer(8));
+const DOUBLE_BIAS = 1023;
+
+/** The number of bits of the absolute value. */
 function bitLength(value: bigint): number {
-  const text = value.toString(16);
-  return (text.length - 1) * 4 + (32 - Math.clz32(Number.parseInt(text[0], 16)));
-}
-
-/** Quotient and rest of `value / (divisor * 2 ** exponent)`. */
-function divided(value: bigint, divisor: bigint, exponent: number): [bigint, bigint] {
-  const shifted = exponent < 0 ? value << BigInt(-exponent) : value;
-  const by = exponent > 0 ? divisor << BigInt(exponent) : divisor;
-  const quotient = shifted / by;
-  return [quotient, shifted - quotient * by];
+  DOUBLE.setFloat64(0, Math.abs(Number(value)));
+  const high = DOUBLE.getInt32(0);
+  // The exponent of the double is right, unless it may have been rounded up to a power of two or to infinity.
+  if (((high << 12) | DOUBLE.getInt32(4)) !== 0) return (high >> 20) - DOUBLE_BIAS + 1;
+  return (value < 0n ? -value : value).toString(2).length;
 }

@@ -5,19 +5,19 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import {
   integerLength,
   integerOf,
-  latin1,
-  latin1Bytes,
   latin1Of,
   parseInteger,
   writeInteger,
 } from '../../bytes/bytes.ts';
+import { isPlainDecimal } from '../../bytes/decimal-sum.ts';
 import { LongDouble } from '../../bytes/long-double.ts';
 import type { DataContext } from '../../data/context.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER } from '../../data/errors.ts';
-import { sumOf } from '../strings/counters.ts';
+import { floatSum, sumOf } from '../strings/counters.ts';
 import { setField } from './fields.ts';
 import { openHashForWrite } from './open-hash.ts';
 
+const VALUE_NOT_A_FLOAT = 'ERR hash value is not a float';
 const DIGITS_MAX = 20;
 const digits: Uint8Array = new Uint8Array(DIGITS_MAX);
 
@@ -57,30 +57,27 @@ export function hincrbyfloatCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const by = LongDouble.parse(latin1Of(args, 3));
-  if (by === null) {
-    context.error(NOT_A_FLOAT);
-    return;
-  }
-  if (!by.isFinite) {
-    context.error('ERR value is NaN or Infinity');
-    return;
+  if (!isPlainDecimal(args.buffer, args.starts[3], args.ends[3])) {
+    const by = LongDouble.parse(latin1Of(args, 3));
+    if (by === null || !by.isFinite) {
+      context.error(by === null ? NOT_A_FLOAT : 'ERR value is NaN or Infinity');
+      return;
+    }
   }
   const found = openHashForWrite(context, args);
   if (found === null) return;
-  const value = findField(found, args)
-    ? LongDouble.parse(latin1(found.valueBytes, found.valueStart, found.valueEnd))
-    : LongDouble.ZERO;
-  if (value === null) {
-    context.error('ERR hash value is not a float');
-    return;
-  }
-  const sum = value.plus(by);
-  if (sum === null) {
-    context.error('ERR increment would produce NaN or Infinity');
-    return;
-  }
-  const text = latin1Bytes(sum.toString());
+  const text = findField(found, args)
+    ? floatSum(
+        context,
+        args,
+        3,
+        found.valueBytes,
+        found.valueStart,
+        found.valueEnd,
+        VALUE_NOT_A_FLOAT,
+      )
+    : floatSum(context, args, 3);
+  if (text === null) return;
   setField(context, args, found, {
     bytes: text,
     start: 0,

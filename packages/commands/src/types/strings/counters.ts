@@ -6,9 +6,11 @@ import {
   integerOf,
   latin1,
   latin1Bytes,
+  latin1Of,
   parseInteger,
   writeInteger,
 } from '../../bytes/bytes.ts';
+import { decimalSum } from '../../bytes/decimal-sum.ts';
 import { LongDouble } from '../../bytes/long-double.ts';
 import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER } from '../../data/errors.ts';
@@ -16,6 +18,8 @@ import { findStringForWrite } from '../../data/lookup.ts';
 
 const INT64_MAX = 9_223_372_036_854_775_807n;
 const INT64_MIN = -9_223_372_036_854_775_808n;
+/** The value of a counter that does not exist. */
+const ZERO_TEXT: Uint8Array = Uint8Array.of(0x30);
 
 export function incrCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   add(context, args, reply, 1);
@@ -96,25 +100,13 @@ export function incrbyfloatCommand(
 ): void {
   const { database, slot, nowMs } = context;
   const { buffer, starts, ends } = args;
-  let value: LongDouble | null = LongDouble.ZERO;
   const found = findStringForWrite(context, args, 1);
   if (found === null) return;
-  if (found) {
-    const { foundBytes, foundStart, foundEnd } = database;
-    value = LongDouble.parse(latin1(foundBytes, foundStart, foundEnd));
-  }
-  const by = value === null ? null : LongDouble.parse(latin1(buffer, starts[2], ends[2]));
-  if (value === null || by === null) {
-    context.error(NOT_A_FLOAT);
-    return;
-  }
-  const sum = value.plus(by);
-  if (sum === null) {
-    context.error('ERR increment would produce NaN or Infinity');
-    return;
-  }
+  const text = found
+    ? floatSum(context, args, 2, database.foundBytes, database.foundStart, database.foundEnd)
+    : floatSum(context, args, 2);
+  if (text === null) return;
   context.creating(args, 1);
-  const text = latin1Bytes(sum.toString());
   database.reshape(slot, buffer, starts[1], ends[1], text.length, nowMs);
   database.foundBytes.set(text, database.foundStart);
   context.changed(args, 1, KeyEventClass.string, 'incrbyfloat');
@@ -124,4 +116,28 @@ export function incrbyfloatCommand(
     set.bytes(text, 0, text.length).word('KEEPTTL');
   }
   reply.bulk(text);
+}
+
+/** The text of argument `i` plus the stored number `bytes[start, end)`, valid until the next call. Null: the client has got an error. */
+export function floatSum(
+  context: DataContext,
+  args: Arguments,
+  i: number,
+  bytes: Uint8Array = ZERO_TEXT,
+  start = 0,
+  end = 1,
+  notAFloat: string = NOT_A_FLOAT,
+): Uint8Array | null {
+  const text = decimalSum(bytes, start, end, args, i);
+  if (text !== null) return text;
+  const value = LongDouble.parse(latin1(bytes, start, end));
+  const by = value === null ? null : LongDouble.parse(latin1Of(args, i));
+  if (value === null || by === null) {
+    context.error(notAFloat);
+    return null;
+  }
+  const sum = value.plus(by);
+  if (sum !== null) return latin1Bytes(sum.toString());
+  context.error('ERR increment would produce NaN or Infinity');
+  return null;
 }
