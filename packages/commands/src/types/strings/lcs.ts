@@ -6,7 +6,9 @@ import { integerOf, isWord } from '../../bytes/bytes.ts';
 import type { DataContext } from '../../data/context.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import { findForRead } from '../../data/lookup.ts';
+import { SubsequenceTable } from './subsequence-table.ts';
 
+/** Of Valkey's table. Ours is smaller, but the same limit bounds the time of the command. */
 const CELL_BYTES = 4;
 
 interface LcsOptions {
@@ -41,23 +43,23 @@ export function lcsCommand(context: DataContext, args: Arguments, reply: ReplyWr
     context.error('ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len');
     return;
   }
-  const lengths = lengthTable(first, second);
-  const length = lengths[lengths.length - 1];
+  const table = new SubsequenceTable(first, second);
+  const { length } = table;
   if (options.length) {
     reply.integer(length);
     return;
   }
-  const { common, matches } = walkBack(first, second, lengths, length);
+  const { common, matches } = walkBack(first, second, table);
   if (options.ranges) replyWithRanges(reply, matches, length, options);
   else reply.bulk(common);
 }
 
-/** A copy: looking up the other key ends what is known of this one. Null where there is no string. */
+/** The value where it is stored: a lookup moves no other key. Null where there is no string. */
 function valueAt(context: DataContext, args: Arguments, i: number): Uint8Array | null {
   if (!findForRead(context, args, i)) return new Uint8Array(0);
   const { foundBytes, foundStart, foundEnd, foundKind } = context.database;
   if (foundKind !== ValueKind.string) return null;
-  return foundBytes.slice(foundStart, foundEnd);
+  return foundBytes.subarray(foundStart, foundEnd);
 }
 
 function lcsOptions(context: DataContext, args: Arguments): LcsOptions | null {
@@ -81,31 +83,13 @@ function lcsOptions(context: DataContext, args: Arguments): LcsOptions | null {
   return options;
 }
 
-/** Row by row, a row per prefix of the first string: the length for it and each prefix of the second. */
-function lengthTable(first: Uint8Array, second: Uint8Array): Uint32Array {
-  const width = second.length + 1;
-  const table = new Uint32Array((first.length + 1) * width);
-  for (let i = 1; i <= first.length; i++) {
-    const row = i * width;
-    const byte = first[i - 1];
-    for (let j = 1; j <= second.length; j++) {
-      const above = table[row - width + j];
-      const left = table[row + j - 1];
-      table[row + j] =
-        byte === second[j - 1] ? table[row - width + j - 1] + 1 : Math.max(above, left);
-    }
-  }
-  return table;
-}
-
 /** From the ends of both strings to their beginnings: the common bytes, and the runs in which they lie, last run first. */
 function walkBack(
   first: Uint8Array,
   second: Uint8Array,
-  lengths: Uint32Array,
-  length: number,
+  table: SubsequenceTable,
 ): { common: Uint8Array; matches: Match[] } {
-  const width = second.length + 1;
+  const { length } = table;
   const common = new Uint8Array(length);
   const matches: Match[] = [];
   let left = length;
@@ -121,7 +105,7 @@ function walkBack(
       matches.push({ first: [i - run, i - 1], second: [j - run, j - 1], length: run });
       i -= run;
       j -= run;
-    } else if (lengths[(i - 1) * width + j] > lengths[i * width + j - 1]) i--;
+    } else if (table.growsAt(i - 1, j - 1)) i--;
     else j--;
   }
   return { common, matches };

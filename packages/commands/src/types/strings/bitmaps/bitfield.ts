@@ -7,23 +7,16 @@ import { BIT_OFFSET_ERROR, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../../data/er
 import { findStringForRead, findStringForWrite } from '../../../data/lookup.ts';
 import { requireWorkingMemory } from '../../../data/results/working-memory.ts';
 import { bitOffsetOf } from './bits.ts';
+import { type Field, fittedSum, type Overflow, readField, writeField } from './fields.ts';
 
 const LOWER_I = 0x69;
 const LOWER_U = 0x75;
-const OVERFLOWS = ['WRAP', 'SAT', 'FAIL'] as const;
-type Overflow = (typeof OVERFLOWS)[number];
+const OVERFLOWS: readonly Overflow[] = ['WRAP', 'SAT', 'FAIL'];
 
-interface FieldType {
-  readonly signed: boolean;
-  readonly bits: number;
-}
-
-interface FieldOperation {
+interface FieldOperation extends Field {
   readonly kind: 'GET' | 'SET' | 'INCRBY';
-  readonly type: FieldType;
-  readonly offset: number;
   /** Of SET the value, of INCRBY the increment. */
-  readonly operand: bigint;
+  readonly operand: number | bigint;
   readonly overflow: Overflow;
 }
 
@@ -47,48 +40,47 @@ function execute(
   requireWorkingMemory(context, args.count * BYTES_PER_ARGUMENT);
   const operations = operationsOf(context, args);
   if (operations === null) return;
-  const writes = operations.filter(({ kind }) => kind !== 'GET');
-  if (writes.length > 0 && readOnly) {
+  let writtenEnd = 0;
+  for (const operation of operations) {
+    if (operation.kind !== 'GET') writtenEnd = Math.max(writtenEnd, endOf(operation));
+  }
+  if (writtenEnd > 0 && readOnly) {
     context.error('ERR BITFIELD_RO only supports the GET subcommand');
     return;
   }
   const { database, slot, nowMs } = context;
   const { buffer, starts, ends } = args;
-  let hasGrown = false;
-  let length: number;
-  if (writes.length === 0) {
-    const found = findStringForRead(context, args, 1);
-    if (found === null) return;
-    length = found ? database.foundEnd - database.foundStart : 0;
-  } else {
-    const found = findStringForWrite(context, args, 1);
-    if (found === null) return;
-    const before = found ? database.foundEnd - database.foundStart : 0;
+  const found =
+    writtenEnd > 0 ? findStringForWrite(context, args, 1) : findStringForRead(context, args, 1);
+  if (found === null) return;
+  const lengthBefore = found ? database.foundEnd - database.foundStart : 0;
+  const length = Math.max(lengthBefore, writtenEnd);
+  const hasGrown = length > lengthBefore;
+  if (hasGrown) {
     if (!found) context.creating(args, 1);
-    const needed = writes.map(({ offset, type }) => Math.floor((offset + type.bits - 1) / 8) + 1);
-    length = needed.reduce((most, bytes) => Math.max(most, bytes), before);
-    hasGrown = length > before;
-    if (hasGrown) database.reshape(slot, buffer, starts[1], ends[1], length, nowMs, 0, 0);
+    database.reshape(slot, buffer, starts[1], ends[1], length, nowMs, 0, 0);
   }
-  const view = (): Uint8Array =>
-    database.foundBytes.subarray(database.foundStart, database.foundStart + length);
-  let field = view();
   let changed = false;
   reply.array(operations.length);
   for (const operation of operations) {
-    const value = apply(operation, field, hasGrown, reply);
+    const { foundBytes, foundStart } = database;
+    const before = readField(foundBytes, foundStart, foundStart + length, operation);
+    const value = apply(operation, before, hasGrown, reply);
     if (value === null) continue;
     // Snapshots must get the value before it changes. Of a large one they copy only the bytes that change.
     if (!(hasGrown || changed) || database.foundView === null) {
       const from = Math.floor(operation.offset / 8);
-      const to = Math.ceil((operation.offset + operation.type.bits) / 8);
-      database.reshape(slot, buffer, starts[1], ends[1], length, nowMs, from, to);
-      field = view();
+      database.reshape(slot, buffer, starts[1], ends[1], length, nowMs, from, endOf(operation));
     }
-    writeField(field, operation.offset, operation.type, value);
+    writeField(database.foundBytes, database.foundStart, operation, value);
     changed = true;
   }
   if (changed) context.changed(args, 1, KeyEventClass.string, 'setbit');
+}
+
+/** The length of the shortest string that contains the field. */
+function endOf({ offset, bits }: Field): number {
+  return Math.ceil((offset + bits) / 8);
 }
 
 /**
@@ -97,60 +89,25 @@ function execute(
  */
 function apply(
   operation: FieldOperation,
-  field: Uint8Array,
+  before: number | bigint,
   hasGrown: boolean,
   reply: ReplyWriter,
-): bigint | null {
-  const { kind, type, offset, operand, overflow } = operation;
-  const before = readField(field, offset, type);
+): number | bigint | null {
+  const { kind, signed, operand, overflow } = operation;
   if (kind === 'GET') {
     reply.integer(before);
     return null;
   }
   // An unsigned field takes what is written to it as an unsigned number of 64 bits.
-  const wanted =
-    kind === 'INCRBY' ? before + operand : type.signed ? operand : BigInt.asUintN(64, operand);
-  const value = fitted(wanted, type, overflow);
+  const added =
+    kind === 'SET' && !signed && operand < 0 ? BigInt.asUintN(64, BigInt(operand)) : operand;
+  const value = fittedSum(kind === 'INCRBY' ? before : 0, added, operation, overflow);
   if (value === null) {
     reply.null();
     return null;
   }
   reply.integer(kind === 'SET' ? before : value);
   return hasGrown || value !== before ? value : null;
-}
-
-/** What is stored of a number that may not fit; null = nothing. */
-function fitted(value: bigint, { signed, bits }: FieldType, overflow: Overflow): bigint | null {
-  const width = BigInt(signed ? bits - 1 : bits);
-  const max = (1n << width) - 1n;
-  const min = signed ? -(1n << width) : 0n;
-  if (value >= min && value <= max) return value;
-  if (overflow === 'FAIL') return null;
-  if (overflow === 'SAT') return value > max ? max : min;
-  return signed ? BigInt.asIntN(bits, value) : BigInt.asUintN(bits, value);
-}
-
-/** Bits beyond the end of the string are zero. */
-function readField(field: Uint8Array, offset: number, { signed, bits }: FieldType): bigint {
-  let value = 0n;
-  const end = offset + bits;
-  const lastByte = Math.floor((end - 1) / 8);
-  for (let at = Math.floor(offset / 8); at <= lastByte; at++) {
-    value = (value << 8n) | BigInt(at < field.length ? field[at] : 0);
-  }
-  const raw = value >> BigInt((lastByte + 1) * 8 - end);
-  return signed ? BigInt.asIntN(bits, raw) : BigInt.asUintN(bits, raw);
-}
-
-function writeField(field: Uint8Array, offset: number, { bits }: FieldType, value: bigint): void {
-  let rest = BigInt.asUintN(bits, value);
-  for (let at = offset + bits - 1; at >= offset; at--) {
-    const mask = 0x80 >> (at % 8);
-    const place = Math.floor(at / 8);
-    if ((rest & 1n) === 1n) field[place] |= mask;
-    else field[place] &= ~mask;
-    rest >>= 1n;
-  }
 }
 
 /** All operations, checked before the first is carried out; null: the client has been told what is wrong. */
@@ -213,11 +170,11 @@ function operationAt(
     context.error(NOT_AN_INTEGER);
     return null;
   }
-  return { kind, type, offset, operand: BigInt(operand), overflow };
+  return { kind, signed: type.signed, bits: type.bits, offset, operand, overflow };
 }
 
 /** `i1` to `i64`, `u1` to `u63`. */
-function fieldTypeOf(args: Arguments, i: number): FieldType | null {
+function fieldTypeOf(args: Arguments, i: number): Omit<Field, 'offset'> | null {
   const start = args.starts[i];
   const letter = args.ends[i] > start ? args.buffer[start] : 0;
   const signed = letter === LOWER_I;
