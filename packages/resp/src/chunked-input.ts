@@ -21,7 +21,7 @@ const TRUSTED_BYTES = 16 * 1024;
 const LARGE_BYTES = 64 * 1024;
 const LARGE_FACTOR = 16;
 const SPARE_BYTES = 16 * 1024;
-/** A carry up to this size is kept for the next split unit. */
+/** A carry up to this size is kept for the next split unit, also by an idle decoder. */
 const KEPT_BYTES = 16 * 1024;
 
 /** The input of a decoder. The decoder reads the fields and advances `at`. */
@@ -40,6 +40,12 @@ export class ChunkedInput {
   private carry: Uint8Array = NOTHING;
   /** Memory for the bytes that {@link keep} copies. Reused, because V8 collects garbage sooner with each new buffer. */
   private own: Uint8Array = NOTHING;
+  private readonly reusedBytesMax: number;
+
+  /** A carry up to `reusedBytesMax` serves the next split units too, until {@link shrink}. */
+  constructor(reusedBytesMax: number = KEPT_BYTES) {
+    this.reusedBytesMax = reusedBytesMax;
+  }
 
   /** Adds a chunk. It must not change until all of it was read. */
   push(chunk: Uint8Array): void {
@@ -67,9 +73,10 @@ export class ChunkedInput {
     this.end = size;
   }
 
-  /** Frees the memory for kept bytes, unless the decoder still has to read them. */
+  /** Frees the memory for kept bytes and a large carry, unless the decoder still has to read them. */
   shrink(): void {
     if (!this.readsOwn) this.own = NOTHING;
+    if (!this.carried && this.carry.length > KEPT_BYTES) this.carry = NOTHING;
   }
 
   private get readsOwn(): boolean {
@@ -112,7 +119,7 @@ export class ChunkedInput {
     this.end = this.chunk.length;
     this.carried = false;
     this.chunk = NOTHING;
-    if (this.carry.length <= KEPT_BYTES) return;
+    if (this.carry.length <= this.reusedBytesMax) return;
     noteFinalBuffer(this.carry);
     this.carry = NOTHING;
   }

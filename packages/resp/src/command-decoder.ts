@@ -10,6 +10,7 @@
 // It allocates nothing per command: arguments are ranges of the chunk, and the state is in fields.
 
 import { ChunkedInput } from './chunked-input.ts';
+import { FINAL_BYTES_MIN } from './final-buffers.ts';
 import { splitInline } from './inline-command.ts';
 import { type CommandLimits, DEFAULT_COMMAND_LIMITS } from './limits.ts';
 import { parseInteger } from './parse-numbers.ts';
@@ -71,7 +72,8 @@ export class CommandDecoder implements Arguments {
   starts: Int32Array = new Int32Array(FIRST_RANGES);
   ends: Int32Array = new Int32Array(FIRST_RANGES);
 
-  private readonly input: ChunkedInput = new ChunkedInput();
+  /** Large commands usually come in a row, and a new buffer for each would cost more than the command. */
+  private readonly input: ChunkedInput = new ChunkedInput(FINAL_BYTES_MIN - 1);
   /** Start of the current command in the input. */
   private begin = 0;
   /** Arguments of the current command that are still to be read. 0 before its first line was read. */
@@ -108,7 +110,7 @@ export class CommandDecoder implements Arguments {
     this.input.keep();
   }
 
-  /** Frees memory that {@link keep} has left behind. Call it from time to time, so that idle decoders use little memory. */
+  /** Frees memory that {@link keep} or a large command has left behind. Call it from time to time, so that idle decoders use little memory. */
   shrink(): void {
     this.input.shrink();
   }

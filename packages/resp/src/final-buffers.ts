@@ -3,7 +3,7 @@
 const FINAL = new WeakSet<Uint8Array>();
 
 /** Smaller buffers are not worth a note. */
-const FINAL_BYTES_MIN: number = 1024 * 1024;
+export const FINAL_BYTES_MIN: number = 1024 * 1024;
 
 /** The owner of `buffer` will not write to it any more. */
 export function noteFinalBuffer(buffer: Uint8Array): void {

@@ -1,6 +1,6 @@
 // Hot path: GET, SET, MGET and MSET; bench in bench/execute.bench.ts.
 
-import { type ExpiryTime, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
+import { type ExpiryTime, HeldValue, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { isWord } from '../../bytes/bytes.ts';
 import { type DataContext, KeyEventClass } from '../../data/context.ts';
@@ -8,6 +8,7 @@ import { SYNTAX_ERROR, WRONG_TYPE } from '../../data/errors.ts';
 import { expiryOf } from '../../data/expiry-time.ts';
 import { deleteOutdated, findForWrite } from '../../data/lookup.ts';
 import { meetsComparison } from './comparisons.ts';
+import { reuseString } from './reuse.ts';
 import { COMPARISONS, EXPIRY_OPTIONS, expiryUnitOf, optionsOf, SetOption } from './set-options.ts';
 
 const PRESENCE = SetOption.nx | SetOption.xx;
@@ -63,15 +64,15 @@ export function setArgument(
 ): void {
   const { starts, ends, buffer } = args;
   context.creating(args, key);
-  context.database.setString(
-    context.slot,
-    buffer,
-    starts[key],
-    ends[key],
-    starts[value],
-    ends[value],
-    expireAtMs,
-  );
+  const { database } = context;
+  const start = starts[value];
+  const end = ends[value];
+  if (
+    end - start > HeldValue.BYTES_MIN &&
+    reuseString(context, args, key, end - start, expireAtMs)
+  ) {
+    database.foundBytes.set(buffer.subarray(start, end), database.foundStart);
+  } else database.setString(context.slot, buffer, starts[key], ends[key], start, end, expireAtMs);
   context.changed(args, key, KeyEventClass.string, event);
 }
 
