@@ -59,6 +59,9 @@ importers:
       vitest:
         specifier: ^4.0.0
         version: 4.1.12(@types/node@20.19.43)(jsdom@26.1.0(supports-color@8.1.1))(vite@8.3.8(@types/node@20.19.43))
+      wabt:
+        specifier: 1.0.39
+        version: 1.0.39
 
   apps/cluster:
     dependencies:
@@ -306,6 +309,9 @@ importers:
 
   packages/aof:
     dependencies:
+      '@slotmesh/kernels':
+        specifier: workspace:^
+        version: link:../kernels
       '@slotmesh/rdb':
         specifier: workspace:^
         version: link:../rdb
@@ -362,6 +368,9 @@ importers:
       '@slotmesh/arena':
         specifier: workspace:^
         version: link:../arena
+      '@slotmesh/kernels':
+        specifier: workspace:^
+        version: link:../kernels
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../resp
@@ -395,6 +404,9 @@ importers:
       '@slotmesh/extension':
         specifier: workspace:^
         version: link:../extension
+      '@slotmesh/kernels':
+        specifier: workspace:^
+        version: link:../kernels
       '@slotmesh/keyspace':
         specifier: workspace:^
         version: link:../keyspace
@@ -490,6 +502,8 @@ importers:
       '@slotmesh/extension':
         specifier: workspace:^
         version: link:../extension
+
+  packages/kernels: {}
 
   packages/keyspace:
     dependencies:
@@ -691,7 +705,11 @@ importers:
         specifier: workspace:^
         version: link:../router
 
-  packages/rdb: {}
+  packages/rdb:
+    dependencies:
+      '@slotmesh/kernels':
+        specifier: workspace:^
+        version: link:../kernels
 
   packages/replication:
     dependencies:
@@ -3935,6 +3953,10 @@ packages:
   w3c-xmlserializer@5.0.0:
     resolution: {integrity: sha512-o8qghlI8NZHU1lLPrpi2+Uq7abh4GGPpYANlalzWxyWteJOCsr/P+oPBA49TOLu5FTZO4d3F9MnWJfiMo4BkmA==}
     engines: {node: '>=18'}
+
+  wabt@1.0.39:
+    resolution: {integrity: sha512-ba+dRL/75VQQY7RkU/CgriGbkoWAfS8TDyUlJfJhJ8KhtXgMl5dhNvoPNUcQ9IWRhW8u41glMSuZeTvsYq2rRg==}
+    hasBin: true
 
   webidl-conversions@7.0.0:
     resolution: {integrity: sha512-VwddBukDzu71offAQR975unBIGqfKZpM+8ZX6ySk8nYhVoo5CYaZyzt3YBvYtRtO+aoGlqxPg/B87NGVZ/fu6g==}
@@ -7471,6 +7493,8 @@ snapshots:
   w3c-xmlserializer@5.0.0:
     dependencies:
       xml-name-validator: 5.0.0
+
+  wabt@1.0.39: {}
 
   webidl-conversions@7.0.0: {}
 

@@ -1,4 +1,4 @@
-// npm run fix: completes the manifests, formats the code and applies the linter's safe fixes.
+// npm run fix: completes the manifests, assembles the kernels, formats the code and applies the linter's safe fixes.
 
 import { join } from 'node:path';
 import { launch, root, run } from './lib/run.mjs';

@@ -13,6 +13,7 @@ import { linkPackages, toolsOf, writeExamples } from './examples.ts';
 import { checkFiles, checkLength } from './files.ts';
 import { type Finding, formatFinding } from './finding.ts';
 import { checkFolders } from './folders.ts';
+import { checkKernels, fixKernels } from './kernels.ts';
 import { checkLayers } from './layers.ts';
 import { checkManifests, fixManifests } from './manifests.ts';
 import { checkMarkdown, readTree } from './markdown.ts';
@@ -31,7 +32,7 @@ function report(name: string, findings: readonly Finding[]): boolean {
   return findings.length === 0;
 }
 
-function checkSources(): boolean {
+async function checkSources(): Promise<boolean> {
   const packages = readPackages(root);
   const upgrading = readFileSync(join(root, 'docs/upgrading.md'), 'utf8');
   const tooling = [...readCode(root, 'scripts')].flatMap(([path, text]) => checkLength(path, text));
@@ -44,6 +45,7 @@ function checkSources(): boolean {
     report('comments', checkComments(packages)),
     report('deprecated', checkDeprecated(packages, upgrading)),
     report('manifests', checkManifests(packages, root)),
+    report('kernels', await checkKernels(root)),
     report('markdown', checkMarkdown(readTree(root))),
   ].every(Boolean);
 }
@@ -87,6 +89,7 @@ async function run(job: string, target: string, checkout: string): Promise<boole
       return true;
     case 'fix':
       fixManifests(readPackages(root), root);
+      await fixKernels(root);
       return true;
     case 'examples':
       writeProjects(target);

@@ -1,5 +1,7 @@
 // Hot path: per byte of a file. CRC-32 as in zlib, eight bytes per round.
 
+import { kernelsFor } from '@slotmesh/kernels';
+
 const POLYNOMIAL = 0xedb88320;
 
 /** Eight tables of 256 entries. Table k has the CRC of a byte that is followed by k zeros. */
@@ -17,8 +19,9 @@ for (let i = 256; i < TABLES.length; i++) {
 export function crc32(previous: number, bytes: Uint8Array): number {
   const tables = TABLES;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  let crc = ~previous;
-  let at = 0;
+  const state = { high: 0, low: ~previous };
+  let at = kernelsFor(bytes.length)?.crc(32, state, bytes, 0, bytes.length) ?? 0;
+  let crc = state.low;
   for (const last = bytes.length - 8; at <= last; at += 8) {
     const low = crc ^ view.getInt32(at, true);
     const high = view.getInt32(at + 4, true);

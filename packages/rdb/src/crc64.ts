@@ -5,6 +5,7 @@
 // with one table per byte. Sixteen bytes per step are slower, because their tables do not fit into the cache beside the
 // data.
 
+import { kernelsFor } from '@slotmesh/kernels';
 import { checkBytes } from './argument-types.ts';
 
 /** The upper half of the polynomial ad93d23594c935a9 with its bits reversed. */
@@ -71,9 +72,9 @@ export class Crc64 {
       this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     }
     const view = this.#view;
+    let at = kernelsFor(end - start)?.crc(64, this, bytes, start, end) ?? start;
     let high = this.high | 0;
     let low = this.low | 0;
-    let at = start;
     for (const stop = end - STRIDE; at <= stop; at += STRIDE) {
       const x = low ^ view.getInt32(at, true);
       const y = high ^ view.getInt32(at + 4, true);

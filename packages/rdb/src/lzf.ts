@@ -7,6 +7,8 @@
 //
 // The compressor makes the same choices as that of Redis (lzf_c.c), so that payloads of DUMP are equal byte by byte.
 
+import { kernelsFor } from '@slotmesh/kernels';
+
 /** Bits of the hash of three bytes. */
 const HASH_BITS = 16;
 const HASH_MASK: number = (1 << HASH_BITS) - 1;
@@ -55,6 +57,8 @@ export class LzfCompressor {
     at: number,
     limit: number,
   ): number {
+    const byKernel = kernelsFor(end - start)?.compress(from, start, end, to, at, limit);
+    if (typeof byKernel === 'number') return byKernel;
     if (end - start > STAMP_MAX) return 0;
     const stamp = takeStamp(end - start);
     /** Position p is stored as `base + p`. */
@@ -240,6 +244,8 @@ export function unpackTokens(
   at: number,
   toEnd: number,
 ): number {
+  const byKernel = kernelsFor(toEnd - at)?.unpack(from, start, end, to, first, at, toEnd);
+  if (typeof byKernel === 'number') return byKernel;
   let i = start;
   let out = at;
   while (i < end) {

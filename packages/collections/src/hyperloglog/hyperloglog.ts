@@ -5,12 +5,14 @@
 //   8      the number of elements as counted last, little-endian; the highest bit is set if registers have changed since
 //   16     the registers: see registers.ts and sparse-registers.ts
 
+import { kernelsFor } from '@slotmesh/kernels';
 import type { CollectionLimits } from '../limits.ts';
 import { readUint32 } from '../little-endian.ts';
 import type { ValueCell } from '../value.ts';
 import { estimate, HASH_BITS } from './estimate.ts';
 import { MurmurHash } from './murmur-hash.ts';
 import {
+  countRegisters,
   REGISTER_BYTES,
   REGISTER_COUNT,
   raiseToDense,
@@ -34,6 +36,9 @@ const DENSE_BYTES: number = HEADER_BYTES + REGISTER_BYTES;
 const INDEX_BITS = 14;
 /** The bit that ends the search for the lowest bit that is set, within the high half. */
 const LAST_BIT: number = 1 << (HASH_BITS - 32);
+
+/** A byte for each register, for the length of one call. To allocate them takes longer than to fill them. */
+const UNPACKED = new Uint8Array(REGISTER_COUNT);
 
 /** Reads and changes one HyperLogLog at a time: {@link open} selects it. */
 export class HyperLogLog {
@@ -126,9 +131,7 @@ export class HyperLogLog {
   /** Counts the elements, and stores the result. @throws DamagedHyperLogLogError */
   count(): number {
     const cell = this.#cell;
-    const registers = new Uint8Array(REGISTER_COUNT);
-    this.mergeInto(registers);
-    const count = this.countOf(registers);
+    const count = this.#estimate();
     cell.resize(cell.end - cell.start);
     const { bytes, start } = cell;
     for (let i = 0, left = count; i < COUNT_BYTES; i++, left = Math.floor(left / 256)) {
@@ -137,12 +140,25 @@ export class HyperLogLog {
     return count;
   }
 
+  #estimate(): number {
+    if (this.isDense) return this.countOf(this.#unpack());
+    const { bytes, start, end } = this.#cell;
+    const counts = this.#counts.fill(0);
+    forEachRun(bytes, start + HEADER_BYTES, end, (_first, length, value) => {
+      counts[value] += length;
+    });
+    return estimate(counts);
+  }
+
+  #unpack(): Uint8Array {
+    this.mergeInto(UNPACKED.fill(0));
+    return UNPACKED;
+  }
+
   /** The number of elements of a HyperLogLog with these registers, a byte for each. */
   countOf(registers: Uint8Array): number {
-    const counts = this.#counts;
-    counts.fill(0);
-    for (let i = 0; i < REGISTER_COUNT; i++) counts[registers[i]]++;
-    return estimate(counts);
+    countRegisters(registers, this.#counts);
+    return estimate(this.#counts);
   }
 
   /** Raises registers to those of the open HyperLogLog. @throws DamagedHyperLogLogError */
@@ -162,11 +178,24 @@ export class HyperLogLog {
 
   /** Raises the registers of the open HyperLogLog to others. @throws DamagedHyperLogLogError */
   merge(registers: Uint8Array): void {
-    // To find a register in the sparse form takes long, so only those that change are searched.
-    const present = new Uint8Array(REGISTER_COUNT);
-    this.mergeInto(present);
+    if (!this.isDense) this.#mergeSparse(registers);
+    if (!this.isDense) return;
+    const cell = this.#cell;
+    UNPACKED.set(registers);
+    this.mergeInto(UNPACKED);
+    // Snapshots read the old value first.
+    cell.resize(DENSE_BYTES);
+    writeRegisters(cell.bytes, cell.start + HEADER_BYTES, UNPACKED);
+  }
+
+  /** Stops when the value becomes dense. To find a register in the sparse form takes long, so only those that change are searched. */
+  #mergeSparse(registers: Uint8Array): void {
+    const present = this.#unpack();
+    if (kernelsFor(REGISTER_COUNT)?.sameBytes(present, 0, registers, 0, REGISTER_COUNT)) return;
     for (let i = 0; i < REGISTER_COUNT; i++) {
-      if (registers[i] > present[i]) this.#raise(i, registers[i]);
+      if (registers[i] <= present[i]) continue;
+      this.#raise(i, registers[i]);
+      if (this.isDense) return;
     }
   }
 
@@ -174,8 +203,7 @@ export class HyperLogLog {
   makeDense(): boolean {
     if (this.isDense) return false;
     const cell = this.#cell;
-    const registers = new Uint8Array(REGISTER_COUNT);
-    this.mergeInto(registers);
+    const registers = this.#unpack();
     cell.resize(DENSE_BYTES);
     const { bytes, start } = cell;
     bytes[start + ENCODING_AT] = DENSE;

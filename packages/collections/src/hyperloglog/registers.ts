@@ -1,5 +1,7 @@
 // Hot path: the registers of a dense HyperLogLog, of 6 bits each; bench in bench/hyperloglog.bench.ts.
 
+import { kernelsFor } from '@slotmesh/kernels';
+
 /** Registers of a HyperLogLog. */
 export const REGISTER_COUNT = 16_384;
 const REGISTER_BITS = 6;
@@ -31,6 +33,11 @@ export function writeRegister(
 
 /** Raises each register of `registers`, which has a byte for each, to that of a dense HyperLogLog. */
 export function raiseToDense(registers: Uint8Array, bytes: Uint8Array, start: number): void {
+  const kernels = kernelsFor(REGISTER_COUNT);
+  if (kernels !== null) {
+    kernels.raiseRegisters(registers, bytes, start);
+    return;
+  }
   for (let i = 0, at = start; i < REGISTER_COUNT; i += 4, at += 3) {
     const four = bytes[at] | (bytes[at + 1] << 8) | (bytes[at + 2] << 16);
     for (let k = 0; k < 4; k++) {
@@ -40,8 +47,21 @@ export function raiseToDense(registers: Uint8Array, bytes: Uint8Array, start: nu
   }
 }
 
+/** Sets `counts[v]` to the number of registers with the value v. */
+export function countRegisters(registers: Uint8Array, counts: Int32Array): void {
+  counts.fill(0);
+  const kernels = kernelsFor(REGISTER_COUNT);
+  if (kernels !== null) kernels.countRegisters(registers, counts);
+  else for (let i = 0; i < REGISTER_COUNT; i++) counts[registers[i]]++;
+}
+
 /** Writes all registers of a dense HyperLogLog. */
 export function writeRegisters(bytes: Uint8Array, start: number, registers: Uint8Array): void {
+  const kernels = kernelsFor(REGISTER_COUNT);
+  if (kernels !== null) {
+    kernels.packRegisters(registers, bytes, start);
+    return;
+  }
   for (let i = 0, at = start; i < REGISTER_COUNT; i += 4, at += 3) {
     const four =
       registers[i] | (registers[i + 1] << 6) | (registers[i + 2] << 12) | (registers[i + 3] << 18);

@@ -2,6 +2,8 @@
 //
 // Short inputs take a few steps with bigints. The loop over long inputs works with halves of 32 bits, because bigints allocate.
 
+import { kernelsFor } from '@slotmesh/kernels';
+
 const SECRET_HEX =
   'b8fe6c3923a44bbe7c01812cf721ad1cded46de9839097db7240a4a4b7b3671f' +
   'cb79e64eccc0e578825ad07dccff7221b8084674f743248ee03590e6813a264c' +
@@ -9,9 +11,8 @@ const SECRET_HEX =
   'a8fa763fe39c343ff9dcbbc7c70b4f1d8a51e04bcdb45931c89f7ec9d9787364' +
   'eac5ac8334d3ebc3c581a0fffa1363eb170ddd51b7f0da49d316552629d4689e' +
   '2b16be587d47a1fc8ff8b8d17ad031ce45cb3a8f95160428afd7fbcabb4b407e';
-const SECRET = new DataView(
-  Uint8Array.from(SECRET_HEX.match(/../g)!, (byte) => Number.parseInt(byte, 16)).buffer,
-);
+const SECRET_BYTES = Uint8Array.from(SECRET_HEX.match(/../g)!, (byte) => Number.parseInt(byte, 16));
+const SECRET = new DataView(SECRET_BYTES.buffer);
 
 const PRIME32_1 = 0x9e3779b1n;
 const PRIME32_2 = 0x85ebca77n;
@@ -23,6 +24,16 @@ const PRIME64_4 = 0x85ebca77c2b2ae63n;
 const PRIME64_5 = 0x27d4eb2f165667c5n;
 const PRIME_MX1 = 0x165667919e3779f9n;
 const PRIME_MX2 = 0x9fb21c651e98df25n;
+const FIRST_LANES: readonly bigint[] = [
+  PRIME32_3,
+  PRIME64_1,
+  PRIME64_2,
+  PRIME64_3,
+  PRIME64_4,
+  PRIME32_2,
+  PRIME64_5,
+  PRIME32_1,
+];
 
 const STRIPE_BYTES = 64;
 const BLOCK_BYTES = 1024;
@@ -45,7 +56,9 @@ export function xxh3(bytes: Uint8Array, start: number, end: number): bigint {
   if (length <= 8) return hashUpTo8(input, length);
   if (length <= 16) return hashUpTo16(input, length);
   if (length <= 128) return hashUpTo128(input, length);
-  return length <= 240 ? hashUpTo240(input, length) : hashLong(input, length);
+  if (length <= 240) return hashUpTo240(input, length);
+  const lanes = kernelsFor(length)?.xxh3Lanes(FIRST_LANES, SECRET_BYTES, bytes, start, end);
+  return mergeLanes(lanes ?? lanesOf(input, length), length);
 }
 
 function hashUpTo3(input: DataView, length: number): bigint {
@@ -89,17 +102,8 @@ function hashUpTo240(input: DataView, length: number): bigint {
   return avalanche(sum + mix(input, length - 16, 119));
 }
 
-function hashLong(input: DataView, length: number): bigint {
-  let lanes = [
-    PRIME32_3,
-    PRIME64_1,
-    PRIME64_2,
-    PRIME64_3,
-    PRIME64_4,
-    PRIME32_2,
-    PRIME64_5,
-    PRIME32_1,
-  ];
+function lanesOf(input: DataView, length: number): bigint[] {
+  let lanes = FIRST_LANES;
   let at = 0;
   for (; length - at > BLOCK_BYTES; at += BLOCK_BYTES) {
     lanes = accumulate(lanes, input, at, BLOCK_BYTES / STRIPE_BYTES, 0).map((lane, i) =>
@@ -107,7 +111,10 @@ function hashLong(input: DataView, length: number): bigint {
     );
   }
   lanes = accumulate(lanes, input, at, Math.floor((length - 1 - at) / STRIPE_BYTES), 0);
-  lanes = accumulate(lanes, input, length - STRIPE_BYTES, 1, 121);
+  return accumulate(lanes, input, length - STRIPE_BYTES, 1, 121);
+}
+
+function mergeLanes(lanes: readonly bigint[], length: number): bigint {
   let sum = BigInt(length) * PRIME64_1;
   for (let i = 0; i < LANES; i += 2) {
     sum += foldedProduct(lanes[i] ^ secret(11 + 8 * i), lanes[i + 1] ^ secret(19 + 8 * i));

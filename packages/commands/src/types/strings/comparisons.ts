@@ -1,8 +1,9 @@
 // Writes that depend on the value of a string, or on its digest: the conditions of SET, DELEX, DELIFEQ and DIGEST.
 
+import { kernelsFor } from '@slotmesh/kernels';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { latin1Of } from '../../bytes/bytes.ts';
+import { latin1Of, sameBytes } from '../../bytes/bytes.ts';
 import { xxh3 } from '../../bytes/xxh3.ts';
 import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import {
@@ -47,9 +48,10 @@ function equalsFound(
   const start = starts[i];
   const length = ends[i] - start;
   if (foundEnd - foundStart !== length) return false;
-  for (let at = 0; at < length; at++)
-    if (foundBytes[foundStart + at] !== buffer[start + at]) return false;
-  return true;
+  return (
+    kernelsFor(length)?.sameBytes(foundBytes, foundStart, buffer, start, ends[i]) ??
+    sameBytes(foundBytes, foundStart, buffer, start, ends[i])
+  );
 }
 
 function digestOfFound({ database }: DataContext): string {

@@ -1,9 +1,11 @@
 // Bits of ranges, compared with the plainest way to count, find and combine them, at every alignment and in both kinds of
 // memory that values lie in.
 
+import { kernelsFor, withoutKernels } from '@slotmesh/kernels';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { combineBits, countBitRange, findBit, invertBits } from './bits.ts';
+import { countBitRange, findBit } from './bits.ts';
+import { combineBitmaps, type Operation } from './combine.ts';
 
 /** Longer than what is copied at a time. */
 const LONG = 40_000;
@@ -39,6 +41,13 @@ const value = fc
 
 const bitAt = (bytes: Uint8Array, at: number): number => (bytes[at >> 3] >> (7 - (at & 7))) & 1;
 
+/** Checks the kernels, and the plain loops. */
+function bothWays(check: () => void): void {
+  expect(kernelsFor(2 ** 20)).not.toBeNull();
+  check();
+  withoutKernels(check);
+}
+
 test('a range of bits is counted, and its first 0 and 1 found', () => {
   fc.assert(
     fc.property(value, fc.nat(), fc.nat(), ({ bytes, memory, start }, a, b) => {
@@ -52,40 +61,49 @@ test('a range of bits is counted, and its first 0 and 1 found', () => {
         count += bit;
         found[bit] = at;
       }
-      expect(countBitRange(memory, start, first, last)).toBe(count);
-      expect(findBit(memory, start, first, last, 0)).toBe(found[0]);
-      expect(findBit(memory, start, first, last, 1)).toBe(found[1]);
+      bothWays(() => {
+        expect(countBitRange(memory, start, first, last)).toBe(count);
+        expect(findBit(memory, start, first, last, 0)).toBe(found[0]);
+        expect(findBit(memory, start, first, last, 1)).toBe(found[1]);
+      });
     }),
     { numRuns: 60 },
   );
 });
 
-test('values are combined and inverted', () => {
-  fc.assert(
-    fc.property(value, value, (one, other) => {
-      const length = Math.min(one.bytes.length, other.bytes.length);
-      const expected = {
-        AND: (a: number, b: number) => a & b,
-        OR: (a: number, b: number) => a | b,
-        XOR: (a: number, b: number) => a ^ b,
-      };
-      for (const operation of ['AND', 'OR', 'XOR'] as const) {
-        const target = one.bytes.slice();
-        combineBits(operation, target, other.memory, other.start, length);
-        const right = one.bytes.map((byte, i) =>
-          i < length ? expected[operation](byte, other.bytes[i]) : byte,
-        );
-        expect(Buffer.compare(target, right)).toBe(0);
-      }
-      const inverted = one.bytes.slice();
-      invertBits(inverted);
-      expect(
-        Buffer.compare(
-          inverted,
-          one.bytes.map((byte) => ~byte),
-        ),
-      ).toBe(0);
-    }),
-    { numRuns: 30 },
-  );
-});
+const OPERATIONS: Record<Operation, (a: number, b: number, c: number) => number> = {
+  AND: (a, b, c) => a & b & c,
+  OR: (a, b, c) => a | b | c,
+  XOR: (a, b, c) => a ^ b ^ c,
+  NOT: (a) => ~a,
+  DIFF: (a, b, c) => a & ~(b | c),
+  DIFF1: (a, b, c) => ~a & (b | c),
+  ANDOR: (a, b, c) => a & (b | c),
+  ONE: (a, b, c) => (a ^ b ^ c) & ~(a & b & c),
+};
+
+test.each(Object.keys(OPERATIONS) as Operation[])(
+  '%s combines values of any lengths',
+  (operation) => {
+    fc.assert(
+      fc.property(value, value, value, (a, b, c) => {
+        const used = operation === 'NOT' ? [a] : [a, b, c];
+        const sources = used.map(({ bytes, memory, start }) => ({
+          bytes: memory,
+          start,
+          end: start + bytes.length,
+        }));
+        const length = Math.max(...used.map(({ bytes }) => bytes.length));
+        const right = new Uint8Array(length + 6);
+        for (let i = 0; i < length; i++)
+          right[3 + i] = OPERATIONS[operation](a.bytes[i], b.bytes[i], c.bytes[i]);
+        bothWays(() => {
+          const bytes = new Uint8Array(length + 6).fill(0x5a, 3, -3);
+          combineBitmaps(operation, sources, { bytes, start: 3, end: 3 + length });
+          expect(Buffer.compare(bytes, right)).toBe(0);
+        });
+      }),
+      { numRuns: 30 },
+    );
+  },
+);

@@ -6,6 +6,9 @@ import { type DataContext, KeyEventClass } from '../../../data/context.ts';
 import { findForRead, findForWrite } from '../../../data/lookup.ts';
 import { answerDamage, guarded, openFound } from './lookup.ts';
 
+/** The registers of all keys of the running command. */
+const UNION = new Uint8Array(REGISTER_COUNT);
+
 /** Creates an empty HyperLogLog, which the keyspace then has found. */
 function create(context: DataContext, args: Arguments): void {
   const { database, slot, nowMs, collections } = context;
@@ -63,7 +66,7 @@ export function pfcountCommand(context: DataContext, args: Arguments, reply: Rep
 /** Counts what several HyperLogLogs have seen together, and changes none of them. */
 function countTogether(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   guarded(context, () => {
-    const registers = new Uint8Array(REGISTER_COUNT);
+    const registers = UNION.fill(0);
     for (let i = 1; i < args.count; i++) {
       if (!findForRead(context, args, i)) continue;
       const hyperLogLog = openFound(context);
@@ -76,7 +79,7 @@ function countTogether(context: DataContext, args: Arguments, reply: ReplyWriter
 
 export function pfmergeCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   guarded(context, () => {
-    const registers = new Uint8Array(REGISTER_COUNT);
+    const registers = UNION.fill(0);
     let isDense = false;
     for (let i = 1; i < args.count; i++) {
       if (!findForRead(context, args, i)) continue;
