@@ -54,6 +54,8 @@ export class CommandRunner {
   #prepared: { readonly args: Arguments; readonly error: string | null } | null = null;
   /** The command for which the user's rules were read again. */
   #rechecked: Arguments | null = null;
+  /** The unknown command about which the nodes are asked. Its keys have no prefix yet. */
+  #lookedUp: Arguments | null = null;
   /** The place of the current command in the queues of locked slots. */
   #ticket: Ticket | null = null;
   /** What the client's names hold of the budget. */
@@ -107,16 +109,25 @@ export class CommandRunner {
     this.forgetState();
   }
 
-  /** Like {@link execute}, for a new command while databases are emulated. */
-  executeInDatabase(args: Arguments): void {
+  /** Executes the command that was held back. */
+  resume(args: Arguments): void {
+    const lacksPrefix = args === this.#lookedUp && this.#client.prefixDatabase !== 0;
+    this.#lookedUp = null;
+    if (lacksPrefix) this.executeInDatabase(args, false);
+    else this.execute(args);
+  }
+
+  /** Like {@link execute}, while databases are emulated. Gives the keys their prefix. */
+  executeInDatabase(args: Arguments, isNew: boolean): void {
     const { prefixDatabase, proxy, isLoggedIn } = this.#client;
     const { scripts, cluster } = proxy;
     const prefixed = prefixDatabase === 0 ? args : inDatabase(prefixDatabase, args, cluster.finder);
+    if (prefixDatabase !== 0 && isNew && this.#looksUp(args)) return;
     const name = isLoggedIn ? scriptCommandOf(args) : null;
     if (typeof prefixed === 'string') {
       this.#transactions.abort();
       this.#client.fail(prefixed);
-    } else if (name === null) this.execute(prefixed);
+    } else if (name === null) this.execute(prefixed, isNew);
     else if (scripts.knowsDigests(name, prefixed)) {
       this.execute(scripts.translate(name, prefixed, prefixOf(prefixDatabase)));
     } else {
@@ -126,13 +137,14 @@ export class CommandRunner {
     }
   }
 
-  /** Executes the next command. The arguments may change after the call. */
-  execute(args: Arguments): void {
+  /** Executes the next command. The arguments may change after the call. `isNew`: it has not been held back before. */
+  execute(args: Arguments, isNew = false): void {
     const client = this.#client;
     const { cluster, rules, metrics, locks, pendingSubscriptions, settings } = client.proxy;
     const { finder } = cluster;
     const slot = finder.find(args);
     const { command } = finder;
+    if (command === null && isNew && this.#looksUp(args)) return;
     const rule = command === null ? null : rules.ruleOf(command);
     if (this.#subscriptions.isChanging && rule?.kind !== 'subscription') {
       client.hold(copyArguments(args));
@@ -160,8 +172,6 @@ export class CommandRunner {
       client.fail(
         `ERR Can't execute '${command.fullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
       );
-    } else if (command === null && cluster.isLearning && !isHttp(args)) {
-      this.#executeAfter(cluster.untilLearned(), copyArguments(args));
     } else if (this.#transactions.isOpen && !((command?.flags ?? 0) & CommandFlag.inTransaction)) {
       // The node explains what is wrong with an unknown command.
       if (!this.#transactions.queue(args, rule)) this.#sendToSlot(client.homeSlot, args);
@@ -180,6 +190,21 @@ export class CommandRunner {
     } else {
       this.#sendToSlot(client.homeSlot, args);
     }
+  }
+
+  /** Holds a command back that the finder has not found, until the nodes were asked about it. Returns whether it does. */
+  #looksUp(args: Arguments): boolean {
+    const { proxy, isLoggedIn } = this.#client;
+    if (proxy.cluster.finder.command !== null || !isLoggedIn || isHttp(args)) return false;
+    this.#lookedUp = copyArguments(args);
+    this.#executeAfter(this.#lookUp(this.#lookedUp), this.#lookedUp);
+    return true;
+  }
+
+  *#lookUp(args: Arguments): Task<void> {
+    const { proxy, homeSlot } = this.#client;
+    yield* proxy.cluster.untilLearned();
+    yield* proxy.cluster.commands.lookUp(args, homeSlot);
   }
 
   /** Answers a command that the user may not run, or holds it back until the rules were read again. Returns whether it does. */
@@ -431,7 +456,8 @@ export class CommandRunner {
     const client = this.#client;
     const { router, finder } = client.proxy.cluster;
     const name = finder.command?.fullName;
-    if ((name === 'mset' || name === 'msetnx') && args.count % 2 === 0) {
+    const argumentsPerKey = name === 'mset' || name === 'msetnx' ? 2 : name === 'json.mset' ? 3 : 1;
+    if ((args.count - 1) % argumentsPerKey !== 0) {
       client.fail(`ERR wrong number of arguments for '${name}' command`);
       return;
     }

@@ -273,8 +273,8 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     try {
       while (this.#mayExecute() && this.#decodeNext()) {
         this.window.addCommand(sizeOf(decoder));
-        if (emulatesDatabases(this.proxy.settings)) this.#commands.executeInDatabase(decoder);
-        else this.#commands.execute(decoder);
+        if (emulatesDatabases(this.proxy.settings)) this.#commands.executeInDatabase(decoder, true);
+        else this.#commands.execute(decoder, true);
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
@@ -345,7 +345,7 @@ export class Session implements CommandClient, IdentityClient, ConnectionHandler
     this.nowMs = this.proxy.time.monotonicMs();
     const held = this.#held;
     this.#held = null;
-    if (held !== null) this.#commands.execute(held);
+    if (held !== null) this.#commands.resume(held);
     this.#readCommands();
   }
 

@@ -1,6 +1,6 @@
 // Commands that concern the connection itself.
 
-import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import type { Arguments, Reply, ReplyWriter } from '@slotmesh/resp';
 import { utf8Bytes } from '../bytes.ts';
 import { DATABASE_COUNT } from '../cross-slot/databases.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
@@ -148,8 +148,19 @@ function isEqual(given: string, expected: string): boolean {
   return difference === 0;
 }
 
-/** HELLO version [AUTH user password] [SETNAME name]. Of several logins the last counts. */
 function prepareHello(client: Client, args: Arguments): Task<string | null> | null {
+  const learning = client.proxy.untilNodesAreKnown();
+  const login = logInByHello(client, args);
+  return learning === null ? login : logInAfter(learning, login);
+}
+
+function* logInAfter(learning: Task<void>, login: Task<string | null> | null): Task<string | null> {
+  yield* learning;
+  return login && (yield* login);
+}
+
+/** HELLO version [AUTH user password] [SETNAME name]. Of several logins the last counts. */
+function logInByHello(client: Client, args: Arguments): Task<string | null> | null {
   if (args.count < 2 || !/^[23]$/.test(textAt(args, 1))) return null;
   let login: Login | null = null;
   for (let i = 2; i < args.count; i += 2) {
@@ -192,10 +203,22 @@ function hello(client: Client, args: Arguments, reply: ReplyWriter): void {
   reply.text('role');
   reply.text('master');
   reply.text('modules');
-  reply.array(0);
+  writeModules(reply, client.proxy.modules);
   if (availabilityZone === '') return;
   reply.text('availability_zone');
   reply.text(availabilityZone);
+}
+
+/** Writes the list of modules, or a part of it. */
+function writeModules(reply: ReplyWriter, value: Reply | Client['proxy']['modules']): void {
+  if (value instanceof Map) {
+    reply.map(value.size);
+    for (const one of [...value].flat()) writeModules(reply, one);
+  } else if (Array.isArray(value)) {
+    reply.array(value.length);
+    for (const one of value) writeModules(reply, one);
+  } else if (typeof value === 'number') reply.integer(value);
+  else reply.text(String(value));
 }
 
 /** Returns the error, or null. As in Redis, options before the wrong one take effect. */

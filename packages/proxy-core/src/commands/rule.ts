@@ -60,6 +60,10 @@ export interface ProxyFacts {
   /** The id of the one node that cluster clients see. */
   readonly nodeId: string;
   readonly redisVersion: string;
+  /** The modules of the nodes, as HELLO lists them. */
+  readonly modules: readonly ReadonlyMap<string, Reply>[];
+  /** Ends when the version and the modules are known, or no node answers. Null: there is nothing to wait for. */
+  untilNodesAreKnown(): Task<void> | null;
   /** Those of this worker. */
   readonly clients: Iterable<Client>;
   /** Returns the number of clients of all workers. */

@@ -91,7 +91,10 @@ export class Metrics {
   #latencyOf(command: Command | null): Histogram {
     let latency = this.byCommand.get(command);
     if (latency === undefined) {
-      latency = new Histogram();
+      // Each learned table has its own object for a command.
+      const former = [...this.byCommand.keys()].find((one) => one?.fullName === command?.fullName);
+      latency = (former && this.byCommand.get(former)) ?? new Histogram();
+      if (former) this.byCommand.delete(former);
       this.byCommand.set(command, latency);
     }
     return latency;

@@ -30,6 +30,7 @@ import { LostPrimaries } from './lost-primaries.ts';
 import { MemberNetwork } from './member-network.ts';
 import { addressOf } from './members.ts';
 import { NamedNetwork } from './named-network.ts';
+import { ABOUT_NODE, NodeCommands } from './node-commands.ts';
 import type { LinkHost } from './node-link.ts';
 import { NodeProblems } from './node-problems.ts';
 import { Primaries } from './primaries.ts';
@@ -65,6 +66,7 @@ export class Cluster implements LinkHost {
   readonly network: MemberNetwork;
   readonly table: SlotTable = new SlotTable();
   readonly finder: SlotFinder = new SlotFinder([PROXY_COMMAND]);
+  readonly commands: NodeCommands = new NodeCommands(this);
   readonly router: RequestRouter;
   readonly metrics: Metrics;
   readonly primaries: Primaries = new Primaries(this);
@@ -186,6 +188,11 @@ export class Cluster implements LinkHost {
     while (this.isLearning) yield* delay(TABLE_CHECK_MS);
   }
 
+  /** Like {@link untilLearned}, but ends as soon as the seeds have failed. */
+  *untilLearnedOrUnreachable(): Task<void> {
+    while (this.isLearning && this.obstacleOf(null) === null) yield* delay(TABLE_CHECK_MS);
+  }
+
   /** Like {@link ownCaller}, for one command in any database. */
   ownCallerIn(database: number): SharedCaller {
     const { links } = this.accesses.get({ ...OWN_ACCESS, database });
@@ -287,8 +294,8 @@ export class Cluster implements LinkHost {
     const [{ primary }] = shards;
     try {
       const greeting = this.accesses.plainGreeting(null);
-      const questions = [['COMMAND'], ['INFO', 'server']];
-      const [commands, info] = yield* askNode(
+      const questions = [['COMMAND'], ...ABOUT_NODE];
+      const [commands, info, hello] = yield* askNode(
         this.network,
         primary,
         greeting,
@@ -296,7 +303,7 @@ export class Cluster implements LinkHost {
         LEARN_TIMEOUT_MS,
       );
       if (commands instanceof ReplyError) throw new AskError(commands.message);
-      this.finder.learn(commands);
+      this.commands.learn(commands, [info, hello]);
       this.redisVersion = /^redis_version:(\S+)/m.exec(String(info))?.[1] ?? VERSION_ASSUMED;
     } catch (error) {
       if (!(error instanceof AskError)) throw error;

@@ -116,7 +116,7 @@ export class Identity implements AccountClient {
       database: this.#client.database,
       isEmulated: this.#emulatesDatabases,
     };
-    return refusalFor(subject, args, this.#client.proxy.cluster.finder);
+    return refusalFor(subject, args, this.#client.proxy.cluster);
   }
 
   /** Whether the user may have the subscription with this key. */

@@ -9,19 +9,45 @@ import { utf8Bytes } from '../bytes.ts';
 const DATABASES_MAX = 2 ** 31 - 1;
 
 /** Made at the first login. The commands have the same ids as in a `SlotFinder`. */
-let known: { readonly table: CommandTable; readonly users: Users } | undefined;
+let builtIn: CommandTable | undefined;
+const builders = new WeakMap<CommandTable, Users>();
+/** A user can judge only the commands of one table. This has its rules, and its copy for the learned table. */
+const sources = new WeakMap<
+  User,
+  { readonly rules: string[]; table?: CommandTable; copy?: User | null }
+>();
 
-function rulebook(): NonNullable<typeof known> {
-  if (known !== undefined) return known;
-  const table = new CommandTable(COMMANDS);
-  const users = new Users(table, { keepsUnknownCommands: true, databaseCount: DATABASES_MAX });
-  known = { table, users };
-  return known;
+function builtInTable(): CommandTable {
+  builtIn ??= new CommandTable(COMMANDS);
+  return builtIn;
 }
 
-/** Whether `User.check` can judge a command. It cannot for those that were learned from the nodes. */
+function build(table: CommandTable, name: string, rules: string[]): User {
+  const users =
+    builders.get(table) ??
+    new Users(table, { keepsUnknownCommands: true, databaseCount: DATABASES_MAX });
+  builders.set(table, users);
+  return users.build(name, rules);
+}
+
+/** Whether a user of {@link readUser} can judge a command. It cannot for those that were learned from the nodes. */
 export function canCheck(command: Command): boolean {
-  return rulebook().table.all[command.id]?.facts === command.facts;
+  return builtInTable().all[command.id]?.facts === command.facts;
+}
+
+/** The same user, for the commands of a learned table. Null if one of its rules does not fit them. */
+export function userForTable(user: User, table: CommandTable): User | null {
+  const source = sources.get(user);
+  if (source !== undefined && source.table !== table) {
+    source.table = table;
+    try {
+      source.copy = build(table, user.name, source.rules);
+    } catch (error) {
+      if (!(error instanceof AclError)) throw error;
+      source.copy = null;
+    }
+  }
+  return source?.copy ?? null;
 }
 
 /** The user without its passwords. Strings in `reply` are bytes. @throws AclError */
@@ -32,7 +58,9 @@ export function readUser(name: string, reply: Reply): User {
     (selector) => `(${rulesOf(fieldsOf(selector)).map(quoted).join(' ')})`,
   );
   const rules = [isEnabled ? 'on' : 'off', ...rulesOf(fields), ...selectors];
-  return rulebook().users.build(latin1(utf8Bytes(name)), rules);
+  const user = build(builtInTable(), latin1(utf8Bytes(name)), rules);
+  sources.set(user, { rules });
+  return user;
 }
 
 function rulesOf(fields: ReadonlyMap<string, Reply>): string[] {

@@ -3,12 +3,12 @@
 // - With a password, the client's commands travel on connections of that user, so the nodes check them. The proxy checks only what no
 //   node sees as the client has sent it: commands that it answers, collects, splits or replaces.
 // - With a certificate, they travel on the proxy's own connections, and the proxy's check is the only one. So it refuses what it cannot
-//   check: scripts, and commands whose keys it does not know.
+//   check: scripts, and learned commands other than those of extensions, because they may reach keys that they do not declare.
 //
 // With emulated databases the nodes apply the rules of database 0. So the proxy also checks each command of a user whose rules name
 // databases, and refuses what could reach a key without naming it.
 
-import type { Denial } from '@slotmesh/acl';
+import type { Denial, User } from '@slotmesh/acl';
 import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { ASK_SERVER, type SlotFinder } from '@slotmesh/router';
@@ -16,8 +16,9 @@ import { latin1Bytes, utf8Text } from '../bytes.ts';
 import { argumentsOf, wordAt } from '../commands/arguments.ts';
 import { sortPatternsOf } from '../commands/sort.ts';
 import { withPrefixHint } from '../cross-slot/option-hint.ts';
+import type { NodeCommands } from '../nodes/node-commands.ts';
 import type { Account } from './account.ts';
-import { canCheck } from './read-user.ts';
+import { canCheck, userForTable } from './read-user.ts';
 
 /** PROXY shows the names of keys, as SLOWLOG GET does. No rule can name it, so it needs the right to that command. */
 const SLOWLOG_GET: Arguments = argumentsOf(['SLOWLOG', 'GET'].map(latin1Bytes));
@@ -41,22 +42,33 @@ export interface Refusal {
   readonly denial: Pick<Denial, 'reason' | 'object'> | null;
 }
 
+/** What the proxy knows about commands. */
+interface KnownCommands {
+  readonly finder: SlotFinder;
+  readonly commands: NodeCommands;
+}
+
 /** Null if the client may run the command. Afterwards the finder describes `args`. */
-export function refusalFor(subject: Subject, args: Arguments, finder: SlotFinder): Refusal | null {
+export function refusalFor(
+  subject: Subject,
+  args: Arguments,
+  known: KnownCommands,
+): Refusal | null {
+  const { finder } = known;
   const { account, hasPassword, database, isEmulated } = subject;
   const slot = finder.find(args);
   const { command } = finder;
-  const { user } = account;
   if (account.mayDoAnything || (command?.flags ?? 0) & CommandFlag.noAuth) return null;
-  if (user === null) {
+  if (account.user === null) {
     const name = command?.fullName ?? '';
     const needsRules =
       ABOUT_OTHERS.test(name) || (isEmulated && database !== 0 && name !== 'select');
     if (hasPassword && !needsRules) return null;
     return refusal(`NOPERM the rights of the user are unknown: ${account.problem}`);
   }
+  const user = command && judgeOf(account.user, command, known);
   const isLimited = isEmulated && !account.hasAllDatabases;
-  if (isLimited && reachesUnnamedKeys(command, slot)) {
+  if (isLimited && command !== null && (user === null || reachesUnnamedKeys(command, slot))) {
     return refusal(
       withPrefixHint('NOPERM a user with rules for databases cannot run this command'),
     );
@@ -68,8 +80,8 @@ export function refusalFor(subject: Subject, args: Arguments, finder: SlotFinder
       ? null
       : refusal(`ERR wrong number of arguments for '${command.fullName}' command`);
   }
-  if (command.fullName === 'proxy') return refusalOfProxy(subject, args, finder);
-  if (!canCheck(command)) return hasPassword ? null : unchecked('this command');
+  if (command.fullName === 'proxy') return refusalOfProxy(subject, args, known);
+  if (user === null) return hasPassword ? null : unchecked('this command');
   const denial = user.check(command, args, database);
   if (denial !== null) return { error: `NOPERM ${utf8Text(latin1Bytes(denial.message))}`, denial };
   if (
@@ -89,17 +101,25 @@ export function refusalFor(subject: Subject, args: Arguments, finder: SlotFinder
   return refusal(`ERR ${option} option of SORT denied due to insufficient ACL permissions.`);
 }
 
-function reachesUnnamedKeys(command: Command | null, slot: number): boolean {
-  if (command === null) return false;
-  const isUnknown = slot === ASK_SERVER || !canCheck(command);
+/** The copy of the user that can check the command, or null. */
+function judgeOf(user: User, command: Command, { finder, commands }: KnownCommands): User | null {
+  if (canCheck(command)) return user;
+  return finder.learned !== null && commands.isOfExtension(command)
+    ? userForTable(user, finder.learned)
+    : null;
+}
+
+function reachesUnnamedKeys(command: Command, slot: number): boolean {
   return (
-    isUnknown || (command.flags & CommandFlag.script) !== 0 || KEYS_OF_SLOT.test(command.fullName)
+    slot === ASK_SERVER ||
+    (command.flags & CommandFlag.script) !== 0 ||
+    KEYS_OF_SLOT.test(command.fullName)
   );
 }
 
-function refusalOfProxy(subject: Subject, args: Arguments, finder: SlotFinder): Refusal | null {
-  const isAllowed = refusalFor(subject, SLOWLOG_GET, finder) === null;
-  finder.find(args);
+function refusalOfProxy(subject: Subject, args: Arguments, known: KnownCommands): Refusal | null {
+  const isAllowed = refusalFor(subject, SLOWLOG_GET, known) === null;
+  known.finder.find(args);
   if (isAllowed) return null;
   return {
     error: `NOPERM User ${subject.account.name} has no permissions to run the 'proxy' command, which needs those of 'slowlog|get'`,

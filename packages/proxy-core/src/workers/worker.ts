@@ -80,6 +80,14 @@ class Worker implements SessionHost, ProxyCore {
     this.accounts = new Accounts(this.cluster, log);
   }
 
+  get modules(): SessionHost['modules'] {
+    return [...this.cluster.commands.modules.values()];
+  }
+
+  untilNodesAreKnown(): Task<void> | null {
+    return this.cluster.isLearning ? this.cluster.untilLearnedOrUnreachable() : null;
+  }
+
   get redisVersion(): string {
     return this.cluster.redisVersion;
   }

@@ -15,8 +15,18 @@ export function readCommands(reply: Reply): CommandTable {
 
 function factsOf(row: Reply): CommandFacts {
   // Redis 7.0 added the fields from the tips on.
-  const [name, arity, flagList, first, last, step, , tips = [], specs = [], subcommands = []] =
-    listOf(row);
+  const [
+    name,
+    arity,
+    flagList,
+    first,
+    last,
+    step,
+    categories = [],
+    tips = [],
+    specs = [],
+    subcommands = [],
+  ] = listOf(row);
   const flags = listOf(flagList).map(textOf);
   const described = listOf(specs).map(keySpecOf);
   const range: KeySpec = {
@@ -29,11 +39,16 @@ function factsOf(row: Reply): CommandFacts {
     name: textOf(name).toLowerCase().replace(/^.*\|/, ''),
     arity: Number(arity),
     flags: flags.join(' '),
+    categories: listOf(categories).map(textOf).join(' ').replaceAll('@', ''),
     tips: listOf(tips).map(textOf).join(' '),
     keys: areKnown(keys, flags) ? keys : [UNKNOWN],
     since: '',
     group: 'generic',
   };
+  // RedisJSON declares only the first key, and answers null for those of other nodes.
+  if (facts.name === 'json.mget' && keys[0]?.kind === 'range') {
+    return { ...facts, keys: [{ ...keys[0], last: -2 }] };
+  }
   const rows = listOf(subcommands).map(factsOf);
   return rows.length === 0 ? facts : { ...facts, subcommands: rows };
 }

@@ -51,6 +51,11 @@ export class SlotFinder implements Route {
     this.#learned = readCommands(reply);
   }
 
+  /** The commands of the last call of {@link learn}, or null. */
+  get learned(): CommandTable | null {
+    return this.#learned;
+  }
+
   /** Finds the command, its keys and its slot. Returns {@link slot}. */
   find(args: Arguments): number {
     const command = this.#known.resolve(args) ?? this.#learned?.resolve(args) ?? null;

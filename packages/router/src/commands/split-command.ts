@@ -14,15 +14,23 @@ import type { Route } from './slot-finder.ts';
 /** How the replies of the parts become one: the elements in the order of the keys, their sum, or OK. */
 export type Merging = 'elements' | 'sum' | 'status';
 
-/** The commands that can be split, with the number of arguments that belong to each key. */
-const RULES: ReadonlyMap<string, readonly [argumentsPerKey: number, Merging]> = new Map([
+/** `sharedArguments` follow the keys, and each part gets them. */
+type SplitRule = readonly [argumentsPerKey: number, merging: Merging, sharedArguments?: number];
+
+/** The commands that can be split. */
+const RULES: ReadonlyMap<string, SplitRule> = new Map<string, SplitRule>([
   ['mget', [1, 'elements']],
   ['mset', [2, 'status']],
   ['del', [1, 'sum']],
   ['unlink', [1, 'sum']],
   ['exists', [1, 'sum']],
   ['touch', [1, 'sum']],
+  ['json.mget', [1, 'elements', 1]],
+  ['json.mset', [3, 'status']],
 ]);
+
+/** All copies of the shared arguments may have this size. Otherwise a path of 1 MB would become 16 GB. */
+const SHARED_BYTES_MAX = 64 * 1024 * 1024;
 
 /** One of the commands into which a command was split. */
 export interface CommandPart {
@@ -46,8 +54,8 @@ export interface SplitCommand {
 }
 
 /**
- * Splits MGET, MSET, DEL, UNLINK, EXISTS or TOUCH. Null if the command cannot be split: any other one, or MSET without the last
- * value.
+ * Splits MGET, MSET, DEL, UNLINK, EXISTS, TOUCH, JSON.MGET or JSON.MSET. Null if the command cannot be split: any other one, MSET
+ * without the last value, or JSON.MGET if the copies of its path would exceed 64 MiB.
  *
  * Makes one part per slot. For servers that accept several slots in one command, `groupOf` can return the node of a slot:
  * then there is one part per node.
@@ -59,8 +67,9 @@ export function splitCommand(
 ): SplitCommand | null {
   const rule = command === null ? undefined : RULES.get(command.fullName);
   if (command === null || rule === undefined || keys.count === 0) return null;
-  const [argumentsPerKey, merging] = rule;
-  if (keys.count * argumentsPerKey !== args.count - 1) return null;
+  const [argumentsPerKey, merging, sharedArguments = 0] = rule;
+  const sharedAt = args.count - sharedArguments;
+  if (keys.count * argumentsPerKey !== sharedAt - 1) return null;
 
   const { buffer, starts, ends } = args;
   const partOfGroup = new Map<unknown, number>();
@@ -83,15 +92,19 @@ export function splitCommand(
   }
 
   const nameBytes = argumentLength(ends[0] - starts[0]);
+  let sharedBytes = 0;
+  for (let i = sharedAt; i < args.count; i++) sharedBytes += argumentLength(ends[i] - starts[i]);
+  if (sharedBytes * drafts.length > SHARED_BYTES_MAX) return null;
+  const countOf = (keyCount: number) => 1 + keyCount * argumentsPerKey + sharedArguments;
   let size = 0;
   const parts = drafts.map(({ slot, keyCount, size: keyBytes }): CommandPart => {
     const start = size;
-    size += arrayHeaderLength(1 + keyCount * argumentsPerKey) + nameBytes + keyBytes;
+    size += arrayHeaderLength(countOf(keyCount)) + nameBytes + keyBytes + sharedBytes;
     return { slot, keyCount, start, end: size };
   });
   const bytes = new Uint8Array(size);
   const written = parts.map(({ start, keyCount }) =>
-    writeArgument(bytes, writeArrayHeader(bytes, start, 1 + keyCount * argumentsPerKey), args, 0),
+    writeArgument(bytes, writeArrayHeader(bytes, start, countOf(keyCount)), args, 0),
   );
   for (let key = 0; key < keys.count; key++) {
     const part = partOfKey[key];
@@ -99,6 +112,9 @@ export function splitCommand(
     for (let i = first; i < first + argumentsPerKey; i++) {
       written[part] = writeArgument(bytes, written[part], args, i);
     }
+  }
+  for (let i = sharedAt; i < args.count; i++) {
+    for (const [part, at] of written.entries()) written[part] = writeArgument(bytes, at, args, i);
   }
   return { command, merging, bytes, parts, partOfKey };
 }
