@@ -1,4 +1,4 @@
-// Hot path: per item; bench in apps/node/bench/bloom.ts. A scalable Bloom filter: when a layer is full, a larger one with half the
+// Hot path: per item; bench in apps/node/bench/bloom.bench.ts. A scalable Bloom filter: when a layer is full, a larger one with half the
 // error rate follows. So the rates of all layers add up to less than twice that of the first.
 
 import { CommandError, type Value, type WritableValue } from '@slotmesh/extension';

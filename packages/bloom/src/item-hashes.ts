@@ -1,4 +1,4 @@
-// Hot path: per item; bench in apps/node/bench/bloom.ts. The two hashes from which all probes of an item follow.
+// Hot path: per item; bench in apps/node/bench/bloom.bench.ts. The two hashes from which all probes of an item follow.
 //
 // Numbers of 64 bits are two halves of 32 bits, because a BigInt would be allocated in each step.
 

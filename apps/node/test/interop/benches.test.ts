@@ -5,6 +5,7 @@ import { expect, it, vi } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { run as appendOnly } from '../../bench/append-only.bench.ts';
+import { run as bloom } from '../../bench/bloom.bench.ts';
 import { run as cache } from '../../bench/cache.bench.ts';
 import { run as durable } from '../../bench/durable.bench.ts';
 import { run as evalsha } from '../../bench/evalsha.bench.ts';
@@ -144,6 +145,10 @@ describeWithRedis('the benches of the node', () => {
     const lines = await output(migration);
     const row = /^(redis-server|slotmesh-node), (one by one|as a whole)( +\d+\.\d\dx?){4}$/gm;
     expect(lines.match(row)).toHaveLength(3);
+  });
+
+  it('Bloom filters print a row per command and kind of filter', async () => {
+    expect((await output(bloom)).match(/^BF\.\w+ .* \d+\.\d\d/gm)).toHaveLength(6);
   });
 
   it('idle prints what nodes cost that have nothing to do', async () => {

@@ -1,4 +1,4 @@
-// Hot path: per command; bench in apps/node/bench/bloom.ts. The commands that create filters, add items and look for them.
+// Hot path: per command; bench in apps/node/bench/bloom.bench.ts. The commands that create filters, add items and look for them.
 
 import {
   arg,
