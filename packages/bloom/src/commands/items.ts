@@ -45,9 +45,10 @@ export const ITEM_COMMANDS: readonly Command[] = [
     summary: 'Adds an item to a Bloom filter, which is created if necessary.',
     args: { key: arg.writableKey(), item: arg.bytes() },
     ...WRITE,
-    run({ key, item }) {
+    run({ key, item }, call) {
       const filter = key.edit(FILTER) ?? create(key, DEFAULTS);
-      return add(filter, item) ?? fullError(filter);
+      // RedisBloom also replicates the command that has found its filter full.
+      return add(filter, item) ?? (call.isReplayed ? false : fullError(filter));
     },
   }),
   defineCommand({
