@@ -32,7 +32,7 @@ export interface SourceFile {
 }
 
 /** The entries that a package may have besides its root. Each is a folder of `src` with an index. */
-const SUBPATH = /\/(testing|operator|internal)$/;
+const SUBPATH = /(?<!^@slotmesh)\/(testing|operator|internal|extension)$/;
 
 /** Whether a file lists the names of an entry: `src/index.ts` those of the package, `src/testing/index.ts` those of `./testing`. */
 export function isEntry(path: string): boolean {

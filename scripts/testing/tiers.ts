@@ -41,6 +41,7 @@ const LONG = [
   'packages/server/test/durable/leaders.test.ts',
   'packages/migration/test/admin/{advice,backup,durable,membership,recover}.test.ts',
   'packages/observer/test/watch.test.ts',
+  'apps/slotmesh/test/testing/extensions.test.ts',
   'packages/proxy-core/test/other-cluster.test.ts',
   'scripts/test/handbook.test.ts',
   // Benchmarks with tiny inputs

@@ -123,6 +123,26 @@ describe.each([
     expect(await run(project, bin, 'check', node, '--replicas', '0')).toContain('in order');
   });
 
+  it("runs the manual's rate limiter, by loadmodule and in a cluster that fails over", async () => {
+    cpSync(join(root, 'docs/examples/rate-limiter.mjs'), join(project, 'rate-limiter.mjs'));
+    const page = readFileSync(join(root, 'docs/extensions.md'), 'utf8');
+    const [, [, program]] = page.matchAll(/```js\n(.*?)```/gs);
+    writeFileSync(join(project, 'limiter-test.mjs'), `${program}console.log('passed');`);
+    expect(await run(project, process.execPath, 'limiter-test.mjs')).toBe('passed\n');
+    const port = await freePort();
+    await start(
+      '--port',
+      `${port}`,
+      '--bind',
+      '127.0.0.1',
+      '--save',
+      '',
+      '--loadmodule',
+      './rate-limiter.mjs',
+    ).printed('Ready to accept');
+    expect(await ask(port, 'LIMIT.TAKE', 'user:7', '10', '0.5')).toBe('1,9');
+  });
+
   it.each(Object.keys(PROJECTS))('has both entries with their types for %s', async (folder) => {
     linkPackages(toolsOf(root), project);
     const examples = writeExamples(new Map([['example', EXAMPLE]]), project);

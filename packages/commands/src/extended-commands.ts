@@ -9,7 +9,7 @@ import { registrationOf } from './extensions/extension-type.ts';
 import { handlerOf } from './extensions/handler.ts';
 import { PATCH_ROW, patchCommand } from './extensions/patch.ts';
 import { SERVED_COMMANDS, servedCommands } from './served-commands.ts';
-import { COLLECTION_TYPES } from './types/index.ts';
+import { COLLECTION_TYPES, DATA_TYPES } from './types/index.ts';
 import { STRING_TYPE } from './types/strings/string-type.ts';
 
 /** Servers with the same extensions share their commands. A list of extensions is a path through this tree. */
@@ -33,10 +33,13 @@ export function commandsWith(extensions: readonly Extension[]): ServedCommands {
 }
 
 function build(extensions: readonly Extension[]): ServedCommands {
-  checkExtensions(extensions);
+  const kinds = ([0, 1, 2, 3, 4, 5, 6, 7] as const)
+    .map(spareKind)
+    .filter((kind) => !(kind in DATA_TYPES.names));
+  checkExtensions(extensions, kinds.length);
   const added = extensions
     .flatMap(({ name, types = [] }) => types.map((type) => ({ name, type })))
-    .map(({ name, type }, i) => registrationOf(type, name, spareKind(i as 0)));
+    .map(({ name, type }, i) => registrationOf(type, name, kinds[i]));
   const handlers = extensions.flatMap(({ name, commands }) =>
     commands.map((one) => [one.name.toLowerCase().replace(' ', '|'), handlerOf(one, name)]),
   );

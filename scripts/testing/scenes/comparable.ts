@@ -30,8 +30,11 @@ export function comparable(received: string): string {
     from += Number(size[1]);
   }
   text += received.slice(from);
-  // Valkey lists its engine for scripts as a module.
-  return text.replace(/modules\r\n\*1\r\n.*?args\r\n\*0/gs, 'modules\r\n*0');
+  // Valkey lists its engine for scripts as a module, and slotmesh its extensions.
+  return text.replace(
+    /modules\r\n\*\d(\r\n(\*8|%4)\r\n\$4\r\nname\r\n.*?args\r\n\*0)+/gs,
+    'modules\r\n*0',
+  );
 }
 
 /** Null for a text that is compared as it is. */

@@ -40,7 +40,10 @@ const DIFFERENCES: readonly (readonly [what: string, how: string])[] = [
 
 /** What is refused, besides the directives that take only their default. */
 const REFUSED: readonly (readonly [what: string, why: string])[] = [
-  ['`loadmodule`', 'modules are not supported'],
+  [
+    '`loadmodule` of a `.so` file',
+    'it loads [extensions](extensions.md#loading), not machine code',
+  ],
 ];
 
 /** The page, as Markdown. */

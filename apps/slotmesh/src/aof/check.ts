@@ -1,8 +1,11 @@
 // `slotmesh aof check`: puts the report on a folder into words.
 
 import { checkFolder, type FileReport, type FolderReport } from '@slotmesh/aof';
-import { COMMANDS, CommandTable, isWord } from '@slotmesh/command-table';
+import { type CommandTable, isWord } from '@slotmesh/command-table';
+import { Config } from '@slotmesh/node';
 import { type Arguments, latin1 } from '@slotmesh/resp';
+import { DirectiveError } from '@slotmesh/server';
+import { UsageError } from '../errors.ts';
 import { ExitCode, type Outcome, shellWord } from './outcome.ts';
 import { locate, PART, Source } from './source.ts';
 import { timeText } from './time.ts';
@@ -12,13 +15,18 @@ const NAME_BYTES_SHOWN_MAX = 40;
 const counted = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 
-export function check(path: string): Outcome {
+export function check(path: string, modules: readonly string[]): Outcome {
+  const { table, types } = configWith(modules).extensions.served;
   const location = locate(path);
   const source = new Source(location);
   let report: FolderReport;
   try {
-    const table = new CommandTable(COMMANDS);
-    report = checkFolder(source.manifest, source, (command) => refusalOf(table, command));
+    report = checkFolder(
+      source.manifest,
+      source,
+      (command) => refusalOf(table, types.names, command),
+      types.names,
+    );
   } finally {
     source.close();
   }
@@ -44,22 +52,40 @@ export function check(path: string): Outcome {
   return { exitCode: ExitCode[status], lines, json };
 }
 
+function configWith(modules: readonly string[]): Config {
+  const config = new Config();
+  try {
+    for (const path of modules) config.loadModule([path]);
+  } catch (error) {
+    throw error instanceof DirectiveError ? new UsageError(error.message) : error;
+  }
+  return config;
+}
+
 /** History files are deleted before their lines, and only the end of the last file may be cut. */
 function isDamagedFile({ problem, isHistory }: FileReport): boolean {
   return problem !== null && problem.kind !== 'tail' && !(isHistory && problem.kind === 'missing');
 }
 
 /** Why this server could not execute a command, as far as its name and the number of its arguments show it. */
-function refusalOf(table: CommandTable, args: Arguments): string | null {
+function refusalOf(table: CommandTable, types: readonly string[], args: Arguments): string | null {
   const command = table.resolve(args);
+  if (command?.fullName === 'slotmesh.patch' && command.accepts(args.count)) {
+    return types.includes(shownWord(args, 3))
+      ? null
+      : `a value of the extension ${shownWord(args, 2)}`;
+  }
   if (command !== null) {
     return command.accepts(args.count) ? null : `wrong number of arguments for ${command.fullName}`;
   }
   // Redis 8 writes these where slots have left. Only replicas and loaders know them.
   if (isWord(args, 0, 'TRIMSLOTS') || isWord(args, 0, 'SFLUSH')) return null;
-  const { buffer, starts, ends } = args;
-  const name = latin1(buffer, starts[0], Math.min(ends[0], starts[0] + NAME_BYTES_SHOWN_MAX));
-  return `unknown command '${name.replace(/[^ -~]/g, '?')}'`;
+  return `unknown command '${shownWord(args, 0)}'`;
+}
+
+function shownWord({ buffer, starts, ends }: Arguments, i: number): string {
+  const word = latin1(buffer, starts[i], Math.min(ends[i], starts[i] + NAME_BYTES_SHOWN_MAX));
+  return word.replace(/[^ -~]/g, '?');
 }
 
 function fileLines(file: FileReport): string[] {
@@ -92,6 +118,7 @@ function startLines(file: FileReport | undefined, isDamaged: boolean, path: stri
   if (problem.kind === 'unsupported') {
     return [
       `A start would be refused: slotmesh cannot load ${name} from byte ${problem.position} on.`,
+      'If the server loads an extension for that, name its file with --loadmodule.',
       'Way out: start the server that wrote the file, remove what slotmesh lacks, and run BGREWRITEAOF.',
     ];
   }

@@ -9,7 +9,7 @@ import { ExitCode, Failure, type Outcome } from './outcome.ts';
 import { restore } from './restore.ts';
 import { parseTime } from './time.ts';
 
-const USAGE = `Usage: slotmesh aof check DIR [--json]
+const USAGE = `Usage: slotmesh aof check DIR [--loadmodule FILE] [--json]
        slotmesh aof restore DIR --to NEWDIR [--until TIME | --offset N] [--json]
 
 DIR is the dir of a server, its append-only folder, a manifest or a single file, written by slotmesh, Redis
@@ -30,6 +30,8 @@ Examples:
                  aof-timestamp-enabled, and there the whole second is kept. A time before the last rewrite
                  needs history files: slotmesh-aof-history-seconds
   --offset N     keeps the writes up to this replication offset. Only files of slotmesh have offsets
+  --loadmodule FILE
+                 for check: an extension that the server loads; may be repeated
   --json         prints the result as JSON
 
 Keys whose expiry has passed since TIME expire when the server starts.
@@ -46,6 +48,7 @@ const OPTIONS = {
   to: { type: 'string' },
   until: { type: 'string' },
   offset: { type: 'string' },
+  loadmodule: { type: 'string', multiple: true },
   json: { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },
 } as const;
@@ -93,12 +96,13 @@ function run({ positionals, values }: CommandLine): Outcome {
     throw new UsageError(`unexpected argument ${extra}. Put a value with blanks in quotes`);
   }
   if (command === 'restore') {
+    if (values.loadmodule) throw new UsageError('--loadmodule is an option of aof check');
     if (!values.to) throw new UsageError('aof restore needs --to NEWDIR');
     return restore(path, values.to, limitOf(values));
   }
   const other = (['to', 'until', 'offset'] as const).find((name) => values[name] !== undefined);
   if (other !== undefined) throw new UsageError(`--${other} is an option of aof restore`);
-  return check(path);
+  return check(path, values.loadmodule ?? []);
 }
 
 function limitOf({ until, offset }: CommandLine['values']): RestoreOptions['until'] {

@@ -118,7 +118,7 @@ class Launcher {
     const program = programOf('@slotmesh/node');
     const args = ports.map((port) => [
       ...protection.nodeArguments(port),
-      ...nodeArguments(shape, directory.makeFolder(port)),
+      ...nodeArguments(shape, directory.makeFolder(port), this.#options.modules),
     ]);
     this.#nodes = args.map((words) => new ChildProgram(program, words));
     for (const [i, node] of this.#nodes.entries()) {
@@ -318,9 +318,14 @@ function portsOf(shape: ClusterShape): number[] {
   return Array.from({ length: nodeCount(shape) }, (_, i) => shape.port + i);
 }
 
-function nodeArguments({ databases, durable }: ClusterShape, folder: string): string[] {
+function nodeArguments(
+  { databases, durable }: ClusterShape,
+  folder: string,
+  modules: readonly string[],
+): string[] {
   return [
     ...['--bind', HOST, '--dir', folder],
+    ...modules.flatMap((path) => ['--loadmodule', path]),
     ...(databases === undefined ? [] : ['--cluster-databases', String(databases)]),
     // All nodes of a shard share this machine, so they lose their power together.
     ...(durable ? ['--appendonly', 'yes', '--appendfsync', 'always'] : []),

@@ -23,6 +23,8 @@ export interface LauncherOptions {
   readonly durable: boolean;
   /** null = not given: as the cluster in the directory has it, or 1. */
   readonly databases: number | null;
+  /** The files of extensions, absolute. */
+  readonly modules: readonly string[];
   /** Absolute. */
   readonly directory: string;
   readonly reset: boolean;
@@ -49,6 +51,7 @@ const WITH_VALUE = [
   '--dashboard-port',
   '--databases',
   '--dir',
+  '--loadmodule',
 ];
 const SWITCHES = ['--allow-actions', '--tls', '--secret', '--durable', '--reset', '--help', '-h'];
 
@@ -71,6 +74,7 @@ Example:
   --durable           no failover or crash loses an acknowledged write; every write is synced.
                       With it, --primaries 1 --replicas 2 and two primaries fail over too
   --databases N       numbered databases (1)
+  --loadmodule FILE   an extension for all nodes; may be repeated, and is needed at each start
   --dir PATH          where the nodes keep their files (.slotmesh)
   --reset             forgets the cluster in that directory first
 `;
@@ -78,6 +82,7 @@ Example:
 /** Understands the arguments after the program's name; a relative directory is taken from `from`. */
 export function parseLauncherOptions(args: readonly string[], from: string): LauncherOptions {
   const values = new Map<string, string>();
+  const modules: string[] = [];
   const flags = new Set<string>();
   const rest = args.flatMap((arg) => {
     const equals = arg.indexOf('=');
@@ -92,7 +97,8 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
     } else if (WITH_VALUE.includes(arg)) {
       const value = rest[++i];
       if (value === undefined) throw new UsageError(`${arg} needs a value`);
-      values.set(arg, value);
+      if (arg === '--loadmodule') modules.push(resolve(from, value));
+      else values.set(arg, value);
     } else {
       throw new UsageError(`unknown option ${arg}`);
     }
@@ -121,6 +127,7 @@ export function parseLauncherOptions(args: readonly string[], from: string): Lau
     proxyPort: portOrNone('--proxy-port'),
     dashboardPort,
     allowsActions,
+    modules,
     directory: resolve(from, directory),
     reset: flags.has('--reset'),
     help: flags.has('--help') || flags.has('-h'),

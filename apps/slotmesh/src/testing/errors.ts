@@ -8,6 +8,8 @@ export type TestingErrorCode =
   | 'NOT_STARTED'
   /** The connection was closed before the reply came. */
   | 'NO_REPLY'
+  /** `testExtension` has found a fault. */
+  | 'EXTENSION_FAILED'
   /** It was stopped before. */
   | 'STOPPED';
 

@@ -20,3 +20,4 @@ export { TestingError, type TestingErrorCode } from './errors.ts';
 export type { InitialData, InitialValue } from './initial-data.ts';
 export { startCluster } from './start-cluster.ts';
 export { startServer } from './start-server.ts';
+export { type ExtensionTest, testExtension } from './test-extension.ts';

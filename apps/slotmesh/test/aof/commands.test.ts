@@ -136,7 +136,8 @@ describe('aof check', () => {
   });
 
   test.each([
-    [LOG, resp('JSON.SET a $ 1'), "unknown command 'JSON.SET' at byte 0"],
+    [LOG, resp('TS.ADD a * 1'), "unknown command 'TS.ADD' at byte 0"],
+    [LOG, resp('SLOTMESH.PATCH a limiter ratelimit COMPLETE'), 'a value of the extension limiter'],
     [LOG, resp('SET a'), 'wrong number of arguments for set'],
     [MANIFEST, 'file other seq 1 type i\n', 'other is missing'],
     [MANIFEST, 'file other seq 0 type i\n', 'a seq above 0 (line 1)'],

@@ -21,19 +21,21 @@ export interface FolderReport {
 
 /**
  * Reads all files of a manifest. `refusalOf` returns why a server could not execute a command, or null. It is asked about the commands
- * that a start loads.
+ * that a start loads. `moduleTypes` are the types of modules that the server has.
  */
 export function checkFolder(
   manifest: Manifest,
   files: AofFiles,
   refusalOf: (command: Arguments) => string | null = () => null,
+  moduleTypes: readonly string[] = [],
 ): FolderReport {
   const timeline = new Timeline(manifest, files);
   const reports: FileReport[] = [];
   for (let generation = 0; generation <= timeline.newest; generation++) {
     for (const file of timeline.files(generation)) {
       const isLoaded = !file.isHistory && (file.problem?.kind ?? 'tail') === 'tail';
-      const problem = (isLoaded ? findUnsupported(file, files, refusalOf) : null) ?? file.problem;
+      const problem =
+        (isLoaded ? findUnsupported(file, files, refusalOf, moduleTypes) : null) ?? file.problem;
       reports.push({ ...file, problem });
     }
   }
@@ -44,9 +46,11 @@ function findUnsupported(
   file: FileReport,
   files: AofFiles,
   refusalOf: (command: Arguments) => string | null,
+  moduleTypes: readonly string[],
 ): FileProblem | null {
   const kind = 'unsupported';
-  if (file.rdb?.hasModules) return { kind, position: 0, message: 'it has data of a module' };
+  const lacking = file.rdb?.moduleTypes?.find((name) => !moduleTypes.includes(name));
+  if (lacking) return { kind, position: 0, message: `it has data of a module: ${lacking}` };
   const start = file.rdb?.sizeBytes ?? 0;
   const reader = new AofReader(start);
   for (const chunk of files.read(file.name, start, file.goodBytes)) {

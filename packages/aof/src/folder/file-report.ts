@@ -7,10 +7,14 @@ import {
   RdbReader,
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
+import { isEmptyModuleAux } from '@slotmesh/rdb/internal';
 import { latin1 } from '@slotmesh/resp';
 import { BASE_FIELDS, beginsWithRdb } from '../base.ts';
 import { AofCheck } from '../check.ts';
 import type { AofFile } from '../manifest.ts';
+
+/** More than any server has, so one of them is unknown to it. */
+const MODULE_TYPES_MAX = 64;
 
 /** The files of a folder, by their names. They must not change while they are read, except by growing. */
 export interface AofFiles {
@@ -44,6 +48,8 @@ export interface FileReport extends AofFile {
     readonly keyCount: number;
     readonly hasChecksum: boolean;
     readonly hasModules: boolean;
+    /** With `hasModules`: the names of the first types that have data. */
+    readonly moduleTypes?: readonly string[];
     /** The Unix time of its data; null if it has none. */
     readonly timeMs: number | null;
   } | null;
@@ -118,10 +124,19 @@ function withRdbPart(report: FileReport, files: AofFiles): FileReport {
     if (part.reader.isDone) break;
   }
   if (isFirst) return report;
-  const { reader, keyCount, hasChecksum, hasModules, timeMs, nextSequence } = part;
+  const { reader, keyCount, hasChecksum, moduleTypes, timeMs, nextSequence } = part;
   reader.end();
   const { version, consumedBytes: sizeBytes } = reader;
-  const rdb = { version, sizeBytes, keyCount, hasChecksum, hasModules, timeMs };
+  const hasModules = moduleTypes.length > 0;
+  const rdb = {
+    version,
+    sizeBytes,
+    keyCount,
+    hasChecksum,
+    hasModules,
+    timeMs,
+    ...(hasModules && { moduleTypes }),
+  };
   return { ...report, rdb, nextSequence, goodBytes: sizeBytes };
 }
 
@@ -167,7 +182,7 @@ export class RdbPart {
   readonly reader: RdbReader;
   keyCount = 0;
   hasChecksum = false;
-  hasModules = false;
+  readonly moduleTypes: string[] = [];
   timeMs: number | null = null;
   nextSequence: number | null = null;
 
@@ -186,10 +201,16 @@ export class RdbPart {
   #note(event: RdbEvent): void {
     if (event.kind === 'entry') {
       this.keyCount++;
-      this.hasModules ||= event.value.type === 'module';
-    } else if (event.kind === 'moduleAux') this.hasModules = true;
+      if (event.value.type === 'module') this.#noteType(event.value.name);
+    } else if (event.kind === 'moduleAux' && !isEmptyModuleAux(event)) this.#noteType(event.name);
     else if (event.kind === 'end') this.hasChecksum = event.checksum === 'verified';
     else if (event.kind === 'aux') this.#noteField(latin1(event.name), latin1(event.value));
+  }
+
+  #noteType(name: string): void {
+    const { moduleTypes } = this;
+    if (moduleTypes.length < MODULE_TYPES_MAX && !moduleTypes.includes(name))
+      moduleTypes.push(name);
   }
 
   #noteField(name: string, text: string): void {

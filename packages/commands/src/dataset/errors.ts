@@ -1,5 +1,6 @@
 import { copyBytes } from '@slotmesh/keyspace';
 import type { RdbEntryHead, RdbModuleAux } from '@slotmesh/rdb';
+import { isEmptyModuleAux } from '@slotmesh/rdb/internal';
 
 /** Why a data set cannot be written or loaded; stable, for programs. */
 export type DatasetErrorCode =
@@ -54,10 +55,9 @@ export function keyRefusal(
   return new DatasetError(code, reason === null ? message : `${message}: ${reason}`, key, type);
 }
 
-/** The search module of Redis 8 leaves a record in every file. Without an index, it has no parts or only a zero. */
-export function refuseModuleData({ name, bytes }: RdbModuleAux): void {
-  if (bytes.length === 1 || (bytes.length === 3 && bytes.join() === '2,0,0')) return;
-  throw new DatasetError('UNSUPPORTED_PART', `data of module ${name} cannot be loaded`);
+export function refuseModuleData(data: RdbModuleAux): void {
+  if (isEmptyModuleAux(data)) return;
+  throw new DatasetError('UNSUPPORTED_PART', `data of module ${data.name} cannot be loaded`);
 }
 
 const KEY_BYTES_SHOWN_MAX = 64;

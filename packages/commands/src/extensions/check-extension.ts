@@ -6,8 +6,6 @@ import { isVarying, leavesOf } from './command-rows.ts';
 import { PARTIAL_VERSION } from './extension-type.ts';
 import { PATCH_ROW } from './patch.ts';
 
-/** The header of an entry has four bits for the type, and half of their values are taken. */
-const TYPES_MAX = 8;
 const ONE_WORD_KINDS = ['key', 'bytes', 'text', 'integer', 'number', 'oneOf'];
 
 /** An extension cannot be loaded. */
@@ -17,7 +15,7 @@ export class ExtensionError extends Error {
 }
 
 /** @throws ExtensionError if one is malformed, or if they cannot be loaded together */
-export function checkExtensions(extensions: readonly Extension[]): void {
+export function checkExtensions(extensions: readonly Extension[], typesMax: number): void {
   const taken = new Set([...COMMANDS, PATCH_ROW].map(({ name }) => `the command ${name}`));
   for (const extension of extensions) {
     const isNamed = matches(extension?.name, /^[\w-]{1,64}$/);
@@ -31,8 +29,8 @@ export function checkExtensions(extensions: readonly Extension[]): void {
     });
   }
   const types = extensions.flatMap(({ types = [] }) => types.map(({ name }) => name));
-  const tooMany = `extensions may add ${TYPES_MAX} types, and these are more: ${types.join(', ')}`;
-  demand(types.length <= TYPES_MAX, tooMany);
+  const tooMany = `extensions may add ${typesMax} types, and these are more: ${types.join(', ')}`;
+  demand(types.length <= typesMax, tooMany);
 }
 
 /** All names that must be unique in a server. */

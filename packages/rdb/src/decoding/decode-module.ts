@@ -94,3 +94,10 @@ export function decodeModuleAux(cursor: Cursor): RdbModuleAux {
   const bytes = cursor.bytes.subarray(at, cursor.at);
   return { kind: 'moduleAux', id, ...moduleName(id), when, bytes };
 }
+
+/** The search module of Redis 8 leaves a record in every file. Without an index, it has no parts or only a zero. */
+export function isEmptyModuleAux({ bytes }: RdbModuleAux): boolean {
+  return (
+    bytes.length === 1 || (bytes.length === 3 && bytes[0] === ModulePart.uint && bytes[1] === 0)
+  );
+}

@@ -1,5 +1,10 @@
 // For the other packages of slotmesh. This entry may change in any release.
 
 export { Crc64, POLYNOMIAL_HIGH, POLYNOMIAL_LOW } from '../crc64.ts';
-export { type ModuleValue, moduleId, moduleParts } from '../decoding/decode-module.ts';
+export {
+  isEmptyModuleAux,
+  type ModuleValue,
+  moduleId,
+  moduleParts,
+} from '../decoding/decode-module.ts';
 export { ModulePart } from '../format.ts';

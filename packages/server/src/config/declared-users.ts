@@ -121,7 +121,7 @@ export class DeclaredUsers {
       this.#set.build(name, rules);
     } catch (error) {
       if (!(error instanceof AclError)) throw error;
-      if (mayLoadMore && error.reason.startsWith('Unknown command')) return;
+      if (mayLoadMore && error.reason.includes('Unknown command')) return;
       throw declarationError(name, error.reason);
     }
   }

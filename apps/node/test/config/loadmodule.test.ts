@@ -1,0 +1,70 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { quoteArgument } from '@slotmesh/conf-file';
+import { afterAll, expect, test } from 'vitest';
+import { rewriteConfigFile } from '../../../../packages/server/src/config/rewrite.ts';
+import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { Config } from '../../src/config/config.ts';
+import { loadConfigText } from '../../src/config/config-file.ts';
+
+const directory = temporaryDirectory('slotmesh loadmodule-');
+afterAll(() => directory.remove());
+
+const extension = (name) =>
+  `({ apiVersion: 1, name: ${name}, commands: [{ name: 'own.ping', args: {}, run: () => 1 }] })`;
+
+function load(file, source, text) {
+  writeFileSync(join(directory.path, file), source);
+  const config = new Config();
+  loadConfigText(config, `dir ${quoteArgument(directory.path)}\n${text}`);
+  return config;
+}
+
+test.each([
+  ['module.mjs', `\ufeff// Saved on Windows\r\nexport default ${extension("'own'")}\r\n`, ''],
+  ['common.cjs', `module.exports = ${extension("'own'")}`, ''],
+  ['factory.mjs', `export default (name) => ${extension('name')}`, 'own'],
+])(
+  '%s loads behind a user who names its command, and again after a rewrite',
+  (file, source, args) => {
+    const line = `loadmodule ./${file} ${args}`;
+    const config = load(
+      file,
+      source,
+      `user ada on +own.ping\n${line}\nrename-command own.ping other`,
+    );
+    const rewritten = Buffer.from(rewriteConfigFile(null, config)).toString();
+    for (const one of [
+      config,
+      load(file, source, rewritten),
+      load(file, source, rewritten + line),
+    ]) {
+      expect(one.extensions.added.map(({ name }) => name)).toEqual(['own']);
+      expect(one.declaredUsers.lines().join()).toContain('+own.ping');
+    }
+  },
+);
+
+test.each([
+  ['a.mjs', '', 'loadmodule missing.mjs', 'there is no file'],
+  ['b.mjs', 'export const x = 1', 'loadmodule b.mjs', 'has no default export'],
+  ['c.mjs', 'export default {', 'loadmodule c.mjs', 'SyntaxError'],
+  ['d.mjs', 'export default await 1', 'loadmodule d.mjs', 'await at the top level'],
+  [
+    'e.mjs',
+    'export default () => { throw new Error("no") }',
+    'loadmodule e.mjs',
+    'failed to start: Error: no',
+  ],
+  ['f.mjs', `export default ${extension("'own'")}`, 'loadmodule f.mjs 1', 'takes no arguments'],
+  [
+    'g.mjs',
+    `export default ${extension("'own'")}`,
+    'rename-command get own.ping\nloadmodule g.mjs',
+    'given the name',
+  ],
+  ['rejson.so', '', 'loadmodule rejson.so', 'are built in'],
+  ['h.mjs', '', 'user ada +@bloom\nslotmesh-bloom no', 'Unknown command or category'],
+])('%s is refused with the reason', (file, source, text, reason) => {
+  expect(() => load(file, source, text)).toThrow(reason);
+});

@@ -1,0 +1,127 @@
+// The suite that every extension should pass. Each round runs the extension's writes, does something to the cluster, and checks that the
+// data are what they were.
+
+import { inspect, isDeepStrictEqual } from 'node:util';
+import type { Extension } from '@slotmesh/extension';
+import type { CommandArgument } from '../in-process/argument.ts';
+import { CommandError } from '../in-process/command-error.ts';
+import { checkNames } from '../in-process/options.ts';
+import type { ClusterOptions, ReplyValue, TestCluster, TestNode, TestProxy } from './api.ts';
+import { TestingError } from './errors.ts';
+import { EVENTS, KEY_BY_KEY } from './extension-events.ts';
+import { startCluster } from './start-cluster.ts';
+
+type Commands = readonly (readonly CommandArgument[])[];
+
+/** Options of `testExtension`. The names of keys must be text. */
+export interface ExtensionTest extends Pick<ClusterOptions, 'config' | 'durable' | 'log'> {
+  /** They create and change values, and run again in each round. The extension may refuse them after the first round. */
+  readonly writes: Commands;
+  /** Their replies must depend only on the data. They find a value that is saved or loaded incompletely. */
+  readonly reads?: Commands;
+}
+
+const CONFIG = { appendonly: true, appendfsync: 'always', 'enable-debug-command': 'yes' };
+/** Errors that are no decision of the extension. */
+const FAILURE =
+  /^(ERR (the extension|the value has not|unknown command)|CLUSTERDOWN|TRYAGAIN|LOADING)/;
+
+/**
+ * Tests an extension in a cluster on virtual time: through the proxy, with replicas, restarts from each kind of file, a failover and both
+ * migrations. Rejects with a `TestingError` that names the event and the difference. Works with any test runner.
+ */
+export async function testExtension(extension: Extension, test: ExtensionTest): Promise<void> {
+  checkNames(test, ['writes', 'reads', 'config', 'durable', 'log']);
+  const { writes, reads = [], config, ...options } = test;
+  if (![writes, reads].every((list) => Array.isArray(list) && list.every(Array.isArray))) {
+    throw new TypeError("writes and reads must be arrays of commands, such as [['GET', 'key']]");
+  }
+  const cluster = await startCluster({
+    ...options,
+    config: { ...config, ...CONFIG },
+    extensions: [extension],
+    proxy: true,
+  });
+  try {
+    for (const [round, [name, happen]] of Object.entries(EVENTS).entries()) {
+      if (options.durable && name === KEY_BY_KEY) continue;
+      await step(`in the writes before ${name}`, () => write(cluster, writes, round === 0));
+      await step(`after ${name}`, async () => {
+        const before = await observe(cluster, reads);
+        await happen(cluster, (await Promise.all(cluster.primaries.map(keysOf))).flat());
+        await cluster.healed();
+        compare(before, await observe(cluster, reads), 'the cluster');
+        await checkReplicas(cluster);
+      });
+    }
+  } finally {
+    await cluster.stop();
+  }
+}
+
+async function step(when: string, run: () => Promise<void>): Promise<void> {
+  try {
+    await run();
+  } catch (error) {
+    throw new TestingError('EXTENSION_FAILED', `${when}: ${(error as Error).message}`);
+  }
+}
+
+type Cluster = TestCluster & { readonly proxy: TestProxy };
+/** Replies and digests, by what they belong to. */
+type Observed = Map<string, ReplyValue>;
+
+async function write(cluster: Cluster, writes: Commands, isFirst: boolean): Promise<void> {
+  for (const command of writes) {
+    await cluster.proxy.call(...command).catch((error) => {
+      if (!isFirst && error instanceof CommandError && !FAILURE.test(error.message)) return;
+      throw new Error(`${command[0]} has replied: ${error.message}`);
+    });
+  }
+  let keyCount = 0;
+  for (const primary of cluster.primaries) {
+    const keys = await keysOf(primary);
+    keyCount += keys.length;
+    // The events take many seconds of the cluster's time.
+    for (const key of keys) await primary.call('PERSIST', key);
+  }
+  if (keyCount === 0 && isFirst) throw new Error('they have left no key');
+  await checkReplicas(cluster);
+}
+
+async function observe(cluster: Cluster, reads: Commands): Promise<Observed> {
+  const observed = await digestsOf(cluster.primaries);
+  for (const [i, command] of reads.entries()) {
+    observed.set(`the reply to read ${i + 1}, ${command[0]}`, await cluster.proxy.call(...command));
+  }
+  return observed;
+}
+
+async function checkReplicas(cluster: Cluster): Promise<void> {
+  await cluster.healed();
+  compare(await digestsOf(cluster.primaries), await digestsOf(cluster.replicas), 'a replica');
+}
+
+async function keysOf(node: TestNode): Promise<string[]> {
+  return (await node.call('KEYS', '*')) as string[];
+}
+
+async function digestsOf(nodes: readonly TestNode[]): Promise<Observed> {
+  const digests: Observed = new Map();
+  for (const node of nodes) {
+    for (const key of await keysOf(node)) {
+      if (key.includes('\ufffd')) throw new Error(`the name of the key ${key} is not text`);
+      digests.set(`the digest of the key ${key}`, await node.call('DEBUG', 'DIGEST-VALUE', key));
+    }
+  }
+  return digests;
+}
+
+function compare(expected: Observed, actual: Observed, subject: string): void {
+  for (const name of new Set([...expected.keys(), ...actual.keys()])) {
+    const values = [expected.get(name), actual.get(name)];
+    if (isDeepStrictEqual(values[0], values[1])) continue;
+    const [wanted, seen] = values.map((value) => inspect(value, { maxStringLength: 200 }));
+    throw new Error(`${subject} differs in ${name}: expected ${wanted}, found ${seen}`);
+  }
+}
