@@ -1,0 +1,65 @@
+import { CommandError } from '@slotmesh/extension';
+
+/** Arrays and objects around a value, as in RedisJSON. */
+export const DEPTH_MAX = 127;
+/** A document with its indexes, and the documents in a reply: the default size limit of a string. */
+export const BYTES_MAX: number = 512 * 1024 * 1024;
+/** A parsed path is on the JavaScript heap. */
+export const PATH_BYTES_MAX: number = 256 * 1024;
+/** Segments of a path, including those in its filters. Each takes room on the stack. */
+export const PATH_SEGMENTS_MAX = 512;
+/** Parentheses and filters inside each other, in a path or a regular expression. */
+export const NESTING_MAX = 64;
+/** Matches in one command. Each takes a few words on the JavaScript heap. */
+export const MATCHES_MAX = 2_000_000;
+/** Bytes of a regular expression, and its states once repetitions are written out. */
+export const PATTERN_SIZE_MAX = 10_000;
+
+/** Work that any command may do. The unit is the scan of one byte. */
+const BASE_WORK = 100_000_000;
+/** Enough for a few passes over each document, but not for a pass per value. */
+const WORK_PER_DOCUMENT_BYTE = 16;
+/** The work of visiting one value. */
+export const VISIT_WORK = 16;
+
+/** What one command may still spend. A replayed command has no limit, because its primary has accepted it. */
+export class Budget {
+  readonly isLimited: boolean;
+  #work = BASE_WORK;
+  #matches = MATCHES_MAX;
+  #replyBytes = BYTES_MAX;
+
+  constructor(isLimited: boolean) {
+    this.isLimited = isLimited;
+  }
+
+  allowFor(documentBytes: number): void {
+    this.#work += documentBytes * WORK_PER_DOCUMENT_BYTE;
+  }
+
+  spend(work: number): void {
+    this.#work -= work;
+    if (this.#work < 0 && this.isLimited) {
+      throw new CommandError('ERR the path takes too much work for a document of this size');
+    }
+  }
+
+  countMatch(): void {
+    if (--this.#matches < 0 && this.isLimited) {
+      throw new CommandError(`ERR the path has more than ${MATCHES_MAX} matches`);
+    }
+  }
+
+  countReply(bytes: number): void {
+    this.#replyBytes -= bytes;
+    if (this.#replyBytes < 0 && this.isLimited) {
+      throw new CommandError(`ERR the reply would be larger than ${BYTES_MAX} bytes`);
+    }
+  }
+
+  checkDocument(bytes: number): void {
+    if (bytes > BYTES_MAX && this.isLimited) {
+      throw new CommandError(`ERR the document would be larger than ${BYTES_MAX} bytes`);
+    }
+  }
+}

@@ -1,0 +1,119 @@
+// Hot path. Reads go through a window onto one chunk of the value, so that most of them are plain array accesses.
+
+import { CommandError, type Value, type WritableValue } from '@slotmesh/extension';
+import { NO_BYTES, type Output, uint32At } from '../buffers.ts';
+import type { Budget } from '../limits.ts';
+import { VERSION } from './layout.ts';
+
+/** Values are read from their end, so the window opens this far before the wanted bytes. */
+const LOOK_BEHIND_BYTES = 4096;
+
+/** The bytes of a document during one command: of a key, or of an argument. */
+export class Document {
+  readonly budget: Budget;
+  readonly rootStart: number;
+  length: number;
+  window: Uint8Array;
+  /** The work of reading that has not been charged. Only searches charge it, so an edit or a reply is never refused halfway. */
+  work = 0;
+  #windowStart = 0;
+  readonly #value: Value | null;
+
+  /** Bytes are the result of `encode`, and have no version. */
+  constructor(source: Value | Uint8Array, budget: Budget) {
+    const isBytes = ArrayBuffer.isView(source);
+    this.budget = budget;
+    this.rootStart = isBytes ? 0 : 1;
+    this.length = source.length;
+    this.window = isBytes ? source : source.chunkAt(0);
+    this.#value = isBytes ? null : source;
+    if (!isBytes && this.window[0] !== VERSION) {
+      throw new CommandError(`ERR the document has the unknown layout version ${this.window[0]}`);
+    }
+    budget.allowFor(this.length);
+  }
+
+  /** Charges the budget for this work and for the reads since the last call. */
+  charge(work: number): void {
+    this.budget.spend(this.work + work);
+    this.work = 0;
+  }
+
+  /** Makes `window` cover a range. Returns the index of `start` in it. */
+  open(start: number, end: number): number {
+    if (start < this.#windowStart || end - this.#windowStart > this.window.length) {
+      this.#moveWindow(start, end);
+    }
+    return start - this.#windowStart;
+  }
+
+  /** Must be called after other commands have run. */
+  closeWindow(): void {
+    this.window = NO_BYTES;
+  }
+
+  byte(at: number): number {
+    const index = this.open(at, at + 1);
+    return this.window[index];
+  }
+
+  uint32(at: number): number {
+    const index = this.open(at, at + 4);
+    return uint32At(this.window, index);
+  }
+
+  /** Valid until the next change of any value. */
+  view(start: number, end: number): Uint8Array {
+    const index = this.open(start, end);
+    this.work += end - start;
+    return this.window.subarray(index, index + end - start);
+  }
+
+  copyTo(out: Output, start: number, end: number): void {
+    for (let at = start; at < end; ) {
+      const index = this.open(at, at + 1);
+      const count = Math.min(end - at, this.window.length - index);
+      out.copy(this.window, index, index + count);
+      at += count;
+    }
+  }
+
+  splice(start: number, end: number, bytes: Uint8Array): void {
+    const growth = bytes.length - (end - start);
+    if (growth > 0) this.budget.checkDocument(this.length + growth);
+    this.#edit().splice(start, end, bytes);
+    this.length += growth;
+  }
+
+  setUint32(at: number, value: number): void {
+    this.#edit().setUint32(at, value);
+  }
+
+  addToUint32(at: number, amount: number): void {
+    const value = this.#edit();
+    value.setUint32(at, value.getUint32(at) + amount);
+  }
+
+  /** Counts as a change. RedisJSON notifies about some commands also if they leave the document as it was. */
+  touch(): void {
+    this.#edit().setUint8(0, VERSION);
+  }
+
+  #edit(): WritableValue {
+    this.closeWindow();
+    return this.#value as WritableValue;
+  }
+
+  #moveWindow(start: number, end: number): void {
+    const value = this.#value!;
+    let from = Math.max(0, start - LOOK_BEHIND_BYTES);
+    let chunk = value.chunkAt(from);
+    while (from + chunk.length <= start) {
+      from += chunk.length;
+      chunk = value.chunkAt(from);
+    }
+    const isInChunk = end <= from + chunk.length;
+    this.window = isInChunk ? chunk : value.slice(start, end);
+    this.#windowStart = isInChunk ? from : start;
+  }
+}
