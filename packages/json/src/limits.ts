@@ -2,8 +2,8 @@ import { CommandError } from '@slotmesh/extension';
 
 /** Arrays and objects around a value, as in RedisJSON. */
 export const DEPTH_MAX = 127;
-/** A document with its indexes, and the documents in a reply: the default size limit of a string. */
-export const BYTES_MAX: number = 512 * 1024 * 1024;
+/** The values in one reply: the size limit of a string. The server applies that limit to documents. */
+const REPLY_BYTES_MAX: number = 512 * 1024 * 1024;
 /** A parsed path is on the JavaScript heap. */
 export const PATH_BYTES_MAX: number = 256 * 1024;
 /** Segments of a path, including those in its filters. Each takes room on the stack. */
@@ -11,7 +11,7 @@ export const PATH_SEGMENTS_MAX = 512;
 /** Parentheses and filters inside each other, in a path or a regular expression. */
 export const NESTING_MAX = 64;
 /** Matches in one command. Each takes a few words on the JavaScript heap. */
-export const MATCHES_MAX = 2_000_000;
+const MATCHES_MAX = 2_000_000;
 /** Bytes of a regular expression, and its states once repetitions are written out. */
 export const PATTERN_SIZE_MAX = 10_000;
 
@@ -27,7 +27,7 @@ export class Budget {
   readonly isLimited: boolean;
   #work = BASE_WORK;
   #matches = MATCHES_MAX;
-  #replyBytes = BYTES_MAX;
+  #replyBytes = REPLY_BYTES_MAX;
 
   constructor(isLimited: boolean) {
     this.isLimited = isLimited;
@@ -53,13 +53,7 @@ export class Budget {
   countReply(bytes: number): void {
     this.#replyBytes -= bytes;
     if (this.#replyBytes < 0 && this.isLimited) {
-      throw new CommandError(`ERR the reply would be larger than ${BYTES_MAX} bytes`);
-    }
-  }
-
-  checkDocument(bytes: number): void {
-    if (bytes > BYTES_MAX && this.isLimited) {
-      throw new CommandError(`ERR the document would be larger than ${BYTES_MAX} bytes`);
+      throw new CommandError(`ERR the reply would be larger than ${REPLY_BYTES_MAX} bytes`);
     }
   }
 }

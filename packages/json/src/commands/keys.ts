@@ -34,9 +34,8 @@ export function editDocument(key: WritableKey, budget: Budget): Document {
   return hasDocument(key) ? new Document(key.edit(documentType)!, budget) : missingKey();
 }
 
-export function storeDocument(key: WritableKey, text: Uint8Array, budget: Budget): void {
+export function storeDocument(key: WritableKey, text: Uint8Array): void {
   const stored = encode(text);
-  budget.checkDocument(1 + stored.length);
   const value = key.create(documentType, 1 + stored.length);
   value.setUint8(0, VERSION);
   value.splice(1, value.length, stored);

@@ -135,8 +135,9 @@ function calculate(
       : overflow();
   }
   const result = operation.doubles(Number(a), Number(b));
-  if (!Number.isFinite(result)) throw new CommandError('ERR result is not a number');
-  return result;
+  if (Number.isFinite(result)) return result;
+  if (isItem) overflow();
+  throw new CommandError('ERR result is not a number');
 }
 
 function numberOf(bytes: Uint8Array): JsonNumber {

@@ -47,7 +47,7 @@ const set = defineCommand({
     const path = parsePath(source, budget);
     if (path.segments.length === 0) {
       if (exists && condition === 'NX') return null;
-      storeDocument(key, json.text, budget);
+      storeDocument(key, json.text);
       return OK;
     }
     return setBelowRoot(editBelowRoot(key, budget), path, json, condition) ? OK : null;
@@ -78,7 +78,7 @@ const mset = defineCommand({
     triples.forEach(({ key, value }, i) => {
       const json = parseJson(value);
       const plan = plans[i];
-      if (plan === null) storeDocument(key, json.text, budget);
+      if (plan === null) storeDocument(key, json.text);
       else {
         const document = editDocument(key, budget);
         for (const route of plan.found) {
@@ -106,7 +106,7 @@ const mergeCommand = defineCommand({
     if (exists || path.segments.length > 0) {
       return mergeMatches(editBelowRoot(key, budget), path, json) ? OK : null;
     }
-    storeDocument(key, json.text, budget);
+    storeDocument(key, json.text);
     return OK;
   },
 });

@@ -79,10 +79,8 @@ export class Document {
   }
 
   splice(start: number, end: number, bytes: Uint8Array): void {
-    const growth = bytes.length - (end - start);
-    if (growth > 0) this.budget.checkDocument(this.length + growth);
     this.#edit().splice(start, end, bytes);
-    this.length += growth;
+    this.length += bytes.length - (end - start);
   }
 
   setUint32(at: number, value: number): void {

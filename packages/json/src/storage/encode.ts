@@ -13,7 +13,6 @@ import {
 } from '../text/syntax.ts';
 import {
   BLOCK_ENTRIES_MAX,
-  ENCODED_TEXT_BYTES_MAX,
   INDEXED_ARRAY,
   INDEXED_OBJECT,
   LONG_STRING,
@@ -70,7 +69,7 @@ class Encoder {
     if (first === OPEN_ARRAY || first === OPEN_OBJECT) return this.#container(start);
     if (first !== QUOTE) return skipValue(text, start);
     const end = skipString(text, start);
-    if (end - start > ENCODED_TEXT_BYTES_MAX) {
+    if (end - start > TEXT_BYTES_MAX) {
       this.#copyTo(end).uint32(unescaped(text.subarray(start + 1, end - 1)).length);
       this.#out.byte(LONG_STRING);
     }
@@ -87,7 +86,7 @@ class Encoder {
     const levels: Entry[][] = [];
     let at = start + 1;
     do {
-      if (this.#sizes.length - sizesBase === BLOCK_ENTRIES_MAX) {
+      if (this.#sizes.length - sizesBase === BLOCK_ENTRIES_MAX && this.#isLarge(start, at)) {
         this.#copyTo(at);
         this.#closeBlocks(levels, sizesBase, false);
       }
@@ -101,8 +100,7 @@ class Encoder {
       this.#sizes.push(this.#out.length + at - this.#copied - itemStart);
     } while (text[at - 1] === COMMA);
 
-    const holdsDirectory = this.#copied > start;
-    if (holdsDirectory || at - start > ENCODED_TEXT_BYTES_MAX) {
+    if (at - start > TEXT_BYTES_MAX) {
       const out = this.#copyTo(at);
       out.bytes[out.length - 1] = COMMA;
       const { items } = this.#closeBlocks(levels, sizesBase, true);
@@ -113,6 +111,12 @@ class Encoder {
     this.#sizes.length = sizesBase;
     this.#names.length = namesBase;
     return at;
+  }
+
+  /** Whether the container at `start`, which is still open at `at`, needs an index. */
+  #isLarge(start: number, at: number): boolean {
+    if (this.#copied > start || at - start > TEXT_BYTES_MAX) return true;
+    return skipValue(this.#text.subarray(start, start + TEXT_BYTES_MAX + 1), 0) > TEXT_BYTES_MAX;
   }
 
   /** Ends the open leaf and the full blocks above it; after the last item, all of them. Returns the highest. */

@@ -27,10 +27,11 @@ export const FOOTER_BYTES = 5;
 export const NAME_ENTRY_BYTES = 8;
 export const BLOCK_ENTRIES_MAX = 64;
 
-/** A value up to this size may be plain text, which a path has to scan. */
+/**
+ * Plain text, which a path has to scan, has at most this size. The encoder indexes nothing smaller, and fills its blocks. So a document
+ * never grows on its way through an RDB file, and always loads again.
+ */
 export const TEXT_BYTES_MAX = 2048;
-/** The encoder indexes the values above this size inside a larger one, so that the others have room to grow. */
-export const ENCODED_TEXT_BYTES_MAX = 1024;
 
 export function entryBytes(height: number): number {
   return height === 0 ? 4 : 8;
