@@ -20,6 +20,7 @@ export class CallScope implements Call {
   /** Running the command again elsewhere would have the same result. */
   isRepeatable: boolean;
   isClosed = false;
+  editCount = 0;
   /** The argument whose key the database has found last; 0 = none. */
   foundArgument = 0;
   #usesDraft = false;

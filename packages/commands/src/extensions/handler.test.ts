@@ -132,6 +132,15 @@ describe('a handler that fails changes nothing', () => {
   };
   test.each([
     ['throws', () => JSON.parse('{'), 'extension own has failed'],
+    [
+      'edits in an endless recursion',
+      ({ a }) => {
+        const value = a.delete() && a.create(NOTE, 20_000);
+        const deeper = () => [value.splice(0, 0, Uint8Array.of(1)), deeper()];
+        return deeper();
+      },
+      'call stack',
+    ],
     ['returns an error', () => new CommandError('NOPE é\r\n+OK'), '-NOPE Ã©  +OK\r\n'],
     ['returns no reply', () => [1, undefined], 'Undefined'],
     ['is async', async ({ a }) => (await a).delete(), 'Promise'],

@@ -16,6 +16,7 @@ import { Rebuilder } from '../data/registry/rebuilder.ts';
 import { BlobValue, isBytes, type ValueOwner } from './blob-value.ts';
 import type { CallScope } from './call-scope.ts';
 import { beginPatch, patchesOf } from './patch.ts';
+import { requireStack } from './stack-reserve.ts';
 import { findAgain, StoredCell } from './stored-cell.ts';
 
 /** What an edit adds to a command, beside its bytes. */
@@ -176,6 +177,7 @@ export class OpenKey implements WritableKey, ValueOwner {
 
   beforeChange(value: BlobValue, start: number, end: number, length: number): void {
     const scope = this.#scope;
+    requireStack(scope.editCount++);
     if (length !== end - start) scope.resize(value.length, value.length + length - (end - start));
     if (value !== this.stored) return;
     this.#isEdited = true;
