@@ -11,16 +11,13 @@ import {
   type ValueType,
   type WritableValue,
 } from '@slotmesh/extension';
+import { totalOf } from './layer.ts';
 import {
   appendLayer,
-  bitmapsAt,
   EXPANSION_AT,
-  getUint64,
-  ITEMS_AT,
   LAYERS_MAX,
   layersOf,
   OPTIONS_AT,
-  setUint64,
   writeHeader,
 } from './layout.ts';
 import { isValidFilter } from './validation.ts';
@@ -45,17 +42,18 @@ export function badData(): never {
 
 function* save(filter: Value): Iterable<RdbPart | LongString> {
   const layers = layersOf(filter);
-  yield BigInt(getUint64(filter, ITEMS_AT));
+  yield BigInt(totalOf(layers, 'items'));
   yield BigInt(layers.length);
   yield BigInt(filter.getUint32(OPTIONS_AT));
   yield BigInt(filter.getUint32(EXPANSION_AT));
-  let at = bitmapsAt(filter);
   for (const layer of layers) {
     yield* [BigInt(layer.capacity), layer.errorRate, BigInt(layer.probes), layer.bitsPerItem];
     yield* [BigInt(layer.bits), BigInt(layer.exponent)];
-    yield { length: layer.bytes, chunks: chunksOf(filter, at, at + layer.bytes) };
+    yield {
+      length: layer.bytes,
+      chunks: chunksOf(filter, layer.bitmapAt, layer.bitmapAt + layer.bytes),
+    };
     yield BigInt(layer.items);
-    at += layer.bytes;
   }
 }
 
@@ -72,12 +70,11 @@ function load(parts: Iterable<RdbPart>, filter: WritableValue, version: number):
     throw new CommandError(`ERR unknown version ${version} of a Bloom filter`);
   const iterator = parts[Symbol.iterator]();
   const next = (): RdbPart | undefined => iterator.next().value;
-  const itemsOfAll = integerOf(next());
+  let itemsLeft = integerOf(next());
   const count = integerOf(next(), LAYERS_MAX);
   const options = version >= 2 ? integerOf(next(), UINT32_MAX) : 0;
   const expansion = version >= 4 ? integerOf(next(), UINT32_MAX) : 2;
   writeHeader(filter, { options, expansion });
-  setUint64(filter, ITEMS_AT, itemsOfAll);
   for (let index = 0; index < count; index++) {
     const capacity = integerOf(next());
     const errorRate = doubleOf(next());
@@ -91,10 +88,11 @@ function load(parts: Iterable<RdbPart>, filter: WritableValue, version: number):
     // Old filters state only the exponent.
     const bits = statedBits === 0 && exponent > 0 ? bytes * 8 : statedBits;
     const items = integerOf(next());
+    itemsLeft -= items;
     const layer = { bytes, bits, items, errorRate, bitsPerItem, probes, capacity, exponent };
     appendLayer(filter, layer, bitmap);
   }
-  if (next() !== undefined || !isValidFilter(filter)) badData();
+  if (next() !== undefined || itemsLeft !== 0 || !isValidFilter(filter)) badData();
 }
 
 function integerOf(part: RdbPart | undefined, max = Number.MAX_SAFE_INTEGER): number {

@@ -3,18 +3,15 @@
 
 import { CommandError, type Value, type WritableValue } from '@slotmesh/extension';
 import { hashItem, probeOf } from './item-hashes.ts';
+import { Field, RECORD_BYTES } from './layer.ts';
 import {
   appendLayer,
   EXPANSION_AT,
-  Field,
-  getUint64,
+  HEADER_BYTES,
   hasOption,
-  ITEMS_AT,
-  LAYER_COUNT_AT,
   LAYERS_MAX,
+  layersOf,
   Option,
-  recordAt,
-  setUint64,
   writeHeader,
 } from './layout.ts';
 import { planLayer } from './sizing.ts';
@@ -41,13 +38,12 @@ export function initialize(filter: WritableValue, settings: FilterSettings): voi
 /** False if the item was never added. */
 export function mayContain(filter: Value, item: Uint8Array): boolean {
   hashItem(item, hasOption(filter, Option.wideHashes));
-  let bitmapAt = filter.length;
   // The last layer is the largest, so it has most items.
-  for (let index = filter.getUint32(LAYER_COUNT_AT) - 1; index >= 0; index--) {
-    const record = recordAt(index);
+  for (let bitmapAt = filter.length; bitmapAt > HEADER_BYTES; ) {
+    const record = bitmapAt - RECORD_BYTES;
     const probes = filter.getUint32(record + Field.probes);
     const bits = usedBitsOf(filter, record);
-    bitmapAt -= filter.getUint32(record + Field.bytes);
+    bitmapAt = record - filter.getUint32(record + Field.bytes);
     let i = 0;
     for (; i < probes; i++) {
       const bit = probeOf(i, bits);
@@ -61,16 +57,17 @@ export function mayContain(filter: Value, item: Uint8Array): boolean {
 /** Adds an item. Returns whether it is new, or null if the filter is full and cannot grow. */
 export function add(filter: WritableValue, item: Uint8Array): boolean | null {
   if (mayContain(filter, item)) return false;
-  const record = recordAt(filter.getUint32(LAYER_COUNT_AT) - 1);
+  const record = filter.length - RECORD_BYTES;
   const items = getUint64(filter, record + Field.items);
   if (items >= getUint64(filter, record + Field.capacity)) {
     return grow(filter, record) ? add(filter, item) : null;
   }
-  setUint64(filter, record + Field.items, items + 1);
-  setUint64(filter, ITEMS_AT, getUint64(filter, ITEMS_AT) + 1);
+  const low = (items + 1) >>> 0;
+  filter.setUint32(record + Field.items, low);
+  if (low === 0) filter.setUint32(record + Field.items + 4, (items + 1) / 2 ** 32);
   const probes = filter.getUint32(record + Field.probes);
   const bits = usedBitsOf(filter, record);
-  const bitmapAt = filter.length - filter.getUint32(record + Field.bytes);
+  const bitmapAt = record - filter.getUint32(record + Field.bytes);
   for (let i = 0; i < probes; i++) {
     const bit = probeOf(i, bits);
     const at = bitmapAt + ((bit / 8) | 0);
@@ -86,11 +83,14 @@ function grow(filter: WritableValue, record: number): boolean {
   if (hasOption(filter, Option.nonScaling)) return false;
   const capacity = getUint64(filter, record + Field.capacity) * filter.getUint32(EXPANSION_AT);
   const errorRate = filter.getFloat64(record + Field.errorRate) / 2;
-  if (capacity === 0 || errorRate === 0 || filter.getUint32(LAYER_COUNT_AT) === LAYERS_MAX)
-    return false;
+  if (capacity === 0 || errorRate === 0 || layersOf(filter).length === LAYERS_MAX) return false;
   const hasExactSize = hasOption(filter, Option.exactSize);
   appendLayer(filter, planLayer({ capacity, errorRate, hasExactSize }));
   return true;
+}
+
+function getUint64(filter: Value, at: number): number {
+  return filter.getUint32(at) + filter.getUint32(at + 4) * 2 ** 32;
 }
 
 function usedBitsOf(filter: Value, record: number): number {

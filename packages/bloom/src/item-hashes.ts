@@ -59,9 +59,12 @@ function murmur64(item: Uint8Array, seedLow: number, seedHigh: number, to: numbe
 
 /** The high half of a number times the multiplier. The low half is `Math.imul(low, FACTOR_LOW)`. */
 function highOfProduct(low: number, high: number): number {
-  // The double is off by at most 2^10. Without its low half, the product is that close to a multiple of 2^32.
-  const carried = (low >>> 0) * FACTOR_LOW - (Math.imul(low, FACTOR_LOW) >>> 0);
-  const carry = (carried / 2 ** 32 + 0.5) | 0;
+  // In quarters of 16 bits. No sum exceeds 32 bits, so no carry is lost.
+  const right = low & 0xffff;
+  const left = low >>> 16;
+  const inner = (Math.imul(left, 0xe995) + (Math.imul(right, 0xe995) >>> 16)) | 0;
+  const outer = (Math.imul(right, 0x5bd1) + (inner & 0xffff)) | 0;
+  const carry = Math.imul(left, 0x5bd1) + (inner >>> 16) + (outer >>> 16);
   return (carry + Math.imul(low, FACTOR_HIGH) + Math.imul(high, FACTOR_LOW)) | 0;
 }
 

@@ -1,6 +1,6 @@
 // The size of a new layer. A replica of Redis computes it too, so the constants and the rounding are those of RedisBloom.
 
-import type { Layer } from './layout.ts';
+import type { Layer } from './layer.ts';
 
 // biome-ignore lint/suspicious/noApproximativeNumericConstant: Math.LN2 has more digits, and gives other numbers of probes.
 const LN2 = 0.693147180559945;

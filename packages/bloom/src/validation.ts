@@ -1,19 +1,14 @@
 // Filters also come from clients and files. A valid one keeps every probe inside its bitmap, and stays valid when items are added.
 
 import type { Value } from '@slotmesh/extension';
+import type { Layer } from './layer.ts';
 import {
-  bitmapsAt,
-  getUint64,
-  ITEMS_AT,
-  LAYER_COUNT_AT,
+  HEADER_BYTES,
   LAYERS_MAX,
   LAYOUT_VERSION,
-  type Layer,
   layersOf,
   OPTIONS_AT,
   Option,
-  recordAt,
-  totalOf,
 } from './layout.ts';
 import { probesFor } from './sizing.ts';
 
@@ -21,22 +16,18 @@ import { probesFor } from './sizing.ts';
 const CAPACITY_MAX = 2 ** 42;
 
 export function isValidFilter(filter: Value): boolean {
-  return hasValidRecords(filter) && filter.length === bitmapsAt(filter) + totalOf(filter, 'bytes');
+  const layers = layersOf(filter);
+  return (
+    layers[0]?.bitmapAt === HEADER_BYTES &&
+    filter.getUint8(0) === LAYOUT_VERSION &&
+    isValidShape(filter.getUint32(OPTIONS_AT), layers)
+  );
 }
 
-/** Checks all that precedes the bitmaps. */
-export function hasValidRecords(filter: Value): boolean {
-  if (filter.length < recordAt(0) || filter.getUint8(0) !== LAYOUT_VERSION) return false;
-  const count = filter.getUint32(LAYER_COUNT_AT);
+/** Checks what can be checked before the bitmaps are allocated. */
+export function isValidShape(options: number, layers: readonly Layer[]): boolean {
   const knownOptions = Option.exactSize | Option.wideHashes | Option.nonScaling;
-  return (
-    count >= 1 &&
-    count <= LAYERS_MAX &&
-    filter.length >= recordAt(count) &&
-    (filter.getUint32(OPTIONS_AT) & ~knownOptions) === 0 &&
-    layersOf(filter).every(isValidLayer) &&
-    getUint64(filter, ITEMS_AT) === totalOf(filter, 'items')
-  );
+  return (options & ~knownOptions) === 0 && layers.length > 0 && layers.every(isValidLayer);
 }
 
 function isValidLayer(layer: Layer): boolean {

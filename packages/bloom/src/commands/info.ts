@@ -9,16 +9,8 @@ import {
   type Value,
 } from '@slotmesh/extension';
 import { FILTER, notFound } from '../filter-type.ts';
-import {
-  EXPANSION_AT,
-  getUint64,
-  hasOption,
-  ITEMS_AT,
-  LAYER_COUNT_AT,
-  layersOf,
-  Option,
-  totalOf,
-} from '../layout.ts';
+import { totalOf } from '../layer.ts';
+import { EXPANSION_AT, hasOption, layersOf, Option } from '../layout.ts';
 import { fail, wordOf, wrongArity } from './words.ts';
 
 /** What RedisBloom adds to the bitmaps for the size in BF.INFO. MEMORY USAGE has our own size. */
@@ -33,7 +25,7 @@ export const INFO_COMMANDS: readonly Command[] = [
     isFast: true,
     run({ key }) {
       const filter = key.read(FILTER);
-      return filter === null ? 0 : getUint64(filter, ITEMS_AT);
+      return filter === null ? 0 : totalOf(layersOf(filter), 'items');
     },
   }),
   defineCommand({
@@ -61,24 +53,26 @@ export const INFO_COMMANDS: readonly Command[] = [
     run({ key }) {
       const filter = key.read(FILTER) ?? notFound();
       const width = hasOption(filter, Option.wideHashes) ? 64 : 32;
-      const lines = layersOf(filter).map(
+      const layers = layersOf(filter);
+      const lines = layers.map(
         ({ bytes, bits, probes, capacity, items, errorRate }) =>
           `bytes:${bytes} bits:${bits} hashes:${probes} hashwidth:${width} capacity:${capacity} size:${items} ratio:${formatRate(errorRate)}`,
       );
-      return [`size:${getUint64(filter, ITEMS_AT)}`, ...lines];
+      return [`size:${totalOf(layers, 'items')}`, ...lines];
     },
   }),
 ];
 
 function factsOf(filter: Value): [word: string, title: string, value: Reply][] {
-  const count = filter.getUint32(LAYER_COUNT_AT);
-  const size = FILTER_OVERHEAD_BYTES + count * LAYER_OVERHEAD_BYTES + totalOf(filter, 'bytes');
+  const layers = layersOf(filter);
+  const count = layers.length;
+  const size = FILTER_OVERHEAD_BYTES + count * LAYER_OVERHEAD_BYTES + totalOf(layers, 'bytes');
   const expansion = hasOption(filter, Option.nonScaling) ? null : filter.getUint32(EXPANSION_AT);
   return [
-    ['capacity', 'Capacity', totalOf(filter, 'capacity')],
+    ['capacity', 'Capacity', totalOf(layers, 'capacity')],
     ['size', 'Size', size],
     ['filters', 'Number of filters', count],
-    ['items', 'Number of items inserted', getUint64(filter, ITEMS_AT)],
+    ['items', 'Number of items inserted', totalOf(layers, 'items')],
     ['expansion', 'Expansion rate', expansion],
   ];
 }
