@@ -6,6 +6,7 @@
 import { clearBytes, copyBytes, writeBytes } from '@slotmesh/arena';
 import { BlockType, HEADER_WORDS } from '../block-layout.ts';
 import type { Blocks } from '../blocks.ts';
+import { CHILD_WORD, CHILDREN_MAX, COUNT_WORD, KEY_WORD } from '../tree/branch-layout.ts';
 import { Tree } from '../tree/tree.ts';
 import {
   beginTreeChange,
@@ -23,6 +24,8 @@ import {
 const HEADER_BYTES = HEADER_WORDS * 4;
 /** With its header, a full chunk fills a block of 16 KiB. */
 const CHUNK_BYTES_MAX = 16 * 1024 - HEADER_BYTES;
+/** Each level of full branches multiplies the number of chunks by 2 to this power. */
+const LEVEL_BITS: number = Math.log2(CHILDREN_MAX);
 /** Neighbours are joined below this size. The gap to a full chunk keeps one byte from joining and splitting them in turn. */
 const JOINED_BYTES_MAX = (CHUNK_BYTES_MAX * 3) / 4;
 /** A chunk moves to a smaller block when it uses less than this share. */
@@ -69,6 +72,7 @@ export class Blobs {
     }
     const tree = this.#tree;
     openTree(bytes, start, 0, tree);
+    if (this.#locateByDivision(at, chunk, willChange)) return;
     tree.seekIndex(at);
     if (willChange) {
       tree.own();
@@ -110,6 +114,34 @@ export class Blobs {
   }
 
   // ---- trees -----------------------------------------------------------------------------------------------------
+
+  /**
+   * A blob that has only grown at its end has full chunks and branches, except for the last ones. Then no counts have to be added up.
+   * False for other blobs, and for a change of a shared chunk.
+   */
+  #locateByDivision(at: number, chunk: Chunk, willChange: boolean): boolean {
+    const blocks = this.#blocks;
+    const index = (at / CHUNK_BYTES_MAX) | 0;
+    let { root: node, count, depth } = this.#tree;
+    while (depth-- > 0) {
+      const words = blocks.words(node);
+      const first = blocks.first(node) + HEADER_WORDS;
+      const last = blocks.countOf(node) - 1;
+      const shift = depth * LEVEL_BITS;
+      const isFull =
+        count - words[first + last * KEY_WORD + COUNT_WORD] === (last << shift) * CHUNK_BYTES_MAX;
+      if (!isFull || (willChange && blocks.isShared(node))) return false;
+      const child = first + ((index >> shift) & (CHILDREN_MAX - 1)) * KEY_WORD;
+      count = words[child + COUNT_WORD];
+      node = words[child + CHILD_WORD];
+    }
+    if (willChange && blocks.isShared(node)) return false;
+    chunk.from = index * CHUNK_BYTES_MAX;
+    chunk.to = chunk.from + count;
+    chunk.bytes = blocks.bytes(node);
+    chunk.offset = this.#startOf(node) - chunk.from;
+    return true;
+  }
 
   /** Opens the tree. A short blob becomes its first chunk. */
   #beginChange(cell: ValueCell): number {

@@ -52,7 +52,15 @@ export class BlobValue implements WritableValue {
   }
 
   getUint32(at: number): number {
-    return this.#number(at, 4).getUint32(0, true);
+    const chunk = this.#chunk;
+    if (!(at >= chunk.from && at + 4 <= chunk.to && at === (at | 0))) {
+      this.#check(at, at + 4);
+      this.#locate(at, false);
+      if (at + 4 > chunk.to) return this.#number(at, 4).getUint32(0, true);
+    }
+    const { bytes } = chunk;
+    const i = chunk.offset + at;
+    return (bytes[i] | (bytes[i + 1] << 8) | (bytes[i + 2] << 16) | (bytes[i + 3] << 24)) >>> 0;
   }
 
   getFloat64(at: number): number {
@@ -74,8 +82,13 @@ export class BlobValue implements WritableValue {
   }
 
   setUint8(at: number, value: number): void {
-    WRITTEN_BYTES[0] = value;
-    this.#change(at, at + 1, WRITTEN_BYTES, 1);
+    const owner = this.#ownerFor(at, at + 1);
+    owner.beforeChange(this, at, at + 1, 1);
+    this.isTorn = true;
+    this.#locate(at, true);
+    this.isTorn = false;
+    this.#chunk.bytes[this.#chunk.offset + at] = value;
+    owner.afterChange?.(this, at, at + 1, 1);
   }
 
   setUint32(at: number, value: number): void {
@@ -166,13 +179,17 @@ export class BlobValue implements WritableValue {
   }
 
   #change(start: number, end: number, source: Uint8Array | null, length: number): void {
-    const { owner } = this;
-    this.#check(start, end);
-    if (owner === null) throw new TypeError('the value was opened for reading');
+    const owner = this.#ownerFor(start, end);
     if (start === end && length === 0) return;
     owner.beforeChange(this, start, end, length);
     this.replace(start, end, source, 0, length);
     owner.afterChange?.(this, start, end, length);
+  }
+
+  #ownerFor(start: number, end: number): ValueOwner {
+    this.#check(start, end);
+    if (this.owner === null) throw new TypeError('the value was opened for reading');
+    return this.owner;
   }
 
   #number(at: number, length: number): DataView {
@@ -189,8 +206,14 @@ export class BlobValue implements WritableValue {
   }
 
   #check(start: number, end: number): void {
+    const isInside =
+      start === start >>> 0 && end === end >>> 0 && start <= end && end <= this.length;
+    if (!isInside || this.#isClosed) this.#refuse(start, end);
+  }
+
+  /** Apart from the check: where V8 inlines two of these messages, it converts their numbers to text before the condition. */
+  #refuse(start: number, end: number): never {
     if (this.#isClosed) throw new TypeError('the value was replaced, or its call has ended');
-    if (start === start >>> 0 && end === end >>> 0 && start <= end && end <= this.length) return;
     throw new RangeError(`the bytes ${start} to ${end} are not in a value of ${this.length} bytes`);
   }
 }

@@ -21,7 +21,8 @@ export class EditLog {
     if (at + TRAILER_BYTES > this.#bytes.length) {
       this.#reallocate(Math.max(at + KEPT_BYTES, 2 * this.#length));
     }
-    value.copyTo(this.#bytes, this.#length, start, end);
+    if (end === start + 1) this.#bytes[this.#length] = value.getUint8(start);
+    else value.copyTo(this.#bytes, this.#length, start, end);
     const view = this.#view;
     view.setInt32(at, argument, true);
     view.setInt32(at + 4, start, true);
