@@ -113,8 +113,8 @@ export const HASHES = rowsOf(`
   HEXPIRE timed:$n 100000 FIELDS 1 m$r%$n
   CLONE hash:$n => HEXPIRE $k 100000 FIELDS $n {m$i}x$n
   HPEXPIRE timed:$n 100000000 FIELDS $n {m$i}x$n
-  HEXPIREAT timed:$n 900000000$r%10 FIELDS $n {m$i}x$n
-  HPEXPIREAT timed:$n 900000000000$r%10 FIELDS $n {m$i}x$n
+  CLONE timed:$n => HEXPIREAT $k 9000000000 FIELDS $n {m$i}x$n
+  CLONE timed:$n => HPEXPIREAT $k 9000000000000 FIELDS $n {m$i}x$n
   HTTL timed:$n FIELDS $n {m$i}x$n
   HPTTL timed:$n FIELDS $n {m$i}x$n
   HEXPIRETIME timed:$n FIELDS $n {m$i}x$n

@@ -1,5 +1,6 @@
 // Measures one row on our node and on its peer, which take turns.
 
+import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { median } from '../../../../scripts/bench-kit.ts';
 import type { ServerProcess } from '../../test/interop/support/server-process.ts';
@@ -17,6 +18,7 @@ const PIPELINE_MAX = 100;
 /** Our node is warm when V8's other threads, which compile, have been almost idle for this many turns in a row. */
 const QUIET_TURNS = 4;
 const WARM_UP_TURNS_MAX = 40;
+const SETTLING_MS_MAX = 500;
 
 /** Medians of the CPU time per repetition, and of its ratio within a round. */
 export interface Result {
@@ -80,8 +82,17 @@ async function threadsOf(
 ): Promise<{ mainUs: number; othersUs: number }> {
   const [mainBefore, allBefore] = [threadMicroseconds(pid, pid), cpuMicroseconds(pid)];
   await turn();
+  // On a busy machine a compiler's thread may still wait for a CPU.
+  for (let i = 0; i < SETTLING_MS_MAX && hasRunningThread(pid); i += 5) await delay(5);
   const mainUs = threadMicroseconds(pid, pid) - mainBefore;
   return { mainUs, othersUs: cpuMicroseconds(pid) - allBefore - mainUs };
+}
+
+function hasRunningThread(pid: number): boolean {
+  const threads = readdirSync(`/proc/${pid}/task`);
+  return threads.some((id) =>
+    readFileSync(`/proc/${pid}/task/${id}/stat`, 'latin1').includes(') R '),
+  );
 }
 
 async function turnOf(
