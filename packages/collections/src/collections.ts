@@ -8,6 +8,7 @@ import { type CollectionLimits, DEFAULT_COLLECTION_LIMITS } from './limits.ts';
 import { List } from './lists/list.ts';
 import type { CollectionParts } from './parts.ts';
 import { Sets } from './sets/sets.ts';
+import { MemberTable } from './sorted-sets/member-table.ts';
 import { SortedSets } from './sorted-sets/sorted-sets.ts';
 import { Streams } from './streams/streams.ts';
 
@@ -34,6 +35,8 @@ export class Collections implements CollectionParts {
   otherSortedSets!: SortedSets;
   /** For the sorted set that a command builds from others. */
   sortedSetResult!: SortedSets;
+  /** Its members, until all are known. @internal */
+  gathered!: MemberTable;
   streams!: Streams;
   /** The values of extensions. @internal */
   readonly blobs: Blobs;
@@ -72,6 +75,7 @@ export class Collections implements CollectionParts {
     this.sortedSets = new SortedSets(this);
     this.otherSortedSets = new SortedSets(this);
     this.sortedSetResult = new SortedSets(this);
+    this.gathered = new MemberTable(probe);
     this.streams = new Streams(blocks, limits);
   }
 }

@@ -31,6 +31,16 @@ export function writeCount(bytes: Uint8Array, at: number, value: number): number
   return end;
 }
 
+/** As {@link writeCount}, up to 2^53 - 1. */
+export function writeLongCount(bytes: Uint8Array, at: number, value: number): number {
+  const high = Math.floor(value / 1e9) | 0;
+  if (high === 0) return writeCount(bytes, at, value | 0);
+  // A 1 before the last nine digits keeps their zeros. The other digits overwrite it.
+  const end = writeCount(bytes, at + countLength(high) - 1, (value - high * 1e9 + 1e9) | 0);
+  writeCount(bytes, at, high);
+  return end;
+}
+
 function decimals(value: number): number {
   if (value < 1e4) return value < 100 ? 1 : value < 1000 ? 2 : 3;
   if (value < 1e6) return value < 1e5 ? 4 : 5;

@@ -12,6 +12,7 @@ import {
   WORDS_BYTES_MAX,
   writeBytes,
   writeCount,
+  writeLongCount,
   writeText,
   writeWords,
 } from './bytes.ts';
@@ -199,7 +200,16 @@ export class ReplyWriter {
       this.header(COLON, value);
       return;
     }
-    this.line(COLON, integerText(value));
+    if (Number.isSafeInteger(value)) this.safeInteger(value as number);
+    else this.line(COLON, integerText(value));
+  }
+
+  private safeInteger(value: number): void {
+    this.reserve(2 * HEADER_BYTES);
+    this.bytes[this.end++] = COLON;
+    if (value < 0) this.bytes[this.end++] = MINUS;
+    this.end = writeLongCount(this.bytes, this.end, Math.abs(value));
+    this.endLine();
   }
 
   /**

@@ -2,13 +2,14 @@
 //
 //   form | time of the next look u64 | listpack of the fields and values | listpack of fields and their times
 //
-// Large ones have two more trees: times by field, and fields by time. The time of the next look follows the trees. No field expires
+// Large ones have two more trees: times by field, and fields by time and hash. The time of the next look follows the trees. No field expires
 // earlier. Times are Unix milliseconds, and 0 means none.
 
-import { copyBytes, type KeyProbe, parseInteger } from '@slotmesh/arena';
+import { copyBytes, type KeyProbe } from '@slotmesh/arena';
 import type { Blocks } from '../blocks.ts';
 import {
   EMPTY_LISTPACK,
+  integerElement,
   isListpackEnd,
   LISTPACK_HEADER_BYTES,
   Listpack,
@@ -73,7 +74,7 @@ export class FieldTimes {
     this.#blocks = blocks;
     this.#probe = probe;
     this.#byField = new OrderedTree(blocks, { keyWords: 1, valueBytes: TIME_BYTES });
-    this.#byTime = new OrderedTree(blocks, { keyWords: 2, valueBytes: 0 });
+    this.#byTime = new OrderedTree(blocks, { keyWords: 3, valueBytes: 0 });
     this.#element.setValue(this.#timeBytes, 0, TIME_BYTES);
   }
 
@@ -121,8 +122,8 @@ export class FieldTimes {
   get(bytes: Uint8Array, start: number, end: number): number {
     if (!this.#isSmall) {
       if (!this.#findField(bytes, start, end)) return 0;
-      const { page } = this.#byField;
-      return Number(readSigned(page.valueBytes, page.valueStart, TIME_BYTES));
+      const { view, valueStart } = this.#byField.page;
+      return view.getInt32(valueStart + 4, true) * 2 ** 32 + view.getUint32(valueStart, true);
     }
     const at = this.#findInListpack(bytes, start, end);
     return at < 0 ? 0 : this.#readTime(nextElement(this.#cell.bytes, this.#cell.start + at));
@@ -130,25 +131,22 @@ export class FieldTimes {
 
   /** The name must not lie in this hash. */
   set(bytes: Uint8Array, start: number, end: number, timeMs: number): void {
-    this.remove(bytes, start, end);
-    const cell = this.#cell;
     if (this.#isSmall) {
-      const listpack = this.#listpack;
-      const times = this.#timesAt;
-      let at = times + listpackBytes(cell.bytes, cell.start + times) - 1;
-      listpack.encode(bytes, start, end);
-      spliceListpack(cell, times, at, at, listpack.encoded, listpack.encodedLength, 1);
-      at += listpack.encodedLength;
-      listpack.encodeInteger(timeMs);
-      spliceListpack(cell, times, at, at, listpack.encoded, listpack.encodedLength, 1);
+      this.#setInListpack(bytes, start, end, timeMs);
       return;
     }
-    const ownedBytes = beginTreeChange(cell, this.#blocks);
+    const ownedBytes = beginTreeChange(this.#cell, this.#blocks);
+    const oldMs = this.get(bytes, start, end);
+    if (oldMs === timeMs) return;
     this.#element.setName(bytes, start, end);
     writeSigned(this.#timeBytes, 0, TIME_BYTES, timeMs);
-    this.#findField(bytes, start, end);
-    this.#byField.insert(this.#element);
-    this.#findTime(timeMs, bytes, start, end);
+    if (oldMs === 0) this.#byField.insert(this.#element);
+    else {
+      this.#byField.replace(this.#element);
+      this.#removeTime(oldMs, bytes, start, end);
+    }
+    this.#setTimeKey(timeMs, this.#byField.key[0]);
+    this.#byTime.find(bytes, start, end);
     this.#byTime.insert(this.#element.setValue(NO_BYTES, 0, 0));
     this.#element.setValue(this.#timeBytes, 0, TIME_BYTES);
     this.#save(ownedBytes);
@@ -168,7 +166,7 @@ export class FieldTimes {
     if (timeMs === 0) return;
     const ownedBytes = beginTreeChange(cell, this.#blocks);
     this.#byField.remove();
-    if (this.#findTime(timeMs, bytes, start, end)) this.#byTime.remove();
+    this.#removeTime(timeMs, bytes, start, end);
     this.#save(ownedBytes);
   }
 
@@ -194,7 +192,8 @@ export class FieldTimes {
   /** Number of fields that expire before a time. */
   countBefore(timeMs: number): number {
     if (!this.#isSmall) {
-      this.#findTime(timeMs, NO_BYTES, 0, 0);
+      this.#setTimeKey(timeMs, HASH_MIN);
+      this.#byTime.find(NO_BYTES, 0, 0);
       return this.#byTime.rank;
     }
     let count = 0;
@@ -247,10 +246,24 @@ export class FieldTimes {
     return at < 0 ? -1 : at - cell.start;
   }
 
-  #readTime(at: number): number {
+  #setInListpack(bytes: Uint8Array, start: number, end: number, timeMs: number): void {
+    const cell = this.#cell;
     const listpack = this.#listpack;
-    listpack.read(this.#cell.bytes, at);
-    return Number(parseInteger(listpack.bytes, listpack.start, listpack.end));
+    const times = this.#timesAt;
+    let at = this.#findInListpack(bytes, start, end);
+    const isNew = at < 0;
+    if (isNew) {
+      at = times + listpackBytes(cell.bytes, cell.start + times) - 1;
+      spliceListpack(cell, times, at, at, listpack.encoded, listpack.encodedLength, 1);
+    }
+    at += listpack.encodedLength;
+    const next = isNew ? at : nextElement(cell.bytes, cell.start + at) - cell.start;
+    listpack.encodeInteger(timeMs);
+    spliceListpack(cell, times, at, next, listpack.encoded, listpack.encodedLength, isNew ? 1 : 0);
+  }
+
+  #readTime(at: number): number {
+    return Number(integerElement(this.#cell.bytes, at));
   }
 
   #nameAt(at: number): Uint8Array {
@@ -278,11 +291,21 @@ export class FieldTimes {
     return this.#byField.find(bytes, start, end);
   }
 
-  /** The words of a key are signed, so the low word of a time is shifted. */
-  #findTime(timeMs: number, bytes: Uint8Array, start: number, end: number): boolean {
+  /** The tree by field must have been searched for this field last. */
+  #removeTime(timeMs: number, bytes: Uint8Array, start: number, end: number): void {
+    this.#setTimeKey(timeMs, this.#byField.key[0]);
+    this.#byTime.findExisting(bytes, start, end);
+    this.#byTime.remove();
+  }
+
+  /**
+   * Many fields may share a time, and their hashes are faster to compare than their names. The words of a key are signed, so the low word
+   * of a time is shifted.
+   */
+  #setTimeKey(timeMs: number, hash: number): void {
     this.#byTime.key[0] = Math.floor(timeMs / 2 ** 32);
     this.#byTime.key[1] = (timeMs >>> 0) + HASH_MIN;
-    return this.#byTime.find(bytes, start, end);
+    this.#byTime.key[2] = hash;
   }
 
   get #shownTime(): number {

@@ -266,6 +266,14 @@ export class Hashes {
     return this.#isTimed ? this.#times.get(nameBytes, nameStart, nameEnd) : 0;
   }
 
+  /** {@link find} and {@link expireAtMs} in one search, or -1 without the field. Only {@link expire} may follow. @internal */
+  findExpiry(bytes: Uint8Array, start: number, end: number): number {
+    const timeMs = this.#isTimed ? this.#times.get(bytes, start, end) : 0;
+    if (timeMs === 0) return this.find(bytes, start, end) ? 0 : -1;
+    this.#element.setName(bytes, start, end);
+    return timeMs < this.#hiddenBeforeMs ? -1 : timeMs;
+  }
+
   /** Sets when the field that {@link find} has found expires. 0: never. */
   expire(timeMs: number): void {
     const { nameBytes, nameStart, nameEnd } = this.#element;

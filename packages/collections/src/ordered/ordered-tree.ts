@@ -16,6 +16,8 @@ const FIRST_PAGE_BYTES = 512;
 const SPARSE_BYTES: number = PAGE_BYTES_MAX / 4;
 /** Half of a page, with room for elements that are added next. */
 const HALF_WITH_SPARE = 5 / 8;
+/** A page with this many bytes would not fit into a smaller block. */
+const FULL_BYTES: number = (PAGE_BYTES_MAX * 15) / 16;
 const JOINED_BYTES_MAX: number = (PAGE_BYTES_MAX * 3) / 4;
 
 /** Elements in order, in pages. One object serves many trees, one at a time. */
@@ -31,6 +33,8 @@ export class OrderedTree {
   readonly #other: Page;
   /** The current element within its page. */
   #index = 0;
+  /** Whether {@link page} is still the leaf that {@link findNext} has found. */
+  #isPlaced = false;
   /**
    * Holds the name that was searched for last. The name is no private field of its own: V8 sets such a field slowly once it has
    * held buffers of different classes.
@@ -54,11 +58,12 @@ export class OrderedTree {
   /** Creates and opens an empty tree. */
   create(): void {
     this.page.create(FIRST_PAGE_BYTES);
-    this.#tree.open(this.page.ref, 0, 0);
+    this.open(this.page.ref, 0, 0);
   }
 
   /** Opens a tree. The arguments are the fields of the same names when it was used last. */
   open(root: number, depth: number, count: number): void {
+    this.#isPlaced = false;
     this.#tree.open(root, depth, count);
   }
 
@@ -91,6 +96,26 @@ export class OrderedTree {
   findExisting(name: Uint8Array, start: number, end: number): void {
     this.#openPage(name, start, end);
     this.#index = this.page.searchExisting(this.key, this.#tree.estimate, name, start, end);
+  }
+
+  /** As {@link find}, but faster if hashes are searched in their order. No block may move between two calls without {@link open}. @internal */
+  findNext(name: Uint8Array, start: number, end: number): boolean {
+    const { page, key } = this;
+    if (!this.#isPlaced || !this.#belongsToPage(key[0])) {
+      this.#isPlaced = true;
+      return this.find(name, start, end);
+    }
+    this.#searched.setName(name, start, end);
+    this.#index = page.search(key, (this.#index + 1) / page.count, name, start, end);
+    return page.isFound;
+  }
+
+  #belongsToPage(hash: number): boolean {
+    const { page } = this;
+    if (page.count === 0 || hash <= page.keyWord(0, 0)) return false;
+    return (
+      hash < page.keyWord(page.count - 1, 0) || this.depth === 0 || this.#tree.isOutermost(false)
+    );
   }
 
   #openPage(name: Uint8Array, start: number, end: number): void {
@@ -161,8 +186,26 @@ export class OrderedTree {
       this.find(nameBytes, nameStart, nameEnd);
       this.#own();
     }
-    this.#tree.replaceLeaf(this.page.ref);
+    if (this.page.ref !== this.#tree.leaf) this.#tree.replaceLeaf(this.page.ref);
     this.#tree.resize(1);
+  }
+
+  /** Creates and opens a tree of elements that are in order. `elementAt` sets {@link key} for the element that it returns. @internal */
+  createOf(count: number, elementAt: (i: number) => Element): void {
+    const { page, key } = this;
+    const tree = this.#tree;
+    let i = 0;
+    do {
+      page.create(PAGE_BYTES_MAX);
+      while (i < count && page.insert(page.count, key, elementAt(i))) i++;
+      if (page.usedBytes < FULL_BYTES) page.shrink(true);
+      if (i === page.count) this.open(page.ref, 0, i);
+      else {
+        for (let k = 0; k < key.length; k++) key[k] = page.keyWord(0, k);
+        tree.enterEnd(false, page.count);
+        tree.insertNext(page.ref, page.count);
+      }
+    } while (i < count);
   }
 
   /** Replaces the value of the element that {@link find} has found. */
@@ -187,11 +230,34 @@ export class OrderedTree {
   /** Removes the current element. Search again before the next step. */
   remove(): void {
     this.#own();
+    this.page.remove(this.#index);
+    this.#afterRemoval(1);
+  }
+
+  /** Removes the elements from position `start` up to `end` for which `isRemoved` holds. Search again afterwards. @internal */
+  removeIf(start: number, end: number, isRemoved: (page: Page, i: number) => boolean): void {
+    const { page } = this;
+    // Backwards, so that positions stay valid, and a page is joined with one that has shrunk already.
+    for (let left = end - start; left > 0; ) {
+      this.seek(start + left - 1);
+      this.#own();
+      const { count } = page;
+      const to = this.#index + 1;
+      const from = Math.max(0, to - left);
+      page.removeIf(from, to, isRemoved);
+      this.#index = from;
+      this.#afterRemoval(count - page.count);
+      left -= to - from;
+    }
+  }
+
+  /** Drops, shrinks or joins the current page, which has lost elements. */
+  #afterRemoval(count: number): void {
     const { page } = this;
     const tree = this.#tree;
     const atFront = this.#index === 0;
-    page.remove(this.#index);
-    tree.resize(-1);
+    this.#isPlaced = false;
+    tree.resize(0 - count);
     if (page.count === 0) {
       tree.remove();
       return;

@@ -3,7 +3,7 @@
 import { viewOf, writeBytes, writeWords } from '@slotmesh/arena';
 import { BlockType, HEADER_WORDS } from '../block-layout.ts';
 import type { Blocks } from '../blocks.ts';
-import { searchHash, searchWord } from '../tree/hash-search.ts';
+import { searchHash, searchKey } from '../tree/hash-search.ts';
 import {
   CELLS_WORD,
   DISTANCE_MASK,
@@ -65,8 +65,9 @@ export class Page implements Element {
   readonly #form: PageForm;
   readonly #cellWords: number;
   #words: Int32Array = new Int32Array(0);
-  /** The first word of the block. */
+  /** The first word of the block, and the byte behind it. */
   #base = 0;
+  #end = 0;
   /** The block in which the shown element lies. */
   #nameRef = 0;
 
@@ -82,6 +83,7 @@ export class Page implements Element {
     this.count = count;
     this.#words = this.#blocks.words(ref);
     this.#base = this.#blocks.first(ref);
+    this.#end = this.#base * WORD_BYTES + this.#blocks.bytesAt(ref);
   }
 
   /** Creates and opens a page without elements. */
@@ -134,6 +136,11 @@ export class Page implements Element {
     this.valueEnd = this.nameEnd + valueLength;
   }
 
+  /** The memory of the shown name and value. @internal */
+  get view(): DataView {
+    return this.#blocks.view(this.#nameRef);
+  }
+
   #showLarge(ref: number): void {
     const blocks = this.#blocks;
     const words = blocks.words(ref);
@@ -152,18 +159,22 @@ export class Page implements Element {
    * them. `estimate` says where a hash probably is, from 0 to 1.
    */
   search(key: Int32Array, estimate: number, name: Uint8Array, start: number, end: number): number {
-    const words = this.#words;
+    return this.#searchName(this.#searchKey(key, estimate), key, name, start, end);
+  }
+
+  #searchKey(key: Int32Array, estimate: number): number {
     const cells = this.#base + CELLS_WORD;
-    const cellWords = this.#cellWords;
-    const wanted = key[0];
+    return key.length === 1
+      ? searchHash(this.#words, cells, this.#cellWords, this.count, key[0], estimate)
+      : searchKey(this.#words, cells, this.#cellWords, this.count, key);
+  }
+
+  /** The elements before `from` have smaller keys. */
+  #searchName(from: number, key: Int32Array, name: Uint8Array, start: number, end: number): number {
+    let low = from;
     let high = this.count;
-    let low =
-      key.length === 1
-        ? searchHash(words, cells, cellWords, high, wanted, estimate)
-        : searchWord(words, cells, cellWords, 0, high, wanted);
     this.isFound = false;
-    if (low === this.count || words[cells + low * cellWords] !== wanted) return low;
-    // The first words are equal. Most hashes occur once, so this looks at the first element first.
+    // Most keys occur once, so this looks at the first element first.
     for (let middle = low; low < high; middle = (low + high) >>> 1) {
       const order = this.compare(middle, key, name, start, end);
       if (order === 0) {
@@ -187,9 +198,9 @@ export class Page implements Element {
     start: number,
     end: number,
   ): number {
-    const place = this.search(key, estimate, NO_BYTES, 0, 0);
+    const place = this.#searchKey(key, estimate);
     this.isFound = true;
-    return this.#isOnly(place, key) ? place : this.search(key, estimate, name, start, end);
+    return this.#isOnly(place, key) ? place : this.#searchName(place, key, name, start, end);
   }
 
   /** Whether element `i` has a key, and the next one has another. */
@@ -216,12 +227,16 @@ export class Page implements Element {
     for (let k = 0; k < key.length; k++) {
       if (words[cell + k] !== key[k]) return words[cell + k] < key[k] ? -1 : 1;
     }
+    return this.#compareName(i, name, start, end);
+  }
+
+  #compareName(i: number, name: Uint8Array, start: number, end: number): number {
     this.show(i);
     const { nameBytes, nameStart, nameEnd } = this;
     const length = Math.min(nameEnd - nameStart, end - start);
     let j = 0;
     if (length >= WORD_BYTES) {
-      const view = this.#blocks.view(this.#nameRef);
+      const { view } = this;
       const other = viewOf(name);
       // The last word may overlap the one before it.
       const last = length - WORD_BYTES;
@@ -259,15 +274,35 @@ export class Page implements Element {
   }
 
   remove(i: number): void {
-    const place = this.#place(i);
-    const isLarge = place >>> NAME_SHIFT === LARGE;
-    if (isLarge) this.#blocks.release(readReference(this.#blocks, this.ref, place));
+    this.#release(this.#place(i));
     const words = this.#words;
-    words[this.#base + GAPS_WORD] += this.#sizeAt(place);
     const cell = this.#cell(i);
     const behind = cell + this.#cellWords;
     if (i < this.count - 1) words.copyWithin(cell, behind, this.#cell(this.count));
     this.#setCount(this.count - 1);
+  }
+
+  /** Removes the elements from `from` up to `to` for which `isRemoved` holds. It must not read other elements. @internal */
+  removeIf(from: number, to: number, isRemoved: (page: Page, i: number) => boolean): void {
+    const words = this.#words;
+    let kept = from;
+    for (let i = from; i < to; i++) {
+      if (isRemoved(this, i)) {
+        this.#release(this.#place(i));
+        continue;
+      }
+      const source = this.#cell(i);
+      const target = this.#cell(kept++);
+      for (let k = 0; k < this.#cellWords; k++) words[target + k] = words[source + k];
+    }
+    words.copyWithin(this.#cell(kept), this.#cell(to), this.#cell(this.count));
+    this.#setCount(this.count - (to - kept));
+  }
+
+  #release(place: number): void {
+    const isLarge = place >>> NAME_SHIFT === LARGE;
+    if (isLarge) this.#blocks.release(readReference(this.#blocks, this.ref, place));
+    this.#words[this.#base + GAPS_WORD] += this.#sizeAt(place);
   }
 
   /**
@@ -306,7 +341,17 @@ export class Page implements Element {
       bytes += this.#cellWords * WORD_BYTES + from.#sizeAt(from.#place(j));
     }
     if (!this.#makeRoom(bytes)) return false;
-    for (let j = i; j < end; j++) this.#copyElement(from, j);
+    const blocks = this.#blocks;
+    const first = this.count;
+    this.#words.set(from.#words.subarray(from.#cell(i), from.#cell(end)), this.#cell(first));
+    this.#setCount(first + end - i);
+    this.#copyPacked(from.ref, first);
+    if ((blocks.detailOf(from.ref) & HAS_REFERENCES) === 0) return true;
+    for (let j = first; j < this.count; j++) {
+      if (this.#place(j) >>> NAME_SHIFT !== LARGE) continue;
+      blocks.share(readReference(blocks, this.ref, this.#place(j)));
+      blocks.setDetail(this.ref, blocks.detailOf(this.ref) | HAS_REFERENCES);
+    }
     return true;
   }
 
@@ -324,7 +369,7 @@ export class Page implements Element {
 
   /** Bytes of the page's block. */
   get blockBytes(): number {
-    return this.#blocks.bytesAt(this.ref);
+    return this.#end - this.#base * WORD_BYTES;
   }
 
   /** Moves the page to a smaller block. `isFull`: no elements will be added. */
@@ -336,16 +381,15 @@ export class Page implements Element {
   // ---- parts -----------------------------------------------------------------------------------------------------
 
   #cell(i: number): number {
-    return this.#base + CELLS_WORD + i * this.#cellWords;
+    return (this.#base + CELLS_WORD + Math.imul(i, this.#cellWords)) | 0;
   }
 
   #place(i: number): number {
-    return this.#words[this.#cell(i) + this.#cellWords - 1];
+    return this.#words[(this.#cell(i) + this.#cellWords - 1) | 0];
   }
 
   #byteAt(place: number): number {
-    const blocks = this.#blocks;
-    return blocks.byteOffset(this.ref) + blocks.bytesAt(this.ref) - (place & DISTANCE_MASK);
+    return (this.#end - (place & DISTANCE_MASK)) | 0;
   }
 
   #setCount(count: number): void {
@@ -410,51 +454,17 @@ export class Page implements Element {
     const at = (first + LARGE_HEADER_WORDS) * WORD_BYTES;
     writeBytes(target, at, nameBytes, nameStart, nameEnd);
     writeBytes(target, at + nameLength, valueBytes, valueStart, valueEnd);
-    return this.#addReference(ref);
-  }
-
-  #addReference(ref: number): number {
-    const blocks = this.#blocks;
     const place = this.#take(REFERENCE_BYTES) | (LARGE << NAME_SHIFT);
     blocks.view(this.ref).setInt32(this.#byteAt(place), ref, true);
     blocks.setDetail(this.ref, blocks.detailOf(this.ref) | HAS_REFERENCES);
     return place;
   }
 
-  /** Appends a copy of an element. There must be room for it. */
-  #copyElement(from: Page, i: number): void {
-    const source = from.#place(i);
-    const size = from.#sizeAt(source);
-    let place: number;
-    if (source >>> NAME_SHIFT === LARGE) {
-      const ref = readReference(this.#blocks, from.ref, source);
-      this.#blocks.share(ref);
-      place = this.#addReference(ref);
-    } else {
-      place = this.#take(size) | (source & ~DISTANCE_MASK);
-      const at = from.#byteAt(source);
-      writeBytes(
-        this.#blocks.bytes(this.ref),
-        this.#byteAt(place),
-        this.#blocks.bytes(from.ref),
-        at,
-        at + size,
-      );
-    }
-    const cell = this.#cell(this.count);
-    const other = from.#cell(i);
-    const { keyWords } = this.#form;
-    for (let k = 0; k < keyWords; k++) this.#words[cell + k] = from.#words[other + k];
-    this.#words[cell + keyWords] = place;
-    this.#setCount(this.count + 1);
-  }
-
   /** Provides free room, in a larger block if necessary. Returns false if the page would become too large. */
   #makeRoom(bytes: number): boolean {
     const words = this.#words;
     const cells = (CELLS_WORD + this.count * this.#cellWords) * WORD_BYTES;
-    const size = this.#blocks.bytesAt(this.ref);
-    if (cells + words[this.#base + USED_WORD] + bytes <= size) return true;
+    if (cells + words[this.#base + USED_WORD] + bytes <= this.blockBytes) return true;
     const needed = this.usedBytes + bytes;
     if (needed > PAGE_BYTES_MAX && this.count > 0) return false;
     this.#rebuild(needed + (needed >> SPARE_SHIFT));
@@ -467,34 +477,35 @@ export class Page implements Element {
     const old = this.ref;
     const oldWords = this.#words;
     const oldBase = this.#base;
+    const oldEnd = this.#end;
     const { count } = this;
     const ref = blocks.allocate(size, BlockType.page, blocks.detailOf(old), count);
     const cells = oldWords.subarray(oldBase + CELLS_WORD, this.#cell(count));
     this.open(ref);
     this.#words.set(cells, this.#base + CELLS_WORD);
-    const bytes = blocks.bytes(old);
-    const end = blocks.byteOffset(old) + blocks.bytesAt(old);
-    let used = oldWords[oldBase + USED_WORD];
-    if (oldWords[oldBase + GAPS_WORD] > 0) used = this.#copyPacked(bytes, blocks.view(old), end);
-    else blocks.bytes(ref).set(bytes.subarray(end - used, end), this.#byteAt(used));
+    const hasGaps = oldWords[oldBase + GAPS_WORD] > 0;
+    const used = hasGaps ? 0 : oldWords[oldBase + USED_WORD];
     this.#words[this.#base + USED_WORD] = used;
     this.#words[this.#base + GAPS_WORD] = 0;
+    if (hasGaps) this.#copyPacked(old, 0);
+    else
+      blocks.bytes(ref).set(blocks.bytes(old).subarray(oldEnd - used, oldEnd), this.#byteAt(used));
     blocks.discard(old);
   }
 
-  /**
-   * Copies the elements from the block that ends at `end`, to which the places in the cells refer, without the gaps between them. Returns
-   * the bytes that they use.
-   */
-  #copyPacked(bytes: Uint8Array, view: DataView, end: number): number {
+  /** The cells from `first` on were copied from another block. Copies their elements too, without the gaps between them. */
+  #copyPacked(source: number, first: number): void {
+    const bytes = this.#blocks.bytes(source);
+    const view = this.#blocks.view(source);
+    const end = this.#blocks.byteOffset(source) + this.#blocks.bytesAt(source);
     const words = this.#words;
     const target = this.#blocks.bytes(this.ref);
     const targetView = this.#blocks.view(this.ref);
     const targetEnd = this.#byteAt(0);
     const cellWords = this.#cellWords;
     const last = this.#cell(this.count);
-    let distance = 0;
-    for (let cell = this.#cell(0) + cellWords - 1; cell < last; cell += cellWords) {
+    let distance = words[this.#base + USED_WORD];
+    for (let cell = this.#cell(first) + cellWords - 1; cell < last; cell += cellWords) {
       const place = words[cell];
       const at = end - (place & DISTANCE_MASK);
       const size = this.#sizeIn(bytes, at, place);
@@ -502,6 +513,6 @@ export class Page implements Element {
       writeWords(target, targetView, targetEnd - distance, bytes, view, at, at + size);
       words[cell] = distance | (place & ~DISTANCE_MASK);
     }
-    return distance;
+    words[this.#base + USED_WORD] = distance;
   }
 }

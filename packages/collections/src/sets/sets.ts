@@ -21,6 +21,7 @@ import {
   writeListpackHeader,
 } from '../listpack/listpack.ts';
 import { spliceListpack } from '../listpack/splice.ts';
+import { hashOf, type MemberSource } from '../member-source.ts';
 import { NewElement } from '../ordered/new-element.ts';
 import { OrderedTree } from '../ordered/ordered-tree.ts';
 import { HASH_MIN } from '../ordered/scan-position.ts';
@@ -126,7 +127,26 @@ export class Sets {
       if (this.#addToListpack(end - start)) return true;
       this.#moveToTree();
     }
-    if (this.#findInTree(bytes, start, end)) return false;
+    return !this.#findInTree(bytes, start, end) && this.#insert(bytes, start, end);
+  }
+
+  /** As {@link has}. Faster for the members of a large set in their order. @internal */
+  hasMemberOf(source: MemberSource): boolean {
+    const { memberBytes, memberStart, memberEnd } = source;
+    if (this.#form !== Form.trees) return this.has(memberBytes, memberStart, memberEnd);
+    this.#tree.key[0] = hashOf(source, this.#probe);
+    return this.#tree.findNext(memberBytes, memberStart, memberEnd);
+  }
+
+  /** As {@link add}. Faster for the members of a large set in their order. @internal */
+  addMemberOf(source: MemberSource): boolean {
+    const { memberBytes, memberStart, memberEnd } = source;
+    if (this.#form !== Form.trees) return this.add(memberBytes, memberStart, memberEnd);
+    return !this.hasMemberOf(source) && this.#insert(memberBytes, memberStart, memberEnd);
+  }
+
+  /** Inserts the member that the tree has not found. */
+  #insert(bytes: Uint8Array, start: number, end: number): true {
     const ownedBytes = beginTreeChange(this.#cell, this.#blocks);
     this.#tree.insert(this.#element.setName(bytes, start, end));
     this.#afterTreeChange(ownedBytes);
@@ -215,6 +235,11 @@ export class Sets {
   /** A number of 32 bits by which large sets are ordered. Several members may have the same; in a small set all have 0. */
   get scanPosition(): number {
     return this.#form === Form.trees ? this.#tree.keyWord(0) - HASH_MIN : 0;
+  }
+
+  /** See `MemberSource`. @internal */
+  get memberHash(): number | null {
+    return this.#form === Form.trees ? this.#tree.keyWord(0) : null;
   }
 
   // ---- intsets and listpacks -------------------------------------------------------------------------------------

@@ -1,10 +1,12 @@
 // Hot path: sorted sets, small and large; bench in bench/collections.bench.ts.
 
 import { EMPTY_LISTPACK } from '../listpack/listpack.ts';
+import type { MemberSource } from '../member-source.ts';
 import type { CollectionParts } from '../parts.ts';
 import { Form, formOf, isLarge, LARGE_ENCODING, type ValueCell } from '../value.ts';
 import { CompactForm, LISTPACK_AT } from './compact-form.ts';
 import { ShownMember, type SortedSetForm } from './form.ts';
+import type { MemberTable } from './member-table.ts';
 import { TreeForm } from './tree-form.ts';
 
 /**
@@ -44,6 +46,21 @@ export class SortedSets {
     this.open(cell);
   }
 
+  /** As {@link create}, with the members of a table. @internal */
+  createOf(cell: ValueCell, table: MemberTable): void {
+    if (table.count > this.#parts.limits.zsetMaxListpackEntries) {
+      this.#trees.createOf(cell, table);
+      this.open(cell);
+      return;
+    }
+    this.create(cell);
+    for (const i of table.orderBy(table.scores)) {
+      table.show(i);
+      this.find(table.memberBytes, table.memberStart, table.memberEnd);
+      this.set(table.scores[i]);
+    }
+  }
+
   open(cell: ValueCell): void {
     this.#cell = cell;
     this.#form = formOf(cell.bytes, cell.start) === Form.trees ? this.#trees : this.#compact;
@@ -80,6 +97,12 @@ export class SortedSets {
     this.#end = end;
     this.#isFound = this.#form.find(bytes, start, end);
     return this.#isFound;
+  }
+
+  /** As {@link find}, but only to read {@link score}. Faster for the members of a large set in the order of a scan. @internal */
+  hasMemberOf(source: MemberSource): boolean {
+    if (this.#form === this.#trees) return this.#trees.hasMemberOf(source);
+    return this.#compact.find(source.memberBytes, source.memberStart, source.memberEnd);
   }
 
   /** The score of the member that was found or shown last. */
@@ -154,6 +177,11 @@ export class SortedSets {
 
   get memberEnd(): number {
     return this.#member.end;
+  }
+
+  /** See `MemberSource`. @internal */
+  get memberHash(): number | null {
+    return this.#form === this.#trees ? this.#trees.memberHash : null;
   }
 
   /** Shows the member at a position. Returns false if there are not so many. */

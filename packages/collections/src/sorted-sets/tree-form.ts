@@ -4,8 +4,9 @@
 // value has a byte that is 1 if a member has had the score -0. The tree by score has no difference between 0 and -0, because
 // the order of members has none.
 
-import { type KeyProbe, writeBytes } from '@slotmesh/arena';
+import { compareBytes, type KeyProbe } from '@slotmesh/arena';
 import type { Blocks } from '../blocks.ts';
+import { hashOf, type MemberSource } from '../member-source.ts';
 import { NewElement } from '../ordered/new-element.ts';
 import { OrderedTree } from '../ordered/ordered-tree.ts';
 import { HASH_MIN } from '../ordered/scan-position.ts';
@@ -20,6 +21,7 @@ import {
   writeTreeHead,
 } from '../value.ts';
 import type { ShownMember, SortedSetForm } from './form.ts';
+import type { MemberTable } from './member-table.ts';
 import { scoreOfKey, writeKeyBehind, writeScoreKey } from './score-order.ts';
 
 const BY_MEMBER = 0;
@@ -27,6 +29,8 @@ const BY_SCORE = 1;
 const NEGATIVE_ZERO_AT: number = treeValueBytes(2);
 const VALUE_BYTES: number = treeValueBytes(2, 1);
 const SCORE_BYTES = 8;
+/** To look a member up takes about as long as to pass this many in a walk through the tree. */
+const WALKED_PER_LOOKUP = 8;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 export class TreeForm implements SortedSetForm {
@@ -73,6 +77,37 @@ export class TreeForm implements SortedSetForm {
       this.find(member.bytes, member.start, member.end);
       this.#insert(score);
     }
+    this.#storeIn(cell, before, hasNegativeZero);
+  }
+
+  /** Makes trees of the members of a table, and opens them. */
+  createOf(cell: ValueCell, table: MemberTable): void {
+    const before = this.#blocks.ownedBytes;
+    const { count, scores, hashes } = table;
+    const named = (i: number): NewElement => {
+      table.show(i);
+      return this.#element.setName(table.memberBytes, table.memberStart, table.memberEnd);
+    };
+    let hasNegativeZero = false;
+    let order = table.orderBy(hashes);
+    this.#byMember.createOf(count, (position) => {
+      const i = order[position];
+      hasNegativeZero ||= Object.is(scores[i], -0);
+      this.#byMember.key[0] = hashes[i];
+      this.#elementWith(scores[i]);
+      return named(i);
+    });
+    order = table.orderBy(scores);
+    this.#element.setValue(NO_BYTES, 0, 0);
+    this.#byScore.createOf(count, (position) => {
+      writeScoreKey(this.#byScore.key, scores[order[position]]);
+      return named(order[position]);
+    });
+    this.#element.setName(NO_BYTES, 0, 0);
+    this.#storeIn(cell, before, hasNegativeZero);
+  }
+
+  #storeIn(cell: ValueCell, before: number, hasNegativeZero: boolean): void {
     cell.resize(VALUE_BYTES);
     writeTreeHead(cell.bytes, cell.start, 2);
     cell.bytes[cell.start + NEGATIVE_ZERO_AT] = hasNegativeZero ? 1 : 0;
@@ -90,6 +125,16 @@ export class TreeForm implements SortedSetForm {
     this.#element.setName(bytes, start, end);
     this.#current = this.#byMember;
     return this.#findMember(bytes, start, end);
+  }
+
+  hasMemberOf(source: MemberSource): boolean {
+    this.#current = this.#byMember;
+    this.#byMember.key[0] = hashOf(source, this.#probe);
+    return this.#byMember.findNext(source.memberBytes, source.memberStart, source.memberEnd);
+  }
+
+  get memberHash(): number | null {
+    return this.#current === this.#byMember ? this.#byMember.keyWord(0) : null;
   }
 
   #findMember(bytes: Uint8Array, start: number, end: number): boolean {
@@ -119,9 +164,8 @@ export class TreeForm implements SortedSetForm {
 
   /** The value of the current element of the tree by member. */
   #storedScore(): number {
-    const { valueBytes, valueStart } = this.#byMember.page;
-    writeBytes(this.#scoreBytes, 0, valueBytes, valueStart, valueStart + SCORE_BYTES);
-    return this.#score[0];
+    const { view, valueStart } = this.#byMember.page;
+    return view.getFloat64(valueStart, true);
   }
 
   get rank(): number {
@@ -234,18 +278,56 @@ export class TreeForm implements SortedSetForm {
   }
 
   removeRange(start: number, end: number): void {
-    const tree = this.#byScore;
     const before = beginTreeChange(this.#cell, this.#blocks);
+    if ((end - start) * WALKED_PER_LOOKUP > this.count) this.#removeMembersByWalk(start, end);
+    else this.#removeMembersByLookup(start, end);
+    this.#byScore.removeIf(start, end, () => true);
+    this.#save(before);
+  }
+
+  /** Removes the members of a range of positions from the tree by member. */
+  #removeMembersByLookup(start: number, end: number): void {
+    const tree = this.#byScore;
+    tree.seek(start);
     for (let i = start; i < end; i++) {
-      tree.seek(start);
+      if (i > start) tree.next();
       const { nameBytes, nameStart, nameEnd } = tree.page;
       this.#probe.read(nameBytes, nameStart, nameEnd);
       this.#byMember.key[0] = this.#probe.hash;
       this.#byMember.findExisting(nameBytes, nameStart, nameEnd);
       this.#byMember.remove();
-      tree.remove();
     }
-    this.#save(before);
+  }
+
+  /** The same, by comparing each member with both ends of the range. */
+  #removeMembersByWalk(start: number, end: number): void {
+    const compareWithFirst = this.#comparisonWith(start);
+    const compareWithLast = this.#comparisonWith(end - 1);
+    this.#byMember.removeIf(0, this.count, (page, i) => {
+      page.show(i);
+      return compareWithFirst() >= 0 && compareWithLast() <= 0;
+    });
+  }
+
+  /** The result is negative if the element that the tree by member shows comes before the member at a position. */
+  #comparisonWith(index: number): () => number {
+    const tree = this.#byScore;
+    tree.seek(index);
+    const score = scoreOfKey(tree.keyWord(0), tree.keyWord(1));
+    const { nameBytes, nameStart, nameEnd } = tree.page;
+    return () => {
+      const other = this.#storedScore();
+      if (other !== score) return other < score ? -1 : 1;
+      const { page } = this.#byMember;
+      return compareBytes(
+        page.nameBytes,
+        page.nameStart,
+        page.nameEnd,
+        nameBytes,
+        nameStart,
+        nameEnd,
+      );
+    };
   }
 
   #elementWith(score: number): NewElement {

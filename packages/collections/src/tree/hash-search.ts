@@ -52,11 +52,41 @@ export function searchWord(
   wanted: number,
 ): number {
   let low = from | 0;
-  let high = to | 0;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (words[(first + Math.imul(middle, stride)) | 0] < wanted) low = (middle + 1) | 0;
-    else high = middle;
+  let length = (to - from) | 0;
+  // Without a branch, which the CPU would mispredict every second time.
+  while (length > 0) {
+    const half = length >> 1;
+    const isLess = +(words[(first + Math.imul((low + half) | 0, stride)) | 0] < wanted);
+    low = (low + Math.imul(isLess, length - half)) | 0;
+    length = half;
+  }
+  return low;
+}
+
+/** The first of `count` keys of several words that is not less than `key`, or `count`. They lie as for {@link searchHash}. */
+export function searchKey(
+  words: Int32Array,
+  first: number,
+  stride: number,
+  count: number,
+  key: Int32Array,
+): number {
+  let low = 0;
+  let high = count | 0;
+  // Each round leaves the keys that have one more word in common with the wanted one.
+  for (let k = 0; k < key.length && low < high; k++) {
+    const wanted = key[k];
+    const column = (first + k) | 0;
+    const last = words[(column + Math.imul(high - 1, stride)) | 0];
+    if (last < wanted) return high;
+    if (words[(column + Math.imul(low, stride)) | 0] < wanted) {
+      low = searchWord(words, column, stride, low + 1, high, wanted);
+    }
+    const at = (column + Math.imul(low, stride)) | 0;
+    if (words[at] !== wanted) break;
+    if (last === wanted) continue;
+    const isOnly = words[(at + stride) | 0] !== wanted;
+    high = isOnly ? low + 1 : searchWord(words, column, stride, low + 2, high, wanted + 1);
   }
   return low;
 }

@@ -9,7 +9,7 @@
 import { BlockType, HEADER_WORDS } from '../block-layout.ts';
 import type { Blocks } from '../blocks.ts';
 import { CHILD_WORD, CHILDREN_MAX, COUNT_WORD, KEY_WORD } from './branch-layout.ts';
-import { searchHash } from './hash-search.ts';
+import { searchHash, searchKey } from './hash-search.ts';
 
 /** With at least two children per branch, 2^32 leaves need at most this many levels. */
 const DEPTH_MAX = 32;
@@ -76,16 +76,11 @@ export class Tree {
       const words = blocks.words(node);
       const first = blocks.first(node) + HEADER_WORDS;
       // The last child that does not begin after the key. The first child takes all smaller keys.
-      let low = 0;
       let high = blocks.countOf(node) - 1;
-      const compared = this.#firstDifference(words, first + cellWords, first + high * cellWords);
-      const wanted = this.key[compared];
-      while (low < high) {
-        const middle = (low + high + 1) >>> 1;
-        const cell = first + middle * cellWords;
-        const word = words[cell + KEY_WORD + compared];
-        const isAfter = word === wanted ? this.#isAfterKey(words, cell, level) : word > wanted;
-        if (isAfter) high = middle - 1;
+      let low = searchKey(words, first + cellWords + KEY_WORD, cellWords, high, this.key);
+      // Children may begin with the wanted key. Then the names decide.
+      for (let middle = low + 1; low < high; middle = (low + high + 1) >>> 1) {
+        if (this.#isAfterKey(words, first + middle * cellWords, level)) high = middle - 1;
         else low = middle;
       }
       this.#branches[level] = node;
@@ -93,23 +88,6 @@ export class Tree {
       node = words[first + low * cellWords + CHILD_WORD];
     }
     this.leaf = node;
-  }
-
-  /**
-   * The first word in which the keys of two children differ from each other, or from {@link key}. The keys between them have the same words
-   * before it: the times in the ids of a stream, for example.
-   */
-  #firstDifference(words: Int32Array, cell: number, last: number): number {
-    const { key } = this;
-    let i = 0;
-    while (
-      i < key.length - 1 &&
-      words[cell + KEY_WORD + i] === key[i] &&
-      words[last + KEY_WORD + i] === key[i]
-    ) {
-      i++;
-    }
-    return i;
   }
 
   /** Keys of one word are hashes. */

@@ -1,6 +1,6 @@
 // A command that is put together from parts, in memory that is used again.
 
-import { writeBytes } from '@slotmesh/arena';
+import { integerLength, writeBytes, writeInteger } from '@slotmesh/arena';
 import { type Arguments, writeLatin1 } from '@slotmesh/resp';
 
 const FIRST_BYTES = 256;
@@ -41,7 +41,11 @@ export class CommandBuffer implements Arguments {
 
   /** A whole number. */
   integer(value: number | bigint): this {
-    return this.word(String(value));
+    if (!Number.isSafeInteger(value)) return this.word(String(value));
+    const length = integerLength(value);
+    const start = this.#add(length);
+    writeInteger(this.buffer, start, length, value);
+    return this;
   }
 
   bytes(bytes: Uint8Array, start: number, end: number): this {

@@ -3,14 +3,8 @@
 // Valkey takes decimal numbers only. Redis reads them with the C library, which also takes hexadecimal ones. A Redis primary and its
 // append-only file may contain those, so `isLenient` accepts them.
 
+import { simpleDecimal } from '@slotmesh/collections/internal';
 import { latin1 } from './bytes.ts';
-
-/** Integers with so many digits are exact, and so are powers of ten with so many zeros. */
-const EXACT_DIGITS = 15;
-const POWERS_OF_TEN: readonly number[] = Array.from(
-  { length: EXACT_DIGITS + 1 },
-  (_, i) => 10 ** i,
-);
 
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const HEXADECIMAL = /^([+-]?)0x([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
@@ -30,23 +24,6 @@ export function parseDouble(
   if (Number.isNaN(value)) return null;
   if (!Number.isFinite(value)) return INFINITE.test(text) ? value : null;
   return value === 0 && isTooSmall(text) ? null : value;
-}
-
-/** A number without an exponent and with few digits. Its value is exact before the only division. */
-function simpleDecimal(bytes: Uint8Array, start: number, end: number): number | null {
-  const isNegative = bytes[start] === 0x2d;
-  const first = isNegative ? start + 1 : start;
-  if (first >= end || end - first > EXACT_DIGITS) return null;
-  let value = 0;
-  let point = end;
-  for (let at = first; at < end; at++) {
-    const byte = bytes[at];
-    if (byte === 0x2e && point === end && at > first && at + 1 < end) point = at;
-    else if (byte < 0x30 || byte > 0x39) return null;
-    else value = value * 10 + byte - 0x30;
-  }
-  if (point < end) value /= POWERS_OF_TEN[end - point - 1];
-  return isNegative ? -value : value;
 }
 
 /** The number that a text is, also if it is infinite. NaN if it is none. */

@@ -102,6 +102,14 @@ export function countAt(
 
 /** When the seconds of argument `i` are over, which may have a fraction. Unix milliseconds; 0 seconds never end. */
 export function deadlineAt(context: DataContext, args: Arguments, i: number): number | null {
+  const timeoutMs = secondsAsMs(context, args, i);
+  if (timeoutMs === null) return null;
+  return timeoutMs === 0 ? Number.POSITIVE_INFINITY : context.nowMs + timeoutMs;
+}
+
+function secondsAsMs(context: DataContext, args: Arguments, i: number): number | null {
+  const whole = integerOf(args, i);
+  if (typeof whole === 'number' && whole >= 0 && whole <= INT32_MAX) return whole * 1000;
   const seconds = LongDouble.parse(latin1Of(args, i));
   if (seconds === null) {
     context.error('ERR timeout is not a float or out of range');
@@ -112,7 +120,5 @@ export function deadlineAt(context: DataContext, args: Arguments, i: number): nu
     context.error(latin1Of(args, i).startsWith('-') ? NEGATIVE_TIMEOUT : LONG_TIMEOUT);
     return null;
   }
-  const timeoutMs = checkedTimeout(context, milliseconds);
-  if (timeoutMs === null) return null;
-  return timeoutMs === 0 ? Number.POSITIVE_INFINITY : context.nowMs + timeoutMs;
+  return checkedTimeout(context, milliseconds);
 }

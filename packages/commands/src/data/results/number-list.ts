@@ -21,6 +21,11 @@ export class NumberList {
     return this.#numbers[i];
   }
 
+  /** The first {@link length} of these are the list, until it changes. */
+  get numbers(): Float64Array {
+    return this.#numbers;
+  }
+
   clear(): void {
     this.length = 0;
     if (this.#numbers.length > KEPT_COUNT_MAX) this.#numbers = new Float64Array(FIRST_COUNT);

@@ -1,11 +1,11 @@
 // Commands whose results are large: they are right, and what they gather is not on the JavaScript heap.
 
+import { sortedIndexes } from '@slotmesh/collections/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { collectGarbage } from '../../../../../scripts/testing/collect-garbage.ts';
 import { type TestClient, TestNode } from '../../../test/support/test-node.ts';
 import { forEachRandomPosition } from '../random-choice.ts';
-import { sortedIndexes } from './index-order.ts';
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 const long = (i: number): string => String(i).padStart(70, 'f');

@@ -1,11 +1,11 @@
 // SORT and SORT_RO.
 
+import { type Compare, indexes, sortedIndexes } from '@slotmesh/collections/internal';
 import { NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import { type Arguments, isSpace, type ReplyWriter } from '@slotmesh/resp';
 import { parseDouble } from '../../bytes/doubles.ts';
 import { WRONG_TYPE } from '../../data/errors.ts';
 import { deleteKey, findForRead } from '../../data/lookup.ts';
-import { type Compare, indexes, sortedIndexes } from '../../data/results/index-order.ts';
 import { requireWorkingMemory } from '../../data/results/working-memory.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { KeyEventClass } from '../../services/notifications/key-events.ts';

@@ -61,6 +61,11 @@ function find(hashes: Hashes | false, args: Arguments, i: number): hashes is Has
   return hashes !== false && hashes.find(args.buffer, args.starts[i], args.ends[i]);
 }
 
+/** When the field of argument `i` expires: 0 = never, negative = there is no such field. */
+function findExpiry(hashes: Hashes | false, args: Arguments, i: number): number {
+  return hashes === false ? -1 : hashes.findExpiry(args.buffer, args.starts[i], args.ends[i]);
+}
+
 /** Whether a field is deleted that gets this time. On a replica it waits for the primary's HDEL. */
 function isOver(context: DataContext, timeMs: number): boolean {
   return timeMs !== 0 && timeMs <= context.nowMs && context.deletesExpired;
@@ -131,7 +136,8 @@ function expireFields(
   reply.array(end - first);
   for (let i = first; i < end; i++) {
     if (!find(hashes, args, i)) reply.integer(NO_FIELD);
-    else if (!allows(conditions, hashes.expireAtMs || NO_EXPIRY, timeMs)) reply.integer(NOT_MET);
+    else if (conditions !== 0 && !allows(conditions, hashes.expireAtMs || NO_EXPIRY, timeMs))
+      reply.integer(NOT_MET);
     else {
       if (isDeleted) hashes.remove();
       else hashes.expire(timeMs);
@@ -153,8 +159,8 @@ function timeCommand(unit: TimeUnit): DataHandler {
     if (hashes === null || fields === null) return;
     reply.array(fields.end - fields.first);
     for (let i = fields.first; i < fields.end; i++) {
-      const timeMs = find(hashes, args, i) ? hashes.expireAtMs : null;
-      if (timeMs === null) reply.integer(NO_FIELD);
+      const timeMs = findExpiry(hashes, args, i);
+      if (timeMs < 0) reply.integer(NO_FIELD);
       else if (timeMs === 0) reply.integer(PERSISTENT);
       else {
         const leftMs = unit.isRelative ? timeMs - context.nowMs : timeMs;
@@ -176,8 +182,9 @@ export function hpersistCommand(context: DataContext, args: Arguments, reply: Re
   const changed = new NumberList();
   reply.array(fields.end - fields.first);
   for (let i = fields.first; i < fields.end; i++) {
-    if (!find(hashes, args, i)) reply.integer(NO_FIELD);
-    else if (hashes.expireAtMs === 0) reply.integer(PERSISTENT);
+    const timeMs = findExpiry(hashes, args, i);
+    if (hashes === false || timeMs < 0) reply.integer(NO_FIELD);
+    else if (timeMs === 0) reply.integer(PERSISTENT);
     else {
       hashes.expire(0);
       reply.integer(DONE);

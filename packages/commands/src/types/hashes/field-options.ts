@@ -78,12 +78,15 @@ export function fieldArgumentsOf<Options>(
 
 /** The arguments from `from` up to `to`, and all from `rest` on. */
 function wordsOf(args: Arguments, from: number, to: number, rest: number): Arguments {
-  const pick = (offsets: ArrayLike<number>): Int32Array =>
-    Int32Array.from({ length: to - from + args.count - rest }, (_, i) =>
-      i < to - from ? offsets[from + i] : offsets[rest + i - (to - from)],
-    );
-  const [starts, ends] = [pick(args.starts), pick(args.ends)];
-  return { buffer: args.buffer, starts, ends, count: starts.length };
+  const count = to - from + args.count - rest;
+  const starts = new Int32Array(count);
+  const ends = new Int32Array(count);
+  for (let i = 0; i < count; i++) {
+    const source = i < to - from ? from + i : rest + i - (to - from);
+    starts[i] = args.starts[source];
+    ends[i] = args.ends[source];
+  }
+  return { buffer: args.buffer, starts, ends, count };
 }
 
 /** For commands that take `FIELDS count field...` and nothing else. Null: the client has got the error. */

@@ -1,6 +1,6 @@
 // SINTER, SUNION, SDIFF, and the commands that store or count what they find.
 
-import { BufferCell, type Sets } from '@slotmesh/collections';
+import { BufferCell, releaseTrees, type Sets } from '@slotmesh/collections';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, parseInteger } from '../../bytes/bytes.ts';
@@ -11,7 +11,6 @@ import { deleteKey } from '../../data/lookup.ts';
 import { CollectedReplies } from '../../data/results/collected-replies.ts';
 import { subtractsByRemoval } from '../../data/results/difference.ts';
 import { requireWorkingMemory } from '../../data/results/working-memory.ts';
-import { dropResult } from '../sorted-sets/results.ts';
 import { writeMember, writeMembers } from './members.ts';
 
 /** Gets the members of a result one after the other, as the current one of a set. Returns whether it wants more. */
@@ -55,31 +54,37 @@ function sourcesOf(
 
 /** Looks the members of the smallest set up in all others. */
 const intersect: Operation = (context, sources, visit) => {
-  const { sets, otherSets } = context.collections;
   if (sources.includes(null)) return;
-  const others = (sources as readonly SourceCell[]).slice().sort((a, b) => a.count - b.count);
-  sets.open(others.shift() as SourceCell);
-  const isInAll = (): boolean =>
-    others.every((cell) => {
-      otherSets.open(cell);
-      return otherSets.has(sets.memberBytes, sets.memberStart, sets.memberEnd);
-    });
-  for (let more = sets.seek(0); more; more = sets.next()) if (isInAll() && !visit(sets)) return;
+  const [smallest, ...others] = (sources as SourceCell[]).slice().sort((a, b) => a.count - b.count);
+  filter(context, smallest, others, true, visit);
 };
 
 const subtract: Operation = (context, sources, visit) => {
-  const [first] = sources;
-  if (first === null) return;
-  const others = subtrahendsOf(sources);
-  const { sets, otherSets } = context.collections;
-  sets.open(first);
-  const isInAny = (): boolean =>
-    others.some((cell) => {
-      otherSets.open(cell);
-      return otherSets.has(sets.memberBytes, sets.memberStart, sets.memberEnd);
-    });
-  for (let more = sets.seek(0); more; more = sets.next()) if (!isInAny() && !visit(sets)) return;
+  if (sources[0] !== null) filter(context, sources[0], subtrahendsOf(sources), false, visit);
 };
+
+/** Visits the members of a set that all others have if `isCommon`, and otherwise those that none has. */
+function filter(
+  context: DataContext,
+  first: SourceCell,
+  others: readonly SourceCell[],
+  isCommon: boolean,
+  visit: MemberVisitor,
+): void {
+  const { sets, otherSets } = context.collections;
+  let opened = -1;
+  sets.open(first);
+  for (let more = sets.seek(0); more; more = sets.next()) {
+    let i = 0;
+    for (; i < others.length; i++) {
+      // A set that stays open continues from its last lookup.
+      if (i !== opened) otherSets.open(others[i]);
+      opened = i;
+      if (otherSets.hasMemberOf(sets) !== isCommon) break;
+    }
+    if (i === others.length && !visit(sets)) return;
+  }
+}
 
 function subtrahendsOf(sources: readonly Source[]): SourceCell[] {
   return sources.filter((cell, i): cell is SourceCell => i > 0 && cell !== null);
@@ -116,8 +121,8 @@ function buildResult(context: DataContext, operation: Operation, sources: readon
   setResult.create(draft);
   // An intersection keeps the order of its smallest set, unless it has integers only.
   if (operation === intersect && !findsIntegersOnly(context, sources)) setResult.expect(0, false);
-  const add: MemberVisitor = ({ memberBytes, memberStart, memberEnd }) => {
-    setResult.add(memberBytes, memberStart, memberEnd);
+  const add: MemberVisitor = (source) => {
+    setResult.addMemberOf(source);
     return true;
   };
   if (needsRemoval(operation, sources)) {
@@ -128,6 +133,11 @@ function buildResult(context: DataContext, operation: Operation, sources: readon
     });
   } else operation(context, sources, add);
   return setResult;
+}
+
+function dropResult({ collections: { blocks, draft } }: DataContext): void {
+  releaseTrees(blocks, draft.bytes, draft.start);
+  draft.clear();
 }
 
 function replyCommand(operation: Operation): DataHandler {

@@ -1,6 +1,7 @@
 // Unions, intersections and differences of sorted sets. Members of plain sets have the score 1.
 
-import { BufferCell, type SortedSets } from '@slotmesh/collections';
+import { BufferCell, type Collections } from '@slotmesh/collections';
+import type { MemberSource, MemberTable } from '@slotmesh/collections/internal';
 import { ValueKind } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
@@ -10,7 +11,7 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../data/errors.ts';
 import { findForRead } from '../../data/lookup.ts';
 import { subtractsByRemoval } from '../../data/results/difference.ts';
 import { requireWorkingMemory } from '../../data/results/working-memory.ts';
-import { beginResult, dropResult, propagateResult, storeResult, writeMembers } from './results.ts';
+import { beginResult, propagateResult, storeResult, writeResult } from './results.ts';
 
 type Operation = 'union' | 'inter' | 'diff';
 
@@ -26,13 +27,6 @@ class Operand extends BufferCell {
 
 /** What an operand takes on the JavaScript heap, with its places in arrays. */
 const OPERAND_BYTES = 128;
-
-/** Reads the members of both types. */
-interface MemberSource {
-  readonly memberBytes: Uint8Array;
-  readonly memberStart: number;
-  readonly memberEnd: number;
-}
 
 /** Gets the current member of `source` and its score. Returns whether it wants more. */
 type MemberVisitor = (source: MemberSource, score: number) => boolean;
@@ -81,10 +75,9 @@ export function combineCommand(operation: Operation): DataHandler {
   return (context, args, reply) => {
     const given = readOperands(context, args, 1, operation, 'members');
     if (given === null) return;
-    const result = beginResult(context, false);
+    const result = beginResult(context);
     combine(context, operation, given.operands, given.options.aggregate, result);
-    writeMembers(reply, result, 0, result.count, { withScores: given.options.withScores });
-    dropResult(context);
+    writeResult(reply, result, given.options.withScores);
   };
 }
 
@@ -95,6 +88,9 @@ export function storeCommand(operation: Operation): DataHandler {
     if (given === null) return;
     const result = beginResult(context);
     combine(context, operation, given.operands, given.options.aggregate, result);
+    const { sortedSetResult, limits } = context.collections;
+    // Valkey chooses the encoding when it knows all members, and only its listpacks lose the sign of -0.
+    sortedSetResult.keepsNegativeZero = result.longestBytes > limits.zsetMaxListpackValue;
     storeResult(context, args, 1, `z${operation}store`, reply);
     if (given.options.namesCount) propagateResult(context, args, 1);
   };
@@ -116,14 +112,13 @@ function combine(
   operation: Operation,
   operands: readonly Operand[],
   aggregate: CombineOptions['aggregate'],
-  result: SortedSets,
+  result: MemberTable,
 ): void {
   if (operation === 'union') unite(context, operands, aggregate, result);
   else if (operation === 'diff') subtract(context, operands, result);
   else {
     forEachCommon(context, operands, aggregate, (source, score) => {
-      result.find(source.memberBytes, source.memberStart, source.memberEnd);
-      result.set(score);
+      result.add(source, score);
       return true;
     });
   }
@@ -138,35 +133,40 @@ function unite(
   context: DataContext,
   operands: readonly Operand[],
   aggregate: CombineOptions['aggregate'],
-  result: SortedSets,
+  result: MemberTable,
 ): void {
   for (const operand of bySize(operands)) {
+    const isFirst = result.count === 0;
     forEachMember(context, operand, (source, score) => {
       const added = weighted(score, operand.weight);
-      const isFound = result.find(source.memberBytes, source.memberStart, source.memberEnd);
-      result.set(isFound ? aggregate(result.score, added) : added);
+      const i = isFirst ? -1 : result.find(source);
+      if (i < 0) result.add(source, added);
+      else result.scores[i] = aggregate(result.scores[i], added);
       return true;
     });
   }
 }
 
-function subtract(context: DataContext, operands: readonly Operand[], result: SortedSets): void {
+function subtract(context: DataContext, operands: readonly Operand[], result: MemberTable): void {
   const [first] = operands;
   const others = operands.filter(({ count }, i) => i > 0 && count > 0);
   const removes = subtractsByRemoval(first.count, others);
+  const lookup = new Lookup(context.collections);
+  const searched = removes ? [] : others;
   forEachMember(context, first, (source, score) => {
-    if (!removes && others.some((other) => scoreIn(context, other, source) !== null)) return true;
-    result.find(source.memberBytes, source.memberStart, source.memberEnd);
-    result.set(score);
+    for (const other of searched) if (lookup.has(other, source)) return true;
+    result.add(source, score);
     return true;
   });
   if (!removes) return;
   for (const other of others) {
-    forEachMember(context, other, ({ memberBytes, memberStart, memberEnd }) => {
-      if (result.find(memberBytes, memberStart, memberEnd)) result.remove();
-      return result.count > 0;
+    forEachMember(context, other, (source) => {
+      const i = result.find(source);
+      if (i >= 0) result.scores[i] = Number.NaN;
+      return true;
     });
   }
+  result.removeUnscored();
 }
 
 /** Visits the members that all sets have, with their joined scores, until `visit` returns false. */
@@ -178,25 +178,25 @@ function forEachCommon(
 ): void {
   const others = bySize(operands);
   const smallest = others.shift() as Operand;
+  const lookup = new Lookup(context.collections);
   forEachMember(context, smallest, (source, ownScore) => {
     let score = weighted(ownScore, smallest.weight);
     for (const other of others) {
-      const otherScore = scoreIn(context, other, source);
-      if (otherScore === null) return true;
-      score = aggregate(score, otherScore * other.weight);
+      if (!lookup.has(other, source)) return true;
+      score = aggregate(score, lookup.score * other.weight);
     }
     return visit(source, score);
   });
 }
 
-/** Visits the members of a set until `visit` returns false. */
+/** Visits the members of a set until `visit` returns false. Large sets all have the same order, which makes lookups fast. */
 function forEachMember(context: DataContext, operand: Operand, visit: MemberVisitor): void {
   const { count, isSorted, hasScores } = operand;
   if (count === 0) return;
   const { otherSortedSets, otherSets } = context.collections;
   if (isSorted) {
     otherSortedSets.open(operand);
-    let more = otherSortedSets.seek(0);
+    let more = otherSortedSets.seekScanPosition(0);
     while (more && visit(otherSortedSets, hasScores ? otherSortedSets.score : 1))
       more = otherSortedSets.next();
   } else {
@@ -206,22 +206,29 @@ function forEachMember(context: DataContext, operand: Operand, visit: MemberVisi
   }
 }
 
-/** The score that a set has for the current member of another one. Null if it does not have the member. */
-function scoreIn(
-  context: DataContext,
-  operand: Operand,
-  { memberBytes, memberStart, memberEnd }: MemberSource,
-): number | null {
-  const { count, isSorted, hasScores } = operand;
-  if (count === 0) return null;
-  const { sortedSets, sets } = context.collections;
-  if (!isSorted) {
-    sets.open(operand);
-    return sets.has(memberBytes, memberStart, memberEnd) ? 1 : null;
+/** Searches operands for the current member of another one. */
+class Lookup {
+  readonly #collections: Collections;
+  #opened: Operand | null = null;
+
+  constructor(collections: Collections) {
+    this.#collections = collections;
   }
-  sortedSets.open(operand);
-  if (!sortedSets.find(memberBytes, memberStart, memberEnd)) return null;
-  return hasScores ? sortedSets.score : 1;
+
+  /** The operand must not be empty. */
+  has(operand: Operand, source: MemberSource): boolean {
+    const set = operand.isSorted ? this.#collections.sortedSets : this.#collections.sets;
+    if (operand !== this.#opened) set.open(operand);
+    this.#opened = operand;
+    return set.hasMemberOf(source);
+  }
+
+  /** Of the member that was found. */
+  get score(): number {
+    return this.#opened?.isSorted && this.#opened.hasScores
+      ? this.#collections.sortedSets.score
+      : 1;
+  }
 }
 
 // ---- arguments -----------------------------------------------------------------------------------------------------

@@ -58,8 +58,7 @@ export function zrangestoreCommand(
   const result = beginResult(context);
   let more = range.start < range.end && sets.seek(range.start);
   for (let i = range.start; more && i < range.end; i++, more = sets.next()) {
-    result.find(sets.memberBytes, sets.memberStart, sets.memberEnd);
-    result.set(sets.score);
+    result.add(sets, sets.score);
   }
   storeResult(context, args, 1, 'zrangestore', reply);
 }

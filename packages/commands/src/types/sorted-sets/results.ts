@@ -1,6 +1,7 @@
 // Sorted sets that a command builds from others, to store or to return them.
 
-import { releaseTrees, type SortedSets } from '@slotmesh/collections';
+import type { SortedSets } from '@slotmesh/collections';
+import type { MemberTable } from '@slotmesh/collections/internal';
 import { ValueKind } from '@slotmesh/keyspace';
 import { type Arguments, formatDouble, type ReplyWriter } from '@slotmesh/resp';
 import { storeDraft } from '../../data/collection-keys.ts';
@@ -10,19 +11,26 @@ import { openForWrite } from './lookup.ts';
 
 const MEMBERS_PER_COMMAND = 512;
 
-/** Begins an empty sorted set without a key. {@link storeResult} must follow if `isStored`, else {@link dropResult}. */
-export function beginResult(context: DataContext, isStored = true): SortedSets {
-  const { sortedSetResult, draft } = context.collections;
-  sortedSetResult.keepsNegativeZero = !isStored;
-  sortedSetResult.create(draft);
-  return sortedSetResult;
+/** Begins a result without members. {@link storeResult} or {@link writeResult} must follow. */
+export function beginResult({
+  collections: { gathered, sortedSetResult },
+}: DataContext): MemberTable {
+  sortedSetResult.keepsNegativeZero = false;
+  gathered.clear();
+  return gathered;
 }
 
-/** Frees the set or sorted set that the command has built. */
-export function dropResult(context: DataContext): void {
-  const { blocks, draft } = context.collections;
-  releaseTrees(blocks, draft.bytes, draft.start);
-  draft.clear();
+export function writeResult(reply: ReplyWriter, result: MemberTable, withScores: boolean): void {
+  const isNested = withScores && reply.protocol === 3;
+  const order = result.orderBy(result.scores);
+  reply.array(withScores && !isNested ? 2 * result.count : result.count);
+  for (const i of order) {
+    result.show(i);
+    if (isNested) reply.array(2);
+    reply.bulk(result.memberBytes, result.memberStart, result.memberEnd);
+    if (withScores) reply.double(result.scores[i]);
+  }
+  result.clear();
 }
 
 /** Stores the sorted set that the command has built under the key of argument `i`, and replies with the number of its members. */
@@ -33,9 +41,11 @@ export function storeResult(
   event: string,
   reply: ReplyWriter,
 ): void {
-  const { count } = context.collections.sortedSetResult;
+  const { gathered, sortedSetResult, draft } = context.collections;
+  const { count } = gathered;
+  if (count > 0) sortedSetResult.createOf(draft, gathered);
+  gathered.clear();
   if (count === 0) {
-    dropResult(context);
     storeNothing(context, args, i, reply);
     return;
   }

@@ -3,7 +3,7 @@
 // Pending entries are ordered by id only, so each search visits all of them.
 
 import { StreamId, type Streams } from '@slotmesh/collections';
-import { sortedIndexes } from '../../data/results/index-order.ts';
+import { sortedIndexes } from '@slotmesh/collections/internal';
 import { NumberList } from '../../data/results/number-list.ts';
 
 const ID_WORDS = 4;

@@ -15,7 +15,8 @@ const HALF_MASK: number = 2 ** HALF_BITS - 1;
 const UINT32_COUNT = 2 ** 32;
 const ALPHABET = '0123456789bcdefghjkmnpqrstuvwxyz';
 /** A standard geohash has 11 characters of 5 bits. The 52 bits of a score are enough for 10. */
-const GEOHASH_LENGTH = 10;
+const GEOHASH: Uint8Array = new Uint8Array(11).fill(ALPHABET.charCodeAt(0));
+const GEOHASH_HALF_BITS = 25;
 
 export interface Position {
   readonly longitude: number;
@@ -42,58 +43,66 @@ export function cellAt(
   steps: number,
   latitudeMax: number = LATITUDE_MAX,
 ): Cell {
-  const cells = 2 ** steps;
+  const cells = 1 << steps;
   const x = ((longitude + LONGITUDE_MAX) / (2 * LONGITUDE_MAX)) * cells;
   const y = ((latitude + latitudeMax) / (2 * latitudeMax)) * cells;
   return { x: Math.trunc(x), y: Math.trunc(y), steps };
 }
 
 export function boundsOf({ x, y, steps }: Cell): CellBounds {
-  const cells = 2 ** steps;
-  const longitudeAt = (i: number): number =>
-    -LONGITUDE_MAX + ((i >>> 0) / cells) * 2 * LONGITUDE_MAX;
-  const latitudeAt = (i: number): number => -LATITUDE_MAX + ((i >>> 0) / cells) * 2 * LATITUDE_MAX;
+  const cells = 1 << steps;
   return {
-    west: longitudeAt(x),
-    east: longitudeAt(x + 1),
-    south: latitudeAt(y),
-    north: latitudeAt(y + 1),
+    west: edgeOf(x, cells, LONGITUDE_MAX),
+    east: edgeOf(x + 1, cells, LONGITUDE_MAX),
+    south: edgeOf(y, cells, LATITUDE_MAX),
+    north: edgeOf(y + 1, cells, LATITUDE_MAX),
   };
+}
+
+/** Where cell `i` begins, in degrees from `-limit` to `limit`. */
+function edgeOf(i: number, cells: number, limit: number): number {
+  return -limit + ((i >>> 0) / cells) * 2 * limit;
 }
 
 /** The lowest score of a cell. The scores of the next cell begin {@link scoresPerCell} higher. */
 export function scoreOf({ x, y, steps }: Cell): number {
   const high = 2 * spread(x >>> HALF_BITS) + spread(y >>> HALF_BITS);
   const low = 2 * spread(x & HALF_MASK) + spread(y & HALF_MASK);
-  return (high * 2 ** (2 * HALF_BITS) + low) * scoresPerCell(steps);
+  return (high * (1 << STEPS_MAX) + low) * scoresPerCell(steps);
 }
 
 export function scoresPerCell(steps: number): number {
-  return 2 ** (2 * (STEPS_MAX - steps));
+  const side = 1 << (STEPS_MAX - steps);
+  return side * side;
 }
 
 /** The center of the cell that a score stands for. */
 export function positionOf(score: number): Position {
-  const [high, low] = wordsOf(score);
-  const x = gather(low >>> 1) + gather(high >>> 1) * 2 ** 16;
-  const y = gather(low) + gather(high) * 2 ** 16;
-  const { west, east, south, north } = boundsOf({ x, y, steps: STEPS_MAX });
+  const isPlain = score >= 0 && score <= Number.MAX_SAFE_INTEGER;
+  const high = isPlain ? (score / UINT32_COUNT) | 0 : wordsOf(score)[0] | 0;
+  const low = isPlain ? score | 0 : wordsOf(score)[1] | 0;
   return {
-    longitude: clamp((west + east) / 2, LONGITUDE_MAX),
-    latitude: clamp((south + north) / 2, LATITUDE_MAX),
+    longitude: centerOf(gather(low >>> 1) | (gather(high >>> 1) << 16), LONGITUDE_MAX),
+    latitude: centerOf(gather(low) | (gather(high) << 16), LATITUDE_MAX),
   };
 }
 
-/** The standard geohash of a position, whose latitudes reach from pole to pole. */
-export function geohashOf(position: Position): string {
-  let bits = BigInt(scoreOf(cellAt(position, STEPS_MAX, POLE))) >> 2n;
-  let text = '';
-  for (let i = 0; i < GEOHASH_LENGTH; i++, bits >>= 5n) text = ALPHABET[Number(bits & 31n)] + text;
-  return `${text}0`;
+/** The standard geohash of a position, whose latitudes reach from pole to pole. Valid until the next call. */
+export function geohashOf(position: Position): Uint8Array {
+  const score = scoreOf(cellAt(position, STEPS_MAX, POLE));
+  const high = (score / (4 << GEOHASH_HALF_BITS)) | 0;
+  const low = score >> 2;
+  for (let i = 0, shift = GEOHASH_HALF_BITS - 5; shift >= 0; i++, shift -= 5) {
+    GEOHASH[i] = ALPHABET.charCodeAt((high >> shift) & 31);
+    GEOHASH[i + 5] = ALPHABET.charCodeAt((low >> shift) & 31);
+  }
+  return GEOHASH;
 }
 
-function clamp(value: number, limit: number): number {
-  return Math.min(Math.max(value, -limit), limit);
+function centerOf(i: number, limit: number): number {
+  const cells = 1 << STEPS_MAX;
+  const center = (edgeOf(i, cells, limit) + edgeOf(i + 1, cells, limit)) / 2;
+  return Math.min(Math.max(center, -limit), limit);
 }
 
 /** Moves the low 16 bits of a number to the even bits. */
@@ -116,10 +125,6 @@ function gather(word: number): number {
 
 /** The high and the low word of a score as an integer. */
 function wordsOf(score: number): [high: number, low: number] {
-  if (score >= 0 && score < 2 ** 53) {
-    const whole = Math.trunc(score);
-    return [Math.trunc(whole / UINT32_COUNT), whole >>> 0];
-  }
   // As x86 processors convert numbers that do not fit.
   if (score >= 2 ** 64) return [0, 0];
   if (!(score >= -(2 ** 63))) return [0x80000000, 0];

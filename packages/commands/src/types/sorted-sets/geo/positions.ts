@@ -30,7 +30,7 @@ export function geoaddCommand(context: DataContext, args: Arguments, reply: Repl
   for (let i = first; i < args.count; i += 3) {
     const position = positionAt(context, args, i);
     if (position === null) return;
-    zadd.integer(BigInt(scoreOf(cellAt(position, STEPS_MAX)))).argument(args, i + 2);
+    zadd.integer(scoreOf(cellAt(position, STEPS_MAX))).argument(args, i + 2);
   }
   zaddCommand(context, zadd, reply);
 }
@@ -53,7 +53,7 @@ export function geohashCommand(context: DataContext, args: Arguments, reply: Rep
   for (let i = 2; i < args.count; i++) {
     const position = positionOfMember(sets, args, i);
     if (position === null) reply.null();
-    else reply.text(geohashOf(position));
+    else reply.bulk(geohashOf(position));
   }
 }
 

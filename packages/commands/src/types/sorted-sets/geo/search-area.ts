@@ -79,7 +79,7 @@ export function cellsOf(area: SearchArea): Cell[] {
 
 /** The world has no edges here: behind the last cell comes the first one. */
 function neighbour({ x, y, steps }: Cell, [stepX, stepY]: Step): Cell {
-  const mask = 2 ** steps - 1;
+  const mask = (1 << steps) - 1;
   return {
     x: stepX === 0 ? x : (x + stepX) & mask,
     y: stepY === 0 ? y : (y + stepY) & mask,

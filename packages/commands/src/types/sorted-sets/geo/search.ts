@@ -1,9 +1,9 @@
 // GEOSEARCH, GEOSEARCHSTORE, and the commands that they have replaced.
 
 import type { SortedSets } from '@slotmesh/collections';
+import { indexes, indexesByKey } from '@slotmesh/collections/internal';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import type { DataContext, DataHandler } from '../../../data/context.ts';
-import { indexes, sortedIndexes } from '../../../data/results/index-order.ts';
 import { NumberList } from '../../../data/results/number-list.ts';
 import { openForRead } from '../lookup.ts';
 import { beginResult, propagateResult, storeNothing, storeResult } from '../results.ts';
@@ -64,13 +64,12 @@ function search(sets: SortedSets, center: Position, options: SearchOptions): Fou
   }
   // The nearest members are wanted if there is a limit.
   const wanted = options.order ?? (limit > 0 && !isAny ? 'nearest' : null);
-  const { distances } = found;
-  const sign = wanted === 'nearest' ? 1 : -1;
-  const order =
-    wanted === null
-      ? indexes(distances.length)
-      : sortedIndexes(distances.length, (i, j) => sign * (distances.at(i) - distances.at(j)));
-  return { ...found, sets, order: limit > 0 ? order.subarray(0, limit) : order };
+  const { ranks, distances } = found;
+  const { length, numbers } = distances;
+  const count = limit > 0 ? Math.min(limit, length) : length;
+  const keys = wanted === null || wanted === 'nearest' ? numbers : numbers.map((meters) => -meters);
+  const order = wanted === null ? indexes(count) : indexesByKey(keys, length, undefined, count);
+  return { ranks, distances, sets, order: count < order.length ? order.slice(0, count) : order };
 }
 
 /** Appends the members of a cell that are in the area, until there are `enough`. */
@@ -100,7 +99,7 @@ function replyWith(
   { sets, order, ranks, distances }: Found,
   { withDistance, withHash, withPosition, unit }: SearchOptions,
 ): void {
-  const details = [withDistance, withHash, withPosition].filter(Boolean).length;
+  const details = +withDistance + +withHash + +withPosition;
   reply.array(order.length);
   for (const i of order) {
     sets.seek(ranks.at(i));
@@ -123,9 +122,8 @@ function store(
   for (const i of order) {
     sets.seek(ranks.at(i));
     const { score } = sets;
-    result.find(sets.memberBytes, sets.memberStart, sets.memberEnd);
     const isDistance = storesDistance && center !== null;
-    result.set(isDistance ? exactDistanceBetween(center, positionOf(score)) / unit : score);
+    result.add(sets, isDistance ? exactDistanceBetween(center, positionOf(score)) / unit : score);
   }
   const event = destination === 1 ? 'geosearchstore' : 'georadiusstore';
   storeResult(context, args, destination, event, reply);
