@@ -40,11 +40,10 @@ export class KeyProbe {
     forgetViews();
   }
 
-  /** Reads the key in `bytes[start, end)`. Faster if a recent key was in the same buffer. */
-  read(bytes: Uint8Array, start: number, end: number): void {
+  /** Reads the key in `bytes[start, end)`. Faster if a recent key was in the same buffer, or with a `view` of it. */
+  read(bytes: Uint8Array, start: number, end: number, view: DataView = viewOf(bytes)): void {
     if (bytes !== this.bytes) this.bytes = bytes;
     const { words } = this;
-    const view = viewOf(bytes);
     const length = end - start;
     const wordCount = length >> 2;
     const tail = tailOf(view, end, length);

@@ -102,7 +102,12 @@ export class GlobPattern {
       // After a mismatch the last star takes one more byte, if enough bytes are left for the rest of the pattern.
       if (retryAt < 0) return false;
       retryText++;
-      if (end - retryText < this.#needs[retryAt]) return false;
+      const last = end - this.#needs[retryAt];
+      const first = elements[retryAt];
+      if (first < ANY_BYTE && !this.#ignoreCase) {
+        while (retryText <= last && bytes[retryText] !== first) retryText++;
+      }
+      if (retryText > last) return false;
       at = retryAt;
       text = retryText;
     }

@@ -4,9 +4,9 @@
 //
 // Keys of hidden slots are not evicted: a migration that brings them would end with keys missing.
 
-import { type HashKey, KeyProbe, sameBytes } from '@slotmesh/arena';
 import { type MemoryLimit, NO_EXPIRY } from './keyspace.ts';
 import type { MemoryDatabase } from './memory-database.ts';
+import { drawBelow } from './slot-index/slot-index.ts';
 
 const POOL_SIZE = 16;
 /** Keys that one call evicts at most: about a millisecond, and twenty times that until the code is compiled. */
@@ -21,7 +21,9 @@ const HIDDEN_DRAWS_MAX = 256;
 interface Candidate {
   readonly database: MemoryDatabase;
   readonly slot: number;
-  readonly key: Uint8Array;
+  /** The entry is still the same key if the index lists it under this hash. */
+  readonly hash: number;
+  readonly ref: number;
   /** The candidate with the highest score is evicted first. */
   readonly score: number;
 }
@@ -29,26 +31,24 @@ interface Candidate {
 export class Evictor {
   readonly #databases: readonly MemoryDatabase[];
   readonly #random: () => number;
-  readonly #probe: KeyProbe;
   /** Ordered by score, the best last. */
   #pool: Candidate[] = [];
   #turn = 0;
 
-  constructor(databases: readonly MemoryDatabase[], random: () => number, hashKey: HashKey) {
+  constructor(databases: readonly MemoryDatabase[], random: () => number) {
     this.#databases = databases;
     this.#random = random;
-    this.#probe = new KeyProbe(hashKey);
   }
 
   /**
-   * Evicts until `excessBytes` returns 0 or less, or the limit of one call is reached. `oldExcessBytes` is what the call before
+   * Evicts one key, and more until `excessBytes` returns 0 or less, or the limit of one call is reached. `oldExcessBytes` is what the call before
    * has left. Returns false if no key could be evicted.
    */
   run(limit: MemoryLimit, excessBytes: () => number, oldExcessBytes: number): boolean {
     const leftBytes = Math.max(0, oldExcessBytes - EVICTED_BYTES_PER_CALL);
-    for (let count = 0; count < EVICTED_PER_LARGE_WRITE; count++) {
-      if (excessBytes() <= (count < EVICTED_PER_CALL ? leftBytes : oldExcessBytes)) return true;
+    for (let count = 1; count <= EVICTED_PER_LARGE_WRITE; count++) {
       if (!this.#evictOne(limit)) return false;
+      if (excessBytes() <= (count < EVICTED_PER_CALL ? leftBytes : oldExcessBytes)) return true;
     }
     return true;
   }
@@ -67,8 +67,12 @@ export class Evictor {
         return this.#evictRandom(policy === 'volatile-random');
       case 'volatile-ttl':
         return this.#evictSoonest(samples);
-      default:
-        return this.#evictBest(policy.startsWith('volatile'), policy.endsWith('lfu'), samples);
+      case 'allkeys-lru':
+      case 'volatile-lru':
+        return this.#evictBest(policy === 'volatile-lru', false, samples);
+      case 'allkeys-lfu':
+      case 'volatile-lfu':
+        return this.#evictBest(policy === 'volatile-lfu', true, samples);
     }
   }
 
@@ -109,6 +113,7 @@ export class Evictor {
     for (;;) {
       let drawn = 0;
       for (const database of this.#databases) {
+        if (database.store.index.size === 0) continue;
         for (let i = 0; i < samples; i++) {
           const ref = this.#draw(database, onlyExpiring);
           if (ref === 0) break;
@@ -137,7 +142,7 @@ export class Evictor {
   #drawAny({ store }: MemoryDatabase, onlyExpiring: boolean): number {
     if (!onlyExpiring) return store.index.drawEntry(this.#random);
     const { heap } = store.entries;
-    return heap.size === 0 ? 0 : heap.refAt(this.#random() % heap.size);
+    return heap.size === 0 ? 0 : heap.refAt(drawBelow(this.#random, heap.size));
   }
 
   #offer(database: MemoryDatabase, ref: number, byFrequency: boolean): void {
@@ -145,32 +150,28 @@ export class Evictor {
     const score = entries.evictionScore(ref, byFrequency);
     const pool = this.#pool;
     if (pool.length === POOL_SIZE && score <= pool[0].score) return;
-    const slot = entries.slotOf(ref);
-    const key = database.keyOf(ref);
-    let at = 0;
-    for (let i = 0; i < pool.length; i++) {
-      if (pool[i].slot === slot && pool[i].database === database && isSame(pool[i].key, key))
-        return;
-      if (pool[i].score <= score) at = i + 1;
-    }
-    pool.splice(at, 0, { database, slot, key, score });
-    if (pool.length > POOL_SIZE) pool.shift();
+    for (const other of pool) if (other.ref === ref && other.database === database) return;
+    if (pool.length === POOL_SIZE) pool.shift();
+    let at = pool.length;
+    for (; at > 0 && pool[at - 1].score > score; at--) pool[at] = pool[at - 1];
+    pool[at] = {
+      database,
+      slot: entries.slotOf(ref),
+      hash: database.store.hashOf(ref),
+      ref,
+      score,
+    };
   }
 
-  /** Looks a candidate up again: it may have been deleted, or may have lost its expiry. */
-  #lookUp({ database, slot, key }: Candidate, onlyExpiring: boolean): number {
+  /** Looks a candidate up again: it may have been deleted or moved, or may have lost its expiry. */
+  #lookUp({ database, slot, hash, ref }: Candidate, onlyExpiring: boolean): number {
     const { index, entries } = database.store;
-    this.#probe.read(key, 0, key.length);
-    const ref = index.locate(slot, this.#probe);
-    if (ref === 0 || (onlyExpiring && entries.expireAtMsOf(ref) === NO_EXPIRY)) return 0;
+    if (!index.lists(slot, hash, ref)) return 0;
+    if (onlyExpiring && entries.expireAtMsOf(ref) === NO_EXPIRY) return 0;
     return isHidden(database, ref) ? 0 : ref;
   }
 }
 
 function isHidden({ hiddenSlots, store }: MemoryDatabase, ref: number): boolean {
   return hiddenSlots.count > 0 && hiddenSlots.has(store.entries.slotOf(ref));
-}
-
-function isSame(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && sameBytes(a, 0, b, 0, b.length);
 }

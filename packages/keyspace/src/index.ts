@@ -75,6 +75,7 @@ export {
   type ExpiredKeys,
   type ExpiryTime,
   type FieldExpirer,
+  type KeyReader,
   type Keyspace,
   type KeyVisitor,
   type MemoryLimit,

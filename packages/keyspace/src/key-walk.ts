@@ -2,7 +2,13 @@
 
 import { copyBytes } from '@slotmesh/arena';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import { type ExpiredKeys, type KeyVisitor, NO_EXPIRY, type SnapshotVisitor } from './keyspace.ts';
+import {
+  type ExpiredKeys,
+  type KeyReader,
+  type KeyVisitor,
+  NO_EXPIRY,
+  type SnapshotVisitor,
+} from './keyspace.ts';
 import type { Store } from './store.ts';
 
 const HASH_BITS = 32n;
@@ -13,6 +19,8 @@ const HASH_MASK = 0xffffffffn;
  */
 const DRAWS_MAX = 100;
 const KEYS_PER_STEP = 1000;
+
+export type Visitor = KeyVisitor | KeyReader;
 
 export interface KeyWalkParts {
   readonly slotCount: number;
@@ -82,12 +90,12 @@ export class KeyWalk {
     return keys;
   }
 
-  forEachKey(nowMs: number, visit: KeyVisitor): void {
+  forEachKey(nowMs: number, visit: Visitor): void {
     this.#visit(0, 0, false, Number.POSITIVE_INFINITY, nowMs, visit);
   }
 
   /** A cursor consists of the slot and, in the lower 32 bits, of the next hash to visit in it. */
-  scan(cursor: bigint, count: number, onlySlot: number, nowMs: number, visit: KeyVisitor): bigint {
+  scan(cursor: bigint, count: number, onlySlot: number, nowMs: number, visit: Visitor): bigint {
     const cursorSlot = cursor >> HASH_BITS;
     const hash = Number(cursor & HASH_MASK);
     if (cursorSlot >= BigInt(this.#parts.slotCount)) return 0n;
@@ -127,15 +135,20 @@ export class KeyWalk {
     isOneSlot: boolean,
     count: number,
     nowMs: number,
-    visit: KeyVisitor,
+    visit: Visitor,
   ): boolean {
     const { shared, slotCount, store, expire } = this.#parts;
     const { entries } = store();
     const expired: number[] = [];
     const lastSlot = isOneSlot ? slot : slotCount - 1;
     const visitRef = (ref: number): void => {
+      const type = shared.typeNames[entries.kindOf(ref)];
       if (this.#isExpired(ref, nowMs)) expired.push(ref);
-      else visit(this.keyOf(ref), shared.typeNames[entries.kindOf(ref)]);
+      else if (typeof visit === 'function') visit(this.keyOf(ref), type);
+      else {
+        entries.openKey(ref);
+        visit.read(entries.keyBytes, entries.keyStart, entries.keyEnd, type);
+      }
     };
     const skipped = isOneSlot ? SlotSet.EMPTY : this.hiddenSlots;
     const hasMore = store().walk(slot, hash, lastSlot, count, visitRef, skipped);

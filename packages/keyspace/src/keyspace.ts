@@ -229,13 +229,19 @@ export interface Database {
   deleteSlot(slot: number): number;
 
   /** Calls `visit` with every key. */
-  forEachKey(nowMs: number, visit: KeyVisitor): void;
+  forEachKey(nowMs: number, visit: KeyVisitor | KeyReader): void;
   /**
    * One step of a scan. Start with cursor 0. Visits about `count` keys and returns the next cursor, or 0 at the end. A
    * key that exists during the whole scan is visited exactly once, whatever else changes. Any cursor is accepted. `slot`
    * limits the scan to one slot; -1 means all.
    */
-  scan(cursor: bigint, count: number, slot: number, nowMs: number, visit: KeyVisitor): bigint;
+  scan(
+    cursor: bigint,
+    count: number,
+    slot: number,
+    nowMs: number,
+    visit: KeyVisitor | KeyReader,
+  ): bigint;
 
   /** Like {@link scan} of one slot, with the values. Leaves expired keys out. */
   scanSlot(
@@ -266,6 +272,11 @@ export interface DetachedValue {
 
 /** Gets a copy of a key and the name of its type. Must not change the keyspace. */
 export type KeyVisitor = (key: Uint8Array, type: string) => void;
+
+/** As {@link KeyVisitor}, without the copy: the key is `bytes[start, end)` during the call. */
+export interface KeyReader {
+  read(bytes: Uint8Array, start: number, end: number, type: string): void;
+}
 
 /** Which keys to evict when memory is short: the values of Redis's `maxmemory-policy`. */
 export type EvictionPolicy =

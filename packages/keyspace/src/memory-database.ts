@@ -1,17 +1,16 @@
 // Hot path: the operations of one database, on top of its store; bench in bench/keyspace.bench.ts.
 
-import { clearBytes, copyBytes, type KeyProbe } from '@slotmesh/arena';
+import { clearBytes, type KeyProbe } from '@slotmesh/arena';
 import { shareTrees, type ValueCell } from '@slotmesh/collections';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { AccessClock } from './entries/access-clock.ts';
 import { FieldTimers } from './entries/field-timers.ts';
 import { FoundCell } from './found-cell.ts';
-import { KeyWalk } from './key-walk.ts';
+import { KeyWalk, type Visitor } from './key-walk.ts';
 import {
   type Database,
   type DetachedValue,
   type ExpiryTime,
-  type KeyVisitor,
   NO_EXPIRY,
   type RemovalCause,
   type Snapshot,
@@ -27,6 +26,8 @@ import { fieldTimerMs, ValueKind } from './value-kind.ts';
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** A database up to about this size fits into the processor's cache. */
 const CACHED_BYTES = 4 * 1024 * 1024;
+/** This many keys are deleted in less time than a new store takes. */
+const FEW_KEYS = 128;
 
 export class MemoryDatabase implements Database {
   foundKind: ValueKind = ValueKind.string;
@@ -226,15 +227,13 @@ export class MemoryDatabase implements Database {
   }
 
   copyFound(slot: number, bytes: Uint8Array, start: number, end: number, from: Database): void {
-    const { foundKind, foundBytes, foundStart, foundEnd, foundExpireAtMs } = from;
-    const value = copyBytes(foundBytes, foundStart, foundEnd);
-    if (foundKind === ValueKind.string) {
-      this.setValue(slot, bytes, start, end, value, 0, value.length, foundExpireAtMs);
+    const { foundKind: kind, foundBytes: value, foundStart, foundEnd, foundExpireAtMs } = from;
+    if (kind === ValueKind.string) {
+      this.setValue(slot, bytes, start, end, value, foundStart, foundEnd, foundExpireAtMs);
       return;
     }
-    shareTrees(this.#shared.blocks, value, 0);
-    const { length } = value;
-    this.setCollection(slot, bytes, start, end, foundKind, value, 0, length, foundExpireAtMs);
+    shareTrees(this.#shared.blocks, value, foundStart);
+    this.setCollection(slot, bytes, start, end, kind, value, foundStart, foundEnd, foundExpireAtMs);
   }
 
   detach(
@@ -390,9 +389,10 @@ export class MemoryDatabase implements Database {
     this.#shared.changes += count;
     this.#fieldTimers.clear();
     if (count === 0) return 0;
-    if (this.#store.entries.collectionCount > 0) {
-      // Their blocks belong to all databases together, so each of them has to be released.
+    if (this.#store.entries.collectionCount > 0 || count <= FEW_KEYS) {
+      // The blocks of collections belong to all databases together, so each of them has to be released.
       for (let slot = 0; slot < this.#slotCount; slot++) this.#store.dropSlot(slot);
+      if (count <= FEW_KEYS) this.#store.release(FEW_KEYS);
       return count;
     }
     this.#shared.emptied.add(this.#store);
@@ -422,11 +422,11 @@ export class MemoryDatabase implements Database {
     return count;
   }
 
-  forEachKey(nowMs: number, visit: KeyVisitor): void {
+  forEachKey(nowMs: number, visit: Visitor): void {
     this.#walk.forEachKey(nowMs, visit);
   }
 
-  scan(cursor: bigint, count: number, onlySlot: number, nowMs: number, visit: KeyVisitor): bigint {
+  scan(cursor: bigint, count: number, onlySlot: number, nowMs: number, visit: Visitor): bigint {
     return this.#walk.scan(cursor, count, onlySlot, nowMs, visit);
   }
 
@@ -471,10 +471,6 @@ export class MemoryDatabase implements Database {
   /** For the evictor. */
   get store(): Store {
     return this.#store;
-  }
-
-  keyOf(ref: number): Uint8Array {
-    return this.#walk.keyOf(ref);
   }
 
   evict(ref: number): void {

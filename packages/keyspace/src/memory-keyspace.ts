@@ -100,7 +100,7 @@ export class MemoryKeyspace implements Keyspace {
       this.createDatabase(number, slotCount, this.#shared),
     );
     this.databases = this.#databases;
-    this.#evictor = new Evictor(this.#databases, random, options.hashKey);
+    this.#evictor = new Evictor(this.#databases, random);
     this.#blockCompactor = new BlockCompactor(this.collections.blocks, this.#databases);
   }
 
@@ -140,7 +140,9 @@ export class MemoryKeyspace implements Keyspace {
 
   get countedBytes(): number {
     let bytes = this.collections.blocks.keyedBytes;
-    for (const { store } of this.#databases) bytes += store.usedBytes + store.fieldTimers.bytes;
+    for (const { store } of this.#databases) {
+      if (!store.isBlank) bytes += store.usedBytes + store.fieldTimers.bytes;
+    }
     return bytes;
   }
 
@@ -226,17 +228,18 @@ export class MemoryKeyspace implements Keyspace {
     this.#countedLast = this.countedBytes;
     if (this.#countedLast <= bytesMax) return true;
     // Entries of dropped slots count until they are freed, so no key is evicted before. The evictor relies on that too.
-    if (this.#releaseSlots(RECLAIMED_PER_CALL) >= RECLAIMED_PER_CALL) return true;
-    const excessBytes = (): number => this.countedBytes - bytesMax;
-    if (excessBytes() <= 0) return true;
+    const isReleasing = this.#databases.some(({ store }) => store.isReleasing);
+    const released = isReleasing ? this.#releaseSlots(RECLAIMED_PER_CALL) : 0;
+    if (released >= RECLAIMED_PER_CALL) return true;
+    const measureExcess = (): number => {
+      this.#countedLast = this.countedBytes;
+      return this.#countedLast - bytesMax;
+    };
+    const excessBytes = isReleasing ? measureExcess() : this.#countedLast - bytesMax;
+    if (excessBytes <= 0) return true;
     if (this.#memoryLimit.keepsKeys) return false;
-    const hasRoom = this.#evictor.run(
-      this.#memoryLimit,
-      excessBytes,
-      Math.max(0, Math.min(countedBefore - bytesMax, excessBytes())),
-    );
-    this.#countedLast = this.countedBytes;
-    return hasRoom;
+    const oldExcessBytes = Math.max(0, Math.min(countedBefore - bytesMax, excessBytes));
+    return this.#evictor.run(this.#memoryLimit, measureExcess, oldExcessBytes);
   }
 
   /** The databases take turns to come first, so that each gets its share of a small limit. */

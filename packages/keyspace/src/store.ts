@@ -2,7 +2,7 @@
 //
 // To empty a database, its store is replaced by a new one. Open snapshots continue with the old store.
 
-import { Arena, type KeyProbe, noteReleasedMemory } from '@slotmesh/arena';
+import { Arena, type KeyProbe, noteReleasedMemory, UNIT_BITS } from '@slotmesh/arena';
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { Compactor } from './compactor.ts';
 import { Entries } from './entries/entries.ts';
@@ -104,19 +104,25 @@ export class Store {
 
   /** Locates an entry that is known by its reference, not by its key. */
   locateEntry(ref: number): void {
+    this.index.locateEntry(this.entries.slotOf(ref), this.hashOf(ref), ref);
+  }
+
+  /** Reads the key of an entry with `entries.openKey`, and into the probe. */
+  hashOf(ref: number): number {
     const { entries } = this;
     entries.openKey(ref);
-    this.#probe.read(entries.keyBytes, entries.keyStart, entries.keyEnd);
-    this.index.locateEntry(entries.slotOf(ref), this.#probe.hash, ref);
+    const { keyBytes, keyStart, keyEnd } = entries;
+    // Entries are spread over more segments than `viewOf` remembers.
+    const view = entries.isLarge(ref) ? undefined : this.arena.views[ref >>> UNIT_BITS];
+    this.#probe.read(keyBytes, keyStart, keyEnd, view);
+    return this.#probe.hash;
   }
 
   /** Whether an entry from the expiry heap still exists. Its slot may have been dropped. */
   isThere(ref: number): boolean {
-    if (this.#dropped.isIdle) return true;
-    const { entries } = this;
-    entries.openKey(ref);
-    this.#probe.read(entries.keyBytes, entries.keyStart, entries.keyEnd);
-    return this.index.lists(entries.slotOf(ref), this.#probe.hash, ref);
+    return (
+      this.#dropped.isIdle || this.index.lists(this.entries.slotOf(ref), this.hashOf(ref), ref)
+    );
   }
 
   /** Empties a slot and returns how many keys it had. {@link release} frees their memory later. */
@@ -125,6 +131,11 @@ export class Store {
     const count = index.counts[slot];
     if (count > 0) this.#dropped.add(slot, snapshots.isIdle ? [] : snapshots.claimsOn(slot));
     return count;
+  }
+
+  /** Whether entries of dropped slots wait for {@link release}. */
+  get isReleasing(): boolean {
+    return !this.#dropped.isIdle;
   }
 
   /** Frees at most about `limit` deleted entries. Returns how many; 0 means that nothing is left to do. */

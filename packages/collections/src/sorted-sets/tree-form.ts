@@ -292,7 +292,7 @@ export class TreeForm implements SortedSetForm {
     for (let i = start; i < end; i++) {
       if (i > start) tree.next();
       const { nameBytes, nameStart, nameEnd } = tree.page;
-      this.#probe.read(nameBytes, nameStart, nameEnd);
+      this.#probe.read(nameBytes, nameStart, nameEnd, tree.page.view);
       this.#byMember.key[0] = this.#probe.hash;
       this.#byMember.findExisting(nameBytes, nameStart, nameEnd);
       this.#byMember.remove();

@@ -34,7 +34,7 @@ export function scanOptions(
   from: number,
   typeNames?: readonly string[],
 ): ScanOptions | null {
-  const command = context.command.fullName.toUpperCase();
+  const command = context.command.fullName;
   const fail = (error: string): null => {
     context.error(error);
     return null;
@@ -60,14 +60,14 @@ export function scanOptions(
       const name = printedOf(args, ++i);
       type = typeNames.find((known) => known?.toLowerCase() === name.toLowerCase()) ?? null;
       if (type === null) return fail(`ERR unknown type name '${name}'`);
-    } else if (hasValue && isWord(args, i, 'SLOT') && command === 'CLUSTERSCAN') {
+    } else if (hasValue && isWord(args, i, 'SLOT') && command === 'clusterscan') {
       if (slot >= 0) return fail('ERR SLOT option can only be specified once');
       slot = slotAt(args, ++i);
       if (slot < 0) return fail('ERR Invalid or out of range slot');
     } else {
       const option = NAMES_ONLY.find(({ word }) => isWord(args, i, word));
       if (option === undefined) return fail(SYNTAX_ERROR);
-      if (option.command !== command) {
+      if (option.command !== command.toUpperCase()) {
         return fail(`ERR ${option.word} option can only be used in ${option.command}`);
       }
       isNamesOnly = true;

@@ -47,6 +47,8 @@ const NO_BYTES: Uint8Array = new Uint8Array(0);
 const LOOP_WORDS_MAX = 40;
 /** Masks for the last word of a key, by the number of its bytes in that word. */
 const TAIL_MASKS: Int32Array = Int32Array.of(0, 0xff, 0xffff, 0xffffff);
+/** A detached value passes through this buffer, because a view of its own would cost more than the copy. */
+const SHORT_VALUE: Uint8Array = new Uint8Array(1024);
 
 export class Entries {
   /** The value that `open` read lies in `bytes[valueStart, valueEnd)`. */
@@ -412,9 +414,12 @@ export class Entries {
   attach(old: number, slot: number, probe: KeyProbe, detached: DetachedValue): number {
     const { kind, bytes, length, expireAtMs, access } = detached;
     const isLarge = length > BLOCK_UNITS_MAX * UNIT_BYTES;
+    const isShort = length <= SHORT_VALUE.length;
+    if (isShort) SHORT_VALUE.set(length === bytes.length ? bytes : bytes.subarray(0, length));
+    const source = isShort ? SHORT_VALUE : bytes;
     const ref = isLarge
       ? this.writeLarge(old, kind, slot, probe, bytes, length, expireAtMs)
-      : this.write(old, kind, slot, probe, bytes, 0, length, length, expireAtMs);
+      : this.write(old, kind, slot, probe, source, 0, length, length, expireAtMs);
     if (access >= 0) this.setAccess(ref, access);
     return ref;
   }

@@ -102,7 +102,7 @@ export class PageView {
 
   /** The end of the page's range of hashes, up to 2^32. */
   get hashEnd(): number {
-    return (this.prefix >>> 0) + 2 ** (32 - this.depth);
+    return (this.prefix >>> 0) + (-1 >>> this.depth) + 1;
   }
 
   homeWord(hash: number): number {

@@ -222,8 +222,8 @@ export class SlotIndex {
       view.open(root);
       return true;
     }
-    const { pages, depth } = this.#directories.get(slot)!;
-    for (let i = Math.floor(from / 2 ** (32 - depth)); i < pages.length; i++) {
+    const { pages, depth } = this.#directoryOf(slot);
+    for (let i = from >>> (32 - depth); i < pages.length; i++) {
       if (pages[i] === 0) continue;
       view.open(pages[i]);
       return true;
@@ -234,7 +234,7 @@ export class SlotIndex {
   /** A random entry, or 0 if there is none. `random()` returns a uint32. */
   drawEntry(random: () => number): number {
     if (this.size === 0) return 0;
-    let left = random() % this.size;
+    let left = drawBelow(random, this.size);
     let group = 0;
     while (left >= this.#groups[group]) left -= this.#groups[group++];
     let slot = group << GROUP_BITS;
@@ -243,9 +243,9 @@ export class SlotIndex {
     // A directory may have empty places, and a bad random generator might always hit them, so the tries are limited.
     let tries = DRAW_TRIES;
     while (!this.seek(slot, --tries > 0 ? random() : 0, view));
-    let cell = random() % view.cells;
+    let cell = drawBelow(random, view.cells);
     while (view.words[view.first + 2 * cell + 1] === 0) {
-      cell = (--tries > 0 ? random() : cell + 1) % view.cells;
+      cell = --tries > 0 ? drawBelow(random, view.cells) : (cell + 1) % view.cells;
     }
     return view.words[view.first + 2 * cell + 1];
   }
@@ -272,13 +272,17 @@ export class SlotIndex {
     this.#latestSlot = NO_SLOT;
   }
 
-  #pageInDirectory(slot: number, hash: number): number {
+  #directoryOf(slot: number): Directory {
     // Commands with several keys use one slot.
     if (slot !== this.#latestSlot) {
       this.#latest = this.#directories.get(slot)!;
       this.#latestSlot = slot;
     }
-    const { pages, depths, depth } = this.#latest!;
+    return this.#latest!;
+  }
+
+  #pageInDirectory(slot: number, hash: number): number {
+    const { pages, depths, depth } = this.#directoryOf(slot);
     const place = hash >>> (32 - depth);
     this.#depth = depths[place];
     return pages[place];
@@ -396,6 +400,11 @@ export class SlotIndex {
       units = Math.min(units + (units >> 2) + 1, PAGE_UNITS_MAX);
     }
   }
+}
+
+/** A random number below `limit`. Without the shifts V8 would divide floating point numbers, which takes ten times as long. */
+export function drawBelow(random: () => number, limit: number): number {
+  return ((random() >>> 0) % (limit >>> 0)) >>> 0;
 }
 
 /** The first word of a page's cells in its segment. */

@@ -1,6 +1,6 @@
 // KEYS and SCAN.
 
-import type { KeyVisitor } from '@slotmesh/keyspace';
+import type { KeyReader } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { unsignedOf } from '../../bytes/bytes.ts';
 import { patternAt } from '../../data/argument-readers.ts';
@@ -15,19 +15,12 @@ export function keysCommand(context: CommandContext, args: Arguments, reply: Rep
   const keys = new CollectedReplies(reply);
   const { database, nowMs } = context;
   const slot = onlySlotOf(context, args, 1);
-  const collect: KeyVisitor = (key) => {
-    if (pattern.matches(key)) addKey(keys, key);
-  };
+  const collect = collectMatches({ pattern, type: null }, keys);
   context.withExpired(context.isReplayed ? 'keep' : 'hide', () => {
     if (slot < 0) database.forEachKey(nowMs, collect);
     else database.scan(0n, Number.POSITIVE_INFINITY, slot, nowMs, collect);
   });
   keys.end();
-}
-
-function addKey(keys: CollectedReplies, key: Uint8Array): void {
-  keys.writer.bulk(key);
-  keys.count++;
 }
 
 /** The one slot that has to be searched for the pattern of argument `i`; -1 = all. A search of all leaves hidden slots out. */
@@ -54,9 +47,16 @@ export function scanCommand(context: CommandContext, args: Arguments, reply: Rep
 }
 
 /** Adds the keys that MATCH and TYPE allow. */
-export function collectMatches(options: ScanOptions, keys: CollectedReplies): KeyVisitor {
-  return (key, type) => {
-    if (options.pattern !== null && !options.pattern.matches(key)) return;
-    if (options.type === null || options.type === type) addKey(keys, key);
+export function collectMatches(
+  { pattern, type }: Pick<ScanOptions, 'pattern' | 'type'>,
+  keys: CollectedReplies,
+): KeyReader {
+  return {
+    read(bytes, start, end, keyType) {
+      if (pattern !== null && !pattern.matches(bytes, start, end)) return;
+      if (type !== null && type !== keyType) return;
+      keys.writer.bulk(bytes, start, end);
+      keys.count++;
+    },
   };
 }

@@ -7,6 +7,8 @@ import { OverBudgetError } from '@slotmesh/machine';
 
 const FIRST_BYTES = 1024;
 const FIRST_COUNT = 64;
+/** More room than this, in the buffer or in the offsets, is given up when a list is cleared. */
+const KEPT_BYTES_MAX = 64 * 1024;
 /** Offsets have 31 bits. */
 const BYTES_MAX = 2 ** 31 - 1;
 
@@ -35,6 +37,14 @@ export class TextList {
     this.starts[count] = at;
     this.ends[count] = length;
     this.count++;
+  }
+
+  clear(): void {
+    this.count = 0;
+    if (this.buffer.length > KEPT_BYTES_MAX) this.buffer = new Uint8Array(FIRST_BYTES);
+    if (this.starts.byteLength <= KEPT_BYTES_MAX) return;
+    this.starts = new Int32Array(FIRST_COUNT);
+    this.ends = new Int32Array(FIRST_COUNT);
   }
 
   compare(i: number, j: number): number {
@@ -68,27 +78,26 @@ export function readElements(
   first: number,
   count: number,
   isBackward: boolean,
-): TextList {
+  texts: TextList,
+): void {
   const { list, sets, sortedSets } = collections;
-  const texts = new TextList();
   if (kind === ValueKind.list) {
     list.seek(isBackward ? first + 1 : first);
     const { element } = list;
     while (texts.count < count && (isBackward ? list.previous() : list.next())) {
       texts.add(element.bytes, element.start, element.end);
     }
-    return texts;
+    return;
   }
   if (kind === ValueKind.set) {
     for (let more = sets.seek(first); more && texts.count < count; more = sets.next()) {
       texts.add(sets.memberBytes, sets.memberStart, sets.memberEnd);
     }
-    return texts;
+    return;
   }
   let more = sortedSets.seek(first);
   while (more && texts.count < count) {
     texts.add(sortedSets.memberBytes, sortedSets.memberStart, sortedSets.memberEnd);
     more = isBackward ? sortedSets.previous() : sortedSets.next();
   }
-  return texts;
 }

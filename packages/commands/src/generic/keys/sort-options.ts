@@ -31,8 +31,14 @@ export interface SortOptions {
 /** Null: the client has got an error. */
 export function sortOptions(context: CommandContext, args: Arguments): SortOptions | null {
   const options: SortOptions = {
-    ...{ isDescending: false, isAlphabetic: false, keepsOrder: false },
-    ...{ first: 0, count: -1, by: 0, store: 0, get: [] },
+    isDescending: false,
+    isAlphabetic: false,
+    keepsOrder: false,
+    first: 0,
+    count: -1,
+    by: 0,
+    store: 0,
+    get: [],
   };
   const mayStore = context.command.fullName === 'sort';
   const refuse = (error: string): null => {

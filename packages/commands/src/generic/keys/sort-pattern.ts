@@ -1,6 +1,6 @@
 // The patterns of SORT behind BY and GET: `weight_*` names a key for each element, `user_*->name` a field of a hash, and `#` is the element.
 
-import { ValueKind } from '@slotmesh/keyspace';
+import { ValueKind, writeBytes } from '@slotmesh/keyspace';
 import type { Arguments } from '@slotmesh/resp';
 import type { CommandContext } from '../../engine/context.ts';
 import { KeyEventClass } from '../../services/notifications/key-events.ts';
@@ -10,6 +10,8 @@ const HASH_SIGN = 0x23;
 const MINUS = 0x2d;
 const GREATER = 0x3e;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
+/** Keys that fit are put together in this buffer. */
+const KEY: Uint8Array = new Uint8Array(1024);
 
 export class KeyPattern {
   /** What {@link find} has found is `bytes[start, end)`, until the next lookup. */
@@ -43,19 +45,20 @@ export class KeyPattern {
     const prefix = this.#prefix;
     if (prefix === null) return false;
     const suffix = this.#suffix;
-    const key = new Uint8Array(prefix.length + end - start + suffix.length);
-    key.set(prefix);
-    key.set(bytes.subarray(start, end), prefix.length);
-    key.set(suffix, key.length - suffix.length);
-    return this.#read(key);
+    const length = prefix.length + end - start + suffix.length;
+    const key = length <= KEY.length ? KEY : new Uint8Array(length);
+    writeBytes(key, 0, prefix, 0, prefix.length);
+    writeBytes(key, prefix.length, bytes, start, end);
+    writeBytes(key, length - suffix.length, suffix, 0, suffix.length);
+    return this.#read(key, length);
   }
 
-  #read(key: Uint8Array): boolean {
+  #read(key: Uint8Array, length: number): boolean {
     const { database, server, session, slot, nowMs } = this.#context;
     const { stats, keyEvents } = server;
-    if (!database.find(slot, key, 0, key.length, nowMs)) {
+    if (!database.find(slot, key, 0, length, nowMs)) {
       stats.keyspaceMisses++;
-      keyEvents.publish(session.database, key, 0, key.length, KeyEventClass.missed, 'keymiss');
+      keyEvents.publish(session.database, key, 0, length, KeyEventClass.missed, 'keymiss');
       return false;
     }
     stats.keyspaceHits++;

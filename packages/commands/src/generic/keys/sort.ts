@@ -1,6 +1,6 @@
 // SORT and SORT_RO.
 
-import { type Compare, indexes, sortedIndexes } from '@slotmesh/collections/internal';
+import { type Compare, indexes, indexesByKey, sortedIndexes } from '@slotmesh/collections/internal';
 import { NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import { type Arguments, isSpace, type ReplyWriter } from '@slotmesh/resp';
 import { parseDouble } from '../../bytes/doubles.ts';
@@ -18,8 +18,20 @@ const ELEMENTS_PER_COMMAND = 1000;
 /** What a {@link KeyPattern} takes on the JavaScript heap. */
 const PATTERN_BYTES = 800;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
+/** These lists serve all commands. */
+const ELEMENTS = new TextList();
+const STORED = new TextList();
 
 export function sortCommand(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
+  try {
+    sort(context, args, reply);
+  } finally {
+    ELEMENTS.clear();
+    STORED.clear();
+  }
+}
+
+function sort(context: CommandContext, args: Arguments, reply: ReplyWriter): void {
   const options = sortOptions(context, args);
   if (options === null) return;
   requireWorkingMemory(context, options.get.length * PATTERN_BYTES);
@@ -38,15 +50,15 @@ export function sortCommand(context: CommandContext, args: Arguments, reply: Rep
   const keepsOrder = options.keepsOrder && !isForced;
   const total = exists ? countElements(collections, kind, database.foundCell) : 0;
   const { first, count } = rangeOf(options, total);
-  let elements = new TextList();
+  const elements = ELEMENTS;
   let order: ArrayLike<number> = [];
   if (exists && keepsOrder) {
     const isBackward = isDescending && kind !== ValueKind.set;
     const from = isBackward ? total - 1 - first : first;
-    elements = readElements(collections, kind, from, count, isBackward);
+    readElements(collections, kind, from, count, isBackward, elements);
     order = indexes(count);
   } else if (exists) {
-    elements = readElements(collections, kind, 0, total, false);
+    readElements(collections, kind, 0, total, false, elements);
     const by = isForced ? null : options.by > 0 ? new KeyPattern(context, args, options.by) : null;
     const isAlphabetic = options.isAlphabetic || isForced;
     const sorted = sortedOrder(
@@ -55,12 +67,13 @@ export function sortCommand(context: CommandContext, args: Arguments, reply: Rep
       isAlphabetic,
       isDescending,
       context.session.isPrimaryLink,
+      first + count,
     );
     if (sorted === null) {
       context.error(NOT_NUMBERS);
       return;
     }
-    order = sorted.subarray(first, first + count);
+    order = count === total ? sorted : sorted.slice(first, first + count);
   }
   const patterns = options.get.map((i) => new KeyPattern(context, args, i));
   if (store > 0)
@@ -75,17 +88,20 @@ function rangeOf({ first, count }: SortOptions, total: number): { first: number;
   return { first: from, count: Math.max(0, Math.min(wanted, total - from)) };
 }
 
-/** The numbers of the elements in their order. Null if some weights are no numbers. */
+/** The numbers of the elements in their order, at least up to position `limit`. Null if some weights are no numbers. */
 function sortedOrder(
   elements: TextList,
   by: KeyPattern | null,
   isAlphabetic: boolean,
   isDescending: boolean,
   isLenient: boolean,
+  limit: number,
 ): Int32Array | null {
-  const compare = isAlphabetic ? byText(elements, by) : byNumber(elements, by, isLenient);
-  if (compare === null) return null;
-  return sortedIndexes(elements.count, isDescending ? (i, j) => compare(j, i) : compare);
+  const ascending = byText(elements, isAlphabetic ? by : null);
+  const compare: Compare = isDescending ? (i, j) => ascending(j, i) : ascending;
+  if (isAlphabetic) return sortedIndexes(elements.count, compare);
+  const weights = weightsOf(elements, by, isDescending ? -1 : 1, isLenient);
+  return weights && indexesByKey(weights, elements.count, compare, limit);
 }
 
 function byText(elements: TextList, by: KeyPattern | null): Compare {
@@ -103,7 +119,12 @@ function byText(elements: TextList, by: KeyPattern | null): Compare {
   return (i, j) => isMissing[j] - isMissing[i] || weights.compare(i, j);
 }
 
-function byNumber(elements: TextList, by: KeyPattern | null, isLenient: boolean): Compare | null {
+function weightsOf(
+  elements: TextList,
+  by: KeyPattern | null,
+  sign: 1 | -1,
+  isLenient: boolean,
+): Float64Array | null {
   const { buffer, starts, ends, count } = elements;
   const weights = new Float64Array(count);
   for (let i = 0; i < count; i++) {
@@ -112,12 +133,9 @@ function byNumber(elements: TextList, by: KeyPattern | null, isLenient: boolean)
     else if (by.find(buffer, starts[i], ends[i]))
       weight = numberOf(by.bytes, by.start, by.end, isLenient);
     if (weight === null) return null;
-    weights[i] = weight;
+    weights[i] = sign * weight;
   }
-  return (i, j) => {
-    if (weights[i] !== weights[j]) return weights[i] < weights[j] ? -1 : 1;
-    return elements.compare(i, j);
-  };
+  return weights;
 }
 
 /** For a Redis primary an empty text is 0, and blanks may stand before a number. */
@@ -167,7 +185,7 @@ function storeResult(
   { elements, order, patterns, store, by }: StoredResult,
 ): void {
   const { buffer, starts, ends } = elements;
-  const result = new TextList();
+  const result = STORED;
   for (let i = 0; i < order.length; i++) {
     const [start, end] = [starts[order[i]], ends[order[i]]];
     if (patterns.length === 0) result.add(buffer, start, end);

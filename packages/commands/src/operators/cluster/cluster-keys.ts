@@ -4,6 +4,7 @@ import type { Database } from '@slotmesh/keyspace';
 import { integerOf, isWord } from '../../bytes/bytes.ts';
 import { slotAt } from '../../data/argument-readers.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
+import { CollectedReplies } from '../../data/results/collected-replies.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { ServerState } from '../../engine/server-state.ts';
 import { KeyEventClass } from '../../services/notifications/key-events.ts';
@@ -33,11 +34,12 @@ export const clusterGetkeysinslotCommand: CommandHandler = inCluster(
       context.error('ERR Invalid slot or number of keys');
       return;
     }
-    // The keys are counted first, so that no list of them is needed.
     const { database, nowMs } = context;
-    const count = visitKeys(database, { slot, limit: Number(limit), nowMs }, () => undefined);
-    reply.array(count);
-    visitKeys(database, { slot, limit: count, nowMs }, (key) => reply.bulk(key));
+    const keys = new CollectedReplies(reply);
+    keys.count = visitKeys(database, { slot, limit: Number(limit), nowMs }, (bytes, start, end) =>
+      keys.writer.bulk(bytes, start, end),
+    );
+    keys.end();
   },
 );
 
@@ -45,16 +47,18 @@ export const clusterGetkeysinslotCommand: CommandHandler = inCluster(
 function visitKeys(
   database: Database,
   { slot, limit, nowMs }: { readonly slot: number; readonly limit: number; readonly nowMs: number },
-  visit: (key: Uint8Array) => void,
+  visit: (bytes: Uint8Array, start: number, end: number) => void,
 ): number {
   let count = 0;
   let cursor = 0n;
   while (count < limit) {
-    cursor = database.scan(cursor, Math.min(KEYS_PER_STEP, limit - count), slot, nowMs, (key) => {
-      // Keys with the same hash are visited together, so there may be too many.
-      if (count === limit) return;
-      count++;
-      visit(key);
+    cursor = database.scan(cursor, Math.min(KEYS_PER_STEP, limit - count), slot, nowMs, {
+      read(bytes, start, end) {
+        // Keys with the same hash are visited together, so there may be too many.
+        if (count === limit) return;
+        count++;
+        visit(bytes, start, end);
+      },
     });
     if (cursor === 0n) break;
   }
@@ -92,8 +96,8 @@ export const clusterFlushslotCommand: CommandHandler = inCluster(
 function publishDeletions({ databases, keyEvents, nowMs }: ServerState, slot: number): void {
   if ((keyEvents.classes & KeyEventClass.generic) === 0) return;
   for (const [number, database] of databases.entries()) {
-    visitKeys(database, { slot, limit: Number.POSITIVE_INFINITY, nowMs }, (key) =>
-      keyEvents.publish(number, key, 0, key.length, KeyEventClass.generic, 'del'),
+    visitKeys(database, { slot, limit: Number.POSITIVE_INFINITY, nowMs }, (bytes, start, end) =>
+      keyEvents.publish(number, bytes, start, end, KeyEventClass.generic, 'del'),
     );
   }
 }

@@ -41,6 +41,7 @@ export function xnackCommand(context: DataContext, args: Arguments, reply: Reply
   const streams = streamsOf(context);
   const { groups } = streams;
   let released = 0;
+  let owner = releasedOwner(streams);
   for (let i = first; i < end; i++) {
     idAt(context, args, i, ID);
     const isPending = groups.findPending(ID);
@@ -53,9 +54,11 @@ export function xnackCommand(context: DataContext, args: Arguments, reply: Reply
       continue;
     }
     const count = countAfter(isPending ? groups.deliveryCount : 0, options);
-    if (releasedOwner(streams) === NO_CONSUMER)
+    if (owner === NO_CONSUMER) {
       groups.createConsumer(NAME, 0, NAME.length, context.nowMs);
-    groups.setPending(ID, groups.consumer, 0, count);
+      owner = groups.consumer;
+    }
+    groups.setPending(ID, owner, 0, count);
     propagateClaim(context, { args, key: KEY, group: GROUP }, ID);
   }
   saveStream(context, args, KEY);
