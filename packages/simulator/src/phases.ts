@@ -82,6 +82,7 @@ export class Phases {
 
   heal(): void {
     const { world } = this;
+    world.history.isHealed = true;
     world.network.heal();
     for (const node of world.nodes) {
       node.disk.heal();

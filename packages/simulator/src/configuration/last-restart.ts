@@ -23,7 +23,6 @@ export function* lastRestart(world: ClusterWorld): Generator<Wait, void> {
   const { options } = world;
   const dice = world.dice('last restart');
   const withinMs = replicationBoundMs(options) + options.replication.shutdownTimeoutMs;
-  world.history.isEnding = true;
   const nodes = world.upNodes();
   const untilAll = (lack: (node: SimulatedNode) => string | false): Wait => {
     const line = (node: SimulatedNode, text = lack(node)) => text && `node ${node.index} ${text}`;

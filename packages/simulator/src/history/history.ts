@@ -40,8 +40,8 @@ export class History {
   readonly stepDowns: Map<SimNode, { atMs: number; nodeTimeoutMs: number }> = new Map();
   /** Slots that applications use. If there are any, operators move these. */
   readonly busySlots: number[] = [];
-  /** The last restart has begun, so supervisors start no node any more. */
-  isEnding = false;
+  /** The faults have ended and all nodes were started, so restarts that are still due are dropped. */
+  isHealed = false;
   /** Keys of a MIGRATE that has failed, or has had no answer. */
   readonly doubledKeys: Set<string> = new Set();
   /** A tool is moving slots key by key. */

@@ -102,7 +102,7 @@ export function restartLater(
   const { life } = node;
   node.shutDown(dice);
   const startAgain = (): void => {
-    if (node.life !== life || world.history.isEnding) return;
+    if (node.life !== life || world.history.isHealed) return;
     if (node.isUp) {
       world.after(STILL_ENDING_MS, startAgain);
       return;
