@@ -49,7 +49,7 @@ export class Totals {
       ...(this.operations.size === 0 ? [] : [`operations: ${countsText(this.operations)}`]),
       ...(all
         ? [
-            `rollbacks: all ${all} checked on the whole slot, ${share} % at a known replication offset`,
+            `rollbacks: all ${all} checked on the whole slot, ${share} % against the state at a known offset or start`,
           ]
         : []),
       `faults: ${countsText(this.strikes)}`,

@@ -4,6 +4,7 @@
 
 import type { ClusterNotice, OperatorCommand, OperatorOutcome } from '@slotmesh/cluster-core';
 import { UNIX_START_MS } from '@slotmesh/memory-host';
+import { latin1 } from '@slotmesh/resp';
 import type { ExemptionName } from '../history/exemptions.ts';
 import { isLive } from '../operators/operator.ts';
 import { idAt, isOpen, isPrimary, owns, slotsTaken } from '../tables.ts';
@@ -28,13 +29,26 @@ export class Disturbances implements Observer {
   }
 
   stopped(node: SimNode): void {
-    for (const model of this.#slots) model.stopped(node);
+    for (const model of this.#slots) model.forget(node);
     this.#caughtUp.delete(node);
     this.#forced.delete(node);
     if (isPrimary(node)) this.#disturb(node, 'durability');
   }
 
-  started(node: SimNode): void {
+  streamBegun(node: SimNode): void {
+    for (const model of this.#slots) model.synchronized(node);
+  }
+
+  dataReplaced(node: SimNode, position: Position | null): void {
+    if (position === null) for (const model of this.#slots) model.forget(node);
+  }
+
+  started(node: SimulatedNode): void {
+    const files = [node.dataDisk.files, node.appendDisk].flatMap((disk) => [
+      ...disk.image().values(),
+    ]);
+    const text = files.map((bytes) => latin1(bytes)).join();
+    for (const model of this.#slots) model.started(node, text);
     if (node.life > 1 && isPrimary(node)) this.#disturb(node, 'durability');
   }
 

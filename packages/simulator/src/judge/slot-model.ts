@@ -55,7 +55,7 @@ export class SlotModel {
   corrections = 0;
   /** How often it went back to an earlier state. */
   rollbacks = 0;
-  /** How often the node had no known replication offset then, so that any earlier state of the whole slot was accepted. */
+  /** How often the node had neither a known replication offset nor a known state then, so that any earlier state of the whole slot was accepted. */
   unplacedRollbacks = 0;
   readonly #parts: SlotModelParts;
   readonly #versions: Version[] = [new Map()];
@@ -63,6 +63,8 @@ export class SlotModel {
   readonly #leaving = new Map<SimNode, readonly string[]>();
   /** The last change of each node, until it is in the replication stream. */
   readonly #unplaced = new Map<SimNode, Holding>();
+  /** What a node has started with, has copied or has written last. It counts where no offset is known. */
+  readonly #own = new Map<SimNode, Holding>();
 
   constructor(parts: SlotModelParts) {
     this.#parts = parts;
@@ -92,6 +94,7 @@ export class SlotModel {
     const holding = { copies, leaving, from: node.position, position: null };
     this.#leaving.set(node, leaving);
     this.#holdings.push(holding);
+    this.#own.set(node, holding);
     if (node.replication.savedHistory() !== null) this.#unplaced.set(node, holding);
   }
 
@@ -111,6 +114,7 @@ export class SlotModel {
 
   /** A node takes the slot from another shard, which deletes its keys. */
   taken(node: SimulatedNode, nowMs: number): void {
+    this.#own.clear();
     for (const one of this.#holdings)
       if (!this.#hasReached(node, one.position)) one.position = null;
     for (const other of this.#unplaced.keys()) if (other !== node) this.#unplaced.delete(other);
@@ -120,8 +124,24 @@ export class SlotModel {
     if (same !== undefined) this.#holdings.push({ ...same, from: node.position, position });
   }
 
-  stopped(node: SimNode): void {
+  /** A node has started from files with this text. If they name no key of the slot, it must have none. */
+  started(node: SimNode, files: string): void {
+    if (!this.keys.all.some((key) => files.includes(key))) this.#own.set(node, this.#holdings[0]);
+  }
+
+  /** A replica has all that its primary wrote before their replication history began. */
+  synchronized(node: SimNode): void {
+    const { source, position } = node;
+    this.forget(node);
+    if (source?.position.id !== position.id || this.#unplaced.has(source)) return;
+    const own = this.#own.get(source);
+    if (own?.position === null) this.#own.set(node, own);
+  }
+
+  /** A node stops, or drops its data. */
+  forget(node: SimNode): void {
     this.#unplaced.delete(node);
+    this.#own.delete(node);
   }
 
   /** Whether the data of a node may differ from the model. */
@@ -214,11 +234,14 @@ export class SlotModel {
     const { model, fail, doubledKeys, tally } = this.#parts;
     const exemption = this.disturbance ?? 'doubled-key';
     const states = this.#statesAt(node, nowMs);
-    const last = this.#holdings.findLastIndex(({ position }) => this.#hasReached(node, position));
-    const possible =
-      last < 0
-        ? this.#holdings
-        : this.#holdings.slice(last).filter(({ from }) => this.#hasReached(node, from));
+    const reached = this.#holdings.findLastIndex(({ position }) =>
+      this.#hasReached(node, position),
+    );
+    const own = this.#own.get(node);
+    const last = reached < 0 && own ? this.#holdings.indexOf(own) : reached;
+    const possible = this.#holdings.filter(({ from }, i) => {
+      return last < 0 || i === last || (i > last && this.#hasReached(node, from));
+    });
     if (possible.findLast((one) => this.#isLike(one, states, nowMs)) === undefined) {
       const { copies } = possible[possible.length - 1];
       const differences = [...states].flatMap(([key, state]) => {

@@ -42,6 +42,7 @@ beforeEach(() => {
     slot.changedAt(node, false, NOW_MS);
     slot.wrote(node, { id: 'history', offset });
   }
+  slot.forget(node);
   slot.disturbance = 'async';
 });
 
@@ -88,4 +89,20 @@ test('refuses the loss of a write that had reached the node', () => {
   reachedOffset = 2;
   stateAfter('1', '1');
   expect(broken).toContain('C1');
+});
+
+test('without an offset, refuses the loss of what the running node has written', () => {
+  stateAfter('3', '3');
+  slot.changedAt(node, false, NOW_MS);
+  stateAfter('2', '2');
+  expect(broken).toEqual(['C1']);
+});
+
+test.each([
+  ['refuses an earlier state after a start without keys', '', ['C1']],
+  ['accepts it after a start from files with keys', `SET ${A}`, []],
+])('%s', (_, files, rules) => {
+  slot.started(node, files);
+  stateAfter('2', '2');
+  expect(broken).toEqual(rules);
 });
