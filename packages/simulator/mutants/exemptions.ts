@@ -1,12 +1,22 @@
 // Mutants just outside an exemption of `src/history/exemptions.ts`. Most strike only where the exemption has applied before, so a check
 // that never ends it would miss them.
 
+import { ELECTIONS } from './elections.ts';
 import { LEASE } from './lease.ts';
 import { MIGRATION } from './migration.ts';
 import type { Edit, Mutant, ScriptedMutant, SearchedMutant } from './mutant.ts';
 import { REPLICATION } from './replication.ts';
 import { SERVER } from './server.ts';
-import { CUT, type Options, orders, WRITTEN } from './settings.ts';
+import {
+  COPIED,
+  CUT,
+  DEFINED,
+  ELECTED,
+  LIED_TO,
+  type Options,
+  orders,
+  WRITTEN,
+} from './settings.ts';
 
 const OPERATOR = 'cluster-core/src/operator.ts';
 const DURABILITY = 'durability/src/durability.ts';
@@ -35,6 +45,14 @@ const READDED: Options = {
   voters: 2,
   faultyMs: 10_000,
 };
+
+const LOSSY = { name: 'lossy', everyMs: 0, options: { loss: 0.1, duplicate: 0.3, reorder: 0.3 } };
+
+/** A short time of these faults, in a cluster with replicas. The drill then needs an election. */
+function electedAfter({ faults = [], beyond = [] }: Options): Options {
+  const frequent = faults.map((fault) => ({ ...fault, everyMs: 500 }));
+  return { ...ELECTED, faults: frequent, beyond, codec: true, faultyMs: 2000 };
+}
 
 const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
   {
@@ -188,11 +206,57 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
     foundBy: ['C2'],
     seedsMean: 3,
   },
+  {
+    name: 'twice-after-lossy-links',
+    breaks:
+      'A node delivers each published message twice, also when the network has stopped doing so.',
+    edits: [DELIVERS_TWICE],
+    options: { ...CUT, faults: [LOSSY], beyond: ['tcp'], faultyMs: 2000 },
+    foundBy: ['B1'],
+    seedsMean: 1,
+  },
+  {
+    name: 'vote-short-after-old-disks',
+    breaks: 'Half of the voters is enough to win, in a cluster whose disks were mixed up before.',
+    edits: editsOf('one-vote-short'),
+    options: electedAfter(COPIED),
+    foundBy: ['A4'],
+    seedsMean: 1,
+  },
+  {
+    name: 'vote-short-after-forgery',
+    breaks:
+      'Half of the voters is enough to win, in a cluster that was reset after forged messages.',
+    edits: editsOf('one-vote-short'),
+    options: electedAfter(LIED_TO),
+    foundBy: ['A4'],
+    seedsMean: 1,
+  },
+  {
+    name: 'second-creation-is-not-loaded',
+    breaks: 'A definition that was deleted and created again is deleted after a restart.',
+    edits: [
+      {
+        file: 'server/src/definitions/entries.ts',
+        find: '(old?.bornMs ?? ADOPTED) + 1), 0);',
+        replace: '(old?.bornMs ?? ADOPTED) + 1), old ? 1 : 0);',
+      },
+      {
+        file: 'server/src/definitions/definition-sync.ts',
+        find: 'parseFile(bytes);',
+        replace:
+          'parseFile(bytes); for (const one of entries) if (one.changedMs === 1) Object.assign(one, { text: null });',
+      },
+    ],
+    options: { ...DEFINED, faults: [], faultyMs: 5000 },
+    foundBy: ['U2'],
+    seedsMean: 1,
+  },
 ];
 
 /** The bug of another mutant. */
 function editsOf(name: string): readonly Edit[] {
-  const others = [...LEASE, ...MIGRATION, ...REPLICATION, ...SERVER];
+  const others = [...ELECTIONS, ...LEASE, ...MIGRATION, ...REPLICATION, ...SERVER];
   return (others.find((one) => one.name === name) as Mutant).edits;
 }
 

@@ -85,7 +85,8 @@ export function makeReplicas(world: World): boolean {
   return isDone;
 }
 
-function meetAll(world: World, nodes: readonly SimNode[]): void {
+/** Makes a cluster of nodes that are alone. */
+export function meetAll(world: World, nodes: readonly SimNode[]): void {
   for (const node of nodes) node.start();
   const shares = slotShares(world.options.voters);
   nodes.forEach((node, i) => {

@@ -1,7 +1,7 @@
 // The phases of a run before and after its faults. Each judge puts its audit together from them.
 
 import { countUp } from './collections.ts';
-import { formCluster, makeReplicas } from './forming.ts';
+import { formCluster, makeReplicas, meetAll } from './forming.ts';
 import type { RecordedWorld } from './history/history.ts';
 import { orphan, replicationGap } from './invariants/data.ts';
 import { InvariantError, type Monitor, type Verdict } from './invariants/invariant.ts';
@@ -29,6 +29,7 @@ import {
 import { ordealOf } from './liveness/ordeals.ts';
 import { disagreement } from './liveness/quiescence.ts';
 import { changed, hasNothing, hasOrphanedKeys, stateOf, unsavedTable } from './liveness/restart.ts';
+import { order } from './operators/operator.ts';
 import { adopt, bringForward, repair } from './operators/repair.ts';
 import { closeSlots } from './operators/resharding.ts';
 import type { Story } from './story.ts';
@@ -71,9 +72,13 @@ export class Phases {
   }
 
   *form(): Story {
+    formCluster(this.world);
+    yield* this.#formed();
+  }
+
+  *#formed(): Story {
     const { world } = this;
     const { options } = world;
-    formCluster(world);
     yield this.agreement('L6', formationBoundMs(options));
     const ask = (): Verdict => (makeReplicas(world) ? null : 'replicas are not in step');
     yield { rule: 'L6', withinMs: replicationBoundMs(options), ask };
@@ -129,6 +134,32 @@ export class Phases {
     yield { rule: 'Q8', withinMs, ask: () => unsavedTable(world.nodes, 'cluster') };
   }
 
+  /** Forged messages may damage the tables for ever. An operator deletes the data, resets all nodes, and creates the cluster again. */
+  *rebuild(): Story {
+    const { world } = this;
+    yield* this.settle();
+    yield convergenceBoundMs(world.options);
+    this.#monitor.scanAll();
+    for (const node of world.nodes) {
+      node.stop('killed', world.dice('rebuild'));
+      node.loseDataFile();
+      if (!node.start()) throw new InvariantError('Q8', node.index, 'did not start again');
+      world.note('repair', order(node, { kind: 'reset', hard: true }));
+    }
+    meetAll(world, world.nodes);
+    yield* this.#formed();
+  }
+
+  /** Ends the exemptions `beyond-*`. Messages and leases from the time of the faults have to run out first. */
+  *resumeChecks(): Story {
+    const { world } = this;
+    const { beyond } = world.options;
+    if (beyond.length === 0) return;
+    yield restMs(world.options);
+    if (beyond.some((assumption) => assumption !== 'tcp')) world.history.writes.forgetLosses();
+    this.#monitor.resume();
+  }
+
   /** The audit of the judge `nodes`. */
   *all(): Story {
     for (const phase of [this.converge, this.rest, this.drill, this.endure, this.restart]) {
@@ -153,6 +184,7 @@ export class Phases {
     this.convergedMs = world.nowMs - healedMs;
     yield* this.#replicas();
     yield* definitionsAgree(world);
+    yield* this.resumeChecks();
   }
 
   /** L7: every migration of slots ends. */

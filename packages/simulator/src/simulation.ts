@@ -9,7 +9,6 @@ import type { RecordedWorld } from './history/history.ts';
 import { InvariantError, Monitor } from './invariants/invariant.ts';
 import type { JudgedRun, JudgeEntry } from './judges.ts';
 import { JUDGES } from './judges.ts';
-import { convergenceBoundMs } from './liveness/bounds.ts';
 import type { SimulationOptions } from './options.ts';
 import { type Phase, Phases } from './phases.ts';
 import { REGISTRY, type Registry } from './registry.ts';
@@ -152,10 +151,10 @@ export class Simulation {
     this.#driver.stop();
     run.stop?.();
     phases.heal();
-    // Forged messages may have damaged the tables for ever.
     if (options.beyond.includes('bus')) {
-      yield* phases.settle();
-      yield convergenceBoundMs(options);
+      // The keys are gone then, so only the nodes can be judged.
+      yield* phases.rebuild();
+      yield* phases.all();
     } else yield* run.audit(phases);
     if (!options.standalone) this.#monitor.scanAll();
     if (this.world instanceof ClusterWorld && this.world.options.configured) {

@@ -20,7 +20,9 @@ const CHECKS = readdirSync(new URL('../src', import.meta.url), {
 test.each(ROWS)('%s has a scope, an end, and a mutant that one of its rules finds', (_, row) => {
   expect(row.scope).not.toBe('');
   expect(row.end).not.toBe('');
-  expect(findersOf(findMutant(row.mutant)).filter((id) => row.rules.includes(id))).not.toEqual([]);
+  for (const name of [row.mutant, row.mutantAfterEnd ?? row.mutant]) {
+    expect(findersOf(findMutant(name)).filter((id) => row.rules.includes(id))).not.toEqual([]);
+  }
 });
 
 test.each(ROWS)('%s is used by a check', (name, { rules }) => {

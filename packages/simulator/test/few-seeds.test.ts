@@ -7,8 +7,7 @@ import { optionsWith, Simulation } from '../src/index.ts';
 const SMALL = { nodes: 5, nodeTimeoutMs: 1000, faultyMs: 20_000 };
 
 test.each([1, 2, 4])('seed %i finds nothing', (seed) => {
-  const { failure, options, convergedMs } = new Simulation(optionsWith(seed, SMALL)).run();
+  const { failure, convergedMs } = new Simulation(optionsWith(seed, SMALL)).run();
   expect(failure).toBeNull();
-  // Nodes that received forged bus messages need not agree.
-  expect(convergedMs !== null).toBe(!options.beyond.includes('bus'));
+  expect(convergedMs).not.toBeNull();
 });

@@ -38,7 +38,7 @@ const QUICK = SEARCHED.filter(({ seedsMean, options }) => {
  * The searched mutants that every test run looks for. Of the quick ones, these are the mutants of exemptions, and the quickest one for
  * each other rule that no script covers. `npm run simulate -- --mutants` looks for all.
  */
-const OF_EXEMPTIONS = Object.values(EXEMPTIONS).map(({ mutant }) => mutant);
+const OF_EXEMPTIONS = Object.values(EXEMPTIONS).flatMap((row) => [row.mutant, row.mutantAfterEnd]);
 const SAMPLE = QUICK.filter(({ name }) => OF_EXEMPTIONS.includes(name));
 for (const mutant of QUICK) {
   const hasSameRule = ({ foundBy }: Mutant) => foundBy?.[0] === mutant.foundBy[0];

@@ -122,6 +122,11 @@ const FALSE_ALARMS: readonly Regression[] = [
     settings: { judge: 'clients' },
     what: 'C1: the model ran the slow script of a replaced primary on the data of its successor',
   },
+  {
+    seed: 54_101_499,
+    settings: { judge: 'durable', configured: true },
+    what: 'N11: a paused node had ignored SIGTERM, and its supervisor restarted it during the drill',
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = [...BUGS, ...FALSE_ALARMS];

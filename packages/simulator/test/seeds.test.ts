@@ -122,8 +122,7 @@ describe('the search', () => {
     expect(totals.shortestMs).toBeGreaterThanOrEqual(SIMULATED_MS);
     expect(totals.acknowledgedWrites).toBeGreaterThan(0);
     for (const { options, convergedMs } of runs) {
-      // Nodes that were lied to need not agree.
-      expect(convergedMs !== null, `seed ${options.seed}`).toBe(!options.beyond.includes('bus'));
+      expect(convergedMs, `seed ${options.seed}`).not.toBeNull();
     }
     expect(totals.armed.get('C5')).toBeGreaterThan(0.75 * SEEDS);
     for (const fault of ['partition', 'crash', 'pause', 'reset', 'delay']) {

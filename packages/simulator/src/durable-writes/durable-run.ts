@@ -136,7 +136,7 @@ export class DurableRun {
   }
 
   /** To be played once the faults have ended. Returns how long it took until all shards served, ms. */
-  *#recover(): Story<number> {
+  *#recover(phases: Phases): Story<number> {
     const world = this.#world;
     const sinceMs = world.nowMs;
     yield* this.#served('N4', this.#slots, this.#healingBoundMs, () => {
@@ -148,6 +148,7 @@ export class DurableRun {
       this.#insist(sinceMs);
     });
     const recoveredMs = world.nowMs - sinceMs;
+    yield* phases.resumeChecks();
     const hasDrill = this.#dice.chance(DRILL_CHANCE) || world.options.faults.length === 0;
     if (world.options.durable && hasDrill) yield* this.#drill(sinceMs);
     return recoveredMs;
@@ -159,7 +160,7 @@ export class DurableRun {
     // The shards must serve before the last order has run out, unless nodes have to meet again.
     yield* phases.settle(world.history.severed.size > 0);
     repair(world);
-    phases.convergedMs = yield* this.#recover();
+    phases.convergedMs = yield* this.#recover(phases);
     phases.enter('auditing');
     const traffic = this.#traffic;
     const unread = new Set(traffic.histories.filter(({ isJudged }) => isJudged));
@@ -210,14 +211,15 @@ export class DurableRun {
   /** N2. The stream keeps its order, so a member that has the last write has all. Others than `emptied` may still be loading. */
   #checkMembers(slot: number, emptied?: SimNode): void {
     const [history, trace = ''] = this.#witnesses.get(slot) ?? [];
-    if (!history?.isJudged) return;
+    if (history === undefined) return;
     for (const member of chosenRecord(this.#world, slot)?.members ?? []) {
       const node = holderOf(this.#world, member) as SimulatedNode | undefined;
       if (node === undefined || (node.isLoading && node !== emptied)) continue;
       const place = { keyspace: node.server.keyspace, database: 0, slot };
       const values = stateOf(place, history.key, 0).value.split(/(?<=[ ;])/);
       if (values.includes(trace)) continue;
-      this.#demand('N2', `the member ${node.index} lacks ${trace} of ${history.key}`);
+      if (!history.isJudged) this.#world.history.tally.excuse('N2', 'waived');
+      else this.#demand('N2', `the member ${node.index} lacks ${trace} of ${history.key}`);
     }
   }
 

@@ -11,7 +11,7 @@ import { wordsOf } from '../judge/node-calls.ts';
 import type { Observer, SimNode, WatchedCall } from '../world/contract.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
 import { waive } from './operators.ts';
-import { dataIdOf, describeRecord, machineOf, nodesWithIds } from './shards.ts';
+import { chosenRecords, dataIdOf, describeRecord, machineOf, nodesWithIds } from './shards.ts';
 
 /** The parts of a machine that are replaced at each step of a record's change. */
 interface Seen {
@@ -82,8 +82,9 @@ export class RecordWatch implements Observer {
   executed(_node: SimNode, command: OperatorCommand, { ok }: { readonly ok: boolean }): void {
     const { busySlots, guarantees } = this.#world.history;
     if (!ok || command.kind !== 'addSlots') return;
-    for (const slot of busySlots) {
-      if (command.slots.includes(slot)) guarantees.waive(slot, Number.POSITIVE_INFINITY);
+    const generations = chosenRecords(this.#world).map(({ generation }) => generation);
+    for (const slot of busySlots.filter((one) => command.slots.includes(one))) {
+      guarantees.waive(slot, Math.max(guarantees.periodOf(slot) ?? -1, ...generations));
     }
   }
 

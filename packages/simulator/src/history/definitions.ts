@@ -48,6 +48,14 @@ export class DefinitionRecord implements Observer {
     });
   }
 
+  /** All nodes have the definitions of this one. That decides each open case, and must hold from now on. */
+  agreed(by: SimNode): void {
+    const texts = by.definitions?.texts ?? new Map();
+    for (const name of this.names) this.#confirmations.set(name, { by, exists: texts.has(name) });
+    this.#doubts.clear();
+    this.#departed.clear();
+  }
+
   settled(node: SimNode): void {
     if (this.names.length === 0) return;
     const { topology } = node;

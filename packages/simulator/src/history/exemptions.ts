@@ -11,6 +11,8 @@ export interface Exemption {
   readonly end: string;
   /** A bug just outside the scope or after the end, which one of the rules finds. */
   readonly mutant: string;
+  /** A bug inside the scope, which only the end reveals. */
+  readonly mutantAfterEnd?: string;
   /** It permits the loss of an acknowledged write, so docs/failover.md has a row with its name. */
   readonly isLoss?: true;
 }
@@ -76,7 +78,7 @@ export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
   },
   waived: {
     rules: ['N1', 'N2'],
-    scope: 'slots for which an operator has turned durable writes off, or has accepted a loss',
+    scope: 'slots for which an operator has sent DURABLE OFF, ACCEPT-LOSS or ADDSLOTS',
     end: 'when a leader serves them in a later generation',
     mutant: 'off-is-remembered',
     isLoss: true,
@@ -162,8 +164,9 @@ export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
   'unsure-definition': {
     rules: ['U2'],
     scope: 'a deletion that a change may have undone; confirmations of a node that has left',
-    end: 'with the reply to that change; else with the run',
+    end: 'with the reply to that change; else when all nodes have the same definitions',
     mutant: 'change-outlives-deletion',
+    mutantAfterEnd: 'second-creation-is-not-loaded',
   },
   'unsaved-data-id': {
     rules: ['N6'],
@@ -174,20 +177,23 @@ export const EXEMPTIONS: Readonly<Record<ExemptionName, Exemption>> = {
   'beyond-tcp': {
     rules: ['A10', 'A11', 'A17b', 'B1'],
     scope: 'a run with a fault that loses, repeats or reorders the messages of a connection',
-    end: 'with that run: PINGs and their answers stay mismatched',
+    end: 'when the cluster has healed, and its old messages and leases have run out',
     mutant: 'lease-by-receive-time',
+    mutantAfterEnd: 'twice-after-lossy-links',
   },
   'beyond-disk': {
     rules: 'A2 A4 A5 A7 A17 C3 C5 C7 C8 D1 M1 N9 Q8'.split(' '),
     scope: 'a run with a fault by which disks lose what they have confirmed',
-    end: 'with that run: forgotten votes, epochs and writes do not come back',
+    end: 'when the operator has given the rewound nodes new epochs, and all nodes agree',
     mutant: 'renamed-before-synced',
+    mutantAfterEnd: 'vote-short-after-old-disks',
   },
   'beyond-bus': {
     rules: 'A2 A4 A5 A6 A10 A11 A15 A17b B1 C3 C5 C7 C8 D6 L6 M1 Q5 S31'.split(' '),
     scope: 'a run with a fault that forges messages on the links of members',
-    end: 'with that run: the tables may stay damaged',
+    end: 'when the operator has reset all nodes, and they are a cluster again',
     mutant: 'names-are-believed',
+    mutantAfterEnd: 'vote-short-after-forgery',
   },
   unsynced: {
     rules: ['P3', 'P10'],

@@ -11,7 +11,14 @@ import type {
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { ReplicationNotice } from '@slotmesh/replication';
 import { getOrAdd } from '../collections.ts';
-import { hasHappened, idOfPrimary, isOfSameShard, ownSlots, slotsTaken } from '../tables.ts';
+import {
+  hasHappened,
+  idOfPrimary,
+  isOfSameShard,
+  ownerOf,
+  ownSlots,
+  slotsTaken,
+} from '../tables.ts';
 import type { Change, Observer, Position, SimNode, World } from '../world/contract.ts';
 import type { ContestedSlots } from './contested-slots.ts';
 import type { LeaseRecord } from './lease-record.ts';
@@ -252,6 +259,16 @@ export class Writes implements Observer {
       }
     }
     this.#take(node, slots);
+  }
+
+  /** Keeps only the writes that the owners of their slots have now. */
+  forgetLosses(): void {
+    for (const [slot, writes] of this.#bySlot) {
+      const owner = ownerOf(this.#world, slot);
+      this.#bySlot.set(slot, owner ? writes.filter((write) => hasHappened(owner, write)) : []);
+    }
+    for (const node of this.#world.nodes) this.#take(node, ownSlots(node));
+    this.#fault = null;
   }
 
   noticed(node: SimNode, notice: ClusterNotice): void {

@@ -32,7 +32,7 @@ export interface Invariant {
   readonly title: string;
   /** The specification or the bug from which the rule comes. */
   readonly source: string;
-  /** In runs that break one of these, the rule is not checked. */
+  /** In runs that break one of these, the rule is not checked until the cluster is repaired. */
   readonly assumes?: readonly Assumption[];
   watch(world: RecordedWorld): Checks;
 }
@@ -73,6 +73,7 @@ export class InvariantError extends Error {
 /** One check of one invariant. */
 interface Check {
   readonly id: string;
+  readonly event: string;
   readonly ask: (...event: unknown[]) => unknown;
 }
 
@@ -81,38 +82,52 @@ export class Monitor {
   /** Passes the events of the world to the checks. */
   readonly observer: Observer;
   readonly #world: RecordedWorld;
-  readonly #tableChanged: readonly Check[];
-  readonly #atRest: readonly Check[];
+  /** The armed checks, by event. */
+  readonly #checks = new Map<string, Check[]>();
+  /** Checks that wait for {@link resume}. */
+  readonly #suspended: Check[] = [];
   /** The last scan of the table of each node. */
   readonly #scans = new PerNode<{ topology: object; revision: number; atMs: number }>();
 
   constructor(world: RecordedWorld, invariants: readonly Invariant[]) {
     this.#world = world;
-    const checks = new Map<string, Check[]>();
+    const handlers: Record<string, (node: SimNode, ...details: unknown[]) => void> = {};
     for (const { id, assumes = [], watch } of invariants) {
       const broken = assumes.find((assumption) => world.options.beyond.includes(assumption));
-      if (broken !== undefined) {
-        world.history.tally.excuse(id, `beyond-${broken}`);
-        continue;
-      }
+      if (broken) world.history.tally.excuse(id, `beyond-${broken}`);
       for (const [event, ask] of Object.entries(watch(world))) {
-        if (event !== 'atRest') world.history.tally.arm(id);
-        getOrAdd(checks, event, () => []).push({ id, ask });
+        const checks = this.#checksOf(event);
+        handlers[event] ??= (node, ...details) => judge(checks, node, details);
+        if (broken !== undefined) this.#suspended.push({ id, event, ask });
+        else this.#arm({ id, event, ask });
       }
     }
-    const { settled = [], tableChanged = [], atRest = [], ...others } = Object.fromEntries(checks);
-    this.#tableChanged = tableChanged;
-    this.#atRest = atRest;
-    const observed = Object.entries(others).map(([event, those]) => {
-      return [event, (node: SimNode, ...details: unknown[]) => judge(those, node, details)];
-    });
+    const settled = this.#checksOf('settled');
     this.observer = {
-      ...Object.fromEntries(observed),
+      ...handlers,
       settled: (node) => {
         judge(settled, node);
         this.#scanIfDue(node);
       },
     };
+  }
+
+  /** All assumptions hold again. The suspended checks have seen no event, so each node starts now for them. */
+  resume(): void {
+    const checks = this.#suspended.splice(0);
+    for (const check of checks) this.#arm(check);
+    const started = checks.filter(({ event }) => event === 'started');
+    const { nodes, strangers } = this.#world;
+    for (const node of [...nodes, ...strangers]) if (node.isUp) judge(started, node);
+  }
+
+  #arm(check: Check): void {
+    if (check.event !== 'atRest') this.#world.history.tally.arm(check.id);
+    this.#checksOf(check.event).push(check);
+  }
+
+  #checksOf(event: string): Check[] {
+    return getOrAdd(this.#checks, event, () => []);
   }
 
   #scanIfDue(node: SimNode): void {
@@ -132,14 +147,14 @@ export class Monitor {
 
   atRest(): void {
     this.scanAll();
-    this.#world.history.tally.arm(...this.#atRest.map(({ id }) => id));
-    judge(this.#atRest, null);
+    this.#world.history.tally.arm(...this.#checksOf('atRest').map(({ id }) => id));
+    judge(this.#checksOf('atRest'), null);
   }
 
   #scanTable(node: SimNode): void {
     const { topology } = node;
     this.#scans.set(node, { topology, revision: topology.revision, atMs: this.#world.nowMs });
-    judge(this.#tableChanged, node);
+    judge(this.#checksOf('tableChanged'), node);
   }
 }
 

@@ -15,6 +15,7 @@ export function* definitionsAgree(world: RecordedWorld): Generator<Wait, void> {
   const withinMs = slowest(options, SAVE_RETRY_MS) + replicationBoundMs(options);
   yield { rule: 'U1', withinMs, ask: () => difference(world) };
   yield { rule: 'U2', withinMs: 0, ask: () => brokenPromise(world) };
+  world.history.definitions.agreed(world.nodes[0]);
 }
 
 function textsOf({ definitions }: SimNode): ReadonlyMap<string, string> {

@@ -140,8 +140,8 @@ export const ORDEALS: readonly { readonly name: string; readonly run: Ordeal }[]
 /** Null if no ordeal is drawn, the cluster has no primary to spare, or its options do not promise to recover. */
 export function ordealOf(world: World, dice: Dice): (typeof ORDEALS)[number] | null {
   const { nodes, options } = world;
-  const { cluster, beyond, ordeal = dice.chance(0.5) ? dice.pick(ORDEALS).name : 'none' } = options;
-  if (beyond.length > 0 || !cluster.lease || cluster.stallGuard === false) return null;
+  const { cluster, ordeal = dice.chance(0.5) ? dice.pick(ORDEALS).name : 'none' } = options;
+  if (!cluster.lease || cluster.stallGuard === false) return null;
   const mayStand = nodes.every(
     ({ topology }) => !topology.hasStatus(topology.self, StatusBit.noFailover),
   );

@@ -30,9 +30,9 @@ function run(name: string, seed: number): RunResult {
 
 describe('a run with one fault', () => {
   test.each(REGISTRY.faults.map(({ name }) => name))('%s', (name) => {
-    const { failure, strikes, options, convergedMs } = run(name, 1);
+    const { failure, strikes, convergedMs } = run(name, 1);
     expect(failure).toBeNull();
-    expect(convergedMs !== null).toBe(!options.beyond.includes('bus'));
+    expect(convergedMs).not.toBeNull();
     expect(strikes.get(name)).toBeGreaterThan(0);
   });
 });
