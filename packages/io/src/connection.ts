@@ -2,8 +2,8 @@
 // and writes go to the system at once.
 //
 // All connections of a process read into one buffer. A read that allocates its own buffer costs a third more of this process's time
-// at small commands. Node offers such a buffer for outgoing sockets only (`onread`), so the handle of an accepted socket is taken out
-// and given to a socket of that kind. Where Node.js does not allow that, the ordinary 'data' event serves.
+// at small commands. Node offers such a buffer for outgoing sockets only (`onread`), so an accepted socket gets that option
+// afterwards. Where Node.js does not allow that, the ordinary 'data' event serves.
 //
 // Node.js reads up to 32 chunks of a connection before it looks at the next one. Their handler may take long, so a connection that
 // always has more to read gets a limited time per turn.
@@ -11,13 +11,7 @@
 import { createConnection, Socket } from 'node:net';
 import { DirectWriter, type WriteListener } from './direct-writer.ts';
 import { errorCode } from './errors.ts';
-import {
-  moveHandle,
-  nodeInternals,
-  type ReadTarget,
-  setReadTarget,
-  streamHandleOf,
-} from './node-internals.ts';
+import { nodeInternals, type ReadTarget, setReadTarget, streamHandleOf } from './node-internals.ts';
 import type { TlsClient } from './tls/client.ts';
 import { RECORD_BYTES, TlsWriter } from './tls/writer.ts';
 
@@ -144,10 +138,10 @@ export class Connection {
     const late = new LateHandler();
     const connection = new Connection(late);
     connection.#peer = peer;
-    connection.#attach(peer === undefined ? connection.#rebuild(socket) : socket);
-    if (peer === undefined) connection.#startDirectWrites();
+    connection.#attach(socket);
+    if (peer === undefined) connection.#startAccepted();
     else connection.#startTls(connection.#newTlsWriter());
-    if (received?.length) process.nextTick(() => connection.#receive(received));
+    if (received !== undefined) process.nextTick(() => connection.#endPrelude(received));
     late.connection = connection;
     late.target = handlerOf(connection);
     return connection;
@@ -200,7 +194,7 @@ export class Connection {
 
   /** Calls `listener` after {@link ConnectionHandler.onClosed}. */
   whenClosed(listener: () => void): void {
-    this.#socket.once('close', listener);
+    this.#socket.on('close', listener);
   }
 
   /** TCP keepalive after this much idle time, kept between one second and nine hours; 0 = off. */
@@ -240,6 +234,11 @@ export class Connection {
     if (this.#isEnding) return;
     this.#isEnding = true;
     this.#reason ??= { kind: 'closed' };
+    // Both sides are done, so nothing is left to wait for. TLS has to send its last record.
+    if (this.#isIdle && this.#socket.readableEnded && this.#tlsWriter === null) {
+      this.destroy();
+      return;
+    }
     if (this.#isIdle) this.#finish();
     this.#limitEnding();
   }
@@ -328,12 +327,20 @@ export class Connection {
     });
   }
 
-  /** The same connection in a socket that reads into the shared buffer, or `raw` if there can be none. */
-  #rebuild(raw: Socket): Socket {
-    const canMove = streamHandleOf(raw) !== null && nodeInternals.canMoveHandles();
-    const socket = canMove ? moveHandle(raw, { buffer: READ_BUFFER, callback: this.#onRead }) : raw;
+  #startAccepted(): void {
+    const socket = this.#socket;
+    setReadTarget(socket, { buffer: READ_BUFFER, callback: this.#onRead });
     socket.allowHalfOpen = true;
-    return socket.resume();
+    // Without a pending read, the stream would start one in the next tick, even after a pause.
+    socket.read(0);
+    socket.resume();
+    this.#startDirectWrites();
+  }
+
+  #endPrelude(received: Uint8Array): void {
+    // A stream resumes by itself when it has lost its listener for 'readable'.
+    if (this.#isPaused) this.#socket.pause();
+    if (received.length > 0) this.#receive(received);
   }
 
   /** Lets writes bypass the stream, where Node.js allows it. */

@@ -42,17 +42,15 @@ export interface WriteConvention {
   idleRequest: WriteRequest | null;
 }
 
-/** The outcomes of the checks. Null and false mean: use the public API. */
+/** The outcomes of the checks. Null means: use the public API. */
 export interface NodeInternals {
   writeConvention(): WriteConvention | null;
-  canMoveHandles(): boolean;
   readTargetKeys(): ReadTargetKeys | null;
   serverHandleFactory(): (() => ServerHandle) | null;
 }
 
 export const nodeInternals: NodeInternals = {
   writeConvention: checkedOnce(checkWrites, null),
-  canMoveHandles: checkedOnce(checkMovingHandles, false),
   readTargetKeys: checkedOnce(checkReadTargets, null),
   serverHandleFactory: checkedOnce(checkServerHandles, null),
 };
@@ -88,25 +86,17 @@ export interface ReadTarget {
   readonly callback: (length: number) => boolean;
 }
 
-/** Moves the handle of `from` to a new socket that reads into `onread`, and destroys `from`. */
-export function moveHandle(from: Socket, onread: ReadTarget): Socket {
-  const owner = from as HandleOwner;
-  const options = { handle: owner._handle, onread, allowHalfOpen: true };
-  owner._handle = null;
-  const socket = new Socket(options as SocketConstructorOpts);
-  from.destroy();
-  return socket;
-}
-
 /** The properties under which a socket keeps its `onread` option. */
 type ReadTargetKeys = Readonly<Record<keyof ReadTarget, symbol>>;
 
-/** Gives an open socket the `onread` option, if Node.js allows it. A TLS socket needs this, because its handle cannot move. */
+/** Gives an open socket the `onread` option, if Node.js allows it. */
 export function setReadTarget(socket: Socket, { buffer, callback }: ReadTarget): void {
   const keys = nodeInternals.readTargetKeys();
   const handle = (socket as HandleOwner)._handle as Partial<RecordingHandle> | null | undefined;
   if (keys === null || typeof handle?.useUserBuffer !== 'function') return;
-  Object.assign(socket, { [keys.buffer]: buffer, [keys.callback]: callback });
+  const fields = socket as unknown as Record<symbol, unknown>;
+  fields[keys.buffer] = buffer;
+  fields[keys.callback] = callback;
   handle.useUserBuffer(buffer);
 }
 
@@ -114,7 +104,6 @@ export function setReadTarget(socket: Socket, { buffer, callback }: ReadTarget):
 class RecordingHandle {
   readonly writeQueueSize = 0;
   readBuffer: unknown = null;
-  isReading = false;
   isClosed = false;
   readonly writes: unknown[][] = [];
   /** What a write without a request returns. */
@@ -124,11 +113,9 @@ class RecordingHandle {
     this.readBuffer = buffer;
   }
   readStart(): number {
-    this.isReading = true;
     return 0;
   }
   readStop(): number {
-    this.isReading = false;
     return 0;
   }
   writeBuffer(...args: unknown[]): unknown {
@@ -163,17 +150,6 @@ function checkWrites(): WriteConvention | null {
     : null;
 }
 
-function checkMovingHandles(): boolean {
-  const handle = new RecordingHandle();
-  const from = socketWith(handle);
-  if ((from as HandleOwner)._handle !== handle) return false;
-  const buffer = new Uint8Array(1);
-  const socket = moveHandle(from, { buffer, callback: () => true }).on('error', () => undefined);
-  const hasMoved = handle.readBuffer === buffer && handle.isReading && !handle.isClosed;
-  socket.destroy();
-  return hasMoved && handle.isClosed;
-}
-
 function checkReadTargets(): ReadTargetKeys | null {
   const handle = new RecordingHandle();
   const onread = { buffer: new Uint8Array(1), callback: () => true };
@@ -185,7 +161,7 @@ function checkReadTargets(): ReadTargetKeys | null {
     Object.getOwnPropertySymbols(socket).filter((key) => Reflect.get(socket, key) === value),
   );
   socket.destroy();
-  const isKnown = buffers.length === 1 && callbacks.length === 1;
+  const isKnown = buffers.length === 1 && callbacks.length === 1 && handle.isClosed;
   return isKnown && handle.readBuffer === onread.buffer
     ? { buffer: buffers[0], callback: callbacks[0] }
     : null;

@@ -28,7 +28,7 @@ function describeBothWays(name: string, tests: () => void): void {
   describe(`${name}, with the public API alone`, () => {
     beforeEach(() => {
       vi.spyOn(nodeInternals, 'writeConvention').mockReturnValue(null);
-      vi.spyOn(nodeInternals, 'canMoveHandles').mockReturnValue(false);
+      vi.spyOn(nodeInternals, 'readTargetKeys').mockReturnValue(null);
       vi.spyOn(nodeInternals, 'serverHandleFactory').mockReturnValue(null);
     });
     tests();

@@ -13,7 +13,6 @@ async function unchecked() {
 it('finds all fast paths in this Node.js', async () => {
   const internals = await unchecked();
   expect(internals.writeConvention()).not.toBeNull();
-  expect(internals.canMoveHandles()).toBe(true);
   expect(internals.readTargetKeys()).not.toBeNull();
   expect(internals.serverHandleFactory()).not.toBeNull();
 });
@@ -37,10 +36,10 @@ it.each<[string, (handle: Handle, bytes: unknown) => unknown]>([
   expect(internals.writeConvention()).toBeNull();
 });
 
-it('moves no handle in a Node.js whose sockets do not close it', async () => {
+it('shares no read buffer in a Node.js whose sockets do not close their handles', async () => {
   const internals = await unchecked();
   vi.spyOn(Socket.prototype, '_destroy').mockImplementation(() => undefined);
-  expect(internals.canMoveHandles()).toBe(false);
+  expect(internals.readTargetKeys()).toBeNull();
 });
 
 it('makes no handle in a Node.js whose servers do not show theirs', async () => {

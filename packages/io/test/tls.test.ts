@@ -192,6 +192,36 @@ describe('with certificates', () => {
     expect(await closed).toMatchObject({ kind: 'failed' });
   });
 
+  test('a plain client that is paused at once stays paused behind its first bytes', async () => {
+    const acceptor = new TlsAcceptor();
+    const port = { server: serverWith('none'), allowsPlain: true };
+    let received = '';
+    let paused: Connection;
+    const listener = listenForSockets({ host, port: 0 }, (socket) =>
+      acceptor.accept(socket, port, (connection) => {
+        paused = connection;
+        cleanups.push(() => connection.destroy());
+        connection.pause();
+        return {
+          onData: (chunk) => {
+            received += Buffer.from(chunk);
+          },
+          onClosed: () => {},
+        };
+      }),
+    );
+    cleanups.push(() => listener.close());
+    const socket = plainSocket(listener).setNoDelay();
+    socket.write('a');
+    await expect.poll(() => received).toBe('a');
+    socket.write('b');
+    // After a round trip on another connection, everything that can be read has been read.
+    expect(await exchange(echoServer(port), clientWith())).toBe('echoed');
+    expect(received).toBe('a');
+    paused.resume();
+    await expect.poll(() => received).toBe('ab');
+  });
+
   test('sends a refusal that is written just before the connection is destroyed', async () => {
     const acceptor = new TlsAcceptor();
     const listener = listenForSockets({ host, port: 0 }, (socket) =>
