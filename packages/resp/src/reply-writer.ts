@@ -16,7 +16,7 @@ import {
   writeText,
   writeWords,
 } from './bytes.ts';
-import { formatDouble } from './format-double.ts';
+import { DOUBLE_BYTES_MAX, writeDouble } from './format-double.ts';
 import { writeLatin1 } from './latin1.ts';
 import type { ProtocolError } from './protocol-error.ts';
 
@@ -58,6 +58,7 @@ const INT64_MAX = 2n ** 63n - 1n;
 const COUNT_MAX = 2 ** 31 - 1;
 const NOTHING = new Uint8Array(0);
 const NO_VIEW = new DataView(NOTHING.buffer);
+const DOUBLE_TEXT = new Uint8Array(DOUBLE_BYTES_MAX);
 /** The complete reply to most writes. */
 const OK = Uint8Array.of(PLUS, 0x4f, 0x4b, CR, LF);
 
@@ -307,9 +308,14 @@ export class ReplyWriter {
       this.wholeDouble(value);
       return;
     }
-    const text = formatDouble(value);
-    if (this.protocol === 3) this.line(COMMA, text);
-    else this.text(text);
+    if (this.protocol === 2) {
+      this.bulk(DOUBLE_TEXT, 0, writeDouble(DOUBLE_TEXT, 0, value));
+      return;
+    }
+    this.reserve(3 + DOUBLE_BYTES_MAX);
+    this.bytes[this.end] = COMMA;
+    this.end = writeDouble(this.bytes, this.end + 1, value);
+    this.endLine();
   }
 
   /** A double that is an integer from 0 to 2^31 - 1, as most scores are. */

@@ -388,3 +388,24 @@ it('needs little more than its size for a medium value with options behind it', 
   expect(decoder.count).toBe(5);
   expect(decoder.buffer.length).toBeLessThan(1.1 * bytes.length);
 });
+
+it('reuses the buffer of a large command until it shrinks, but never one of a megabyte', () => {
+  const decoder = new CommandDecoder();
+  const bufferOf = (value: string) => {
+    const bytes = Buffer.from(`*1\r\n$${value.length}\r\n${value}\r\n`);
+    decoder.push(bytes.subarray(0, 65_536));
+    expect(decoder.next()).toBe(false);
+    decoder.shrink();
+    decoder.push(bytes.subarray(65_536));
+    expect(decoder.next()).toBe(true);
+    const { buffer, starts, ends } = decoder;
+    expect(Buffer.from(buffer.subarray(starts[0], ends[0])).toString()).toBe(value);
+    expect(decoder.next()).toBe(false);
+    return buffer;
+  };
+  const first = bufferOf('a'.repeat(100_000));
+  expect(bufferOf('b'.repeat(90_000)) === first).toBe(true);
+  decoder.shrink();
+  expect(bufferOf('c'.repeat(90_000)) === first).toBe(false);
+  expect(bufferOf('d'.repeat(2 ** 20)) === bufferOf('e'.repeat(2 ** 20))).toBe(false);
+});
