@@ -46,6 +46,9 @@ function fillTables(): void {
 fillTables();
 
 const NOTHING = new Uint8Array(0);
+const NO_VIEW = new DataView(NOTHING.buffer);
+/** Fewer bytes of a new buffer are summed one by one, because a view would cost more. */
+const VIEWED_BYTES_MIN = 64;
 
 /** Computes a CRC-64 step by step. */
 export class Crc64 {
@@ -57,7 +60,7 @@ export class Crc64 {
    * piece.
    */
   #bytes: Uint8Array = NOTHING;
-  #view: DataView = new DataView(NOTHING.buffer);
+  #view: DataView = NO_VIEW;
 
   reset(): void {
     this.high = 0;
@@ -67,15 +70,15 @@ export class Crc64 {
   /** Adds `bytes[start, end)`. */
   update(bytes: Uint8Array, start = 0, end: number = bytes?.length): void {
     checkBytes(bytes, 'what is summed');
-    if (bytes !== this.#bytes) {
+    let at = kernelsFor(end - start)?.crc(64, this, bytes, start, end) ?? start;
+    if (bytes !== this.#bytes && end - at >= VIEWED_BYTES_MIN) {
       this.#bytes = bytes;
       this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     }
     const view = this.#view;
-    let at = kernelsFor(end - start)?.crc(64, this, bytes, start, end) ?? start;
     let high = this.high | 0;
     let low = this.low | 0;
-    for (const stop = end - STRIDE; at <= stop; at += STRIDE) {
+    for (const stop = bytes === this.#bytes ? end - STRIDE : -1; at <= stop; at += STRIDE) {
       const x = low ^ view.getInt32(at, true);
       const y = high ^ view.getInt32(at + 4, true);
       const a = 0x700 + (x & 0xff);
@@ -118,6 +121,6 @@ export class Crc64 {
   /** Drops the reference to the last buffer. */
   release(): void {
     this.#bytes = NOTHING;
-    this.#view = new DataView(NOTHING.buffer);
+    this.#view = NO_VIEW;
   }
 }

@@ -16,7 +16,7 @@ import { checkWrittenVersion, type RdbWriterOptions } from './writer.ts';
 
 const VERSION_BYTES = 2;
 const CHECKSUM_BYTES = 8;
-const FIRST_BYTES = 128;
+const FIRST_BYTES = 512;
 const FOOTER_BYTES = VERSION_BYTES + CHECKSUM_BYTES;
 
 /** How to write a payload. */

@@ -7,6 +7,9 @@ export const NO_INTEGER: number = 2 ** 31;
 
 const ZERO = 0x30;
 const MINUS = 0x2d;
+const POINT = 0x2e;
+/** Integers with this many digits are exact in a double. */
+const EXACT_DIGITS = 15;
 
 /**
  * Parses `bytes[start, end)` as a 32-bit integer. Returns {@link NO_INTEGER} for any other text, including integers with
@@ -71,9 +74,27 @@ export function asciiText(bytes: Uint8Array, start: number, end: number): string
   return text;
 }
 
+/** The value of a few digits with a point among them, which is exact before the only division. -1 for any other text. */
+function shortDecimal(bytes: Uint8Array, start: number, end: number): number {
+  if (end - start > EXACT_DIGITS) return -1;
+  let digits = 0;
+  let divisor = 0;
+  for (let at = start; at < end; at++) {
+    const digit = bytes[at] - ZERO;
+    if (digit >= 0 && digit <= 9) {
+      digits = digits * 10 + digit;
+      divisor *= 10;
+    } else if (bytes[at] === POINT && divisor === 0) divisor = 1;
+    else return -1;
+  }
+  return divisor > 1 ? digits / divisor : -1;
+}
+
 /** Parses a double like strtod in C, in the forms that printf writes. NaN if it is invalid. */
 export function parseScore(bytes: Uint8Array, start: number, end: number): number {
   if (end - start > 512) return Number.NaN;
+  const short = shortDecimal(bytes, start, end);
+  if (short >= 0) return short;
   const text = asciiText(bytes, start, end);
   if (/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(text)) return Number(text);
   const infinite = /^([+-]?)inf(inity)?$/i.exec(text);

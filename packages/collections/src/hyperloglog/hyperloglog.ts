@@ -5,7 +5,8 @@
 //   8      the number of elements as counted last, little-endian; the highest bit is set if registers have changed since
 //   16     the registers: see registers.ts and sparse-registers.ts
 
-import { kernelsFor } from '@slotmesh/kernels';
+import { viewOf, writeBytes } from '@slotmesh/arena';
+import { BufferCell } from '../buffer-cell.ts';
 import type { CollectionLimits } from '../limits.ts';
 import { readUint32 } from '../little-endian.ts';
 import type { ValueCell } from '../value.ts';
@@ -39,6 +40,7 @@ const LAST_BIT: number = 1 << (HASH_BITS - 32);
 
 /** A byte for each register, for the length of one call. To allocate them takes longer than to fill them. */
 const UNPACKED = new Uint8Array(REGISTER_COUNT);
+const UNPACKED_VIEW = new DataView(UNPACKED.buffer);
 
 /** Reads and changes one HyperLogLog at a time: {@link open} selects it. */
 export class HyperLogLog {
@@ -49,6 +51,7 @@ export class HyperLogLog {
   readonly #hash: MurmurHash = new MurmurHash();
   readonly #sparse: SparseRegisters = new SparseRegisters();
   readonly #counts: Int32Array = new Int32Array(64);
+  readonly #draft: BufferCell = new BufferCell();
   #cell!: ValueCell;
 
   constructor(limits: CollectionLimits) {
@@ -89,6 +92,28 @@ export class HyperLogLog {
     const rest = (low >>> INDEX_BITS) | (high << (32 - INDEX_BITS));
     const zeros = rest === 0 ? 32 + lowestBit((high >>> INDEX_BITS) | LAST_BIT) : lowestBit(rest);
     return this.#raise(low & (REGISTER_COUNT - 1), zeros + 1);
+  }
+
+  /** Runs many changes. A sparse value changes in a copy meanwhile, because in its own place it would move every few bytes that it grows. */
+  inOneStep(change: () => void): void {
+    if (this.isDense) {
+      change();
+      return;
+    }
+    const cell = this.#cell;
+    const draft = this.#draft;
+    draft.show(cell.bytes, cell.start, cell.end);
+    this.#cell = draft;
+    try {
+      change();
+    } finally {
+      this.#cell = cell;
+      if (draft.bytes !== cell.bytes) {
+        cell.resize(draft.end);
+        writeBytes(cell.bytes, cell.start, draft.bytes, 0, draft.end);
+      }
+      draft.clear();
+    }
   }
 
   #raise(index: number, value: number): boolean {
@@ -178,7 +203,7 @@ export class HyperLogLog {
 
   /** Raises the registers of the open HyperLogLog to others. @throws DamagedHyperLogLogError */
   merge(registers: Uint8Array): void {
-    if (!this.isDense) this.#mergeSparse(registers);
+    if (!this.isDense) this.inOneStep(() => this.#mergeSparse(registers));
     if (!this.isDense) return;
     const cell = this.#cell;
     UNPACKED.set(registers);
@@ -191,11 +216,13 @@ export class HyperLogLog {
   /** Stops when the value becomes dense. To find a register in the sparse form takes long, so only those that change are searched. */
   #mergeSparse(registers: Uint8Array): void {
     const present = this.#unpack();
-    if (kernelsFor(REGISTER_COUNT)?.sameBytes(present, 0, registers, 0, REGISTER_COUNT)) return;
-    for (let i = 0; i < REGISTER_COUNT; i++) {
-      if (registers[i] <= present[i]) continue;
-      this.#raise(i, registers[i]);
-      if (this.isDense) return;
+    const view = viewOf(registers);
+    for (let at = nextDifference(view, 0); at < REGISTER_COUNT; at = nextDifference(view, at + 8)) {
+      for (let i = at; i < at + 8; i++) {
+        if (registers[i] <= present[i]) continue;
+        this.#raise(i, registers[i]);
+        if (this.isDense) return;
+      }
     }
   }
 
@@ -216,6 +243,17 @@ export class HyperLogLog {
     const { bytes, start, end } = this.#cell;
     return describeRuns(bytes, start + HEADER_BYTES, end);
   }
+}
+
+/** The next group of eight registers that differs from {@link UNPACKED}. Bytes below 64 never form NaN or -0. */
+function nextDifference(registers: DataView, from: number): number {
+  let at = from;
+  while (
+    at < REGISTER_COUNT &&
+    registers.getFloat64(at, true) === UNPACKED_VIEW.getFloat64(at, true)
+  )
+    at += 8;
+  return at;
 }
 
 /** Number of zero bits below the lowest bit that is set. */

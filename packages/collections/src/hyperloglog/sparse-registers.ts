@@ -34,15 +34,19 @@ export class DamagedHyperLogLogError extends Error {
   override readonly name = 'DamagedHyperLogLogError';
 }
 
+/** The length of a run by its first byte; 0 if it has two. A search meets the kinds of runs in an order that no CPU predicts. */
+const SHORT_LENGTHS = Uint8Array.from({ length: 256 }, (_, head) => {
+  if (head >= VALUES) return (head & 3) + 1;
+  return head < LONG_ZEROS ? head + 1 : 0;
+});
+
 function runLength(bytes: Uint8Array, at: number): number {
   const head = bytes[at];
-  if (head < LONG_ZEROS) return head + 1;
-  if (head >= VALUES) return (head & 3) + 1;
-  return (((head & 0x3f) << 8) | bytes[at + 1]) + 1;
+  return SHORT_LENGTHS[head] || (((head & 0x3f) << 8) | bytes[at + 1]) + 1;
 }
 
 function runBytes(head: number): number {
-  return head >= LONG_ZEROS && head < VALUES ? 2 : 1;
+  return SHORT_LENGTHS[head] === 0 ? 2 : 1;
 }
 
 /** The value of the registers in a run. */
@@ -122,10 +126,21 @@ export class SparseRegisters {
 
   /** Finds the run with a register. */
   #find({ bytes, start, end }: ValueCell, headerBytes: number, index: number): void {
-    let at = start + headerBytes;
+    let at = (start + headerBytes) | 0;
     let previous = at;
     let first = 0;
     while (at < end) {
+      // Most runs have one byte. Four of them are skipped at a time.
+      for (; ((at + 4) | 0) < end; at = (at + 4) | 0) {
+        const a = SHORT_LENGTHS[bytes[at]];
+        const b = SHORT_LENGTHS[bytes[(at + 1) | 0]];
+        const c = SHORT_LENGTHS[bytes[(at + 2) | 0]];
+        const d = SHORT_LENGTHS[bytes[(at + 3) | 0]];
+        const behind = (first + a + b + c + d) | 0;
+        if (a * b * c * d === 0 || index < behind) break;
+        previous = (at + 3) | 0;
+        first = behind;
+      }
       const head = bytes[at];
       const next = first + runLength(bytes, at);
       if (index < next) {

@@ -10,6 +10,7 @@ import type { RdbTime } from '../value.ts';
 import { LONG_STRING_BYTES } from './arriving-string.ts';
 
 const NOTHING = new Uint8Array(0);
+const DOUBLE = new DataView(new ArrayBuffer(8));
 
 export class Cursor {
   /** The buffer, the position of the next byte to read, and the end of the item. */
@@ -39,7 +40,6 @@ export class Cursor {
   #scratchAt = 0;
   #elements = 0;
   #unpackedBytes = 0;
-  readonly #double: DataView = new DataView(new ArrayBuffer(8));
 
   /** Unpacked strings go to `scratch` while it has room. They are valid until the next item is opened. */
   constructor(limits: RdbLimits, scratch: Uint8Array = NOTHING) {
@@ -138,8 +138,9 @@ export class Cursor {
   /** Reads a little-endian double. */
   readDouble(): number {
     const at = this.skip(8);
-    for (let i = 0; i < 8; i++) this.#double.setUint8(i, this.bytes[at + i]);
-    return this.#double.getFloat64(0, true);
+    DOUBLE.setUint32(0, this.#uint32Little(at), true);
+    DOUBLE.setUint32(4, this.#uint32Little(at + 4), true);
+    return DOUBLE.getFloat64(0, true);
   }
 
   /**

@@ -10,7 +10,8 @@ const UNKNOWN_COUNT = 0xffff;
 const INTEGER_TEXT_MAX = 20;
 /** With more names a hostile input could make the search for duplicates slow. */
 const NAMES_MAX = 1024;
-const TABLE_SIZE: number = 2 * NAMES_MAX;
+/** Offsets of names by their hash, plus one. All checks share it, because each RESTORE makes a new one. */
+const TABLE = new Int32Array(2 * NAMES_MAX);
 
 /** Size of an element without the length behind it. The listpack must have been checked. */
 function elementSize(bytes: Uint8Array, at: number): number {
@@ -66,8 +67,6 @@ function textAt(bytes: Uint8Array, at: number): Uint8Array {
 export class ListpackCheck {
   /** Number of elements of the listpack that {@link run} has checked. */
   count = 0;
-  /** Offsets of names by their hash, plus one. */
-  readonly #table: Int32Array = new Int32Array(TABLE_SIZE);
 
   /**
    * Whether `bytes[start, end)` is a listpack in exactly the form that Redis gives it: texts of integers are stored as integers, and
@@ -109,7 +108,7 @@ export class ListpackCheck {
     if (names > NAMES_MAX) return false;
     let size = 16;
     while (size < 2 * names) size *= 2;
-    const table = this.#table;
+    const table = TABLE;
     // Most tables are small, and `fill` is a slow call.
     for (let i = 0; i < size; i++) table[i] = 0;
     let at = start + HEADER_BYTES;

@@ -1,13 +1,14 @@
 // INCREX of Redis 8.8: an increment within bounds that can also set the expiry, as rate limiters need it.
 
 import { type ExpiryTime, NO_EXPIRY } from '@slotmesh/keyspace';
-import type { Arguments, ReplyWriter } from '@slotmesh/resp';
+import { type Arguments, type ReplyWriter, writeLatin1 } from '@slotmesh/resp';
 import { isWord, latin1, latin1Bytes, parseInteger } from '../../bytes/bytes.ts';
 import { LongDouble } from '../../bytes/long-double.ts';
 import { type DataContext, KeyEventClass } from '../../data/context.ts';
 import { NOT_A_FLOAT, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../data/errors.ts';
 import { expiryOf } from '../../data/expiry-time.ts';
 import { deleteOutdated, findStringForWrite } from '../../data/lookup.ts';
+import { sumOf } from './counters.ts';
 import { EXPIRY_OPTIONS, expiryUnitOf, optionAt, SetOption } from './set-options.ts';
 
 /** Integers of 64 bits, or the floats of INCRBYFLOAT. */
@@ -29,24 +30,23 @@ interface Arithmetic<Value> {
   write(reply: ReplyWriter, value: Value): void;
 }
 
-const within64Bits = (value: bigint): bigint | null =>
-  BigInt.asIntN(64, value) === value ? value : null;
+type Integer = number | bigint;
 
-const INTEGERS: Arithmetic<bigint> = {
-  zero: 0n,
+/** Holds all texts but those of huge floats. */
+const DIGITS = new Uint8Array(128);
+
+const INTEGERS: Arithmetic<Integer> = {
+  zero: 0,
   min: -(2n ** 63n),
   max: 2n ** 63n - 1n,
   event: 'incrby',
   invalid: NOT_AN_INTEGER,
   overflow: 'ERR applied increment would overflow',
-  parse(bytes, start, end) {
-    const value = parseInteger(bytes, start, end);
-    return value === null ? null : BigInt(value);
-  },
+  parse: parseInteger,
   isFinite: () => true,
   isBelow: (a, b) => a < b,
-  plus: (a, b) => within64Bits(a + b),
-  minus: (a, b) => within64Bits(a - b),
+  plus: sumOf,
+  minus: (a, b) => sumOf(a, -b),
   write: (reply, value) => reply.integer(value),
 };
 
@@ -70,7 +70,7 @@ const FLOATS: Arithmetic<LongDouble> = {
 
 class IncrementOptions {
   /** An integer, or a float after BYFLOAT. Null: the default of 1. */
-  by: bigint | LongDouble | null = null;
+  by: Integer | LongDouble | null = null;
   /** The arguments with the bounds; 0 = none. */
   lowerAt = 0;
   upperAt = 0;
@@ -87,7 +87,7 @@ export function increxCommand(context: DataContext, args: Arguments, reply: Repl
   if (options === null) return;
   const { by } = options;
   if (by instanceof LongDouble) increment(context, args, reply, options, FLOATS, by);
-  else increment(context, args, reply, options, INTEGERS, by ?? 1n);
+  else increment(context, args, reply, options, INTEGERS, by ?? 1);
 }
 
 function increment<Value>(
@@ -143,9 +143,10 @@ function store(
     return;
   }
   const expireAtMs = givenMs ?? beforeMs;
-  const digits = latin1Bytes(text);
+  const digits = text.length <= DIGITS.length ? DIGITS : new Uint8Array(text.length);
+  writeLatin1(digits, 0, text);
   context.creating(args, 1);
-  database.setValue(slot, buffer, starts[1], ends[1], digits, 0, digits.length, expireAtMs);
+  database.setValue(slot, buffer, starts[1], ends[1], digits, 0, text.length, expireAtMs);
   context.changed(args, 1, KeyEventClass.string, event);
   if (isExpiring || expireAtMs !== beforeMs) {
     context.noted(args, 1, KeyEventClass.generic, isExpiring ? 'expire' : 'persist');
@@ -193,7 +194,11 @@ function readOptions(context: DataContext, args: Arguments): IncrementOptions | 
 }
 
 /** The number behind BYINT or BYFLOAT. Null: the client has got an error. */
-function incrementAt(context: DataContext, args: Arguments, i: number): bigint | LongDouble | null {
+function incrementAt(
+  context: DataContext,
+  args: Arguments,
+  i: number,
+): Integer | LongDouble | null {
   if (isWord(args, i - 1, 'BYINT')) return numberAt(context, args, i, INTEGERS, 'Increment');
   const by = numberAt(context, args, i, FLOATS, 'Increment');
   return by === null || by.isFinite

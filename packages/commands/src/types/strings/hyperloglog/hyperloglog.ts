@@ -26,9 +26,8 @@ export function pfaddCommand(context: DataContext, args: Arguments, reply: Reply
   const { buffer, starts, ends, count } = args;
   let hasChanged = !exists;
   try {
-    for (let i = 2; i < count; i++) {
-      if (hyperLogLog.add(buffer, starts[i], ends[i])) hasChanged = true;
-    }
+    if (count === 3) hasChanged = hyperLogLog.add(buffer, starts[2], ends[2]) || hasChanged;
+    else hasChanged = addAll(hyperLogLog, args) || hasChanged;
   } catch (thrown) {
     answerDamage(context, thrown);
     return;
@@ -38,6 +37,17 @@ export function pfaddCommand(context: DataContext, args: Arguments, reply: Reply
     context.changed(args, 1, KeyEventClass.string, 'pfadd');
   }
   reply.integer(hasChanged ? 1 : 0);
+}
+
+/** Returns whether a register has changed. */
+function addAll(hyperLogLog: HyperLogLog, { buffer, starts, ends, count }: Arguments): boolean {
+  let hasChanged = false;
+  hyperLogLog.inOneStep(() => {
+    for (let i = 2; i < count; i++) {
+      if (hyperLogLog.add(buffer, starts[i], ends[i])) hasChanged = true;
+    }
+  });
+  return hasChanged;
 }
 
 export function pfcountCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
