@@ -16,8 +16,12 @@ import { checkWrittenVersion, type RdbWriterOptions } from './writer.ts';
 
 const VERSION_BYTES = 2;
 const CHECKSUM_BYTES = 8;
-const FIRST_BYTES = 512;
+const FIRST_BYTES = 128;
+const SPARE_BYTES_MAX: number = 16 * 1024;
 const FOOTER_BYTES = VERSION_BYTES + CHECKSUM_BYTES;
+
+/** The buffer of the last writer, for the next one. A copy of a short payload costs less than a new buffer that has to grow. */
+let spare: Uint8Array | null = null;
 
 /** How to write a payload. */
 export interface DumpOptions {
@@ -38,6 +42,8 @@ export class DumpWriter {
     checkWrittenVersion(version);
     this.#version = version;
     this.#encoder = new RdbEncoder(compression, FIRST_BYTES);
+    if (spare !== null) this.#encoder.adopt(spare);
+    spare = null;
   }
 
   /** Begins a value of a type. Write it with the result, in the format of that type. */
@@ -56,7 +62,11 @@ export class DumpWriter {
     const crc = new Crc64();
     crc.update(encoder.bytes, 0, at);
     crc.writeTo(encoder.bytes, at);
-    return encoder.bytes.subarray(0, at + CHECKSUM_BYTES);
+    if (encoder.bytes.length > SPARE_BYTES_MAX)
+      return encoder.bytes.subarray(0, at + CHECKSUM_BYTES);
+    spare = encoder.bytes;
+    encoder.giveAway();
+    return spare.slice(0, at + CHECKSUM_BYTES);
   }
 }
 

@@ -76,10 +76,12 @@ function publish(
   sharded: boolean,
 ): void {
   const channel = copyOf(args, 1);
-  const message = copyOf(args, 2);
+  const isAlone = context.server.ports.cluster === null;
+  // Only the cluster bus may keep the message after the command.
+  const message = isAlone ? args.buffer.subarray(args.starts[2], args.ends[2]) : copyOf(args, 2);
   const receivers = context.server.publishToCluster(sharded, channel, message);
   // In a cluster the bus reaches the replicas.
-  if (context.server.ports.cluster === null) context.dirty = true;
+  if (isAlone) context.dirty = true;
   reply.integer(receivers);
 }
 
