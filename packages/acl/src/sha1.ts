@@ -7,6 +7,10 @@ const INITIAL_STATE: readonly number[] = [
   0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0,
 ];
 
+const HEX: readonly string[] = Array.from({ length: 256 }, (_, byte) =>
+  byte.toString(16).padStart(2, '0'),
+);
+
 const state: Int32Array = new Int32Array(5);
 const words: Int32Array = new Int32Array(80);
 /** What is left behind the whole blocks, and the length. */
@@ -34,7 +38,7 @@ export function sha1(bytes: Uint8Array): Uint8Array {
 /** The digest as 40 hexadecimal digits in lower case. */
 export function sha1Hex(bytes: Uint8Array): string {
   let digits = '';
-  for (const byte of sha1(bytes)) digits += byte.toString(16).padStart(2, '0');
+  for (const byte of sha1(bytes)) digits += HEX[byte];
   return digits;
 }
 

@@ -1,4 +1,5 @@
 import { compileChunk } from './compiler/chunk.ts';
+import { CodeCache } from './compiler/code-cache.ts';
 import { LuaError } from './errors.ts';
 import { LuaExecution } from './execution.ts';
 import { baseFunctions } from './libraries/base.ts';
@@ -53,6 +54,11 @@ export interface LuaOptions {
 export interface CompileOptions {
   /** Whether {@link Lua.start} can run the functions of the chunk. They are still fast otherwise, but take more time to compile. */
   readonly isPausable?: boolean;
+  /**
+   * For a short chunk that may run only once: it shares its JavaScript code with such chunks that differ only in their numbers and
+   * strings. All but the first of them compile several times as fast, but V8 optimizes shared code less well.
+   */
+  readonly sharesCode?: boolean;
 }
 
 /** The memory that one program takes. */
@@ -81,6 +87,7 @@ export class Lua {
   readonly #hooks: Hooks;
   readonly #steps: number;
   readonly #changing = new Set<string>();
+  readonly #codeCache = new CodeCache();
   /** Chunks that programs load have the pausable form, once a program had it. */
   #isPausable = false;
   #isCompiling = false;
@@ -126,7 +133,7 @@ export class Lua {
   compile(
     source: string,
     chunkName: string,
-    { isPausable = false }: CompileOptions = {},
+    { isPausable = false, sharesCode = false }: CompileOptions = {},
   ): LuaFunction {
     // Coroutines run the pausable form.
     const hasCoroutines = source.includes('coroutine');
@@ -134,19 +141,25 @@ export class Lua {
     const outer = this.#enter();
     this.#isCompiling = true;
     try {
-      return this.#compile(source, chunkName, isPausable || hasCoroutines);
+      return this.#compile(source, chunkName, isPausable || hasCoroutines, sharesCode);
     } finally {
       this.#isCompiling = false;
       if (outer !== undefined) outer.#enter();
     }
   }
 
-  #compile(source: string, chunkName: string, isPausable: boolean): LuaFunction {
+  #compile(
+    source: string,
+    chunkName: string,
+    isPausable: boolean,
+    sharesCode = false,
+  ): LuaFunction {
     return compileChunk(source, {
       chunkName: chunkNameOf(chunkName),
       isPausable,
       globals: this.globals,
       changing: this.#changing,
+      codeCache: sharesCode ? this.#codeCache : null,
     });
   }
 

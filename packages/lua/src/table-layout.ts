@@ -12,6 +12,7 @@ const INT_MAX = 2 ** 31 - 3;
 const PLACE_BYTES = 32;
 const KEY_BYTES = 8;
 
+const countsByBits = new Uint32Array(ARRAY_KEY_BITS + 1);
 const double = new Float64Array(1);
 const halves = new Uint32Array(double.buffer);
 
@@ -104,36 +105,36 @@ export class TableLayout {
   /** The array part becomes the greatest power of two of which more than half is in use. The hash part gets room for the other keys. */
   #resize(newKey: unknown): void {
     requireRoom(this.#arraySize * 2 * KEY_BYTES + this.#places.length * 2 * PLACE_BYTES);
-    const items: unknown[] = [];
-    for (let key = 1; key <= this.#arraySize; key++) if (this.has(key)) items.push(key);
-    const keys = items.concat(this.#hashedKeys());
-    const countsByBits = new Uint32Array(ARRAY_KEY_BITS + 1);
+    const keys: unknown[] = [];
+    for (let key = 1; key <= this.#arraySize; key++) if (this.has(key)) keys.push(key);
+    for (const key of this.#hashedKeys()) keys.push(key);
+    countsByBits.fill(0);
     for (const key of keys) if (isArrayKey(key)) countsByBits[32 - Math.clz32(key - 1)]++;
     if (isArrayKey(newKey)) countsByBits[32 - Math.clz32(newKey - 1)]++;
     let count = 0;
     let arrayCount = 0;
     this.#arraySize = 0;
-    for (const [bits, more] of countsByBits.entries()) {
-      count += more;
-      if (count <= 2 ** bits / 2) continue;
-      this.#arraySize = 2 ** bits;
+    for (let bits = 0; bits <= ARRAY_KEY_BITS && (1 << bits) >> 1 <= keys.length; bits++) {
+      count += countsByBits[bits];
+      if (2 * count <= 1 << bits) continue;
+      this.#arraySize = 1 << bits;
       arrayCount = count;
     }
     this.#newHashPart(keys.length + 1 - arrayCount, keys);
   }
 
   #newHashPart(count: number, keys: readonly unknown[]): void {
-    const size = count === 0 ? 0 : 2 ** (32 - Math.clz32(count - 1));
+    const size = count === 0 ? 0 : 1 << (32 - Math.clz32(count - 1));
     if (size > this.#places.length) charge((size - this.#places.length) * PLACE_BYTES);
     this.#places = new Array(size).fill(undefined);
-    this.#hashed.clear();
+    if (this.#hashed.size > 0) this.#hashed.clear();
     this.#freeBelow = size;
     for (const key of keys) if (!this.#isInArray(key)) this.#place(key);
   }
 }
 
 function isArrayKey(key: unknown): key is number {
-  return typeof key === 'number' && (key | 0) === key && key > 0 && key <= 2 ** ARRAY_KEY_BITS;
+  return typeof key === 'number' && (key | 0) === key && key > 0 && key <= 1 << ARRAY_KEY_BITS;
 }
 
 /** The first choice of a key among `size` places. Tables and functions have it by their address in C, which no program can rely on. */

@@ -115,7 +115,8 @@ export class CallArguments {
       command.starts = new Int32Array(count);
       command.ends = new Int32Array(count);
     }
-    site.texts = Array.from({ length: count }, () => NO_TEXT);
+    site.texts = [];
+    while (site.texts.length < count) site.texts.push(NO_TEXT);
     if (name !== null) this.#convert(site, 0, name);
   }
 

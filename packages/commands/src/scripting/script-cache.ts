@@ -6,17 +6,18 @@
 // The cache counts against the budget. A compiled script takes many times the memory of its code, so only those that have run lately stay
 // compiled.
 
-import { sha1Hex } from '@slotmesh/acl';
 import { sameWords, viewOf } from '@slotmesh/arena';
 import type { LuaFunction } from '@slotmesh/lua';
 import type { MemoryBudget } from '@slotmesh/machine';
 import type { Arguments } from '@slotmesh/resp';
-import { copyOf, latin1, latin1Bytes } from '../bytes/bytes.ts';
+import { latin1, latin1Bytes } from '../bytes/bytes.ts';
 
 export interface CompiledScript {
   run: LuaFunction;
   /** Roughly what {@link run} takes. 0: it was dropped, and the script has to be compiled again. */
   compiledBytes: number;
+  /** {@link run} was compiled in the quick way that suits a single run. */
+  sharesCode: boolean;
   /** `ScriptFlag` bits. */
   readonly flags: number;
   /** The script may look at the global ARGV. */
@@ -33,6 +34,8 @@ export interface Script extends CompiledScript {
   isTemporary: boolean;
   /** The number of its last run among those of all scripts. */
   lastRun: number;
+  /** What {@link lastRun} was before its first run. */
+  readonly addedAt: number;
   /** See `Runnable`. */
   isSlow: boolean;
   /** The form that can be paused, if it has been needed. */
@@ -59,7 +62,7 @@ const NOT_COMPILED: LuaFunction = () => {
 export class ScriptCache {
   readonly #bySha = new Map<number, Script[]>();
   readonly #byCode = new Map<number, Script[]>();
-  /** Those that may be evicted. */
+  /** Those that may be evicted, in the order in which they were added. */
   readonly #temporary = new Set<Script>();
   /** The script that was found last by its SHA-1: often it is the next one, too. */
   #last: Script | null = null;
@@ -81,7 +84,9 @@ export class ScriptCache {
     this.#evicted = evicted;
   }
 
+  /** To be called before each run. A script that runs again loses its shared code, so that it gets faster code of its own. */
   noteRun(script: Script): void {
+    if (script.sharesCode && script.lastRun > script.addedAt) this.#dropCompiled(script);
     script.lastRun = ++this.#runs;
   }
 
@@ -111,20 +116,26 @@ export class ScriptCache {
     return null;
   }
 
-  /** Like {@link findCode}. It takes longer, and finds every script. */
-  findByDigest({ buffer, starts, ends }: Arguments, i: number): Script | null {
-    const name = sha1Hex(buffer.subarray(starts[i], ends[i]));
+  /** The script with this SHA-1, in lower case. */
+  findName(name: string): Script | null {
     return this.#bySha.get(shaKey(name))?.find((script) => script.name === name) ?? null;
   }
 
-  /** Adds the script of argument `i`, which is not in the cache. */
-  add(args: Arguments, i: number, compiled: CompiledScript, isTemporary: boolean): Script {
-    const code = copyOf(args, i);
-    const name = sha1Hex(code);
+  /** Adds a script that is not in the cache, and keeps `code`. */
+  add(name: string, code: Uint8Array, compiled: CompiledScript, isTemporary: boolean): Script {
     const shaBytes = latin1Bytes(name);
-    const state = { isTemporary, lastRun: ++this.#runs, isSlow: false, pausable: null };
-    const shaView = new DataView(shaBytes.buffer);
-    const script: Script = { ...compiled, name, shaBytes, shaView, code, ...state };
+    const script: Script = {
+      name,
+      shaBytes,
+      shaView: new DataView(shaBytes.buffer),
+      code,
+      isTemporary,
+      lastRun: ++this.#runs,
+      addedAt: this.#runs,
+      isSlow: false,
+      pausable: null,
+      ...compiled,
+    };
     addTo(this.#bySha, shaKey(name), script, Number.POSITIVE_INFINITY);
     addTo(this.#byCode, hashOf(code, 0, code.length), script, SAME_HASH_MAX);
     this.size++;
@@ -160,7 +171,7 @@ export class ScriptCache {
   }
 
   /** Gives a script its compiled form. Others lose theirs if there is no room; one that has run meanwhile gets a second chance. */
-  setCompiled(script: Script, { run, compiledBytes }: CompiledScript): void {
+  setCompiled(script: Script, { run, compiledBytes, sharesCode }: CompiledScript): void {
     const bytesMax = this.#budget.limitBytes * COMPILED_SHARE - compiledBytes;
     for (const [other, lastRun] of this.#compiled) {
       if (this.#compiledBytes <= bytesMax) break;
@@ -171,6 +182,7 @@ export class ScriptCache {
       }
     }
     script.run = run;
+    script.sharesCode = sharesCode;
     script.compiledBytes = compiledBytes;
     this.#compiled.set(script, script.lastRun);
     this.#compiledBytes += compiledBytes;
@@ -224,9 +236,18 @@ export class ScriptCache {
     this.#updateBudget();
   }
 
-  /** Evicts the least recently used one. The search costs far less than compiling the new script. */
+  #leastRecentlyUsed(): Script {
+    let oldest: Script | null = null;
+    for (const script of this.#temporary) {
+      if (oldest === null || script.lastRun < oldest.lastRun) oldest = script;
+      // This one has run only when it was added, so all that follow are more recent.
+      if (script.lastRun <= script.addedAt + 1) break;
+    }
+    return oldest as Script;
+  }
+
   #evict(): void {
-    const script = [...this.#temporary].reduce((a, b) => (b.lastRun < a.lastRun ? b : a));
+    const script = this.#leastRecentlyUsed();
     this.#temporary.delete(script);
     this.#temporaryBytes -= bytesOf(script);
     this.#dropCompiled(script);

@@ -1,9 +1,10 @@
 // Scripts and functions of a server: which there are, and running one.
 
+import { sha1Hex } from '@slotmesh/acl';
 import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
 import { latin1 } from '@slotmesh/resp';
-import { latin1Of } from '../bytes/bytes.ts';
+import { copyOf, latin1Of } from '../bytes/bytes.ts';
 import { CommandBuffer } from '../bytes/command-buffer.ts';
 import type { CodeLoad } from '../dataset/code-load.ts';
 import type { PausedScript, ScriptHost } from '../engine/script-host.ts';
@@ -89,7 +90,9 @@ export class Scripts implements ScriptHost {
   /** The script whose code argument `i` is, compiled if it is new. Returns the error reply as a string. */
   scriptOf(args: Arguments, i: number, isTemporary: boolean, isTrusted: boolean): Script | string {
     const { cache } = this;
-    const known = cache.findCode(args, i) ?? cache.findByDigest(args, i);
+    const found = cache.findCode(args, i);
+    const name = found?.name ?? sha1Hex(args.buffer.subarray(args.starts[i], args.ends[i]));
+    const known = found ?? cache.findName(name);
     if (known !== null && (isTemporary || !known.isTemporary)) return known;
     if (!isTemporary && !isTrusted && !cache.mayKeep(args.ends[i] - args.starts[i])) {
       return this.#server.budget.refuse('more scripts of SCRIPT LOAD').message;
@@ -98,31 +101,30 @@ export class Scripts implements ScriptHost {
       cache.keep(known);
       return known;
     }
-    const compiled = this.#compile(args.buffer, args.starts[i], args.ends[i], isTrusted);
+    const code = args.buffer.subarray(args.starts[i], args.ends[i]);
+    const compiled = this.#compile(code, { isTrusted, isNew: true });
     if (typeof compiled === 'string') return compiled;
-    const script = cache.add(args, i, compiled, isTemporary);
+    const script = cache.add(name, copyOf(args, i), compiled, isTemporary);
     if (!isTemporary) cache.dropOversized();
     return script;
   }
 
   /** For a script whose compiled form the cache has dropped. Returns the error reply, or null. */
   compileAgain(script: Script, isTrusted: boolean): string | null {
-    const compiled = this.#compile(script.code, 0, script.code.length, isTrusted);
+    const compiled = this.#compile(script.code, { isTrusted, isNew: false });
     if (typeof compiled === 'string') return compiled;
     this.cache.setCompiled(script, compiled);
     return null;
   }
 
   #compile(
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-    isTrusted: boolean,
+    code: Uint8Array,
+    { isTrusted, isNew }: { isTrusted: boolean; isNew: boolean },
   ): CompiledScript | string {
     this.memory.begin(isTrusted);
     try {
-      if (end - start > UNCHECKED_CODE_BYTES_MAX) this.memory.check(end - start);
-      const compiled = this.engine.scripts.compile(latin1(bytes, start, end));
+      if (code.length > UNCHECKED_CODE_BYTES_MAX) this.memory.check(code.length);
+      const compiled = this.engine.scripts.compile(latin1(code), isNew);
       return typeof compiled === 'string' ? `ERR ${compiled}` : compiled;
     } catch (error) {
       if (error instanceof ScriptEnd) return error.message;

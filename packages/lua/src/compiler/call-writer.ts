@@ -38,9 +38,9 @@ export abstract class CallWriter extends OperatorWriter {
       case 'false':
         return expression.kind;
       case 'number':
-        return this.#number(expression.value);
+        return this.parts.literal(this.#number(expression.value), numberText);
       case 'string':
-        return textOf(expression.value);
+        return this.parts.literal(expression.value, textOf);
       case 'varargs':
         return 'rest[0]';
       case 'local':
@@ -78,10 +78,10 @@ export abstract class CallWriter extends OperatorWriter {
   }
 
   /** The C compiler keeps one constant for 0 and -0 in each function: the one that it has met first. */
-  #number(value: number): string {
-    if (value !== 0) return numberText(value);
+  #number(value: number): number {
+    if (value !== 0) return value;
     this.#zero ??= value;
-    return numberText(this.#zero);
+    return this.#zero;
   }
 
   /** The first of several results. */

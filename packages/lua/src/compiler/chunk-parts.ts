@@ -4,6 +4,7 @@ import { charge } from '../runtime/memory.ts';
 import type { Frame, Site, Sites } from '../runtime/stack.ts';
 import { LuaTable } from '../table.ts';
 import type { LuaFunction, LuaValue } from '../values.ts';
+import type { CodeCache } from './code-cache.ts';
 
 /** What a site takes with its code, for the limit of memory. */
 const SITE_BYTES = 400;
@@ -13,6 +14,8 @@ export interface ChunkSurroundings {
   readonly globals: LuaTable;
   /** Globals that the host changes between executions though programs cannot. */
   readonly changing: ReadonlySet<string>;
+  /** Where the chunk shares its code with others that differ only in their literals. Null: it gets its own. */
+  readonly codeCache: CodeCache | null;
 }
 
 export class ChunkParts {
@@ -51,6 +54,12 @@ export class ChunkParts {
   /** The code for the keys of the tables that a constructor makes. */
   keyList(names: readonly string[]): string {
     return `l${this.keyLists.push(names) - 1}`;
+  }
+
+  /** The code for a number or a string of the source. Shared code finds it among the constants. */
+  literal<T extends number | string>(value: T, write: (value: T) => string): string {
+    if (this.#surroundings.codeCache === null) return write(value);
+    return `c${this.constants.push(value) - 1}`;
   }
 
   constant(value: LuaValue): string {

@@ -22,6 +22,7 @@ import {
   tailCall,
 } from '../values.ts';
 import { ChunkParts, type ChunkSurroundings } from './chunk-parts.ts';
+import { factoryOf } from './code-cache.ts';
 import { textOf } from './operator-writer.ts';
 import { writeFunction } from './statement-writer.ts';
 
@@ -92,6 +93,6 @@ function generate(body: FunctionBody, options: ChunkOptions): LuaFunction {
   const declarations = [surroundings, ...names, ...lists, ...constants, ...parts.functions];
   const code = `'use strict';\nconst ${declarations.join(', ')};\nreturn ${main};`;
   requireRoom(code.length * BYTES_PER_CODE_CHARACTER);
-  const make = new Function('surroundings', 's', 'l', 'globals', 'constants', code);
+  const make = options.codeCache?.factoryOf(code) ?? factoryOf(code);
   return make(SURROUNDINGS, parts.sites, new KeyList([], true), options.globals, parts.constants);
 }

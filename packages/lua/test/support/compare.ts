@@ -23,8 +23,8 @@ export function programsOf(name: string): string[] {
   return readFileSync(pathOf(`../programs/${name}.lua`), 'latin1').split(/^-{8,}\n/m);
 }
 
-/** How our side runs the programs: in one piece, or with many pauses. */
-export type Way = 'at once' | 'in parts';
+/** How our side runs the programs: in one piece, or with many pauses, or in one piece with `sharesCode`. */
+export type Way = 'at once' | 'in parts' | 'shared';
 
 export function expectSame(programs: readonly string[], way: Way = 'at once'): void {
   const real = runReal(programs);
@@ -65,20 +65,29 @@ function runReal(programs: readonly string[]): string[] {
 function runOurs(programs: readonly string[], way: Way): string[] {
   let turns = Infinity;
   const lua = new Lua({
-    steps: way === 'at once' ? 50_000 : 7,
+    steps: way !== 'in parts' ? 50_000 : 7,
     onSteps: () => {
       if (--turns < 0) throw new Error(TOO_LONG);
     },
   });
   const driver = lua.compile(readFileSync(DRIVER, 'latin1'), '@driver.lua', { isPausable: true });
+  const loadstring = lua.globals.get('loadstring') as LuaFunction;
+  if (way === 'shared') {
+    lua.globals.set('loadstring', (source, name) => {
+      const loaded = allOf(loadstring(source, name));
+      if (loaded[0] === undefined) return loaded;
+      return lua.compile(`${source}`, `${name}`, { isPausable: true, sharesCode: true });
+    });
+  }
   const run = lua.call(driver) as LuaFunction;
+  lua.globals.set('loadstring', loadstring);
   // The standalone interpreter has called two functions of C before the program begins.
   const pcall = lua.globals.get('pcall') as LuaFunction;
   const args: LuaValue[] = [pcall, run];
   return programs.map((program) => {
-    turns = way === 'at once' ? 6 : 1000;
+    turns = way !== 'in parts' ? 6 : 1000;
     try {
-      if (way === 'at once') return allOf(lua.call(pcall, ...args, program))[2] as string;
+      if (way !== 'in parts') return allOf(lua.call(pcall, ...args, program))[2] as string;
       const execution = lua.start(pcall, ...args, program);
       while (!execution.resume()) if (--turns < 0) return TOO_LONG;
       return execution.results![2] as string;
