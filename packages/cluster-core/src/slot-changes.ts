@@ -37,6 +37,7 @@ export class SlotChanges {
     const refusal = mode === 'follow' ? missing(node, change) : this.#refusal(node, change);
     if (refusal !== null) return refuse(refusal);
     if (mode === 'try' || (isFollowed && this.#isOutdated(node, change))) return OK;
+    if (state === 'node' && this.#isAssigned(slot, node)) return OK;
     if (state === 'migrating') topology.setMigrating(slot, node);
     else if (state === 'importing') topology.setImporting(slot, node);
     else if (state === 'stable') topology.closeSlot(slot);
@@ -57,6 +58,14 @@ export class SlotChanges {
     const owner = topology.ownerOf(slot);
     if (owner === topology.primaryOf(topology.self)) return state === 'importing';
     return state === 'migrating' && owner !== NO_NODE;
+  }
+
+  /** Whether SETSLOT NODE would change nothing, and so needs no save. The claim of the new owner often arrives before the command. */
+  #isAssigned(slot: number, node: NodeIndex): boolean {
+    const { topology } = this.#parts;
+    if (node === topology.self || topology.ownerOf(slot) !== node) return false;
+    const { migratingSlots, importingSlots, relinquishedSlots } = topology;
+    return !migratingSlots.has(slot) && !importingSlots.has(slot) && !relinquishedSlots.has(slot);
   }
 
   /** Takes slots of another primary, whose keys are here. */

@@ -121,6 +121,9 @@ export class ClusterNode implements ClusterPort, Stage {
   #earlyRoles: RoleEffect[] | null = [];
   #isClosed = false;
   #hasFailedToSave = false;
+  /** The primary's stream has had a SETSLOT since the last beat. */
+  #followsReshard = false;
+  #isSaveDeferred = false;
 
   constructor(parts: ClusterNodeParts) {
     this.#parts = parts;
@@ -163,7 +166,7 @@ export class ClusterNode implements ClusterPort, Stage {
         }),
     });
     this.#outbox = new Outbox({
-      save: () => this.save(),
+      save: (isAwaited) => (isAwaited ? this.save() : this.#saveSoon()),
       link: (effect) => {
         if (effect.kind === 'send') {
           instruments.cluster?.sending(effect.link, effect.message);
@@ -254,6 +257,8 @@ export class ClusterNode implements ClusterPort, Stage {
   }
 
   #onBeat(): void {
+    this.#followsReshard = false;
+    if (this.#isSaveDeferred) this.save();
     if (this.#awaitsAnswer()) this.#parts.heartbeat.noteEvent();
     // Before the tick, which ends a stall of this process.
     this.events.noteLease(this.holdsLease);
@@ -286,8 +291,21 @@ export class ClusterNode implements ClusterPort, Stage {
   save(): number | null {
     const { file, heartbeat } = this.#parts;
     heartbeat.noteEvent();
+    this.#isSaveDeferred = false;
     const position = file.save();
     return file.failure === null ? position : null;
+  }
+
+  /**
+   * For a change that no message waits for. A reshard changes a replica's table hundreds of times a second, so the replica saves at the
+   * next beat, or when a reply needs it. To other nodes and after a crash, that is the same as a slow disk.
+   */
+  #saveSoon(): number | null {
+    const { topology } = this;
+    if (!this.#followsReshard || !topology.isReplica(topology.self)) return this.save();
+    this.#isSaveDeferred = true;
+    this.#parts.heartbeat.noteEvent();
+    return null;
   }
 
   #saved(position: number): void {
@@ -341,6 +359,7 @@ export class ClusterNode implements ClusterPort, Stage {
   /** Whether nodes.conf has the present state. */
   get saveState(): SaveState {
     if (this.isPending) this.settle();
+    if (this.#isSaveDeferred) this.save();
     const { failure, position, savedPosition } = this.#parts.file;
     if (failure !== null) return 'failing';
     return position === savedPosition ? 'saved' : 'pending';
@@ -431,6 +450,7 @@ export class ClusterNode implements ClusterPort, Stage {
 
   /** Carries a command of an operator out at once. Its reply waits for the save: see {@link holdUnsaved}. */
   execute(command: OperatorCommand): OperatorOutcome {
+    if (command.kind === 'setSlot' && command.mode === 'follow') this.#followsReshard = true;
     const carryOut = (order: OperatorCommand): OperatorOutcome =>
       this.core.execute(this.#parts.clocks.clusterNow(), order, this.#outbox);
     const outcome = this.features.execute(command, carryOut);

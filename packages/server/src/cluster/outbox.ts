@@ -11,8 +11,8 @@ type LinkEffect = Effect<'send' | 'connect' | 'disconnect'>;
 
 /** What the outbox needs done. */
 export interface OutboxActions {
-  /** Has the table saved; gives the position that stands for it, or null while saving fails. */
-  save(): number | null;
+  /** Has the table saved; gives the position that stands for it, or null while saving fails. `isAwaited`: a message waits for it. */
+  save(isAwaited: boolean): number | null;
   link(effect: LinkEffect): void;
   deliver(effect: Effect<'deliver'>): void;
   slotsLost(effect: Effect<'slotsLost'>): void;
@@ -27,7 +27,7 @@ interface Promised {
   readonly position: number;
 }
 
-function isPromise(effect: LinkEffect): boolean {
+function isPromise(effect: ClusterEffect): boolean {
   if (effect.kind !== 'send') return false;
   const { kind } = effect.message;
   return kind === 'failoverAuthAck' || kind === 'failoverAuthRequest';
@@ -52,7 +52,7 @@ export class Outbox implements EffectSink<ClusterEffect> {
     const batch = this.#batch;
     this.#batch = [];
     const saves = batch.some(({ kind }) => kind === 'persist');
-    const position = saves ? this.#actions.save() : null;
+    const position = saves ? this.#actions.save(batch.some(isPromise)) : null;
     for (const effect of batch) {
       switch (effect.kind) {
         case 'persist':

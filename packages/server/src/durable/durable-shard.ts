@@ -372,7 +372,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   // ---- operators ---------------------------------------------------------------------------------------------------
 
   get #orderParts(): OrderParts {
-    return { ...this.#parts, machine: this.machine, facts: this.#facts };
+    return { machine: this.machine, facts: this.#facts, ...this.#parts };
   }
 
   /** Turns the mode on in this shard without slots, for a source that has some to give. Returns why it cannot; null if it has. */

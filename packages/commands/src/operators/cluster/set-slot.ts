@@ -80,18 +80,19 @@ function changeOf(context: CommandContext, args: Arguments, mode: SetSlot['mode'
     context.error('ERR Invalid or out of range slot');
     return null;
   }
-  const base = { kind: 'setSlot', slot, mode } as const;
   if (args.count > 4 && isWord(args, args.count - 1, 'TIMEOUT')) {
     context.error('ERR Missing timeout value');
     return null;
   }
   const isTimed = args.count > 5 && isWord(args, args.count - 2, 'TIMEOUT');
   const count = isTimed ? args.count - 2 : args.count;
-  if (count === 4 && isWord(args, 3, 'STABLE')) return { ...base, state: 'stable', id: '' };
+  if (count === 4 && isWord(args, 3, 'STABLE'))
+    return { kind: 'setSlot', slot, mode, state: 'stable', id: '' };
   const state = (['migrating', 'importing', 'node'] as const).find((word) =>
     isWord(args, 3, word.toUpperCase()),
   );
-  if (state !== undefined && count === 5) return { ...base, state, id: printedOf(args, 4) };
+  if (state !== undefined && count === 5)
+    return { kind: 'setSlot', slot, mode, state, id: printedOf(args, 4) };
   context.error(UNKNOWN_ACTION);
   return null;
 }
