@@ -1,10 +1,10 @@
 import { latin1Bytes } from '@slotmesh/resp/internal';
+import { hexOf } from './hex.ts';
 import { sha256 } from './sha256.ts';
 
 /** SHA-256 as 64 hex digits. */
 export function hashOf(password: string): string {
-  const hash = sha256(latin1Bytes(password));
-  return Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return hexOf(sha256(latin1Bytes(password)));
 }
 
 export function isHash(text: string): boolean {

@@ -1,15 +1,13 @@
 // SHA-1 (FIPS 180-4): the names of scripts, and DEBUG DIGEST, by which real servers and their test suites compare data. Runs per element of a
 // collection, so it uses its buffers again.
 
+import { hexOf } from './hex.ts';
+
 const BLOCK = 64;
 const LENGTH_BYTES = 8;
 const INITIAL_STATE: readonly number[] = [
   0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0,
 ];
-
-const HEX: readonly string[] = Array.from({ length: 256 }, (_, byte) =>
-  byte.toString(16).padStart(2, '0'),
-);
 
 const state: Int32Array = new Int32Array(5);
 const words: Int32Array = new Int32Array(80);
@@ -37,9 +35,7 @@ export function sha1(bytes: Uint8Array): Uint8Array {
 
 /** The digest as 40 hexadecimal digits in lower case. */
 export function sha1Hex(bytes: Uint8Array): string {
-  let digits = '';
-  for (const byte of sha1(bytes)) digits += HEX[byte];
-  return digits;
+  return hexOf(sha1(bytes));
 }
 
 const rotated = (word: number, by: number): number => (word << by) | (word >>> (32 - by));

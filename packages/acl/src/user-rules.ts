@@ -69,9 +69,11 @@ export function applyRules(
       throw new AclError(code, cause, `Error in ACL SETUSER modifier '${quoted(rule)}': ${reason}`);
     }
   }
-  const { hashes, root, others, ...flags } = draft;
+  const { hashes, root, others, isEnabled, needsNoPassword, skipsSanitizing } = draft;
   return {
-    ...flags,
+    isEnabled,
+    needsNoPassword,
+    skipsSanitizing,
     passwordHashes: [...hashes],
     selectors: [new Selector(root, context.catalog), ...others],
   };

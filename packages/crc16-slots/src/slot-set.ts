@@ -117,7 +117,8 @@ export class SlotSet implements Iterable<number> {
   get count(): number {
     if (this.knownCount < 0) {
       let count = 0;
-      for (const word of this.words) count += bitCount(word);
+      const { words } = this;
+      for (let i = 0; i < WORDS; i++) if (words[i] !== 0) count += bitCount(words[i]);
       this.knownCount = count;
     }
     return this.knownCount;
@@ -256,11 +257,12 @@ export class SlotSet implements Iterable<number> {
   /** The set as the smallest number of ranges, in order. */
   ranges(): SlotRange[] {
     const ranges: SlotRange[] = [];
-    let slot = nextSlot(this, 0, true);
-    while (slot < SLOT_COUNT) {
+    let slot = this.first;
+    for (let left = this.count; left > 0; ) {
       const after = nextSlot(this, slot, false);
       ranges.push({ start: slot, end: after - 1 });
-      slot = nextSlot(this, after, true);
+      left -= after - slot;
+      if (left > 0) slot = nextSlot(this, after, true);
     }
     return ranges;
   }

@@ -54,6 +54,8 @@ export interface LuaOptions {
 export interface CompileOptions {
   /** Whether {@link Lua.start} can run the functions of the chunk. They are still fast otherwise, but take more time to compile. */
   readonly isPausable?: boolean;
+  /** Only the functions that the chunk defines have to be pausable, not the chunk itself. That halves its code. */
+  readonly isLibrary?: boolean;
   /**
    * For a short chunk that may run only once: it shares its JavaScript code with such chunks that differ only in their numbers and
    * strings. All but the first of them compile several times as fast, but V8 optimizes shared code less well.
@@ -130,18 +132,14 @@ export class Lua {
    * Makes a function of a chunk. `chunkName` is what C's `luaL_loadbuffer` takes: `@user_script` or `=user_script` for messages that
    * begin with `user_script:1:`. Throws a `LuaError` if the source is no Lua.
    */
-  compile(
-    source: string,
-    chunkName: string,
-    { isPausable = false, sharesCode = false }: CompileOptions = {},
-  ): LuaFunction {
+  compile(source: string, chunkName: string, options: CompileOptions = {}): LuaFunction {
     // Coroutines run the pausable form.
-    const hasCoroutines = source.includes('coroutine');
-    this.#isPausable ||= isPausable || hasCoroutines;
+    const isPausable = options.isPausable || source.includes('coroutine');
+    this.#isPausable ||= isPausable;
     const outer = this.#enter();
     this.#isCompiling = true;
     try {
-      return this.#compile(source, chunkName, isPausable || hasCoroutines, sharesCode);
+      return this.#compile(source, chunkName, isPausable, options);
     } finally {
       this.#isCompiling = false;
       if (outer !== undefined) outer.#enter();
@@ -152,11 +150,12 @@ export class Lua {
     source: string,
     chunkName: string,
     isPausable: boolean,
-    sharesCode = false,
+    { isLibrary = false, sharesCode = false }: CompileOptions = {},
   ): LuaFunction {
     return compileChunk(source, {
       chunkName: chunkNameOf(chunkName),
       isPausable,
+      isLibrary,
       globals: this.globals,
       changing: this.#changing,
       codeCache: sharesCode ? this.#codeCache : null,

@@ -8,6 +8,8 @@ const UTF8 = new TextDecoder();
 /** Up to this length, the loops of this file are faster than a call of the host. */
 const DECODED_HERE_MAX = 16;
 const ENCODED_HERE_MAX = 10;
+/** V8 keeps a new array up to this size on its heap. A call of the host would move it to memory of its own. */
+const ON_HEAP_MAX = 64;
 /** From this length on, the decoder for UTF-8 is worth its call. */
 const LONG = 128;
 const PIECE = 8192;
@@ -58,7 +60,8 @@ export function writeLatin1(bytes: Uint8Array, at: number, text: string): void {
 /** The bytes of a text whose characters are all below U+0100. */
 export function latin1Bytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
-  writeLatin1(bytes, 0, text);
+  if (text.length > ON_HEAP_MAX) codec.encode(text, bytes, 0);
+  else for (let i = 0; i < text.length; i++) bytes[i] = charCodeAt.call(text, i);
   return bytes;
 }
 

@@ -41,6 +41,8 @@ const ONE = 0x31;
 
 /** Type byte, ten digits, CR LF. */
 const HEADER_BYTES = 13;
+/** As long as the id of a node. */
+const WORD_LENGTH_MAX = 40;
 const FIRST_BYTES = 1024;
 const BLOCK_BYTES = 16 * 1024;
 /**
@@ -244,11 +246,31 @@ export class ReplyWriter {
   /** A bulk string with a text as UTF-8. */
   text(value: string): void {
     checkText(value);
+    if (value.length <= WORD_LENGTH_MAX && this.asciiWord(value)) return;
     const length = textLength(value);
     this.reserve(HEADER_BYTES + length + 2);
     this.header(DOLLAR, length);
     this.end = writeText(this.bytes, this.end, value, length);
     this.endLine();
+  }
+
+  /** Most texts are names of fields, which are written in one pass. False if the text is not ASCII; then nothing is written. */
+  private asciiWord(word: string): boolean {
+    const { length } = word;
+    this.reserve(HEADER_BYTES + length + 2);
+    const { bytes } = this;
+    bytes[this.end] = DOLLAR;
+    let at = writeCount(bytes, this.end + 1, length);
+    bytes[at++] = CR;
+    bytes[at++] = LF;
+    for (let i = 0; i < length; i++) {
+      const unit = word.charCodeAt(i);
+      if (unit >= 0x80) return false;
+      bytes[at++] = unit;
+    }
+    this.end = at;
+    this.endLine();
+    return true;
   }
 
   /** A bulk string with one byte per character. All characters must be below U+0100. */

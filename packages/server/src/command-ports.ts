@@ -6,6 +6,7 @@ import { CommandNotices } from './clients/command-notices.ts';
 import { noTraffic } from './clients/traffic.ts';
 import { AclFile } from './config/acl-file.ts';
 import { rewriteConfigFile } from './config/rewrite.ts';
+import { findDirective } from './config/table/index.ts';
 import type { KeyTransfers } from './migration/key-transfers.ts';
 import { notReadyReason } from './monitoring.ts';
 import type { AppendOnly } from './persistence/aof/append-only.ts';
@@ -54,6 +55,12 @@ export function commandPorts(parts: CommandPortsParts): Ports {
     config: {
       renamedCommands: config.renamedCommands.names,
       entries: () => config.entries(),
+      value: (name) => {
+        const directive = findDirective(name);
+        return directive === undefined || directive.hidden
+          ? undefined
+          : config.text(directive.name);
+      },
       hiddenValue: (name) => config.hiddenValue(name),
       set: (pairs, isLocal) => config.set(pairs, isLocal),
       rewrite: (withDefaults) => rewriteConfig(options, withDefaults),
@@ -106,6 +113,8 @@ function facts(
 ): ServerFacts {
   const { traffic } = server.clients;
   const { perSecond } = rates;
+  // Copied field by field: a spread into so large an object takes a tenth of the time of INFO.
+  const ofProcess = options.host.process.facts();
   return {
     runId,
     startedAtMs,
@@ -136,8 +145,22 @@ function facts(
     commandsPerSecond: perSecond.commands,
     replicationInputBytesPerSecond: perSecond.replicationInputBytes,
     replicationOutputBytesPerSecond: perSecond.replicationOutputBytes,
-    // Last, because V8 takes a microsecond for each property that follows a spread.
-    ...options.host.process.facts(),
+    version: ofProcess.version,
+    processId: ofProcess.processId,
+    operatingSystem: ofProcess.operatingSystem,
+    runtime: ofProcess.runtime,
+    architectureBits: ofProcess.architectureBits,
+    executable: ofProcess.executable,
+    monotonicClock: ofProcess.monotonicClock,
+    memoryResident: ofProcess.memoryResident,
+    systemMemory: ofProcess.systemMemory,
+    heapUsed: ofProcess.heapUsed,
+    heapHeld: ofProcess.heapHeld,
+    cpuUserSeconds: ofProcess.cpuUserSeconds,
+    cpuSystemSeconds: ofProcess.cpuSystemSeconds,
+    cpuUserSecondsMainThread: ofProcess.cpuUserSecondsMainThread,
+    cpuSystemSecondsMainThread: ofProcess.cpuSystemSecondsMainThread,
+    activeSeconds: ofProcess.activeSeconds ?? 0,
   };
 }
 

@@ -48,7 +48,7 @@ export class ServerState extends Services {
   /** The configuration has changed. */
   readSettings(): void {
     const { settings, ports, replication, stats, keyEvents, availability } = this;
-    settings.read(ports.config.entries());
+    settings.read(ports.config);
     keyEvents.classes = settings.keyEventClasses;
     keyEvents.update();
     this.dataset.readSettings();

@@ -98,6 +98,8 @@ export interface ConfigPort {
   readonly renamedCommands?: ReadonlyMap<string, string>;
   /** The value of a directive that {@link entries} leaves out, because only its whole name finds it. */
   hiddenValue?(name: string): string | undefined;
+  /** The value of one of the {@link entries}. Missing: they are searched. */
+  value?(name: string): string | undefined;
   /** Every directive with its value, aliases included, in a fixed order. */
   entries(): Iterable<readonly [name: string, value: string]>;
   /**

@@ -86,12 +86,15 @@ export class ScriptEngine {
     // The functions of the first run keep its variables alive.
     this.#registered.take();
     const liveBefore = estimatedBytes > ESTIMATED_BYTES_MAX ? memory.liveBytes() : null;
+    const takenBetween = memoryTaken();
     const refusal = this.#load(this.functions.lua, body, limitMs);
     if (refusal !== null) return refusal;
     const functions = this.#registered.take();
     if (typeof functions === 'string') return functions;
     const bytes =
-      liveBefore === null ? estimatedBytes : Math.max(0, memory.liveBytes() - liveBefore);
+      liveBefore === null
+        ? memoryTaken() - takenBetween
+        : Math.max(0, memory.liveBytes() - liveBefore);
     return { name, code, functions, heldBytes: code.length + bytes };
   }
 
@@ -100,7 +103,10 @@ export class ScriptEngine {
     let main: LuaFunction;
     this.#memory.begin(limitMs === LoadTime.trustedMs);
     try {
-      main = lua.compile(code, '@user_function', { isPausable: true });
+      main = lua.compile(code, '@user_function', {
+        isPausable: lua !== this.#check,
+        isLibrary: true,
+      });
     } catch (error) {
       if (!(error instanceof LuaError || error instanceof ScriptEnd)) throw error;
       return `Error compiling function: ${error.message}`;

@@ -94,3 +94,9 @@ describeWithReference('the cache of scripts', () => {
     expect(differences(commands, ourReplies(new TestNode(), commands), theirs).join('\n')).toBe('');
   });
 });
+
+test('scripts that differ only in their values keep them, in the first run and in later ones', () => {
+  const words = ['a', 'b', 'a', 'c', 'b', 'a'];
+  const commands = words.map((word) => ['EVAL', `return redis.call('ECHO', '${word}')`, '0']);
+  expect(ourReplies(new TestNode(), commands)).toEqual(words.map((word) => `$1\r\n${word}\r\n`));
+});

@@ -7,6 +7,7 @@ import {
   type MemoryLimit,
   VALUE_BYTES_MAX,
 } from '@slotmesh/keyspace';
+import type { ConfigPort } from '../ports/ports.ts';
 import { keyEventClasses } from './notifications/key-events.ts';
 import type { CommandLogType } from './statistics/command-log.ts';
 import { REDIS_VERSION } from './version.ts';
@@ -47,7 +48,14 @@ export const SETTING_DEFAULTS = {
 } as const;
 
 type Name = keyof typeof SETTING_DEFAULTS;
-type Entries = Iterable<readonly [name: string, value: string]>;
+type Lookup = (name: string) => string | undefined;
+
+/** Finds the present values of directives by their names. */
+export function lookupOf(config: ConfigPort): Lookup {
+  if (config.value !== undefined) return config.value.bind(config);
+  const values = new Map(config.entries());
+  return (name) => values.get(name);
+}
 
 /** A command without a loop takes so long only where the whole process stands still. */
 const SLOW_ENOUGH_US = 10_000;
@@ -70,15 +78,15 @@ const limitOf = (bytes: number): number => (bytes < 0 ? Number.POSITIVE_INFINITY
 
 /** Reads directives as CONFIG GET prints them. One that the host does not have gets its default. */
 class Directives {
-  readonly #values: ReadonlyMap<string, string>;
+  readonly #valueOf: Lookup;
 
-  constructor(entries: Entries = []) {
-    this.#values = new Map(entries);
+  constructor(lookup: Lookup = () => undefined) {
+    this.#valueOf = lookup;
   }
 
   /** For a directive whose default is not in {@link SETTING_DEFAULTS}. */
   protected textOr(name: string, standard = ''): string {
-    return this.#values.get(name) ?? standard;
+    return this.#valueOf(name) ?? standard;
   }
 
   protected numberOr(name: string, standard: number): number {
@@ -86,11 +94,11 @@ class Directives {
   }
 
   protected text(name: Name): string {
-    return this.textOr(name, String(SETTING_DEFAULTS[name]));
+    return this.#valueOf(name) ?? String(SETTING_DEFAULTS[name]);
   }
 
   protected number(name: Name): number {
-    return this.numberOr(name, Number(SETTING_DEFAULTS[name]));
+    return Number(this.textOr(name) || SETTING_DEFAULTS[name]);
   }
 
   protected isOn(name: Name): boolean {
@@ -202,7 +210,7 @@ export class Settings extends Directives {
   }
 
   /** Changes this object in place, because the services keep it. */
-  read(entries: Entries): void {
-    Object.assign(this, new Settings(entries));
+  read(config: ConfigPort): void {
+    Object.assign(this, new Settings(lookupOf(config)));
   }
 }

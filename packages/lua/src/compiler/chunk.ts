@@ -24,7 +24,7 @@ import {
 import { ChunkParts, type ChunkSurroundings } from './chunk-parts.ts';
 import { factoryOf } from './code-cache.ts';
 import { textOf } from './operator-writer.ts';
-import { writeFunction } from './statement-writer.ts';
+import { writeFunction, writePlainMain } from './statement-writer.ts';
 
 /** Everything of ours that generated code can name. */
 const SURROUNDINGS: Readonly<Record<string, unknown>> = {
@@ -63,6 +63,8 @@ export interface ChunkOptions extends ChunkSurroundings {
   readonly chunkName: string;
   /** Functions get the form that can be paused besides the plain one. */
   readonly isPausable: boolean;
+  /** The main function does not need that form. */
+  readonly isLibrary: boolean;
 }
 
 /** Throws a `LuaError` if the source is no Lua. */
@@ -82,7 +84,9 @@ export function compileChunk(source: string, options: ChunkOptions): LuaFunction
 
 function generate(body: FunctionBody, options: ChunkOptions): LuaFunction {
   const parts = new ChunkParts(options.chunkName, options);
-  const main = writeFunction(parts, body, options.isPausable);
+  const { isPausable, isLibrary } = options;
+  const main =
+    isPausable && isLibrary ? writePlainMain(parts, body) : writeFunction(parts, body, isPausable);
   // As literals, equal names are the same string in memory, which makes comparisons fast.
   const names = parts.names.map((name, i) => `k${i} = new FieldName(${textOf(name)})`);
   const lists = parts.keyLists.map(

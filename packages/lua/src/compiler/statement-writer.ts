@@ -35,6 +35,11 @@ export function writeFunction(parts: ChunkParts, body: FunctionBody, isPausable:
   return `withPausable(${plain}, ${new StatementWriter(parts, body, 'pausable', isPausable).write()})`;
 }
 
+/** The code of a main function that is only called plainly, while the functions inside it have both forms. */
+export function writePlainMain(parts: ChunkParts, body: FunctionBody): string {
+  return new StatementWriter(parts, body, 'plain', true).write();
+}
+
 class StatementWriter extends CallWriter {
   readonly #isPausable: boolean;
   #labels = 0;

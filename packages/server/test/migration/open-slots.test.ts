@@ -1,6 +1,6 @@
 // Slots that move key by key, beside other work.
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { keyOf, Moving, OTHER, SOURCE, TARGET } from '../support/moving.ts';
 import { Talk } from '../support/talk.ts';
 
@@ -79,4 +79,42 @@ it('a replica does not keep a slot open that was closed while it was away', () =
   cluster.advance(3000);
   expect(moving.call(REPLICA, 'INFO', 'replication')).toContain('master_link_status:up');
   expect(cluster.nodes[REPLICA].server.cluster?.topology.migratingSlots.size).toBe(0);
+});
+
+function countSaves(files: Map<string, Uint8Array>): () => number {
+  const { mock } = vi.spyOn(files, 'set');
+  return () => mock.calls.filter(([path]) => path === '/nodes.conf').length;
+}
+
+it('a replica saves many SETSLOTs at once: at its next beat, or before a reply shows them', () => {
+  const moving = new Moving(1);
+  const { cluster } = moving;
+  const REPLICA = 3;
+  const { files } = cluster.nodes[REPLICA].disk;
+  const saved = () => new TextDecoder().decode(files.get('/nodes.conf'));
+  const targetId = moving.id(TARGET);
+  const open = (slot: number) =>
+    expect(moving.call(SOURCE, 'CLUSTER', 'SETSLOT', `${slot}`, 'MIGRATING', targetId)).toBe('OK');
+  cluster.advance(2000);
+  const saves = countSaves(files);
+  for (let slot = 0; slot < 20; slot++) open(slot);
+  cluster.advance(150);
+  expect(saved()).toContain('[19->-');
+  expect(saves()).toBeLessThan(4);
+  open(20);
+  expect(saved()).not.toContain('[20->-');
+  expect(moving.call(REPLICA, 'CLUSTER', 'NODES')).toContain('[20->-');
+  expect(saved()).toContain('[20->-');
+});
+
+it('SETSLOT NODE is saved only if it changes something', () => {
+  const moving = new Moving();
+  moving.cluster.advance(2000);
+  const saves = countSaves(moving.cluster.nodes[OTHER].disk.files);
+  const setSlot = (state: string) =>
+    moving.call(OTHER, 'CLUSTER', 'SETSLOT', '0', state, moving.id(SOURCE));
+  expect(setSlot('NODE')).toBe('OK');
+  expect(saves()).toBe(0);
+  expect([setSlot('IMPORTING'), setSlot('NODE')]).toEqual(['OK', 'OK']);
+  expect(saves()).toBe(2);
 });

@@ -1,7 +1,6 @@
 // CLUSTER SLOTS, as in Valkey 9.1: the nodes that serve each range of slots.
 
-import { SLOT_COUNT } from '@slotmesh/crc16-slots';
-import { NO_NODE, type NodeIndex } from '../node.ts';
+import type { NodeIndex } from '../node.ts';
 import type { Topology } from '../topology.ts';
 import {
   clientAddress,
@@ -39,21 +38,13 @@ export interface SlotsEntry {
 export function slotsView(topology: Topology, options: ViewOptions = {}): SlotsEntry[] {
   const entries: SlotsEntry[] = [];
   const followers = followersInOrder(topology);
-  const shown = new Map<NodeIndex, readonly SlotsNode[]>();
-  let start = 0;
-  while (start < SLOT_COUNT) {
-    const owner = topology.ownerOf(start);
-    let end = start;
-    while (end + 1 < SLOT_COUNT && topology.ownerOf(end + 1) === owner) end++;
-    if (owner !== NO_NODE) {
-      const nodes =
-        shown.get(owner) ?? servingNodes(topology, owner, followers.get(owner) ?? [], options);
-      shown.set(owner, nodes);
-      entries.push({ start, end, nodes });
-    }
-    start = end + 1;
+  for (const owner of topology.nodes()) {
+    const slots = topology.slotsOf(owner);
+    if (slots.count === 0) continue;
+    const nodes = servingNodes(topology, owner, followers.get(owner) ?? [], options);
+    for (const { start, end } of slots.ranges()) entries.push({ start, end, nodes });
   }
-  return entries;
+  return entries.sort((a, b) => a.start - b.start);
 }
 
 function servingNodes(

@@ -1,14 +1,16 @@
 // The subcommands of ACL that change no user: CAT, DRYRUN, GENPASS, LOG and WHOAMI.
 
 import type { AclLogEntry } from '@slotmesh/acl';
-import { ACL_CATEGORIES, categoriesOf } from '@slotmesh/command-table';
+import { ACL_CATEGORIES } from '@slotmesh/command-table';
 import type { ReplyWriter } from '@slotmesh/resp';
 import { integerOf, isWord, latin1Of, printedOf } from '../../bytes/bytes.ts';
 import { NOT_AN_INTEGER } from '../../data/errors.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
+import { commandsIn } from './categories.ts';
 
 const PASSWORD_BITS = 256;
 const PASSWORD_BITS_MAX = 4096;
+const HEX_DIGITS = '0123456789abcdef';
 const LOG_ENTRIES_SHOWN = 10;
 
 /** Without a name the categories, with one the commands in it. */
@@ -27,9 +29,7 @@ export const aclCatCommand: CommandHandler = (context, args, reply) => {
     context.error(`ERR Unknown category '${printedOf(args, 2, 128)}'`);
     return;
   }
-  const members = context.server.table.all.filter(({ facts }) =>
-    categoriesOf(facts).includes(category),
-  );
+  const members = commandsIn(context.server.table, category);
   replyWithTexts(
     reply,
     members.map(({ fullName }) => fullName),
@@ -68,7 +68,8 @@ export const aclGenpassCommand: CommandHandler = (context, args, reply) => {
   } else {
     const digits = Math.ceil(Number(bits) / 4);
     const bytes = context.server.ports.auth.randomBytes(Math.ceil(digits / 2));
-    const text = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    let text = '';
+    for (const byte of bytes) text += HEX_DIGITS[byte >> 4] + HEX_DIGITS[byte & 15];
     reply.text(text.slice(0, digits));
   }
 };

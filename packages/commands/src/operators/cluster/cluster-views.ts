@@ -22,6 +22,7 @@ import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { endpointOptions } from '../../engine/routing.ts';
 import type { ClusterPort } from '../../ports/cluster-port.ts';
+import { SectionFormatter } from '../../services/statistics/info-text.ts';
 
 /** A handler that is given the cluster. */
 export type ClusterHandler = (
@@ -54,18 +55,19 @@ export const clusterNodesCommand: CommandHandler = inCluster((cluster, context, 
   reply.verbatim('txt', clusterNodesText(cluster.topology, viewOptions(cluster, context)));
 });
 
+const infoFormatter = new SectionFormatter('');
+
 export const clusterInfoCommand: CommandHandler = inCluster((cluster, _context, _args, reply) => {
-  const lines = clusterInfo(cluster).map(([name, value]) => `${name}:${value}\r\n`);
-  reply.verbatim('txt', lines.join(''));
+  reply.verbatim('txt', infoFormatter.format(clusterInfo(cluster)));
 });
 
 export function clusterInfo(cluster: ClusterPort): InfoField[] {
   const { topology } = cluster;
   const fields: InfoField[] = clusterInfoFields(topology, {
     messageCounts: cluster.messageCounts(),
-    ...(cluster.byteCounts && { byteCounts: cluster.byteCounts }),
     linksBufferLimitExceeded: cluster.linksBufferLimitExceeded,
     refusesWrites: topology.isVoter(topology.self) && cluster.mayWrite?.() === false,
+    ...(cluster.byteCounts && { byteCounts: cluster.byteCounts }),
   });
   fields.push(...(cluster.definitions?.fields() ?? []));
   const { saveError = null } = cluster;
@@ -91,22 +93,24 @@ export const clusterKeyslotCommand: CommandHandler = (_context, args, reply) => 
 export const clusterSlotsCommand: CommandHandler = inCluster((cluster, context, _args, reply) => {
   const entries = slotsView(cluster.topology, viewOptions(cluster, context));
   reply.array(entries.length);
-  // The ranges of one primary share its nodes. There may be thousands of ranges, so the nodes are written once.
-  const written = new Map<readonly SlotsNode[], Uint8Array>();
-  const writer = new ReplyWriter(reply.protocol);
+  // The ranges of one primary share its nodes. There may be thousands of ranges, so nodes that come again are encoded and kept.
+  const seen = new Map<readonly SlotsNode[], Uint8Array | null>();
   for (const { start, end, nodes } of entries) {
-    let bytes = written.get(nodes);
-    if (bytes === undefined) {
-      for (const node of nodes) writeSlotsNode(writer, node);
-      bytes = writer.take();
-      written.set(nodes, bytes);
-    }
     reply.array(2 + nodes.length);
     reply.integer(start);
     reply.integer(end);
-    reply.raw(bytes);
+    const bytes = seen.has(nodes) ? (seen.get(nodes) ?? encodeNodes(nodes, reply.protocol)) : null;
+    seen.set(nodes, bytes);
+    if (bytes !== null) reply.raw(bytes);
+    else for (const node of nodes) writeSlotsNode(reply, node);
   }
 });
+
+function encodeNodes(nodes: readonly SlotsNode[], protocol: 2 | 3): Uint8Array {
+  const writer = new ReplyWriter(protocol);
+  for (const node of nodes) writeSlotsNode(writer, node);
+  return writer.take();
+}
 
 function writeSlotsNode(reply: ReplyWriter, node: SlotsNode): void {
   reply.array(4);

@@ -34,8 +34,11 @@ export const clusterSlotStatsCommand: CommandHandler = inCluster(
 );
 
 /** The slots of this shard: a replica shows those of its primary. */
-function slotsShown(topology: Topology): number[] {
-  return [...topology.slotsOf(topPrimaryOf(topology, topology.self))];
+function slotsShown(topology: Topology, start = 0, end: number = SLOT_COUNT - 1): number[] {
+  const owned = topology.slotsOf(topPrimaryOf(topology, topology.self));
+  const slots: number[] = [];
+  for (let slot = start; slot <= end; slot++) if (owned.has(slot)) slots.push(slot);
+  return slots;
 }
 
 /** The figures of some slots by their names, over all databases. Without `cluster-slot-stats-enabled` there is only `key-count`. */
@@ -75,7 +78,7 @@ function statsOfRange(
   } else {
     const names = args.count === 5 ? USUAL : readNames(context, args);
     if (names === null) return;
-    const slots = slotsShown(topology).filter((slot) => slot >= start && slot <= end);
+    const slots = slotsShown(topology, start, end);
     writeStats(context, reply, slots, names);
   }
 }

@@ -4,7 +4,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { integerOf, latin1Of } from '../../bytes/bytes.ts';
 import type { CommandHandler } from '../../engine/command-handler.ts';
 import type { CommandContext } from '../../engine/context.ts';
-import type { CommandLog } from '../../services/statistics/command-log.ts';
+import type { CommandLog, CommandLogType } from '../../services/statistics/command-log.ts';
 
 const DEFAULT_COUNT = 10;
 
@@ -54,12 +54,10 @@ function countAt(context: CommandContext, args: Arguments, i: number): number | 
 }
 
 function logAt(context: CommandContext, args: Arguments, i: number): CommandLog | null {
-  const logs = Object.entries(context.server.observer.logs);
+  const { logs } = context.server.observer;
   const wanted = latin1Of(args, i).toLowerCase();
-  for (const [type, log] of logs) if (type === wanted) return log;
-  context.error(
-    `ERR type should be one of the following: ${logs.map(([type]) => type).join(', ')}`,
-  );
+  if (Object.hasOwn(logs, wanted)) return logs[wanted as CommandLogType];
+  context.error(`ERR type should be one of the following: ${Object.keys(logs).join(', ')}`);
   return null;
 }
 

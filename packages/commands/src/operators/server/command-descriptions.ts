@@ -7,12 +7,33 @@ import {
   categoriesOf,
   type KeySpec,
 } from '@slotmesh/command-table';
-import type { ReplyWriter } from '@slotmesh/resp';
+import { ReplyWriter } from '@slotmesh/resp';
 
 const words = (text: string | undefined): string[] => (text ? text.split(' ') : []);
 
+type CommandWriter = (reply: ReplyWriter, command: Command) => void;
+
 /** One entry of COMMAND: ten fields. */
-export function writeCommandInfo(reply: ReplyWriter, command: Command): void {
+export const writeCommandInfo: CommandWriter = encodedOnce(writeInfo);
+/** The value of one entry of COMMAND DOCS. */
+export const writeCommandDocs: CommandWriter = encodedOnce(writeDocs);
+
+/** Many clients ask for all commands when they connect, and a row of a table never changes. */
+function encodedOnce(write: CommandWriter): CommandWriter {
+  const encoded = { 2: new WeakMap<Command, Uint8Array>(), 3: new WeakMap<Command, Uint8Array>() };
+  return (reply, command) => {
+    let bytes = encoded[reply.protocol].get(command);
+    if (bytes === undefined) {
+      const writer = new ReplyWriter(reply.protocol);
+      write(writer, command);
+      bytes = writer.read((written, start, end) => written.slice(start, end));
+      encoded[reply.protocol].set(command, bytes);
+    }
+    reply.raw(bytes);
+  };
+}
+
+function writeInfo(reply: ReplyWriter, command: Command): void {
   const { facts, keyRange } = command;
   const children = command.subcommands?.commands ?? [];
   reply.array(10);
@@ -31,7 +52,7 @@ export function writeCommandInfo(reply: ReplyWriter, command: Command): void {
   for (const spec of command.keys) writeKeySpec(reply, spec);
   if (children.length === 0) reply.set(0);
   else reply.array(children.length);
-  for (const child of children) writeCommandInfo(reply, child);
+  for (const child of children) writeInfo(reply, child);
 }
 
 function writeStatusSet(reply: ReplyWriter, values: readonly string[]): void {
@@ -113,8 +134,7 @@ function writeNumber(reply: ReplyWriter, name: string, value: number): void {
   reply.integer(value);
 }
 
-/** The value of one entry of COMMAND DOCS. */
-export function writeCommandDocs(reply: ReplyWriter, command: Command): void {
+function writeDocs(reply: ReplyWriter, command: Command): void {
   const { facts } = command;
   const fields = docFields(facts);
   const args = facts.arguments ?? [];
@@ -141,7 +161,7 @@ export function writeCommandDocs(reply: ReplyWriter, command: Command): void {
   reply.map(children.length);
   for (const child of children) {
     reply.text(child.fullName);
-    writeCommandDocs(reply, child);
+    writeDocs(reply, child);
   }
 }
 

@@ -7,6 +7,7 @@ import { patternAt } from '../../data/argument-readers.ts';
 import { LOADING, SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import { awaitDefinitions } from '../../engine/definitions.ts';
+import { lookupOf } from '../../services/settings.ts';
 
 /** A BOM at the start of a value is part of it. */
 const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -30,7 +31,8 @@ export function configGetCommand(
   args: Arguments,
   reply: ReplyWriter,
 ): void {
-  const entries = new Map(context.server.ports.config.entries());
+  const { config } = context.server.ports;
+  const lookup = lookupOf(config);
   /** By lower-case name, so that nothing is shown twice. A name that was asked for is shown as it was written. */
   const found = new Map<string, readonly [shown: string, value: string]>();
   for (let i = 2; i < args.count; i++) {
@@ -38,10 +40,10 @@ export function configGetCommand(
     if (isGlob(word)) {
       const pattern = patternAt(context, args, i, { ignoreCase: true });
       if (pattern === null) return;
-      addMatches(found, entries, pattern);
+      addMatches(found, config.entries(), pattern);
     } else {
       const name = word.toLowerCase();
-      const value = entries.get(name) ?? context.server.ports.config.hiddenValue?.(name);
+      const value = lookup(name) ?? config.hiddenValue?.(name);
       if (value !== undefined && !found.has(name)) found.set(name, [word, value]);
     }
   }
@@ -52,8 +54,8 @@ export function configGetCommand(
   }
 }
 
-function byName([a]: readonly string[], [b]: readonly string[]): number {
-  return a < b ? -1 : 1;
+function byName(a: readonly string[], b: readonly string[]): number {
+  return a[0] < b[0] ? -1 : 1;
 }
 
 function isGlob(word: string): boolean {
@@ -62,7 +64,7 @@ function isGlob(word: string): boolean {
 
 function addMatches(
   found: Map<string, readonly [shown: string, value: string]>,
-  entries: ReadonlyMap<string, string>,
+  entries: Iterable<readonly [name: string, value: string]>,
   pattern: GlobPattern,
 ): void {
   for (const [name, value] of entries) {

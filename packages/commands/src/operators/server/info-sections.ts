@@ -8,12 +8,31 @@ import type { ServerFacts } from '../../ports/ports.ts';
 import { scriptsOf } from '../../scripting/scripts.ts';
 import type { PausePurpose } from '../../services/blocking/pause.ts';
 import { allocatorFigures, ratioOf } from '../../services/statistics/allocator-figures.ts';
+import type { MemoryReport } from '../../services/statistics/memory-meter.ts';
 
-export interface InfoSource {
+export class InfoSource {
   readonly server: ServerState;
-  readonly facts: ServerFacts;
   /** Unix time. The server's `nowMs` is frozen while a script is paused. */
   readonly nowMs: number;
+  #facts: ServerFacts | null = null;
+  #memory: MemoryReport | null = null;
+
+  constructor(server: ServerState, nowMs: number) {
+    this.server = server;
+    this.nowMs = nowMs;
+  }
+
+  /** Takes system calls, so it is read once, and only if a section needs it. */
+  get facts(): ServerFacts {
+    this.#facts ??= this.server.ports.server.facts();
+    return this.#facts;
+  }
+
+  /** Looks at every client, but only once for all sections. */
+  measureMemory(): MemoryReport {
+    this.#memory ??= this.server.memory.measure();
+    return this.#memory;
+  }
 }
 
 export type InfoFields = readonly InfoField[];
@@ -65,7 +84,8 @@ export function serverSection({ server, facts, nowMs }: InfoSource): InfoFields 
   ];
 }
 
-export function clientsSection({ server, facts, nowMs }: InfoSource): InfoFields {
+export function clientsSection(source: InfoSource): InfoFields {
+  const { server, facts, nowMs } = source;
   let pubsub = 0;
   let replicas = 0;
   for (const session of server.clients) {
@@ -73,7 +93,7 @@ export function clientsSection({ server, facts, nowMs }: InfoSource): InfoFields
     if (session.subscriptionCount > 0) pubsub++;
   }
   const { memory } = server;
-  memory.measure();
+  source.measureMemory();
   return [
     ['connected_clients', server.clients.size - replicas],
     ['cluster_connections', facts.clusterConnections],
@@ -134,10 +154,11 @@ function scriptFields(server: ServerState): InfoFields {
   ];
 }
 
-export function memorySection({ server, facts }: InfoSource): InfoFields {
+export function memorySection(source: InfoSource): InfoFields {
+  const { server, facts } = source;
   const { memoryLimit } = server.ports.keyspace;
   const { memoryResident, systemMemory, upkeep } = facts;
-  const memory = server.memory.measure();
+  const memory = source.measureMemory();
   const allocator = allocatorFigures(server.keyspace, facts, memory);
   const { used } = memory;
   return [

@@ -5,6 +5,7 @@ import type { Arguments, ReplyWriter } from '@slotmesh/resp';
 import { latin1Of } from '../../bytes/bytes.ts';
 import type { CommandContext } from '../../engine/context.ts';
 import type { ServerState } from '../../engine/server-state.ts';
+import { SectionFormatter } from '../../services/statistics/info-text.ts';
 import { clusterInfo } from '../cluster/cluster-views.ts';
 import { persistenceSection, replicationSection } from './info-replication.ts';
 import {
@@ -14,7 +15,7 @@ import {
   cpuSection,
   errorStatsSection,
   type InfoFields,
-  type InfoSource,
+  InfoSource,
   keyspaceSection,
   latencyStatsSection,
   memorySection,
@@ -22,7 +23,6 @@ import {
   statsSection,
 } from './info-sections.ts';
 import { slotmeshSection } from './info-slotmesh.ts';
-import { SectionFormatter } from './info-text.ts';
 import { tlsSection } from './info-tls.ts';
 import { modulesSection } from './module.ts';
 
@@ -36,7 +36,12 @@ interface Section {
 }
 
 function section(title: string, group: Section['group'], fields: Section['fields']): Section {
-  return { name: title.toLowerCase(), group, fields, formatter: new SectionFormatter(title) };
+  return {
+    name: title.toLowerCase(),
+    group,
+    fields,
+    formatter: new SectionFormatter(`# ${title}\r\n`),
+  };
 }
 
 /** In the order of the reply; the word that asks for a section is its title in any case. */
@@ -72,15 +77,14 @@ function infoText(server: ServerState, wanted: ReadonlySet<string>): string {
     ({ name, group }) =>
       (all && group !== null) || (group === 'default' && wanted.has('default')) || wanted.has(name),
   );
-  if (shown.length === 0) return '';
-  const source: InfoSource = { server, facts: server.ports.server.facts(), nowMs: server.nowMs };
+  const source = new InfoSource(server, server.nowMs);
   return shown.map(({ formatter, fields }) => formatter.format(fields(source))).join('\r\n');
 }
 
 /** The fields of all sections, and those of CLUSTER INFO. */
 export function allStatistics(server: ServerState): InfoField[] {
   const { clock, cluster } = server.ports;
-  const source: InfoSource = { server, facts: server.ports.server.facts(), nowMs: clock.wallMs() };
+  const source = new InfoSource(server, clock.wallMs());
   const fields = SECTIONS.flatMap((section) => section.fields(source));
   return cluster === null ? fields : [...fields, ...clusterInfo(cluster)];
 }

@@ -5,30 +5,35 @@ import type { InfoField } from '@slotmesh/metrics';
 /** The result depends only on the fields given, so several servers can share a formatter. */
 export class SectionFormatter {
   #fields: readonly InfoField[] = [];
-  /** The heading, and a line for each of the fields. */
-  readonly #lines: string[];
+  /** The length of each field's line in the text. */
+  readonly #lengths: number[] = [];
+  readonly #headingLength: number;
   #text: string;
 
-  constructor(title: string) {
-    this.#text = `# ${title}\r\n`;
-    this.#lines = [this.#text];
+  constructor(heading: string) {
+    this.#text = heading;
+    this.#headingLength = heading.length;
   }
 
   /** Keeps `fields`, so they must not change afterwards. */
   format(fields: readonly InfoField[]): string {
     const before = this.#fields;
-    let hasChanged = fields.length !== before.length;
+    const pieces: string[] = [];
+    // The run of unchanged lines in the old text.
+    let start = 0;
+    let end = this.#headingLength;
     for (let i = 0; i < fields.length; i++) {
-      const field = fields[i];
-      if (i < before.length && isSame(field, before[i])) continue;
-      this.#lines[i + 1] = `${field[0]}:${valueText(field)}\r\n`;
-      hasChanged = true;
+      const lineStart = end;
+      if (i < before.length) end += this.#lengths[i];
+      if (i < before.length && isSame(fields[i], before[i])) continue;
+      const line = `${fields[i][0]}:${valueText(fields[i])}\r\n`;
+      pieces.push(this.#text.slice(start, lineStart), line);
+      this.#lengths[i] = line.length;
+      start = end;
     }
-    if (hasChanged) {
-      this.#fields = fields;
-      this.#lines.length = fields.length + 1;
-      this.#text = this.#lines.join('');
-    }
+    pieces.push(this.#text.slice(start, end));
+    this.#fields = fields;
+    this.#text = pieces.join('');
     return this.#text;
   }
 }
