@@ -57,6 +57,26 @@ describe.each([
   ['a password', (stage: Stage) => stage.logIn('app')],
   ['a certificate', (stage: Stage) => stage.withCertificate('nobody', 'app')],
 ])('a user with %s', (_, enter) => {
+  it('needs the rights to the commands of extensions, and to all their keys', () => {
+    const stage = new Stage();
+    say(stage.admin, 'ACL SETUSER app %R~other -@all +@json -json.del +bf.exists');
+    const client = enter(stage);
+    expect(say(client, 'JSON.MSET app:1 $ 1 app:2 $ 2')).toBe('OK');
+    for (const line of [
+      'JSON.MSET app:1 $ 3 other $ 3',
+      'JSON.DEL app:1',
+      'BF.ADD app:3 x',
+      'JSON.GET secret',
+      'JSON.DEBUG MEMORY secret',
+    ]) {
+      expect([line, say(client, line)]).toEqual([line, NOPERM]);
+    }
+    expect(say(client, 'JSON.MGET app:1 other app:2 .')).toEqual(['1', null, '2']);
+    expect(say(client, 'BF.EXISTS other x')).toBe(0);
+    say(stage.admin, 'ACL SETUSER app -@read');
+    expect(say(client, 'JSON.GET app:1')).toEqual(NOPERM);
+  });
+
   it('gets the replies of one plain server with the same rules, and leaves the same data', () => {
     const stage = new Stage({ crossSlot: true });
     const plain = new MemoryServers(1);

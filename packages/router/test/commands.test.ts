@@ -53,6 +53,13 @@ describe('the slot of a command', () => {
     expect(finder.find(decoded('my.find', 'a'))).toBe(ASK_SERVER);
   });
 
+  it('follows from all keys of JSON.MGET, also if the server declares only the first', () => {
+    const finder = new SlotFinder();
+    finder.learn([['json.mget', -1, ['readonly'], 1, 1, 1, []]]);
+    expect(finder.find(decoded('json.mget', 'a', 'b', '$'))).toBe(SEVERAL_SLOTS);
+    expect(finder.find(decoded('json.mget', 'a', '$'))).toBe(keySlot('a'));
+  });
+
   it('can be asked from the server', () => {
     const sent = textOf(encodeGetKeys(decoded('my.find', 'a')));
     expect(sent).toBe('*4\r\n$7\r\nCOMMAND\r\n$7\r\nGETKEYS\r\n$7\r\nmy.find\r\n$1\r\na\r\n');
