@@ -8,10 +8,10 @@ import type { Collections, ValueCell } from '@slotmesh/collections';
 import type { RdbFormat, ValueType } from '@slotmesh/extension';
 import { VALUE_BYTES_MAX, type ValueKind } from '@slotmesh/keyspace';
 import { type RdbModule, RdbType } from '@slotmesh/rdb';
-import { moduleId, moduleParts } from '@slotmesh/rdb/internal';
+import { EXTENSION_MARK, moduleId, moduleParts } from '@slotmesh/rdb/internal';
 import { latin1Bytes } from '../bytes/bytes.ts';
 import { collectionSize, type DataType } from '../data/registry/data-type.ts';
-import { EXTENSION_MARK, joined, saveParts } from '../data/registry/module-format.ts';
+import { joined, saveParts } from '../data/registry/module-format.ts';
 import { BlobValue, isBytes, type ValueOwner } from './blob-value.ts';
 import { patchesOf } from './patch.ts';
 

@@ -6,6 +6,7 @@ import { commonDialect, slotsInFlight } from './atomic-dialects.ts';
 import { moveAtomically } from './atomic-mover.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
+import { requireExtensions } from './extensions.ts';
 import { copyLibraries } from './libraries.ts';
 import { openSlotsOf, repairSlots } from './repair.ts';
 import { databasesOf, fieldsOf, type Info, infoOf, isFailure, textOf } from './replies.ts';
@@ -80,6 +81,9 @@ function* moveOne(parts: MigrationParts, { from, to, keys }: CountedMove): Clust
     yield* copyLibraries(parts, nodes[0], nodes[1]);
     const infos = yield* readInfos(cluster, nodes);
     yield* requireDatabases(cluster, nodes, infos[0]);
+    const filled = SlotSet.of(...[...keys.keys()].filter((slot) => keys.get(slot) !== 0));
+    const databases = [...databasesOf(infos[0]).keys()];
+    if (filled.count > 0) yield* requireExtensions(cluster, nodes, filled, databases);
     return infos;
   });
   const left = new Map(keys);

@@ -29,9 +29,14 @@ const TARGET_RULES: readonly ErrorRule[] = [
     advice: 'raise maxmemory of the target or choose another one',
   },
   {
+    pattern: /lacks the type/,
+    code: 'INCOMPATIBLE_DATA',
+    advice: 'restart the target with that extension, and run the same command again',
+  },
+  {
     pattern: /Bad data format|DUMP payload version/,
     code: 'INCOMPATIBLE_DATA',
-    advice: 'the target has to run the version of the source or a newer one',
+    advice: 'the target has to run the version of the source or a newer one, with its extensions',
   },
   {
     pattern: /DB index is out of range|SELECT is not allowed/,

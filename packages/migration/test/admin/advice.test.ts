@@ -324,6 +324,20 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       restartWith('2');
     },
   },
+  extensionsDiffer: {
+    code: 'EXTENSIONS_DIFFER',
+    *scene() {
+      const site = Site.formed(1, 1);
+      const restartWith = (bloom: string) => {
+        site.kill(1);
+        site.servers.nodes[1].configure({ 'slotmesh-bloom': bloom });
+        site.start(1);
+      };
+      restartWith('no');
+      yield site;
+      restartWith('yes');
+    },
+  },
   saveFailing: {
     code: 'SAVE_FAILING',
     *scene() {

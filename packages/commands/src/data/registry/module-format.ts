@@ -4,19 +4,15 @@
 import type { Collections, ValueCell } from '@slotmesh/collections';
 import type { LongString } from '@slotmesh/extension';
 import { type RdbModule, RdbType } from '@slotmesh/rdb';
-import { ModulePart, type ModuleValue, moduleId, moduleParts } from '@slotmesh/rdb/internal';
-import { latin1 } from '../../bytes/bytes.ts';
+import {
+  extensionNameOf,
+  ModulePart,
+  type ModuleValue,
+  moduleId,
+  moduleParts,
+} from '@slotmesh/rdb/internal';
 import type { DataType } from './data-type.ts';
 import type { Slicer } from './slices.ts';
-
-/** With the name of an extension, the first part of its values. A server that lacks the extension can then name it. */
-export const EXTENSION_MARK = 'slotmesh:';
-const MARK_BYTES_MAX = 80;
-/** These types have the formats of Redis's modules, and so no mark. */
-const KNOWN_EXTENSIONS: ReadonlyMap<string, string> = new Map([
-  ['ReJSON-RL', 'ReJSON'],
-  ['MBbloom--', 'bf'],
-]);
 
 export interface ModuleFormat {
   /** From 0 to 1023. Files outlive releases, so `load` has to read all earlier versions. Later ones are refused. */
@@ -109,9 +105,6 @@ function* checkedChunks({ length, chunks }: LongString): Generator<Uint8Array> {
 
 /** Why a server without its type refuses a value. */
 export function lackOf(stored: RdbModule): string {
-  const [first] = moduleParts(stored);
-  const text = typeof first === 'object' && first.length <= MARK_BYTES_MAX ? latin1(first) : '';
-  const marked = new RegExp(`^${EXTENSION_MARK}([\\w-]+)$`).exec(text)?.[1];
-  const extension = marked ?? KNOWN_EXTENSIONS.get(stored.name);
+  const extension = extensionNameOf(stored);
   return `this server lacks the type ${stored.name}${extension ? ` of the extension ${extension}` : ''}`;
 }

@@ -3,6 +3,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { addressText, type ClusterAccess } from '../../coordinator/cluster-access.ts';
 import { MigrationError } from '../../coordinator/errors.ts';
+import { extensionsOf } from '../../coordinator/extensions.ts';
 import { LIST_LIBRARIES, type Libraries, librariesOf } from '../../coordinator/libraries.ts';
 import { openSlotsOf } from '../../coordinator/repair.ts';
 import { fieldsOf, type Info, infoOf, isFailure, textOf } from '../../coordinator/replies.ts';
@@ -28,6 +29,8 @@ export interface NodeReport {
   readonly databases?: number | null;
   /** The directives that decide whether its shard outlasts a failure. Empty or missing if the node refuses CONFIG GET. */
   readonly settings?: ReadonlyMap<string, string>;
+  /** The names of its extensions or modules. */
+  readonly extensions?: readonly string[];
   /** Why this primary has not counted its keys, although it answers. */
   readonly stall?: string;
 }
@@ -198,6 +201,7 @@ function reportOf(
     users: usersOf(users),
     databases: isFailure(config) ? null : Number(settings.get('cluster-databases') || 1),
     settings,
+    extensions: extensionsOf(info),
   };
 }
 

@@ -8,12 +8,15 @@ import {
   RdbReader,
   SKIP_COLLECTIONS,
 } from '@slotmesh/rdb';
+import { extensionNameOf } from '@slotmesh/rdb/internal';
 
 export class RdbCensus {
   /** The keys in the slots that count. */
   keys = 0;
   databaseMax = 0;
   hasExpiringFields = false;
+  /** The names of the extensions whose values it has, as far as the values say. */
+  readonly extensions: Set<string> = new Set();
   /** The source code of the function libraries. */
   readonly libraries: Uint8Array[] = [];
   readonly #slots: SlotSet;
@@ -37,7 +40,10 @@ export class RdbCensus {
     const reader = this.#reader;
     reader.push(chunk);
     for (let event = reader.next(); event !== null; event = reader.next()) {
-      if (event.kind === 'entry') this.#count(event);
+      if (event.kind === 'entry' && this.#count(event) && event.value.type === 'module') {
+        const name = extensionNameOf(event.value);
+        if (name !== undefined) this.extensions.add(name);
+      }
       if (event.kind === 'functionLibrary') this.libraries.push(Uint8Array.from(event.code));
     }
   }
@@ -47,9 +53,11 @@ export class RdbCensus {
     this.#reader.end();
   }
 
-  #count({ database, keyBytes, keyStart, keyEnd }: RdbEntryHead): void {
-    if (!this.#slots.has(keySlotOfRange(keyBytes, keyStart, keyEnd))) return;
+  /** Returns whether the key counts. */
+  #count({ database, keyBytes, keyStart, keyEnd }: RdbEntryHead): boolean {
+    if (!this.#slots.has(keySlotOfRange(keyBytes, keyStart, keyEnd))) return false;
     this.keys++;
     this.databaseMax = Math.max(this.databaseMax, database);
+    return true;
   }
 }

@@ -62,6 +62,7 @@ export function* restore(run: Run, folder: BackupFolder): ClusterTask<Operation>
       `the cluster has ${count(present, 'key')}. Empty it first, or use --replace-keys, which overwrites those that the backup has`,
     );
   }
+  requireExtensions(nodes, backup);
   yield* requireCapable(cluster, primaries, backup);
   const keys = backup.shards.reduce((sum, shard) => sum + shard.keys, 0);
   const libraries = librariesOf(backup).length;
@@ -114,6 +115,15 @@ function librariesOf({ censuses }: Backup): Uint8Array[] {
   const codes = censuses.flatMap(({ libraries }) => libraries);
   const nameOf = (code: Uint8Array) => /name=(\S+)/i.exec(latin1(code))?.[1];
   return [...new Map(codes.map((code) => [nameOf(code), code])).values()];
+}
+
+/** @throws AdminError if a node lacks the extension of a value. Replicas count too, because they would stall. */
+function requireExtensions(nodes: readonly LiveNode[], { censuses }: Backup): void {
+  for (const name of censuses.flatMap(({ extensions }) => [...extensions])) {
+    const lacking = nodes.find(({ report }) => !report.extensions?.includes(name));
+    if (lacking !== undefined)
+      refuse(`the backup has values of the extension ${name}, which ${lacking.name} lacks`);
+  }
 }
 
 /** @throws AdminError if a primary could not take a part of the backup */

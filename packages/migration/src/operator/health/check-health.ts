@@ -42,6 +42,7 @@ export function checkHealth(
     ...differentLibraries(ownersOf(live)),
     ...differentUsers(live),
     ...differentDatabases(live),
+    ...differentExtensions(live),
     ...live.flatMap((node) => nodeFindings(node, nodes)),
   ];
   const isFailure = ({ severity }: Finding) => Number(severity === 'failure');
@@ -172,6 +173,22 @@ function differentLibraries(primaries: readonly LiveNode[]): Finding[] {
       nodes: odd.map(({ id }) => id),
       message: `The function library ${name} of ${model.name} is missing or different on ${listOf(odd)}.`,
       advice: ADVICE.librariesDiffer,
+    };
+  });
+}
+
+function differentExtensions(live: readonly LiveNode[]): Finding[] {
+  const names = new Set(live.flatMap(({ report }) => report.extensions ?? []));
+  return [...names].sort().flatMap((name) => {
+    const lacking = live.filter(({ report }) => report.extensions?.includes(name) === false);
+    if (lacking.length === 0) return [];
+    const model = live.find(({ report }) => report.extensions?.includes(name)) as LiveNode;
+    return {
+      code: 'EXTENSIONS_DIFFER',
+      severity: 'warning',
+      nodes: lacking.map(({ id }) => id),
+      message: `The extension ${name} of ${model.name} is missing on ${listOf(lacking)}.`,
+      advice: ADVICE.extensionsDiffer,
     };
   });
 }

@@ -31,6 +31,8 @@ export type FindingCode =
   | 'USERS_DIFFER'
   /** A node has a lower `cluster-databases` than another. */
   | 'DATABASES_DIFFER'
+  /** A node lacks an extension or a module that another has. */
+  | 'EXTENSIONS_DIFFER'
   /** The RDB file, the append-only file, nodes.conf, or the file of users or functions cannot be written. */
   | 'SAVE_FAILING'
   | 'MEMORY_NEAR_LIMIT';
