@@ -104,6 +104,18 @@ describe('rights', () => {
   });
 });
 
+it('shows the beginning of a document, and leaves a large one to the console', async () => {
+  const rowsWith = async (length: number) => {
+    await call('JSON.SET', 'document', '$', JSON.stringify({ text: 'x'.repeat(length) }));
+    return (await ask({ kind: 'value', key: 'document' })).rows;
+  };
+  expect((await rowsWith(1))[0][0].bytes).toBe('{\n  "text": "x"\n}');
+  const [[{ bytes, length }]] = await rowsWith(100_000);
+  expect([bytes.length, length]).toEqual([17 * 1024, 100_011]);
+  expect(await rowsWith(2_000_000)).toEqual([]);
+  expect(await run('JSON.STRLEN document .text')).toBe('(integer) 2000000');
+});
+
 describe('the console', () => {
   it("goes to a key's node, to all shards, or to the chosen node and database", async () => {
     expect(await run('SET a "x\\n"', { database: 1 })).toBe('OK');

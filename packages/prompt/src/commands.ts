@@ -1,12 +1,13 @@
 // Finds the commands of the table by typed words.
 
 import { COMMANDS, type Command, CommandTable } from '@slotmesh/command-table';
+import { moduleCommands } from './module-commands.ts';
 
 let table: CommandTable | undefined;
 
 /** Built at the first use, because a program that sends one command needs no table. */
 export function commandTable(): CommandTable {
-  table ??= new CommandTable(COMMANDS);
+  table ??= new CommandTable([...COMMANDS, ...moduleCommands()]);
   return table;
 }
 
@@ -22,6 +23,10 @@ export function titleOf({ fullName }: Command): string {
   return fullName.replace('|', ' ').toUpperCase();
 }
 
+export function groupOf({ facts }: Command): string {
+  return facts.module ?? facts.group;
+}
+
 export function groupNames(): string[] {
-  return [...new Set(COMMANDS.map(({ group }) => `@${group}`))].sort();
+  return [...new Set(commandTable().all.map((command) => `@${groupOf(command)}`))].sort();
 }

@@ -1,7 +1,7 @@
 // The texts of `help`, from the command table.
 
 import type { Command } from '@slotmesh/command-table';
-import { commandOf, commandTable, groupNames, titleOf } from './commands.ts';
+import { commandOf, commandTable, groupNames, groupOf, titleOf } from './commands.ts';
 import { syntaxOf } from './syntax.ts';
 import { capitalsOf } from './words.ts';
 
@@ -15,7 +15,7 @@ export function helpText(topic: readonly Uint8Array[]): string | null {
   if (command !== null) return describe(command);
   const group = capitalsOf(topic[0]).toLowerCase().replace(/^@/, '').replace('_', '-');
   const members = commandTable().all.filter(
-    ({ facts, subcommands }) => facts.group === group && subcommands === null,
+    (one) => groupOf(one) === group && one.subcommands === null,
   );
   return members.length === 0 ? null : listOf(members);
 }
@@ -32,14 +32,14 @@ function overview(): string {
 }
 
 function describe(command: Command): string {
-  const { arguments: specs = [], summary, complexity, since, group, replacedBy } = command.facts;
+  const { arguments: specs = [], summary, complexity, since, replacedBy } = command.facts;
   return [
     `${titleOf(command)} ${syntaxOf(specs)}`.trimEnd(),
     summary,
     replacedBy && `deprecated: use ${replacedBy}`,
     complexity && `time: ${complexity}`,
     `since: ${since}`,
-    `group: @${group}`,
+    `group: @${groupOf(command)}`,
   ]
     .filter(Boolean)
     .join('\n  ');

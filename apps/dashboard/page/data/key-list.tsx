@@ -10,7 +10,7 @@ import { ask, useAnswer } from './ask.ts';
 import { Bytes } from './bytes.tsx';
 import { Pager } from './pager.tsx';
 
-const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream'];
+const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream', 'ReJSON-RL', 'MBbloom--'];
 const NAME_BYTES_SHOWN = 200;
 /** A search continues by itself until it has this many keys, or has looked at about two million. */
 const KEYS_WANTED = 25;

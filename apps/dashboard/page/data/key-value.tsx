@@ -28,6 +28,8 @@ const LAYOUTS: ReadonlyMap<string, Layout> = new Map([
   ['set', { unit: 'member', columns: ['Member'], write: 'SADD' }],
   ['hash', { unit: 'field', columns: ['Field', 'Value'], write: 'HSET' }],
   ['stream', { unit: 'message', columns: ['ID', 'Field', 'Value'], write: 'XADD', position: 'ID' }],
+  ['ReJSON-RL', { unit: 'byte', columns: [], write: 'JSON.SET' }],
+  ['MBbloom--', { unit: 'item', columns: ['Property', 'Value'], write: 'BF.ADD' }],
 ]);
 
 interface KeyValueProps {
@@ -134,9 +136,16 @@ function Contents({
     return <Empty title="The key does not exist">It was deleted, or has expired.</Empty>;
   if (layout === undefined)
     return <Empty title={`The page cannot show a ${type}`}>Use slotmesh cli.</Empty>;
+  const isText = layout.columns.length === 0;
+  if (isText && rows.length === 0)
+    return (
+      <Empty title="The document may be too large to show">
+        Read a part of it in the console: JSON.GET with a path.
+      </Empty>
+    );
   return (
     <Scroller label="Contents">
-      {type === 'string' ? (
+      {isText ? (
         <p>
           <Bytes value={rows[0][0]} />
         </p>

@@ -51,9 +51,9 @@ export interface KeyPage {
 }
 
 export interface ValuePage extends KeyFacts {
-  /** The bytes of a string, or the elements of a collection. Null for a type that cannot be shown. */
+  /** The bytes of a string or a document, or the elements of a collection or a filter. Null for a type that cannot be shown. */
   readonly length: number | null;
-  /** A string has one row with one cell. An entry of a stream has a row for each field. */
+  /** A string or a document has one row with one cell; a large document has none. An entry of a stream has a row for each field. */
   readonly rows: readonly (readonly Excerpt[])[];
   readonly next: string | null;
 }

@@ -1,4 +1,4 @@
-// Reads one page of a value. No command here asks for a whole value.
+// Reads one page of a value. No command here asks for the whole of a large value.
 
 import type { Clipped } from './clipping-reader.ts';
 import { DataError } from './data-error.ts';
@@ -10,6 +10,9 @@ const PAGE_BYTES = 16 * 1024;
 const PAGE_ELEMENTS_MAX = 100;
 /** A page of a collection with large elements has fewer of them. */
 const PAGE_MEMORY_BYTES = 256 * 1024;
+/** A node writes the whole text of a document, however little is shown. Indentation can make it a hundred times as long. */
+const DOCUMENT_BYTES_MAX = 1024 * 1024;
+const INDENTED_BYTES_MAX = 32 * 1024;
 /** The bytes that may follow the first one of a character in UTF-8. */
 const CONTINUATION = /^[\x80-\xbf]{0,3}/;
 
@@ -22,7 +25,8 @@ interface Reading {
 }
 
 type Rows = Pick<ValuePage, 'rows' | 'next'>;
-type Type = readonly [lengthCommand: string, read: (reading: Reading) => Promise<Rows>];
+/** Without a command, the length is the memory that the value takes. */
+type Type = readonly [lengthCommand: string | null, read: (reading: Reading) => Promise<Rows>];
 
 const TYPES: ReadonlyMap<string, Type> = new Map<string, Type>([
   ['string', ['STRLEN', readString]],
@@ -31,6 +35,8 @@ const TYPES: ReadonlyMap<string, Type> = new Map<string, Type>([
   ['set', ['SCARD', (reading) => readScan(reading, 'SSCAN', 1)]],
   ['hash', ['HLEN', (reading) => readScan(reading, 'HSCAN', 2)]],
   ['stream', ['XLEN', readStream]],
+  ['ReJSON-RL', [null, readDocument]],
+  ['MBbloom--', ['BF.CARD', readFilter]],
 ]);
 
 export async function readValue(
@@ -44,7 +50,7 @@ export async function readValue(
   const [lengthCommand, read] = type;
   const ask: Reading['ask'] = async (name, ...args) =>
     required((await access.read(access.entry, [[name, key, ...args.map(String)]]))[0]);
-  const length = Number(await ask(lengthCommand));
+  const length = Number(lengthCommand === null ? facts.memoryBytes : await ask(lengthCommand));
   const fitting = Math.floor((length * PAGE_MEMORY_BYTES) / (facts.memoryBytes || 1));
   const count = Math.max(1, Math.min(fitting, PAGE_ELEMENTS_MAX));
   return { ...facts, length, ...(await read({ ask, cursor: request.cursor, count, length })) };
@@ -102,6 +108,20 @@ async function readStream({ ask, cursor, count }: Reading): Promise<Rows> {
       .flatMap(([id, cells]) => rowsOf(cells, 2).map((row) => [id, ...row])),
     next: entries[count]?.[0].bytes ?? null,
   };
+}
+
+/** The beginning of the text. No row if the document is too large, or its size is unknown. */
+async function readDocument({ ask, length }: Reading): Promise<Rows> {
+  if (length === 0 || length > DOCUMENT_BYTES_MAX) return { rows: [], next: null };
+  const layout = length > INDENTED_BYTES_MAX ? [] : ['INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' '];
+  const text = await ask<Excerpt | null>('JSON.GET', ...layout);
+  return { rows: [[text ?? excerptOf('')]], next: null };
+}
+
+async function readFilter({ ask }: Reading): Promise<Rows> {
+  const facts = await ask<(string | bigint | null)[]>('BF.INFO');
+  const cells = facts.map((cell) => excerptOf(String(cell ?? 'none')));
+  return { rows: rowsOf(cells, 2), next: null };
 }
 
 function positionOf(cursor: string): number {

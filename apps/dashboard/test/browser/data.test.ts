@@ -82,6 +82,17 @@ describeInChromium('the data page', (open) => {
     expect(await cluster.nodeOf(KEY).call('EXISTS', KEY)).toBe(0);
   });
 
+  it('shows a document as text, and the facts of a filter', TEST, async () => {
+    await cluster.nodeOf('document').call('JSON.SET', 'document', '$', JSON.stringify({ a: KEY }));
+    await cluster.nodeOf('filter').call('BF.RESERVE', 'filter', '0.01', '4321');
+    const { page } = await openWith('--allow-data');
+    await button(page, 'document').click();
+    await shown(page, `{ "a": "${KEY}" }`);
+    expect(await page.locator('main img').count()).toBe(0);
+    await button(page, 'filter').click();
+    await shown(page, '4321');
+  });
+
   it('only reads without --allow-actions', TEST, async () => {
     const tab = await openWith('--allow-data');
     await button(tab.page, KEY).click();
