@@ -817,6 +817,9 @@ importers:
       '@slotmesh/durability':
         specifier: workspace:^
         version: link:../durability
+      '@slotmesh/json':
+        specifier: workspace:^
+        version: link:../json
       '@slotmesh/machine':
         specifier: workspace:^
         version: link:../machine

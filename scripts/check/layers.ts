@@ -116,6 +116,7 @@ export const LAYERS: ReadonlyMap<string, Layer> = new Map([
       imports: [
         ...['crc16-slots', 'machine', 'cluster-bus', 'topology', 'nodes-conf'],
         ...['cluster-core', 'resp', 'command-table', 'replication', 'server', 'memory-host'],
+        'json',
         'durability',
       ],
       pure: true,

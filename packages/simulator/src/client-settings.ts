@@ -7,6 +7,7 @@ import type { ActorSetting, ApplicationSetting, SimulationOptions } from './opti
 import { type Dice, stream } from './random.ts';
 import type { Registry } from './registry.ts';
 import { TYPES } from './workload/catalog.ts';
+import { EXTENSION_TYPES } from './workload/extension-commands.ts';
 import type { Mix } from './workload/operation-maker.ts';
 import { SECRET_FAULT_NAMES } from './world/directives.ts';
 
@@ -15,7 +16,7 @@ export interface ClientSetting {
   readonly slots: number;
   readonly applications: number;
   readonly thinkMs: number;
-  readonly mix: Mix & ApplicationSetting;
+  readonly mix: Mix & Pick<ApplicationSetting, 'proxied'>;
   /** Between two resets of connections of the applications or the proxy; 0 = there are none. */
   readonly resetEveryMs: number;
   readonly retrySeconds: number;
@@ -27,13 +28,15 @@ export function drawClients(options: SimulationOptions, dice: Dice): ClientSetti
   // Streams have the most state, and with lists and sorted sets they have the commands that block.
   const types = dice.sample([...TYPES, 'stream', 'stream', 'list'] as const, dice.between(1, 3));
   const [slots, proxied] = [dice.between(1, 3), dice.between(0, applications)];
+  const own = stream(options.seed, 'configuration/extensions');
+  const usesExtensions = options.extensions ?? (options.configured && own.chance(0.25));
   return {
     slots,
     applications,
     thinkMs: dice.logarithmic(60, 250),
     mix: {
       proxied,
-      types: [...new Set(types)],
+      types: [...new Set(types), ...(usesExtensions ? EXTENSION_TYPES : [])],
       transactions: dice.fraction() * 0.4,
       scripts: dice.fraction() * 0.6,
       slowScripts: dice.chance(0.3) ? dice.logarithmic(0.02, 0.1) : 0,

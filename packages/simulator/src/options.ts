@@ -92,6 +92,8 @@ export interface SimulationOptions {
   readonly durable?: boolean;
   /** The seed draws directives, limits and settings of the proxy, and the run ends with a restart: docs/configuration.md. */
   readonly configured?: boolean;
+  /** The applications of the judge `clients` also use JSON and Bloom filters. By default they do in a quarter of the configured runs. */
+  readonly extensions?: boolean;
   /** Further directives of every node. The seed draws no other values for them. */
   readonly directives?: Readonly<Record<string, string>>;
   /** Nodes have an append-only file with this policy. The judges `disk` and `durable` draw it. */

@@ -145,6 +145,7 @@ export interface Settings
       | 'databases'
       | 'durable'
       | 'configured'
+      | 'extensions'
     >
   > {
   readonly nodeTimeoutMs?: number;

@@ -55,6 +55,7 @@ const MOVED_KEY_BY_KEY = [
 const JUDGED_BY_CLIENTS = [
   ...tasksOf(SEEDS, { judge: 'clients' }),
   ...tasksOf(Math.ceil(SEEDS / 4), { judge: 'clients', databases: 3 }),
+  ...tasksOf(1, { judge: 'clients', extensions: true }),
 ];
 const JUDGED_BY_DISKS = tasksOf(DISK_SEEDS, { judge: 'disk' });
 const DURABLE = tasksOf(DURABLE_SEEDS, { judge: 'durable' });

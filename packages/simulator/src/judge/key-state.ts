@@ -1,5 +1,6 @@
 // The whole state of a key as text, read from the memory of a server. It is equal on all servers, however each of them stores the value.
 
+import { json } from '@slotmesh/json';
 import { latin1 } from '@slotmesh/resp';
 import { bytesOf } from '../applications/line.ts';
 import {
@@ -54,6 +55,7 @@ function partsOf(collections: Collections, database: Database, nowMs: number): s
   const { foundType, foundBytes, foundStart, foundEnd } = database;
   if (foundType === 'string') return [latin1(foundBytes, foundStart, foundEnd)];
   if (foundType === 'stream') return partsOfStream(collections, database);
+  if (/^(ReJSON|MBbloom)/.test(foundType)) return [textOfBlob(collections, database)];
   const parts: string[] = [];
   eachElement(collections, database, (bytes, start, end, score) => {
     parts.push(latin1(bytes, start, end) + (score === undefined ? '' : `=${score}`));
@@ -66,6 +68,37 @@ function partsOf(collections: Collections, database: Database, nowMs: number): s
     if (expireAtMs !== 0 && nowMs > expireAtMs) return [];
     return `${field}=${latin1(valueBytes, valueStart, valueEnd)}@${expireAtMs}`;
   });
+}
+
+/** Long runs of one byte are shortened. */
+function textOfBlob({ blobs }: Collections, { foundCell, foundType }: Database): string {
+  const chunk = { bytes: foundCell.bytes, offset: 0, from: 0, to: 0 };
+  let text = '';
+  while (chunk.to < blobs.lengthOf(foundCell)) {
+    blobs.locate(foundCell, chunk.to, chunk, false);
+    text += latin1(chunk.bytes, chunk.offset + chunk.from, chunk.offset + chunk.to);
+  }
+  if (foundType === 'ReJSON-RL') text = textOfDocument(bytesOf(text));
+  return JSON.stringify(text.replace(/(.)\1{7,}/gs, (run) => `<${run.length} ${run[0]}>`));
+}
+
+/** The index in a large document depends on the order of its edits. */
+function textOfDocument(bytes: Uint8Array): string {
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  const parts = json.types![0].rdb!.save({
+    length: bytes.length,
+    getUint8: (at) => bytes[at],
+    getUint32: (at) => view.getUint32(at, true),
+    getFloat64: (at) => view.getFloat64(at, true),
+    slice: (start, end) => bytes.slice(start, end),
+    chunkAt: (at) => bytes.subarray(at),
+  });
+  let text = '';
+  for (const part of parts) {
+    if (part === null || typeof part !== 'object') continue;
+    for (const chunk of 'chunks' in part ? part.chunks : [part]) text += latin1(chunk);
+  }
+  return text;
 }
 
 function partsOfStream({ streams }: Collections, { foundCell }: Database): string[] {

@@ -1,4 +1,5 @@
-// The commands that simulated applications send: every command of the command table that reads or writes keys.
+// The commands that simulated applications send: every command of the command table that reads or writes keys, and those of
+// the bundled extensions.
 
 import {
   COMMANDS,
@@ -7,10 +8,13 @@ import {
   type CommandGroup,
   CommandTable,
 } from '@slotmesh/command-table';
+import { EXTENSION_COMMANDS, type EXTENSION_TYPES } from './extension-commands.ts';
 import type { Step } from './operation.ts';
 
 const TABLE = new CommandTable(COMMANDS);
-const BY_NAME: ReadonlyMap<string, Command> = new Map(TABLE.all.map((one) => [one.fullName, one]));
+const BY_NAME: ReadonlyMap<string, Command> = new Map(
+  [...TABLE.all, ...EXTENSION_COMMANDS].map((one) => [one.fullName, one]),
+);
 
 /** Commands with keys that mean something else in a cluster than on a plain server. */
 const OF_OTHER_SERVERS: ReadonlySet<string> = new Set([
@@ -20,19 +24,27 @@ const OF_OTHER_SERVERS: ReadonlySet<string> = new Set([
   'clusterscan',
 ]);
 
-export const DATA_COMMANDS: readonly Command[] = TABLE.all.filter((command) => {
-  const { keys, flags, fullName } = command;
-  const usesData = (flags & (CommandFlag.write | CommandFlag.readonly)) !== 0;
-  const isSpecial = (flags & (CommandFlag.admin | CommandFlag.script)) !== 0;
-  return keys.length > 0 && usesData && !isSpecial && !OF_OTHER_SERVERS.has(fullName);
-});
+export const DATA_COMMANDS: readonly Command[] = TABLE.all
+  .filter((command) => {
+    const { keys, flags, fullName } = command;
+    const usesData = (flags & (CommandFlag.write | CommandFlag.readonly)) !== 0;
+    const isSpecial = (flags & (CommandFlag.admin | CommandFlag.script)) !== 0;
+    return keys.length > 0 && usesData && !isSpecial && !OF_OTHER_SERVERS.has(fullName);
+  })
+  .concat(EXTENSION_COMMANDS);
+
+export type Group = CommandGroup | (typeof EXTENSION_TYPES)[number];
+
+export function groupOf({ facts }: Command): Group {
+  return (facts.module ?? facts.group) as Group;
+}
 
 /** Groups whose commands work on keys of every type. */
-export function isTypeless(group: CommandGroup): boolean {
+export function isTypeless(group: Group): boolean {
   return group === 'generic' || group === 'server';
 }
 
-/** The groups that stand for a type of value, such as `list` and `geo`. */
+/** The groups that stand for a built-in type of value, such as `list` and `geo`. */
 export const TYPES: readonly CommandGroup[] = [
   ...new Set(DATA_COMMANDS.map(({ facts }) => facts.group)),
 ].filter((group) => !isTypeless(group));
@@ -52,6 +64,8 @@ const READS: Readonly<Record<string, readonly string[]>> = {
   set: ['SMEMBERS @'],
   zset: ['ZRANGE @ 0 -1 WITHSCORES'],
   stream: ['XRANGE @ - +', 'XINFO|STREAM @ FULL COUNT 0'],
+  'ReJSON-RL': ['JSON.GET @'],
+  'MBbloom--': ['BF.DEBUG @', 'BF.SCANDUMP @ 1'],
 };
 
 /** Commands that read everything about a key. The first one reads the value, whatever the time is. */

@@ -2,6 +2,8 @@
 // that is only valid with certain values (`values.ts`): a test finds commands that never succeed.
 
 import type { ArgumentSpec, Command } from '@slotmesh/command-table';
+import { groupOf } from './catalog.ts';
+import { drawFromTemplate } from './extension-commands.ts';
 import { canBlock, type Step } from './operation.ts';
 import type { DatabaseKeys } from './slot-keys.ts';
 import type { Values } from './values.ts';
@@ -28,6 +30,11 @@ export function makeCommand(command: Command, slotKeys: DatabaseKeys, values: Va
 
 function draw(command: Command, slotKeys: DatabaseKeys, values: Values): Step {
   const { dice } = values;
+  const drawKey = (): string => {
+    const isAny = dice.chance(OTHER_TYPE_CHANCE);
+    return dice.pick((!isAny && slotKeys.byType.get(groupOf(command))) || slotKeys.all);
+  };
+  if (command.facts.module !== undefined) return drawFromTemplate(command, dice, drawKey);
   const words = command.fullName.toUpperCase().split('|');
   const keys = new Set<string>();
   // How often each argument that may be repeated is there: ids match keys, weights match keys, and `numkeys` is this number.
@@ -48,8 +55,7 @@ function draw(command: Command, slotKeys: DatabaseKeys, values: Values): Step {
       if (type === 'block') parts.forEach(add);
       else if (type === 'oneof') add({ ...dice.pick(parts), flags: '' });
       else if (type === 'key') {
-        const isAny = dice.chance(OTHER_TYPE_CHANCE);
-        const key = dice.pick((!isAny && slotKeys.byType.get(command.facts.group)) || slotKeys.all);
+        const key = drawKey();
         words.push(key);
         keys.add(key);
       } else if (COUNTS_NEXT.test(name)) words.push(`${repeats}`);

@@ -1,17 +1,18 @@
 // Draws what applications do: each command alone, in a transaction, and in a script. A run has a few types of values and its own mix of
 // these forms, because a fault that needs two things to meet is found sooner where little else happens.
 
-import { type Command, CommandFlag, type CommandGroup } from '@slotmesh/command-table';
+import { type Command, CommandFlag } from '@slotmesh/command-table';
 import type { ApplicationSetting } from '../options.ts';
 import type { Dice } from '../random.ts';
-import { commandNamed, DATA_COMMANDS, isTypeless } from './catalog.ts';
+import { commandNamed, DATA_COMMANDS, type Group, groupOf, isTypeless } from './catalog.ts';
 import { makeCommand } from './command-maker.ts';
 import { type Call, canBlock, isWrite, type Operation, type Step } from './operation.ts';
 import { type Declaration, NAME_PREFIX, SOURCES, scriptWords, workWords } from './scripts.ts';
 import type { DatabaseKeys } from './slot-keys.ts';
 import type { Values } from './values.ts';
 
-export interface Mix extends Omit<ApplicationSetting, 'proxied'> {
+export interface Mix extends Omit<ApplicationSetting, 'proxied' | 'types'> {
+  readonly types: readonly Group[];
   readonly slowMsMax: number;
 }
 
@@ -32,13 +33,13 @@ const TYPELESS_CHANCE = 0.15;
 
 /** Commands that add data keep the keys filled. Few commands block, and much can happen to them. */
 function weightOf(command: Command): number {
-  if (command.fullName === 'xadd') return 10;
+  if (command.fullName === 'xadd' || command.fullName === 'json.set') return 10;
   if (canBlock(command)) return command.facts.group === 'stream' ? 6 : 2;
   return (command.flags & CommandFlag.denyOom) === 0 ? 1 : 3;
 }
 
-function weighted({ without = [] }: Mix, isMeant: (group: CommandGroup) => boolean): Command[] {
-  return DATA_COMMANDS.filter(({ facts }) => isMeant(facts.group)).flatMap((command) => {
+function weighted({ without = [] }: Mix, isMeant: (group: Group) => boolean): Command[] {
+  return DATA_COMMANDS.filter((one) => isMeant(groupOf(one))).flatMap((command) => {
     if (without.includes(command.fullName)) return [];
     return Array.from({ length: weightOf(command) }, () => command);
   });

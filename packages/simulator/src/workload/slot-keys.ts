@@ -1,8 +1,8 @@
 // The keys of simulated applications. There are few in each slot, so that clients meet each other all the time.
 
-import type { CommandGroup } from '@slotmesh/command-table';
 import type { Dice } from '../random.ts';
 import { APPLICATION_PREFIX, tagOf } from '../world/keys.ts';
+import type { Group } from './catalog.ts';
 
 const KEYS_PER_TYPE = 2;
 
@@ -11,7 +11,7 @@ export interface DatabaseKeys {
   readonly slot: number;
   readonly all: readonly string[];
   /** The keys that mostly hold a type. */
-  readonly byType: ReadonlyMap<CommandGroup, readonly string[]>;
+  readonly byType: ReadonlyMap<Group, readonly string[]>;
 }
 
 /** The keys of a slot in all databases. */
@@ -22,7 +22,7 @@ export class SlotKeys {
   readonly channel: string;
   readonly byDatabase: readonly DatabaseKeys[];
 
-  constructor(slot: number, types: readonly CommandGroup[], databases = 1) {
+  constructor(slot: number, types: readonly Group[], databases = 1) {
     this.slot = slot;
     this.byDatabase = Array.from({ length: databases }, (_, database) => {
       const keysOf = (type: string): string[] =>

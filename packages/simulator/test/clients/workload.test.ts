@@ -4,8 +4,9 @@ import { ReplyError } from '@slotmesh/resp';
 import { beforeAll, expect, test } from 'vitest';
 import { PlainServer } from '../../src/judge/plain-server.ts';
 import { stream } from '../../src/random.ts';
-import { DATA_COMMANDS, TYPES } from '../../src/workload/catalog.ts';
+import { DATA_COMMANDS, groupOf, TYPES } from '../../src/workload/catalog.ts';
 import { makeCommand } from '../../src/workload/command-maker.ts';
+import { EXTENSION_TYPES } from '../../src/workload/extension-commands.ts';
 import { bodyOf } from '../../src/workload/operation.ts';
 import { OperationMaker } from '../../src/workload/operation-maker.ts';
 import { SlotKeys } from '../../src/workload/slot-keys.ts';
@@ -16,7 +17,7 @@ const ROUNDS = 80;
 /** The first needs an eviction policy that counts accesses. The server takes the others only from its primary. */
 const ALWAYS_FAILS = ['object|freq', 'xcfgset', 'xidmprecord'];
 
-const [keys] = new SlotKeys(7, TYPES).byDatabase;
+const [keys] = new SlotKeys(7, [...TYPES, ...EXTENSION_TYPES]).byDatabase;
 let model: PlainServer;
 beforeAll(() => {
   model = new PlainServer();
@@ -29,9 +30,7 @@ test('every command with keys succeeds at times', () => {
   for (let round = 0; round < ROUNDS; round++) {
     // Typeless commands move values to the keys of other types.
     if (round % 8 === 0) model.call(['FLUSHALL'], NOW_MS);
-    const commands = DATA_COMMANDS.filter(
-      ({ facts }) => round % 8 > 5 || facts.group !== 'generic',
-    );
+    const commands = DATA_COMMANDS.filter((one) => round % 8 > 5 || groupOf(one) !== 'generic');
     for (const command of dice.shuffle(commands)) {
       const { words } = makeCommand(command, keys, values);
       const reply = model.callWithoutBlocking(words, NOW_MS, 2);
@@ -44,6 +43,15 @@ test('every command with keys succeeds at times', () => {
   for (const name of ALWAYS_FAILS) failing.delete(name);
   expect(DATA_COMMANDS.length).toBeGreaterThan(180);
   expect(failing).toEqual(new Map());
+});
+
+test('every command of the bundled extensions has a template', () => {
+  const names = model.call(
+    ['COMMAND', 'LIST', 'FILTERBY', 'PATTERN', '[jb]*.*'],
+    NOW_MS,
+  ) as string[];
+  const drawn = DATA_COMMANDS.flatMap(({ facts }) => (facts.module ? facts.name : []));
+  expect(drawn.sort()).toEqual(names.filter((name) => !name.startsWith('json.debug')).sort());
 });
 
 test('commands come alone, in transactions and in every kind of script', () => {
