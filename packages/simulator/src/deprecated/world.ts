@@ -1,5 +1,6 @@
 // The members that worlds, networks and nodes had while a simulated node only imitated a server.
 
+import { getOrAdd } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
 import { ClusterWorld, type WorldParts } from '../world/cluster-world.ts';
 import type { SimNode } from '../world/contract.ts';
@@ -36,13 +37,15 @@ function removed(name: string, successor: string): Error {
   return Object.assign(new Error(message), { code: 'REMOVED' });
 }
 
+/** By the member's name. An object with getters of its own would be a slow dictionary for V8. */
+const refusals = new Map<string, () => never>();
+
 function addRefusals<Owner extends object>(owner: Owner, successors: Successors): Owner {
   for (const [name, successor] of Object.entries(successors)) {
-    if (name in owner) continue;
-    const get = (): never => {
+    const get = getOrAdd(refusals, name, () => () => {
       throw removed(name, successor);
-    };
-    Object.defineProperty(owner, name, { get });
+    });
+    if (!(name in owner)) Object.defineProperty(owner, name, { get });
   }
   return owner;
 }
