@@ -1,4 +1,4 @@
-// Mutants just outside an exemption of `src/history/exemptions.ts`. Most strike only where the exemption has applied before, so a check
+// Mutants just outside an exemption of docs/exemptions.md. Most strike only where the exemption has applied before, so a check
 // that never ends it would miss them.
 
 import { ELECTIONS } from './elections.ts';

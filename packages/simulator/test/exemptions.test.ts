@@ -3,13 +3,14 @@ import { expect, test } from 'vitest';
 import { findMutant, MUTANTS } from '../mutants/index.ts';
 import type { Mutant } from '../mutants/mutant.ts';
 import { DURABLE_INVARIANTS } from '../src/durable-writes/invariants.ts';
-import { EXEMPTIONS, Tally } from '../src/history/exemptions.ts';
+import { EXCUSED_RULES, Tally } from '../src/history/exemptions.ts';
 import { JUDGES } from '../src/judges.ts';
 import { REGISTRY } from '../src/registry.ts';
+import { EXEMPTIONS } from './support/exemptions.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 const findersOf = (mutant: Mutant) => mutant.foundBy ?? [];
-const ROWS = Object.entries(EXEMPTIONS);
+const ROWS = EXEMPTIONS.map((row) => [row.name, row] as const);
 const CHECKS = readdirSync(new URL('../src', import.meta.url), {
   recursive: true,
   encoding: 'utf8',
@@ -17,10 +18,14 @@ const CHECKS = readdirSync(new URL('../src', import.meta.url), {
   .filter((path) => path.endsWith('.ts') && !path.endsWith('exemptions.ts'))
   .map((path) => read(`../src/${path}`));
 
+test('each exemption has one row in the docs', () => {
+  expect(ROWS.map(([name]) => name).sort()).toEqual(Object.keys(EXCUSED_RULES).sort());
+});
+
 test.each(ROWS)('%s has a scope, an end, and a mutant that one of its rules finds', (_, row) => {
   expect(row.scope).not.toBe('');
   expect(row.end).not.toBe('');
-  for (const name of [row.mutant, row.mutantAfterEnd ?? row.mutant]) {
+  for (const name of row.mutants) {
     expect(findersOf(findMutant(name)).filter((id) => row.rules.includes(id))).not.toEqual([]);
   }
 });

@@ -19,8 +19,8 @@ import { type Found, isFound, MutantPool } from '../mutants/search.ts';
 import { typeErrors } from '../mutants/type-check.ts';
 import { WIDER_EXEMPTIONS } from '../mutants/wider-exemptions.ts';
 import { getOrAdd } from '../src/collections.ts';
-import { EXEMPTIONS, type ExemptionName } from '../src/history/exemptions.ts';
 import './support/built.ts';
+import { EXEMPTIONS } from './support/exemptions.ts';
 import { THREADS } from './support/threads.ts';
 
 const home = fileURLToPath(new URL('..', import.meta.url));
@@ -38,7 +38,7 @@ const QUICK = SEARCHED.filter(({ seedsMean, options }) => {
  * The searched mutants that every test run looks for. Of the quick ones, these are the mutants of exemptions, and the quickest one for
  * each other rule that no script covers. `npm run simulate -- --mutants` looks for all.
  */
-const OF_EXEMPTIONS = Object.values(EXEMPTIONS).flatMap((row) => [row.mutant, row.mutantAfterEnd]);
+const OF_EXEMPTIONS = EXEMPTIONS.flatMap(({ mutants }) => mutants);
 const SAMPLE = QUICK.filter(({ name }) => OF_EXEMPTIONS.includes(name));
 for (const mutant of QUICK) {
   const hasSameRule = ({ foundBy }: Mutant) => foundBy?.[0] === mutant.foundBy[0];
@@ -46,11 +46,11 @@ for (const mutant of QUICK) {
 }
 
 /** The scripted mutants of exemptions, each together with a wider exemption. */
-const HIDDEN = Object.entries(EXEMPTIONS).flatMap(([exemption, row]) => {
-  const mutant = findMutant(row.mutant);
+const HIDDEN = EXEMPTIONS.flatMap(({ name, mutants }) => {
+  const mutant = findMutant(mutants[0]);
   if (!isScripted(mutant)) return [];
-  const edits = [...mutant.edits, WIDER_EXEMPTIONS[exemption as ExemptionName] as Edit];
-  return [{ ...mutant, name: exemption, edits }];
+  const edits = [...mutant.edits, WIDER_EXEMPTIONS[name] as Edit];
+  return [{ ...mutant, name, edits }];
 });
 
 /** They share the processor, so that each of them takes as long as several. */
