@@ -5,6 +5,7 @@
 // state. So replies are checked also while a replaced primary and its successor both answer, or while two shards each have some of the keys.
 
 import type { ExemptionName, Tally } from '../history/exemptions.ts';
+import { owns } from '../tables.ts';
 import type { SlotKeys } from '../workload/slot-keys.ts';
 import type { Position, SimNode } from '../world/contract.ts';
 import { databaseOf } from '../world/keys.ts';
@@ -114,14 +115,21 @@ export class SlotModel {
 
   /** A node takes the slot from another shard, which deletes its keys. */
   taken(node: SimulatedNode, nowMs: number): void {
-    this.#own.clear();
     for (const one of this.#holdings)
       if (!this.#hasReached(node, one.position)) one.position = null;
     for (const other of this.#unplaced.keys()) if (other !== node) this.#unplaced.delete(other);
     const states = this.#statesAt(node, nowMs);
     const same = this.#holdings.findLast((one) => this.#isLike(one, states, nowMs));
     const position = node.replication.savedHistory() && node.position;
-    if (same !== undefined) this.#holdings.push({ ...same, from: node.position, position });
+    const isKnown = [...this.#own].some(([holder, own]) => {
+      const isSource = holder === node ? own.from !== null : owns(holder, this.keys.slot);
+      return isSource && this.#isLike(own, states, nowMs);
+    });
+    this.#own.clear();
+    if (same === undefined) return;
+    const holding = { ...same, from: node.position, position };
+    this.#holdings.push(holding);
+    if (isKnown) this.#own.set(node, holding);
   }
 
   /** A node has started from files with this text. If they name no key of the slot, it must have none. */
