@@ -127,6 +127,11 @@ const FALSE_ALARMS: readonly Regression[] = [
     settings: { judge: 'durable', configured: true },
     what: 'N11: a paused node had ignored SIGTERM, and its supervisor restarted it during the drill',
   },
+  {
+    seed: 56_000_716,
+    settings: { judge: 'disk', configured: true },
+    what: 'P10: under appendfsync no, an elected replica lost its power, and with it writes of its former primary',
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = [...BUGS, ...FALSE_ALARMS];

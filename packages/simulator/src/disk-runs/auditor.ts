@@ -21,6 +21,8 @@ export class Dossier {
   term: Term = new Term();
   /** The writes in its memory when its last server ended. */
   held: Write[] = [];
+  /** The writes with which it has replaced a failed primary. It need not have synced them, unlike in a handover. */
+  inherited: ReadonlySet<Write> | null = null;
   /** The machine's counts when its last server had loaded its data, and that of failures at the last start. */
   powerLossCount = 0;
   failureCount = 0;
@@ -134,6 +136,7 @@ export class Auditor implements Observer {
   }
 
   streamBegun(node: SimulatedNode): void {
+    this.of(node).inherited = null;
     this.of(node).stream = { sinceMs: this.#world.nowMs, term: this.#termAbove(node) };
   }
 
@@ -188,12 +191,14 @@ export class Auditor implements Observer {
     for (const write of lost) write.wasDropped ||= write.execution?.node === node;
     for (const write of missing) {
       const isOwn = write.execution?.node === node;
-      if (!isOwn || !(lost.includes(write) || this.#mayLose(node, write))) continue;
+      if (!isOwn && !dossier.inherited?.has(write)) continue;
+      if (!(isOwn && lost.includes(write)) && !this.#mayLose(node, write)) continue;
       write.excuse ??= (write.acknowledgedMs ?? 0) < dossier.offSinceMs ? 'unsynced' : 'file-off';
     }
     this.count('starts');
     dossier.uncompared = this.#policy !== 'always' && dossier.hasCrashed ? loaded : null;
     dossier.term = new Term();
+    dossier.inherited = null;
     dossier.powerLossCount = node.disk.powerLossCount;
     dossier.failureCount = dossier.failuresAtStart;
     dossier.offSinceMs = Number.POSITIVE_INFINITY;
@@ -228,7 +233,7 @@ export class Auditor implements Observer {
     }
   }
 
-  /** For a book that moves. Another shard may have the write, so only the end of the run shows whether it is lost. */
+  /** For an inherited write, or a book that moves. Another node may have the write, so only the end of the run shows whether it is lost. */
   #mayLose(node: SimulatedNode, { acknowledgedMs, confirmedAt, readAt }: Write): boolean {
     if (confirmedAt.has(node) || readAt.size > 0) return false;
     if (acknowledgedMs === null) return true;
@@ -322,6 +327,7 @@ export class Auditor implements Observer {
       this.#contested.add(book);
       for (const write of lacking(rivals)) if (write.book === book) write.excuse ??= 'stale-owner';
     }
+    this.of(node).inherited = has;
     this.count('elections');
   }
 
