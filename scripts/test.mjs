@@ -3,7 +3,7 @@
 // It runs the quick tier, unless the arguments name files, or begin with --long or --all (scripts/testing/tiers.ts).
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Failure, launch, root, run } from './lib/run.mjs';
 import { SEED } from './lib/seed.mjs';
@@ -28,11 +28,16 @@ async function runTests(args) {
     // Two processes must not install the same programs at once.
     if (runs.length > 1) await runTypeScript('scripts/testing/install-all.ts', [], env);
     console.log(`slotmesh: testing with SLOTMESH_TEST_SEED=${SEED}`);
+    const before = cpuTimes();
     const results = await Promise.all(
       runs.map((one, i) => runVitest(one, join(directory, `summary-${i}.json`), env)),
     );
-    if (process.env.CI === 'true')
+    if (process.env.CI === 'true') {
       console.log(formatSlowest(results.flatMap(({ times }) => times)));
+      const { idleMs, allMs } = cpuTimes();
+      const share = (idleMs - before.idleMs) / (allMs - before.allMs);
+      console.log(`the cores were idle for ${Math.round(100 * share)} % of the tests' time`);
+    }
     return sumCounts(results.map(({ counts }) => counts));
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
@@ -66,6 +71,15 @@ async function runVitest(args, file, env) {
     counts.failed++;
   }
   return { counts, times: summary?.times ?? [] };
+}
+
+/** Of all cores, since the machine started. */
+function cpuTimes() {
+  const times = cpus().map((cpu) => cpu.times);
+  return {
+    idleMs: times.reduce((sum, { idle }) => sum + idle, 0),
+    allMs: times.flatMap(Object.values).reduce((sum, ms) => sum + ms, 0),
+  };
 }
 
 /** @param {string} file */

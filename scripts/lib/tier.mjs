@@ -3,25 +3,25 @@
 import { availableParallelism } from 'node:os';
 import { parseCLI } from 'vitest/node';
 
-/** The projects that an option runs beside the failover tests. */
-const BESIDE_FAILOVERS = new Map([
-  ['--long', ['--project=long']],
-  ['--all', ['--project=long', '--project=quick']],
+/** The projects that an option runs beside the project `long`. */
+const BESIDE_LONG = new Map([
+  ['--long', ['--project=failover']],
+  ['--all', ['--project=failover', '--project=quick']],
 ]);
 
 /**
  * The arguments of each vitest process. The failover tests run one after the other and mostly wait, so a process of their own runs them
- * beside the others.
+ * beside the first long tests, which compute. The quick tests follow them, and use the cores while the later long tests wait.
  *
  * @param {readonly string[]} args
  * @returns {(readonly string[])[]}
  */
 export function runsFor(args) {
-  const projects = BESIDE_FAILOVERS.get(args[0]);
+  const projects = BESIDE_LONG.get(args[0]);
   if (projects === undefined) return [withTier(args)];
-  if (args.length > 1) return [[...projects, '--project=failover', ...args.slice(1)]];
+  if (args.length > 1) return [['--project=long', ...projects, ...args.slice(1)]];
   // Half of the long tests wait for other processes, and leave their core idle.
-  return [[...projects, `--maxWorkers=${availableParallelism() + 1}`], ['--project=failover']];
+  return [['--project=long', `--maxWorkers=${availableParallelism() + 2}`], projects];
 }
 
 /**

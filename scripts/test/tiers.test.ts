@@ -25,7 +25,7 @@ describe('the tiers', () => {
       runsFor(args).map((run) => String(run.join(' ').match(/(?<=--project=)\w+/g)));
     expect(projectsOf()).toEqual(['quick']);
     expect(projectsOf('--long')).toEqual(['long', 'failover']);
-    expect(projectsOf('--all')).toEqual(['long,quick', 'failover']);
+    expect(projectsOf('--all')).toEqual(['long', 'failover,quick']);
     expect(projectsOf('--long', 'seeds')).toEqual(['long,failover']);
   });
 

@@ -19,11 +19,9 @@ const FIRST = [
   'packages/simulator/test/',
 ];
 
-function rankOf({ moduleId, project }: TestSpecification): number {
+function rankOf({ moduleId }: TestSpecification): number {
   const index = FIRST.findIndex((path) => moduleId.includes(path));
-  const rank = index === -1 ? FIRST.length : index;
-  // A worker serves only one project, and a new worker has to load and compile everything again.
-  return project.name === 'quick' ? FIRST.length + 1 + rank : rank;
+  return index === -1 ? FIRST.length : index;
 }
 
 export class LongestFirst extends BaseSequencer {

@@ -99,6 +99,7 @@ export const TIERS: Readonly<Record<'quick' | 'long' | 'failover', ProjectConfig
   quick: {
     include: ALL,
     exclude: [...LONG, ...FAILOVER, ...(UNSUPPORTED[process.platform] ?? [])],
+    sequence: { groupOrder: 2 },
   },
   // A test may share the cores with two searches of the simulator.
   long: { include: LONG, exclude: FAILOVER, testTimeout: 300_000 },

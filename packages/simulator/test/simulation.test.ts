@@ -7,9 +7,11 @@ import { logEvents, optionsOf, REGISTRY, Simulation } from '../src/index.ts';
 
 /** With forming and healing that makes about 60 s of virtual time. */
 const FAULTY_MS = 30_000;
+/** The cost of a run grows with the square of its nodes. */
+const SMALL = { nodes: 5, faultyMs: FAULTY_MS };
 
 function run(seed: number, batch?: number, overrides?: Partial<SimulationOptions>): RunResult {
-  return new Simulation(optionsOf(seed, { faultyMs: FAULTY_MS, ...overrides })).run(batch);
+  return new Simulation(optionsOf(seed, { ...SMALL, ...overrides })).run(batch);
 }
 
 describe('runs', () => {
@@ -29,7 +31,7 @@ describe('runs', () => {
 
   test('watching a run does not change it', () => {
     const kinds = new Set<string>();
-    const options = optionsOf(9, { faultyMs: FAULTY_MS });
+    const options = optionsOf(9, SMALL);
     const observed = new Simulation(options, {
       observe: (world) => [logEvents(world, ({ what }) => kinds.add(what))],
     }).run();
