@@ -14,6 +14,7 @@ import { run as headline } from '../../bench/headline.bench.ts';
 import { run as hundredNodes } from '../../bench/hundred-nodes.bench.ts';
 import { run as idle } from '../../bench/idle.bench.ts';
 import { run as ioThreads } from '../../bench/io-threads.bench.ts';
+import { run as json } from '../../bench/json.bench.ts';
 import { run as largeCollections } from '../../bench/large-collections.bench.ts';
 import { run as latency } from '../../bench/latency.bench.ts';
 import { run as memory } from '../../bench/memory.bench.ts';
@@ -107,6 +108,12 @@ describeWithRedis('the benches of the node', () => {
   it('evalsha prints a row per script', async () => {
     const lines = await output(evalsha);
     expect(lines.match(/^(bullmq|fib|count).*( +\d+\.\d\d){3}x$/gm)).toHaveLength(5);
+  });
+
+  it('json prints a row per command and per document', async () => {
+    expect((await output(json)).match(/^(us of CPU|bytes of memory).*\d\.\d\dx?$/gm)).toHaveLength(
+      10,
+    );
   });
 
   it('users prints a row per command', async () => {

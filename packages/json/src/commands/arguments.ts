@@ -9,6 +9,7 @@ import { parseJson } from '../text/parse-json.ts';
 const WORD_BYTES_MAX = 20;
 
 export const OPTIONAL: Argument<Uint8Array | undefined> = arg.optional(arg.bytes());
+/** Options, or the surplus arguments that RedisJSON ignores. */
 export const REST: Argument<Uint8Array[] | undefined> = arg.optional(arg.many(arg.bytes()));
 
 /** Empty for an argument that is too long to be a word. */

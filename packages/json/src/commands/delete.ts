@@ -6,14 +6,14 @@ import { forEachMatch } from '../path/search.ts';
 import type { Document } from '../storage/document.ts';
 import { empty, remove, replace } from '../storage/edit.ts';
 import { type Node, rootOf } from '../storage/node.ts';
-import { OPTIONAL } from './arguments.ts';
+import { OPTIONAL, REST } from './arguments.ts';
 import { budgetOf, editDocument, hasDocument } from './keys.ts';
 import { routesOf } from './matches.ts';
 
 const del = defineCommand({
   name: 'json.del',
   summary: 'Deletes the values at a path, and the key if its document becomes empty.',
-  args: { key: arg.writableKey(), path: OPTIONAL },
+  args: { key: arg.writableKey(), path: OPTIONAL, ignored: REST },
   isDeterministic: true,
   freesMemory: true,
   event: 'json.del',

@@ -7,7 +7,7 @@ import { firstMatch } from '../path/search.ts';
 import type { Document } from '../storage/document.ts';
 import { countItems } from '../storage/items.ts';
 import type { Node } from '../storage/node.ts';
-import { OPTIONAL } from './arguments.ts';
+import { OPTIONAL, REST } from './arguments.ts';
 import { missingKey, missingPath, wrongKind } from './errors.ts';
 import { budgetOf, readDocument } from './keys.ts';
 import { Matches, mapMatches } from './matches.ts';
@@ -98,7 +98,7 @@ function inspection(facts: Inspection): Command {
   return defineCommand({
     name: facts.name,
     summary: facts.summary,
-    args: { key: arg.key(), path: OPTIONAL },
+    args: { key: arg.key(), path: OPTIONAL, ignored: REST },
     run({ key, path }, call) {
       const result = inspect(facts, readDocument(key, budgetOf(call)), path);
       return facts.isWrapped && call.protocol === 3 ? [result] : result;

@@ -6,7 +6,7 @@ import { parsePath } from '../path/parse-path.ts';
 import { appendString, replace } from '../storage/edit.ts';
 import { formatNumber, isInt64, type JsonNumber, readNumber } from '../text/numbers.ts';
 import { CLOSE_ARRAY, COMMA, isDigit, OPEN_ARRAY, QUOTE } from '../text/syntax.ts';
-import { OPTIONAL, operandOf } from './arguments.ts';
+import { OPTIONAL, operandOf, REST } from './arguments.ts';
 import { missingPath, wrongKind } from './errors.ts';
 import { budgetOf, editDocument } from './keys.ts';
 import { editedReply, editMatches } from './matches.ts';
@@ -42,7 +42,7 @@ const toggle = defineCommand({
 const strappend = defineCommand({
   name: 'json.strappend',
   summary: 'Appends to the strings at a path.',
-  args: { key: arg.writableKey(), pathOrValue: arg.bytes(), value: OPTIONAL },
+  args: { key: arg.writableKey(), pathOrValue: arg.bytes(), value: OPTIONAL, ignored: REST },
   isDeterministic: true,
   run({ key, pathOrValue, value }, call) {
     const document = editDocument(key, budgetOf(call));
