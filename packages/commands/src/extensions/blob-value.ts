@@ -84,9 +84,7 @@ export class BlobValue implements WritableValue {
   setUint8(at: number, value: number): void {
     const owner = this.#ownerFor(at, at + 1);
     owner.beforeChange(this, at, at + 1, 1);
-    this.isTorn = true;
-    this.#locate(at, true);
-    this.isTorn = false;
+    this.#ownChunk(at);
     this.#chunk.bytes[this.#chunk.offset + at] = value;
     owner.afterChange?.(this, at, at + 1, 1);
   }
@@ -181,9 +179,17 @@ export class BlobValue implements WritableValue {
   #change(start: number, end: number, source: Uint8Array | null, length: number): void {
     const owner = this.#ownerFor(start, end);
     if (start === end && length === 0) return;
+    // The owner reads the old bytes. One search finds their chunk for that and for the write.
+    if (length === end - start) this.#ownChunk(start);
     owner.beforeChange(this, start, end, length);
     this.replace(start, end, source, 0, length);
     owner.afterChange?.(this, start, end, length);
+  }
+
+  #ownChunk(at: number): void {
+    this.isTorn = true;
+    this.#locate(at, true);
+    this.isTorn = false;
   }
 
   #ownerFor(start: number, end: number): ValueOwner {
