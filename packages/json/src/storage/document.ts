@@ -1,12 +1,9 @@
-// Hot path. Reads go through a window onto one chunk of the value, so that most of them are plain array accesses.
+// Hot path. Scans go through a window onto one chunk of the value, so that they are plain array accesses.
 
 import { CommandError, type Value, type WritableValue } from '@slotmesh/extension';
 import { NO_BYTES, type Output, uint32At } from '../buffers.ts';
 import type { Budget } from '../limits.ts';
 import { VERSION } from './layout.ts';
-
-/** Values are read from their end, so the window opens this far before the wanted bytes. */
-const LOOK_BEHIND_BYTES = 4096;
 
 /** The bytes of a document during one command: of a key, or of an argument. */
 export class Document {
@@ -25,10 +22,10 @@ export class Document {
     this.budget = budget;
     this.rootStart = isBytes ? 0 : 1;
     this.length = source.length;
-    this.window = isBytes ? source : source.chunkAt(0);
+    this.window = isBytes ? source : NO_BYTES;
     this.#value = isBytes ? null : source;
-    if (!isBytes && this.window[0] !== VERSION) {
-      throw new CommandError(`ERR the document has the unknown layout version ${this.window[0]}`);
+    if (!isBytes && this.byte(0) !== VERSION) {
+      throw new CommandError(`ERR the document has the unknown layout version ${this.byte(0)}`);
     }
     budget.allowFor(this.length);
   }
@@ -53,13 +50,11 @@ export class Document {
   }
 
   byte(at: number): number {
-    const index = this.open(at, at + 1);
-    return this.window[index];
+    return this.#value === null ? this.window[at] : this.#value.getUint8(at);
   }
 
   uint32(at: number): number {
-    const index = this.open(at, at + 4);
-    return uint32At(this.window, index);
+    return this.#value === null ? uint32At(this.window, at) : this.#value.getUint32(at) | 0;
   }
 
   /** Valid until the next change of any value. */
@@ -87,11 +82,6 @@ export class Document {
     this.#edit().setUint32(at, value);
   }
 
-  addToUint32(at: number, amount: number): void {
-    const value = this.#edit();
-    value.setUint32(at, value.getUint32(at) + amount);
-  }
-
   /** Counts as a change. RedisJSON notifies about some commands also if they leave the document as it was. */
   touch(): void {
     this.#edit().setUint8(0, VERSION);
@@ -104,14 +94,8 @@ export class Document {
 
   #moveWindow(start: number, end: number): void {
     const value = this.#value!;
-    let from = Math.max(0, start - LOOK_BEHIND_BYTES);
-    let chunk = value.chunkAt(from);
-    while (from + chunk.length <= start) {
-      from += chunk.length;
-      chunk = value.chunkAt(from);
-    }
-    const isInChunk = end <= from + chunk.length;
-    this.window = isInChunk ? chunk : value.slice(start, end);
-    this.#windowStart = isInChunk ? from : start;
+    const chunk = value.chunkAt(start);
+    this.window = end - start <= chunk.length ? chunk : value.slice(start, end);
+    this.#windowStart = start;
   }
 }

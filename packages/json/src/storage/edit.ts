@@ -65,7 +65,7 @@ export function addMember(object: Node, name: Name, text: Uint8Array): void {
     insertText(object, null, added.bytes);
     return;
   }
-  const count = object.footerCount();
+  const count = object.footerCount;
   const { entryAt } = searchNameIndex(object, name);
   const entry = new Output(NAME_ENTRY_BYTES);
   entry.uint32(hashName(name.bytes, name.start, name.end));
@@ -162,9 +162,10 @@ function changeIndexed(
 ): void {
   const { document } = container;
   const { length } = document;
+  const count = container.footerCount + addedItems;
   change(container.start + 1, container.blockEnd());
   const growth = document.length - length;
-  document.addToUint32(container.end + growth - FOOTER_BYTES, addedItems);
+  document.setUint32(container.end + growth - FOOTER_BYTES, count);
   recordGrowth(container, growth);
 }
 
@@ -177,6 +178,6 @@ function spliceWithin(node: Node, start: number, end: number, bytes: Uint8Array)
 function recordGrowth(node: Node, growth: number): void {
   if (growth === 0) return;
   for (let size = node.sizes; size !== null; size = size.outer) {
-    node.document.addToUint32(size.at + growth, growth);
+    node.document.setUint32(size.at + growth, size.bytes + growth);
   }
 }

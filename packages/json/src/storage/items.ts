@@ -1,12 +1,14 @@
 // Hot path. Finds the items of arrays and objects: by a scan in plain text, and by the directories in an indexed container.
 
-import { uint32At } from '../buffers.ts';
 import { VISIT_WORK } from '../limits.ts';
 import { HASH_BITS, hashName, type Name } from '../text/names.ts';
 import { BACKSLASH, QUOTE, skipString, skipValue } from '../text/syntax.ts';
 import type { Document } from './document.ts';
 import { entryBytes, NAME_ENTRY_BYTES } from './layout.ts';
 import { Node, rootOf, type Sizes } from './node.ts';
+
+/** Hashes are uniform, so a few interpolations find a name. After this many the search is binary, whatever the hashes. */
+const GUESSES = 8;
 
 /** Walks through the items of a container. */
 export class Items {
@@ -50,12 +52,12 @@ export class Items {
       this.#scanItem();
     } else {
       if (this.#entryAt === this.#entriesEnd) {
-        if (this.#index >= parent.footerCount()) return null;
+        if (this.#index >= parent.footerCount) return null;
         this.#descend();
         itemStart = this.#at;
       }
-      sizes = { at: this.#entryAt, outer: this.#leafSizes };
-      this.#at += document.uint32(this.#entryAt);
+      sizes = { at: this.#entryAt, bytes: document.uint32(this.#entryAt), outer: this.#leafSizes };
+      this.#at += sizes.bytes;
       this.#entryAt += 4;
       this.#index++;
     }
@@ -72,42 +74,51 @@ export class Items {
     this.#index++;
   }
 
-  /** Goes from the root block to the entry of the next item. */
+  /** Goes from the root block to the entry of the next item. Each directory is read from its nearer end. */
   #descend(): void {
     const parent = this.#parent;
     const { document } = parent;
     let { sizes } = parent;
     let start = parent.start + 1;
     let end = parent.blockEnd();
+    let items = parent.footerCount;
     for (let rest = this.#index; ; ) {
       const height = document.byte(end - 1);
-      const directory = end - 2 - document.byte(end - 2) * entryBytes(height);
-      const first = document.open(directory, end);
-      const { window } = document;
-      let at = first;
+      const width = entryBytes(height);
+      const directory = end - 2 - document.byte(end - 2) * width;
+      let at = directory;
+      if (2 * rest < items) {
+        for (; ; at += width) {
+          items = height === 0 ? 1 : document.uint32(at + 4);
+          if (rest < items) break;
+          rest -= items;
+          start += document.uint32(at);
+        }
+      } else {
+        start = directory;
+        at = end - 2;
+        for (rest -= items; rest < 0; rest += items) {
+          at -= width;
+          items = height === 0 ? 1 : document.uint32(at + 4);
+          start -= document.uint32(at);
+        }
+      }
       document.work += VISIT_WORK;
       if (height === 0) {
-        for (; rest > 0; rest--, at += 4) start += uint32At(window, at);
         this.#at = start;
-        this.#entryAt = directory + at - first;
+        this.#entryAt = at;
         this.#entriesEnd = end - 2;
         this.#leafSizes = sizes;
         return;
       }
-      for (; at < window.length; at += 8) {
-        const items = uint32At(window, at + 4);
-        if (rest < items) break;
-        rest -= items;
-        start += uint32At(window, at);
-      }
-      end = start + uint32At(window, at);
-      sizes = { at: directory + at - first, outer: sizes };
+      sizes = { at, bytes: document.uint32(at), outer: sizes };
+      end = start + sizes.bytes;
     }
   }
 }
 
 export function countItems(container: Node): number {
-  if (!container.isText) return container.footerCount();
+  if (!container.isText) return container.footerCount;
   return new Items(container).skip(container.bytes).index;
 }
 
@@ -131,7 +142,7 @@ export function memberOf(object: Node, name: Name): Node | null {
     const start = skipString(window, at) + 1;
     const end = skipValue(window, start);
     document.work += end - at;
-    if (start - at - 3 === length && compareName(name, window, at) === 0) {
+    if (start - at - 3 === length && compareName(name, document, at + shift) === 0) {
       return new Node(
         document,
         start + shift,
@@ -156,20 +167,17 @@ export function searchNameIndex(
   const hash = hashName(name.bytes, name.start, name.end);
   const base = object.blockEnd();
   let low = 0;
-  let high = object.footerCount();
+  let high = object.footerCount;
   document.work += VISIT_WORK + name.end - name.start;
-  // Hashes are uniform. So two probes around the expected position usually confine the binary search to one chunk.
-  const expected = ((hash / (1 << HASH_BITS)) * high) | 0;
-  const margin = Math.sqrt(high) | 0;
-  for (let probe = 0; low < high; probe++) {
-    const guess = probe === 0 ? expected - margin : expected + margin;
-    const middle = probe < 2 && guess >= low && guess < high ? guess : (low + high) >> 1;
+  const entriesPerHash = high / (1 << HASH_BITS);
+  for (let probe = 0, guess = (hash * entriesPerHash) | 0; low < high; probe++) {
+    const middle = probe < GUESSES ? Math.max(low, Math.min(guess, high - 1)) : (low + high) >> 1;
     const entryAt = base + middle * NAME_ENTRY_BYTES;
     let order = hash - document.uint32(entryAt);
+    guess = middle + ((order * entriesPerHash) | 0);
     if (order === 0) {
       const member = itemAt(object, document.uint32(entryAt + 4))!;
-      const at = document.open(member.itemStart, member.start);
-      order = compareName(name, document.window, at);
+      order = compareName(name, document, member.itemStart);
       if (order === 0) return { member, entryAt };
     }
     if (order < 0) high = middle;
@@ -179,10 +187,13 @@ export function searchNameIndex(
 }
 
 /** Compares with the string at `quoteAt`, in the order of `compareQuoted`. */
-function compareName({ bytes, start, end }: Name, text: Uint8Array, quoteAt: number): number {
+function compareName({ bytes, start, end }: Name, document: Document, quoteAt: number): number {
   let at = quoteAt + 1;
-  for (let i = start; i < end; i++, at++) if (bytes[i] !== text[at]) return bytes[i] - text[at];
-  return QUOTE - text[at];
+  for (let i = start; i < end; i++, at++) {
+    const order = bytes[i] - document.byte(at);
+    if (order !== 0) return order;
+  }
+  return QUOTE - document.byte(at);
 }
 
 /** The start of a member's value. The name may span chunks. */

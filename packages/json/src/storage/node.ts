@@ -18,6 +18,7 @@ export type Kind = 'null' | 'boolean' | 'number' | 'string' | 'array' | 'object'
 /** A list of the directory entries whose sizes include a value, innermost first. */
 export interface Sizes {
   readonly at: number;
+  readonly bytes: number;
   readonly outer: Sizes | null;
 }
 
@@ -32,6 +33,8 @@ export class Node {
   /** The start of its name if it has one, otherwise `start`. */
   readonly itemStart: number;
   readonly sizes: Sizes | null;
+  /** The items of an indexed container, or the bytes of a long string's content. */
+  readonly footerCount: number;
   readonly #lastByte: number;
 
   constructor(
@@ -51,6 +54,7 @@ export class Node {
     this.itemStart = itemStart;
     this.sizes = sizes;
     this.#lastByte = document.byte(end - 1);
+    this.footerCount = this.isText ? 0 : document.uint32(end - FOOTER_BYTES);
   }
 
   get kind(): Kind {
@@ -93,14 +97,9 @@ export class Node {
     return depth;
   }
 
-  /** The items of an indexed container, or the bytes of a long string's content. */
-  footerCount(): number {
-    return this.document.uint32(this.end - FOOTER_BYTES);
-  }
-
   /** The end of an indexed container's root block, and the start of an object's name index. */
   blockEnd(): number {
-    const names = this.#lastByte === INDEXED_OBJECT ? this.footerCount() : 0;
+    const names = this.#lastByte === INDEXED_OBJECT ? this.footerCount : 0;
     return this.end - FOOTER_BYTES - names * NAME_ENTRY_BYTES;
   }
 
@@ -116,7 +115,7 @@ export class Node {
   }
 
   stringLength(): number {
-    return this.isText ? this.string().length : this.footerCount();
+    return this.isText ? this.string().length : this.footerCount;
   }
 
   /** A member's name. Its bytes are a view of just the name. */

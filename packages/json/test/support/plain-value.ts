@@ -24,7 +24,13 @@ export class PlainValue {
     return this.#views.at(-1);
   }
 
+  getUint8(at) {
+    this.traffic++;
+    return this.bytes.readUint8(at);
+  }
+
   getUint32(at) {
+    this.traffic += 4;
     return this.bytes.readUint32LE(at);
   }
 
@@ -71,10 +77,16 @@ export function savedText(value) {
   return Buffer.concat(chunks).toString();
 }
 
-/** Runs a handler on the value, without a server. */
+/** Runs a handler on the value, without a server. The value stays if the handler replaces or deletes the key. */
 export function runOn(value, name, args, isReplayed = false) {
   const bytesOf = (word) => (Array.isArray(word) ? word.map(bytesOf) : Buffer.from(word));
-  const key = { type: 'ReJSON-RL', read: () => value, edit: () => value };
+  const key = {
+    type: 'ReJSON-RL',
+    read: () => value,
+    edit: () => value,
+    create: () => stored('0'),
+    delete: () => true,
+  };
   const named = Object.fromEntries(Object.entries(args).map(([id, word]) => [id, bytesOf(word)]));
   return json.commands
     .find((each) => each.name === name)

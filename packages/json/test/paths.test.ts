@@ -1,0 +1,117 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { Budget } from '../src/limits.ts';
+import { PatternMatcher } from '../src/path/pattern-matcher.ts';
+import { connect } from './support/client.ts';
+import { runOn, stored } from './support/plain-value.ts';
+
+const DOCUMENT = `{"a":[0,1,2,3,4],"it's \\"é\\"":5,"max":2,"big":[9007199254740992,9007199254740993],"p":[
+  {"id":1,"s":"ab","t":[1,2],"o":{"x":1,"y":2}},{"id":2,"s":"B7","t":[3],"o":{"y":2.0,"x":1}},{"id":3,"z":null}]}`;
+
+function get(document, ...words) {
+  const { call } = connect();
+  call('JSON.SET', 'k', '$', document);
+  return call('JSON.GET', 'k', ...words);
+}
+
+test.each([
+  ['$.a[-1, 0,9]', '4,0'],
+  ['$.a[-9]', '0'],
+  ['$.a.[1:-1]', '1,2,3'],
+  ['$.a[::2]', '0,2,4'],
+  ['$.a[3:99999999999999999999]', '3,4'],
+  [`$['it\\'s "é"']`, '5'],
+  ['$..t[0]', '1,3'],
+  ['$.a[?@>$.max]', '3,4'],
+  ['$.a[?(@ <= 1.0)]', '0,1'],
+  ['$.a[?@==0 || @>1 && @<3]', '0,2'],
+  ['$.a[?(@==0 || @>1) && @>=4]', '4'],
+  ['$.big[?@==9007199254740993]', '9007199254740993'],
+  ['$.p[?@.z].id', '3'],
+  ['$.p[?@.z==null].id', '3'],
+  ['$.p[?@.s!="ab"].id', '2,3'],
+  ['$.p[?@.s<"a"].id', '2'],
+  ['$.p[?@.t[*]==2].id', '1'],
+  ['$.p[?@.t[?@>2]].id', '2'],
+  ['$.p[?@.o==$.p[0].o].id', '1,2'],
+  ['$.p[?@.s=~"(?i)^b\\\\d"].id', '2'],
+  ['$.p[?@.s=~"("].id', ''],
+])('%s', (path, expected) => {
+  expect(get(DOCUMENT, path)).toBe(`[${expected}]`);
+});
+
+test.each(['', '$.', '$..', '$[01]', '$[0,"a"]', '$[::-1]', '$["a', '$[?!@]', '$[?(@]', '$.é'])(
+  '%j is invalid',
+  (path) => {
+    expect(get(DOCUMENT, path)).toMatch(/^-Error occurred at position \d+, expected/);
+  },
+);
+
+describe('limits', () => {
+  const zeros = (count) => `[${Array(count).fill(0)}]`;
+  const long = `["${'a'.repeat(1_000_000)}"]`;
+  const deep = `${'['.repeat(100)}"${'a'.repeat(1800)}"${']'.repeat(100)}`;
+
+  test.each([
+    ['longer than 262144 bytes', '1', 'a'.repeat(262_145)],
+    ['more than 512 segments', '1', '.a'.repeat(513)],
+    ['more than 64 levels', '1', `$[?${'('.repeat(100_000)}`],
+    ['too much work', deep, '$..*..*..*..*..*..x'],
+    ['too much work', long, `$${zeros(200)}`],
+    ['reply would be larger', long, `$${zeros(600)}`],
+    ['more than 2000000 matches', '[[1]]', `$${zeros(1500)}${zeros(1500)}`],
+    ['more than 10000 states', long, '$[?@=~"((a{99}){99}){99}"]'],
+    ['an operation on classes', long, '$[?@=~"[a-z&&b]"]'],
+  ])('%s', (error, document, path) => {
+    expect(get(document, path)).toMatch(new RegExp(`^-ERR .*${error}`));
+  });
+
+  test('indentation counts towards the reply', () => {
+    expect(get(deep, 'INDENT', ' '.repeat(100_000))).toMatch(/^-ERR the reply would be larger/);
+  });
+
+  test('a write is refused before its first edit, unless it is replayed', () => {
+    const value = stored('[{}]');
+    const args = { path: `$${zeros(5000)}`, value: `{"${'a'.repeat(1500)}":null}` };
+    expect(() => runOn(value, 'json.merge', args)).toThrow('too much work');
+    expect(runOn(value, 'json.merge', args, true).text).toBe('OK');
+  });
+});
+
+describe('regular expressions', () => {
+  const matches = (pattern, text) =>
+    new PatternMatcher(new Budget(true)).matches(Buffer.from(pattern), Buffer.from(text));
+
+  test('agree with those of JavaScript', () => {
+    const { pattern } = fc.letrec((tie) => ({
+      pattern: fc.oneof(
+        { maxDepth: 4 },
+        fc.constantFrom('a', 'b', '😀', '.', '[^a]', '[a-b1]', '\\d', '\\S', '^', '$', '\\b', ''),
+        fc
+          .tuple(tie('pattern'), fc.constantFrom('', '', '|'), tie('pattern'))
+          .map((parts) => parts.join('')),
+        fc
+          .tuple(tie('pattern'), fc.constantFrom('*', '+?', '?', '{2}', '{1,2}', '{2,}'))
+          .map(([part, times]) => `(${part})${times}`),
+      ),
+    }));
+    const text = fc.string({ unit: fc.constantFrom(...'aab1 \n😀'), maxLength: 5 });
+    const property = fc.property(pattern, text, fc.boolean(), (inner, subject, isWhole) => {
+      const source = isWhole ? `^(?:${inner})$` : inner;
+      expect(matches(source, subject)).toBe(new RegExp(source, 'u').test(subject));
+    });
+    fc.assert(property, { numRuns: 1000 });
+  });
+
+  test.each([
+    ['^\\w+$', 'Zürich', 'a b'],
+    ['(?i:é)a', 'Éa', 'ÉA'],
+    ['(?m)^b$', 'a\nb', 'ab'],
+    ['(?s)a.b', 'a\nb', 'ab'],
+    ['^[[:upper:]\\p{Greek}-]+\\z', 'A-β', 'a'],
+    ['\\x41\\u{e9}\\.', 'Aé.', 'Aéx'],
+    ['^(a+)+$', 'aa', `${'a'.repeat(10_000)}b`],
+  ])('%s', (pattern, yes, no) => {
+    expect([matches(pattern, yes), matches(pattern, no)]).toEqual([true, false]);
+  });
+});
