@@ -76,6 +76,11 @@ const LOADS: readonly Load[] = [
     command: (i) => ['JSON.SET', 'large', `$.member${scatter(i, MEMBERS)}`, anyNumber(i)],
   },
   {
+    what: 'JSON.ARRAPPEND, an array of 1 MB',
+    large: DOCUMENTS['array of 1 MB'],
+    command: (i) => ['JSON.ARRAPPEND', 'large', '$.items', anyNumber(i)],
+  },
+  {
     what: 'JSON.GET, a field in 1 kB',
     command: (i) => ['JSON.GET', keyName(i % KEYS), `$.items[${i % 8}].price`],
   },
@@ -176,7 +181,8 @@ async function send(
   const work = async (connection: RespConnection): Promise<void> => {
     for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) {
       for (const reply of await connection.exchange(batch.bytes, batch.size)) {
-        if (typeof reply !== 'string') throw new Error(`${server.kind.name} has replied ${reply}`);
+        if (reply === null || reply instanceof Error)
+          throw new Error(`${server.kind.name} has replied ${reply}`);
       }
     }
   };

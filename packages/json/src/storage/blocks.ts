@@ -3,7 +3,7 @@
 
 import { NO_BYTES, Output } from '../buffers.ts';
 import type { Document } from './document.ts';
-import { type Entry, writeDirectory } from './encode.ts';
+import { type Entry, writeDirectory, writeEntry } from './encode.ts';
 import { BLOCK_ENTRIES_MAX, entryBytes } from './layout.ts';
 
 /** Stored items in a row, each with its comma. */
@@ -21,78 +21,113 @@ export interface ItemSplice {
   readonly added: NewItems;
 }
 
-/** Changes the root block that is stored from `start` up to `end`. At least one item must remain. */
-export function spliceTree(
-  document: Document,
-  start: number,
-  end: number,
-  change: ItemSplice,
-): void {
-  let height = document.byte(end - 1);
-  let roots = spliceBlock(document, start, end, change);
-  while (roots.length > 1) roots = writeDirectories(document, start, roots, ++height, 0);
+/** A block and where it is stored. */
+export interface Block extends Entry {
+  readonly start: number;
+}
+
+/** Returns the new root. At least one item must remain. */
+export function spliceTree(document: Document, root: Block, change: ItemSplice): Block {
+  const { start } = root;
+  let height = document.byte(start + root.bytes - 1);
+  let roots = spliceBlock(document, root, change);
+  while (roots.length > 1) roots = insertDirectories(document, start, roots, ++height);
   const loneEntryBytes = entryBytes(1) + 2;
-  for (let at = start + roots[0].bytes; height > 0 && document.byte(at - 2) === 1; height--) {
-    document.splice(at - loneEntryBytes, at, NO_BYTES);
-    at -= loneEntryBytes;
+  let end = start + roots[0].bytes;
+  for (; height > 0 && document.byte(end - 2) === 1; height--) {
+    document.splice(end - loneEntryBytes, end, NO_BYTES);
+    end -= loneEntryBytes;
   }
+  return { start, bytes: end - start, items: roots[0].items };
 }
 
 /** Returns the blocks that take the place of this one. */
-function spliceBlock(
-  document: Document,
-  start: number,
-  end: number,
-  { from, to, added }: ItemSplice,
-): Entry[] {
+function spliceBlock(document: Document, block: Block, change: ItemSplice): Entry[] {
+  const { from, to, added } = change;
+  const { length } = document;
+  const end = block.start + block.bytes;
   const height = document.byte(end - 1);
   const width = entryBytes(height);
-  const directoryBytes = document.byte(end - 2) * width + 2;
-  const old: Entry[] = [];
-  for (let at = end - directoryBytes; at < end - 2; at += width) {
-    old.push({ bytes: document.uint32(at), items: height === 0 ? 1 : document.uint32(at + 4) });
-  }
-  if (height === 0) {
-    document.splice(start + bytesOf(old, from), start + bytesOf(old, to), added.bytes);
-    const entries = old.slice(0, from).concat(added.entries, old.slice(to));
-    return writeDirectories(document, start, entries, 0, directoryBytes);
+  const count = document.byte(end - 2);
+
+  // From the end, where most changes are: finds the children that the change concerns. Their entries begin at `at`.
+  const children: Block[] = [];
+  let at = end - 2;
+  let start = at - count * width;
+  let first = block.items;
+  while (first > from || (height > 0 && children.length === 0)) {
+    at -= width;
+    const { bytes, items } = readEntry(document, at, height);
+    start -= bytes;
+    first -= items;
+    if (first < to || (height > 0 && first === from)) children.unshift({ start, bytes, items });
   }
 
-  const entries: Entry[] = [];
-  let at = start;
-  let first = 0;
-  for (const child of old) {
-    const next = first + child.items;
-    const receives =
-      added !== NO_ITEMS && from >= first && (from < next || child === old[old.length - 1]);
-    if (!receives && (to <= first || from >= next)) {
-      entries.push(child);
-      at += child.bytes;
-    } else if (!receives && from <= first && to >= next) {
-      document.splice(at, at + child.bytes, NO_BYTES);
-    } else {
-      const change = {
-        from: Math.max(from - first, 0),
-        to: Math.min(to, next) - first,
-        added: receives ? added : NO_ITEMS,
-      };
-      for (const block of spliceBlock(document, at, at + child.bytes, change)) {
-        entries.push(block);
-        at += block.bytes;
-      }
-    }
-    first = next;
-  }
-  return writeDirectories(document, start, entries, height, directoryBytes);
+  let { entries } = added;
+  if (height > 0)
+    entries = spliceChildren(document, children, { from: from - first, to: to - first, added });
+  else
+    document.splice(
+      start,
+      children.reduce((sum, { bytes }) => sum + bytes, start),
+      added.bytes,
+    );
+
+  const out = new Output(entries.length * width);
+  for (const entry of entries) writeEntry(out, entry, height);
+  at += document.length - length;
+  document.splice(at, at + children.length * width, out.view());
+
+  const bytes = block.bytes + document.length - length;
+  const newCount = count - children.length + entries.length;
+  if (newCount > BLOCK_ENTRIES_MAX)
+    return split(document, block.start, block.start + bytes, newCount);
+  if (newCount !== count) document.setByte(block.start + bytes - 2, newCount);
+  return [{ bytes, items: block.items - (to - from) + added.entries.length }];
 }
 
-/** Makes as few blocks as possible of the children from `start` on. The last directory replaces the `oldBytes` after them. */
-function writeDirectories(
+/** The change counts its items from the first child, which gets the added ones. */
+function spliceChildren(
+  document: Document,
+  children: readonly Block[],
+  { from, to, added }: ItemSplice,
+): Entry[] {
+  const entries: Entry[] = [];
+  let { start } = children[0];
+  for (const { bytes, items } of children) {
+    if (from === 0 && to >= items && added === NO_ITEMS)
+      document.splice(start, start + bytes, NO_BYTES);
+    else {
+      const change = { from, to: Math.min(to, items), added };
+      for (const entry of spliceBlock(document, { start, bytes, items }, change)) {
+        entries.push(entry);
+        start += entry.bytes;
+      }
+    }
+    from = 0;
+    to -= items;
+    added = NO_ITEMS;
+  }
+  return entries;
+}
+
+/** Replaces a directory of too many entries by several. */
+function split(document: Document, start: number, end: number, count: number): Entry[] {
+  const height = document.byte(end - 1);
+  const width = entryBytes(height);
+  const directory = end - 2 - count * width;
+  const entries: Entry[] = [];
+  for (let at = directory; at < end - 2; at += width) entries.push(readEntry(document, at, height));
+  document.splice(directory, end, NO_BYTES);
+  return insertDirectories(document, start, entries, height);
+}
+
+/** Makes as few blocks as possible of the children from `start` on. */
+function insertDirectories(
   document: Document,
   start: number,
   entries: readonly Entry[],
   height: number,
-  oldBytes: number,
 ): Entry[] {
   const perBlock = Math.ceil(entries.length / Math.ceil(entries.length / BLOCK_ENTRIES_MAX));
   const blocks: Entry[] = [];
@@ -100,33 +135,12 @@ function writeDirectories(
     const out = new Output(perBlock * entryBytes(height) + 2);
     const block = writeDirectory(out, entries.slice(i, i + perBlock), height);
     end += block.bytes;
-    const at = end - out.length;
-    spliceDifference(document, at, i + perBlock < entries.length ? 0 : oldBytes, out);
+    document.splice(end - out.length, end - out.length, out.view());
     blocks.push(block);
   }
   return blocks;
 }
 
-/** Leaves out what is equal at both ends. The server keeps all replaced bytes until the command ends, and it may make a million edits. */
-function spliceDifference(
-  document: Document,
-  start: number,
-  oldBytes: number,
-  { bytes, length }: Output,
-): void {
-  const at = document.open(start - 1, start + oldBytes) + 1;
-  const { window } = document;
-  const shared = Math.min(oldBytes, length);
-  let head = 0;
-  let tail = 0;
-  while (head < shared && window[at + head] === bytes[head]) head++;
-  while (head + tail < shared && window[at + oldBytes - 1 - tail] === bytes[length - 1 - tail])
-    tail++;
-  document.splice(start + head, start + oldBytes - tail, bytes.subarray(head, length - tail));
-}
-
-function bytesOf(entries: readonly Entry[], count: number): number {
-  let bytes = 0;
-  for (let i = 0; i < count; i++) bytes += entries[i].bytes;
-  return bytes;
+function readEntry(document: Document, at: number, height: number): Entry {
+  return { bytes: document.uint32(at), items: height === 0 ? 1 : document.uint32(at + 4) };
 }

@@ -78,13 +78,17 @@ export class Document {
     this.length += bytes.length - (end - start);
   }
 
+  setByte(at: number, value: number): void {
+    this.#edit().setUint8(at, value);
+  }
+
   setUint32(at: number, value: number): void {
     this.#edit().setUint32(at, value);
   }
 
   /** Counts as a change. RedisJSON notifies about some commands also if they leave the document as it was. */
   touch(): void {
-    this.#edit().setUint8(0, VERSION);
+    this.setByte(0, VERSION);
   }
 
   #edit(): WritableValue {

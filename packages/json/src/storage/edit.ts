@@ -4,7 +4,7 @@ import { asciiBytes, NO_BYTES, Output } from '../buffers.ts';
 import { hashName, type Name } from '../text/names.ts';
 import { unescaped } from '../text/strings.ts';
 import { COLON, COMMA, QUOTE } from '../text/syntax.ts';
-import { type NewItems, NO_ITEMS, spliceTree } from './blocks.ts';
+import { type Block, type NewItems, NO_ITEMS, spliceTree } from './blocks.ts';
 import { encode } from './encode.ts';
 import { countItems, itemAt, searchNameIndex } from './items.ts';
 import { FOOTER_BYTES, NAME_ENTRY_BYTES, TEXT_BYTES_MAX } from './layout.ts';
@@ -38,8 +38,8 @@ export function insertItems(array: Node, index: number, texts: readonly Uint8Arr
     insertText(array, itemAt(array, index), added.bytes);
     return;
   }
-  changeIndexed(array, texts.length, (start, end) => {
-    spliceTree(array.document, start, end, { from: index, to: index, added });
+  changeIndexed(array, texts.length, (root) => {
+    spliceTree(array.document, root, { from: index, to: index, added });
   });
 }
 
@@ -52,8 +52,8 @@ export function removeItems(array: Node, from: number, to: number): void {
     if (from === 0) spliceText(array, start, end + 1, NO_BYTES);
     else spliceText(array, start - 1, end, NO_BYTES);
   } else {
-    changeIndexed(array, from - to, (start, end) => {
-      spliceTree(array.document, start, end, { from, to, added: NO_ITEMS });
+    changeIndexed(array, from - to, (root) => {
+      spliceTree(array.document, root, { from, to, added: NO_ITEMS });
     });
   }
 }
@@ -70,9 +70,9 @@ export function addMember(object: Node, name: Name, text: Uint8Array): void {
   const entry = new Output(NAME_ENTRY_BYTES);
   entry.uint32(hashName(name.bytes, name.start, name.end));
   entry.uint32(count);
-  changeIndexed(object, 1, (start, end) => {
+  changeIndexed(object, 1, (root) => {
     object.document.splice(entryAt, entryAt, entry.view());
-    spliceTree(object.document, start, end, { from: count, to: count, added });
+    spliceTree(object.document, root, { from: count, to: count, added });
   });
 }
 
@@ -99,18 +99,17 @@ function removeIndexedMember(object: Node, member: Node, last: Node): void {
   const { document } = object;
   const { entryAt } = searchNameIndex(object, member.name());
   document.setUint32(searchNameIndex(object, last.name()).entryAt + 4, member.index);
-  changeIndexed(object, -1, (start, end) => {
+  changeIndexed(object, -1, (root) => {
     document.splice(entryAt, entryAt + NAME_ENTRY_BYTES, NO_BYTES);
-    const bytesAfter = document.length - end;
     let added = NO_ITEMS;
     if (last.index > member.index + 1) {
       const moved = new Output(last.end + 1 - last.itemStart);
       document.copyTo(moved, last.itemStart, last.end + 1);
       added = { bytes: moved.view(), entries: [{ bytes: moved.length, items: 1 }] };
-      spliceTree(document, start, end, { from: last.index, to: last.index + 1, added: NO_ITEMS });
+      root = spliceTree(document, root, { from: last.index, to: last.index + 1, added: NO_ITEMS });
     }
     const change = { from: member.index, to: member.index + 1, added };
-    spliceTree(document, start, document.length - bytesAfter, change);
+    spliceTree(document, root, change);
   });
 }
 
@@ -154,16 +153,13 @@ function spliceText(node: Node, start: number, end: number, text: Uint8Array): v
   replace(top, whole.view());
 }
 
-/** Runs `change` with the range of the root block, and keeps the footer and the enclosing blocks right. */
-function changeIndexed(
-  container: Node,
-  addedItems: number,
-  change: (start: number, end: number) => void,
-): void {
+/** Runs `change` with the root block, and keeps the footer and the enclosing blocks right. */
+function changeIndexed(container: Node, addedItems: number, change: (root: Block) => void): void {
   const { document } = container;
   const { length } = document;
   const count = container.footerCount + addedItems;
-  change(container.start + 1, container.blockEnd());
+  const start = container.start + 1;
+  change({ start, bytes: container.blockEnd() - start, items: container.footerCount });
   const growth = document.length - length;
   document.setUint32(container.end + growth - FOOTER_BYTES, count);
   recordGrowth(container, growth);

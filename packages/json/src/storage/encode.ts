@@ -30,13 +30,17 @@ export function encode(text: Uint8Array): Uint8Array {
   return text.length <= TEXT_BYTES_MAX ? text : new Encoder(text).encode();
 }
 
+export function writeEntry(out: Output, entry: Entry, height: number): void {
+  out.uint32(entry.bytes);
+  if (height > 0) out.uint32(entry.items);
+}
+
 /** Writes the end of a block. Returns the block's entry for its parent. */
 export function writeDirectory(out: Output, entries: readonly Entry[], height: number): Entry {
   let bytes = -out.length;
   let items = 0;
   for (const entry of entries) {
-    out.uint32(entry.bytes);
-    if (height > 0) out.uint32(entry.items);
+    writeEntry(out, entry, height);
     bytes += entry.bytes;
     items += entry.items;
   }
