@@ -47,7 +47,7 @@ const DOCUMENTS = {
   '1 kB': () => ORDER,
   'array of 1 MB': () =>
     JSON.stringify({ items: range(ITEMS, (i) => ({ ...product(i), rank: 1 })) }),
-  'object of 1 MB': () => `{${range(MEMBERS, (i) => `"member${i}":${i}`)}}`,
+  'object of 1 MB': () => `{${range(MEMBERS, (i) => `"member${i}":${10_000 + i}`)}}`,
 };
 
 interface Load {
@@ -74,6 +74,21 @@ const LOADS: readonly Load[] = [
     what: 'JSON.SET, a field in an object of 1 MB',
     large: DOCUMENTS['object of 1 MB'],
     command: (i) => ['JSON.SET', 'large', `$.member${scatter(i, MEMBERS)}`, anyNumber(i)],
+  },
+  {
+    what: 'JSON.SET, a field of equal length in an array of 1 MB',
+    large: DOCUMENTS['array of 1 MB'],
+    command: (i) => ['JSON.SET', 'large', `$.items[${scatter(i, ITEMS)}].rank`, String(i % 10)],
+  },
+  {
+    what: 'JSON.SET, a field of equal length in an object of 1 MB',
+    large: DOCUMENTS['object of 1 MB'],
+    command: (i) => [
+      'JSON.SET',
+      'large',
+      `$.member${scatter(i, MEMBERS)}`,
+      String(10_000 + (i % 10)),
+    ],
   },
   {
     what: 'JSON.ARRAPPEND, an array of 1 MB',

@@ -112,7 +112,7 @@ describeWithRedis('the benches of the node', () => {
 
   it('json prints a row per command and per document', async () => {
     expect((await output(json)).match(/^(us of CPU|bytes of memory).*\d\.\d\dx?$/gm)).toHaveLength(
-      11,
+      13,
     );
   });
 
