@@ -25,8 +25,8 @@ export const CONFIGURATION: readonly Mutant[] = [
     edits: [
       {
         file: 'server/src/config/rewrite.ts',
-        find: 'rewriter.put(USER, line, true)',
-        replace: 'rewriter.put(USER, line, false)',
+        find: "rewriter.put('user', line, true)",
+        replace: "rewriter.put('user', line, false)",
       },
     ],
     foundBy: ['Q9'],
