@@ -245,7 +245,7 @@ const ROWS: readonly Omit<SearchedMutant, 'source' | 'seedsMax'>[] = [
         file: 'server/src/definitions/definition-sync.ts',
         find: 'parseFile(bytes);',
         replace:
-          'parseFile(bytes); for (const one of entries) if (one.changedMs === 1) Object.assign(one, { text: null });',
+          'parseFile(bytes); for (const one of entries) if (typeof one === "object" && one.changedMs === 1) Object.assign(one, { text: null });',
       },
     ],
     options: { ...DEFINED, faults: [], faultyMs: 5000 },
