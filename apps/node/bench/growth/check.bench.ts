@@ -24,9 +24,10 @@ const QUICK_ITEMS = 2000;
 /** A step that takes this much CPU time is given up, unless its cost at n allows more. */
 const STEP_CPU_MS_MAX = 30_000;
 
-const SHAPES: readonly ClientShape[] = [
+const SHAPES: readonly (ClientShape & { readonly isOwn?: boolean })[] = [
   ...DATA_SHAPES.map((shape) => ({
     name: shape.name,
+    isOwn: shape.isOwn ?? false,
     play: (scene: Scene, items: number) => playData(scene, shape, items),
   })),
   ...CLIENT_SHAPES,
@@ -57,7 +58,12 @@ export async function run(options: { quick: boolean; only?: readonly string[] })
   try {
     for (const shape of shapes) {
       const size = items / (shape.weight ?? 1);
-      const [small, large, peer] = await measure(shape, size, { checkout, certificates }, hasPeer);
+      const [small, large, peer] = await measure(
+        shape,
+        size,
+        { checkout, certificates },
+        hasPeer && !shape.isOwn,
+      );
       let peakBytes = 0;
       const rows = [...new Set([...small.keys(), ...large.keys()])].map((step) => {
         // The garbage of earlier steps may still be resident, so the base is the highest peak so far.

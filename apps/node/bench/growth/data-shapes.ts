@@ -13,6 +13,8 @@ export interface DataShape {
   readonly counts: readonly string[];
   /** Lets all data expire soon. */
   readonly expire?: string;
+  /** Valkey lacks the type. */
+  readonly isOwn?: boolean;
 }
 
 type Type = Omit<DataShape, 'name' | 'extent'>;
@@ -42,12 +44,26 @@ const STREAM: Type = {
   counts: ['XLEN $key'],
 };
 
+const BLOOM: Type = {
+  fill: ['BF.MADD $key [$m]'],
+  walks: walks.BLOOM_WALKS,
+  counts: ['BF.DEBUG $key', 'BF.SCANDUMP $key 1'],
+  isOwn: true,
+};
+
 const COLLECTIONS: Readonly<Record<string, Type>> = {
   list: LIST,
   hash: HASH,
   set: { fill: ['SADD $key [$m]'], walks: walks.SET_WALKS, counts: ['SCARD $key'] },
   zset: { fill: ['ZADD $key [$i $m]'], walks: walks.SORTED_SET_WALKS, counts: ['ZCARD $key'] },
   stream: STREAM,
+  bloom: BLOOM,
+  json: {
+    fill: ['JSON.SET $key $ $array', 'JSON.ARRAPPEND $key $ [$object]'],
+    walks: walks.JSON_WALKS,
+    counts: ['JSON.GET $key'],
+    isOwn: true,
+  },
   'expiring-fields': {
     fill: [...HASH.fill, 'HEXPIREAT $key 9999999999 FIELDS $n [$m]'],
     walks: walks.FIELD_EXPIRY_WALKS,
@@ -75,6 +91,14 @@ export const DATA_SHAPES: readonly DataShape[] = [
     walks: LIST.walks.slice(0, 1),
   },
   { name: 'one-element', extent: values(1, 1, 1 / 2), ...HASH },
+  {
+    name: 'one-bloom',
+    // At this rate, a filter takes 100 bytes for each item of its capacity.
+    extent: huge,
+    ...BLOOM,
+    fill: ['BF.RESERVE $key 1e-167 $n', 'BF.ADD $key $m'],
+    walks: ['BF.SCANDUMP $key 1', 'BF.ADD $copy new'],
+  },
   ...Object.entries(COLLECTIONS).flatMap(([name, type]) => [
     { name: `huge-${name}`, extent: huge, ...type },
     { name: `many-${name}`, extent: many, ...type },

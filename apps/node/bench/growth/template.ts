@@ -6,6 +6,7 @@
 //   $n                 the number of elements; if a command is split, of those in it
 //   $i $m $id $k       of an element: its number, its member, its stream id, and a key of its own
 //   $v $lon            a value, and a longitude
+//   $array $object     as JSON: an empty array, and an object with the number of an element
 
 import { createHash } from 'node:crypto';
 
@@ -89,6 +90,10 @@ function filledIn(word: string, key: number, i: number, elements: number): strin
       return `${i + 1}-1`;
     case '$k':
       return `{g}item:${1e7 + i}`;
+    case '$array':
+      return '[]';
+    case '$object':
+      return `{"n":${i},"s":"item"}`;
     case '$lon':
       return `${(i % 1e6) / 1e4}`;
     default:

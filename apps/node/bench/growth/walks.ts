@@ -91,3 +91,22 @@ export const PENDING_WALKS: readonly string[] = [
 export const GROUP_WALKS: readonly string[] = [
   ...['XINFO GROUPS $key', 'XINFO CONSUMERS $key g', 'XINFO STREAM $key FULL', ...ANY_KEY],
 ];
+
+export const BLOOM_WALKS: readonly string[] = [
+  'BF.MEXISTS $key [$m]',
+  'BF.INSERT $dest CAPACITY $n ITEMS [$m]',
+  '[BF.ADD $copy $i]',
+  'DUMP $key',
+];
+
+export const JSON_WALKS: readonly string[] = [
+  'JSON.GET $key',
+  'JSON.GET $key $..n',
+  'JSON.RESP $key',
+  'JSON.ARRINDEX $key $ 0',
+  'JSON.NUMINCRBY $copy $.*.n 1',
+  'JSON.DEL $copy $.*.s',
+  'JSON.ARRTRIM $copy $ 1 1',
+  '[JSON.ARRPOP $copy]',
+  'DUMP $key',
+];
