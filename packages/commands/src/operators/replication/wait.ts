@@ -34,7 +34,8 @@ export function waitCommand(context: CommandContext, args: Arguments, reply: Rep
   if (timeoutMs === null) return;
   const deadlineMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowMs + timeoutMs;
   const wait = new WaitForReplicas(replication, {
-    offset: clientOf(context).replicationOffset,
+    // Writes without a backlog have no offset. They are in the snapshot, which a replica has loaded when it acknowledges anything.
+    offset: clientOf(context).replicationOffset || Math.min(1, replication?.offset ?? 0),
     count,
     deadlineMs,
     answer: (later, reached) => later.integer(reached),

@@ -46,6 +46,20 @@ describe('WAIT', () => {
     expect(client.take()).toBe(':1\r\n:2\r\n');
   });
 
+  test('does not count a loading replica for a write from the time without a backlog', () => {
+    const { node, client, replication } = replicating();
+    replication.offset = 312;
+    replication.feed.isActive = false;
+    replication.onChange();
+    client.run('SET', 'a', '1');
+    expect(replication.take()).toEqual([]);
+    replication.acknowledged.push(0);
+    expect(client.run('WAIT', '1', '0')).toBe('');
+    replication.acknowledged[0] = 312;
+    node.processor.replicasAcknowledged();
+    expect(client.take()).toBe(':1\r\n');
+  });
+
   test('gives up when its time is over', () => {
     const { node, client, replication } = replicating();
     client.run('SET', 'a', '1');
