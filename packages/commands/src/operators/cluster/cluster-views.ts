@@ -11,9 +11,11 @@ import {
   NO_NODE,
   type NodeIndex,
   type ShardNode,
+  type SlotsEntry,
   type SlotsNode,
   shardsView,
   slotsView,
+  type Topology,
   type ViewOptions,
 } from '@slotmesh/topology';
 import { latin1Of, printedOf } from '../../bytes/bytes.ts';
@@ -48,7 +50,7 @@ export function inCluster(handler: ClusterHandler): CommandHandler {
 }
 
 function viewOptions(cluster: ClusterPort, context: CommandContext): ViewOptions {
-  return { ...endpointOptions(cluster, context.session), selfOffset: cluster.replicationOffset };
+  return { selfOffset: cluster.replicationOffset, ...endpointOptions(cluster, context.session) };
 }
 
 export const clusterNodesCommand: CommandHandler = inCluster((cluster, context, _args, reply) => {
@@ -90,26 +92,49 @@ export const clusterKeyslotCommand: CommandHandler = (_context, args, reply) => 
   reply.integer(keySlotOfRange(args.buffer, args.starts[2], args.ends[2]));
 };
 
+/** The last reply of each node, and all that it depends on. Every client asks for it after a change of the cluster. */
+const slotsReplies = new WeakMap<Topology, { inputs: readonly unknown[]; bytes: Uint8Array }>();
+
 export const clusterSlotsCommand: CommandHandler = inCluster((cluster, context, _args, reply) => {
-  const entries = slotsView(cluster.topology, viewOptions(cluster, context));
+  const { topology } = cluster;
+  const { protocol } = reply;
+  const options = viewOptions(cluster, context);
+  const { endpointType, tlsClient, ipv6Client, selfOffset } = options;
+  const inputs = [
+    topology.revision,
+    protocol,
+    endpointType,
+    tlsClient,
+    ipv6Client,
+    selfOffset === 0,
+  ];
+  let last = slotsReplies.get(topology);
+  if (!last?.inputs.every((input, i) => input === inputs[i])) {
+    last = { inputs, bytes: encodeSlots(slotsView(topology, options), protocol) };
+    slotsReplies.set(topology, last);
+  }
+  reply.raw(last.bytes);
+});
+
+function encodeSlots(entries: readonly SlotsEntry[], protocol: 2 | 3): Uint8Array {
+  const reply = new ReplyWriter(protocol);
   reply.array(entries.length);
-  // The ranges of one primary share its nodes. There may be thousands of ranges, so nodes that come again are encoded and kept.
-  const seen = new Map<readonly SlotsNode[], Uint8Array | null>();
+  // The ranges of one primary share its nodes. There may be thousands of ranges, so the nodes are written once.
+  const written = new Map<readonly SlotsNode[], Uint8Array>();
+  const writer = new ReplyWriter(protocol);
   for (const { start, end, nodes } of entries) {
+    let bytes = written.get(nodes);
+    if (bytes === undefined) {
+      for (const node of nodes) writeSlotsNode(writer, node);
+      bytes = writer.take();
+      written.set(nodes, bytes);
+    }
     reply.array(2 + nodes.length);
     reply.integer(start);
     reply.integer(end);
-    const bytes = seen.has(nodes) ? (seen.get(nodes) ?? encodeNodes(nodes, reply.protocol)) : null;
-    seen.set(nodes, bytes);
-    if (bytes !== null) reply.raw(bytes);
-    else for (const node of nodes) writeSlotsNode(reply, node);
+    reply.raw(bytes);
   }
-});
-
-function encodeNodes(nodes: readonly SlotsNode[], protocol: 2 | 3): Uint8Array {
-  const writer = new ReplyWriter(protocol);
-  for (const node of nodes) writeSlotsNode(writer, node);
-  return writer.take();
+  return reply.read((bytes, start, end) => bytes.slice(start, end));
 }
 
 function writeSlotsNode(reply: ReplyWriter, node: SlotsNode): void {
