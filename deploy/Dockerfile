@@ -1,6 +1,7 @@
 # In the root of the repository:
 #   npm pack && docker build -f deploy/Dockerfile -t slotmesh .
-FROM node:22-bookworm-slim
+# A new node warms up with half the CPU time of Node.js 20: see docs/benchmarks.md.
+FROM node:26-slim
 
 RUN --mount=type=bind,target=/context \
     npm install --global --no-audit /context/slotmesh-*.tgz \
