@@ -3,8 +3,8 @@
 /** Negative if position `i` comes before position `j`. */
 export type Compare = (i: number, j: number) => number;
 
-/** Fewer keys are not worth the allocation of buckets. */
-const BUCKETED_COUNT_MIN = 64;
+/** Up to this many numbers an insertion sort is the fastest. */
+const INSERTED_COUNT_MAX = 32;
 
 /** The positions from 0 to `count - 1`. */
 export function indexes(count: number): Int32Array {
@@ -33,7 +33,7 @@ export function indexesByKey(
 ): Int32Array {
   const compare: Compare = (i, j) =>
     keys[i] === keys[j] ? breakTie(i, j) : keys[i] < keys[j] ? -1 : 1;
-  if (count < BUCKETED_COUNT_MIN) return sortedIndexes(count, compare);
+  if (count <= INSERTED_COUNT_MAX) return insertionSort(indexes(count), 0, count, keys, breakTie);
   let least = keys[0];
   let greatest = least;
   for (let i = 1; i < count; i++) {
@@ -55,7 +55,29 @@ export function indexesByKey(
   for (let bucket = 0; bucket < count && bounds[bucket] < limit; bucket++) {
     const start = bounds[bucket];
     const end = bounds[bucket + 1];
-    if (end - start > 1) mergeSort(order, spare, start, end, compare);
+    if (end - start > INSERTED_COUNT_MAX) mergeSort(order, spare, start, end, compare);
+    else insertionSort(order, start, end, keys, breakTie);
+  }
+  return order;
+}
+
+function insertionSort(
+  order: Int32Array,
+  start: number,
+  end: number,
+  keys: Float64Array,
+  breakTie: Compare,
+): Int32Array {
+  for (let next = start + 1; next < end; next++) {
+    const i = order[next];
+    const key = keys[i];
+    let at = next;
+    for (; at > start; at--) {
+      const j = order[at - 1];
+      if (keys[j] < key || (keys[j] === key && breakTie(j, i) <= 0)) break;
+      order[at] = j;
+    }
+    order[at] = i;
   }
   return order;
 }

@@ -9,6 +9,8 @@ import type { MemoryDatabase } from './memory-database.ts';
 import { drawBelow } from './slot-index/slot-index.ts';
 
 const POOL_SIZE = 16;
+/** More samples are drawn in several batches. */
+const BATCH_SAMPLES = 8;
 /** Keys that one call evicts at most: about a millisecond, and twenty times that until the code is compiled. */
 const EVICTED_PER_CALL = 128;
 /** Bytes that one call evicts at most. An open snapshot writes each key before it is evicted. */
@@ -34,6 +36,9 @@ export class Evictor {
   /** Ordered by score, the best last. */
   #pool: Candidate[] = [];
   #turn = 0;
+  /** The entries that were drawn last, and their scores. */
+  readonly #refs: Int32Array = new Int32Array(BATCH_SAMPLES);
+  readonly #scores: Float64Array = new Float64Array(BATCH_SAMPLES);
 
   constructor(databases: readonly MemoryDatabase[], random: () => number) {
     this.#databases = databases;
@@ -113,12 +118,15 @@ export class Evictor {
     for (;;) {
       let drawn = 0;
       for (const database of this.#databases) {
-        if (database.store.index.size === 0) continue;
-        for (let i = 0; i < samples; i++) {
-          const ref = this.#draw(database, onlyExpiring);
-          if (ref === 0) break;
-          this.#offer(database, ref, byFrequency);
-          drawn++;
+        for (
+          let left = database.store.index.size > 0 ? samples : 0;
+          left > 0;
+          left -= BATCH_SAMPLES
+        ) {
+          const count = this.#drawSamples(database, onlyExpiring, Math.min(left, BATCH_SAMPLES));
+          if (count === 0) break;
+          this.#offerSamples(database, byFrequency, count);
+          drawn += count;
         }
       }
       if (drawn === 0) return false;
@@ -129,6 +137,20 @@ export class Evictor {
         return true;
       }
     }
+  }
+
+  /** Returns how many of {@link #refs} it has filled. */
+  #drawSamples(database: MemoryDatabase, onlyExpiring: boolean, count: number): number {
+    const refs = this.#refs;
+    if (!onlyExpiring && database.hiddenSlots.count === 0) {
+      database.store.index.drawEntries(this.#random, refs, count);
+      return count;
+    }
+    for (let i = 0; i < count; i++) {
+      refs[i] = this.#draw(database, onlyExpiring);
+      if (refs[i] === 0) return i;
+    }
+    return count;
   }
 
   #draw(database: MemoryDatabase, onlyExpiring: boolean): number {
@@ -145,9 +167,17 @@ export class Evictor {
     return heap.size === 0 ? 0 : heap.refAt(drawBelow(this.#random, heap.size));
   }
 
-  #offer(database: MemoryDatabase, ref: number, byFrequency: boolean): void {
+  #offerSamples(database: MemoryDatabase, byFrequency: boolean, count: number): void {
     const { entries } = database.store;
-    const score = entries.evictionScore(ref, byFrequency);
+    const refs = this.#refs;
+    const scores = this.#scores;
+    // In a loop of its own, the CPU waits for the memory of all entries at once.
+    for (let i = 0; i < count; i++) scores[i] = entries.evictionScore(refs[i], byFrequency);
+    for (let i = 0; i < count; i++) this.#offer(database, refs[i], scores[i]);
+  }
+
+  #offer(database: MemoryDatabase, ref: number, score: number): void {
+    const { entries } = database.store;
     const pool = this.#pool;
     if (pool.length === POOL_SIZE && score <= pool[0].score) return;
     for (const other of pool) if (other.ref === ref && other.database === database) return;

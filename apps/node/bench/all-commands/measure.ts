@@ -16,7 +16,7 @@ const TURN_US = 8000;
 const ROUND_TRIPS = 8;
 const PIPELINE_MAX = 100;
 /** Our node is warm when V8's other threads, which compile, have been almost idle for this many turns in a row. */
-const QUIET_TURNS = 4;
+const QUIET_TURNS = 6;
 const WARM_UP_TURNS_MAX = 40;
 const SETTLING_MS_MAX = 500;
 

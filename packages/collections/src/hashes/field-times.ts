@@ -17,7 +17,7 @@ import {
   nextElement,
 } from '../listpack/listpack.ts';
 import { spliceListpack } from '../listpack/splice.ts';
-import { readSigned, writeSigned } from '../little-endian.ts';
+import { readUint32, writeSigned } from '../little-endian.ts';
 import { NewElement } from '../ordered/new-element.ts';
 import { OrderedTree } from '../ordered/ordered-tree.ts';
 import { HASH_MIN } from '../ordered/scan-position.ts';
@@ -50,9 +50,11 @@ export function isTimed(bytes: Uint8Array, start: number): boolean {
 
 /** No field of the hash expires before this time. 0 if none expires. */
 export function nextFieldExpiry(bytes: Uint8Array, start: number): number {
-  return isTimed(bytes, start)
-    ? Number(readSigned(bytes, nextLookAt(bytes, start), TIME_BYTES))
-    : 0;
+  return isTimed(bytes, start) ? readTime(bytes, nextLookAt(bytes, start)) : 0;
+}
+
+function readTime(bytes: Uint8Array, at: number): number {
+  return (readUint32(bytes, at + 4) | 0) * 2 ** 32 + readUint32(bytes, at);
 }
 
 function nextLookAt(bytes: Uint8Array, start: number): number {
@@ -122,8 +124,8 @@ export class FieldTimes {
   get(bytes: Uint8Array, start: number, end: number): number {
     if (!this.#isSmall) {
       if (!this.#findField(bytes, start, end)) return 0;
-      const { view, valueStart } = this.#byField.page;
-      return view.getInt32(valueStart + 4, true) * 2 ** 32 + view.getUint32(valueStart, true);
+      const { valueBytes, valueStart } = this.#byField.page;
+      return readTime(valueBytes, valueStart);
     }
     const at = this.#findInListpack(bytes, start, end);
     return at < 0 ? 0 : this.#readTime(nextElement(this.#cell.bytes, this.#cell.start + at));

@@ -216,9 +216,16 @@ export class Hashes {
     this.#afterTreeChange(ownedBytes);
   }
 
+  /** Chooses the encoding for `count` fields that are about to be stored. To fill a listpack first would take quadratic time. @internal */
+  expect(count: number): void {
+    if (this.#form !== Form.trees && count > this.#limits.hashMaxListpackEntries)
+      this.#moveToTree();
+  }
+
   /** Stores fields and their values, which are the ranges from `from` up to `to`, in turn. Returns how many fields are new. */
   putAll({ buffer, starts, ends }: ByteRanges, from: number, to: number): number {
     let added = 0;
+    this.expect((to - from) / 2);
     for (let i = from; i < to; i += 2) {
       if (!this.find(buffer, starts[i], ends[i])) added++;
       this.put(buffer, starts[i + 1], ends[i + 1]);

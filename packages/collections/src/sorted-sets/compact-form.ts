@@ -171,6 +171,13 @@ export class CompactForm implements SortedSetForm {
     this.#replace(place, place, score, place);
   }
 
+  /** Adds a member that comes behind all others. */
+  append(bytes: Uint8Array, start: number, end: number, score: number): void {
+    const place = this.#cell.end - this.#cell.start - 1;
+    this.#name.encode(bytes, start, end);
+    this.#replace(place, place, score, place);
+  }
+
   move(score: number): void {
     const at = this.#at;
     const { bytes, start } = this.#cell;

@@ -54,10 +54,15 @@ export class SortedSets {
       return;
     }
     this.create(cell);
+    const areShort = table.longestBytes <= this.#parts.limits.zsetMaxListpackValue;
     for (const i of table.orderBy(table.scores)) {
       table.show(i);
-      this.find(table.memberBytes, table.memberStart, table.memberEnd);
-      this.set(table.scores[i]);
+      const { memberBytes, memberStart, memberEnd } = table;
+      if (areShort) this.#compact.append(memberBytes, memberStart, memberEnd, table.scores[i]);
+      else {
+        this.find(memberBytes, memberStart, memberEnd);
+        this.set(table.scores[i]);
+      }
     }
   }
 

@@ -52,13 +52,11 @@ export function searchWord(
   wanted: number,
 ): number {
   let low = from | 0;
-  let length = (to - from) | 0;
-  // Without a branch, which the CPU would mispredict every second time.
-  while (length > 0) {
-    const half = length >> 1;
-    const isLess = +(words[(first + Math.imul((low + half) | 0, stride)) | 0] < wanted);
-    low = (low + Math.imul(isLess, length - half)) | 0;
-    length = half;
+  let high = to | 0;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (words[(first + Math.imul(middle, stride)) | 0] < wanted) low = (middle + 1) | 0;
+    else high = middle;
   }
   return low;
 }

@@ -289,7 +289,9 @@ export class Entries {
     for (let i = 0; i < keyLength; i += 4) words[body + (i >> 2)] = key[i >> 2];
     const to = body * WORD_BYTES + keyLength;
     const end = from + valueEnd - valueStart;
-    writeWords(bytes, this.#arena.views[segment], to, source, viewOf(source), from, end);
+    // A value that changes its size comes from the entry that was read last.
+    const view = (source === this.bytes ? this.view : null) ?? viewOf(source);
+    writeWords(bytes, this.#arena.views[segment], to, source, view, from, end);
     this.#schedule(ref, place, expireAtMs);
     if (old !== 0 && !isInPlace) this.#drop(old);
     return ref;

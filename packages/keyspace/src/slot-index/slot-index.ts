@@ -58,6 +58,8 @@ export class SlotIndex {
   readonly #directories: Map<number, Directory> = new Map();
   /** Depth of the page that `#pageOf` returned last. */
   #depth = 0;
+  /** Where {@link drawEntry} has found its entry in the page in view. */
+  #drawnCell = 0;
   /** The directory that was used last. */
   #latest: Directory | null = null;
   #latestSlot = NO_SLOT;
@@ -247,7 +249,25 @@ export class SlotIndex {
     while (view.words[view.first + 2 * cell + 1] === 0) {
       cell = --tries > 0 ? drawBelow(random, view.cells) : (cell + 1) % view.cells;
     }
+    this.#drawnCell = cell;
     return view.words[view.first + 2 * cell + 1];
+  }
+
+  /**
+   * Writes random entries to `refs`; the index must not be empty. Neighbours in a page have nothing in common but their slot and a part
+   * of their hash, and they come from memory together.
+   */
+  drawEntries(random: () => number, refs: Int32Array, wanted: number): void {
+    for (let count = 0; count < wanted; ) {
+      refs[count++] = this.drawEntry(random);
+      const { words, first, cells } = this.#view;
+      const end = Math.min(wanted, count + this.#view.count - 1);
+      for (let cell = this.#drawnCell + 1; count < end; cell++) {
+        if (cell === cells) cell = 0;
+        const ref = words[first + 2 * cell + 1];
+        if (ref !== 0) refs[count++] = ref;
+      }
+    }
   }
 
   /** A page has moved to another block. */

@@ -49,6 +49,14 @@ const OPTIONS_OF_HGETEX = EXPIRY_OPTIONS | SetOption.persist;
 const OPTIONS_OF_HSETEX =
   EXPIRY_OPTIONS | SetOption.keepTtl | SetOption.nx | SetOption.xx | SetOption.fnx | SetOption.fxx;
 
+/** One list serves all commands. */
+const FIELDS = new NumberList();
+
+function noFields(): NumberList {
+  FIELDS.clear();
+  return FIELDS;
+}
+
 /** The time of EX, PX, EXAT or PXAT; 0 without one. Null: the client has got the error. */
 function givenTime(
   context: DataContext,
@@ -132,7 +140,7 @@ function expireFields(
 ): void {
   const isDeleted = isOver(context, timeMs);
   const beforeMs = hashes === false ? 0 : hashes.nextExpiryMs;
-  const changed = new NumberList();
+  const changed = noFields();
   reply.array(end - first);
   for (let i = first; i < end; i++) {
     if (!find(hashes, args, i)) reply.integer(NO_FIELD);
@@ -179,7 +187,7 @@ export function hpersistCommand(context: DataContext, args: Arguments, reply: Re
   const fields = plainFieldsOf(context, args, BAD_COUNT);
   const hashes = fields && openHashForWrite(context, args);
   if (hashes === null || fields === null) return;
-  const changed = new NumberList();
+  const changed = noFields();
   reply.array(fields.end - fields.first);
   for (let i = fields.first; i < fields.end; i++) {
     const timeMs = findExpiry(hashes, args, i);
@@ -214,7 +222,7 @@ export function hgetdelCommand(context: DataContext, args: Arguments, reply: Rep
   const fields = plainFieldsOf(context, args, BAD_COUNT);
   const hashes = fields && openHashForWrite(context, args);
   if (hashes === null || fields === null) return;
-  const removed = new NumberList();
+  const removed = noFields();
   reply.array(fields.end - fields.first);
   for (let i = fields.first; i < fields.end; i++) {
     if (!writeValue(hashes, args, i, reply)) continue;
@@ -240,7 +248,7 @@ export function hgetexCommand(context: DataContext, args: Arguments, reply: Repl
   if (timeMs === null) return;
   const isDeleted = isOver(context, timeMs);
   const beforeMs = hashes === false ? 0 : hashes.nextExpiryMs;
-  const changed = new NumberList();
+  const changed = noFields();
   reply.array(fields.end - fields.first);
   for (let i = fields.first; i < fields.end; i++) {
     if (!writeValue(hashes, args, i, reply) || fields.options.options === 0) continue;
@@ -292,11 +300,17 @@ function setFields(
   const isDeleted = isOver(context, timeMs);
   if (found === false) hashes.create(draft);
   const beforeMs = hashes.nextExpiryMs;
-  const fields = new NumberList();
+  hashes.expect((end - first) / 2);
+  const fields = noFields();
   for (let i = first; i < end; i += 2) {
     hashes.find(args.buffer, args.starts[i], args.ends[i]);
     if (hashes.hasExpired && keepsTime) persistAtReplicas(context, args, i);
-    hashes.put(args.buffer, args.starts[i + 1], args.ends[i + 1], keepsTime);
+    hashes.put(
+      args.buffer,
+      args.starts[i + 1],
+      args.ends[i + 1],
+      keepsTime || (expires && !isDeleted),
+    );
     if (expires && !isDeleted) hashes.expire(timeMs);
     fields.push(i);
   }
