@@ -131,14 +131,14 @@ export class FieldTimes {
     return at < 0 ? 0 : this.#readTime(nextElement(this.#cell.bytes, this.#cell.start + at));
   }
 
-  /** The name must not lie in this hash. */
-  set(bytes: Uint8Array, start: number, end: number, timeMs: number): void {
+  /** The name must not lie in this hash. `foundMs` is the result of {@link get} for it, if that was the last call. */
+  set(bytes: Uint8Array, start: number, end: number, timeMs: number, foundMs = -1): void {
     if (this.#isSmall) {
       this.#setInListpack(bytes, start, end, timeMs);
       return;
     }
     const ownedBytes = beginTreeChange(this.#cell, this.#blocks);
-    const oldMs = this.get(bytes, start, end);
+    const oldMs = foundMs < 0 ? this.get(bytes, start, end) : foundMs;
     if (oldMs === timeMs) return;
     this.#element.setName(bytes, start, end);
     writeSigned(this.#timeBytes, 0, TIME_BYTES, timeMs);

@@ -281,8 +281,8 @@ export class Hashes {
     return timeMs < this.#hiddenBeforeMs ? -1 : timeMs;
   }
 
-  /** Sets when the field that {@link find} has found expires. 0: never. */
-  expire(timeMs: number): void {
+  /** Sets when the field that {@link find} has found expires. 0: never. `foundMs` saves a search right after `findExpiry`: its result. */
+  expire(timeMs: number, foundMs = -1): void {
     const { nameBytes, nameStart, nameEnd } = this.#element;
     const times = this.#times;
     this.#shownPositions = null;
@@ -290,6 +290,7 @@ export class Hashes {
       if (this.#isTimed) times.remove(nameBytes, nameStart, nameEnd);
       return;
     }
+    const knownMs = this.#isTimed ? foundMs : -1;
     if (!this.#isTimed) {
       // A hash with times counts as a hash table, so the limit for a listpack in place of one applies.
       const { start, end } = this.#cell;
@@ -303,7 +304,7 @@ export class Hashes {
         this.#current += TIMED_BODY - PLAIN_BODY;
       }
     }
-    times.set(nameBytes, nameStart, nameEnd, timeMs);
+    times.set(nameBytes, nameStart, nameEnd, timeMs, knownMs);
     const { nextExpiryMs } = this;
     if (nextExpiryMs === 0 || timeMs < nextExpiryMs) times.setNextLook(timeMs);
   }

@@ -213,6 +213,7 @@ export function nextElement(bytes: Uint8Array, at: number): number {
   // Most elements are short strings.
   if ((first & 0xc0) === 0x80) return at + (first & 0x3f) + 2;
   if (first < 0x80) return at + 2;
+  if (first >= INT_16) return at + INTEGER_BYTES[first - INT_16] + 2;
   const length = elementLength(bytes, at);
   return at + length + backLengthBytes(length);
 }
@@ -267,13 +268,12 @@ export function writeListpackHeader(
   bytes[start + COUNT_AT + 1] = stored >> 8;
 }
 
-/** Length of an element that is neither a short string nor a tiny integer, without the length behind it. */
+/** Length of an integer of 13 bits or of a longer string, without the length behind it. */
 function elementLength(bytes: Uint8Array, at: number): number {
   const first = bytes[at];
   if (first < 0xe0) return 2;
   if (first < STRING_32) return 2 + (((first & 0x0f) << 8) | bytes[at + 1]);
-  if (first === STRING_32) return 5 + readUint32(bytes, at + 1);
-  return 1 + INTEGER_BYTES[first - INT_16];
+  return 5 + readUint32(bytes, at + 1);
 }
 
 /** The limits of Redis are one lower than they need be. */

@@ -3,7 +3,7 @@
 // A page consists of cells of two words, a hash and a reference to an entry. The cells are sorted by hash (unsigned),
 // with gaps between them. Each hash has a home cell, which is proportional to its position in the page's range of hashes.
 // An entry lies in its home cell or behind it, without a gap between. So a search starts at the home cell and ends at a
-// gap or at a larger hash. The last eighth of the cells is no hash's home; it takes entries that are pushed back.
+// gap or at a larger hash. The last cells are no hash's home; they take entries that are pushed back.
 //
 //   0   slot, kind, depth: the number of leading hash bits that all entries share
 //   1   number of entries (16 bits), number of cells (16 bits)
@@ -17,6 +17,8 @@ import { KIND_PAGE, KIND_SHIFT } from '../entries/entry-layout.ts';
 export const PAGE_HEADER_WORDS = 4;
 const HEADER_UNITS: number = PAGE_HEADER_WORDS / UNIT_WORDS;
 export const PAGE_UNITS_MIN = 4;
+/** An eighth of a full page is empty. If all of that were at its end, each change would move hundreds of cells. */
+const OVERFLOW_CELLS_MAX = 32;
 const DEPTH_SHIFT = 21;
 const STAMP_WORD = 2;
 const PREFIX_WORD = 3;
@@ -26,7 +28,7 @@ export const CELL_BYTES = 10;
 
 /** The home cell of a hash. */
 export function homeOf(hash: number, depth: number, cells: number): number {
-  return (((hash << depth) >>> 16) * (cells - (cells >> 3))) >>> 16;
+  return (((hash << depth) >>> 16) * (cells - Math.min(cells >> 3, OVERFLOW_CELLS_MAX))) >>> 16;
 }
 
 /** Number of cells of a page in a block of this size. */

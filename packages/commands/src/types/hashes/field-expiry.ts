@@ -143,12 +143,12 @@ function expireFields(
   const changed = noFields();
   reply.array(end - first);
   for (let i = first; i < end; i++) {
-    if (!find(hashes, args, i)) reply.integer(NO_FIELD);
-    else if (conditions !== 0 && !allows(conditions, hashes.expireAtMs || NO_EXPIRY, timeMs))
-      reply.integer(NOT_MET);
+    const foundMs = findExpiry(hashes, args, i);
+    if (hashes === false || foundMs < 0) reply.integer(NO_FIELD);
+    else if (!allows(conditions, foundMs || NO_EXPIRY, timeMs)) reply.integer(NOT_MET);
     else {
-      if (isDeleted) hashes.remove();
-      else hashes.expire(timeMs);
+      if (!isDeleted) hashes.expire(timeMs, foundMs);
+      else if (find(hashes, args, i)) hashes.remove();
       reply.integer(isDeleted ? DELETED : DONE);
       changed.push(i);
     }

@@ -27,6 +27,14 @@ interface Found extends Matches {
   readonly order: Int32Array;
 }
 
+/** These lists serve all commands. */
+const MATCHES: Matches = { ranks: new NumberList(), distances: new NumberList() };
+
+function clearMatches(): void {
+  MATCHES.ranks.clear();
+  MATCHES.distances.clear();
+}
+
 export function searchCommand(form: SearchForm): DataHandler {
   return (context, args, reply) => {
     const sets = openForRead(context, args, form.source);
@@ -39,6 +47,7 @@ export function searchCommand(form: SearchForm): DataHandler {
     else if (found === null) storeNothing(context, args, destination, reply);
     else if (destination === 0) replyWith(reply, found, options);
     else store(context, args, reply, found, options);
+    clearMatches();
     if (options.shape === 'polygon') propagateResult(context, args, destination);
   };
 }
@@ -53,7 +62,8 @@ function search(sets: SortedSets, center: Position, options: SearchOptions): Fou
     vertices: options.vertices,
   };
   const enough = isAny ? limit : Number.POSITIVE_INFINITY;
-  const found: Matches = { ranks: new NumberList(), distances: new NumberList() };
+  const found = MATCHES;
+  clearMatches();
   let previous: Cell | null = null;
   for (const [i, cell] of cellsOf(area).entries()) {
     // A large area may have the same cell on both sides of the center.
@@ -67,7 +77,10 @@ function search(sets: SortedSets, center: Position, options: SearchOptions): Fou
   const { ranks, distances } = found;
   const { length, numbers } = distances;
   const count = limit > 0 ? Math.min(limit, length) : length;
-  const keys = wanted === null || wanted === 'nearest' ? numbers : numbers.map((meters) => -meters);
+  const keys =
+    wanted === null || wanted === 'nearest'
+      ? numbers
+      : numbers.slice(0, length).map((meters) => -meters);
   const order = wanted === null ? indexes(count) : indexesByKey(keys, length, undefined, count);
   return { ranks, distances, sets, order: count < order.length ? order.slice(0, count) : order };
 }
