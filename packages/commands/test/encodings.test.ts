@@ -52,6 +52,18 @@ describeWithReference('small lists and sets', () => {
     return { ours: ourReplies(node, commands), theirs: theirs.slice(before.length) };
   }
 
+  test('the number of fields in HSET decides on the encoding, even if they repeat', async () => {
+    const fields = many(10, () => 'f');
+    const commands = [
+      ['HSET', 'a', ...fields],
+      ['OBJECT', 'ENCODING', 'a'],
+      ['HSETEX', 'b', 'FIELDS', '5', ...fields],
+      ['OBJECT', 'ENCODING', 'b'],
+    ];
+    const { ours, theirs } = await replies({ 'hash-max-listpack-entries': '4' }, commands);
+    expect(ours).toEqual(theirs);
+  });
+
   test('sets have the encoding of Valkey, and its order until they are hash tables', async () => {
     const limits = {
       'set-max-intset-entries': '5',

@@ -300,7 +300,7 @@ function setFields(
   const isDeleted = isOver(context, timeMs);
   if (found === false) hashes.create(draft);
   const beforeMs = hashes.nextExpiryMs;
-  hashes.expect((end - first) / 2);
+  if (expires && !isDeleted) hashes.expect((end - first) / 2);
   const fields = noFields();
   for (let i = first; i < end; i += 2) {
     hashes.find(args.buffer, args.starts[i], args.ends[i]);
