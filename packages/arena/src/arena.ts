@@ -205,8 +205,14 @@ export class Arena {
   freeBeside(segment: number): number {
     const sizeClass = this.#class[segment];
     const capacity = CLASS_CAPACITY[sizeClass];
-    const free = this.#segmentsOf[sizeClass] * capacity - this.#usedOf[sizeClass];
-    return free - (capacity - this.#used[segment]);
+    const free = this.#segmentsOf[sizeClass] * capacity - this.#takenOf(sizeClass);
+    return free - (this.#capacity(segment) - this.#used[segment]);
+  }
+
+  /** Blocks that cannot be allocated: those in use, and the first one of segment 0. */
+  #takenOf(sizeClass: number): number {
+    const hasFirst = this.segmentCount > 0 && this.isOpen(0) && this.#class[0] === sizeClass;
+    return this.#usedOf[sizeClass] + (hasFirst ? 1 : 0);
   }
 
   /** The first unit of a segment that was never part of a block. */
@@ -265,7 +271,7 @@ export class Arena {
   }
 
   #surplus(sizeClass: number): number {
-    const needed = Math.ceil(this.#usedOf[sizeClass] / CLASS_CAPACITY[sizeClass]);
+    const needed = Math.ceil(this.#takenOf(sizeClass) / CLASS_CAPACITY[sizeClass]);
     return this.#segmentsOf[sizeClass] - needed;
   }
 

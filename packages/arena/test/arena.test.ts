@@ -20,3 +20,10 @@ test('a large block has memory of its own, and its number is used again', () => 
   arena.free(small);
   expect(arena.usedBytes).toBe(0);
 });
+
+test('the unused block of reference 0 is no room for compaction, which would never end', () => {
+  const arena = new Arena();
+  const segments = [1, 2, 3].map(() => arena.allocate(BLOCK_UNITS_MAX) >>> UNIT_BITS);
+  expect(segments).toEqual([0, 0, 1]);
+  expect([arena.freeBeside(0), arena.freeBeside(1), arena.surplusSegments]).toEqual([2, 0, 0]);
+});
