@@ -389,10 +389,11 @@ export class MemoryDatabase implements Database {
     this.#shared.changes += count;
     this.#fieldTimers.clear();
     if (count === 0) return 0;
-    if (this.#store.entries.collectionCount > 0 || count <= FEW_KEYS) {
+    const isQuick = count <= FEW_KEYS && this.#store.snapshots.isIdle;
+    if (this.#store.entries.collectionCount > 0 || isQuick) {
       // The blocks of collections belong to all databases together, so each of them has to be released.
       for (let slot = 0; slot < this.#slotCount; slot++) this.#store.dropSlot(slot);
-      if (count <= FEW_KEYS) this.#store.release(FEW_KEYS);
+      if (isQuick) this.#store.release(FEW_KEYS);
       return count;
     }
     this.#shared.emptied.add(this.#store);
