@@ -6,7 +6,7 @@ import { REDIS_8 } from '../../../scripts/testing/newer-servers.ts';
 import { ServerProcess, slotmeshNode } from '../test/interop/support/server-process.ts';
 import { benchmark, cpuMicroseconds } from './support/pair.ts';
 
-const ROUNDS = 7;
+const ROUNDS = 5;
 const WARM_UP_ROUNDS = 2;
 const REQUESTS = 100_000;
 const PIPELINE = 16;
