@@ -1,4 +1,4 @@
-// Hot path: a blob is a sequence of bytes that can grow and shrink at any position; bench in commands/bench/execute.bench.ts.
+// Hot path: a blob is a sequence of bytes that can grow and shrink at any position; bench in apps/node/bench/bloom.bench.ts.
 //
 // A short blob is stored behind its form. A longer one is a tree whose leaves are chunks and whose elements are bytes. So a change moves
 // at most one chunk, and COPY and snapshots share the others. The block of a chunk is only as large as its bytes need.

@@ -1,4 +1,4 @@
-// Hot path: turns the arguments of a call into the values that its handler has declared; bench in bench/execute.bench.ts.
+// Hot path: turns the arguments of a call into the values that its handler has declared; bench in apps/node/bench/bloom.bench.ts.
 
 import { type Argument, CommandError, type NamedArguments } from '@slotmesh/extension';
 import { integerOf, isWord, latin1Of } from '../bytes/bytes.ts';

@@ -1,4 +1,4 @@
-// Hot path: a blob as extensions see it, with checked positions; bench in bench/execute.bench.ts.
+// Hot path: a blob as extensions see it, with checked positions; bench in apps/node/bench/bloom.bench.ts.
 
 import { writeBytes } from '@slotmesh/arena';
 import type { Collections, ValueCell } from '@slotmesh/collections';

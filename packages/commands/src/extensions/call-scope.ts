@@ -1,4 +1,4 @@
-// Hot path: what the keys of one call of a handler share; bench in bench/execute.bench.ts.
+// Hot path: what the keys of one call of a handler share; bench in apps/node/bench/bloom.bench.ts.
 
 import { BufferCell } from '@slotmesh/collections';
 import { type Call, CommandError } from '@slotmesh/extension';

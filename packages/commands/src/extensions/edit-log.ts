@@ -1,4 +1,4 @@
-// Hot path: the old bytes of what a handler changes in place, so that an exception changes nothing; bench in bench/execute.bench.ts.
+// Hot path: the old bytes of what a handler changes in place, so that an exception changes nothing; bench in apps/node/bench/bloom.bench.ts.
 //
 // Working on a copy would be simpler, but would copy a chunk and its branches for each changed bit. A handler may make millions of edits,
 // so the log is off the JavaScript heap.

@@ -1,4 +1,4 @@
-// Hot path: runs a command of an extension as a whole or not at all; bench in bench/execute.bench.ts.
+// Hot path: runs a command of an extension as a whole or not at all; bench in apps/node/bench/bloom.bench.ts.
 //
 //   1. Parse the arguments, run the handler, write its reply, and ask whether the replicas can follow. Any of these may throw.
 //   2. After an exception, undo the edits and reply with an error. Otherwise replicate, store and announce the changes.

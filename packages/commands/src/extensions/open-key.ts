@@ -1,4 +1,4 @@
-// Hot path: a key during one call of a handler; bench in bench/execute.bench.ts.
+// Hot path: a key during one call of a handler; bench in apps/node/bench/bloom.bench.ts.
 //
 // Edits of the stored value happen in place, and the edit log can undo them. Everything else waits here until the handler has succeeded:
 // a new value, a deletion, an expiry.

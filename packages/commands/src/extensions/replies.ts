@@ -1,4 +1,4 @@
-// Hot path: writes what a handler returns; bench in bench/execute.bench.ts.
+// Hot path: writes what a handler returns; bench in apps/node/bench/bloom.bench.ts.
 
 import type { CommandError, Reply, TypedReply } from '@slotmesh/extension';
 import type { ReplyWriter } from '@slotmesh/resp';

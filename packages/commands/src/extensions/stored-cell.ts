@@ -1,4 +1,4 @@
-// Hot path: the stored value of one of several keys that a handler has open; bench in bench/execute.bench.ts.
+// Hot path: the stored value of one of several keys that a handler has open; bench in apps/node/bench/bloom.bench.ts.
 
 import type { ValueCell } from '@slotmesh/collections';
 import { findForWrite } from '../data/lookup.ts';
