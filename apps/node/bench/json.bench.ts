@@ -11,7 +11,7 @@ import { cpuMicroseconds, keyName, withServers } from './support/pair.ts';
 const CONNECTIONS = 50;
 const PIPELINE = 16;
 const COMMANDS = 16_000;
-const WARM_UP_ROUNDS = 15;
+const WARM_UP_ROUNDS = 5;
 const ROUNDS = 7;
 const KEYS = 1000;
 const ITEMS = 11_000;

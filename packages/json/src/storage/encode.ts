@@ -13,6 +13,7 @@ import {
 } from '../text/syntax.ts';
 import {
   BLOCK_ENTRIES_MAX,
+  entryBytes,
   INDEXED_ARRAY,
   INDEXED_OBJECT,
   LONG_STRING,
@@ -37,7 +38,7 @@ export function writeEntry(out: Output, entry: Entry, height: number): void {
 
 /** Writes the end of a block. Returns the block's entry for its parent. */
 export function writeDirectory(out: Output, entries: readonly Entry[], height: number): Entry {
-  let bytes = -out.length;
+  let bytes = entries.length * entryBytes(height) + 2;
   let items = 0;
   for (const entry of entries) {
     writeEntry(out, entry, height);
@@ -46,7 +47,7 @@ export function writeDirectory(out: Output, entries: readonly Entry[], height: n
   }
   out.byte(entries.length);
   out.byte(height);
-  return { bytes: bytes + out.length, items };
+  return { bytes, items };
 }
 
 class Encoder {
