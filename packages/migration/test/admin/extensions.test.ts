@@ -27,7 +27,7 @@ it.each([false, true])(
     const move = (slot: number) =>
       site.operate(
         { name: 'move', from: site.name(0), to: site.name(1), slots: SlotSet.of(slot) },
-        { isKeyByKey },
+        { keyByKey: isKeyByKey },
       );
     const restartWith = (bloom: string) => {
       site.call(1, 'SAVE');
