@@ -138,7 +138,8 @@ async function withJsonServers(
 ): Promise<void> {
   const module = process.env.SLOTMESH_BENCH_JSON_MODULE;
   if (!module) return withServers([slotmeshNode], work);
-  await ensureNewerServers();
+  const problem = ensureNewerServers(console.log);
+  if (problem !== null) throw new Error(problem);
   return withServers([slotmeshNode], ([ours]) =>
     withServers([VALKEY_9], ([theirs]) => work([ours, theirs]), ['--loadmodule', module]),
   );
