@@ -9,7 +9,7 @@ import { benchmark, cpuMicroseconds } from './support/pair.ts';
 const ROUNDS = 5;
 const WARM_UP_ROUNDS = 2;
 const REQUESTS = 100_000;
-const PIPELINE = 16;
+const PIPELINES = [1, 16];
 const STANDALONE = ['--cluster-enabled', 'no'];
 
 /** The capacity is that of BF.RESERVE. Without it, BF.ADD creates the filters with the defaults. */
@@ -27,12 +27,13 @@ export async function run({ quick }: { readonly quick: boolean }): Promise<void>
     if (REDISBLOOM)
       servers.push(await ServerProcess.start(REDIS_8, [...STANDALONE, '--loadmodule', REDISBLOOM]));
     const rows: TableRow[] = [];
-    for (const filter of FILTERS) {
+    const loads = PIPELINES.flatMap((pipeline) => FILTERS.map((one) => ({ ...one, pipeline })));
+    for (const filter of loads) {
       const rounds: Map<string, number>[][] = [];
       for (let round = quick ? 0 : -WARM_UP_ROUNDS; round < (quick ? 1 : ROUNDS); round++) {
         const sample = [];
         for (const server of servers)
-          sample.push(await measure(server, filter, quick ? PIPELINE : REQUESTS));
+          sample.push(await measure(server, filter, quick ? filter.pipeline : REQUESTS));
         if (round >= 0) rounds.push(sample);
       }
       for (const command of rounds[0][0].keys()) {
@@ -40,6 +41,7 @@ export async function run({ quick }: { readonly quick: boolean }): Promise<void>
         rows.push({
           command,
           filters: filter.name,
+          pipeline: filter.pipeline,
           'CPU us/command': median(times.map(([ours]) => ours)).toFixed(2),
           ...(REDISBLOOM && {
             'ours / RedisBloom': `${median(times.map(([ours, theirs]) => ours / theirs)).toFixed(2)}x`,
@@ -56,7 +58,7 @@ export async function run({ quick }: { readonly quick: boolean }): Promise<void>
 /** Microseconds by command. */
 async function measure(
   server: ServerProcess,
-  { key, items, capacity }: (typeof FILTERS)[number],
+  { key, items, capacity, pipeline }: (typeof FILTERS)[number] & { pipeline: number },
   requests: number,
 ): Promise<Map<string, number>> {
   await server.call('FLUSHALL');
@@ -65,7 +67,7 @@ async function measure(
   for (const command of ['BF.ADD', 'BF.EXISTS']) {
     const words = [command, key, 'item:__rand_int__'];
     const before = cpuMicroseconds(server.pid);
-    await benchmark(server, { words, requests, connections: 50, pipeline: PIPELINE, keys: items });
+    await benchmark(server, { words, requests, connections: 50, pipeline, keys: items });
     times.set(command, (cpuMicroseconds(server.pid) - before) / requests);
   }
   return times;
