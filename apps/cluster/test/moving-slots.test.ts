@@ -112,10 +112,7 @@ describeWithRedis('the cluster tool', () => {
     // The slot has keys on both nodes, so it is finished.
     expect(await first.ended).toEqual([0, null]);
     await untilAgreed(servers);
-    const { stdout } = await tool('check', '--replicas', '0', '--json');
-    // Redis 7.0 has neither JSON nor Bloom filters.
-    const lack = { code: 'EXTENSIONS_DIFFER' };
-    expect(JSON.parse(stdout)).toMatchObject({ status: 'warning', findings: [lack, lack] });
+    expect(await succeed('check', '--replicas', '0')).toContain('The cluster is in order.');
     await expectAllKeys();
 
     const second = await startSlowly(servers[1], servers[0]);

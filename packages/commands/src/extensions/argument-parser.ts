@@ -14,7 +14,7 @@ const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 const ARGUMENT_BYTES = 100;
 const KEY_BYTES = 600;
 
-let utf8: TextDecoder | undefined;
+let utf8: InstanceType<typeof TextDecoder> | undefined;
 
 /** The position in the arguments of one call, and the keys that were met. */
 export class ArgumentCursor {

@@ -43,7 +43,7 @@ it.each([false, true])(
   'move takes all databases, wherever it is killed; key by key: %s',
   (isKeyByKey) => {
     const site = filledSite();
-    site.operateWithKills(move(site), { isKeyByKey });
+    site.operateWithKills(move(site), { keyByKey: isKeyByKey });
     expect(valuesAt(site, 1)).toEqual([null, ...USED]);
   },
 );
@@ -55,7 +55,7 @@ it('move refuses a target with too few databases before a slot is open', () => {
   target.configure({ 'cluster-databases': '2' });
   target.start();
   site.servers.advance(5000);
-  expect(() => site.operate(move(site), { isKeyByKey: true })).toThrow(/keys in database 3/);
+  expect(() => site.operate(move(site), { keyByKey: true })).toThrow(/keys in database 3/);
   expect(site.findings(0)).toMatchObject([
     { code: 'DATABASES_DIFFER', severity: 'warning', nodes: [site.id(1)] },
   ]);

@@ -88,7 +88,7 @@ const REPORT = [
   ['INFO', 'default', 'slotmesh'],
   ['CLUSTER', 'INFO'],
   ['ACL', 'LIST'],
-  ['CONFIG', 'GET', 'cluster-databases', ...SETTINGS],
+  ['CONFIG', 'GET', 'cluster-databases', 'slotmesh-json', 'slotmesh-bloom', ...SETTINGS],
   ['CLIENT', 'INFO'],
 ];
 

@@ -177,10 +177,27 @@ function differentLibraries(primaries: readonly LiveNode[]): Finding[] {
   });
 }
 
+/**
+ * Modules that come with slotmesh or Redis 8, with the directive that turns each off here. Another make or an older release lacks them
+ * through no mistake, and a rolling upgrade waits for a check without warnings.
+ */
+const BUNDLED_MODULES: ReadonlyMap<string, string> = new Map([
+  ['ReJSON', 'slotmesh-json'],
+  ['bf', 'slotmesh-bloom'],
+  ['search', ''],
+  ['timeseries', ''],
+  ['vectorset', ''],
+]);
+
 function differentExtensions(live: readonly LiveNode[]): Finding[] {
   const names = new Set(live.flatMap(({ report }) => report.extensions ?? []));
   return [...names].sort().flatMap((name) => {
-    const lacking = live.filter(({ report }) => report.extensions?.includes(name) === false);
+    const directive = BUNDLED_MODULES.get(name);
+    const lacking = live.filter(
+      ({ report }) =>
+        report.extensions?.includes(name) === false &&
+        (directive === undefined || report.settings?.has(directive)),
+    );
     if (lacking.length === 0) return [];
     const model = live.find(({ report }) => report.extensions?.includes(name)) as LiveNode;
     return {
