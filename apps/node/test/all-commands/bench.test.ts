@@ -21,4 +21,4 @@ describeWithNewerServers('the benchmark of all commands', () => {
     await expect(measure('SET $k v => LPOP $k; PING')).rejects.toThrow('WRONGTYPE');
     await expect(measure('GET missing')).rejects.toThrow('replies null');
   });
-});
+}, [VALKEY_9]);
