@@ -16,8 +16,7 @@
  * stream of its slot. Clients also pop elements, wait for them, and copy, rename and delete whole collections. Collections
  * become trees of blocks at 9 elements, and some are so large that snapshots read them in slices while clients go on.
  *
- * Every write that was acknowledged is remembered; one that is gone in the end must have a cause that is permitted (`async`,
- * `minority`, `durability`, `admin`), and the totals count them. In half of the runs with replicas some primaries are killed
+ * An acknowledged write that is gone in the end needs an exemption. In half of the runs with replicas some primaries are killed
  * once more at the end, and must be replaced within the bounds. Then comes an ordeal, in half of the runs: a primary is cut off
  * and gets a new config epoch, a connection is late, a dead node is forgotten, or several primaries come back without their
  * data. No operator repairs anything after that, and every shard must be served again, with its data. In the end all keys are

@@ -2,9 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { DIRECTIVES } from '../../server/src/config/table/index.ts';
-import { ANY_TIME, AT_THE_END, NEVER_DRAWN, SHARED } from '../src/configuration/table.ts';
+import { ANY_TIME, AT_THE_END, SHARED } from '../src/configuration/table.ts';
 import { optionsOf } from '../src/settings.ts';
 import { configOf } from '../src/world/directives.ts';
+import { NEVER_DRAWN } from './never-drawn.ts';
 
 const JUDGES = ['nodes', 'clients', 'durable'] as const;
 const configs = Array.from({ length: 150 }, (_, seed) => {

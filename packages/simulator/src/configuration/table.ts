@@ -1,4 +1,4 @@
-// When a run may set each directive of the server's table. A test fails for a directive that is neither drawn nor in `NEVER_DRAWN`.
+// When a run may set each directive of the server's table. A test fails for a directive that is neither drawn nor in test/never-drawn.ts.
 // The options of a run set further ones: see world/directives.ts.
 
 import { Config, type Directive, DirectiveError, findDirective } from '@slotmesh/server';
@@ -69,24 +69,3 @@ export const AT_THE_END: Choices = choices(`requirepass masteruser masterauth ti
   slotmesh-rejoin-delay-min-ms=500|700 slotmesh-rejoin-delay-max-ms=5000|7000 slotmesh-recovery-silence
   cluster-announce-client-ipv4=192.0.2.1 cluster-announce-client-ipv6=2001:db8::1 cluster-announce-client-port
   cluster-announce-client-tls-port replica-announce-ip=192.0.2.1 replica-announce-port slotmesh-replica-modules=bf`);
-
-/** The names of the directives that no seed draws, by the reason. */
-export const NEVER_DRAWN: Readonly<Record<string, string>> = {
-  'The Node.js host implements them, and the simulator replaces that host.': `bind bind-source-addr unixsocket unixsocketperm
-    slotmesh-http-port daemonize supervised pidfile logfile io-threads`,
-  'The simulated network has no certificates. `--secret on` covers protected links.': `tls-port tls-cluster tls-replication
-    tls-auth-clients tls-auth-clients-user tls-prefer-server-ciphers tls-session-caching tls-session-cache-timeout tls-cert-file
-    tls-key-file tls-key-file-pass tls-client-cert-file tls-client-key-file tls-client-key-file-pass tls-dh-params-file
-    tls-ca-cert-file tls-ca-cert-dir tls-protocols tls-ciphers tls-ciphersuites tls-expected-peer-name tls-auto-reload-interval
-    max-new-tls-connections-per-cycle cluster-announce-tls-port cluster-bus-port-protected-mode slotmesh-secret-file`,
-  'The world assigns addresses and roles, and translates no address.': `port protected-mode cluster-enabled cluster-port replicaof
-    cluster-announce-ip cluster-announce-port cluster-announce-bus-port`,
-  'Faults and judges find the files by their default names.': `dir dbfilename appendfilename appenddirname cluster-config-file`,
-  'A node does not start without its ACL file, and faults delete files.': `aclfile slotmesh-requirepass-overrides-aclfile`,
-  'The workload needs these extensions.': 'slotmesh-json slotmesh-bloom',
-  'The invariants expect an RDB file to be loaded at the moment of the start.': 'key-load-delay',
-  'They are hidden, and have no effect.': `debug-context enable-debug-assert events-per-io-thread io-threads-always-active
-    loading-process-events-interval-bytes min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply
-    min-string-size-avoid-copy-reply-threaded req-res-logfile use-exit-on-panic watchdog-period`,
-  'The server refuses other values than the default.': `socket-mark-id locale-collate unixsocketgroup client-default-resp rdma-port`,
-};

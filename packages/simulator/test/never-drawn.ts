@@ -1,0 +1,20 @@
+/** The names of the directives that no seed draws, by the reason. */
+export const NEVER_DRAWN: Readonly<Record<string, string>> = {
+  'The Node.js host implements them, and the simulator replaces that host.': `bind bind-source-addr unixsocket unixsocketperm
+    slotmesh-http-port daemonize supervised pidfile logfile io-threads`,
+  'The simulated network has no certificates. `--secret on` covers protected links.': `tls-port tls-cluster tls-replication
+    tls-auth-clients tls-auth-clients-user tls-prefer-server-ciphers tls-session-caching tls-session-cache-timeout tls-cert-file
+    tls-key-file tls-key-file-pass tls-client-cert-file tls-client-key-file tls-client-key-file-pass tls-dh-params-file
+    tls-ca-cert-file tls-ca-cert-dir tls-protocols tls-ciphers tls-ciphersuites tls-expected-peer-name tls-auto-reload-interval
+    max-new-tls-connections-per-cycle cluster-announce-tls-port cluster-bus-port-protected-mode slotmesh-secret-file`,
+  'The world assigns addresses and roles, and translates no address.': `port protected-mode cluster-enabled cluster-port replicaof
+    cluster-announce-ip cluster-announce-port cluster-announce-bus-port`,
+  'Faults and judges find the files by their default names.': `dir dbfilename appendfilename appenddirname cluster-config-file`,
+  'A node does not start without its ACL file, and faults delete files.': `aclfile slotmesh-requirepass-overrides-aclfile`,
+  'The workload needs these extensions.': 'slotmesh-json slotmesh-bloom',
+  'The invariants expect an RDB file to be loaded at the moment of the start.': 'key-load-delay',
+  'They are hidden, and have no effect.': `debug-context enable-debug-assert events-per-io-thread io-threads-always-active
+    loading-process-events-interval-bytes min-io-threads-avoid-copy-reply min-string-size-avoid-copy-reply
+    min-string-size-avoid-copy-reply-threaded req-res-logfile use-exit-on-panic watchdog-period`,
+  'The server refuses other values than the default.': `socket-mark-id locale-collate unixsocketgroup client-default-resp rdma-port`,
+};
