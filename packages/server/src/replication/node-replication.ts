@@ -86,6 +86,8 @@ export class NodeReplication implements ReplicationPort, Stage {
   readonly #effects: ReplicationEffect[] = [];
   #isCarryingOut = false;
   #isClosed = false;
+  /** It has started as a replica, and has no address to follow yet. It must not change its data, for example by expiry. */
+  #awaitsPrimary = false;
   /** The cluster may change this node's role while its data are loading. The last such order is carried out by {@link start}. */
   #earlyOrder: (() => void) | null = null;
   #hasStarted = false;
@@ -161,6 +163,7 @@ export class NodeReplication implements ReplicationPort, Stage {
     this.#machine = this.#newMachine(saved, startsAsReplica);
     this.#machine.membership = this.#membership;
     this.#loadedHistory = saved;
+    this.#awaitsPrimary = startsAsReplica;
     this.refresh();
     this.#parts.heartbeat.add('looking after replication', this.#tick);
     this.#hasStarted = true;
@@ -295,7 +298,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   /** Copies the state that commands look at all the time, and reports a change of it. */
   refresh(): void {
     const machine = this.#machine;
-    const role = machine.isPrimary ? 'primary' : 'replica';
+    const role = machine.isPrimary && !this.#awaitsPrimary ? 'primary' : 'replica';
     const { isLinkUp, isTorn } = machine;
     const goodReplicaCount = machine.countGoodReplicas(this.#parts.clocks.clusterNow());
     this.feed.isActive = machine.isWriting;
@@ -322,6 +325,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       this.#earlyOrder = () => this.follow(host, port);
       return 'started';
     }
+    this.#awaitsPrimary = false;
     const { primaryAddress } = this.#machine;
     const isSame = primaryAddress?.host === host && primaryAddress.port === port;
     if (!isSame) this.#primaryHistoryId = null;
@@ -336,6 +340,7 @@ export class NodeReplication implements ReplicationPort, Stage {
       this.#earlyOrder = () => this.followNobody();
       return;
     }
+    this.#awaitsPrimary = false;
     this.#input({ kind: 'followNobody' });
     this.#noteInConfig('');
   }

@@ -87,3 +87,22 @@ it('keeps the address of a node whose name leads to another node', () => {
   machines.time.advance(2 * NODE_TIMEOUT_MS);
   expectHealed(machines, original);
 });
+
+it('changes no data at a replica that starts without the address of its primary, until it is promoted', () => {
+  const machines = new Machines(['', ''], 1);
+  machines.call(0, 'SET a 1 EX 30');
+  machines.time.advance(100);
+  machines.call(1, 'SAVE');
+  for (const i of [0, 1]) machines.stop(i);
+  // The replica finds itself at the address of its primary, and drops that address.
+  machines.start(1, original(0));
+  machines.time.advance(NODE_TIMEOUT_MS);
+  machines.stop(1);
+  machines.start(1, original(1));
+  machines.time.advance(40_000);
+  expect(machines.call(1, 'CLUSTER NODES')).toContain('noaddr');
+  expect(machines.call(1, 'DBSIZE')).toBe(1);
+  expect(machines.call(1, 'CLUSTER FAILOVER TAKEOVER')).toBe('OK');
+  machines.time.advance(1000);
+  expect(machines.call(1, 'DBSIZE')).toBe(0);
+});
