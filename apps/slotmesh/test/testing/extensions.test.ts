@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { bloom } from '@slotmesh/bloom';
+import { json } from '@slotmesh/json';
 import { open } from 'slotmesh';
 import { startServer, testExtension } from 'slotmesh/testing';
 import { expect, test } from 'vitest';
@@ -24,6 +26,32 @@ test.each([false, true])('small and large values pass the suite, durable: %s', a
     config: { requirepass: 'p w' },
   };
   await expect(testExtension(NOTES, options)).resolves.toBeUndefined();
+});
+
+const items = Array.from({ length: 4000 }, (_, id) => ({ id, name: `item ${id}` }));
+
+test.each([
+  {
+    extension: json,
+    writes: [
+      ['JSON.SET', 'cart', '$', JSON.stringify({ items }), 'NX'],
+      ['JSON.ARRINSERT', 'cart', '$.items', 2000, '{"2":9007199254740993,"1":[]}'],
+      ['JSON.DEL', 'cart', '$.items[7]'],
+      ['JSON.SET', 'small', '$', '[1.5]'],
+    ],
+    reads: [['JSON.MGET', 'cart', 'small', '$']],
+  },
+  {
+    extension: bloom,
+    writes: [
+      ['BF.RESERVE', 'large', 0.01, 100_000],
+      ['BF.ADD', 'large', 'a'],
+      ['BF.ADD', 'small', 'a'],
+    ],
+    reads: [['BF.MEXISTS', 'large', 'a', 'b']],
+  },
+])('$extension.name passes the suite', async ({ extension, ...commands }) => {
+  await expect(testExtension(extension, commands)).resolves.toBeUndefined();
 });
 
 let calls = 0;

@@ -182,7 +182,7 @@ export class BlobValue implements WritableValue {
     // The owner reads the old bytes. One search finds their chunk for that and for the write.
     if (length === end - start) this.#ownChunk(start);
     owner.beforeChange(this, start, end, length);
-    this.replace(start, end, source, 0, length);
+    this.replace(start | 0, end | 0, source, 0, length | 0);
     owner.afterChange?.(this, start, end, length);
   }
 
@@ -207,7 +207,8 @@ export class BlobValue implements WritableValue {
   #locate(at: number, willChange: boolean): void {
     const chunk = this.#chunk;
     if (at >= chunk.from && at < chunk.to && (this.#ownsChunk || !willChange)) return;
-    this.#blobs.locate(this.cell, at, chunk, willChange);
+    // A position such as -0 would make V8 store the fields of all trees as doubles.
+    this.#blobs.locate(this.cell, at | 0, chunk, willChange);
     this.#ownsChunk = willChange;
   }
 
