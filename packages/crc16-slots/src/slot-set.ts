@@ -257,12 +257,11 @@ export class SlotSet implements Iterable<number> {
   /** The set as the smallest number of ranges, in order. */
   ranges(): SlotRange[] {
     const ranges: SlotRange[] = [];
-    let slot = this.first;
-    for (let left = this.count; left > 0; ) {
+    let slot = nextSlot(this, 0, true);
+    while (slot < SLOT_COUNT) {
       const after = nextSlot(this, slot, false);
       ranges.push({ start: slot, end: after - 1 });
-      left -= after - slot;
-      if (left > 0) slot = nextSlot(this, after, true);
+      slot = nextSlot(this, after, true);
     }
     return ranges;
   }
