@@ -127,7 +127,9 @@ describe('a hash', () => {
       const { hashes } = other.collections;
       expect(hashes.createOf(other.cell, ranges, 1, 1 + texts.length)).toBe(twin.model.size);
       expect(other.read()).toEqual(twin.model);
-      expect(other.isHashTable).toBe(twin.isHashTable);
+      // As in Valkey, the number of pairs decides, also if fields repeat.
+      const hasManyPairs = fieldCount > other.collections.limits.hashMaxListpackEntries;
+      expect(other.isHashTable).toBe(twin.isHashTable || hasManyPairs);
       // A field that comes twice may have changed its place.
       const [bytes, expected] = [other, twin].map(({ cell }) =>
         Buffer.from(cell.bytes.subarray(cell.start, cell.end)),
