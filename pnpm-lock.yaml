@@ -77,6 +77,10 @@ importers:
       '@slotmesh/resp':
         specifier: workspace:^
         version: link:../../packages/resp
+    devDependencies:
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
 
   apps/dashboard:
     dependencies:

@@ -26,11 +26,17 @@ export default defineConfig([
     plugins: [lazyModules(RARELY_USED), plainFields(), functionScope('main'), asciiOnly()],
     output: { ...output, cleanDir: true },
   },
-  // Apart, so that the program shares no chunk with it.
+  // Apart, so that the program shares no chunk with them.
   {
     input: 'dist/host/threads/io-thread.js',
     platform: 'node',
     plugins: [plainFields()],
+    output,
+  },
+  {
+    input: 'dist/deprecated/launcher.js',
+    platform: 'node',
+    treeshake: { moduleSideEffects: false },
     output,
   },
 ]);

@@ -12,6 +12,7 @@ export default defineConfig({
     dir: 'dist/program',
     cleanDir: true,
     chunkFileNames: '[name].js',
-    minify: { mangle: false, compress: false, codegen: { removeWhitespace: true } },
+    // Functions and classes keep their names, for stack traces.
+    minify: { mangle: { keepNames: true }, compress: false, codegen: { removeWhitespace: true } },
   },
 });

@@ -1,3 +1,3 @@
-import { main } from '../dist/main.js';
+import { main } from '../dist/program/main.js';
 
 await main(process.argv.slice(2));

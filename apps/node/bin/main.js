@@ -6,5 +6,5 @@ const isLauncher =
   name.endsWith('slotmesh-cluster') ||
   args.some((arg) => /^--(primaries|replicas|reset)(=|$)/.test(arg));
 
-if (isLauncher) await (await import('../dist/deprecated/launcher.js')).main(args);
+if (isLauncher) await (await import('../dist/program/launcher.js')).main(args);
 else await import('../dist/program/program.js');

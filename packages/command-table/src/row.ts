@@ -2,7 +2,7 @@
 
 import type { CommandFacts } from './facts.ts';
 
-type Defaults = Pick<CommandFacts, 'group' | 'categories'>;
+export type Defaults = Pick<CommandFacts, 'group' | 'categories'>;
 
 /** It has a `group` or `categories` only where they differ from those of its family. */
 export interface Row extends Omit<CommandFacts, keyof Defaults | 'subcommands'>, Partial<Defaults> {

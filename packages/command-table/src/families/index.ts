@@ -1,7 +1,7 @@
 // Every command and subcommand, by family.
 
 import type { CommandFacts } from '../facts.ts';
-import { factsOf } from '../row.ts';
+import { type Defaults, factsOf, type Row } from '../row.ts';
 import { ACL } from './acl.ts';
 import { BITMAPS } from './bitmaps.ts';
 import { CLIENT } from './client.ts';
@@ -25,33 +25,46 @@ import { STREAMS } from './streams.ts';
 import { STRINGS } from './strings.ts';
 import { TRANSACTIONS } from './transactions.ts';
 
+interface FamilyFacts<Names> {
+  readonly commands: readonly CommandFacts[];
+  /** Only for the compiler. The types of the whole rows would make a declaration file of 200 kB. */
+  readonly names?: Names;
+}
+
+function family<Rows extends readonly Row[]>(
+  rows: Rows,
+  defaults: Defaults,
+): FamilyFacts<ServedNames<Rows[number]>> {
+  return { commands: rows.map((row) => factsOf(row, defaults)) };
+}
+
 /**
- * The rows of each family. Their types hold the names, so that the compiler can check what is bound to a name. This is why
+ * The commands of each family. Their types hold the names, so that the compiler can check what is bound to a name. This is why
  * tsconfig.json lets types of exports be inferred.
  */
 const FAMILIES = {
-  strings: { rows: STRINGS, group: 'string', categories: 'string' },
-  bitmaps: { rows: BITMAPS, group: 'bitmap', categories: 'bitmap' },
-  lists: { rows: LISTS, group: 'list', categories: 'list' },
-  hashes: { rows: HASHES, group: 'hash', categories: 'hash' },
-  sets: { rows: SETS, group: 'set', categories: 'set' },
-  sortedSets: { rows: SORTED_SETS, group: 'sorted-set', categories: 'sortedset' },
-  streams: { rows: STREAMS, group: 'stream', categories: 'stream' },
-  geo: { rows: GEO, group: 'geo', categories: 'geo' },
-  hyperloglog: { rows: HYPERLOGLOG, group: 'hyperloglog', categories: 'hyperloglog' },
-  keys: { rows: KEYS, group: 'generic', categories: 'keyspace' },
-  expiry: { rows: EXPIRY, group: 'generic', categories: 'keyspace' },
-  dumps: { rows: DUMPS, group: 'generic', categories: 'keyspace' },
-  transactions: { rows: TRANSACTIONS, group: 'transactions', categories: 'transaction' },
-  pubsub: { rows: PUBSUB, group: 'pubsub' },
-  scripting: { rows: SCRIPTING, group: 'scripting', categories: 'scripting' },
-  connection: { rows: CONNECTION, group: 'connection', categories: 'connection' },
-  client: { rows: CLIENT, group: 'connection', categories: 'connection' },
-  acl: { rows: ACL, group: 'server' },
-  server: { rows: SERVER, group: 'server' },
-  replication: { rows: REPLICATION, group: 'server' },
-  monitoring: { rows: MONITORING, group: 'server' },
-  cluster: { rows: CLUSTER, group: 'cluster' },
+  strings: family(STRINGS, { group: 'string', categories: 'string' }),
+  bitmaps: family(BITMAPS, { group: 'bitmap', categories: 'bitmap' }),
+  lists: family(LISTS, { group: 'list', categories: 'list' }),
+  hashes: family(HASHES, { group: 'hash', categories: 'hash' }),
+  sets: family(SETS, { group: 'set', categories: 'set' }),
+  sortedSets: family(SORTED_SETS, { group: 'sorted-set', categories: 'sortedset' }),
+  streams: family(STREAMS, { group: 'stream', categories: 'stream' }),
+  geo: family(GEO, { group: 'geo', categories: 'geo' }),
+  hyperloglog: family(HYPERLOGLOG, { group: 'hyperloglog', categories: 'hyperloglog' }),
+  keys: family(KEYS, { group: 'generic', categories: 'keyspace' }),
+  expiry: family(EXPIRY, { group: 'generic', categories: 'keyspace' }),
+  dumps: family(DUMPS, { group: 'generic', categories: 'keyspace' }),
+  transactions: family(TRANSACTIONS, { group: 'transactions', categories: 'transaction' }),
+  pubsub: family(PUBSUB, { group: 'pubsub' }),
+  scripting: family(SCRIPTING, { group: 'scripting', categories: 'scripting' }),
+  connection: family(CONNECTION, { group: 'connection', categories: 'connection' }),
+  client: family(CLIENT, { group: 'connection', categories: 'connection' }),
+  acl: family(ACL, { group: 'server' }),
+  server: family(SERVER, { group: 'server' }),
+  replication: family(REPLICATION, { group: 'server' }),
+  monitoring: family(MONITORING, { group: 'server' }),
+  cluster: family(CLUSTER, { group: 'cluster' }),
 } as const;
 
 /** The name of a family of commands, such as `strings`. */
@@ -59,7 +72,7 @@ export type Family = keyof typeof FAMILIES;
 
 /** All commands of Redis 7.0.15, and later ones that this project's server has. */
 export const COMMANDS: readonly CommandFacts[] = Object.values(FAMILIES).flatMap(
-  ({ rows, ...defaults }) => rows.map((row) => factsOf(row, defaults)),
+  ({ commands }) => commands,
 );
 
 /** Full names of rows, such as `get` or `client|list`, but not of containers. */
@@ -73,6 +86,4 @@ type ServedNames<Row> = Row extends {
   : never;
 
 /** Full names of the commands of a family that a server of this project runs. */
-export type ServedCommand<Name extends Family> = ServedNames<
-  (typeof FAMILIES)[Name]['rows'][number]
->;
+export type ServedCommand<Name extends Family> = NonNullable<(typeof FAMILIES)[Name]['names']>;
