@@ -1,8 +1,8 @@
 // Memory for values that are too large for a segment.
 //
 // With a buffer for each value, the C library would keep the memory of deleted values (mapped-buffers.ts). So values are stored one
-// after the other in slabs, which return to the OS as a whole. The place of a deleted value is never used again: a snapshot may still
-// read it. When the gaps add up, `compact` copies the values of the sparsest slab to the newest one.
+// after the other in slabs, which return to the OS as a whole. The place of a deleted value is used again only after `recycle`, because a
+// snapshot may still read it. When the gaps add up, `compact` copies the values of the sparsest slab to the newest one.
 
 import { mappedBuffer } from './mapped-buffers.ts';
 import { noteReleasedMemory } from './released-memory.ts';
@@ -21,6 +21,9 @@ const GAP_SHARE_MIN = 1 / 32;
 /** The block of an element has a header, and may have spare room. What is not written costs only address space. */
 const PREPARED_FACTOR = 1.25;
 const PAGE_BYTES = 4096;
+/** A value takes a recycled place if it fills this share of it. The search is linear, so only the latest places are kept. */
+const FILLED_SHARE_MIN = 7 / 8;
+const RECYCLED_COUNT_MAX = 256;
 
 /** Gets the copy of a value. It must call {@link Slabs.remove} for the old bytes and {@link Slabs.add} for the copy. */
 type Replace = (copy: Uint8Array) => void;
@@ -44,6 +47,7 @@ export class Slabs {
   #newest: Slab | null = null;
   /** The slab that {@link compact} is emptying. */
   #leaving: Slab | null = null;
+  #recycled: Uint8Array[] = [];
   #prepared: { length: number; bytes: Uint8Array<ArrayBuffer>; readyBytes: number } | null = null;
 
   /** Bytes of deleted values whose slabs are still in use. */
@@ -62,6 +66,25 @@ export class Slabs {
     const bytes = new Uint8Array(slab.buffer, slab.filledBytes, length);
     slab.filledBytes += Math.ceil(length / UNIT_BYTES) * UNIT_BYTES;
     return bytes;
+  }
+
+  /**
+   * A recycled place for a value, with undefined content; null if none fits. New memory costs several times as much as the copy of the value.
+   * Call {@link add} when the value is stored. @internal
+   */
+  reuse(length: number): Uint8Array | null {
+    if (length < VALUE_BYTES_MIN) return null;
+    const at = this.#recycled.findLastIndex(
+      (place) => length <= place.length && length >= place.length * FILLED_SHARE_MIN,
+    );
+    return at < 0 ? null : this.#recycled.splice(at, 1)[0].subarray(0, length);
+  }
+
+  /** Nothing will read these removed bytes any more. @internal */
+  recycle(bytes: Uint8Array): void {
+    const slab = this.#slabOf(bytes);
+    if (slab === undefined || slab === this.#leaving || !this.#slabs.has(slab)) return;
+    if (this.#recycled.push(bytes) > RECYCLED_COUNT_MAX) this.#recycled.shift();
   }
 
   /**
@@ -121,6 +144,7 @@ export class Slabs {
       const slab = this.#leaving;
       if (slab === null) return 0;
       if (slab === this.#newest) this.#newest = null;
+      this.#forgetRecycled(slab);
       for (const [bytes, replace] of slab.values) {
         const copy = this.allocate(bytes.length);
         copy.set(bytes);
@@ -162,7 +186,12 @@ export class Slabs {
     return best;
   }
 
+  #forgetRecycled({ buffer }: Slab): void {
+    this.#recycled = this.#recycled.filter((place) => place.buffer !== buffer);
+  }
+
   #release(slab: Slab): void {
+    this.#forgetRecycled(slab);
     this.#slabs.delete(slab);
     if (slab === this.#leaving) this.#leaving = null;
     noteReleasedMemory(slab.filledBytes, true);

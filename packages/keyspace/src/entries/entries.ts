@@ -11,7 +11,6 @@ import {
   UNIT_MASK,
   UNIT_WORDS,
   viewOf,
-  writeBytes,
   writeWords,
 } from '@slotmesh/arena';
 import { type Blocks, Form, releaseTrees, treeMemory } from '@slotmesh/collections';
@@ -253,8 +252,8 @@ export class Entries {
       const buffer = this.largeValues.allocate(
         valueLength,
         Math.min(valueLength, TOUCHED_BYTES_MAX),
+        value.subarray(valueStart, valueEnd),
       );
-      writeBytes(buffer, 0, value, valueStart, valueEnd);
       return this.writeLarge(old, kind, slot, probe, buffer, valueLength, expireAtMs);
     }
     const keepsAccess = old !== 0 && this.#clock.countsAccesses;
@@ -387,8 +386,8 @@ export class Entries {
     if (value.length > 4 * length) return false;
     const oldLength = words[at + 2];
     if (length > value.length) {
-      const larger = this.largeValues.allocate(length + Math.min(length >> 1, SLACK_MAX), length);
-      larger.set(value.subarray(0, oldLength));
+      const capacity = length + Math.min(length >> 1, SLACK_MAX);
+      const larger = this.largeValues.allocate(capacity, length, value.subarray(0, oldLength));
       this.largeValues.replaceValue(large, larger);
     } else if (length > oldLength) value.fill(0, oldLength, length);
     words[at + 2] = length;

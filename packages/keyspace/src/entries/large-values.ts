@@ -37,11 +37,17 @@ export class LargeValues {
     this.#slabs = slabs;
   }
 
-  /** Zeros for a value. The first `length` of them will be written or read soon. */
-  allocate(capacity: number, length: number): Uint8Array {
+  /** A buffer with a copy of `content`, and zeros behind it. Its first `length` bytes will be written or read soon. */
+  allocate(capacity: number, length: number, content: Uint8Array): Uint8Array {
+    const reused = this.#slabs.reuse(capacity);
+    if (reused !== null) {
+      reused.set(content);
+      return reused.fill(0, content.length);
+    }
     const buffer = this.#slabs.allocate(capacity);
     // Otherwise the OS would provide the memory page by page when the value is first read, which takes seconds for half a gigabyte.
     for (let at = 0; at < length; at += PAGE_BYTES) buffer[at] = 0;
+    buffer.set(content);
     return buffer;
   }
 
@@ -68,9 +74,14 @@ export class LargeValues {
   replaceValue(large: LargeValue, value: Uint8Array): void {
     this.bytes += value.length - large.value.length;
     this.#slabs.remove(large.value);
-    HeldValue.dropped(large.value);
+    this.#discard(large.value);
     large.value = value;
     this.#track(large);
+  }
+
+  #discard(buffer: Uint8Array): void {
+    if (HeldValue.isHeld(buffer)) HeldValue.dropped(buffer);
+    else this.#slabs.recycle(buffer);
   }
 
   #track(large: LargeValue): void {
@@ -89,7 +100,7 @@ export class LargeValues {
   /** Frees a number and what it refers to, because the entry is deleted. */
   drop(number: number): void {
     const large = this.detach(number);
-    HeldValue.dropped(large.value);
+    this.#discard(large.value);
     noteReleasedMemory(large.key.length, true);
     this.#freeNumbers.push(number);
   }

@@ -37,6 +37,11 @@ export class HeldValue {
     if (holders !== undefined) for (const holder of holders) holder.#copyPages(start, end);
   }
 
+  /** Whether a holder may still read `buffer`, which a key has. @internal */
+  static isHeld(buffer: Uint8Array): boolean {
+    return HOLDERS.has(buffer);
+  }
+
   /** Call this when no key has `buffer` any more. */
   static dropped(buffer: Uint8Array): void {
     const holders = HOLDERS.get(buffer);

@@ -9,7 +9,7 @@ import { latin1Bytes } from '../../bytes/bytes.ts';
 export const SLICE_ELEMENTS = 64;
 /** A slice also ends after this many bytes. */
 export const SLICE_BYTES: number = 32 * 1024;
-/** A longer string is written in slices. It has memory of its own, so a view of it stays valid between slices. */
+/** A longer string is written in slices. As an element it has a block of its own, so a view of it stays valid between slices. */
 export const STRING_BYTES_MAX: number = HeldValue.BYTES_MIN + 1024;
 
 /** `bytes[start, end)`, which must not change. */

@@ -40,3 +40,40 @@ test('a much shorter value gives the memory up', () => {
   client.run('SET', 'k', 'b'.repeat(90_000));
   expect(memory().length).toBe(90_000);
 });
+
+/** The first megabytes of large values are not in a slab. */
+function withValueInSlab() {
+  const all = withLargeValue();
+  for (let i = 0; i < 20; i++) all.client.run('SET', `other:${i}`, OLD);
+  all.client.run('RENAME', 'other:19', 'k');
+  const place = all.memory();
+  const isInOldPlace = () =>
+    all.memory().buffer === place.buffer && all.memory().byteOffset === place.byteOffset;
+  return { ...all, isInOldPlace };
+}
+
+test.each([
+  ['SET', ['k', 'b'.repeat(110_000)], 'b'.repeat(110_000)],
+  ['SETRANGE', ['k', '110000', 'b'], `${'\0'.repeat(110_000)}b`],
+  ['SETBIT', ['k', '880000', '0'], '\0'.repeat(110_001)],
+])('%s takes the place of a deleted value, and shows nothing of it', (name, args, value) => {
+  const { client, isInOldPlace } = withValueInSlab();
+  client.run('DEL', 'k');
+  client.run(name, ...args);
+  expect(isInOldPlace()).toBe(true);
+  expect(client.run('GET', 'k') === `$${value.length}\r\n${value}\r\n`).toBe(true);
+});
+
+test.each([
+  ['DEL', 'k'],
+  ['APPEND', 'k', 'a'],
+  ['SET', 'k', 'short'],
+  ['RENAME', 'other:0', 'k'],
+  ['FLUSHALL'],
+])('after %s, no value takes a place that a snapshot holds', (...command) => {
+  const { client, memory } = withValueInSlab();
+  const held = new HeldValue(memory(), OLD.length, { heldBytes: 0 });
+  client.run(...command);
+  for (let i = 0; i < 30; i++) client.run('SET', `new:${i}`, 'b'.repeat(OLD.length));
+  expect(Buffer.from(held.part(0, held.length)).toString() === OLD).toBe(true);
+});
