@@ -37,6 +37,8 @@ export interface RdbCollectionVisitor {
   element(element: RdbRange): boolean;
   /** A member of a sorted set. Returns false if the set has it already. */
   member(member: RdbRange, score: number): boolean;
+  /** The input says that so many calls of {@link field} follow, at least one. Damaged input may have fewer. @internal */
+  expectFields?(count: number): void;
   /** A field of a hash. Returns false if the hash has it already. `expireAtMs` is `NO_EXPIRY` if it does not expire. */
   field(field: RdbRange, value: RdbRange, expireAtMs: number): boolean;
   /**

@@ -55,38 +55,54 @@ export class MemberTable {
   /** Adds a copy of a member that the table does not have. */
   add(source: MemberSource, score: number): void {
     const { memberBytes, memberStart, memberEnd } = source;
-    const length = memberEnd - memberStart;
+    this.#add(memberBytes, memberStart, memberEnd, hashOf(source, this.#probe), score);
+  }
+
+  /** Adds a copy of `bytes[start, end)`. Returns false, without a change, if the table has that member. */
+  addNew(bytes: Uint8Array, start: number, end: number, score: number): boolean {
+    this.#probe.read(bytes, start, end);
+    const { hash } = this.#probe;
+    if (this.findName(bytes, start, end, hash) >= 0) return false;
+    this.#add(bytes, start, end, hash, score);
+    return true;
+  }
+
+  #add(bytes: Uint8Array, start: number, end: number, hash: number, score: number): void {
+    const length = end - start;
     const chunks = this.#chunks;
     if (this.count === this.scores.length) this.#grow();
     if (chunks.length === 0 || this.#chunkUsed + length > CHUNK_BYTES) {
       chunks.push(new Uint8Array(Math.max(length, CHUNK_BYTES)));
       this.#chunkUsed = 0;
     }
-    writeBytes(chunks[chunks.length - 1], this.#chunkUsed, memberBytes, memberStart, memberEnd);
+    writeBytes(chunks[chunks.length - 1], this.#chunkUsed, bytes, start, end);
     const i = this.count++;
     this.#places[i * PLACE_WORDS] = chunks.length - 1;
     this.#places[i * PLACE_WORDS + 1] = this.#chunkUsed;
     this.#chunkUsed += length;
     this.#places[i * PLACE_WORDS + 2] = this.#chunkUsed;
     this.scores[i] = score;
-    this.hashes[i] = hashOf(source, this.#probe);
+    this.hashes[i] = hash;
     if (length > this.longestBytes) this.longestBytes = length;
   }
 
   /** The number of a member, or -1. */
   find(source: MemberSource): number {
+    const { memberBytes, memberStart, memberEnd } = source;
+    return this.findName(memberBytes, memberStart, memberEnd, hashOf(source, this.#probe));
+  }
+
+  /** As {@link find}, for `bytes[start, end)` with its hash. */
+  findName(bytes: Uint8Array, start: number, end: number, hash: number): number {
     this.#index();
-    const hash = hashOf(source, this.#probe);
     const buckets = this.#buckets;
     const mask = this.#bucketCount - 1;
     for (let at = hash & mask; buckets[at] !== 0; at = (at + 1) & mask) {
       const i = buckets[at] - 1;
       if (this.hashes[i] !== hash) continue;
-      const { memberBytes, memberStart, memberEnd } = source;
       this.show(i);
-      if (this.memberEnd - this.memberStart !== memberEnd - memberStart) continue;
-      if (sameBytes(this.memberBytes, this.memberStart, memberBytes, memberStart, memberEnd))
-        return i;
+      if (this.memberEnd - this.memberStart !== end - start) continue;
+      if (sameBytes(this.memberBytes, this.memberStart, bytes, start, end)) return i;
     }
     return -1;
   }

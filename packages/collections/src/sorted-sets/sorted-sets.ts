@@ -1,5 +1,6 @@
 // Hot path: sorted sets, small and large; bench in bench/collections.bench.ts.
 
+import type { ByteRanges } from '../byte-ranges.ts';
 import { EMPTY_LISTPACK } from '../listpack/listpack.ts';
 import type { MemberSource } from '../member-source.ts';
 import type { CollectionParts } from '../parts.ts';
@@ -14,6 +15,8 @@ import { TreeForm } from './tree-form.ts';
  * memory.
  */
 const LARGE_LISTPACK_BYTES_MAX = 8192;
+/** To remove more than this share of the members, a walk through both trees is faster than a search for each. */
+const WALKED_SHARE_MIN = 1 / 2;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /**
@@ -147,6 +150,29 @@ export class SortedSets {
   /** Removes the member that {@link find} has found. */
   remove(): void {
     this.#form.remove();
+  }
+
+  /** Removes the members that are the ranges from `from` up to `to`. Returns how many there were. Overwrites `table`. @internal */
+  removeAll(
+    { buffer, starts, ends }: ByteRanges,
+    from: number,
+    to: number,
+    table: MemberTable,
+  ): number {
+    const { count } = this;
+    let i = from;
+    // The first removal goes the usual way, so that a set without any of the members is not changed.
+    const isWalked = this.#form === this.#trees && to - from > count * WALKED_SHARE_MIN;
+    for (; i < to && !(isWalked && this.count < count); i++) {
+      if (this.find(buffer, starts[i], ends[i])) this.remove();
+    }
+    if (i < to) {
+      table.clear();
+      for (; i < to; i++) table.addNew(buffer, starts[i], ends[i], 0);
+      this.#trees.removeAllOf(table);
+      table.clear();
+    }
+    return count - this.count;
   }
 
   // ---- ranges ----------------------------------------------------------------------------------------------------

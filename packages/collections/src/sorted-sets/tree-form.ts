@@ -285,6 +285,22 @@ export class TreeForm implements SortedSetForm {
     this.#save(before);
   }
 
+  /** Removes the members that a table has, in one walk through each tree. */
+  removeAllOf(table: MemberTable): void {
+    const before = beginTreeChange(this.#cell, this.#blocks);
+    const probe = this.#probe;
+    this.#byMember.removeIf(0, this.count, (page, i) => {
+      page.show(i);
+      return table.findName(page.nameBytes, page.nameStart, page.nameEnd, page.keyWord(i, 0)) >= 0;
+    });
+    this.#byScore.removeIf(0, this.count, (page, i) => {
+      page.show(i);
+      probe.read(page.nameBytes, page.nameStart, page.nameEnd, page.view);
+      return table.findName(page.nameBytes, page.nameStart, page.nameEnd, probe.hash) >= 0;
+    });
+    this.#save(before);
+  }
+
   /** Removes the members of a range of positions from the tree by member. */
   #removeMembersByLookup(start: number, end: number): void {
     const tree = this.#byScore;

@@ -92,6 +92,10 @@ export class CollectionLoader implements RdbCollectionVisitor {
     return this.#open().member!(member, score);
   }
 
+  expectFields(count: number): void {
+    this.#open().expectFields?.(count);
+  }
+
   field(field: RdbRange, value: RdbRange, expireAtMs: number): boolean {
     return this.#open().field!(field, value, expireAtMs);
   }

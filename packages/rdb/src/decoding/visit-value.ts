@@ -131,7 +131,10 @@ export class CollectionDecoder {
     }
     if (collection === 'stream') this.#stream.begin(visitor);
     visitor.begin(collection);
-    return isPacked ? 1 : cursor.readLength();
+    if (isPacked) return 1;
+    const count = cursor.readLength();
+    if (collection === 'hash' && count > 0) visitor.expectFields?.(count);
+    return count;
   }
 
   /** Reads the next piece of what comes behind the parts, except at the first call. Returns the plan of the next piece; null at the end. */

@@ -46,6 +46,7 @@ export const HASH_TYPE: DataType = {
 
   load: ({ hashes, otherHashes: source, limits }) => ({
     reader: hashes,
+    expectFields: (count) => hashes.expect(count),
     field(field, value, expireAtMs) {
       if (hashes.find(field.bytes, field.start, field.end)) return false;
       hashes.put(value.bytes, value.start, value.end);

@@ -56,12 +56,8 @@ export function rankCommand(isReverse: boolean): DataHandler {
 export function zremCommand(context: DataContext, args: Arguments, reply: ReplyWriter): void {
   const sets = openForWrite(context, args, 1);
   if (sets === null) return;
-  let removed = 0;
-  for (let i = 2; sets !== false && i < args.count; i++) {
-    if (!sets.find(args.buffer, args.starts[i], args.ends[i])) continue;
-    sets.remove();
-    removed++;
-  }
+  const { gathered } = context.collections;
+  const removed = sets === false ? 0 : sets.removeAll(args, 2, args.count, gathered);
   if (removed > 0) membersRemoved(context, args, 1, 'zrem');
   reply.integer(removed);
 }

@@ -9,6 +9,7 @@ import { Digest } from '../../data/registry/digest.ts';
 import type { Slicer } from '../../data/registry/slices.ts';
 import { GEO } from './geo/index.ts';
 import { SORTED_SETS } from './index.ts';
+import { SortedSetLoader } from './load.ts';
 
 export const SORTED_SET_TYPE: DataType = {
   name: 'zset',
@@ -34,22 +35,7 @@ export const SORTED_SET_TYPE: DataType = {
     return saveMembers(sets, out);
   },
 
-  load: ({ sortedSets: sets, otherSortedSets: source, limits }) => ({
-    reader: sets,
-    member({ bytes, start, end }, score) {
-      if (sets.find(bytes, start, end)) return false;
-      sets.set(score);
-      return true;
-    },
-    keepsPacked: (elements) => elements / 2 <= limits.zsetMaxListpackEntries,
-    unpack(packed) {
-      source.open(packed);
-      for (let more = source.seek(0); more; more = source.next()) {
-        const { memberBytes, memberStart, memberEnd, score } = source;
-        if (!sets.find(memberBytes, memberStart, memberEnd)) sets.set(score);
-      }
-    },
-  }),
+  load: (collections) => new SortedSetLoader(collections),
 
   rebuild(value, out, { sortedSets: sets }) {
     sets.open(value);
