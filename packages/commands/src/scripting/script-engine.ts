@@ -31,6 +31,8 @@ import { keysOf } from './value-replies.ts';
 export const LoadTime = { clientMs: 500, trustedMs: 30_000 } as const;
 /** If a library takes more while it loads, much of that may be garbage. So what it keeps is measured. */
 const ESTIMATED_BYTES_MAX = 4 * 1024 * 1024;
+/** Compiled code up to this size may outlive its library. */
+const KEPT_BYTES_MAX = 1024 * 1024;
 
 export class ScriptEngine {
   readonly scripts: EvalScripts;
@@ -40,6 +42,10 @@ export class ScriptEngine {
   readonly #server: ServerState;
   readonly #registered = new RegisteredFunctions();
   readonly #memory: ScriptMemory;
+  /** The code that each state has compiled last. Every instance of an application loads the same library when it starts. */
+  readonly #latest = new Map<Lua, { code: string; main: LuaFunction; bytes: number }>();
+  /** What the compiler would have taken for the library that is loading. */
+  #reusedBytes = 0;
   #loadEndUs = 0;
 
   constructor(server: ServerState, { calls, look }: ScriptRunner, memory: ScriptMemory) {
@@ -87,6 +93,7 @@ export class ScriptEngine {
     this.#registered.take();
     const liveBefore = estimatedBytes > ESTIMATED_BYTES_MAX ? memory.liveBytes() : null;
     const takenBetween = memoryTaken();
+    this.#reusedBytes = 0;
     const refusal = this.#load(this.functions.lua, body, limitMs);
     if (refusal !== null) return refusal;
     const functions = this.#registered.take();
@@ -95,7 +102,7 @@ export class ScriptEngine {
       liveBefore === null
         ? memoryTaken() - takenBetween
         : Math.max(0, memory.liveBytes() - liveBefore);
-    return { name, code, functions, heldBytes: code.length + bytes };
+    return { name, code, functions, heldBytes: code.length + bytes + this.#reusedBytes };
   }
 
   /** Runs the code of a library, which registers its functions. Returns what is wrong with it. */
@@ -103,10 +110,7 @@ export class ScriptEngine {
     let main: LuaFunction;
     this.#memory.begin(limitMs === LoadTime.trustedMs);
     try {
-      main = lua.compile(code, '@user_function', {
-        isPausable: lua !== this.#check,
-        isLibrary: true,
-      });
+      main = this.#compile(lua, code);
     } catch (error) {
       if (!(error instanceof LuaError || error instanceof ScriptEnd)) throw error;
       return `Error compiling function: ${error.message}`;
@@ -129,6 +133,20 @@ export class ScriptEngine {
       this.#registered.end();
       api.set('register_function', undefined);
     }
+  }
+
+  #compile(lua: Lua, code: string): LuaFunction {
+    const latest = this.#latest.get(lua);
+    if (latest?.code === code) {
+      this.#reusedBytes += latest.bytes;
+      return latest.main;
+    }
+    const takenBefore = memoryTaken();
+    const options = { isPausable: lua !== this.#check, isLibrary: true };
+    const main = lua.compile(code, '@user_function', options);
+    const bytes = memoryTaken() - takenBefore;
+    if (bytes <= KEPT_BYTES_MAX) this.#latest.set(lua, { code, main, bytes });
+    return main;
   }
 
   #checkLoadTime(): void {

@@ -2,7 +2,7 @@
 
 import type { GlobPattern } from '@slotmesh/keyspace';
 import type { Arguments, ReplyWriter } from '@slotmesh/resp';
-import { latin1Bytes } from '../../bytes/bytes.ts';
+import { latin1Bytes, latin1Of } from '../../bytes/bytes.ts';
 import { patternAt } from '../../data/argument-readers.ts';
 import { LOADING, SYNTAX_ERROR } from '../../data/errors.ts';
 import type { CommandContext } from '../../engine/context.ts';
@@ -13,7 +13,14 @@ import { lookupOf } from '../../services/settings.ts';
 const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
 const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true });
 
+/** A decoder takes longer than the rest of CONFIG SET. */
+function isAscii({ buffer, starts, ends }: Arguments, i: number): boolean {
+  for (let at = starts[i]; at < ends[i]; at++) if (buffer[at] >= 0x80) return false;
+  return true;
+}
+
 function isText(args: Arguments, i: number): boolean {
+  if (isAscii(args, i)) return true;
   try {
     STRICT_UTF8.decode(args.buffer.subarray(args.starts[i], args.ends[i]));
     return true;
@@ -23,6 +30,7 @@ function isText(args: Arguments, i: number): boolean {
 }
 
 function textOf(args: Arguments, i: number): string {
+  if (isAscii(args, i)) return latin1Of(args, i);
   return UTF8.decode(args.buffer.subarray(args.starts[i], args.ends[i]));
 }
 
@@ -93,13 +101,16 @@ export function configSetCommand(
   }
   // Directives hold text. Decoding would change other bytes, and a changed password locks its clients out.
   const binary = pairs.find((_, i) => !isText(args, 3 + 2 * i));
+  const { config } = context.server.ports;
+  // Tools that manage a configuration set the same values again and again.
+  const isKnown = pairs.every(([name, value]) => config.value?.(name.toLowerCase()) === value);
   const outcome =
     binary === undefined
-      ? context.server.ports.config.set(pairs, context.session.isLocal)
+      ? config.set(pairs, context.session.isLocal)
       : ({ kind: 'failed', name: binary[0], reason: 'the value is not UTF-8 text' } as const);
   switch (outcome.kind) {
     case 'ok':
-      context.server.readSettings();
+      if (!isKnown) context.server.readSettings();
       if (pairs.some(([name]) => /^requirepass$/i.test(name))) awaitDefinitions(context, 'users');
       reply.simple('OK');
       return;

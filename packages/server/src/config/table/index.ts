@@ -36,5 +36,5 @@ for (const directive of DIRECTIVES) {
 
 /** The directive of that name or alias, in any case. */
 export function findDirective(name: string): Directive | undefined {
-  return BY_NAME.get(name.toLowerCase());
+  return BY_NAME.get(name) ?? BY_NAME.get(name.toLowerCase());
 }
