@@ -2,8 +2,9 @@
 // both kinds of migration.
 
 import { existsSync } from 'node:fs';
+import { connect } from 'node:net';
 import { keySlot } from '@slotmesh/crc16-slots';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { RedisClient } from '../../../../packages/rdb/test/support/redis.ts';
 import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
 import { NEWER_SERVERS, REDIS_8, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
@@ -51,8 +52,17 @@ const FIELD_TIMES = `
   HEXPIREAT timed 4000000000 FIELDS 1 d; HPEXPIREAT timed ${LATER} FIELDS 1 e; HPERSIST timed FIELDS 1 b;
   HGETEX timed EX 8000 FIELDS 1 c; HSETEX timed EX 7000 FIELDS 1 g 7; HINCRBYFLOAT timed g 0.5`;
 
+/** Writes of the bundled extensions, which these replicas lack, and the values that they change. */
+const MODULE_VALUES = 'JSON.SET doc $ {"a":[1,2],"b":true,"n":2,"s":"x"}; BF.ADD seen a';
+const MODULE_WRITES = `
+  JSON.SET doc $.n 3; JSON.MSET doc $.n 3; JSON.MERGE doc $ {"n":3}; JSON.DEL doc $.n; JSON.FORGET doc $.n; JSON.CLEAR doc $.a;
+  JSON.TOGGLE doc $.b; JSON.STRAPPEND doc $.s "y"; JSON.NUMINCRBY doc $.n 2; JSON.NUMMULTBY doc $.n 2; JSON.NUMPOWBY doc $.n 2;
+  JSON.ARRAPPEND doc $.a 3; JSON.ARRINSERT doc $.a 0 3; JSON.ARRPOP doc $.a; JSON.ARRTRIM doc $.a 0 0;
+  BF.RESERVE new 0.01 100; BF.ADD seen b; BF.MADD seen b c; BF.INSERT seen ITEMS b; BF.LOADCHUNK seen 4 abc`;
+
 /** The other tests of this file send them, or they are refused to clients, or only a cluster has them. */
-const NOT_IN_LISTS = /^(restore|migrate|function\||xcfgset|xidmprecord|cluster\|flushslot)/;
+const NOT_IN_LISTS =
+  /^(restore|migrate|function\||xcfgset|xidmprecord|cluster\|flushslot|slotmesh\.patch)/;
 
 const commandsOf = (text: string): string[][] =>
   text.split(';').map((line) => line.trim().split(' '));
@@ -135,7 +145,7 @@ function replicasOfOtherMakes(): void {
   });
 
   it('the lists have every write command', async () => {
-    const sent = commandsOf(`${COMMON};${FIELD_TIMES}`).flatMap(([name, sub]) => [
+    const sent = commandsOf(`${COMMON};${FIELD_TIMES};${MODULE_WRITES}`).flatMap(([name, sub]) => [
       name.toLowerCase(),
       `${name}|${sub}`.toLowerCase(),
     ]);
@@ -162,6 +172,28 @@ function replicasOfOtherMakes(): void {
     expect(await primary.call('WAIT', 3, 20_000)).toBe(3);
     await expectSameData(primary, replicas);
     for (const replica of replicas) expect(await replica.call('FUNCTION', 'LIST')).toHaveLength(3);
+  });
+
+  it('writes of modules are refused, because the replicas would skip them', async () => {
+    const creations = commandsOf(MODULE_VALUES);
+    for (const command of creations) {
+      await expect(primary.call(...command)).rejects.toThrow('has not announced the extension');
+    }
+    // Such a replica cannot load these values, so this one only asks for the stream.
+    const [other] = await startPlain(slotmeshNode);
+    await run(other, MODULE_VALUES);
+    const before = await other.call('JSON.GET', 'doc');
+    const link = connect(other.port, '127.0.0.1').resume();
+    onTestFinished(() => void link.destroy());
+    link.write('PSYNC ? -1\r\n');
+    await eventually('the replica', async () =>
+      expect(await other.text('INFO', 'replication')).toContain('state=online'),
+    );
+    for (const command of commandsOf(MODULE_WRITES)) {
+      await expect(other.call(...command), command[0]).rejects.toThrow('has not announced');
+    }
+    expect(await other.call('JSON.GET', 'doc')).toBe(before);
+    expect(await other.call('BF.CARD', 'seen')).toBe(1);
   });
 
   it('the newer ones get fields that expire, and Redis 7.0 stops counting', async () => {
