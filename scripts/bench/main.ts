@@ -4,6 +4,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { ensureNewerServers } from '../testing/newer-servers.ts';
 
 /** What a bench file exports. */
 interface BenchModule {
@@ -25,14 +26,15 @@ function findBenches(): string[] {
     .sort();
 }
 
-/** A name is a package's (`resp`, `@slotmesh/resp`, `packages/resp`), a folder of benches (`growth`), or the end of a path. */
+/** A name is a package's (`resp`, `@slotmesh/resp`, `packages/resp`), a folder of benches (`growth`), a file (`json`), or the end of a path. */
 function isWanted(file: string, names: readonly string[]): boolean {
   if (names.length === 0) return true;
   const [kind, folder] = file.split('/');
   return names.some((name) => {
     const clean = name.replace(/^@slotmesh\//, '').replace(/\/$/, '');
     const isPackage = clean === folder || clean === `${kind}/${folder}`;
-    return isPackage || file.includes(`/bench/${clean}/`) || file.endsWith(clean);
+    const isFile = file.endsWith(clean) || file.endsWith(`/${clean}.bench.ts`);
+    return isPackage || file.includes(`/bench/${clean}/`) || isFile;
   });
 }
 
@@ -52,6 +54,9 @@ async function main(args: readonly string[]): Promise<number> {
     console.error(`slotmesh: there is no bench of ${names.join(', ') || 'anything'}`);
     return 1;
   }
+  const needsPeers = files.some((file) => file.startsWith('apps/'));
+  const problem = needsPeers ? ensureNewerServers(console.log) : null;
+  if (problem !== null) console.error(`slotmesh: ${problem}`);
   let failed = 0;
   for (const file of files) {
     console.log(`\n== ${file}${quick ? ' (quick: the figures mean nothing)' : ''}\n`);

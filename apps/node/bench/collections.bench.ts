@@ -1,4 +1,4 @@
-// Commands on collections through a socket: our node against redis-server, under the same redis-benchmark.
+// Commands on collections through a socket: our node against Valkey, under the same redis-benchmark.
 
 import { type TableRow, table } from '../../../scripts/bench-kit.ts';
 import { compareLoad, type Load } from './support/compare-loads.ts';
@@ -38,6 +38,6 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     }
     table(rows);
     const [ours, theirs] = pair.map((server) => (residentBytes(server.pid) / 2 ** 20).toFixed(0));
-    console.log(`\nresident memory at the end: ${ours} MB, redis-server ${theirs} MB`);
+    console.log(`\nresident memory at the end: ${ours} MB, Valkey ${theirs} MB`);
   });
 }

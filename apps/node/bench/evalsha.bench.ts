@@ -1,4 +1,4 @@
-// Lua scripts: CPU time that the server's process spends on an EVALSHA, as a share of what redis-server spends. The scripts of `bullmq` are
+// Lua scripts: CPU time that the server's process spends on an EVALSHA, as a share of what Valkey spends. The scripts of `bullmq` are
 // those of the installed package. redis-benchmark.bench.ts has a script with one GET.
 
 import { encodeCommand } from '@slotmesh/resp';
@@ -110,7 +110,7 @@ function rowOf(what: string, samples: readonly (readonly [number, number])[]): T
   return {
     script: what,
     'CPU us/command': median(samples.map(([ours]) => ours)).toFixed(2),
-    'redis-server CPU': median(samples.map(([, theirs]) => theirs)).toFixed(2),
+    'Valkey CPU': median(samples.map(([, theirs]) => theirs)).toFixed(2),
     'CPU ratio': `${median(samples.map(([ours, theirs]) => ours / theirs)).toFixed(2)}x`,
   };
 }

@@ -1,16 +1,10 @@
 // What keys, collections and connections cost: resident memory of the server's process above what the empty server takes, ours
-// and redis-server's; also the throughput of a thousand connections that are all busy.
+// and Valkey's; also the throughput of a thousand connections that are all busy.
 
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
-import { ensureNewerServers, VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
-import {
-  redisServer,
-  type ServerKind,
-  type ServerProcess,
-  slotmeshNode,
-} from '../test/interop/support/server-process.ts';
+import type { ServerProcess } from '../test/interop/support/server-process.ts';
 import { eventually } from '../test/interop/support/wait.ts';
 import {
   benchmark,
@@ -20,7 +14,6 @@ import {
   type Pair,
   residentBytes,
   withPair,
-  withServers,
 } from './support/pair.ts';
 
 const VALUE_BYTES = 64;
@@ -51,10 +44,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     ['--maxclients', '11000'],
   );
   table(rows);
-  await printCollections(CONTENTS, redisServer, quick, settleMs);
-  const problem = ensureNewerServers(console.log);
-  if (problem === null) await printCollections(SMALL_CONTENTS, VALKEY_9, quick, settleMs);
-  else console.log(problem);
+  await printCollections([...CONTENTS, ...SMALL_CONTENTS], quick, settleMs);
 }
 
 /** Commands that fill a server with collections, and how many of them. Each has its key as the first argument. */
@@ -125,15 +115,13 @@ const SMALL_CONTENTS: readonly Content[] = [
  */
 async function printCollections(
   contents: readonly Content[],
-  peer: ServerKind,
   quick: boolean,
   settleMs: number,
 ): Promise<void> {
   const rows: TableRow[] = [];
   for (const content of contents) {
     // Fresh servers for each, as above.
-    await withServers([slotmeshNode, peer], async ([ours, theirs]) => {
-      const pair: Pair = [ours, theirs];
+    await withPair(async (pair) => {
       for (const server of pair) {
         // Under load our process takes memory that does not depend on its data.
         const load = { words: ['GET', 'none'], connections: 50, pipeline: 100, keys: 1 };
@@ -144,7 +132,7 @@ async function printCollections(
       const first = await each(pair, fillWith('a'));
       const second = await each(pair, fillWith('b'));
       rows.push({
-        [`resident MiB, ours / ${peer.name}`]: content.what,
+        'resident MiB, ours / Valkey': content.what,
         'in an empty server': comparison(first),
         'the same again': comparison(second),
       });
@@ -188,7 +176,7 @@ function row(what: string, [ours, theirs]: readonly [number, number]): TableRow 
   return {
     what,
     ours: Math.round(ours),
-    'redis-server': Math.round(theirs),
+    Valkey: Math.round(theirs),
     ratio: `${(ours / theirs).toFixed(2)}x`,
   };
 }

@@ -1,13 +1,13 @@
-// How long slots with keys take to another node: one by one, by the same redis-cli on our nodes and on redis-server, and as a whole, by
+// How long slots with keys take to another node: one by one, by the same redis-cli on our nodes and on Valkey, and as a whole, by
 // CLUSTER MIGRATESLOTS. Meanwhile a client reads keys that stay, one after the other: what it has to wait for is the price for others.
 
 import { keyForSlot } from '@slotmesh/crc16-slots';
 import { ratio, table } from '../../../scripts/bench-kit.ts';
+import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { runRedisCli } from '../../../scripts/testing/redis-server.ts';
 import { Fleet, formCluster } from '../test/interop/support/fleet.ts';
 import { RespConnection } from '../test/interop/support/resp-connection.ts';
 import {
-  redisServer,
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
@@ -24,7 +24,7 @@ interface Way {
 }
 
 const WAYS: readonly Way[] = [
-  { name: 'redis-server, one by one', kind: redisServer, move: reshard },
+  { name: 'Valkey, one by one', kind: VALKEY_9, move: reshard },
   { name: 'slotmesh-node, one by one', kind: slotmeshNode, move: reshard },
   { name: 'slotmesh-node, as a whole', kind: slotmeshNode, move: migrate },
 ];
@@ -38,7 +38,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
     results.map(({ ms, waits }, i) => ({
       way: WAYS[i].name,
       seconds: (ms / 1000).toFixed(2),
-      'against redis-server': ratio(ms, results[0].ms),
+      'against Valkey': ratio(ms, results[0].ms),
       'GET p50 ms': quantile(waits, 0.5),
       'p99.9 ms': quantile(waits, 0.999),
     })),

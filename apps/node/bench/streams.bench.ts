@@ -1,4 +1,4 @@
-// Commands on one long stream through a socket: our node against redis-server, each under the same redis-benchmark. What counts is the CPU
+// Commands on one long stream through a socket: our node against Valkey, each under the same redis-benchmark. What counts is the CPU
 // that the server's process spends on a command, and the memory that a stream takes.
 
 import { median, type TableRow, table } from '../../../scripts/bench-kit.ts';
@@ -82,7 +82,7 @@ async function compare(
   return {
     command: what,
     'CPU us/command': ours.toFixed(2),
-    'redis-server CPU': theirs.toFixed(2),
+    'Valkey CPU': theirs.toFixed(2),
     'CPU ratio': `${(ours / theirs).toFixed(2)}x`,
   };
 }
@@ -98,7 +98,7 @@ async function printMemory(pair: Pair, entries: number): Promise<void> {
   }
   const [ours, theirs] = grown;
   console.log(
-    `${entries} entries: ${ours.toFixed(1)} MiB, redis-server ${theirs.toFixed(1)} MiB, ` +
+    `${entries} entries: ${ours.toFixed(1)} MiB, Valkey ${theirs.toFixed(1)} MiB, ` +
       `${(ours / theirs).toFixed(2)}x`,
   );
 }

@@ -1,4 +1,4 @@
-// Commands on strings through a socket: our node against redis-server, both with cluster on and all slots on the one node, each
+// Commands on strings through a socket: our node against Valkey, both with cluster on and all slots on the one node, each
 // under the same redis-benchmark. What counts beside the requests per second is the CPU that the server's process spends on
 // a command, because the load generator and the server share the machine.
 

@@ -1,4 +1,4 @@
-// The same load of redis-benchmark on our node and on redis-server, as a row of a table.
+// The same load of redis-benchmark on our node and on Valkey, as a row of a table.
 
 import { median, type TableRow } from '../../../../scripts/bench-kit.ts';
 import type { ServerProcess } from '../../test/interop/support/server-process.ts';
@@ -39,10 +39,10 @@ export async function compareLoad(
     command: what,
     pipeline,
     'requests/s': Math.round(rateOurs),
-    'redis-server': Math.round(rateTheirs),
+    Valkey: Math.round(rateTheirs),
     ratio: `${(rateOurs / rateTheirs).toFixed(2)}x`,
     'CPU us/command': cpuOurs.toFixed(2),
-    'redis-server CPU': cpuTheirs.toFixed(2),
+    'Valkey CPU': cpuTheirs.toFixed(2),
     'CPU ratio': `${(cpuOurs / cpuTheirs).toFixed(2)}x`,
   };
 }

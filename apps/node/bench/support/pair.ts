@@ -1,11 +1,11 @@
-// What the node's benches share: our node and redis-server side by side, what their processes cost, and filling them.
+// What the node's benches share: our node and Valkey side by side, what their processes cost, and filling them.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
+import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
 import { runTool } from '../../../../scripts/testing/redis-server.ts';
 import { Fleet } from '../../test/interop/support/fleet.ts';
 import {
-  redisServer,
   type ServerKind,
   type ServerProcess,
   slotmeshNode,
@@ -18,15 +18,15 @@ const TICKS_PER_SECOND = 100;
 const BATCH = 500;
 const BATCHES_AHEAD = 4;
 
-/** Our node first, then redis-server. */
+/** Our node first, then Valkey. */
 export type Pair = readonly [ours: ServerProcess, theirs: ServerProcess];
 
-/** Runs `work` with our node and redis-server: see {@link withServers}. */
+/** Runs `work` with our node and Valkey: see {@link withServers}. */
 export function withPair(
   work: (pair: Pair) => Promise<void>,
   args: readonly string[] = [],
 ): Promise<void> {
-  return withServers([slotmeshNode, redisServer], ([ours, theirs]) => work([ours, theirs]), args);
+  return withServers([slotmeshNode, VALKEY_9], ([ours, theirs]) => work([ours, theirs]), args);
 }
 
 /** Runs `work` with a server of each kind, in cluster mode, each alone with all slots. Stops them afterwards. */

@@ -1,11 +1,8 @@
 // Which servers the benches with replicas are about: they run on each in turn, so that the figures of all of them are of
 // one run.
 
-import {
-  redisServer,
-  type ServerKind,
-  slotmeshNode,
-} from '../../test/interop/support/server-process.ts';
+import { VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
+import { type ServerKind, slotmeshNode } from '../../test/interop/support/server-process.ts';
 
 /** A server with directives, under the name that the tables show. */
 export interface Variant {
@@ -14,7 +11,7 @@ export interface Variant {
   readonly args: readonly string[];
 }
 
-export const redisVariant: Variant = { name: redisServer.name, kind: redisServer, args: [] };
+const peerVariant: Variant = { name: VALKEY_9.name, kind: VALKEY_9, args: [] };
 export const slotmeshVariant: Variant = { name: slotmeshNode.name, kind: slotmeshNode, args: [] };
 
 /** Ours with the elections of Valkey 9; the default is compatible with all versions. */
@@ -25,7 +22,7 @@ export const valkey9Variant: Variant = {
 };
 
 /** Ours beside the real one, in the benches as in their tests. */
-export const REPLICATED: readonly Variant[] = [slotmeshVariant, redisVariant];
+export const REPLICATED: readonly Variant[] = [slotmeshVariant, peerVariant];
 
 /** What the bench of failovers compares: elections differ by strategy. */
 export const ELECTIONS: readonly Variant[] = REPLICATED.includes(slotmeshVariant)

@@ -3,7 +3,6 @@
 
 import { expect, it, vi } from 'vitest';
 import { describeWithNewerServers, VALKEY_9 } from '../../../../scripts/testing/newer-servers.ts';
-import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
 import { run as appendOnly } from '../../bench/append-only.bench.ts';
 import { run as bloom } from '../../bench/bloom.bench.ts';
 import { run as cache } from '../../bench/cache.bench.ts';
@@ -83,7 +82,7 @@ describeWithNewerServers('the headline benchmark', () => {
   });
 }, [VALKEY_9]);
 
-describeWithRedis('the benches of the node', () => {
+describeWithNewerServers('the benches of the node', () => {
   it('io-threads prints the CPU time of the main thread and of all', async () => {
     expect((await output(ioThreads)).match(/^(us of|GETs per).*x$/gm)).toHaveLength(3);
   });
@@ -96,7 +95,7 @@ describeWithRedis('the benches of the node', () => {
   it('streams prints a row per command, and the memory', async () => {
     const lines = await output(streams);
     expect(lines).toContain('XREADGROUP COUNT 1 ');
-    expect(lines).toMatch(/1000 entries: [\d.]+ MiB, redis-server [\d.]+ MiB/);
+    expect(lines).toMatch(/1000 entries: [\d.]+ MiB, Valkey [\d.]+ MiB/);
   });
 
   it('throughput prints a row per command and pipeline', async () => {
@@ -127,7 +126,7 @@ describeWithRedis('the benches of the node', () => {
 
   it('latency prints a row per server', async () => {
     const lines = await output(latency);
-    expect(lines.match(/^(slotmesh-node|redis-server)( +\d+\.\d\d){4}$/gm)).toHaveLength(2);
+    expect(lines.match(/^(slotmesh-node|Valkey 9)( +\d+\.\d\d){4}$/gm)).toHaveLength(2);
   });
 
   it('pause prints its phases', async () => {
@@ -150,23 +149,23 @@ describeWithRedis('the benches of the node', () => {
 
   it('migration prints how long slots take in each way', async () => {
     const lines = await output(migration);
-    const row = /^(redis-server|slotmesh-node), (one by one|as a whole)( +\d+\.\d\dx?){4}$/gm;
+    const row = /^(Valkey|slotmesh-node), (one by one|as a whole)( +\d+\.\d\dx?){4}$/gm;
     expect(lines.match(row)).toHaveLength(3);
   });
 
-  it('Bloom filters print a row per command and kind of filter', async () => {
-    expect((await output(bloom)).match(/^BF\.\w+ .* \d+\.\d\d/gm)).toHaveLength(6);
+  it('Bloom filters print a row per command, kind of filter and pipeline', async () => {
+    expect((await output(bloom)).match(/^BF\.\w+ .* \d+\.\d\d/gm)).toHaveLength(12);
   });
 
   it('idle prints what nodes cost that have nothing to do', async () => {
     const lines = await output(idle);
-    const row = /^(three ranges|single slots) +(slotmesh-node|redis-server)( +\d+(\.\d+)?){4}$/gm;
+    const row = /^(three ranges|single slots) +(slotmesh-node|Valkey 9)( +\d+(\.\d+)?){4}$/gm;
     expect(lines.match(row)).toHaveLength(2 * REPLICATED.length);
   });
 
   it('full synchronisation prints what it takes', async () => {
     const lines = await output(fullSync);
-    const row = /^(slotmesh-node|redis-server)( +-?[\d.]+){9}$/gm;
+    const row = /^(slotmesh-node|Valkey 9)( +-?[\d.]+){9}$/gm;
     expect(lines.match(row)).toHaveLength(REPLICATED.length);
   });
-});
+}, [VALKEY_9]);

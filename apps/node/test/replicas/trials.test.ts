@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { describeWithRedis } from '../../../../scripts/testing/real-redis.ts';
-import { REPLICATED, type Variant } from '../../bench/support/replicated.ts';
+import { slotmeshVariant, type Variant } from '../../bench/support/replicated.ts';
 import { redisServer } from '../interop/support/server-process.ts';
 import { ReplicaCluster } from '../support/replicas/replica-cluster.ts';
 import { cutPrimary } from '../support/replicas/trials/cut-primary.ts';
@@ -34,6 +34,8 @@ describe('two rows of acknowledged writes', () => {
     expect(overlapMs([row(8, 5)], [row(0, 20)])).toBe(0);
   });
 });
+
+const REPLICATED = [slotmeshVariant, { name: redisServer.name, kind: redisServer, args: [] }];
 
 describeWithRedis('trials', () => {
   it.each(REPLICATED)('a paused primary of $name', async (variant) => {
