@@ -5,7 +5,7 @@ import { drawRenamed } from './configuration/draws.ts';
 import { drawActor, rowOf } from './driver.ts';
 import type { ActorSetting, ApplicationSetting, SimulationOptions } from './options.ts';
 import { type Dice, stream } from './random.ts';
-import type { Registry } from './registry.ts';
+import type { JudgeSettings } from './registry.ts';
 import { TYPES } from './workload/catalog.ts';
 import { EXTENSION_TYPES } from './workload/extension-commands.ts';
 import type { Mix } from './workload/operation-maker.ts';
@@ -71,13 +71,7 @@ const FAULTY_MS = 5000;
 /** Faults strike more often than in longer runs. */
 const FAULT_RATE = 6;
 
-/** Changes the options that a seed has drawn. */
-export function forClients(
-  drawn: SimulationOptions,
-  given: Partial<SimulationOptions>,
-  registry: Registry,
-  mayReplicate: boolean,
-): SimulationOptions {
+export const forClients: JudgeSettings = (drawn, given, registry, mayReplicate) => {
   const dice = stream(drawn.seed, 'options/clients');
   const shards = dice.pick([2, 3, 3]);
   const size = shards + dice.between(1, shards + 1);
@@ -127,4 +121,4 @@ export function forClients(
     workloads: [],
     ...given,
   };
-}
+};

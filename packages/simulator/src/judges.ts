@@ -13,7 +13,7 @@ import type { RecordedWorld } from './history/history.ts';
 import { CLIENT_VIEW_RULES } from './judge/rules.ts';
 import type { ActorSetting, Judge, SimulationOptions } from './options.ts';
 import type { Phases } from './phases.ts';
-import type { Registry } from './registry.ts';
+import type { JudgeSettings, Registry } from './registry.ts';
 import type { Story } from './story.ts';
 import { ClusterWorld } from './world/cluster-world.ts';
 import type { World } from './world/contract.ts';
@@ -24,13 +24,7 @@ export interface JudgeEntry {
   readonly rules: Readonly<Record<string, string>>;
   /** Adds its own rows to the tables, and removes those that do not apply. */
   tables?(registry: Registry, options?: SimulationOptions): Registry;
-  /** Changes the options that a seed has drawn. The `given` ones are set by hand. */
-  settings(
-    drawn: SimulationOptions,
-    given: Partial<SimulationOptions>,
-    registry: Registry,
-    mayReplicate: boolean,
-  ): SimulationOptions;
+  readonly settings: JudgeSettings;
   /** How strong a fault is that is chosen by hand. Default: `drawActor`. */
   drawFault?(seed: number, fault: Fault): ActorSetting;
   /** Called before the first event of the world. */

@@ -25,6 +25,7 @@ import { define } from './operators/definitions.ts';
 import type { OperatorAction } from './operators/operator.ts';
 import { PROCEDURES } from './operators/procedures.ts';
 import { reshard } from './operators/resharding.ts';
+import type { SimulationOptions } from './options.ts';
 import { WORKLOADS, type Workload } from './workloads.ts';
 import { ClusterWorld, type WorldParts } from './world/cluster-world.ts';
 
@@ -55,3 +56,11 @@ export const REGISTRY: Registry = {
   ],
   createWorld: (parts) => new ClusterWorld(parts),
 };
+
+/** Changes the options that a seed has drawn. The `given` ones are set by hand. */
+export type JudgeSettings = (
+  drawn: SimulationOptions,
+  given: Partial<SimulationOptions>,
+  registry: Registry,
+  mayReplicate: boolean,
+) => SimulationOptions;

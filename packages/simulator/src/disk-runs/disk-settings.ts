@@ -3,7 +3,7 @@
 import type { Fault } from '../faults/fault.ts';
 import type { ActorSetting, SimulationOptions } from '../options.ts';
 import { stream } from '../random.ts';
-import type { Registry } from '../registry.ts';
+import type { JudgeSettings, Registry } from '../registry.ts';
 import { diskFaults, NETWORK_TROUBLES } from './strikes.ts';
 
 const FAULTY_MS = 8000;
@@ -15,13 +15,7 @@ export function withDiskRows(registry: Registry, options?: SimulationOptions): R
   return { ...registry, faults, invariants, operators: [], workloads: [] };
 }
 
-/** Changes the options that a seed has drawn. */
-export function forDisk(
-  drawn: SimulationOptions,
-  given: Partial<SimulationOptions>,
-  registry: Registry,
-  mayReplicate: boolean,
-): SimulationOptions {
+export const forDisk: JudgeSettings = (drawn, given, registry, mayReplicate) => {
   const dice = stream(drawn.seed, 'options/disk judge');
   const either = (chance: number): string => (dice.chance(chance) ? 'yes' : 'no');
   const [shards, isCluster] = [dice.pick([2, 3, 3, 3, 3]), dice.chance(0.5)];
@@ -85,7 +79,7 @@ export function forDisk(
       ...given.directives,
     },
   };
-}
+};
 
 export function diskFault(seed: number, { name, draw }: Fault): ActorSetting {
   const dice = stream(seed, `options/disk fault/${name}`);

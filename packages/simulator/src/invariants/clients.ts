@@ -260,8 +260,7 @@ export const CLIENT_RULES: readonly Invariant[] = [
             if (one === node || one.life === 0) return false;
             return streams.hasReached(one, position) || hasAll(one, kept);
           });
-          // Writes before the first replica have no offset of their own.
-          if (those.length >= replicas || position.offset === 0) return null;
+          if (those.length >= replicas) return null;
           const emptied = [...(followers.get(node) ?? [])].filter(
             (one) => !those.includes(one) && !one.replication.savedHistory(),
           );
