@@ -92,7 +92,7 @@ async function slowDisk({ keys, fsyncMs, loadMs }: Sizes): Promise<void> {
     await delay(loadMs);
     probe.send('longest');
     const [{ p999Ms }] = (await once(probe, 'message')) as [Stalls];
-    probe.disconnect();
+    probe.kill();
     await writes.stop();
     return p999Ms;
   };

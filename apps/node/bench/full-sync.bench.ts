@@ -100,7 +100,7 @@ async function measure({ kind, args }: Variant, keys: number): Promise<Sample> {
     await assertEqual(primary, replica);
     return { seconds, writes, ...peak, ...stalls };
   } finally {
-    if (probe?.connected) probe.disconnect();
+    probe?.kill();
     await fleet.dispose();
   }
 }

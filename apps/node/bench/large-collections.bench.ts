@@ -77,7 +77,7 @@ export async function run(options: {
   let [node, other] = [await WatchedNode.start(8192, 16383), await WatchedNode.start(0, 8191)];
   try {
     await join(node, other);
-    giveWay();
+    if (!quick) giveWay();
     for (const kind of KINDS.filter(({ name }) => only.length === 0 || only.includes(name))) {
       // The first commands run in V8's interpreter, and are no matter of size: see pause.bench.ts.
       if (!quick) {

@@ -17,7 +17,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
   // Half of what is left expires while the rest is still written.
   const expiresAfterMs = quick ? 100 : 10_000;
   const node = await WatchedNode.start(0, 16383);
-  giveWay();
+  if (!quick) giveWay();
   try {
     const { port, connection } = node;
     const lasting = new SetBatch(BATCH, VALUE_BYTES);

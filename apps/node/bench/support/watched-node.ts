@@ -24,7 +24,7 @@ const CLIENT_PRIORITY = 10;
 
 /**
  * Lowers the priority of this process, which sends as many commands as the nodes can execute: it must not take the processors from them. Call
- * it after the nodes have started, because processes inherit the priority.
+ * it after the nodes have started, because processes inherit the priority. Never call it in a test: it cannot be undone, and other tests share the process.
  */
 export function giveWay(): void {
   setPriority(CLIENT_PRIORITY);
