@@ -145,6 +145,8 @@ export type FailoverNotice =
       readonly mode: FailoverMode;
       /** No operator gave the order, but the primary, which shuts down. */
       readonly isFromPrimary?: boolean;
+      /** The epoch of an undecided election, which this failover replaces. */
+      readonly replacedEpoch?: number;
     }
   /** This primary shuts down, and has asked a replica to take its place. */
   | { readonly kind: 'successorInvited'; readonly id: string }

@@ -314,7 +314,9 @@ export class Failover implements StateMachine<FailoverInput, FailoverEffect> {
     effects: EffectSink<FailoverEffect>,
     isFromPrimary = false,
   ): void {
-    const notice = { kind: 'manualFailoverAccepted', mode } as const;
+    const { epoch } = this.#election;
+    const replaced = epoch === 0 ? {} : { replacedEpoch: epoch };
+    const notice = { kind: 'manualFailoverAccepted', mode, ...replaced } as const;
     effects.push({ kind: 'notice', notice: isFromPrimary ? { ...notice, isFromPrimary } : notice });
     if (mode !== 'takeover') {
       this.#manual.begin(nowMs, this.options, mode === 'force', effects);

@@ -198,6 +198,17 @@ describe('a primary', () => {
 });
 
 describe('a manual failover', () => {
+  it('names the election that it replaces', () => {
+    const bench = replica();
+    bench.failover.failover(bench.nowMs, 'force', bench.sink);
+    bench.run(100);
+    const replacedEpoch = bench.topology.currentEpoch;
+    bench.failover.failover(bench.nowMs, 'force', bench.sink);
+    const effects = bench.settle();
+    expect(effects[0]).toMatchObject({ notice: { kind: 'manualFailoverAccepted', replacedEpoch } });
+    expect(short(effects)).toContain('electionStarted');
+  });
+
   it('starts when the offset is reached, and needs no failure for its votes', () => {
     const bench = replica();
     bench.facts.offset = 90;

@@ -192,7 +192,7 @@ function wordFailover(
     case 'manualFailoverAccepted':
       return notice.isFromPrimary
         ? ['notice', 'Forced failover primary request accepted: the primary shuts down.']
-        : ['notice', MANUAL_FAILOVERS[notice.mode]];
+        : ['notice', MANUAL_FAILOVERS[notice.mode] + resetText(notice.replacedEpoch)];
     case 'successorInvited':
       return ['notice', `Perform auto failover to replica ${name(notice.id)} on shutdown.`];
     case 'noSuccessor':
@@ -296,4 +296,9 @@ function reconfigurationText({
 
 function place({ host, port }: NodeAddress): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+function resetText(epoch: number | undefined): string {
+  if (epoch === undefined) return '';
+  return ` Failover election in progress since epoch ${epoch}. Resetting the election.`;
 }
