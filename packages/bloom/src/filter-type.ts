@@ -11,15 +11,8 @@ import {
   type ValueType,
   type WritableValue,
 } from '@slotmesh/extension';
-import { totalOf } from './layer.ts';
-import {
-  appendLayer,
-  EXPANSION_AT,
-  LAYERS_MAX,
-  layersOf,
-  OPTIONS_AT,
-  writeHeader,
-} from './layout.ts';
+import { encodeLayer, totalOf } from './layer.ts';
+import { EXPANSION_AT, LAYERS_MAX, layersOf, OPTIONS_AT, writeHeader } from './layout.ts';
 import { isValidFilter } from './validation.ts';
 
 const RDB_VERSION = 4;
@@ -65,7 +58,11 @@ function* chunksOf(filter: Value, start: number, end: number): Iterable<Uint8Arr
   }
 }
 
-function load(parts: Iterable<RdbPart>, filter: WritableValue, version: number): void {
+function* load(
+  parts: Iterable<RdbPart>,
+  filter: WritableValue,
+  version: number,
+): Iterable<Uint8Array> {
   if (version > RDB_VERSION)
     throw new CommandError(`ERR unknown version ${version} of a Bloom filter`);
   const iterator = parts[Symbol.iterator]();
@@ -90,7 +87,7 @@ function load(parts: Iterable<RdbPart>, filter: WritableValue, version: number):
     const items = integerOf(next());
     itemsLeft -= items;
     const layer = { bytes, bits, items, errorRate, bitsPerItem, probes, capacity, exponent };
-    appendLayer(filter, layer, bitmap);
+    yield* [bitmap, encodeLayer(layer)];
   }
   if (next() !== undefined || itemsLeft !== 0 || !isValidFilter(filter)) badData();
 }

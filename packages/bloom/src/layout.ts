@@ -50,13 +50,11 @@ export function writeHeader(
   filter.setUint32(EXPANSION_AT, header.expansion);
 }
 
-/** Adds a layer, by default with an empty bitmap. */
-export function appendLayer(filter: WritableValue, layer: Layer, bitmap?: Uint8Array): void {
-  const start = filter.length;
-  const end = start + layer.bytes + RECORD_BYTES;
+/** Adds a layer with an empty bitmap. */
+export function appendLayer(filter: WritableValue, layer: Layer): void {
+  const end = filter.length + layer.bytes + RECORD_BYTES;
   if (end > FILTER_BYTES_MAX)
     throw new CommandError(`ERR the filter would need ${end} bytes, and the limit is 2 GiB`);
   filter.resize(end);
-  if (bitmap !== undefined) filter.splice(start, end - RECORD_BYTES, bitmap);
   filter.splice(end - RECORD_BYTES, end, encodeLayer(layer));
 }

@@ -27,7 +27,9 @@ function saved(filter: PlainValue): RdbPart[] {
 
 function loaded(parts: readonly RdbPart[], version = 4): PlainValue {
   const filter = new PlainValue();
-  FILTER.rdb!.load(parts, filter, version);
+  for (const piece of FILTER.rdb!.load(parts, filter, version) ?? []) {
+    filter.splice(filter.length, filter.length, piece!);
+  }
   return filter;
 }
 

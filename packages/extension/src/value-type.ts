@@ -33,6 +33,15 @@ export interface RdbFormat {
    * The value does not change meanwhile. Null writes nothing: it lets other commands run during a long computation.
    */
   save(value: Value): Iterable<RdbPart | LongString | null>;
-  /** Fills the empty `value`. The parts and the version may come from a client: throw unless they are valid. */
-  load(parts: Iterable<RdbPart>, value: WritableValue, version: number): void;
+  /**
+   * Fills the empty `value`. The parts and the version may come from a client: throw unless they are valid.
+   * For large values, make it a generator that shares no state with handlers. The server appends the bytes that it yields to the value, and
+   * may serve others meanwhile. Null appends nothing: it allows a pause in a long computation.
+   */
+  load(
+    parts: Iterable<RdbPart>,
+    value: WritableValue,
+    version: number,
+    // biome-ignore lint/suspicious/noConfusingVoidType: a plain function returns void
+  ): Iterable<Uint8Array | null> | void;
 }

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
+import { encode } from '../src/storage/encode.ts';
 import { hashName } from '../src/text/names.ts';
-import { load, runOn, savedText, stored } from './support/plain-value.ts';
+import { load, PlainValue, rdb, runOn, savedText, stored } from './support/plain-value.ts';
 import { SAMPLES } from './support/samples.ts';
 
 const range = (length, make) => Array.from({ length }, (_, i) => make(i));
@@ -84,5 +85,26 @@ describe('RDB', () => {
   test('a large document is saved in slices, between which its bytes may move', () => {
     const text = `[${WIDE},"${'x'.repeat(100_000)}"]`;
     expect(savedText(stored(text))).toBe(text);
+  });
+});
+
+describe.each([
+  ['an array', JSON.stringify(range(60_000, (i) => i))],
+  ['a wide object', WIDE],
+  ['a string', JSON.stringify([1, 'é\n\u0001😀x'.repeat(30_000)])],
+  ['text with spaces and a repeated name', `{"k7":0,${WIDE.slice(1).replaceAll(',', ', ')}`],
+])('the load of %s', (_, text) => {
+  test('pauses in both passes, and commands may run meanwhile', () => {
+    const canonical = Buffer.from(JSON.stringify(JSON.parse(text)));
+    const other = stored('{}');
+    const steps = Array.from(rdb.load([Buffer.from(text)], new PlainValue(), 3), (piece) => {
+      runOn(other, 'json.set', { path: '$.a', value: '{"b":1,"b":2}' });
+      return piece?.slice() ?? null;
+    });
+    const pieces = steps.filter((piece) => piece !== null);
+    expect(steps.indexOf(pieces[0])).toBeGreaterThan(canonical.length / 16_384);
+    expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(32_768);
+    expect(Buffer.concat(pieces).subarray(1).equals(encode(canonical))).toBe(true);
+    expect(savedText(other)).toBe('{"a":{"b":2}}');
   });
 });

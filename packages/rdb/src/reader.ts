@@ -58,6 +58,8 @@ export interface RdbReaderOptions {
    * its length is known, and is unpacked while it arrives. Its packed elements are visited in slices: see {@link RdbReader.isPaused}.
    */
   readonly isSliced?: boolean;
+  /** With `isSliced`: does the same for the strings in a value of a module, which then has `longStrings`. */
+  readonly slicesModules?: boolean;
 }
 
 /**
@@ -80,6 +82,7 @@ export class RdbReader {
   /** The next item behind the parts. */
   #tailPlan: Plan = NO_PLAN;
   readonly #isSliced: boolean;
+  readonly #slicesModules: boolean;
   /** The long string whose bytes come next. */
   #arriving: ArrivingString | null = null;
   #longStringBytes = 0;
@@ -100,6 +103,7 @@ export class RdbReader {
   constructor(options: RdbReaderOptions = {}) {
     const limits = { ...DEFAULT_RDB_LIMITS, ...options.limits };
     this.#isSliced = options.isSliced ?? false;
+    this.#slicesModules = options.slicesModules ?? false;
     this.#scanner = new ItemScanner(limits, this.#isSliced);
     this.#cursor = new Cursor(limits, new Uint8Array(SCRATCH_BYTES));
     this.#decoder = new CollectionDecoder(this.#cursor);
@@ -326,6 +330,7 @@ export class RdbReader {
       this.#fail('UNKNOWN_OPCODE', `unknown opcode or type ${first}`);
     }
     scanner.start(plan, input.at, 1);
+    scanner.slicesModule = this.#slicesModules && type === Type.module2;
   }
 
   /** Decodes a complete item. Returns null if it belongs to the next event. */

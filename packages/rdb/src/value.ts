@@ -126,6 +126,8 @@ export interface RdbModule {
   /** The nine characters of the module's name. */
   readonly name: string;
   readonly encodingVersion: number;
+  /** Only from a reader with `slicesModules`: the strings that `bytes` lacks, by the position behind their heads. Such a value cannot be written. */
+  readonly longStrings?: ReadonlyMap<number, Uint8Array>;
   /** The parts of the value, including the end mark, are `bytes[start, end)`. */
   readonly bytes: Uint8Array;
   readonly start: number;

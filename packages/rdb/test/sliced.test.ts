@@ -13,6 +13,7 @@ import {
   RdbWriter,
   SKIP_COLLECTIONS,
 } from '../src/index.ts';
+import { ModulePart, moduleId, moduleParts } from '../src/internal/index.ts';
 import { ListpackWriter } from '../src/packed/listpack-writer.ts';
 import { bytesOf, isSame, randomOf, textOf } from './support/bytes.ts';
 
@@ -179,4 +180,43 @@ test('the pending entries of a stream are visited while they arrive', () => {
   read(file, 1001, { streamGroups }, () => totals.push(count));
   expect(found).toEqual(pending);
   expect(Math.max(...totals.map((total, i) => total - (totals[i - 1] ?? 0)))).toBeLessThan(70);
+});
+
+describe('the long strings of a module', () => {
+  const parts = [TEXT, KEY, NOISE];
+  const encoder = new RdbEncoder(true, 0);
+  for (const part of parts) {
+    encoder.length(ModulePart.string);
+    encoder.string(part, 0, part.length);
+  }
+  encoder.length(ModulePart.end);
+  const bytes = encoder.bytes.subarray(0, encoder.at);
+  const write = (value) => fileOf((writer) => writer.entry(NOISE, 0, NOISE.length, value));
+  const id = moduleId('some-type', 0);
+  const file = write({ type: 'module', id, bytes, start: 0, end: bytes.length });
+
+  function firstValue(size, slicesModules) {
+    const reader = new RdbReader({ isSliced: true, slicesModules });
+    for (let at = 0; at < file.length; at += size) {
+      reader.push(file.subarray(at, at + size));
+      for (let event = reader.next(); event !== null; event = reader.next()) {
+        if (event.kind === 'entry') return event.value;
+      }
+    }
+  }
+
+  test.each([1, 513, 1_000_000])('get their own buffers, from chunks of %i bytes', (size) => {
+    const value = firstValue(size, true);
+    expect(value.end - value.start).toBeLessThan(40);
+    expect(Array.from(moduleParts(value), (part, i) => isSame(part, parts[i]))).toEqual([
+      true,
+      true,
+      true,
+    ]);
+    expect(() => write(value)).toThrow('lack its long strings');
+  });
+
+  test('stay in the value without the option', () => {
+    expect(isSame(write(firstValue(513, false)), file)).toBe(true);
+  });
 });

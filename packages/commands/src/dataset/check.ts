@@ -28,7 +28,12 @@ export class DatasetCheck {
       key: (head) => this.#checkDatabase(head, 'collection'),
       string: (head) => this.#checkDatabase(head, 'string'),
     };
-    this.#reader = new RdbReader({ limits: DATASET_LIMITS, collections: entries, isSliced: true });
+    this.#reader = new RdbReader({
+      limits: DATASET_LIMITS,
+      collections: entries,
+      isSliced: true,
+      slicesModules: true,
+    });
   }
 
   /** @throws RdbError or DatasetError, as the loader would */

@@ -12,7 +12,12 @@ import type {
   RdbStreamFacts,
   RdbStreamId,
 } from '@slotmesh/rdb';
-import type { DataTypes, ElementLoader, ModuleLoader } from '../data/registry/data-type.ts';
+import type {
+  DataTypes,
+  ElementLoader,
+  ModuleLoad,
+  ModuleLoader,
+} from '../data/registry/data-type.ts';
 import { lackOf } from '../data/registry/module-format.ts';
 
 const INTSET_COUNT_AT = 4;
@@ -55,10 +60,18 @@ export class CollectionLoader implements RdbCollectionVisitor {
 
   /** Loads a value in the format of modules. Returns false if the server lacks its type, or if that refuses it. */
   module(stored: RdbModule): boolean {
+    for (const load = this.moduleInSlices(stored); ; ) {
+      const slice = load.next();
+      if (slice.done) return slice.value;
+    }
+  }
+
+  *moduleInSlices(stored: RdbModule): ModuleLoad {
     this.lack = this.types.named(stored.name) === undefined ? lackOf(stored) : null;
     if (this.lack !== null) return false;
     this.begin(stored.name);
-    return (this.#loaders[this.kind] as ModuleLoader).module(stored, this.value) && !this.#isEmpty;
+    const loader = this.#loaders[this.kind] as ModuleLoader;
+    return (yield* loader.module(stored, this.value)) && !this.#isEmpty;
   }
 
   begin(name: string): void {

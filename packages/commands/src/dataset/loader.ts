@@ -8,6 +8,7 @@ import type { Collections } from '@slotmesh/collections';
 import { keySlotOfRange, SlotSet } from '@slotmesh/crc16-slots';
 import { type Database, NO_EXPIRY, ValueKind } from '@slotmesh/keyspace';
 import {
+  type RdbEntry,
   type RdbEntryHead,
   type RdbEntryVisitor,
   type RdbEvent,
@@ -115,6 +116,8 @@ export class DatasetLoader {
   #codeCount = 0;
   /** The last slice has ended behind a piece of code. */
   #isBehindCode = false;
+  /** The value of a module that is being loaded. The reader waits meanwhile, so its bytes stay valid. */
+  #module: Generator<void, void> | null = null;
   readonly #imports: NamedSlots[] = [];
   /** The slot of the key that was loaded last. */
   #latestSlot = 0;
@@ -145,7 +148,12 @@ export class DatasetLoader {
       this.#load(head, kind, bytes, start, end, isOwn),
     );
     const limits = { ...DATASET_LIMITS, ...options.limits };
-    this.#reader = new RdbReader({ limits, collections: this.#entries, isSliced: true });
+    this.#reader = new RdbReader({
+      limits,
+      collections: this.#entries,
+      isSliced: true,
+      slicesModules: true,
+    });
   }
 
   /** Keys that have been loaded. */
@@ -190,7 +198,7 @@ export class DatasetLoader {
   }
 
   get isPaused(): boolean {
-    return this.#isBehindCode || this.#reader.isPaused;
+    return this.#isBehindCode || this.#module !== null || this.#reader.isPaused;
   }
 
   /** Does the next slice of work on the last chunk. Throws as {@link push} does. */
@@ -199,6 +207,8 @@ export class DatasetLoader {
       const reader = this.#reader;
       this.#isBehindCode = false;
       while (!this.#isBehindCode) {
+        if (this.#module?.next().done === false) break;
+        this.#module = null;
         const event = reader.next();
         if (event === null) break;
         this.#take(event);
@@ -229,6 +239,8 @@ export class DatasetLoader {
   /** Gives up: the databases are emptied, whatever has been loaded. */
   abort(): void {
     this.#failure ??= new Error('loading was given up');
+    this.#module?.return();
+    this.#module = null;
     this.#entries.discard();
     this.#slabs.prepare(0, 0);
     for (const database of this.#databases) database.clear();
@@ -248,11 +260,7 @@ export class DatasetLoader {
   #take(event: RdbEvent): void {
     switch (event.kind) {
       case 'entry':
-        if (event.value.type !== 'module' || !this.#entries.module(event.value)) {
-          throw keyRefusal('UNSUPPORTED_VALUE', event, event.value.type, this.#entries.lack);
-        }
-        this.#entries.key(event);
-        this.#entries.end();
+        this.#module = this.#loadModule(event);
         return;
       case 'aux':
         this.#takeAux(latin1(event.name), latin1(event.value));
@@ -276,6 +284,15 @@ export class DatasetLoader {
       default:
         event satisfies never;
     }
+  }
+
+  *#loadModule(entry: RdbEntry): Generator<void, void> {
+    const { value } = entry;
+    if (value.type !== 'module' || !(yield* this.#entries.moduleInSlices(value))) {
+      throw keyRefusal('UNSUPPORTED_VALUE', entry, value.type, this.#entries.lack);
+    }
+    this.#entries.key(entry);
+    this.#entries.end();
   }
 
   #takeAux(name: string, value: string): void {

@@ -10,12 +10,14 @@ import { VALUE_BYTES_MAX, type ValueKind } from '@slotmesh/keyspace';
 import { type RdbModule, RdbType } from '@slotmesh/rdb';
 import { EXTENSION_MARK, moduleId, moduleParts } from '@slotmesh/rdb/internal';
 import { latin1Bytes } from '../bytes/bytes.ts';
-import { collectionSize, type DataType } from '../data/registry/data-type.ts';
+import { collectionSize, type DataType, type ModuleLoad } from '../data/registry/data-type.ts';
 import { joined, saveParts } from '../data/registry/module-format.ts';
 import { BlobValue, isBytes, type ValueOwner } from './blob-value.ts';
 import { patchesOf } from './patch.ts';
 
 export const PARTIAL_VERSION = 1023;
+/** A load may pause after it has appended this many bytes. */
+const SLICE_BYTES: number = 64 * 1024;
 
 const LOADER: ValueOwner = {
   beforeChange(value, start, end, length) {
@@ -32,11 +34,12 @@ export function registrationOf(type: ValueType, extension: string, kind: ValueKi
   const [completeId, partialId] = [complete, partial].map(({ version }) => moduleId(name, version));
   const partsOf = (value: BlobValue) => (value.isPartial ? partial : complete).save(value);
 
-  function load(stored: RdbModule, cell: ValueCell, collections: Collections): boolean {
+  function* load(stored: RdbModule, cell: ValueCell, collections: Collections): ModuleLoad {
     const value = new BlobValue(collections, cell, LOADER);
     const isPartial = stored.encodingVersion === PARTIAL_VERSION;
     try {
-      (isPartial ? partial : complete).load(moduleParts(stored), value, stored.encodingVersion);
+      const format = isPartial ? partial : complete;
+      yield* append(value, format.load(moduleParts(stored), value, stored.encodingVersion) ?? []);
       value.isPartial = isPartial;
       value.owner = null;
       return isPartial || (type.isValid?.(value) ?? true);
@@ -74,16 +77,34 @@ export function registrationOf(type: ValueType, extension: string, kind: ValueKi
   };
 }
 
+function* append(value: BlobValue, pieces: Iterable<Uint8Array | null>): Generator<void> {
+  let pauseAt = SLICE_BYTES;
+  for (const piece of pieces) {
+    if (piece === null) {
+      yield;
+      continue;
+    }
+    if (!isBytes(piece)) throw new TypeError('load yields a Uint8Array or null');
+    for (let at = 0; at < piece.length; at += SLICE_BYTES) {
+      const slice = piece.length <= SLICE_BYTES ? piece : piece.subarray(at, at + SLICE_BYTES);
+      value.splice(value.length, value.length, slice);
+      if (value.length < pauseAt) continue;
+      pauseAt = value.length + SLICE_BYTES;
+      yield;
+    }
+  }
+}
+
 function plainFormat(extension: string, version: number): RdbFormat {
   const mark = latin1Bytes(EXTENSION_MARK + extension);
   return {
     version,
     save: (value) => [mark, { length: value.length, chunks: (value as BlobValue).chunks() }],
-    load([first, bytes, more], value, storedVersion) {
+    load([first, bytes, more], _value, storedVersion) {
       if (storedVersion !== version || !isBytes(first) || !isBytes(bytes) || more !== undefined) {
         throw new TypeError('the value has another format');
       }
-      value.splice(0, 0, bytes);
+      return [bytes];
     },
   };
 }

@@ -5,10 +5,10 @@ import { Output } from '../buffers.ts';
 import { Budget } from '../limits.ts';
 import { piecesOf, textOf } from '../storage/decode.ts';
 import { Document } from '../storage/document.ts';
-import { encode } from '../storage/encode.ts';
+import { encodeInSteps } from '../storage/encode.ts';
 import { VERSION } from '../storage/layout.ts';
 import { type Node, rootOf } from '../storage/node.ts';
-import { parseJson } from '../text/parse-json.ts';
+import { parseJsonInSteps } from '../text/parse-json.ts';
 import { cborToText } from './cbor.ts';
 import { Parts, treeToText } from './parts.ts';
 
@@ -18,11 +18,11 @@ const SLICE_BYTES = 32 * 1024;
 export const rdbFormat: RdbFormat = {
   version: 3,
   save,
-  load(source, value, version) {
+  *load(source, _value, version) {
     const parts = new Parts(source);
-    const stored = encode(parseJson(readText(parts, version)).text);
-    value.splice(0, 0, Uint8Array.of(VERSION));
-    value.splice(1, 1, stored);
+    const { text } = yield* parseJsonInSteps(readText(parts, version));
+    yield Uint8Array.of(VERSION);
+    yield* encodeInSteps(text);
     // Version 2 may name a search index, which no later version uses.
     if (version === 2 && parts.integer() > 0n) {
       parts.string();

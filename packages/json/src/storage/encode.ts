@@ -1,7 +1,9 @@
 import { IntList, Output } from '../buffers.ts';
+import { runToEnd, STEP_BYTES, STEP_NAMES, type Steps } from '../steps.ts';
 import { hashName, sortNames } from '../text/names.ts';
-import { unescaped } from '../text/strings.ts';
+import { LETTER_U } from '../text/strings.ts';
 import {
+  BACKSLASH,
   CLOSE_ARRAY,
   CLOSE_OBJECT,
   COMMA,
@@ -28,7 +30,21 @@ export interface Entry {
 
 /** The stored form of canonical text. That of a small value is the argument itself. */
 export function encode(text: Uint8Array): Uint8Array {
-  return text.length <= TEXT_BYTES_MAX ? text : new Encoder(text).encode();
+  if (text.length <= TEXT_BYTES_MAX) return text;
+  const encoder = new Encoder(text, text.length + (text.length >>> 2));
+  runToEnd(encoder.encode());
+  return encoder.take();
+}
+
+/** The same in pieces, each valid until the next one is asked for. Null ends a step. */
+export function* encodeInSteps(text: Uint8Array): Generator<Uint8Array | null> {
+  if (text.length <= STEP_BYTES) {
+    yield encode(text);
+    return;
+  }
+  const encoder = new Encoder(text, 2 * STEP_BYTES);
+  for (const pause of encoder.encode()) yield* [encoder.take(), pause];
+  yield encoder.take();
 }
 
 export function writeEntry(out: Output, entry: Entry, height: number): void {
@@ -50,72 +66,121 @@ export function writeDirectory(out: Output, entries: readonly Entry[], height: n
   return { bytes, items };
 }
 
+/** An array or an object whose end has not been reached. */
+interface Container {
+  readonly parent: Container | null;
+  readonly start: number;
+  readonly isObject: boolean;
+  /** Where its part of the encoder's lists begins. */
+  readonly sizesBase: number;
+  readonly namesBase: number;
+  /** By height: the finished blocks that have no parent yet. */
+  readonly levels: Entry[][];
+  /** The position of its current item in the stored form. */
+  itemStart: number;
+}
+
 class Encoder {
   readonly #text: Uint8Array;
   readonly #out: Output;
   /** The text before this position is in the output. */
   #copied = 0;
+  #takenBytes = 0;
   /** For the open containers: the sizes of the items that are in no block yet, and the names as `sortNames` takes them. */
   readonly #sizes = new IntList();
   readonly #names = new IntList();
 
-  constructor(text: Uint8Array) {
+  constructor(text: Uint8Array, capacity: number) {
     this.#text = text;
-    this.#out = new Output(text.length + (text.length >>> 2));
+    this.#out = new Output(capacity);
   }
 
-  encode(): Uint8Array {
-    return this.#copyTo(this.#value(0)).view();
+  /** The output since the last call. The next step overwrites it. */
+  take(): Uint8Array {
+    const piece = this.#out.view();
+    this.#takenBytes += piece.length;
+    this.#out.length = 0;
+    return piece;
   }
 
-  #value(start: number): number {
+  /** Each round opens a container, or passes a value without items and closes the containers that end with it. */
+  *encode(): Steps<void> {
     const text = this.#text;
-    const first = text[start];
-    if (first === OPEN_ARRAY || first === OPEN_OBJECT) return this.#container(start);
-    if (first !== QUOTE) return skipValue(text, start);
-    const end = skipString(text, start);
-    if (end - start > TEXT_BYTES_MAX) {
-      this.#copyTo(end).uint32(unescaped(text.subarray(start + 1, end - 1)).length);
-      this.#out.byte(LONG_STRING);
+    let open: Container | null = null;
+    let at = 0;
+    for (let pauseAt = STEP_BYTES; ; at = this.#beginItem(at, open)) {
+      if (at >= pauseAt) {
+        pauseAt = at + STEP_BYTES;
+        yield null;
+      }
+      if (hasItems(text, at)) {
+        open = this.#open(at++, open);
+        continue;
+      }
+      const stop = at + TEXT_BYTES_MAX + 1;
+      const end = text[at] === QUOTE ? skipString(text, at, stop) : skipValue(text, at);
+      at = end < stop ? end : yield* this.#longString(at);
+      for (; open !== null; open = open.parent) {
+        const isLast = text[at++] !== COMMA;
+        this.#sizes.push(this.#storedPosition(at) - open.itemStart);
+        if (!isLast) break;
+        if (at - open.start > TEXT_BYTES_MAX) yield* this.#writeIndex(at, open);
+        this.#sizes.length = open.sizesBase;
+        this.#names.length = open.namesBase;
+      }
+      if (open === null) break;
     }
-    return end;
+    this.#copyTo(at);
   }
 
-  #container(start: number): number {
+  #open(start: number, parent: Container | null): Container {
+    return {
+      parent,
+      start,
+      isObject: this.#text[start] === OPEN_OBJECT,
+      sizesBase: this.#sizes.length,
+      namesBase: this.#names.length,
+      levels: [],
+      itemStart: 0,
+    };
+  }
+
+  /** Returns the position of the item's value. */
+  #beginItem(at: number, open: Container): number {
+    const isFull = this.#sizes.length - open.sizesBase === BLOCK_ENTRIES_MAX;
+    if (isFull && this.#isLarge(open.start, at)) {
+      this.#copyTo(at);
+      this.#closeBlocks(open, false);
+    }
+    open.itemStart = this.#storedPosition(at);
+    if (!open.isObject) return at;
+    this.#names.push(0);
+    this.#names.push(at);
+    return skipString(this.#text, at) + 1;
+  }
+
+  *#longString(start: number): Steps<number> {
     const text = this.#text;
-    if (text[start + 1] === CLOSE_ARRAY || text[start + 1] === CLOSE_OBJECT) return start + 2;
-    const isObject = text[start] === OPEN_OBJECT;
-    const sizesBase = this.#sizes.length;
-    const namesBase = this.#names.length;
-    /** By height: the finished blocks that have no parent yet. */
-    const levels: Entry[][] = [];
     let at = start + 1;
-    do {
-      if (this.#sizes.length - sizesBase === BLOCK_ENTRIES_MAX && this.#isLarge(start, at)) {
-        this.#copyTo(at);
-        this.#closeBlocks(levels, sizesBase, false);
-      }
-      const itemStart = this.#out.length + at - this.#copied;
-      if (isObject) {
-        this.#names.push(0);
-        this.#names.push(at);
-        at = skipString(text, at) + 1;
-      }
-      at = this.#value(at) + 1;
-      this.#sizes.push(this.#out.length + at - this.#copied - itemStart);
-    } while (text[at - 1] === COMMA);
-
-    if (at - start > TEXT_BYTES_MAX) {
-      const out = this.#copyTo(at);
-      out.bytes[out.length - 1] = COMMA;
-      const { items } = this.#closeBlocks(levels, sizesBase, true);
-      if (isObject) this.#writeNameIndex(namesBase);
-      out.uint32(items);
-      out.byte(isObject ? INDEXED_OBJECT : INDEXED_ARRAY);
+    let contentBytes = 0;
+    while (text[at] !== QUOTE) {
+      at += text[at] !== BACKSLASH ? 1 : text[at + 1] === LETTER_U ? 6 : 2;
+      if (++contentBytes % STEP_BYTES !== 0) continue;
+      this.#copyTo(at);
+      yield null;
     }
-    this.#sizes.length = sizesBase;
-    this.#names.length = namesBase;
-    return at;
+    this.#copyTo(at + 1).uint32(contentBytes);
+    this.#out.byte(LONG_STRING);
+    return at + 1;
+  }
+
+  *#writeIndex(end: number, container: Container): Steps<void> {
+    const out = this.#copyTo(end);
+    out.bytes[out.length - 1] = COMMA;
+    const { items } = this.#closeBlocks(container, true);
+    if (container.isObject) yield* this.#writeNameIndex(container.namesBase);
+    out.uint32(items);
+    out.byte(container.isObject ? INDEXED_OBJECT : INDEXED_ARRAY);
   }
 
   /** Whether the container at `start`, which is still open at `at`, needs an index. */
@@ -125,7 +190,7 @@ class Encoder {
   }
 
   /** Ends the open leaf and the full blocks above it; after the last item, all of them. Returns the highest. */
-  #closeBlocks(levels: Entry[][], sizesBase: number, isLast: boolean): Entry {
+  #closeBlocks({ levels, sizesBase }: Container, isLast: boolean): Entry {
     const sizes = this.#sizes;
     const leaf: Entry[] = [];
     for (let i = sizesBase; i < sizes.length; i++) leaf.push({ bytes: sizes.items[i], items: 1 });
@@ -139,16 +204,24 @@ class Encoder {
     return block;
   }
 
-  #writeNameIndex(base: number): void {
+  *#writeNameIndex(base: number): Steps<void> {
     const text = this.#text;
     const { items, length } = this.#names;
+    let work = 0;
     for (let i = base; i < length; i += 2) {
       items[i] = hashName(text, items[i + 1] + 1, skipString(text, items[i + 1]) - 1);
+      if (++work % STEP_NAMES === 0) yield null;
     }
-    for (const member of sortNames(text, this.#names, base)) {
-      this.#out.uint32(items[base + 2 * member]);
-      this.#out.uint32(member);
+    const order = yield* sortNames(text, this.#names, base);
+    for (let i = 0; i < order.length; i++) {
+      this.#out.uint32(items[base + 2 * order[i]]);
+      this.#out.uint32(order[i]);
+      if (++work % STEP_NAMES === 0) yield null;
     }
+  }
+
+  #storedPosition(at: number): number {
+    return this.#takenBytes + this.#out.length + at - this.#copied;
   }
 
   #copyTo(end: number): Output {
@@ -156,4 +229,9 @@ class Encoder {
     this.#copied = end;
     return this.#out;
   }
+}
+
+function hasItems(text: Uint8Array, at: number): boolean {
+  if (text[at] === OPEN_ARRAY) return text[at + 1] !== CLOSE_ARRAY;
+  return text[at] === OPEN_OBJECT && text[at + 1] !== CLOSE_OBJECT;
 }

@@ -1,6 +1,7 @@
 // Hot path. Names of members are ordered by hash, then by text. Unlike a hash table, that order stays fast if all hashes are equal.
 
 import { type IntList, sortRange } from '../buffers.ts';
+import { STEP_NAMES, type Steps } from '../steps.ts';
 import { BACKSLASH, QUOTE } from './syntax.ts';
 
 /** The name of a member: a range of canonical text, without the quotes. */
@@ -33,7 +34,7 @@ export function compareQuoted(text: Uint8Array, a: number, b: number): number {
  * The numbers of an object's members in the order of their names; equal names keep their order.
  * From `base` on, `names` has two items per member: the hash, and the position of the opening quote in `text`.
  */
-export function sortNames(text: Uint8Array, names: IntList, base: number): Int32Array {
+export function* sortNames(text: Uint8Array, names: IntList, base: number): Steps<Int32Array> {
   const { items } = names;
   const count = (names.length - base) / 2;
   const hashOf = (member: number): number => items[base + 2 * member];
@@ -45,11 +46,22 @@ export function sortNames(text: Uint8Array, names: IntList, base: number): Int32
   const shift = HASH_BITS - bits;
   const starts = new Int32Array((1 << bits) + 1);
   const order = new Int32Array(count);
-  for (let i = 0; i < count; i++) starts[hashOf(i) >> shift]++;
-  for (let i = 1; i < starts.length; i++) starts[i] += starts[i - 1];
-  for (let i = count - 1; i >= 0; i--) order[--starts[hashOf(i) >> shift]] = i;
   const spare = new Int32Array(count);
-  for (let i = 1; i < starts.length; i++)
+  for (let i = 1; i <= count; i++) {
+    starts[hashOf(i - 1) >> shift]++;
+    if (i % STEP_NAMES === 0) yield null;
+  }
+  for (let i = 1; i < starts.length; i++) {
+    starts[i] += starts[i - 1];
+    if (i % STEP_NAMES === 0) yield null;
+  }
+  for (let i = count; i > 0; i--) {
+    order[--starts[hashOf(i - 1) >> shift]] = i - 1;
+    if (i % STEP_NAMES === 0) yield null;
+  }
+  for (let i = 1; i < starts.length; i++) {
     sortRange(order, spare, starts[i - 1], starts[i], compare);
+    if (i % STEP_NAMES === 0) yield null;
+  }
   return order;
 }

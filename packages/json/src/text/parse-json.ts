@@ -3,8 +3,10 @@
 import { CommandError } from '@slotmesh/extension';
 import { IntList, Output } from '../buffers.ts';
 import { DEPTH_MAX } from '../limits.ts';
-import { compareQuoted, hashName, sortNames } from './names.ts';
+import { runToEnd, STEP_BYTES, type Steps } from '../steps.ts';
+import { hashName } from './names.ts';
 import { EXACT_DIGITS, type FloatFormat, formatNumber, narrow, readNumber } from './numbers.ts';
+import { findRepeats, mayRepeatLastName, removeRepeats } from './repeated-names.ts';
 import { checkUtf8, escapedBy, hexAt, LETTER_U, skipMultibyte, writeCodePoint } from './strings.ts';
 import {
   BACKSLASH,
@@ -29,54 +31,146 @@ export interface Json {
 }
 
 const END = -1;
-/** Up to this many names of an object are compared in pairs. More are sorted. */
-const FEW_NAMES = 64;
 const KEPT_NAMES_MAX = 4096;
 
-/** Hash and position in the result of each name of the open objects. Calls share it to save an allocation. */
-let names = new IntList();
+/** Commands share one list of names, to save an allocation. */
+let sharedNames = new IntList();
 
 /** Throws RedisJSON's errors. With `floats`, the numbers at the start of each array are rounded to that format. */
 export function parseJson(input: Uint8Array, floats: FloatFormat | null = null): Json {
   try {
-    return new Parser(input, floats).parse();
+    return runToEnd(new Parser(input, floats, sharedNames).parse());
   } finally {
-    names.length = 0;
-    if (names.items.length > KEPT_NAMES_MAX) names = new IntList();
+    sharedNames.length = 0;
+    if (sharedNames.items.length > KEPT_NAMES_MAX) sharedNames = new IntList();
   }
+}
+
+export function parseJsonInSteps(input: Uint8Array): Steps<Json> {
+  return new Parser(input, null, new IntList()).parse();
+}
+
+/** An array or an object whose end has not been read. */
+interface Container {
+  readonly parent: Container | null;
+  readonly depth: number;
+  /** The bracket that closes it. */
+  readonly closer: number;
+  /** Null in an object, and after the first item that is no number. */
+  floats: FloatFormat | null;
+  /** Where its names begin in the parser's list, and a bit for the hash of each. */
+  readonly base: number;
+  seenBits: number;
+  mayRepeat: boolean;
 }
 
 /** Each method takes the position of its token, and returns the position after it. */
 class Parser {
   readonly #input: Uint8Array;
   readonly #floats: FloatFormat | null;
+  /** Hash and position in the result of each name of the open objects. */
+  readonly #names: IntList;
   /** The result for the input before `#copied`. Null while they are equal. */
   #out: Output | null = null;
   #copied = 0;
   #depth = 0;
 
-  constructor(input: Uint8Array, floats: FloatFormat | null) {
+  constructor(input: Uint8Array, floats: FloatFormat | null, names: IntList) {
     this.#input = input;
     this.#floats = floats;
+    this.#names = names;
   }
 
-  parse(): Json {
-    const end = this.#spaces(this.#value(this.#spaces(0), 0));
-    if (end < this.#input.length) this.#fail('trailing characters', end);
-    const text = this.#out === null ? this.#input : this.#drop(end, end).view();
-    return { text, depth: this.#depth };
-  }
+  /** Each round reads a scalar or an opening bracket, the closing brackets behind it, and the way to the next value. */
+  *parse(): Steps<Json> {
+    let open: Container | null = null;
+    for (let at = this.#spaces(0), pauseAt = STEP_BYTES; ; at = this.#item(at, open)) {
+      if (at >= pauseAt) {
+        pauseAt = at + STEP_BYTES;
+        this.#resultTo(at);
+        yield null;
+      }
+      const first = this.#peek(at);
+      if (first === QUOTE) {
+        at = this.#characters(at + 1);
+        for (; this.#peek(at) !== QUOTE; at = this.#characters(at)) yield null;
+        at++;
+      } else if (first === OPEN_OBJECT || first === OPEN_ARRAY) {
+        open = this.#open(at, open);
+        at = this.#spaces(at + 1);
+        const next = this.#peek(at);
+        if (next === END && first === OPEN_ARRAY) this.#fail('EOF while parsing a list', at);
+        if (next !== open.closer) continue;
+      } else if (isDigit(first) || first === MINUS) at = this.#number(at, open?.floats ?? null);
+      else at = this.#word(at);
 
-  #value(at: number, depth: number): number {
-    const byte = this.#peek(at);
-    if (byte === QUOTE) return this.#string(at);
-    if (isDigit(byte) || byte === MINUS) return this.#number(at, null);
-    if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) {
-      if (depth === DEPTH_MAX) this.#fail('recursion limit exceeded', at);
-      if (depth === this.#depth) this.#depth++;
-      return byte === OPEN_OBJECT ? this.#object(at, depth + 1) : this.#array(at, depth + 1);
+      at = this.#spaces(at);
+      for (; open !== null && this.#peek(at) === open.closer; open = open.parent) {
+        if (open.mayRepeat) yield* this.#removeRepeats(at, open.base);
+        this.#names.length = open.base;
+        at = this.#spaces(at + 1);
+      }
+      if (open === null) return this.#end(at);
+      if (this.#peek(at) !== COMMA) this.#missComma(at, open);
+      at = this.#spaces(at + 1);
     }
-    const word = byte === 0x74 ? 'true' : byte === 0x66 ? 'false' : 'null';
+  }
+
+  #end(at: number): Json {
+    if (at < this.#input.length) this.#fail('trailing characters', at);
+    return { text: this.#resultTo(at), depth: this.#depth };
+  }
+
+  #open(at: number, parent: Container | null): Container {
+    const depth = parent === null ? 1 : parent.depth + 1;
+    if (depth > DEPTH_MAX) this.#fail('recursion limit exceeded', at);
+    if (depth > this.#depth) this.#depth = depth;
+    const isArray = this.#input[at] === OPEN_ARRAY;
+    return {
+      parent,
+      depth,
+      closer: isArray ? CLOSE_ARRAY : CLOSE_OBJECT,
+      floats: isArray ? this.#floats : null,
+      base: this.#names.length,
+      seenBits: 0,
+      mayRepeat: false,
+    };
+  }
+
+  /** Reads an item up to its value. */
+  #item(start: number, open: Container): number {
+    const first = this.#peek(start);
+    if (first === open.closer) this.#fail('trailing comma', start);
+    if (open.closer === CLOSE_ARRAY) {
+      if (!isDigit(first) && first !== MINUS) open.floats = null;
+      return start;
+    }
+    const names = this.#names;
+    if (first !== QUOTE) {
+      const within = names.length === open.base ? 'an object' : 'a value';
+      this.#unexpected('key must be a string', start, within);
+    }
+    const at = this.#spaces(this.#name(start));
+    const bit = 1 << names.items[names.length - 2];
+    if ((open.seenBits & bit) !== 0) open.mayRepeat ||= mayRepeatLastName(names, open.base);
+    open.seenBits |= bit;
+    if (this.#peek(at) !== COLON) this.#unexpected('expected `:`', at, 'an object');
+    return this.#spaces(at + 1);
+  }
+
+  #missComma(at: number, open: Container): never {
+    if (open.closer === CLOSE_ARRAY) this.#unexpected('expected `,` or `]`', at, 'a list');
+    this.#unexpected('expected `,` or `}`', at, 'an object');
+  }
+
+  *#removeRepeats(end: number, base: number): Steps<void> {
+    const sources = yield* findRepeats(this.#resultTo(end), this.#names, base);
+    if (sources !== null) removeRepeats(this.#drop(end, end), this.#names, base, sources);
+  }
+
+  #word(at: number): number {
+    const first = this.#peek(at);
+    const word = first === 0x74 ? 'true' : first === 0x66 ? 'false' : 'null';
     for (let i = 0; i < word.length; i++) {
       if (this.#peek(at + i) === word.charCodeAt(i)) continue;
       this.#unexpected(i === 0 ? 'expected value' : 'expected ident', at + i, 'a value');
@@ -84,71 +178,28 @@ class Parser {
     return at + word.length;
   }
 
-  #array(start: number, depth: number): number {
-    let at = this.#spaces(start + 1);
-    if (this.#peek(at) === CLOSE_ARRAY) return at + 1;
-    if (this.#peek(at) === END) this.#fail('EOF while parsing a list', at);
-    for (let floats = this.#floats; ; ) {
-      const first = this.#peek(at);
-      if (first === CLOSE_ARRAY) this.#fail('trailing comma', at);
-      if (!isDigit(first) && first !== MINUS) floats = null;
-      at = this.#spaces(floats === null ? this.#value(at, depth) : this.#number(at, floats));
-      const next = this.#peek(at);
-      if (next === CLOSE_ARRAY) return at + 1;
-      if (next !== COMMA) this.#unexpected('expected `,` or `]`', at, 'a list');
-      at = this.#spaces(at + 1);
-    }
-  }
-
-  #object(start: number, depth: number): number {
-    let at = this.#spaces(start + 1);
-    if (this.#peek(at) === CLOSE_OBJECT) return at + 1;
-    const base = names.length;
-    let seenBits = 0;
-    let mayRepeat = false;
-    for (;;) {
-      if (this.#peek(at) !== QUOTE) {
-        const problem = this.#peek(at) === CLOSE_OBJECT ? 'trailing comma' : 'key must be a string';
-        this.#unexpected(problem, at, names.length === base ? 'an object' : 'a value');
-      }
-      at = this.#name(at);
-      const bit = 1 << names.items[names.length - 2];
-      if ((seenBits & bit) !== 0) mayRepeat ||= mayRepeatLastName(base);
-      seenBits |= bit;
-      if (this.#peek(at) !== COLON) {
-        at = this.#spaces(at);
-        if (this.#peek(at) !== COLON) this.#unexpected('expected `:`', at, 'an object');
-      }
-      at = this.#spaces(this.#value(this.#spaces(at + 1), depth));
-      const next = this.#peek(at);
-      if (next === CLOSE_OBJECT) break;
-      if (next !== COMMA) this.#unexpected('expected `,` or `}`', at, 'an object');
-      at = this.#spaces(at + 1);
-    }
-    if (mayRepeat) removeRepeatedNames(this.#drop(at, at), base);
-    names.length = base;
-    return at + 1;
-  }
-
   #name(start: number): number {
+    const names = this.#names;
     const position = this.#out === null ? start : this.#out.length + start - this.#copied;
-    const end = this.#string(start);
-    if (this.#copied <= start) names.push(hashName(this.#input, start + 1, end - 1));
+    let quote = this.#characters(start + 1);
+    while (this.#peek(quote) !== QUOTE) quote = this.#characters(quote);
+    if (this.#copied <= start) names.push(hashName(this.#input, start + 1, quote));
     else {
-      const out = this.#drop(end, end);
-      names.push(hashName(out.bytes, position + 1, out.length - 1));
+      const out = this.#drop(quote, quote);
+      names.push(hashName(out.bytes, position + 1, out.length));
     }
     names.push(position);
-    return end;
+    return quote + 1;
   }
 
-  #string(start: number): number {
+  /** Reads the characters of a string up to its closing quote, or for one step. */
+  #characters(start: number): number {
     const input = this.#input;
-    let at = start + 1;
-    for (;;) {
-      at = skipPlain(input, at);
+    const stop = start + STEP_BYTES;
+    for (let at = start; ; ) {
+      at = skipPlain(input, at, Math.min(stop, input.length));
       const byte = this.#peek(at);
-      if (byte === QUOTE) return at + 1;
+      if (byte === QUOTE || at >= stop) return at;
       if (byte === BACKSLASH) at = this.#escape(at);
       else if (byte >= 0x80) at = skipMultibyte(input, at);
       else {
@@ -245,6 +296,11 @@ class Parser {
     return at < this.#input.length ? this.#input[at] : END;
   }
 
+  /** Brings the result up to date with the input before `at`. */
+  #resultTo(at: number): Uint8Array {
+    return this.#out === null ? this.#input : this.#drop(at, at).view();
+  }
+
   /** Leaves a range of the input out of the result. The caller may append its replacement. */
   #drop(start: number, end: number): Output {
     this.#out ??= new Output(this.#input.length);
@@ -276,44 +332,9 @@ const IS_PLAIN = new Uint8Array(256).fill(1, 0x20, 0x80);
 IS_PLAIN[QUOTE] = 0;
 IS_PLAIN[BACKSLASH] = 0;
 
-function skipPlain(input: Uint8Array, start: number): number {
+function skipPlain(input: Uint8Array, start: number, end: number): number {
   const isPlain = IS_PLAIN;
   let at = start;
-  while (at < input.length && isPlain[input[at]] === 1) at++;
+  while (at < end && isPlain[input[at]] === 1) at++;
   return at;
-}
-
-function mayRepeatLastName(base: number): boolean {
-  const { items } = names;
-  const last = names.length - 2;
-  if (last - base > 2 * FEW_NAMES) return true;
-  for (let i = base; i < last; i += 2) if (items[i] === items[last]) return true;
-  return false;
-}
-
-/** Rewrites the members at the end of `out`, so that a repeated name has its first position and its last value. */
-function removeRepeatedNames(out: Output, base: number): void {
-  const order = sortNames(out.bytes, names, base);
-  const end = out.length;
-  const hashOf = (i: number): number => names.items[base + 2 * i];
-  const startOf = (i: number): number =>
-    i < order.length ? names.items[base + 2 * i + 1] : end + 1;
-  const isSame = (a: number, b: number): boolean =>
-    hashOf(a) === hashOf(b) && compareQuoted(out.bytes, startOf(a), startOf(b)) === 0;
-
-  const sources = new Int32Array(order.length).fill(-1);
-  for (let i = 0, first = order[0]; i < order.length; i++) {
-    if (!isSame(first, order[i])) first = order[i];
-    sources[first] = order[i];
-  }
-  if (!sources.includes(-1)) return;
-
-  const start = startOf(0);
-  const members = out.bytes.slice(start, end);
-  out.length = start;
-  for (const source of sources) {
-    if (source < 0) continue;
-    if (out.length > start) out.byte(COMMA);
-    out.copy(members, startOf(source) - start, startOf(source + 1) - 1 - start);
-  }
 }

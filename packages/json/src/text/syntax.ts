@@ -16,10 +16,10 @@ export function isDigit(byte: number): boolean {
   return byte >= 0x30 && byte <= 0x39;
 }
 
-/** The end of the string at `start` of canonical text. */
-export function skipString(text: Uint8Array, start: number): number {
+/** The end of the string at `start` of canonical text. The search gives up at `stop`. */
+export function skipString(text: Uint8Array, start: number, stop: number = text.length): number {
   let at = start + 1;
-  while (at < text.length) {
+  while (at < stop) {
     const byte = text[at++];
     if (byte === QUOTE) break;
     if (byte === BACKSLASH) at++;

@@ -57,7 +57,9 @@ export class PlainValue {
 
 export function load(parts, version = 3) {
   const value = new PlainValue();
-  rdb.load(parts, value, version);
+  for (const piece of rdb.load(parts, value, version)) {
+    if (piece !== null) value.splice(value.length, value.length, piece);
+  }
   return value;
 }
 

@@ -16,7 +16,11 @@ export function decodeModule(cursor: Cursor): RdbModule {
   const start = cursor.at;
   skipModuleParts(cursor);
   const { name, encodingVersion } = moduleName(id);
-  return { type: 'module', id, name, encodingVersion, bytes: cursor.bytes, start, end: cursor.at };
+  const { bytes, at: end } = cursor;
+  const value: RdbModule = { type: 'module', id, name, encodingVersion, bytes, start, end };
+  // The key may be a long string too.
+  const long = [...cursor.longStrings].filter(([at]) => at > start);
+  return long.length === 0 ? value : { ...value, longStrings: new Map(long) };
 }
 
 /** A part of a module's value: an integer of 64 bits, a float or a double, or a string. */
@@ -28,10 +32,16 @@ export function skipModuleParts(cursor: Cursor): void {
 }
 
 /** The parts of a value that has been decoded, and so is within its limits. Strings are valid as long as its bytes. */
-export function* moduleParts({ bytes, start, end }: RdbModule): Generator<ModuleValue> {
+export function* moduleParts({
+  bytes,
+  start,
+  end,
+  longStrings,
+}: RdbModule): Generator<ModuleValue> {
   const max = Number.POSITIVE_INFINITY;
   const cursor = new Cursor({ stringBytesMax: max, valueBytesMax: max, elementsMax: max });
   cursor.open(bytes, start, end, 0);
+  for (const [at, string] of longStrings ?? []) cursor.longStrings.set(at, string);
   for (let part = readPart(cursor); part !== null; part = readPart(cursor)) yield part;
 }
 

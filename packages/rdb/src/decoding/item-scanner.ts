@@ -31,6 +31,8 @@ export class ItemScanner {
   base = 0;
   /** The scanner has stopped behind the head of a long string. The caller takes the string's bytes out of the input, and clears this. */
   longString: StringHead | null = null;
+  /** Stops also at the long strings of a module. */
+  slicesModule = false;
   readonly #limits: RdbLimits;
   readonly #stopsAtLongStrings: boolean;
   /** The item is a value of a module, which is returned with all its bytes. */
@@ -169,7 +171,7 @@ export class ItemScanner {
   #modulePart(bytes: Uint8Array, end: number): boolean {
     const next = this.#length(bytes, this.at, end);
     if (next === CUT) return false;
-    this.#isModule = true;
+    this.#isModule = !this.slicesModule;
     const opcode = this.#value;
     const plan = MODULE_PLANS[opcode];
     if (opcode !== ModulePart.end && plan === undefined) {

@@ -33,6 +33,8 @@ export function typeOfValue(value: RdbValue, version: number): number {
       if (version < STREAM_2_SINCE) return Type.streamListpacks;
       return version < STREAM_3_SINCE ? Type.streamListpacks2 : Type.streamListpacks3;
     case 'module':
+      if (value.longStrings !== undefined)
+        throw new TypeError('the bytes of the value lack its long strings');
       return Type.module2;
     default:
       value satisfies never;

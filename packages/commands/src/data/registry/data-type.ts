@@ -69,9 +69,12 @@ export interface ElementLoader extends Partial<ElementMethods> {
 
 /** Loads a value in the format of modules, which all other types have: see `module-format.ts`. */
 export interface ModuleLoader {
-  /** Fills the empty `value`. Returns false if the content is not valid. */
-  module(stored: RdbModule, value: ValueCell): boolean;
+  /** Fills the empty `value`. */
+  module(stored: RdbModule, value: ValueCell): ModuleLoad;
 }
+
+/** Yields where the load may pause. Returns false if the content is not valid. */
+export type ModuleLoad = Generator<void, boolean>;
 
 /** A command that only reads such a value may delete its expired elements. */
 export interface ExpiringElements {

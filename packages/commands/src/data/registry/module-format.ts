@@ -39,9 +39,12 @@ export function moduleFormat(
     rdbType: () => RdbType.module2,
     save: (value, out, collections) => saveParts(id, format.save(value, collections), out),
     load: (collections) => ({
-      module: (stored, value) =>
-        stored.encodingVersion <= format.version &&
-        format.load(moduleParts(stored), value, collections, stored.encodingVersion),
+      *module(stored, value) {
+        if (stored.encodingVersion > format.version) return false;
+        // The format loads in one step, so that begins a slice.
+        yield;
+        return format.load(moduleParts(stored), value, collections, stored.encodingVersion);
+      },
     }),
   };
 }
