@@ -104,7 +104,13 @@ export function* shrink({
   function* tryAll(tried: Settings): Generator<Shrunk, boolean> {
     if (attempts >= attemptsMax) return false;
     attempts++;
-    const attempt = run(tried);
+    let attempt: Attempt;
+    try {
+      attempt = run(tried);
+    } catch (error) {
+      if (error instanceof SettingsError) return false;
+      throw error;
+    }
     const { failure } = attempt;
     if (!failure || !isSameFailure(failure, first.failure as Failure)) return false;
     settings = tried;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Invariant, REGISTRY } from '../../src/index.ts';
-import type { Settings } from '../../src/settings.ts';
+import { type Settings, SettingsError } from '../../src/settings.ts';
 import {
   type Attempt,
   attempt,
@@ -121,6 +121,16 @@ describe('the shrinker', () => {
     const smallest = model({});
     const never = (settings: Settings): Attempt => ({ ...model(settings), failure: null });
     expect([...shrink({ settings: {}, first: smallest, run: never, attemptsMax: 99 })]).toEqual([]);
+  });
+
+  it('skips settings that make no run', () => {
+    const run = (settings) => {
+      if (settings.nodes === 1) throw new SettingsError('a single node has no such fault');
+      return model(settings);
+    };
+    const smallest = (run) =>
+      [...shrink({ settings: {}, first: model({}), run, attemptsMax: 500 })].at(-1);
+    expect(smallest(run)).toEqual(smallest(model));
   });
 
   it('makes a real run smaller', () => {
