@@ -111,6 +111,7 @@ export type FailoverObstacle =
   | 'dataAge'
   | 'loading'
   | 'notAMember'
+  | 'unsynced'
   | 'noVoteMemory'
   | 'epochsUsedUp'
   | 'uncorroborated'
@@ -184,6 +185,8 @@ export interface FailoverFacts {
   replicationOffset(): number;
   /** Whether a crash would keep all that this replica has applied. It waits for that before it replaces a primary that is alive. Default: true. */
   isDurable?(): boolean;
+  /** Whether writes are promised to survive any crash. Then a replica waits for {@link isDurable} also if its primary has failed. Default: false. */
+  syncsEveryWrite?(): boolean;
   /**
    * For a replica in a shard with durable writes: whether it has every acknowledged write. It stands for election if so, however old
    * its data are, and never otherwise. It does not migrate to another shard. Null or missing: the shard is not in that mode.

@@ -176,6 +176,7 @@ export class Election {
     return (
       (isDurable ? null : this.#ageObstacle(nowMs, primary, options)) ??
       this.#dataObstacle() ??
+      (isDurable ? null : this.#syncObstacle()) ??
       (this.#isCorroborated(nowMs, primary, options) ? null : 'uncorroborated')
     );
   }
@@ -186,6 +187,12 @@ export class Election {
     if (this.#isBehind(nowMs, primary, options)) return 'dataAge';
     if (this.#isOutdated(primary, lastMs ?? this.#inheritedMs, options)) return 'dataAge';
     return null;
+  }
+
+  /** If this replica won and then lost its power, the former primary would discard writes that only its own file has. */
+  #syncObstacle(): 'unsynced' | null {
+    const facts = this.#facts;
+    return facts.syncsEveryWrite?.() && facts.isDurable?.() === false ? 'unsynced' : null;
   }
 
   #dataObstacle(): FailoverObstacle | null {

@@ -287,6 +287,19 @@ export const APPEND_ONLY: readonly Mutant[] = [
     script: 'ask-waits-for-the-disk',
   },
   {
+    name: 'election-before-fsync',
+    source: 'rule P10',
+    breaks: 'Under always, a replica is elected with writes that a loss of power takes from it.',
+    edits: [
+      {
+        file: 'failover/src/election.ts',
+        find: '(isDurable ? null : this.#syncObstacle()) ??',
+        replace: '',
+      },
+    ],
+    script: 'election-waits-for-the-disk',
+  },
+  {
     name: 'only-saved-replicas-count',
     source: 'rule P9',
     breaks: 'A primary that crashes right after its promotion does not compare offsets.',

@@ -68,6 +68,11 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'disk' },
     what: 'P9: a primary ended its step-down while the replica that was ahead restarted',
   },
+  {
+    seed: 59_000_113,
+    settings: { judge: 'disk', configured: true },
+    what: 'P10: under appendfsync always, a replica was elected while its disk hung, and lost its power',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */

@@ -235,6 +235,7 @@ const OBSTACLES: Readonly<Record<FailoverObstacle, string>> = {
   epochsUsedUp: 'The cluster has used up its epochs.',
   loading: 'The data of my master is not complete here.',
   notAMember: 'The shard has durable writes, and this replica may lack some of them.',
+  unsynced: 'With appendfsync always, this replica has to sync its append-only file first.',
   uncorroborated: 'Neither this node nor a reporting master finds that my master is failing.',
 };
 
