@@ -47,6 +47,8 @@ export interface KeyspaceOptions {
   readonly hashKey: HashKey;
   /** Segments of 256 KiB for each database, and for all collections together. The default is the maximum, 131,072. */
   readonly segmentsMax?: number;
+  /** The most address space to reserve at once for collections. Without it, up to 1 GiB. */
+  readonly regionBytesMax?: number | undefined;
 }
 
 /** A {@link Keyspace} in memory. */
@@ -65,6 +67,7 @@ export class MemoryKeyspace implements Keyspace {
   readonly #shared: Shared;
   readonly #evictor: Evictor;
   readonly #blockCompactor: BlockCompactor;
+  readonly #regionBytesMax: number | undefined;
   #memoryLimit: MemoryLimit = DEFAULT_MEMORY_LIMIT;
   otherBytes = 0;
   /** The database that comes first in the next cycle. */
@@ -79,7 +82,8 @@ export class MemoryKeyspace implements Keyspace {
     const { low, high } = options.hashKey;
     const random = new Xorshift(low ^ (high << 1)).next;
     const segmentsMax = Math.min(options.segmentsMax ?? SEGMENTS_MAX, SEGMENTS_MAX);
-    const capacity = { segmentsMax, segmentsPeak: 0 };
+    this.#regionBytesMax = options.regionBytesMax;
+    const capacity = { segmentsMax, segmentsPeak: 0, regionBytesMax: options.regionBytesMax };
     this.collections = new Collections(options.hashKey, new Arena(capacity));
     this.#shared = {
       capacity,
@@ -200,7 +204,10 @@ export class MemoryKeyspace implements Keyspace {
     this.#memoryLimit = limit;
     const { capacity, blocks } = this.#shared;
     const pieceBytes = Math.max(PIECE_BYTES_MIN, limit.maxMemoryBytes * PIECE_SHARE);
-    capacity.regionBytesMax = limit.maxMemoryBytes === 0 ? undefined : pieceBytes;
+    capacity.regionBytesMax =
+      limit.maxMemoryBytes === 0
+        ? this.#regionBytesMax
+        : Math.min(pieceBytes, this.#regionBytesMax ?? pieceBytes);
     blocks.arena.slabs.slabBytes = capacity.regionBytesMax ?? PIECE_BYTES_MAX;
     this.#countedLast = this.countedBytes;
   }

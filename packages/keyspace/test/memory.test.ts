@@ -372,3 +372,19 @@ test('under a memory limit, memory returns when a quarter of the data is deleted
   while (keyspace.compact(400) > 0);
   expect(keyspace.heldBytes).toBeLessThan(keyspace.usedBytes * 1.1);
 });
+
+test.each([0, 2 ** 34])(
+  'no region exceeds regionBytesMax, with a memory limit of %i',
+  (maxMemoryBytes) => {
+    const regionBytesMax = 8 * 1024 * 1024;
+    const hashKey = { low: 1, high: 2 };
+    const keyspace = new MemoryKeyspace({ databases: 1, bySlot: false, hashKey, regionBytesMax });
+    keyspace.memoryLimit = { ...DEFAULT_MEMORY_LIMIT, maxMemoryBytes };
+    const { blocks } = keyspace.collections;
+    const sizes = Array.from(
+      { length: 2000 },
+      () => blocks.bytes(blocks.allocate(8192, 0, 0, 0)).buffer.byteLength,
+    );
+    expect(Math.max(...sizes)).toBe(regionBytesMax);
+  },
+);

@@ -29,6 +29,7 @@ import { Guard } from './runtime/guard.ts';
 import { Heartbeat } from './runtime/heartbeat.ts';
 import type { Connection, ConnectionHandler, Host, Log, Service } from './runtime/host.ts';
 import { newHashKey, newId, newRandom } from './runtime/random.ts';
+import { regionBytesWithin } from './runtime/region-size.ts';
 import { StartError, unsavedTable } from './runtime/start-error.ts';
 import { Turn } from './runtime/turn.ts';
 import { LinkSecurity } from './security/link-security.ts';
@@ -107,6 +108,7 @@ export class Server implements ServerParts {
       databases: config.number(isCluster ? 'cluster-databases' : 'databases'),
       bySlot: isCluster,
       hashKey: newHashKey(host, config.text('hash-seed')),
+      regionBytesMax: regionBytesWithin(host.process.memoryBudgetBytes),
     });
     this.persistence = new Persistence({
       ...runtime,
