@@ -91,7 +91,7 @@ async function evict(scene: Scene, client: Client): Promise<void> {
 /** Ends when half of the memory is free, or what is left could be that of an empty node. */
 async function flush(scene: Scene, client: Client): Promise<void> {
   const used = async (): Promise<number> => Number(await client.info('used_memory_dataset'));
-  const bytesMax = Math.max((await used()) / 2, 20_000_000);
+  const bytesMax = Math.max((await used()) / 2, 2_000_000);
   await client.call('FLUSHALL', 'ASYNC');
   await scene.until(async () => (await used()) < bytesMax);
 }
