@@ -174,7 +174,9 @@ export class Scripts implements ScriptHost {
 
   replaceLibraries(codes: readonly string[]): string | null {
     const loaded = this.loadLibraries(codes, LoadTime.trustedMs);
-    return typeof loaded === 'string' ? loaded : this.#replaceWith(loaded);
+    if (typeof loaded === 'string') return loaded;
+    this.libraries.clear();
+    return this.libraries.add(loaded, false);
   }
 
   loadCode(): CodeLoad {
@@ -182,13 +184,11 @@ export class Scripts implements ScriptHost {
     return {
       addScript: (code) => this.addScripts([code]),
       addLibrary: (code) => this.#loadInto(loaded, code, LoadTime.trustedMs),
-      commit: () => this.#replaceWith(loaded),
+      commit: () => {
+        this.libraries.replaceWith(loaded);
+        return null;
+      },
     };
-  }
-
-  #replaceWith(loaded: Iterable<Library>): string | null {
-    this.libraries.clear();
-    return this.libraries.add(loaded, false);
   }
 
   /** One at a time, so that each frees its variables before the next one loads. A library that does not load stays as it is. */

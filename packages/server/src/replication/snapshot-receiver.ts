@@ -13,7 +13,7 @@ import { SnapshotFeeder, type SnapshotFeederParts } from './snapshot-feeder.ts';
 
 /** Bytes that may wait for the disk before the link is not read any more. */
 const UNWRITTEN_BYTES_MAX = 8 * 1024 * 1024;
-/** A load may pause after this much work, also that of a small snapshot. Before the code is optimized, it takes some ten milliseconds. */
+/** A load may pause as soon as it is known to take more work than this, also that of a small snapshot. Before the code is optimized, it takes some ten milliseconds. */
 const WORK_AT_ONCE_BYTES: number = 64 * 1024;
 
 export interface SnapshotReceiverParts {
@@ -147,7 +147,9 @@ export class SnapshotReceiver {
   #loadHeld(receiving: Receiving): void {
     if (receiving.loader === null) {
       const loader = this.#replace(receiving, receiving.sizeBytes);
-      this.#feed(receiving, loader, () => loader.workBytes > WORK_AT_ONCE_BYTES);
+      const knownWork = (): number =>
+        loader.workBytes + receiving.receivedBytes - loader.consumedBytes;
+      this.#feed(receiving, loader, () => knownWork() > WORK_AT_ONCE_BYTES);
     }
     this.#parts.persistence.loaded(receiving.receivedBytes);
     for (const bytes of receiving.held.splice(0)) receiving.feeder?.add(bytes);

@@ -26,11 +26,11 @@ export interface Library {
 const BUDGET_SHARE = 1 / 2;
 
 export class Libraries {
-  readonly #libraries = new Map<string, Library>();
-  readonly #functions = new Map<string, LibraryFunction>();
+  #libraries = new Map<string, Library>();
+  #functions = new Map<string, LibraryFunction>();
 
   /** By the same names as the functions. */
-  readonly #owners = new Map<string, Library>();
+  #owners = new Map<string, Library>();
   readonly #budget: MemoryBudget | null;
   #heldBytes = 0;
 
@@ -132,6 +132,16 @@ export class Libraries {
   }
 
   clear(): void {
-    for (const name of this.#libraries.keys()) this.delete(name);
+    this.replaceWith(new Libraries());
+  }
+
+  /** Takes over the libraries of `other` in constant time. `other` has no budget, and must not be used afterwards. */
+  replaceWith(other: Libraries): void {
+    this.#budget?.release(this.#heldBytes);
+    this.#budget?.hold(other.#heldBytes);
+    this.#heldBytes = other.#heldBytes;
+    this.#libraries = other.#libraries;
+    this.#functions = other.#functions;
+    this.#owners = other.#owners;
   }
 }

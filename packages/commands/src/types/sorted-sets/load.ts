@@ -8,11 +8,14 @@ import type { ElementLoader } from '../../data/registry/data-type.ts';
 /** The gathered members become trees in one step, which has to be short. */
 const GATHERED_COUNT_MAX = 8192;
 const GATHERED_BYTES_MAX = 512 * 1024;
+/** That step is ten times slower until V8 has optimized it. So the limit starts here, and grows by a quarter of each step. */
+const FIRST_COUNT_MAX = 512;
 
 export class SortedSetLoader implements ElementLoader {
   readonly reader: Collections['sortedSets'];
   readonly #collections: Collections;
   #gatheredBytes = 0;
+  #countMax = FIRST_COUNT_MAX;
 
   constructor(collections: Collections) {
     this.#collections = collections;
@@ -23,7 +26,7 @@ export class SortedSetLoader implements ElementLoader {
     const { sortedSets: sets, gathered } = this.#collections;
     if (gathered.count > 0 || sets.count === 0) {
       this.#gatheredBytes += end - start;
-      if (gathered.count < GATHERED_COUNT_MAX && this.#gatheredBytes <= GATHERED_BYTES_MAX) {
+      if (gathered.count < this.#countMax && this.#gatheredBytes <= GATHERED_BYTES_MAX) {
         return gathered.addNew(bytes, start, end, score);
       }
       this.end();
@@ -49,6 +52,7 @@ export class SortedSetLoader implements ElementLoader {
   end(): void {
     const { sortedSets: sets, gathered } = this.#collections;
     if (gathered.count > 0) sets.createOf(sets.cell, gathered);
+    this.#countMax = Math.min(this.#countMax + (gathered.count >> 2), GATHERED_COUNT_MAX);
     gathered.clear();
     this.#gatheredBytes = 0;
   }
