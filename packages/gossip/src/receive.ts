@@ -40,6 +40,7 @@ import { resolveCollision } from './slots/config-epoch.ts';
 import { passSlotsOn, slotsHandedOver } from './slots/former-primary.ts';
 import { correctCandidate, onUpdate, processSlotClaim } from './slots/slot-claim.ts';
 import { noteAcceptsSlots } from './slots/slot-defence.ts';
+import { awaitProof } from './step-down.ts';
 
 /** Handles one message of a link. No message that a peer can send makes it throw. */
 export function receive(context: GossipContext, link: LinkId, message: BusMessage): void {
@@ -69,6 +70,7 @@ export function receive(context: GossipContext, link: LinkId, message: BusMessag
     return;
   }
   if (!claimLink(context, link, sender, message)) {
+    awaitProof(context, sender, header.offset);
     receiveUnproven(context, link, sender, message);
     return;
   }

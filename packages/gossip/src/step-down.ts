@@ -10,7 +10,7 @@
 // This ends when a replica has won. The primary waits for as long as a replica with more data is
 // reachable, because no replica can win while a majority of the primaries is down.
 
-import { type LinkId, NO_LINK, StatusBit } from '@slotmesh/topology';
+import { type LinkId, NO_LINK, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { GossipContext } from './context.ts';
 import { buildHeader } from './messages/header.ts';
 
@@ -73,6 +73,22 @@ export function endStepDownOfReplica({ topology }: GossipContext): void {
   if (topology.hasStatus(self, StatusBit.steppedDown) && !topology.isVoter(self)) {
     topology.setStatus(self, StatusBit.steppedDown, false);
   }
+}
+
+/**
+ * A message in a replica's name has reported `offset` on a link that is not proven yet. The primary waits for the proof: a stranger can only
+ * delay it that way, but giving up would delete the data of a real replica.
+ */
+export function awaitProof(context: GossipContext, sender: NodeIndex, offset: number): void {
+  const { topology, options, nowMs, loadedOffset } = context;
+  const { self } = topology;
+  if (!topology.hasStatus(self, StatusBit.steppedDown) || topology.primaryOf(sender) !== self)
+    return;
+  if (offset <= loadedOffset || topology.hasStatus(sender, StatusBit.noFailover)) return;
+  context.steppedDownUntilMs = Math.max(
+    context.steppedDownUntilMs,
+    nowMs + options.nodeTimeoutMs + 1,
+  );
 }
 
 /** Whether a replica that may be elected was heard within the last node timeout and is ahead of this primary. */

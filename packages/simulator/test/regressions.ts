@@ -73,6 +73,11 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'disk', configured: true },
     what: 'P10: under appendfsync always, a replica was elected while its disk hung, and lost its power',
   },
+  {
+    seed: 61_000_006,
+    settings: { judge: 'nodes', configured: true },
+    what: 'D7: a primary without data gave up while the new link of its replica was being proven',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
