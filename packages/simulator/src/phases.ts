@@ -283,9 +283,10 @@ export class Phases {
       unsavedTable(nodes, 'all') ?? (unsavedData > 0 ? 'data are not saved' : null);
     yield { rule: 'Q8', withinMs, ask };
     const states = nodes.map(({ topology }) => stateOf(topology));
-    const verify = (): void => {
+    const agreed = nodes.map(({ topology }) => stateOf(topology, 'agreed'));
+    const verify = (before: readonly string[], scope?: 'agreed'): void => {
       for (const [i, { index, topology }] of nodes.entries()) {
-        const fault = changed(states[i], stateOf(topology));
+        const fault = changed(before[i], stateOf(topology, scope));
         if (fault !== null) throw new InvariantError('Q8', index, `was restarted, and ${fault}`);
       }
     };
@@ -299,9 +300,9 @@ export class Phases {
     for (const node of nodes) {
       if (!node.start()) throw new InvariantError('Q8', node.index, 'did not start again');
     }
-    verify();
+    verify(states);
     yield this.agreement('Q8', withinMs);
-    verify();
+    verify(agreed, 'agreed');
     yield* definitionsAgree(world);
   }
 

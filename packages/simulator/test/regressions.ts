@@ -78,6 +78,11 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'nodes', configured: true },
     what: 'D7: a primary without data gave up while the new link of its replica was being proven',
   },
+  {
+    seed: 62_000_233,
+    settings: { judge: 'nodes', configured: true },
+    what: 'C4: WAIT for a write from before the first replica counted replicas that were still loading',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */
@@ -141,6 +146,11 @@ const FALSE_ALARMS: readonly Regression[] = [
     seed: 56_000_716,
     settings: { judge: 'disk', configured: true },
     what: 'P10: under appendfsync no, an elected replica lost its power, and with it writes of its former primary',
+  },
+  {
+    seed: 62_000_388,
+    settings: { judge: 'nodes', configured: true },
+    what: 'Q8: only a ping carries the config epoch of a node without slots, and the first one came after the restart',
   },
 ];
 

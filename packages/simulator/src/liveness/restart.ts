@@ -6,8 +6,8 @@ import type { Verdict } from '../invariants/invariant.ts';
 import { firstFault } from '../invariants/invariant.ts';
 import type { SimNode } from '../world/contract.ts';
 
-/** `cluster`: the members, their roles, slots and config epochs, which are saved at once. `all`: everything that a restart keeps. */
-type Scope = 'cluster' | 'all';
+/** `cluster`: the members, their roles, slots and config epochs, which are saved at once. `all`: everything that a restart keeps. `agreed`: all but the config epochs of other nodes without slots. */
+type Scope = 'cluster' | 'all' | 'agreed';
 
 /** The facts of a table that a restart must not change, one a line, sorted. */
 export function stateOf(topology: Topology, scope: Scope = 'all'): string {
@@ -25,8 +25,9 @@ export function stateOf(topology: Topology, scope: Scope = 'all'): string {
 function rowOf(topology: Topology, node: NodeIndex, scope: Scope): string {
   const { host, port, busPort } = topology.addressOf(node);
   const primary = topology.primaryOf(node);
-  const name = topology.idOf(node) + (scope === 'all' ? ` at ${host}:${port}@${busPort}` : '');
+  const name = topology.idOf(node) + (scope !== 'cluster' ? ` at ${host}:${port}@${busPort}` : '');
   if (!topology.isReplica(node)) {
+    if (scope === 'agreed' && node !== topology.self && !topology.isVoter(node)) return name;
     return `${name} config epoch ${topology.configEpochOf(node)}, slots ${topology.slotsOf(node)}`;
   }
   if (scope === 'cluster') return `${name} is a replica`;
