@@ -152,6 +152,11 @@ const FALSE_ALARMS: readonly Regression[] = [
     settings: { judge: 'nodes', configured: true },
     what: 'Q8: only a ping carries the config epoch of a node without slots, and the first one came after the restart',
   },
+  {
+    seed: 63_000_011,
+    settings: { judge: 'nodes', configured: true },
+    what: 'C3: a lost removal counted as kept again, because a primary without its data lacked the key',
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = [...BUGS, ...FALSE_ALARMS];

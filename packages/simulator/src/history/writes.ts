@@ -240,6 +240,8 @@ export class Writes implements Observer {
       const writes = this.of(slot);
       if (writes.length === 0) continue;
       const moved = writes.map((write): Write => {
+        // A primary without its data seems to have every removal.
+        if (write.lost !== null && node.core.hasSteppedDown) return write;
         if (hasHappened(node, write)) return { ...write, ...here, covered: null, lost: null };
         const isExplained = write.lost !== null || this.#isRemoved(write);
         if (!isExplained && !this.#evidence.contestedSlots.has(slot)) {
