@@ -88,7 +88,6 @@ export class ReplicaTable {
     if (replica === undefined) return undefined;
     replica.ackOffset = Math.max(replica.ackOffset, offset);
     replica.syncedOffset = syncedOffset;
-    replica.hasSentAck = true;
     replica.ackMs = this.#context.nowMs;
     return replica;
   }
@@ -154,7 +153,7 @@ export class ReplicaTable {
 }
 
 function hasAcked(replica: Replica, offset: number, kind: AckKind): boolean {
-  return replica.state === 'online' && replica.hasSentAck && replica[kind] >= offset;
+  return replica.state === 'online' && replica[kind] >= offset;
 }
 
 /** A node may reconnect from another address. A replica that announced no port cannot be identified by its address. */

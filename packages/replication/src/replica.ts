@@ -51,8 +51,6 @@ export class Replica {
   /** Its snapshot had an end mark, so nothing more is sent until its first ack. */
   startsOnAck = false;
   ackOffset = 0;
-  /** Before its first ack it may still be loading, so it does not even have offset 0. */
-  hasSentAck = false;
   /** Up to where its append-only file is on the disk (FACK). */
   syncedOffset: number = NOT_SYNCED;
   ackMs: Millis = 0;

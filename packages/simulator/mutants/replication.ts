@@ -75,7 +75,7 @@ export const REPLICATION: readonly Mutant[] = [
     edits: [
       {
         file: 'replication/src/replica-table.ts',
-        find: "return replica.state === 'online' && replica.hasSentAck && replica[kind] >= offset;",
+        find: "return replica.state === 'online' && replica[kind] >= offset;",
         replace: "return replica.state === 'online';",
       },
     ],

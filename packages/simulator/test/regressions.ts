@@ -83,6 +83,11 @@ const BUGS: readonly Regression[] = [
     settings: { judge: 'nodes', configured: true },
     what: 'C4: WAIT for a write from before the first replica counted replicas that were still loading',
   },
+  {
+    seed: 63_000_024,
+    settings: { judge: 'clients', configured: true },
+    what: 'C2: SETSLOT was not sent to a replica that was online and had not acknowledged anything yet',
+  },
 ];
 
 /** The server was right in these runs. They keep a check from reporting the same thing again, and say nothing about a fixed bug. */

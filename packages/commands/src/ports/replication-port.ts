@@ -144,7 +144,7 @@ export interface ReplicationPort {
   readonly hasOlderReplica?: boolean;
   /** The offset after the last appended command, which WAIT waits for. */
   readonly offset: number;
-  /** How many online replicas have acknowledged the offset. */
+  /** How many online replicas have acknowledged the offset. Offset 0 counts all that are online. */
   replicasAt(offset: number): number;
   /** How many online replicas have the offset on the disk, in their append-only files. */
   replicasSyncedAt?(offset: number): number;

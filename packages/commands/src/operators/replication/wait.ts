@@ -33,9 +33,13 @@ export function waitCommand(context: CommandContext, args: Arguments, reply: Rep
   const timeoutMs = timeoutAt(context, args, 2);
   if (timeoutMs === null) return;
   const deadlineMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : nowMs + timeoutMs;
+  const { replicationOffset } = clientOf(context);
   const wait = new WaitForReplicas(replication, {
     // Writes without a backlog have no offset. They are in the snapshot, which a replica has loaded when it acknowledges anything.
-    offset: clientOf(context).replicationOffset || Math.min(1, replication?.offset ?? 0),
+    // The stream may begin only while the client waits.
+    get offset() {
+      return replicationOffset || Math.min(1, replication?.offset ?? 0);
+    },
     count,
     deadlineMs,
     answer: (later, reached) => later.integer(reached),
