@@ -170,6 +170,11 @@ export class BlobValue implements WritableValue {
     this.isTorn = false;
   }
 
+  /** To be called after a pause, in which the arena may have moved the chunk that was used last. */
+  forgetChunk(): void {
+    this.#chunk.to = 0;
+  }
+
   /** The memory may be reused from now on, so an extension that has kept the value gets an error. */
   close(): void {
     this.#isClosed = true;

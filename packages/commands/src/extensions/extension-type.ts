@@ -39,7 +39,11 @@ export function registrationOf(type: ValueType, extension: string, kind: ValueKi
     const isPartial = stored.encodingVersion === PARTIAL_VERSION;
     try {
       const format = isPartial ? partial : complete;
-      yield* append(value, format.load(moduleParts(stored), value, stored.encodingVersion) ?? []);
+      const pieces = format.load(moduleParts(stored), value, stored.encodingVersion) ?? [];
+      for (const pause of append(value, pieces)) {
+        yield pause;
+        value.forgetChunk();
+      }
       value.isPartial = isPartial;
       value.owner = null;
       return isPartial || (type.isValid?.(value) ?? true);
