@@ -241,7 +241,7 @@ export class Writes implements Observer {
       if (writes.length === 0) continue;
       const moved = writes.map((write): Write => {
         // A primary without its data seems to have every removal.
-        if (write.lost !== null && node.core.hasSteppedDown) return write;
+        if (write.kind === 'remove' && write.lost && node.core.hasSteppedDown) return write;
         if (hasHappened(node, write)) return { ...write, ...here, covered: null, lost: null };
         const isExplained = write.lost !== null || this.#isRemoved(write);
         if (!isExplained && !this.#evidence.contestedSlots.has(slot)) {
