@@ -10,7 +10,7 @@
  * | `reportToParent`, `endWithParent` | for a process that another program has started: it reports its start, and ends with that program |
  * | `StatusServer` | `/metrics` and `/ready` over HTTP, with limits on connections, headers and time. Needs Node.js 20.16 |
  * | `memoryBudgetBytes` | the working memory that the process can afford, from the limits of its heap and its container |
- * | `FileLock` | a lock for the life of the process, free at once after kill -9 or a power cut |
+ * | `FileLock` | a lock that the kernel ends with its process or thread, also across containers |
  *
  * @packageDocumentation
  */

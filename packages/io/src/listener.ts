@@ -7,6 +7,7 @@ import { tryBind } from './bind-trial.ts';
 import { Connection, type ConnectionHandler } from './connection.ts';
 import { errorCode, ListenError } from './errors.ts';
 import { nodeInternals, type ServerHandle } from './node-internals.ts';
+import { UNIX_PATH_BYTES_MAX } from './socket-address.ts';
 
 /** Called for each accepted connection; gives its handler. */
 export type Accept = (connection: Connection) => ConnectionHandler;
@@ -31,8 +32,6 @@ export interface TcpListenOptions {
 /** `UV_TCP_IPV6ONLY` of libuv. */
 const FLAG_IPV6_ONLY = 1;
 const PORT_MAX = 65_535;
-/** What fits into `sockaddr_un`. Node.js 20 cuts a longer path, and listens on a file of another name. */
-const UNIX_PATH_BYTES_MAX = process.platform === 'linux' ? 107 : 103;
 
 function serverFor(onSocket: (socket: Socket) => void): Server {
   return createServer({ pauseOnConnect: true }, onSocket);

@@ -45,3 +45,15 @@ export function processIdentity(pid: number): string | null {
   const started = ps.status === 0 ? ps.stdout.trim() : '';
   return started === '' ? 'alive' : started.replaceAll(/\s+/g, '-');
 }
+
+/** Whether the process with this number is the one that had this identity. It must be in the same pid namespace. */
+export function isSameProcess(pid: number, identity: string): boolean {
+  const present = processIdentity(pid);
+  return present !== null && withoutZone(present) === withoutZone(identity);
+}
+
+/** `ps` prints the start in the caller's time zone and language. Only the seconds within the quarter of an hour are the same for all. */
+function withoutZone(identity: string): string {
+  const time = /(?:^|-)\d?\d:(\d\d):(\d\d)(?:-|$)/.exec(identity);
+  return time === null ? identity : `${Number(time[1]) % 15}:${time[2]}`;
+}

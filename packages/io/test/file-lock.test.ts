@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   FileError,
   FileLock,
@@ -13,7 +13,7 @@ import {
   replaceFileSync,
   temporaryPath,
 } from '../src/index.ts';
-import { processIdentity } from '../src/process-identity.ts';
+import { isSameProcess, processIdentity } from '../src/process-identity.ts';
 
 const child = fileURLToPath(new URL('lock-child.mjs', import.meta.url));
 
@@ -142,6 +142,19 @@ describe('FileLock', () => {
 });
 
 describe('processIdentity', () => {
+  it('recognizes a start time that ps has printed in another time zone', () => {
+    vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+    onTestFinished(() => {
+      vi.restoreAllMocks();
+      vi.unstubAllEnvs();
+    });
+    vi.stubEnv('TZ', 'NPT-5:45');
+    const identity = processIdentity(process.pid) ?? '';
+    vi.stubEnv('TZ', 'UTC');
+    expect(isSameProcess(process.pid, identity)).toBe(true);
+    expect(isSameProcess(process.pid, 'Mon-Jan-1-00:00:61-2001')).toBe(false);
+  });
+
   it('is the same word each time, and none for a process that is not there', () => {
     expect(processIdentity(process.pid)).toBe(processIdentity(process.pid));
     expect(processIdentity(process.ppid)).not.toBe(processIdentity(process.pid));

@@ -7,7 +7,6 @@ import { promisify } from 'node:util';
 import {
   errorCode,
   FileError,
-  FileLock,
   readSmallFile,
   replaceFile,
   replaceFileSync,
@@ -18,6 +17,7 @@ import { removeLeftovers } from '@slotmesh/io/internal';
 import type {
   ByteSource,
   FileFailure,
+  FileLock,
   FileReader,
   HostFiles,
   HostFolders,
@@ -28,12 +28,14 @@ import { queued, queuedFileSystem } from './disk-queue.ts';
 import { NodeFileReader } from './file-reader.ts';
 import { NodeFolders } from './folders.ts';
 import { batchesOf } from './write-batches.ts';
+import { WriterFence } from './writer-fence.ts';
 
 const readSome = promisify(read);
 const writeSome = promisify(write);
 
 export class NodeFiles implements HostFiles {
-  readonly folders: HostFolders = new NodeFolders();
+  readonly #fence = new WriterFence();
+  readonly folders: HostFolders = this.#fence.guard(new NodeFolders());
 
   resolve(directory: string, path: string): string {
     return resolve(directory, path);
@@ -56,11 +58,12 @@ export class NodeFiles implements HostFiles {
     options: ReplaceOptions = {},
   ): void {
     const { isUrgent = false, ...rest } = options;
+    const fileSystem = this.#fence.guardRenames(isUrgent ? smallFileSystem : queuedFileSystem);
     const written = replaceFile(
       path,
       content instanceof Uint8Array ? content : batchesOf(content),
       {
-        fileSystem: isUrgent ? smallFileSystem : queuedFileSystem,
+        fileSystem,
         ...rest,
       },
     );
@@ -81,8 +84,8 @@ export class NodeFiles implements HostFiles {
     return removeLeftovers(path);
   }
 
-  lock(path: string): FileLock {
-    return FileLock.acquire(path);
+  lock(path: string, formerPath?: string): FileLock {
+    return this.#fence.lock(formerPath === undefined ? [path] : [path, formerPath]);
   }
 }
 

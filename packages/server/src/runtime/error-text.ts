@@ -26,6 +26,7 @@ const TEXTS = new Map([
   ['ENOMEM', 'Cannot allocate memory'],
   ['EBUSY', 'Device or resource busy'],
   ['ETXTBSY', 'Text file busy'],
+  ['ANOTHER_WRITER', 'Another process has written to the folder, so this one has stopped writing'],
 ]);
 
 /** The system's words for an error with a `code`; else the error's own message. */

@@ -196,8 +196,11 @@ export interface HostFiles {
   temporary(path: string): TemporaryFile;
   /** Deletes what processes that are gone have left beside `path`; gives the names. */
   removeLeftovers(path: string): readonly string[];
-  /** Locks a file for as long as this server runs. Fails with the code `LOCKED` if another one holds the lock. */
-  lock(path: string): FileLock;
+  /**
+   * Locks a file for as long as this server runs. Fails with the code `LOCKED` if another one holds the lock. A host whose files an
+   * earlier release may be using also locks `formerPath`, which is in the same folder.
+   */
+  lock(path: string, formerPath?: string): FileLock;
   /** Folders, and files that grow. The append-only file needs them. The methods above work on paths in such a folder too. */
   readonly folders?: HostFolders;
 }

@@ -30,8 +30,11 @@ export class FolderLock {
     if (this.#held?.name === name) return;
     let lock: FileLock;
     try {
-      // The lock is named after the whole path, so a copy of a running server's directory is not locked.
-      lock = this.#files.lock(this.#files.resolve(dir, `aof-${shortHash(name)}`));
+      // Containers mount one folder at different paths, so `dir` is no part of the lock's name. It was up to release f5cd44a6.
+      const [path, formerPath] = [`${folder}/${stem}`, name].map((text) =>
+        this.#files.resolve(dir, `aof-${shortHash(text)}`),
+      );
+      lock = this.#files.lock(path, formerPath);
     } catch (error) {
       const { code, holderPid } = error as FileFailure;
       throw new Error(
