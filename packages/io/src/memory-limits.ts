@@ -26,17 +26,31 @@ export interface MemoryLimits {
  * processes share the container equally.
  */
 export function memoryBudgetBytes(processCount = 1): number {
-  return budgetWithin({
+  return budgetWithin(limitsOfProcess(processCount));
+}
+
+/** How large the heap's old generation can become before V8 or the container ends the process. */
+export function heapLimitBytes(): number {
+  const limits = limitsOfProcess(1);
+  return Math.min(oldGenerationBytes(limits), limits.containerBytes);
+}
+
+function limitsOfProcess(processCount: number): MemoryLimits {
+  return {
     heapBytes: getHeapStatistics().heap_size_limit,
     // Without a limit, Node.js reports 0, nothing, or a huge number.
     containerBytes: Math.min(process.constrainedMemory() || totalmem(), totalmem()) / processCount,
     options: [process.env.NODE_OPTIONS ?? '', ...process.execArgv].join(' '),
-  });
+  };
 }
 
-export function budgetWithin({ heapBytes, containerBytes, options }: MemoryLimits): number {
+export function budgetWithin(limits: MemoryLimits): number {
+  const ofHeap = oldGenerationBytes(limits) * HEAP_SHARE;
+  return Math.floor(Math.min(ofHeap, limits.containerBytes * CONTAINER_SHARE));
+}
+
+function oldGenerationBytes({ heapBytes, options }: MemoryLimits): number {
   const chosen = [...options.matchAll(/--max[-_]old[-_]space[-_]size="?(\d+)/g)].at(-1);
   const oldBytes = Number(chosen?.[1] ?? 0) * MIB || heapBytes * OLD_GENERATION_SHARE;
-  const ofHeap = Math.min(oldBytes, heapBytes) * HEAP_SHARE;
-  return Math.floor(Math.min(ofHeap, containerBytes * CONTAINER_SHARE));
+  return Math.min(oldBytes, heapBytes);
 }

@@ -2,7 +2,7 @@
 // and no connection of its own: its host provides them (host.ts), so the same code runs in a process, in a browser, and in the
 // simulator. Results come by callbacks.
 
-import type { ShutdownRequest } from '@slotmesh/commands';
+import type { AppendOnlyPort, ShutdownRequest } from '@slotmesh/commands';
 import { CommandProcessor, type Ports } from '@slotmesh/commands/internal';
 import type { Keyspace } from '@slotmesh/keyspace';
 import { MemoryKeyspace } from '@slotmesh/keyspace/internal';
@@ -236,6 +236,11 @@ export class Server implements ServerParts {
   /** The cluster as this server knows it; null where `cluster-enabled` is no. */
   get cluster(): ClusterNode | null {
     return this.#cluster;
+  }
+
+  /** The state of the append-only file, and its rewrite. */
+  get appendOnly(): AppendOnlyPort {
+    return this.#appendOnly;
   }
 
   /** Why clients should not be sent here now, as a sentence without a full stop. Null if the server can serve them. */

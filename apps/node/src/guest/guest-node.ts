@@ -8,7 +8,9 @@ import { useLatin1Codec } from '@slotmesh/resp';
 import { type Config, endsProcess, type HostFiles, type HostTime, Server } from '@slotmesh/server';
 import { queued } from '../host/disk-queue.ts';
 import { NodeFiles } from '../host/files.ts';
+import { NodeFolders } from '../host/folders.ts';
 import { fastestLatin1 } from '../host/latin1.ts';
+import { compactIfGrown } from './compaction.ts';
 import { markEmbeddedFolder } from './embedded-folder.ts';
 import { GuestNetwork, LOOPBACK } from './guest-network.ts';
 import { guestProcess } from './guest-process.ts';
@@ -47,7 +49,7 @@ export class GuestNode {
       host: {
         time,
         network: this.#network,
-        files: files?.(time) ?? new NodeFiles(),
+        files: files?.(time) ?? new NodeFiles(new NodeFolders({ writesInline: true })),
         process: guestProcess(),
         randomBytes,
       },
@@ -78,6 +80,7 @@ export class GuestNode {
         this.server.start((error) => (error === null ? resolve() : reject(error)));
       });
       if (this.#hasFolder) markEmbeddedFolder(config.text('dir'));
+      await compactIfGrown(this.server);
     } catch (error) {
       await this.#release();
       throw error;

@@ -27,6 +27,7 @@ export class Caller implements DatabaseConnection {
   readonly #node: GuestNode;
   readonly #isShared: boolean;
   readonly #onClosed: () => void;
+  readonly #keepsAlive: boolean;
   #link: DirectLink;
   /** The links on which calls wait. They keep the process alive. */
   readonly #busyLinks = new Set<DirectLink>();
@@ -36,17 +37,20 @@ export class Caller implements DatabaseConnection {
   #hurryUntilMs = 0;
   #closed: Promise<void> | null = null;
 
-  constructor(node: GuestNode, kind: 'shared' | 'own', onClosed: () => void) {
+  /** `keepsAlive`: whether a waiting call keeps the process running. */
+  constructor(node: GuestNode, kind: 'shared' | 'own', onClosed: () => void, keepsAlive = true) {
+    this.#keepsAlive = keepsAlive;
     this.#node = node;
     this.#isShared = kind === 'shared';
     this.#onClosed = onClosed;
     this.#link = new DirectLink(node, this.#onIdle);
   }
 
-  readonly call = (...command: Command): Promise<DatabaseReply> => this.#call(command, textOf);
+  readonly call = ((...command: Command) =>
+    this.#call(command, textOf)) as DatabaseConnection['call'];
 
-  readonly callBuffer = (...command: Command): Promise<DatabaseReply<Buffer>> =>
-    this.#call(command, bufferOf);
+  readonly callBuffer = ((...command: Command) =>
+    this.#call(command, bufferOf)) as DatabaseConnection['callBuffer'];
 
   #call<T>(command: Command, decode: (bytes: Uint8Array) => T): Promise<DatabaseReply<T>> {
     return new Promise((resolve, reject) => {
@@ -88,7 +92,7 @@ export class Caller implements DatabaseConnection {
     link.send(bytes, call, this.#mayHurry());
     if (link.waiting === 0) return;
     this.#busyLinks.add(link);
-    this.#release ??= keepAlive();
+    if (this.#keepsAlive) this.#release ??= keepAlive();
   }
 
   #replaceLink(): void {

@@ -19,6 +19,7 @@ const LIMITS = {
 
 const DOLLAR = 0x24;
 const ZERO = 0x30;
+const RESOLVED = Promise.resolve();
 
 /** A call that waits for its reply. */
 export interface Call {
@@ -36,6 +37,9 @@ export class DirectLink implements Connection {
   readonly unsentBytes = 0;
   readonly client: DirectClient;
   isClosed = false;
+  /** The position in the append-only file of the last write that has got its reply. */
+  #answeredPosition = 0;
+  #isWriteDue = false;
   readonly #node: GuestNode;
   readonly #decoder = new ReplyDecoder({ limits: LIMITS });
   /** The decoder may have the beginning of a reply. */
@@ -67,20 +71,40 @@ export class DirectLink implements Connection {
     return reply.length + transport.outputBytes > 0;
   }
 
-  /** Runs a command. With `mayHurry`, a reply that need not wait for anything is delivered before this returns. */
+  /** Runs a command. With `mayHurry`, a reply that need not wait for anything is delivered before this returns, and
+   * one that waits only for its write to the file needs no turn of the event loop. */
   send(command: Uint8Array, call: Call, mayHurry: boolean): void {
     this.#calls.push(call);
     this.#node.run(() => {
       this.client.onData(command);
-      if (mayHurry && this.#node.server.turn.isSettled) this.client.flush();
+      if (!mayHurry) return;
+      if (this.#node.server.turn.isSettled) this.client.flush();
+      else if (!this.#isWriteDue) {
+        this.#isWriteDue = true;
+        // Calls that the program starts together share one write.
+        void RESOLVED.then(this.#startWrite);
+      }
     });
   }
+
+  /** A guest's files report a short write in the next microtask, so the flush follows that report. */
+  readonly #startWrite = (): void => {
+    this.#isWriteDue = false;
+    this.#node.run(() => this.#node.server.turn.settle());
+    void RESOLVED.then(this.#flush);
+  };
+
+  readonly #flush = (): void => {
+    if (this.#node.server.turn.isSettled) this.#node.run(() => this.client.flush());
+  };
 
   write(bytes: Uint8Array): void {
     const string = this.#isDecoding ? null : wholeString(bytes);
     if (string === null) this.#decode(bytes);
     else this.#answer(string);
-    if (this.waiting === 0) this.#onIdle(this);
+    if (this.waiting > 0) return;
+    this.#answeredPosition = this.client.session.awaitedPosition;
+    this.#onIdle(this);
   }
 
   #decode(bytes: Uint8Array): void {
@@ -100,7 +124,13 @@ export class DirectLink implements Connection {
   destroy(): void {
     if (this.isClosed) return;
     this.isClosed = true;
-    const message = 'the connection to the database was closed before the reply came';
+    const diskFailure = this.#node.server.appendOnly.failure;
+    // The link that replaces this one must not wait for the refused write.
+    if (diskFailure !== null) this.client.session.awaitedPosition = this.#answeredPosition;
+    const message =
+      diskFailure === null
+        ? 'the connection to the database was closed before the reply came'
+        : `the command may have run, but the append-only file cannot be written: ${diskFailure}`;
     while (this.waiting > 0) {
       this.#calls.shift()?.reject(new DatabaseError('NO_REPLY', message, this.#node.failure));
     }

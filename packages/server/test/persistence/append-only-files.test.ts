@@ -153,6 +153,14 @@ describe('a rewrite', () => {
     expect(node.files.text(MANIFEST)).toContain('2.base.rdb');
   });
 
+  it('counts the growth of earlier runs', () => {
+    const first = appending();
+    first.run(`SET a ${'x'.repeat(3000)}`);
+    const node = appending('auto-aof-rewrite-min-size 2kb', kill(first));
+    node.time.advance(1000);
+    expect(node.files.text(MANIFEST)).toContain('2.base.rdb');
+  });
+
   it('that cannot create its file changes nothing', () => {
     const node = appending();
     const repair = failing(node, 'openAppend', 'EMFILE');

@@ -21,7 +21,7 @@ import { type SyncPolicy, WritePath, type WritePathParts } from './write-path.ts
 /** Between two searches for history files that are no longer kept. */
 const HISTORY_INTERVAL_MS = 10_000;
 
-export interface AppendOnlyParts extends Omit<WritePathParts, 'time' | 'overflowed'> {
+export interface AppendOnlyParts extends Omit<WritePathParts, 'time' | 'isGuest' | 'overflowed'> {
   readonly host: Host;
   readonly config: Config;
   readonly persistence: Persistence;
@@ -50,7 +50,7 @@ export class AppendOnly implements AppendOnlyPort {
   #isRewriteWanted = false;
   /** Set at the end of a load, when replication does not know the history of the data yet. */
   #loaded: LoadedData | null | undefined;
-  /** The size of the files that are not appended to, and that of all files after the last rewrite or load. */
+  /** The size of the files that are not appended to, and that of all files after the last rewrite. A load takes the base for it. */
   #earlierBytes = 0;
   #baseSizeBytes = 0;
   #failedInLoad = 0;
@@ -65,6 +65,7 @@ export class AppendOnly implements AppendOnlyPort {
     this.feed = new WritePath({
       ...parts,
       time: host.time,
+      isGuest: host.process.isGuest ?? false,
       history: () =>
         this.#loaded === undefined ? parts.history() : (this.#loaded?.history ?? null),
       overflowed: () => {
@@ -391,7 +392,7 @@ export class AppendOnly implements AppendOnlyPort {
     // CONFIG SET may have turned the file off meanwhile. Its seals would keep recording the current offset, without the commands.
     if (!this.isOn) this.feed.invalidate();
     this.#earlierBytes = recovery.earlierBytes;
-    this.#baseSizeBytes = this.#sizeBytes;
+    this.#baseSizeBytes = recovery.baseBytes;
     // If the first seal cannot be synced, the server starts and refuses writes.
     yield* waitFor((done) => appender.sync(() => done(null)));
     if (this.feed.appender !== appender) return;

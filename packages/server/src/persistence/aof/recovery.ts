@@ -111,6 +111,11 @@ export class Recovery {
     return this.#last.verdict?.isClosed ?? true;
   }
 
+  /** The size of the base; 0 without one. */
+  get baseBytes(): number {
+    return this.#files.find(({ isBase }) => isBase)?.goodBytes ?? 0;
+  }
+
   /** Of the files that are not appended to. */
   get earlierBytes(): number {
     const earlier = this.#last.isBase ? this.#files : this.#files.slice(0, -1);

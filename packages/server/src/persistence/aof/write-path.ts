@@ -35,6 +35,8 @@ const SYNC_BYTES_MAX: number = 16 * 1024 * 1024;
 
 export interface WritePathParts {
   readonly time: HostTime;
+  /** See `HostProcess.isGuest`. */
+  readonly isGuest: boolean;
   readonly clocks: Clocks;
   readonly log: Log;
   readonly turn: Turn;
@@ -283,8 +285,8 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
   }
 
   /**
-   * Later writes are refused. Those that have been executed are acknowledged as far as the policy allows a loss. The other clients
-   * are disconnected, which means that the outcome is unknown.
+   * Later writes are refused. Those that have been executed are acknowledged as far as the policy allows a loss, but never by
+   * a guest. The other clients are disconnected, which means that the outcome is unknown.
    */
   failed(failure: unknown): void {
     if (!this.#isPromised) return;
@@ -294,7 +296,8 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
     this.#setFailure(errorText(failure));
     this.#syncWaits.failed();
     const oldest = this.retired ?? this.appender;
-    if (oldest?.isListed && !this.#isLagging(oldest)) this.#release(this.position);
+    if (this.#parts.isGuest) this.#waits.failed();
+    else if (oldest?.isListed && !this.#isLagging(oldest)) this.#release(this.position);
     else this.#waits.failed();
   }
 
