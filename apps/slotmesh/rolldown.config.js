@@ -3,6 +3,7 @@
 
 import { resolve } from 'node:path';
 import { defineConfig } from 'rolldown';
+import { asciiOnly } from '../../scripts/bundle/ascii-only.mjs';
 import { licences } from '../../scripts/bundle/licences.mjs';
 import { plainFields } from '../../scripts/bundle/plain-fields.mjs';
 
@@ -33,10 +34,12 @@ function library(format, dir, testing) {
   return {
     ...common,
     input: { index: 'dist/index.js', [testing]: 'dist/testing/index.js' },
+    plugins: [...common.plugins, asciiOnly()],
     // It starts its workers by a path in its own package.
     external: ['@slotmesh/proxy'],
     transform: { inject },
-    output: { format, dir, chunkFileNames: 'library-[name].js', minify },
+    // Jest has no `import()` in CommonJS.
+    output: { format, dir, chunkFileNames: 'library-[name].js', minify, dynamicImportInCjs: false },
   };
 }
 

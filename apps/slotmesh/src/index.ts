@@ -1,6 +1,7 @@
-export { type ProxySettings, RedisProxy } from '@slotmesh/proxy';
+export type { ProxySettings } from '@slotmesh/proxy';
 export type { Database, DatabaseConnection, DatabaseReply, OpenOptions } from './embedded/api.ts';
 export { DatabaseError, type DatabaseErrorCode } from './embedded/errors.ts';
 export { open } from './embedded/open.ts';
 export type { CommandArgument } from './in-process/argument.ts';
 export { CommandError } from './in-process/command-error.ts';
+export { RedisProxy } from './lazy-proxy.ts';

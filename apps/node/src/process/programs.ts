@@ -1,2 +1,10 @@
-/** The bundle of `host/threads/io-thread.ts`. This file is two folders deep as a source, as a module, and in each bundle. */
-export const IO_THREAD_PROGRAM: URL = new URL('../../dist/program/io-thread.js', import.meta.url);
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/**
+ * The bundle that an I/O thread runs. This file is two folders below the package, as a source, as a module, and inside the program's bundle.
+ * Not a constant and not `new URL`: the bundlers of programs that import this package would fail on either.
+ */
+export function ioThreadProgram(): string {
+  return join(dirname(fileURLToPath(import.meta.url)), '../../dist/program/io-thread.js');
+}

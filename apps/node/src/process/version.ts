@@ -1,8 +1,2 @@
-import { readFileSync } from 'node:fs';
-
-/** This package's version. */
-export const VERSION: string = (
-  JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
-    version: string;
-  }
-).version;
+/** This package's version. It is not read from package.json, which a bundle does not have. `npm run fix` updates it. */
+export const VERSION: string = '0.0.0';

@@ -5,8 +5,8 @@ import { errorCode, ListenError, readSmallFile } from '@slotmesh/io';
 import { RedisProxy } from '../proxy.ts';
 import { parseCommandLine } from '../settings/command-line.ts';
 import { describeSettings, SettingsError } from '../settings/settings.ts';
+import { WORKER_ARGUMENT } from '../workers/fork-worker.ts';
 import { WorkerError } from '../workers/worker-group.ts';
-import { WORKER_ARGUMENT } from '../workers/worker-process.ts';
 import { runWorker } from '../workers/worker-program.ts';
 import { VERSION } from './version.ts';
 

@@ -1,18 +1,14 @@
 // A worker in a process of its own, as the first process sees it.
 
-import { type ChildProcess, fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { errorCode } from '@slotmesh/io';
 import type { ProxyReport } from '@slotmesh/proxy-core';
 import { Channel, type ChannelHandler, type News, type Order, type Question } from './channel.ts';
+import { forkWorker } from './fork-worker.ts';
 import type { Arrival } from './worker-group.ts';
 
-/** The argument that makes the program a worker. */
-export const WORKER_ARGUMENT = '--worker';
-
-const PROGRAM = fileURLToPath(new URL('../../bin/slotmesh-proxy', import.meta.url));
 /** A worker that does not answer in this time is left out. */
 const ANSWER_TIMEOUT_MS = 1_000;
 
@@ -33,8 +29,7 @@ export class WorkerProcess {
   #told: { readonly present: number; readonly total: number } = { present: 0, total: 0 };
 
   constructor(start: Order, answer: ChannelHandler<News>['answer']) {
-    // Binary values stay binary with this serialization.
-    this.#child = fork(PROGRAM, [WORKER_ARGUMENT], { serialization: 'advanced' });
+    this.#child = forkWorker();
     this.ended = new Promise((resolve) => {
       this.#child.once('exit', (code, signal) => {
         const reason = signal ?? `exit code ${code}`;

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { SocketSender } from '@slotmesh/io';
 import type { Service } from '@slotmesh/server';
-import { IO_THREAD_PROGRAM } from '../../process/programs.ts';
+import { ioThreadProgram } from '../../process/programs.ts';
 import type { PortSecurity } from '../socket-acceptor.ts';
 import { Channel, type ChannelReceiver, createChannelEnds } from './channel.ts';
 import type { ConnectionFacts, FromThread, SocketNote, ThreadStart, ToThread } from './protocol.ts';
@@ -62,7 +62,7 @@ export class ThreadLink implements ChannelReceiver<FromThread>, ConnectionThread
   }
 
   async #startWorker(start: ThreadStart): Promise<void> {
-    const worker = new Worker(IO_THREAD_PROGRAM, {
+    const worker = new Worker(ioThreadProgram(), {
       workerData: start,
       transferList: [start.channel.wakeUps, start.channel.messages],
       execArgv: [],
