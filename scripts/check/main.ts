@@ -21,6 +21,7 @@ import { packWorkspace, tarballName } from './pack.ts';
 import { checkTarball } from './publish.ts';
 import { checkPurity } from './purity.ts';
 import { checkReleased, recordRelease } from './released/released.ts';
+import { checkVersions, fixVersions } from './versions.ts';
 import { readCode, readPackages } from './workspace.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -45,6 +46,7 @@ async function checkSources(): Promise<boolean> {
     report('comments', checkComments(packages)),
     report('deprecated', checkDeprecated(packages, upgrading)),
     report('manifests', checkManifests(packages, root)),
+    report('versions', checkVersions(packages, root)),
     report('kernels', await checkKernels(root)),
     report('markdown', checkMarkdown(readTree(root))),
   ].every(Boolean);
@@ -89,6 +91,7 @@ async function run(job: string, target: string, checkout: string): Promise<boole
       return true;
     case 'fix':
       fixManifests(readPackages(root), root);
+      fixVersions(readPackages(root), root);
       await fixKernels(root);
       return true;
     case 'examples':

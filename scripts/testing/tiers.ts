@@ -59,6 +59,7 @@ const LONG = [
   'apps/node/test/interop/!(cluster-clients).test.ts',
   'apps/cluster/test/{moving-slots,peers}.test.ts',
   'apps/slotmesh/test/embedded/programs.test.ts',
+  'apps/slotmesh/test/embedded/short-runs.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
   'apps/proxy/test/{all-nodes,program,real-nodes,workers}.test.ts',
   'apps/proxy/test/applications/*.test.ts',

@@ -35,7 +35,11 @@ const writeSome = promisify(write);
 
 export class NodeFiles implements HostFiles {
   readonly #fence = new WriterFence();
-  readonly folders: HostFolders = this.#fence.guard(new NodeFolders());
+  readonly folders: HostFolders;
+
+  constructor(folders: HostFolders = new NodeFolders()) {
+    this.folders = this.#fence.guard(folders);
+  }
 
   resolve(directory: string, path: string): string {
     return resolve(directory, path);
