@@ -39,8 +39,11 @@ export interface JudgedRun {
   prepare?(): Story;
   /** The faulty phase begins. */
   start?(): void;
-  /** Played when the time of the faults is up, to complete those that must not be interrupted. */
-  finish?(): Story;
+  /**
+   * Played when the time of the faults is up, to complete those that must not be interrupted, or to make some last. `endStrikes` undoes
+   * all strikes and stops the operators; that happens afterwards in any case.
+   */
+  finish?(endStrikes: () => void): Story;
   /** The faulty phase ends. */
   stop?(): void;
   /** The last phases, after the faults have ended. */

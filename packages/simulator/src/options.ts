@@ -76,6 +76,8 @@ export interface SimulationOptions {
   readonly standalone?: boolean;
   /** The first so many of them own the slots. */
   readonly voters: number;
+  /** The nodes run on this many machines, and announce their names. Default: each has its own. The judge `durable` draws it. */
+  readonly machines?: number;
   /** The nodes meet as a tool lets them, or start from files in which they know each other. */
   readonly start: 'meet' | 'files';
   /** How long faults, operators and clients go on, virtual ms. */

@@ -189,8 +189,9 @@ export function optionsWith(
   const cluster = nodeTimeoutMs && {
     cluster: { ...optionsOf(seed, { ...base, ...given }).cluster, nodeTimeoutMs },
   };
-  // The judge `disk` makes all other nodes replicas.
-  const shards = given.judge === 'disk' && voters !== undefined && { voters };
+  // These judges make all other nodes replicas.
+  const hasShards = given.judge === 'disk' || given.judge === 'durable';
+  const shards = hasShards && voters !== undefined && { voters };
   const drawn = optionsOf(seed, { ...base, ...given, ...cluster, ...shards }, registry, replicas);
   checkRange('voters', voters, 1, drawn.nodes);
   checkRange('databases', given.databases, 1, 16);

@@ -145,7 +145,7 @@ export class Simulation {
     run.start?.();
     this.world.history.tally.arm(...Object.keys(judge.rules));
     yield options.faultyMs;
-    yield* run.finish?.() ?? [];
+    yield* run.finish?.(() => this.#driver.stop()) ?? [];
 
     phases.enter('healing');
     this.#driver.stop();

@@ -126,6 +126,8 @@ export class DiskFolders implements HostFolders {
   /** The callback is an event of its own too. */
   #run(steps: Steps, done: FileDone): void {
     const wait = (operation: DiskOperation | null, next: () => void): void => {
+      if (operation !== null && this.#disk.faults.hangs?.(operation, () => this.#time.soon(next)))
+        return;
       const delayMs = operation === null ? 0 : this.#disk.faults.delayMs(operation);
       if (delayMs > 0) this.#time.after(delayMs, next);
       else this.#time.soon(next);

@@ -34,6 +34,9 @@ export const SOUND_DISK: DiskFaultOptions = {
   ...{ shortWriteChance: 0, interruptedChance: 0, stallChance: 0, stallMsMax: 0 },
 };
 
+/** Which operations of a disk do not return. */
+export type Hang = 'syncs' | 'all';
+
 /** What a disk does wrong, decided for each operation by the disk's own random stream. */
 export class RandomDiskFaults implements DiskFaults {
   options: DiskFaultOptions = SOUND_DISK;
@@ -45,6 +48,9 @@ export class RandomDiskFaults implements DiskFaults {
   extraDelayMs: ((operation: DiskOperation) => number) | null = null;
   readonly #dice: Dice;
   readonly #latency: SimulationOptions['disk'];
+  readonly #hangs = new Set<{ readonly scope: Hang }>();
+  /** The operations that hang, oldest first. */
+  readonly #hanging: (readonly [DiskOperation, () => void])[] = [];
 
   /** `latency`: how long a sync takes. Other operations take no time. */
   constructor(dice: Dice, latency: SimulationOptions['disk']) {
@@ -78,6 +84,29 @@ export class RandomDiskFaults implements DiskFaults {
       if (isSync(operation)) delayMs += minMs + this.#dice.exponential(meanMs);
     } while (this.#happens(interruptedChance));
     return delayMs + (this.#happens(stallChance) ? this.#dice.below(stallMsMax + 1) : 0);
+  }
+
+  /** Operations do not return until the returned function is called. Healing does not end this. */
+  hang(scope: Hang): () => void {
+    const hang = { scope };
+    this.#hangs.add(hang);
+    return () => {
+      this.#hangs.delete(hang);
+      for (const [operation, resume] of this.#hanging.splice(0)) {
+        if (!this.hangs(operation, resume)) resume();
+      }
+    };
+  }
+
+  get hangScopes(): Hang[] {
+    return [...this.#hangs].map(({ scope }) => scope);
+  }
+
+  hangs(operation: DiskOperation, resume: () => void): boolean {
+    if (this.#hangs.size === 0) return false;
+    if (!isSync(operation) && !this.hangScopes.includes('all')) return false;
+    this.#hanging.push([operation, resume]);
+    return true;
   }
 
   /** Draws no number for what cannot happen. */
@@ -126,6 +155,7 @@ export class NodeDisk {
         next();
       };
       this.#resume = resume;
+      if (operation !== null && this.faults.hangs(operation, resume)) return;
       if (delayMs > 0) this.#after(delayMs, resume);
       else resume();
     };

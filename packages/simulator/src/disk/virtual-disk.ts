@@ -30,6 +30,8 @@ export interface DiskFaults {
   outcome(operation: DiskOperation): DiskOutcome;
   /** How long the operation takes, ms. */
   delayMs(operation: DiskOperation): number;
+  /** Whether the operation hangs. If so, `resume` is called when the disk works again, which may be never. */
+  hangs?(operation: DiskOperation, resume: () => void): boolean;
 }
 
 /** The contents of files by their paths. */

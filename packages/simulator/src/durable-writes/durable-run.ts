@@ -6,6 +6,8 @@ import { countUp } from '../collections.ts';
 import { InvariantError, type Verdict } from '../invariants/invariant.ts';
 import { stateOf } from '../judge/key-state.ts';
 import { wordsOf } from '../judge/node-calls.ts';
+import { hasLastingFaults } from '../lasting/faults.ts';
+import { endureLastingFaults } from '../lasting/stage.ts';
 import { convergenceBoundMs, replicationBoundMs } from '../liveness/bounds.ts';
 import type { Wait } from '../liveness/drill.ts';
 import { disagreement } from '../liveness/quiescence.ts';
@@ -69,7 +71,7 @@ export class DurableRun {
     const shards = Math.min(voters, Math.max(1, replication.replicas));
     this.#world = world;
     this.#dice = world.dice('durable');
-    this.#proxy = this.#dice.chance(PROXY_CHANCE) ? PROXY : null;
+    this.#proxy = this.#dice.chance(PROXY_CHANCE) || hasLastingFaults(world) ? PROXY : null;
     this.#slots = Array.from({ length: shards }, (_, i) =>
       Math.floor(((i + 0.5) * SLOT_COUNT) / voters),
     );
@@ -127,6 +129,14 @@ export class DurableRun {
     this.#traffic.subscribe();
     repeat(dice.logarithmic(20, 80), () => this.#traffic.act(dice.pick(world.history.busySlots)));
     repeat(OPERATOR_EVERY_MS, () => this.#acceptLosses());
+  }
+
+  *finish(endStrikes: () => void): Story {
+    const world = this.#world;
+    if (!hasLastingFaults(world)) return;
+    this.#traffic.hasSlowScripts = false;
+    const parts = { world, traffic: this.#traffic, watch: this.#watch, slots: this.#slots };
+    yield* endureLastingFaults(parts, endStrikes);
   }
 
   stop(): void {

@@ -41,12 +41,12 @@ export function shardFault(
 }
 
 /** At least one, unless there is none. */
-function someOf(nodes: readonly SimNode[], dice: Dice): SimNode[] {
+export function someOf(nodes: readonly SimNode[], dice: Dice): SimNode[] {
   return dice.sample(nodes, dice.between(1, Math.max(1, nodes.length)));
 }
 
 /** What the nodes have sent and was held back is lost with their power. Returns a function that starts them again. */
-function crash(world: RecordedWorld, nodes: readonly SimNode[], dice: Dice): () => void {
+export function crash(world: RecordedWorld, nodes: readonly SimNode[], dice: Dice): () => void {
   const end = dice.chance(0.6) ? 'powerLost' : 'killed';
   const { network } = world;
   const dead = network.connections().filter(({ from, to }) => {

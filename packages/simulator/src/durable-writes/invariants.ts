@@ -120,6 +120,7 @@ export const DURABLE_RULES = {
   N5: 'After one fault a shard serves again within the stated bound, after a refusal without a timeout',
   N6: 'A member stays one over a clean stop, and under appendfsync always over a crash',
   N11: 'A lasting fault of a primary causes one failover, and one broken link causes none',
+  N12: 'While a member and a majority of its keepers work, clients are served within the stated bound, whatever stays broken',
 } as const;
 
 export type DurableRule = keyof typeof DURABLE_RULES;

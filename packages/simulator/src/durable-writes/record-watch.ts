@@ -2,7 +2,7 @@
 
 import type { OperatorCommand } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { Move, ShardRecord } from '@slotmesh/durability';
+import type { Member, Move, ShardRecord } from '@slotmesh/durability';
 import type { Arguments } from '@slotmesh/resp';
 import { countUp, PerNode } from '../collections.ts';
 import type { RecordedWorld } from '../history/history.ts';
@@ -90,12 +90,20 @@ export class RecordWatch implements Observer {
 
   /** N6, for a record whose members have all lost their data ids. */
   needlessLoss({ members }: ShardRecord): Verdict {
-    for (const { node: id, dataId } of members) {
-      const [node] = nodesWithIds(this.#world, [id]) as SimulatedNode[];
-      if (node === undefined || this.#lasting.get(dataId) !== node.fileLossCount) continue;
-      return `the shard is down, because node ${node.index} has lost its data id ${dataId} in a restart`;
+    for (const member of members) {
+      const node = this.restartingHolderOf(member);
+      if (node === undefined) continue;
+      return `the shard is down, because node ${node.index} has lost its data id ${member.dataId} in a restart`;
     }
     return null;
+  }
+
+  /** The node that has stopped with this member's data, and has to find them again at its start. */
+  restartingHolderOf({ node: id, dataId }: Member): SimNode | undefined {
+    const [node] = nodesWithIds(this.#world, [id]) as SimulatedNode[];
+    return node !== undefined && this.#lasting.get(dataId) === node.fileLossCount
+      ? node
+      : undefined;
   }
 
   #countMove({ lineage, move, slots }: ShardRecord): void {

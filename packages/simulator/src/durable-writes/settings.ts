@@ -1,11 +1,13 @@
 // What a seed decides in a run with durable writes. Such runs are short, and most of their faults aim at one shard.
 
 import type { Fault } from '../faults/fault.ts';
+import { LASTING_FAULTS, mayPrecede } from '../lasting/faults.ts';
 import type { ActorSetting, SimulationOptions } from '../options.ts';
 import { type Dice, stream } from '../random.ts';
 import type { Registry } from '../registry.ts';
 import { SECRET_FAULT_NAMES } from '../world/directives.ts';
 import { DURABLE_FAULTS, MOVE_AMBUSH } from './faults.ts';
+import { HARDWARE_FAULTS } from './hardware.ts';
 import { DURABLE_INVARIANTS } from './invariants.ts';
 import { MOVE_SLOTS } from './moves.ts';
 import { DURABLE_OPERATORS } from './operators.ts';
@@ -26,6 +28,10 @@ const SHAPES = [
 ] as const;
 /** Of the runs in which several shards have the mode. */
 const MOVES_CHANCE = 0.7;
+/** Of the runs in which the first shard has a replica. */
+const LASTING_CHANCE = 0.4;
+/** They leave the cluster's shape and the mode as they are, so they may precede lasting faults. */
+const MILD_ACTIONS = ['failover', 'shutdown', 'upkeep'];
 const ACTIONS = [
   'failover',
   'failover-forced',
@@ -37,7 +43,14 @@ const ACTIONS = [
 export function withDurableRows(registry: Registry): Registry {
   return {
     ...registry,
-    faults: [...registry.faults, ...DURABLE_FAULTS, ...REFUSALS, MOVE_AMBUSH],
+    faults: [
+      ...registry.faults,
+      ...DURABLE_FAULTS,
+      ...REFUSALS,
+      ...HARDWARE_FAULTS,
+      MOVE_AMBUSH,
+      ...LASTING_FAULTS,
+    ],
     operators: [...registry.operators, ...DURABLE_OPERATORS, MOVE_SLOTS],
     invariants: [...registry.invariants, ...DURABLE_INVARIANTS],
   };
@@ -71,19 +84,23 @@ export function forDurable(
     return breaks === 'tcp' && (given.secret === true || !SECRET_FAULT_NAMES.includes(name));
   });
   const moves = draw('moves');
-  const hasMoves = voters > 1 && nodes >= 2 * voters && moves.chance(MOVES_CHANCE);
+  const lasting = draw('lasting');
+  const isLasting = given.faults === undefined && nodes > voters && lasting.chance(LASTING_CHANCE);
+  const hasMoves = !isLasting && voters > 1 && nodes >= 2 * voters && moves.chance(MOVES_CHANCE);
   const chosen = [
-    ...some('general faults', general, 0, 3),
+    ...some('general faults', general, 0, 3).filter((one) => !isLasting || mayPrecede(one)),
     ...some('faults', DURABLE_FAULTS, 1, 3),
     ...some('refusals', REFUSALS, 0, 2),
+    ...some('hardware', HARDWARE_FAULTS, 0, 1),
     ...(hasMoves && moves.chance(0.7) ? [MOVE_AMBUSH] : []),
+    ...(isLasting ? some('lasting faults', LASTING_FAULTS, 1, 3) : []),
   ];
   const others = operators.map(({ name }) => name).filter((name) => !ACTIONS.includes(name));
   const actions = [
     ...some('actions', ACTIONS, 0, 3),
     ...(hasMoves ? [MOVE_SLOTS.name] : []),
     ...(dice.chance(0.4) ? some('other actions', others, 1, 3) : []),
-  ];
+  ].filter((name) => !isLasting || MILD_ACTIONS.includes(name));
   const meanMs = dice.logarithmic(0.3, 20);
   const appendfsync = dice.pick([
     undefined,
@@ -104,7 +121,11 @@ export function forDurable(
     ...(appendfsync && { appendfsync }),
     // Runs with this directive have slow scripts.
     ...(draw('scripts').chance(0.15) && { busyThresholdMs: 100 }),
-    faultyMs: FAULTY_TIMEOUTS * NODE_TIMEOUT_MS,
+    ...(draw('machines').chance(0.5) && { machines: 3 }),
+    // Lasting faults also strike a cluster at rest.
+    faultyMs: Math.round(
+      (isLasting ? lasting.logarithmic(0.02, 1) : 1) * FAULTY_TIMEOUTS * NODE_TIMEOUT_MS,
+    ),
     cluster: {
       ...drawn.cluster,
       nodeTimeoutMs: Math.round(dice.logarithmic(0.5, 1) * NODE_TIMEOUT_MS),

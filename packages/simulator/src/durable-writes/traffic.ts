@@ -52,6 +52,8 @@ interface Waiting {
   readonly sending: Sending;
 }
 
+type Done = (isServed: boolean, reply: Reply | undefined) => void;
+
 export class Traffic {
   /** How many operations have ended in each way. */
   readonly outcomes: Map<string, number> = new Map();
@@ -109,7 +111,13 @@ export class Traffic {
     this.#sendAlone(place, history, this.#drawFor(history), served);
   }
 
-  /** The same for a read of a whole key. */
+  /** Sends a write on a connection that a client keeps. `done` gets the last reply, or none if the connection has closed. */
+  write(slot: number, line: Line, place: Place, done: Done): void {
+    const history = this.#keyToWrite(slot, 0);
+    this.#send(line, place, history, this.#drawFor(history), done);
+  }
+
+  /** Sends a read of a whole key on a connection of its own. Calls `served` if it is answered. */
   read(history: KeyHistory, place: Place, served: () => void): void {
     if (history.takesReads) this.#sendAlone(place, history, history.type.read(history.key), served);
   }
@@ -192,13 +200,7 @@ export class Traffic {
     });
   }
 
-  #send(
-    line: Line,
-    place: Place,
-    history: KeyHistory,
-    operation: Operation,
-    done?: (isServed: boolean) => void,
-  ): Waiting {
+  #send(line: Line, place: Place, history: KeyHistory, operation: Operation, done?: Done): Waiting {
     const { world } = this.#parts;
     const sending = history.sent(operation, `to ${place.host} at ${world.nowMs} ms`);
     const waiting = { line, sending };
@@ -217,7 +219,7 @@ export class Traffic {
       const owner = isServed ? place : redirectionIn(replies ?? [])?.place;
       if (owner === undefined) this.#owners.delete(history.slot);
       else if (place !== this.#parts.proxy) this.#owners.set(history.slot, owner);
-      done?.(isServed);
+      done?.(isServed, reply);
     });
     return waiting;
   }

@@ -64,6 +64,12 @@ function routeOf(from: SimNode, to: SimNode): number {
   return from.index * 0x10_0000 + to.index;
 }
 
+/** What a firewall decides by. */
+type Attempt = Pick<Connection, 'from' | 'to' | 'channel'>;
+
+/** A fault of one direction between two nodes. */
+export type Cut = { readonly held: Traffic } | { readonly rejected: Connection['channel'] };
+
 const CUT_CHANCE = 0.1;
 
 /** How long a node takes to read, ms. */
@@ -87,7 +93,7 @@ export class SimulatedNetwork implements Network, NetworkConditions {
   delivered = 0;
   readonly #parts: SimulatedNetworkParts;
   readonly #held: Readonly<Record<Traffic, Holds>> = { all: new Map(), replication: new Map() };
-  readonly #firewalls = new Set<(connection: Connection) => boolean>();
+  readonly #firewalls = new Set<(connection: Attempt) => boolean>();
   readonly #stalled = new Set<VirtualSocket>();
   readonly #slow = new Map<SimNode, Slowness>();
   /** The last process of each node. */
@@ -219,8 +225,21 @@ export class SimulatedNetwork implements Network, NetworkConditions {
     return this.#held.all.has(routeOf(from, to));
   }
 
+  /** What faults do to the traffic from one node to another at present. */
+  cutsOf(from: SimNode, to: SimNode): Cut[] {
+    const route = routeOf(from, to);
+    const held = (['all', 'replication'] as const).filter((one) => this.#held[one].has(route));
+    const rejected = (['bus', 'data'] as const).filter((channel) => {
+      return [...this.#firewalls].some((isMeant) => isMeant({ from, to, channel }));
+    });
+    return [
+      ...held.map((traffic) => ({ held: traffic })),
+      ...rejected.map((one) => ({ rejected: one })),
+    ];
+  }
+
   reject(from: SimNode, to: SimNode, channel?: Connection['channel']): () => void {
-    const isMeant = (one: Connection): boolean =>
+    const isMeant = (one: Attempt): boolean =>
       one.from === from && one.to === to && one.channel === (channel ?? one.channel);
     this.#firewalls.add(isMeant);
     for (const connection of this.connections().filter(isMeant)) this.reset(connection, 'both');

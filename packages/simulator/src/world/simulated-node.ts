@@ -69,7 +69,9 @@ export class SimulatedNode implements SimNode {
   source: SimNode | null = null;
   /** The generations in its secret file. */
   secrets: readonly number[] = [];
-  readonly #disks: readonly NodeDisk[];
+  /** A lasting fault: nothing starts the node while this is set. */
+  isKeptDown = false;
+  readonly disks: readonly NodeDisk[];
   /** Without cluster mode: a table in which the node owns all slots. */
   readonly #loneTable: Topology | null;
   readonly #world: NodeSurroundings;
@@ -103,7 +105,7 @@ export class SimulatedNode implements SimNode {
     this.appendDisk = append.files;
     this.appendDisk.isOrdered = false;
     this.appendFaults = append.faults;
-    this.#disks = [this.disk, this.dataDisk, append];
+    this.disks = [this.disk, this.dataDisk, append];
     this.#options = options.cluster;
     this.#loneTable = options.standalone ? loneTable(place) : null;
   }
@@ -120,6 +122,7 @@ export class SimulatedNode implements SimNode {
 
   start(place: Place = this.place): boolean {
     if (this.isUp) return true;
+    if (this.isKeptDown) return false;
     const { options, time, network, tell, note, hash, usedSlots } = this.#world;
     this.place = place;
     this.hasLoaded = false;
@@ -233,7 +236,7 @@ export class SimulatedNode implements SimNode {
   /** A machine whose process has ended can still lose what that process has not synced. */
   losePower(dice: Dice): void {
     if (this.isUp) this.#end('powerLost');
-    for (const disk of this.#disks) disk.powerLost(dice);
+    for (const disk of this.disks) disk.powerLost(dice);
   }
 
   #end(end: End): void {
@@ -245,7 +248,7 @@ export class SimulatedNode implements SimNode {
     this.isShuttingDown = false;
     program.end();
     network.sockets.processEnded(program, this.place.host, end !== 'powerLost');
-    for (const disk of this.#disks) disk.processEnded();
+    for (const disk of this.disks) disk.processEnded();
     hash.event(time.nowMs, this.index, -this.life);
     tell('stopped', this, end);
   }

@@ -1,0 +1,71 @@
+// When client libraries ask for the slots again, and whom. The rules are those of ioredis 6, node-redis 6 and redis-py 4.3.
+
+import type { Dice } from '../random.ts';
+import { isSamePlace } from '../tables.ts';
+import type { Place } from '../world/contract.ts';
+
+/**
+ * Why a command was not served. `unreachable`: no connection opens, or its handshake fails. `closed`: the connection has ended or timed
+ * out. `down`: CLUSTERDOWN. `refused`: another error.
+ */
+export type Trouble = 'unreachable' | 'closed' | 'moved' | 'down' | 'refused';
+
+export interface Situation {
+  readonly trouble: Trouble;
+  /** Where the command went. */
+  readonly at: Place;
+  /** The nodes in the last CLUSTER SLOTS, in its order. */
+  readonly known: readonly Place[];
+  readonly seeds: readonly Place[];
+  readonly dice: Dice;
+}
+
+export interface Library {
+  readonly name: string;
+  /** What it sends on a new connection. An error of the first command fails the connection. */
+  readonly handshake: readonly string[];
+  /** Whether it takes the address in a MOVED. */
+  readonly followsMoved: boolean;
+  /** Whether it asks the next node too if an answer has no owner of the slot. */
+  readonly needsOwner: boolean;
+  /** The nodes that it asks for the slots, until one answers. */
+  asks(situation: Situation): readonly Place[];
+}
+
+const others = ({ known, at }: Situation): Place[] => known.filter((one) => !isSamePlace(one, at));
+
+export const LIBRARIES: readonly Library[] = [
+  {
+    name: 'ioredis',
+    ...{ handshake: ['HELLO', '2'], followsMoved: true, needsOwner: false },
+    asks(situation) {
+      const { trouble, known, seeds, dice } = situation;
+      if (trouble === 'refused') return [];
+      // A node whose connection has ended leaves the pool. With an empty pool the client starts again from its seeds.
+      const pool = trouble === 'closed' || trouble === 'unreachable' ? others(situation) : known;
+      return [...dice.shuffle(pool), ...dice.shuffle(seeds)];
+    },
+  },
+  {
+    name: 'node-redis',
+    ...{ handshake: ['HELLO', '3'], followsMoved: false, needsOwner: false },
+    asks(situation) {
+      const { trouble, at, seeds, dice } = situation;
+      const rest = [...dice.shuffle(others(situation)), ...dice.shuffle(seeds)];
+      if (trouble === 'moved') return [at, ...rest];
+      return trouble === 'unreachable' ? rest : [];
+    },
+  },
+  {
+    name: 'redis-py',
+    ...{ handshake: ['PING'], followsMoved: true, needsOwner: true },
+    asks: ({ trouble, known }) => (trouble === 'moved' || trouble === 'refused' ? [] : known),
+  },
+];
+
+/** A client without cluster support, which knows only the proxy. */
+export const PROXY_CLIENT: Library = {
+  name: 'a client of the proxy',
+  ...{ handshake: ['PING'], followsMoved: false, needsOwner: false },
+  asks: () => [],
+};
