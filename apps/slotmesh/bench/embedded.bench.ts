@@ -1,23 +1,32 @@
-// Awaited commands through `db.call`, against ioredis to Valkey on loopback; and the time of `open` in a new process. Both use the built package.
+// Awaited commands through `db.call`, against ioredis to Valkey on loopback; and the time from the import to the first reply in a new process.
+// Both use the built package.
+//
+//   EMBEDDED_CHECKOUT=PATH   another built checkout, whose start is measured in the same run
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Redis } from 'ioredis';
 import { formatNs, interleave, median, ratio, table } from '../../../scripts/bench-kit.ts';
 import { VALKEY_9 } from '../../../scripts/testing/newer-servers.ts';
 import { temporaryDirectory } from '../../../scripts/testing/ports.ts';
 import { startRedis } from '../../../scripts/testing/redis-server.ts';
 
-const BUNDLE = new URL('../dist/program/index.js', import.meta.url).href;
+const ENTRY = 'dist/program/index.js';
+const BUNDLE = new URL(`../${ENTRY}`, import.meta.url).href;
 const KEYS = Array.from({ length: 1000 }, (_, i) => `key:${i}`);
 const VALUE = 'x'.repeat(100);
-const OPENER = `
+const STARTER = `
+const cpuBefore = process.cpuUsage();
 const startMs = performance.now();
 const { open } = await import(process.argv[1]);
-const importedMs = performance.now();
+const importMs = performance.now() - startMs;
 const db = await open(process.argv[2]);
-console.log(JSON.stringify({ import: importedMs - startMs, open: performance.now() - importedMs }));
+if ((await db.call('SET', 'key', 'value')) !== 'OK') throw new Error('wrong reply');
+const replyMs = performance.now() - startMs;
+const { user, system } = process.cpuUsage(cpuBefore);
+console.log(JSON.stringify({ import: importMs, 'first reply': replyMs, 'its CPU': (user + system) / 1000 }));
 await db.close();`;
 
 type Send = (key: string) => Promise<unknown>;
@@ -26,7 +35,7 @@ export async function run({ quick }: { quick: boolean }): Promise<void> {
   const directory = temporaryDirectory('slotmesh-bench-');
   try {
     await measureCalls(join(directory.path, 'calls'), quick);
-    measureOpen(directory.path, quick);
+    measureStart(directory.path, quick);
   } finally {
     await directory.remove();
   }
@@ -38,8 +47,7 @@ async function measureCalls(folder: string, quick: boolean): Promise<void> {
   const valkey = await startRedis({ command: VALKEY_9.command, args: ['--appendonly', 'yes'] });
   const redis = new Redis(valkey.port, '127.0.0.1');
   const compare = async (command: string, reply: string, ...sides: [ours: Send, theirs: Send]) => {
-    const fullCount = command === 'SET' ? KEYS.length : 10_000;
-    const operations = quick ? 10 : fullCount;
+    const operations = quick ? 10 : 10_000;
     const cases = sides.map((send) => ({
       name: command,
       operations,
@@ -47,13 +55,15 @@ async function measureCalls(folder: string, quick: boolean): Promise<void> {
         for (let i = 0; i < operations; i++) assert((await send(KEYS[i % KEYS.length])) === reply);
       },
     }));
-    const results = await interleave({ rounds: quick ? 1 : 9, cases });
+    const results = await interleave({ rounds: quick ? 1 : 11, cases });
     const [ours, theirs] = results.map(({ nsPerOperation }) => nsPerOperation);
     return {
       command,
       'db.call': formatNs(ours),
       'ioredis to Valkey': formatNs(theirs),
       speed: ratio(ours, theirs),
+      'CPU of db.call': formatNs(results[0].cpuNsPerOperation),
+      'of ioredis alone': formatNs(results[1].cpuNsPerOperation),
     };
   };
   try {
@@ -77,19 +87,24 @@ async function measureCalls(folder: string, quick: boolean): Promise<void> {
   }
 }
 
-function measureOpen(parent: string, quick: boolean): void {
-  const runs = Array.from({ length: quick ? 1 : 9 }, (_, i): Record<string, number> => {
-    const args = ['--input-type=module', '-e', OPENER, BUNDLE, join(parent, `empty-${i}`)];
-    return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
-  });
+/** The checkouts take turns. A ratio is the median of ours divided by the other's in the same round. */
+function measureStart(parent: string, quick: boolean): void {
+  const other = process.env.EMBEDDED_CHECKOUT;
+  const bundles = [BUNDLE];
+  if (other) bundles.push(pathToFileURL(resolve(other, 'apps/slotmesh', ENTRY)).href);
+  const rounds = Array.from({ length: quick ? 1 : 21 }, (_, round) =>
+    bundles.map((bundle, i): Record<string, number> => {
+      const args = ['--input-type=module', '-e', STARTER, bundle, join(parent, `${round}-${i}`)];
+      return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
+    }),
+  );
   table(
-    ['import', 'open'].map((step) => {
-      const timesMs = runs.map((one) => one[step]);
-      return {
-        step,
-        'median ms': median(timesMs).toFixed(0),
-        'longest ms': Math.max(...timesMs).toFixed(0),
-      };
+    Object.keys(rounds[0][0]).map((step) => {
+      const medianMs = (i: number) => median(rounds.map((round) => round[i][step])).toFixed(0);
+      const row = { 'from the start to': step, 'median ms': medianMs(0) };
+      if (!other) return row;
+      const ratios = rounds.map(([ours, theirs]) => ours[step] / theirs[step]);
+      return { ...row, 'other checkout': medianMs(1), ratio: median(ratios).toFixed(2) };
     }),
   );
 }

@@ -9,7 +9,7 @@ describeWithNewerServers('the benchmark of open', () => {
     const log = vi.spyOn(console, 'log').mockImplementation(() => {});
     try {
       await run({ quick: true });
-      const row = /^(SET|GET|import|open) +\d/gm;
+      const row = /^(SET|GET|import|first reply) +\d/gm;
       expect(log.mock.calls.flat().join('\n').match(row)).toHaveLength(4);
     } finally {
       log.mockRestore();

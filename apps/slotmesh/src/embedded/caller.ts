@@ -90,9 +90,7 @@ export class Caller implements DatabaseConnection {
       return;
     }
     link.send(bytes, call, this.#mayHurry());
-    if (link.waiting === 0) return;
-    this.#busyLinks.add(link);
-    if (this.#keepsAlive) this.#release ??= keepAlive();
+    if (link.waiting > 0) this.#busyLinks.add(link);
   }
 
   #replaceLink(): void {
@@ -107,11 +105,15 @@ export class Caller implements DatabaseConnection {
     const { time } = this.#node;
     if (this.#hurryUntilMs > 0) return time.monotonicMs() < this.#hurryUntilMs;
     this.#hurryUntilMs = time.monotonicMs() + HURRY_MS;
-    time.soon(() => {
-      this.#hurryUntilMs = 0;
-    });
+    time.soon(this.#endTurn);
     return true;
   }
+
+  /** Until now this task has kept the process alive. Most calls have their reply by then, and need no timer. */
+  readonly #endTurn = (): void => {
+    this.#hurryUntilMs = 0;
+    if (this.#keepsAlive && this.#busyLinks.size > 0) this.#release ??= keepAlive();
+  };
 
   readonly #onIdle = (link: DirectLink): void => {
     if (this.#busyLinks.size === 0) return;
