@@ -45,7 +45,14 @@ export interface Seal {
   readonly historyId?: string | undefined;
 }
 
-const hex = (value: number): string => value.toString(16).padStart(8, '0');
+const BYTE_HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+
+/** `toString(16)` is slow beyond 31 bits, and a client that awaits each write gets a seal for each. */
+const hex = (value: number): string =>
+  BYTE_HEX[value >>> 24] +
+  BYTE_HEX[(value >>> 16) & 0xff] +
+  BYTE_HEX[(value >>> 8) & 0xff] +
+  BYTE_HEX[value & 0xff];
 
 /** Writes the line with its end, and returns the position behind it. */
 export function writeSeal(to: Uint8Array, at: number, seal: Seal): number {
