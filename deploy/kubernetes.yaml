@@ -44,7 +44,7 @@ spec:
         fsGroup: 1000
         seccompProfile:
           type: RuntimeDefault
-      # The cluster tool cannot see which pods share a machine.
+      # A shard can only be spread over the machines that have pods.
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -73,6 +73,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: SLOTMESH_MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: SLOTMESH_HOSTNAME
               value: $(POD_NAME).slotmesh.$(POD_NAMESPACE).svc.cluster.local
           ports:

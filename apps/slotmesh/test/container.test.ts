@@ -10,14 +10,14 @@ import { afterAll, expect, it } from 'vitest';
 const DEPLOY = fileURLToPath(new URL('../../../deploy/', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'slotmesh-container-'));
 const STAND_IN = `#!/bin/sh
-if [ "$1" = node ]; then cat >&2; else printf '<%s>' "$REDISCLI_AUTH" >&2; fi
+if [ "$1" = node ]; then echo "$@"; cat >&2; else printf '<%s>' "$REDISCLI_AUTH" >&2; fi
 `;
 writeFileSync(join(folder, 'slotmesh'), STAND_IN, { mode: 0o755 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function run(job: string, secret: string) {
+function run(job: string, secret: string, more = {}) {
   const PATH = `${folder}:${process.env.PATH}`;
-  const env = { PATH, REDISCLI_AUTH: secret, SLOTMESH_HOSTNAME: 'localhost' };
+  const env = { PATH, REDISCLI_AUTH: secret, SLOTMESH_HOSTNAME: 'localhost', ...more };
   return spawnSync('sh', [`${DEPLOY}slotmesh-container`, job], { env, encoding: 'utf8' });
 }
 
@@ -35,6 +35,14 @@ it.each(['', '\n', '\r\n', '\n\n'])(
 it.each(['\n', '\r\n', 'a\nb'])('refuses the secret %j', (secret) => {
   const { status, stderr } = run('start', secret);
   expect([status, stderr]).toEqual([2, expect.stringContaining('must be one line')]);
+});
+
+it('names the machine after the Kubernetes node', () => {
+  const manifest = readFileSync(`${DEPLOY}kubernetes.yaml`, 'utf8');
+  expect(manifest).toMatch(/SLOTMESH_MACHINE\s+valueFrom:\s+fieldRef:\s+fieldPath: spec.nodeName/);
+  const { stdout } = run('start', 'a', { SLOTMESH_MACHINE: 'worker-1' });
+  expect(stdout).toContain(' --cluster-announce-machine worker-1 ');
+  expect(run('start', 'a').stdout).not.toContain('machine');
 });
 
 it('gives the pod a temporary folder, and the node an ACL file', () => {

@@ -1,16 +1,23 @@
 // Which nodes store a shard's record. The shard needs a majority of them, so no two should be lost together.
 
+import { crowdingOf } from '@slotmesh/crc16-slots/internal';
 import type { DurabilityFacts, Place } from './contract.ts';
 import { KEEPER_COUNT } from './limits.ts';
 import type { Member } from './record.ts';
 
-/** One keeper on the same host is worse than all others in the same zone. */
-const CROWDING = { host: KEEPER_COUNT, zone: 1 } as const;
+const NOWHERE: Place = { host: '', zone: '' };
+
+interface Candidate {
+  readonly node: string;
+  readonly place: Place;
+  /** Decides between equally good places. */
+  readonly burden: number;
+}
 
 /**
- * The keepers that a shard should have: its leader, and nodes on other hosts and in other zones. Among equally good places, members
- * come first, because the shard then needs no other machine to fail over. Present keepers come next, so a keeper is only replaced
- * by a better one. A keeper that is gone stays until another node can take its place.
+ * The keepers that a shard should have: its leader, and nodes on other machines and in other zones. Among equally good places, members
+ * come first, because the shard then needs no other machine to fail over. The least burdened nodes come next, and of those the present
+ * keepers, so a keeper is only replaced by a better one. A keeper that is gone stays until another node can take its place.
  */
 export function chooseKeepers(
   facts: DurabilityFacts,
@@ -20,45 +27,37 @@ export function chooseKeepers(
   const reachable = facts.reachableNodes();
   const alive = present.filter((node) => !facts.isGone(node));
   const memberNodes = members.map(({ node }) => node);
-  const ranked = [
-    ...memberNodes.filter((node) => alive.includes(node)),
-    ...memberNodes.filter((node) => reachable.includes(node)),
-    ...alive,
-    ...reachable,
-  ];
+  const placeOf = (node: string): Place => facts.placeOf?.(node) ?? NOWHERE;
+  const burdenOf = (node: string): number =>
+    memberNodes.includes(node) ? -1 : (facts.burdenOf?.(node, present.includes(node)) ?? 0);
+  const candidates = [...alive, ...reachable].map(
+    (node): Candidate => ({ node, place: placeOf(node), burden: burdenOf(node) }),
+  );
   const keepers = [facts.self().node];
   while (keepers.length < KEEPER_COUNT) {
     const next =
-      leastCrowded(facts, ranked, keepers) ?? present.find((node) => !keepers.includes(node));
+      bestOf(candidates, keepers, keepers.map(placeOf)) ??
+      present.find((node) => !keepers.includes(node));
     if (next === undefined) break;
     keepers.push(next);
   }
   return keepers;
 }
 
-/** The first of the candidates that share the fewest hosts and zones with the keepers. */
-function leastCrowded(
-  facts: DurabilityFacts,
-  candidates: readonly string[],
+/** The first of the least burdened candidates among those that share the fewest machines and zones with the keepers. */
+function bestOf(
+  candidates: readonly Candidate[],
   keepers: readonly string[],
+  taken: readonly Place[],
 ): string | undefined {
-  const taken = keepers.map((node) => facts.placeOf?.(node));
-  let best: string | undefined;
+  let best: Candidate | undefined;
   let least = Number.POSITIVE_INFINITY;
-  for (const node of candidates) {
-    if (keepers.includes(node)) continue;
-    const place = facts.placeOf?.(node);
-    const crowding = taken.reduce((sum, other) => sum + crowdingOf(place, other), 0);
-    if (crowding === 0) return node;
-    if (crowding >= least) continue;
-    best = node;
+  for (const candidate of candidates) {
+    if (keepers.includes(candidate.node)) continue;
+    const crowding = crowdingOf(candidate.place, taken);
+    if (best !== undefined && (crowding - least || candidate.burden - best.burden) >= 0) continue;
+    best = candidate;
     least = crowding;
   }
-  return best;
-}
-
-function crowdingOf(a: Place | undefined, b: Place | undefined): number {
-  if (a === undefined || b === undefined) return 0;
-  const host = a.host !== '' && a.host === b.host ? CROWDING.host : 0;
-  return host + (a.zone !== '' && a.zone === b.zone ? CROWDING.zone : 0);
+  return best?.node;
 }

@@ -153,7 +153,7 @@ export interface Announcement {
   readonly busPort: number;
   readonly hostname: string;
   readonly nodename: string;
-  /** Addresses and ports that only clients use, and the availability zone. Default: none. */
+  /** Addresses and ports that only clients use, the availability zone and the machine. Default: none. */
   readonly forClients?: Omit<NodeLabels, 'hostname' | 'nodename'>;
 }
 

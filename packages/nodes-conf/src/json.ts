@@ -66,7 +66,7 @@ const number = primitive<number>('number', 'a number');
 const flag = primitive<boolean>('boolean', 'true or false');
 
 /** One reader for each field: a field that is forgotten here does not compile. */
-const NODE_FIELDS: { readonly [Name in keyof NodesConfNode]: Reader<NodesConfNode[Name]> } = {
+const NODE_FIELDS: { readonly [Name in keyof NodesConfNode]-?: Reader<NodesConfNode[Name]> } = {
   id: text,
   isSelf: flag,
   host: text,
@@ -82,6 +82,7 @@ const NODE_FIELDS: { readonly [Name in keyof NodesConfNode]: Reader<NodesConfNod
   clientTcpPort: number,
   clientTlsPort: number,
   availabilityZone: text,
+  machine: text,
   role,
   primary: orNull(text),
   isPfail: flag,

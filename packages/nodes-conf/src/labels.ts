@@ -38,17 +38,24 @@ export interface LabelAudience {
 /** One named field. */
 interface Label {
   readonly name: string;
-  readonly since: NodesConfDialect;
+  /** Null: no other server knows it, so it is always stored in the `vars` line. */
+  readonly since: NodesConfDialect | null;
   /** The value as text, null where the node has none. */
   read(node: NodesConfNode): string | null;
   /** False: no such value is possible. */
   write(node: NodeDraft, value: string): boolean;
 }
 
-type TextField = 'hostname' | 'nodename' | 'clientIpv4' | 'clientIpv6' | 'availabilityZone';
+type TextField =
+  | 'hostname'
+  | 'nodename'
+  | 'clientIpv4'
+  | 'clientIpv6'
+  | 'availabilityZone'
+  | 'machine';
 type PortField = 'tcpPort' | 'tlsPort' | 'clientTcpPort' | 'clientTlsPort';
 
-function textLabel(name: string, since: NodesConfDialect, field: TextField): Label {
+function textLabel(name: string, since: Label['since'], field: TextField): Label {
   return {
     name,
     since,
@@ -98,6 +105,7 @@ const LABELS: readonly Label[] = [
   portLabel('client-tcp-port', 'valkey9.0', 'clientTcpPort', 0),
   portLabel('client-tls-port', 'valkey9.0', 'clientTlsPort', 0),
   textLabel('availability-zone', 'valkey9.1', 'availabilityZone'),
+  textLabel('machine', null, 'machine'),
 ];
 /** Stands behind the address by place; by name only where its characters could not stand there. */
 const HOSTNAME: Label = textLabel('hostname', 'redis7.0', 'hostname');
@@ -185,6 +193,7 @@ function readLabels(
 }
 
 function isOnLine(label: Label, node: NodesConfNode, audience: LabelAudience): boolean {
+  if (label.since === null) return false;
   if (DIALECTS.indexOf(label.since) > DIALECTS.indexOf(audience.dialect)) return false;
   if (label === SHARD_ID && audience.strayReplicas.has(node.id)) return false;
   const value = label.read(node);

@@ -51,6 +51,8 @@ export interface NodesConfNode {
   readonly clientTcpPort: number;
   readonly clientTlsPort: number;
   readonly availabilityZone: string;
+  /** `cluster-announce-machine`. Missing if the node announces none. */
+  readonly machine?: string;
 
   readonly role: 'primary' | 'replica' | 'unknown';
   /** Node id of the primary of a replica; null for primaries, and where it is not known. */

@@ -79,6 +79,7 @@ function labelsOf(node: NodesConfNode): NodeLabels {
     clientPort: node.clientTcpPort,
     clientTlsPort: node.clientTlsPort,
     availabilityZone: node.availabilityZone,
+    ...(node.machine && { machine: node.machine }),
   };
   return Object.values(labels).every((value) => !value) ? NO_LABELS : labels;
 }
@@ -174,6 +175,7 @@ function describePlace(
   node.clientTcpPort = labels.clientPort;
   node.clientTlsPort = labels.clientTlsPort;
   node.availabilityZone = labels.availabilityZone;
+  if (labels.machine) node.machine = labels.machine;
 }
 
 function openSlots(topology: DurableTable, slots: ReadonlyMap<number, NodeIndex>): OpenSlot[] {

@@ -35,6 +35,8 @@ export interface NodeLabels {
   readonly clientPort: number;
   readonly clientTlsPort: number;
   readonly availabilityZone: string;
+  /** `cluster-announce-machine`. Missing if the node announces none. */
+  readonly machine?: string;
 }
 
 /** The labels of a node that announces none. */

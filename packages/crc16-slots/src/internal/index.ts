@@ -2,3 +2,4 @@
 
 export { checkBytes, wrongType } from '../argument-types.ts';
 export { BUS_PORT_OFFSET, slotShare } from '../conventions.ts';
+export { CROWDING, crowdingOf, type Place, sharesMachine, sharesZone } from '../placement.ts';

@@ -1,10 +1,12 @@
-// Ping extensions, in both directions: names, addresses for clients, the zone, the shard id, and nodes that an operator had the
-// sender forget.
+// Ping extensions, in both directions: names, addresses for clients, the zone, the machine, the shard id, and nodes that an
+// operator had the sender forget.
 
 import { MessageFlag, type PingExtension, type PingMessage } from '@slotmesh/cluster-bus';
 import { NO_LABELS, NO_NODE, type NodeIndex, type NodeLabels, StatusBit } from '@slotmesh/topology';
 import type { GossipContext } from '../context.ts';
 import { BLACKLIST_TTL_S_MAX } from '../limits.ts';
+import { ProofSupport } from '../links/peer-proofs.ts';
+import { machineExtension, machineNameIn } from './machine-name.ts';
 
 /** Takes over the sender's extensions. A name that is missing is no longer set. */
 export function processExtensions(
@@ -64,6 +66,11 @@ function readLabel(labels: Writable<NodeLabels>, extension: PingExtension): void
     case 'availabilityZone':
       labels.availabilityZone = extension.zone;
       break;
+    case 'unknown': {
+      const machine = machineNameIn(extension);
+      if (machine !== null) labels.machine = machine;
+      break;
+    }
     default:
       break; // Not ours to keep: secrets, and what later versions may send.
   }
@@ -77,7 +84,8 @@ export function sameLabels(a: NodeLabels, b: NodeLabels): boolean {
     a.clientIpv6 === b.clientIpv6 &&
     a.clientPort === b.clientPort &&
     a.clientTlsPort === b.clientTlsPort &&
-    a.availabilityZone === b.availabilityZone
+    a.availabilityZone === b.availabilityZone &&
+    (a.machine ?? '') === (b.machine ?? '')
   );
 }
 
@@ -146,7 +154,12 @@ export function extensionsFor(
   }
   const shardId = topology.shardIdOf(topology.self);
   if (shardId !== '') extensions.push({ kind: 'shardId', shardId });
-  if (topology.hasStatus(receiver, StatusBit.valkeyExtensions)) addClientLabels(extensions, labels);
+  if (!topology.hasStatus(receiver, StatusBit.valkeyExtensions)) return extensions;
+  addClientLabels(extensions, labels);
+  // Valkey logs each extension that it skips. In doubt the name is sent, because one of our nodes would drop it otherwise.
+  if (labels.machine && context.proofs.support(receiver) !== ProofSupport.no) {
+    extensions.push(machineExtension(labels.machine));
+  }
   return extensions;
 }
 

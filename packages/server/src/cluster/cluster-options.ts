@@ -11,6 +11,7 @@ export function busPortOf(config: Config): number {
 
 /** What the cluster's rules are told of the configuration. */
 export function clusterOptions(config: Config): ClusterOptions {
+  const machine = config.text('cluster-announce-machine');
   return {
     nodeTimeoutMs: config.number('cluster-node-timeout'),
     requireFullCoverage: config.isOn('cluster-require-full-coverage'),
@@ -44,6 +45,7 @@ export function clusterOptions(config: Config): ClusterOptions {
         clientPort: config.number('cluster-announce-client-port'),
         clientTlsPort: config.number('cluster-announce-client-tls-port'),
         availabilityZone: config.text('availability-zone'),
+        ...(machine !== '' && { machine }),
       },
     },
   };

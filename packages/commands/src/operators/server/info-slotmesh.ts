@@ -35,6 +35,8 @@ function clusterFields({ ports, moves }: ServerState, cluster: ClusterPort): Inf
     ['migrations_import', migrationFields(moves.slotImports.list())],
     ['config_save_failing', saveError === null ? 0 : 1],
   ];
+  const { machine } = topology.labelsOf(self);
+  if (machine) fields.push(['machine_name', machine]);
   if (holdsLease !== null) fields.push(['write_lease_held', holdsLease ? 1 : 0]);
   const durable = cluster.durable?.fields() ?? [];
   if (durable.length > 1) fields.push(...durable);

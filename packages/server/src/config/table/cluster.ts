@@ -35,6 +35,11 @@ function nodename(value: string): string | null {
   return 'Announced human node name contained invalid character';
 }
 
+function machineName(value: string): string | null {
+  if (value.length <= HOSTNAME_MAX && /^[\w.:-]*$/.test(value)) return null;
+  return `The name of a machine must have at most ${HOSTNAME_MAX} letters, digits, dots, colons, hyphens or underscores`;
+}
+
 export const CLUSTER_DIRECTIVES: readonly Directive[] = [
   directive('cluster-enabled', bool('no'), { fixed, used }),
   directive(
@@ -76,6 +81,7 @@ export const CLUSTER_DIRECTIVES: readonly Directive[] = [
   directive('cluster-blacklist-ttl', integer(60, 0, LONG_MAX), { used }),
   // Ours alone, from here on: a primary takes writes only while a majority has answered it within the node timeout.
   directive('cluster-write-lease', bool('yes'), { used }),
+  directive('cluster-announce-machine', text('', machineName), { used }),
   // With durable writes: a member that is this many milliseconds late is dropped.
   directive('cluster-durable-timeout', integer(1000, 100, INT_MAX), { used }),
   directive('slotmesh-stall-guard', bool('yes'), { used }),

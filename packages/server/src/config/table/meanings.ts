@@ -275,7 +275,10 @@ export const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>
     'cluster-announce-client-ipv6': 'The same for clients that connect by IPv6.',
     'cluster-announce-client-port': 'The port for clients, if it differs from the one for nodes.',
     'cluster-announce-client-tls-port': 'The same for clients with TLS.',
-    'availability-zone': 'The zone of this node, so that clients can read from a replica nearby.',
+    'availability-zone':
+      'The zone of this node. [Replicas and keepers are spread](deployment.md#machines-and-zones) over zones, and clients can read from a replica nearby.',
+    'cluster-announce-machine':
+      'The name of the machine that runs this node, so that [replicas and keepers are spread](deployment.md#machines-and-zones) over machines. Without it, the IP address stands for the machine.',
   },
   Monitoring: {
     'slotmesh-http-port':
