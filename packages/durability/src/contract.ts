@@ -105,13 +105,17 @@ export interface DurabilityFacts {
   reachableNodes(): readonly string[];
   /** Whether a node has failed, or has left the cluster. */
   isGone(node: string): boolean;
-  /** Where a node runs, if that is known. Keepers are spread over hosts and zones. */
+  /** Where a node runs, if that is known. Keepers are spread over machines and zones. */
   placeOf?(node: string): Place | undefined;
+  /** How busy a node is with other shards, from 0 up. Of equally placed nodes, the least busy becomes a keeper, or stays one if `isKeeper`. */
+  burdenOf?(node: string, isKeeper: boolean): number;
 }
 
-/** Nodes with the same host, or the same zone, can be lost together. An empty name is not known, and equals no other. */
+/** Nodes on the same machine, or in the same zone, can be lost together. An empty name is not known, and equals no other. */
 export interface Place {
+  /** Stands for the machine, unless both nodes name theirs. */
   readonly host: string;
+  readonly machine?: string;
   readonly zone: string;
 }
 

@@ -209,12 +209,20 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     this.machine.step(this.#parts.server.clocks.clusterNow(), input, this.#effects);
   }
 
+  #look(): void {
+    const linked = this.#facts.look(this.machine.liveRecords);
+    for (const node of linked) this.#step({ kind: 'linked', node });
+  }
+
   tick(): void {
     if (this.machine.registers.size === 0) return;
-    for (const node of this.#facts.look()) this.#step({ kind: 'linked', node });
+    this.#look();
     this.#step({ kind: 'tick' });
     const { machine } = this;
-    if (machine.isLeading && !machine.isDown && this.#facts.mayLead() && this.#facts.isTied()) {
+    // A leader that lacks replicas may be waiting for the very node that it is tied with.
+    const isCurrent =
+      machine.isLeading && (!machine.isDown || machine.stall?.cause === 'min-replicas');
+    if (isCurrent && this.#facts.mayLead() && this.#facts.isTied()) {
       this.#parts.cluster.claimSlots(this.#facts.slots());
     }
     this.#emptyShard.tick();
@@ -377,7 +385,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   /** Turns the mode on in this shard without slots, for a source that has some to give. Returns why it cannot; null if it has. */
   beginEmpty(): string | null {
-    for (const node of this.#facts.look()) this.#step({ kind: 'linked', node });
+    this.#look();
     const refusal = startRefusal(this.#orderParts);
     if (refusal === null) this.machine.begin(newDataId(this.#parts));
     this.settle();
@@ -386,7 +394,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   order(order: DurableOrder): string | null {
     const { machine } = this;
-    for (const node of this.#facts.look()) this.#step({ kind: 'linked', node });
+    this.#look();
     const orphans = order === 'acceptLoss' ? orphanedRecords(this.#orderParts) : [];
     const refusal = orphans.length > 0 ? null : orderRefusal(this.#orderParts, order);
     if (refusal !== null) return refusal;

@@ -4,6 +4,7 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { DurabilityFacts, Member, Place, ShardRecord } from '@slotmesh/durability';
 import { type LinkId, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { DataIdentity } from './data-identity.ts';
+import { KeeperBurdens } from './keeper-burdens.ts';
 import type { DurableParts } from './parts.ts';
 import { brokenSetting } from './settings.ts';
 
@@ -16,6 +17,7 @@ export class ShardFacts implements DurabilityFacts {
   #links = new Map<string, LinkId>();
   /** The places of all nodes at the last {@link look}. The rules ask for them in every batch. */
   #places = new Map<string, Place>();
+  #burdens: KeeperBurdens | null = null;
 
   constructor(parts: DurableParts, identity: DataIdentity) {
     this.#parts = parts;
@@ -23,19 +25,19 @@ export class ShardFacts implements DurabilityFacts {
   }
 
   /** Updates {@link reachableNodes}. Returns the nodes that have a new link. */
-  look(): string[] {
+  look(records: readonly ShardRecord[]): string[] {
     const { topology, core } = this.#parts.cluster;
     const { self } = topology;
-    const hostOf = (node: NodeIndex): string => topology.addressOf(node).host;
-    const ownHosts = new Set([self, ...topology.replicasOf(self)].map(hostOf));
-    const isNear = (node: NodeIndex): number => Number(ownHosts.has(hostOf(node)));
-    const nodes = [...topology.nodes()]
-      .filter((node) => node !== self && core.reachesOwnKind(node) && !this.#isFailing(node))
-      .sort((a, b) => isNear(a) - isNear(b));
+    this.#burdens = new KeeperBurdens(topology, records);
+    const nodes = this.#burdens.inRingOrder(
+      [...topology.nodes()].filter(
+        (node) => node !== self && core.reachesOwnKind(node) && !this.#isFailing(node),
+      ),
+    );
     this.#places = new Map();
     for (const node of topology.nodes()) {
-      const zone = topology.labelsOf(node).availabilityZone;
-      this.#places.set(topology.idOf(node), { host: hostOf(node), zone });
+      const { availabilityZone: zone, machine = '' } = topology.labelsOf(node);
+      this.#places.set(topology.idOf(node), { host: topology.addressOf(node).host, machine, zone });
     }
     const former = this.#links;
     this.#links = new Map(nodes.map((node) => [topology.idOf(node), topology.outboundLink(node)]));
@@ -143,6 +145,10 @@ export class ShardFacts implements DurabilityFacts {
 
   placeOf(id: string): Place | undefined {
     return this.#places.get(id);
+  }
+
+  burdenOf(id: string, isKeeper: boolean): number {
+    return this.#burdens?.of(id, isKeeper) ?? 0;
   }
 
   /** Whether a primary that has stepped down has this node's config epoch. It takes no other one, so the two could claim the same slots for ever. */
