@@ -7,6 +7,8 @@ import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { arg, defineCommand, defineExtension } from '@slotmesh/extension';
+import { joinCluster } from '@slotmesh/member';
 import { Config, loadConfigText, Node } from '@slotmesh/node';
 import {
   formatNodesConf,
@@ -17,6 +19,7 @@ import {
 import { RedisProxy } from '@slotmesh/proxy';
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { open } from '../../apps/slotmesh/src/index.ts';
 import { linkPackages, toolsOf, writeExamples } from '../check/examples.ts';
 import { readManifests } from '../check/released/entries.ts';
 import { RECORDS } from '../check/released/guarantees.ts';
@@ -253,5 +256,54 @@ describe('the formats that began with 139cf5d6', () => {
     const args = [tool, 'restore', `127.0.0.1:${port}`, backup, '--yes'];
     await promisify(execFile)(process.execPath, args);
     await expectData(client);
+  });
+});
+
+describe('the formats that began with f5cd44a6', () => {
+  const RELEASE = 'f5cd44a6';
+
+  it('opens JSON and a Bloom filter that has grown', async () => {
+    const client = await startWithFiles(RELEASE);
+    const document = '{"name":"Größe","tags":["a",1,2.5,null],"nested":{"ok":true}}';
+    expect(await client.call('JSON.GET', 'document')).toBe(document);
+    const items = Array.from({ length: 25 }, (_, i) => `item${i}`);
+    const found = await client.call('BF.MEXISTS', 'filter', ...items, 'other');
+    expect(found).toEqual([...items.map(() => 1), 0]);
+  });
+
+  it('opens the folder of open(), with values of an extension in the base and in the log', async () => {
+    const bucket = { name: 'ratelimit' };
+    const tokens = defineCommand({
+      name: 'limit.tokens',
+      args: { key: arg.key() },
+      run: ({ key }) => key.read(bucket)?.getFloat64(0) ?? null,
+    });
+    const extensions = [defineExtension({ name: 'limiter', commands: [tokens], types: [bucket] })];
+    const directory = folder();
+    cpSync(fileOf(RELEASE, 'opened'), directory, { recursive: true });
+    const db = await open(directory, { extensions, port: false });
+    try {
+      for (const part of ['base', 'log']) {
+        expect(await db.call('GET', `text:${part}`)).toBe('hello');
+        expect(await db.call('JSON.GET', `document:${part}`)).toBe('{"n":3}');
+        expect(await db.call('BF.EXISTS', `filter:${part}`, 'item')).toBe(1);
+        expect(Number(await db.call('LIMIT.TOKENS', `bucket:${part}`))).toBe(6);
+      }
+    } finally {
+      await db.close();
+    }
+  });
+
+  it('opens the folder of a member', async () => {
+    const [dir, text] = [folder(), textOf(RELEASE, 'member/member.json.txt')];
+    writeFileSync(join(dir, 'member.json'), text);
+    const member = await joinCluster({ port: await freePort(), dir });
+    try {
+      await member.ready();
+      expect(member.members.map(({ id }) => id)).toEqual([JSON.parse(text).state.id]);
+      expect(member.owns('room:42')).toBe(true);
+    } finally {
+      await member.close();
+    }
   });
 });
