@@ -28,6 +28,9 @@ jobs:
         node: [20, 22, 24, 26, latest]
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The test of upgrades builds the last release.
+          fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}

@@ -74,7 +74,7 @@ const LONG = [
 /** The part of the long tier in which real processes fail over by real clocks. These files run one after the other. */
 const FAILOVER = [
   'apps/node/test/replicas/{bullmq-soak,replica-cluster,soak,trials}.test.ts',
-  'apps/node/test/interop/{durable-mixed,mixed-cluster,mixed-failover,mixed-rules,replicas,tls-mixed}.test.ts',
+  'apps/node/test/interop/{durable-mixed,mixed-cluster,mixed-failover,mixed-rules,replicas,tls-mixed,upgrade}.test.ts',
   'apps/slotmesh/test/runbooks/runbooks.test.ts',
   'packages/member/test/examples.test.ts',
   'apps/proxy/test/{clients,failover,io-threads}.test.ts',

@@ -1,0 +1,139 @@
+// A cluster of the last release is upgraded node by node, as the runbook says, while a client writes to every shard.
+
+import { execFile } from 'node:child_process';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { keyForSlot } from '@slotmesh/crc16-slots';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { eventually, until } from '../../../../scripts/testing/eventually.ts';
+import { describeIfInstalled } from '../../../../scripts/testing/installed.ts';
+import { temporaryDirectory } from '../../../../scripts/testing/ports.ts';
+import { buildReleasedServer, hasRelease } from '../../../../scripts/testing/released-server.ts';
+import { Fleet, follow, formCluster, joinAll } from './support/fleet.ts';
+import { RespConnection } from './support/resp-connection.ts';
+import { type ServerProcess, slotmeshNode } from './support/server-process.ts';
+
+const RELEASE = 'f5cd44a6';
+const TOOL = fileURLToPath(new URL('../../../cluster/bin/slotmesh-cluster', import.meta.url));
+const PATIENTLY = { timeoutMs: 120_000 };
+const DIRECTIVES = ['--cluster-node-timeout', '10000', '--cluster-allow-replica-migration', 'no'];
+
+const tool = (...args: string[]) => promisify(execFile)(process.execPath, [TOOL, ...args]);
+
+/** Appends one number after the other to a list, at whichever node takes it. It never sends a number twice. */
+class Appender {
+  readonly acknowledged: string[] = [];
+  readonly key: string;
+  #isStopped = false;
+  readonly #done: Promise<void>;
+
+  constructor(servers: readonly ServerProcess[], slot: number) {
+    this.key = keyForSlot(slot);
+    this.#done = this.#run(servers);
+  }
+
+  async #run(servers: readonly ServerProcess[]): Promise<void> {
+    for (let turn = 0, number = 0; !this.#isStopped; turn++) {
+      const connection = await RespConnection.open(servers[turn % servers.length].port).catch(
+        () => null,
+      );
+      while (connection !== null && !this.#isStopped) {
+        const value = String(++number);
+        if ((await connection.call('RPUSH', this.key, value).catch(() => null)) === null) break;
+        this.acknowledged.push(value);
+        await delay(5);
+      }
+      connection?.close();
+      await delay(5);
+    }
+  }
+
+  writesMore(): Promise<void> {
+    const { length } = this.acknowledged;
+    return until(`more writes to ${this.key}`, () => this.acknowledged.length > length, PATIENTLY);
+  }
+
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    return this.#done;
+  }
+}
+
+const isPrimary = async (server: ServerProcess) =>
+  /role:master/.test(await server.text('INFO', 'replication'));
+
+describeIfInstalled(
+  `the commit ${RELEASE}`,
+  hasRelease(RELEASE),
+  `a cluster of ${RELEASE}`,
+  () => {
+    const folder = temporaryDirectory();
+    const fleet = new Fleet();
+    const appenders: Appender[] = [];
+    let released = '';
+    beforeAll(async () => {
+      released = await buildReleasedServer(RELEASE, folder.path);
+    });
+    afterEach(async () => {
+      const stopped = appenders.splice(0).map((one) => one.stop());
+      await Promise.all([fleet.dispose(), ...stopped]);
+    });
+    afterAll(folder.remove);
+
+    it.each([
+      { name: 'without durable writes', shards: 3, nodes: 6, isDurable: false },
+      { name: 'with durable writes', shards: 3, nodes: 6, isDurable: true },
+      { name: 'of one durable shard', shards: 1, nodes: 3, isDurable: true },
+    ])(
+      '$name is upgraded under writes, and loses none',
+      async ({ shards, nodes, isDurable }) => {
+        const kinds = Array.from({ length: nodes }, () => ({ ...slotmeshNode, args: [released] }));
+        const servers = await fleet.start(kinds, [...DIRECTIVES, '--appendonly', 'yes']);
+        await formCluster(servers.slice(0, shards));
+        await joinAll(servers);
+        await Promise.all(
+          servers.slice(shards).map((one, i) => follow(one, servers[i % shards], servers)),
+        );
+        const settle = async (at: ServerProcess): Promise<void> => {
+          await eventually(
+            'check passes',
+            () => tool('check', at.address, '--ignore-hosts'),
+            PATIENTLY,
+          );
+          for (const appender of appenders) await appender.writesMore();
+        };
+        if (isDurable) await tool('durable', servers[0].address, 'on', '--yes');
+        for (let i = 0; i < shards; i++) appenders.push(new Appender(servers, i * 6000));
+        await settle(servers[0]);
+
+        for (const [i, server] of servers.entries()) {
+          await tool('failover', server.address, '--from', server.address, '--yes');
+          await server.kill('SIGTERM');
+          kinds[i].args = [...slotmeshNode.args];
+          await server.start();
+          await settle(server);
+          // A primary of the release crashes while the keepers are mixed.
+          if (!isDurable || i !== 0) continue;
+          const roles = await Promise.all(servers.map(isPrimary));
+          const victim = servers[roles.lastIndexOf(true)];
+          await victim.kill();
+          for (const appender of appenders) await appender.writesMore();
+          await victim.start();
+          await settle(victim);
+        }
+
+        for (const appender of appenders) {
+          await appender.stop();
+          const { key, acknowledged } = appender;
+          const read = () => Promise.any(servers.map((one) => one.call('LRANGE', key, 0, -1)));
+          const stored = (await eventually('the list is read', read, PATIENTLY)) as string[];
+          const promised = new Set(acknowledged);
+          expect(stored.filter((value) => promised.has(value))).toEqual(acknowledged);
+        }
+      },
+      600_000,
+    );
+  },
+  'by a clone with the whole history',
+);
