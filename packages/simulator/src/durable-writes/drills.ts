@@ -1,11 +1,14 @@
 // One fault in a cluster at rest. No other fault can be blamed, so the shard's reaction is held to tight limits (N5 and N11).
 
+import { namesOf, startAll } from '../faults/fault.ts';
 import { slowest } from '../liveness/bounds.ts';
 import { replacementBoundMs, victims } from '../liveness/drill.ts';
 import type { Dice } from '../random.ts';
 import { votersOf } from '../tables.ts';
 import type { SimNode, World } from '../world/contract.ts';
+import { machineNameOf, neighboursOf } from '../world/machines.ts';
 import type { SimulatedNode } from '../world/simulated-node.ts';
+import { slowDisks } from './hardware.ts';
 import { breakLink, wallIn } from './refusals.ts';
 import { replicasOf } from './shards.ts';
 
@@ -24,9 +27,17 @@ export interface Drill {
 /** Enough for a second election by either kind of voters. */
 const LASTING_TIMEOUTS = 3;
 
+/** Eight saves of nodes.conf with two syncs each, and those of the append-only file. */
+const SYNCS_PER_FAILOVER = 20;
+
 /** The shard has a replica to spare. */
 export function startDrill(world: World, primary: SimNode, dice: Dice): Drill | null {
-  return dice.pick([death, death, firewall, brokenLink, fullDisk])(world, primary, dice);
+  const drills = [death, death, firewall, brokenLink, fullDisk, slowDeath];
+  return dice.pick(world.options.machines ? [...drills, lostMachine, lostMachine] : drills)(
+    world,
+    primary,
+    dice,
+  );
 }
 
 /** Until a member that does not answer is dropped: two ticks, and the time until the next probe and its next check. */
@@ -56,6 +67,43 @@ function death(world: World, primary: SimNode, dice: Dice): Drill {
     // The votes of the primaries may elect two replicas, one after the other.
     failovers: { min: count, max: count * (isByKeepers ? 1 : replicas.length) },
     undo: () => victim.start(),
+  };
+}
+
+/** The members must not outbid each other while the first one is still saving. */
+function slowDeath(world: World, primary: SimNode, dice: Dice): Drill {
+  const syncMs = Math.round(dice.logarithmic(100, 700));
+  const recover = slowDisks(world.nodes, syncMs);
+  primary.stop('killed', dice);
+  const forMs = shortMs(world) + SYNCS_PER_FAILOVER * syncMs;
+  return {
+    what: `${primary.index} killed, and each sync takes ${syncMs} ms`,
+    ...{ servesWithinMs: forMs, forMs, failovers: { min: 1, max: 1 } },
+    undo() {
+      recover();
+      primary.start();
+    },
+  };
+}
+
+/** No machine may have most keepers of a shard. Null if the operators have left too few machines or copies for that. */
+function lostMachine(world: World, primary: SimNode, dice: Dice): Drill | null {
+  const { options } = world;
+  const shard = [primary, ...replicasOf(world, primary)];
+  const lost = neighboursOf(world, dice.pick([primary, dice.pick(world.nodes)]));
+  const copies = shard.filter((node) => !lost.includes(node)).length;
+  const names = new Set(world.nodes.map(({ index }) => machineNameOf(options, index)));
+  const stopsAll = options.cluster.requireFullCoverage && votersOf(primary.topology).length > 1;
+  const copiesMin = 1 + Number(options.directives?.['min-replicas-to-write']);
+  if (stopsAll || names.size < 3 || copies < copiesMin) return null;
+  for (const node of lost) node.stop('powerLost', dice);
+  return {
+    what: `machine of ${namesOf(lost)} lost`,
+    servesWithinMs: replacementBoundMs(options, 1, copies) + stallMs(world),
+    forMs: 0,
+    // Other shards fail over too.
+    failovers: { min: Number(lost.includes(primary)), max: world.nodes.length - lost.length },
+    undo: () => startAll(lost),
   };
 }
 

@@ -110,7 +110,10 @@ export function forDurable(
     'always',
     'everysec',
   ] as const);
+  const machines = given.machines ?? (draw('machines').chance(0.5) ? 3 : undefined);
   const directives = {
+    // Each node gets its name at its start, and the seed must not draw another.
+    ...(machines && { 'cluster-announce-machine': '' }),
     'cluster-durable-timeout': `${Math.round(draw('timeout').logarithmic(200, 1000))}`,
     'min-replicas-to-write': nodes > voters && draw('minimum').chance(0.25) ? '1' : '0',
     'slotmesh-writable-delay-ms': '0',
@@ -121,7 +124,7 @@ export function forDurable(
     ...(appendfsync && { appendfsync }),
     // Runs with this directive have slow scripts.
     ...(draw('scripts').chance(0.15) && { busyThresholdMs: 100 }),
-    ...(draw('machines').chance(0.5) && { machines: 3 }),
+    ...(machines && { machines }),
     // Lasting faults also strike a cluster at rest.
     faultyMs: Math.round(
       (isLasting ? lasting.logarithmic(0.02, 1) : 1) * FAULTY_TIMEOUTS * NODE_TIMEOUT_MS,

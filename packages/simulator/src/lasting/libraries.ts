@@ -1,5 +1,6 @@
 // When client libraries ask for the slots again, and whom. The rules are those of ioredis 6, node-redis 6 and redis-py 4.3.
 
+import type { Commands } from '../applications/line.ts';
 import type { Dice } from '../random.ts';
 import { isSamePlace } from '../tables.ts';
 import type { Place } from '../world/contract.ts';
@@ -12,6 +13,8 @@ export type Trouble = 'unreachable' | 'closed' | 'moved' | 'down' | 'refused';
 
 export interface Situation {
   readonly trouble: Trouble;
+  /** For how long the client has had this trouble. */
+  readonly forMs: number;
   /** Where the command went. */
   readonly at: Place;
   /** The nodes in the last CLUSTER SLOTS, in its order. */
@@ -22,8 +25,10 @@ export interface Situation {
 
 export interface Library {
   readonly name: string;
-  /** What it sends on a new connection. An error of the first command fails the connection. */
-  readonly handshake: readonly string[];
+  /** What it sends on a new connection for commands. An error of the first one fails the connection. */
+  readonly handshake: Commands;
+  /** Whether it asks for the slots on the connection of its commands, and not on a new one. */
+  readonly sharesConnection: boolean;
   /** Whether it takes the address in a MOVED. */
   readonly followsMoved: boolean;
   /** Whether it asks the next node too if an answer has no owner of the slot. */
@@ -34,10 +39,22 @@ export interface Library {
 
 const others = ({ known, at }: Situation): Place[] => known.filter((one) => !isSamePlace(one, at));
 
+/** The default of `topologyRefreshOnReconnectionAttemptStrategy`. */
+export const RECONNECT_MS = 5000;
+
+function introduction(name: string, version: string): Commands {
+  return [
+    ['HELLO', '3'],
+    ['CLIENT', 'SETINFO', 'LIB-VER', version],
+    ['CLIENT', 'SETINFO', 'LIB-NAME', name],
+  ];
+}
+
 export const LIBRARIES: readonly Library[] = [
   {
     name: 'ioredis',
-    ...{ handshake: ['HELLO', '2'], followsMoved: true, needsOwner: false },
+    handshake: introduction('ioredis', '6.0.0'),
+    ...{ sharesConnection: false, followsMoved: true, needsOwner: false },
     asks(situation) {
       const { trouble, known, seeds, dice } = situation;
       if (trouble === 'refused') return [];
@@ -48,17 +65,18 @@ export const LIBRARIES: readonly Library[] = [
   },
   {
     name: 'node-redis',
-    ...{ handshake: ['HELLO', '3'], followsMoved: false, needsOwner: false },
+    handshake: introduction('node-redis', '6.3.1'),
+    ...{ sharesConnection: false, followsMoved: false, needsOwner: false },
     asks(situation) {
-      const { trouble, at, seeds, dice } = situation;
+      const { trouble, forMs, at, seeds, dice } = situation;
       const rest = [...dice.shuffle(others(situation)), ...dice.shuffle(seeds)];
       if (trouble === 'moved') return [at, ...rest];
-      return trouble === 'unreachable' ? rest : [];
+      return trouble === 'unreachable' && forMs >= RECONNECT_MS ? rest : [];
     },
   },
   {
     name: 'redis-py',
-    ...{ handshake: ['PING'], followsMoved: true, needsOwner: true },
+    ...{ handshake: [['PING']], sharesConnection: true, followsMoved: true, needsOwner: true },
     asks: ({ trouble, known }) => (trouble === 'moved' || trouble === 'refused' ? [] : known),
   },
 ];
@@ -66,6 +84,6 @@ export const LIBRARIES: readonly Library[] = [
 /** A client without cluster support, which knows only the proxy. */
 export const PROXY_CLIENT: Library = {
   name: 'a client of the proxy',
-  ...{ handshake: ['PING'], followsMoved: false, needsOwner: false },
+  ...{ handshake: [['PING']], sharesConnection: false, followsMoved: false, needsOwner: false },
   asks: () => [],
 };

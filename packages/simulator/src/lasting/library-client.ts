@@ -1,7 +1,7 @@
 // An application that keeps writing to one slot. It learns about nodes only as its library would.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
-import { type Line, redirectionIn } from '../applications/line.ts';
+import { type Commands, type Line, redirectionIn } from '../applications/line.ts';
 import { type Connect, clientMachine } from '../applications/proxy.ts';
 import type { Traffic } from '../durable-writes/traffic.ts';
 import { textOf } from '../judge/replies.ts';
@@ -61,15 +61,22 @@ export class LibraryClient {
   *run(): Story {
     const { world, library, seeds } = this.#parts;
     const dice = this.#dice;
+    let last: Trouble | null = null;
+    let sinceMs = 0;
     while (!this.#isStopped) {
+      const startMs = world.nowMs;
       const at = this.#owner ?? dice.pick(this.#known);
       const trouble = yield* this.#write(at);
+      if (trouble !== last) [last, sinceMs] = [trouble, startMs];
       if (trouble === null) {
         this.servedMs = world.nowMs;
         this.servedSinceMs ??= world.nowMs;
       } else {
         this.servedSinceMs = null;
-        yield* this.#discover(library.asks({ trouble, at, seeds, dice, known: this.#known }));
+        const forMs = world.nowMs - sinceMs;
+        yield* this.#discover(
+          library.asks({ trouble, forMs, at, seeds, dice, known: this.#known }),
+        );
       }
       yield PAUSE_MS;
     }
@@ -102,10 +109,15 @@ export class LibraryClient {
       : 'refused';
   }
 
-  *#lineTo(place: Place): Story<Line | null> {
+  #openLineTo(place: Place): Line | null {
     const link = this.#link;
-    if (link?.line.isOpen && isSamePlace(link.place, place)) return link.line;
-    link?.line.leave();
+    return link?.line.isOpen && isSamePlace(link.place, place) ? link.line : null;
+  }
+
+  *#lineTo(place: Place): Story<Line | null> {
+    const open = this.#openLineTo(place);
+    if (open !== null) return open;
+    this.#link?.line.leave();
     const line = this.#connect(place);
     this.#link = { place, line };
     const reply = yield* this.#ask(line, this.#parts.library.handshake);
@@ -117,9 +129,10 @@ export class LibraryClient {
     const { library, slot, world } = this.#parts;
     for (const place of places) {
       if (this.#isStopped) return;
-      const line = this.#connect(place);
-      const reply = yield* this.#ask(line, ['CLUSTER', 'SLOTS']);
-      line.leave();
+      const shared = library.sharesConnection ? this.#openLineTo(place) : null;
+      const line = shared ?? this.#connect(place);
+      const reply = yield* this.#ask(line, [['CLUSTER', 'SLOTS']]);
+      if (shared === null) line.leave();
       if (!Array.isArray(reply) || reply.length === 0) continue;
       const ranges = (reply as SlotRange[]).map(([start, end, ...nodes]) => {
         return {
@@ -138,9 +151,10 @@ export class LibraryClient {
     }
   }
 
-  #ask(line: Line, words: readonly string[]): Story<Reply | undefined> {
+  /** The reply to the first command, once all are answered. */
+  #ask(line: Line, commands: Commands): Story<Reply | undefined> {
     return this.#within(line, ASK_MS, (done) =>
-      line.send([words], (replies) => done(replies?.[0])),
+      line.send(commands, (replies) => done(replies?.[0])),
     );
   }
 

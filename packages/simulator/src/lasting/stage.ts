@@ -16,7 +16,7 @@ import type { SimulatedNode } from '../world/simulated-node.ts';
 import { needsOf, withoutSpare } from './core.ts';
 import { lastingFaultsOf } from './faults.ts';
 import { type KeptFault, keepFaults } from './kept-faults.ts';
-import { LIBRARIES, PROXY_CLIENT } from './libraries.ts';
+import { LIBRARIES, PROXY_CLIENT, RECONNECT_MS } from './libraries.ts';
 import { ASK_MS, LibraryClient } from './library-client.ts';
 
 export interface StageParts {
@@ -29,7 +29,7 @@ export interface StageParts {
 
 /** The stated bound: this many node timeouts, and `EXTRA_MS`. */
 const TIMEOUTS = 8;
-const EXTRA_MS = 5000;
+const EXTRA_MS = 3000;
 /** The service has to last for this many node timeouts. That is longer than it takes to notice any fault. */
 const STEADY_TIMEOUTS = 2;
 
@@ -49,8 +49,8 @@ export function* endureLastingFaults(parts: StageParts, endStrikes: () => void):
   for (const client of clients) play(world, client.run());
   const { nodeTimeoutMs } = world.options.cluster;
   const steadyMs = STEADY_TIMEOUTS * nodeTimeoutMs;
-  // A client may ask each silent node in turn.
-  const searchMs = (world.nodes.length - core.length) * ASK_MS;
+  // A client may first try to reconnect, and then ask each silent node in turn.
+  const searchMs = (world.nodes.length - core.length) * ASK_MS + RECONNECT_MS;
   const withinMs =
     slowest(world.options, TIMEOUTS * nodeTimeoutMs + EXTRA_MS) + searchMs + steadyMs;
   yield { rule: 'N12', withinMs, ask: () => unserved(parts, clients, steadyMs) };

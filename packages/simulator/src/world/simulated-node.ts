@@ -29,6 +29,7 @@ import {
 } from './contract.ts';
 import { CONFIG_FILE, clusterDirectives, configOf, SECRET_FILE, secretOf } from './directives.ts';
 import { KeyView } from './keys.ts';
+import { machineNameOf } from './machines.ts';
 import { NodeClients } from './node-clients.ts';
 import { DATA_FILE, NodeFiles, NodeProcess, sliceTime } from './node-host.ts';
 import type { NodeSurroundings } from './node-surroundings.ts';
@@ -206,6 +207,7 @@ export class SimulatedNode implements SimNode {
     };
     const config = configOf(options, this.#options, place.port, host.files.read(CONFIG_FILE));
     if (this.secrets.length > 0) config.note('slotmesh-secret-file', SECRET_FILE);
+    if (options.machines) config.note('cluster-announce-machine', machineNameOf(options, index));
     return new Server({
       host,
       config,
