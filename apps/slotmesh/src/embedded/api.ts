@@ -3,6 +3,7 @@
 import type { Extension } from '@slotmesh/extension';
 import type { CommandArgument } from '../in-process/argument.ts';
 import type { CommandError } from '../in-process/command-error.ts';
+import type { StreamConnector } from '../in-process/connector.ts';
 
 /** Options of `open`. */
 export interface OpenOptions {
@@ -14,6 +15,13 @@ export interface OpenOptions {
   readonly extensions?: readonly Extension[];
   /** Called with each line of the log. Default: they are dropped. */
   readonly log?: (line: string) => void;
+  /**
+   * Lets other processes and worker threads open the folder too, if they also give this option. The first one holds the data, the others
+   * attach to it, and one of them takes over when it ends.
+   */
+  readonly shared?: boolean;
+  /** Loads the data as they are now, and refuses writes. It changes no file and takes no lock, so the folder may be full, read-only or in use. */
+  readonly readOnly?: boolean;
 }
 
 /**
@@ -32,8 +40,12 @@ export type DatabaseReply<T = string> =
 export interface DatabaseConnection {
   /** Resolves to the reply, with strings decoded as UTF-8. Rejects with a `CommandError` for an error reply, or with a `DatabaseError`. */
   call(...command: readonly (CommandArgument | bigint)[]): Promise<DatabaseReply>;
+  /** `T` is the type that you expect of the reply. It is not checked. */
+  call<T>(...command: readonly (CommandArgument | bigint)[]): Promise<T>;
   /** The same, with strings as bytes. */
   callBuffer(...command: readonly (CommandArgument | bigint)[]): Promise<DatabaseReply<Buffer>>;
+  /** `T` is the type that you expect of the reply. It is not checked. */
+  callBuffer<T>(...command: readonly (CommandArgument | bigint)[]): Promise<T>;
   /** Lets earlier calls finish, and rejects blocked and later ones. May be called more than once. */
   close(): Promise<void>;
   /** The same as {@link close}, for `await using`. */
@@ -51,8 +63,13 @@ export interface Database extends DatabaseConnection {
   readonly port: number;
   /** Such as `redis://127.0.0.1:41234`, with the password of `requirepass` if there is one. Throws like {@link port}. */
   readonly url: string;
+  /** For the option `Connector` of ioredis and iovalkey, which then need no port and no password. */
+  readonly Connector: StreamConnector;
   /** Opens a connection for one caller, which may use MULTI, WATCH, SELECT and AUTH. */
   connect(): DatabaseConnection;
-  /** Lets earlier calls finish, syncs the file, disconnects all clients, and unlocks the folder. May be called more than once. */
+  /**
+   * Lets earlier calls finish. If no other `open` of this thread has the folder, it then syncs the file, disconnects all clients, and
+   * unlocks the folder. May be called more than once.
+   */
   close(): Promise<void>;
 }

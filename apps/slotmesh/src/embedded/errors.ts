@@ -1,6 +1,8 @@
+import { recognizeCopies } from '../in-process/recognize-copies.ts';
+
 /** Why a database could not do what was asked for. */
 export type DatabaseErrorCode =
-  /** `open` has failed: the folder or the port is in use, or the files cannot be read. The message says which. */
+  /** `open` has failed: the folder or the port is in use, the files cannot be read, or the options do not fit the open database. */
   | 'NOT_OPENED'
   /** The database or connection was closed before the call. The command has not run. */
   | 'CLOSED'
@@ -21,4 +23,17 @@ export class DatabaseError extends Error {
     super(message, cause === undefined ? {} : { cause });
     this.code = code;
   }
+
+  static {
+    recognizeCopies(DatabaseError, 'DatabaseError');
+  }
+}
+
+export function notOpened(folder: string | null, cause: unknown): DatabaseError {
+  const message = `cannot open ${folder ?? 'the database'}: ${(cause as Error).message}`;
+  return new DatabaseError('NOT_OPENED', message, cause);
+}
+
+export function closedError(what: 'database' | 'connection', cause?: unknown): DatabaseError {
+  return new DatabaseError('CLOSED', `the ${what} is closed`, cause);
 }

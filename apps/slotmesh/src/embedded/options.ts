@@ -26,13 +26,26 @@ const REFUSED: readonly (readonly [names: RegExp, reason: string])[] = [
   [/^cluster-enabled$/, 'an embedded database cannot be a node of a cluster'],
 ];
 
-export interface CheckedOptions {
+/** Values as CONFIG GET prints them, by main name. */
+export type Directives = Readonly<Record<string, string>>;
+
+/** What an opener asks of a database that is open already. It may come from another process, so it is plain data. */
+export interface Wishes {
+  /** Only those that the caller has given. */
+  readonly directives: Directives;
+  readonly extensionNames: readonly string[];
+}
+
+export interface CheckedOptions extends Wishes {
   /** Null: in memory. */
   readonly folder: string | null;
   /** 0: a free one. Null: none. */
   readonly port: number | null;
-  readonly config: Config;
   readonly log: OpenOptions['log'];
+  readonly shared: boolean;
+  readonly readOnly: boolean;
+  /** The configuration for one start of a server, with these directives or those of the caller. */
+  newConfig(directives?: Directives): Config;
 }
 
 /** Takes the arguments of `open`. Throws a TypeError. */
@@ -46,8 +59,8 @@ export function checkArguments(first: unknown, second: OpenOptions | undefined):
 }
 
 function check(folder: string | null, options: OpenOptions = {}): CheckedOptions {
-  checkNames(options, ['config', 'extensions', 'log', 'port']);
-  const { port = 0, config = {}, extensions = [], log } = options;
+  checkNames(options, ['config', 'extensions', 'log', 'port', 'readOnly', 'shared']);
+  const { port = 0, config = {}, extensions = [], log, shared = false, readOnly = false } = options;
   if (port !== false && !(Number.isInteger(port) && port >= 0 && port <= PORT_MAX)) {
     throw new TypeError(
       `port must be a number from 0 to ${PORT_MAX}, or false, not ${shown(port)}`,
@@ -56,13 +69,36 @@ function check(folder: string | null, options: OpenOptions = {}): CheckedOptions
   if (log !== undefined && typeof log !== 'function') {
     throw new TypeError(`log must be a function, not ${shown(log)}`);
   }
+  for (const [name, value] of Object.entries({ shared, readOnly })) {
+    if (typeof value !== 'boolean') {
+      throw new TypeError(`${name} must be true or false, not ${shown(value)}`);
+    }
+    if (value && folder === null) throw new TypeError(`${name} needs a folder`);
+  }
+  if (shared && readOnly) {
+    throw new TypeError(
+      'shared and readOnly exclude each other: readOnly alone reads a folder in use',
+    );
+  }
   const defaults = { save: '', appendonly: folder === null ? 'no' : 'yes' };
-  const directives = { ...defaults, ...checkDirectives(config, refusal) };
+  const given = checkDirectives(config, refusal);
+  const build = (directives: Directives): Config =>
+    guarded(configOf({ ...defaults, ...directives }, extensions), readOnly);
+  let unused: Config | null = build(given);
+  const checked = unused;
   return {
     folder,
     port: port === false ? null : port,
-    config: guarded(configOf(directives, extensions)),
     log,
+    shared,
+    readOnly,
+    directives: Object.fromEntries(Object.keys(given).map((name) => [name, checked.text(name)])),
+    extensionNames: extensions.map(({ name }) => name),
+    newConfig: (directives) => {
+      const config = directives === undefined ? (unused ?? build(given)) : build(directives);
+      unused = null;
+      return config;
+    },
   };
 }
 
@@ -70,7 +106,7 @@ function refusal(directive: string): string | null {
   return REFUSED.find(([names]) => names.test(directive))?.[1] ?? null;
 }
 
-function guarded(config: Config): Config {
+function guarded(config: Config, readOnly: boolean): Config {
   try {
     checkConfig(config);
   } catch (error) {
@@ -78,7 +114,10 @@ function guarded(config: Config): Config {
   }
   for (const [name] of config.entries()) {
     const reason = refusal(name);
-    if (reason !== null) config.onChange([name], () => reason);
+    if (reason === null) continue;
+    // A read-only database turns its file off when it has loaded it.
+    const mayTurnOff = readOnly && name === 'appendonly';
+    config.onChange([name], () => (mayTurnOff && !config.isOn(name) ? null : reason));
   }
   return config;
 }

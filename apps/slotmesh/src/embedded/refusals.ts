@@ -15,10 +15,12 @@ const NEED_OWN_CONNECTION: ReadonlySet<string> = new Set([
 
 /** Throws a {@link DatabaseError} that says what to use instead. */
 export function checkServed(command: readonly (string | Uint8Array)[], isShared: boolean): void {
-  let name = wordOf(command[0]);
-  if (name === 'CLIENT' || name === 'HELLO') name += ` ${wordOf(command[1] ?? '')}`;
+  const name = nameOf(command);
   if (NEED_CLIENT.has(name)) {
-    throw new DatabaseError('UNSUPPORTED', `${name} needs a Redis client: connect one to db.url`);
+    throw new DatabaseError(
+      'UNSUPPORTED',
+      `${name} needs a Redis client: connect one through db.Connector or db.url`,
+    );
   }
   if (isShared && NEED_OWN_CONNECTION.has(name)) {
     const message = `${name} would affect every caller of db.call: send it on a connection from db.connect()`;
@@ -26,6 +28,12 @@ export function checkServed(command: readonly (string | Uint8Array)[], isShared:
   }
 }
 
-function wordOf(argument: string | Uint8Array): string {
+/** In upper case, and for CLIENT and HELLO with the next word. */
+export function nameOf(command: readonly (string | Uint8Array)[]): string {
+  const name = wordOf(command[0]);
+  return name === 'CLIENT' || name === 'HELLO' ? `${name} ${wordOf(command[1] ?? '')}` : name;
+}
+
+export function wordOf(argument: string | Uint8Array): string {
   return (typeof argument === 'string' ? argument : Buffer.from(argument).toString()).toUpperCase();
 }

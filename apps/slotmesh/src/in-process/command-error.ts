@@ -1,3 +1,5 @@
+import { recognizeCopies } from './recognize-copies.ts';
+
 /** An error reply to a command that was sent with `call`. */
 export class CommandError extends Error {
   override readonly name = 'CommandError';
@@ -7,5 +9,9 @@ export class CommandError extends Error {
   constructor(code: string, message: string) {
     super(message);
     this.code = code;
+  }
+
+  static {
+    recognizeCopies(CommandError, 'CommandError');
   }
 }

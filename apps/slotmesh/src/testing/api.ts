@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import type { Extension } from '@slotmesh/extension';
 import type { ProxyCoreSettings } from '@slotmesh/proxy-core';
 import type { CommandArgument } from '../in-process/argument.ts';
-import type { StreamConnector } from './connector.ts';
+import type { StreamConnector } from '../in-process/connector.ts';
 import type { Duration, Instant } from './duration.ts';
 import type { InitialData } from './initial-data.ts';
 

@@ -1,5 +1,6 @@
 export type { CommandArgument } from '../in-process/argument.ts';
 export { CommandError } from '../in-process/command-error.ts';
+export type { StreamConnector } from '../in-process/connector.ts';
 export type {
   ClusterOptions,
   Lifetime,
@@ -14,7 +15,6 @@ export type {
   TestServer,
   TestTls,
 } from './api.ts';
-export type { StreamConnector } from './connector.ts';
 export type { Duration, Instant } from './duration.ts';
 export { TestingError, type TestingErrorCode } from './errors.ts';
 export type { InitialData, InitialValue } from './initial-data.ts';

@@ -1,8 +1,7 @@
 // A connection to a server in memory, as a stream of Node.js with the methods of a socket that clients call.
 
-import { Duplex } from 'node:stream';
 import type { MemoryServers } from '@slotmesh/memory-host';
-import { keepAlive } from '../in-process/keep-alive.ts';
+import { SocketStream } from '../in-process/socket-stream.ts';
 import type { Clockwork } from './clockwork.ts';
 
 type Connection = ReturnType<MemoryServers['open']>;
@@ -12,13 +11,12 @@ interface StreamParts {
   readonly clockwork: Clockwork;
 }
 
-export class MemoryStream extends Duplex {
+export class MemoryStream extends SocketStream {
   /** True until the event `connect`. */
   connecting = true;
   readonly #connection: Connection;
   readonly #clockwork: Clockwork;
   #written: (() => void) | null = null;
-  #release: (() => void) | null = null;
 
   constructor({ servers, clockwork }: StreamParts, host: string, port: number) {
     super({ allowHalfOpen: true });
@@ -81,27 +79,5 @@ export class MemoryStream extends Duplex {
     this.unref();
     this.#connection.destroy();
     done(error);
-  }
-
-  /** An open stream keeps the process alive, as a socket does. */
-  ref(): this {
-    this.#release ??= keepAlive();
-    return this;
-  }
-
-  unref(): this {
-    this.#release?.();
-    this.#release = null;
-    return this;
-  }
-
-  setNoDelay(): this {
-    return this;
-  }
-  setKeepAlive(): this {
-    return this;
-  }
-  setTimeout(): this {
-    return this;
   }
 }

@@ -1,9 +1,9 @@
 // The proxy of a cluster inside the process of a test.
 
 import type { MemoryCluster } from '@slotmesh/memory-host';
+import { connectorOf, type StreamConnector } from '../in-process/connector.ts';
 import type { ProxyOptions, TestProxy } from './api.ts';
 import type { Clockwork } from './clockwork.ts';
-import { connectorOf, type StreamConnector } from './connector.ts';
 import { Endpoint } from './endpoint.ts';
 import type { Gateway } from './gateway.ts';
 

@@ -3,6 +3,7 @@
 import { keySlot, SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
 import { MemoryCluster, type MemoryNode } from '@slotmesh/memory-host';
 import { encoded, isArgument } from '../in-process/argument.ts';
+import { connectorOf, type StreamConnector } from '../in-process/connector.ts';
 import { shown } from '../in-process/shown.ts';
 import type {
   ClusterOptions,
@@ -16,7 +17,6 @@ import type {
 import { Clockwork } from './clockwork.ts';
 import { ClusterNode } from './cluster-node.ts';
 import { ClusterView } from './cluster-view.ts';
-import { connectorOf, type StreamConnector } from './connector.ts';
 import { type Duration, durationMs, type Instant, instantMs } from './duration.ts';
 import { TestingError } from './errors.ts';
 import { Gateway, loadSecurity } from './gateway.ts';

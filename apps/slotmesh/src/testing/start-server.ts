@@ -1,9 +1,9 @@
 // A single Redis server inside the process of a test.
 
 import { MemoryServers } from '@slotmesh/memory-host';
+import { connectorOf, type StreamConnector } from '../in-process/connector.ts';
 import type { ServerOptions, TestServer, TestTls } from './api.ts';
 import { Clockwork } from './clockwork.ts';
-import { connectorOf, type StreamConnector } from './connector.ts';
 import { type Duration, durationMs, type Instant, instantMs } from './duration.ts';
 import { Gateway, loadSecurity } from './gateway.ts';
 import type { CreatingCommand } from './initial-data.ts';

@@ -23,6 +23,7 @@ export const NOT_SAVED: string =
 export const notAppended = (reason: string): string =>
   `MISCONF Errors writing to the AOF file: ${reason}`;
 export const NO_REPLICAS = 'NOREPLICAS Not enough good replicas to write.';
+export const READ_ONLY_DATA = 'READONLY The database was opened with readOnly.';
 export const READ_ONLY_REPLICA = "READONLY You can't write against a read only replica.";
 export const TORN_DATA =
   'MASTERDOWN This replica has applied only a part of a transaction, and waits for a full resynchronization.';

@@ -9,6 +9,7 @@ import {
   NOT_SAVED,
   notAppended,
   PRIMARY_DOWN,
+  READ_ONLY_DATA,
   READ_ONLY_REPLICA,
   TORN_DATA,
 } from '../data/errors.ts';
@@ -48,6 +49,7 @@ export function writeRefusal(
   if (isUnsaved && isTold && settings.stopsWritesUnsaved && !isReplica) return NOT_SAVED;
   if (fileFailure !== null && isTold) return notAppended(fileFailure);
   if (!writes) return null;
+  if (availability.isReadOnly) return READ_ONLY_DATA;
   if (!isReplica && (replication?.goodReplicaCount ?? 0) < settings.replicasToWrite) {
     return NO_REPLICAS;
   }

@@ -43,6 +43,8 @@ export class Availability {
   isUnsaved = false;
   /** Why the append-only file cannot be written, or null. */
   fileFailure: string | null = null;
+  /** The host has opened the data only for reading. Call {@link updateRestrictions} after a change. */
+  isReadOnly = false;
   /** The session that executes the commands of an append-only file; null while none is being loaded. */
   replaySession: Session | null = null;
   /** A script has been running for long, and is paused. Only then is a MULTI in the feeds without its EXEC between two commands. */
@@ -81,6 +83,7 @@ export class Availability {
       this.isLoading ||
       this.isComparing ||
       this.isUnsaved ||
+      this.isReadOnly ||
       this.fileFailure !== null ||
       durableReplies?.isDown === true ||
       (replication !== null && settings.replicasToWrite > 0);

@@ -1,6 +1,6 @@
 // Lets ioredis and iovalkey speak to servers in memory: they take a connector in place of a socket.
 
-import type { Duplex } from 'node:stream';
+import { Duplex } from 'node:stream';
 
 /**
  * A class of connectors. ioredis and iovalkey each declare theirs with private members, which no other class can have, so the
@@ -15,21 +15,28 @@ interface Target {
 }
 
 /** `open` gives a stream to the server with that address. */
-export function connectorOf(open: (target: Target) => Duplex): StreamConnector {
+export function connectorOf(open: (target: Target) => Duplex | Promise<Duplex>): StreamConnector {
   class Connector {
     readonly #target: Target;
     #stream: Duplex | null = null;
+    #isWanted = false;
 
     constructor(options: Target) {
       this.#target = options;
     }
 
     async connect(): Promise<Duplex> {
-      this.#stream = open(this.#target);
-      return this.#stream;
+      this.#isWanted = true;
+      const opened = open(this.#target);
+      this.#stream = opened instanceof Duplex ? opened : await opened;
+      if (this.#isWanted) return this.#stream;
+      this.#stream.destroy();
+      // The words of ioredis, which reports no error for them after `disconnect`.
+      throw new Error('Connection is closed.');
     }
 
     disconnect(): void {
+      this.#isWanted = false;
       this.#stream?.end();
     }
 

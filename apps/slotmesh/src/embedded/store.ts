@@ -1,0 +1,30 @@
+import type { Duplex } from 'node:stream';
+import type { DatabaseConnection } from './api.ts';
+import type { Wishes } from './options.ts';
+
+/** `shared` is for `db.call`, and `own` for `db.connect()`. */
+export type ConnectionKind = 'shared' | 'own';
+/** A `trusted` client needs no password. One that came by a `port` does. */
+export type StreamKind = 'trusted' | 'port';
+
+/** The ways to a running server, which may be in another process. */
+export interface Backend {
+  connect(kind: ConnectionKind, onClosed: () => void): DatabaseConnection;
+  /** Carries RESP, as a socket does. */
+  stream(kind: StreamKind): Promise<Duplex>;
+}
+
+/** The data behind every `open` of one folder in this thread. */
+export interface Store extends Backend {
+  /** The value of `requirepass`. */
+  readonly password: string;
+  /** It has ended, perhaps by SHUTDOWN or by {@link failure}. */
+  readonly isOver: boolean;
+  readonly failure: unknown;
+  /** Applies the options of a later opener. Rejects with the reason if that is not possible. */
+  adopt(wishes: Wishes): Promise<void>;
+  /** Resolves to a port on which it listens; 0 asks for any. A chosen port keeps the process alive. */
+  listen(port: number): Promise<number>;
+  /** To be called when its connections are closed. Resolves to false if the data could not be saved. */
+  stop(): Promise<boolean>;
+}
