@@ -91,10 +91,15 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   #strays: SlotSet = SlotSet.EMPTY;
   /** The state was 'fail' at the last check, so it may change with time alone. */
   #isStateCheckDue = true;
+  /** The state depends on something outside the table that has changed. */
+  #isStateStale = false;
   /** At the last check of the state. */
   #hasSlots = false;
   /** See {@link succeed}. */
   #predecessor: NodeIndex = NO_NODE;
+  /** See {@link followKeepers}. */
+  #reliesOnKeepers = false;
+  #skipsVotes = false;
 
   constructor(parts: WithDefaults<ClusterCoreParts>) {
     const { topology, random, facts = factsWithoutData, nowMs } = parts;
@@ -128,6 +133,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
    * the next step.
    */
   set options(options: ClusterOptions) {
+    this.#isStateStale ||= options.requireFullCoverage !== this.#options.requireFullCoverage;
     this.#options = options;
     this.#applyOptions();
   }
@@ -138,7 +144,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     const options =
       this.#saveFailure === null ? this.#options : { ...this.#options, replicaNoFailover: true };
     this.#gossip.options = options;
-    this.#failover.options = options;
+    this.#failover.options = this.#skipsVotes ? { ...options, replicaNoFailover: true } : options;
     this.#lease.invalidate();
   }
 
@@ -191,7 +197,8 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     // The replica would claim the slots that are being handed over to another primary.
     this.#gossip.isPaused = this.#failover.isPaused && !this.#gossip.isHandingOver;
     this.#dropStrays(effects);
-    const isDirty = this.#gossip.takeStateDirty();
+    const isDirty = this.#gossip.takeStateDirty() || this.#isStateStale;
+    this.#isStateStale = false;
     if (isDirty) this.#lease.invalidate();
     if (isDirty || (this.#isStateCheckDue && this.topology.clusterState === 'fail')) {
       this.#isStateCheckDue = false;
@@ -207,6 +214,7 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     const formerReason = state.downReason;
     // With durable writes a primary that was replaced acknowledges nothing, so it need not wait for that news.
     if (this.#facts.hasDurableWrites?.()) state.forgetMinority();
+    state.needsMajority = !this.#reliesOnKeepers;
     if (state.update(nowMs, topology, this.#options, this.#gossip.mayServe(nowMs))) {
       notify({ kind: 'stateChanged', state: topology.clusterState });
     }
@@ -311,6 +319,24 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     this.#gossip.noteUnvotedPromotion(nowMs, effects);
   }
 
+  /**
+   * `isOn`: this node's shard has durable writes. Its record then decides who may answer, so the shard needs neither the lease nor a
+   * majority of the voters. `skipsVotes`: this replica does not ask the voters to elect it. Returns whether that is a change.
+   */
+  followKeepers(isOn: boolean, skipsVotes: boolean): boolean {
+    if (isOn === this.#reliesOnKeepers && skipsVotes === this.#skipsVotes) return false;
+    this.#isStateStale ||= isOn !== this.#reliesOnKeepers;
+    this.#reliesOnKeepers = isOn;
+    this.#skipsVotes = skipsVotes;
+    this.#applyOptions();
+    return true;
+  }
+
+  /** See {@link followKeepers}. */
+  get reliesOnKeepers(): boolean {
+    return this.#reliesOnKeepers;
+  }
+
   /** Whether the links of a member have closed, and its port refuses a new one. Its process may be alive all the same. */
   isRefusedBy(node: NodeIndex): boolean {
     return this.#gossip.isRefusedBy(node);
@@ -401,7 +427,12 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
       slot >= 0 &&
       topology.ownerOf(slot) === topology.self &&
       !this.#gossip.announces(slot);
-    return !isUnannounced && (hasBegun || this.mayWrite(nowMs));
+    return !isUnannounced && (hasBegun || this.takesWrites(nowMs));
+  }
+
+  /** Whether the writes of clients may run now: by the lease, or because the shard {@link reliesOnKeepers}. */
+  takesWrites(nowMs: Millis): boolean {
+    return this.#reliesOnKeepers || this.mayWrite(nowMs);
   }
 
   /** Whether the lease of this node allows writes now. Always true if the option is off. */
@@ -472,14 +503,15 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
     return this.#gossip.reachesOwnKind(node);
   }
 
-  /** Sends such a member a module's message. Nothing is sent to other servers. */
+  /** Sends such a member a module's message. Nothing is sent to other servers. `onAnyLink`: on the member's link, if this node has none. */
   sendModule(
     nowMs: Millis,
     node: NodeIndex,
     content: Pick<ModuleMessage, 'moduleId' | 'type' | 'payload'>,
     effects: EffectSink<ClusterEffect>,
+    onAnyLink = false,
   ): void {
-    this.#gossip.sendModule(nowMs, node, content, effects);
+    this.#gossip.sendModule(nowMs, node, content, effects, onAnyLink);
   }
 
   /** DEBUG CLUSTERLINK KILL. */

@@ -1,5 +1,6 @@
 // The state of the cluster as this node sees it (`cluster_state` in CLUSTER INFO): ok if a majority
-// of the voters is reachable and, with cluster-require-full-coverage, all slots are served.
+// of the voters is reachable and, with cluster-require-full-coverage, all slots are served. A shard with
+// durable writes needs no majority.
 //
 // After a restart, and after it was cut off with a minority, a primary waits before it calls the
 // cluster ok. Other nodes need that time to tell it that it was replaced. It does not wait if no
@@ -19,6 +20,8 @@ export class ClusterState {
   #minorityMs: Millis = Number.NEGATIVE_INFINITY;
   /** What the table lacked at the last {@link update}; null = nothing. */
   downReason: 'minority' | 'slotNotServed' | null = null;
+  /** False in a shard with durable writes. */
+  needsMajority = true;
 
   /** `topology`: the table with which the node starts. */
   constructor(nowMs: Millis, topology: Topology) {
@@ -39,7 +42,9 @@ export class ClusterState {
     const isRestarting = nowMs - this.#restartedMs < options.writableDelayMs;
     if (isPrimary && topology.clusterState === 'fail' && isRestarting) return false;
     const { voters, majority, reachableVoters, servedSlots } = topology.census;
-    const hasMajority = reachableVoters >= majority;
+    // A minority marks no owner as failed, so it cannot count on full coverage.
+    const isExcused = !this.needsMajority && !options.requireFullCoverage;
+    const hasMajority = reachableVoters >= majority || isExcused;
     const isCovered = !options.requireFullCoverage || servedSlots === SLOT_COUNT;
     // Without voters no node serves any slot yet: this is a new cluster, not a minority.
     const isMinority = !hasMajority && voters > 0;

@@ -19,6 +19,7 @@ import {
 } from './record.ts';
 
 export class Campaign {
+  readonly startedMs: Millis;
   readonly #context: Context;
   /** The latest answer of each node. */
   readonly #answers = new Map<string, Register>();
@@ -30,6 +31,7 @@ export class Campaign {
 
   constructor(context: Context, notBeforeMs: Millis) {
     this.#context = context;
+    this.startedMs = context.nowMs;
     this.#notBeforeMs = notBeforeMs;
   }
 

@@ -31,7 +31,7 @@ export type DurabilityMessage =
     }
   /** The answer to that, if the sender has lost this primary too. */
   | { readonly kind: 'back'; readonly chosen: ShardRecord; readonly primary: string }
-  /** The sender is a primary whose disk fails, and wants to be replaced. */
+  /** The sender is a primary that cannot serve, and wants to be replaced. */
   | { readonly kind: 'resign'; readonly chosen: ShardRecord };
 
 /** Events for the machine. */
@@ -87,6 +87,10 @@ export interface DurabilityFacts {
   isPrimary(): boolean;
   /** Whether this primary has reason to believe that it is the only one. It only keeps two primaries from disturbing each other. */
   mayLead(): boolean;
+  /** Whether this primary has slots and no write lease. It needs one only until the mode is on. */
+  lacksLease?(): boolean;
+  /** Whether this node's disk has held its replies back for `downAfterMs`. */
+  isDiskHanging?(): boolean;
   /** False while this primary's own copy does not count, because a crash could bring its data id back without its writes. */
   mayAcknowledge(): boolean;
   /** Whether this replica may soon be needed. */
@@ -129,11 +133,11 @@ export type Loss = 'refused' | 'silent' | 'resigned';
 export interface ElectionFacts {
   /** The primary that this replica follows; null unless that has slots. */
   primary(): string | null;
-  /** Why this node has lost another one; null if it has not, or if that is left to the cluster's own elections. */
+  /** Why this node has lost another one; null if it has not. */
   lossOf(node: string): Exclude<Loss, 'resigned'> | null;
   /** Whether this replica may be promoted now. */
   mayStand(): boolean;
-  /** Whether this node cannot write one of its files. */
+  /** Whether this node cannot write one of its files, or has waited too long for one. */
   isDiskFailing(): boolean;
 }
 

@@ -3,7 +3,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type EffectSink, type Millis, type StateMachine, unreachable } from '@slotmesh/machine';
 import { Campaign } from './campaign.ts';
-import type { Context } from './context.ts';
+import { type Context, mayLead } from './context.ts';
 import type {
   DurabilityEffect,
   DurabilityFacts,
@@ -24,6 +24,7 @@ import { OPINION_MS, PROBE_MS, RETRY_MS } from './limits.ts';
 import type { Moves } from './moves.ts';
 import { hasMember, type Member, qualifies, type ShardRecord } from './record.ts';
 import { Registers } from './registers.ts';
+import { Resignation } from './resignation.ts';
 import { SlotGuard } from './slot-guard.ts';
 
 /** What the machine is made of. */
@@ -63,6 +64,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   #campaign: Campaign | null = null;
   #leader: Leader | null = null;
   #guard: SlotGuard | null = null;
+  #resignation: Resignation | null = null;
   #lag = new Lag(0);
   #tickedMs: Millis;
   #claimedMs: Millis = Number.NEGATIVE_INFINITY;
@@ -128,6 +130,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     this.#keeper.receive(from, message);
     this.#election.receive(from, message);
     if (message.kind !== 'answer' || message.chosen.shard !== this.record?.shard) return;
+    this.#election.onAnswer(message);
     this.#campaign?.onAnswer(from, message);
     this.#leader?.onAnswer(from, message);
   }
@@ -139,9 +142,15 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     this.#tickedMs = nowMs;
     this.#keeper.tick();
     this.#leader?.tick(elapsedMs);
-    this.#election.watchDisk(this.holdsReplies ? this.record : null);
-    if (!this.holdsReplies || facts.isStreamHeld()) return;
-    if (this.#lag.tick(this.safeOffset, facts.markOffset(), elapsedMs)) this.#claimLostSlots();
+    const { record, stall, isDown } = this;
+    const resignation = this.#resignation;
+    if (record === null || resignation === null) return;
+    resignation.tick({ record, stall, isDown }, elapsedMs);
+    if (resignation.isDue) this.#election.resign(record);
+    if (facts.isStreamHeld()) return;
+    if (!this.#lag.tick(this.safeOffset, facts.markOffset(), elapsedMs)) return;
+    resignation.hasServed = true;
+    this.#claimLostSlots();
   }
 
   /** A stale node of another shard can win slots by its config epoch. It does not serve them, because it knows the record. */
@@ -176,7 +185,10 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       this.#claimLostSlots();
     }
     const wasDown = this.isDown;
-    const isStuck = this.#isBarred || this.#lag.ms >= context.options.downAfterMs;
+    const isStuck =
+      this.#isBarred ||
+      this.#lag.ms >= context.options.downAfterMs ||
+      context.facts.isDiskHanging?.() === true;
     // A shard that is down holds nothing back, so a slow script has to end first: it may still publish what it has written.
     this.isDown = this.holdsReplies && isStuck && (wasDown || !context.facts.isStreamHeld());
     if (this.isDown && !wasDown) context.push({ kind: 'abandon' });
@@ -200,6 +212,7 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
       if (record?.shard !== this.record?.shard || !holdsReplies) this.#campaign = null;
       this.#leader = null;
       this.#guard = holdsReplies ? new SlotGuard(this.#context) : null;
+      this.#resignation = holdsReplies ? new Resignation(this.#context) : null;
       this.#lag = new Lag(0);
     }
     this.record = record;
@@ -236,7 +249,10 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
   #campaignAsPrimary(record: ShardRecord): void {
     const context = this.#context;
     this.#campaign ??= new Campaign(context, context.nowMs);
-    const wantsToLead = !this.#hasForeignSlots && (this.#isJustElected || context.facts.mayLead());
+    // A primary without the lease may have been replaced. It waits a moment for that news, before it disturbs a successor.
+    const hasWaited = context.nowMs - this.#campaign.startedMs >= context.options.memberTimeoutMs;
+    const isFree = mayLead(context, record) && (hasWaited || !context.facts.lacksLease?.());
+    const wantsToLead = !this.#hasForeignSlots && (this.#isJustElected || isFree);
     const first = this.#campaign.advance(record, wantsToLead);
     if (first === null) return;
     this.#leader = new Leader(context, first);
@@ -411,14 +427,28 @@ export class Durability implements StateMachine<DurabilityInput, DurabilityEffec
     if (this.role === 'outsider') {
       return { cause: 'not-member', nodes: record.members.map(({ node }) => node) };
     }
-    if (!this.#context.facts.mayLead()) return { cause: 'lease', nodes: [] };
+    if (!mayLead(this.#context, record)) return { cause: 'lease', nodes: [] };
     return { cause: 'keepers', nodes: this.#campaign?.silentKeepers(record) ?? [] };
+  }
+
+  /**
+   * Whether this replica should not ask the cluster's primaries for their votes. Either the keepers are electing a successor, and two
+   * elections could have two winners. Or it still hears its primary and no quorum of the keepers, so it would serve worse.
+   */
+  get skipsVotes(): boolean {
+    const { record } = this;
+    if (record?.phase !== 'on' || this.holdsReplies) return false;
+    if (this.#election.isBacked) return this.#campaign?.hasSeenModeOff !== true;
+    const { electionFacts } = this.#context;
+    const primary = electionFacts.primary();
+    const hearsPrimary = primary !== null && electionFacts.lossOf(primary) === null;
+    return hearsPrimary && this.#campaign?.isMember(record) === undefined;
   }
 
   /** Whether a deadline may be near. */
   get needsTicks(): boolean {
     const leader = this.#leader;
-    if (this.#election.isUnderWay) return true;
+    if (this.#election.isUnderWay || this.#resignation?.isUnderWay) return true;
     if (leader === null) return this.#campaign !== null;
     if (!leader.moves.isIdle) return true;
     return leader.proposal !== null || leader.followers.hasNewcomers || leader.stall !== null;

@@ -1,8 +1,9 @@
 // The keepers' election: when a replica may ask for a term, without the votes of the cluster's primaries.
 //
 // 1. A member that has lost its primary stands. It sends its offset to the keepers and to the other members.
-// 2. Each of them backs it if it has lost that primary too. A primary whose disk fails resigns, and then counts as lost.
+// 2. Each of them backs it if it has lost that primary too. A primary that cannot serve resigns (resignation.ts), and then counts as lost.
 // 3. With a quorum of the keepers behind it, the member with the most data wins a term (campaign.ts), and only then takes the slots.
+//    The others leave it the time for that (rivals.ts).
 //
 // Safety does not depend on this file: the winner serves by the record, like any other primary. The backing only avoids needless
 // failovers. A winner has links to a quorum, and every quorum that could replace it has one of those nodes. So a fault that lasts
@@ -10,9 +11,10 @@
 
 import type { Millis } from '@slotmesh/machine';
 import type { Context } from './context.ts';
-import type { DurabilityMessage, Loss } from './contract.ts';
+import type { DurabilityMessage, Loss, Register } from './contract.ts';
 import { OPINION_MS, RANK_MS, RETRY_MS } from './limits.ts';
 import { hasMember, hasQuorum, keepersOf, type ShardRecord } from './record.ts';
+import { Rivals } from './rivals.ts';
 
 type Message<Kind> = Extract<DurabilityMessage, { readonly kind: Kind }>;
 
@@ -49,6 +51,7 @@ export class Election {
   readonly #candidates: Opinions<'stand'>;
   readonly #backers: Opinions<'back'>;
   readonly #resigned: Opinions<'resign'>;
+  readonly #rivals: Rivals;
   /** The candidates whose last message has no answer yet. This node may lose the primary a moment after them. */
   readonly #unanswered = new Set<string>();
   #sentMs: Millis = Number.NEGATIVE_INFINITY;
@@ -56,19 +59,28 @@ export class Election {
   #offset = 0;
   /** Since when a quorum backs this member. */
   #backedMs: Millis | null = null;
-  /** Since when the disk of this primary fails. */
-  #failingMs: Millis | null = null;
 
   constructor(context: Context) {
     this.#context = context;
     this.#candidates = new Opinions(context);
     this.#backers = new Opinions(context);
     this.#resigned = new Opinions(context);
+    this.#rivals = new Rivals(context);
   }
 
   /** Whether a deadline may be near. */
   get isUnderWay(): boolean {
-    return this.cause !== null || this.#failingMs !== null || this.#unanswered.size > 0;
+    return this.cause !== null || this.#unanswered.size > 0;
+  }
+
+  /** Whether a quorum of the keepers wants a successor. */
+  get isBacked(): boolean {
+    return this.#backedMs !== null;
+  }
+
+  /** An answer about this node's shard. */
+  onAnswer(answer: Register): void {
+    this.#rivals.note(answer);
   }
 
   receive(from: string, message: DurabilityMessage): void {
@@ -80,28 +92,26 @@ export class Election {
     }
   }
 
-  /** To be called at each tick. `record` is null unless this node is a primary. */
-  watchDisk(record: ShardRecord | null): void {
-    const { electionFacts, options, nowMs } = this.#context;
-    if (record?.phase !== 'on' || !electionFacts.isDiskFailing()) {
-      this.#failingMs = null;
-      return;
-    }
-    this.#failingMs ??= nowMs;
-    if (nowMs - this.#failingMs < options.memberTimeoutMs || !this.#mayRepeat) return;
+  /** To be called at each tick while this primary wants a successor. It backs the candidates too, because it may be a keeper. */
+  resign(record: ShardRecord): void {
+    if (!this.#mayRepeat) return;
+    this.#resigned.set(this.#context.facts.self().node, { kind: 'resign', chosen: record });
     this.#tellShard({ kind: 'resign', chosen: record });
   }
 
   /** Takes the next step. `record` is null unless this node is a replica. Returns whether it may ask for a term now. */
   advance(record: ShardRecord | null): boolean {
-    const { facts, electionFacts } = this.#context;
+    const { facts, electionFacts, registers } = this.#context;
+    const register = record === null ? undefined : registers.all.get(record.shard);
+    if (register !== undefined) this.#rivals.note(register);
     const primary = record === null ? null : electionFacts.primary();
     this.cause = record === null || primary === null ? null : this.#causeToStand(record, primary);
     const isStanding = record !== null && primary !== null && this.cause !== null;
     // The other members need this offset before they count this node's backing.
     if (!isStanding) this.#backedMs = null;
     else if (this.#mayRepeat) {
-      this.#offset = facts.offset();
+      // A member whose disk fails goes last.
+      this.#offset = electionFacts.isDiskFailing() ? 0 : facts.offset();
       this.#tellShard({ kind: 'stand', chosen: record, primary, offset: this.#offset });
     }
     if (this.#unanswered.size > 0) this.#backOthers();
@@ -161,6 +171,8 @@ export class Election {
       return false;
     }
     this.#backedMs ??= nowMs;
+    const rival = this.#rivals.active(record);
+    if (rival !== null && this.#lossOf(rival) === null) return false;
     // Every member has all acknowledged writes. But one that is ahead of the winner would need a full synchronization.
     const mayBeAhead = (node: string): boolean => {
       const offset = this.#candidates.get(node)?.offset;

@@ -4,7 +4,7 @@
 // every released write. And a member that has acknowledged a mark had not taken over when the mark was appended, so reads are fresh.
 
 import type { Millis } from '@slotmesh/machine';
-import type { Context } from './context.ts';
+import { type Context, mayLead } from './context.ts';
 import type { Register, Stall } from './contract.ts';
 import { Followers } from './followers.ts';
 import { chooseKeepers } from './keeper-choice.ts';
@@ -52,7 +52,7 @@ export class Leader {
     }
     if (record === null) return null;
     const late = this.#replicasOf(record).filter((member) => followers.isLate(member));
-    if (late.length > 0 && !this.#context.facts.mayLead()) return { cause: 'lease', nodes: [] };
+    if (late.length > 0 && !mayLead(this.#context, record)) return { cause: 'lease', nodes: [] };
     if (late.length > 0 || this.#lacksReplicas(record)) {
       return { cause: 'min-replicas', nodes: late.map(({ node }) => node) };
     }
@@ -80,7 +80,7 @@ export class Leader {
     if (this.proposal !== null && this.#isChosen(this.proposal)) this.#choose(this.proposal);
     const { record } = this;
     if (record?.phase === 'off') return;
-    if (record !== null && this.proposal === null && this.#context.facts.mayLead()) {
+    if (record !== null && this.proposal === null && mayLead(this.#context, record)) {
       const change = this.#changeOf(record);
       if (change !== null) this.#propose({ ...record, ...change, version: record.version + 1 });
     }

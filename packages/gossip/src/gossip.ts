@@ -338,7 +338,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     context.detachLink(link);
     if (node === NO_NODE || isInbound(link)) return;
     if (topology.pingSentMs(node) === 0) topology.setPingSent(node, nowMs);
-    if (isRefused) refusals.noteRefused(node);
+    if (isRefused) refusals.noteRefused(node, nowMs);
     else if (facts.probesClosedLinks?.() && !options.noReconnection && refusals.mayProbe(node)) {
       context.connect(node, topology.addressOf(node));
     }
@@ -346,7 +346,7 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
 
   /** Whether the links of a member have closed, and its port refuses a new one. Its process may be alive all the same. */
   isRefusedBy(node: NodeIndex): boolean {
-    return this.#context.refusals.has(node);
+    return this.#context.refusals.has(node, this.#context.nowMs);
   }
 
   /** This node has become a voter without the votes of others. It asks for its lease, and counts its own failure reports. */
@@ -540,10 +540,11 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
     node: NodeIndex,
     content: ModuleContent,
     effects: EffectSink<GossipEffect>,
+    onAnyLink = false,
   ): void {
     const context = this.#context;
     context.begin(nowMs, effects);
-    sendModule(context, node, content);
+    sendModule(context, node, content, onAnyLink);
     context.end();
   }
 

@@ -8,11 +8,13 @@ import { NO_LINK, type NodeIndex, type Topology } from '@slotmesh/topology';
 
 /** A process that is ending may still accept a connection. A sidecar may accept and close them for ever, and is left to the ticks. */
 const PROBES_MAX = 3;
+/** A member that this process has never heard may only be starting later. Its refusals count after this time. */
+const LATE_START_MS = 2000;
 
 export class Refusals {
   readonly #topology: Topology;
-  /** The members that have refused a link, and accepted none since. */
-  readonly #refusing = new Set<NodeIndex>();
+  /** The members that have refused a link, and accepted none since, with the time of the first refusal. */
+  readonly #refusing = new Map<NodeIndex, Millis>();
   /** How often each member was probed since the message of that time. */
   readonly #probes = new Map<NodeIndex, { readonly heardMs: Millis; readonly count: number }>();
 
@@ -20,15 +22,15 @@ export class Refusals {
     this.#topology = topology;
   }
 
-  /** A member that this process has never heard may only be starting later. */
-  has(node: NodeIndex): boolean {
+  has(node: NodeIndex, nowMs: Millis): boolean {
     const topology = this.#topology;
-    if (!this.#refusing.has(node)) return false;
-    return topology.inboundLink(node) === NO_LINK && topology.dataReceivedMs(node) !== 0;
+    const sinceMs = this.#refusing.get(node);
+    if (sinceMs === undefined || topology.inboundLink(node) !== NO_LINK) return false;
+    return topology.dataReceivedMs(node) !== 0 || nowMs - sinceMs >= LATE_START_MS;
   }
 
-  noteRefused(node: NodeIndex): void {
-    this.#refusing.add(node);
+  noteRefused(node: NodeIndex, nowMs: Millis): void {
+    if (!this.#refusing.has(node)) this.#refusing.set(node, nowMs);
   }
 
   /** The member has accepted a link, or has left the table. */

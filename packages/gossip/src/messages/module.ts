@@ -16,8 +16,18 @@ export function reachesOwnKind(context: GossipContext, node: NodeIndex): boolean
   return context.isMember(node) && context.proofs.support(node) === ProofSupport.yes;
 }
 
-export function sendModule(context: GossipContext, node: NodeIndex, content: ModuleContent): void {
-  if (!reachesOwnKind(context, node)) return;
+/** `onAnyLink`: without a link of its own, this node uses the one that the member has opened and proven. */
+export function sendModule(
+  context: GossipContext,
+  node: NodeIndex,
+  content: ModuleContent,
+  onAnyLink: boolean,
+): void {
+  const { topology, proofs } = context;
+  const mayUseInbound = onAnyLink && proofs.support(node) === ProofSupport.yes;
+  const inbound = mayUseInbound ? topology.inboundLink(node) : NO_LINK;
+  const link = reachesOwnKind(context, node) ? topology.outboundLink(node) : inbound;
+  if (link === NO_LINK) return;
   const message: ModuleMessage = { kind: 'module', header: buildHeader(context), ...content };
-  context.send(context.topology.outboundLink(node), message);
+  context.send(link, message);
 }

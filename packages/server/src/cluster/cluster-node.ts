@@ -55,6 +55,8 @@ import type { TableFile } from './table-file.ts';
 const LATE_ANSWER_MS = 1000;
 /** An attempt to open a link lasts at least this long, however short the node timeout is. */
 const CONNECT_TIMEOUT_MS_MIN = 1000;
+/** A save of nodes.conf hangs if it takes a node timeout, and at least this long. */
+const SAVE_TIMEOUT_MS_MIN = 3000;
 /**
  * The part of `maxclients` that inbound links of unknown senders may take. It has to suffice for all members of a large cluster at
  * once, and must leave descriptors for clients.
@@ -259,6 +261,7 @@ export class ClusterNode implements ClusterPort, Stage {
   #onBeat(): void {
     this.#followsReshard = false;
     if (this.#isSaveDeferred) this.save();
+    this.#parts.file.watch(Math.max(this.core.options.nodeTimeoutMs, SAVE_TIMEOUT_MS_MIN));
     if (this.#awaitsAnswer()) this.#parts.heartbeat.noteEvent();
     // Before the tick, which ends a stall of this process.
     this.events.noteLease(this.holdsLease);
@@ -266,12 +269,19 @@ export class ClusterNode implements ClusterPort, Stage {
     this.#input({ kind: 'tick' });
   }
 
-  /** Whether the write lease is open; null for a node without slots. */
+  /** Whether the write lease is open, or durable writes stand in for it; null for a node without slots. */
   get holdsLease(): boolean | null {
     const { topology } = this;
     if (!topology.isVoter(topology.self)) return null;
+    return this.core.reliesOnKeepers || !this.lacksLease;
+  }
+
+  /** Whether this node has slots, and no recent answers of a majority of the voters. */
+  get lacksLease(): boolean {
+    const { topology } = this;
+    if (!topology.isVoter(topology.self)) return false;
     // The lease remembers a refusal for the rest of its millisecond. Asking about the one before keeps this look from refusing a write.
-    return this.core.mayWrite(this.#parts.clocks.clusterNow() - 1);
+    return !this.core.mayWrite(this.#parts.clocks.clusterNow() - 1);
   }
 
   /** Whether a node has owed an answer for so long that it may be failing. */
@@ -433,7 +443,7 @@ export class ClusterNode implements ClusterPort, Stage {
   }
 
   mayWrite(): boolean {
-    return this.core.mayWrite(this.#parts.clocks.clusterMs());
+    return this.core.takesWrites(this.#parts.clocks.clusterMs());
   }
 
   worked(ms: number): void {
@@ -489,11 +499,16 @@ export class ClusterNode implements ClusterPort, Stage {
     this.settle();
   }
 
-  /** Sends a message of a feature. Returns false if that member is unknown, or cannot get one now. */
-  sendTo(member: string, type: number, payload: Uint8Array): boolean {
+  /** See `ClusterCore`. */
+  followKeepers(isOn: boolean, skipsVotes: boolean): void {
+    if (this.core.followKeepers(isOn, skipsVotes)) this.#schedule();
+  }
+
+  /** Sends a message of a feature. Returns false if that member is unknown, or cannot get one now. `onAnyLink`: see `ClusterCore`. */
+  sendTo(member: string, type: number, payload: Uint8Array, onAnyLink = false): boolean {
     const node = this.topology.find(member);
     if (node === NO_NODE) return false;
-    this.sendModule(node, { moduleId: MODULE_ID, type, payload });
+    this.sendModule(node, { moduleId: MODULE_ID, type, payload }, onAnyLink);
     return this.core.reachesOwnKind(node);
   }
 
@@ -508,8 +523,12 @@ export class ClusterNode implements ClusterPort, Stage {
     return this.#parts.facts.isLoading();
   }
 
-  sendModule(node: NodeIndex, content: Omit<ModuleMessage, 'kind' | 'header'>): void {
-    this.core.sendModule(this.#parts.clocks.clusterNow(), node, content, this.#outbox);
+  sendModule(
+    node: NodeIndex,
+    content: Omit<ModuleMessage, 'kind' | 'header'>,
+    onAnyLink = false,
+  ): void {
+    this.core.sendModule(this.#parts.clocks.clusterNow(), node, content, this.#outbox, onAnyLink);
     this.#schedule();
   }
 

@@ -75,7 +75,9 @@ export class Features {
     if (feature === undefined || !MODULE_ID.every((byte, i) => byte === moduleId[i])) return;
     const sender = header?.sender ?? '';
     const node = this.#topology.find(sender);
-    if (node === NO_NODE || this.#topology.inboundLink(node) !== link) return;
+    if (node === NO_NODE) return;
+    if (link !== this.#topology.inboundLink(node) && link !== this.#topology.outboundLink(node))
+      return;
     this.#guard.run(feature.task, () => feature.receive(sender, type, payload));
   }
 

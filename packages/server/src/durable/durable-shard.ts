@@ -22,6 +22,7 @@ import type { ClusterFeature } from '../cluster/features.ts';
 import type { DataGuarantor, LoadedData } from '../persistence/persistence.ts';
 import { StartError, unsavedTable } from '../runtime/start-error.ts';
 import { type Acknowledges, DataIdentity, newDataId } from './data-identity.ts';
+import { DiskHealth } from './disk-health.ts';
 import { ServerElectionFacts } from './election-facts.ts';
 import { EmptyShard } from './empty-shard.ts';
 import { MemberWaits } from './member-waits.ts';
@@ -58,6 +59,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   machine: Durability;
   readonly waits: MemberWaits;
   readonly moves: SlotMoves;
+  readonly disk: DiskHealth;
   /** As commands were last told. */
   holdsReplies = false;
   isDown = false;
@@ -84,7 +86,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     }
     this.#parts = parts;
     this.#identity = new DataIdentity(parts, state.kept);
-    this.#facts = new ShardFacts(parts, this.#identity);
+    this.disk = new DiskHealth(parts);
+    this.#facts = new ShardFacts(parts, this.#identity, this.disk);
     this.machine = this.#newMachine(state.registers);
     this.waits = new MemberWaits(parts, this);
     this.#protocol = new ReplicaProtocol(parts, this.#identity, this);
@@ -98,7 +101,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
   #newMachine(saved: readonly Register[]): Durability {
     const { config, clocks } = this.#parts.server;
     const options = durableOptions(config);
-    const electionFacts = new ServerElectionFacts(this.#parts);
+    const electionFacts = new ServerElectionFacts(this.#parts, this.disk);
     const nowMs = clocks.clusterNow();
     return new Durability({ facts: this.#facts, electionFacts, options, saved, nowMs });
   }
@@ -216,6 +219,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
 
   tick(): void {
     if (this.machine.registers.size === 0) return;
+    this.disk.tick();
     this.#look();
     this.#step({ kind: 'tick' });
     const { machine } = this;
@@ -286,6 +290,8 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
           effect.to,
           MESSAGE_TYPE,
           new TextEncoder().encode(formatMessage(effect.message)),
+          // A primary may be unable to serve just because it can open no links.
+          effect.message.kind === 'resign',
         );
         break;
       case 'persist':
@@ -326,6 +332,7 @@ export class DurableShard implements ClusterFeature, DataGuarantor, DurablePort 
     const { cluster, server, barrier, log } = this.#parts;
     const { record, holdsReplies, isDown, role } = this.machine;
     this.#identity.update(record !== null);
+    cluster.followKeepers(record?.phase === 'on', this.machine.skipsVotes);
     if (role === 'leader') this.#identity.isRolledBack = false;
     if (record !== null) this.#protocol.update();
     this.moves.update();

@@ -2,16 +2,16 @@
 
 import type { ElectionFacts } from '@slotmesh/durability';
 import { NO_NODE, type NodeIndex } from '@slotmesh/topology';
+import type { DiskHealth } from './disk-health.ts';
 import type { DurableParts } from './parts.ts';
-
-/** With this many primaries the others are a majority, and their votes replace a silent one. */
-const VOTERS_MIN = 3;
 
 export class ServerElectionFacts implements ElectionFacts {
   readonly #parts: DurableParts;
+  readonly #disk: DiskHealth;
 
-  constructor(parts: DurableParts) {
+  constructor(parts: DurableParts, disk: DiskHealth) {
     this.#parts = parts;
+    this.#disk = disk;
   }
 
   primary(): string | null {
@@ -26,7 +26,7 @@ export class ServerElectionFacts implements ElectionFacts {
     const node = topology.find(id);
     if (node === NO_NODE) return null;
     if (core.isRefusedBy(node) && !this.#replicatesWith(node)) return 'refused';
-    return this.#isSilent(node) && topology.census.voters < VOTERS_MIN ? 'silent' : null;
+    return this.#isSilent(node) ? 'silent' : null;
   }
 
   /** A member whose bus port alone is blocked still acknowledges. It would leave and join for ever. */
@@ -54,8 +54,6 @@ export class ServerElectionFacts implements ElectionFacts {
   }
 
   isDiskFailing(): boolean {
-    const { cluster, server, appendOnly } = this.#parts;
-    if (cluster.saveError !== null || appendOnly.feed.failure !== null) return true;
-    return server.persistence.isFailing && server.config.isOn('stop-writes-on-bgsave-error');
+    return this.#disk.isFailing;
   }
 }

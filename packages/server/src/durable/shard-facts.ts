@@ -4,6 +4,7 @@ import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { DurabilityFacts, Member, Place, ShardRecord } from '@slotmesh/durability';
 import { type LinkId, NO_NODE, type NodeIndex, StatusBit } from '@slotmesh/topology';
 import type { DataIdentity } from './data-identity.ts';
+import type { DiskHealth } from './disk-health.ts';
 import { KeeperBurdens } from './keeper-burdens.ts';
 import type { DurableParts } from './parts.ts';
 import { brokenSetting } from './settings.ts';
@@ -13,15 +14,17 @@ export class ShardFacts implements DurabilityFacts {
   isLoaded = false;
   readonly #parts: DurableParts;
   readonly #identity: DataIdentity;
+  readonly #disk: DiskHealth;
   /** The nodes that were reachable at the last {@link look}, with their links. */
   #links = new Map<string, LinkId>();
   /** The places of all nodes at the last {@link look}. The rules ask for them in every batch. */
   #places = new Map<string, Place>();
   #burdens: KeeperBurdens | null = null;
 
-  constructor(parts: DurableParts, identity: DataIdentity) {
+  constructor(parts: DurableParts, identity: DataIdentity, disk: DiskHealth) {
     this.#parts = parts;
     this.#identity = identity;
+    this.#disk = disk;
   }
 
   /** Updates {@link reachableNodes}. Returns the nodes that have a new link. */
@@ -64,8 +67,17 @@ export class ShardFacts implements DurabilityFacts {
 
   mayLead(): boolean {
     const { cluster, server } = this.#parts;
-    const isAlone = cluster.holdsLease ?? this.primaryWithSlots() === NO_NODE;
+    const { topology } = cluster;
+    const isAlone = topology.isVoter(topology.self) || this.primaryWithSlots() === NO_NODE;
     return isAlone && !cluster.core.withholdsData && brokenSetting(server.config) === null;
+  }
+
+  lacksLease(): boolean {
+    return this.#parts.cluster.lacksLease;
+  }
+
+  isDiskHanging(): boolean {
+    return this.#disk.isHanging;
   }
 
   mayAcknowledge(): boolean {
@@ -140,7 +152,9 @@ export class ShardFacts implements DurabilityFacts {
   isGone(id: string): boolean {
     const { topology } = this.#parts.cluster;
     const node = topology.find(id);
-    return node === NO_NODE || topology.isFail(node);
+    if (node === NO_NODE || topology.isFail(node)) return true;
+    // Without a majority of the voters no node is ever marked as failed.
+    return topology.isPfail(node) && topology.census.reachableVoters < topology.census.majority;
   }
 
   placeOf(id: string): Place | undefined {

@@ -4,6 +4,7 @@ import type { Durability, Loss, ShardRecord, Stall } from '@slotmesh/durability'
 import type { InfoField } from '@slotmesh/metrics';
 import type { Config } from '../config/config.ts';
 import type { Acknowledges } from './data-identity.ts';
+import type { DiskHealth } from './disk-health.ts';
 import type { MemberWaits } from './member-waits.ts';
 import { brokenSetting } from './settings.ts';
 
@@ -11,6 +12,7 @@ interface ShardState {
   readonly machine: Durability;
   readonly acknowledges: Acknowledges;
   readonly waits: MemberWaits;
+  readonly disk: DiskHealth;
   readonly droppedCount: number;
 }
 
@@ -27,12 +29,13 @@ const CAUSES: Readonly<Record<Stall['cause'], (nodes: string) => string>> = {
   starting: (nodes) => `Waiting for the shard to join${nodes && `: ${nodes}`}`,
 };
 
+const UNSAVED_ID = 'Waiting for the append-only file and the cluster configuration file';
+
 /** Why replies wait, or why this replica is no member: one word and a sentence. */
 export function stallOf(shard: ShardState, config: Config): [cause: string, reason: string] {
   const { stall, role } = shard.machine;
-  if (stall?.cause !== 'not-member' && shard.acknowledges === 'nothing') {
-    return ['disk', 'Waiting for the append-only file and the cluster configuration file'];
-  }
+  const trouble = shard.disk.trouble ?? (shard.acknowledges === 'nothing' ? UNSAVED_ID : null);
+  if (stall?.cause !== 'not-member' && trouble !== null) return ['disk', trouble];
   if (stall !== null) return [stall.cause, CAUSES[stall.cause](stall.nodes.join(','))];
   if (role !== 'outsider') return ['none', ''];
   const setting = brokenSetting(config);
@@ -91,7 +94,7 @@ function wordMove({ move, slots, lineage }: ShardRecord, previous: ShardRecord):
 const LOSSES: Readonly<Record<Loss, string>> = {
   refused: 'refuses connections',
   silent: 'does not answer',
-  resigned: 'cannot write to its disk',
+  resigned: 'cannot serve',
 };
 
 /** What a replica logs when it takes over. */

@@ -2,13 +2,15 @@
 //
 // Saves are numbered. A position stands for the state at the time of a `save`, and is on the disk when `savedPosition` has reached
 // it. The content is formatted when a write starts, so ten saves in a row are one write, or two. A save that fails is tried again
-// and again.
+// and again. One that hangs can be made to count as failed until it ends.
 
 import type { Random } from '@slotmesh/machine';
 import { Backoff } from './backoff.ts';
 import type { FileFailure, Host, ReplaceOptions, Timer } from './host.ts';
+import { ProgressWatch } from './progress-watch.ts';
 
 const RETRY = { baseMs: 250, maxMs: 10_000 };
+const HANGING = { code: 'ETIME', step: 'write', message: 'The disk does not answer' };
 
 /** The owner of the state. */
 export interface FileOwner {
@@ -30,6 +32,7 @@ export class ReplacedFile {
   readonly #host: Host;
   readonly #options: ReplaceOptions;
   readonly #backoff: Backoff;
+  readonly #watch = new ProgressWatch();
   #owner: FileOwner | null = null;
   #retry: Timer | null = null;
   #isWriting = false;
@@ -52,6 +55,15 @@ export class ReplacedFile {
     this.position++;
     if (!this.#isWriting && this.failure === null) this.#write();
     return this.position;
+  }
+
+  /** To be called at each beat. Reports a failure if a write has taken `limitMs`. */
+  watch(limitMs: number): void {
+    const isPending = this.#isWriting && this.failure === null;
+    this.#watch.look(this.#host.time.monotonicMs(), isPending ? this.savedPosition : null);
+    if (this.#watch.stalledMs < limitMs) return;
+    this.failure = HANGING;
+    this.#owner?.failed(HANGING);
   }
 
   /** Calls `done` when no write is under way. With `saves`, the state is written once more before. */

@@ -15,15 +15,6 @@ function start(options: ConstructorParameters<typeof DurableCluster>[0]): Durabl
   return cluster;
 }
 
-/** Waits until another node than `former` has acknowledged a write. Returns that node, and how long it took. */
-function successorOf(cluster: DurableCluster, former: number): [node: number, ms: number] {
-  const startMs = cluster.time.nowMs;
-  const others = cluster.shard.filter((node) => node !== former);
-  const find = () => others.find((node) => cluster.ask(node, 'SET {b}probe 1') === 'OK');
-  cluster.until(() => find() !== undefined);
-  return [find() as number, cluster.time.nowMs - startMs];
-}
-
 /** From now on no file with this ending can be written. */
 function fillDisk(cluster: DurableCluster, node: number, ending = ''): void {
   cluster.nodes[node].disk.intercept = ({ path, step }, proceed) =>
@@ -45,7 +36,7 @@ describe('a primary that is killed', () => {
       for (let round = 0; round < 3; round++) {
         cluster.advance(5000);
         cluster.kill(primary);
-        const [successor, ms] = successorOf(cluster, primary);
+        const [successor, ms] = cluster.successorOf(primary);
         expect(ms).toBeLessThan(SHORT_MS);
         expect(cluster.ask(successor, 'INCR b')).toBe(2 + round);
         cluster.start(primary);
@@ -58,7 +49,7 @@ describe('a primary that is killed', () => {
   it.each([2, 3])('is replaced if another of %i primaries dies with it', (primaries) => {
     const cluster = start({ primaries });
     cluster.kill(0, 1);
-    const [successor, ms] = successorOf(cluster, 0);
+    const [successor, ms] = cluster.successorOf(0);
     expect(ms).toBeLessThan(2 * SHORT_MS);
     cluster.advance(3 * NODE_TIMEOUT_MS);
     expect(cluster.ask(successor, 'INCR b')).toBe(2);
@@ -76,7 +67,7 @@ describe('a primary that is killed', () => {
       for (const socket of [...cluster.network.sockets]) socket.held = null;
       cluster.kill(0);
       cluster.setCut(0, behind, false);
-      expect(successorOf(cluster, 0)[0]).toBe(ahead);
+      expect(cluster.successorOf(0)[0]).toBe(ahead);
     }
   });
 
@@ -86,13 +77,13 @@ describe('a primary that is killed', () => {
     cluster.advance(2 * NODE_TIMEOUT_MS);
     expect(cluster.leader).toBeUndefined();
     cluster.ask(2, 'CONFIG SET cluster-replica-no-failover no');
-    expect(successorOf(cluster, 0)[0]).toBe(2);
+    expect(cluster.successorOf(0)[0]).toBe(2);
   });
 
   it('is replaced after the node timeout without durable writes', () => {
     const cluster = start({ replicas: 1, isOn: false });
     cluster.kill(0);
-    expect(successorOf(cluster, 0)[1]).toBeGreaterThan(NODE_TIMEOUT_MS);
+    expect(cluster.successorOf(0)[1]).toBeGreaterThan(NODE_TIMEOUT_MS);
   });
 
   it.each([1, 3])('is replaced at once for a client of the proxy, with %i shards', (primaries) => {
@@ -125,7 +116,7 @@ describe('a primary that is killed', () => {
     };
     cluster.holdBack(cluster.shard[2]);
     cluster.kill(0);
-    const [successor, ms] = successorOf(cluster, 0);
+    const [successor, ms] = cluster.successorOf(0);
     expect(ms).toBeGreaterThan(NODE_TIMEOUT_MS);
     expect(cluster.ask(successor, 'GET b')).toBe('1');
   });
@@ -142,10 +133,10 @@ describe('a replica that is killed', () => {
 });
 
 describe('a primary that is silent', () => {
-  it.each([1, 2])('is replaced after the node timeout, with %i shards', (primaries) => {
+  it.each([1, 2, 3])('is replaced after the node timeout, with %i shards', (primaries) => {
     const cluster = start({ primaries });
     cluster.isolate(0);
-    const [successor, ms] = successorOf(cluster, 0);
+    const [successor, ms] = cluster.successorOf(0);
     expect(ms).toBeGreaterThan(NODE_TIMEOUT_MS);
     expect(ms).toBeLessThan(1.6 * NODE_TIMEOUT_MS);
     expect(cluster.ask(successor, 'INCR b')).toBe(2);
@@ -159,7 +150,7 @@ describe('a refusal that lies', () => {
   it('costs one failover, and the former primary answers no stale read', () => {
     const cluster = start({ primaries: 1 });
     cluster.reject(0, [1, 2]);
-    const [successor] = successorOf(cluster, 0);
+    const [successor] = cluster.successorOf(0);
     cluster.ask(successor, 'SET b 2');
     const replies = cluster.send(0, 'GET b');
     cluster.advance(2 * NODE_TIMEOUT_MS);
@@ -186,7 +177,7 @@ describe('a primary whose disk is full', () => {
     // The third keeper has to save its promise, so only its append-only file fails.
     fillDisk(cluster, sick, '.aof');
     cluster.send(0, 'SET {b}more 1');
-    const [successor, ms] = successorOf(cluster, 0);
+    const [successor, ms] = cluster.successorOf(0);
     expect([successor, cluster.ask(successor, 'GET b')]).toEqual([healthy, '1']);
     expect(ms).toBeLessThan(NODE_TIMEOUT_MS / 3);
   });

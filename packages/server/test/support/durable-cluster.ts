@@ -129,6 +129,28 @@ export class DurableCluster extends MemoryCluster {
     }
   }
 
+  /** From now on each operation on a file with this ending takes so long. By default none ends. */
+  slowDisk(node: number, ending = '', delayMs = Number.POSITIVE_INFINITY): void {
+    this.nodes[node].disk.intercept = ({ path }, proceed) => {
+      if (!path.endsWith(ending)) proceed();
+      else if (Number.isFinite(delayMs)) this.time.after(delayMs, () => proceed());
+    };
+  }
+
+  /** Waits until another node than `former` has acknowledged a write. Returns that node, and how long it took. */
+  successorOf(former: number): [node: number, ms: number] {
+    const others = this.shard.filter((node) => node !== former && this.nodes[node].isRunning);
+    let successor = -1;
+    const startMs = this.time.nowMs;
+    this.until(() => {
+      for (const node of others.filter((one) => (this.status(one).role ?? 'leader') === 'leader')) {
+        if (this.ask(node, 'SET {b}probe 1') === 'OK') successor = node;
+      }
+      return successor >= 0;
+    });
+    return [successor, this.time.nowMs - startMs];
+  }
+
   start(...nodes: number[]): void {
     for (const node of nodes) this.nodes[node].start();
     this.advance(10);
