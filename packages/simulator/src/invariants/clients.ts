@@ -37,6 +37,8 @@ export const CLIENT_RULES: readonly Invariant[] = [
   //
   // A node without a lease behaves like redis-server, and only the ownership of the slot is checked. PINGs and answers are matched by
   // their order on the link, so the rule needs TCP.
+  //
+  // A shard with durable writes needs no lease. A write that is executed there is not acknowledged yet, so N1 checks the replies instead.
   {
     id: 'A10',
     title: 'A write is served by its slot’s owner, with the answers of a majority behind it',
@@ -52,6 +54,7 @@ export const CLIENT_RULES: readonly Invariant[] = [
         if (topology.ownerOf(slot) !== self && !(asking && topology.importingSlots.has(slot))) {
           return `serves a write of slot ${slot}, which is not its own`;
         }
+        if (core.reliesOnKeepers && node.holdsReplies) return null;
         const { lease, nodeTimeoutMs } = core.options;
         const lack = history.lease.lackOfMajority(node, clockMs - nodeTimeoutMs);
         if (lack !== null && !lease) return history.tally.excuse('A10', 'no-lease');
@@ -72,7 +75,7 @@ export const CLIENT_RULES: readonly Invariant[] = [
     watch: ({ history: { lease: record, tally } }) => ({
       served(node, { write, slot }) {
         const { lease, stallGuard } = node.core.options;
-        if (!write || slot < 0) return null;
+        if (!write || slot < 0 || (node.core.reliesOnKeepers && node.holdsReplies)) return null;
         const { stallEndMs } = record.of(node);
         const isStalled = record.isStalled(node);
         if (!isStalled && stallEndMs === Number.NEGATIVE_INFINITY) return null;

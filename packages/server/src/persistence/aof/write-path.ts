@@ -120,6 +120,12 @@ export class WritePath implements ReplicationFeed, ReplySource, Stage, AppenderO
     return !this.#isPromised || this.syncedPosition >= this.position;
   }
 
+  /** How far the file has got, while replies or paused writes wait for it; otherwise null. */
+  get blockedAt(): number | null {
+    if (this.#isPaused) return this.syncedPosition;
+    return this.#isPromised && this.position > this.#released ? this.#released : null;
+  }
+
   get unsyncedBytes(): number {
     let bytes = this.appender?.unsyncedBytes ?? 0;
     for (const retired of this.#retired) bytes += retired.unsyncedBytes;
