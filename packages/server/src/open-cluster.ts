@@ -3,6 +3,7 @@
 import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { ClusterNode, type ClusterNodeParts } from './cluster/cluster-node.ts';
 import { busPortOf } from './cluster/cluster-options.ts';
+import { CutOffPrimary } from './cluster/cut-off-primary.ts';
 import { firstTable, openTableFile } from './cluster/first-table.ts';
 import { WatchedClusterNode } from './cluster/watched-cluster-node.ts';
 import { DefinitionSync, type DefinitionSyncParts } from './definitions/definition-sync.ts';
@@ -32,6 +33,7 @@ interface ClusterSurroundings {
 function addFeatures(parts: DurableParts & DefinitionSyncParts): void {
   const { cluster } = parts;
   cluster.durable = cluster.features.add(new DurableShard(parts));
+  cluster.cutOff = cluster.features.add(new CutOffPrimary(parts));
   const definitions = cluster.features.add(new DefinitionSync(parts));
   cluster.definitions = definitions;
   definitions.open();

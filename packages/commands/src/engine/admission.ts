@@ -106,6 +106,9 @@ export class Admission {
 
   /** Of clients in a transaction, and if `maxmemory` is set or the server's state forbids something. */
   #rareRefusal(session: Session, command: Command): string | null {
+    // Clients look for the successor after CLUSTERDOWN, but not after NOREPLICAS, MISCONF or OOM.
+    const down = this.#server.durableReplies?.refusal(command) ?? null;
+    if (down !== null && this.#ports.cluster?.cutOff?.isCutOff) return down;
     const server = this.#server;
     if (server.dataset.limitsMemory && this.#isOutOfMemory(session, command)) return OUT_OF_MEMORY;
     if (this.#isTransactionTooLarge(session, command)) return DATABASE_FULL;

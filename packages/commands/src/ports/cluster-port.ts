@@ -11,6 +11,7 @@ import type {
   NodeIndex,
   Topology,
 } from '@slotmesh/topology';
+import type { Session } from '../sessions/session.ts';
 import type { DefinitionsPort } from './definitions-port.ts';
 import type { DurablePort } from './durable-port.ts';
 
@@ -44,6 +45,17 @@ export interface ClusterEvents {
   since(seq: number): readonly ClusterEvent[];
 }
 
+/** How a primary treats clients while it cannot serve, and may have a successor that it does not know of. */
+export interface CutOffPort {
+  readonly isCutOff: boolean;
+  /** A command of this client has got CLUSTERDOWN. */
+  noteRefusal(session: Session): void;
+  /** The error for this client's CLUSTER SLOTS; null if it gets the slots. */
+  slotsRefusal(session: Session): string | null;
+  /** Whether this client has to be disconnected because of the library that it has named. */
+  turnsAway(session: Session): boolean;
+}
+
 /** What commands need of the cluster. */
 export interface ClusterPort {
   readonly topology: Topology;
@@ -71,6 +83,8 @@ export interface ClusterPort {
   readonly definitions?: DefinitionsPort | null;
   /** Null or missing: CLUSTER DURABLE is refused. */
   readonly durable?: DurablePort | null;
+  /** Null or missing: this node never sends clients away. */
+  readonly cutOff?: CutOffPort | null;
   /** This node's own replication offset. */
   readonly replicationOffset: number;
   /** The failure reports about a node that have not expired. */

@@ -16,7 +16,7 @@ import {
 } from '@slotmesh/cluster-core';
 import { ClusterCore } from '@slotmesh/cluster-core/internal';
 import type { DefinitionsPort, DurablePort, Session } from '@slotmesh/commands';
-import type { ClusterPort } from '@slotmesh/commands/internal';
+import type { ClusterPort, CutOffPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
 import type { Durability } from '@slotmesh/durability';
 import type { Random } from '@slotmesh/machine';
@@ -111,6 +111,7 @@ export class ClusterNode implements ClusterPort, Stage {
   /** The features that commands ask. Set once, before the bus listens. */
   definitions: DefinitionsPort | null = null;
   durable: DurableWrites | null = null;
+  cutOff: CutOffPort | null = null;
   /** Something has happened since the last batch was settled. */
   isPending = false;
   readonly #parts: ClusterNodeParts;

@@ -6,6 +6,7 @@ import type { Connection } from '../../src/index.ts';
 import { plain } from './moving.ts';
 
 export class Talk {
+  isClosed = false;
   readonly #cluster: MemoryCluster;
   readonly #connection: Connection;
   readonly #received: unknown[] = [];
@@ -23,7 +24,9 @@ export class Talk {
             this.#received.push(plain(reply));
           }
         },
-        onClosed: () => undefined,
+        onClosed: () => {
+          this.isClosed = true;
+        },
       },
     );
   }

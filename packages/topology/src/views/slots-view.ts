@@ -33,7 +33,8 @@ export interface SlotsEntry {
 
 /**
  * The ranges in the order of their slots. Replicas that have failed or have no data (offset 0) are
- * left out. The result changes only with {@link Topology.revision} and this node's own offset.
+ * left out, except the own ones of a node that is cut off: its clients know no other node to ask.
+ * The result changes only with {@link Topology.revision} and the options.
  */
 export function slotsView(topology: Topology, options: ViewOptions = {}): SlotsEntry[] {
   const entries: SlotsEntry[] = [];
@@ -53,8 +54,9 @@ function servingNodes(
   replicas: readonly NodeIndex[],
   options: ViewOptions,
 ): SlotsNode[] {
+  const namesAll = options.isCutOff === true && primary === topology.self;
   const available = replicas.filter(
-    (node) => !topology.isFail(node) && shownOffset(topology, node, options) !== 0,
+    (node) => namesAll || (!topology.isFail(node) && shownOffset(topology, node, options) !== 0),
   );
   return [primary, ...available].map((node) => slotsNode(topology, node, options));
 }

@@ -92,7 +92,9 @@ export function clientSetinfoCommand(
   }
   session[field] = latin1Of(args, 3);
   server.clientBudget.count(session);
-  reply.simple('OK');
+  // Without this reply the library's handshake fails.
+  if (server.ports.cluster?.cutOff?.turnsAway(session)) session.closeAfterReply = true;
+  else reply.simple('OK');
 }
 
 export function clientReplyCommand(

@@ -96,9 +96,14 @@ export const clusterKeyslotCommand: CommandHandler = (_context, args, reply) => 
 const slotsReplies = new WeakMap<Topology, { inputs: readonly unknown[]; bytes: Uint8Array }>();
 
 export const clusterSlotsCommand: CommandHandler = inCluster((cluster, context, _args, reply) => {
-  const { topology } = cluster;
+  const { topology, cutOff } = cluster;
+  const refusal = cutOff?.slotsRefusal(context.session) ?? null;
+  if (refusal !== null) {
+    context.error(refusal);
+    return;
+  }
   const { protocol } = reply;
-  const options = viewOptions(cluster, context);
+  const options = { ...viewOptions(cluster, context), isCutOff: cutOff?.isCutOff ?? false };
   const { endpointType, tlsClient, ipv6Client, selfOffset } = options;
   const inputs = [
     topology.revision,
@@ -107,6 +112,7 @@ export const clusterSlotsCommand: CommandHandler = inCluster((cluster, context, 
     tlsClient,
     ipv6Client,
     selfOffset === 0,
+    options.isCutOff,
   ];
   let last = slotsReplies.get(topology);
   if (!last?.inputs.every((input, i) => input === inputs[i])) {

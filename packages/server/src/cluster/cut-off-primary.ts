@@ -1,0 +1,124 @@
+// A primary that cannot serve, and has lost a replica, may have a successor and never hear of it. It cannot answer MOVED, so it has to make
+// its clients ask another node. Each kind of client needs another push:
+//
+//   ioredis              asks a random node of its last CLUSTER SLOTS after CLUSTERDOWN. So that reply names the failed replicas too.
+//   redis-py             asks its first node again, on the same connection, and the next node only after an error. So it gets an error.
+//   node-redis 6         asks only after five seconds of failed handshakes. So its connections are closed, also during the handshake.
+//   clients that wait    send no command that could be refused: subscribers, blocked clients, and caches that wait for invalidations.
+//                        They are disconnected, again and again, because they may come back here.
+//
+// All other connections stay, so operators and probes can still look at this node.
+
+import type { Session } from '@slotmesh/commands';
+import type { CommandProcessor, CutOffPort } from '@slotmesh/commands/internal';
+import type { Config } from '../config/config.ts';
+import type { Clocks } from '../runtime/clocks.ts';
+import type { Log } from '../runtime/host.ts';
+import type { ClusterNode } from './cluster-node.ts';
+import type { ClusterFeature } from './features.ts';
+
+const SWEEP_MS = 1000;
+const ASK_ANOTHER =
+  'CLUSTERDOWN This primary is cut off and may have been replaced. Ask another node';
+/** Earlier versions ask only after MOVED. Without a connection they would hang instead of reporting the error. */
+const NODE_REDIS_VERSION_MIN = 6;
+
+export interface CutOffParts {
+  readonly server: {
+    readonly config: Config;
+    readonly clocks: Clocks;
+    readonly processor: CommandProcessor;
+  };
+  readonly cluster: ClusterNode;
+  readonly log: Log;
+}
+
+export class CutOffPrimary implements ClusterFeature, CutOffPort {
+  readonly task = 'sending clients to other nodes';
+  readonly messageTypes: readonly number[] = [];
+  readonly #parts: CutOffParts;
+  /** The clients that have got CLUSTERDOWN since their last CLUSTER SLOTS. */
+  readonly #refused = new WeakSet<Session>();
+  /** Null while this node keeps its clients. */
+  #sweptMs: number | null = null;
+
+  constructor(parts: CutOffParts) {
+    this.#parts = parts;
+  }
+
+  get isCutOff(): boolean {
+    const { topology } = this.#parts.cluster;
+    if (!topology.isVoter(topology.self) || !this.#isStuck) return false;
+    return topology
+      .replicasOf(topology.self)
+      .some((replica) => topology.isPfail(replica) || topology.isFail(replica));
+  }
+
+  /** Whether this primary lacks the majority that would elect its successor. */
+  get #isStuck(): boolean {
+    const { core, durable, topology } = this.#parts.cluster;
+    if (durable === null || !core.reliesOnKeepers) {
+      return topology.census.reachableVoters < topology.census.majority;
+    }
+    return durable.isDown || durable.machine.stall?.cause === 'keepers';
+  }
+
+  /** With `cluster-allow-reads-when-down` the operator wants clients to stay. Durable writes allow no such reads. */
+  get #letsClientsGo(): boolean {
+    const { cluster, server } = this.#parts;
+    if (!this.isCutOff) return false;
+    if (cluster.core.reliesOnKeepers) return cluster.durable?.isDown === true;
+    return !server.config.isOn('cluster-allow-reads-when-down');
+  }
+
+  noteRefusal(session: Session): void {
+    if (this.isCutOff) this.#refused.add(session);
+  }
+
+  /** Only once, so a client that knows no other node gets their addresses at its next attempt. */
+  slotsRefusal(session: Session): string | null {
+    return this.#refused.delete(session) && this.isCutOff ? ASK_ANOTHER : null;
+  }
+
+  turnsAway(session: Session): boolean {
+    return isNodeRedis(session) && session.transaction === null && this.#letsClientsGo;
+  }
+
+  tick(): void {
+    const { server, log } = this.#parts;
+    if (!this.#letsClientsGo) {
+      this.#sweptMs = null;
+      return;
+    }
+    const nowMs = server.clocks.clusterNow();
+    if (this.#sweptMs === null) {
+      log.warning(
+        'This primary is cut off and may have been replaced: disconnecting the clients that would stay',
+      );
+    } else if (nowMs - this.#sweptMs < SWEEP_MS) return;
+    this.#sweptMs = nowMs;
+    for (const session of [...server.processor.clients]) {
+      if (onlyListens(session) || isNodeRedis(session)) session.transport.close();
+    }
+  }
+
+  receive(): void {
+    // It has no messages.
+  }
+
+  settle(): void {
+    // It acts at the beats.
+  }
+}
+
+function onlyListens({ subscriptionCount, tracking, waitsFor }: Session): boolean {
+  return subscriptionCount > 0 || tracking !== null || waitsFor?.kind === 'keys';
+}
+
+/** Frameworks add their name in brackets. */
+function isNodeRedis({ libraryName, libraryVersion }: Session): boolean {
+  return (
+    libraryName.startsWith('node-redis') &&
+    Number.parseInt(libraryVersion, 10) >= NODE_REDIS_VERSION_MIN
+  );
+}

@@ -1,0 +1,104 @@
+// A primary that has lost the other nodes, and that clients still reach, makes them ask another node.
+
+import { describe, expect, it } from 'vitest';
+import { DurableCluster } from '../support/durable-cluster.ts';
+import { Talk } from '../support/talk.ts';
+
+const CUT_OFF_MS = 5000;
+const DOWN = expect.stringMatching(/^-CLUSTERDOWN/);
+const handshake = (name: string, version: string): string[] => [
+  `CLIENT SETINFO LIB-VER ${version}`,
+  `CLIENT SETINFO LIB-NAME ${name}`,
+];
+
+function talk(cluster: DurableCluster, ...commands: string[]): Talk {
+  const client = new Talk(cluster, 0);
+  client.send(...commands);
+  client.hear(20);
+  return client;
+}
+
+/** The nodes that the primary names for its own slots. */
+function namedBy(cluster: DurableCluster): string[] {
+  const [[, , ...nodes]] = cluster.ask(0, 'CLUSTER SLOTS') as [number, number, ...string[][]][];
+  return nodes.map((node) => node[2]).sort();
+}
+
+describe.each([
+  ['with durable writes', { primaries: 1 }],
+  [
+    'with a minimum of replicas',
+    { primaries: 1, directives: { 'min-replicas-to-write': '1', 'min-replicas-max-lag': '1' } },
+  ],
+  ['without durable writes', { replicas: 1, isOn: false }],
+])('a primary that is cut off, %s', (_, options) => {
+  const cluster = new DurableCluster(options);
+  const operator = talk(cluster, 'PING');
+  const leaving = [
+    talk(cluster, 'SUBSCRIBE news'),
+    talk(cluster, 'SSUBSCRIBE b'),
+    talk(cluster, 'HELLO 3', 'CLIENT TRACKING ON', 'GET b'),
+    talk(cluster, ...handshake('node-redis', '6.3.1')),
+  ];
+  const blocked = talk(cluster, 'BLPOP {b}list 0');
+  const wereOpen = [...leaving, blocked].every(({ isClosed }) => !isClosed);
+  cluster.isolate(0);
+  cluster.advance(CUT_OFF_MS);
+
+  it('lets the clients go that would stay, and keeps the others', () => {
+    expect(wereOpen).toBe(true);
+    expect(leaving.map(({ isClosed }) => isClosed)).toEqual([true, true, true, true]);
+    expect(blocked.isClosed || String(blocked.hear(0)).includes('CLUSTERDOWN')).toBe(true);
+    const returned = talk(cluster, 'SUBSCRIBE news');
+    cluster.advance(1200);
+    expect([returned.isClosed, operator.isClosed]).toEqual([true, false]);
+  });
+
+  it('names its replicas', () => {
+    expect(namedBy(cluster)).toEqual(cluster.shard.map((node) => cluster.idOf(node)).sort());
+  });
+
+  it('refuses the slots once to a client whose command it has refused', () => {
+    operator.send('SET b 1', 'CLUSTER SLOTS', 'CLUSTER SLOTS');
+    expect(operator.hear(20)).toEqual([DOWN, DOWN, expect.any(Array)]);
+  });
+
+  it('fails the handshake of the one library that asks again only then', () => {
+    const isTurnedAway = (name: string, version: string): boolean =>
+      talk(cluster, ...handshake(name, version)).isClosed;
+    expect(isTurnedAway('node-redis(framework)', '6.3.1')).toBe(true);
+    expect(isTurnedAway('node-redis', '5.12.1')).toBe(false);
+    expect(isTurnedAway('ioredis', '6.0.0')).toBe(false);
+  });
+
+  it('keeps its clients again when it is back', () => {
+    cluster.mendCuts();
+    cluster.agree();
+    const client = talk(cluster, ...handshake('node-redis', '6.3.1'), 'SUBSCRIBE news');
+    cluster.advance(1200);
+    expect(client.isClosed).toBe(false);
+  });
+});
+
+describe('a primary keeps its clients', () => {
+  it('and hides a failed replica while it serves', () => {
+    const cluster = new DurableCluster({ primaries: 1 });
+    const subscriber = talk(cluster, 'SUBSCRIBE news');
+    cluster.kill(2);
+    cluster.advance(CUT_OFF_MS);
+    expect(subscriber.isClosed).toBe(false);
+    expect(namedBy(cluster)).toEqual([cluster.idOf(0), cluster.idOf(1)].sort());
+  });
+
+  it.each([
+    ['if it would hear of a successor from its replica', [0, 3], {}],
+    ['with cluster-allow-reads-when-down', [0], { 'cluster-allow-reads-when-down': 'yes' }],
+  ])('%s', (_, nodes, directives) => {
+    const cluster = new DurableCluster({ replicas: 1, isOn: false, directives });
+    const subscriber = talk(cluster, 'SUBSCRIBE news');
+    cluster.isolate(...nodes);
+    cluster.advance(CUT_OFF_MS);
+    expect(String(cluster.ask(0, 'SET b 1'))).toContain('CLUSTERDOWN');
+    expect(subscriber.isClosed).toBe(false);
+  });
+});
