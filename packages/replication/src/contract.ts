@@ -13,6 +13,8 @@ import type { Arguments } from '@slotmesh/resp';
 export interface PrimaryAddress {
   readonly host: string;
   readonly port: number;
+  /** In a cluster: the id of the primary. Another node at the same address is another primary. The caller checks whom it reaches. */
+  readonly nodeId?: string | undefined;
 }
 
 /** What a snapshot contains: everything, unless a tool asks for less (`REPLCONF rdb-filter-only`). */

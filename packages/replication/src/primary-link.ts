@@ -96,8 +96,9 @@ export class PrimaryLink {
     this.#promotionsAsked = promotes ? 0 : null;
     if (this.state === 'none') this.canContinue = canContinue;
     else this.#end('newPrimary', '');
+    // The data stay those of a primary that has only moved.
+    this.isSynced &&= address.nodeId !== undefined && address.nodeId === this.address?.nodeId;
     this.address = address;
-    this.isSynced = false;
     this.stalls.clear();
     this.state = 'connect';
     this.#connect();

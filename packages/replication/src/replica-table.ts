@@ -46,6 +46,11 @@ export class ReplicaTable {
     return replica;
   }
 
+  /** The client's row, whether it is a replica yet or not. */
+  find(client: number): Replica | undefined {
+    return this.#byClient.get(client);
+  }
+
   /** The client if it is a replica. */
   get(client: number): Replica | undefined {
     const replica = this.#byClient.get(client);

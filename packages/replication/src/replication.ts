@@ -22,6 +22,7 @@ import type {
 import { collectFacts, type ReplicationFacts } from './facts.ts';
 import { PrimaryLink } from './primary-link.ts';
 import { PrimarySide } from './primary-side.ts';
+import type { Replica } from './replica.ts';
 import { NO_ID } from './replication-id.ts';
 
 const LOAD_FAILED = 'the snapshot cannot be loaded';
@@ -200,9 +201,8 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
 
   #follow(address: PrimaryAddress, promotes: boolean): void {
     const { address: followed } = this.#link;
-    if (followed !== null && followed.host === address.host && followed.port === address.port) {
-      return;
-    }
+    const isSameAddress = followed?.host === address.host && followed.port === address.port;
+    if (isSameAddress && followed.nodeId === address.nodeId) return;
     const { history, isPrimary } = this.#context;
     // A primary without a log has writes that its offset does not count.
     const canContinue = isPrimary && (history.log !== null || this.#isRestored);
@@ -344,6 +344,11 @@ export class Replication implements StateMachine<ReplicationInput, ReplicationEf
   /** The cluster node id that a replica has announced; null if it has none, or the client is no replica. */
   nodeIdOf(client: number): string | null {
     return this.#side.table.get(client)?.nodeId ?? null;
+  }
+
+  /** What a client has announced by REPLCONF, also before its PSYNC. @internal */
+  announcementOf(client: number): Pick<Replica, 'nodeId' | 'host' | 'listeningPort'> | undefined {
+    return this.#side.table.find(client);
   }
 
   /** Whether the cluster node with this id is connected as a replica. */

@@ -17,9 +17,14 @@ export interface RoleChangesParts {
   readonly watcher: DataWatcher | undefined;
 }
 
+interface Primary {
+  readonly id: string;
+  readonly address: NodeAddress;
+}
+
 export class RoleChanges {
   readonly #parts: RoleChangesParts;
-  #primary: NodeAddress | null = null;
+  #primary: Primary | null = null;
 
   constructor(parts: RoleChangesParts) {
     this.#parts = parts;
@@ -29,10 +34,11 @@ export class RoleChanges {
     });
   }
 
-  #follow(primary: NodeAddress): void {
+  #follow(primary: Primary): void {
     const { replication, config } = this.#parts.server;
     this.#primary = primary;
-    replication.follow(primary.host, replicationPort(config, primary));
+    const { id, address } = primary;
+    replication.follow(address.host, replicationPort(config, address), { nodeId: id });
   }
 
   slotsLost(slots: readonly number[], deleteKeys: boolean): void {
@@ -60,7 +66,7 @@ export class RoleChanges {
     const { replication, processor, clocks, config } = this.#parts.server;
     switch (effect.kind) {
       case 'follow':
-        this.#follow(effect.address);
+        this.#follow(effect);
         break;
       case 'promote':
         this.#primary = null;

@@ -13,6 +13,8 @@ export interface KeyTransferRequest {
   /** The number of the database at the target. */
   readonly database: number;
   readonly keyCount: number;
+  /** In a cluster: the slot of the keys, and whether they stay here too. Keys of an open slot go only to a node of the cluster. */
+  readonly origin?: { readonly slot: number; readonly isCopy: boolean };
   /** The command that stores key `i` at the target. Null: the key has expired. May be asked for twice. */
   restoreCommand(i: number): readonly CommandArgument[] | null;
 }

@@ -1,3 +1,4 @@
 // For the other packages of slotmesh: the root exports these names with adapters for earlier releases. This entry may change in any release.
 
 export { Gossip } from '../gossip.ts';
+export type { Probe } from '../links/probe.ts';

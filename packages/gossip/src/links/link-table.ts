@@ -19,6 +19,7 @@ export class LinkTable {
   #createdMs = new Float64Array(8);
   #pingSentMs = new Float64Array(8);
   #unanswered = new Uint32Array(8);
+  #answers = new Uint32Array(8);
   /** PONGs that will arrive before the answer to the PING of {@link pingSentMs}. */
   #earlierAnswers = new Uint32Array(8);
   readonly #remoteHost: string[] = [];
@@ -59,6 +60,7 @@ export class LinkTable {
     this.#createdMs[row] = nowMs;
     this.#pingSentMs[row] = 0;
     this.#unanswered[row] = 0;
+    this.#answers[row] = 0;
     this.#earlierAnswers[row] = 0;
     this.#remoteHost[row] = '';
     this.#localHost[row] = '';
@@ -123,6 +125,11 @@ export class LinkTable {
     return this.#unanswered[this.#row(link)];
   }
 
+  /** How many PINGs the peer has answered on this link. @internal */
+  answerCount(link: LinkId): number {
+    return this.#answers[this.#row(link)];
+  }
+
   notePing(link: LinkId): void {
     this.#unanswered[this.#row(link)]++;
   }
@@ -130,6 +137,7 @@ export class LinkTable {
   /** Counts an answer. A peer answers in order. Returns when the answered PING was sent, or 0 if that PING was not timed. */
   notePong(link: LinkId): number {
     const row = this.#row(link);
+    this.#answers[row]++;
     if (this.#unanswered[row] > 0) this.#unanswered[row]--;
     if (this.#earlierAnswers[row] > 0) {
       this.#earlierAnswers[row]--;
@@ -155,6 +163,7 @@ export class LinkTable {
     this.#createdMs = grown(new Float64Array(rows), this.#createdMs);
     this.#pingSentMs = grown(new Float64Array(rows), this.#pingSentMs);
     this.#unanswered = grown(new Uint32Array(rows), this.#unanswered);
+    this.#answers = grown(new Uint32Array(rows), this.#answers);
     this.#earlierAnswers = grown(new Uint32Array(rows), this.#earlierAnswers);
   }
 }

@@ -9,6 +9,7 @@ import type { ClusterNode } from '../cluster/cluster-node.ts';
 import type { Config } from '../config/config.ts';
 import type { Connection, ConnectionHandler, Host, Timer } from '../runtime/host.ts';
 import { replicationPort } from '../security/node-ports.ts';
+import { connectToMember, type ExpectedPeer, nodeCredentials } from '../security/peer-check.ts';
 
 const RECONNECT_MS = 500;
 /** A target that answers nothing for so long has to be connected again. */
@@ -51,6 +52,7 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
   readonly #parts: OutgoingMigrationParts;
   readonly #reader: SlotReader;
   readonly #rules: SlotExport;
+  readonly #credentials: readonly string[];
   readonly #createdAtMs: number;
   #connection: Connection | null = null;
   /** Where the last connection leads. */
@@ -75,13 +77,12 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
     this.#updatedAtMs = this.#createdAtMs;
     this.#heardAtMs = this.#createdAtMs;
     this.#reader = parts.readSlots(slots);
-    const password = config.text('masterauth');
-    const user = config.text('masteruser');
+    this.#credentials = nodeCredentials(config);
     this.#rules = new SlotExport({
       name,
       sourceId: topology.idOf(topology.self),
       slots,
-      credentials: password === '' ? [] : user === '' ? [password] : [user, password],
+      credentials: this.#credentials,
       takeoverMsMax: Math.floor(config.number('cluster-node-timeout') * TAKEOVER_SHARE),
       source: this.#reader,
       cluster: this,
@@ -245,7 +246,24 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
     if (target === NO_NODE) return;
     this.#connectedAtMs = this.#nowMs();
     this.#address = this.#addressOf(target);
-    this.#connection = this.#parts.host.network.connect(this.#address, this);
+    const { host, cluster, targetId } = this.#parts;
+    const expected: ExpectedPeer = {
+      ...{ members: cluster(), id: targetId, credentials: this.#credentials },
+      question: ['CLUSTER', 'SYNCSLOTS', 'MYID'],
+      accepted: () => {
+        this.#mayBeThere = true;
+      },
+      rejected: (reason) => this.#rejected(reason),
+    };
+    this.#connection = connectToMember(host, this.#address, expected, this);
+  }
+
+  /** A target that has answered before may come back, at this address or another one. */
+  #rejected(reason: string): void {
+    if (this.#rules.isOver) return;
+    const message = `Unable to connect to target node: ${reason}`;
+    this.#rules.message = message;
+    if (this.#rules.answeredAtMs === 0) this.#rules.fail(message, this.#nowMs());
   }
 
   #addressOf(node: NodeIndex): { host: string; port: number } {
@@ -296,7 +314,6 @@ export class OutgoingMigration implements ConnectionHandler, SlotExportCluster {
   }
 
   onOpened(): void {
-    this.#mayBeThere = true;
     const connection = this.#connection;
     // The migration may have ended while the connection was being opened.
     if (connection === null || this.#rules.isOver) return;

@@ -4,6 +4,7 @@ import type { KeyTransferOutcome, KeyTransferRequest } from '@slotmesh/commands'
 import { KeyTransfer, NEW_CONNECTION, type TargetState } from '@slotmesh/migration';
 import { ProtocolError } from '@slotmesh/resp';
 import type { Connection, ConnectionHandler, Host, Timer } from '../runtime/host.ts';
+import { connectToMember, type ExpectedPeer } from '../security/peer-check.ts';
 
 /** The words of redis-server. */
 const FAILURES = {
@@ -14,6 +15,8 @@ const FAILURES = {
 
 /** A piece of this size is the last one in its turn. */
 const TURN_BYTES = 64 * 1024;
+
+export type ExpectedTarget = Pick<ExpectedPeer, 'members' | 'id'>;
 
 interface Outcome extends KeyTransferOutcome {
   /** The target has closed the connection and has answered nothing. */
@@ -30,6 +33,8 @@ export class TargetConnection implements ConnectionHandler {
   isOpen = true;
   readonly #host: Host;
   readonly #target: KeyTransferRequest;
+  /** Null: any server. */
+  readonly #expected: ExpectedTarget | null;
   readonly #closed: (target: TargetConnection) => void;
   readonly #connection: Connection;
   #isConnected = false;
@@ -39,15 +44,28 @@ export class TargetConnection implements ConnectionHandler {
   /** Ends a transfer that makes no progress, or an idle connection. */
   #timer: Timer | null = null;
 
-  constructor(host: Host, target: KeyTransferRequest, closed: (target: TargetConnection) => void) {
+  constructor(
+    host: Host,
+    target: KeyTransferRequest,
+    expected: ExpectedTarget | null,
+    closed: (target: TargetConnection) => void,
+  ) {
     this.#host = host;
     this.#target = target;
     this.#closed = closed;
-    this.#connection = host.network.connect({ host: target.host, port: target.port }, this);
+    this.#expected = expected;
+    const address = { host: target.host, port: target.port };
+    const { credentials } = target;
+    const rejected = (reason: string): void => this.#finish(`ERR No key was sent. ${reason}`);
+    this.#connection =
+      expected === null
+        ? host.network.connect(address, this)
+        : connectToMember(host, address, { ...expected, credentials, rejected }, this);
   }
 
-  leadsTo({ host, port }: KeyTransferRequest): boolean {
-    return this.#target.host === host && this.#target.port === port;
+  leadsTo({ host, port }: KeyTransferRequest, expected: ExpectedTarget | null): boolean {
+    const isChecked = expected === null || this.#expected?.id === expected.id;
+    return isChecked && this.#target.host === host && this.#target.port === port;
   }
 
   run(request: KeyTransferRequest, done: (outcome: Outcome) => void): void {
@@ -62,7 +80,8 @@ export class TargetConnection implements ConnectionHandler {
   #goOn(): void {
     const running = this.#running;
     if (running === null) return;
-    while (this.#connection.unsentBytes === 0 && !this.#isYielding) {
+    const mayWrite = this.#isConnected || this.#expected === null;
+    while (mayWrite && this.#connection.unsentBytes === 0 && !this.#isYielding) {
       const piece = running.transfer.next();
       if (piece === null) break;
       this.#connection.write(piece);

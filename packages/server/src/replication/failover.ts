@@ -22,7 +22,7 @@ import { printable } from './notices.ts';
 interface FailoverReplication {
   readonly offset: number;
   facts(): ReplicationFacts;
-  follow(host: string, port: number, promotes: boolean): void;
+  follow(host: string, port: number, options: { readonly promotes: boolean }): void;
   followNobody(): void;
   pause(isPaused: boolean): void;
   refresh(): void;
@@ -103,7 +103,7 @@ export class Failover implements FailoverPort {
   #stepDown({ host, port }: PrimaryAddress): void {
     this.state = 'failover-in-progress';
     this.#parts.processor().pauseRedirects();
-    this.#parts.replication.follow(host, port, true);
+    this.#parts.replication.follow(host, port, { promotes: true });
   }
 
   #end(): void {

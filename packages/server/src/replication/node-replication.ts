@@ -23,6 +23,7 @@ import type { Stage } from '../runtime/turn.ts';
 import { Failover } from './failover.ts';
 import { wordReplication } from './notices.ts';
 import { ReplicaConnections } from './replica-connections.ts';
+import { ReplicaIdentities } from './replica-identities.ts';
 import { portFacts } from './replication-facts.ts';
 import { replicationOptions } from './replication-options.ts';
 import type { NodeReplicationParts } from './replication-parts.ts';
@@ -43,6 +44,13 @@ const STUCK: ReadonlySet<ReplicaDrop> = new Set([
 interface DurableReplication extends Membership {
   /** Sees a client's REPLCONF, SYNC or PSYNC first. Returns true if it has answered the command. */
   intercept(session: Session, args: Arguments): boolean;
+}
+
+interface FollowOptions {
+  /** In a cluster: the node that has to answer at the address. */
+  readonly nodeId?: string | undefined;
+  /** See the input `follow`. */
+  readonly promotes?: boolean;
 }
 
 /** Where commands append their changes. */
@@ -72,6 +80,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   isPending = false;
   readonly #parts: NodeReplicationParts;
   readonly #replicas = new ReplicaConnections();
+  readonly #identities: ReplicaIdentities;
   readonly #upstream: Upstream;
   readonly #sender: SnapshotSender;
   readonly #streamFiles: StreamFiles;
@@ -120,6 +129,9 @@ export class NodeReplication implements ReplicationPort, Stage {
       replication: this,
       processor: () => this.#processor,
     });
+    this.#identities = new ReplicaIdentities(parts, (client) =>
+      this.#machine.announcementOf(client),
+    );
     this.#upstream = new Upstream(parts, {
       machine: () => this.#machine,
       processor: () => this.#processor,
@@ -319,18 +331,20 @@ export class NodeReplication implements ReplicationPort, Stage {
 
   // ---- orders of the cluster's rules, and of REPLICAOF -------------------------------------------------------------
 
-  /** Becomes, or stays, a replica of the server at that address. `promotes`: see the input `follow`. */
-  follow(host: string, port: number, promotes = false): 'started' | 'already' {
+  /** Becomes, or stays, a replica of the server at that address. */
+  follow(host: string, port: number, options: FollowOptions = {}): 'started' | 'already' {
+    const { nodeId, promotes = false } = options;
     if (!this.#hasStarted) {
-      this.#earlyOrder = () => this.follow(host, port);
+      this.#earlyOrder = () => this.follow(host, port, { nodeId });
       return 'started';
     }
     this.#awaitsPrimary = false;
     const { primaryAddress } = this.#machine;
     const isSame = primaryAddress?.host === host && primaryAddress.port === port;
-    if (!isSame) this.#primaryHistoryId = null;
+    const isSameNode = nodeId === undefined ? isSame : primaryAddress?.nodeId === nodeId;
+    if (!isSameNode) this.#primaryHistoryId = null;
     this.#noteInConfig(`${host} ${port}`);
-    this.#input({ kind: 'follow', address: { host, port }, promotes });
+    this.#input({ kind: 'follow', address: { host, port, nodeId }, promotes });
     this.#reviewWaits();
     return isSame ? 'already' : 'started';
   }
@@ -452,6 +466,7 @@ export class NodeReplication implements ReplicationPort, Stage {
   // ---- replicas ----------------------------------------------------------------------------------------------------
 
   replicaCommand(session: Session, args: Arguments): void {
+    if (this.#identities.answer(session, args)) return;
     // Acknowledgements on a running stream are accepted: they are not answered anyway.
     if (this.#parts.withholdsData() && !this.#replicas.has(session.id)) {
       session.reply.error(refusalOfReplicas(this.#loadedHistory?.id ?? null));

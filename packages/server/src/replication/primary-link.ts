@@ -4,6 +4,7 @@ import type { PrimaryAddress } from '@slotmesh/replication';
 import type { Connection, ConnectionHandler, Host, Timer } from '../runtime/host.ts';
 import { OutputQueue } from '../runtime/output-queue.ts';
 import type { Turn } from '../runtime/turn.ts';
+import { connectToMember, type ExpectedPeer } from '../security/peer-check.ts';
 
 export interface PrimaryLinkListener {
   linkUp(link: number): void;
@@ -16,6 +17,8 @@ export interface PrimaryLinkParts {
   readonly host: Host;
   readonly turn: Turn;
   readonly listener: PrimaryLinkListener;
+  /** Whom the connection has to reach; null: any server. */
+  readonly expectedAt?: (target: PrimaryAddress) => ExpectedPeer | null;
   /** How long opening the connection may take. */
   readonly connectTimeoutMs: () => number;
 }
@@ -55,7 +58,12 @@ export class PrimaryLink {
         listener.linkDown(number);
       },
     };
-    const connection = host.network.connect(target, handler);
+    const expected = this.#parts.expectedAt?.(target) ?? null;
+    const address = { host: target.host, port: target.port };
+    const connection =
+      expected === null
+        ? host.network.connect(address, handler)
+        : connectToMember(host, address, expected, handler);
     const timer = host.time.after(connectTimeoutMs(), () => connection.destroy());
     this.#open = { number, connection, output: new OutputQueue(turn, connection), timer };
   }

@@ -10,6 +10,7 @@ import type { Heartbeat } from '../runtime/heartbeat.ts';
 import type { Host, HostTime, Log } from '../runtime/host.ts';
 import type { DataWatcher } from '../runtime/instruments.ts';
 import type { Turn } from '../runtime/turn.ts';
+import type { Members } from '../security/peer-check.ts';
 import type { ReplicationSurroundings } from './replication-options.ts';
 
 export interface NodeReplicationParts extends ReplicationSurroundings {
@@ -21,6 +22,8 @@ export interface NodeReplicationParts extends ReplicationSurroundings {
   readonly clocks: Clocks;
   readonly random: Random;
   readonly guard: Guard;
+  /** Null outside of a cluster. */
+  readonly members: () => Members | null;
   readonly persistence: Persistence;
   readonly appendOnly: AppendOnlyPort;
   /** The data are about to be deleted for those of the primary. */

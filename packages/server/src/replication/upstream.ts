@@ -8,8 +8,10 @@ import type {
   ReplicationInput,
 } from '@slotmesh/replication/internal';
 import { fileFailureText } from '../runtime/error-text.ts';
+import { type ExpectedPeer, nodeCredentials } from '../security/peer-check.ts';
 import { printable } from './notices.ts';
 import { PrimaryLink, type PrimaryLinkListener } from './primary-link.ts';
+import { NODE_ID_QUESTION } from './replica-identities.ts';
 import type { NodeReplicationParts } from './replication-parts.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { StreamSession } from './stream-session.ts';
@@ -48,6 +50,7 @@ export class Upstream implements PrimaryLinkListener {
       host,
       turn,
       listener: this,
+      expectedAt: ({ nodeId }) => this.#expected(nodeId),
       connectTimeoutMs: () => owner.machine().options.timeoutMs,
     });
     this.#receiver = new SnapshotReceiver({
@@ -126,6 +129,16 @@ export class Upstream implements PrimaryLinkListener {
   }
 
   // ---- the connection -----------------------------------------------------------------------------------------------
+
+  #expected(id: string | undefined): ExpectedPeer | null {
+    const { config, log } = this.#parts;
+    const members = this.#parts.members();
+    if (id === undefined || members === null) return null;
+    return {
+      ...{ members, id, credentials: nodeCredentials(config), question: NODE_ID_QUESTION },
+      rejected: (reason) => log.warning(`Not synchronizing with the PRIMARY's address. ${reason}`),
+    };
+  }
 
   linkUp(link: number): void {
     this.#owner.input({ kind: 'linkUp', link });

@@ -42,7 +42,7 @@ export class Machines {
   /** The names that were resolved, in order. */
   readonly queries: string[] = [];
   readonly #machines: Machine[];
-  readonly #configs: readonly string[];
+  readonly #configs: string[];
   readonly #clients = new VirtualProcess(this.time);
   readonly #options: Partial<ServerOptions>;
   #starts = 0;
@@ -50,7 +50,7 @@ export class Machines {
   /** Starts machine `i` at 10.0.0.`i`, and forms a cluster. Machine `primaries + i` replicates machine `i`. */
   constructor(configs: readonly string[], primaries: number, options: Partial<ServerOptions> = {}) {
     this.#options = options;
-    this.#configs = configs;
+    this.#configs = [...configs];
     this.#machines = configs.map(() => new Machine());
     for (const i of configs.keys()) this.start(i, `10.0.0.${i}`);
     const bound = (i: number) => Math.floor((16_384 * i) / primaries);
@@ -63,6 +63,14 @@ export class Machines {
       this.call(i, `CLUSTER REPLICATE ${this.call(i - primaries, 'CLUSTER MYID')}`);
     }
     this.time.advance(NODE_TIMEOUT_MS);
+  }
+
+  /** Starts a further machine, which the cluster does not know. Returns its number. */
+  add(config: string, address: string): number {
+    this.#configs.push(config);
+    const i = this.#machines.push(new Machine()) - 1;
+    this.start(i, address);
+    return i;
   }
 
   /** `readMs`: how long each read of a data file takes. */
@@ -116,21 +124,36 @@ export class Machines {
 
   /** Saves the data and turns the machine off. Packets to its address get no answer then. */
   stop(i: number): void {
-    const { process, address, disk } = this.#machines[i];
     this.call(i, 'SAVE');
+    this.#end(i, false);
+  }
+
+  /** Ends the process without a save. Its peers see their connections close. */
+  crash(i: number): void {
+    this.#end(i, true);
+  }
+
+  #end(i: number, isNoticed: boolean): void {
+    const { process, address, disk } = this.#machines[i];
     if (process === null) return;
     process.end();
     disk.locks.clear();
-    this.network.processEnded(process, address, false);
+    this.network.processEnded(process, address, isNoticed);
   }
 
-  /** The reply to a command whose words are separated by spaces, or come as a list. `first` is sent before it. */
+  /** The reply to a command whose words are separated by spaces, or come as a list. `first` is answered before it. */
   call(i: number, command: string | string[], first?: string[]): unknown {
     const target = { host: this.#machines[i].address, port: PORT };
     const client = new MemoryClient((handler) =>
       this.network.connect(this.#clients, '10.9.0.1', target, handler),
     );
-    if (first !== undefined) client.send(first, () => undefined);
+    let isReady = first === undefined;
+    if (first !== undefined) {
+      client.send(first, () => {
+        isReady = true;
+      });
+    }
+    this.time.advanceUntil(() => isReady, NODE_TIMEOUT_MS);
     let reply: Reply | undefined;
     client.send(typeof command === 'string' ? command.split(' ') : command, (one) => {
       reply = one;

@@ -77,6 +77,9 @@ export function migrateCommand(context: CommandContext, args: Arguments, reply: 
     credentials: options.credentials,
     database: Number(database),
     keyCount: keys.length,
+    ...(server.ports.cluster !== null && {
+      origin: { slot: keySlot(latin1Bytes(keys[0])), isCopy: options.copy },
+    }),
   };
   /** The payloads that could exceed a limit of the target: their lengths, by the index of their key. */
   const largePayloads = new Map<number, number>();

@@ -83,6 +83,11 @@ export const clusterSyncslotsCommand: CommandHandler = (context, args, reply) =>
 };
 
 const fromSource: CommandHandler = inCluster((cluster, context, args, reply) => {
+  // As CLUSTER MYID, which the user of a source need not have.
+  if (args.count === 3 && isWord(args, 2, 'MYID')) {
+    reply.simple(cluster.topology.idOf(cluster.topology.self));
+    return;
+  }
   if (isWord(args, 2, 'ESTABLISH')) {
     answeringRefusals(context, () => establish(cluster, context, args, reply));
     return;

@@ -1,0 +1,95 @@
+// The primary's side of "an address is not a node" (security/peer-check.ts).
+//
+// A replica asks for this server's node id by `REPLCONF node-id ?`, and leaves if it has reached the wrong one. Redis, Valkey and older
+// releases do not ask. They would replace their data with ours, and WAIT and min-replicas-to-write would count them, although they can
+// never replace this node. So a replica of another shard or cluster is told to try again later: this node's table may be behind.
+//
+// A replica that names no node id and is at no member's address is served. It may be a standalone replica, or a tool.
+
+import type { Session } from '@slotmesh/commands';
+import { type Arguments, latin1 } from '@slotmesh/resp';
+import { NO_NODE, type NodeIndex, type Topology } from '@slotmesh/topology';
+import { NO_CLUSTER } from '../security/peer-check.ts';
+import type { NodeReplicationParts } from './replication-parts.ts';
+
+export const NODE_ID_QUESTION: readonly string[] = ['REPLCONF', 'node-id', '?'];
+/** Replicas of all servers keep their data after this code. */
+const NOT_ITS_PRIMARY = 'NOMASTERLINK This server is not the primary of that cluster node';
+
+/** What a replica has said about itself before PSYNC. */
+interface Announcement {
+  /** Redis and Valkey 8 announce none. */
+  readonly nodeId: string | null;
+  readonly host: string;
+  readonly listeningPort: number;
+}
+
+type Parts = Pick<NodeReplicationParts, 'members' | 'nodeId'>;
+
+export class ReplicaIdentities {
+  readonly #parts: Parts;
+  readonly #announcementOf: (client: number) => Announcement | undefined;
+  /** The connections that have asked for this server's id. */
+  readonly #informed = new WeakSet<Session>();
+
+  constructor(parts: Parts, announcementOf: (client: number) => Announcement | undefined) {
+    this.#parts = parts;
+    this.#announcementOf = announcementOf;
+  }
+
+  /** Sees a client's REPLCONF, SYNC or PSYNC first. Returns true if it has answered the command. */
+  answer(session: Session, args: Arguments): boolean {
+    if (session.isReplica) return false;
+    const word = (i: number) => latin1(args.buffer, args.starts[i], args.ends[i]).toLowerCase();
+    if (word(0) !== 'replconf') return this.#refuseIfMisled(session);
+    if (args.count !== NODE_ID_QUESTION.length || word(1) !== NODE_ID_QUESTION[1]) return false;
+    const id = this.#parts.nodeId();
+    if (id === null) session.reply.error(`ERR ${NO_CLUSTER}`);
+    else session.reply.simple(id);
+    this.#informed.add(session);
+    return true;
+  }
+
+  #refuseIfMisled(session: Session): boolean {
+    const replica = this.#announcementOf(session.id);
+    if (replica === undefined || this.#informed.has(session)) return false;
+    if (!isMisled(this.#parts.members()?.topology ?? null, replica)) return false;
+    session.reply.error(NOT_ITS_PRIMARY);
+    return true;
+  }
+}
+
+/** `topology`: null outside of a cluster. */
+function isMisled(
+  topology: Topology | null,
+  { nodeId, host, listeningPort }: Announcement,
+): boolean {
+  if (topology === null) return nodeId !== null;
+  if (nodeId !== null) {
+    const node = topology.find(nodeId);
+    return node === NO_NODE || followsOtherShard(topology, node);
+  }
+  const there = [...topology.nodes()].filter((node) => {
+    const address = topology.addressOf(node);
+    const ports = [address.port, address.altPort];
+    return address.host === host && listeningPort !== 0 && ports.includes(listeningPort);
+  });
+  // Behind a NAT, our own replica can seem to have the address of another node. So an address counts only while that node's primary is missing.
+  const isLookingForPrimary = (node: NodeIndex): boolean =>
+    followsOtherShard(topology, node) && isMissing(topology, topology.primaryOf(node));
+  return there.length > 0 && there.every(isLookingForPrimary);
+}
+
+/** After a failover, the table may still show the nodes of this shard with their former primary. */
+function followsOtherShard(topology: Topology, node: NodeIndex): boolean {
+  const { self } = topology;
+  const primary = topology.primaryOf(node);
+  if (primary === NO_NODE || primary === self || primary === topology.primaryOf(self)) return false;
+  const [own, other] = [topology.shardIdOf(self), topology.shardIdOf(primary)];
+  return topology.isVoter(primary) || (own !== '' && other !== '' && own !== other);
+}
+
+/** Whether the node has not answered this process, or has stopped answering. */
+function isMissing(topology: Topology, node: NodeIndex): boolean {
+  return topology.pingSentMs(node) !== 0 || !topology.isLinked(node);
+}
