@@ -276,13 +276,6 @@ const SCRIPTED: readonly Required<Omit<ScriptedMutant, 'source'>>[] = [
     foundBy: ['C5'],
   },
   {
-    name: 'once-misled-keeps-keys',
-    breaks: 'A node that once copied a wrong primary keeps the keys of slots that it loses.',
-    edits: editsOf('keys-of-moved-slots-stay'),
-    script: 'after-a-wrong-primary',
-    foundBy: ['A14'],
-  },
-  {
     name: 'added-slot-keeps-keys',
     breaks: 'A node keeps the keys of a lost slot that an operator had deleted and added again.',
     edits: editsOf('keys-of-moved-slots-stay'),

@@ -1,7 +1,13 @@
 // Mutants of whose word counts.
 
 import type { Mutant } from './mutant.ts';
-import { INTRUDED } from './settings.ts';
+import { INTRUDED, type Options, REPLICATED } from './settings.ts';
+
+/** Nodes come back at the addresses of others. */
+const ADDRESSES_REUSED: Options = {
+  ...REPLICATED,
+  faults: [{ name: 'reused-addresses', everyMs: 3000, options: { nodesMax: 3, timeoutsMax: 3 } }],
+};
 
 export const STRANGERS: readonly Mutant[] = [
   {
@@ -17,6 +23,27 @@ export const STRANGERS: readonly Mutant[] = [
     ],
     options: INTRUDED,
     foundBy: ['C8', 'L1', 'A6'],
+    seedsMean: 1,
+    seedsMax: 10,
+  },
+  {
+    name: 'address-is-believed',
+    source: 'rule A19; redis and valkey do so',
+    breaks: 'A replica copies any server that answers at the address of its primary.',
+    edits: [
+      {
+        file: 'server/src/replication/upstream.ts',
+        find: 'if (id === undefined || members === null) return null;',
+        replace: 'return null;',
+      },
+      {
+        file: 'server/src/replication/replica-identities.ts',
+        find: 'if (replica === undefined || this.#informed.has(session)) return false;',
+        replace: 'return false;',
+      },
+    ],
+    options: ADDRESSES_REUSED,
+    foundBy: ['A19'],
     seedsMean: 1,
     seedsMax: 10,
   },

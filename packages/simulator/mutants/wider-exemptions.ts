@@ -9,7 +9,6 @@ function edit(path: string, find: string, replace: string): Edit {
 }
 
 export const WIDER_EXEMPTIONS: Partial<Record<ExemptionName, Edit>> = {
-  misled: edit('history/writes', 'this.#misled.delete(node);', ';'),
   'lost-target': edit(
     'history/writes',
     "this.keep(node, SlotSet.from(taken), 'lost-target');",

@@ -5,9 +5,11 @@ import { StatusBit } from '@slotmesh/topology';
 import { startFromFiles } from '../forming.ts';
 import { anyOf } from '../operators/operator.ts';
 import type { Dice } from '../random.ts';
+import { Timers } from '../story.ts';
 import { openLinks } from '../tables.ts';
-import type { Connection, Side, World } from '../world/contract.ts';
-import { type Fault, fault, namesOf, timeouts } from './fault.ts';
+import type { Connection, Side, SimNode, World } from '../world/contract.ts';
+import type { SimulatedNode } from '../world/simulated-node.ts';
+import { type Fault, fault, namesOf, startAll, timeouts } from './fault.ts';
 import { forgedBytes, spoiled, type Victims } from './forgery.ts';
 
 /** An address without a node. */
@@ -60,6 +62,31 @@ export const PEER_FAULTS: readonly Fault[] = [
       };
       const what = `${one.index} and ${other.index}`;
       return { what, forMs: timeouts(world, dice, 0.001, timeoutsMax), undo };
+    },
+  }),
+
+  // As pods get their addresses from a pool. Unlike in a swap, one node can run at the address of another one that is still down, for
+  // long enough that its replica is elected.
+  fault({
+    name: 'reused-addresses',
+    title: 'nodes stop, and come back one by one, each at the address of the next',
+    everyMs: { min: 5000, max: 60_000 },
+    draw: (dice) => ({ nodesMax: dice.between(2, 4), timeoutsMax: dice.logarithmic(0.5, 4) }),
+    strike(world, { nodesMax, timeoutsMax }, dice) {
+      const nodes = dice.sample(world.upNodes(), dice.between(2, nodesMax));
+      if (nodes.length < 2) return null;
+      for (const node of nodes) node.stop(dice.pick(['killed', 'powerLost']), dice);
+      passAddressesOn(nodes);
+      const forMs = timeouts(world, dice, 0.1, timeoutsMax);
+      const timers = new Timers(world);
+      for (const node of nodes.slice(1)) {
+        timers.after(dice.logarithmic(0.001, 1) * forMs, () => node.start());
+      }
+      const undo = (): void => {
+        timers.stop();
+        startAll(nodes);
+      };
+      return { what: namesOf(nodes), forMs, undo };
     },
   }),
 
@@ -157,6 +184,14 @@ export const PEER_FAULTS: readonly Fault[] = [
     },
   }),
 ];
+
+/** Gives each of these stopped nodes the address of the next one, whichever fault starts it. */
+export function passAddressesOn(nodes: readonly SimNode[]): void {
+  const places = nodes.map(({ place }) => place);
+  for (const [i, node] of nodes.entries()) {
+    (node as SimulatedNode).place = places[(i + 1) % places.length];
+  }
+}
 
 /** A node is executing an operator's MEET with that host, and does not know yet which node will answer. */
 function isBeingMet({ nodes }: World, host: string): boolean {

@@ -8,7 +8,6 @@ export const EXCUSED_RULES = {
   minority: 'C1 C3',
   durability: 'C1 C3',
   admin: 'C1 C3',
-  misled: 'A14 C3',
   'lost-target': 'C1 C3',
   'doubled-key': 'C1 C3',
   waived: 'N1 N2',

@@ -83,7 +83,7 @@ export class History {
 
   /** @deprecated Use {@link losses}, which has the causes of moving slots and disks too. */
   get lostWrites(): Map<'async' | 'minority' | 'durability' | 'admin' | 'misled', number> {
-    const causes = ['async', 'minority', 'durability', 'admin', 'misled'] as const;
+    const causes = ['async', 'minority', 'durability', 'admin'] as const;
     const counted = causes.filter((cause) => this.losses.has(cause));
     return new Map(counted.map((cause) => [cause, this.losses.get(cause) ?? 0]));
   }

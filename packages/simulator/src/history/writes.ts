@@ -9,16 +9,8 @@ import type {
   SetSlot,
 } from '@slotmesh/cluster-core';
 import { SlotSet } from '@slotmesh/crc16-slots';
-import type { ReplicationNotice } from '@slotmesh/replication';
 import { getOrAdd } from '../collections.ts';
-import {
-  hasHappened,
-  idOfPrimary,
-  isOfSameShard,
-  ownerOf,
-  ownSlots,
-  slotsTaken,
-} from '../tables.ts';
+import { hasHappened, isOfSameShard, ownerOf, ownSlots, slotsTaken } from '../tables.ts';
 import type { Change, Observer, Position, SimNode, World } from '../world/contract.ts';
 import type { ContestedSlots } from './contested-slots.ts';
 import type { LeaseRecord } from './lease-record.ts';
@@ -30,7 +22,6 @@ export type LossCause =
   | 'minority'
   | 'durability'
   | 'admin'
-  | 'misled'
   | 'lost-target'
   | 'doubled-key';
 
@@ -77,7 +68,6 @@ export class Writes implements Observer {
   readonly #importers = new Map<number, SimNode>();
   /** The oldest histories of the data of each owner's shard. */
   readonly #roots = new Map<SimNode, Set<string>>();
-  readonly #misled = new Set<SimNode>();
   /** Replicas that have everything from their paused primary, in a manual failover. */
   readonly #ready = new Set<SimNode>();
   readonly #manual = new Map<SimNode, FailoverMode>();
@@ -119,11 +109,6 @@ export class Writes implements Observer {
   /** Whether a client may have deleted the key. */
   isDeleted(value: number): boolean {
     return this.#deleted.has(value);
-  }
-
-  /** Whether the data of a node come from another node than its primary, because of a wrong address. */
-  isMisled(node: SimNode): boolean {
-    return this.#misled.has(node);
   }
 
   // ---- clients
@@ -306,15 +291,6 @@ export class Writes implements Observer {
     }
   }
 
-  replicationNoticed(node: SimNode, { kind }: ReplicationNotice): void {
-    if (kind !== 'fullSyncFinished' && kind !== 'partialSyncAccepted') return;
-    const { source } = node;
-    const primary = idOfPrimary(node);
-    const isRight = primary === null || source?.id === primary;
-    if (isRight && (source === null || !this.#misled.has(source))) this.#misled.delete(node);
-    else this.#misled.add(node);
-  }
-
   deleting(node: SimNode, slots: readonly number[] | 'all'): void {
     const { contestedSlots, releasedSlots } = this.#evidence;
     for (const [slot, writes] of this.#bySlot) {
@@ -377,7 +353,6 @@ export class Writes implements Observer {
   ): LossCause {
     const isOrdered = mode === 'takeover' || mode === 'force';
     if (isOrdered || this.#evidence.contestedSlots.has(write.slot)) return 'admin';
-    if (this.#misled.has(node)) return 'misled';
     const name = `${nameOf(write)} at ${write.position.offset}`;
     if (isForeign) {
       this.#fault ??= `${name}, is lost: node ${node.index} was elected with data of another shard, or none`;

@@ -29,7 +29,7 @@ export const DATA_RULES: readonly Invariant[] = [
     title: 'A node holds keys of slots alone that it, or its primary, owns or imports',
     source: 'cluster specification, "Keys distribution model"; redis#3776',
     watch(world) {
-      const { writes, tally } = world.history;
+      const { tally } = world.history;
       /** Slots that an operator took from each node, or from its primary while it was a replica. */
       const released = new Map<SimNode, Set<number>>();
       /** The revision of the table at the last tick of each node, and whether it was checked. */
@@ -72,7 +72,6 @@ export const DATA_RULES: readonly Invariant[] = [
           if (foreign.length === 0) return null;
           const slot = foreign.find((one) => !those?.has(one));
           if (slot === undefined) return tally.excuse('A14', 'released-slot');
-          if (writes.isMisled(node)) return tally.excuse('A14', 'misled');
           return `holds keys of slot ${slot}, which is not its own`;
         },
       };
@@ -144,6 +143,42 @@ export const DATA_RULES: readonly Invariant[] = [
           });
           if (from === to) return null;
           return `goes on at ${offset} of ${to.slice(0, 8)}, and was in ${from.slice(0, 8)}`;
+        },
+      };
+    },
+  },
+
+  // Another node may have the address of a replica's primary. A replica that copies it loses its shard's data, and can be elected with them.
+  {
+    id: 'A19',
+    title: 'A replica synchronizes only with a node that it follows',
+    source: 'addresses are reused, as in Kubernetes',
+    watch() {
+      /** The primaries of each node since it last began to synchronize. Its table can be ahead of its link. */
+      const followed = new Map<SimNode, Set<string | null>>();
+      /** The id of each node before its last hard reset, which may come in the middle of a handshake. */
+      const formerIds = new Map<SimNode, string>();
+      const ids = new Map<SimNode, string>();
+      const note = (node: SimNode): void => {
+        getOrAdd(followed, node, () => new Set()).add(idOfPrimary(node));
+        const id = ids.get(node);
+        if (id === node.id) return;
+        if (id !== undefined) formerIds.set(node, id);
+        ids.set(node, node.id);
+      };
+      return {
+        started: note,
+        settled: note,
+        replicationNoticed(node, notice) {
+          if (notice.kind !== 'fullSyncStarted' && notice.kind !== 'partialSyncAccepted')
+            return null;
+          const { source } = node;
+          const primaries = followed.get(node)?.add(idOfPrimary(node));
+          followed.set(node, new Set([idOfPrimary(node)]));
+          // The last connection of the node may be that of a migration. Its peer has another history.
+          if (source?.replication.id !== notice.id) return null;
+          if (primaries?.has(source.id) || primaries?.has(formerIds.get(source) ?? '')) return null;
+          return `copies node ${source.index}, which only has the address of its primary`;
         },
       };
     },

@@ -272,7 +272,7 @@ describe('a broken rule is found by its name', () => {
     });
   });
 
-  const BY_MUTANTS = ['A17b', 'C10', 'C11', 'D1', 'D8', 'K4', 'M1', 'A7b', 'Q8', 'S31'];
+  const BY_MUTANTS = ['A17b', 'A19', 'C10', 'C11', 'D1', 'D8', 'K4', 'M1', 'A7b', 'Q8', 'S31'];
 
   test('every rule is broken here, but for those that mutants break', () => {
     const broken = new Set([...BREACHES.map(({ id }) => id), ...BY_MUTANTS]);
