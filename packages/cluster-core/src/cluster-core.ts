@@ -10,7 +10,7 @@ import {
   type MessageCounts,
   type ShareEntry,
 } from '@slotmesh/gossip';
-import { Gossip } from '@slotmesh/gossip/internal';
+import { Gossip, type Probe } from '@slotmesh/gossip/internal';
 import type { EffectSink, Millis, Random, StateMachine, WithDefaults } from '@slotmesh/machine';
 import {
   checkInvariants,
@@ -340,6 +340,11 @@ export class ClusterCore implements StateMachine<ClusterInput, ClusterEffect> {
   /** Whether the links of a member have closed, and its port refuses a new one. Its process may be alive all the same. */
   isRefusedBy(node: NodeIndex): boolean {
     return this.#gossip.isRefusedBy(node);
+  }
+
+  /** Sends a member a PING, to learn whether it is at its address now. @internal */
+  probe(nowMs: Millis, node: NodeIndex, effects: EffectSink<ClusterEffect>): Probe {
+    return this.#gossip.probe(nowMs, node, effects);
   }
 
   /** Makes this node a replica of a primary, whatever keys it has. The caller knows that this primary leads its shard. */

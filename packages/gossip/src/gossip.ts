@@ -29,6 +29,7 @@ import { markFailIfAgreed } from './failure.ts';
 import { watchSuccession } from './lease/succession.ts';
 import { stallLimitMs } from './limits.ts';
 import { isInbound, type LinkTable } from './links/link-table.ts';
+import { type Probe, sendProbe } from './links/probe.ts';
 import { type MeetOutcome, startHandshake } from './membership/handshake.ts';
 import { buildHeader } from './messages/header.ts';
 import type { IgnoredReason, MessageCounts } from './messages/message-counts.ts';
@@ -261,6 +262,14 @@ export class Gossip implements StateMachine<GossipInput, GossipEffect> {
       sendPing(this.#context, topology.outboundLink(replica), 'ping');
     }
     this.#context.end();
+  }
+
+  /** See links/probe.ts. @internal */
+  probe(nowMs: Millis, node: NodeIndex, effects: EffectSink<GossipEffect>): Probe {
+    this.#context.begin(nowMs, effects);
+    const probe = sendProbe(this.#context, node);
+    this.#context.end();
+    return probe;
   }
 
   /** Sends a PONG to all nodes of this shard. */

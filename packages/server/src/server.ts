@@ -152,6 +152,7 @@ export class Server implements ServerParts {
       },
       dataPath: () => this.path('dbfilename') || host.files.resolve(config.text('dir'), 'dump.rdb'),
       isEmpty: () => sumOver(this.keyspace, (database) => database.size) === 0,
+      members: () => this.#cluster,
       nodeId: () => {
         const topology = this.#cluster?.topology;
         return topology === undefined ? null : topology.idOf(topology.self);
@@ -162,7 +163,7 @@ export class Server implements ServerParts {
       streamBlockBytes: instruments.streamBlockBytes,
       snapshotTime,
     });
-    this.#transfers = new KeyTransfers(this.security.hostFor('tls-cluster'));
+    this.#transfers = new KeyTransfers(this.security.hostFor('tls-cluster'), () => this.#cluster);
     this.exports = new SlotExports({
       ...runtime,
       host: this.security.hostFor('tls-replication'),

@@ -14,7 +14,7 @@ import {
   type Route,
   type RouteRequest,
 } from '@slotmesh/cluster-core';
-import { ClusterCore } from '@slotmesh/cluster-core/internal';
+import { ClusterCore, type Probe } from '@slotmesh/cluster-core/internal';
 import type { DefinitionsPort, DurablePort, Session } from '@slotmesh/commands';
 import type { ClusterPort, CutOffPort } from '@slotmesh/commands/internal';
 import type { SlotSet } from '@slotmesh/crc16-slots';
@@ -498,6 +498,12 @@ export class ClusterNode implements ClusterPort, Stage {
   follow(primary: NodeIndex): void {
     this.core.follow(this.#parts.clocks.clusterNow(), primary, this.#outbox);
     this.settle();
+  }
+
+  /** See `ClusterCore`. */
+  probe(node: NodeIndex): Probe {
+    this.#schedule();
+    return this.core.probe(this.#parts.clocks.clusterNow(), node, this.#outbox);
   }
 
   /** See `ClusterCore`. */

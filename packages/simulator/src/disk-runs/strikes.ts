@@ -3,6 +3,7 @@
 
 import { SOUND_DISK } from '../disk/node-disk.ts';
 import type { Fault } from '../faults/fault.ts';
+import { passAddressesOn } from '../faults/peers.ts';
 import type { Dice } from '../random.ts';
 import { play, type Story } from '../story.ts';
 import { isPrimary } from '../tables.ts';
@@ -225,6 +226,20 @@ const STRIKES: readonly DiskStrike[] = [
     title: 'a primary has no power until its replica is elected',
     only: 'cluster',
     strike: (scene, _node, dice) => outage(scene, scene.world.nodes, dice),
+  },
+  {
+    name: 'swapped-addresses',
+    title: 'nodes of two shards are killed, and each comes back at the address of the other',
+    only: 'cluster',
+    *strike(scene, node, dice) {
+      const shard = scene.auditor.shardOf(node);
+      const others = scene.world.nodes.filter((one) => one.isUp && !shard.includes(one));
+      if (!node.isUp || others.length === 0) return;
+      const pair = [node, dice.pick(others)];
+      for (const one of pair) play(scene.world, crash(scene, one, dice, 'killed'));
+      if (pair.every(({ isUp }) => !isUp)) passAddressesOn(pair);
+      yield 0;
+    },
   },
   {
     name: 'failover',
