@@ -2,7 +2,7 @@
 // yesterday. On Linux the kernel's boot id and the start time in clock ticks tell them apart; elsewhere `ps` does.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { errorCode } from './errors.ts';
 
 function readOrNull(path: string): string | null {
@@ -46,10 +46,24 @@ export function processIdentity(pid: number): string | null {
   return started === '' ? 'alive' : started.replaceAll(/\s+/g, '-');
 }
 
-/** Whether the process with this number is the one that had this identity. It must be in the same pid namespace. */
+/** Whether the process with this number is the one that had this identity. It must be in our pid namespace, or in one inside it. */
 export function isSameProcess(pid: number, identity: string): boolean {
   const present = processIdentity(pid);
-  return present !== null && withoutZone(present) === withoutZone(identity);
+  if (present !== null && withoutZone(present) === withoutZone(identity)) return true;
+  return runsInContainer(pid, identity);
+}
+
+/** A host sees the processes of its containers under other numbers. The last number of `NSpid` is the one that they know themselves by. */
+function runsInContainer(pid: number, identity: string): boolean {
+  const bootId = readOrNull('/proc/sys/kernel/random/boot_id')?.trim();
+  if (bootId === undefined || !identity.startsWith(bootId)) return false;
+  const ownNumber = new RegExp(`^NSpid:.*\\t${pid}$`, 'm');
+  return readdirSync('/proc').some(
+    (name) =>
+      /^\d+$/.test(name) &&
+      linuxIdentity(Number(name)) === identity &&
+      ownNumber.test(readOrNull(`/proc/${name}/status`) ?? ''),
+  );
 }
 
 /** `ps` prints the start in the caller's time zone and language. Only the seconds within the quarter of an hour are the same for all. */

@@ -86,6 +86,21 @@ describe.runIf(process.platform === 'linux').each([
   });
 });
 
+it.runIf(hasContainers)(
+  'finds a holder without a proof, such as a release, in a container',
+  async () => {
+    const path = join(newFolder(), 'file');
+    const code = `import(${built('held-lock')}).then(({ HeldLock }) => {
+    console.log(HeldLock.acquire([${JSON.stringify(path)}], []).word);
+    setInterval(() => {}, 1e6);
+  });`;
+    const child = spawn('unshare', [...CONTAINER, process.execPath, '-e', code]);
+    onTestFinished(() => kill(child));
+    await once(child.stdout, 'data');
+    expect(() => HeldLock.acquire([path])).toThrow(LOCKED);
+  },
+);
+
 it('leaves a folder that can be copied, and the copy is free', () => {
   const [folder, copy] = [newFolder(), newFolder()];
   const lock = HeldLock.acquire([join(folder, 'file')]);

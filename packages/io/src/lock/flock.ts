@@ -32,6 +32,8 @@ function lockByOpen(path: string, mode: Mode): Attempt {
 }
 
 function lockByProgram(path: string, mode: Mode): Attempt {
+  // Deno gives the program /dev/null in place of the descriptor.
+  if ('Deno' in globalThis) return 'unsupported';
   const program = ['/usr/bin', '/bin', ...(process.env.PATH ?? '').split(delimiter)]
     .map((folder) => join(folder, 'flock'))
     .find((file) => isAbsolute(file) && existsSync(file));

@@ -11,6 +11,7 @@ import { relay } from '../relay-ports.ts';
 import { MeetingPoint, tryToHold } from './meeting-point.ts';
 import { FIRST_BYTES, type Settings } from './messages.ts';
 import { Peer } from './peer.ts';
+import { addEndTask, removeEndTask } from './process-end.ts';
 
 /** Between two looks for a process that cannot reach the socket, and for a server that SHUTDOWN has ended. */
 const POLL_MS = 200;
@@ -36,7 +37,7 @@ export class Holder {
       this.#point.answerRequest(this.#accept);
       if (this.#store?.isOver && this.#stopped === null) this.onServerEnded();
     }, POLL_MS).unref();
-    process.on('exit', this.#onExit);
+    addEndTask('exit', this.#onExit);
   }
 
   /** Null if the folder has another holder. It listens before `start` loads the data, so that the others wait for it. */
@@ -147,7 +148,7 @@ export class Holder {
       return await store.stop();
     } finally {
       clearInterval(this.#timer);
-      process.off('exit', this.#onExit);
+      removeEndTask('exit', this.#onExit);
       this.#point.close();
       try {
         this.#lock.release();

@@ -16,6 +16,7 @@ import { KnownScripts } from './known-scripts.ts';
 import { LastingConnection } from './lasting-connection.ts';
 import { MeetingPoint } from './meeting-point.ts';
 import type { Settings } from './messages.ts';
+import { addEndTask, removeEndTask } from './process-end.ts';
 
 /** Between two looks for a holder. The pause doubles from the first value to the second. */
 const PAUSE_MS_MIN = 5;
@@ -152,7 +153,7 @@ export class SharedStore implements Store {
         this.#stepDown();
         this.#wake();
       };
-      process.on('beforeExit', this.#stepDown);
+      addEndTask('beforeExit', this.#stepDown);
     } else {
       void role.ended.then(() => {
         void this.#dropRole();
@@ -178,7 +179,7 @@ export class SharedStore implements Store {
   readonly #stepDown = (): void => {
     const holder = this.#role;
     if (!(holder instanceof Holder)) return;
-    process.off('beforeExit', this.#stepDown);
+    removeEndTask('beforeExit', this.#stepDown);
     this.#steppedDown = this.#dropRole()
       .then(() => holder.stop())
       .catch(() => false);
