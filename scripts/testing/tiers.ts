@@ -60,6 +60,8 @@ const LONG = [
   'apps/cluster/test/{moving-slots,peers}.test.ts',
   'apps/slotmesh/test/embedded/programs.test.ts',
   'apps/slotmesh/test/embedded/short-runs.test.ts',
+  'apps/slotmesh/test/embedded/shared-processes.test.ts',
+  'packages/io/test/lock-proofs.test.ts',
   'apps/slotmesh/test/aof/servers.test.ts',
   'apps/proxy/test/{all-nodes,program,real-nodes,workers}.test.ts',
   'apps/proxy/test/applications/*.test.ts',
