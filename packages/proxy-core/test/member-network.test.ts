@@ -15,9 +15,15 @@ it('relies on a recent check of an address only while a connection to it is open
     *check() {
       checks++;
       yield* delay(1);
+      return '10.0.0.1';
     },
   };
-  const sockets = { connect: (_node: unknown, handler: ConnectionHandler) => opened.push(handler) };
+  const sockets = {
+    connect: (_node: unknown, handler: ConnectionHandler) => {
+      opened.push(handler);
+      return { remoteAddress: '10.0.0.1' };
+    },
+  };
   const turn = new Turn(new VirtualProcess(time));
   const network = new MemberNetwork(sockets as never, turn, identity as never);
   const connect = () => {

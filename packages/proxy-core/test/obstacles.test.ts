@@ -43,7 +43,11 @@ it.each([
 
 it.each([
   ['ENOTFOUND', '', /ENOTFOUND. The host name does not resolve/],
-  ['', '+OK\r\n-ERR This instance has cluster support disabled\r\n', /cluster-enabled yes/],
+  [
+    '',
+    `+OK\r\n${'-ERR This instance has cluster support disabled\r\n'.repeat(2)}`,
+    /cluster-enabled yes/,
+  ],
   ['', 'HTTP/1.1 400 Bad Request\r\n', /not a Redis server.*Check the port/],
   ['', "-ERR unknown command 'AUTH', with args beginning with: 'secret'\r\n", /command 'AUTH'$/],
 ])('if a connection gives %j %j', (code, reply, cause) => {

@@ -3,7 +3,7 @@
 import type { MemoryCluster } from '@slotmesh/memory-host';
 import { describe, expect, it } from 'vitest';
 import { shown } from './support/operator.ts';
-import { VirtualProxy } from './support/virtual-proxy.ts';
+import { VirtualClient, VirtualProxy } from './support/virtual-proxy.ts';
 
 /** One key on each primary: that of `b` is node 0, and that of `a` is the hub. */
 const KEYS = ['a', 'b', 'c'];
@@ -30,6 +30,10 @@ function formCluster(cluster: MemoryCluster, [first, ...others]: number[]): void
 function meet(cluster: MemoryCluster, index: number, member: number): void {
   const { address, port } = cluster.nodes[member];
   expect(cluster.call(index, 'CLUSTER', 'MEET', address, String(port))).toBe('OK');
+}
+
+function addressOf({ nodes }: MemoryCluster, index: number) {
+  return { host: nodes[index].address, port: nodes[index].port };
 }
 
 function start(options: ConstructorParameters<typeof VirtualProxy>[1] = {}) {
@@ -98,6 +102,63 @@ describe('a node of another cluster', () => {
     cluster.advance(3000);
     expect(shown(client.call('SET', 'b', 'new'))).toMatch(/^-CLUSTERDOWN /);
     expect(cluster.call(0, 'DBSIZE')).toBe(0);
+  });
+
+  it('gets no write if it is too slow for the check', () => {
+    const { cluster, client } = start({ replicas: 0 });
+    rebuild(cluster, [0]);
+    cluster.advance(2500);
+    cluster.nodes[0].pause();
+    const other = new VirtualClient(
+      cluster,
+      cluster.startProxy({ settings: { cluster: [addressOf(cluster, 1)] } }),
+    );
+    for (const one of [client, other]) one.send('SET', 'b', 'new');
+    cluster.advance(7000);
+    cluster.nodes[0].resume();
+    for (const one of [client, other]) expect(shown(one.next())).toMatch(/^-CLUSTERDOWN /);
+    expect(cluster.call(0, 'DBSIZE')).toBe(0);
+  });
+
+  it('gets no write if it runs without cluster mode', () => {
+    const { cluster, client } = start();
+    cluster.nodes[0].configure({ 'cluster-enabled': 'no' });
+    wipe(cluster, 0);
+    cluster.advance(1);
+    expect(client.call('SET', 'b', 'new')).toBe('OK');
+    expect(cluster.call(0, 'DBSIZE')).toBe(0);
+  });
+
+  it('gets no write if the name of a member leads to it now and then', () => {
+    const { cluster, client } = start();
+    const { network, nodes } = cluster;
+    rebuild(cluster, [4]);
+    cluster.advance(3000);
+    const connect = network.connect.bind(network);
+    let count = 0;
+    network.connect = (owner, host, target, handler) => {
+      const isMisled =
+        target.host === nodes[0].address && target.port === nodes[0].port && count++ % 2 === 0;
+      return connect(owner, host, isMisled ? addressOf(cluster, 4) : target, handler);
+    };
+    client.send('HELLO', '3');
+    client.send('SET', 'b', 'new');
+    cluster.advance(5000);
+    expect(count).toBeGreaterThan(1);
+    expect(cluster.call(4, 'DBSIZE')).toBe(0);
+  });
+
+  it('is not followed if it is a former replica that has kept its id', () => {
+    const { cluster, client, logged } = start({ primaries: 1 });
+    cluster.advance(4000);
+    cluster.setCut(0, 1, true);
+    expect(cluster.call(1, 'CLUSTER', 'RESET', 'SOFT')).toBe('OK');
+    formCluster(cluster, [1]);
+    for (let i = 0; i < 3; i++) cluster.call(1, 'CLUSTER', 'BUMPEPOCH');
+    cluster.advance(20_000);
+    expect(client.call('INCR', 'count')).toBe(1);
+    expect(cluster.call(1, 'DBSIZE')).toBe(0);
+    expect(logged('another cluster')).toHaveLength(1);
   });
 
   it('gets no subscription at the address of the hub', () => {

@@ -7,8 +7,9 @@
  *   nodes that have left.
  * - MOVED changes one slot at once. ASK changes nothing: it is for one command.
  * - `SlotRefresher` decides when to ask which nodes for CLUSTER SLOTS or CLUSTER SHARDS. It asks three at a time and waits for
- *   two. For each slot the majority wins, so a node that was cut off for a while does no harm. Refreshes that follow each other
- *   have growing distances, up to a second.
+ *   two, and asks more while answers are missing. Refreshes that follow each other have growing distances, up to a second.
+ * - Give it each node's reply to CLUSTER NODES too. Then the owner with the highest config epoch wins a slot, however many
+ *   stale nodes name another. Without that reply the majority wins.
  * - `readerOf` chooses the node for a read: the primary, a replica, all nodes in turn, or the nearest. Send READONLY on
  *   connections to replicas. Set `isReachable` of a node to false while it does not answer, and give its round-trip times to
  *   `measured` if you want the nearest.
@@ -32,6 +33,8 @@
  *   `$` keep their meaning. After it has waited in a node, its 20 s start again.
  * - After a broken connection only reads are repeated (`isRepeatable`). A write may have been executed. Even a plain SET could
  *   replace a newer value of another client.
+ * - A read that may have stopped its node is not repeated either, because it would stop the successor too. See `Hazard`, and
+ *   report the requests of a node that has fallen silent with `hasStalled`.
  *
  * ## Keys
  *
@@ -63,6 +66,7 @@
  * | what happens | the client gets |
  * |---|---|
  * | the connection breaks after a write was sent | `ERR connection to the node lost, the command may have been executed` |
+ * | the connection breaks after a read was sent that may have stopped the node | the same error, with that reason |
  * | a node refuses a command, and executes a later one for the same slot that was already on its way | `TRYAGAIN` for the first one, which was not executed |
  * | the connection breaks after a read and a later write for the same slot were sent | `TRYAGAIN` for the read, because it could see the write |
  * | the cluster does not recover in time | the last error of the node, or `CLUSTERDOWN` instead of a redirection |
@@ -116,6 +120,7 @@ export {
   type RouterEffects,
   type RouterOptions,
 } from './order/request-router.ts';
+export type { Hazard } from './redirections/hazard.ts';
 export {
   type Redirection,
   type Refusal,

@@ -1,6 +1,6 @@
 import { seededRandom } from '@slotmesh/machine';
 import { type Reply, ReplyError } from '@slotmesh/resp';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import {
   type RefresherEffect,
   type RefresherInput,
@@ -80,4 +80,70 @@ it('does one refresh for many requests', () => {
   step(1, { kind: 'reply', from: SEEDS[0], reply: reply() });
   const effects = Array.from({ length: 1000 }, (_, i) => step(200 + i / 100, { kind: 'refresh' }));
   expect(asked(effects.flat())).toHaveLength(3);
+});
+
+describe('with the replies to CLUSTER NODES', () => {
+  const at = (i: number) => ({ host: '10.0.0.1', port: 7000 + i });
+  /** The answer of node `self`, which lists `members`. The owner of all slots has the config epoch `epoch`. */
+  function answer(self, owner, epoch, members = [0, 1, 2, 3, 4]): RefresherInput {
+    const lines = members.map(
+      (i) =>
+        `n${i} 10.0.0.1:${7000 + i}@${17000 + i} ${i === self ? 'myself,' : ''}master - 0 0 ${i === owner ? epoch : 0} connected\n`,
+    );
+    const reply = [[0, 16383, ['10.0.0.1', 7000 + owner, `n${owner}`]]];
+    return { kind: 'reply', from: at(self), reply, nodes: lines.join('') };
+  }
+
+  /** Returns a function that runs one refresh, in which the asked nodes answer at once or never. */
+  function started(members?: number[]) {
+    const { table, step } = start();
+    step(0, { kind: 'wake' });
+    step(1, { ...answer(0, 0, 1, members), from: SEEDS[0] });
+    step(1000, { kind: 'wake' });
+    const refresh = (nowMs: number, answerOf: (i: number) => RefresherInput | null) => {
+      const ports: number[] = [];
+      const queue = asked(step(nowMs, { kind: 'refresh', isUrgent: true }));
+      for (let ms = nowMs; ms <= nowMs + 1000; ms += 250) {
+        if (ms > nowMs) queue.push(...asked(step(ms, { kind: 'wake' })));
+        for (let node = queue.shift(); node !== undefined; node = queue.shift()) {
+          ports.push(node.port);
+          const input = node.host === 'seed' ? null : answerOf(node.port - 7000);
+          if (input !== null) queue.push(...asked(step(ms, input)));
+        }
+      }
+      return { owner: (table.shardOf(0)?.primary.port ?? 0) - 7000, ports };
+    };
+    refresh(2000, (i) => answer(i, 0, 1, members));
+    return refresh;
+  }
+
+  it('finds the one node with a newer epoch, and keeps its view against the stale ones', () => {
+    const refresh = started();
+    const owners = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12].map(
+      (i) => refresh(2000 + 2000 * i, (n) => (n === 4 ? answer(4, 4, 2) : answer(n, 0, 1))).owner,
+    );
+    expect(owners.slice(1)).toEqual(Array(11).fill(4));
+  });
+
+  it('asks all nodes and the seeds while most are silent', () => {
+    const members = [...Array(20).keys()];
+    const { owner, ports } = started(members)(5000, (n) =>
+      n === 9 ? answer(9, 9, 2, members) : null,
+    );
+    expect([owner, new Set(ports).size]).toEqual([9, 21]);
+  });
+
+  it('believes a node that denies a slot, whatever epoch the others give it', () => {
+    const members = [0, 1, 2];
+    const answers = [answer(0, 1, 2, members), null, answer(2, 0, 3, members)];
+    expect(started(members)(5000, (n) => answers[n]).owner).toBe(1);
+  });
+
+  it('ignores a node that the others have forgotten', () => {
+    const refresh = started([0, 1, 2]);
+    const answerOf = (n) => (n === 0 ? answer(0, 0, 1, [0, 1, 2]) : answer(n, 1, 0, [1, 2]));
+    for (const nowMs of [5000, 7000]) refresh(nowMs, answerOf);
+    const { owner, ports } = refresh(9000, answerOf);
+    expect([owner, ports.includes(7000)]).toEqual([1, false]);
+  });
 });

@@ -397,7 +397,6 @@ export class CommandRunner {
     const client = this.#client;
     const { primaries } = client.proxy.cluster;
     const problem = problemOfPublish(args);
-    primaries.isHubUsed = true;
     // Messages stay in their order when the hub changes.
     if (client.caller.unanswered === 0 || this.#hubSlot < 0) {
       this.#hubSlot = primaries.hubSlot();

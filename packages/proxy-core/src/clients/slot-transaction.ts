@@ -107,6 +107,7 @@ export class SlotTransaction {
       bytes: concatBytes(pieces),
       replyCount,
       isRead: steps.allHave(StepFlag.read),
+      hazard: steps.hazard,
     };
   }
 

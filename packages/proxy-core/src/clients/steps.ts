@@ -1,16 +1,32 @@
 // The commands of a transaction, each with keys in one slot or without keys. Their bytes are off the heap, and each has two numbers on it.
 
+import type { Command } from '@slotmesh/command-table';
 import type { Arguments } from '@slotmesh/resp';
+import { type Hazard, isRepeatable } from '@slotmesh/router';
+import { hazardOf } from '@slotmesh/router/internal';
 import { ByteBuffer } from '../byte-buffer.ts';
 import { decodeArguments } from '../commands/arguments.ts';
 
 /** What is known of a step. */
-export const StepFlag = { read: 1, keylessScript: 2, publish: 4 } as const;
-const FLAG_BITS = 3;
+export const StepFlag = {
+  read: 1,
+  keylessScript: 2,
+  publish: 4,
+  mayStall: 8,
+  mayCrash: 16,
+} as const;
+const FLAG_BITS = 5;
 const FLAG_MASK: number = (1 << FLAG_BITS) - 1;
 
 /** The heap for one step, with the room that its arrays keep for growth. */
 export const STEP_BYTES = 24;
+
+const HAZARD_FLAGS = { none: 0, stall: StepFlag.mayStall, crash: StepFlag.mayCrash } as const;
+
+/** The flags that decide whether a step is repeated after its connection broke. */
+export function repeatFlagsOf(command: Command): number {
+  return isRepeatable(command) ? StepFlag.read | HAZARD_FLAGS[hazardOf(command)] : 0;
+}
 
 export class Steps {
   /** The flags that any step has, and those that all have. */
@@ -23,6 +39,12 @@ export class Steps {
 
   get count(): number {
     return this.#ends.length;
+  }
+
+  /** The worst that one of the reads can do to a node. */
+  get hazard(): Hazard {
+    if (this.anyHas(StepFlag.mayCrash)) return 'crash';
+    return this.anyHas(StepFlag.mayStall) ? 'stall' : 'none';
   }
 
   /** All commands, encoded. */

@@ -6,7 +6,6 @@ import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
 import {
   crossSlotError,
-  isRepeatable,
   ReplyMerger,
   type Route,
   SEVERAL_SLOTS,
@@ -22,7 +21,7 @@ import { problemInTransaction } from '../cross-slot/databases.ts';
 import { withOptionHint } from '../cross-slot/option-hint.ts';
 import { problemOfPublish } from '../pubsub/key-events.ts';
 import type { ProxyCoreSettings } from '../settings/settings.ts';
-import { STEP_BYTES, StepFlag, Steps } from './steps.ts';
+import { repeatFlagsOf, STEP_BYTES, StepFlag, Steps } from './steps.ts';
 import type { Watch } from './watch.ts';
 
 /** The default of `client-query-buffer-limit`, above which a node would close the connection. */
@@ -96,7 +95,7 @@ export class Transaction {
     // The commands of a broken transaction are never sent.
     if (this.isBroken) return null;
     if (this.#scope.watches !== null) markNamed(this.#scope.watches, args, route);
-    let flags = isRepeatable(command) ? StepFlag.read : 0;
+    let flags = repeatFlagsOf(command);
     if (slot === -1 && command.flags & CommandFlag.script) flags |= StepFlag.keylessScript;
     if (rule?.kind === 'publish') flags |= StepFlag.publish;
     if (split === null) this.steps.addCommand(args, slot, flags);

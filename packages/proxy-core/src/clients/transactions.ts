@@ -6,7 +6,7 @@
 import type { Command } from '@slotmesh/command-table';
 import { keySlotOfRange } from '@slotmesh/crc16-slots';
 import type { Arguments } from '@slotmesh/resp';
-import { crossSlotError, isRepeatable, type WriteReply } from '@slotmesh/router';
+import { crossSlotError, type WriteReply } from '@slotmesh/router';
 import { compactText, startsWith, utf8Bytes } from '../bytes.ts';
 import type { ClientMemory } from '../client-memory.ts';
 import { decodeArguments, encodeArguments } from '../commands/arguments.ts';
@@ -20,7 +20,7 @@ import { all, startTask, type Task, waitFor } from '../task.ts';
 import type { RequestWindow } from './request-window.ts';
 import type { SessionHost } from './session-host.ts';
 import { hasRun, type Sender, SlotTransaction } from './slot-transaction.ts';
-import { StepFlag, Steps } from './steps.ts';
+import { repeatFlagsOf, StepFlag, Steps } from './steps.ts';
 import { notInTransaction, Transaction } from './transaction.ts';
 import { WATCH_BYTES, WATCHED_KEY_BYTES, Watch } from './watch.ts';
 
@@ -173,11 +173,7 @@ export class Transactions {
     const client = this.#client;
     const { cluster } = client.proxy;
     const steps = new Steps();
-    steps.addEncoded(
-      bytes,
-      -1,
-      StepFlag.keylessScript | (isRepeatable(command) ? StepFlag.read : 0),
-    );
+    steps.addEncoded(bytes, -1, StepFlag.keylessScript | repeatFlagsOf(command));
     const transaction = new SlotTransaction(cluster, slot, steps);
     yield* transaction.prepare(client);
     if (transaction.countsCommands) {

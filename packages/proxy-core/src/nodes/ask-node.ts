@@ -13,6 +13,9 @@ import type { HostNetwork } from '../host.ts';
 import { type Task, waitFor } from '../task.ts';
 import { type Greeting, needsNoPassword } from './greeting.ts';
 
+/** The message of an {@link AskError} for a silent node. */
+export const TIMED_OUT = 'no answer in time';
+
 /** A node has not answered, or not as expected. */
 export class AskError extends Error {
   override readonly name = 'AskError';
@@ -21,7 +24,7 @@ export class AskError extends Error {
 
 /**
  * Sends the commands and returns their replies, in which strings are text. Throws an {@link AskError} if the node does
- * not answer all of them in time or refuses the login.
+ * not answer all of them in time or refuses the login. `onOpened` gets the IP address that the connection has reached.
  */
 export function askNode(
   network: HostNetwork,
@@ -29,6 +32,7 @@ export function askNode(
   greeting: Greeting,
   commands: readonly (readonly CommandArgument[])[],
   timeoutMs: number,
+  onOpened?: (peer: string) => void,
 ): Task<Reply[]> {
   return waitFor((resume, fail, { time }) => {
     const decoder = new ReplyDecoder({ strings: true });
@@ -39,9 +43,10 @@ export function askNode(
       if (problem === null) resume(replies.slice(greeting.replyCount));
       else fail(new AskError(problem));
     };
-    const timer = time.after(timeoutMs, () => end('no answer in time'));
+    const timer = time.after(timeoutMs, () => end(TIMED_OUT));
     const connection = network.connect(node, {
       onOpened() {
+        onOpened?.(connection.remoteAddress);
         if (greeting.replyCount > 0) connection.write(greeting.bytes);
         if (commands.length > 0) connection.write(encodeCommands(commands));
       },

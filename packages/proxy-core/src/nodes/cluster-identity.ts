@@ -3,6 +3,9 @@
 // A cluster has no name, so it is known by the ids of its nodes. A node belongs to it if it lists one of them, and its other ids are then
 // learned. So the nodes can be replaced one by one. The first node that answers decides which cluster it is.
 //
+// A node keeps its id when it is removed and reset, and can take it into another cluster. So one known id is not enough while other nodes
+// answer, unless it is that of a primary.
+//
 // When a node of another cluster answers, all known nodes and the seeds are asked. If none belongs to the proxy's cluster, that has been
 // rebuilt or cannot be reached. The proxy takes the other cluster for its successor in two cases:
 //
@@ -10,19 +13,30 @@
 // - It answers at a seed after some seconds of silence, and was never seen while the proxy's cluster answered.
 
 import { type Reply, ReplyError } from '@slotmesh/resp';
-import { type NodeAddress, RouterError, readClusterView, type SlotTable } from '@slotmesh/router';
+import {
+  type ClusterView,
+  type NodeAddress,
+  RouterError,
+  readClusterView,
+  type SlotTable,
+} from '@slotmesh/router';
+import { readMemberList } from '@slotmesh/router/internal';
 import type { HostNetwork } from '../host.ts';
 import { all, startTask, type Task } from '../task.ts';
 import type { Turn } from '../turn.ts';
-import { AskError, askNode } from './ask-node.ts';
+import { AskError, askNode, TIMED_OUT } from './ask-node.ts';
 import type { Greeting } from './greeting.ts';
 import { addressOf } from './members.ts';
 import { NO_SLOTS, OTHER_CLUSTER } from './node-problems.ts';
 
 export const ANSWER_TIMEOUT_MS = 1_000;
+/** A connection waits for its check, so a slow node gets more time for that. */
+const CHECK_TIMEOUT_MS = 5_000;
 /** How long an answer decides on new connections to its address. */
-const ADMISSION_VALID_MS = 1_000;
-const REFUSAL_VALID_MS = 100;
+const ANSWER_VALID_MS = 100;
+/** A user that may not send CLUSTER NODES tries again after this time. Each attempt adds to the node's ACL LOG. */
+const DENIAL_VALID_MS = 600_000;
+const NO_CHECK = 'its cluster cannot be checked: ';
 /** All nodes are asked at most this often. */
 const CENSUS_INTERVAL_MS = 1_000;
 /** A shorter silence may be a stall or a restart. Commands wait for 20 seconds by default. */
@@ -43,10 +57,14 @@ export interface ClusterIdentityOptions {
   readonly onReplaced: (node: NodeAddress) => void;
 }
 
-interface Answer {
+export interface Answer {
   readonly node: NodeAddress;
+  /** The IP address that has answered. */
+  readonly peer: string;
   /** To CLUSTER SLOTS. */
   readonly reply: Reply;
+  /** To CLUSTER NODES. Null if it was not sent. */
+  readonly nodes: Reply;
   /** The nodes that it lists. Empty if it knows no owner of a slot, or has not told. */
   readonly ids: readonly string[];
   readonly isForeign: boolean;
@@ -62,8 +80,14 @@ export class ClusterIdentity {
   readonly #neighbours: Set<string> = new Set();
   /** Why an address gets no commands. */
   readonly #refusals: Map<string, string> = new Map();
-  /** When each address was last asked. */
-  readonly #askedMs: Map<string, number> = new Map();
+  /** When each address has last answered, by the IP address that it has led to. */
+  readonly #answeredMs: Map<string, Map<string, number>> = new Map();
+  /** The owners of slots in the last answer of the cluster. */
+  #primaryIds: ReadonlySet<string> = new Set();
+  /** When each node of the cluster has last answered, by its id. */
+  readonly #witnesses: Map<string, number> = new Map();
+  #learnedMs = Number.NEGATIVE_INFINITY;
+  #deniedMs = Number.NEGATIVE_INFINITY;
   /** The first census after the last answer of the cluster. */
   #silentSinceMs: number | null = null;
   #nextCensusMs = Number.NEGATIVE_INFINITY;
@@ -81,53 +105,92 @@ export class ClusterIdentity {
     return this.#refusals.get(addressOf(node)) ?? null;
   }
 
-  /** Whether {@link refusalOf} is recent enough to decide on a new connection. */
-  isChecked(node: NodeAddress): boolean {
-    const askedMs = this.#askedMs.get(addressOf(node));
-    const validMs = this.refusalOf(node) === null ? ADMISSION_VALID_MS : REFUSAL_VALID_MS;
-    return askedMs !== undefined && this.#nowMs - askedMs < validMs;
+  /** Whether {@link refusalOf} is recent enough to decide on a new connection, which has reached the IP address `peer`. */
+  isChecked(node: NodeAddress, peer: string): boolean {
+    const answeredMs = this.#answeredMs.get(addressOf(node))?.get(peer);
+    return answeredMs !== undefined && this.#nowMs - answeredMs < ANSWER_VALID_MS;
   }
 
   /** The node may have ended, so another one may answer next. */
   doubt(node: NodeAddress): void {
-    this.#askedMs.delete(addressOf(node));
+    this.#answeredMs.delete(addressOf(node));
   }
 
-  /** Updates {@link refusalOf}. It stays as it is if the node does not answer. */
-  *check(node: NodeAddress): Task<void> {
-    yield* orNull(this.askSlots(node));
+  /** Updates {@link refusalOf}. Returns the IP address that has answered, or null if there was no answer. */
+  *check(node: NodeAddress): Task<string | null> {
+    try {
+      const answer = yield* this.#identify(node, CHECK_TIMEOUT_MS);
+      if (answer.isForeign) this.#foundForeign(node);
+      return answer.peer;
+    } catch (error) {
+      if (!(error instanceof AskError)) throw error;
+      if (error.message !== TIMED_OUT)
+        this.#refusals.set(addressOf(node), NO_CHECK + error.message);
+      return null;
+    }
   }
 
-  /** Returns the reply to CLUSTER SLOTS. Throws an {@link AskError} if there is none, or if it describes another cluster. */
-  *askSlots(node: NodeAddress): Task<Reply> {
-    const { reply, isForeign } = yield* this.#identify(node);
-    if (!isForeign) return reply;
-    if (this.#nowMs >= this.#nextCensusMs) startTask(this.#options.turn, this.#census());
+  /** Throws an {@link AskError} if there is no answer, or if it describes another cluster. */
+  *askSlots(node: NodeAddress): Task<Answer> {
+    const answer = yield* this.#identify(node);
+    if (!answer.isForeign) return answer;
+    this.#foundForeign(node);
     throw new AskError(OTHER_CLUSTER);
   }
 
-  *#identify(node: NodeAddress): Task<Answer> {
-    const reply = yield* this.#ask(node, 'SLOTS');
-    const ids = idsInSlots(reply);
-    let isForeign = ids.length > 0 && !this.#knowsAny(ids);
+  #foundForeign(node: NodeAddress): void {
+    // A seed may lead to the next cluster while this one is being shut down. A census would take it for a neighbour.
+    const isUsed = [...this.#options.table.nodes].some((one) => addressOf(one) === addressOf(node));
+    const isNeeded = isUsed || this.#nowMs - this.#learnedMs > 2 * ANSWER_TIMEOUT_MS;
+    if (isNeeded && this.#nowMs >= this.#nextCensusMs)
+      startTask(this.#options.turn, this.#census());
+  }
+
+  *#identify(node: NodeAddress, timeoutMs = ANSWER_TIMEOUT_MS): Task<Answer> {
+    const { network, greeting } = this.#options;
+    const subjects =
+      this.#nowMs - this.#deniedMs < DENIAL_VALID_MS ? ['SLOTS'] : ['SLOTS', 'NODES'];
+    const commands = subjects.map((subject) => ['CLUSTER', subject]);
+    let peer = '';
+    const [reply, nodes = null] = yield* askNode(
+      network,
+      node,
+      greeting(),
+      commands,
+      timeoutMs,
+      (ip) => {
+        peer = ip;
+      },
+    );
+    const view = viewOf(reply);
+    const members = view.length === 0 ? null : readMemberList(nodes);
     // CLUSTER SLOTS omits failed nodes and those without slots, so in a small cluster it may have only new ids.
-    if (isForeign) {
-      const members = idsInNodes(yield* orNull(this.#ask(node, 'NODES')));
-      // Another process may have got the address between the two questions.
-      const isSameCluster = members.some((id) => ids.includes(id));
-      isForeign = !this.#knowsAny(isSameCluster ? [...ids, ...members] : ids);
-    }
-    const answer = { node, reply, ids, isForeign };
+    const serving = view.flatMap(({ primary, replicas }) =>
+      [primary, ...replicas].map(({ id }) => id),
+    );
+    const ids = [...new Set([...serving, ...(members?.keys() ?? [])])].filter((id) => id !== '');
+    const isForeign =
+      ids.length > 0 && (!this.#knowsAny(ids) || (members !== null && this.#hasLeft(ids)));
+    const answer = { node, peer, reply, nodes, ids, isForeign };
     this.#judge(answer);
+    if (ids.length > 0 && !isForeign) {
+      this.#primaryIds = new Set(view.map(({ primary }) => primary.id));
+      for (const { id, isSelf } of members?.values() ?? [])
+        if (isSelf) this.#witnesses.set(id, this.#nowMs);
+      if (isError(nodes, 'NOPERM ')) this.#deniedMs = this.#nowMs;
+    }
     return answer;
   }
 
   /** A node that is new or still loading is refused too. It may turn out to be foreign while the connection is open. */
-  #judge({ node, reply, ids, isForeign }: Answer): void {
+  #judge({ node, peer, reply, ids, isForeign }: Answer): void {
     const address = addressOf(node);
-    this.#askedMs.set(address, this.#nowMs);
+    const byPeer = this.#answeredMs.get(address) ?? new Map<string, number>();
+    this.#answeredMs.set(address, byPeer.set(peer, this.#nowMs));
     if (reply instanceof ReplyError) {
-      if (reply.message.startsWith('LOADING ')) this.#refusals.set(address, reply.message);
+      // A node that runs a script tells nothing about itself, and SCRIPT KILL has to reach it.
+      if (!isError(reply, 'BUSY ')) this.#refusals.set(address, reply.message);
+      else if (this.#refusals.get(address)?.startsWith(NO_CHECK)) this.#refusals.delete(address);
     } else if (isForeign || (Array.isArray(reply) && reply.length === 0)) {
       const problem = isForeign ? OTHER_CLUSTER : NO_SLOTS;
       this.#refusals.set(address, problem);
@@ -138,11 +201,12 @@ export class ClusterIdentity {
     }
   }
 
-  *#ask(node: NodeAddress, subject: 'SLOTS' | 'NODES'): Task<Reply> {
-    const { network, greeting } = this.#options;
-    const commands = [['CLUSTER', subject]];
-    const [reply] = yield* askNode(network, node, greeting(), commands, ANSWER_TIMEOUT_MS);
-    return reply;
+  /** Whether all members of a node's cluster are new, but for one that was no primary, while the proxy's cluster still answers. */
+  #hasLeft(ids: readonly string[]): boolean {
+    const [shared, second] = ids.filter((id) => this.#ids.has(id));
+    if (second !== undefined || this.#primaryIds.has(shared)) return false;
+    const isRecent = (atMs: number) => this.#nowMs - atMs < SILENCE_MS_MIN;
+    return [...this.#witnesses].some(([id, atMs]) => id !== shared && isRecent(atMs));
   }
 
   #knowsAny(ids: readonly string[]): boolean {
@@ -152,14 +216,17 @@ export class ClusterIdentity {
   #learn(ids: readonly string[]): void {
     const nowMs = this.#nowMs;
     this.#silentSinceMs = null;
+    this.#learnedMs = nowMs;
     for (const id of ids) this.#ids.set(id, nowMs);
     for (const node of this.#options.table.nodes)
       this.#members.set(addressOf(node), { node, atMs: nowMs });
     for (const [address, { atMs }] of this.#members)
       if (nowMs - atMs > MEMORY_MS) this.#members.delete(address);
-    for (const times of [this.#ids, this.#askedMs]) {
+    for (const times of [this.#ids, this.#witnesses, ...this.#answeredMs.values()]) {
       for (const [key, atMs] of times) if (nowMs - atMs > MEMORY_MS) times.delete(key);
     }
+    for (const [address, { size }] of this.#answeredMs)
+      if (size === 0) this.#answeredMs.delete(address);
   }
 
   /** Asks all nodes whether the cluster still exists, and follows its successor if not. */
@@ -188,7 +255,13 @@ export class ClusterIdentity {
   }
 
   #follow({ node, ids }: Answer): void {
-    for (const memory of [this.#ids, this.#neighbours, this.#refusals, this.#askedMs])
+    for (const memory of [
+      this.#ids,
+      this.#neighbours,
+      this.#refusals,
+      this.#answeredMs,
+      this.#witnesses,
+    ])
       memory.clear();
     this.#learn(ids);
     this.#members.clear();
@@ -206,18 +279,15 @@ function* orNull<T>(asking: Task<T>): Task<T | null> {
   }
 }
 
-function idsInSlots(reply: Reply): string[] {
+function viewOf(reply: Reply): ClusterView {
   try {
-    const view = readClusterView(reply, { host: '' });
-    const ids = view.flatMap(({ primary, replicas }) => [primary, ...replicas].map(({ id }) => id));
-    return [...new Set(ids)].filter((id) => id !== '');
+    return readClusterView(reply, { host: '' });
   } catch (error) {
     if (!(error instanceof RouterError)) throw error;
     return [];
   }
 }
 
-/** Each line of CLUSTER NODES begins with an id. */
-function idsInNodes(reply: Reply): string[] {
-  return typeof reply === 'string' ? (reply.match(/^\w+/gm) ?? []) : [];
+function isError(reply: Reply, word: string): boolean {
+  return reply instanceof ReplyError && reply.message.startsWith(word);
 }

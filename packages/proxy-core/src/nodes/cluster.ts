@@ -39,6 +39,11 @@ import { SlotWatch } from './slot-watch.ts';
 
 /** How often connections are checked. */
 const CHECK_INTERVAL_MS = 1_000;
+/**
+ * While there are clients, the slot table is refreshed this often. A replaced primary may give no sign: it can keep serving reads, and
+ * owes nothing to a subscriber or a blocked client.
+ */
+const ROUTINE_REFRESH_MS = 3_000;
 /** How long a node may be silent when it does not own the slots of its requests any more. */
 const REPLACED_TIMEOUT_MS = 1_000;
 /** How often a login looks whether a node is known. */
@@ -81,11 +86,17 @@ export class Cluster implements LinkHost {
   readonly #lostPrimaries: LostPrimaries;
   readonly #retryAlarm: Alarm;
   #checks: Timer | undefined;
+  #updatedMs = Number.NEGATIVE_INFINITY;
+  /** The primaries at the last update of the table. */
+  #owners: ReadonlySet<ClusterNode> = new Set();
+  readonly #formerOwners: WeakSet<ClusterNode> = new WeakSet();
   #hasLearned = false;
   /** Until this time, unknown commands wait for those of the nodes. */
   #learningEndMs = Number.POSITIVE_INFINITY;
   /** Nodes that could not be reached, and are being asked again. */
   readonly #probed: Set<ClusterNode> = new Set();
+  /** Nodes whose cluster was checked anew since the last regular check. */
+  readonly #rechecked: Set<ClusterNode> = new Set();
   readonly #problems: NodeProblems;
   readonly namedNetwork: NamedNetwork;
 
@@ -109,7 +120,7 @@ export class Cluster implements LinkHost {
       },
       onReplaced: (node) => {
         log.warning(`No node of the former cluster answers. Following that of ${addressOf(node)}`);
-        this.refresh();
+        this.#slots.reset();
       },
     });
     this.network = new MemberNetwork(this.namedNetwork, turn, identity);
@@ -126,7 +137,7 @@ export class Cluster implements LinkHost {
       {
         send: (request, node, isAsking) =>
           (request.client as Caller).linkTo(node, request).send(request, isAsking),
-        refresh: () => this.refresh(),
+        refresh: (suspect) => this.refresh(suspect),
         wake: (atMs) => this.#retryAlarm.set(atMs),
         obstacle: (node) => this.obstacleOf(node),
         misconnected: (node) => this.network.disconnect(node, 'another node has answered'),
@@ -147,8 +158,7 @@ export class Cluster implements LinkHost {
     this.#lostPrimaries = new LostPrimaries({
       time: this.time,
       table: this.table,
-      refresh: () => this.#slots.refresh(true),
-      onReplaced: (node) => this.router.replaced(this.time.monotonicMs(), node),
+      refresh: (lost) => this.#slots.refresh(lost, true),
     });
   }
 
@@ -167,9 +177,9 @@ export class Cluster implements LinkHost {
     this.#retryAlarm.clear();
   }
 
-  /** The table of slots may be wrong. */
-  refresh(): void {
-    this.#slots.refresh();
+  /** The table of slots may be wrong. `suspect` is a node that does not serve. */
+  refresh(suspect?: ClusterNode): void {
+    this.#slots.refresh(suspect);
     this.primaries.compare();
   }
 
@@ -254,9 +264,15 @@ export class Cluster implements LinkHost {
     this.metrics.lostLinkCount++;
     this.#problems.report(node, reason);
     this.#lostPrimaries.linkFailed(node);
-    this.refresh();
+    this.refresh(node);
     // The handshake may have failed for lack of the hostname.
     if (this.network.isTls && node.hostname === '') this.primaries.check(true);
+  }
+
+  slotUnserved(node: ClusterNode): void {
+    if (this.#rechecked.has(node)) return;
+    this.#rechecked.add(node);
+    this.network.recheck(node);
   }
 
   nodeAnswered(node: NodeAddress): void {
@@ -283,7 +299,23 @@ export class Cluster implements LinkHost {
     }
     this.primaries.compare();
     this.#lostPrimaries.tableUpdated();
+    this.#updatedMs = this.time.monotonicMs();
+    const former = this.#owners;
+    this.#owners = this.#presentOwners();
+    const replaced = [...former].filter((node) => !this.#owners.has(node));
+    for (const node of replaced) this.#formerOwners.add(node);
+    if (replaced.length > 0) this.turn.defer(() => this.#leave(replaced));
     if (!this.#hasLearned) startTask(this.turn, this.#learn());
+  }
+
+  #presentOwners(): Set<ClusterNode> {
+    return new Set([...this.table.shards].map(({ primary }) => primary));
+  }
+
+  /** Gives the commands that wait for former primaries to their successors. */
+  #leave(replaced: readonly ClusterNode[]): void {
+    this.#checkLinks();
+    for (const node of replaced) this.router.replaced(this.time.monotonicMs(), node);
   }
 
   /** Learns the commands of the nodes, which may have modules or be newer than our own table. */
@@ -314,12 +346,27 @@ export class Cluster implements LinkHost {
     this.#learningEndMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Closes connections to nodes that do not answer, or are not needed any more. */
   #check(): void {
     const nowMs = this.time.monotonicMs();
     this.accesses.closeUnused(nowMs);
+    this.#rechecked.clear();
+    this.#checkLinks();
+    const accesses = this.accesses.all;
+    const hasClients = accesses.some(({ clientCount }) => clientCount > 0);
+    if (hasClients && nowMs - this.#updatedMs > ROUTINE_REFRESH_MS - CHECK_INTERVAL_MS / 2)
+      this.refresh();
+    this.primaries.check(accesses.some(({ pool }) => pool.usesOtherNodes));
+    const used = this.#settings.reads === 'primary' ? this.#presentOwners() : this.table.nodes;
+    for (const node of used) {
+      if (!node.isReachable && !this.#probed.has(node)) startTask(this.turn, this.#probe(node));
+    }
+  }
+
+  /** Closes connections to nodes that do not answer, or are not needed any more. */
+  #checkLinks(): void {
+    const nowMs = this.time.monotonicMs();
     const present = new Set(this.table.nodes);
-    const primaries = new Set([...this.table.shards].map(({ primary }) => primary));
+    const primaries = this.#presentOwners();
     const reads = this.#settings.reads !== 'primary';
     for (const { links, pool } of this.accesses.all) {
       for (const link of links) {
@@ -330,15 +377,16 @@ export class Cluster implements LinkHost {
           link.node.isReachable = false;
           this.linkFailed(link.node, `no reply for ${Math.round(silentMs)} ms`);
           link.close();
+        } else if (link.hasStalled(nowMs)) {
+          link.holdBack();
+          this.refresh(link.node);
         } else if (!present.has(link.node) && link.waiting === 0) link.close();
       }
       links.closeIdleSideLinks(nowMs);
       links.forget(present);
-      pool.check(primaries, nowMs, this.primaries.isEmptyPrimary);
-    }
-    this.primaries.check(this.accesses.all.some(({ pool }) => pool.usesOtherNodes));
-    for (const node of reads ? present : primaries) {
-      if (!node.isReachable && !this.#probed.has(node)) startTask(this.turn, this.#probe(node));
+      pool.check(primaries, nowMs, this.primaries.isEmptyPrimary, (node) =>
+        this.#formerOwners.has(node),
+      );
     }
   }
 

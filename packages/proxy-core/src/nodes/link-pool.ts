@@ -9,7 +9,9 @@ const FREE_MAX = 16;
 /** A connection that was not used for this time is closed. */
 const FREE_TIMEOUT_MS = 60_000;
 /** A living node ends blocked commands itself when it becomes a replica. This is how long it has for that. */
-const REPLACED_TIMEOUT_MS = 5_000;
+const REPLACED_TIMEOUT_MS = 2_000;
+/** How long it may take to learn that a node without slots is a primary, which can be importing its first slot. */
+const UNKNOWN_TIMEOUT_MS = 5_000;
 
 /** The free connections for one protocol. */
 export class LinkPool {
@@ -65,14 +67,19 @@ export class LinkPool {
     primaries: ReadonlySet<ClusterNode>,
     nowMs: number,
     isEmptyPrimary: (node: ClusterNode) => boolean = () => false,
+    hasOwnedSlots: (node: ClusterNode) => boolean = () => false,
   ): void {
     for (const [link, formerMs] of [...this.#taken]) {
       if (!this.#taken.has(link)) continue;
-      const sinceMs = isEmptyPrimary(link.node) ? nowMs : (formerMs ?? nowMs);
       const isPrimary = primaries.has(link.node);
+      // The other nodes list a replaced primary as one without slots, until it has told them that it is a replica.
+      const wasOwner = hasOwnedSlots(link.node);
+      const sinceMs = !wasOwner && isEmptyPrimary(link.node) ? nowMs : (formerMs ?? nowMs);
       this.#taken.set(link, isPrimary ? null : sinceMs);
-      const isSilent = nowMs - Math.max(sinceMs, link.activeMs) > REPLACED_TIMEOUT_MS;
-      if (!isPrimary && isSilent && link.waiting > 0) link.close();
+      const limitMs = wasOwner ? REPLACED_TIMEOUT_MS : UNKNOWN_TIMEOUT_MS;
+      const isSilent = nowMs - Math.max(sinceMs, link.activeMs) > limitMs;
+      const isGone = isSilent || (wasOwner && !link.node.isReachable);
+      if (!isPrimary && isGone && link.waiting > 0) link.close();
     }
     for (const [node, links] of this.#free) {
       const kept = links.filter((link) => {

@@ -14,8 +14,7 @@ export interface LostPrimariesParts {
   readonly time: HostTime;
   readonly table: SlotTable;
   /** Refreshes the table at once. */
-  readonly refresh: () => void;
-  readonly onReplaced: (node: ClusterNode) => void;
+  readonly refresh: (lost: ClusterNode) => void;
 }
 
 export class LostPrimaries {
@@ -41,10 +40,8 @@ export class LostPrimaries {
   }
 
   tableUpdated(): void {
-    for (const [address, { node }] of [...this.#lost]) {
-      if (this.#isPrimary(node)) continue;
-      this.#lost.delete(address);
-      this.#parts.onReplaced(node);
+    for (const [address, { node }] of this.#lost) {
+      if (!this.#isPrimary(node)) this.#lost.delete(address);
     }
   }
 
@@ -55,8 +52,9 @@ export class LostPrimaries {
 
   #search(): void {
     const nowMs = this.#parts.time.monotonicMs();
-    if (![...this.#lost.values()].some(({ sinceMs }) => nowMs - sinceMs < SEARCH_MS)) return;
-    this.#parts.refresh();
+    const recent = [...this.#lost.values()].find(({ sinceMs }) => nowMs - sinceMs < SEARCH_MS);
+    if (recent === undefined) return;
+    this.#parts.refresh(recent.node);
     this.#alarm.set(nowMs + SEARCH_INTERVAL_MS);
   }
 

@@ -1,8 +1,8 @@
 // Connections that lead only to nodes of the proxy's cluster.
 //
 // A node of another cluster would execute a command, or redirect it into its own cluster. So a connection counts as open only when its
-// address has been checked, and a handler must not write before `onOpened`. A node that does not answer the check passes, unless it was
-// refused before.
+// address has been checked, and a handler must not write before `onOpened`. It waits for as long as the node is silent. A host name can
+// lead to several nodes, so the check must have reached the same IP address as the connection.
 
 import type { NodeAddress } from '@slotmesh/router';
 import type { Connection, ConnectionHandler, HostNetwork } from '../host.ts';
@@ -10,6 +10,10 @@ import { startTask } from '../task.ts';
 import type { Turn } from '../turn.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
 import { addressOf } from './members.ts';
+
+/** A connection is closed if this many checks have reached other IP addresses. */
+const MISSES_MAX = 3;
+const AMBIGUOUS = 'its name leads to changing addresses';
 
 /** A connection that is not closed. */
 interface Line {
@@ -28,7 +32,7 @@ export class MemberNetwork implements HostNetwork {
   readonly #identity: ClusterIdentity;
   readonly #lines: Set<Line> = new Set();
   /** What waits for a check, by address. */
-  readonly #waiting: Map<string, (() => void)[]> = new Map();
+  readonly #waiting: Map<string, ((peer: string | null) => void)[]> = new Map();
 
   constructor(network: HostNetwork, turn: Turn, identity: ClusterIdentity) {
     this.isTls = network.isTls ?? false;
@@ -39,15 +43,20 @@ export class MemberNetwork implements HostNetwork {
 
   connect(node: NodeAddress, handler: ConnectionHandler): Connection {
     const identity = this.#identity;
-    const decide = (): void => {
+    let misses = 0;
+    const decide = (peer: string | null): void => {
       if (!this.#lines.has(line) || line.refusal !== null) return;
-      const refusal = identity.refusalOf(node);
-      line.isAdmitted = refusal === null;
-      if (refusal === null) handler.onOpened?.();
-      else refuse(line, refusal);
+      const isOther = peer !== null && peer !== connection.remoteAddress;
+      const refusal = isOther && ++misses === MISSES_MAX ? AMBIGUOUS : identity.refusalOf(node);
+      if (refusal !== null) refuse(line, refusal);
+      else if (peer === null || isOther) this.#afterCheck(node, connection.remoteAddress, decide);
+      else {
+        line.isAdmitted = true;
+        handler.onOpened?.();
+      }
     };
     const connection = this.#network.connect(node, {
-      onOpened: () => this.#afterCheck(node, decide),
+      onOpened: () => this.#afterCheck(node, connection.remoteAddress, decide),
       onData: handler.onData.bind(handler),
       onDrained: () => handler.onDrained?.(),
       onFinished: () => {
@@ -72,9 +81,15 @@ export class MemberNetwork implements HostNetwork {
     for (const line of this.#lines) if (line.address === address) refuse(line, problem);
   }
 
+  /** Checks an address again, although its connections are open. */
+  recheck(node: NodeAddress): void {
+    this.#identity.doubt(node);
+    this.#afterCheck(node, '', () => undefined);
+  }
+
   /** Only an open connection would show that the member has ended since its check. */
-  #isStillChecked(node: NodeAddress): boolean {
-    if (!this.#identity.isChecked(node)) return false;
+  #isStillChecked(node: NodeAddress, peer: string): boolean {
+    if (!this.#identity.isChecked(node, peer)) return false;
     if (this.#identity.refusalOf(node) !== null) return true;
     const address = addressOf(node);
     for (const line of this.#lines) if (line.isAdmitted && line.address === address) return true;
@@ -82,17 +97,21 @@ export class MemberNetwork implements HostNetwork {
   }
 
   /** Connections that open at the same time share one check. */
-  #afterCheck(node: NodeAddress, proceed: () => void): void {
+  #afterCheck(
+    node: NodeAddress,
+    peer: string,
+    proceed: (checkedPeer: string | null) => void,
+  ): void {
     const address = addressOf(node);
     const others = this.#waiting.get(address);
     if (others !== undefined) others.push(proceed);
-    else if (this.#isStillChecked(node)) proceed();
+    else if (this.#isStillChecked(node, peer)) proceed(peer);
     else {
       const waiting = [proceed];
       this.#waiting.set(address, waiting);
-      startTask(this.#turn, this.#identity.check(node), () => {
+      startTask(this.#turn, this.#identity.check(node), (checkedPeer) => {
         this.#waiting.delete(address);
-        for (const one of waiting) one();
+        for (const one of waiting) one(checkedPeer);
       });
     }
   }

@@ -4,6 +4,9 @@
 // its own reply then comes inside an array, and a bare error proves that it has not run. Where a node refuses that (the user may not
 // call MULTI, or Redis 7.0 has no memory left to queue a command), the script is sent bare, and is never repeated.
 //
+// When a node has stalled, later requests are held back until it answers. If it never does, they have not run and cannot be the cause, so
+// they can go to its successor.
+//
 // A side link carries requests at which the node may close the connection (`shared-links.ts`). It begins with PING, so that a node which
 // refuses one request differs from an address that closes every connection.
 
@@ -42,6 +45,8 @@ const MAYBE_REDIRECTED: Uint8Array = utf8Bytes(
 );
 /** How long a node has to close its side of a connection that was half-closed. */
 const HALF_CLOSED_MS_MAX = 1_000;
+/** A node that owes a reply and has been silent for this long has stalled. */
+const STALL_MS = 500;
 /** Longer requests and replies are passed on without a copy. */
 const COPIED_BYTES_MAX = 256 * 1024;
 const BLOCKS = new BlockPool(64 * 1024);
@@ -56,6 +61,8 @@ export interface LinkHost {
   readonly metrics: Metrics;
   /** The slot table may be wrong. */
   readonly refresh: () => void;
+  /** A node knows no owner of a slot. It may have been reset, and could join another cluster next. */
+  readonly slotUnserved: (node: ClusterNode) => void;
   /** A link can be used. */
   readonly nodeAnswered: (node: ClusterNode) => void;
   /** A link has ended for another reason than a decision of the proxy. */
@@ -99,6 +106,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   /** The last requests of the queue, which were not written yet, if {@link Output.writes} is still `#writes`. */
   #unwritten = 0;
   #writes = 0;
+  /** The last entries of the queue, which wait for a sign of life. Null unless the node has stalled. */
+  #held: LinkEntry[] | null = null;
 
   constructor(
     host: LinkHost,
@@ -123,6 +132,16 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     return this.#requests.length;
   }
 
+  /** Whether the node owes a reply, and has been silent for a while. */
+  hasStalled(nowMs: number): boolean {
+    return this.waiting > 0 && nowMs - this.activeMs > STALL_MS;
+  }
+
+  /** Sends no further request until the node has sent something. */
+  holdBack(): void {
+    if (this.#isReady) this.#held ??= [];
+  }
+
   /** See `RouterEffects.send`. */
   send(request: RoutedRequest, isAsking: boolean): void {
     const requests = this.#requests;
@@ -144,7 +163,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
 
   #add(entry: LinkEntry): void {
     this.#requests.push(entry);
-    if (this.#isReady) this.#write(entry);
+    if (this.#held !== null) this.#held.push(entry);
+    else if (this.#isReady) this.#write(entry);
   }
 
   #write(entry: LinkEntry): void {
@@ -198,6 +218,7 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       this.node.measured(nowMs - this.activeMs);
     }
     this.activeMs = nowMs;
+    if (this.#held !== null) this.#release(this.#held);
     const replies = this.#replies;
     replies.push(chunk);
     try {
@@ -222,6 +243,11 @@ export class NodeLink implements ConnectionHandler, RequestLink {
       if (!(error instanceof ProtocolError)) throw error;
       this.#fail(error.message);
     }
+  }
+
+  #release(held: readonly LinkEntry[]): void {
+    this.#held = null;
+    for (const entry of held) this.#write(entry);
   }
 
   /** Passes a long reply on as it is. Returns false if the link has to look at it. */
@@ -338,6 +364,9 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     end: number,
   ): void {
     this.#observer?.replied(nowMs, request, bytes, start, end);
+    if (bytes[start] === MINUS && startsWith(bytes, '-CLUSTERDOWN Hash slot', start)) {
+      this.#host.slotUnserved(this.node);
+    }
     this.#host.router.replied(nowMs, request, bytes, start, end);
   }
 
@@ -387,7 +416,8 @@ export class NodeLink implements ConnectionHandler, RequestLink {
   }
 
   get #unwrittenCount(): number {
-    return this.#output.writes === this.#writes ? this.#unwritten : 0;
+    const buffered = this.#output.writes === this.#writes ? this.#unwritten : 0;
+    return buffered + (this.#held?.length ?? 0);
   }
 
   /** Closes the connection. Requests without a reply get `reply`. Without one they are sent again elsewhere, or fail. */
@@ -402,13 +432,14 @@ export class NodeLink implements ConnectionHandler, RequestLink {
     const nowMs = this.#host.time.monotonicMs();
     const { router } = this.#host;
     const isToBlame = this.#isSide && requests.requestCount() === 1;
+    const hasStalled = this.hasStalled(nowMs);
     while (requests.length > 0) {
       const wasSent = this.#isReady && requests.length > unwritten;
       const request = requests.shift();
       if (request instanceof Uint8Array) continue;
       if (reply !== undefined) router.executed(nowMs, request, reply, 0, reply.length);
-      else if (wasSent && this.#wasDropped) router.dropped(nowMs, request, isToBlame);
-      else router.lost(nowMs, request, wasSent);
+      else if (wasSent && this.#wasDropped) router.dropped(nowMs, request, isToBlame, hasStalled);
+      else router.lost(nowMs, request, wasSent, hasStalled);
     }
   }
 

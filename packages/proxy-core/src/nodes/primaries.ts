@@ -1,6 +1,6 @@
 // The primaries of the cluster, for everything that needs all of them or one that all proxies agree on.
 //
-// The slot table alone does not do: it learns of a new primary only when a command is redirected there, or after a minute.
+// The slot table alone does not do: it learns of a new primary only when a command is redirected there, or at its next refresh.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { encodeCommand } from '@slotmesh/resp';
@@ -16,8 +16,6 @@ const CLUSTER_SLOTS: Uint8Array = encodeCommand(['CLUSTER', 'SLOTS']);
 /** Two refreshes of the slot table are at most a second apart. */
 const REFRESH_MS_MAX = 2_000;
 const TABLE_CHECK_MS = 10;
-/** No redirection shows that the hub has changed, so the slot table is refreshed this often while the hub is used. */
-const HUB_REFRESH_MS = 5_000;
 
 interface WatchedCluster extends Routing {
   readonly namedNetwork: NamedNetwork;
@@ -36,9 +34,6 @@ export interface PrimariesWatcher {
 
 export class Primaries {
   readonly watchers: Set<PrimariesWatcher> = new Set();
-  /** Set this with each PUBLISH, and regularly for a subscriber. */
-  isHubUsed = false;
-  #hubRefreshedMs = Number.NEGATIVE_INFINITY;
   readonly #cluster: WatchedCluster;
   /** Primaries without slots at the last poll, by address. */
   #empty: Map<string, ClusterNode> = new Map();
@@ -98,12 +93,6 @@ export class Primaries {
   /** Call this regularly. Asks a node for the primaries, if the caller or a watcher needs them. */
   check(isNeeded: boolean): void {
     this.compare();
-    const nowMs = this.#cluster.time.monotonicMs();
-    if (this.isHubUsed && nowMs - this.#hubRefreshedMs >= HUB_REFRESH_MS) {
-      this.isHubUsed = false;
-      this.#hubRefreshedMs = nowMs;
-      this.#cluster.refresh();
-    }
     if (this.#isPolling) return;
     if (isNeeded || [...this.watchers].some((one) => one.needsAllPrimaries)) {
       startTask(this.#cluster.turn, this.#poll());

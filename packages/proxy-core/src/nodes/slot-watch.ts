@@ -1,7 +1,7 @@
 // Keeps the slot table up to date, and learns what only a node can tell.
 
 import type { EffectSink, Random } from '@slotmesh/machine';
-import { type Reply, ReplyError } from '@slotmesh/resp';
+import { ReplyError } from '@slotmesh/resp';
 import {
   type ClusterNode,
   type NodeAddress,
@@ -14,7 +14,7 @@ import { Alarm } from '../alarm.ts';
 import { startTask, type Task } from '../task.ts';
 import type { Turn } from '../turn.ts';
 import { AskError } from './ask-node.ts';
-import { ANSWER_TIMEOUT_MS, type ClusterIdentity } from './cluster-identity.ts';
+import { ANSWER_TIMEOUT_MS, type Answer, type ClusterIdentity } from './cluster-identity.ts';
 
 /** What a {@link SlotWatch} needs. */
 export interface SlotWatchOptions {
@@ -30,7 +30,7 @@ export interface SlotWatchOptions {
   readonly onFailed: (node: NodeAddress, reason: string) => void;
 }
 
-/** Asks the nodes for CLUSTER SLOTS when the refresher wants it. */
+/** Asks the nodes for CLUSTER SLOTS and CLUSTER NODES when the refresher wants it. */
 export class SlotWatch {
   readonly #options: SlotWatchOptions;
   readonly #refresher: SlotRefresher;
@@ -48,9 +48,14 @@ export class SlotWatch {
     this.#step({ kind: 'wake' });
   }
 
-  /** The table may be wrong. */
-  refresh(isUrgent = false): void {
-    this.#step({ kind: 'refresh', isUrgent });
+  /** The table may be wrong. `suspect` is a node that does not serve. */
+  refresh(suspect?: NodeAddress, isUrgent = false): void {
+    this.#step({ kind: 'refresh', isUrgent, ...(suspect && { suspect }) });
+  }
+
+  /** Another cluster has replaced the former one. */
+  reset(): void {
+    this.#step({ kind: 'reset' });
   }
 
   stop(): void {
@@ -70,17 +75,18 @@ export class SlotWatch {
   }
 
   *#ask(node: NodeAddress): Task<void> {
-    let reply: Reply;
+    let answer: Answer;
     try {
-      reply = yield* this.#options.identity.askSlots(node);
+      answer = yield* this.#options.identity.askSlots(node);
     } catch (error) {
       if (!(error instanceof AskError)) throw error;
       if (!this.#isStopped) this.#options.onFailed(node, error.message);
       this.#step({ kind: 'noReply', from: node });
       return;
     }
+    const { reply, nodes } = answer;
     if (reply instanceof ReplyError) this.#options.onFailed(node, reply.message);
     else if (this.#options.identity.refusalOf(node) === null) this.#options.onAnswered(node);
-    this.#step({ kind: 'reply', from: node, reply });
+    this.#step({ kind: 'reply', from: node, reply, nodes });
   }
 }

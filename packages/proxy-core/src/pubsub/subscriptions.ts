@@ -339,7 +339,6 @@ export class Subscriptions implements PrimariesWatcher {
         link.close();
       } else if (!link.isWaiting) link.ping();
     }
-    if (this.#links.size > 0) this.#subscriber.proxy.cluster.primaries.isHubUsed = true;
     if (this.#adjustments.length === 0) this.#correct();
   }
 }

@@ -1,6 +1,7 @@
 // Hot path: per command. The unanswered commands of one client for one slot.
 
 import type { Command } from '@slotmesh/command-table';
+import type { Hazard } from '../redirections/hazard.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
 import { ReplyPlace, ReplyQueue, type WriteReply } from './reply-queue.ts';
 
@@ -63,6 +64,8 @@ export class PendingRequest extends ReplyPlace {
   command: Command | null = null;
   replyCount = 1;
   isRead = false;
+  /** Of a batch. That of a single command follows from {@link command}. */
+  hazard: Hazard = 'none';
   hasOneKey = false;
   /** When the client has sent it. */
   sinceMs = 0;

@@ -14,6 +14,8 @@
 // A node closes a connection that exceeds one of its limits, and all requests on it are lost. So a large request, and a read that was
 // lost in this way, go alone in their lane. The caller can then give them another connection without changing the order.
 //
+// A read that may have stopped its node is not repeated: see `hazard.ts`.
+//
 // Inputs are methods and effects are calls, because objects for them would be allocated for each command.
 
 import { type Command, CommandFlag } from '@slotmesh/command-table';
@@ -23,6 +25,7 @@ import { ReplyMerger } from '../commands/reply-merger.ts';
 import type { Route } from '../commands/slot-finder.ts';
 import type { SplitCommand } from '../commands/split-command.ts';
 import { RouterError } from '../errors.ts';
+import { type Hazard, hazardOf } from '../redirections/hazard.ts';
 import { type Refusal, readRedirection, refusalOf } from '../redirections/refusal.ts';
 import { isRepeatable, type RetryPolicy, type RetryReason } from '../redirections/retry-policy.ts';
 import type { ClusterNode } from '../slots/cluster-node.ts';
@@ -41,6 +44,7 @@ const BLOCKED_MS_MIN = 250;
  * A node that crashes or loses its lead does it once, and then refuses the read or the connection.
  */
 const BLAMES_MAX = 4;
+const LOST = 'ERR connection to the node lost, the command may have been executed';
 const encoder = new TextEncoder();
 
 /** A command on its way to a node. */
@@ -72,6 +76,8 @@ export interface RequestBatch {
   readonly replyCount: number;
   /** Whether they may be repeated after the connection broke. */
   readonly isRead: boolean;
+  /** The worst that one of them can do to a node, if they only read. `none` by default. */
+  readonly hazard?: Hazard;
   /** Whether no replica may execute them, although they only read. */
   readonly needsPrimary?: boolean;
   /** Set this if the last command may wait in the node. */
@@ -89,8 +95,8 @@ export interface RouterEffects {
    * With `isAsking`, send ASKING before it, and ignore the reply to that.
    */
   readonly send: (request: RoutedRequest, node: ClusterNode, isAsking: boolean) => void;
-  /** The slot table may be wrong: give `refresh` to the `SlotRefresher`. */
-  readonly refresh: () => void;
+  /** The slot table may be wrong: give `refresh` to the `SlotRefresher`. `suspect` is the node that has not served. */
+  readonly refresh: (suspect?: ClusterNode) => void;
   /** Call {@link RequestRouter.wake} at this time. Replaces the former time. */
   readonly wake: (atMs: number) => void;
   /** Why a node cannot be reached; with null, why a slot has no known node. The client's error then names the cause. */
@@ -186,6 +192,7 @@ export class RequestRouter {
       bytes,
       replyCount,
       isRead,
+      hazard = 'none',
       needsPrimary = false,
       blocking,
       askNode,
@@ -196,6 +203,7 @@ export class RequestRouter {
     request.end = bytes.length;
     request.replyCount = replyCount;
     request.isRead = isRead;
+    request.hazard = hazard;
     request.needsPrimary = needsPrimary;
     request.askNode = askNode ?? null;
     request.wait = blocking === undefined ? null : { blocking, sentMs: null };
@@ -289,13 +297,18 @@ export class RequestRouter {
    * Like {@link lost} for a request that was sent, if the node has closed the connection. A read is sent to that node again with
    * `isAlone`. Set `isToBlame` if the node had answered on the connection, and no other request was on it. If that keeps happening, the read fails.
    */
-  dropped(nowMs: number, request: RoutedRequest, isToBlame: boolean): void {
+  dropped(
+    nowMs: number,
+    request: RoutedRequest,
+    isToBlame: boolean,
+    hasStalled: boolean = false,
+  ): void {
     const pending = request as PendingRequest;
     const { lane } = pending;
     if (pending.droppedBy !== lane.node) pending.blameCount = 0;
     pending.droppedBy = lane.node;
     if (!isToBlame || ++pending.blameCount < BLAMES_MAX) {
-      this.#lose(nowMs, pending, true);
+      this.#lose(nowMs, pending, true, hasStalled);
       return;
     }
     lane.inFlight--;
@@ -309,21 +322,26 @@ export class RequestRouter {
   /**
    * The connection of a request broke before the reply. `wasSent` is false if no byte of the request was written. Report all
    * requests of the connection, in the order in which they were sent.
+   *
+   * Set `hasStalled` if the node had fallen silent before. Any request that it had may be the cause, so a read that can take long fails.
    */
-  lost(nowMs: number, request: RoutedRequest, wasSent: boolean): void {
+  lost(nowMs: number, request: RoutedRequest, wasSent: boolean, hasStalled: boolean = false): void {
     const pending = request as PendingRequest;
     pending.blameCount = 0;
-    this.#lose(nowMs, pending, wasSent);
+    this.#lose(nowMs, pending, wasSent, hasStalled);
   }
 
-  #lose(nowMs: number, pending: PendingRequest, wasSent: boolean): void {
-    const { lane, isRead } = pending;
+  #lose(nowMs: number, pending: PendingRequest, wasSent: boolean, hasStalled: boolean): void {
+    const { lane, isRead, command } = pending;
     lane.inFlight--;
-    this.#effects.refresh();
+    this.#effects.refresh(lane.node ?? undefined);
     if (wasSent) forgetAttemptsIfBlocked(nowMs, pending);
+    const hazard = command === null ? pending.hazard : hazardOf(command);
     if (wasSent && !isRead) {
       this.#failOvertaken(lane, pending);
-      this.#fail(pending, 'ERR connection to the node lost, the command may have been executed');
+      this.#fail(pending, LOST);
+    } else if (wasSent && (hazard === 'crash' || (hazard === 'stall' && hasStalled))) {
+      this.#fail(pending, `${LOST}. It is not repeated, because it may have stopped the node`);
     } else if (!this.#postpone(nowMs, pending, 'noReply')) {
       const cause = causeOf(this.#effects.obstacle?.(lane.node));
       this.#fail(pending, `CLUSTERDOWN the node of slot ${lane.slot} cannot be reached${cause}`);
@@ -414,7 +432,7 @@ export class RequestRouter {
     const redirection = readRedirection(bytes, start, end);
     const target = redirection && node && this.#table.follow(redirection, node);
     if (target !== null && refusal === 'ask') request.askNode = target;
-    if (refusal !== 'ask' && refusal !== 'tryAgain') this.#effects.refresh();
+    if (refusal !== 'ask' && refusal !== 'tryAgain') this.#effects.refresh(node ?? undefined);
     forgetAttemptsIfBlocked(nowMs, request);
     if (this.#postpone(nowMs, request, refusal)) return;
     // Clients that know nothing of the cluster must not see MOVED or ASK.

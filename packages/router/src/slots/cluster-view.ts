@@ -34,6 +34,8 @@ export interface SlotsView {
   readonly primary: NodeView;
   /** Replicas that can serve reads. */
   readonly replicas: readonly NodeView[];
+  /** Where views name different owners, the highest rank wins. It is 0 by default, like that of a slot without an owner. */
+  readonly rank?: number;
 }
 
 /** Slots without an owner are missing. Nodes without slots as well. */

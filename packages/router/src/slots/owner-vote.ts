@@ -1,49 +1,61 @@
-// Merges what several nodes say about the owners of slots. Nothing that they say has a version, so the majority decides.
+// Merges what several nodes say about the owners of slots. The highest rank decides, and among equal ranks the majority.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';
 import { addressOf, type ClusterView, type SlotsView } from './cluster-view.ts';
 
+/** What one view says about a slot. */
+interface Ballot {
+  /** Index in {@link OwnerVote.owners}. */
+  readonly owner: number;
+  readonly rank: number;
+}
+
+const NO_OWNER: Ballot = { owner: 0, rank: 0 };
+
 /** Counts for each slot how many views name which owner. */
 export class OwnerVote {
-  /** Everything that was named as an owner. Null, at index 0, is no owner. */
+  /** Everything that was named as an owner, as the range with the highest rank describes it. Null, at index 0, is no owner. */
   readonly owners: (SlotsView | null)[] = [null];
   /** Index in {@link owners} by node id. */
   readonly #indexes: Map<string, number> = new Map();
-  /** For each view, the index of the owner of each slot. */
-  readonly #views: Uint16Array[] = [];
+  /** For each view, its ballot for each slot. */
+  readonly #views: Ballot[][] = [];
 
   add(view: ClusterView): void {
-    const indexes = new Uint16Array(SLOT_COUNT);
-    for (const range of view) indexes.fill(this.#indexOf(range), range.start, range.end + 1);
-    this.#views.push(indexes);
+    const ballots = new Array<Ballot>(SLOT_COUNT).fill(NO_OWNER);
+    for (const range of view) {
+      const ballot = { owner: this.#indexOf(range), rank: range.rank ?? 0 };
+      ballots.fill(ballot, range.start, range.end + 1);
+    }
+    this.#views.push(ballots);
   }
 
-  /** The owner of a slot that most views name, as an index. On a tie `present` wins, if it is among the named. */
+  /** The owner of a slot, as an index. On a tie `present` wins, if it is among the named. */
   winner(slot: number, present: number): number {
     const views = this.#views;
     let winner = views[0][slot];
     let votesMax = 0;
     for (let i = 0; i < views.length; i++) {
-      const owner = views[i][slot];
+      const ballot = views[i][slot];
+      const { owner, rank } = ballot;
       // Usually all views agree.
-      if (i > 0 && owner === winner) continue;
+      if (rank < winner.rank || (i > 0 && owner === winner.owner && rank === winner.rank)) continue;
       let votes = 0;
-      for (let j = 0; j < views.length; j++) if (views[j][slot] === owner) votes++;
-      if (votes > votesMax || (votes === votesMax && owner === present)) {
-        winner = owner;
+      for (let j = 0; j < views.length; j++) if (views[j][slot].owner === owner) votes++;
+      if (rank > winner.rank || votes > votesMax || (votes === votesMax && owner === present)) {
+        winner = ballot;
         votesMax = votes;
       }
     }
-    return winner;
+    return winner.owner;
   }
 
   #indexOf(range: SlotsView): number {
     // Nodes may know each other by different addresses.
     const name = range.primary.id || addressOf(range.primary);
-    const known = this.#indexes.get(name);
-    if (known !== undefined) return known;
-    const index = this.owners.push(range) - 1;
+    const index = this.#indexes.get(name) ?? this.owners.push(range) - 1;
     this.#indexes.set(name, index);
+    if ((range.rank ?? 0) > (this.owners[index]?.rank ?? 0)) this.owners[index] = range;
     return index;
   }
 }

@@ -1,8 +1,7 @@
 // Hot path: per command. Which nodes serve a slot.
 //
 // - MOVED changes its slot at once, and the next update does not undo that: its views may be older.
-// - If several nodes were asked, the majority decides for each slot. On a tie the present owner stays. So a node that was cut
-//   off for a while does no harm.
+// - If several nodes were asked, the rank decides for each slot, and then the majority. On a tie the present owner stays.
 // - A wrong owner answers with MOVED, so a mistake costs one redirection.
 
 import { SLOT_COUNT } from '@slotmesh/crc16-slots';

@@ -1,0 +1,4 @@
+// For the other packages of slotmesh. This entry may change in any release.
+
+export { hazardOf } from '../redirections/hazard.ts';
+export { readMemberList } from '../slots/member-list.ts';
