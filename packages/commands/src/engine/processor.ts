@@ -283,7 +283,7 @@ export class Processor {
 
   #reject(session: Session, command: Command | null, args: Arguments, refusal: string): void {
     if (command !== null) this.stats.rejected[command.id]++;
-    if (refusal.startsWith('CLUSTERDOWN')) this.#server.ports.cluster?.cutOff?.noteRefusal(session);
+    if (refusal.startsWith('CLUSTERDOWN')) this.#server.ports.cluster?.cutOff?.noteRefusal();
     if (command === null || (command.flags & CommandFlag.exec) === 0) {
       session.transaction?.discardQueue();
       this.#server.clientBudget.count(session);

@@ -48,8 +48,8 @@ export interface ClusterEvents {
 /** How a primary treats clients while it cannot serve, and may have a successor that it does not know of. */
 export interface CutOffPort {
   readonly isCutOff: boolean;
-  /** A command of this client has got CLUSTERDOWN. */
-  noteRefusal(session: Session): void;
+  /** A command has got CLUSTERDOWN. */
+  noteRefusal(): void;
   /** The error for this client's CLUSTER SLOTS; null if it gets the slots. */
   slotsRefusal(session: Session): string | null;
   /** Whether this client has to be disconnected because of the library that it has named. */

@@ -2,7 +2,8 @@
 // its clients ask another node. Each kind of client needs another push:
 //
 //   ioredis              asks a random node of its last CLUSTER SLOTS after CLUSTERDOWN. So that reply names the failed replicas too.
-//   redis-py             asks its first node again, on the same connection, and the next node only after an error. So it gets an error.
+//   redis-py             asks its first node again, and the next one only after an error. So it gets an error. Before version 5 it does
+//                        not name itself, and is known by asking again on the same connection after a command was refused.
 //   node-redis 6         asks only after five seconds of failed handshakes. So its connections are closed, also during the handshake.
 //   clients that wait    send no command that could be refused: subscribers, blocked clients, and caches that wait for invalidations.
 //                        They are disconnected, again and again, because they may come back here.
@@ -20,6 +21,7 @@ import type { ClusterFeature } from './features.ts';
 const SWEEP_MS = 1000;
 const ASK_ANOTHER =
   'CLUSTERDOWN This primary is cut off and may have been replaced. Ask another node';
+const REDIS_PY = /^(redis|valkey)-py/;
 /** Earlier versions ask only after MOVED. Without a connection they would hang instead of reporting the error. */
 const NODE_REDIS_VERSION_MIN = 6;
 
@@ -37,8 +39,10 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
   readonly task = 'sending clients to other nodes';
   readonly messageTypes: readonly number[] = [];
   readonly #parts: CutOffParts;
-  /** The clients that have got CLUSTERDOWN since their last CLUSTER SLOTS. */
-  readonly #refused = new WeakSet<Session>();
+  /** How many commands have got CLUSTERDOWN. */
+  #refusalCount = 0;
+  /** That count, when a client last got the slots from this node while it was cut off. */
+  readonly #answered = new WeakMap<Session, number>();
   /** Null while this node keeps its clients. */
   #sweptMs: number | null = null;
 
@@ -71,13 +75,18 @@ export class CutOffPrimary implements ClusterFeature, CutOffPort {
     return !server.config.isOn('cluster-allow-reads-when-down');
   }
 
-  noteRefusal(session: Session): void {
-    if (this.isCutOff) this.#refused.add(session);
+  noteRefusal(): void {
+    this.#refusalCount++;
   }
 
-  /** Only once, so a client that knows no other node gets their addresses at its next attempt. */
+  /** Every second request gets an answer, in case that the client knows no other node. */
   slotsRefusal(session: Session): string | null {
-    return this.#refused.delete(session) && this.isCutOff ? ASK_ANOTHER : null;
+    const former = this.#answered.get(session) ?? this.#refusalCount;
+    this.#answered.delete(session);
+    if (!this.#letsClientsGo) return null;
+    if (former < this.#refusalCount || REDIS_PY.test(session.libraryName)) return ASK_ANOTHER;
+    this.#answered.set(session, this.#refusalCount);
+    return null;
   }
 
   turnsAway(session: Session): boolean {

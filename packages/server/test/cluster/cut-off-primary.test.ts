@@ -58,9 +58,16 @@ describe.each([
     expect(namedBy(cluster)).toEqual(cluster.shard.map((node) => cluster.idOf(node)).sort());
   });
 
-  it('refuses the slots once to a client whose command it has refused', () => {
-    operator.send('SET b 1', 'CLUSTER SLOTS', 'CLUSTER SLOTS');
-    expect(operator.hear(20)).toEqual([DOWN, DOWN, expect.any(Array)]);
+  it('refuses the slots to a client that asks again after a refusal, and to redis-py', () => {
+    const slots = expect.any(Array);
+    operator.send('CLUSTER SLOTS', 'CLUSTER SLOTS');
+    expect(operator.hear(20)).toEqual([slots, slots]);
+    expect(cluster.ask(0, 'SET b 1')).toEqual(DOWN);
+    operator.send('CLUSTER SLOTS', 'CLUSTER SLOTS');
+    expect(operator.hear(20)).toEqual([DOWN, slots]);
+    const python = talk(cluster, ...handshake('redis-py', '5.2.1'));
+    python.send('CLUSTER SLOTS');
+    expect(python.hear(20)).toEqual([DOWN]);
   });
 
   it('fails the handshake of the one library that asks again only then', () => {
