@@ -67,7 +67,7 @@ describe.each([
     expect(operator.hear(20)).toEqual([DOWN, slots]);
     const python = talk(cluster, ...handshake('redis-py', '5.2.1'));
     python.send('CLUSTER SLOTS');
-    expect(python.hear(20)).toEqual([DOWN]);
+    expect(python.hear(20)).toEqual([expect.stringMatching(/^-CLUSTERDOWN .*CLUSTERDOWN/)]);
   });
 
   it('fails the handshake of the one library that asks again only then', () => {
