@@ -12,6 +12,7 @@ export const EXCUSED_RULES = {
   'doubled-key': 'C1 C3',
   waived: 'N1 N2',
   'no-lease': 'A10 A11 C5',
+  'durable-primary': 'A10 A11',
   'forced-failover': 'C5',
   'contested-slot': 'C5 C8',
   'released-slot': 'A14',

@@ -3,6 +3,7 @@
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { NodeIndex } from '@slotmesh/topology';
 import { getOrAdd, PerNode } from '../collections.ts';
+import { machineOf } from '../durable-writes/shards.ts';
 import type { ExemptionName } from '../history/exemptions.ts';
 import type { Write } from '../history/writes.ts';
 import {
@@ -54,9 +55,9 @@ export const CLIENT_RULES: readonly Invariant[] = [
         if (topology.ownerOf(slot) !== self && !(asking && topology.importingSlots.has(slot))) {
           return `serves a write of slot ${slot}, which is not its own`;
         }
-        if (core.reliesOnKeepers && node.holdsReplies) return null;
         const { lease, nodeTimeoutMs } = core.options;
         const lack = history.lease.lackOfMajority(node, clockMs - nodeTimeoutMs);
+        if (lack !== null && isDurable(node)) return history.tally.excuse('A10', 'durable-primary');
         if (lack !== null && !lease) return history.tally.excuse('A10', 'no-lease');
         return lack && `serves a write without a lease: within ${nodeTimeoutMs} ms, ${lack}`;
       },
@@ -75,7 +76,7 @@ export const CLIENT_RULES: readonly Invariant[] = [
     watch: ({ history: { lease: record, tally } }) => ({
       served(node, { write, slot }) {
         const { lease, stallGuard } = node.core.options;
-        if (!write || slot < 0 || (node.core.reliesOnKeepers && node.holdsReplies)) return null;
+        if (!write || slot < 0) return null;
         const { stallEndMs } = record.of(node);
         const isStalled = record.isStalled(node);
         if (!isStalled && stallEndMs === Number.NEGATIVE_INFINITY) return null;
@@ -84,6 +85,7 @@ export const CLIENT_RULES: readonly Invariant[] = [
         const lack = isStalled
           ? 'its timer has not fired again'
           : record.lackOfMajority(node, stallEndMs - 1);
+        if (lack !== null && isDurable(node)) return tally.excuse('A11', 'durable-primary');
         if (lack !== null && !(lease && stallGuard)) return tally.excuse('A11', 'no-lease');
         return lack && `serves a write after a stall: ${lack}`;
       },
@@ -402,6 +404,11 @@ export const CLIENT_RULES: readonly Invariant[] = [
     },
   },
 ];
+
+/** Whether a primary holds its replies back for a record in which the mode is on. */
+function isDurable(node: SimNode): boolean {
+  return node.holdsReplies === true && machineOf(node).record?.phase === 'on';
+}
 
 /** A write, and why another node could write to its slot at that time. */
 interface Turn {
