@@ -142,7 +142,7 @@ describe('with the replies to CLUSTER NODES', () => {
   it('ignores a node that the others have forgotten', () => {
     const refresh = started([0, 1, 2]);
     const answerOf = (n) => (n === 0 ? answer(0, 0, 1, [0, 1, 2]) : answer(n, 1, 0, [1, 2]));
-    for (const nowMs of [5000, 7000]) refresh(nowMs, answerOf);
+    refresh(5000, answerOf);
     const { owner, ports } = refresh(9000, answerOf);
     expect([owner, ports.includes(7000)]).toEqual([1, false]);
   });

@@ -21,9 +21,11 @@ export class KnownNodes {
   learn(nowMs: Millis, reports: readonly NodeReport[]): void {
     const listed = reports.flatMap((report) => report.addresses());
     this.add(nowMs, listed);
-    const memoryMs = reports.every(({ members }) => members !== null) ? 0 : MEMORY_MS;
+    const present = new Set(listed.map(addressOf));
+    const isComplete = reports.every(({ members }) => members !== null);
     for (const [address, { listedMs }] of this.#byAddress) {
-      if (nowMs - listedMs > memoryMs) this.#byAddress.delete(address);
+      const hasLeft = isComplete ? !present.has(address) : nowMs - listedMs > MEMORY_MS;
+      if (hasLeft) this.#byAddress.delete(address);
     }
   }
 

@@ -251,7 +251,9 @@ export class SlotRefresher implements StateMachine<RefresherInput, RefresherEffe
     // A seed can be another name of a node that has answered.
     const isRepeated = report.id !== '' && round?.reports.some(({ id }) => id === report.id);
     if (!isRepeated) round?.reports.push(report);
-    if (report.epoch <= (this.#newest?.report.epoch ?? -1)) return;
+    const newest = this.#newest?.report;
+    const isNewer = report.epoch > (newest?.epoch ?? -1);
+    if (!isNewer || (newest !== undefined && omissionsOf(report, [newest]) > 0)) return;
     this.#update(nowMs, round === null || isRepeated ? [report] : round.reports, effects);
   }
 
