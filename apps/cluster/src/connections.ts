@@ -10,12 +10,13 @@ import {
   type NodeAddress,
   type NodeCall,
   NoReply,
+  PeerIdentity,
 } from '@slotmesh/migration';
 import type { CommandArgument } from '@slotmesh/resp';
 
 type Command = readonly CommandArgument[];
 
-/** Opens a connection to each node when the first command is for it, and keeps it. */
+/** Opens a connection to each node when the first command is for it, and keeps it. It sends a call only to the node that is meant. */
 export class NodeConnections {
   /** AUTH with its arguments. Null if the nodes have no password. */
   readonly #login: Command | null;
@@ -57,8 +58,8 @@ export class NodeConnections {
     const replies = new Array<ClusterReply>(calls.length);
     const exchanges = [...byNode].map(async ([name, indexes]) => {
       const { address, timeoutMs } = calls[indexes[0]];
-      const commands = indexes.map((i) => calls[i].command);
-      const received = await this.#exchange(name, address, commands, timeoutMs);
+      const own = indexes.map((i) => calls[i]);
+      const received = await this.#exchange(name, address, own, timeoutMs);
       for (const [k, i] of indexes.entries()) replies[i] = received[k];
     });
     await Promise.all(exchanges);
@@ -68,12 +69,15 @@ export class NodeConnections {
   async #exchange(
     name: string,
     address: NodeAddress,
-    commands: readonly Command[],
+    calls: readonly NodeCall[],
     timeoutMs: number,
   ): Promise<ClusterReply[]> {
+    const commands = calls.map(({ command }) => command);
     const replies: ClusterReply[] = [];
     try {
       const connection = await this.#connectionTo(name, address, timeoutMs);
+      const refusal = await checkPeer(connection, calls, timeoutMs);
+      if (refusal !== null) return calls.map(() => refusal);
       connection.send(commands);
       while (replies.length < commands.length) replies.push(await connection.receive(timeoutMs));
     } catch (error) {
@@ -96,6 +100,22 @@ export class NodeConnections {
     this.#connections.set(name, connection);
     return connection;
   }
+}
+
+const identities = new WeakMap<ServerConnection, PeerIdentity>();
+
+/** Null if the connection leads to the node that the calls name, or else the reply to each of them. @throws ConnectionError */
+export async function checkPeer(
+  connection: ServerConnection,
+  calls: readonly Pick<NodeCall, 'node'>[],
+  timeoutMs: number,
+): Promise<ClusterReply> {
+  const identity = identities.get(connection) ?? new PeerIdentity();
+  identities.set(connection, identity);
+  const check = identity.check(calls);
+  let step = check.next();
+  while (!step.done) step = check.next(await connection.call(step.value, timeoutMs));
+  return step.value;
 }
 
 /** A timer of Node.js with a longer delay fires at once. */

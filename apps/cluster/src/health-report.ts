@@ -26,11 +26,14 @@ export interface HealthReport {
   readonly findings: readonly Finding[];
   /** The messages of the failures. */
   readonly problems: readonly string[];
+  /** Findings that do not count for the status. Missing if there are none. */
+  readonly notes?: readonly Finding[];
 }
 
 export function healthReportOf(
   nodes: readonly SurveyedNode[],
   findings: readonly Finding[],
+  notes: readonly Finding[] = [],
 ): HealthReport {
   const isWorkingReplicaOf = (id: string) => (node: SurveyedNode) =>
     node.primary === id && node.report?.info.get('master_link_status') === 'up';
@@ -43,7 +46,7 @@ export function healthReportOf(
   });
   const problems = findings.filter((one) => one.severity === 'failure').map((one) => one.message);
   const status = problems.length > 0 ? 'failure' : findings.length > 0 ? 'warning' : 'ok';
-  return { status, primaries, findings, problems };
+  return { status, primaries, findings, problems, ...(notes.length > 0 && { notes }) };
 }
 
 const VERDICTS = {
@@ -60,7 +63,7 @@ function durableCells(state: DurableState | undefined): string[] {
 }
 
 /** The lines for people. */
-export function healthLines({ status, primaries, findings }: HealthReport): string[] {
+export function healthLines({ status, primaries, findings, notes = [] }: HealthReport): string[] {
   const isDurable = primaries.some(({ durable }) => durable !== undefined);
   const rows = [
     ['primary', 'slots', 'keys', 'replicas', ...(isDurable ? DURABLE_COLUMNS : []), 'node id'],
@@ -78,9 +81,13 @@ export function healthLines({ status, primaries, findings }: HealthReport): stri
       .join('  ')
       .trimEnd(),
   );
-  const list = findings.flatMap(({ severity, message, advice }) => [
-    `${severity}: ${message}`,
+  const linesOf = (kind: string, { message, advice }: Finding) => [
+    `${kind}: ${message}`,
     `         ${advice}`,
-  ]);
+  ];
+  const list = [
+    ...findings.flatMap((one) => linesOf(one.severity, one)),
+    ...notes.flatMap((one) => linesOf('note', one)),
+  ];
   return [...table, ...list, VERDICTS[status]];
 }

@@ -10,7 +10,7 @@ import {
   type Download,
   NoReply,
 } from '@slotmesh/migration';
-import { NodeConnections } from './connections.ts';
+import { checkPeer, NodeConnections } from './connections.ts';
 
 export class TaskRunner {
   readonly #login: readonly string[][];
@@ -49,6 +49,11 @@ export class TaskRunner {
     try {
       const connection = await ServerConnection.open(address, this.#login, timeoutMs, this.#tls);
       this.#downloads.add(connection);
+      const refusal = await checkPeer(connection, [download], timeoutMs);
+      if (refusal !== null) {
+        connection.close();
+        return refusal;
+      }
       for (const one of greeting) await connection.call(one, timeoutMs);
       connection.send([command]);
       while (!download.receive(await connection.receiveBytes(timeoutMs), now()));

@@ -20,12 +20,12 @@ const COMMANDS: readonly CommandHelp[] = [
     example: '127.0.0.1:7000',
     options: `
   --replicas N               how many replicas each primary should have (default 1)
-  --ignore-hosts             no warning of hosts and zones whose loss would take a shard down`,
+  --ignore-hosts             no word of hosts, machines and zones whose loss would take a shard down`,
   },
   {
     name: 'create',
     operands: 'ADDRESS... [--replicas N] [--durable]',
-    summary: 'Forms a cluster of empty nodes, with replicas on other hosts than their primaries.',
+    summary: 'Forms a cluster of empty nodes, with replicas on other machines and in other zones.',
     example: '127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002',
     options: `
   --replicas N               replicas per primary (default 0)

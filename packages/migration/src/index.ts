@@ -33,7 +33,7 @@
  *
  * The methods of `MigrationCoordinator` are generators. They yield commands for nodes, and you answer with the replies. So any
  * client can be used, and tests need no cluster. `NodeConnections` of `@slotmesh/cluster` does this in Node.js, and its README
- * has an example.
+ * has an example. A call names the node that it is meant for, and `PeerIdentity` checks that a connection leads to it.
  *
  * - `move` takes the steps of `planRebalance`, or your own. `fix` carries out `planFix`. `readViews` and `readLoads` read what
  *   the plans need.
@@ -129,6 +129,7 @@ export type {
 export { MigrationCoordinator } from './coordinator/coordinator.ts';
 export { MigrationError, type MigrationErrorCode } from './coordinator/errors.ts';
 export type { CoordinatorOptions } from './coordinator/limits.ts';
+export { PeerIdentity } from './coordinator/peer-identity.ts';
 export type { MigrationProgress } from './coordinator/progress.ts';
 export { openSlotsOf } from './coordinator/repair.ts';
 export { keyCountOf } from './coordinator/replies.ts';

@@ -2,7 +2,7 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import { type CommandArgument, type Reply, ReplyError } from '@slotmesh/resp';
-import { type ClusterView, clusterViewOf, ownEntryOf } from '../plan/cluster-view.ts';
+import { type ClusterView, clusterViewOf, isReached, ownEntryOf } from '../plan/cluster-view.ts';
 import { MigrationError } from './errors.ts';
 import { databasesOf, infoOf, isFailure, textOf } from './replies.ts';
 import { errorOf } from './reply-errors.ts';
@@ -11,6 +11,7 @@ import {
   type ClusterReply,
   type ClusterTask,
   type NodeAddress,
+  type NodeCall,
   NoReply,
 } from './task.ts';
 
@@ -192,10 +193,10 @@ export class ClusterAccess {
     return text.replaceAll(/\b[0-9a-f]{40}\b/g, (id) => this.nameOf(id));
   }
 
-  /** The address of `id` for another node, which may be in another network than the caller. */
+  /** The address of `id` for another node, which may be in another network than the caller. The entry of that node counts only while its bus confirms it. */
   addressFor(observer: string, id: string): NodeAddress {
     const node = this.views.get(observer)?.nodes.find((one) => one.id === id);
-    return node === undefined || node.host === '' ? this.addressOf(id) : node;
+    return node === undefined || node.host === '' || !isReached(node) ? this.addressOf(id) : node;
   }
 
   /** The address at which a node has answered. @throws MigrationError `NODE_UNREACHABLE` */
@@ -211,7 +212,7 @@ export class ClusterAccess {
    */
   *exchange(orders: readonly Order[], extraMs = 0): ClusterTask<readonly ClusterReply[]> {
     const calls = orders.flatMap(({ node, commands }) =>
-      commands.map((command) => ({ address: this.addressOf(node), command })),
+      commands.map((command) => ({ address: this.addressOf(node), node, command })),
     );
     return calls.length === 0 ? [] : yield* this.send(calls, extraMs);
   }
@@ -293,7 +294,7 @@ export class ClusterAccess {
 
   /** Like {@link exchange}, for nodes that need not be part of the cluster. */
   *send(
-    calls: readonly { readonly address: NodeAddress; readonly command: Command }[],
+    calls: readonly Omit<NodeCall, 'timeoutMs'>[],
     extraMs = 0,
   ): ClusterTask<readonly ClusterReply[]> {
     const timeoutMs = this.#replyTimeoutMs + extraMs;

@@ -7,11 +7,15 @@
 //   again with REPLACE.
 // - Anything else, such as a failover to a replica that had not deleted the key yet. If the values are the same, the
 //   source's copy replaces the other one. If not, the operator has to decide.
+//
+// MIGRATE names its target only by an address, and a node of another cluster would take the keys. So the target has to answer on a
+// checked connection just before each MIGRATE. A command for it goes along with each request to the source, which saves a round trip.
 
 import { type ClusterAccess, type Command, select } from './cluster-access.ts';
 import { MigrationError } from './errors.ts';
 import type { MigrationLimits } from './limits.ts';
 import type { ProgressMeter } from './progress.ts';
+import { isFailure } from './replies.ts';
 import { errorOf, isBusyKey } from './reply-errors.ts';
 import type { ClusterReply, ClusterTask } from './task.ts';
 
@@ -35,6 +39,9 @@ const PAYLOAD_FOOTER_BYTES = 10;
 /** A target may take this long to store a megabyte: a hash whose fields expire is slowest. */
 const STORING_MS_PER_MB = 1000;
 
+/** An answer of the target counts for this long. No other process takes over its address that quickly. */
+const TARGET_SEEN_MS_MAX = 50;
+
 export class KeyMover {
   readonly #cluster: ClusterAccess;
   readonly #limits: MigrationLimits;
@@ -45,6 +52,8 @@ export class KeyMover {
   #nextMs: number | null = null;
   /** Of MIGRATE. It grows when one has failed with a large value. */
   #timeoutMs: number;
+  /** The target that has answered last, and when it was asked. */
+  #seen: { readonly node: string; readonly atMs: number } | null = null;
 
   constructor(cluster: ClusterAccess, limits: MigrationLimits, meter: ProgressMeter) {
     this.#cluster = cluster;
@@ -162,16 +171,33 @@ export class KeyMover {
 
   /** Sends commands to the source. SELECT is repeated, because the connection may be a new one. */
   *#exchange(
-    { from: node, database }: DatabaseRoute,
+    { from, to, database }: DatabaseRoute,
     commands: readonly Command[],
   ): ClusterTask<readonly ClusterReply[]> {
     const cluster = this.#cluster;
-    if (database === 0) return yield* cluster.exchange([{ node, commands }], this.#timeoutMs);
-    const order = { node, commands: [select(database), ...commands] };
-    const [selected, ...replies] = yield* cluster.exchange([order], this.#timeoutMs);
-    const error = errorOf(selected, cluster.nameOf(node), select(database));
+    if (commands[0][0] === 'MIGRATE') yield* this.#requireTarget(to);
+    const selection = database === 0 ? [] : [select(database)];
+    const orders = [
+      { node: to, commands: [select(0)] },
+      { node: from, commands: [...selection, ...commands] },
+    ];
+    const atMs = cluster.nowMs;
+    const [sign, ...replies] = yield* cluster.exchange(orders, this.#timeoutMs);
+    this.#seen = isFailure(sign) ? null : { node: to, atMs };
+    if (database === 0) return replies;
+    const error = errorOf(replies[0], cluster.nameOf(from), select(database));
     if (error !== null) throw error;
-    return replies;
+    return replies.slice(1);
+  }
+
+  /** @throws MigrationError if the target does not answer at its address */
+  *#requireTarget(node: string): ClusterTask<void> {
+    const cluster = this.#cluster;
+    if (this.#seen?.node === node && cluster.nowMs - this.#seen.atMs <= TARGET_SEEN_MS_MAX) return;
+    const [reply] = yield* cluster.exchange([{ node, commands: [select(0)] }]);
+    const error = errorOf(reply, cluster.nameOf(node), select(0));
+    // Any other refusal, such as that of a user without SELECT, comes from the right node.
+    if (error?.isPassing || error?.code === 'NOT_A_CLUSTER') throw error;
   }
 
   #listCommand({ slot }: DatabaseRoute): Command {

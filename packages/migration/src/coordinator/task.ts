@@ -12,6 +12,8 @@ export interface NodeAddress {
 /** A command for one node. */
 export interface NodeCall {
   readonly address: NodeAddress;
+  /** The id of the node that is meant. Send the command only if the connection leads to it: `PeerIdentity` checks that. */
+  readonly node?: string;
   readonly command: readonly CommandArgument[];
   /** If there is no reply after this time, close the connection and answer with {@link NoReply}. */
   readonly timeoutMs: number;

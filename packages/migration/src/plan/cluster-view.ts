@@ -20,6 +20,8 @@ export interface KnownNode {
   readonly primary: string | null;
   readonly configEpoch: number;
   readonly slots: SlotSet;
+  /** True if the bus has no link to it. Missing otherwise. */
+  readonly isDisconnected?: boolean;
 }
 
 /** What one node says about its cluster. */
@@ -73,6 +75,11 @@ export function ownEntryOf({ self, nodes }: ClusterView): KnownNode {
   return nodes.find(({ id }) => id === self) as KnownNode;
 }
 
+/** Whether the node that has this entry is in contact with that node. */
+export function isReached({ flags, isDisconnected }: KnownNode): boolean {
+  return !isDisconnected && !flags.some((flag) => ['fail', 'fail?', 'noaddr'].includes(flag));
+}
+
 /**
  * Valkey 9.1 takes the internal secret that Redis 8 sends on the bus for that node's IP address, and prints it with whatever
  * follows it in memory, line ends too.
@@ -87,7 +94,7 @@ const FIXED_FIELDS = 8;
 const ADDRESS = /^([^,]*):(\d+)(?:@(\d+))?(?:,([^,]*).*)?$/;
 
 function readNode(line: string, fields: readonly string[]): KnownNode {
-  const [id, address, flagList, primary, , , epoch] = fields;
+  const [id, address, flagList, primary, , , epoch, link] = fields;
   const match = ADDRESS.exec(address ?? '');
   if (fields.length < FIXED_FIELDS || match === null || !/^\d+$/.test(epoch)) {
     throw syntaxError(line);
@@ -105,6 +112,7 @@ function readNode(line: string, fields: readonly string[]): KnownNode {
     primary: primary === '-' ? null : primary,
     configEpoch: Number(epoch),
     slots: readSlots(line, slots.join(' ')),
+    ...(link === 'disconnected' && { isDisconnected: true }),
   };
 }
 

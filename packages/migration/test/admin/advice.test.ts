@@ -100,6 +100,15 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       recover(site);
     },
   },
+  noCluster: {
+    code: 'SLOTS_NEED_REPAIR',
+    replicas: 0,
+    *scene() {
+      const site = Site.empty(1);
+      yield site;
+      created(site, 1, 0);
+    },
+  },
   slotsBroken: {
     code: 'SLOTS_NEED_REPAIR',
     replicas: 0,
@@ -189,6 +198,16 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       site.call(1, 'BGSAVE');
     },
   },
+  replicaForeign: {
+    code: 'REPLICA_OF_OTHER_DATA',
+    *scene() {
+      const site = Site.formed(2, 1);
+      site.showHistory(2, 1);
+      yield site;
+      remove(site, 2);
+      addReplica(site, 2, 'any');
+    },
+  },
   replicaLagging: {
     code: 'REPLICA_LAGGING',
     *scene() {
@@ -231,6 +250,19 @@ const CASES: Record<keyof typeof ADVICE, Case> = {
       site.servers.advance(6000);
       yield site;
       recover(site);
+    },
+  },
+  shardDisk: {
+    code: 'DURABLE_STALL',
+    *scene() {
+      const site = Site.durable(1, 2, { ...ALWAYS, 'cluster-replica-no-failover': 'yes' });
+      const mend = site.hangDisk(0);
+      post(site, 0, 'SET', 'a', '1');
+      site.servers.advance(4000);
+      yield site;
+      recover(site);
+      expect(site.shards()).toEqual([expect.stringMatching(/^[12]\+/)]);
+      mend();
     },
   },
   shardShort: {

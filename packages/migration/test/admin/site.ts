@@ -25,6 +25,7 @@ import {
   type NodeCall,
   type NodeName,
   NoReply,
+  PeerIdentity,
 } from '../../src/index.ts';
 
 const DIRECTIVES = {
@@ -142,6 +143,32 @@ export class Site {
     return this.servers.nodes.findIndex(({ address, port }) => `${address}:${port}` === name);
   }
 
+  /** From now on, no write of the node's append-only file ends. Returns a function that mends the disk. */
+  hangDisk(node: number): () => void {
+    const { disk } = this.servers.nodes[node];
+    const held: (() => void)[] = [];
+    let isHanging = true;
+    disk.intercept = ({ path }, proceed) => {
+      if (isHanging && path.includes('aof')) held.push(proceed);
+      else proceed();
+    };
+    return () => {
+      isHanging = false;
+      for (const proceed of held) proceed();
+    };
+  }
+
+  /** Makes INFO of one node show the replication history of another, as that of Redis does after it has copied that node. */
+  showHistory(node: number, of: number): void {
+    const [id, address] = [this.id(node), this.address(node)];
+    const [history] = /master_replid:\w+/.exec(String(this.call(of, 'INFO'))) as string[];
+    this.answer = ({ address: { host }, command }) => {
+      if (host !== address.host || command[0] !== 'INFO' || this.id(node) !== id) return undefined;
+      const info = String(this.call(node, ...(command as string[])));
+      return new TextEncoder().encode(info.replace(/master_replid:\w+/, history));
+    };
+  }
+
   kill(...nodes: number[]): void {
     for (const node of nodes) this.servers.nodes[node].kill();
   }
@@ -250,6 +277,7 @@ export class Site {
   /** Reads are pipelined. Each change is awaited, so that the tool can be killed after it. */
   #send(calls: readonly NodeCall[]): ClusterReply[] {
     const clients = new Map<string, MemoryClient>();
+    const refusals = new Map<string, ClusterReply>();
     const replies = calls.map((): ClusterReply => new NoReply('no reply in time'));
     let pending = 0;
     const flush = () => this.servers.time.advanceUntil(() => pending === 0, calls[0].timeoutMs);
@@ -263,6 +291,15 @@ export class Site {
         const client =
           clients.get(key) ?? new MemoryClient((handler) => this.servers.open(address, handler));
         clients.set(key, client);
+        if (!refusals.has(key)) {
+          const own = calls.filter((one) => one.address === named);
+          refusals.set(key, this.#checkPeer(client, own, calls[i].timeoutMs));
+        }
+        const refusal = refusals.get(key) ?? null;
+        if (refusal !== null) {
+          replies[i] = refusal;
+          continue;
+        }
         pending++;
         client.send(command, (reply) => {
           replies[i] = reply === undefined ? new NoReply('the connection was closed') : reply;
@@ -278,6 +315,20 @@ export class Site {
     } finally {
       for (const client of clients.values()) client.close();
     }
+  }
+
+  #checkPeer(client: MemoryClient, calls: readonly NodeCall[], timeoutMs: number): ClusterReply {
+    const check = new PeerIdentity().check(calls);
+    let step = check.next();
+    while (!step.done) {
+      const replies: ClusterReply[] = [];
+      client.send(step.value, (reply) =>
+        replies.push(reply ?? new NoReply('the connection was closed')),
+      );
+      this.servers.time.advanceUntil(() => replies.length > 0, timeoutMs);
+      step = check.next(replies[0] ?? new NoReply('no reply in time'));
+    }
+    return step.value;
   }
 
   #download({ address, greeting, command, timeoutMs, receive }: Download): ClusterReply {

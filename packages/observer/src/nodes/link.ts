@@ -1,6 +1,12 @@
 // A connection to one node. It opens and logs in when there are commands for it, and again after it has failed.
 
-import { type ClusterReply, type NodeAddress, NoReply } from '@slotmesh/migration';
+import {
+  type ClusterReply,
+  type NodeAddress,
+  type NodeCall,
+  NoReply,
+  PeerIdentity,
+} from '@slotmesh/migration';
 import {
   type CommandArgument,
   DEFAULT_REPLY_LIMITS,
@@ -38,6 +44,8 @@ export class Link {
   readonly #access: Access;
   readonly #address: NodeAddress;
   #connection: { write(bytes: Uint8Array): void; destroy(): void } | null = null;
+  /** Of the present connection. */
+  #identity = new PeerIdentity();
   #exchange: Exchange | null = null;
   #timer: { cancel(): void } | null = null;
 
@@ -46,10 +54,21 @@ export class Link {
     this.#address = address;
   }
 
-  /** One call at a time. `done` gets a reply for each command. `timeoutMs` limits how long the node may be silent. */
-  call(commands: readonly Command[], timeoutMs: number, done: Exchange['done']): void {
+  /** One call at a time. `done` gets a reply for each command. `timeoutMs` limits how long the node may be silent. The commands are sent only to the node that `meant` names. */
+  call(
+    commands: readonly Command[],
+    timeoutMs: number,
+    done: Exchange['done'],
+    meant: readonly Pick<NodeCall, 'node'>[] = [],
+  ): void {
     if (this.#connection !== null) {
-      this.#send(commands, timeoutMs, done);
+      const check = this.#identity.check(meant);
+      const proceed = ({ done: isDone, value }: ReturnType<typeof check.next>): void => {
+        if (!isDone) this.#send([value], timeoutMs, ([reply]) => proceed(check.next(reply)));
+        else if (value === null) this.#send(commands, timeoutMs, done);
+        else done(commands.map(() => value));
+      };
+      proceed(check.next());
       return;
     }
     this.#open();
@@ -59,7 +78,7 @@ export class Link {
       const failure = replies.find(
         (reply, i) => reply instanceof NoReply || (i < login.length && reply instanceof ReplyError),
       );
-      if (failure === undefined) return this.call(commands, timeoutMs, done);
+      if (failure === undefined) return this.call(commands, timeoutMs, done, meant);
       this.close();
       done(commands.map(() => withoutArguments(failure)));
     });
@@ -84,6 +103,7 @@ export class Link {
       },
     });
     this.#connection = connection;
+    this.#identity = new PeerIdentity();
   }
 
   #send(commands: readonly Command[], timeoutMs: number, done: Exchange['done']): void {

@@ -57,11 +57,13 @@ export class TaskRunner {
       const { address, timeoutMs } = calls[indexes[0]];
       const link = this.#links.get(name) ?? new Link(this.#access, address);
       this.#links.set(name, link);
-      const commands = indexes.map((i) => calls[i].command);
-      link.call(commands, timeoutMs, (received) => {
+      const own = indexes.map((i) => calls[i]);
+      const commands = own.map(({ command }) => command);
+      const collect = (received: readonly ClusterReply[]): void => {
         for (const [k, i] of indexes.entries()) replies[i] = received[k];
         if (--missing === 0) resume(replies);
-      });
+      };
+      link.call(commands, timeoutMs, collect, own);
     }
   }
 }

@@ -9,6 +9,7 @@ import { isLive, type Member } from './members.ts';
 const PASSING: ReadonlySet<FindingCode> = new Set([
   'SLOTS_NEED_REPAIR',
   'VIEWS_DIFFER',
+  'REPLICA_OF_OTHER_DATA',
   'LIBRARIES_DIFFER',
 ]);
 const PASSING_MS_MAX = 3000;

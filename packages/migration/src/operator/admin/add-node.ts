@@ -16,6 +16,7 @@ import { replicate, requireEmpty, requireNoOtherCluster } from './create.ts';
 import { refuse } from './errors.ts';
 import { neediestPrimary } from './layout.ts';
 import { findNode, type NodeName } from './node-names.ts';
+import { harmOfLeaving, postponement, refuseFor } from './service-guards.ts';
 import { type Operation, type Stages, type Step, send } from './steps.ts';
 import { inspect, isLive, type LiveNode, ownersOf, type SurveyedNode, survey } from './survey.ts';
 
@@ -40,12 +41,15 @@ export function* addNode({ cluster }: Run, request: AddNodeRequest): ClusterTask
   const isSettled = replicaOf === null && nodes.some(({ id }) => id === node.id);
   if (!isSettled) requireEmpty(node);
   const shard = yield* shardToJoin(cluster, nodes, node, replicaOf);
+  refuseFor(harmOfChange(nodes, node, shard));
   return {
     stages: missingSteps(nodes, node, shard),
     *replan() {
       const members = yield* survey(cluster);
       const [newcomer] = yield* inspect(cluster, [address]);
-      return missingSteps(members, newcomer, shard);
+      if (newcomer.id !== node.id) refuse(`another node has the address ${node.name} by now`);
+      const harm = harmOfChange(members, newcomer, shard);
+      return harm === null ? missingSteps(members, newcomer, shard) : [[postponement(harm)]];
     },
     remarks: [
       ...(shard === null ? [`${node.name} will have no slots: 'rebalance' gives it some.`] : []),
@@ -72,6 +76,21 @@ function* shardToJoin(
   return named.id;
 }
 
+/** A replica that joins another shard leaves its own. */
+function harmOfChange(
+  nodes: readonly SurveyedNode[],
+  { id }: LiveNode,
+  shard: string | null,
+): string | null {
+  const node = nodes.find((one) => one.id === id);
+  if (shard === null || node === undefined || node.primary === null) return null;
+  return node.primary === primaryIdOf(nodes, shard) ? null : harmOfLeaving(node, nodes);
+}
+
+function primaryIdOf(nodes: readonly SurveyedNode[], shard: string): string {
+  return nodes.find(({ id }) => id === shard)?.primary ?? shard;
+}
+
 function missingSteps(
   nodes: readonly SurveyedNode[],
   node: LiveNode,
@@ -83,7 +102,7 @@ function missingSteps(
   const joining = introduction(`Introduce ${node.name} to the cluster`, calls, all);
   const agreement = awaitAgreement(all, others.every(isServing) ? [node] : []);
   if (shard === null) return [...joining, librarySteps(node, others), agreement];
-  const primaryId = nodes.find(({ id }) => id === shard)?.primary ?? shard;
+  const primaryId = primaryIdOf(nodes, shard);
   const primary = others.find(({ id }) => id === primaryId);
   if (primary === undefined) refuse('the primary of that shard does not answer');
   const role = node.primary === primary.id ? [] : [replicate(node, primary)];

@@ -18,7 +18,7 @@ import { type FailoverRequest, failover } from './failover.ts';
 import type { NodeName } from './node-names.ts';
 import { removeNode } from './remove-node.ts';
 import { fix, type MoveRequest, move, type RebalanceRequest, rebalance } from './reshard.ts';
-import { type AdminPlan, type Operation, planOf } from './steps.ts';
+import { type AdminPlan, callTo, type Operation, planOf } from './steps.ts';
 import { isLive, type SurveyedNode, survey } from './survey.ts';
 
 /** What to do to a cluster. `create` forms one of the seeds. */
@@ -113,7 +113,9 @@ export class ClusterAdmin {
     const { cluster, limits } = this.#run;
     // A node that is busy with a script takes SCRIPT KILL.
     const asked = nodes.filter((node) => isLive(node) || node.silence.startsWith('BUSY'));
-    const calls = asked.map((node) => ({ address: node.report?.address ?? node, command }));
+    const calls = asked.map((node) =>
+      isLive(node) ? callTo(node, command) : { address: node, command },
+    );
     const timeoutMs = Math.min(CALL_MS_MAX, limits.timeLimitMs);
     const replies = yield* cluster.send(calls, timeoutMs - limits.replyTimeoutMs);
     return nodes.map((node) =>

@@ -4,8 +4,11 @@ import { BUS_PORT_OFFSET } from '@slotmesh/crc16-slots/internal';
 import { canFollow, type ServerKind, serverKindOf } from '../../coordinator/server-kind.ts';
 import { ownEntryOf } from '../../plan/cluster-view.ts';
 import { briefly } from '../../plan/wording.ts';
-import type { Call, Stages, Step } from './steps.ts';
-import { isLive, knows, type LiveNode, type SurveyedNode } from './survey.ts';
+import { type Call, callTo, type Stages, type Step } from './steps.ts';
+import { isLive, knows, type LiveNode, ownersOf, type SurveyedNode } from './survey.ts';
+
+/** With fewer primaries, the loss of one leaves no majority. Shards with durable writes then fail over by their keepers. */
+export const PRIMARIES_FOR_FAILOVER = 3;
 
 /** What `observer` has wrong about the first node of which it has a wrong picture. Each node is the authority on itself. */
 export function misconceptionOf(observer: LiveNode, nodes: readonly SurveyedNode[]): string | null {
@@ -42,6 +45,29 @@ export function awaitAgreement(
 
 export function isInSync({ report }: LiveNode): boolean {
   return report.info.get('master_link_status') === 'up';
+}
+
+/** Whether a replica has copied a node outside of its shard, as Redis does when another node gets the address of its primary. */
+export function holdsOtherData(replica: LiveNode, nodes: readonly SurveyedNode[]): boolean {
+  const primary = nodes.find(({ id }) => id === replica.primary);
+  if (primary === undefined || !isLive(primary)) return holdsOtherShard(replica, nodes);
+  // The two were not read at one moment, so either may have begun a new history since.
+  const continues = ({ report: { info } }: LiveNode, earlier: LiveNode): boolean =>
+    [info.get('master_replid'), info.get('master_replid2')].includes(
+      earlier.report.info.get('master_replid'),
+    );
+  return isInSync(replica) && !continues(replica, primary) && !continues(primary, replica);
+}
+
+/** The certain case of that: the primary of other slots has the same replication history. */
+export function holdsOtherShard(replica: LiveNode, nodes: readonly SurveyedNode[]): boolean {
+  const history = replica.report.info.get('master_replid');
+  const primary = nodes.find(({ id }) => id === replica.primary);
+  if (history === undefined || primary === undefined || primary.slots.count === 0) return false;
+  return ownersOf(nodes).some(
+    ({ slots, report }) =>
+      !slots.intersects(primary.slots) && report?.info.get('master_replid') === history,
+  );
 }
 
 /** A full synchronization is being transferred or loaded. */
@@ -92,7 +118,7 @@ export function meetings(node: LiveNode, others: readonly LiveNode[]): Call[] {
     .map(({ host, port, report }) => {
       const { busPort = port + BUS_PORT_OFFSET } = ownEntryOf(report.view);
       const command = ['CLUSTER', 'MEET', host, String(port), String(busPort)];
-      return { address: node.report.address, command };
+      return callTo(node, command);
     });
 }
 

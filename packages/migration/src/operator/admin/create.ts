@@ -1,7 +1,7 @@
 // Forms a cluster of empty nodes.
 
 import { SLOT_COUNT, SlotSet } from '@slotmesh/crc16-slots';
-import { slotShare } from '@slotmesh/crc16-slots/internal';
+import { type Place, sharesMachine, sharesZone, slotShare } from '@slotmesh/crc16-slots/internal';
 import { keyCountOf } from '../../coordinator/replies.ts';
 import type { Run } from '../../coordinator/run.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
@@ -15,15 +15,14 @@ import {
   mayFollow,
   meetings,
   mixWarnings,
+  PRIMARIES_FOR_FAILOVER,
 } from './agreement.ts';
 import { PRICE, requireFit, stepsToOn } from './durable.ts';
 import { refuse } from './errors.ts';
 import { layOut, type Shard } from './layout.ts';
-import { type Operation, type Stages, type Step, send } from './steps.ts';
+import { placeOf } from './places.ts';
+import { callTo, type Operation, type Stages, type Step, send } from './steps.ts';
 import { inspect, knows, type LiveNode, ownersOf } from './survey.ts';
-
-/** With fewer primaries, the loss of one leaves no majority. */
-const PRIMARIES_FOR_FAILOVER = 3;
 
 /** The nodes are the seeds of the run. Those that are left over become further replicas. */
 export function* create(
@@ -104,9 +103,10 @@ function slotSteps(shards: readonly Shard[]): Step[] {
 
 /** Nodes with equal config epochs would have to settle that by gossip first, which takes seconds. */
 function epochSteps(nodes: readonly LiveNode[]): Step[] {
-  const calls = nodes.flatMap(({ report: { address, view } }, i) => {
+  const calls = nodes.flatMap((node, i) => {
+    const { view } = node.report;
     const isNew = view.nodes.length === 1 && ownEntryOf(view).configEpoch === 0;
-    return isNew ? [{ address, command: ['CLUSTER', 'SET-CONFIG-EPOCH', String(i + 1)] }] : [];
+    return isNew ? [callTo(node, ['CLUSTER', 'SET-CONFIG-EPOCH', String(i + 1)])] : [];
   });
   return calls.length === 0 ? [] : [{ kind: 'send', text: 'Give each node a config epoch', calls }];
 }
@@ -156,15 +156,19 @@ export function requireEmpty({ name, slots, primary, report }: LiveNode): void {
 }
 
 function warningsOf(shards: readonly Shard[], isDurable: boolean): string[] {
-  const exposed = shards.filter(
-    ({ primary, replicas }) =>
-      replicas.length > 0 && replicas.every(({ host }) => host === primary.host),
-  );
+  const gathered = (where: string, shares: (a: Place, b: Place) => boolean): string[] => {
+    const { length } = shards.filter(
+      ({ primary, replicas }) =>
+        replicas.length > 0 && replicas.every((one) => shares(placeOf(one), placeOf(primary))),
+    );
+    return length === 0
+      ? []
+      : [`Warning: ${length} of ${count(shards.length, 'shard')} will be ${where}.`];
+  };
   const hasReplicas = shards.some(({ replicas }) => replicas.length > 0);
   return [
-    ...(exposed.length > 0
-      ? [`Warning: ${exposed.length} of ${count(shards.length, 'shard')} will be on a single host.`]
-      : []),
+    ...gathered('on a single host', sharesMachine),
+    ...gathered('in a single zone', sharesZone),
     ...(hasReplicas && !isDurable && shards.length < PRIMARIES_FOR_FAILOVER
       ? [
           `Warning: an automatic failover needs at least ${PRIMARIES_FOR_FAILOVER} primaries, or --durable.`,

@@ -2,8 +2,10 @@
 
 import { SlotSet } from '@slotmesh/crc16-slots';
 import type { Info } from '../../coordinator/replies.ts';
-import { refuse } from './errors.ts';
 import type { SurveyedNode } from './survey.ts';
+
+/** The number of nodes that store the record of each shard. */
+export const KEEPER_COUNT = 3;
 
 /** The durable writes of a shard, as one of its nodes sees them. */
 export interface DurableState {
@@ -67,20 +69,4 @@ export function recordOf({ report }: SurveyedNode): KnownRecord | null {
 
 export function isDurable({ report }: SurveyedNode): boolean {
   return durableStateOf(report?.info) !== null;
-}
-
-/** Refuses moves between a shard with durable writes and one that has slots without them. An empty target turns them on by itself. @throws AdminError */
-export function requireMovable(
-  nodes: readonly SurveyedNode[],
-  moves: readonly { readonly from: string; readonly to: string }[],
-): void {
-  for (const move of moves) {
-    const [from, to] = [move.from, move.to].map((id) => nodes.find((node) => node.id === id));
-    if (!from?.report || !to?.report || to.slots.count === 0) continue;
-    if (isDurable(from) === isDurable(to)) continue;
-    const [on, off] = isDurable(from) ? [from, to] : [to, from];
-    refuse(
-      `slots cannot move between ${on.name}, which has durable writes, and ${off.name}, which does not. Run 'durable ADDRESS on' or 'durable ADDRESS off' first`,
-    );
-  }
 }

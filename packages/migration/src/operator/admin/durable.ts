@@ -7,11 +7,11 @@ import type { Run } from '../../coordinator/run.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
 import { briefly } from '../../plan/wording.ts';
 import { outageOf, shardsOf } from '../recovery/shards.ts';
-import { kindOf } from './agreement.ts';
-import { durableStateOf, isDurable } from './durable-state.ts';
+import { kindOf, PRIMARIES_FOR_FAILOVER } from './agreement.ts';
+import { durableStateOf, isDurable, KEEPER_COUNT } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { listOf } from './node-names.ts';
-import { type Operation, type Stages, send } from './steps.ts';
+import { callTo, type Operation, type Stages, send } from './steps.ts';
 import {
   isLive,
   type LiveNode,
@@ -35,9 +35,6 @@ const REQUIRED_SETTINGS = [
   ['import-mode', 'no'],
 ] as const;
 
-/** The number of nodes that store the record of each shard. */
-const KEEPER_COUNT = 3;
-
 export function* switchDurable({ cluster }: Run, mode: 'on' | 'off'): ClusterTask<Operation> {
   // Slots without an owner can only be given to a shard without the mode.
   const read = mode === 'on' ? surveyWhole : survey;
@@ -56,8 +53,7 @@ export function* switchDurable({ cluster }: Run, mode: 'on' | 'off'): ClusterTas
     *replan() {
       return missingSteps(yield* read(cluster));
     },
-    remarks:
-      mode === 'on' ? priceOf(nodes) : ['Warning: a failover can then lose acknowledged writes.'],
+    remarks: mode === 'on' ? priceOf(nodes) : risksOfOff(nodes),
     whenDone: `durable writes are ${mode} already`,
   };
 }
@@ -95,9 +91,7 @@ export function* requireFit(
 function* ableNodes(cluster: ClusterAccess, all: readonly SurveyedNode[]): ClusterTask<LiveNode[]> {
   const ours = all.filter(isLive).filter((node) => kindOf(node).product === 'slotmesh');
   const command = durableOrder('STATUS');
-  const replies = yield* cluster.send(
-    ours.map(({ report: { address } }) => ({ address, command })),
-  );
+  const replies = yield* cluster.send(ours.map((node) => callTo(node, command)));
   return ours.filter(({ name }, i) => {
     const error = errorOf(replies[i], name, command);
     if (error !== null && error.code !== 'COMMAND_REFUSED') throw error;
@@ -134,6 +128,16 @@ function priceOf(nodes: readonly SurveyedNode[]): string[] {
   return [
     ...PRICE,
     ...(alone.length === 0 ? [] : [`Warning: there is no replica of ${listOf(alone)}.`]),
+  ];
+}
+
+function risksOfOff(nodes: readonly SurveyedNode[]): string[] {
+  const owners = ownersOf(nodes);
+  const hasReplicas = owners.some((primary) => replicasOf(nodes, primary).length > 0);
+  const noFailover = `Warning: no replica can then take over by itself, because an election needs ${PRIMARIES_FOR_FAILOVER} primaries, and the cluster has ${owners.length}.`;
+  return [
+    'Warning: a failover can then lose acknowledged writes.',
+    ...(hasReplicas && owners.length < PRIMARIES_FOR_FAILOVER ? [noFailover] : []),
   ];
 }
 

@@ -8,7 +8,8 @@ import { awaitAgreement, awaitSync, isInSync, isServing, mayFollow } from './agr
 import { isDurable, recordOf } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { findNode, listOf, type NodeName } from './node-names.ts';
-import type { Operation, Stages, Step } from './steps.ts';
+import { harmOfPromotion, postponement, refuseFor } from './service-guards.ts';
+import { callTo, type Operation, type Stages, type Step } from './steps.ts';
 import { isLive, type LiveNode, replicasOf, type SurveyedNode, survey } from './survey.ts';
 
 export interface FailoverRequest {
@@ -31,6 +32,7 @@ export function* failover({ cluster }: Run, request: FailoverRequest): ClusterTa
   if (!isLive(successor)) refuse(`${successor.name} does not answer: ${successor.silence}`);
   const primary = nodes.find(({ id }) => id === successor.primary);
   if (primary !== undefined) requireEligible(successor, primary, nodes);
+  refuseFor(harmOfPromotion(successor, nodes));
   if (primary !== undefined && mode === 'safe') requireSafe(successor, primary);
   const replicas = replicasOf(nodes, named);
   const hint =
@@ -59,10 +61,12 @@ function successorOf(node: SurveyedNode, nodes: readonly SurveyedNode[]): Survey
   const present = nodes.find(({ id }) => id === node.primary);
   if (present !== undefined) return present;
   const offsetOf = ({ report }: LiveNode) => Number(report.info.get('slave_repl_offset') ?? 0);
+  const isHarmful = (one: LiveNode) => harmOfPromotion(one, nodes) !== null;
   const [best] = replicasOf(nodes, node)
     .filter(isLive)
     .sort(
       (a, b) =>
+        Number(isHarmful(a)) - Number(isHarmful(b)) ||
         Number(isOutsider(a)) - Number(isOutsider(b)) ||
         Number(isInSync(b)) - Number(isInSync(a)) ||
         offsetOf(b) - offsetOf(a),
@@ -125,7 +129,7 @@ export function promotion(
   return {
     kind: 'send',
     text: `Promote ${node.name} in place of ${primary?.name ?? node.primary}`,
-    calls: [{ address: node.report.address, command }],
+    calls: [callTo(node, command)],
     repeatMs: REPEAT_MS,
     detail: 'the replica must catch up within 5 s, and needs the votes of most primaries',
   };
@@ -139,6 +143,8 @@ function missingSteps(
   const live = nodes.filter(isLive);
   const node = live.find((one) => one.id === id);
   if (node === undefined) refuse('the replica has stopped answering');
+  const harm = harmOfPromotion(node, nodes);
+  if (harm !== null) return [[postponement(harm)]];
   // The former primary claims its slots until it learns of the promotion.
   const rivals = live.filter((one) => one !== node && one.slots.intersects(node.slots));
   const followers = [...replicasOf(live, node), ...rivals].filter((one) => mayFollow(one, node));

@@ -1,7 +1,9 @@
-// Places primaries and replicas so that the loss of one machine takes no whole shard.
+// Places primaries and replicas so that the loss of one machine or zone takes no whole shard.
 
+import { crowdingOf } from '@slotmesh/crc16-slots/internal';
 import { formatOf } from '../../coordinator/server-kind.ts';
 import { kindOf, mayFollow } from './agreement.ts';
+import { crowdingBeside, placeOf } from './places.ts';
 import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from './survey.ts';
 
 export interface Shard {
@@ -11,12 +13,12 @@ export interface Shard {
 
 type OpenShard = { readonly primary: LiveNode; readonly replicas: LiveNode[] };
 
-/** Each cost outweighs any number of the smaller ones. */
-const COST = { cannotFollow: 1e9, hostOfPrimary: 1e4, hostOfSibling: 1 } as const;
+/** Sharing a place with the primary counts this many times as much as sharing it with another replica. */
+const COST = { cannotFollow: 1e12, besidePrimary: 30 } as const;
 
-/** The shards of a new cluster. They depend only on the order, hosts and versions of the nodes, so a second run finds the same. */
+/** The shards of a new cluster. They depend only on the order, places and versions of the nodes, so a second run finds the same. */
 export function layOut(nodes: readonly LiveNode[], shardCount: number): Shard[] {
-  const spread = alternateHosts(nodes);
+  const spread = alternatePlaces(nodes);
   const shards = assign(spread, shardCount);
   if (shards.every((shard) => costOf(shard) < COST.cannotFollow)) return shards;
   // Every server can follow one that writes an old format.
@@ -24,11 +26,15 @@ export function layOut(nodes: readonly LiveNode[], shardCount: number): Shard[] 
   return assign(spread, shardCount);
 }
 
-/** The first node of each host, then the second of each, and so on. */
-function alternateHosts(nodes: readonly LiveNode[]): LiveNode[] {
-  const turnOf = (node: LiveNode) => nodes.filter(({ host }) => host === node.host).indexOf(node);
-  const turns = new Map(nodes.map((node) => [node, turnOf(node)]));
-  return [...nodes].sort((a, b) => (turns.get(a) as number) - (turns.get(b) as number));
+/** Each next node is the first of those that are farthest from the nodes before it. */
+function alternatePlaces(nodes: readonly LiveNode[]): LiveNode[] {
+  const rest = nodes.map((node) => ({ node, place: placeOf(node), crowding: 0 }));
+  return nodes.map(() => {
+    const next = rest.reduce((best, one) => (one.crowding < best.crowding ? one : best));
+    rest.splice(rest.indexOf(next), 1);
+    for (const one of rest) one.crowding += crowdingOf(one.place, [next.place]);
+    return next.node;
+  });
 }
 
 /** The first nodes are the primaries. Swaps of two replicas cannot improve every start, so two starts are tried. */
@@ -75,23 +81,31 @@ function costOf({ primary, replicas }: Shard): number {
   let cost = 0;
   for (const [i, replica] of replicas.entries()) {
     if (!mayFollow(replica, primary)) cost += COST.cannotFollow;
-    if (replica.host === primary.host) cost += COST.hostOfPrimary;
-    if (replicas.slice(0, i).some(({ host }) => host === replica.host)) cost += COST.hostOfSibling;
+    cost += crowdingCost(replica, primary, replicas.slice(0, i));
   }
   return cost;
 }
 
+function crowdingCost(replica: LiveNode, primary: LiveNode, siblings: readonly LiveNode[]): number {
+  return (
+    COST.besidePrimary * crowdingBeside(replica, [primary]) + crowdingBeside(replica, siblings)
+  );
+}
+
 /**
- * The primary that needs `replica` most: one with the fewest replicas that answer, and if possible on another host. Null if
- * it can follow none.
+ * The primary that needs `replica` most: one with the fewest replicas that answer, and of those the shard that is farthest away.
+ * Null if it can follow none.
  */
 export function neediestPrimary(
   replica: LiveNode,
   nodes: readonly SurveyedNode[],
 ): LiveNode | null {
   const live = nodes.filter(isLive).filter(({ id }) => id !== replica.id);
-  const rank = (primary: LiveNode): number =>
-    replicasOf(live, primary).length + (primary.host === replica.host ? 0.5 : 0);
-  const candidates = ownersOf(live).filter((primary) => mayFollow(replica, primary));
-  return candidates.sort((a, b) => rank(a) - rank(b))[0] ?? null;
+  const candidates = ownersOf(live)
+    .filter((primary) => mayFollow(replica, primary))
+    .map((primary) => {
+      const siblings = replicasOf(live, primary);
+      return { primary, size: siblings.length, cost: crowdingCost(replica, primary, siblings) };
+    });
+  return candidates.sort((a, b) => a.size - b.size || a.cost - b.cost)[0]?.primary ?? null;
 }

@@ -12,14 +12,14 @@ import { readSlotLoads } from '../../coordinator/slot-loads.ts';
 import type { ClusterTask } from '../../coordinator/task.ts';
 import { planRebalance } from '../../plan/rebalance.ts';
 import { briefly, count } from '../../plan/wording.ts';
-import { outageOf, shardsOf } from '../recovery/shards.ts';
 import { awaitAgreement, kindOf } from './agreement.ts';
 import { replicate } from './create.ts';
-import { requireMovable } from './durable-state.ts';
+import { isDurable, KEEPER_COUNT } from './durable-state.ts';
 import { refuse } from './errors.ts';
 import { neediestPrimary } from './layout.ts';
 import { findId, findNode, listOf, type NodeName } from './node-names.ts';
-import { type Operation, type Stages, type Step, send } from './steps.ts';
+import { harmOfRemoval, postponement, refuseFor, requireMovable } from './service-guards.ts';
+import { callTo, type Operation, type Stages, type Step, send } from './steps.ts';
 import {
   inspect,
   isLive,
@@ -45,10 +45,7 @@ export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
   if (node.slots.count > 0 && !isLive(node)) {
     refuse(`${node.name} has slots and does not answer. Start it, or run 'recover'`);
   }
-  const shard = shardsOf(nodes).find((one) => one.nodes.includes(node));
-  if (isLive(node) && shard !== undefined && outageOf(shard, nodes) !== null) {
-    refuse(`the shard of ${node.name} is down, and may need its data. Run 'recover' first`);
-  }
+  refuseFor(harmOfRemoval(node, nodes));
   if (!others.some((one) => isLive(one) && one.primary === null)) {
     refuse(`${node.name} is the last primary`);
   }
@@ -65,10 +62,16 @@ export function* removeNode(run: Run, name: NodeName): ClusterTask<Operation> {
       const stages = yield* missingSteps(run, node.id);
       return isLive(node) && stages.flat().length === 0 ? [yield* newIdSteps(run, node)] : stages;
     },
-    remarks:
-      silent.length === 0
+    remarks: [
+      ...(silent.length === 0
         ? []
-        : [`Warning: no answer from ${listOf(silent)}. If one returns, remove ${node.name} again.`],
+        : [
+            `Warning: no answer from ${listOf(silent)}. If one returns, remove ${node.name} again.`,
+          ]),
+      ...(others.some(isDurable) && others.length < KEEPER_COUNT
+        ? [`Warning: with fewer than ${KEEPER_COUNT} nodes, durable writes outlast no failure.`]
+        : []),
+    ],
     whenDone,
   };
 }
@@ -78,6 +81,8 @@ function* missingSteps(run: Run, id: string): ClusterTask<Stages> {
   if (ownersOf(nodes).some((one) => one.id === id)) nodes = yield* surveyWhole(run.cluster);
   const node = nodes.find((one) => one.id === id);
   if (node === undefined) return [];
+  const harm = harmOfRemoval(node, nodes);
+  if (harm !== null) return [[postponement(harm)]];
   const others = nodes.filter(isLive).filter((one) => one !== node);
   const isKnowing = isLive(node) && node.report.view.nodes.length > 1;
   return [
@@ -94,7 +99,7 @@ function* missingSteps(run: Run, id: string): ClusterTask<Stages> {
 export function forgetting(node: SurveyedNode, others: readonly LiveNode[]): Step[] {
   const calls = others
     .filter((one) => knows(one, node))
-    .map(({ report }) => ({ address: report.address, command: ['CLUSTER', 'FORGET', node.id] }));
+    .map((one) => callTo(one, ['CLUSTER', 'FORGET', node.id]));
   const text = `Make the other nodes forget ${node.name}`;
   return calls.length === 0 ? [] : [{ kind: 'send', text, calls }];
 }

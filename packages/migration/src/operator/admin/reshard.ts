@@ -19,9 +19,10 @@ import {
 } from '../../plan/rebalance.ts';
 import { RebalanceTrigger } from '../../plan/rebalance-trigger.ts';
 import { briefly } from '../../plan/wording.ts';
-import { requireMovable } from './durable-state.ts';
+import { knowNoCluster, refuseNoCluster } from '../recovery/no-cluster.ts';
 import { AdminError, refuse } from './errors.ts';
 import { findNode, type NodeName } from './node-names.ts';
+import { requireMovable } from './service-guards.ts';
 import type { AdminPlan } from './steps.ts';
 import { isLive, refuseProxy, type SurveyedNode, surveyWhole } from './survey.ts';
 
@@ -44,6 +45,8 @@ export function* fix(run: Run, options: FixOptions): ClusterTask<AdminPlan> {
   const { cluster } = run;
   yield* cluster.look();
   yield* refuseProxy(cluster);
+  const views = [...cluster.allViews.values()];
+  if (knowNoCluster(views)) refuseNoCluster(cluster.nameOf(views[0].self));
   const { steps, problems, explain } = planFix(yield* viewsWithAllKeys(cluster), options);
   const isEmpty = steps.length + problems.length === 0;
   return {

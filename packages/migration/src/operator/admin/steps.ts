@@ -25,6 +25,8 @@ export interface AdminPlan {
 
 export interface Call {
   readonly address: NodeAddress;
+  /** The id of the node that has to be at that address. */
+  readonly node: string;
   readonly command: Command;
 }
 
@@ -67,8 +69,11 @@ export interface Operation {
 const REPEAT_MS = 1000;
 
 export function send(text: string, node: LiveNode, ...commands: Command[]): Step {
-  const { address } = node.report;
-  return { kind: 'send', text, calls: commands.map((command) => ({ address, command })) };
+  return { kind: 'send', text, calls: commands.map((command) => callTo(node, command)) };
+}
+
+export function callTo({ id, report }: LiveNode, command: Command): Call {
+  return { address: report.address, node: id, command };
 }
 
 export function planOf(run: Run, operation: Operation, onStep: (text: string) => void): AdminPlan {

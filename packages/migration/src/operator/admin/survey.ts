@@ -9,7 +9,7 @@ import { openSlotsOf } from '../../coordinator/repair.ts';
 import { fieldsOf, type Info, infoOf, isFailure, textOf } from '../../coordinator/replies.ts';
 import { errorOf } from '../../coordinator/reply-errors.ts';
 import type { ClusterReply, ClusterTask, NodeAddress } from '../../coordinator/task.ts';
-import { type ClusterView, clusterViewOf, ownEntryOf } from '../../plan/cluster-view.ts';
+import { type ClusterView, clusterViewOf, isReached, ownEntryOf } from '../../plan/cluster-view.ts';
 import { slotsToCount } from '../../plan/fix.ts';
 import { briefly } from '../../plan/wording.ts';
 import { AdminError } from './errors.ts';
@@ -40,7 +40,7 @@ export interface SurveyedNode {
   readonly id: string;
   /** Its address, for operators. */
   readonly name: string;
-  /** The IP address at which other nodes reach it. Nodes with the same one count as being on one machine. */
+  /** The IP address at which other nodes reach it. It stands for the machine, unless the node names that. */
   readonly host: string;
   readonly hostname: string | null;
   readonly port: number;
@@ -73,8 +73,13 @@ export function knows(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boole
   return observer.report.view.nodes.some(({ id }) => id === node.id);
 }
 
+/** Whether `observer` is in contact with `node` on the bus. */
+export function isReachedBy(observer: LiveNode, node: Pick<SurveyedNode, 'id'>): boolean {
+  return observer.report.view.nodes.some((entry) => entry.id === node.id && isReached(entry));
+}
+
 const SETTINGS = [
-  ...['min-replicas-to-write', 'cluster-replica-no-failover'],
+  ...['min-replicas-to-write', 'min-replicas-max-lag', 'cluster-replica-no-failover'],
   ...['maxmemory-policy', 'replica-read-only', 'replica-ignore-maxmemory', 'import-mode'],
 ];
 

@@ -6,6 +6,8 @@ import type { ClusterAnswer, ClusterRequest, NodeAddress } from '../../coordinat
 /** An answer that is read as bytes, on a connection of its own. */
 export interface Download {
   readonly address: NodeAddress;
+  /** As in a `NodeCall`. */
+  readonly node?: string;
   /** Sent after the login. The replies do not matter. */
   readonly greeting: readonly (readonly CommandArgument[])[];
   /** Sent after those replies. */

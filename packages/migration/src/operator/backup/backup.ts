@@ -168,6 +168,7 @@ class Backup {
     };
     return {
       address: primary.report.address,
+      node: primary.id,
       greeting: GREETING,
       command: ['SYNC'],
       timeoutMs: SILENCE_MS_MAX,

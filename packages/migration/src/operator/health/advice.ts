@@ -7,6 +7,8 @@ export const ADVICE = {
   nodeCutOff: 'If it has not just restarted, check that they can reach its bus port.',
   clusterDown:
     "Each node must reach most primaries, and every slot needs one. Start those that are missing, or run 'recover'.",
+  noCluster:
+    "This node is in no cluster. If it was in one, give the address of another node, and take it back with 'add-node'. For a new cluster, run 'create'.",
   slotsBroken: "Run 'fix', unless a migration is still running.",
   slotsAtSilentNode: "Start that node again, or give up its keys with 'fix --abandon-unreachable'.",
   slotsLost: "Run 'recover', unless a migration is still running.",
@@ -15,11 +17,14 @@ export const ADVICE = {
   replicaSyncing: 'Wait. If it repeats, raise repl-backlog-size.',
   replicaUnlinked: 'See its log, and check masterauth and the network.',
   replicaStalled: 'Remove the cause. The replica retries by itself.',
+  replicaForeign:
+    "It must not take over. Remove it with 'remove-node', and add it again with 'add-node --replica'.",
   replicaLagging: 'A failover would lose these writes. Check its CPU, its disk and the network.',
   replicaOutside: 'It becomes a member when it has caught up. If this lasts, see its log.',
   replicaUnfit: 'Change that directive with CONFIG SET, and in its file.',
   shardDown:
     "Start the nodes that are missing. If they will not return with their data, run 'recover'.",
+  shardDisk: "Repair its disk. If a replica is a member and does not take over, run 'recover'.",
   shardShort:
     "Start a replica, add one with 'add-node --replica-of NODE', or lower min-replicas-to-write.",
   shardWaiting: 'If this lasts, check those nodes, their disks and the network.',

@@ -8,10 +8,11 @@ import { isInSync, isServing, misconceptionOf } from '../admin/agreement.ts';
 import { isDurable } from '../admin/durable-state.ts';
 import { listOf } from '../admin/node-names.ts';
 import { isLive, type LiveNode, ownersOf, replicasOf, type SurveyedNode } from '../admin/survey.ts';
+import { knowNoCluster } from '../recovery/no-cluster.ts';
 import { lostSlotsOf, shardsOf } from '../recovery/shards.ts';
 import { ADVICE, about } from './advice.ts';
 import { durableFindings } from './durable-health.ts';
-import type { Finding } from './finding.ts';
+import type { Finding, FindingCode } from './finding.ts';
 import { mayHaveReplicas, nodeFindings } from './node-health.ts';
 import { placeFindings } from './place-health.ts';
 import { differentUsers } from './user-health.ts';
@@ -22,7 +23,11 @@ export interface HealthOptions {
   readonly replicas?: number;
   /** Also warns of each host and zone whose loss would take a shard down. False by default. */
   readonly hosts?: boolean;
+  /** With `hosts`: also of each machine that nodes name with `cluster-announce-machine`. False by default. */
+  readonly machines?: boolean;
 }
+
+const SLOTLESS: ReadonlySet<FindingCode> = new Set(['CLUSTER_DOWN', 'SLOTS_NEED_REPAIR']);
 
 /** The findings about the nodes of `ClusterAdmin.survey`, failures first. Empty if the cluster is in order. */
 export function checkHealth(
@@ -38,7 +43,7 @@ export function checkHealth(
     ...cutOffNodes(live),
     ...differentViews(nodes),
     ...ownersOf(live).flatMap((primary) => missingReplicas(primary, live, options.replicas ?? 1)),
-    ...(options.hosts ? placeFindings(nodes) : []),
+    ...(options.hosts ? placeFindings(nodes, options.machines ?? false) : []),
     ...differentLibraries(ownersOf(live)),
     ...differentUsers(live),
     ...differentDatabases(live),
@@ -46,7 +51,12 @@ export function checkHealth(
     ...live.flatMap((node) => nodeFindings(node, nodes)),
   ];
   const isFailure = ({ severity }: Finding) => Number(severity === 'failure');
-  return findings.sort((a, b) => isFailure(b) - isFailure(a));
+  findings.sort((a, b) => isFailure(b) - isFailure(a));
+  if (!knowNoCluster(live.map(({ report }) => report.view))) return findings;
+  // Any repair would found a second cluster.
+  return findings.map((one) =>
+    SLOTLESS.has(one.code) ? { ...one, advice: ADVICE.noCluster } : one,
+  );
 }
 
 function silentNode(node: SurveyedNode, nodes: readonly SurveyedNode[]): Finding {

@@ -65,7 +65,8 @@ function stallOf(
   const cause = recordOf(node)?.cause;
   const otherwise = cause === 'min-replicas' ? about(ADVICE.shardShort, name) : ADVICE.shardWaiting;
   const lacksPrimaries = cause === 'lease' && !ownersOf(nodes).every(isLive);
-  const advice = isShardDown || lacksPrimaries ? ADVICE.shardDown : otherwise;
+  const outage = cause === 'disk' ? ADVICE.shardDisk : ADVICE.shardDown;
+  const advice = isShardDown || lacksPrimaries ? outage : otherwise;
   const severity = isDown ? 'failure' : 'warning';
   const message = `${name} ${what}. ${stall}.`;
   return [{ code: 'DURABLE_STALL', severity, nodes: [id], message, advice }];

@@ -14,10 +14,12 @@ export type FindingCode =
   | 'VIEWS_DIFFER'
   /** A shard has fewer working replicas than expected. */
   | 'TOO_FEW_REPLICAS'
-  /** The loss of one host or zone would take a shard down. Only with the option `hosts`. */
+  /** The loss of one host, machine or zone would take a shard down. Only with the option `hosts`. */
   | 'SINGLE_POINT_OF_FAILURE'
   /** A replica has no link to its primary, or is in a full synchronization. */
   | 'REPLICA_NOT_IN_SYNC'
+  /** A replica follows a node outside of its shard. */
+  | 'REPLICA_OF_OTHER_DATA'
   | 'REPLICA_LAGGING'
   /** A primary with durable writes holds back replies, or refuses commands. */
   | 'DURABLE_STALL'

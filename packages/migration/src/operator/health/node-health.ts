@@ -1,6 +1,6 @@
 // What INFO says is wrong with one node.
 
-import { isInSync, isSyncing } from '../admin/agreement.ts';
+import { holdsOtherData, isInSync, isSyncing } from '../admin/agreement.ts';
 import { recordOf } from '../admin/durable-state.ts';
 import { isLive, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
 import { ADVICE } from './advice.ts';
@@ -16,7 +16,7 @@ const MEMORY_PERCENT_MAX = 90;
 export function nodeFindings(node: LiveNode, nodes: readonly SurveyedNode[]): Finding[] {
   const primary = nodes.find(({ id }) => id === node.primary);
   const findings = [
-    ...(primary === undefined ? [] : replication(node, primary)),
+    ...(primary === undefined ? [] : replication(node, primary, nodes)),
     ...silentKeys(node),
     ...saves(node),
     ...memory(node),
@@ -26,10 +26,19 @@ export function nodeFindings(node: LiveNode, nodes: readonly SurveyedNode[]): Fi
 
 type NodeFinding = Omit<Finding, 'nodes'>;
 
-function replication(replica: LiveNode, primary: SurveyedNode): NodeFinding[] {
+function replication(
+  replica: LiveNode,
+  primary: SurveyedNode,
+  nodes: readonly SurveyedNode[],
+): NodeFinding[] {
+  const subject = `The replica ${replica.name} of ${primary.name}`;
+  if (holdsOtherData(replica, nodes)) {
+    const message = `${subject} has the data of a node outside of its shard.`;
+    const advice = ADVICE.replicaForeign;
+    return [{ code: 'REPLICA_OF_OTHER_DATA', severity: 'failure', message, advice }];
+  }
   // A primary that does not answer, or does not lead, has a finding of its own.
   if (!isLive(primary) || !mayHaveReplicas(primary)) return [];
-  const subject = `The replica ${replica.name} of ${primary.name}`;
   if (!isInSync(replica)) {
     const stall = replica.report.info.get('master_link_stall_reason');
     const [state, advice] = isSyncing(replica)

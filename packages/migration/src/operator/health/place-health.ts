@@ -1,7 +1,9 @@
-// The hosts and zones whose loss would take a shard down.
+// The hosts, machines and zones whose loss would take a shard down.
 
-import { isInSync } from '../admin/agreement.ts';
+import { sharesMachine } from '@slotmesh/crc16-slots/internal';
+import { isInSync, PRIMARIES_FOR_FAILOVER } from '../admin/agreement.ts';
 import { isDurable, recordOf } from '../admin/durable-state.ts';
+import { placeOf } from '../admin/places.ts';
 import {
   isLive,
   type LiveNode,
@@ -13,8 +15,6 @@ import {
 import { ADVICE, about } from './advice.ts';
 import type { Finding } from './finding.ts';
 
-/** With fewer primaries, the loss of one leaves no majority. Shards with durable writes then fail over by their keepers. */
-const PRIMARIES_FOR_ELECTIONS = 3;
 /** Fewer zones cannot outlast the loss of each, however the nodes are placed. */
 const ZONES_MIN = 3;
 
@@ -25,10 +25,9 @@ interface Risk {
 }
 
 /** Nothing for a cluster on one host, which is meant for tests, and for one whose primaries have findings already. */
-export function placeFindings(nodes: readonly SurveyedNode[]): Finding[] {
+export function placeFindings(nodes: readonly SurveyedNode[], withMachines: boolean): Finding[] {
   if (!ownersOf(nodes).every(isLive)) return [];
   const live = nodes.filter(isLive);
-  const zoneOf = ({ report }: LiveNode): string => report.info.get('availability_zone') ?? '';
   const places = (kind: string, nameOf: (node: LiveNode) => string, countMin: number) => {
     const names = [...new Set(live.map(nameOf))].filter((name) => name !== '');
     if (names.length < countMin) return [];
@@ -38,10 +37,14 @@ export function placeFindings(nodes: readonly SurveyedNode[]): Finding[] {
     }));
   };
   const hosts = places('host', ({ host }) => host, 2);
-  const zones = places('zone', zoneOf, ZONES_MIN).filter(({ lost }) =>
+  // A machine counts also if it has all nodes, because their addresses do not show that.
+  const machines = places('machine', (node) => placeOf(node).machine ?? '', 1).filter(
+    ({ lost }) => withMachines && lost.some(({ host }) => host !== lost[0].host),
+  );
+  const zones = places('zone', (node) => placeOf(node).zone, ZONES_MIN).filter(({ lost }) =>
     lost.some(({ host }) => host !== lost[0].host),
   );
-  return [...hosts, ...zones].flatMap(({ title, lost }): Finding[] => {
+  return [...hosts, ...machines, ...zones].flatMap(({ title, lost }): Finding[] => {
     const risk = riskOf(lost, live);
     if (risk === null) return [];
     const message = `The loss of ${title} would take ${risk.reason}.`;
@@ -67,10 +70,11 @@ function riskOf(lost: readonly LiveNode[], live: readonly LiveNode[]): Risk | nu
   }
   const gone = ownersOf(lost);
   if (gone.length * 2 < owners.length) return null;
-  if (owners.length >= PRIMARIES_FOR_ELECTIONS) {
+  if (owners.length >= PRIMARIES_FOR_FAILOVER) {
     const reason = `all shards down: it has ${gone.length} of ${owners.length} primaries`;
     // A failover to a host that has a primary already would only move the risk.
-    const isVacant = ({ host }: LiveNode): boolean => owners.every((one) => one.host !== host);
+    const isVacant = (node: LiveNode): boolean =>
+      !owners.some((one) => sharesMachine(placeOf(one), placeOf(node)));
     const movable = gone.find((primary) => replicasOf(left, primary).some(isVacant)) ?? gone[0];
     return { reason, advice: about(ADVICE.spreadPrimaries, movable.name) };
   }

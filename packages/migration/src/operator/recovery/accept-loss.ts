@@ -11,8 +11,9 @@ import { durableOrder } from '../admin/durable.ts';
 import { isDurable } from '../admin/durable-state.ts';
 import { refuse } from '../admin/errors.ts';
 import { findNode, type NodeName } from '../admin/node-names.ts';
-import type { Operation, Step } from '../admin/steps.ts';
-import { isLive, type LiveNode, type SurveyedNode, survey } from '../admin/survey.ts';
+import { isRunning } from '../admin/service-guards.ts';
+import { callTo, type Operation, type Step } from '../admin/steps.ts';
+import { isLive, type LiveNode, ownersOf, type SurveyedNode, survey } from '../admin/survey.ts';
 import { lossOf } from './lost-slots.ts';
 import { recover } from './recover.ts';
 import { isLost, outageOf, shardsOf } from './shards.ts';
@@ -49,7 +50,7 @@ function abandonment({ cluster }: Run, node: LiveNode, slots: SlotSet): Operatio
     text: `Give up the keys of slots ${briefly(slots)}, which have no owner`,
     *run() {
       const command = durableOrder('ACCEPT-LOSS');
-      const [reply] = yield* cluster.send([{ address: node.report.address, command }]);
+      const [reply] = yield* cluster.send([callTo(node, command)]);
       const error = errorOf(reply, node.name, command);
       if (error !== null) throw error;
       isDone = true;
@@ -87,7 +88,12 @@ export function* recoveryForFix(run: Run, options: FixOptions): ClusterTask<Oper
     }
   }
   const loss = lossOf(nodes);
-  if (loss === null || (loss.keeper === undefined && !nodes.some(isDurable))) return null;
+  if (loss === null) return null;
+  if (loss.keeper === undefined && !nodes.some(isDurable)) {
+    const running = ownersOf(loss.nodes).find((one) => isRunning(one, nodes));
+    if (running === undefined || !options.abandonUnreachable) return null;
+    refuse(`${running.name} does not answer here, but other nodes reach it, so it may still serve`);
+  }
   if (options.abandonUnreachable) return yield* recover(run, {});
   return loss.keeper === undefined
     ? null

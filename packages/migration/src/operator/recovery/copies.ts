@@ -2,10 +2,11 @@
 
 import { keyCountOf } from '../../coordinator/replies.ts';
 import { count } from '../../plan/wording.ts';
+import { holdsOtherShard } from '../admin/agreement.ts';
 import { recordOf } from '../admin/durable-state.ts';
 import { refuse } from '../admin/errors.ts';
 import { isLive, type LiveNode, type SurveyedNode } from '../admin/survey.ts';
-import { hasKeepers } from './shards.ts';
+import { hasFailingDisk, hasKeepers } from './shards.ts';
 
 /** A point in a replication history. */
 interface Position {
@@ -28,13 +29,15 @@ export interface Copy extends Position {
 /** The copies among some nodes of one shard, the likely best first. */
 export function copiesOf(shard: readonly SurveyedNode[], all: readonly SurveyedNode[]): Copy[] {
   const isPrimary = ({ node }: Copy): number => Number(node.primary === null);
+  const isFailing = ({ node }: Copy): number => Number(hasFailingDisk(node));
   return shard
     .filter(isLive)
+    .filter((node) => !holdsOtherShard(node, all))
     .map((node) => copyOf(node, all))
     .sort(
       (a, b) =>
         Number(b.isComplete) - Number(a.isComplete) ||
-        (a.isComplete ? isPrimary(b) - isPrimary(a) : 0) ||
+        (a.isComplete ? isFailing(a) - isFailing(b) || isPrimary(b) - isPrimary(a) : 0) ||
         b.offset - a.offset ||
         b.keys - a.keys ||
         isPrimary(b) - isPrimary(a),
@@ -89,6 +92,11 @@ export function chooseCopy(
   if (loading !== undefined) {
     refuse(`${loading.node.name} is still loading its data. Run this again when it has finished`);
   }
+  if (copies.length === 0) {
+    refuse(
+      'the running replicas of a shard have the data of other shards. Start its primary, or stop them to give up its keys',
+    );
+  }
   const allowed = copies.filter(({ node }) => !discarded.includes(node.id));
   const named = allowed.filter(({ node }) => kept.includes(node.id));
   if (named.length > 1)
@@ -126,6 +134,9 @@ export function copyLines(
       const { node, keys, offset } = copy;
       return `  ${node.name}: ${count(keys, 'key')}, offset ${offset}${standingOf(copy)}`;
     }),
+    ...shard
+      .filter((node) => isLive(node) && !copies.some((copy) => copy.node === node))
+      .map(({ name }) => `  ${name}: has the data of another shard`),
     ...shard
       .filter((node) => !isLive(node))
       .map(

@@ -11,8 +11,17 @@ import { findNode, listOf, type NodeName } from '../admin/node-names.ts';
 import type { Operation, Stages, Step } from '../admin/steps.ts';
 import { isLive, ownersOf, type SurveyedNode, survey } from '../admin/survey.ts';
 import { lossLines, lossOf, lossStages } from './lost-slots.ts';
+import { haveLostTable, knowNoCluster, refuseNoCluster } from './no-cluster.ts';
 import { planRescue, rescueSteps } from './rescue.ts';
-import { isCountedAsFailed, isLost, outageOf, shardsOf } from './shards.ts';
+import {
+  hasFailingDisk,
+  hasKeepers,
+  isCountedAsFailed,
+  isLost,
+  outageOf,
+  type SurveyedShard,
+  shardsOf,
+} from './shards.ts';
 
 export interface RecoverRequest {
   readonly name: 'recover';
@@ -30,6 +39,9 @@ export function* recover(
 ): ClusterTask<Operation> {
   const { cluster } = run;
   const nodes = yield* survey(cluster);
+  const views = nodes.filter(isLive).map(({ report }) => report.view);
+  if (views.length > 0 && (knowNoCluster(views) || haveLostTable(views)))
+    refuseNoCluster(nodes[0].name);
   const [kept, discarded]: string[][] = [[], []];
   for (const name of discard) discarded.push((yield* findNode(cluster, nodes, name)).id);
   for (const name of keep) {
@@ -40,6 +52,10 @@ export function* recover(
   }
   const rescues = shardsOf(nodes)
     .filter((shard) => !isLost(shard) && outageOf(shard, nodes) !== null)
+    .filter(
+      (shard) =>
+        !lacksOnlyDisk(shard, nodes) || shard.nodes.some(({ id }) => discarded.includes(id)),
+    )
     .filter((shard) => !isOnlyKept || shard.nodes.some(({ id }) => kept.includes(id)))
     .map((shard) => planRescue(shard, nodes, kept, discarded));
   const loss = isOnlyKept ? null : lossOf(nodes);
@@ -85,6 +101,14 @@ function awaitFailure(silent: readonly SurveyedNode[], all: readonly SurveyedNod
   if (doubtful.length === 0) return [];
   const text = 'Wait until the cluster counts the silent nodes as failed';
   return [{ kind: 'wait', text, detail: `other nodes still reach ${listOf(doubtful)}` }];
+}
+
+/** The primary leads, and no member with a working disk could replace it. */
+function lacksOnlyDisk({ primary, nodes }: SurveyedShard, all: readonly SurveyedNode[]): boolean {
+  const record = recordOf(primary);
+  if (record?.cause !== 'disk' || record.role !== 'leader' || !hasKeepers(primary, all))
+    return false;
+  return !nodes.some((one) => recordOf(one)?.role === 'member' && !hasFailingDisk(one));
 }
 
 /** A new primary does not help a shard that lacks replicas or a working disk. */

@@ -19,6 +19,7 @@ import {
 } from '../admin/survey.ts';
 import { type Copy, chooseCopy, copiesOf, copyLines, mayBeBetter, sizeOf } from './copies.ts';
 import {
+  hasFailingDisk,
   hasKeepers,
   isCountedAsFailed,
   outageOf,
@@ -156,7 +157,7 @@ function awaitService({ primary, nodes }: SurveyedShard, all: readonly SurveyedN
   if (!isLive(primary)) return [];
   const followers = replicasOf(nodes, primary)
     .filter(isLive)
-    .filter((one) => mayFollow(one, primary));
+    .filter((one) => mayFollow(one, primary) && !hasFailingDisk(one));
   const record = recordOf(primary);
   const hasJoined = (node: LiveNode): boolean => recordOf(node)?.role === 'member';
   const syncing = awaitSync(followers);

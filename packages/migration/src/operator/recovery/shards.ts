@@ -44,11 +44,21 @@ export function outageOf({ primary }: SurveyedShard, all: readonly SurveyedNode[
   const record = recordOf(primary);
   if (record?.role === 'outsider')
     return `its primary ${primary.name} may lack acknowledged writes`;
+  if (record?.isDown && record.cause === 'disk') {
+    return `its primary ${primary.name} cannot write to its disk`;
+  }
   if (!hasKeepers(primary, all)) {
     return `most of its keepers do not answer (${listOf(silentKeepers(primary, all)) || 'they are forgotten'})`;
   }
   const isFailed = record?.role !== 'leader' && isCountedAsFailed(primary, all, ['fail']);
   return isFailed ? `its primary ${primary.name} has stepped down, or is cut off` : null;
+}
+
+/** Whether the node would refuse writes as a primary, or hold back their replies. */
+export function hasFailingDisk(node: SurveyedNode): boolean {
+  return (
+    recordOf(node)?.cause === 'disk' || node.report?.info.get('aof_last_write_status') === 'err'
+  );
 }
 
 /** Whether a majority of the keepers that this node knows answers. True without durable writes. */
