@@ -6,6 +6,7 @@ import { type ClusterReply, type ClusterTask, NoReply } from '@slotmesh/migratio
 import { ReplyError } from '@slotmesh/resp';
 import { afterEach, expect, it } from 'vitest';
 import { NodeConnections } from '../src/connections.ts';
+import { TaskRunner } from '../src/task-runner.ts';
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -32,11 +33,12 @@ function* calls(
   server: Server,
   names: readonly string[],
   timeoutMs = 60_000,
+  meant: { node?: string } = {},
 ): ClusterTask<readonly ClusterReply[]> {
   const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const { replies } = yield {
     kind: 'call',
-    calls: names.map((name) => ({ address, command: [name], timeoutMs })),
+    calls: names.map((name) => ({ address, command: [name], timeoutMs, ...meant })),
   };
   return replies;
 }
@@ -91,4 +93,39 @@ it('logs in first, and passes a refusal on', async () => {
   expect(await connections.run(calls(server, ['A', 'B']))).toEqual([refusal, refusal]);
   expect(await connections.run(calls(server, ['A']))).toEqual(['OK']);
   expect(received).toEqual(['AUTH secret', 'AUTH secret', 'A']);
+});
+
+it('asks each connection once who answers, and sends nothing to another node', async () => {
+  const received: string[] = [];
+  const server = await listen((text, socket, connection) => {
+    const name = text.split('\r\n').at(-2) as string;
+    received.push(`${connection} ${name}`);
+    if (name === 'BYE') socket.destroy();
+    else socket.write(name === 'MYID' ? `+node${connection}\r\n` : '+OK\r\n');
+  });
+  const connections = connect();
+  const send = (name: string) => connections.run(calls(server, [name], 60_000, { node: 'node1' }));
+  expect(await send('A')).toEqual(['OK']);
+  await send('BYE');
+  expect(await send('B')).toEqual([new NoReply('another node has its address: node2')]);
+  expect(received).toEqual(['1 MYID', '1 A', '1 BYE', '2 MYID']);
+});
+
+it('downloads nothing from another node', async () => {
+  const received: string[] = [];
+  const server = await listen((text, socket) => {
+    received.push(text);
+    socket.write('+other\r\n');
+  });
+  const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const download = { address, node: 'own', greeting: [], command: ['SYNC'], timeoutMs: 60_000 };
+  const runner = new TaskRunner([]);
+  cleanups.push(() => runner.close());
+  const { replies } = await runner.run(
+    (function* () {
+      return yield { kind: 'download', downloads: [{ ...download, receive: () => true }] } as const;
+    })(),
+  );
+  expect(replies).toEqual([new NoReply('another node has its address: other')]);
+  expect(received.join()).not.toContain('SYNC');
 });

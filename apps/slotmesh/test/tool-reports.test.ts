@@ -45,6 +45,18 @@ it('check names what a user was refused', async () => {
   expect(await check('wrong')).toContain('refuses the login');
 });
 
+it('check notes a shard on one machine, and keeps its exit code', async () => {
+  const shard = await startCluster({ primaries: 1, replicas: 1 });
+  try {
+    for (const node of shard.nodes)
+      await node.call('CONFIG', 'SET', 'cluster-announce-machine', 'm1');
+    const { code, text } = await tool('check', shard.nodes[0].port);
+    expect([code, text]).toEqual([0, expect.stringContaining('note: The loss of machine m1')]);
+  } finally {
+    await shard.stop();
+  }
+});
+
 it.each([['ECHO'], ['--json', 'ECHO'], ['NOSUCH']])('call %s escapes controls', async (...args) => {
   const { text } = await tool('call', cluster.nodes[0].port, ...args, RED);
   expect(text).toContain('[31m');

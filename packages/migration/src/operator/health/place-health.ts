@@ -37,9 +37,11 @@ export function placeFindings(nodes: readonly SurveyedNode[], withMachines: bool
     }));
   };
   const hosts = places('host', ({ host }) => host, 2);
+  const isSame = (a: readonly LiveNode[], b: readonly LiveNode[]): boolean =>
+    a.length === b.length && a.every((node, i) => node === b[i]);
   // A machine counts also if it has all nodes, because their addresses do not show that.
   const machines = places('machine', (node) => placeOf(node).machine ?? '', 1).filter(
-    ({ lost }) => withMachines && lost.some(({ host }) => host !== lost[0].host),
+    ({ lost }) => withMachines && !hosts.some((host) => isSame(host.lost, lost)),
   );
   const zones = places('zone', (node) => placeOf(node).zone, ZONES_MIN).filter(({ lost }) =>
     lost.some(({ host }) => host !== lost[0].host),
