@@ -134,6 +134,18 @@ export class ServerProcess {
     this.#port = await freeClusterPort();
   }
 
+  /** Starts another server of this kind on the port of this one, which has ended. */
+  async startOther(args: readonly string[]): Promise<ServerProcess> {
+    const other = new ServerProcess(this.kind, this.#port, args);
+    try {
+      await other.start();
+    } catch (error) {
+      await other.dispose();
+      throw error;
+    }
+    return other;
+  }
+
   get configPath(): string {
     return join(this.directory.path, 'redis.conf');
   }
