@@ -11,6 +11,7 @@ import { chooseKeepers } from './keeper-choice.ts';
 import { PROBE_MS, RETRY_MS } from './limits.ts';
 import { Moves } from './moves.ts';
 import { hasQuorum, isNewer, keepersOf, type Member, type ShardRecord } from './record.ts';
+import { RollCall } from './roll-call.ts';
 
 export class Leader {
   readonly term: number;
@@ -25,6 +26,7 @@ export class Leader {
   readonly #context: Context;
   /** The latest answer of each node in this term. */
   readonly #answers = new Map<string, Register>();
+  readonly #rollCall: RollCall;
   #sentMs: Millis = Number.NEGATIVE_INFINITY;
   #probedMs: Millis = Number.NEGATIVE_INFINITY;
 
@@ -33,6 +35,7 @@ export class Leader {
     this.term = first.term;
     this.followers = new Followers(context);
     this.moves = new Moves(context, this);
+    this.#rollCall = new RollCall(context);
     this.#propose(first);
   }
 
@@ -53,6 +56,8 @@ export class Leader {
     if (record === null) return null;
     const late = this.#replicasOf(record).filter((member) => followers.isLate(member));
     if (late.length > 0 && !mayLead(this.#context, record)) return { cause: 'lease', nodes: [] };
+    const { missing } = this.#rollCall;
+    if (missing !== null && late.length > 0) return { cause: 'keepers', nodes: missing };
     if (late.length > 0 || this.#lacksReplicas(record)) {
       return { cause: 'min-replicas', nodes: late.map(({ node }) => node) };
     }
@@ -61,6 +66,7 @@ export class Leader {
   }
 
   onAnswer(from: string, answer: Register): void {
+    this.#rollCall.onAnswer(from);
     if (answer.promisedTerm > this.term) this.isDeposed = true;
     if (answer.accepted.term === this.term) this.#answers.set(from, answer);
   }
@@ -82,7 +88,11 @@ export class Leader {
     if (record?.phase === 'off') return;
     if (record !== null && this.proposal === null && mayLead(this.#context, record)) {
       const change = this.#changeOf(record);
-      if (change !== null) this.#propose({ ...record, ...change, version: record.version + 1 });
+      const next = change && { ...record, ...change, version: record.version + 1 };
+      if (next === null || !isRisky(record, next) || this.#rollCall.confirms(record, next)) {
+        this.#rollCall.end();
+        if (next !== null) this.#propose(next);
+      }
     }
     this.#send(record ?? chosen);
   }
@@ -181,6 +191,12 @@ export class Leader {
   #replicasOf({ members, leader }: ShardRecord): Member[] {
     return members.filter(({ node }) => node !== leader);
   }
+}
+
+/** Whether a change could leave the shard without a successor: see roll-call.ts. */
+function isRisky(record: ShardRecord, next: ShardRecord): boolean {
+  const isKept = ({ node }: Member): boolean => next.members.some((one) => one.node === node);
+  return next.keepers !== record.keepers || !record.members.every(isKept);
 }
 
 function differ<Item>(a: readonly Item[], b: readonly Item[]): boolean {

@@ -5,7 +5,7 @@
 
 import type { Context } from './context.ts';
 import type { Stall } from './contract.ts';
-import type { ShardRecord } from './record.ts';
+import { hasQuorum, type ShardRecord } from './record.ts';
 
 /** A new leader needs three saves of its keepers. If they take longer than this many `downAfterMs`, the keepers do not work. */
 const FIRST_WAIT_FACTOR = 4;
@@ -48,18 +48,14 @@ export class Resignation {
   /** For how long this primary bears its stall; null if a successor would do no better. */
   #patienceMs({ record, stall }: PrimaryState): number | null {
     const { facts, options } = this.#context;
-    switch (stall?.cause) {
-      case 'not-member':
-        return 0;
-      case 'keepers':
-        return this.hasServed ? 0 : FIRST_WAIT_FACTOR * options.downAfterMs;
-      case 'min-replicas': {
-        // Enough members run to serve without this node, and cannot replicate from it.
-        const running = record.members.filter(({ node }) => facts.reachableNodes().includes(node));
-        return this.hasServed && running.length > options.replicasMin ? options.downAfterMs : null;
-      }
-      default:
-        return null;
+    if (stall?.cause === 'not-member') return 0;
+    if (stall?.cause !== 'keepers' && stall?.cause !== 'min-replicas') return null;
+    const running = new Set([facts.self().node, ...facts.reachableNodes()]);
+    if (stall.cause === 'keepers' || !hasQuorum(record, (node) => running.has(node))) {
+      return this.hasServed ? 0 : FIRST_WAIT_FACTOR * options.downAfterMs;
     }
+    // Enough replicas may run to serve without this node, and be unable to replicate from it.
+    const { length } = facts.replicas().filter((node) => running.has(node));
+    return this.hasServed && length > options.replicasMin ? options.downAfterMs : null;
   }
 }

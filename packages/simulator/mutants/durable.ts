@@ -25,6 +25,11 @@ const DRILLS: Partial<SimulationOptions> = { ...runs(), nodes: 3, voters: 1, fau
 /** The same shard, with refusals that lie. */
 const WALLS: Partial<SimulationOptions> = { ...runs('firewall'), nodes: 3, voters: 1 };
 
+/** The same shard, with a fault that lasts. */
+function lasting(name: string): Partial<SimulationOptions> {
+  return { ...runs(name), nodes: 3, voters: 1, faultyMs: 200 };
+}
+
 interface Row {
   readonly name: string;
   readonly breaks: string;
@@ -436,6 +441,62 @@ const ROWS: readonly Row[] = [
     options: WALLS,
     foundBy: ['A6'],
     seedsMean: 3,
+  },
+  {
+    name: 'hanging-disk-keeps-leading',
+    breaks: 'A primary does not notice that its append-only file or its nodes.conf hangs.',
+    edits: [
+      {
+        file: 'server/src/runtime/progress-watch.ts',
+        find: 'position !== null && position === this.#position',
+        replace: 'false',
+      },
+    ],
+    options: { ...lasting('lasting-disk'), appendfsync: 'always' },
+    foundBy: ['N12'],
+    seedsMean: 2,
+  },
+  {
+    name: 'clients-stay',
+    breaks: 'A primary that is cut off names only itself, and keeps its clients.',
+    edits: [
+      {
+        file: 'server/src/cluster/cut-off-primary.ts',
+        find: '|| !this.#isStuck) return false;',
+        replace: '|| true) return false;',
+      },
+    ],
+    options: lasting('lasting-split'),
+    foundBy: ['N12'],
+    seedsMean: 3,
+  },
+  {
+    name: 'deaf-leader-drops-members',
+    breaks: 'A leader that hears no keeper proposes a record without the members.',
+    edits: [
+      {
+        file: `${RULES}/roll-call.ts`,
+        find: 'if (hasQuorum(next, isHeard)) return true;',
+        replace: 'return true;',
+      },
+    ],
+    options: lasting('lasting-split'),
+    foundBy: ['N12'],
+    seedsMean: 6,
+  },
+  {
+    name: 'lease-stays-waived',
+    breaks: 'A primary needs no lease once it knows a shard with durable writes, even another one.',
+    edits: [
+      {
+        file: `${SERVER}/durable-shard.ts`,
+        find: "cluster.followKeepers(record?.phase === 'on',",
+        replace: 'cluster.followKeepers(true,',
+      },
+    ],
+    options: runs('pause', 'partition'),
+    foundBy: ['A10', 'A11'],
+    seedsMean: 4,
   },
 ];
 

@@ -212,6 +212,15 @@ describe('a primary that the others still hear', () => {
     expectLasting(cluster, successor);
   });
 
+  it.each(['0', '1'])('is replaced if it can only send, with a minimum of %s', (minimum) => {
+    const cluster = start({ directives: { 'min-replicas-to-write': minimum } });
+    const [deaf, ...others] = cluster.shard.map((node) => cluster.nodes[node].machine);
+    const isCut = (from: string, to: string): boolean => to === deaf && others.includes(from);
+    cluster.isolate(0);
+    Object.assign(cluster.conditions, { isCut });
+    expectLasting(cluster, cluster.successorOf(0)[0]);
+  });
+
   it('is replaced if the replicas that it needs cannot replicate from it', () => {
     const cluster = start({ directives: { 'min-replicas-to-write': '1' } });
     const { machine, port } = cluster.nodes[0];
