@@ -4,4 +4,5 @@ export { DatabaseError, type DatabaseErrorCode } from './embedded/errors.ts';
 export { open } from './embedded/open.ts';
 export type { CommandArgument } from './in-process/argument.ts';
 export { CommandError } from './in-process/command-error.ts';
+export type { StreamConnector } from './in-process/connector.ts';
 export { RedisProxy } from './lazy-proxy.ts';

@@ -21,13 +21,18 @@ export function forkWorker(): ChildProcess {
     );
   }
   // Binary values stay binary with this serialization.
-  return fork(program, [WORKER_ARGUMENT], { serialization: 'advanced' });
+  const args: Parameters<typeof fork> = [program, [WORKER_ARGUMENT], { serialization: 'advanced' }];
+  // Turbopack tries to bundle the program of a plain call of `fork`, and fails the build.
+  return Reflect.apply(fork, undefined, args);
 }
 
-/** Without `new URL`, whose target bundlers would copy. A bundle in CommonJS has no `import.meta.url`. */
+/** Without `new URL`, whose target bundlers would copy. */
 function findProgram(): string | null {
-  const url: string | undefined = import.meta.url;
-  if (!url?.startsWith('file:')) return null;
-  const path = join(dirname(fileURLToPath(url)), '../../bin/slotmesh-proxy');
-  return existsSync(path) ? path : null;
+  try {
+    const path = join(dirname(fileURLToPath(import.meta.url)), '../../bin/slotmesh-proxy');
+    return existsSync(path) ? path : null;
+  } catch {
+    // A bundler that changes the format of a module may leave it without a URL.
+    return null;
+  }
 }
