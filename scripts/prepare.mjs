@@ -13,7 +13,7 @@ await launch(async () => {
   if (isPnpmInstall()) return 0;
   for (const name of OUTER_OPTIONS) delete process.env[name];
   await installAndBuild();
-  assemble(join(root, 'standalone'));
+  await assemble(join(root, 'standalone'));
   return 0;
 });
 

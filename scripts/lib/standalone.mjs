@@ -1,9 +1,10 @@
 // The package `slotmesh` with the other packages in a node_modules of its own, so that it installs without a registry.
 //
-// The files are the built ones, unchanged and in their usual places, so they find each other as they do when installed one by one. Only what a
-// command or an entry of `slotmesh` can reach is copied: the programs are bundles, so most modules are not needed a second time.
+// The files are the built ones in their usual places, so they find each other as they do when installed one by one. Only what a command or an
+// entry of `slotmesh` can reach is copied: the programs are bundles, so most modules are not needed a second time. The modules of `packages`
+// lose their comments and white space, as the bundles have. Declarations keep theirs.
 
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { Failure, root } from './run.mjs';
 import { packageDirectories } from './workspace.mjs';
@@ -13,6 +14,8 @@ const MAIN = 'apps/slotmesh';
 const PAGE = 'apps/dashboard/dist/page';
 /** The imports of our own files and packages, as the compiler and the bundler write them. */
 const IMPORT = /\b(?:from ?|import ?\(?|require\()["'`]((?:\.\.?|@slotmesh)\/[^"'`]+)["'`]/g;
+/** Names stay, for stack traces, and so do licences. @type {import('rolldown/utils').MinifyOptions} */
+const SPACE_ONLY = { compress: false, mangle: false, codegen: { legalComments: 'inline' } };
 
 /**
  * @typedef {'import' | 'require'} Condition
@@ -27,7 +30,9 @@ const IMPORT = /\b(?:from ?|import ?\(?|require\()["'`]((?:\.\.?|@slotmesh)\/[^"
  *
  * @param {string} target
  */
-export function assemble(target) {
+export async function assemble(target) {
+  // It is not installed yet when this module is loaded.
+  const { minifySync } = await import('rolldown/utils');
   const packages = new Map(packageDirectories().map((one) => [one, readManifest(one)]));
   const files = new Set(startingPoints(packages));
   // A Set also visits what is added meanwhile.
@@ -40,7 +45,12 @@ export function assemble(target) {
   for (const file of files) {
     const directory = packageOf(file);
     const home = directory === MAIN ? '' : `node_modules/${packages.get(directory)?.name}`;
-    cpSync(join(root, file), join(target, home, posix.relative(directory, file)));
+    const copy = join(target, home, posix.relative(directory, file));
+    cpSync(join(root, file), copy);
+    if (!file.startsWith('packages/') || !file.endsWith('.js')) continue;
+    const { code, errors } = minifySync(file, readFileSync(copy, 'utf8'), SPACE_ONLY);
+    if (errors.length > 0) throw new Failure(`${file}: ${errors[0].message}`);
+    writeFileSync(copy, code);
   }
 }
 
