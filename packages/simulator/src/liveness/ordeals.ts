@@ -9,7 +9,7 @@ import { apart, holdRoutes } from '../faults/cuts.ts';
 import type { Verdict } from '../invariants/invariant.ts';
 import { firstFault } from '../invariants/invariant.ts';
 import type { Dice } from '../random.ts';
-import { isPrimary } from '../tables.ts';
+import { isPrimary, isVoter } from '../tables.ts';
 import type { Connection, SimNode, World } from '../world/contract.ts';
 import { edgeSlots, replacementBoundMs, unserved, victims, type Wait } from './drill.ts';
 import { disagreement } from './quiescence.ts';
@@ -84,10 +84,12 @@ function* forgotten(world: World, dice: Dice): Generator<Wait, void> {
   if (known.length === 0) return;
   const target = known.includes(victim) && dice.chance(0.6) ? victim : dice.pick(known);
   const others = world.nodes.filter((node) => node !== target && node.isUp);
+  // Of three voters, one is dead and one is banned. The third cannot mark the dead one as failed until the ban ends.
+  const leavesNoMajority = isVoter(target) && others.filter(isVoter).length === 1;
   dice.pick(others).execute({ kind: 'forget', id: target.id });
   yield blacklistTtlS * 1000;
   const isGivenUp = (): boolean =>
-    target === victim &&
+    (target === victim || leavesNoMajority) &&
     [...deadSince].every(([replica, sinceMs]) => isFoundLate(replica, victim, sinceMs));
   const ask = (): Verdict => (isGivenUp() ? null : unserved(world, slots));
   yield { withinMs: peaceMs(world) + blacklistTtlS * 1000, ask };
